@@ -375,3 +375,33 @@ func TestCleanedOffsetSurvivesACrash(t *testing.T) {
 		}
 	}
 }
+
+// A power failure during a truncation leaves no gap between the segments.
+func TestPowerFailureDuringATruncationLeavesAPrefix(t *testing.T) {
+	cfg := Config{SegmentBytes: 300}
+	b := start(t, cfg)
+	for range 5 {
+		b.put(batch(1, 200), 0) // each batch has its own segment
+		b.h.settle()
+	}
+	b.l.Close(b.must)
+	b.h.settle()
+	closed := b.h.crash(false)
+	for seed := range uint64(200) {
+		b := reopenKnowing(t, closed.clone(), Known{Clean: true, Recovery: 5}, cfg)
+		b.h.rand = engine.NewStream(seed, "fake")
+		for !b.l.Warm(1, func(error) {}) {
+			b.h.settle()
+		}
+		b.l.TruncateTo(1, nil)
+		for range seed % 25 {
+			b.h.step()
+		}
+		c := reopenKnowing(t, b.h.crash(true), Known{Recovery: 5}, cfg)
+		for i, s := range c.l.segs {
+			if s.base != int64(i) {
+				t.Fatalf("seed %d: segment %d begins at offset %d", seed, i, s.base)
+			}
+		}
+	}
+}

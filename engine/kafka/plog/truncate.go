@@ -91,13 +91,17 @@ func (l *Log) truncateOffsets(next int64) {
 	}
 }
 
-// truncateFiles removes the later segments, the last one first, and then truncates the file. A
-// crash in between leaves a prefix of the old log. Both changes are durable before anything new
-// is written, so that old and new bytes never mix.
+// truncateFiles removes the later segments, each durably, the last one first. Then it truncates the
+// file. A crash in between leaves a prefix of the old log: recovery would not notice a gap between
+// segments that it trusts. Both changes are durable before anything new is written, so that old and
+// new bytes never mix.
 func (l *Log) truncateFiles(s *segment, size, next int64, gone []*segment, done func(error)) {
 	var steps []step
 	for i := len(gone) - 1; i >= 0; i-- {
 		steps = append(steps, l.removeSteps(gone[i])...)
+		if i > 0 {
+			steps = append(steps, onPath(engine.OpSyncDir, l.dir))
+		}
 	}
 	steps = append(steps, l.dropSnapshots(next)...)
 	if len(steps) > 0 {
