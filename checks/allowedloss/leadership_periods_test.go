@@ -52,6 +52,23 @@ func TestOnlyACrashMayRestoreDeletedRecords(t *testing.T) {
 	}
 }
 
+// A leader may acknowledge a deletion with the log start offset of a follower that has crashed before.
+func TestAFollowerThatCrashedBeforeADeletionMayRestoreRecords(t *testing.T) {
+	for _, c := range []struct {
+		last, killed int32
+		want         bool
+	}{{2, 2, true}, {2, 3, false}, {1, 1, false}} {
+		w := newSimulation(checks.Topic{MinISR: 2}) // n1 leads in epoch 0
+		w.leads(-1, c.last)
+		w.leads(c.last, c.last)
+		l := New(checks.Config{})
+		l.OnFault(&checks.FaultEvent{Kind: checks.Kill, Node: c.killed, Seq: 10}, nil)
+		if got := l.Restored(w.settle().Metadata, t0, 0, 2, 11, 20); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
 // A power failure may restore a segment that retention had deleted. The records of the next segment are
 // then no longer the first ones in the log, but they are not lost.
 func TestARestoredOldSegmentIsNoLoss(t *testing.T) {
