@@ -64,7 +64,7 @@ func (c *Checker) onBrokerContact(n int, f *view.BrokerContact) {
 // other records. V12 compares the committed log with that, so the time until the commit does not count.
 func (c *Checker) noteOverdue(n int, f *view.ControllerImage) {
 	a := c.leads(n, f.Epoch)
-	if a.epoch != f.Epoch || c.nodes[n].halted {
+	if a.epoch != f.Epoch || c.nodes[n].halted() {
 		return
 	}
 	from := max(a.since, c.nodes[n].since)

@@ -63,6 +63,8 @@ type Checker struct {
 	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
+	followed followedHW
+
 	served int64 // fetch responses with records, see checkEvery
 
 	// The committed metadata, as far as any node has applied it.
@@ -146,6 +148,8 @@ type partition struct {
 	regs  []applied     // hash of the partition record at each metadata offset, sorted by offset
 	led   int32         // highest leader epoch in which a broker has begun to lead
 	roles []appliedRole // by node, of its current incarnation
+
+	highestStart int64 // highest log start offset that a replica had
 
 	changedAt     clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
 	writableSince clock.Instant // since when the ISR has had min.insync.replicas members; -1: it has fewer
@@ -274,6 +278,9 @@ func (c *Checker) Topics() map[history.TopicID]string {
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.
 func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	if c.followed.p != nil && (now > c.now || !c.deletes(id, f)) {
+		c.endFollowed()
+	}
 	c.now = now
 	if c.disabled != "" {
 		if f, left := f.(view.TxnMarkerLeftOut); left {

@@ -36,11 +36,15 @@ func newDeadlines(t checks.Timeouts) deadlines {
 // activity is what a fault lets a node do. A deadline begins again when a node continues.
 type activity struct {
 	since  clock.Instant // when it started or continued
-	halted bool          // it is paused, shuts down, or has lost a volume with its coordinators
+	paused bool
+	ending bool // it shuts down, or has lost a volume with its coordinators; only a restart ends this
 
 	slowDisks int           // faults that slow down its disks, or everything it sends
 	slowUntil clock.Instant // when the last of them ended
 }
+
+// halted reports whether the node need not meet deadlines now.
+func (a *activity) halted() bool { return a.paused || a.ending }
 
 // slowOperation is the longest time that an operation may need after the disk is as fast as before.
 const slowOperation = 2 * clock.Second
@@ -52,10 +56,14 @@ func (a *activity) writesSlowly(at clock.Instant) bool {
 
 func (a *activity) onFault(e *checks.FaultEvent) {
 	switch e.Kind {
-	case checks.Pause, checks.Stop:
-		a.halted = true
-	case checks.Resume, checks.Restart:
-		a.since, a.halted = e.At, false
+	case checks.Pause:
+		a.paused = true
+	case checks.Stop:
+		a.ending = true
+	case checks.Resume:
+		a.since, a.paused = e.At, false
+	case checks.Restart:
+		a.since, a.paused, a.ending = e.At, false, false
 	case checks.Slow:
 		if e.Peer == 0 && e.Timer == 0 {
 			a.slowDisks++
@@ -147,7 +155,7 @@ func (c *Checker) isLate(t *txnID) bool {
 	p := t.log
 	by := &p.coordinator
 	n := &c.nodes[by.node]
-	if t.holder != (holder{n.id, by.epoch}) || n.halted || !n.up || n.incarnation != by.incarnation || c.coordinatedBy(by.node, checks.TxnTopic, p.key.partition, by.epoch) != p {
+	if t.holder != (holder{n.id, by.epoch}) || n.halted() || !n.up || n.incarnation != by.incarnation || c.coordinatedBy(by.node, checks.TxnTopic, p.key.partition, by.epoch) != p {
 		return false
 	}
 	if p.reps[by.node].end != p.trueHW || t.tried > 0 && t.tried >= by.since && n.writesSlowly(t.tried) {

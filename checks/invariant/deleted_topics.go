@@ -34,7 +34,7 @@ type forgetting struct {
 func (c *Checker) onTopicsDeleted(n int) {
 	gone := c.nodes[n].deleted
 	c.nodes[n].deleted = gone[:0]
-	if len(gone) == 0 || c.nodes[n].halted {
+	if len(gone) == 0 || c.nodes[n].halted() {
 		return
 	}
 	for _, p := range c.parts {
@@ -64,7 +64,7 @@ func (c *Checker) checkForgotten(n int, p *partition, epoch int32, log *groupsOf
 		if t.log != p || t.at == c.now {
 			return false
 		}
-		if t.node != n || t.epoch != epoch || c.nodes[n].halted {
+		if t.node != n || t.epoch != epoch || c.nodes[n].halted() {
 			return true
 		}
 		c.r.g10.Evaluated++

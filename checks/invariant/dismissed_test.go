@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/bytes"
+	"trial/checks/internal/bytestest"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -33,6 +35,33 @@ func TestARemovedReplicaStartsEmpty(t *testing.T) {
 				})
 			}
 			w.fact(3, view.LogOpened{TP: tp})
+			if got := w.broken(t); !slices.Equal(got, c.want) {
+				t.Errorf("broken: %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
+// A power failure may undo the deletion of a replica, and remove its records that were not synced.
+func TestADeletedReplicaReturnsWithoutItsLastRecords(t *testing.T) {
+	first, second := bytestest.Batch(0, 0, []byte("a")), bytestest.Batch(1, 0, []byte("b"))
+	log := bytes.DecodeLog([]bytes.Segment{{Data: slices.Concat(first, second)}}).Batches
+	for name, c := range map[string]struct {
+		left []byte
+		want []string
+	}{"the second batch is lost": {first, nil}, "nothing is lost": {slices.Concat(first, second), []string{"W18"}}} {
+		t.Run(name, func(t *testing.T) {
+			w, disk := newWorld(checks.Config{}), bytestest.Disk{}
+			for i := range log {
+				w.fact(3, view.Appended{TP: tp, Batch: seen(&log[i]), Producer: view.ProducerBatch{ID: -1}})
+			}
+			w.reassign(nil, []int32{1, 2}, 1, 2)
+			disk.Put(3, "t-0", c.left)
+			w.ReadFrom(disk)
+			w.OnPower(w.at, 3, []checks.FileLoss{{Path: bytestest.Path("t-0"), After: c.left}})
+			w.OnRestart(w.at, 3)
+			w.inc[3]++
+			w.fact(3, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{seen(&log[0])}, Epochs: []view.EpochStart{{}}})
 			if got := w.broken(t); !slices.Equal(got, c.want) {
 				t.Errorf("broken: %v, want %v", got, c.want)
 			}

@@ -120,7 +120,7 @@ func (c *Checker) staticMs(n int, name string, unit, missing int64) int64 {
 // the coordinator deletes it with the next check after its retention time.
 func (c *Checker) checkKeptTooLong(n int, p *partition, log *groupsOf, o *view.CommittedOffset) {
 	by, g := &p.coordinator, c.groupOn(n, o.Group)
-	if by.node != n || by.incarnation != c.nodes[n].incarnation || c.nodes[n].halted || log.groups[o.Group] != nil || log.consumerGroups[o.Group] != nil || g.lastChange != 0 || len(log.pending) > 0 {
+	if by.node != n || by.incarnation != c.nodes[n].incarnation || c.nodes[n].halted() || log.groups[o.Group] != nil || log.consumerGroups[o.Group] != nil || g.lastChange != 0 || len(log.pending) > 0 {
 		return
 	}
 	end := o.ExpireMs

@@ -33,7 +33,7 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 		r.hwGiven = true // from now on it follows the leader's high watermark, which never goes back
 	}
 	if !f.Leader && f.To > f.From && p.current(f.LeaderEpoch) {
-		c.checkCovered(n, p, f.To, "moved its high watermark")
+		c.checkFollowed(n, p, f)
 	}
 	if f.Leader && f.To > f.From && !c.justCopied(r) {
 		c.advanced(n, p, r, f)

@@ -18,7 +18,7 @@ func (c *Checker) checkSlowFollowers() {
 		}
 		n := c.node(p.reg.leader)
 		r, node := p.rep(n), &c.nodes[n]
-		if r.end == r.start || !r.leading || r.epoch != p.reg.leaderEpoch || !node.up || node.halted || node.applied <= p.reg.offset || r.due.proposed != nil && r.due.based >= p.reg.partitionEpoch {
+		if r.end == r.start || !r.leading || r.epoch != p.reg.leaderEpoch || !node.up || node.halted() || node.applied <= p.reg.offset || r.due.proposed != nil && r.due.based >= p.reg.partitionEpoch {
 			continue
 		}
 		for _, m := range p.reg.isr {

@@ -39,6 +39,22 @@ func TestSlowFollowers(t *testing.T) {
 			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Resume, Node: 1})
 			later(w, clock.Second)
 		}},
+		{name: "the leader was stopped during a pause", cfg: cfg, events: func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			w.append(0, 1)
+			for _, kind := range []checks.FaultKind{checks.Pause, checks.Stop, checks.Resume} {
+				w.OnFault(&checks.FaultEvent{At: w.at, Kind: kind, Node: 1})
+			}
+			later(w, clock.Second)
+			later(w, clock.Minute)
+		}},
+		{name: "V12 kept in the ISR after a pause", cfg: cfg, want: []string{"V12"}, events: func(w *world) {
+			w.append(0, 1)
+			for _, kind := range []checks.FaultKind{checks.Pause, checks.Resume} {
+				w.OnFault(&checks.FaultEvent{At: w.at, Kind: kind, Node: 1})
+			}
+			later(w, clock.Minute)
+		}},
 		{name: "V12 kept in the ISR", cfg: cfg, want: []string{"V12"}, events: func(w *world) {
 			w.replicated(1, 0, 2, 3)
 			w.append(0, 1, 2)

@@ -23,11 +23,14 @@ func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 		c.r.w6.Fail(-1, c.now, p.where(f.To), "n%d moved the log start offset of %s to %d, but its high watermark is %d", c.id(n), p.name, f.To, r.hw)
 	}
 	c.checkDeletions(n, p, f.To, c.r.w3)
-	r.start = max(r.start, f.To)
+	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
 	if c.justCopied(r) {
 		r.copied = r.start
 	}
 	p.follow(r)
+	if c.followed.p != nil {
+		c.endFollowed()
+	}
 }
 
 // checkDeletions checks that retention or DeleteRecords permits the deletion of every record below a

@@ -11,6 +11,9 @@ import (
 
 // OnFault handles a fault of the simulation. A power failure comes with the bytes that it removed.
 func (c *Checker) OnFault(e *checks.FaultEvent) {
+	if c.followed.p != nil {
+		c.endFollowed()
+	}
 	if c.now = e.At; c.disabled != "" {
 		return // the checker has not followed the logs since it was disabled
 	}
@@ -79,7 +82,7 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 		from, any := FirstLost(base, &e.Lost[i])
 		if e.Kind == checks.Wipe { // all is gone, also what damage had hidden, and the log start offset
 			from, any = 0, true
-		} else if p != nil && p.cleaned != nil && c.disk != nil {
+		} else if p != nil && (p.cleaned != nil || p.rep(n).undeleted(&e.Lost[i])) && c.disk != nil {
 			from, any = bytes.ReadableEnd(bytes.Segments(c.disk, c.id(n), dir)), true
 		}
 		if !any {
@@ -97,6 +100,12 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 			p.removeLost(p.rep(n), from)
 		}
 	}
+}
+
+// undeleted reports whether a power failure may have undone the deletion of a replica that a reassignment had
+// removed. The files had other names before, so only their content shows what was lost.
+func (r *replica) undeleted(l *checks.FileLoss) bool {
+	return r.dismissed > r.begun && len(l.Before) == 0 && !l.Gone
 }
 
 // onLogSynced checks W5 for the log of a partition: its durable end decreases only by truncation.

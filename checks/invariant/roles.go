@@ -53,7 +53,7 @@ func (c *Checker) checkRole(n int, p *partition, f *view.FetchServed) {
 
 // onVolumeOffline checks W26. A disk never reports that a file is closed: that is an error of the program.
 func (c *Checker) onVolumeOffline(n int, f *view.VolumeOffline) {
-	c.nodes[n].halted = true
+	c.nodes[n].ending = true
 	c.r.w26.Evaluated++
 	if strings.Contains(f.Reason, engine.ErrBadFile.Error()) || strings.Contains(f.Reason, engine.ErrExist.Error()) {
 		c.r.w26.Fail(-1, c.now, []string{nodeName(c.id(n))}, "n%d has taken volume %d offline because of an error of its own: %s", c.id(n), f.Volume, f.Reason)

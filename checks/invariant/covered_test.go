@@ -1,0 +1,38 @@
+package invariant
+
+import (
+	"testing"
+
+	"trial/clock"
+	"trial/engine/kafka/view"
+)
+
+// A follower may keep other records than the committed ones below the log start offset of its leader, until
+// it has applied the fetch response.
+func TestAFollowerDiffersBelowTheLogStartOfItsLeader(t *testing.T) {
+	differs := func(w *world) {
+		w.replicated(1, 0, 2, 3)
+		w.append(0, 1) // offset 1 is never committed
+		w.isr(2, 1, 2, 3)
+		w.lead(2, 1)
+		w.follow(3, 2, 1)
+		w.replicated(2, 1, 3)
+		w.fact(2, view.LogStartMoved{TP: tp, LeaderEpoch: 1, To: 2})
+		w.follow(1, 2, 1)
+		w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: 1, From: 1, To: 2, End: 2})
+	}
+	deletes := func(n int32, to int64, after clock.Duration) func(w *world) {
+		return func(w *world) {
+			differs(w)
+			w.at = w.at.Add(after - clock.Millisecond)
+			w.fact(n, view.LogStartMoved{TP: tp, LeaderEpoch: 1, To: to})
+		}
+	}
+	run(t, []testCase{
+		{name: "it deletes them at once", events: deletes(1, 2, 0)},
+		{name: "W22 it deletes them later", want: []string{"W22"}, events: deletes(1, 2, clock.Millisecond)},
+		{name: "W22 it deletes too few", want: []string{"W22"}, events: deletes(1, 1, 0)},
+		{name: "W22 another replica deletes them", want: []string{"W22"}, events: deletes(2, 2, 0)},
+		{name: "W22 it keeps them until it is killed", want: []string{"W22"}, events: func(w *world) { differs(w); w.OnKill(w.at, 1) }},
+	})
+}
