@@ -39,6 +39,7 @@ type assignment struct {
 	offset         int64
 	offsetEpoch    int32 // leader epoch of the last record read, -1 unknown
 	leaderEpoch    int32 // leader epoch for which the position was last valid, -1 none
+	validatingIn   int32 // leader epoch of the metadata when state became validating
 	gen            int64 // changes whenever the position is set by anything but reading
 	offsetInFlight bool  // an offset request is in flight
 	fetching       bool

@@ -279,7 +279,9 @@ func (k *Consumer) advance(a *assignment) {
 			k.recreated(a, epoch)
 		}
 	}
-	if a.state == fetchable && epoch < a.offsetEpoch { // the leader in the metadata may have been replaced long ago
+	// The leader in the metadata may have been replaced long ago. After a rebootstrap, the metadata may also be
+	// older than before.
+	if epoch < a.offsetEpoch && (a.state == fetchable || a.state == validating && epoch < a.validatingIn) {
 		k.c.meta.request()
 		k.backOff(a)
 		return
@@ -288,6 +290,7 @@ func (k *Consumer) advance(a *assignment) {
 		a.backToLeader()
 		// A newer leader may have a shorter log: check whether the log still has the position.
 		if a.offsetEpoch >= 0 && epoch != a.offsetEpoch {
+			a.validatingIn = epoch
 			a.moved(validating)
 			k.dropCompleted(a)
 		} else {
@@ -323,6 +326,7 @@ func (k *Consumer) recreated(a *assignment, epoch int32) {
 	k.dropCompleted(a)
 	a.leaderEpoch, a.why = epoch, history.WhyRecreated
 	if a.offsetEpoch >= 0 && a.offsetEpoch != epoch {
+		a.validatingIn = epoch
 		a.moved(validating)
 	} else {
 		a.moved(fetchable)

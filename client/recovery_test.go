@@ -203,6 +203,35 @@ func TestOldMetadataAfterRebootstrap(t *testing.T) {
 	}
 }
 
+// A consumer does not validate its position with a leader that is older than the position.
+func TestNoValidationWithOldMetadataAfterRebootstrap(t *testing.T) {
+	w := newWorld(t, 21, 3)
+	p := w.cluster.create("t", 1).parts[0]
+	p.fill(3)
+	old := *p
+	p.elect(2)
+	p.fill(3)
+	r := startConsumer(w, func(cfg *client.ConsumerConfig) { cfg.MetadataMaxAge = clock.Second })
+	w.After(0, func() { r.k.Assign("t", 0, client.OffsetEarliest) })
+	w.Run(2 * clock.Second)
+	w.cluster.fault = func(_ *broker, req kmsg.Request) fault {
+		if _, validates := req.(*kmsg.OffsetForLeaderEpochRequest); validates && p.epoch > old.epoch {
+			return dropBefore
+		}
+		return none
+	}
+	p.elect(3)
+	w.Run(2 * clock.Second)
+	w.cluster.alter = func(_ *broker, resp *kmsg.MetadataResponse) bool {
+		resp.ErrorCode, w.cluster.alter, *p = 129, nil, old
+		return true
+	}
+	w.Run(5 * clock.Second)
+	if w.Probe("client.rebootstrap") == 0 || len(r.positions[0]) != 1 || r.at(0) != 6 {
+		t.Errorf("%d times bootstrapped again, positions %v", w.Probe("client.rebootstrap"), r.positions[0])
+	}
+}
+
 // TestProducerFindsReplacedBrokers replaces all brokers that a producer knows.
 func TestProducerFindsReplacedBrokers(t *testing.T) {
 	for strategy, want := range []history.Outcome{client.RecoverRebootstrap: history.OK, client.RecoverNone: history.Fail} {
