@@ -176,6 +176,9 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	return o, nil
 }
 
+// flawedScenario shows a flaw of Kafka, so it fails without any bug. It is not a part of --scenario all.
+const flawedScenario = "kip-890"
+
 // scenariosOf returns the scenarios that --scenario names.
 func scenariosOf(names []string) ([]string, error) {
 	var all []string
@@ -183,7 +186,7 @@ func scenariosOf(names []string) ([]string, error) {
 		all = append(all, scenario.Scenarios[i].Name)
 	}
 	if slices.Equal(names, []string{"all"}) {
-		return all, nil
+		return slices.DeleteFunc(all, func(name string) bool { return name == flawedScenario }), nil
 	}
 	for _, n := range names {
 		if !slices.Contains(all, n) {

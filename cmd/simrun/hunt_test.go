@@ -4,11 +4,19 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"trial/sim/cluster/plan"
 )
+
+func TestAllScenariosAreThoseThatMustPass(t *testing.T) {
+	all, _ := scenariosOf([]string{"all"})
+	if _, err := scenariosOf([]string{"kip-890"}); err != nil || slices.Contains(all, "kip-890") || !slices.Contains(all, "mixed") {
+		t.Errorf("all scenarios: %v; error %v", all, err)
+	}
+}
 
 // A hunt with the failure of an earlier one, a plan of the user and a damaged file.
 func TestHuntContinuesFromItsCorpus(t *testing.T) {
