@@ -20,6 +20,7 @@ type classicMember struct {
 	state               *assignor.State  // state of the assignor
 	lastAssignment      *lastAssignment  // last assignment, for StickyAssignor
 	mustRejoin          bool             // as group leader: some partitions may have to wait for another rebalance
+	skipped             bool             // as group leader: it returned as a static member, and computed no assignment
 	joinSent            clock.Instant    // when it sent the JoinGroup request for that generation
 	lastHeartbeat       clock.Instant
 	heartbeatInFlight   bool

@@ -83,7 +83,7 @@ func (m *classicMember) sync(joined *kmsg.JoinGroupResponse, members []assignor.
 	req.Group, req.Generation, req.MemberID, req.InstanceID = m.cfg.GroupID, m.joinedGeneration, m.id, m.instance()
 	kind := "consumer"
 	req.ProtocolType, req.Protocol = &kind, joined.Protocol
-	m.partitionCounts, m.mustRejoin = nil, false
+	m.partitionCounts, m.mustRejoin, m.skipped = nil, false, joined.SkipAssignment
 	if joined.LeaderID == m.id {
 		m.partitionCounts = m.counts()
 		// A member that revokes partitions joins again, so that other members get them. If a static
@@ -137,6 +137,23 @@ func (m *classicMember) counts() []int32 {
 // assigned.
 func (m *classicMember) topicsChanged() bool {
 	return m.partitionCounts != nil && !slices.Equal(m.partitionCounts, m.counts())
+}
+
+// Skipped returns the partitions that a static group leader had in its metadata when it returned to its
+// generation. It computes no assignment then (KIP-814), so a partition that was added while it was down has
+// no owner until the next rebalance. The result is nil for all other members.
+func (m *Member) Skipped() []TopicPartition {
+	c, classic := m.protocol.(*classicMember)
+	if !classic || !c.skipped || c.phase == syncing {
+		return nil
+	}
+	var parts []TopicPartition
+	for i, count := range c.partitionCounts {
+		for p := range count {
+			parts = append(parts, TopicPartition{Topic: c.groupTopics[i], Partition: p})
+		}
+	}
+	return parts
 }
 
 func (m *classicMember) onSynced(r *Reply) {

@@ -20,6 +20,9 @@ type Member struct {
 	Client     int32
 	Generation int32 // 0 or less: it is in none at the moment
 	Reads      []Reading
+	// Skipped are the partitions that the member had in its metadata when it returned as static group leader of
+	// this generation, and so computed no assignment (KIP-814).
+	Skipped []string
 }
 
 // Reading is the position of a member in a partition, -1 while it is unknown.
@@ -74,6 +77,8 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 			}
 		}
 		switch {
+		case readers == 0 && p.Added && g.skipped(p.Name):
+			continue
 		case readers != 1:
 			return fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)
 		case position < c.backlog[p.Name] && !p.Withheld && !outdated && !c.read[g.Name+" "+p.Name]:
@@ -82,6 +87,13 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 		c.read[g.Name+" "+p.Name] = true // the next reader may start again at the committed offset
 	}
 	return ""
+}
+
+// skipped reports whether the group leader treats a partition as assigned, although it did not compute the
+// assignment. If the partition was added since, it has no owner until the next rebalance
+// (ConsumerCoordinator.onLeaderElected).
+func (g *Group) skipped(partition string) bool {
+	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Skipped, partition) })
 }
 
 // groupsDue returns the deadline of V7. After all partitions have leaders, the coordinator may have

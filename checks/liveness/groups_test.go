@@ -88,3 +88,21 @@ func TestAGroupMustReadTheRecordsFromBeforeHealing(t *testing.T) {
 		t.Errorf("settled %v, %v", checker.Settled(), checker.Findings().Violations())
 	}
 }
+
+// A static group leader that restarts does not assign the partitions that were added in the meantime.
+func TestAnAddedPartitionMayWaitForTheNextRebalance(t *testing.T) {
+	for _, c := range []struct {
+		added   bool
+		skipped []string
+		fail    bool
+	}{{true, []string{"t-0"}, false}, {false, []string{"t-0"}, true}, {true, []string{"t-1"}, true}, {true, nil, true}} {
+		checker := New(heal, checks.Timeouts{})
+		v := gathering(heal, 5)
+		v.Partitions[0].Added, v.Groups[0].Members[0].Reads, v.Groups[0].Members[1].Skipped = c.added, nil, c.skipped
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		if checker.Observe(v); checker.Findings().Failed() != c.fail {
+			t.Errorf("%+v: %v", c, checker.Findings().Violations())
+		}
+	}
+}

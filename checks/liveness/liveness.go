@@ -14,6 +14,7 @@
 package liveness
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -54,8 +55,10 @@ type Partition struct {
 	ISR, ELR     []int32
 	HW, LEO      int64 // of the leader
 	Lag          int64 // the most offsets that a replica outside the ISR lacks
+	DiskBusy     bool  // a disk of a replica outside the ISR is syncing, so that a new segment has to wait
 	MayBeOffline bool  // it may be without a leader (case Q)
 	Idle         bool  // no producer writes to it now
+	Added        bool  // it may have been created after a group was formed
 	// Withheld says that read_committed consumers may wait for an omitted marker (case T).
 	Withheld bool
 	// Damaged is the latest time at which the partition was fully replicated although a disk had damage
@@ -129,7 +132,7 @@ type Checker struct {
 	epoch     int32 // quorum epoch of the controller when V1 was due
 	leaders   map[string]leaderNote
 	moved     map[string]moveNote // by partition
-	lags      map[string]moveNote // the smallest Lag of each partition since V4 was due, and when it shrank
+	lags      map[string]lagNote  // by partition
 	stable    bool                // V1 was due, and epoch is set
 	repairing bool                // a replica outside the ISR repairs damage that it noticed late, or catches up
 	stalled   bool                // a producer delays its batches, and may do so
@@ -154,6 +157,14 @@ type moveNote struct {
 	at clock.Instant
 }
 
+// lagNote is the progress of the slowest replica outside the ISR since V4 was due.
+type lagNote struct {
+	least, end int64          // its smallest lag and its highest log end offset
+	copied     clock.Instant  // when one of them last changed
+	seen       clock.Instant  // the latest view
+	unused     clock.Duration // time with an idle disk since the lag was smallest
+}
+
 type leaderNote struct {
 	epoch    int32
 	changes  int
@@ -162,7 +173,7 @@ type leaderNote struct {
 
 // New returns a checker for the phase that begins with healing.
 func New(heal clock.Instant, t checks.Timeouts) *Checker {
-	c := &Checker{heal: heal, t: t.WithDefaults(), due: DeadlinesAfter(heal, t), leaders: map[string]leaderNote{}, moved: map[string]moveNote{}, lags: map[string]moveNote{}}
+	c := &Checker{heal: heal, t: t.WithDefaults(), due: DeadlinesAfter(heal, t), leaders: map[string]leaderNote{}, moved: map[string]moveNote{}, lags: map[string]lagNote{}}
 	add := func(name string, due clock.Instant, holds func(*View) string) {
 		c.rules = append(c.rules, rule{counter: c.f.Rule(name), due: due, holds: holds})
 	}
@@ -336,40 +347,56 @@ func allLed(v *View) string {
 // time.
 func (c *Checker) allInSync(v *View) string {
 	c.repairing = false
-	for i := range v.Partitions {
-		p := &v.Partitions[i]
-		last, known := c.moved[p.Name]
-		if !known || last.hw != p.HW || p.HW == p.LEO {
-			last = moveNote{p.HW, v.At}
-			c.moved[p.Name] = last
-		}
-		switch {
-		case p.MayBeOffline:
-		case len(p.ISR) != len(p.Replicas) && v.At >= c.due.V4 && p.Damaged > 0 && v.At < p.Damaged.Add(c.due.V4.Sub(c.due.V3)):
-			c.repairing = true
-		case len(p.ISR) != len(p.Replicas) && c.catchesUp(p, v.At):
-			c.repairing = true
-		case len(p.ISR) != len(p.Replicas):
-			return fmt.Sprintf("the ISR of %s is %v, but its replicas are %v", p.Name, p.ISR, p.Replicas)
-		case len(p.ELR) > 0:
-			return fmt.Sprintf("%s still has eligible leader replicas %v", p.Name, p.ELR)
-		case p.Idle && p.HW != p.LEO && v.At.Sub(last.at) >= c.t.ReplicaLag:
-			return fmt.Sprintf("the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)
-		}
+	first := ""
+	for i := range v.Partitions { // all of them, because each keeps its progress for the next view
+		first = cmp.Or(first, c.inSync(&v.Partitions[i], v.At))
+	}
+	return first
+}
+
+// inSync is allInSync for one partition.
+func (c *Checker) inSync(p *Partition, at clock.Instant) string {
+	last, known := c.moved[p.Name]
+	if !known || last.hw != p.HW || p.HW == p.LEO {
+		last = moveNote{p.HW, at}
+		c.moved[p.Name] = last
+	}
+	switch {
+	case p.MayBeOffline:
+	case len(p.ISR) != len(p.Replicas) && at >= c.due.V4 && p.Damaged > 0 && at < p.Damaged.Add(c.due.V4.Sub(c.due.V3)):
+		c.repairing = true
+	case len(p.ISR) != len(p.Replicas) && c.catchesUp(p, at):
+		c.repairing = true
+	case len(p.ISR) != len(p.Replicas):
+		return fmt.Sprintf("the ISR of %s is %v, but its replicas are %v", p.Name, p.ISR, p.Replicas)
+	case len(p.ELR) > 0:
+		return fmt.Sprintf("%s still has eligible leader replicas %v", p.Name, p.ELR)
+	case p.Idle && p.HW != p.LEO && at.Sub(last.at) >= c.t.ReplicaLag:
+		return fmt.Sprintf("the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)
 	}
 	return ""
 }
 
 // catchesUp reports whether a replica outside the ISR gets closer to the end of the log. With a slow
-// disk and many writes, that can take longer than the deadline of V4. The lag must reach a new minimum
-// each time, so the extra time is limited.
+// disk and many writes, that can take longer than the deadline of V4. The replica must copy records all
+// the time. Its lag changes with the sizes of the batches, but must reach a new minimum within each
+// period of the length of V4's limit. Only the time in which its disk is not busy counts for this period: with
+// small segments, producers may write as fast as the disk can sync.
 func (c *Checker) catchesUp(p *Partition, at clock.Instant) bool {
-	least, known := c.lags[p.Name]
-	if at < c.due.V4 || !known || p.Lag < least.hw {
-		c.lags[p.Name] = moveNote{p.Lag, at}
-		return known && at >= c.due.V4
+	n, known := c.lags[p.Name]
+	fresh := at < c.due.V4 || !known
+	shrank := p.Lag < n.least
+	if fresh || shrank {
+		n.least, n.copied, n.unused = p.Lag, at, 0
+	} else if !p.DiskBusy {
+		n.unused += at.Sub(n.seen)
 	}
-	return p.Lag > 0 && at.Sub(least.at) < c.t.Slack
+	if end := p.LEO - p.Lag; fresh || end > n.end {
+		n.end, n.copied = end, at
+	}
+	n.seen = at
+	c.lags[p.Name] = n
+	return !fresh && (shrank || p.Lag > 0 && at.Sub(n.copied) < c.t.Slack && n.unused < c.due.V4.Sub(c.heal))
 }
 
 // idleCommitted reports whether idle partitions are committed to their end.

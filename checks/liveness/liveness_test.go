@@ -128,6 +128,40 @@ func TestAReplicaThatCatchesUpHasMoreTime(t *testing.T) {
 	}
 }
 
+// The lag of a replica that copies records may increase for a while, or as long as its disk is busy.
+func TestALagMayIncreaseWhileTheReplicaCopies(t *testing.T) {
+	for _, c := range []struct{ shrinks, busy bool }{{}, {shrinks: true}, {busy: true}} {
+		checker := New(heal, checks.Timeouts{})
+		due := checker.Deadlines().V4
+		for i := range due.Sub(heal).Ms()/100 + 20 {
+			v := healthy(due.Add(clock.Duration(i-5) * 100 * clock.Millisecond))
+			p := &v.Partitions[0]
+			p.ISR, p.HW, p.LEO, p.Lag = []int32{1, 2}, 5000+100*i, 5000+100*i, 1000+(i+46)%50
+			if p.DiskBusy = c.busy; c.shrinks {
+				p.Lag -= 10 * ((i + 46) / 50)
+			}
+			checker.Observe(v)
+		}
+		if checker.Findings().Failed() == (c.shrinks || c.busy) {
+			t.Errorf("%+v: %v", c, checker.Findings().Violations())
+		}
+	}
+}
+
+func TestSeveralPartitionsCatchUp(t *testing.T) {
+	checker := New(heal, checks.Timeouts{})
+	for i := range int64(20) {
+		v := healthy(checker.Deadlines().V4.Add(clock.Duration(i-5) * 100 * clock.Millisecond))
+		v.Partitions[0].ISR, v.Partitions[0].Lag = []int32{1, 2}, 1000-10*i
+		v.Partitions = append(v.Partitions, v.Partitions[0])
+		v.Partitions[1].Name = "t-1"
+		checker.Observe(v)
+	}
+	if checker.Findings().Failed() {
+		t.Error(checker.Findings().Violations())
+	}
+}
+
 func TestPartitionsThatMayBeOfflineAreNotChecked(t *testing.T) {
 	checker := New(heal, checks.Timeouts{})
 	v := healthy(end)

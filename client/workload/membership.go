@@ -14,6 +14,8 @@ type Membership struct {
 	Reads      []client.GroupOffset
 	// Awaits are the partitions whose position has a later leader epoch than the metadata, see client.Consumer.AwaitsEpoch.
 	Awaits []client.TopicPartition
+	// Skipped are the partitions that it did not assign as group leader, see client.Member.Skipped.
+	Skipped []client.TopicPartition
 }
 
 // Membership implements Member. It is empty for a program without a group.
@@ -27,6 +29,7 @@ func (p *program) Membership() (m Membership) {
 		return m
 	}
 	_, m.Generation = w.m.Generation()
+	m.Skipped = w.m.Skipped()
 	for i := range w.parts {
 		at := client.GroupOffset{TopicPartition: w.parts[i].TopicPartition, Offset: -1}
 		if o, known := w.k.Position(at.Topic, at.Partition); known {

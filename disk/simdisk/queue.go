@@ -21,6 +21,9 @@ type queue struct {
 // that creates 1,000 partitions could not write its vote for many seconds.
 const groupCommit = 16
 
+// SyncsDirectory reports whether the sync of a directory is in progress or waits. New files wait for it.
+func (v *Volume) SyncsDirectory() bool { return v.names.dirSyncs > 0 }
+
 // Start starts an operation at the given time, which must not be in the past.
 func (v *Volume) Start(op *engine.DiskOp, at clock.Instant) {
 	op.Next = nil

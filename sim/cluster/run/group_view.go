@@ -48,6 +48,9 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),
 			})
 		}
+		for _, p := range is.Skipped {
+			m.Skipped = append(m.Skipped, plan.PartitionName(p.Topic, p.Partition))
+		}
 		name := "g" + strconv.Itoa(c.Group)
 		k := slices.IndexFunc(list, func(g liveness.Group) bool { return g.Name == name })
 		if k < 0 {

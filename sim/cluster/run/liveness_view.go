@@ -204,7 +204,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e.leo, ends[tp]), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, Producers: c.producers, Damaged: c.corruptAt,
-				Withheld: t.checkers.Withheld(name),
+				Withheld: t.checkers.Withheld(name), DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
 	}
@@ -221,6 +221,21 @@ func lag(p *image.Partition, leo int64, ends map[int32]int64) int64 {
 		}
 	}
 	return most
+}
+
+// diskBusy reports whether a broker with a replica outside the ISR waits for the sync of a directory.
+func (t *watch) diskBusy(p *image.Partition) bool {
+	for _, id := range p.Replicas {
+		if slices.Contains(p.ISR, id) || id < 1 || id > t.w.Plan.Brokers {
+			continue
+		}
+		for v := range t.w.Volumes(engine.NodeID(id)) {
+			if t.w.Volume(engine.NodeID(id), engine.VolumeID(v)).SyncsDirectory() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // stall returns how long a client may delay batches, see liveness.Producer.
