@@ -7,6 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	. "trial/checks/internal/histest"
+	"trial/clock"
 )
 
 var (
@@ -462,6 +463,8 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 			h.Sent(a, Zero, -1)
 			h.Dump()
 		}},
+		{name: "L10 allowed: acks=0 record after one for a partition that was not ready", events: func(h *H) { afterEarlyRecord(h, 0) }},
+		{name: "L10 acks=0 record long after one for a partition that was not ready", want: []string{"L10"}, events: func(h *H) { afterEarlyRecord(h, 3*clock.Second) }},
 		{name: "L10 allowed: acks=0 record lost after a network partition", fault: checks.Cut, events: func(h *H) {
 			h.Sent(a, Zero, -1)
 			h.Dump()
@@ -539,4 +542,17 @@ func overtaken(h *H, known, careful bool) {
 	h.Ack(q, first)
 	h.Ack(p, first+1)
 	h.Dump(append(log, At(c, 0), At(b, 0))...)
+}
+
+// afterEarlyRecord loses two acks=0 records. The first one is for a partition without a committed offset.
+func afterEarlyRecord(h *H, pause clock.Duration) {
+	h.Sent(b, All, 0)
+	h.Partition = 1
+	h.Sent(c, Zero, -1)
+	h.Later(pause)
+	h.Partition = 0
+	h.Sent(a, Zero, -1)
+	h.Dump(At(b, 0))
+	h.Partition = 1
+	h.Dump()
 }

@@ -183,12 +183,27 @@ func (c *checker) disturbed(p *part, o *op) bool {
 	return p.allowedBy(max(o.acked, 0), o) != nil
 }
 
+// followsEarlyRecord reports whether the connection of an acks=0 record may have been closed because of an
+// earlier request: the same producer has just lost a record for a partition whose leader may not have been ready.
+// The broker does not read the requests after that one (KafkaApis.handleProduceRequest).
+func (c *checker) followsEarlyRecord(o *op) bool {
+	events := c.in.History.Events
+	since := events[o.inv].At.Add(-c.in.Config.Timeouts.WithDefaults().Slack)
+	for i := range c.ops {
+		e := &c.ops[i]
+		if e.acks == 0 && e.floor < 0 && e.first < 0 && e.id.Instance() == o.id.Instance() && e.inv < o.comp && e.comp >= 0 && events[e.comp].At >= since {
+			return true
+		}
+	}
+	return false
+}
+
 // lostAcks0 handles a missing acks=0 record. Without faults and leader changes none may be missing. An
 // exception is the time until a client has observed a committed offset of the partition. Until then the
 // broker may not know yet that it is the leader, and closes the connection of an acks=0 request.
 func (c *checker) lostAcks0(p *part, pos int32) {
 	o := &c.ops[pos]
-	if c.faulty || c.changes(p) > 0 || o.floor < 0 {
+	if c.faulty || c.changes(p) > 0 || o.floor < 0 || c.followsEarlyRecord(o) {
 		c.add(tallyZero, p, o.acked, o)
 		return
 	}
