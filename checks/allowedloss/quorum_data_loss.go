@@ -263,11 +263,15 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 	}
 	var parts []tally
 	index := map[checks.Part]int{}
-	for i := range h.Events {
-		e := &h.Events[i]
+	for e := range h.All() {
+		if e.Kind == history.DumpEnd && e.Why == "" {
+			read[checks.Part{Topic: e.Topic, Partition: e.Partition}] = true
+		}
+	}
+	for e := range h.All() {
 		key := checks.Part{Topic: e.Topic, Partition: e.Partition}
 		switch {
-		case e.Kind == history.SendInvoked && e.Acks == -1:
+		case e.Kind == history.SendInvoked && e.Acks == -1 && !read[key]:
 			if _, found := index[key]; !found {
 				index[key] = len(parts)
 				parts = append(parts, tally{key: key})
@@ -277,8 +281,6 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 			if k, ours := sent[e.Op]; ours {
 				parts[k].acks = append(parts[k].acks, e.Offset)
 			}
-		case e.Kind == history.DumpEnd && e.Why == "":
-			read[key] = true
 		}
 	}
 	var gone, empty, stranded checks.Allowed
@@ -286,7 +288,7 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 		t := &parts[i]
 		p := b.Metadata.Partition(t.key)
 		switch {
-		case read[t.key] || len(t.acks) == 0:
+		case len(t.acks) == 0:
 		case p == nil && b.QuorumDataLoss != nil:
 			gone.Count += int64(len(t.acks))
 		case p != nil && p.Last().stranded():

@@ -185,8 +185,8 @@ func Check(in Input) *checks.Findings {
 		owned: map[int32][]int32{}, started: map[int32]int64{}, requests: map[int64]commitRequest{}, txns: map[int64]*pending{},
 	}
 	c.lossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.GroupTopic })
-	for i := range in.History.Events {
-		c.onEvent(&in.History.Events[i])
+	for e := range in.History.All() {
+		c.onEvent(e)
 	}
 	for i := range c.partitions {
 		s := &c.partitions[i]
@@ -276,7 +276,7 @@ func (c *checker) session(id int32) *session {
 
 // onDump stores the final reads.
 func (c *checker) onDump(e *history.Event) {
-	if e.Committed || e.Bad != "" || e.Offset < 0 || e.Offset > 16*int64(len(c.in.History.Events))+1<<20 {
+	if e.Committed || e.Bad != "" || e.Offset < 0 || e.Offset > 16*c.in.History.Len()+1<<20 {
 		return
 	}
 	d := &c.part(checks.Part{Topic: e.Topic, Partition: e.Partition}).logs[0]
@@ -315,8 +315,8 @@ func (c *checker) objects(s *groupPartition, offset int64) []string {
 }
 
 func (c *checker) event(seq int64) string {
-	if seq < 0 || seq >= int64(len(c.in.History.Events)) {
+	if seq < 0 || seq >= c.in.History.Len() {
 		return "never"
 	}
-	return partlog.Describe(&c.in.History.Events[seq])
+	return partlog.Describe(c.in.History.At(seq))
 }

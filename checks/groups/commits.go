@@ -108,17 +108,20 @@ func (c *checker) onCommitted(e *history.Event) {
 	}
 	c.r.g5.Evaluated++
 	c.r.g6.Evaluated++
+	if a.newer < 0 && a.fenced < 0 && a.owned {
+		return
+	}
 	switch events := []string{c.event(a.newer), c.event(a.seq), c.event(e.Seq)}; {
 	case a.newer >= 0:
 		c.r.g5.FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
 			"group %d accepted offset %d of %s from client %d in generation %d, but the partition already had an owner in generation %d",
-			s.group, a.offset, c.part(s.part).name, e.Client, c.in.History.Events[a.seq].Generation, c.in.History.Events[a.newer].Generation)
+			s.group, a.offset, c.part(s.part).name, e.Client, c.in.History.At(a.seq).Generation, c.in.History.At(a.newer).Generation)
 	case a.fenced >= 0:
 		events[0] = c.event(a.fenced)
 		c.r.g5.FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
 			"group %d accepted offset %d of %s from client %d, but another process had already joined with its group.instance.id",
 			s.group, a.offset, c.part(s.part).name, e.Client)
-	case !a.owned:
+	default:
 		c.r.g6.FailWith(e.Seq, e.At, c.objects(s, a.offset), events[1:],
 			"client %d committed offset %d of %s for group %d, but it did not own the partition", e.Client, a.offset, c.part(s.part).name, s.group)
 	}
@@ -128,7 +131,7 @@ func (c *checker) onCommitted(e *history.Event) {
 func (c *checker) store(s *groupPartition, seq int64) {
 	if !c.removed(s.part.Topic) {
 		g := c.group(s.group)
-		g.stored, g.latest = true, max(g.latest, c.in.History.Events[seq].At)
+		g.stored, g.latest = true, max(g.latest, c.in.History.At(seq).At)
 	}
 }
 
@@ -254,7 +257,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	}
 	if last < 0 {
 		if r.final && r.offset >= 0 && !c.explainedByUnknown(s, r) {
-			e := &c.in.History.Events[r.to]
+			e := c.in.History.At(r.to)
 			c.r.g6.FailWith(e.Seq, e.At, c.objects(s, r.offset), []string{c.event(e.Seq)},
 				"group %d has committed offset %d of %s at the end, but no client committed it", s.group, r.offset, c.part(s.part).name)
 		}
@@ -267,9 +270,9 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	if r.none && done.unsettled {
 		return
 	}
-	e := &c.in.History.Events[r.to]
+	e := c.in.History.At(r.to)
 	events := []string{c.event(done.inv), c.event(done.comp), c.event(r.from), c.event(r.to)}
-	age := e.At.Sub(c.in.History.Events[done.inv].At)
+	age := e.At.Sub(c.in.History.At(done.inv).At)
 	if !r.none && !r.final && age >= c.kept(s.group) {
 		return // the offset may have expired, so auto.offset.reset applies
 	}

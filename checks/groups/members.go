@@ -133,7 +133,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 // knownAt returns the newest generation that a member had received at the given time.
 func (c *checker) knownAt(g *group, at clock.Instant) int32 {
 	for i := len(g.generations) - 1; i >= 0; i-- {
-		if c.in.History.Events[g.generations[i].seq].At <= at {
+		if c.in.History.At(g.generations[i].seq).At <= at {
 			return g.generations[i].generation
 		}
 	}

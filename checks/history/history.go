@@ -5,6 +5,7 @@
 //
 //   - Seq has no gaps. Checkers order events by Seq, because two events may have the same virtual time
 //   - ids are dense integers; topics are identified by topic id, never by name
+//   - packing changes no event (Spill)
 //   - a history has values only, no references to the simulation
 //
 // Not here: rules (the other packages below checks).
@@ -115,7 +116,7 @@ const WhyUnsettled = "unsettled"
 const Misplaced = "the record was meant for another topic"
 
 // Event is one entry of a history. A field that the kind does not set is zero. The order of the fields
-// keeps it small: a run has tens of thousands.
+// keeps it small: a run has tens of thousands. A new field needs a place in packer.words.
 type Event struct {
 	Seq         int64
 	At          clock.Instant
@@ -175,6 +176,7 @@ type Event struct {
 
 // History is the list of events. The zero History is ready to use.
 type History struct {
+	// Events are all events, or after Spill the latest ones.
 	Events []Event
 	// Seen, if not nil, is called with a copy of every added event.
 	Seen func(Event)
@@ -182,13 +184,19 @@ type History struct {
 	ops      int64
 	sessions int32
 	txns     int64
-	kinds    uint64  // bit set of the kinds that were added
-	again    []int32 // the Delivered events that DeliveredAgain events repeat
+	kinds    uint64 // bit set of the kinds that were added
+	repeats  repeats
+	first    int64        // Seq of Events[0]
+	old      *oldEvents   // nil: no events are packed
+	edit     func(*Event) // see Edited; it was already applied to Events
 }
 
 // Add appends e, sets its Seq and returns it.
 func (h *History) Add(e Event) int64 {
-	e.Seq = int64(len(h.Events))
+	e.Seq = h.Len()
+	if h.old != nil && len(h.Events) >= h.old.keep {
+		h.packOld()
+	}
 	if n := len(h.Events); n == cap(h.Events) {
 		h.Events = slices.Grow(h.Events, growth(n)) // append alone would copy the large events about four times as often
 	}
@@ -212,7 +220,7 @@ func growth(n int) int {
 const longHistory = 1 << 18 // 48 MB
 
 // Len is the Seq of the next event.
-func (h *History) Len() int64 { return int64(len(h.Events)) }
+func (h *History) Len() int64 { return h.first + int64(len(h.Events)) }
 
 // Has reports whether an event of the kind was added.
 func (h *History) Has(k Kind) bool { return h.kinds&(1<<k) != 0 }

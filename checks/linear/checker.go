@@ -20,24 +20,24 @@ func (m *Partitions) Check() *checks.Findings {
 
 func (m *Partitions) check(p *part, rule *checks.Rule) {
 	size := int64(0)
-	for _, n := range p.sends {
-		size = max(size, m.sends[n].pos+1)
+	for _, n := range p.sends.All() {
+		size = max(size, m.sends.At(*n).pos+1)
 	}
 	for _, l := range p.lists {
 		size = max(size, l.value+1)
 	}
-	for _, d := range p.deliveries {
+	for _, d := range p.deliveries.All() {
 		size = max(size, d.pos+1)
 	}
-	if size > int64(len(m.events))*16+1<<20 {
+	if size > m.events.Len()*16+1<<20 {
 		return // an impossible offset: partlog reports it
 	}
-	appends, lists := m.sort(p, size)
-	m.scan(p, appends, lists, rule)
-	for _, d := range p.deliveries {
+	m.sort(p, size)
+	m.scan(p, rule)
+	for _, d := range p.deliveries.All() {
 		rule.Evaluated++
-		if s := &m.sends[d.send]; d.seq < s.inv {
-			rule.FailWith(d.seq, m.events[d.seq].At, m.object(p, d.pos), []string{m.event(d.seq), m.event(s.inv)},
+		if s := m.sends.At(d.send); d.seq < s.inv {
+			rule.FailWith(d.seq, m.events.At(d.seq).At, m.object(p, d.pos), []string{m.event(d.seq), m.event(s.inv)},
 				"the record in %s at offset %d was delivered before it was sent", m.in.Name(p.key), d.pos)
 		}
 	}
@@ -50,56 +50,61 @@ type position struct {
 	byList int64 // the same for the comparison with offset queries
 }
 
-func (m *Partitions) sort(p *part, size int64) (appends, lists []position) {
-	appends, lists = make([]position, size), make([]position, size)
-	for i := range appends {
-		appends[i] = position{-1, inf, inf}
-		lists[i] = appends[i]
+// positions are the operations at one position.
+type positions struct{ appends, lists position }
+
+// sort fills m.positions.
+func (m *Partitions) sort(p *part, size int64) {
+	m.positions.Truncate(0)
+	for range size {
+		m.pool.Trim()
+		m.positions.Append(positions{position{-1, inf, inf}, position{-1, inf, inf}})
 	}
-	for _, n := range p.sends {
-		s := &m.sends[n]
+	for _, n := range p.sends.All() {
+		s := m.sends.At(*n)
 		if s.pos < 0 {
 			continue
 		}
-		a := &appends[s.pos]
+		a := &m.positions.At(s.pos).appends
 		a.inv = max(a.inv, s.inv)
 		a.comp = min(a.comp, s.comp)
 		a.byList = min(a.byList, s.compByList)
 	}
-	for _, d := range p.deliveries {
-		if p.inFinalLog(&d) {
-			a := &appends[d.pos] // at this time the log contained the record and all records below it
+	for _, d := range p.deliveries.All() {
+		if p.inFinalLog(d) {
+			a := &m.positions.At(d.pos).appends // at this time the log contained the record and all records below it
 			a.comp = min(a.comp, d.seq)
 		}
 	}
 	for _, l := range p.lists {
-		a := &lists[l.value]
+		m.pool.Trim()
+		a := &m.positions.At(l.value).lists
 		a.inv = max(a.inv, l.inv)
 		a.comp = min(a.comp, l.comp)
 	}
-	return appends, lists
 }
 
 // inFinalLog reports whether the delivered copy of a record is in the final log. An unclean election may
 // have removed that copy, while a resent copy got the same offset by chance. The leader epoch
 // distinguishes the two copies.
 func (p *part) inFinalLog(d *delivery) bool {
-	return d.pos < int64(len(p.committed)) && p.committed[d.pos] == d.send && (d.epoch < 0 || p.epochs[d.pos] < 0 || p.epochs[d.pos] == d.epoch)
+	x := p.committed.Get(d.pos)
+	return x.send == d.send && (d.epoch < 0 || x.epoch < 0 || x.epoch == d.epoch)
 }
 
-func (m *Partitions) scan(p *part, appends, lists []position, rule *checks.Rule) {
+func (m *Partitions) scan(p *part, rule *checks.Rule) {
 	lateAppend, lateList := int64(-1), int64(-1)
 	fail := func(comp, inv, pos int64) {
-		rule.FailWith(comp, m.events[comp].At, m.object(p, pos), []string{m.event(comp), m.event(inv)},
+		rule.FailWith(comp, m.events.At(comp).At, m.object(p, pos), []string{m.event(comp), m.event(inv)},
 			"an operation at offset %d of %s completed (event %d) before an operation at a lower offset was invoked (event %d)",
 			pos, m.in.Name(p.key), comp, inv)
 	}
-	for o := range appends {
-		l, a := &lists[o], &appends[o]
+	for o, x := range m.positions.All() {
+		l, a := &x.lists, &x.appends
 		if l.inv >= 0 {
 			rule.Evaluated++
 			if late := max(lateAppend, lateList); l.comp <= late {
-				fail(l.comp, late, int64(o))
+				fail(l.comp, late, o)
 			}
 			lateList = max(lateList, l.inv)
 		}
@@ -109,9 +114,9 @@ func (m *Partitions) scan(p *part, appends, lists []position, rule *checks.Rule)
 		rule.Evaluated++
 		switch {
 		case a.comp <= lateAppend:
-			fail(a.comp, lateAppend, int64(o))
+			fail(a.comp, lateAppend, o)
 		case a.byList <= lateList:
-			fail(a.byList, lateList, int64(o))
+			fail(a.byList, lateList, o)
 		}
 		lateAppend = max(lateAppend, a.inv)
 	}
@@ -121,4 +126,4 @@ func (m *Partitions) object(p *part, o int64) []string {
 	return []string{fmt.Sprintf("%s@%d", m.in.Name(p.key), o)}
 }
 
-func (m *Partitions) event(seq int64) string { return partlog.Describe(&m.events[seq]) }
+func (m *Partitions) event(seq int64) string { return partlog.Describe(m.events.At(seq)) }

@@ -24,6 +24,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/disk/spill"
 )
 
 // Input is the input of both checks.
@@ -67,48 +68,59 @@ type delivery struct {
 	epoch int32 // leader epoch of the record
 }
 
+// entry is one offset of the committed log.
+type entry struct {
+	send  int32 // 0 for a gap
+	epoch int32 // -1 unknown
+}
+
 type part struct {
 	key        checks.Part
 	ends       []checks.EraEnd
-	sends      []int32
+	sends      spill.Table[int, int32]
 	lists      []list
-	deliveries []delivery
-	committed  []int32 // final read: send at each offset, 0 for a gap
-	epochs     []int32
-	cur        []int32
-	curEpochs  []int32
+	deliveries spill.Table[int, delivery]
+	committed  spill.Table[int64, entry] // final read, by offset
+	cur        spill.Table[int64, entry] // final read in progress
 	end        int64
 	dumped     bool
 }
 
 // Partitions is a history, grouped by partition. Both checks use it.
 type Partitions struct {
-	in      Input
-	index   map[checks.Part]int32
-	last    int32
-	parts   []part
-	sends   []send // index 0 is unused
-	opOf    []int32
-	byID    [][]int32
-	events  []history.Event
-	queries map[int64]list
-	stale   int64 // number of ignored responses to offset queries
-	scratch scratch
+	in        Input
+	index     map[checks.Part]int32
+	last      int32
+	parts     []part
+	pool      *spill.Pool
+	sends     spill.Table[int32, send] // index 0 is unused
+	opOf      spill.Table[int64, int32]
+	byID      []spill.Table[int64, int32]
+	events    *history.History
+	queries   map[int64]list
+	stale     int64 // number of ignored responses to offset queries
+	scratch   scratch
+	positions spill.Table[int64, positions] // of the partition that is being checked
 }
 
 // Read reads a history.
 func Read(in Input) *Partitions {
-	m := &Partitions{in: in, index: map[checks.Part]int32{}, last: -1, events: in.History.Events, queries: map[int64]list{}}
+	m := &Partitions{in: in, index: map[checks.Part]int32{}, last: -1, events: in.History, queries: map[int64]list{}}
 	if in.Name == nil {
 		m.in.Name = func(p checks.Part) string { return fmt.Sprintf("%x-%d", p.Topic[:4], p.Partition) }
 	}
-	m.sends = make([]send, 1, 1+len(m.events)/4)
+	m.pool = history.FileOf(in.History).NewPool()
+	m.sends.Use(m.pool)
+	m.opOf.Use(m.pool)
+	m.positions.Use(m.pool)
+	m.sends.Append(send{})
 	for _, e := range in.Ends {
 		p := &m.parts[m.part(e.Topic, e.Partition)]
 		p.ends = append(p.ends, e)
 	}
-	for i := range m.events {
-		m.on(&m.events[i])
+	for e := range m.events.All() {
+		m.pool.Trim()
+		m.on(e)
 	}
 	for i := range m.parts {
 		m.place(&m.parts[i])
@@ -128,7 +140,11 @@ func (m *Partitions) part(topic history.TopicID, partition int32) int32 {
 	if !found {
 		i = int32(len(m.parts))
 		m.index[key] = i
-		m.parts = append(m.parts, part{key: key})
+		p := part{key: key}
+		p.sends.Use(m.pool)
+		p.deliveries.Use(m.pool)
+		p.cur.Use(m.pool)
+		m.parts = append(m.parts, p)
 	}
 	m.last = i
 	return i
@@ -138,27 +154,27 @@ func (m *Partitions) on(e *history.Event) {
 	switch e.Kind {
 	case history.SendInvoked:
 		pi := m.part(e.Topic, e.Partition)
-		n := int32(len(m.sends))
-		m.sends = append(m.sends, send{part: pi, inv: e.Seq, comp: inf, compByList: inf, pos: -1, acked: -1, idem: e.Idempotent, all: e.Acks == -1})
-		m.parts[pi].sends = append(m.parts[pi].sends, n)
-		m.opOf = put(m.opOf, e.Op, n)
+		n := m.sends.Len()
+		m.sends.Append(send{part: pi, inv: e.Seq, comp: inf, compByList: inf, pos: -1, acked: -1, idem: e.Idempotent, all: e.Acks == -1})
+		m.parts[pi].sends.Append(n)
+		m.opOf.Put(e.Op, n)
 		in := int(e.Record.Instance())
 		for len(m.byID) <= in {
-			m.byID = append(m.byID, nil)
+			m.byID = append(m.byID, spill.In[int64, int32](m.pool))
 		}
-		if c := e.Record.Counter(); c <= uint64(len(m.events)) {
-			m.byID[in] = put(m.byID[in], int64(c), n)
+		if c := e.Record.Counter(); c <= uint64(m.events.Len()) {
+			m.byID[in].Put(int64(c), n)
 		}
 	case history.SendAttempt:
-		if e.Op >= 0 && e.Op < int64(len(m.opOf)) {
-			m.sends[m.opOf[e.Op]].attempts++
+		if e.Op >= 0 && e.Op < m.opOf.Len() {
+			m.sends.At(*m.opOf.At(e.Op)).attempts++
 		}
 	case history.SendDone:
 		m.onDone(e)
 	case history.Delivered:
 		if s := m.find(e); s != 0 {
 			p := &m.parts[m.last]
-			p.deliveries = append(p.deliveries, delivery{e.Seq, e.Offset, s, e.LeaderEpoch})
+			p.deliveries.Append(delivery{e.Seq, e.Offset, s, e.LeaderEpoch})
 		}
 	case history.ListInvoked:
 		if e.Query == -1 && !e.Committed {
@@ -175,18 +191,18 @@ func (m *Partitions) on(e *history.Event) {
 	case history.DumpEnd:
 		if p := &m.parts[m.part(e.Topic, e.Partition)]; !e.Committed {
 			if e.Why == "" {
-				p.committed, p.epochs, p.end, p.dumped = p.cur, p.curEpochs, e.Offset, true
+				p.committed, p.end, p.dumped = p.cur, e.Offset, true
 			}
-			p.cur, p.curEpochs = nil, nil
+			p.cur.Reset()
 		}
 	}
 }
 
 func (m *Partitions) onDone(e *history.Event) {
-	if e.Op < 0 || e.Op >= int64(len(m.opOf)) || m.opOf[e.Op] == 0 || e.Outcome != history.OK {
+	if e.Op < 0 || e.Op >= m.opOf.Len() || *m.opOf.At(e.Op) == 0 || e.Outcome != history.OK {
 		return
 	}
-	s := &m.sends[m.opOf[e.Op]]
+	s := m.sends.At(*m.opOf.At(e.Op))
 	if !s.all || e.Offset < 0 {
 		return
 	}
@@ -199,11 +215,11 @@ func (m *Partitions) onDone(e *history.Event) {
 // find returns the send of an intact record that was read from its own partition, else 0.
 func (m *Partitions) find(e *history.Event) int32 {
 	pi := m.part(e.Topic, e.Partition)
-	in, c := int(e.Record.Instance()), e.Record.Counter()
-	if e.Bad != "" || e.Offset < 0 || in >= len(m.byID) || c >= uint64(len(m.byID[in])) {
+	in := int(e.Record.Instance())
+	if e.Bad != "" || e.Offset < 0 || in >= len(m.byID) {
 		return 0
 	}
-	if s := m.byID[in][c]; s != 0 && m.sends[s].part == pi {
+	if s := m.byID[in].Get(int64(e.Record.Counter())); s != 0 && m.sends.At(s).part == pi {
 		return s
 	}
 	return 0
@@ -212,42 +228,29 @@ func (m *Partitions) find(e *history.Event) int32 {
 func (m *Partitions) onDumped(e *history.Event) {
 	s := m.find(e)
 	p := &m.parts[m.last]
-	if s == 0 || e.Committed || e.Offset < int64(len(p.cur)) || e.Offset > int64(len(m.events))*16+1<<20 {
+	if s == 0 || e.Committed || e.Offset < p.cur.Len() || e.Offset > m.events.Len()*16+1<<20 {
 		return
 	}
-	for int64(len(p.cur)) < e.Offset {
-		p.cur, p.curEpochs = append(p.cur, 0), append(p.curEpochs, -1)
-	}
-	p.cur, p.curEpochs = append(p.cur, s), append(p.curEpochs, e.LeaderEpoch)
-}
-
-func put(s []int32, i int64, v int32) []int32 {
-	if i < 0 {
-		return s
-	}
-	for int64(len(s)) <= i {
-		s = append(s, 0)
-	}
-	s[i] = v
-	return s
+	p.cur.Extend(e.Offset, entry{0, -1})
+	p.cur.Append(entry{s, e.LeaderEpoch})
 }
 
 // place sets the position of every send: the acknowledged offset if it limits the order, else the first
 // offset in the committed log. A record that an era end removed has no position.
 func (m *Partitions) place(p *part) {
 	m.addDeleted(p)
-	for o, s := range p.committed {
-		if s != 0 && m.sends[s].pos < 0 {
-			m.sends[s].pos = int64(o)
+	for o, x := range p.committed.All() {
+		if x.send != 0 && m.sends.At(x.send).pos < 0 {
+			m.sends.At(x.send).pos = o
 		}
 	}
-	for _, n := range p.sends {
-		s := &m.sends[n]
+	for _, n := range p.sends.All() {
+		s := m.sends.At(*n)
 		if s.comp == inf {
 			continue
 		}
 		at := s.acked
-		if at < int64(len(p.committed)) && p.committed[at] == n {
+		if p.committed.Get(at).send == *n {
 			s.pos = at
 			continue
 		}
@@ -271,36 +274,37 @@ func (m *Partitions) addDeleted(p *part) {
 		return
 	}
 	first := p.end
-	for o, s := range p.committed {
-		if s != 0 {
-			first = int64(o)
+	for o, x := range p.committed.All() {
+		if x.send != 0 {
+			first = o
 			break
 		}
 	}
 	if m.in.Compacted != nil && m.in.Compacted(p.key) {
 		first = p.end
 	}
-	for int64(len(p.committed)) < min(p.end, int64(len(m.events))*16+1<<20) { // the last records may be missing, too
-		p.committed, p.epochs = append(p.committed, 0), append(p.epochs, -1)
+	p.committed.Extend(min(p.end, m.events.Len()*16+1<<20), entry{0, -1}) // the last records may be missing, too
+	if first <= 0 {
+		return
 	}
 	single := p.singleEpoch()
 	put := func(o int64, n, epoch int32) {
-		if o < 0 || o >= min(first, int64(len(p.committed))) || m.removed(p, o) {
+		if o < 0 || o >= min(first, p.committed.Len()) || m.removed(p, o) {
 			return
 		}
-		if p.committed[o] == 0 {
-			p.committed[o], p.epochs[o] = n, epoch
+		if x := p.committed.At(o); x.send == 0 {
+			*x = entry{n, epoch}
 			if epoch < 0 && !single {
-				m.sends[n].compByList = inf // responses of older leaders cannot be recognised
+				m.sends.At(n).compByList = inf // responses of older leaders cannot be recognised
 			}
 		}
 	}
-	for _, d := range p.deliveries {
+	for _, d := range p.deliveries.All() {
 		put(d.pos, d.send, d.epoch)
 	}
-	for _, n := range p.sends {
-		if s := &m.sends[n]; s.comp != inf {
-			put(s.acked, n, -1)
+	for _, n := range p.sends.All() {
+		if s := m.sends.At(*n); s.comp != inf {
+			put(s.acked, *n, -1)
 		}
 	}
 }

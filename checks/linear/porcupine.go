@@ -191,9 +191,9 @@ func (m *Partitions) operations(p *part, d dense, queries bool) []timed {
 		}
 		slices.SortStableFunc(others, func(a, b timed) int { return cmp.Compare(a.call, b.call) })
 	} else {
-		for _, v := range p.deliveries {
+		for _, v := range p.deliveries.All() {
 			// Only the first copy of a record has an index.
-			if p.inFinalLog(&v) && m.sends[v.send].pos == v.pos {
+			if p.inFinalLog(v) && m.sends.At(v.send).pos == v.pos {
 				others = append(others, timed{step{deliver, d.of(v.pos)}, v.seq, v.seq})
 			}
 		}
@@ -255,7 +255,8 @@ func (m *Partitions) produces(ops []timed, d dense, others []timed) []timed {
 	}
 	ops = slices.Grow(ops, len(d.order))[:len(d.order)]
 	for i := len(ops) - 1; i >= 0; i-- {
-		s := &m.sends[d.order[i]]
+		m.pool.Trim()
+		s := m.sends.At(d.order[i])
 		comp := s.compByList
 		if comp == inf && bound[i+1] > s.inv {
 			comp = bound[i+1]
@@ -273,10 +274,10 @@ type dense struct {
 }
 
 func newDense(m *Partitions, p *part) dense {
-	d := dense{below: make([]int64, len(p.committed)+1)}
-	for o, s := range p.committed {
+	d := dense{below: make([]int64, p.committed.Len()+1)}
+	for o, x := range p.committed.All() {
 		d.below[o+1] = d.below[o]
-		if s != 0 && m.sends[s].pos == int64(o) {
+		if s := x.send; s != 0 && m.sends.At(s).pos == o {
 			d.below[o+1]++
 			d.order = append(d.order, s)
 		}
@@ -286,7 +287,7 @@ func newDense(m *Partitions, p *part) dense {
 
 // oneSlice reports whether the operations of a partition certainly form one slice.
 func (d dense) oneSlice(p *part, queries bool, maxOps int) bool {
-	others := len(p.deliveries)
+	others := p.deliveries.Len()
 	if queries {
 		others = len(p.lists)
 	}
@@ -387,7 +388,7 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 				first = min(first, w.event(&o))
 			}
 		}
-		rule.FailWith(first, m.events[first].At, []string{m.in.Name(p.key)}, []string{m.event(first)},
+		rule.FailWith(first, m.events.At(first).At, []string{m.in.Name(p.key)}, []string{m.event(first)},
 			"no order of %d operations of %s, from event %d on, agrees with real time and with their offsets: the search could order only the first %d records of the final log",
 			len(w.ops), m.in.Name(p.key), first, max(reached, w.start))
 	}

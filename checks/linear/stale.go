@@ -28,8 +28,9 @@ func (m *Partitions) dropStale() {
 			partitions[l.inv], partitions[l.comp] = int32(i), int32(i)
 		}
 	}
-	for i := range m.events {
-		m.observeEpochs(&m.events[i], highest, at, partitions, responses)
+	for e := range m.events.All() {
+		m.pool.Trim()
+		m.observeEpochs(e, highest, at, partitions, responses)
 	}
 	for i := range m.parts {
 		p := &m.parts[i]
@@ -49,10 +50,10 @@ func (m *Partitions) dropStale() {
 func (m *Partitions) observeEpochs(e *history.Event, highest []int32, at, partitions, responses map[int64]int32) {
 	switch e.Kind {
 	case history.SendDone:
-		if e.Op < 0 || e.Op >= int64(len(m.opOf)) {
+		if e.Op < 0 || e.Op >= m.opOf.Len() {
 			return
 		}
-		if s := &m.sends[m.opOf[e.Op]]; s.compByList == e.Seq {
+		if s := m.sends.At(*m.opOf.At(e.Op)); s.compByList == e.Seq {
 			highest[s.part] = max(highest[s.part], m.parts[s.part].epochAt(s.pos))
 		}
 	case history.Delivered:
@@ -73,21 +74,21 @@ func (m *Partitions) observeEpochs(e *history.Event, highest []int32, at, partit
 }
 
 func (p *part) epochAt(o int64) int32 {
-	if o < 0 || o >= int64(len(p.epochs)) {
+	if o < 0 || o >= p.committed.Len() {
 		return -1
 	}
-	return p.epochs[o]
+	return p.committed.At(o).epoch
 }
 
 // singleEpoch reports whether all known records and responses of the partition have the same leader
 // epoch. Then a response without epoch can be compared, too.
 func (p *part) singleEpoch() bool {
 	first := int32(-1)
-	for _, e := range p.epochs {
-		if e >= 0 && first >= 0 && e != first {
+	for _, x := range p.committed.All() {
+		if x.epoch >= 0 && first >= 0 && x.epoch != first {
 			return false
 		}
-		first = max(first, e)
+		first = max(first, x.epoch)
 	}
 	for _, l := range p.lists {
 		if l.epoch >= 0 && first >= 0 && l.epoch != first {

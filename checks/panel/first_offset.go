@@ -13,7 +13,7 @@ import (
 // Partitions that were created during the run begin at offset 0, and so do logs after the loss of all disks.
 type fromFirst struct {
 	first  int64
-	events []history.Event // with the real offsets
+	events *history.History // with the real offsets
 }
 
 // high reports whether an offset counts from 0 in a log that begins at f.first. All offsets of a run are near
@@ -29,7 +29,7 @@ func (f fromFirst) offset(o int64) int64 {
 
 // back is the inverse of offset, for an offset that the event seq shows.
 func (f fromFirst) back(o, seq int64) int64 {
-	if f.high(f.events[seq].Offset) {
+	if f.high(f.events.At(seq).Offset) {
 		return o + f.first
 	}
 	return o
@@ -39,18 +39,15 @@ func (f fromFirst) history(h *history.History) *history.History {
 	if f.first == 0 {
 		return h
 	}
-	out := *h
-	out.Events = slices.Clone(h.Events)
-	for i := range out.Events {
-		switch e := &out.Events[i]; e.Kind {
+	return h.Edited(func(e *history.Event) {
+		switch e.Kind {
 		case history.SendAttempt, history.TxnReady: // their Offset is another number
 		case history.Fetched:
 			e.Offset, e.Query = f.offset(e.Offset), f.offset(e.Query) // Query is the high watermark
 		default:
 			e.Offset = f.offset(e.Offset)
 		}
-	}
-	return &out
+	})
 }
 
 func (f fromFirst) ranges(list []checks.Range) []checks.Range {
@@ -76,10 +73,10 @@ func (f fromFirst) ends(list []checks.EraEnd) []checks.EraEnd {
 func (f fromFirst) explain(list []checks.Violation) {
 	for i := range list {
 		v := &list[i]
-		if f.first == 0 || v.Seq < 0 || v.Seq >= int64(len(f.events)) || v.Offset < 0 {
+		if f.first == 0 || v.Seq < 0 || v.Seq >= f.events.Len() || v.Offset < 0 {
 			continue
 		}
-		switch e := &f.events[v.Seq]; e.Kind {
+		switch e := f.events.At(v.Seq); e.Kind {
 		case history.SendInvoked, history.SendAttempt, history.TxnReady: // do not show the offset
 		default:
 			if !f.high(e.Offset) {

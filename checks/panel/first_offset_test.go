@@ -51,7 +51,7 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 					t.Errorf("the violation is at offset %d, which t-0 does not have", v.Offset)
 				}
 			}
-			converted := fromFirst{first, s.h.Events}.history(&s.h.History)
+			converted := fromFirst{first, &s.h.History}.history(&s.h.History)
 			var deleted []int64
 			for _, e := range converted.Events {
 				if e.Kind == history.DeleteInvoked {

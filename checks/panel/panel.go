@@ -184,7 +184,7 @@ func (p *Panel) End(e End) *Report {
 	losses.Names = p.invariants.Topics()
 	ends := losses.Ends()
 	e.History = txns.WithoutUnreliableAcks(e.History, losses.Name, ends)
-	seen, first, removals := e, fromFirst{p.cfg.FirstOffset, e.History.Events}, p.removals
+	seen, first, removals := e, fromFirst{p.cfg.FirstOffset, e.History}, p.removals
 	if first.first > 0 {
 		removals = nil // computed from the offsets that count from the first one
 	}
@@ -243,10 +243,10 @@ func (p *Panel) End(e End) *Report {
 
 // observer adds to a violation the client, the record and the group of the event that showed it.
 func observer(v *checks.Violation, h *history.History) {
-	if v.Seq < 0 || v.Seq >= int64(len(h.Events)) {
+	if v.Seq < 0 || v.Seq >= h.Len() {
 		return
 	}
-	e := &h.Events[v.Seq]
+	e := h.At(v.Seq)
 	v.Client, v.Record = e.Client, e.Record
 	if e.Group > 0 {
 		v.Group = fmt.Sprintf("g%d", e.Group)
@@ -255,7 +255,7 @@ func observer(v *checks.Violation, h *history.History) {
 		return // their Op is no operation
 	}
 	for i := v.Seq; i >= 0 && e.Op > 0 && v.Record == 0; i-- { // the completion of a send does not have the record
-		if s := &h.Events[i]; s.Op == e.Op {
+		if s := h.At(i); s.Op == e.Op {
 			v.Record = s.Record
 		}
 	}

@@ -28,8 +28,8 @@ func replaced(h *history.History, b *allowedloss.Losses, key checks.Part, intern
 
 func lastOffsets(h *history.History, part checks.Part) map[uint64]int64 {
 	keys, last := map[int64]uint64{}, map[uint64]int64{}
-	for i := range h.Events {
-		switch e := &h.Events[i]; e.Kind {
+	for e := range h.All() {
+		switch e.Kind {
 		case history.SendInvoked:
 			if e.Topic == part.Topic && e.Partition == part.Partition {
 				keys[e.Op] = e.Key

@@ -22,6 +22,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/removal"
 	"trial/clock"
+	"trial/disk/spill"
 )
 
 // Input is the input of Check.
@@ -87,6 +88,10 @@ const (
 // op is one produced record. Unknown offsets are -1.
 type op struct {
 	id        history.RecordID
+	at        clock.Instant // of the invocation
+	since     clock.Instant // when it was sent, as far as retention and compaction are concerned
+	key       uint64
+	txn       int64
 	ms        int64 // timestamp; 0 unknown
 	label     history.Label
 	inv, comp int64 // comp is -1 while the operation is open
@@ -101,6 +106,7 @@ type op struct {
 	acks      int8
 	class     class
 	idem      bool
+	tombstone bool
 	// renumbered: resent with a new producer epoch while the outcome of an earlier attempt was unknown.
 	// The broker cannot detect a duplicate then (case H).
 	renumbered bool
@@ -152,12 +158,12 @@ type part struct {
 	name      string
 	topic     checks.Topic
 	replaces  bool // an earlier topic had the same name
-	slots     []slot
+	slots     spill.Table[int64, slot]
 	maxAcked  int64 // highest offset known to be committed: by acks=all acknowledgements, deliveries and offset queries
 	ends      []end
-	cur       []dumped // final read in progress
+	cur       spill.Table[int64, dumped] // final read in progress
 	curSeq    int64
-	dump      []dumped
+	dump      spill.Table[int64, dumped]
 	dumpSeq   int64
 	dumpEnd   int64
 	hasDump   bool
@@ -170,7 +176,7 @@ type part struct {
 	earliest  []epochMax
 	byEpoch   []epochMax // second pass: highest acknowledged offset, by the leader epoch of its batch
 	weakMax   int64      // second pass: highest acks=1 offset that was acknowledged and is in the final log
-	gaps      []gap
+	gaps      spill.Table[int, gap]
 	mustExist []mustExist        // delivered records at whose offset another record was seen later, or whose era ended
 	keys      map[uint64][]int32 // of a compacted topic: positions in ops by key
 }
@@ -189,15 +195,16 @@ type checker struct {
 	parts    []part
 	index    map[checks.Part]int32
 	last     int32
-	ops      []op      // index 0 is unused
-	opOf     []int32   // history op -> position in ops
-	byID     [][]int32 // instance, counter -> position in ops
+	pool     *spill.Pool
+	ops      spill.Table[int32, op]      // index 0 is unused
+	opOf     spill.Table[int64, int32]   // history op -> position in ops
+	byID     []spill.Table[int64, int32] // instance, counter -> position in ops
 	sessions []session
 	queries  map[int64]*query
-	fetches  []query           // those of Fetched events
-	again    map[int32][]int64 // position in ops -> further offsets at which the record was seen
-	started  map[int32]int64   // event of the last start of each client
-	commits  map[int64]int64   // transactions with an acknowledged commit -> event of the acknowledgement
+	fetches  spill.Table[int, fetched] // in the order of their requests
+	again    map[int32][]int64         // position in ops -> further offsets at which the record was seen
+	started  map[int32]int64           // event of the last start of each client
+	commits  map[int64]int64           // transactions with an acknowledged commit -> event of the acknowledgement
 	faulty   bool
 	seq      int64
 	ev       *history.Event
@@ -225,12 +232,16 @@ func Check(in Input) *Result {
 		in: in, res: res, index: map[checks.Part]int32{}, last: -1, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
 		r: rules{f.Rule("L1"), f.Rule("L2"), f.Rule("L3"), f.Rule("L4"), f.Rule("L5"), f.Rule("L6"), f.Rule("L7"),
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
-		ops:   make([]op, 1, 1+len(in.History.Events)/4),
-		limit: int64(len(in.History.Events))*16 + 1<<20,
+		pool:  history.FileOf(in.History).NewPool(),
+		limit: in.History.Len()*16 + 1<<20,
 	}
+	c.ops.Use(c.pool)
+	c.opOf.Use(c.pool)
+	c.fetches.Use(c.pool)
+	c.ops.Append(op{})
 	for _, e := range in.Ends {
 		p := &c.parts[c.part(e.Topic, e.Partition)]
-		p.ends = append(p.ends, end{EraEnd: e, seen: int64(len(in.History.Events)) + 1})
+		p.ends = append(p.ends, end{EraEnd: e, seen: in.History.Len() + 1})
 	}
 	for i := range in.Faults {
 		if k := in.Faults[i].Kind; k != checks.HealAll && k != checks.Restart {
@@ -238,8 +249,8 @@ func Check(in Input) *Result {
 		}
 	}
 	c.findEnds()
-	for i := range in.History.Events {
-		c.onEvent(&in.History.Events[i])
+	for e := range in.History.All() {
+		c.onEvent(e)
 	}
 	c.finish()
 	return res
@@ -250,8 +261,7 @@ func (c *checker) findEnds() {
 	if len(c.in.Ends) == 0 {
 		return
 	}
-	for i := range c.in.History.Events {
-		e := &c.in.History.Events[i]
+	for e := range c.in.History.All() {
 		if e.Kind != history.Delivered && e.Kind != history.Dumped && e.Kind != history.DumpEnd {
 			continue
 		}
@@ -282,6 +292,9 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 		c.parts = append(c.parts, part{
 			key: key, name: fmt.Sprintf("%s-%d", name, partition), topic: c.in.Config.Topic(name), maxAcked: -1, weakMax: -1,
 		})
+		c.parts[i].slots.Use(c.pool)
+		c.parts[i].cur.Use(c.pool)
+		c.parts[i].gaps.Use(c.pool)
 		c.res.Stats.Partitions++
 		for k := range c.parts[:i] {
 			if p, o := &c.parts[i], &c.parts[k]; o.name == p.name {
@@ -298,6 +311,7 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 }
 
 func (c *checker) onEvent(e *history.Event) {
+	c.pool.Trim()
 	c.seq, c.ev = e.Seq, e
 	switch e.Kind {
 	case history.SendInvoked:
@@ -343,30 +357,29 @@ func (c *checker) onEvent(e *history.Event) {
 
 // op returns the send of a history operation, or nil if the operation is no send.
 func (c *checker) op(id int64) *op {
-	if id < 0 || id >= int64(len(c.opOf)) || c.opOf[id] == 0 {
-		return nil
+	if pos := c.opOf.Get(id); pos != 0 {
+		return c.ops.At(pos)
 	}
-	return &c.ops[c.opOf[id]]
+	return nil
 }
 
 // find returns the position in ops of a record, or 0 if the record was never sent.
 func (c *checker) find(id history.RecordID) int32 {
-	in, n := int(id.Instance()), id.Counter()
-	if in >= len(c.byID) || n >= uint64(len(c.byID[in])) {
-		return 0
+	if in := int(id.Instance()); in < len(c.byID) {
+		return c.byID[in].Get(int64(id.Counter()))
 	}
-	return c.byID[in][n]
+	return 0
 }
 
 // objects returns the name of an offset of a partition, for a violation.
 func (p *part) objects(o int64) []string { return []string{fmt.Sprintf("%s@%d", p.name, o)} }
 
-func (c *checker) name(op int32) string { return c.ops[op].id.Name() }
+func (c *checker) name(op int32) string { return c.ops.At(op).id.Name() }
 
 // event describes one event of the history for a violation.
 func (c *checker) event(seq int64) string {
-	if seq < 0 || seq >= int64(len(c.in.History.Events)) {
+	if seq < 0 || seq >= c.in.History.Len() {
 		return "never"
 	}
-	return Describe(&c.in.History.Events[seq])
+	return Describe(c.in.History.At(seq))
 }

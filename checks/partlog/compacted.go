@@ -6,6 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/disk/spill"
 )
 
 // keyed stores the position of a send under its key, if the topic is compacted.
@@ -19,13 +20,10 @@ func (p *part) keyed(pos int32, key uint64) {
 	p.keys[key] = append(p.keys[key], pos)
 }
 
-// sent returns the invocation event of a send.
-func (c *checker) sent(pos int32) *history.Event { return &c.in.History.Events[c.ops[pos].inv] }
-
 // aborted reports whether the transaction of a record may have been aborted. Compaction deletes all
 // records of an aborted transaction, whatever their keys.
 func (c *checker) aborted(p *part, pos int32) bool {
-	txn := c.sent(pos).Txn
+	txn := c.ops.At(pos).txn
 	return txn != 0 && (c.commits[txn] == 0 || p.mayReopen(txn))
 }
 
@@ -33,9 +31,6 @@ func (c *checker) aborted(p *part, pos int32) bool {
 // transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
 // its records then, although they had already replaced older records.
 func (p *part) mayReopen(txn int64) bool { return txn != 0 && len(p.ends) > 0 }
-
-// since returns when a record was sent, as far as compaction is concerned.
-func (c *checker) since(e *history.Event) clock.Instant { return checks.SentAt(e, c.in.Config.EpochMs) }
 
 // old reports whether min.compaction.lag.ms of a record had passed at the given time. Kafka compares
 // timestamps in milliseconds.
@@ -52,7 +47,7 @@ func expired(t *checks.Topic, sent, at clock.Instant) bool {
 // above reports whether a record may be in the log above an offset. Each attempt may have written one
 // copy of it (case H).
 func (c *checker) above(p *part, pos int32, offset int64) bool {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	switch {
 	case o.class == failed, o.acked >= 0 && &c.parts[o.part] != p: // or it is in a deleted topic with the same name
 		return false
@@ -64,7 +59,7 @@ func (c *checker) above(p *part, pos int32, offset int64) bool {
 
 // anywhere reports whether f is true for one of the offsets at which a record was seen.
 func (c *checker) anywhere(pos int32, f func(int64) bool) bool {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	return o.acked >= 0 && f(o.acked) || o.first >= 0 && f(o.first) || slices.ContainsFunc(c.again[pos], f)
 }
 
@@ -75,27 +70,27 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 	if !p.topic.Compacted {
 		return false
 	}
-	if c.sent(pos).Key == 0 || c.aborted(p, pos) {
+	if c.ops.At(pos).key == 0 || c.aborted(p, pos) {
 		return true // without a key: written before the topic was compacted, because a compacted topic rejects such records
 	}
-	at := c.in.History.Events[len(c.in.History.Events)-1].At
+	at := c.in.History.At(c.in.History.Len() - 1).At
 	later := func(k int32) func(int64) bool {
 		return func(o int64) bool {
 			_, survived := p.survived(o, k)
 			return survived && o > offset
 		}
 	}
-	for _, k := range slices.Backward(p.keys[c.sent(pos).Key]) { // the latest record has probably replaced it
-		o, e := &c.ops[k], c.sent(k)
+	for _, k := range slices.Backward(p.keys[c.ops.At(pos).key]) { // the latest record has probably replaced it
+		o := c.ops.At(k)
 		switch {
 		case k != pos && !c.above(p, k, offset):
-		case e.Tombstone && expired(&p.topic, c.since(e), at):
+		case o.tombstone && expired(&p.topic, o.since, at):
 			return true
-		case !old(&p.topic, c.since(e), at):
+		case !old(&p.topic, o.since, at):
 		case c.anywhere(k, later(k)):
 			return true
 		case k == pos:
-		case p.mayReopen(e.Txn):
+		case p.mayReopen(o.txn):
 			return true
 		case o.acked >= 0 && p.allowedBy(o.acked, o) != nil, c.mayBeDeleted(p, max(o.acked, o.first), o, at):
 			return true
@@ -107,25 +102,25 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 // finishSkipped checks L6 on a compacted log: each record that a consumer skipped may have been deleted
 // at that time. Every replica is compacted separately, so the final log may still have the record.
 func (c *checker) finishSkipped(p *part) {
-	first := make([]int64, len(p.slots)) // 1 + the event at which the offset was first skipped
-	for _, g := range p.gaps {
-		for o := g.from; !p.inEnded(g) && o < min(g.to, int64(len(first))); o++ {
-			if first[o] == 0 || first[o] > g.seq+1 {
-				first[o] = g.seq + 1
+	first := spill.In[int64, int64](c.pool) // 1 + the event at which the offset was first skipped
+	for _, g := range p.gaps.All() {
+		for o := g.from; !p.inEnded(g) && o < min(g.to, p.slots.Len()); o++ {
+			if seq := first.Get(o); seq == 0 || seq > g.seq+1 {
+				first.Put(o, g.seq+1)
 			}
 		}
 	}
-	for o, seq := range first {
-		s := &p.slots[o]
-		if seq == 0 || s.op == 0 || s.weak {
+	for o, seq := range first.All() {
+		s := p.slots.At(o)
+		if *seq == 0 || s.op == 0 || s.weak {
 			continue
 		}
 		c.r.l6.Evaluated++
-		e := &c.in.History.Events[seq-1]
-		if c.goneBy(p, s.op, int64(o), e) || c.mayBeDeleted(p, int64(o), &c.ops[s.op], e.At) {
+		e := c.in.History.At(*seq - 1)
+		if c.goneBy(p, s.op, o, e) || c.mayBeDeleted(p, o, c.ops.At(s.op), e.At) {
 			continue
 		}
-		c.r.l6.FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(c.ops[s.op].inv), Describe(e)},
+		c.r.l6.FailWith(e.Seq, e.At, p.objects(o), []string{c.event(c.ops.At(s.op).inv), Describe(e)},
 			"consumer session %d skipped %s in %s at offset %d, but compaction could not have removed it yet: min.compaction.lag.ms had not passed for any later record with its key",
 			e.Session, c.name(s.op), p.name, o)
 	}
@@ -136,15 +131,15 @@ func (c *checker) goneBy(p *part, pos int32, offset int64, seen *history.Event) 
 	if seen.At < p.topic.CompactedFrom {
 		return false
 	}
-	if e := c.sent(pos); e.Key == 0 || c.aborted(p, pos) || e.Tombstone && expired(&p.topic, c.since(e), seen.At) {
+	if o := c.ops.At(pos); o.key == 0 || c.aborted(p, pos) || o.tombstone && expired(&p.topic, o.since, seen.At) {
 		return true
 	}
-	same := p.keys[c.sent(pos).Key]
-	for i := len(same) - 1; i >= 0; i-- {
-		e := c.sent(same[i])
-		if e.Seq < seen.Seq && c.above(p, same[i], offset) && old(&p.topic, c.since(e), seen.At) {
-			return true
-		}
+	same := p.keys[c.ops.At(pos).key]
+	// Any record that was sent before the event may have replaced it, but probably one of the next with its key.
+	next, _ := slices.BinarySearch(same, pos)
+	replaces := func(k int32) bool {
+		o := c.ops.At(k)
+		return o.inv < seen.Seq && c.above(p, k, offset) && old(&p.topic, o.since, seen.At)
 	}
-	return false
+	return slices.ContainsFunc(same[next:], replaces) || slices.ContainsFunc(same[:next], replaces)
 }

@@ -2,7 +2,6 @@ package partlog
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -19,8 +18,10 @@ func (p *part) firstOffset() int64 {
 	if !p.mayDelete() {
 		return 0
 	}
-	if o := slices.IndexFunc(p.dump, func(d dumped) bool { return d.op != 0 }); o >= 0 {
-		return int64(o)
+	for o, d := range p.dump.All() {
+		if d.op != 0 {
+			return o
+		}
 	}
 	return p.dumpEnd
 }
@@ -29,7 +30,7 @@ func (p *part) firstOffset() int64 {
 // time (case G).
 func (c *checker) mayBeDeleted(p *part, offset int64, o *op, at clock.Instant) bool {
 	return p.mayDelete() && c.in.Removals.MayBeGone(p.key, p.topic.Retention, offset,
-		removal.Sent{At: checks.SentAt(&c.in.History.Events[o.inv], c.in.Config.EpochMs), Seq: o.inv}, at)
+		removal.Sent{At: o.since, Seq: o.inv}, at)
 }
 
 // firstRequired returns a record in [from, to) that must still have existed at event e.
@@ -40,7 +41,7 @@ func (c *checker) firstRequired(p *part, from, to int64, e *history.Event) (offs
 	for offset, found = c.in.Removals.FirstRequired(p.key, p.topic.Retention, from, to, e.Seq, e.At); found && (p.topic.Compacted || len(p.ends) > 0); {
 		// After an era end, the marker of a transaction may be at the offset of a lost record.
 		s := p.slot(offset)
-		if s.op != 0 && !s.weak && p.allowedBy(offset, &c.ops[s.op]) == nil && !(p.topic.Compacted && c.goneBy(p, s.op, offset, e)) {
+		if s.op != 0 && !s.weak && p.allowedBy(offset, c.ops.At(s.op)) == nil && !(p.topic.Compacted && c.goneBy(p, s.op, offset, e)) {
 			break
 		}
 		offset, found = c.in.Removals.FirstRequired(p.key, p.topic.Retention, offset+1, to, e.Seq, e.At)

@@ -31,7 +31,7 @@ func (c *checker) onDelivered(e *history.Event) {
 	if pos == 0 || old {
 		return // a deposed leader may still return records that the new era does not have
 	}
-	if e.LeaderEpoch < 0 && p.ambiguous(e.Offset, c.ops[pos].inv, e.Seq) {
+	if e.LeaderEpoch < 0 && p.ambiguous(e.Offset, c.ops.At(pos).inv, e.Seq) {
 		return
 	}
 	c.r.l7.Evaluated++
@@ -57,7 +57,7 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 			e.Record.Name(), p.name, e.Offset)
 		return 0
 	}
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	if &c.parts[o.part] != p {
 		c.r.l9.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(o.inv), Describe(e)}, "%s was sent to %s, but read from %s",
 			o.id.Name(), c.parts[o.part].name, p.name)
@@ -81,7 +81,7 @@ func (c *checker) sentToDeletedTopic(p *part, e *history.Event) bool {
 	if pos == 0 || e.Bad != history.Misplaced {
 		return false
 	}
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	if was := &c.parts[o.part]; was == p || was.name != p.name || o.careful {
 		return &c.parts[o.part] == p
 	}
@@ -105,7 +105,7 @@ func (c *checker) intact(p *part, e *history.Event, o *op) {
 	if o.ms == 0 {
 		return
 	}
-	sent := c.in.History.Events[o.inv].At
+	sent := o.at
 	passed := clock.Duration(e.At).Ms() - clock.Duration(sent).Ms()
 	from := o.ms // the time of the send
 	if epoch := c.in.Config.EpochMs; epoch != 0 {
@@ -160,7 +160,7 @@ func (p *part) skip(next int64, e *history.Event) {
 	if e.Committed && p.topic.Transactional {
 		return // aborted records are not visible to it; rule T3 checks the rest
 	}
-	p.gaps = append(p.gaps, gap{next, e.Offset, e.Seq, e.Session})
+	p.gaps.Append(gap{next, e.Offset, e.Seq, e.Session})
 }
 
 func (c *checker) session(id int32) *session {
@@ -213,8 +213,8 @@ func (p *part) unknownTo(epoch int32, offset int64) bool {
 	if epoch < 0 {
 		return false
 	}
-	for o := min(offset, int64(len(p.slots))) - 1; o >= 0; o-- {
-		if s := p.slots[o]; s.op != 0 && !s.weak && s.epoch >= 0 {
+	for o := min(offset, p.slots.Len()) - 1; o >= 0; o-- {
+		if s := *p.slots.At(o); s.op != 0 && !s.weak && s.epoch >= 0 {
 			return s.epoch > epoch
 		}
 	}
@@ -241,10 +241,10 @@ func (p *part) fromEndedEra(e *history.Event) bool {
 // detectEnd detects an era end by a record that contradicts an earlier observation at its offset. The
 // leader epoch cannot show this if the new log contains old records with low epochs.
 func (p *part) detectEnd(e *history.Event, pos int32) {
-	if len(p.ends) == 0 || e.Offset >= int64(len(p.slots)) {
+	if len(p.ends) == 0 || e.Offset >= p.slots.Len() {
 		return
 	}
-	s := p.slots[e.Offset]
+	s := *p.slots.At(e.Offset)
 	if s.op == 0 || s.weak || s.op == pos && (s.epoch < 0 || e.LeaderEpoch < 0 || s.epoch == e.LeaderEpoch) {
 		return
 	}
@@ -270,15 +270,15 @@ func (c *checker) endEras(p *part, e *history.Event) {
 			continue
 		}
 		ended.passed = true
-		for o := ended.Offset; o < int64(len(p.slots)); o++ {
-			if s := p.slots[o]; s.op != 0 && s.delivered > 0 {
+		for o := ended.Offset; o < p.slots.Len(); o++ {
+			if s := *p.slots.At(o); s.op != 0 && s.delivered > 0 {
 				p.mustExist = append(p.mustExist, mustExist{o, s.op, s.delivered})
 			}
-			if s := p.slots[o]; s.op != 0 && !s.weak && c.ops[s.op].first == o {
-				c.ops[s.op].first = -1 // it was removed with its era; if it returns, that counts as the first observation
-				c.ops[s.op].copies = 0
+			if s := *p.slots.At(o); s.op != 0 && !s.weak && c.ops.At(s.op).first == o {
+				c.ops.At(s.op).first = -1 // it was removed with its era; if it returns, that counts as the first observation
+				c.ops.At(s.op).copies = 0
 			}
-			p.slots[o] = slot{epoch: -1}
+			*p.slots.At(o) = slot{epoch: -1}
 		}
 		p.maxAcked = min(p.maxAcked, ended.Offset-1)
 		for k := range c.sessions {

@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/disk/spill"
 )
 
 func (c *checker) onDumped(e *history.Event) {
@@ -13,7 +14,7 @@ func (c *checker) onDumped(e *history.Event) {
 		return // without transactions the read_committed read adds nothing
 	}
 	p := &c.parts[c.part(e.Topic, e.Partition)]
-	if len(p.cur) == 0 {
+	if p.cur.Len() == 0 {
 		p.curSeq = e.Seq
 	}
 	pos := c.checkRecord(p, e)
@@ -26,25 +27,25 @@ func (c *checker) onDumped(e *history.Event) {
 		return
 	}
 	c.r.c5.Evaluated++
-	if c.ops[pos].class == failed {
+	if c.ops.At(pos).class == failed {
 		c.r.c5.Fail(e.Seq, e.At, p.objects(e.Offset), "the final log of %s has %s at offset %d, but the record was rejected",
 			p.name, e.Record.Name(), e.Offset)
 	}
 	p.detectEnd(e, pos)
 	c.endEras(p, e)
 	c.observe(p, e.Offset, pos, e.LeaderEpoch, 0)
-	if n := int64(len(p.cur)); e.Offset < n {
+	if n := p.cur.Len(); e.Offset < n {
 		c.r.l6.Fail(e.Seq, e.At, p.objects(e.Offset), "the final read of %s returned offset %d after offset %d", p.name, e.Offset, n-1)
 		return
 	}
-	if n := len(p.cur); n > 0 && p.cur[n-1].epoch > e.LeaderEpoch && e.LeaderEpoch >= 0 {
+	if n := p.cur.Len(); n > 0 && p.cur.At(n-1).epoch > e.LeaderEpoch && e.LeaderEpoch >= 0 {
 		c.r.l9.Fail(e.Seq, e.At, p.objects(e.Offset), "leader epoch %d of the record in %s at offset %d is lower than leader epoch %d of the record before it",
-			e.LeaderEpoch, p.name, e.Offset, p.cur[n-1].epoch)
+			e.LeaderEpoch, p.name, e.Offset, p.cur.At(n-1).epoch)
 	}
-	for int64(len(p.cur)) < e.Offset {
-		p.cur = append(p.cur, dumped{epoch: -1})
+	for p.cur.Len() < e.Offset {
+		p.cur.Append(dumped{epoch: -1})
 	}
-	p.cur = append(p.cur, dumped{pos, e.LeaderEpoch})
+	p.cur.Append(dumped{pos, e.LeaderEpoch})
 }
 
 func (c *checker) onDumpEnd(e *history.Event) {
@@ -54,9 +55,9 @@ func (c *checker) onDumpEnd(e *history.Event) {
 	p := &c.parts[c.part(e.Topic, e.Partition)]
 	if e.Why == "" {
 		c.res.Stats.DumpedPartitions++
-		c.res.Stats.Dumped += int64(len(p.cur))
+		c.res.Stats.Dumped += p.cur.Len()
 		p.dump, p.dumpEnd, p.hasDump, p.dumpSeq = p.cur, e.Offset, true, p.curSeq
-		if len(p.cur) == 0 {
+		if p.cur.Len() == 0 {
 			p.dumpSeq = e.Seq
 		}
 		p.dumpedAt, p.first = e.At, p.firstOffset()
@@ -69,7 +70,7 @@ func (c *checker) onDumpEnd(e *history.Event) {
 			c.r.l9.Fail(e.Seq, e.At, []string{p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, e.Bad)
 		}
 	}
-	p.cur = nil
+	p.cur.Reset()
 }
 
 func (c *checker) finish() {
@@ -87,8 +88,9 @@ func (c *checker) finish() {
 			c.finishOrder(p)
 		}
 	}
-	for pos := int32(1); pos < int32(len(c.ops)); pos++ {
-		if p := &c.parts[c.ops[pos].part]; p.hasDump {
+	for pos := int32(1); pos < c.ops.Len(); pos++ {
+		c.pool.Trim()
+		if p := &c.parts[c.ops.At(pos).part]; p.hasDump {
 			c.finishSend(p, pos)
 		}
 	}
@@ -97,7 +99,7 @@ func (c *checker) finish() {
 
 // finishSend checks L3 and L10 for one send, and L4 for records whose outcome was unknown.
 func (c *checker) finishSend(p *part, pos int32) {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	c.orderOfUnknown(p, o)
 	if o.class != ok || o.comp >= p.dumpSeq && (o.acked < 0 || o.acked >= p.dumpEnd) {
 		return
@@ -137,12 +139,12 @@ func (c *checker) finishSend(p *part, pos int32) {
 }
 
 func (c *checker) lostAcksAll(p *part, pos int32) {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	if ended := p.allowedBy(max(o.acked, 0), o); ended != nil {
 		c.addEra(ended.Case, p, o)
 		return
 	}
-	done := &c.in.History.Events[o.comp]
+	done := c.in.History.At(o.comp)
 	events := []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
 	if o.acked < 0 {
 		c.r.l3.FailWith(done.Seq, done.At, []string{p.name}, events,
@@ -157,12 +159,12 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 // lostAcks1 handles a missing acks=1 record. It may be missing after a leader change or a crash. A record
 // that was delivered must not be missing (finishDelivered).
 func (c *checker) lostAcks1(p *part, pos int32) {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	if c.disturbed(p, o) {
 		c.add(tallyWeak, p, o.acked, o)
 		return
 	}
-	done := &c.in.History.Events[o.comp]
+	done := c.in.History.At(o.comp)
 	c.r.l10.FailWith(done.Seq, done.At, p.objects(o.acked), []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)},
 		"%s was acknowledged with acks=1 in %s at offset %d, but there the final log has %s, and no leader change or crash explains the loss",
 		o.id.Name(), p.name, o.acked, c.content(p, o.acked))
@@ -187,11 +189,9 @@ func (c *checker) disturbed(p *part, o *op) bool {
 // earlier request: the same producer has just lost a record for a partition whose leader may not have been ready.
 // The broker does not read the requests after that one (KafkaApis.handleProduceRequest).
 func (c *checker) followsEarlyRecord(o *op) bool {
-	events := c.in.History.Events
-	since := events[o.inv].At.Add(-c.in.Config.Timeouts.WithDefaults().Slack)
-	for i := range c.ops {
-		e := &c.ops[i]
-		if e.acks == 0 && e.floor < 0 && e.first < 0 && e.id.Instance() == o.id.Instance() && e.inv < o.comp && e.comp >= 0 && events[e.comp].At >= since {
+	since := o.at.Add(-c.in.Config.Timeouts.WithDefaults().Slack)
+	for _, e := range c.ops.All() {
+		if e.acks == 0 && e.floor < 0 && e.first < 0 && e.id.Instance() == o.id.Instance() && e.inv < o.comp && e.comp >= 0 && c.in.History.At(e.comp).At >= since {
 			return true
 		}
 	}
@@ -202,12 +202,12 @@ func (c *checker) followsEarlyRecord(o *op) bool {
 // exception is the time until a client has observed a committed offset of the partition. Until then the
 // broker may not know yet that it is the leader, and closes the connection of an acks=0 request.
 func (c *checker) lostAcks0(p *part, pos int32) {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	if c.faulty || c.changes(p) > 0 || o.floor < 0 || c.followsEarlyRecord(o) {
 		c.add(tallyZero, p, o.acked, o)
 		return
 	}
-	done := &c.in.History.Events[o.comp]
+	done := c.in.History.At(o.comp)
 	c.r.l10.FailWith(done.Seq, done.At, []string{p.name}, []string{c.event(o.inv), Describe(done)},
 		"%s was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
 		o.id.Name(), p.name)
@@ -220,7 +220,7 @@ func (c *checker) orderOfUnknown(p *part, o *op) {
 		return
 	}
 	c.r.l4.Evaluated++
-	if floor := p.clamp(o.floor, int64(len(c.in.History.Events))); o.first <= floor {
+	if floor := p.clamp(o.floor, c.in.History.Len()); o.first <= floor {
 		c.r.l4.FailWith(c.seq, c.ev.At, p.objects(o.first), []string{c.event(o.inv), c.firstObservation(p, o.first, 0)},
 			"%s is in %s at offset %d, but offset %d had been committed before it was sent",
 			o.id.Name(), p.name, o.first, floor)
@@ -234,20 +234,20 @@ func (c *checker) finishDelivered(p *part) {
 			return // the produce was still in progress; the final read had a lower end offset
 		}
 		c.r.l7.Evaluated++
-		if o < p.first && c.mayBeDeleted(p, o, &c.ops[pos], p.dumpedAt) {
+		if o < p.first && c.mayBeDeleted(p, o, c.ops.At(pos), p.dumpedAt) {
 			return
 		}
-		if _, survived := p.survived(o, pos); survived || c.compacted(p, pos, o) || p.allowedBy(o, &c.ops[pos]) != nil ||
+		if _, survived := p.survived(o, pos); survived || c.compacted(p, pos, o) || p.allowedBy(o, c.ops.At(pos)) != nil ||
 			c.in.Removed != nil && c.in.Removed(p.key.Topic) {
 			return
 		}
-		seen := &c.in.History.Events[delivered-1]
-		c.r.l7.FailWith(seen.Seq, seen.At, p.objects(o), []string{c.event(c.ops[pos].inv), Describe(seen), c.inFinalLog(p, o)},
+		seen := c.in.History.At(int64(delivered) - 1)
+		c.r.l7.FailWith(seen.Seq, seen.At, p.objects(o), []string{c.event(c.ops.At(pos).inv), Describe(seen), c.inFinalLog(p, o)},
 			"%s was delivered from %s at offset %d, but there the final log has %s", c.name(pos), p.name, o, c.content(p, o))
 	}
-	for o := range p.slots {
-		if s := p.slots[o]; s.op != 0 && s.delivered > 0 {
-			check(int64(o), s.op, s.delivered)
+	for o, s := range p.slots.All() {
+		if s.op != 0 && s.delivered > 0 {
+			check(o, s.op, s.delivered)
 		}
 	}
 	for _, m := range p.mustExist {
@@ -257,20 +257,24 @@ func (c *checker) finishDelivered(p *part) {
 
 // finishGaps checks L6: the records that a consumer skipped were not visible to it.
 func (c *checker) finishGaps(p *part) {
-	vis := make([]int32, len(p.dump)+1)
-	for o := range p.dump {
-		vis[o+1] = vis[o]
-		if p.dump[o].op != 0 {
-			vis[o+1]++
-		}
+	if p.gaps.Len() == 0 {
+		return
 	}
-	n := int64(len(p.dump))
-	for _, g := range p.gaps {
+	vis, count := spill.In[int64, int32](c.pool), int32(0) // number of records below each offset
+	vis.Append(0)
+	for _, d := range p.dump.All() {
+		if d.op != 0 {
+			count++
+		}
+		vis.Append(count)
+	}
+	n := p.dump.Len()
+	for _, g := range p.gaps.All() {
 		c.r.l6.Evaluated++
 		if p.inEnded(g) {
 			continue
 		}
-		e := &c.in.History.Events[g.seq]
+		e := c.in.History.At(g.seq)
 		// At that time the log may have started after the gap. The final reader may have started
 		// earlier and still read the records in the gap.
 		begins := e.Kind == history.Positioned && e.Why == history.WhyReset && p.mayDelete()
@@ -282,21 +286,21 @@ func (c *checker) finishGaps(p *part) {
 			c.r.l6.FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
 				"consumer session %d moved in %s from offset %d to %d and skipped the record at offset %d, but neither retention nor DeleteRecords permits its deletion",
 				g.session, p.name, g.from, g.to, o)
-		} else if skipped := vis[min(g.to, n)] - vis[min(g.from, n)]; skipped > 0 && !begins {
+		} else if skipped := vis.Get(min(g.to, n)) - vis.Get(min(g.from, n)); skipped > 0 && !begins {
 			o := g.from
-			for p.dump[o].op == 0 {
+			for p.dump.At(o).op == 0 {
 				o++
 			}
 			c.r.l6.FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
 				"consumer session %d moved in %s from offset %d to %d and skipped %d records; the first one is %s at offset %d",
-				g.session, p.name, g.from, g.to, skipped, c.name(p.dump[o].op), o)
+				g.session, p.name, g.from, g.to, skipped, c.name(p.dump.At(o).op), o)
 		}
 	}
 }
 
 // inEnded reports whether an era ended after a gap was seen, and the loss may have changed offsets in
 // the gap.
-func (p *part) inEnded(g gap) bool {
+func (p *part) inEnded(g *gap) bool {
 	for i := range p.ends {
 		if c := &p.ends[i]; g.to > c.Offset && g.seq <= c.seen {
 			return true
@@ -312,17 +316,17 @@ func (c *checker) finishLogGaps(p *part) {
 		return
 	}
 	c.r.l3.Evaluated++
-	end := &c.in.History.Events[p.dumpSeq]
+	end := c.in.History.At(p.dumpSeq)
 	if o, found := c.in.Removals.FirstRequired(p.key, p.topic.Retention, 0, p.first, p.dumpSeq, p.dumpedAt); found && len(p.ends) == 0 &&
 		(c.in.Removed == nil || !c.in.Removed(p.key.Topic)) {
 		c.r.l3.Fail(p.dumpSeq, end.At, p.objects(o), "the final log of %s starts at offset %d, but neither retention nor DeleteRecords permits the deletion of the record at offset %d",
 			p.name, p.first, o)
 	}
 	for o := p.first; o < p.dumpEnd; o++ {
-		if o < int64(len(p.dump)) && p.dump[o].op != 0 {
+		if c.pool.Trim(); p.dump.Get(o).op != 0 {
 			continue
 		}
-		c.r.l3.Fail(p.dumpSeq, c.in.History.Events[p.dumpSeq].At, p.objects(o),
+		c.r.l3.Fail(p.dumpSeq, c.in.History.At(p.dumpSeq).At, p.objects(o),
 			"the final log of %s has no record at offset %d, but it ends at offset %d", p.name, o, p.dumpEnd)
 		return
 	}
@@ -337,13 +341,13 @@ func (c *checker) finishOrder(p *part) {
 		first   uint64 // counter of the first record of the producer in this log
 	}
 	highest := make([]seen, len(c.byID))
-	for o := range p.dump {
-		pos := p.dump[o].op
+	for o, d := range p.dump.All() {
+		pos := d.op
 		if pos == 0 {
 			continue
 		}
-		s := &c.ops[pos]
-		if s.class != ok || s.acked != int64(o) || s.acks == 0 {
+		s := c.ops.At(pos)
+		if s.class != ok || s.acked != o || s.acks == 0 {
 			continue // a late copy of a resent batch may be anywhere
 		}
 		h := &highest[s.id.Instance()]
@@ -357,26 +361,26 @@ func (c *checker) finishOrder(p *part) {
 		}
 		// An era end may have removed all records of the producer. A broker without producer state accepts
 		// any sequence number (KAFKA-14359), so a resent batch may be after later ones.
-		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && p.endsBelow(int64(o)) {
+		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && p.endsBelow(o) {
 			kind := tallyReorder
 			if resent {
 				kind = tallyResentLater
 			}
-			c.add(kind, p, int64(o), s)
+			c.add(kind, p, o, s)
 			*h = seen{pos: pos, counter: n, first: h.first}
 			continue
 		}
-		first := &c.ops[h.pos]
+		first := c.ops.At(h.pos)
 		// A record that was sent only once may have gone to an earlier leader. It may have waited there
 		// in a queue until that broker led again, and was then appended after records that the leader
 		// in between had received.
 		overtaken := s.attempts != 1 || s.epoch < first.epoch
 		if !s.idem && !s.serial && overtaken {
-			c.add(tallyReorder, p, int64(o), s)
+			c.add(tallyReorder, p, o, s)
 			continue
 		}
-		e := &c.in.History.Events[s.comp]
-		c.r.l4.FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
+		e := c.in.History.At(s.comp)
+		c.r.l4.FailWith(e.Seq, e.At, p.objects(o), []string{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
 			"%s was sent before %s, but is after it in %s (offsets %d and %d), although the producer %s",
 			s.id.Name(), first.id.Name(), p.name, o, first.acked, whyOrdered(s))
 	}
@@ -388,7 +392,7 @@ func (c *checker) finishOrder(p *part) {
 // log before the later one (KAFKA-14034), or the log had no earlier record of the producer, so the
 // broker accepted any sequence number (KAFKA-14359).
 func (c *checker) resentAfterLater(pos, later int32, first bool) bool {
-	o, below := &c.ops[pos], c.ops[later].acked
+	o, below := c.ops.At(pos), c.ops.At(later).acked
 	if !o.idem || o.careful || !o.moved {
 		return false
 	}
@@ -415,10 +419,10 @@ func (c *checker) content(p *part, o int64) string {
 	if o < 0 || o >= p.dumpEnd {
 		return fmt.Sprintf("no record (the log ends at offset %d)", p.dumpEnd)
 	}
-	if o >= int64(len(p.dump)) || p.dump[o].op == 0 {
+	if o >= p.dump.Len() || p.dump.At(o).op == 0 {
 		return "no record"
 	}
-	return fmt.Sprintf("%s of leader epoch %d", c.name(p.dump[o].op), p.dump[o].epoch)
+	return fmt.Sprintf("%s of leader epoch %d", c.name(p.dump.At(o).op), p.dump.At(o).epoch)
 }
 
 func (c *checker) inFinalLog(p *part, o int64) string {

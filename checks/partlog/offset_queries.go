@@ -1,12 +1,12 @@
 package partlog
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/clock"
 )
 
 // query is a ListOffsets, Fetch or DeleteRecords operation.
@@ -33,9 +33,14 @@ type epochMax struct {
 	value int64
 }
 
+// findEpoch returns the place of an epoch in a list.
+func findEpoch(list []epochMax, epoch int32) (i int, found bool) {
+	return slices.BinarySearchFunc(list, epoch, func(m epochMax, e int32) int { return int(m.epoch) - int(e) })
+}
+
 // raise returns a list in which the value of epoch is at least value.
 func raise(list []epochMax, epoch int32, value int64) []epochMax {
-	i, found := slices.BinarySearchFunc(list, epoch, func(m epochMax, e int32) int { return int(m.epoch) - int(e) })
+	i, found := findEpoch(list, epoch)
 	if found && list[i].value >= value {
 		return list
 	}
@@ -91,6 +96,7 @@ func (c *checker) onResponse(e *history.Event) {
 		delete(c.queries, e.Op)
 		return
 	}
+	defer func() { q.latest, q.earliest = [2][]epochMax{}, nil }() // the second pass does not need these copies
 	if q.fetch {
 		c.checkDeleted(p, e, q, q.offset)
 		return // the second pass checks the high watermark
@@ -141,8 +147,24 @@ func (c *checker) onFetched(e *history.Event) {
 	}
 	if p := &c.parts[q.part]; q.value >= 0 && c.comparable(p, &q) {
 		c.checkDeleted(p, e, &q, q.offset)
-		c.fetches = append(c.fetches, q)
+		c.addFetched(fetched{q.seq, q.responseSeq, q.value, q.part, q.epoch})
 	}
+}
+
+// fetched is what the second pass needs of the query of a Fetched event.
+type fetched struct {
+	seq, responseSeq, value int64
+	part, epoch             int32
+}
+
+// addFetched inserts a fetch after all that were not sent later. Few were, so it searches from the end.
+func (c *checker) addFetched(f fetched) {
+	i := c.fetches.Len()
+	c.fetches.Append(f)
+	for ; i > 0 && c.fetches.At(i-1).seq > f.seq; i-- {
+		*c.fetches.At(i) = *c.fetches.At(i - 1)
+	}
+	*c.fetches.At(i) = f
 }
 
 // quorumLostData reports whether the metadata quorum may have lost committed data before event seq (case M).
@@ -187,12 +209,12 @@ func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []ep
 // acknowledged offsets and the log end (L8), and the order of acks=1 records that are in the final log
 // (L4).
 func (c *checker) secondPass() {
-	slices.SortStableFunc(c.fetches, func(a, b query) int { return cmp.Compare(a.seq, b.seq) })
-	fetches := c.fetches
-	for i := range c.in.History.Events {
-		e := &c.in.History.Events[i]
-		for ; len(fetches) > 0 && fetches[0].seq <= e.Seq; fetches = fetches[1:] {
-			c.secondQuery(&fetches[0])
+	next := 0
+	for e := range c.in.History.All() {
+		c.pool.Trim()
+		for ; next < c.fetches.Len() && c.fetches.At(next).seq <= e.Seq; next++ {
+			f := c.fetches.At(next)
+			c.secondQuery(&query{part: f.part, seq: f.seq, fetch: true, value: f.value, epoch: f.epoch, responseSeq: f.responseSeq})
 		}
 		switch e.Kind {
 		case history.SendInvoked:
@@ -213,7 +235,7 @@ func (c *checker) secondPass() {
 
 func (c *checker) secondAck(e *history.Event, o *op) {
 	p := &c.parts[o.part]
-	epoch, survived := p.survived(o.acked, c.opOf[e.Op])
+	epoch, survived := p.survived(o.acked, *c.opOf.At(e.Op))
 	if !survived {
 		return
 	}
@@ -245,10 +267,10 @@ func (p *part) raiseEpoch(epoch int32, offset int64) {
 
 // survived reports whether the final log has the record at the offset, and its leader epoch.
 func (p *part) survived(offset int64, pos int32) (epoch int32, ok bool) {
-	if !p.hasDump || offset < 0 || offset >= int64(len(p.dump)) || p.dump[offset].op != pos {
+	if !p.hasDump || offset < 0 || offset >= p.dump.Len() || p.dump.At(offset).op != pos {
 		return -1, false
 	}
-	return p.dump[offset].epoch, true
+	return p.dump.At(offset).epoch, true
 }
 
 func (c *checker) secondQuery(q *query) {
@@ -256,17 +278,17 @@ func (c *checker) secondQuery(q *query) {
 	if !p.hasDump || q.kind == -2 && !q.fetch {
 		return
 	}
-	at := c.in.History.Events[q.responseSeq].At
+	at := func() clock.Instant { return c.in.History.At(q.responseSeq).At }
 	events := func() []string { return c.queryEvents(q) }
 	c.r.l8.Evaluated++
 	if q.value > p.dumpEnd && q.responseSeq < p.dumpSeq && len(p.ends) == 0 {
-		c.r.l8.FailWith(q.responseSeq, at, p.objects(q.value), events(), "a query returned offset %d for %s, but the log ends at offset %d",
+		c.r.l8.FailWith(q.responseSeq, at(), p.objects(q.value), events(), "a query returned offset %d for %s, but the log ends at offset %d",
 			q.value, p.name, p.dumpEnd)
 	}
 	if q.fetch {
-		for _, m := range p.byEpoch {
-			if m.epoch == q.epoch && q.value <= m.value {
-				c.r.l8.FailWith(q.responseSeq, at, p.objects(m.value), events(),
+		if i, found := findEpoch(p.byEpoch, q.epoch); found {
+			if m := p.byEpoch[i]; q.value <= m.value {
+				c.r.l8.FailWith(q.responseSeq, at(), p.objects(m.value), events(),
 					"a fetch response for %s in leader epoch %d has high watermark %d, but offset %d had been acknowledged with acks=all in that epoch before the request",
 					p.name, q.epoch, q.value, m.value)
 			}
@@ -277,7 +299,7 @@ func (c *checker) secondQuery(q *query) {
 		return // an open transaction delays the last stable offset
 	}
 	if floor, by := p.upTo(p.byEpoch, q.epoch); q.value <= floor {
-		c.r.l8.FailWith(q.responseSeq, at, p.objects(floor), events(),
+		c.r.l8.FailWith(q.responseSeq, at(), p.objects(floor), events(),
 			"a query returned latest offset %d of %s in leader epoch %d, but offset %d (leader epoch %d) had been acknowledged with acks=all before the query",
 			q.value, p.name, q.epoch, floor, by)
 	}
@@ -285,7 +307,7 @@ func (c *checker) secondQuery(q *query) {
 
 // queryEvents describes a query. The event of a fetch contains both request and response.
 func (c *checker) queryEvents(q *query) []string {
-	if c.in.History.Events[q.responseSeq].Kind == history.Fetched {
+	if c.in.History.At(q.responseSeq).Kind == history.Fetched {
 		return []string{c.event(q.responseSeq)}
 	}
 	return []string{c.event(q.seq), c.event(q.responseSeq)}

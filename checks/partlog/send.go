@@ -5,6 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/disk/spill"
 )
 
 func (c *checker) onInvoked(e *history.Event) {
@@ -14,19 +15,20 @@ func (c *checker) onInvoked(e *history.Event) {
 		c.transactional(p.name)
 	}
 	c.res.Stats.Sends++
-	pos := int32(len(c.ops))
-	c.ops = append(c.ops, op{
+	pos := c.ops.Len()
+	c.ops.Append(op{
 		id: e.Record, ms: e.Timestamp, label: e.Label, inv: e.Seq, comp: -1, floor: p.maxAcked, floor1: -1, acked: -1, first: -1, epoch: -1, part: pi,
 		acks: e.Acks, idem: e.Idempotent, serial: e.MaxInFlight == 1,
+		at: e.At, since: checks.SentAt(e, c.in.Config.EpochMs), key: e.Key, txn: e.Txn, tombstone: e.Tombstone,
 	})
-	c.opOf = put32(c.opOf, e.Op, pos)
+	c.opOf.Put(e.Op, pos)
 	p.keyed(pos, e.Key)
 	in := int(e.Record.Instance())
 	for len(c.byID) <= in {
-		c.byID = append(c.byID, nil)
+		c.byID = append(c.byID, spill.In[int64, int32](c.pool))
 	}
 	if n := e.Record.Counter(); n < uint64(c.limit) {
-		c.byID[in] = put32(c.byID[in], int64(n), pos)
+		c.byID[in].Put(int64(n), pos)
 	}
 }
 
@@ -38,18 +40,6 @@ func (c *checker) transactional(name string) {
 			p.topic.Transactional = true
 		}
 	}
-}
-
-// put32 stores v at index i. It appends zeros if s is too short.
-func put32(s []int32, i int64, v int32) []int32 {
-	if i < 0 {
-		return s
-	}
-	for int64(len(s)) <= i {
-		s = append(s, 0)
-	}
-	s[i] = v
-	return s
 }
 
 func (c *checker) onDone(e *history.Event) {
@@ -87,7 +77,7 @@ func (c *checker) onAck(e *history.Event, o *op) {
 		return
 	}
 	o.acked, o.epoch = e.Offset, e.LeaderEpoch
-	pos := c.opOf[e.Op]
+	pos := *c.opOf.At(e.Op)
 	if o.acks != -1 {
 		c.observeWeak(p, e.Offset, pos)
 		return
@@ -128,7 +118,7 @@ func (c *checker) observeWeak(p *part, offset int64, pos int32) {
 // observe stores that a client observed the record at the offset, and checks L1 and L2.
 func (c *checker) observe(p *part, offset int64, pos, epoch int32, delivered int32) {
 	s := p.slot(offset)
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	c.r.l1.Evaluated++
 	fresh := s.op != pos || s.weak
 	switch {
@@ -160,7 +150,7 @@ func (c *checker) observe(p *part, offset int64, pos, epoch int32, delivered int
 
 // count checks L2: a record is at one offset only, unless case H allows more copies.
 func (c *checker) count(p *part, pos int32, offset int64) {
-	o := &c.ops[pos]
+	o := c.ops.At(pos)
 	c.r.l2.Evaluated++
 	if o.first < 0 {
 		o.first, o.copies = offset, 1
@@ -218,8 +208,8 @@ func (c *checker) arrivedLate(o *op) bool {
 // (ProducerStateEntry). Java's client may send more than five other batches while it retries one.
 func (c *checker) evicted(p *part, o *op, offset int64) bool {
 	later := map[int64]bool{}
-	for at := min(o.first, offset) + 1; at < max(o.first, offset) && at < int64(len(p.slots)); at++ {
-		if s := &c.ops[p.slots[at].op]; p.slots[at].op != 0 && s.id.Instance() == o.id.Instance() {
+	for at := min(o.first, offset) + 1; at < max(o.first, offset) && at < p.slots.Len(); at++ {
+		if s := c.ops.At(p.slots.At(at).op); p.slots.At(at).op != 0 && s.id.Instance() == o.id.Instance() {
 			later[s.batch] = true
 		}
 	}
@@ -234,17 +224,19 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
 	if c.searches++; c.searches > maxSearches {
 		return ""
 	}
-	for i := int64(0); i <= c.seq; i++ {
-		e := &c.in.History.Events[i]
+	for e := range c.in.History.All() {
+		if e.Seq > c.seq {
+			break
+		}
 		switch e.Kind {
 		case history.Delivered, history.Dumped:
 			if e.Offset == offset && e.Topic == p.key.Topic && e.Partition == p.key.Partition &&
-				(pos == 0 || e.Record == c.ops[pos].id) {
+				(pos == 0 || e.Record == c.ops.At(pos).id) {
 				return Describe(e)
 			}
 		case history.SendDone:
 			if e.Offset == offset && e.Outcome == history.OK {
-				if o := c.op(e.Op); o != nil && &c.parts[o.part] == p && (pos == 0 || o.id == c.ops[pos].id) {
+				if o := c.op(e.Op); o != nil && &c.parts[o.part] == p && (pos == 0 || o.id == c.ops.At(pos).id) {
 					return Describe(e)
 				}
 			}
@@ -255,15 +247,15 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
 
 func (c *checker) failedRead(o *op, seq int64) {
 	p := &c.parts[o.part]
-	c.r.l5.FailWith(seq, c.in.History.Events[seq].At, p.objects(o.first), []string{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
+	c.r.l5.FailWith(seq, c.in.History.At(seq).At, p.objects(o.first), []string{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
 		"%s was rejected, but it was read from %s at offset %d", o.id.Name(), p.name, o.first)
 }
 
 func (p *part) slot(offset int64) *slot {
-	for int64(len(p.slots)) <= offset {
-		p.slots = append(p.slots, slot{epoch: -1})
+	if offset >= p.slots.Len() {
+		p.slots.Extend(offset+1, slot{epoch: -1})
 	}
-	return &p.slots[offset]
+	return p.slots.At(offset)
 }
 
 // ambiguous reports whether an acknowledgement at the offset may be from before or after an era end.

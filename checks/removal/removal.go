@@ -18,11 +18,13 @@
 package removal
 
 import (
+	"cmp"
 	"math"
 
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/disk/spill"
 )
 
 // Account computes allowed deletions from a history. It reads new events only when it is queried, so it
@@ -31,24 +33,27 @@ type Account struct {
 	h       *history.History
 	epochMs int64 // checks.Config.EpochMs
 	first   int64 // checks.Config.FirstOffset
-	read    int   // number of events that were read
+	read    int64 // number of events that were read
 	parts   map[checks.Part]*part
-	ops     []op      // by history operation
-	byID    [][]int64 // by producer instance and counter: the operation that sent the record; 0 none
+	list    []*part // parts, in the order of their first event
+	pool    *spill.Pool
+	ops     spill.Table[int64, op]      // by history operation
+	byID    []spill.Table[int64, int64] // by producer instance and counter: the operation that sent the record; 0 none
 }
 
 // New returns the Account of a history, to which events may still be added. epochMs and first are EpochMs
 // and FirstOffset of the configuration.
 func New(h *history.History, epochMs, first int64) *Account {
-	return &Account{h: h, epochMs: epochMs, first: first, parts: map[checks.Part]*part{}}
+	pool := history.FileOf(h).NewPool()
+	return &Account{h: h, epochMs: epochMs, first: first, parts: map[checks.Part]*part{}, pool: pool, ops: spill.In[int64, op](pool)}
 }
 
 // op is a produce or a DeleteRecords operation.
 type op struct {
-	part     *part // nil: another kind of operation
 	sent     Sent
 	bytes    int64 // produce: size of the record in a log, with overhead
 	tries    int32 // attempts without a known offset of their record
+	part     int32 // 1 + index in Account.list; 0: another kind of operation
 	weak     bool  // acks=0 or 1: an acknowledgement does not guarantee the offset
 	deletion int32 // 1 + index in part.deletions; 0: no deletion
 }
@@ -61,18 +66,27 @@ type Sent struct {
 
 // part is the state of one partition.
 type part struct {
-	first         int64 // Account.first, or 0 if the partition was created during the run
-	recs          []rec // indexed by offset, from first on
-	unplacedBytes int64 // bytes of records that may be in the log at unknown offsets
-	largest       int64 // bytes of the largest record
+	number        int32                   // see op.part
+	first         int64                   // Account.first, or 0 if the partition was created during the run
+	recs          spill.Table[int64, rec] // indexed by offset, from first on
+	unplacedBytes int64                   // bytes of records that may be in the log at unknown offsets
+	largest       int64                   // bytes of the largest record
 	deletions     []deletion
-	after         []int64 // bytes after each offset of recs; nil: to be computed again
-	checkedBelow  int64   // the deletion of all records below this offset was checked and is allowed
+	// below has the sum of recs below each offset, as far as it was needed since these recs changed.
+	below        spill.Table[int64, sum]
+	guess        int64 // bytes of an unknown record: largest at the first query after recs changed; 0: not set yet
+	checkedBelow int64 // the deletion of all records below this offset was checked and is allowed
 }
 
 type rec struct {
 	Sent
 	bytes int64 // 0: no record is known at this offset
+}
+
+// sum is the size of a range of offsets.
+type sum struct {
+	bytes   int64 // of the known records
+	unknown int64 // number of offsets without one
 }
 
 // deletion is a DeleteRecords request.
@@ -94,25 +108,26 @@ const never = math.MaxInt64
 const overhead = 61 + 40
 
 func (a *Account) catchUp() {
-	if a.h == nil {
+	if a.h == nil || a.read == a.h.Len() {
 		return
 	}
-	for ; a.read < len(a.h.Events); a.read++ {
-		e := &a.h.Events[a.read]
+	for e := range a.h.From(a.read) {
+		a.read++
+		a.pool.Trim()
 		switch e.Kind {
 		case history.SendInvoked:
 			p := a.part(e)
-			o := op{part: p, sent: Sent{checks.SentAt(e, a.epochMs), e.Seq}, bytes: int64(e.Bytes) + int64(e.Bytes)/16 + overhead, weak: e.Acks != -1}
+			o := op{part: p.number, sent: Sent{checks.SentAt(e, a.epochMs), e.Seq}, bytes: int64(e.Bytes) + int64(e.Bytes)/16 + overhead, weak: e.Acks != -1}
 			p.largest = max(p.largest, o.bytes)
 			*a.op(e.Op) = o
 			a.index(e.Record, e.Op)
 		case history.SendAttempt:
-			if o := a.op(e.Op); o.part != nil {
+			if o := a.op(e.Op); o.part != 0 {
 				o.tries++
-				o.part.unplacedBytes += o.bytes
+				a.list[o.part-1].unplacedBytes += o.bytes
 			}
 		case history.SendDone:
-			if o := a.op(e.Op); o.part != nil && e.Outcome == history.OK && !o.weak {
+			if o := a.op(e.Op); o.part != 0 && e.Outcome == history.OK && !o.weak {
 				a.place(o, e.Offset)
 			}
 		case history.Delivered, history.Dumped:
@@ -126,7 +141,7 @@ func (a *Account) catchUp() {
 				w.to = never // up to the high watermark, which is in the response
 			}
 			p.deletions = append(p.deletions, w)
-			*a.op(e.Op) = op{part: p, deletion: int32(len(p.deletions))}
+			*a.op(e.Op) = op{part: p.number, deletion: int32(len(p.deletions))}
 		case history.DeleteDone:
 			a.onDeleted(e)
 		}
@@ -136,21 +151,18 @@ func (a *Account) catchUp() {
 // index notes which operation sent a record.
 func (a *Account) index(id history.RecordID, op int64) {
 	instance, n := int(id.Instance()), id.Counter()
-	if n > uint64(len(a.h.Events))*16+1<<20 {
+	if n > uint64(a.h.Len())*16+1<<20 {
 		return // no producer has sent that many records
 	}
 	for len(a.byID) <= instance {
-		a.byID = append(a.byID, nil)
+		a.byID = append(a.byID, spill.In[int64, int64](a.pool))
 	}
-	for uint64(len(a.byID[instance])) <= n {
-		a.byID[instance] = append(a.byID[instance], 0)
-	}
-	a.byID[instance][n] = op
+	a.byID[instance].Put(int64(n), op)
 }
 
 func (a *Account) sentBy(id history.RecordID) int64 {
-	if instance, n := int(id.Instance()), id.Counter(); instance < len(a.byID) && n < uint64(len(a.byID[instance])) {
-		return a.byID[instance][n]
+	if instance := int(id.Instance()); instance < len(a.byID) {
+		return a.byID[instance].Get(int64(id.Counter()))
 	}
 	return 0
 }
@@ -159,7 +171,8 @@ func (a *Account) part(e *history.Event) *part {
 	key := checks.Part{Topic: e.Topic, Partition: e.Partition}
 	p := a.parts[key]
 	if p == nil {
-		p = &part{}
+		p = &part{number: int32(len(a.list) + 1), recs: spill.In[int64, rec](a.pool), below: spill.In[int64, sum](a.pool)}
+		a.list = append(a.list, p)
 		a.parts[key] = p
 	}
 	return p
@@ -167,33 +180,30 @@ func (a *Account) part(e *history.Event) *part {
 
 func (a *Account) op(id int64) *op {
 	id = max(id, 0)
-	for int64(len(a.ops)) <= id {
-		a.ops = append(a.ops, op{})
-	}
-	return &a.ops[id]
+	a.ops.Extend(id+1, op{})
+	return a.ops.At(id)
 }
 
 // place stores the offset of a record.
 func (a *Account) place(o *op, offset int64) {
-	p := o.part
-	if p == nil {
+	if o.part == 0 {
 		return
 	}
+	p := a.list[o.part-1]
 	if offset >= a.first {
 		p.first = a.first
 	}
 	offset -= p.first
-	if offset < 0 || offset > int64(len(a.h.Events))*16+1<<20 {
+	if offset < 0 || offset > a.h.Len()*16+1<<20 {
 		return
 	}
-	for int64(len(p.recs)) <= offset {
-		p.recs = append(p.recs, rec{})
-	}
-	if p.recs[offset] == (rec{o.sent, o.bytes}) {
+	p.recs.Extend(offset+1, rec{})
+	if *p.recs.At(offset) == (rec{o.sent, o.bytes}) {
 		return
 	}
-	p.recs[offset] = rec{o.sent, o.bytes}
-	p.after = nil
+	*p.recs.At(offset) = rec{o.sent, o.bytes}
+	p.below.Truncate(offset + 1)
+	p.guess = 0
 	p.checkedBelow = min(p.checkedBelow, p.first+offset)
 	if o.tries > 0 {
 		o.tries--
@@ -208,7 +218,7 @@ func (a *Account) onDeleted(e *history.Event) {
 	if o.deletion == 0 {
 		return
 	}
-	w := &o.part.deletions[o.deletion-1]
+	w := &a.list[o.part-1].deletions[o.deletion-1]
 	switch e.Outcome {
 	case history.OK:
 		w.until = e.Seq
@@ -226,6 +236,7 @@ func (a *Account) onDeleted(e *history.Event) {
 // MayBeGone reports whether the record at an offset may have been deleted at a point in time.
 func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64, sent Sent, at clock.Instant) bool {
 	a.catchUp()
+	a.pool.Trim()
 	p := a.parts[key]
 	if p == nil {
 		return false
@@ -236,27 +247,29 @@ func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64
 		}
 	}
 	// The clocks of leader and producer both have a resolution of one millisecond.
-	return keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond || keep.BySize && p.bytesAfter(offset-p.first) >= keep.Bytes
+	return keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond || keep.BySize && a.bytesAfter(p, offset-p.first) >= keep.Bytes
 }
 
 // bytesAfter is an upper bound for the bytes in the log after an offset.
-func (p *part) bytesAfter(offset int64) int64 {
-	if p.after == nil {
-		p.after = make([]int64, len(p.recs))
-		sum := int64(0)
-		for i := len(p.recs) - 1; i >= 0; i-- {
-			p.after[i] = sum
-			if b := p.recs[i].bytes; b > 0 {
-				sum += b
-			} else {
-				sum += p.largest
-			}
-		}
-	}
-	if offset >= int64(len(p.after)) {
+func (a *Account) bytesAfter(p *part, offset int64) int64 {
+	p.guess = cmp.Or(p.guess, p.largest)
+	n, from := p.recs.Len(), max(offset, 0)+1
+	if from >= n {
 		return p.unplacedBytes
 	}
-	return p.after[max(offset, 0)] + p.unplacedBytes
+	p.below.Extend(1, sum{})
+	for i := p.below.Len() - 1; i < n; i++ {
+		a.pool.Trim()
+		s, r := p.below.Get(i), p.recs.Get(i)
+		if r.bytes > 0 {
+			s.bytes += r.bytes
+		} else {
+			s.unknown++
+		}
+		p.below.Append(s)
+	}
+	all, before := p.below.Get(n), p.below.Get(from)
+	return all.bytes - before.bytes + (all.unknown-before.unknown)*p.guess + p.unplacedBytes
 }
 
 // FirstRequired returns the first record in [from, to) that was sent before event `before` and must still exist
@@ -270,8 +283,8 @@ func (a *Account) FirstRequired(key checks.Part, keep checks.Retention, from, to
 	if p == nil {
 		return 0, false
 	}
-	for o := max(from, p.first); o < min(to, p.first+int64(len(p.recs))); o++ {
-		if r := &p.recs[o-p.first]; r.bytes > 0 && r.Seq < before && !a.MayBeGone(key, keep, o, r.Sent, at) {
+	for o := max(from, p.first); o < min(to, p.first+p.recs.Len()); o++ {
+		if r := p.recs.Get(o - p.first); r.bytes > 0 && r.Seq < before && !a.MayBeGone(key, keep, o, r.Sent, at) {
 			return o, true
 		}
 	}

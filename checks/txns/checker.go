@@ -40,6 +40,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/partlog"
 	"trial/clock"
+	"trial/disk/spill"
 )
 
 // Input is the input of Check.
@@ -72,11 +73,12 @@ type checker struct {
 	in Input
 	r  rules
 
-	records  []record  // sends, by position; index 0 is unused
-	opOf     []int32   // history operation -> position of a send
-	byID     [][]int32 // instance, counter -> position
-	txns     []txn     // by position; index 0 is unused
-	txnOf    []int32   // Txn -> position
+	pool     *spill.Pool
+	records  spill.Table[int32, record]  // sends, by position; index 0 is unused
+	opOf     spill.Table[int64, int32]   // history operation -> position of a send
+	byID     []spill.Table[int64, int32] // instance, counter -> position
+	txns     []txn                       // by position; index 0 is unused
+	txnOf    []int32                     // Txn -> position
 	parts    []part
 	index    map[checks.Part]int32
 	latest   int32             // index in parts of the last event: successive events often have the same partition
@@ -195,14 +197,18 @@ func Check(in Input) *checks.Findings {
 	}
 	c := &checker{
 		in: in, r: rules{f.Rule("T1"), f.Rule("T2"), f.Rule("T3"), f.Rule("T5"), f.Rule("T7"), f.Rule("T8"), f.Rule("P4"), f.Rule("V6")},
-		records: make([]record, 1, 1+len(in.History.Events)/4), txns: make([]txn, 1), ids: make([]identity, 1),
+		pool: history.FileOf(in.History).NewPool(), txns: make([]txn, 1), ids: make([]identity, 1),
 		index: map[checks.Part]int32{}, requests: map[int64]request{}, started: map[int32]int64{}, idOf: map[uint64]int32{},
 		taken: map[producer]int32{}, inputOf: map[groupInputKey]int32{}, starts: map[int32]int32{}, plain: map[int64]offsetCommit{},
 	}
+	c.records.Use(c.pool)
+	c.opOf.Use(c.pool)
+	c.records.Append(record{})
 	c.coordinated = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.TxnTopic })
 	c.anyEnd = checks.EndedFrom(in.Ends, func(checks.Part) bool { return true })
-	for i := range in.History.Events {
-		c.onEvent(&in.History.Events[i])
+	for e := range in.History.All() {
+		c.pool.Trim()
+		c.onEvent(e)
 	}
 	c.finish()
 	return f
@@ -247,17 +253,20 @@ func (c *checker) finish() {
 	for i := range c.parts {
 		p := &c.parts[i]
 		for o, pos := range p.ru.log {
-			if r := &c.records[pos]; pos != 0 && r.ru < 0 {
+			c.pool.Trim()
+			if r := c.records.At(pos); pos != 0 && r.ru < 0 {
 				r.ru = int64(o)
 			}
 		}
 		for o, pos := range p.rc.log {
-			if r := &c.records[pos]; pos != 0 && r.rc < 0 {
+			c.pool.Trim()
+			if r := c.records.At(pos); pos != 0 && r.rc < 0 {
 				r.rc = int64(o)
 			}
 		}
 	}
-	for pos := int32(1); pos < int32(len(c.records)); pos++ {
+	for pos := int32(1); pos < c.records.Len(); pos++ {
+		c.pool.Trim()
 		c.place(pos)
 	}
 	for i := range c.parts {
@@ -265,6 +274,7 @@ func (c *checker) finish() {
 		c.finishOpen(&c.parts[i])
 	}
 	for i := int32(1); i < int32(len(c.txns)); i++ {
+		c.pool.Trim()
 		c.finishTxn(&c.txns[i])
 	}
 	c.finishUnmarked()
@@ -285,7 +295,7 @@ func (c *checker) event(seq int64) string {
 	if seq < 0 {
 		return "never"
 	}
-	return partlog.Describe(&c.in.History.Events[seq])
+	return partlog.Describe(c.in.History.At(seq))
 }
 
 // put stores v at index i. It appends zeros if s is too short.

@@ -2,7 +2,6 @@ package txns
 
 import (
 	"math"
-	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -23,10 +22,8 @@ func WithoutUnreliableAcks(h *history.History, names func(history.TopicID) strin
 	before := map[int64]bool{}       // producer ids that were in use before the loss
 	has := map[uint32]int64{}        // producer id of each instance
 	doubtful := map[int64]struct{}{} // operations with such a producer id
-	reliable := *h
-	reliable.Events = slices.Clone(h.Events)
-	for i := range reliable.Events {
-		switch e := &reliable.Events[i]; e.Kind {
+	for e := range h.All() {
+		switch e.Kind {
 		case history.TxnReady:
 			has[e.Record.Instance()] = e.Offset
 			if e.Seq < lossAt {
@@ -36,11 +33,14 @@ func WithoutUnreliableAcks(h *history.History, names func(history.TopicID) strin
 			if e.Txn != 0 && before[has[e.Record.Instance()]] {
 				doubtful[e.Op] = struct{}{}
 			}
-		case history.SendDone:
-			if _, found := doubtful[e.Op]; found && e.Seq >= lossAt && e.Outcome == history.OK {
-				e.Outcome, e.Offset, e.LeaderEpoch = history.Info, -1, -1
-			}
 		}
 	}
-	return &reliable
+	return h.Edited(func(e *history.Event) {
+		if e.Kind != history.SendDone || e.Seq < lossAt || e.Outcome != history.OK {
+			return
+		}
+		if _, found := doubtful[e.Op]; found {
+			e.Outcome, e.Offset, e.LeaderEpoch = history.Info, -1, -1
+		}
+	})
 }

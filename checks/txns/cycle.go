@@ -13,7 +13,7 @@ type edge struct{ writer, reader int32 }
 // link adds an edge for a record that was made from a record of another transaction. The client must
 // have read that record with read_committed; other reads have no guarantee.
 func (c *checker) link(r *record, e *history.Event) {
-	from := &c.records[r.from]
+	from := c.records.At(r.from)
 	if r.from == 0 || from.txn == 0 || from.txn == r.txn || from.reader != e.Client+1 || c.parts[from.part].unmarkedAt(r.at) {
 		return
 	}
@@ -34,7 +34,7 @@ type walk struct {
 // finishCycles checks T7: no committed transactions have read each other's records. This is G1c in
 // Adya's terms for reads only. Interleaved writes, which Kafka permits, are no edges.
 func (c *checker) finishCycles() {
-	if len(c.edges) == 0 || c.anyEnd < int64(len(c.in.History.Events)) {
+	if len(c.edges) == 0 || c.anyEnd < c.in.History.Len() {
 		return
 	}
 	// Sort the edges by writer: those of t are at first[t] to first[t+1].
@@ -115,6 +115,6 @@ func (c *checker) cyclic(members []int32) {
 		names = append(names, fmt.Sprint(c.txns[i].name))
 		events = append(events, c.event(c.txns[i].commit))
 	}
-	last := &c.in.History.Events[c.txns[members[0]].last]
+	last := c.in.History.At(c.txns[members[0]].last)
 	c.r.t7.FailWith(last.Seq, last.At, nil, events, "the committed transactions %s have read records of each other", strings.Join(names, ", "))
 }

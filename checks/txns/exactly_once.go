@@ -79,15 +79,16 @@ func (c *checker) onFirstPosition(e *history.Event) {
 
 // finishExactlyOnce checks T8: each record was read, processed and written exactly once.
 func (c *checker) finishExactlyOnce() {
-	if c.anyEnd < int64(len(c.in.History.Events)) || len(c.in.Unmarked) > 0 {
+	if c.anyEnd < c.in.History.Len() || len(c.in.Unmarked) > 0 {
 		return // offsets, inputs or outputs may be lost, or are uncertain
 	}
 	for _, by := range c.plain { // unordered: each one lowers a minimum
 		c.plainCommit(by)
 	}
 	complete := true // the final reads show every output
-	for pos := int32(1); pos < int32(len(c.records)); pos++ {
-		r := &c.records[pos]
+	for pos := int32(1); pos < c.records.Len(); pos++ {
+		c.pool.Trim()
+		r := c.records.At(pos)
 		if r.from == 0 || r.txn == 0 {
 			continue
 		}
@@ -129,17 +130,17 @@ func (c *checker) finishExactlyOnce() {
 
 // output stores a committed output record under its input record.
 func (c *checker) output(pos int32) {
-	r := &c.records[pos]
-	from := &c.records[r.from]
+	r := c.records.At(pos)
+	from := c.records.At(r.from)
 	for _, by := range c.txns[r.txn].offsets {
 		f := &c.inputs[by.input]
 		at := r.at
-		if f.part != from.part || at < 0 || at > 16*int64(len(c.in.History.Events))+1<<20 {
+		if f.part != from.part || at < 0 || at > 16*c.in.History.Len()+1<<20 {
 			continue
 		}
 		if int64(len(f.outputs)) > at && f.outputs[at] != 0 && at < f.back {
-			first := &c.records[f.outputs[at]]
-			e := &c.in.History.Events[r.inv]
+			first := c.records.At(f.outputs[at])
+			e := c.in.History.At(r.inv)
 			c.r.t8.FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []string{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},
 				"group %d processed %s in %s at offset %d twice: transaction %d wrote %s for it, and transaction %d wrote %s",
 				f.group, from.id.Name(), c.parts[f.part].name, at, c.txns[first.txn].name, c.where(first), c.txns[r.txn].name, c.where(r))
@@ -157,7 +158,8 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		if pos == 0 {
 			continue
 		}
-		for _, by := range c.txns[c.records[pos].txn].offsets {
+		c.pool.Trim()
+		for _, by := range c.txns[c.records.At(pos).txn].offsets {
 			if by.input != feed || by.span == 0 {
 				continue
 			}
@@ -177,7 +179,7 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		s := &f.spans[i]
 		c.r.t8.Evaluated++
 		t := &c.txns[s.txn]
-		e := &c.in.History.Events[t.last]
+		e := c.in.History.At(t.last)
 		switch {
 		case s.hi >= s.offset:
 			c.r.t8.FailWith(e.Seq, e.At, c.parts[f.part].objects(s.hi), []string{c.event(t.commit)},
@@ -194,7 +196,7 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 // committed transactions, T8 with their outputs.
 func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 	p := &c.parts[f.part]
-	e := &c.in.History.Events[f.seq]
+	e := c.in.History.At(f.seq)
 	last, by := int64(0), int32(0)
 	for _, s := range f.spans {
 		if s.offset >= last {
@@ -218,7 +220,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 			continue
 		}
 		c.r.t8.Evaluated++
-		r := &c.records[pos]
+		r := c.records.At(pos)
 		c.r.t8.FailWith(e.Seq, e.At, p.objects(int64(at)), []string{c.event(r.inv), c.event(c.txns[r.txn].commit), c.event(f.seq)},
 			"transaction %d wrote %s for the record in %s at offset %d, but the committed offset of group %d is only %d, so the record will be processed again",
 			c.txns[r.txn].name, c.where(r), p.name, at, f.group, f.final)
@@ -232,8 +234,8 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		}
 		c.r.t8.Evaluated++
 		if at >= int64(len(f.outputs)) || f.outputs[at] == 0 {
-			c.r.t8.FailWith(e.Seq, e.At, p.objects(at), []string{c.event(c.records[visible[at]].inv), c.event(f.seq)},
-				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(&c.records[visible[at]]))
+			c.r.t8.FailWith(e.Seq, e.At, p.objects(at), []string{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
+				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(c.records.At(visible[at])))
 		}
 	}
 }

@@ -18,12 +18,13 @@ type gap struct {
 // onDelivered checks T2: a read_committed consumer gets a record only after a client has requested the
 // commit of its transaction.
 func (c *checker) onDelivered(e *history.Event) {
+	c.pool.Trim() // one event may repeat many records
 	pos := c.find(e.Record)
 	pi := c.part(e)
-	if !e.Committed || e.Bad != "" || pos == 0 || c.records[pos].part != pi {
+	if !e.Committed || e.Bad != "" || pos == 0 || c.records.At(pos).part != pi {
 		return
 	}
-	p, r := &c.parts[pi], &c.records[pos]
+	p, r := &c.parts[pi], c.records.At(pos)
 	if c.in.MisplacedBatch != nil && c.in.MisplacedBatch(p.key, e.Offset, e.Seq) {
 		*c.cursor(e.Session) = cursor{} // the next offset of the session is unknown
 		return
@@ -32,7 +33,7 @@ func (c *checker) onDelivered(e *history.Event) {
 	if p.shared {
 		c.r.t3.Evaluated++
 		if at := c.cursor(e.Session); at.part == pi+1 && e.Offset > at.next {
-			p.gaps = append(p.gaps, gap{at.next, e.Offset, e.Seq, e.Session})
+			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset + 1}
@@ -54,7 +55,7 @@ func (c *checker) onDelivered(e *history.Event) {
 func (c *checker) onPositioned(e *history.Event) {
 	pi := c.part(e)
 	if at, p := c.cursor(e.Session), &c.parts[pi]; e.Committed && (e.Why == history.WhyReset || e.Why == history.WhyTruncation) && at.part == pi+1 && e.Offset > at.next && p.complete {
-		p.gaps = append(p.gaps, gap{at.next, e.Offset, e.Seq, e.Session})
+		p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
 	if e.Why == history.WhyRecreated {
@@ -74,7 +75,7 @@ func (c *checker) cursor(session int32) *cursor {
 // finishStream checks T3: read_committed consumers get the same records as other consumers, except
 // aborted ones.
 func (c *checker) finishStream(p *part) {
-	if !p.rc.done || p.ended < int64(len(c.in.History.Events)) {
+	if !p.rc.done || p.ended < c.in.History.Len() {
 		return
 	}
 	seen := make([]int32, len(p.rc.log)+1)
@@ -85,13 +86,13 @@ func (c *checker) finishStream(p *part) {
 		}
 		seen[o+1]++
 		if other := p.ru.at(int64(o)); p.ru.done && other != pos && (other != 0 || p.complete && int64(o) < p.ru.end) {
-			e := &c.in.History.Events[p.rc.seq]
-			c.r.t3.FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(c.records[pos].inv)},
-				"%s has at offset %d %s for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records[pos].id.Name(), c.content(other))
+			e := c.in.History.At(p.rc.seq)
+			c.r.t3.FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(c.records.At(pos).inv)},
+				"%s has at offset %d %s for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records.At(pos).id.Name(), c.content(other))
 		}
 	}
 	n := int64(len(p.rc.log))
-	for _, g := range p.gaps {
+	for _, g := range p.gaps.All() {
 		from := min(g.from, n)
 		skipped := seen[min(g.to, n)] - seen[from]
 		if skipped == 0 {
@@ -100,10 +101,10 @@ func (c *checker) finishStream(p *part) {
 		for p.rc.log[from] == 0 {
 			from++
 		}
-		e := &c.in.History.Events[g.seq]
-		c.r.t3.FailWith(e.Seq, e.At, p.objects(from), []string{c.event(c.records[p.rc.log[from]].inv), c.event(g.seq)},
+		e := c.in.History.At(g.seq)
+		c.r.t3.FailWith(e.Seq, e.At, p.objects(from), []string{c.event(c.records.At(p.rc.log[from]).inv), c.event(g.seq)},
 			"consumer session %d moved in %s from offset %d to %d and skipped %d committed records; the first one is %s at offset %d",
-			g.session, p.name, g.from, g.to, skipped, c.records[p.rc.log[from]].id.Name(), from)
+			g.session, p.name, g.from, g.to, skipped, c.records.At(p.rc.log[from]).id.Name(), from)
 	}
 }
 
@@ -111,5 +112,5 @@ func (c *checker) content(pos int32) string {
 	if pos == 0 {
 		return "no record"
 	}
-	return c.records[pos].id.Name()
+	return c.records.At(pos).id.Name()
 }

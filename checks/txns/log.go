@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/disk/spill"
 )
 
 // part is the state of one partition.
@@ -22,7 +23,7 @@ type part struct {
 	replaces bool
 	shared   bool // the partition has transactional records
 	ru, rc   dump
-	gaps     []gap
+	gaps     spill.Table[int, gap]
 	// unmarked are the transactions of the partition that are affected by omitted markers (case T).
 	unmarked []checks.Unmarked
 }
@@ -61,7 +62,7 @@ func (c *checker) part(e *history.Event) int32 {
 		c.parts = append(c.parts, part{
 			unmarked: slices.DeleteFunc(slices.Clone(c.in.Unmarked), func(u checks.Unmarked) bool { return u.Part != key }), key: key, name: fmt.Sprintf("%s-%d", name, e.Partition),
 			ended:    checks.EndedFrom(c.in.Ends, func(p checks.Part) bool { return p == key }),
-			complete: !t.Compacted && !t.Retention.Any() && !removed, removed: removed, replaces: replaces,
+			complete: !t.Compacted && !t.Retention.Any() && !removed, removed: removed, replaces: replaces, gaps: spill.In[int, gap](c.pool),
 		})
 	}
 	c.latest = i
@@ -69,7 +70,7 @@ func (c *checker) part(e *history.Event) int32 {
 }
 
 func (c *checker) onSend(e *history.Event) {
-	pos := int32(len(c.records))
+	pos := c.records.Len()
 	r := record{id: e.Record, txn: c.txn(e.Txn), part: c.part(e), inv: e.Seq, acked: never, ru: never, rc: never}
 	if e.From != 0 {
 		r.from, r.at = c.find(e.From), e.Offset
@@ -81,22 +82,22 @@ func (c *checker) onSend(e *history.Event) {
 		r.fencer = c.fencer(e.Record.Instance())
 		c.link(&r, e)
 	}
-	c.records = append(c.records, r)
-	c.opOf = put(c.opOf, e.Op, pos)
+	c.records.Append(r)
+	c.opOf.Put(e.Op, pos)
 	in := int(e.Record.Instance())
 	for len(c.byID) <= in {
-		c.byID = append(c.byID, nil)
+		c.byID = append(c.byID, spill.In[int64, int32](c.pool))
 	}
-	if n := e.Record.Counter(); n <= uint64(len(c.in.History.Events)) {
-		c.byID[in] = put(c.byID[in], int64(n), pos)
+	if n := e.Record.Counter(); n <= uint64(c.in.History.Len()) {
+		c.byID[in].Put(int64(n), pos)
 	}
 }
 
 func (c *checker) onSent(e *history.Event) {
-	if e.Op <= 0 || e.Op >= int64(len(c.opOf)) || c.opOf[e.Op] == 0 {
+	if e.Op <= 0 || e.Op >= c.opOf.Len() || *c.opOf.At(e.Op) == 0 {
 		return
 	}
-	r := &c.records[c.opOf[e.Op]]
+	r := c.records.At(*c.opOf.At(e.Op))
 	r.outcome = e.Outcome
 	if r.txn != 0 {
 		c.txns[r.txn].last = e.Seq
@@ -107,17 +108,21 @@ func (c *checker) onSent(e *history.Event) {
 	r.acked = e.Offset
 	if r.txn != 0 {
 		c.txns[r.txn].parts++
-		c.checkFenced(r.fencer, r.inv, e, "%s was acknowledged", r.id.Name())
+		c.checkFenced(r.fencer, r.inv, e, "%s was acknowledged", recordName(r.id))
 	}
 }
 
+// recordName prints the name of a record. Its text is made only for a violation.
+type recordName history.RecordID
+
+func (n recordName) String() string { return history.RecordID(n).Name() }
+
 // find returns the position of a record in records, or 0 if it was never sent.
 func (c *checker) find(id history.RecordID) int32 {
-	in, n := int(id.Instance()), id.Counter()
-	if in >= len(c.byID) || n >= uint64(len(c.byID[in])) {
-		return 0
+	if in := int(id.Instance()); in < len(c.byID) {
+		return c.byID[in].Get(int64(id.Counter()))
 	}
-	return c.byID[in][n]
+	return 0
 }
 
 // objects returns the name of an offset of a partition, for a violation.
@@ -126,7 +131,7 @@ func (p *part) objects(offset int64) []string { return []string{fmt.Sprintf("%s@
 func (c *checker) onDumped(e *history.Event) {
 	p := &c.parts[c.part(e)]
 	pos := c.find(e.Record)
-	if e.Committed || e.Bad != "" || pos == 0 || &c.parts[c.records[pos].part] != p || e.Offset < 0 || e.Offset > 16*int64(len(c.in.History.Events))+1<<20 {
+	if e.Committed || e.Bad != "" || pos == 0 || &c.parts[c.records.At(pos).part] != p || e.Offset < 0 || e.Offset > 16*c.in.History.Len()+1<<20 {
 		return // partlog reports what is wrong with the record
 	}
 	if e.Kind == history.Dumped {
@@ -163,9 +168,9 @@ func (c *checker) onDumpEnd(e *history.Event) {
 // place compares the two final reads of a record. It reports a record without a transaction that
 // read_committed consumers do not get.
 func (c *checker) place(pos int32) {
-	r := &c.records[pos]
+	r := c.records.At(pos)
 	p := &c.parts[r.part]
-	if !p.ru.done || !p.rc.done || p.ended < int64(len(c.in.History.Events)) {
+	if !p.ru.done || !p.rc.done || p.ended < c.in.History.Len() {
 		return
 	}
 	if r.txn != 0 && p.unmarkedAt(r.offset()) {
@@ -194,7 +199,7 @@ func (c *checker) place(pos int32) {
 		}
 		return
 	}
-	e := &c.in.History.Events[p.rc.seq]
+	e := c.in.History.At(p.rc.seq)
 	c.r.t3.FailWith(e.Seq, e.At, p.objects(r.ru), []string{c.event(r.inv), c.event(e.Seq)},
 		"%s in %s at offset %d belongs to no transaction, but read_committed consumers do not get it", r.id.Name(), p.name, r.ru)
 }

@@ -28,8 +28,9 @@ func (c *checker) finishUnmarked() {
 			a.Sentence += fmt.Sprintf("; first: %s at offset %d", p.name, offset)
 		}
 	}
-	for pos := 1; pos < len(c.records); pos++ {
-		r := &c.records[pos]
+	for pos := int32(1); pos < c.records.Len(); pos++ {
+		c.pool.Trim()
+		r := c.records.At(pos)
 		p := &c.parts[r.part]
 		if len(p.unmarked) == 0 || !p.ru.done || !p.rc.done || r.ru < 0 {
 			continue

@@ -7,17 +7,23 @@ const chunkBytes = 512 << 10
 
 // content has the bytes of a file in chunks, so that a growing file is never copied completely.
 type content struct {
-	chunks [][]byte
-	size   int64
-	lent   int64 // the first chunk must not change below this position: view has returned it
+	chunks  [][]byte    // nil: the chunk is in the file of cold
+	cold    *coldChunks // nil: all chunks are in memory
+	changed bool        // since the last Volume.Spill
+	size    int64
+	lent    int64 // the first chunk must not change below this position: view has returned it
 }
 
 // read copies the available bytes from pos on and returns their number.
 func (c *content) read(pos int64, b []byte) int {
 	n := 0
 	for n < len(b) && pos < c.size {
-		chunk := c.chunks[int(pos/chunkBytes)]
-		k := copy(b[n:], chunk[int(pos%chunkBytes):])
+		var k int
+		if i, from := int(pos/chunkBytes), int(pos%chunkBytes); c.isCold(i) {
+			k = c.cold.read(i, from, b[n:])
+		} else {
+			k = copy(b[n:], c.chunks[i][from:])
+		}
 		n += k
 		pos += int64(k)
 	}
@@ -33,7 +39,7 @@ func (c *content) write(pos int64, b []byte) {
 		c.own()
 	}
 	for len(b) > 0 && pos < c.size {
-		k := copy(c.chunks[int(pos/chunkBytes)][int(pos%chunkBytes):], b)
+		k := copy((*c.change(int(pos / chunkBytes)))[int(pos%chunkBytes):], b)
 		b = b[k:]
 		pos += int64(k)
 	}
@@ -57,7 +63,7 @@ func (c *content) extend(b []byte, n int) {
 		}
 		c.chunks = append(c.chunks, fresh)
 	}
-	last := &c.chunks[len(c.chunks)-1]
+	last := c.change(len(c.chunks) - 1)
 	from := len(*last)
 	if from+n > cap(*last) {
 		old := *last
@@ -82,8 +88,9 @@ func (c *content) resize(size int64) {
 	}
 	if size < c.size {
 		c.chunks = c.chunks[:int((size+chunkBytes-1)/chunkBytes)]
+		c.cold.truncate(len(c.chunks))
 		if rest := int(size % chunkBytes); rest > 0 {
-			last := &c.chunks[len(c.chunks)-1]
+			last := c.change(len(c.chunks) - 1)
 			*last = (*last)[:rest]
 		}
 		c.size = size
@@ -102,9 +109,9 @@ func (c *content) own() {
 }
 
 // view returns the range [from, to), which must exist and must not be changed. It never changes itself. Only
-// the range of a large file is a copy.
+// the range of a large or old file is a copy.
 func (c *content) view(from, to int64) []byte {
-	if to > chunkBytes || to == from {
+	if to > chunkBytes || to == from || c.isCold(0) {
 		return c.bytes(from, to)
 	}
 	c.lent = max(c.lent, to)

@@ -179,6 +179,8 @@ func (v *Volume) forget() {
 	for _, ino := range v.inodes {
 		if ino.links > 0 || ino.open > 0 {
 			kept = append(kept, ino)
+		} else {
+			ino.data.cold.truncate(0)
 		}
 	}
 	clear(v.inodes[len(kept):])

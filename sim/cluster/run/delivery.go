@@ -3,7 +3,9 @@ package run
 import (
 	"fmt"
 
+	"trial/checks"
 	"trial/checks/history"
+	"trial/disk/spill"
 )
 
 // Handled counts what a consumer group did with its input records. Records below the committed
@@ -20,64 +22,110 @@ func (h Handled) String() string {
 	return fmt.Sprintf("%d records handled, %d lost, %d twice, %d late", h.Records, h.Lost, h.Twice, h.Late)
 }
 
+// handledRecord is what handled needs to know about a record, as an input and as an output.
+type handledRecord struct {
+	from    history.RecordID // its input; 0 none
+	outputs int32            // number of its outputs in the final read_committed read
+	read    int32            // 1 + index of its partition, if it is an input below the committed offset
+	visible bool             // it is in the final read_committed read
+	ordered bool             // its first visible output was counted
+}
+
+// handledRecords has a handledRecord for each record that was sent, by producer instance and counter.
+type handledRecords struct {
+	pool  *spill.Pool
+	sent  []spill.Table[int64, handledRecord]
+	other map[history.RecordID]*handledRecord // records that no client sent
+}
+
+// add makes room for a record that was sent.
+func (t *handledRecords) add(id history.RecordID, limit int64) {
+	for len(t.sent) <= int(id.Instance()) {
+		t.sent = append(t.sent, spill.In[int64, handledRecord](t.pool))
+	}
+	if n := int64(id.Counter()); n <= limit {
+		t.sent[id.Instance()].Extend(n+1, handledRecord{})
+	}
+}
+
+// of returns the state of a record. It is valid until the next add or Pool.Trim.
+func (t *handledRecords) of(id history.RecordID) *handledRecord {
+	if in, n := int(id.Instance()), int64(id.Counter()); in < len(t.sent) && n < t.sent[in].Len() {
+		return t.sent[in].At(n)
+	}
+	if t.other[id] == nil {
+		t.other[id] = &handledRecord{}
+	}
+	return t.other[id]
+}
+
 // handled computes the counts for the first group of a plan from the history.
 func handled(h *history.History) Handled {
-	type part struct {
-		topic     history.TopicID
-		partition int32
-	}
-	done := map[part]int64{}                        // committed offsets
-	made := map[history.RecordID]int{}              // number of committed outputs, by input
-	from := map[history.RecordID]history.RecordID{} // output -> input
-	copies := map[history.RecordID]int{}            // copies of each output
-	var order []history.Event                       // outputs in the order in which they were written
-	for i := range h.Events {
-		switch e := &h.Events[i]; e.Kind {
+	records := handledRecords{pool: history.FileOf(h).NewPool(), other: map[history.RecordID]*handledRecord{}}
+	done := map[checks.Part]int{} // index in committed
+	var committed []int64         // offsets
+	for e := range h.All() {
+		records.pool.Trim()
+		switch e.Kind {
 		case history.GroupOffset:
-			if e.Group == 1 {
-				done[part{topic: e.Topic, partition: e.Partition}] = e.Offset
+			if key := (checks.Part{Topic: e.Topic, Partition: e.Partition}); e.Group == 1 {
+				if _, found := done[key]; !found {
+					done[key], committed = len(committed), append(committed, 0)
+				}
+				committed[done[key]] = e.Offset
 			}
 		case history.SendInvoked:
-			if e.From != 0 {
-				from[e.Record] = e.From
-				order = append(order, *e)
+			if records.add(e.Record, h.Len()); e.From != 0 {
+				records.of(e.Record).from = e.From
 			}
 		case history.CommittedDump:
-			copies[e.Record]++
-			if in := from[e.Record]; in != 0 {
-				made[in]++
+			r := records.of(e.Record)
+			if r.visible = true; r.from != 0 {
+				records.of(r.from).outputs++
 			}
 		}
 	}
 	var out Handled
-	at := map[history.RecordID]part{}
-	for i := range h.Events {
-		e := &h.Events[i]
-		p := part{topic: e.Topic, partition: e.Partition}
-		if upto, read := done[p]; e.Kind != history.CommittedDump || !read || e.Offset >= upto || from[e.Record] != 0 {
+	for e := range h.All() {
+		if e.Kind != history.CommittedDump {
 			continue
 		}
-		at[e.Record] = p
+		records.pool.Trim()
+		r := records.of(e.Record)
+		i, read := done[checks.Part{Topic: e.Topic, Partition: e.Partition}]
+		if !read || e.Offset >= committed[i] || r.from != 0 {
+			continue
+		}
+		r.read = int32(i) + 1
 		out.Records++
-		switch n := made[e.Record]; {
-		case n == 0:
+		switch {
+		case r.outputs == 0:
 			out.Lost++
-		case n > 1:
+		case r.outputs > 1:
 			out.Twice++
 		}
 	}
-	seen, latest := map[history.RecordID]bool{}, map[part]int64{}
-	for i := range order {
-		e := &order[i]
-		p, counts := at[e.From]
-		if !counts || seen[e.From] || copies[e.Record] == 0 {
+	out.Late = records.late(h, len(committed))
+	return out
+}
+
+// late returns Handled.Late. The inputs are in the given number of partitions.
+func (t *handledRecords) late(h *history.History, partitions int) (n int64) {
+	latest := make([]int64, partitions)
+	for e := range h.All() {
+		if e.Kind != history.SendInvoked || e.From == 0 {
 			continue
 		}
-		seen[e.From] = true
-		if e.Offset < latest[p] {
-			out.Late++
+		t.pool.Trim()
+		in := t.of(e.From)
+		if in.read == 0 || in.ordered || !t.of(e.Record).visible {
+			continue
 		}
-		latest[p] = max(latest[p], e.Offset)
+		in.ordered = true
+		if e.Offset < latest[in.read-1] {
+			n++
+		}
+		latest[in.read-1] = max(latest[in.read-1], e.Offset)
 	}
-	return out
+	return n
 }

@@ -27,7 +27,7 @@ func (r *run) onLate(_ clock.Instant, node, from engine.NodeID, frame []byte) {
 	if err != nil {
 		return // corrupted on the network: the broker rejects it, too
 	}
-	late := checks.LateRequest{Seq: int64(len(r.History.Events))}
+	late := checks.LateRequest{Seq: r.History.Len()}
 	for _, t := range req.(*kmsg.ProduceRequest).Topics {
 		for _, p := range t.Partitions {
 			for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: p.Records}}).Batches {

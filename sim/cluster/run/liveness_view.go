@@ -20,7 +20,7 @@ import (
 // watch collects the state of the cluster and of the clients for the liveness checker.
 type watch struct {
 	w      *world.Cluster
-	cursor int // number of history events processed so far
+	cursor int64 // number of history events processed so far
 	healed bool
 
 	checkers    *panel.Panel
@@ -92,10 +92,9 @@ func (t *watch) part(id history.TopicID, partition int32) *partitionWatch {
 
 // catchUp processes new events of the history.
 func (t *watch) catchUp() {
-	events := t.w.History.Events
 	healing := !t.healed
-	for ; t.cursor < len(events); t.cursor++ {
-		e := &events[t.cursor]
+	for e := range t.w.History.From(t.cursor) {
+		t.cursor++
 		switch e.Kind {
 		case history.SendInvoked:
 			checked := !healing && e.Client < int32(world.FirstSpareID) // sends of manual clients are not checked: their caller may not read the topic

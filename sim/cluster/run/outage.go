@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/disk/spill"
 )
 
 // Outage contains the longest times in which clients could not use a partition. A span includes the
@@ -94,24 +96,32 @@ func (p *partitionStalls) write() *writes {
 // stalls computes the outages of all partitions from a history. Stalls before the first fault
 // belong to the start of the cluster and do not count.
 type stalls struct {
-	from  clock.Instant // spans that end before it do not count
-	parts []*partitionStalls
-	sends []openSend    // by operation
-	last  clock.Instant // time of the latest start or result of a send
+	from   clock.Instant // spans that end before it do not count
+	parts  []*partitionStalls
+	index  map[checks.Part]int32        // in parts
+	latest int32                        // index of the partition of the last event
+	sends  spill.Table[int64, openSend] // by operation
+	last   clock.Instant                // time of the latest start or result of a send
 }
 
 // openSend is a send without a result so far.
 type openSend struct {
-	to *partitionStalls
-	of *writes
+	to int32 // 1 + index in parts
+	of int8  // index in its writes
 }
 
 func (s *stalls) of(id history.TopicID, partition int32) *partitionStalls {
-	i := slices.IndexFunc(s.parts, func(p *partitionStalls) bool { return p.id == id && p.partition == partition })
-	if i < 0 {
-		i = len(s.parts)
+	if len(s.parts) > 0 && s.parts[s.latest].partition == partition && s.parts[s.latest].id == id {
+		return s.parts[s.latest]
+	}
+	key := checks.Part{Topic: id, Partition: partition}
+	i, found := s.index[key]
+	if !found {
+		i = int32(len(s.parts))
+		s.index[key] = i
 		s.parts = append(s.parts, &partitionStalls{id: id, partition: partition, writes: [2]writes{{stall: stall{from: s.from}}, {stall: stall{from: s.from}}}, read: stall{from: s.from}})
 	}
+	s.latest = i
 	return s.parts[i]
 }
 
@@ -121,20 +131,21 @@ func (s *stalls) on(e *history.Event) {
 		s.last = e.At
 		if e.Acks != 0 {
 			p := s.of(e.Topic, e.Partition)
-			w := &p.writes[0]
+			send := openSend{to: s.latest + 1}
 			if e.Acks == 1 {
-				w = &p.writes[1]
+				send.of = 1
 			}
-			s.sends = append(s.sends, make([]openSend, max(0, int(e.Op)+1-len(s.sends)))...)
-			s.sends[e.Op] = openSend{p, w}
+			s.sends.Put(e.Op, send)
+			w := &p.writes[send.of]
 			w.any = true
 			w.open++
 			w.begin(e.At)
 		}
 	case history.SendDone:
 		s.last = e.At
-		if e.Op >= 0 && e.Op < int64(len(s.sends)) && s.sends[e.Op].to != nil {
-			s.sends[e.Op].done(e)
+		if send := s.sends.Get(e.Op); send.to != 0 {
+			p := s.parts[send.to-1]
+			p.done(&p.writes[send.of], e)
 		}
 	case history.Delivered:
 		p := s.of(e.Topic, e.Partition)
@@ -147,8 +158,7 @@ func (s *stalls) on(e *history.Event) {
 // more than maxReorder below, the log was truncated in the meantime.
 const maxReorder = 1000
 
-func (o openSend) done(e *history.Event) {
-	p, w := o.to, o.of
+func (p *partitionStalls) done(w *writes, e *history.Event) {
 	w.open--
 	if e.Outcome != history.OK {
 		w.refused++ // the partition is still not writable
@@ -169,9 +179,12 @@ func (o openSend) done(e *history.Event) {
 // outages returns the outages in the history of a completed run, from the first fault on. A send
 // that finally fails does not end an outage.
 func outages(h *history.History, from, end clock.Instant, name func(history.TopicID) string) []Outage {
-	s := stalls{from: from}
-	for i := range h.Events {
-		h.Expand(&h.Events[i], s.on)
+	pool := history.FileOf(h).NewPool()
+	s := stalls{from: from, index: map[checks.Part]int32{}, sends: spill.In[int64, openSend](pool)}
+	on := s.on
+	for e := range h.All() {
+		pool.Trim()
+		h.Expand(e, on)
 	}
 	var out []Outage
 	for _, p := range s.parts {

@@ -14,6 +14,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/disk/simdisk"
+	"trial/disk/spill"
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
@@ -56,6 +57,7 @@ type RunOptions struct {
 	createdTopic func(string) (checks.Topic, bool) // configs of the topics that they create
 	onFault      func(f faults.Fault, nodes []string, skipped string, ended bool)
 
+	file    *spill.File   // for old data; nil: everything stays in memory
 	record  bool          // the trigger events
 	guests  []world.Guest // of a Live run
 	epochMs int64         // wall clock at the start of a Live run
@@ -93,6 +95,8 @@ type run struct {
 	phase        string
 	lateRequests []checks.LateRequest
 
+	spilledAt clock.Instant // see spillVolumes
+
 	recorded *world.Recording // with RunOptions.record
 
 	stayed []string // nodes that should have left by now
@@ -105,8 +109,15 @@ type run struct {
 	restartUntil []clock.Instant // broker index -> end of the time after the faults in which a failed broker is restarted
 }
 
-// Run executes a plan and returns its result. It panics if the plan is not valid.
+// Run executes a plan and returns its result. It panics if the plan is not valid. A long run moves old data to a
+// temporary file, if it can create one.
 func Run(p plan.Plan, o RunOptions) Result {
+	o.file = spill.New(memoryLimit)
+	defer o.file.Close()
+	return runWithFile(p, o)
+}
+
+func runWithFile(p plan.Plan, o RunOptions) Result {
 	if len(p.Actions) > 0 {
 		s := Open(p, o)
 		_ = s.RunTo(clock.Instant(p.For))
@@ -154,6 +165,9 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		OnFact: r.onFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
 	})
+	if o.file != nil {
+		history.Spill(r.History, o.file)
+	}
 	r.panel.ReadFrom(r.Disks())
 	r.panel.Follow(r.History)
 	if seen := r.History.Seen; o.OnHistory != nil {
@@ -301,6 +315,7 @@ func (r *run) until(at clock.Instant) bool {
 		if !r.RunUntil(next) || r.panel.Failed() || r.overLimit() {
 			return false
 		}
+		r.spillVolumes()
 		if r.o.Availability {
 			r.avail.update(r.Cluster)
 		}

@@ -52,9 +52,9 @@ func (t *changeCounts) fact(f engine.Fact) {
 
 // countAcks counts successful sends by their acks setting.
 func (r *Result) countAcks(h *history.History) {
-	asked := make([]int8, 1, 1+len(h.Events)/4) // by operation, a dense integer
-	for i := range h.Events {
-		switch e := &h.Events[i]; {
+	asked := make([]int8, 1, 1+h.Len()/4) // by operation, a dense integer
+	for e := range h.All() {
+		switch {
 		case e.Kind == history.SendInvoked:
 			for int64(len(asked)) <= e.Op {
 				asked = append(asked, 0)

@@ -25,8 +25,8 @@ type fewWritten struct {
 // acknowledged records.
 func checkWritten(h *history.History, acked int64) (s fewWritten) {
 	sent := 0
-	for i := range h.Events {
-		if h.Events[i].Kind == history.SendInvoked {
+	for e := range h.All() {
+		if e.Kind == history.SendInvoked {
 			sent++
 		}
 	}
@@ -36,8 +36,8 @@ func checkWritten(h *history.History, acked int64) (s fewWritten) {
 	written := map[history.RecordID]bool{}
 	ops := map[int64]history.RecordID{}
 	refused := map[int16]int{}
-	for i := range h.Events {
-		switch e := &h.Events[i]; e.Kind {
+	for e := range h.All() {
+		switch e.Kind {
 		case history.SendInvoked:
 			if e.Acks != 0 {
 				ops[e.Op] = e.Record

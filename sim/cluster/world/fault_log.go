@@ -22,7 +22,7 @@ type FaultLog struct {
 
 func (l *FaultLog) event(kind checks.FaultKind, node, peer engine.NodeID, text string) checks.FaultEvent {
 	return checks.FaultEvent{
-		At: l.w.Now(), Seq: int64(len(l.w.History.Events)), Kind: kind, Node: int32(node), Peer: int32(peer), Text: text, Hit: l.hit,
+		At: l.w.Now(), Seq: l.w.History.Len(), Kind: kind, Node: int32(node), Peer: int32(peer), Text: text, Hit: l.hit,
 	}
 }
 

@@ -1,0 +1,154 @@
+package history
+
+import (
+	"iter"
+	"slices"
+
+	"trial/disk/spill"
+)
+
+const (
+	blockEvents = 128 // events that are packed together
+	eventBytes  = 192 // about the size of an Event
+)
+
+// oldEvents are the events before History.Events, packed in blocks.
+type oldEvents struct {
+	packer
+	file   *spill.File
+	keep   int // History.Events has at most this many events
+	blocks []block
+	buf    []byte
+	recent [32]*unpacked // by the number of the block, for At
+}
+
+// block is in the file, or in memory if the file does not work.
+type block struct {
+	stored spill.Ref
+	packed []byte
+}
+
+type unpacked struct {
+	block  int64
+	events [blockEvents]Event
+}
+
+// Spill limits the memory of the history: old events are packed and moved to the file. Events then has only the
+// latest ones, so readers must use All, From and At. Call it before the first event is added.
+func Spill(h *History, f *spill.File) {
+	h.old = &oldEvents{file: f, keep: max(3*f.Limit()/eventBytes, 2*blockEvents)}
+	h.repeats.use(f.NewPool())
+}
+
+// FileOf returns the file that Spill got, or nil. Checkers of the history use it for their tables.
+func FileOf(h *History) *spill.File {
+	if h == nil || h.old == nil {
+		return nil
+	}
+	return h.old.file
+}
+
+// packOld packs the events except the latest ones, which readers that follow the run have not seen yet.
+func (h *History) packOld() {
+	o := h.old
+	n := len(h.Events) * 7 / 8 / blockEvents * blockEvents
+	for events := range slices.Chunk(h.Events[:n], blockEvents) {
+		o.buf = o.pack(o.buf[:0], events)
+		if r, ok := o.file.Put(o.buf); ok {
+			o.blocks = append(o.blocks, block{stored: r})
+		} else {
+			o.blocks = append(o.blocks, block{packed: slices.Clone(o.buf)})
+		}
+	}
+	h.Events = h.Events[:copy(h.Events, h.Events[n:])]
+	h.first += int64(n)
+}
+
+// read unpacks a block.
+func (o *oldEvents) read(i int64, to *unpacked) {
+	b := o.blocks[i].packed
+	if r := o.blocks[i].stored; b == nil {
+		o.buf = slices.Grow(o.buf[:0], r.Len())[:r.Len()]
+		o.file.Read(r, 0, o.buf)
+		b = o.buf
+	}
+	to.block = i
+	o.unpack(to.events[:], b, i*blockEvents)
+}
+
+// At returns the event with a Seq. The caller must not change it. It is valid until the next event is added.
+func (h *History) At(seq int64) *Event {
+	if seq >= h.first {
+		return &h.Events[seq-h.first]
+	}
+	return h.oldAt(seq)
+}
+
+func (h *History) oldAt(seq int64) *Event {
+	i := seq / blockEvents
+	u := &h.old.recent[i%int64(len(h.old.recent))]
+	if *u == nil {
+		*u = &unpacked{block: -1}
+	}
+	if (*u).block != i {
+		h.old.read(i, *u)
+	}
+	e := (*u).events[seq%blockEvents]
+	if h.edit != nil {
+		h.edit(&e)
+	}
+	return &e
+}
+
+// All returns the events in order, see From.
+func (h *History) All() iter.Seq[*Event] { return h.From(0) }
+
+// From returns the events from a Seq on, in order. The caller must not change them. Each one is valid until the
+// next one is returned.
+func (h *History) From(seq int64) iter.Seq[*Event] {
+	return func(yield func(*Event) bool) {
+		var buf *unpacked
+		for at := seq; at < h.Len(); {
+			var events []Event
+			events, buf = h.following(at, buf)
+			for i := range events {
+				if !yield(&events[i]) {
+					return
+				}
+			}
+			at += int64(len(events))
+		}
+	}
+}
+
+// following returns at least one event from a Seq on. Old events are in buf, which it allocates if it is nil.
+func (h *History) following(seq int64, buf *unpacked) ([]Event, *unpacked) {
+	if seq >= h.first {
+		return h.Events[seq-h.first:], buf
+	}
+	if buf == nil {
+		buf = new(unpacked)
+	}
+	h.old.read(seq/blockEvents, buf)
+	events := buf.events[seq%blockEvents:]
+	if h.edit != nil {
+		for i := range events {
+			h.edit(&events[i])
+		}
+	}
+	return events, buf
+}
+
+// Edited returns a history whose events are changed by a function. The function may be called for an event more
+// than once, with a new copy and in any order. No events may be added to either history afterwards.
+func (h *History) Edited(edit func(*Event)) *History {
+	out := *h
+	out.Events, out.edit = slices.Clone(h.Events), edit
+	for i := range out.Events {
+		edit(&out.Events[i])
+	}
+	if before := h.edit; before != nil {
+		out.edit = func(e *Event) { before(e); edit(e) }
+	}
+	return &out
+}

@@ -1,0 +1,90 @@
+package simdisk
+
+import "trial/disk/spill"
+
+// coldChunks are the chunks of a file that were moved to the temporary file of the run.
+type coldChunks struct {
+	file   *spill.File
+	stored []spill.Ref // by index of the chunk; zero or missing: it is in memory
+}
+
+// coldBytes is the size of the smallest chunk that is worth moving.
+const coldBytes = 256
+
+// Spill moves chunks to the temporary file if the files of a volume have more bytes in memory than its limit. The
+// last chunk of a file stays if the file has changed since the previous call. No operation on the volume can
+// notice this.
+func Spill(v *Volume, to *spill.File) {
+	total := 0
+	for _, ino := range v.inodes {
+		for _, chunk := range ino.data.chunks {
+			total += cap(chunk)
+		}
+	}
+	for _, ino := range v.inodes {
+		if total > to.Limit() {
+			ino.data.spill(to)
+		}
+		ino.data.changed = false
+	}
+}
+
+func (c *content) spill(to *spill.File) {
+	for i, chunk := range c.chunks {
+		if len(chunk) < coldBytes || c.changed && i == len(c.chunks)-1 {
+			continue
+		}
+		r, ok := to.Put(chunk)
+		if !ok {
+			return
+		}
+		if c.cold == nil {
+			c.cold = &coldChunks{file: to}
+		}
+		c.cold.stored = append(c.cold.stored, make([]spill.Ref, max(0, i+1-len(c.cold.stored)))...)
+		c.cold.stored[i], c.chunks[i] = r, nil
+		if i == 0 {
+			c.lent = 0 // views keep the old memory, which no longer changes
+		}
+	}
+}
+
+func (c *content) isCold(i int) bool {
+	return c.cold != nil && i < len(c.cold.stored) && c.cold.stored[i].Len() > 0
+}
+
+// change returns a chunk for a change. It is in memory then.
+func (c *content) change(i int) *[]byte {
+	c.changed = true
+	if c.isCold(i) {
+		c.chunks[i] = c.cold.take(i)
+	}
+	return &c.chunks[i]
+}
+
+// read copies the available bytes of a chunk from a position on and returns their number.
+func (c *coldChunks) read(i, from int, b []byte) int {
+	n := min(len(b), c.stored[i].Len()-from)
+	c.file.Read(c.stored[i], from, b[:n])
+	return n
+}
+
+// take moves a chunk back to memory.
+func (c *coldChunks) take(i int) []byte {
+	b := room(c.stored[i].Len())[:c.stored[i].Len()]
+	c.read(i, 0, b)
+	c.file.Free(c.stored[i])
+	c.stored[i] = spill.Ref{}
+	return b
+}
+
+// truncate frees the chunks from an index on.
+func (c *coldChunks) truncate(n int) {
+	if c == nil || n >= len(c.stored) {
+		return
+	}
+	for _, r := range c.stored[n:] {
+		c.file.Free(r)
+	}
+	c.stored = c.stored[:n]
+}
