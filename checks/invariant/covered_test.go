@@ -30,6 +30,14 @@ func TestAFollowerDiffersBelowTheLogStartOfItsLeader(t *testing.T) {
 	}
 	run(t, []testCase{
 		{name: "it deletes them at once", events: deletes(1, 2, 0)},
+		{name: "a crash restores them", events: func(w *world) {
+			deletes(1, 2, 0)(w)
+			w.OnKill(w.at, 1)
+			w.OnRestart(w.at, 1)
+			w.inc[1]++
+			log := w.part().rep(w.node(1)).log
+			w.fact(1, view.LogOpened{TP: tp, End: 2, HW: 2, Batches: log, Epochs: epochsOf(log)})
+		}},
 		{name: "W22 it deletes them later", want: []string{"W22"}, events: deletes(1, 2, clock.Millisecond)},
 		{name: "W22 it deletes too few", want: []string{"W22"}, events: deletes(1, 1, 0)},
 		{name: "W22 another replica deletes them", want: []string{"W22"}, events: deletes(2, 2, 0)},

@@ -39,6 +39,9 @@ type replica struct {
 	start, end int64
 	hw         int64
 	match      int64 // below this offset the log equals the committed log
+	// differed is the log start offset that deleted records which were not the committed ones. A crash may restore
+	// them (case S), and no leader can detect that.
+	differed int64
 
 	// pending is the lowest offset that power failures may have removed since the last recovery.
 	// lost and lostEnd are the range of the records that the replica has lost since it last had all
@@ -237,7 +240,7 @@ func (l *logModel) follow(r *replica) {
 	if r.match >= l.trueHW {
 		return
 	}
-	r.match = max(r.match, min(r.start, l.trueHW))
+	r.match = max(r.match, min(max(r.start, r.differed), l.trueHW))
 	i, k := at(r.log, r.match), l.committedAt(r.match)
 	for i < len(r.log) && k < len(l.committed) {
 		if l.cleaned != nil && l.committed[k].Last < r.log[i].Base {
@@ -274,7 +277,7 @@ func (l *logModel) truncateLog(r *replica, to int64) {
 		r.log = r.log[:i]
 	}
 	r.end = min(r.end, to)
-	r.match = min(r.match, to)
+	r.match, r.differed = min(r.match, to), min(r.differed, to)
 }
 
 // committedBefore returns how far leaders of earlier epochs have committed. A new leader must have

@@ -23,6 +23,9 @@ func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 		c.r.w6.Fail(-1, c.now, p.where(f.To), "n%d moved the log start offset of %s to %d, but its high watermark is %d", c.id(n), p.name, f.To, r.hw)
 	}
 	c.checkDeletions(n, p, f.To, c.r.w3)
+	if !r.leading && r.match < f.To {
+		r.differed = f.To
+	}
 	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
 	if c.justCopied(r) {
 		r.copied = r.start

@@ -97,7 +97,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.beforeDeletion, r.partial, r.endUnsure = r.log, false, true
 		r.log, r.cleanedBatches, r.start, r.end = nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
-		r.match = min(f.To, p.trueHW)
+		r.match, r.differed = min(f.To, p.trueHW), 0
 		p.follow(r)
 	} else {
 		p.truncateLog(r, f.To)

@@ -247,7 +247,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		r.clearDamage()
 	}
 	*r = replica{
-		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, partial: r.partial,
+		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, partial: r.partial, differed: min(r.differed, end),
 		damages: r.damages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}
