@@ -49,6 +49,9 @@ type Config struct {
 	// EpochMs is the wall clock of all nodes at the start of the simulated time, in milliseconds.
 	// Record timestamps are relative to it.
 	EpochMs int64
+	// ClockSkew is the largest difference between two wall clocks, or between a wall clock and the right time. The times
+	// in Topics, OffsetsKept and Timeouts allow for it already.
+	ClockSkew clock.Duration
 	// FirstOffset is the first offset of the topics that exist at the start. They are empty then.
 	FirstOffset int64
 	// ConsumerSession is group.consumer.session.timeout.ms: the session timeout of members of consumer

@@ -36,6 +36,7 @@ type Member struct {
 	commits     []*commit
 	queries     []*offsetQuery
 	leaving     func()
+	mayRemain   bool // it has ended, but the coordinator may still have it
 	timer       engine.Timer
 }
 
@@ -101,8 +102,17 @@ func (m *Member) Close(then func()) {
 	}
 }
 
+// Left reports whether the member is out of its group after Close. It is false for a static member, and if the member
+// had no coordinator, no generation, or an error.
+func (m *Member) Left() bool { return m.ended && !m.mayRemain && m.cfg.InstanceID == "" }
+
 // Kill ends the member at once, without a request to the coordinator.
 func (m *Member) Kill() {
+	m.mayRemain = true
+	m.end()
+}
+
+func (m *Member) end() {
 	m.ended, m.leaving = true, nil
 	m.turn++
 	m.h.StopTimer(&m.timer)
@@ -292,8 +302,9 @@ func (m *Member) finishLeaving() {
 		return
 	}
 	then := m.leaving
+	m.mayRemain = m.coordinator < 0 || m.generation < 0
 	m.protocol.leave(func() {
-		m.Kill()
+		m.end()
 		then()
 	})
 }

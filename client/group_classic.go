@@ -224,7 +224,13 @@ func (m *classicMember) leave(then func()) {
 	one := kmsg.NewLeaveGroupRequestMember()
 	one.MemberID = m.id
 	req.Members = []kmsg.LeaveGroupRequestMember{one}
-	m.sendToCoordinator(req, min(m.k.cfg.RequestTimeout, m.cfg.SessionTimeout), func(*Reply) { then() })
+	m.sendToCoordinator(req, min(m.k.cfg.RequestTimeout, m.cfg.SessionTimeout), func(r *Reply) {
+		resp, ok := r.Resp.(*kmsg.LeaveGroupResponse)
+		if r.Err != nil || !ok || resp.ErrorCode != codeNone || len(resp.Members) > 0 && resp.Members[0].ErrorCode != codeNone {
+			m.mayRemain = true
+		}
+		then()
+	})
 }
 
 // commitFailed handles a failed commit of the current generation: its code may mean that the member is

@@ -53,6 +53,9 @@ type GroupConfig struct {
 	Assignor          Assignor       // partition.assignment.strategy, or group.remote.assignor: range, or uniform for the others
 	OffsetRetention   clock.Duration // in OffsetCommit, as clients before Kafka 2.1 set it; 0: the cluster decides
 
+	// OnAssigning, if not nil, is called before the group leader of the classic protocol runs its assignor. Heartbeats
+	// continue until the program calls then.
+	OnAssigning func(then func())
 	// OnAssigned is called with new partitions, before their first record, and with none if only the
 	// generation is new.
 	OnAssigned func(parts []TopicPartition)

@@ -356,7 +356,11 @@ func (m *consumerMember) leave(then func()) {
 		return
 	}
 	m.turn++ // ignore responses to earlier requests
-	m.sendToCoordinator(m.leaveRequest(), m.k.cfg.RequestTimeout, func(*Reply) { then() })
+	m.sendToCoordinator(m.leaveRequest(), m.k.cfg.RequestTimeout, func(r *Reply) {
+		resp, ok := r.Resp.(*kmsg.ConsumerGroupHeartbeatResponse)
+		m.mayRemain = r.Err != nil || !ok || resp.ErrorCode != codeNone
+		then()
+	})
 }
 
 // commitFailed does nothing: the next heartbeat response shows whether this is still a member.

@@ -69,9 +69,17 @@ func (m *classicMember) onElected(joined *kmsg.JoinGroupResponse) {
 	}
 	m.soon() // heartbeats continue
 	turn := m.turn
-	m.c.meta.ensureFresh(func() {
-		if m.turn == turn && m.phase == syncing && m.leaving == nil {
+	current := func() bool { return m.turn == turn && m.phase == syncing && m.leaving == nil }
+	assign := func() {
+		if current() {
 			m.sync(joined, members)
+		}
+	}
+	m.c.meta.ensureFresh(func() {
+		if m.cfg.OnAssigning != nil && current() {
+			m.cfg.OnAssigning(assign)
+		} else {
+			assign()
 		}
 	})
 }

@@ -260,6 +260,9 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 		}
 		return why == ""
 	}
+	if f.Action == ClockAhead || f.Action == ClockBack {
+		return in.setClock(f, n)
+	}
 	in.log(f, []string{n}, "", false)
 	switch f.Action {
 	case Kill:

@@ -23,6 +23,8 @@ const (
 	SlowDisk     Action = "slowdisk"     // disk operations of a node take By longer for For
 	SlowSync     Action = "slowsync"     // syncs of a node take By longer for For
 	LateTimer    Action = "latetimer"    // timers of one class of a node fire By later for For
+	ClockAhead   Action = "clockahead"   // the wall clock of a node is set forward by By, and corrected after For
+	ClockBack    Action = "clockback"    // the wall clock of a node is set back by By, and corrected after For
 	FailAppend   Action = "failappend"   // the next append of a node fails; restarted after For if the process ended
 	ShortAppend  Action = "shortappend"  // the next append of a node writes only a part; restarted after For if the process ended
 	FailSync     Action = "failsync"     // the next sync of a node fails; restarted after For if the process ended
@@ -71,6 +73,8 @@ var actionSyntaxes = [...]actionSyntax{
 	{action: SlowDisk, sides: 1, hasDuration: true, hasDelay: true, affectsDisks: true},
 	{action: SlowSync, sides: 1, hasDuration: true, hasDelay: true, affectsDisks: true},
 	{action: LateTimer, sides: 1, hasDuration: true, hasDelay: true, hasTimer: true},
+	{action: ClockAhead, sides: 1, hasDuration: true, hasDelay: true},
+	{action: ClockBack, sides: 1, hasDuration: true, hasDelay: true},
 	{action: FailAppend, sides: 1, hasDuration: true, downs: true, affectsDisks: true},
 	{action: ShortAppend, sides: 1, hasDuration: true, downs: true, affectsDisks: true},
 	{action: FailSync, sides: 1, hasDuration: true, loses: true, downs: true, affectsDisks: true},

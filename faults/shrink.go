@@ -159,7 +159,7 @@ func milder(f Fault) []Fault {
 		if f.For > unit {
 			add(func(g *Fault) { g.For = g.For / 2 / unit * unit; g.For = max(g.For, unit) })
 		}
-		if f.Action == LateTimer && f.By > unit {
+		if (f.Action == LateTimer || f.Action == ClockAhead || f.Action == ClockBack) && f.By > unit {
 			add(func(g *Fault) { g.By = max(g.By/2/unit*unit, unit) })
 		}
 		if r := clock.Instant(int64(f.At) / int64(unit) * int64(unit)); r != f.At {

@@ -1,6 +1,6 @@
 // Package invariant (internal) checks what brokers, controllers and coordinators do, by the facts
-// that the engine emits. It evaluates the white-box rules W1 to W26, V11 and V12, and for coordinators
-// T4, T6, T9, G1, G2, G5, G8, G9 and G10.
+// that the engine emits. It evaluates the white-box rules W1 to W27, V11 and V12, and for coordinators
+// T4, T6, T9, G1, G2, G5, G8, G9, G10 and G11.
 //
 // # Terms
 //
@@ -82,6 +82,9 @@ type Checker struct {
 	active         activeController
 	overdueChanges []overdueChange
 	forgetting     []forgetting
+	groupTimes     groupTimes
+	upkeep         upkeep
+	healed         clock.Instant // when all faults ended; 0 before
 
 	now clock.Instant
 }
@@ -130,14 +133,14 @@ type image struct {
 }
 
 type rules struct {
-	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, v11, v12 *checks.Rule
+	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, v11, v12 *checks.Rule
 
 	coordinatorRules
 }
 
 // coordinatorRules are nil until a coordinator emits a fact. A run without coordinators does not
 // list them.
-type coordinatorRules struct{ t4, t6, t9, g1, g2, g5, g8, g9, g10 *checks.Rule }
+type coordinatorRules struct{ t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule }
 
 // partition is the state of one topic partition: its logs and its committed registration.
 type partition struct {
@@ -207,7 +210,7 @@ func New(cfg checks.Config) *Checker {
 	f.Complete = c.complete
 	c.r = rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
 		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
-		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("V11"), f.Rule("V12"), coordinatorRules{}}
+		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("V11"), f.Rule("V12"), coordinatorRules{}}
 	c.meta = newQuorum()
 	c.txns = txnStates{ids: map[string]*txnID{}, byProducer: map[int64]*txnID{}}
 	return c
@@ -351,7 +354,7 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 // coordinated registers the rules for coordinators.
 func (c *Checker) coordinated() {
 	if f := &c.f; c.r.t4 == nil {
-		c.r.coordinatorRules = coordinatorRules{f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10")}
+		c.r.coordinatorRules = coordinatorRules{f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
 	}
 }
 
@@ -388,6 +391,10 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.GroupMemberRemoved:
 		c.coordinated()
 		c.onMemberRemoved(n, &f)
+	case view.GroupPhaseChanged:
+		c.onPhase(n, &f)
+	case view.GroupMemberSeen:
+		c.member(f.Group, f.ID).seen = c.now
 	case view.GroupMemberChanged:
 		c.groupOn(n, f.Group).kip848 = true
 	case view.GroupAssigned:
@@ -445,6 +452,11 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 		c.onBroker(n, &f)
 	case view.ConfigSet:
 		c.onConfigSet(&f)
+		c.upkeep.onConfigSet(c.now, &f)
+	case view.BrokerServes:
+		c.onBrokerServes(n)
+	case view.LogCleaned:
+		c.onLogCleaned(n, &f)
 	case view.StaticConfigs:
 		c.onStaticConfigs(n, &f)
 	case view.TopicConfigsUsed:
@@ -452,6 +464,7 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 	case view.ControllerImage:
 		c.decided = append(c.decided, decidedImage{f, n})
 		c.noteOverdue(n, &f)
+		c.notePreferred(n, &f)
 	case view.BrokerContact:
 		c.onBrokerContact(n, &f)
 	case view.VolumeOffline:

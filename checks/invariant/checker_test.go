@@ -559,7 +559,7 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	w.reopen(1, false)
 	for _, e := range w.Findings().Evaluations() {
 		switch e.Rule {
-		case "W17", "W23": // they need a compacted topic and files: see TestCompactionChangesNoRecord and TestStoredRecoveryPoint
+		case "W17", "W23", "W27": // they need a compacted topic and files: see TestCompactionChangesNoRecord, TestStoredRecoveryPoint and TestMetadataSnapshots
 			continue
 		}
 		if e.Evaluated == 0 {

@@ -320,6 +320,7 @@ func (c *Checker) onMetadata(n int, f *view.MetadataApplied) {
 			c.id(int(im.node)), c.id(n), f.Offset, im.hash, f.Hash)
 	}
 	c.checkOverdue(f.Offset)
+	c.checkPreferred(f.Offset)
 	if !c.fencing || f.Offset <= c.metaSeen {
 		return
 	}

@@ -118,6 +118,9 @@ func (c *Checker) checkDeadlines() {
 	}
 	c.nextScan = c.now.Add(scanEvery)
 	c.checkOpenTxns()
+	c.checkTxnProgress()
+	c.checkGroupDeadlines()
+	c.checkLogUpkeep()
 	c.checkSlowFollowers()
 }
 
@@ -162,6 +165,6 @@ func (c *Checker) isLate(t *txnID) bool {
 		t.touched = c.now
 	}
 	c.r.v12.Evaluated++
-	from := max(c.startOf(t).Add(clock.Ms(int64(t.TimeoutMs))), t.touched, by.since, n.since)
+	from := max(c.startOf(t).Add(clock.Ms(int64(t.TimeoutMs))+c.cfg.ClockSkew), t.touched, by.since, n.since)
 	return c.now > c.late.Deadline(n.id, timers.TxnTimeout, from.Add(c.deadlines.abortTxn), deadlineSlack)
 }

@@ -58,6 +58,9 @@ func (c *Checker) whyOffsetStays(n int, f *view.GroupOffsetsRemoved, log *groups
 	if member := c.subscriber(n, log, r, k); member != "" {
 		return fmt.Sprintf("but member %q subscribes to the topic", member)
 	}
+	if p := c.phaseOn(n, k.group); p != nil && p.rebalances() {
+		return "but the group is in the state " + p.name
+	}
 	if r.ExpireMs >= 0 {
 		if f.NowMs < r.ExpireMs {
 			return fmt.Sprintf("%d ms before its expiration time", r.ExpireMs-f.NowMs)
@@ -65,7 +68,7 @@ func (c *Checker) whyOffsetStays(n int, f *view.GroupOffsetsRemoved, log *groups
 		return ""
 	}
 	if since := log.retainedSince(r); f.NowMs-since < c.offsetsRetention(n) {
-		return fmt.Sprintf("%d ms after its retention time began, but offsets.retention.minutes is %d", f.NowMs-since, c.offsetsRetention(n)/60_000)
+		return fmt.Sprintf("%d ms after its retention time began, but that time is %d ms", f.NowMs-since, c.offsetsRetention(n))
 	}
 	return ""
 }
@@ -103,7 +106,7 @@ func (g *groupsOf) retainedSince(r *bytes.GroupRecord) int64 {
 
 // offsetsRetention is offsets.retention.minutes of a broker, in milliseconds.
 func (c *Checker) offsetsRetention(n int) int64 {
-	return c.staticMs(n, "offsets.retention.minutes", 60_000, 7*24*hourMs)
+	return c.staticMs(n, "internal.offsets.retention.ms", 1, c.staticMs(n, "offsets.retention.minutes", 60_000, 7*24*hourMs))
 }
 
 // staticMs returns a static config of a broker in milliseconds.
@@ -128,7 +131,7 @@ func (c *Checker) checkKeptTooLong(n int, p *partition, log *groupsOf, o *view.C
 		end = o.CommitMs + c.offsetsRetention(n)
 	}
 	c.r.v12.Evaluated++
-	from := max(clock.Instant(clock.Ms(end-c.cfg.EpochMs)), by.since, c.nodes[n].since, p.writableSince)
+	from := max(clock.Instant(clock.Ms(end-c.cfg.EpochMs)+c.cfg.ClockSkew), by.since, c.nodes[n].since, p.writableSince)
 	limit := clock.Ms(c.staticMs(n, "offsets.retention.check.interval.ms", 1, 600_000)) + deadlineSlack
 	if p.writableSince >= 0 && c.now > c.late.Deadline(c.id(n), timers.OffsetExpiration, from.Add(limit), deadlineSlack) {
 		c.r.v12.Fail(-1, c.now, []string{o.Group}, "n%d, coordinator of %s since %v, still has the committed offset of %s-%d for group %q, which expired at %v (limit: %v later)",

@@ -36,6 +36,9 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 	g := c.groupOn(n, f.Group)
 	assigned := g.kip848
 	*g = groupState{node: n, id: f.Group, epoch: f.LeaderEpoch, generation: f.Generation, kip848: f.Assigns, membership: g.membership}
+	if f.Loaded && !f.Assigns {
+		c.onPhase(n, &view.GroupPhaseChanged{Group: f.Group, Phase: phaseStable, TimeoutMs: -1})
+	}
 	if !f.Assigns {
 		c.joined(n, g, f)
 	}
@@ -53,7 +56,7 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 // moves.
 func (c *Checker) onMemberRemoved(n int, f *view.GroupMemberRemoved) {
 	g := c.groupOn(n, f.Group)
-	g.lastChange = c.now
+	g.lastChange, c.member(f.Group, f.ID).removed = c.now, c.now
 	if session := c.sessionOf(f.Group, f.ID); f.Why == "expired" && slices.Contains(g.loaded, f.ID) && session > 0 {
 		c.r.g9.Evaluated++
 		if g.epoch == f.LeaderEpoch && c.now < g.since.Add(session) {

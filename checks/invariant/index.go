@@ -64,6 +64,7 @@ func whyWrong(s *bytes.Segment, f *view.FetchServed) string {
 // onOffsetFound checks W20 for a query by timestamp: a scan of all records finds the same record.
 func (c *Checker) onOffsetFound(n int, f *view.OffsetFound) {
 	p := c.part(&f.TP)
+	c.checkVisible(n, p, f)
 	if c.disk == nil || p.cleaned != nil || len(p.rep(n).damages) > 0 { // else the files may have changed since the query
 		return
 	}
@@ -86,6 +87,23 @@ func (c *Checker) onOffsetFound(n int, f *view.OffsetFound) {
 	}
 	c.r.w20.Fail(-1, c.now, p.where(f.Offset), "n%d searched for timestamp %d in the offsets [%d,%d) of %s and found %v, but a scan of all records finds %v",
 		c.id(n), f.QueryMs, f.StartNow, f.Limit, p.name, got, want)
+}
+
+// checkVisible checks W6 for a query by timestamp: a consumer finds only records that it may fetch.
+func (c *Checker) checkVisible(n int, p *partition, f *view.OffsetFound) {
+	r := p.rep(n)
+	if f.Isolation == "" || f.Offset < 0 || !r.open {
+		return
+	}
+	c.r.w6.Evaluated++
+	limit, name := r.hw, "high watermark"
+	if m := p.transactions(r); m != nil && f.Isolation == "read_committed" {
+		limit, name = m.maxStable(r, r.hw), "last stable offset"
+	}
+	if f.Offset >= max(limit, r.start) {
+		c.r.w6.Fail(-1, c.now, p.where(f.Offset), "n%d returned offset %d of %s to a %s consumer that searched for a timestamp, but the %s is %d",
+			c.id(n), f.Offset, p.name, f.Isolation, name, limit)
+	}
 }
 
 // record is the result of an offset query; all fields are -1 if no record matches.

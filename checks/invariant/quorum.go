@@ -162,6 +162,9 @@ func (c *Checker) onQuorumAppended(n int, f *view.QuorumAppended) {
 		c.r.w14.Fail(-1, c.now, q.where(f.Base), "n%d appended to the metadata log the batch %s, but its log end offset is already %d", c.id(n), show(f.Batch), r.end)
 		q.truncateLog(r, f.Base)
 	}
+	if f.AsLeader && f.Voters != nil {
+		c.checkVoterChange(n, r, f)
+	}
 	r.seen, r.open = true, true
 	q.push(r, f.Batch)
 	q.addVoterSet(f)

@@ -25,6 +25,7 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	}
 	switch e.Kind {
 	case checks.HealAll:
+		c.healed = e.At
 		for i := range c.nodes {
 			c.nodes[i].activity.onFault(e)
 		}

@@ -36,6 +36,8 @@ func (c *Checker) OnStored(f *StoredFile) {
 		c.onHighWatermarks(n, f)
 	case bytes.LogStarts:
 		c.onLogStarts(n, f)
+	default:
+		c.onMetadataSnapshot(f)
 	}
 }
 

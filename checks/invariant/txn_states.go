@@ -76,6 +76,7 @@ type txnID struct {
 	touched    clock.Instant // when its state last changed, or its coordinator last tried to abort its transaction
 	holder     holder        // the coordinator that has applied the latest state
 	tried      clock.Instant // when a coordinator last began to abort its transaction after the timeout; 0: never
+	idleScans  int           // see checkApplied
 	timedOutMs int64         // when its transaction last exceeded its timeout, by the clock of the coordinator's node
 }
 
@@ -150,7 +151,7 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 	}
 	was := t.TxnState
 	t.TxnState, t.by = *now, o.LeaderEpoch
-	t.log, t.touched, t.tried, t.holder = p, c.now, 0, holder{}
+	t.log, t.touched, t.tried, t.holder, t.idleScans = p, c.now, 0, holder{}, 0
 	switch {
 	case now.Removed:
 		delete(c.txns.ids, now.ID)

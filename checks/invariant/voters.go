@@ -39,22 +39,64 @@ func (q *quorum) commitVoterSets(r *replica) {
 // valid as soon as it is in the log (Ongaro, Raft, 4.1). A set below the log start offset is in the
 // snapshot, if it was committed. Without any set the voters are those in first.
 func (q *quorum) votersOf(r *replica, first []int32) (voters []view.Voter) {
-	for i := len(q.sets) - 1; i >= 0; i-- {
-		s := &q.sets[i]
-		if s.batch.Base < r.start {
-			if s.committed {
-				return s.voters
-			}
-			continue
-		}
-		if b, there := batchAt(r.log, s.batch.Base); there && b == s.batch {
-			return s.voters
-		}
+	if s := q.latestSet(r); s != nil {
+		return s.voters
 	}
 	for _, id := range first {
 		voters = append(voters, view.Voter{ID: id})
 	}
 	return voters
+}
+
+// latestSet returns the latest voter set of a replica; nil if it has none.
+func (q *quorum) latestSet(r *replica) *voterSet {
+	for i := len(q.sets) - 1; i >= 0; i-- {
+		s := &q.sets[i]
+		if s.batch.Base < r.start {
+			if s.committed {
+				return s
+			}
+			continue
+		}
+		if b, there := batchAt(r.log, s.batch.Base); there && b == s.batch {
+			return s
+		}
+	}
+	return nil
+}
+
+// checkVoterChange checks W14 before the leader's log gets another voter set. It adds or removes one voter. The set
+// before it is committed, and so is a record of the leader's own epoch. Otherwise two majorities may have no
+// voter in common (KIP-853).
+func (c *Checker) checkVoterChange(n int, r *replica, f *view.QuorumAppended) {
+	q := &c.meta
+	was := q.latestSet(r)
+	if was == nil {
+		return
+	}
+	missing := func(from, in []view.Voter) (count int) {
+		for _, v := range from {
+			if !slices.ContainsFunc(in, func(o view.Voter) bool { return o.ID == v.ID }) {
+				count++
+			}
+		}
+		return count
+	}
+	c.r.w14.Evaluated++
+	changes, why := missing(was.voters, f.Voters)+missing(f.Voters, was.voters), ""
+	last, inLog := batchAt(r.log, q.trueHW-1)
+	switch {
+	case changes == 0:
+	case changes > 1:
+		why = "this changes more than one voter"
+	case was.batch.Last >= q.trueHW:
+		why = "the change before it is not committed"
+	case inLog && last.LeaderEpoch < f.LeaderEpoch:
+		why = "it has committed no record of its own epoch"
+	}
+	if why != "" {
+		c.r.w14.Fail(-1, c.now, q.where(f.Base), "n%d, leader of quorum epoch %d, changed the voters at offset %d, but %s", c.id(n), f.LeaderEpoch, f.Base, why)
+	}
 }
 
 // byDirectoryID reports whether voters are identified by their directory ids. If so, a voter that lost

@@ -71,3 +71,25 @@ func TestTheMajorityDependsOnTheLatestVoterSet(t *testing.T) {
 		}},
 	})
 }
+
+func TestVotersChangeOneAtATime(t *testing.T) {
+	all := []int32{1, 2, 3}
+	uncommitted := func(w *world, set []view.Voter) {
+		w.fact(1, view.QuorumAppended{Batch: view.Batch{Base: w.meta, Last: w.meta, LeaderEpoch: 1}, AsLeader: true, Voters: set})
+		w.meta++
+	}
+	run(t, []testCase{
+		{name: "one change after the other", events: func(w *world) { w.put(all, voters(1, 2, 3)...); w.put(all, voters(1, 2)...); uncommitted(w, voters(1)) }},
+		{name: "W14 the change before is not committed", want: []string{"W14"}, events: func(w *world) {
+			w.put(all, voters(1, 2, 3)...)
+			uncommitted(w, voters(1, 2))
+			uncommitted(w, voters(1))
+		}},
+		{name: "a voter is updated meanwhile", events: func(w *world) {
+			w.put(all, voters(1, 2, 3)...)
+			uncommitted(w, voters(1, 2))
+			uncommitted(w, voters(1, 2))
+		}},
+		{name: "W14 two voters at once", want: []string{"W14"}, events: func(w *world) { w.put(all, voters(1, 2, 3)...); uncommitted(w, voters(1, 2, 4)) }},
+	})
+}

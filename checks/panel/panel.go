@@ -54,6 +54,16 @@ func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnat
 	p.invariants.OnFact(at, node, inc, f)
 }
 
+// OnClientFact checks one fact of a client.
+func (p *Panel) OnClientFact(at clock.Instant, f engine.Fact) {
+	if f, ok := f.(history.MemberLeft); ok {
+		p.invariants.OnMemberLeft(at, &f)
+	}
+}
+
+// Waits reports whether the run must continue, because a deadline for a coordinator is open.
+func (p *Panel) Waits() bool { return p.invariants.Waits() }
+
 // OnFault handles one event of the fault log, right after it took effect. d shows the disks after
 // it.
 func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {

@@ -111,7 +111,8 @@ func (c *checker) intact(p *part, e *history.Event, o *op) {
 	if epoch := c.in.Config.EpochMs; epoch != 0 {
 		from = epoch + sent.Ms()
 	}
-	appended := e.Timestamp >= from && e.Timestamp <= from+passed+1
+	skew := c.in.Config.ClockSkew.Ms()
+	appended := e.Timestamp >= from-skew && e.Timestamp <= from+passed+1+skew
 	switch {
 	case p.topic.TimeTypeChanges:
 		if e.Timestamp != o.ms && !appended {

@@ -107,12 +107,14 @@ type Config struct {
 	// CommonSettings, ListerSettings, AdminSettings and OperatorSettings
 	EveryMs  int `plan:"every.ms" default:"500"`
 	ByTime   int `plan:"by.time"`
+	Recent   int `plan:"recent"`
 	Reuse    int `plan:"reuse"`
 	Voters   int `plan:"voters"`
 	Upkeep   int `plan:"upkeep"`
 	Throttle int `plan:"throttle"`
 	Internal int `plan:"internal"`
 	Configs  int `plan:"configs"`
+	Few      int `plan:"few"`
 	Anew     int `plan:"anew"`
 	Recreate int `plan:"recreate"`
 	Policies int `plan:"policies"`
@@ -122,6 +124,7 @@ type Config struct {
 	Promise        int `plan:"promise"`
 	Latest         int `plan:"latest"`
 	ThinkMs        int `plan:"think.ms"`
+	SlowMs         int `plan:"slow.ms"`
 	Input          int `plan:"input"`
 	Output         int `plan:"output"`
 	Group          int `plan:"group"`

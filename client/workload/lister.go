@@ -10,6 +10,9 @@ import (
 type ListerSettings struct {
 	ByTime    int  // one query in so many is by timestamp; 0: none
 	Committed bool // it queries the offsets for both isolation levels
+	// Recent: half of the queries by timestamp are for the last seconds, where records may be uncommitted. With
+	// Committed these queries have both isolation levels, too.
+	Recent bool
 }
 
 // lister queries the first and last offsets of partitions during the run, one query at a time.
@@ -32,7 +35,7 @@ func (w *lister) begin() {
 	w.a.Cluster().Want(topic)
 	if t, ok := w.a.Cluster().Topic(topic); ok && partition < t.Partitions {
 		if w.cfg.ByTime > 0 && w.rng.Chance(1, int64(w.cfg.ByTime)) {
-			w.queryByTime(t, partition)
+			w.queryByTime(t, partition, committed && w.cfg.Recent)
 		} else {
 			w.query(t, partition, query, committed)
 		}
@@ -44,13 +47,16 @@ func (w *lister) begin() {
 // queryByTime queries the first record since some time of the run, or the record with the largest
 // timestamp. The history does not contain these queries. Only the log shows the right response, so
 // a white-box rule checks it (W20).
-func (w *lister) queryByTime(t client.Topic, partition int32) {
+func (w *lister) queryByTime(t client.Topic, partition int32, committed bool) {
 	query := w.h.WallMs() - w.rng.N(max(clock.Duration(w.h.Now()).Ms(), 1))
+	if w.cfg.Recent && w.rng.Chance(1, 2) {
+		query = w.h.WallMs() - w.rng.N(16<<w.rng.N(8))
+	}
 	if w.rng.Chance(1, 8) {
 		query = client.OffsetMaxTimestamp
 	}
 	w.inProgress++
-	w.a.ListOffsets(t.Name, partition, query, false, func(client.AdminReply, client.Offset) {
+	w.a.ListOffsets(t.Name, partition, query, committed, func(client.AdminReply, client.Offset) {
 		w.inProgress--
 		w.again()
 	})

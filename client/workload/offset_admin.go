@@ -5,6 +5,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/clock"
 	"trial/engine"
 )
 
@@ -13,6 +14,8 @@ type KeeperSettings struct {
 	TxnSettings     // TxnID 0: no transactions
 	Group       int // group.id is g1, g2, ...
 	Notes       int // see WorkerSettings
+	// Think is the mean time for which a transaction stays open after it has sent its offset.
+	Think clock.Duration
 	// Members: the group has members, which are clients of other nodes.
 	Members bool
 }
@@ -163,7 +166,7 @@ func (w *offsetAdmin) inTransaction(at targetOffset) {
 			fail(r)
 			return
 		}
-		w.commit(at, func() {
+		end := func() {
 			w.p.EndTransaction(true, func(r client.TxnResult) {
 				if r.Outcome != history.OK {
 					fail(r)
@@ -172,7 +175,12 @@ func (w *offsetAdmin) inTransaction(at targetOffset) {
 				done(history.OK, 0)
 				w.pause(w.begin)
 			})
-		})
+		}
+		if w.cfg.Think > 0 {
+			w.after(w.jittered(w.cfg.Think), func() { w.commit(at, end) })
+		} else {
+			w.commit(at, end)
+		}
 	})
 }
 

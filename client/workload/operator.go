@@ -18,6 +18,8 @@ type OperatorSettings struct {
 	// also sets max.message.bytes, to that value or larger ones.
 	Configs    bool
 	MaxMessage int
+	// Few: with Configs it changes only so many configs, in addition to those of MaxMessage and Policies; 0: all.
+	Few int
 	// Policies: with Configs it also changes cleanup.policy of topics.
 	Policies bool
 
@@ -40,6 +42,7 @@ type operator struct {
 	throttled bool // a replication throttle may be set
 	changed   bool // with Configs: config and topic are those of the last change
 	config    changedConfig
+	few       []changedConfig // with Few: the configs that it changes
 	topic     string
 	missing   []int // with Recreate: topics that may not exist, the next one last
 }

@@ -66,6 +66,12 @@ var changedConfigs = []changedConfig{
 // then a topic inherits a value, gets its own, and loses it again.
 func (w *operator) changeConfig() {
 	configs := changedConfigs
+	if w.cfg.Few > 0 {
+		for len(w.few) < min(w.cfg.Few, len(configs)) {
+			w.few = append(w.few, configs[w.rng.Pick(len(configs))])
+		}
+		configs = w.few
+	}
 	if w.cfg.MaxMessage > 0 {
 		n := int64(w.cfg.MaxMessage)
 		configs = append(configs[:len(configs):len(configs)], changedConfig{topic: "max.message.bytes", from: n, to: 10 * n})

@@ -41,6 +41,8 @@ type WorkerSettings struct {
 	RecordBytes int            // size of a value
 	Promise     int            // AtLeastOnce, AtMostOnce, ExactlyOnce, AutoCommit or AutoCommitAsync
 	Think       clock.Duration // with AutoCommitAsync: mean processing time of a record
+	// Slow is the longest time that the assignor or a revocation takes, before Until. One in three is slow.
+	Slow clock.Duration
 
 	Group        int             // group.id is g1, g2, ...
 	GroupSession clock.Duration  // session.timeout.ms
@@ -82,6 +84,7 @@ type worker struct {
 	commitTimer    engine.Timer
 	retryTimer     engine.Timer
 	closeTimer     engine.Timer // time limit for leaving the group
+	slowTimer      engine.Timer // end of a slow callback
 }
 
 // workPart is a partition that the worker reads.
@@ -197,6 +200,7 @@ func (w *worker) join() {
 		cfg.InstanceID = w.run.name("i" + strconv.Itoa(int(w.h.Node())))
 	}
 	cfg.OnAssigned, cfg.OnRevoked, cfg.OnLost, cfg.OnError = w.onAssigned, w.onRevoked, w.onLost, w.restart
+	cfg.OnAssigning = w.slowly
 	m, err := client.NewMember(w.k, cfg)
 	if err != nil {
 		w.end(err)
@@ -234,6 +238,7 @@ func (w *worker) restart(err error) {
 func (w *worker) closeClients() {
 	w.h.StopTimer(&w.commitTimer)
 	w.h.StopTimer(&w.retryTimer)
+	w.h.StopTimer(&w.slowTimer)
 	w.recordAssignment(history.Lost, w.names())
 	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, nil, 0, 0, false, nil
 	w.failedOutputs, w.outputLost = nil, false
@@ -301,7 +306,7 @@ func (w *worker) onRevoked(parts []client.TopicPartition, then func()) {
 	w.revoke = func() {
 		w.recordAssignment(history.Revoked, parts)
 		w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
-		then()
+		w.slowly(then)
 	}
 	if !w.committing {
 		w.commit()
@@ -571,7 +576,11 @@ func (w *worker) close(then func()) {
 	}
 	w.closeTimer.Class, w.closeTimer.Fire = timers.Application, end
 	w.h.SetTimer(&w.closeTimer, w.h.Now().Add(10*clock.Second))
-	w.m.Close(func() {
+	m, since := w.m, w.h.Now()
+	m.Close(func() {
+		if id, _ := m.Generation(); m.Left() && w.h.Observed() {
+			w.h.Emit(history.MemberLeft{Group: w.run.GroupID(int32(w.cfg.Group)), ID: id, Since: since})
+		}
 		flush := func() {
 			if w.unacknowledged > 0 && !w.awaitsOutputs() { // no other member writes the outputs of committed records
 				w.p.Flush(end)

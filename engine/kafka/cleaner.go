@@ -6,6 +6,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/plog/clean"
+	"trial/engine/kafka/view"
 )
 
 // cleaner compacts the logs of topics with cleanup.policy=compact, one at a time, the
@@ -116,7 +117,7 @@ func (c *cleaner) clean(n candidate) {
 	}
 	c.current = p
 	p.log.Compact(&c.work, n.dirty, func(next int64, err error) {
-		c.busy, c.current = false, nil
+		c.busy, c.current = b.bugSyn26(), nil
 		switch {
 		case errors.Is(err, plog.ErrDamaged):
 			c.markUncleanable(p, next, err)
@@ -125,6 +126,9 @@ func (c *cleaner) clean(n candidate) {
 		default:
 			p.cleaned = next
 			b.metrics.CleanerRounds++
+			if b.h.Observed() {
+				b.h.Emit(view.LogCleaned{TP: p.tp, To: next})
+			}
 			if !b.stopped {
 				b.writeCheckpoint(&b.volumes[p.vol], &b.volumes[p.vol].checkpoints.cleaned, nil)
 			}

@@ -65,7 +65,7 @@ func (b *Broker) stopPeriodicTasks() {
 // (LogManager.cleanupLogs).
 func (b *Broker) expireSegments() {
 	for _, p := range b.parts.list {
-		if p.phase == online {
+		if p.phase == online && !b.bugSyn25(p) {
 			p.log.Expire(p.part.HW)
 			if p.future != nil {
 				p.future.log.Expire(p.part.HW)

@@ -170,6 +170,12 @@ const (
 	Syn18 = "SYN-18"
 	Syn19 = "SYN-19"
 	Syn20 = "SYN-20"
+	Syn21 = "SYN-21"
+	Syn22 = "SYN-22"
+	Syn23 = "SYN-23"
+	Syn24 = "SYN-24"
+	Syn25 = "SYN-25"
+	Syn26 = "SYN-26"
 )
 
 // The ids of bugs in the group coordinator.

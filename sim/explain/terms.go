@@ -81,6 +81,7 @@ var allTerms = map[string]terms{
 	"G9/group-member-confirmed": {"A coordinator tells members only what is in its log.", "The coordinator should have written the new state of the group before it answered."},
 	"G9/group-gone":             {"A new coordinator gives every member a full session timeout.", "It should have waited for the session timeout, counted from the time when it had loaded the group."},
 	"G10":                       {"A committed offset is kept for its retention time.", "The coordinator should have kept the offset while the group has members."},
+	"G11":                       {"A member that is closed leaves its group at once.", "The client should have told the coordinator, and the coordinator should have removed the member."},
 	"G10/meta-apply":            {"The committed offsets of a topic are deleted with it.", "The coordinator should have deleted them when its broker applied the deletion of the topic."},
 	"G10/group-offsets-removed": {"A committed offset does not expire while a member of the group reads the partition.",
 		"The coordinator should have kept the offset."},
@@ -117,6 +118,7 @@ var allTerms = map[string]terms{
 	"W24":                  {"A broker uses the configs of the committed metadata.", "The broker should have used the new value as soon as it had applied the metadata."},
 	"W25":                  {"A broker has the role that the metadata gives it.", "The broker should have changed its role when it applied the metadata."},
 	"W26":                  {"A log directory goes offline only if its disk has failed.", "The broker should not have used a file that it had closed or removed."},
+	"W27":                  {"A snapshot has the state of the log below its offset.", "The node should have written all of its state, and nothing newer."},
 
 	"V1":  {"There is an active controller soon after the faults have ended.", "The voters should have elected one."},
 	"V2":  {"Every running broker is registered and unfenced soon after the faults have ended.", "The controller should have unfenced the broker."},

@@ -111,7 +111,9 @@ func (c *controller) activate() {
 	}
 	c.arm(&c.staleTimer, c.cfg.SessionTimeout/8)
 	c.arm(&c.idleTimer, c.cfg.MaxIdleInterval)
-	c.arm(&c.balanceTimer, c.cfg.LeaderImbalance)
+	if !c.bugSyn24() {
+		c.arm(&c.balanceTimer, c.cfg.LeaderImbalance)
+	}
 	c.arm(&c.uncleanTimer, c.cfg.UncleanCheck)
 }
 

@@ -92,7 +92,9 @@ func (e *emitter) writeNext() {
 		if r == nil {
 			break
 		}
-		e.w.Add(now, nil, image.Append(nil, r))
+		if !e.bugSyn23(r) {
+			e.w.Add(now, nil, image.Append(nil, r))
+		}
 	}
 	if e.w.Count() > 0 {
 		e.next += int64(e.w.Count())

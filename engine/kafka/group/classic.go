@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/view"
 	"trial/internal/javahash"
 	"trial/internal/must"
 )
@@ -101,6 +102,7 @@ func (c *Coordinator) transitionTo(g *classicGroup, to phase) {
 	ok := to == preparing && from != preparing || from == preparing && (to == empty || to == completing) || from == completing && to == stable
 	must.Hold(ok, "group %s: invalid state transition from %v to %v", g.id, from, to)
 	g.phase, g.phaseStartMs = to, c.env.WallMs()
+	c.emitPhase(g)
 }
 
 // add adds a member to the group.
@@ -332,6 +334,9 @@ func (g *classicGroup) validateOffsetCommit(c *Coordinator, by committer) (func(
 
 // stop ends the group in memory.
 func (g *classicGroup) stop(c *Coordinator, code int16) {
+	if c.env.Observed() {
+		c.env.Emit(view.GroupPhaseChanged{Group: g.id, Phase: "Dead", TimeoutMs: -1})
+	}
 	g.writingAssignment = false
 	c.env.StopTimer(&g.joinTimer)
 	c.env.StopTimer(&g.syncTimer)

@@ -205,6 +205,7 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 		return nil, 0
 	}
 	if classic, ok := g.(*classicGroup); ok && code == 0 && !by.transactional {
+		c.emitSeen(classic.id, by.member)
 		if m := classic.byID[by.member]; m != nil && (classic.phase == stable || classic.phase == preparing) {
 			c.restartSession(classic, m)
 		}

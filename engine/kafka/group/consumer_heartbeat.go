@@ -82,6 +82,7 @@ func (d *draft) add(r coord.Record, name string) {
 // join, stay in the group, report revoked partitions, and leave
 // (GroupMetadataManager.consumerGroupHeartbeat).
 func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, from Client, done func(*kmsg.ConsumerGroupHeartbeatResponse)) {
+	c.emitSeen(req.Group, req.MemberID)
 	resp := kmsg.NewPtrConsumerGroupHeartbeatResponse()
 	resp.Version = req.Version
 	refuse := func(r *heartbeatError) { done(r.writeTo(resp)) }

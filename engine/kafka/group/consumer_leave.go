@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/view"
 )
 
 // leaveConsumerGroup handles the heartbeat of a member that leaves. If a static member leaves
@@ -88,6 +89,9 @@ func (c *Coordinator) fence(g *consumerGroup, id, why string) {
 	if m == nil || why == goneLate && m.classic == nil && (m.state != unrevokedPartitions || m.epoch != g.timers[id].rebalanceEpoch) {
 		return
 	}
+	if c.env.Observed() {
+		c.env.Emit(view.GroupMemberSeen{Group: g.id, ID: id, TimedOut: true})
+	}
 	c.env.Logf(engine.Info, "group %s: removed member %s because %s", g.id, id, m.fencingReason(why))
 	if code := c.removeMembers(g, []string{id}, why, ignoreResult); code != 0 { // the member stays, and its timer tries again
 		t := &g.timers[id].session
@@ -123,6 +127,7 @@ func (c *Coordinator) resumeConsumerGroup(g *consumerGroup) {
 	for _, id := range g.memberIDs() {
 		c.restartTimers(g, g.members[id])
 		c.bugSynG9(&g.timers[id].session, c.env.SettingsOf(g.id).ConsumerSession, g.targetTimeMs)
+		c.bugSyn21(&g.timers[id].session)
 	}
 	c.emitConsumerGroupLoaded(g)
 }

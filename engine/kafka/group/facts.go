@@ -73,6 +73,27 @@ func (c *Coordinator) emitRebalanceStarted(g *classicGroup, why string) {
 	}
 }
 
+// emitPhase emits a fact: a classic group begins a phase, or another wait in it.
+func (c *Coordinator) emitPhase(g *classicGroup) {
+	if !c.env.Observed() {
+		return
+	}
+	f := view.GroupPhaseChanged{Group: g.id, Phase: g.phase.String(), TimeoutMs: -1}
+	switch {
+	case g.phase == preparing:
+		f.TimeoutMs = max(g.rebalanceTimeout(), c.env.Settings().InitialRebalanceDelay).Ms()
+	case g.phase == completing && !g.writingAssignment:
+		f.TimeoutMs = g.rebalanceTimeout().Ms()
+	}
+	c.env.Emit(f)
+}
+
+func (c *Coordinator) emitSeen(group, member string) {
+	if c.env.Observed() && member != "" {
+		c.env.Emit(view.GroupMemberSeen{Group: group, ID: member})
+	}
+}
+
 func (c *Coordinator) emitFormed(g *classicGroup, complete bool) {
 	if c.env.Observed() {
 		loaded := g.phase == stable

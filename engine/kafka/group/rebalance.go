@@ -67,6 +67,7 @@ func (c *Coordinator) onJoinTimeout(g *classicGroup) {
 	}
 	g.newMemberAdded = false
 	g.delay, g.delayLeft = min(c.env.Settings().InitialRebalanceDelay, g.delayLeft), max(g.delayLeft-g.delay, 0)
+	c.emitPhase(g)
 	c.env.SetTimer(&g.joinTimer, c.env.Now().Add(g.delay))
 }
 
@@ -92,6 +93,7 @@ func (c *Coordinator) completeJoin(g *classicGroup) {
 	if len(g.members) > 0 && !g.electJoinedLeader() {
 		// There are only static members, and none has joined: wait until they join or their
 		// sessions expire.
+		c.emitPhase(g)
 		c.env.SetTimer(&g.joinTimer, c.env.Now().Add(g.rebalanceTimeout()))
 		return
 	}
@@ -169,6 +171,7 @@ func (c *Coordinator) resumeClassicGroup(g *classicGroup) {
 	for _, m := range g.members {
 		c.restartSession(g, m)
 		c.bugSynG9(&m.timer, m.sessionTimeout, g.phaseStartMs)
+		c.bugSyn21(&m.timer)
 	}
 	if len(g.members) > 0 {
 		c.emitFormed(g, false)

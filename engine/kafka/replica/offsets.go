@@ -24,11 +24,11 @@ func (p *Partition) ListOffsets(query int64, currentEpoch int32, committed, foll
 		done(code, -1, -1, -1)
 		return
 	}
-	bound := p.hw
+	bound, isolation := p.hw, "read_uncommitted"
 	if follower {
-		bound = p.log.End()
+		bound, isolation = p.log.End(), ""
 	} else if committed {
-		bound = p.LSO()
+		bound, isolation = p.LSO(), "read_committed"
 	}
 	lagging := !follower && p.hw < p.epochStart && !p.bugREP18()
 	switch {
@@ -40,10 +40,10 @@ func (p *Partition) ListOffsets(query int64, currentEpoch int32, committed, foll
 	case query == QueryEarliest, query == QueryEarliestLocal:
 		done(0, p.log.Start(), -1, p.earliestEpoch())
 	case query == QueryMaxTimestamp:
-		p.log.MaxTimestamp(bound, p.lookupDone(query, bound, false, done))
+		p.log.MaxTimestamp(bound, p.lookupDone(query, bound, isolation, false, done))
 	case query >= 0:
 		bound = p.bugBLD02(bound, committed && !follower)
-		p.log.LookupTimestamp(query, bound, p.lookupDone(query, bound, lagging, done))
+		p.log.LookupTimestamp(query, bound, p.lookupDone(query, bound, isolation, lagging, done))
 	default:
 		done(codeUnsupported, -1, -1, -1)
 	}
@@ -52,7 +52,7 @@ func (p *Partition) ListOffsets(query int64, currentEpoch int32, committed, foll
 // lookupDone returns the callback of a search. It reports an error if this
 // replica no longer leads in the same epoch. If the high watermark is lagging, a
 // search without a result proves nothing.
-func (p *Partition) lookupDone(query, limit int64, lagging bool, done func(code int16, offset, ts int64, epoch int32)) func(int64, int64, int32, error) {
+func (p *Partition) lookupDone(query, limit int64, isolation string, lagging bool, done func(code int16, offset, ts int64, epoch int32)) func(int64, int64, int32, error) {
 	asked, start := p.leaderEpoch, p.log.Start()
 	return func(offset, ts int64, epoch int32, err error) {
 		switch {
@@ -66,7 +66,7 @@ func (p *Partition) lookupDone(query, limit int64, lagging bool, done func(code 
 		default:
 			if p.h.Observed() {
 				p.h.Emit(view.OffsetFound{
-					TP: p.tp, QueryMs: query, Start: start, StartNow: p.log.Start(), Limit: limit, Offset: offset, TimestampMs: ts, LeaderEpoch: epoch,
+					TP: p.tp, QueryMs: query, Isolation: isolation, Start: start, StartNow: p.log.Start(), Limit: limit, Offset: offset, TimestampMs: ts, LeaderEpoch: epoch,
 				})
 			}
 			done(0, offset, ts, epoch)

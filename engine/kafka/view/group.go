@@ -57,6 +57,22 @@ type GroupRebalanceStarted struct {
 	Why         string
 }
 
+// GroupPhaseChanged: a classic group is in another state, or begins to wait again in the same one. Phase is Empty,
+// PreparingRebalance, CompletingRebalance, Stable, or Dead if the coordinator no longer has it as a classic group.
+// In a rebalance the group waits for its members for TimeoutMs; -1 if it waits for none.
+type GroupPhaseChanged struct {
+	Group     string
+	Phase     string
+	TimeoutMs int64
+}
+
+// GroupMemberSeen: a coordinator has received a request of a member. With TimedOut it tries to remove a member of a
+// consumer group (KIP-848) instead.
+type GroupMemberSeen struct {
+	Group, ID string
+	TimedOut  bool
+}
+
 // GroupMemberRemoved: a member was removed from its group, and its later requests are rejected.
 // Why is left, expired (its session timed out), late (it did not rejoin, or did not request its
 // assignment, in time) or replaced: member By, another process with the same instance id, has
@@ -207,3 +223,5 @@ func (GroupMemberChanged) FactName() string        { return "group-member" }
 func (GroupOffsetsCommitted) FactName() string     { return "group-offsets" }
 func (GroupOffsetsRemoved) FactName() string       { return "group-offsets-removed" }
 func (GroupRemovalRefused) FactName() string       { return "group-removal-refused" }
+func (GroupPhaseChanged) FactName() string         { return "group-phase" }
+func (GroupMemberSeen) FactName() string           { return "group-member-seen" }

@@ -46,10 +46,11 @@ type AppendRefused struct {
 // searches the records in [Start, Limit) for the first one at or above QueryMs. With QueryMs -3
 // it searches for the first one with the largest timestamp. Offset, TimestampMs and LeaderEpoch
 // are those of the record, or -1 without one. Start is the log start offset when the search
-// started, StartNow when it ended.
+// started, StartNow when it ended. Isolation is that of a consumer, read_uncommitted or read_committed; "" for a replica.
 type OffsetFound struct {
 	TP
 	QueryMs         int64
+	Isolation       string
 	Start, StartNow int64
 	Limit           int64
 	Offset          int64
@@ -61,3 +62,15 @@ func (ProducerStates) FactName() string   { return "producers" }
 func (ProducersExpired) FactName() string { return "producers-expired" }
 func (AppendRefused) FactName() string    { return "refused" }
 func (OffsetFound) FactName() string      { return "offset-found" }
+
+// LogCleaned: the log cleaner has compacted the log of a replica below To.
+type LogCleaned struct {
+	TP
+	To int64
+}
+
+// BrokerServes: a broker was unfenced for the first time since its start. It now serves clients, and runs its periodic tasks.
+type BrokerServes struct{}
+
+func (LogCleaned) FactName() string   { return "cleaned" }
+func (BrokerServes) FactName() string { return "serves" }

@@ -101,9 +101,9 @@ func (p *Plan) groupSettleTime(c *Client) clock.Duration {
 	session, beat := clock.Ms(int64(c.GroupSessionMs)), clock.Duration(0)
 	if c.Protocol == client.ConsumerProtocol {
 		session = max(session, ms("group.consumer.session.timeout.ms", 45_000))
-		beat = ms("group.consumer.heartbeat.interval.ms", 5000) + ms("group.consumer.assignment.interval.ms", 1000)
+		beat = ms("group.consumer.heartbeat.interval.ms", 5000) + ms("group.consumer.assignment.interval.ms", 1000) + p.clockSkew()
 	}
-	return 2*session + clock.Ms(int64(c.MaxPollMs)) + 4*beat
+	return 2*session + clock.Ms(int64(c.MaxPollMs+c.SlowMs)) + 4*beat
 }
 
 // Transacts reports whether clients of the plan use transactions or groups.
@@ -143,7 +143,7 @@ func (p *Plan) CheckerConfig() checks.Config {
 	for id := int32(1); id <= p.Brokers; id++ {
 		c.Brokers = append(c.Brokers, id)
 	}
-	c.FirstOffset = p.Start.Offset
+	c.FirstOffset, c.ClockSkew = p.Start.Offset, p.clockSkew()
 	c.Voters, c.VotersChange = p.Voters(), p.VotersChange()
 	c.FirstAlone = p.firstAlone()
 	for _, k := range p.Clients {
@@ -187,14 +187,24 @@ func (p *Plan) firstAlone() bool {
 	})
 }
 
-// offsetsKept returns the shortest retention time with which members of a group commit offsets.
-func (p *Plan) offsetsKept(group int32) (least clock.Duration) {
+// clockSkew returns the largest difference between two wall clocks during the run.
+func (p *Plan) clockSkew() clock.Duration {
+	ahead, back := p.Faults.ClockErrors()
+	return ahead + back
+}
+
+// offsetsKept returns the shortest time for which the committed offsets of a group are kept; 0 for Kafka's default.
+func (p *Plan) offsetsKept(group int32) clock.Duration {
+	least := clock.Ms(p.SettingOr(configs.InternalOffsetsRetention, 60_000*p.SettingOr("offsets.retention.minutes", 0)))
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Group == int(group) && c.KeepMs > 0 && (least == 0 || clock.Ms(int64(c.KeepMs)) < least) {
 			least = clock.Ms(int64(c.KeepMs))
 		}
 	}
-	return least
+	if least == 0 {
+		return 0
+	}
+	return max(least-p.clockSkew(), 1)
 }
 
 // CheckerTopic returns the configuration of the checkers for a topic.
@@ -211,6 +221,8 @@ func (p *Plan) CheckerTopic(t *Topic) checks.Topic {
 	})
 	p.setCompaction(t, &c)
 	p.addAdminChanges(&c, slices.Contains(p.policy(t), "delete"))
+	skew := p.clockSkew() // a record may seem older by that much
+	c.Retention.Time, c.MinLag, c.DeleteRetention = max(c.Retention.Time-skew, 0), max(c.MinLag-skew, 0), max(c.DeleteRetention-skew, 0)
 	return c
 }
 
@@ -231,7 +243,7 @@ func (p *Plan) timeouts() checks.Timeouts {
 	}
 	for _, c := range p.Clients {
 		if c.TxnID != 0 {
-			t.Transaction = max(t.Transaction, clock.Ms(int64(c.TxnTimeoutMs))+t.TransactionCheck)
+			t.Transaction = max(t.Transaction, clock.Ms(int64(c.TxnTimeoutMs))+t.TransactionCheck+p.clockSkew())
 		}
 		if c.Role == workload.Worker {
 			t.Group = max(t.Group, p.groupSettleTime(&c))

@@ -196,6 +196,12 @@ func (r *run) onFaultEvent(e checks.FaultEvent) {
 }
 
 func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	if node >= world.FirstClientID {
+		if !r.o.BlackBox {
+			r.panel.OnClientFact(at, f)
+		}
+		return
+	}
 	if _, leftOut := f.(view.TxnMarkerLeftOut); leftOut || !r.o.BlackBox { // black-box checks need this fact, too: histories do not show why a marker is missing
 		r.panel.OnFact(at, node, inc, f)
 	}
@@ -365,7 +371,7 @@ func (r *run) observeUntilSettled(idle bool) bool {
 			return false
 		}
 		r.panel.Observe(r.watch.view(idle))
-		if r.panel.Settled() && (!idle || r.converged()) && (!idle || !r.Plan.Linger || r.Now() > max(d.V4, d.V5)) {
+		if r.panel.Settled() && !r.panel.Waits() && (!idle || r.converged()) && (!idle || !r.Plan.Linger || r.Now() > max(d.V4, d.V5)) {
 			return true
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // beforeRename passes a small file to the checkers when it gets its final name.
 func (r *run) beforeRename(node engine.NodeID, vol *simdisk.Volume, from, to string) {
-	if !bytes.IsSmallFile(to) {
+	if _, _, snapshot := bytes.MetadataSnapshotID(to); !snapshot && !bytes.IsSmallFile(to) {
 		return
 	}
 	data, err := vol.ReadFile(from)

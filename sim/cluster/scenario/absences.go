@@ -7,6 +7,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/sim/cluster/plan"
 )
@@ -15,7 +16,7 @@ import (
 // group is then empty, and the coordinator may delete its offsets before the members return.
 func drawAbsences(p *plan.Plan, s *engine.Stream) {
 	groups := groupsOf(p)
-	if len(groups) == 0 || !s.Chance(1, 5) {
+	if len(groups) == 0 || !s.Chance(1, 5) && p.Setting(configs.InternalOffsetsRetention) == "" {
 		return
 	}
 	group := groups[s.Pick(len(groups))]
@@ -27,7 +28,7 @@ func drawAbsences(p *plan.Plan, s *engine.Stream) {
 			expire = expire && c.Protocol == client.ClassicProtocol && c.Promise == workload.AtLeastOnce
 		}
 	}
-	// offsets.retention.minutes is at least 1, which is longer than a run. Old clients have their own retention time.
+	// Old clients have their own retention time.
 	keep, every := int(s.Between(500, 6000)), int(s.Between(1000, 8000))
 	expire = expire && s.Chance(3, 4)
 	for i := range p.Clients {

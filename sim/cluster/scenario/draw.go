@@ -116,12 +116,15 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	return p, p.Validate()
 }
 
-// drawSchedule generates the faults and the rolling restarts.
+// drawSchedule generates the faults and the rolling restarts. Plans with a mix of faults also get unusual clients.
 func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	switch {
 	case sc.ownFaults != nil:
 		sc.ownFaults(p, engine.NewStream(seed, "plan/faults"))
 	case !sc.calm:
+		if !o.steady {
+			drawUnusualClients(p, seed, o)
+		}
 		drawFaults(p, engine.NewStream(seed, "plan/faults"), sc)
 		if sc.moreFaults != nil {
 			sc.moreFaults(p, engine.NewStream(seed, "plan/also"))
@@ -130,8 +133,12 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		drawReplacement(p, engine.NewStream(seed, "plan/replacement"))
 		drawZombies(p, engine.NewStream(seed, "plan/zombies"))
 		drawLate(p, engine.NewStream(seed, "plan/late"))
+		if clocks := faults.DrawClocks(engine.NewStream(seed, "plan/clocks"), faultScope(p)); len(clocks) > 0 {
+			p.Faults = append(p.Faults, clocks...).Sorted()
+		}
 		if !o.steady {
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
+			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
 		}
 	}
 }

@@ -67,6 +67,8 @@ type Cluster struct {
 	MetadataCorrupted bool          // a metadata log was corrupted at some time
 	HeldUntil         clock.Instant // time when all delayed frames have arrived
 	LongestHold       clock.Duration
+
+	clockFaults map[engine.NodeID]int // how often the wall clock of a node was set
 }
 
 func brokerAddr(id int32) string     { return plan.NodeName(id) + ":9092" }

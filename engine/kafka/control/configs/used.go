@@ -17,11 +17,18 @@ const InternalSegmentBytes = "internal.segment.bytes"
 // the same purpose.
 const InternalMetadataSegmentBytes = "internal.metadata.log.segment.bytes"
 
+// InternalOffsetsRetention sets offsets.retention.minutes in milliseconds, for runs that are shorter than a minute.
+// Only this engine has it.
+const InternalOffsetsRetention = "internal.offsets.retention.ms"
+
 // RackAwareSelector is the only replica.selector.class that is part of Kafka.
 const RackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
 
 // ownDefs are broker configs that Kafka does not have. All have an effect.
-var ownDefs = []Def{{Name: InternalSegmentBytes, Type: kmsg.ConfigTypeInt, Null: true, Internal: true, rule: rule{kind: "Range", least: "1"}}}
+var ownDefs = []Def{
+	{Name: InternalOffsetsRetention, Type: kmsg.ConfigTypeInt, Null: true, Internal: true, rule: rule{kind: "Range", least: "1"}},
+	{Name: InternalSegmentBytes, Type: kmsg.ConfigTypeInt, Null: true, Internal: true, rule: rule{kind: "Range", least: "1"}},
+}
 
 // nodeConfigs are the configs for the identity and the addresses of a node. The program that starts
 // the broker applies them (host/serve), not the engine.

@@ -1,0 +1,126 @@
+package invariant
+
+import (
+	"testing"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/clock"
+	"trial/engine/kafka/view"
+)
+
+// pass lets time pass, with a fact for each scan of the deadlines.
+func (w *world) pass(d clock.Duration) {
+	for end := w.at.Add(d); w.at < end; {
+		w.at = w.at.Add(scanEvery)
+		w.fact(2, view.LogOpening{TP: soloA})
+	}
+}
+
+func TestStepsOfTransactionCoordinators(t *testing.T) {
+	applied := func(w *world, state string) {
+		w.fact(1, view.TxnChanged{Txn: view.Txn{ID: "x", ProducerID: 5, NextID: -1, State: state, TimeoutMs: 1_000_100, StartMs: 900, UpdatedMs: 1000, Partitions: []view.TxnPartition{{Topic: "a"}}}})
+	}
+	open := func(f func(w *world)) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.timeoutMs = 1_000_000
+			w.fact(1, view.TxnCoordinatorState{})
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			f(w)
+		}
+	}
+	prepared := func(marked, healed bool) func(w *world) {
+		return open(func(w *world) {
+			w.goes(toCommit, 0, soloA)
+			if applied(w, "PrepareCommit"); marked {
+				w.marks(soloA, 0, true, 0)
+			}
+			if healed {
+				w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.HealAll})
+			}
+			w.pass(5 * clock.Second)
+			if w.Waits() != (marked && healed) {
+				t.Errorf("marked %v, healed %v: Waits is %v", marked, healed, w.Waits())
+			}
+			w.pass(100 * clock.Second)
+		})
+	}
+	run(t, []testCase{
+		{name: "V12 a committed change is not applied", cfg: single(), want: []string{"V12"}, events: open(func(w *world) { w.pass(3 * clock.Second) })},
+		{name: "it is applied after a retry", cfg: single(), events: open(func(w *world) { w.pass(clock.Second); applied(w, "Ongoing"); w.pass(3 * clock.Second) })},
+		{name: "the coordinator is paused", cfg: single(), events: open(func(w *world) {
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Pause, Node: 1})
+			w.pass(3 * clock.Second)
+		})},
+		{name: "V12 a transaction with all markers is not completed", cfg: single(), want: []string{"V12"}, events: prepared(true, true)},
+		{name: "the response may be lost during faults", cfg: single(), events: prepared(true, false)},
+		{name: "a marker is missing", cfg: single(), events: prepared(false, true)},
+	})
+}
+
+func TestTimeoutsOfGroups(t *testing.T) {
+	phase := func(w *world, name string, ms int64) {
+		w.fact(1, view.GroupPhaseChanged{Group: "g", Phase: name, TimeoutMs: ms})
+	}
+	cfg := single()
+	cfg.ConsumerSession = 3 * clock.Second
+	member := func(f func(w *world)) func(w *world) { // of a consumer group
+		return func(w *world) {
+			w.alone()
+			w.fact(1, view.GroupCoordinatorState{Loaded: true})
+			w.Checker.part(&groupAt).consumerGroups = map[string]*consumerGroup{"g": {sessions: map[string]int32{"m": 0}}}
+			f(w)
+		}
+	}
+	closed := func(w *world, since clock.Instant) {
+		w.OnMemberLeft(w.at, &history.MemberLeft{Group: "g", ID: "m", Since: since})
+	}
+	remove := func(w *world) { w.fact(1, view.GroupMemberRemoved{Group: "g", ID: "m", Why: "left"}) }
+	expire := func(w *world, name string) {
+		w.alone()
+		w.commitsAt(100, 300)
+		phase(w, name, -1)
+		w.fact(1, view.GroupOffsetsRemoved{Group: "g", Why: "expiry", End: 1, NowMs: 9000, Partitions: []view.TP{soloA}})
+	}
+	run(t, []testCase{
+		{name: "V12 a rebalance does not end", want: []string{"V12"}, events: func(w *world) { phase(w, "CompletingRebalance", 2000); w.pass(4 * clock.Second) }},
+		{name: "it ends after its timeout", events: func(w *world) {
+			phase(w, "CompletingRebalance", 2000)
+			w.pass(2500 * clock.Millisecond)
+			phase(w, "Dead", -1)
+			w.pass(4 * clock.Second)
+		}},
+		{name: "V12 a silent member stays", cfg: cfg, want: []string{"V12"}, events: member(func(w *world) { w.pass(5 * clock.Second) })},
+		{name: "the member sends heartbeats", cfg: cfg, events: member(func(w *world) {
+			for range 3 {
+				w.pass(3 * clock.Second)
+				w.fact(1, view.GroupMemberSeen{Group: "g", ID: "m"})
+			}
+		})},
+		{name: "G11 a closed member was not removed", want: []string{"G11"}, events: func(w *world) { closed(w, w.at) }},
+		{name: "G11 it was removed before it joined again", want: []string{"G11"}, events: func(w *world) { remove(w); w.pass(clock.Second); closed(w, w.at) }},
+		{name: "a closed member was removed", events: func(w *world) { since := w.at; remove(w); closed(w, since) }},
+		{name: "G10 an offset expires during a rebalance", cfg: cfg, want: []string{"G10"}, events: func(w *world) { expire(w, "PreparingRebalance") }},
+		{name: "an offset of an empty group expires", cfg: cfg, events: func(w *world) { expire(w, "Empty") }},
+	})
+}
+
+func TestQueriesByTimestampFindOnlyVisibleRecords(t *testing.T) {
+	found := func(isolation string, offset int64) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			w.writes(soloA, 0, 0)
+			w.fact(1, view.OffsetFound{TP: soloA, Isolation: isolation, Offset: offset})
+		}
+	}
+	run(t, []testCase{
+		{name: "W6 a record of an open transaction", cfg: single(), want: []string{"W6"}, events: found("read_committed", 0)},
+		{name: "the same for read_uncommitted", cfg: single(), events: found("read_uncommitted", 0)},
+		{name: "W6 a record at the high watermark", cfg: single(), want: []string{"W6"}, events: found("read_uncommitted", 1)},
+		{name: "the same for a replica", cfg: single(), events: found("", 1)},
+	})
+}

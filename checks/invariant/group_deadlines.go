@@ -1,0 +1,156 @@
+package invariant
+
+import (
+	"maps"
+	"slices"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/timers"
+)
+
+// groupTimes are the times from which the timeouts of groups count.
+type groupTimes struct {
+	phases  []groupPhase
+	members map[memberKey]*memberTimes
+}
+
+// groupPhase is the state of a classic group on one node.
+type groupPhase struct {
+	node        int
+	incarnation engine.Incarnation
+	group, name string
+	since       clock.Instant
+	timeout     clock.Duration // negative: the group waits for no member
+}
+
+const phaseStable = "Stable"
+
+func (p *groupPhase) rebalances() bool {
+	return p.name == "PreparingRebalance" || p.name == "CompletingRebalance"
+}
+
+type memberKey struct{ group, id string }
+
+type memberTimes struct {
+	seen    clock.Instant // when a coordinator last received a request of the member, or tried to remove it
+	stored  clock.Instant // when the checker first found it in the committed log; 0: never
+	removed clock.Instant // when a coordinator last removed it; 0: never
+}
+
+// membersKept is how long the times of a removed member are stored.
+const membersKept = 10 * clock.Minute
+
+func (c *Checker) member(group, id string) *memberTimes {
+	key := memberKey{group, id}
+	m := c.groupTimes.members[key]
+	if m == nil {
+		if c.groupTimes.members == nil {
+			c.groupTimes.members = map[memberKey]*memberTimes{}
+		}
+		m = &memberTimes{}
+		maps.DeleteFunc(c.groupTimes.members, func(_ memberKey, m *memberTimes) bool {
+			return c.now.Sub(max(m.seen, m.stored, m.removed)) > membersKept
+		})
+		c.groupTimes.members[key] = m
+	}
+	return m
+}
+
+// phaseOn returns the state of a classic group in the running process of a node; nil if it is unknown.
+func (c *Checker) phaseOn(n int, group string) *groupPhase {
+	for i := range c.groupTimes.phases {
+		if p := &c.groupTimes.phases[i]; p.node == n && p.group == group && p.incarnation == c.nodes[n].incarnation {
+			return p
+		}
+	}
+	return nil
+}
+
+func (c *Checker) onPhase(n int, f *view.GroupPhaseChanged) {
+	list := slices.DeleteFunc(c.groupTimes.phases, func(p groupPhase) bool { return p.node == n && p.group == f.Group })
+	c.groupTimes.phases = append(list, groupPhase{n, c.nodes[n].incarnation, f.Group, f.Phase, c.now, clock.Ms(f.TimeoutMs)})
+}
+
+// checkGroupDeadlines checks V12 for groups: each phase of a rebalance ends after the rebalance timeout, and a member
+// without requests is removed after its session timeout.
+func (c *Checker) checkGroupDeadlines() {
+	for i := range c.groupTimes.phases {
+		p := &c.groupTimes.phases[i]
+		n := &c.nodes[p.node]
+		if p.timeout < 0 || !n.up || n.halted() || n.incarnation != p.incarnation {
+			continue
+		}
+		c.r.v12.Evaluated++
+		if c.now > c.late.Deadline(n.id, timers.GroupRebalance, max(p.since, n.since).Add(p.timeout+deadlineSlack), deadlineSlack) {
+			c.subject = subject{node: n.id, group: p.group}
+			c.r.v12.Fail(-1, c.now, []string{p.group}, "n%d keeps group %q in the state %s since %v, but the rebalance timeout is %v", n.id, p.group, p.name, p.since, p.timeout)
+			c.subject, p.timeout = subject{}, -1
+		}
+	}
+	for _, p := range c.parts {
+		if len(p.generations)+len(p.consumerGroups) > 0 && p.lossless() && c.serves(p, checks.GroupTopic) {
+			c.checkSessions(p)
+		}
+	}
+}
+
+// checkSessions checks the members in the committed log of a coordinator. A member of a classic group in a rebalance
+// may wait for a response, and then sends no heartbeats.
+func (c *Checker) checkSessions(p *partition) {
+	by := &p.coordinator
+	for _, group := range names(p.generations) {
+		r, g := p.generations[group], c.groupOn(by.node, group)
+		if phase := c.phaseOn(by.node, group); phase == nil || phase.name != phaseStable || g.epoch != by.epoch || g.generation != r.Generation {
+			continue
+		}
+		for i := range r.Members {
+			if m := &r.Members[i]; slices.Contains(g.members, m.ID) {
+				c.checkSession(p, group, m.ID, g.lastChange)
+			}
+		}
+	}
+	if p.reps[by.node].end != p.trueHW || c.nodes[by.node].writesSlowly(c.now) {
+		return // the removal of a member may be in progress
+	}
+	for _, group := range names(p.consumerGroups) {
+		for _, id := range names(p.consumerGroups[group].sessions) {
+			c.checkSession(p, group, id, 0)
+		}
+	}
+}
+
+func (c *Checker) checkSession(p *partition, group, id string, from clock.Instant) {
+	n, m := &c.nodes[p.coordinator.node], c.member(group, id)
+	if m.stored == 0 {
+		m.stored = c.now
+	}
+	if phase := c.phaseOn(p.coordinator.node, group); phase != nil { // sessions start again when the protocol of a group changes
+		from = max(from, phase.since)
+	}
+	from = max(from, m.seen, m.stored, p.coordinator.since, n.since)
+	c.r.v12.Evaluated++
+	if session := c.sessionOf(group, id); session > 0 && c.now > c.late.Deadline(n.id, timers.GroupSession, from.Add(session+deadlineSlack), deadlineSlack) {
+		c.subject = subject{node: n.id, group: group}
+		c.r.v12.Fail(-1, c.now, []string{group}, "n%d, coordinator of %s, has not removed member %q from group %q, although it has received no request from it since %v (session timeout: %v)",
+			n.id, p.name, id, group, from, session)
+		c.subject, m.seen = subject{}, c.now
+	}
+}
+
+// OnMemberLeft checks G11: a coordinator has removed a member that its client has closed without an error.
+func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
+	if c.now = now; c.disabled != "" || now.Sub(f.Since) > membersKept {
+		return
+	}
+	c.coordinated()
+	c.r.g11.Evaluated++
+	if m := c.member(f.Group, f.ID); m.removed == 0 || m.removed < f.Since {
+		c.subject = subject{group: f.Group}
+		c.r.g11.Fail(-1, now, []string{f.Group}, "member %q of group %q was closed without an error, but no coordinator has removed it since %v, when its client began to close it", f.ID, f.Group, f.Since)
+		c.subject = subject{}
+	}
+}

@@ -1,0 +1,185 @@
+package invariant
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"trial/checks"
+	"trial/checks/bytes"
+	"trial/engine/kafka/view"
+)
+
+// checkProducerSnapshots checks W27 for the newest producer snapshot of each replica. W16 checks only the snapshots
+// that a broker loads.
+func (c *Checker) checkProducerSnapshots() {
+	if c.disk == nil || c.disabled != "" {
+		return
+	}
+	for _, p := range c.parts {
+		for n := range p.reps {
+			r := &p.reps[n]
+			if p.cleaned != nil || !r.open || r.partial || r.copied > 0 || len(r.damages) > 0 || len(r.log) == 0 || !p.reg.known || !has(p.reg.replicas, c.id(n)) {
+				continue
+			}
+			var newest checks.FileRef
+			end := int64(0)
+			for _, f := range c.disk.FilesIn(c.id(n), p.name) {
+				if at, ok := bytes.ProducerSnapshotAt(f.Path); ok && at > end && at <= r.end && (r.volume == 0 || f.Volume+1 == r.volume) {
+					newest, end = f, at
+				}
+			}
+			if end <= r.log[0].Base {
+				continue
+			}
+			if list, ok := bytes.DecodeProducerSnapshot(c.disk.Read(c.id(n), newest)); ok { // a broker ignores an incomplete one
+				c.checkProducerSnapshot(n, p, end, list)
+			}
+		}
+	}
+}
+
+// checkProducerSnapshot compares a snapshot with the batches of a replica below its offset.
+func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []bytes.SnapshotProducer) {
+	m := producerState{byID: map[int64]*producer{}}
+	for _, b := range p.reps[n].log {
+		if b.Last >= end {
+			break
+		}
+		o := p.origin(b)
+		if o == nil || !o.known {
+			return
+		}
+		m.note(b, &o.producer, o.content)
+	}
+	c.r.w27.Evaluated++
+	for _, id := range sorted(m.byID) {
+		want := m.byID[id]
+		last := view.ProducerSpan{LastSeq: -1, Base: -1, Last: -1}
+		if want.n > 0 {
+			last = want.spans[want.n-1]
+		}
+		why := ""
+		switch i := slices.IndexFunc(list, func(s bytes.SnapshotProducer) bool { return s.ID == id }); {
+		case p.expired[id]:
+		case i < 0:
+			why = "no state"
+		case list[i].Epoch != want.epoch || list[i].LastSeq != last.LastSeq || list[i].Base != last.Base || list[i].Last != last.Last:
+			why = fmt.Sprintf("producer epoch %d and the last sequence number %d at offset %d", list[i].Epoch, list[i].LastSeq, list[i].Last)
+		case !m.unknownMarker && (list[i].TxnFirst != want.txnFirst || list[i].CoordinatorEpoch != want.coordinator):
+			why = inTxn(list[i].TxnFirst, list[i].CoordinatorEpoch)
+		}
+		if why != "" {
+			c.subject = subject{node: c.id(n)}
+			c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has %s for producer id %d, but its log has %s, %s",
+				c.id(n), p.name, end, why, id, spans(want.epoch, want.batches()), inTxn(want.txnFirst, want.coordinator))
+			return
+		}
+	}
+}
+
+// metadataSnapshot is the content of a metadata snapshot, as far as the checker follows the metadata.
+type metadataSnapshot struct {
+	partitions map[partKey]bytes.Partition
+	brokers    map[int32]bytes.RegisterBroker
+	configs    map[configKey]string
+}
+
+// Resource types of config records (ConfigResource.Type).
+const topicResource, brokerResource = 2, 4
+
+func decodeMetadataSnapshot(f *StoredFile) (s metadataSnapshot, err error) {
+	s = metadataSnapshot{map[partKey]bytes.Partition{}, map[int32]bytes.RegisterBroker{}, map[configKey]string{}}
+	log := bytes.DecodeLog([]bytes.Segment{{Path: f.Path, Data: f.Data}})
+	err = log.Tail
+	for i := range log.Batches {
+		if log.Batches[i].Control() {
+			continue
+		}
+		bad := log.Batches[i].Each(func(r bytes.Record) {
+			rec, bad := bytes.DecodeMetadata(r.Value)
+			err = cmp.Or(err, bad)
+			switch x := rec.(type) {
+			case bytes.Partition:
+				s.partitions[partKey{x.Topic, x.ID}] = x
+			case bytes.RegisterBroker:
+				s.brokers[x.ID] = x
+			case bytes.Setting:
+				if x.Type == topicResource || x.Type == brokerResource {
+					s.configs[configKey{x.Type == topicResource, x.Name, x.Key}] = x.Value
+				}
+			}
+		})
+		err = cmp.Or(err, bad)
+	}
+	return s, err
+}
+
+// onMetadataSnapshot checks W27 if the file is a metadata snapshot: it has the state after the committed records below its
+// end offset. The checker has only the latest state, so it skips what has changed since.
+func (c *Checker) onMetadataSnapshot(f *StoredFile) {
+	end, epoch, ok := bytes.MetadataSnapshotID(f.Path)
+	if !ok || end == 0 {
+		return
+	}
+	c.r.w27.Evaluated++
+	s, err := decodeMetadataSnapshot(f)
+	i := c.meta.committedAt(end - 1)
+	var why string
+	switch {
+	case err != nil:
+		why = "it cannot be decoded: " + err.Error()
+	case end > c.meta.trueHW:
+		why = fmt.Sprintf("only the records below offset %d are committed", c.meta.trueHW)
+	case i < len(c.meta.committed) && c.meta.committed[i].Base < end && c.meta.committed[i].LeaderEpoch != epoch:
+		why = fmt.Sprintf("its last record is of epoch %d", c.meta.committed[i].LeaderEpoch)
+	default:
+		why = cmp.Or(c.partitionsDiffer(&s, end), c.brokersDiffer(&s, end), c.configsDiffer(&s, end))
+	}
+	if why != "" {
+		c.r.w27.Fail(-1, c.now, nil, "n%d stored the metadata snapshot %s, but %s", f.Node, f.Path, why)
+	}
+}
+
+func (c *Checker) partitionsDiffer(s *metadataSnapshot, end int64) string {
+	for _, p := range c.parts {
+		got, there := s.partitions[p.key]
+		switch want := &p.reg; {
+		case want.offset >= end || !want.known && !want.removed:
+		case want.removed && there:
+			return fmt.Sprintf("it has %s, which was deleted at offset %d", p.name, want.offset)
+		case want.removed:
+		case !there:
+			return "it does not have " + p.name
+		case got.Leader != want.leader || got.LeaderEpoch != want.leaderEpoch || got.PartitionEpoch != want.partitionEpoch ||
+			!slices.Equal(got.Replicas, want.replicas) || !slices.Equal(got.ISR, want.isr) || !slices.Equal(got.ELR, want.elr):
+			const format = "leader %d, leader epoch %d, partition epoch %d, replicas %v, ISR %v and ELR %v"
+			return fmt.Sprintf("it has %s with "+format+", and the log has "+format, p.name, got.Leader, got.LeaderEpoch, got.PartitionEpoch, got.Replicas, got.ISR, got.ELR,
+				want.leader, want.leaderEpoch, want.partitionEpoch, want.replicas, want.isr, want.elr)
+		}
+	}
+	return ""
+}
+
+func (c *Checker) brokersDiffer(s *metadataSnapshot, end int64) string {
+	for i := range c.nodes {
+		want := &c.nodes[i]
+		got, there := s.brokers[want.id]
+		if want.regOffset >= 0 && want.regOffset < end && (there != want.registered || there && (got.Epoch != want.epoch || got.Fenced != want.fenced || got.Stopping != want.stopping)) {
+			return fmt.Sprintf("its registration of n%d differs from that at offset %d of the log", want.id, want.regOffset)
+		}
+	}
+	return ""
+}
+
+func (c *Checker) configsDiffer(s *metadataSnapshot, end int64) (why string) {
+	for k, versions := range c.configs { // unordered: the least text is returned
+		want := versions[len(versions)-1]
+		if got, there := s.configs[k]; want.offset < end && (there == want.removed || there && got != want.value) {
+			if text := fmt.Sprintf("its config %s of %q differs from that at offset %d of the log", k.name, k.resource, want.offset); why == "" || text < why {
+				why = text
+			}
+		}
+	}
+	return why
+}

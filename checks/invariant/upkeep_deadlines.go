@@ -1,0 +1,288 @@
+package invariant
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"trial/checks"
+	"trial/checks/bytes"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/timers"
+)
+
+// upkeep is the state for the deadlines of periodic work: preferred leaders, retention and compaction.
+type upkeep struct {
+	elections []overdueElection
+
+	next       int // counts the scans; each checks one replica, because it lists the files of that log
+	brokers    map[int]*logWorker
+	logs       map[logOn]*logWork
+	configured clock.Instant // when a node last applied a config
+	// sizesUnknown: files may be preallocated, or configs of the log cleaner have changed.
+	sizesUnknown bool
+}
+
+// overdueElection is an election of a preferred leader that the records of a controller below an offset must contain.
+type overdueElection struct {
+	p         *partition
+	by        int
+	epoch     int32 // of the controller
+	end       int64
+	regOffset int64
+	since     clock.Instant
+}
+
+// logWorker is a broker that has started its periodic tasks.
+type logWorker struct {
+	incarnation engine.Incarnation
+	since       clock.Instant
+	cleanedAt   clock.Instant // when it last completed a compaction
+}
+
+type logOn struct {
+	p    *partition
+	node int
+}
+
+// logWork is the work that a replica waits for. A time is when the checker first found it due; 0: it is not.
+type logWork struct {
+	start     int64 // log start offset at that time
+	expired   clock.Instant
+	dirty     clock.Instant
+	cleanedTo int64 // the highest offset up to which the log was compacted
+}
+
+func (u *upkeep) log(p *partition, n int) *logWork {
+	w := u.logs[logOn{p, n}]
+	if w == nil {
+		if u.logs == nil {
+			u.logs = map[logOn]*logWork{}
+		}
+		w = &logWork{}
+		u.logs[logOn{p, n}] = w
+	}
+	return w
+}
+
+func (c *Checker) onBrokerServes(n int) {
+	if c.upkeep.brokers == nil {
+		c.upkeep.brokers = map[int]*logWorker{}
+	}
+	c.upkeep.brokers[n] = &logWorker{incarnation: c.nodes[n].incarnation, since: c.now}
+}
+
+func (c *Checker) onLogCleaned(n int, f *view.LogCleaned) {
+	w := c.upkeep.log(c.part(&f.TP), n)
+	w.cleanedTo = max(w.cleanedTo, f.To)
+	if b := c.upkeep.brokers[n]; b != nil {
+		b.cleanedAt = c.now
+	}
+}
+
+func (u *upkeep) onConfigSet(now clock.Instant, f *view.ConfigSet) {
+	u.configured = now
+	u.sizesUnknown = u.sizesUnknown || strings.HasSuffix(f.Name, "preallocate") || strings.HasPrefix(f.Name, "log.cleaner.")
+}
+
+// notePreferred notes which preferred leaders the active controller must have elected when it appends other records
+// (QuorumController, electPreferred).
+func (c *Checker) notePreferred(n int, f *view.ControllerImage) {
+	node := &c.nodes[n]
+	if c.active.epoch != f.Epoch || node.halted() || strings.EqualFold(node.static["auto.leader.rebalance.enable"], "false") {
+		return
+	}
+	limit := clock.Ms(c.staticMs(n, "leader.imbalance.check.interval.seconds", 1000, 300_000)) + deadlineSlack
+	if limit <= deadlineSlack || c.now < c.active.since.Add(limit) || len(c.parts) > maxElections {
+		return
+	}
+	for _, p := range c.parts {
+		g := &p.reg
+		if !g.known || g.leader < 0 || g.leader == g.replicas[0] || !has(g.isr, g.replicas[0]) {
+			continue
+		}
+		c.r.v12.Evaluated++
+		since := max(p.changedAt, c.active.since, node.since)
+		known := slices.ContainsFunc(c.upkeep.elections, func(o overdueElection) bool { return o.p == p && o.epoch == f.Epoch })
+		if !known && c.now > c.late.Deadline(node.id, timers.LeaderBalance, since.Add(limit), deadlineSlack) {
+			c.upkeep.elections = append(c.upkeep.elections, overdueElection{p, n, f.Epoch, f.Offset, g.offset, since})
+		}
+	}
+}
+
+// maxElections is the number of preferred leaders that a controller elects at a time (MAX_ELECTIONS_PER_IMBALANCE).
+const maxElections = 1000
+
+// checkPreferred checks V12 when the metadata below an offset is committed and applied.
+func (c *Checker) checkPreferred(applied int64) {
+	c.upkeep.elections = slices.DeleteFunc(c.upkeep.elections, func(o overdueElection) bool {
+		if o.end > applied {
+			return false
+		}
+		if i := c.meta.committedAt(o.end - 1); i < len(c.meta.committed) && c.meta.committed[i].LeaderEpoch == o.epoch && o.p.reg.offset == o.regOffset {
+			c.r.v12.Fail(-1, c.now, []string{o.p.name}, "n%d, active controller of epoch %d, has not made n%d the leader of %s, although this preferred replica has been in the ISR since %v",
+				c.id(o.by), o.epoch, o.p.reg.replicas[0], o.p.name, o.since)
+			o.p.changedAt = c.now
+		}
+		return true
+	})
+}
+
+// closedSegment is a segment that is not the active one, and that has only records below the high watermark.
+type closedSegment struct{ base, end, size int64 }
+
+// checkLogUpkeep checks V12 for retention and compaction, for the next replica.
+func (c *Checker) checkLogUpkeep() {
+	u := &c.upkeep
+	if c.disk == nil || len(c.parts) == 0 {
+		return
+	}
+	u.next++
+	p := c.parts[u.next%len(c.parts)]
+	if !p.reg.known {
+		return
+	}
+	n := c.node(p.reg.replicas[u.next/len(c.parts)%len(p.reg.replicas)])
+	r, node, b := p.rep(n), &c.nodes[n], u.brokers[n]
+	retains := p.cleaned == nil && (p.topic.Retention.BySize || p.topic.Retention.ByTime && p.topic.Retention.Time < clock.Duration(c.now))
+	if !retains && p.cleaned == nil {
+		return
+	}
+	w := u.log(p, n)
+	if w.start != r.start || !r.open || b == nil || b.incarnation != node.incarnation || node.halted() || node.writesSlowly(c.now) || len(r.damages) > 0 || r.wiped || !p.lossless() {
+		w.start, w.expired, w.dirty = r.start, 0, 0
+		return
+	}
+	from := max(b.since, node.since, node.slowUntil.Add(slowOperation), u.configured, r.copiedAt)
+	if retains {
+		c.checkRetention(n, p, w, from)
+	} else {
+		c.checkCompaction(n, p, w, max(from, b.cleanedAt))
+	}
+}
+
+// closedSegments returns the closed segments of a replica, and the size of its log. It omits those below the log start offset.
+func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, size int64) {
+	r, last := p.rep(n), closedSegment{base: -1}
+	for _, f := range c.disk.FilesIn(c.id(n), p.name) {
+		_, base, ok := bytes.SplitPath(f.Path)
+		if !ok || r.volume != 0 && f.Volume+1 != r.volume {
+			continue
+		}
+		if last.end = base; base <= r.start {
+			size = 0
+		} else if last.base >= 0 && base <= r.hw {
+			list = append(list, last)
+		}
+		last, size = closedSegment{base: base, size: f.Size}, size+f.Size
+	}
+	return list, size
+}
+
+// olderThan reports whether all records of a segment are certainly older than so many milliseconds, by every clock.
+func (c *Checker) olderThan(p *partition, r *replica, s closedSegment, ms int64) bool {
+	latest := c.cfg.EpochMs + c.now.Ms() - c.cfg.ClockSkew.Ms() - ms
+	if len(r.log) == 0 || r.log[0].Base > s.base {
+		return false
+	}
+	for _, b := range r.log[at(r.log, s.base):] {
+		if b.Base >= s.end {
+			break
+		}
+		if o := p.origin(b); o == nil || !o.known || o.producer.TimestampMs < 0 || o.producer.TimestampMs >= latest {
+			return false
+		}
+	}
+	return true
+}
+
+// config returns a topic config of topicConfigs, as a broker must use it now; missing if it is not valid.
+func (c *Checker) config(n int, p *partition, name string, missing int64) int64 {
+	i := slices.Index(view.TopicConfigNames[:], name)
+	if v, known := c.effective(n, p.topic.Name, c.nodes[n].applied, &topicConfigs[i]); known {
+		return v
+	}
+	return missing
+}
+
+// overdueSince sets since to the time at which work became due, and reports whether the work is late.
+func (c *Checker) overdueSince(since *clock.Instant, due bool, n int, class engine.TimerClass, from clock.Instant, limit clock.Duration) bool {
+	c.r.v12.Evaluated++
+	if !due {
+		*since = 0
+		return false
+	}
+	if *since == 0 || *since < from {
+		*since = c.now
+	}
+	return c.now > c.late.Deadline(c.id(n), class, since.Add(limit), limit)
+}
+
+// checkRetention checks that the first segment is deleted when retention.ms or retention.bytes requires it
+// (UnifiedLog.deleteOldSegments). One check of the broker may find the log in a truncation, so the limit is two.
+func (c *Checker) checkRetention(n int, p *partition, w *logWork, from clock.Instant) {
+	list, size := c.closedSegments(n, p)
+	ms, most := c.config(n, p, "retention.ms", -1), c.config(n, p, "retention.bytes", -1)
+	due := len(list) > 0 && c.config(n, p, "cleanup.policy", 0) == policyDelete &&
+		(most >= 0 && size-list[0].size >= most && c.sizesKnown(n, p) || ms >= 0 && ms < math.MaxInt32 && c.olderThan(p, p.rep(n), list[0], ms))
+	limit := 2*clock.Ms(c.staticMs(n, "log.retention.check.interval.ms", 1, 300_000)) + deadlineSlack
+	if c.overdueSince(&w.expired, due, n, timers.LogRetention, from, limit) {
+		c.subject = subject{node: c.id(n)}
+		c.r.v12.Fail(-1, c.now, p.where(list[0].base), "n%d has not deleted the segment of %s with the offsets [%d,%d), although retention.ms=%d or retention.bytes=%d has required that since %v (limit: %v)",
+			c.id(n), p.name, list[0].base, list[0].end, ms, most, w.expired, limit)
+		c.subject, w.expired = subject{}, 0
+	}
+}
+
+func (c *Checker) sizesKnown(n int, p *partition) bool {
+	return !c.upkeep.sizesUnknown && c.config(n, p, "preallocate", 1) == 0
+}
+
+// compactionTime is the longest time for the compaction of one simulated log without a throttle, with the checkpoint before it.
+const compactionTime = 10 * clock.Second
+
+// checkCompaction checks that the log cleaner completes a compaction, of any log, while this one is dirty enough
+// (LogCleanerManager.grabFilthiestCompactedLog). It skips logs with transactions, which limit the dirty part.
+func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.Instant) {
+	node := &c.nodes[n]
+	ratio, set := c.configs.at(configKey{true, p.topic.Name, "min.cleanable.dirty.ratio"}, node.applied)
+	if !set {
+		if ratio, set = node.static["log.cleaner.min.cleanable.ratio"]; !set {
+			ratio = "0.5"
+		}
+	}
+	least, err := strconv.ParseFloat(ratio, 64)
+	if err != nil || len(p.txns.open)+len(p.txns.marked) > 0 || !c.sizesKnown(n, p) || c.config(n, p, "cleanup.policy", 0)&policyCompact == 0 ||
+		node.static["log.cleaner.io.max.bytes.per.second"] != "" || node.static["log.cleaner.threads"] == "0" || node.static["log.cleaner.enable"] == "false" {
+		w.dirty = 0
+		return
+	}
+	list, _ := c.closedSegments(n, p)
+	lag := c.config(n, p, "min.compaction.lag.ms", math.MaxInt32)
+	var clean, dirty int64
+	for _, s := range list {
+		if s.base < max(w.cleanedTo, p.rep(n).start) {
+			clean += s.size
+		} else if lag == 0 || c.olderThan(p, p.rep(n), s, lag) {
+			dirty += s.size
+		} else {
+			break
+		}
+	}
+	percent := 100 * dirty / max(clean+dirty, 1)
+	limit := 2*clock.Ms(c.staticMs(n, "log.cleaner.backoff.ms", 1, 15_000)) + compactionTime
+	if !c.overdueSince(&w.dirty, percent > int64(100*least)+10, n, timers.LogCleaner, from, limit) {
+		return
+	}
+	moves := func(f checks.FileRef) bool { return strings.Contains(f.Path, "-future/") } // the cleaner skips a log that moves to another volume
+	if !slices.ContainsFunc(c.disk.Files(c.id(n)), moves) {
+		c.subject = subject{node: c.id(n)}
+		c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d has compacted no log since %v, although %d %% of %s are dirty and min.cleanable.dirty.ratio is %s (limit: %v)",
+			c.id(n), w.dirty, percent, p.name, ratio, limit)
+		c.subject = subject{}
+	}
+	w.dirty = 0
+}

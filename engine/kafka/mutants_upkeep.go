@@ -1,0 +1,25 @@
+package kafka
+
+import "trial/internal/mutant"
+
+// bugSyn25 is the mutant SYN-25: retention skips a log whose start has been deleted before.
+func (b *Broker) bugSyn25(p *hosted) bool {
+	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn25 {
+		return false
+	}
+	b.h.Probe("mutant.reached")
+	if p.log.Start() > 0 {
+		b.h.Probe("mutant.infected")
+	}
+	return p.log.Start() > 0
+}
+
+// bugSyn26 is the mutant SYN-26: the log cleaner stays busy after a compaction, like a cleaner thread that has died.
+func (b *Broker) bugSyn26() bool {
+	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn26 {
+		return false
+	}
+	b.h.Probe("mutant.reached")
+	b.h.Probe("mutant.infected")
+	return true
+}

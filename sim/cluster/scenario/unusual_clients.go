@@ -1,0 +1,168 @@
+package scenario
+
+import (
+	"slices"
+	"strconv"
+
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/control/configs"
+	"trial/faults"
+	"trial/sim/cluster/plan"
+)
+
+// drawUnusualClients gives a part of the plans clients with settings that are allowed but rare, and
+// combinations of clients that the scenario does not have. Each has a random stream of its own.
+func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
+	drawReaders(p, engine.NewStream(seed, "plan/readers"))
+	drawImpatience(p, engine.NewStream(seed, "plan/impatience"))
+	drawSlowMembers(p, engine.NewStream(seed, "plan/slow-members"))
+	drawFewConfigs(p, engine.NewStream(seed, "plan/few-configs"))
+	if p.Scenario != plan.Mixed {
+		drawSecondOperator(p, engine.NewStream(seed, "plan/second-operator"))
+	}
+	if p.Scenario == "groups" && len(o.Set) == 0 {
+		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
+	}
+}
+
+// addClient adds a client with the next free name.
+func addClient(p *plan.Plan, c plan.Client) {
+	c.Name = "c" + strconv.Itoa(len(p.Clients)+1)
+	p.Clients = append(p.Clients, c)
+}
+
+// drawReaders lets every kind of read-only client read what transactions write, with both isolation levels.
+func drawReaders(p *plan.Plan, s *engine.Stream) {
+	if !p.Transacts() {
+		return
+	}
+	for _, role := range []workload.Role{workload.Lister, workload.Consumer} {
+		if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == role }) || !s.Chance(1, 4) {
+			continue
+		}
+		c := plan.Client{Config: workload.Default(role)}
+		c.Topics, c.Partitions, c.RequestMs = len(p.Topics), int(p.Topics[0].Partitions), int(s.Between(1000, 3000))
+		if role == workload.Lister {
+			c.ByTime = int(s.Between(2, 6))
+		} else {
+			c.Committed = int(s.N(2))
+		}
+		addClient(p, c)
+	}
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Lister && s.Chance(3, 4) {
+			c.Committed, c.Recent = 1, 1
+		}
+	}
+}
+
+// drawImpatience gives producers about the shortest delivery.timeout.ms that Kafka's client accepts, in one of eight
+// plans. Batches then expire while they are in flight, several in a row.
+func drawImpatience(p *plan.Plan, s *engine.Stream) {
+	if !s.Chance(1, 8) {
+		return
+	}
+	producers(p, func(c *plan.Client) {
+		c.RequestMs = int(s.Between(1000, 2000))
+		c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
+	})
+}
+
+// drawSlowMembers makes the application of a group slow during the fault phase, in one of five plans with groups. Its
+// assignor and its revocations then sometimes take longer than a rebalance waits.
+func drawSlowMembers(p *plan.Plan, s *engine.Stream) {
+	groups := groupsOf(p)
+	if len(groups) == 0 || !s.Chance(1, 5) {
+		return
+	}
+	group, wait := groups[s.Pick(len(groups))], int(s.Between(4000, 6000))
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Worker && c.Group == group {
+			c.MaxPollMs, c.SlowMs, c.UntilMs = wait, 2*wait, int(p.For.Ms())
+		}
+	}
+}
+
+// drawFewConfigs limits half of the operators that change configs to a few of them (swarm testing). Each of these
+// then changes often. If max.message.bytes is one of them, producers also send records that are near its values.
+func drawFewConfigs(p *plan.Plan, s *engine.Stream) {
+	for i := range p.Clients {
+		c := &p.Clients[i]
+		if c.Role != workload.Operator || c.Configs == 0 || !s.Chance(1, 2) {
+			continue
+		}
+		if c.Few, c.EveryMs = int(s.Between(1, 4)), min(c.EveryMs, 500); c.MaxMessage == 0 {
+			continue
+		}
+		c.MaxMessage = int(leastMaxMessage(p))
+		producers(p, func(c *plan.Client) {
+			if c.Acks != 0 && c.Careful == 0 && p.SettingOr(configs.InternalSegmentBytes, 1<<20) > 2*workload.HugeBytes {
+				c.Huge = int(s.Between(5, 50))
+			}
+		})
+	}
+}
+
+// drawSecondOperator adds an operator with the same work as another one, to one of three plans that have one. A
+// change can then be requested while the one before is in progress.
+func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
+	var operators []plan.Client
+	for _, c := range p.Clients {
+		if c.Role == workload.Operator && c.Recreate == 0 && c.Throttle == 0 { // these two undo their own work at the end
+			operators = append(operators, c)
+		}
+	}
+	if len(operators) == 0 || !s.Chance(1, 3) {
+		return
+	}
+	c := operators[s.Pick(len(operators))]
+	c.EveryMs = int(s.Between(100, 1000))
+	addClient(p, c)
+}
+
+// drawShortOffsetRetention lets committed offsets expire within seconds, in one of five plans. A group without offsets
+// reads its topics again, so its members can only guarantee at-least-once delivery. Transactions of keepers
+// stay open for some time.
+func drawShortOffsetRetention(p *plan.Plan, s *engine.Stream) {
+	if !s.Chance(1, 5) {
+		return
+	}
+	p.Set(configs.InternalOffsetsRetention, strconv.FormatInt(s.Between(300, 6000), 10))
+	p.Set("offsets.retention.check.interval.ms", strconv.FormatInt(s.Between(100, 1000), 10))
+	for i := range p.Clients {
+		switch c := &p.Clients[i]; c.Role {
+		case workload.Worker:
+			c.Promise, c.TxnID, c.Latest, c.ThinkMs, c.KeepMs = workload.AtLeastOnce, 0, 0, 0, 0
+		case workload.Keeper:
+			c.ThinkMs = int(s.Between(100, 2000))
+		}
+	}
+}
+
+// memberRequests are the classes of requests with which members of groups change their state.
+var memberRequests = [...]string{"join-group", "sync-group", "group-heartbeat", "consumer-group-heartbeat", "offset-commit", "offset-fetch", "find-coordinator", "init-producer-id", "end-txn"}
+
+// drawInterruptions stops or kills members of groups while one of their requests or its response is in flight, in one of three
+// plans with groups. A fault with a fixed time rarely hits these milliseconds.
+func drawInterruptions(p *plan.Plan, s *engine.Stream) {
+	if len(groupsOf(p)) == 0 || !s.Chance(1, 3) {
+		return
+	}
+	for range s.Between(2, 8) {
+		f := faults.Fault{
+			At: clock.Instant(clock.Ms(s.Between(min(plan.FaultsFrom, p.For/4).Ms(), p.For.Ms()))), Action: faults.Late, For: clock.Ms(s.Between(1000, 4000)),
+			Class: memberRequests[s.Pick(len(memberRequests))], Left: []faults.Target{{Node: faults.Everyone}},
+			After: faults.Change{Kind: faults.Restarted, Of: faults.Target{Node: faults.Sender}},
+		}
+		if s.Chance(1, 2) {
+			f.Class, f.Left[0].Node, f.After.Of.Node = f.Class+"-answer", faults.Rest, faults.Receiver
+		}
+		if s.Chance(1, 2) {
+			f.After.Kind = faults.Killed
+		}
+		p.Faults = append(p.Faults, f)
+	}
+	p.Faults = p.Faults.Sorted()
+}
