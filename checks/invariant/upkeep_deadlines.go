@@ -132,7 +132,10 @@ func (c *Checker) checkPreferred(applied int64) {
 }
 
 // closedSegment is a segment that is not the active one, and that has only records below the high watermark.
-type closedSegment struct{ base, end, size int64 }
+type closedSegment struct {
+	base, end int64
+	file      checks.FileRef
+}
 
 // checkLogUpkeep checks V12 for retention and compaction, for the next replica.
 func (c *Checker) checkLogUpkeep() {
@@ -177,26 +180,26 @@ func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, siz
 		} else if last.base >= 0 && base <= r.hw {
 			list = append(list, last)
 		}
-		last, size = closedSegment{base: base, size: f.Size}, size+f.Size
+		last, size = closedSegment{base: base, file: f}, size+f.Size
 	}
 	return list, size
 }
 
 // olderThan reports whether all records of a segment are certainly older than so many milliseconds, by every clock.
-func (c *Checker) olderThan(p *partition, r *replica, s closedSegment, ms int64) bool {
+// Facts have timestamps only for the batches of idempotent producers. One of these often saves reading the file.
+func (c *Checker) olderThan(n int, p *partition, s closedSegment, ms int64) bool {
 	latest := c.cfg.EpochMs + c.now.Ms() - c.cfg.ClockSkew.Ms() - ms
-	if len(r.log) == 0 || r.log[0].Base > s.base {
-		return false
-	}
-	for _, b := range r.log[at(r.log, s.base):] {
-		if b.Base >= s.end {
-			break
-		}
-		if o := p.origin(b); o == nil || !o.known || o.producer.TimestampMs < 0 || o.producer.TimestampMs >= latest {
+	if b, there := batchAt(p.rep(n).log, s.end-1); there {
+		if o := p.origin(b); o != nil && o.producer.ID >= 0 && o.producer.TimestampMs >= latest {
 			return false
 		}
 	}
-	return true
+	old := false
+	bytes.Headers(c.disk.Read(c.id(n), s.file), func(h bytes.Header) bool {
+		old = h.MaxTimestamp >= 0 && h.MaxTimestamp < latest // without timestamps the age of the file counts
+		return old
+	})
+	return old
 }
 
 // config returns a topic config of topicConfigs, as a broker must use it now; missing if it is not valid.
@@ -227,7 +230,7 @@ func (c *Checker) checkRetention(n int, p *partition, w *logWork, from clock.Ins
 	list, size := c.closedSegments(n, p)
 	ms, most := c.config(n, p, "retention.ms", -1), c.config(n, p, "retention.bytes", -1)
 	due := len(list) > 0 && c.config(n, p, "cleanup.policy", 0) == policyDelete &&
-		(most >= 0 && size-list[0].size >= most && c.sizesKnown(n, p) || ms >= 0 && ms < math.MaxInt32 && c.olderThan(p, p.rep(n), list[0], ms))
+		(most >= 0 && size-list[0].file.Size >= most && c.sizesKnown(n, p) || ms >= 0 && ms < math.MaxInt32 && c.olderThan(n, p, list[0], ms))
 	limit := 2*clock.Ms(c.staticMs(n, "log.retention.check.interval.ms", 1, 300_000)) + deadlineSlack
 	if c.overdueSince(&w.expired, due, n, timers.LogRetention, from, limit) {
 		c.subject = subject{node: c.id(n)}
@@ -265,9 +268,9 @@ func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.In
 	var clean, dirty int64
 	for _, s := range list {
 		if s.base < max(w.cleanedTo, p.rep(n).start) {
-			clean += s.size
-		} else if lag == 0 || c.olderThan(p, p.rep(n), s, lag) {
-			dirty += s.size
+			clean += s.file.Size
+		} else if lag == 0 || c.olderThan(n, p, s, lag) {
+			dirty += s.file.Size
 		} else {
 			break
 		}

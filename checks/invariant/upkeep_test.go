@@ -40,7 +40,7 @@ func TestRetentionAndCompactionHappenInTime(t *testing.T) {
 			w.fact(1, view.BrokerServes{})
 			w.replicated(1, 0, 2, 3)
 			w.replicated(1, 0, 2, 3)
-			w.ReadFrom(bytestest.Disk{1: {bytestest.Path("t-0"): make([]byte, 100), fmt.Sprintf("t-0/%020d.log", 1): make([]byte, 100)}})
+			w.ReadFrom(bytestest.Disk{1: {bytestest.Path("t-0"): bytestest.Timed(0, 0, 0), fmt.Sprintf("t-0/%020d.log", 1): make([]byte, 100)}})
 			f(w)
 		}
 	}
