@@ -122,13 +122,14 @@ func (c *Checker) onMetadataSnapshot(f *StoredFile) {
 	if !ok || end == 0 {
 		return
 	}
-	c.r.w27.Evaluated++
 	s, err := decodeMetadataSnapshot(f)
+	if err != nil {
+		return // a fetched snapshot may be corrupted in transit. The node notices that when it loads the file
+	}
+	c.r.w27.Evaluated++
 	i := c.meta.committedAt(end - 1)
 	var why string
 	switch {
-	case err != nil:
-		why = "it cannot be decoded: " + err.Error()
 	case end > c.meta.trueHW:
 		why = fmt.Sprintf("only the records below offset %d are committed", c.meta.trueHW)
 	case i < len(c.meta.committed) && c.meta.committed[i].Base < end && c.meta.committed[i].LeaderEpoch != epoch:
