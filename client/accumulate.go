@@ -3,7 +3,7 @@ package client
 // enqueue adds a message to a batch of its partition. It returns false if the topic or the
 // partition is not in the metadata yet.
 func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
-	meta := p.c.topic(t.name)
+	meta := p.topicMeta(t)
 	if meta == nil || !meta.known || len(meta.parts) == 0 || m.Partition >= int32(len(meta.parts)) {
 		return false
 	}

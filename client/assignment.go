@@ -50,7 +50,8 @@ type assignment struct {
 	paused         bool
 	retryAt        clock.Instant
 	fails          int
-	completed      *completedFetch
+	completed      *completedFetch // nil, or fetched
+	fetched        completedFetch
 	plain          []byte // decompressed records of the batch that is being delivered
 }
 

@@ -32,11 +32,15 @@ type conn struct {
 	setupBy   clock.Instant
 	throttled clock.Instant // KIP-219: send no request before this time
 	timer     engine.Timer
+	reply     Reply // passed to the callback of a call
 }
 
 type versionRange struct{ min, max int16 } // max -1: not supported
 
-const maxAPIKey = 1023
+const (
+	maxAPIKey    = 1023
+	usualAPIKeys = 96
+)
 
 func dial(c *Cluster, n *node) *conn {
 	k := &conn{c: c, node: n, setupBy: c.h.Now().Add(c.cfg.ConnectionSetupTimeout)}
@@ -93,8 +97,9 @@ func (k *conn) Frame(_ engine.ConnID, b *engine.Buf) {
 	k.inFlight = append(k.inFlight[:0], k.inFlight[1:]...)
 	k.throttle(resp)
 	k.arm()
-	r := Reply{Resp: resp, Sent: true, Node: k.node.id, buf: b}
-	call.done(&r)
+	r := &k.reply
+	*r = Reply{Resp: resp, Sent: true, Node: k.node.id, buf: b}
+	call.done(r)
 	if r.buf != nil {
 		k.c.h.Release(r.buf)
 	}
@@ -134,7 +139,7 @@ func (k *conn) onVersions(call *call, frame []byte) {
 		k.negotiate(lowerVersion(resp, asked))
 		return
 	}
-	k.versions = k.versions[:0]
+	k.versions = make([]versionRange, 0, usualAPIKeys)
 	for _, key := range resp.ApiKeys {
 		if key.ApiKey < 0 || key.ApiKey > maxAPIKey { // keeps the table, which is indexed by key, small for any response
 			continue

@@ -21,9 +21,10 @@ type Consumer struct {
 	record  Record   // passed to OnRecord
 	headers []Header // of record
 
-	parts        []*assignment // by topic, partition
-	fetches      []*fetchCall  // in flight, at most one per broker
-	freeFetches  []*fetchCall  // for the next requests
+	parts        []*assignment   // by topic, partition
+	fetches      []*fetchCall    // in flight, at most one per broker
+	freeFetches  []*fetchCall    // for the next requests
+	freeBuffer   *responseBuffer // for the next response; may be nil
 	sessions     []*fetchSession
 	rest         kmsg.FetchResponseTopicPartition // default values for partitions that a response omits
 	checked      uint64                           // Cluster.version for which no partition had anything to do but fetch

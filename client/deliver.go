@@ -10,7 +10,8 @@ import (
 
 func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *responseBuffer, committed bool) *completedFetch {
 	fr.refs++
-	c := &completedFetch{frame: fr, data: p.RecordBatches, gen: a.gen, hw: p.HighWatermark}
+	c := &a.fetched
+	*c = completedFetch{frame: fr, data: p.RecordBatches, gen: a.gen, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
 	if committed {
 		for _, t := range p.AbortedTransactions {
 			c.aborted = append(c.aborted, abortedTxn{t.ProducerID, t.FirstOffset})
@@ -25,12 +26,24 @@ func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *r
 	return c
 }
 
-func (k *Consumer) unref(f *responseBuffer) {
-	f.refs--
-	if f.refs == 0 && f.buf != nil {
-		k.h.Release(f.buf)
-		f.buf = nil
+// newResponseBuffer returns a responseBuffer with one reference.
+func (k *Consumer) newResponseBuffer() *responseBuffer {
+	f := k.freeBuffer
+	if k.freeBuffer = nil; f == nil {
+		f = new(responseBuffer)
 	}
+	f.refs = 1
+	return f
+}
+
+func (k *Consumer) unref(f *responseBuffer) {
+	if f.refs--; f.refs > 0 {
+		return
+	}
+	if f.buf != nil {
+		k.h.Release(f.buf)
+	}
+	f.buf, k.freeBuffer = nil, f
 }
 
 func (k *Consumer) dropCompleted(a *assignment) {

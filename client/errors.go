@@ -103,10 +103,11 @@ func staleMetadata(code int16) bool {
 // codeOf returns the error code for err: the code of a kerr error, NETWORK_EXCEPTION for anything
 // that ended a connection, REQUEST_TIMED_OUT for a local time limit.
 func codeOf(err error) int16 {
+	if err == nil {
+		return codeNone
+	}
 	var ke *kerr.Error
 	switch {
-	case err == nil:
-		return codeNone
 	case errors.As(err, &ke):
 		return ke.Code
 	case errors.Is(err, ErrDeliveryTimeout), errors.Is(err, ErrTimeout), errors.Is(err, ErrRequestTimeout):

@@ -167,7 +167,7 @@ func (f *fetchCall) onReply(r *Reply) {
 		}
 	}
 	resp, _ := r.Resp.(*kmsg.FetchResponse)
-	fr := &responseBuffer{refs: 1}
+	fr := k.newResponseBuffer()
 	usable := false
 	if resp == nil {
 		f.session.Failed()

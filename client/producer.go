@@ -1,6 +1,7 @@
 package client
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -191,6 +192,9 @@ func (p *Producer) ready() bool { return !p.closed && (!p.cfg.EnableIdempotence 
 func (p *Producer) placePending() {
 	now := p.h.Now()
 	for _, t := range p.topics {
+		if len(t.pending) == 0 {
+			continue
+		}
 		placed := 0
 		for placed < len(t.pending) && p.enqueue(t, t.pending[placed].m) {
 			placed++
@@ -286,11 +290,14 @@ func (p *Producer) expire() {
 			}
 			p.recycle(b)
 		}
-		for _, b := range append([]*batch(nil), q.sent...) {
-			if !b.done && !now.Before(b.created.Add(p.cfg.DeliveryTimeout)) {
-				p.h.Probe("client.produce.expired")
-				b.unknown = true
-				p.failBatch(q, b, ErrDeliveryTimeout, false)
+		expired := func(b *batch) bool { return !b.done && !now.Before(b.created.Add(p.cfg.DeliveryTimeout)) }
+		if slices.ContainsFunc(q.sent, expired) {
+			for _, b := range slices.Clone(q.sent) {
+				if expired(b) {
+					p.h.Probe("client.produce.expired")
+					b.unknown = true
+					p.failBatch(q, b, ErrDeliveryTimeout, false)
+				}
 			}
 		}
 		if gone && len(q.sent) == 0 {

@@ -207,6 +207,15 @@ type Fact interface {
 	FactName() string
 }
 
+// LentFact is a fact whose memory the program uses again after Emit has returned. Frequent facts are
+// lent, so that they need no allocation. A host passes the result of Copy to all receivers that may keep
+// a fact.
+type LentFact interface {
+	Fact
+	// Copy returns the fact as a value that stays valid.
+	Copy() Fact
+}
+
 // Site is a buggify site. The zero Site and a nil Site never hit.
 type Site struct {
 	// Choose is set by the simulator if the site is active in this run.

@@ -161,9 +161,13 @@ func (m *engineHost) disown(b *engine.Buf) {
 func (m *engineHost) Observed() bool { return m.spec.Facts != nil }
 
 func (m *engineHost) Emit(f engine.Fact) {
-	if m.spec.Facts != nil {
-		m.spec.Facts(m.spec.ID, f)
+	if m.spec.Facts == nil {
+		return
 	}
+	if lent, ok := f.(engine.LentFact); ok {
+		f = lent.Copy()
+	}
+	m.spec.Facts(m.spec.ID, f)
 }
 
 func (m *engineHost) Site(string) *engine.Site { return &engine.Site{} }

@@ -329,11 +329,20 @@ func (p *proc) Emit(f engine.Fact) {
 	if p.dead {
 		return
 	}
-	if p.w.opt.OnFact != nil {
-		p.w.opt.OnFact(p.w.tl.Now(), p.n.id, p.inc, f)
+	lent, isLent := f.(engine.LentFact)
+	kept := func() engine.Fact {
+		if isLent {
+			return lent.Copy()
+		}
+		return f
+	}
+	if isLent && p.w.opt.OnLentFact != nil {
+		p.w.opt.OnLentFact(p.w.tl.Now(), p.n.id, p.inc, lent)
+	} else if p.w.opt.OnFact != nil {
+		p.w.opt.OnFact(p.w.tl.Now(), p.n.id, p.inc, kept())
 	}
 	if p.w.opt.Trace != nil {
-		p.w.line("n%d fact %s %+v", p.n.id, f.FactName(), f)
+		p.w.line("n%d fact %s %+v", p.n.id, f.FactName(), kept())
 	}
 }
 

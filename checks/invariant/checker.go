@@ -301,6 +301,25 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 		c.nodes[n].up = true
 	}
 	switch f := f.(type) {
+	case *view.Appended:
+		c.onAppended(n, f)
+	case *view.FetchServed:
+		c.onServed(n, f)
+	case *view.FollowerFetched:
+		c.onFetched(n, f)
+	case *view.FetchApplied:
+		c.onApplied(n, f)
+	case *view.HWMoved:
+		c.onHW(n, f)
+	case *view.ProduceAcked:
+		c.onAcked(n, f)
+	default:
+		c.onPartitionFact(n, f)
+	}
+}
+
+func (c *Checker) onPartitionFact(n int, f engine.Fact) {
+	switch f := f.(type) {
 	case view.Appended:
 		c.onAppended(n, &f)
 	case view.AppendDuplicate:
@@ -336,7 +355,7 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 	case view.ISRUsed:
 		c.onISRUsed(n, &f)
 	case view.ISRCheckSkipped:
-		c.part(&f.TP).changedAt = now
+		c.part(&f.TP).changedAt = c.now
 	case view.ISRRefused:
 		c.onRefusedISR(&f)
 	case view.ProduceAcked:

@@ -123,15 +123,17 @@ func (c *Checker) effective(n int, topic string, end int64, d *inherited) (value
 	if v, set := c.configs.at(configKey{true, topic, d.name}, end); set {
 		return parseConfig(v, 1)
 	}
-	static := c.nodes[n].static
 	for level := range 3 {
 		for _, b := range d.from {
-			v, set := static[b.name]
+			var v string
+			var set bool
 			switch level {
 			case 0:
 				v, set = c.configs.at(configKey{false, itoa(int64(c.id(n))), b.name}, end)
 			case 1:
 				v, set = c.configs.at(configKey{false, "", b.name}, end)
+			default:
+				v, set = c.nodes[n].static[b.name]
 			}
 			if set {
 				value, known = parseConfig(v, b.unit)

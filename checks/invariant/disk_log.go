@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
@@ -31,9 +33,11 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 	p := c.part(&f.TP)
 	var all []view.Batch
 	read := f.Start
-	for _, b := range bytes.DecodeLog(bytes.Segments(c.disk, c.id(n), p.name)).Batches {
-		if b.Last < known && b.Last >= f.Start {
-			all, read = append(all, seen(&b)), b.Last+1
+	onDisk := bytes.DecodeLog(bytes.Segments(c.disk, c.id(n), p.name)).Batches
+	all = slices.Grow(all, len(onDisk))
+	for i := range onDisk {
+		if b := &onDisk[i]; b.Last < known && b.Last >= f.Start {
+			all, read = append(all, seen(b)), b.Last+1
 		}
 	}
 	if r := p.rep(n); r.damaged() < known {

@@ -102,7 +102,7 @@ func (x *special) valueBytes(m *client.Message, size int) int {
 	var b record.Builder
 	b.Reset(nil)
 	n := x.edge - record.HeaderBytes
-	value := make([]byte, max(n, 0))
+	value := slices.Grow(m.Value[:0], max(n, 0))[:max(n, 0)] // only its length counts
 	for ; len(value) >= history.PayloadMin; value = value[1:] {
 		if b.AddSize(0, m.Key, value, m.Headers...) <= n {
 			return len(value)

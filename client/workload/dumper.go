@@ -44,6 +44,7 @@ type dumper struct {
 	why       string
 	bad       string // set if the last error was a corrupt record
 	limit     engine.Timer
+	compare   func() // comparePosition, allocated once
 }
 
 func (w *dumper) boot() (err error) {
@@ -51,6 +52,7 @@ func (w *dumper) boot() (err error) {
 		return err
 	}
 	w.limit.Class, w.limit.Fire = timers.Application, w.onTimeout
+	w.compare = w.comparePosition
 	if w.cfg.GiveUp <= 0 {
 		w.cfg.GiveUp = clock.Minute
 	}
@@ -193,7 +195,7 @@ func (w *dumper) onRecord(r *client.Record) {
 // check compares the position with the end offset, in a separate event. The records do not show
 // whether the read is complete, because the last offsets may have none.
 func (w *dumper) check() {
-	w.after(0, w.comparePosition)
+	w.after(0, w.compare)
 }
 
 func (w *dumper) comparePosition() {

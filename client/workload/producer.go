@@ -88,6 +88,7 @@ type producer struct {
 	free     []*client.Message
 	keep     func(*client.Message, client.Result) // puts a message into free
 	headers  []string                             // their names
+	onTick   func()                               // tick, allocated once
 	stopped  bool
 	begun    bool
 }
@@ -117,7 +118,7 @@ func (w *producer) boot() error {
 }
 
 func (w *producer) begin() {
-	w.begun = true
+	w.begun, w.onTick = true, w.tick
 	w.tick()
 }
 
@@ -145,7 +146,7 @@ func (w *producer) tick() {
 		}
 		w.send()
 	}
-	w.after(w.jittered(every), w.tick)
+	w.after(w.jittered(every), w.onTick)
 }
 
 // send sends one record, if the metadata has its topic.

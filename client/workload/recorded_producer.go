@@ -1,7 +1,7 @@
 package workload
 
 import (
-	"maps"
+	"cmp"
 	"math"
 	"slices"
 
@@ -13,15 +13,27 @@ import (
 // RecordedProducer is a producer that records its sends in the history.
 type RecordedProducer struct {
 	*client.Producer
-	cfg  client.ProducerConfig
-	h    engine.Host
-	log  *history.History
-	open map[int64]client.TopicID // operations without a result, with the topics of their records
+	cfg   client.ProducerConfig
+	h     engine.Host
+	log   *history.History
+	sends []*recordedSend // all, with those in free
+	free  []*recordedSend
+}
+
+// recordedSend is a message without a result. The next message uses its memory.
+type recordedSend struct {
+	op      int64 // 0 if the history has no open operation for the message
+	topic   client.TopicID
+	invoked history.Event // for the history, when the partition is known
+
+	// The callbacks of the caller, and those that replace them in the message.
+	done, onDone     func(*client.Message, client.Result)
+	placed, onPlaced func(*client.Message, int32)
 }
 
 // NewRecordedProducer makes a producer. It replaces cfg.OnAttempt.
 func NewRecordedProducer(h engine.Host, log *history.History, cfg client.ProducerConfig) (*RecordedProducer, error) {
-	p := &RecordedProducer{cfg: cfg, h: h, log: log, open: map[int64]client.TopicID{}}
+	p := &RecordedProducer{cfg: cfg, h: h, log: log}
 	cfg.OnAttempt = func(m *client.Message, a client.Attempt) { p.add(a.Event(m.Tag)) }
 	var err error
 	if p.Producer, err = client.NewProducer(h, cfg); err != nil {
@@ -37,26 +49,41 @@ func NewRecordedProducer(h engine.Host, log *history.History, cfg client.Produce
 // the result is in the history. If the producer rejects the message, this is before Send returns.
 func (p *RecordedProducer) Send(m *client.Message, e history.Event) {
 	m.Tag = p.log.NewOp()
-	done, placed := m.Done, m.Placed
-	m.Done = func(m *client.Message, r client.Result) {
-		p.end(m.Tag, r)
-		done(m, r)
-	}
+	s := p.newSend()
+	s.done, s.placed, m.Done = m.Done, m.Placed, s.onDone
 	if m.Partition == client.AnyPartition {
-		later := e // only here, because a captured variable is on the heap
-		m.Placed = func(m *client.Message, partition int32) {
-			placed(m, partition) // it writes the partition into the payload
-			p.begin(m, later)
-		}
+		s.invoked, m.Placed = e, s.onPlaced
 	} else {
-		p.begin(m, e)
+		p.begin(s, m, &e)
 	}
 	if err := p.Producer.Send(m); err != nil {
 		m.Done(m, client.Result{Outcome: history.Fail, Offset: -1, Err: err, Code: client.Code(err), LeaderEpoch: -1})
 	}
 }
 
-func (p *RecordedProducer) begin(m *client.Message, e history.Event) {
+// newSend returns an unused recordedSend.
+func (p *RecordedProducer) newSend() *recordedSend {
+	if n := len(p.free); n > 0 {
+		s := p.free[n-1]
+		p.free = p.free[:n-1]
+		return s
+	}
+	s := &recordedSend{}
+	s.onPlaced = func(m *client.Message, partition int32) {
+		s.placed(m, partition) // it writes the partition into the payload
+		p.begin(s, m, &s.invoked)
+	}
+	s.onDone = func(m *client.Message, r client.Result) {
+		p.end(s, r)
+		m.Done, m.Placed = s.done, s.placed
+		p.free = append(p.free, s)
+		m.Done(m, r)
+	}
+	p.sends = append(p.sends, s)
+	return s
+}
+
+func (p *RecordedProducer) begin(s *recordedSend, m *client.Message, e *history.Event) {
 	size := len(m.Key) + len(m.Value)
 	for _, h := range m.Headers {
 		size += len(h.Key) + len(h.Value)
@@ -75,27 +102,28 @@ func (p *RecordedProducer) begin(m *client.Message, e history.Event) {
 	e.Kind, e.Op, e.Timestamp, e.Bytes = history.SendInvoked, m.Tag, m.TimestampMs, int32(size)
 	e.Key, e.Label, e.Tombstone = history.HashKey(m.Key), LabelOf(m.Key, m.Headers), m.Key != nil && m.Value == nil
 	e.Acks, e.Idempotent, e.MaxInFlight = int8(p.cfg.Acks), p.cfg.EnableIdempotence, int16(min(p.cfg.MaxInFlight, math.MaxInt16))
-	p.open[m.Tag] = client.TopicID(e.Topic)
-	p.add(e)
+	s.op, s.topic = m.Tag, client.TopicID(e.Topic)
+	p.add(*e)
 }
 
 // end records a result. A Produce response has no leader epoch, so the event has the one that the
 // producer had in its metadata. A message that was never sent to a partition has no operation.
-func (p *RecordedProducer) end(op int64, r client.Result) {
-	topic, open := p.open[op]
-	if !open {
+func (p *RecordedProducer) end(s *recordedSend, r client.Result) {
+	if s.op == 0 {
 		return
 	}
-	delete(p.open, op)
-	p.add(history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
+	op := s.op
+	s.op = 0
+	p.add(history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(s.topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
 }
 
 // Abandon closes the producer, and records that the results of its open sends are unknown. A closed
 // producer reports no results. Call it when the client continues with another producer.
 func (p *RecordedProducer) Abandon() {
 	p.Close()
-	for _, op := range slices.Sorted(maps.Keys(p.open)) {
-		p.end(op, client.Result{Outcome: history.Info, Offset: -1, LeaderEpoch: -1})
+	slices.SortStableFunc(p.sends, func(a, b *recordedSend) int { return cmp.Compare(a.op, b.op) })
+	for _, s := range p.sends {
+		p.end(s, client.Result{Outcome: history.Info, Offset: -1, LeaderEpoch: -1})
 	}
 }
 

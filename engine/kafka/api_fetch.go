@@ -30,6 +30,8 @@ type delayedFetch struct {
 	unused    []*fetchSlot // of requests without a session
 	minBytes  int
 	maxBytes  int
+	limit     int  // fetch.max.bytes
+	byRack    bool // replica.selector.class is set
 	timer     engine.Timer
 	watching  bool
 	onCancel  func()
@@ -139,6 +141,7 @@ func (c *conn) delayedFetch() *delayedFetch {
 	if c.fetch == nil {
 		f := &delayedFetch{b: c.b, conn: c, served: map[*hosted]servedAt{}}
 		f.timer.Class, f.timer.Fire = timers.FetchPurgatory, f.onDeadline
+		f.limit, f.byRack = int(c.b.settings.long("fetch.max.bytes")), c.b.settings.str("replica.selector.class") != ""
 		f.onCancel, f.wake = f.cancel, f.onWake
 		c.fetch = f
 	}
@@ -167,7 +170,7 @@ func (f *delayedFetch) begin(r *request, req *kmsg.FetchRequest) {
 	if f.follower < 0 {
 		f.follower = -1
 	}
-	f.maxBytes = max(min(int(req.MaxBytes), int(f.b.settings.long("fetch.max.bytes"))), 0)
+	f.maxBytes = max(min(int(req.MaxBytes), f.limit), 0)
 	if f.b.quotas.on && f.follower < 0 {
 		f.maxBytes = min(f.maxBytes, f.b.quotas.fetch.Most(r.quotaClient()))
 	}
@@ -213,7 +216,7 @@ func (f *delayedFetch) addSlots(req *kmsg.FetchRequest, followerEpoch int64) {
 	args := replica.FetchArgs{
 		Follower: f.follower, FollowerEpoch: followerEpoch, Committed: req.IsolationLevel == 1, AnyReplica: req.Version >= 11,
 	}
-	if f.b.settings.str("replica.selector.class") != "" {
+	if f.byRack {
 		args.Rack = req.Rack
 	}
 	if f.session != nil {

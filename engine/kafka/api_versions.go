@@ -21,10 +21,11 @@ func (b *Broker) apiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) 
 		resp.ApiKeys = []kmsg.ApiVersionsResponseApiKey{}
 		return resp
 	}
-	for _, a := range b.listenerAPIs(l) {
-		k := kmsg.NewApiVersionsResponseApiKey()
+	apis := b.listenerAPIs(l)
+	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, len(apis))
+	for i := range apis {
+		k, a := &resp.ApiKeys[i], &apis[i]
 		k.ApiKey, k.MinVersion, k.MaxVersion = a.key, a.advertised, a.max
-		resp.ApiKeys = append(resp.ApiKeys, k)
 	}
 	for _, f := range supportedFeatures {
 		if f.min == 0 && req.Version < 4 {

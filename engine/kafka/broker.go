@@ -63,6 +63,7 @@ type Broker struct {
 	idle                       idleConns
 	clientAPIs, controllerAPIs []api
 	topicConfs                 map[string]*topicConf
+	effectiveValues            map[string]effectiveValue // of broker configs
 	recompressors              recompressors
 	creating                   map[string][]func()   // topics that are being auto-created, with callbacks
 	coordinatorsReady          map[string]image.UUID // topics whose coordinators were ready once, see whenCoordinatorsReady
@@ -93,7 +94,7 @@ var _ engine.Program = (*Broker)(nil)
 func New(cfg Config) *Broker {
 	b := &Broker{
 		cfg: cfg, settings: newSettings(cfg.Settings), static: cfg.Settings, connsOf: map[origin]int{}, image: image.Empty(),
-		parts: newHostedSet(), topicConfs: map[string]*topicConf{}, creating: map[string][]func(){}, coordinatorsReady: map[string]image.UUID{}, preferred: preferredLogDirs{},
+		parts: newHostedSet(), topicConfs: map[string]*topicConf{}, effectiveValues: map[string]effectiveValue{}, creating: map[string][]func(){}, coordinatorsReady: map[string]image.UUID{}, preferred: preferredLogDirs{},
 		allMoved:      map[topicPartition]bool{},
 		periodicTasks: newPeriodicTasks(),
 	}

@@ -48,11 +48,27 @@ func (b *Broker) lookup() configs.Lookup {
 }
 
 // setting returns the effective value of a broker config, which may change at run time.
-func (b *Broker) setting(name string) string { return b.lookup().Broker(configs.Setting(name)).Value }
+func (b *Broker) setting(name string) string { return b.effective(name).text }
 
-func (b *Broker) number(name string) int64 {
-	d := configs.Setting(name)
-	return d.Number(b.lookup().Broker(d).Value)
+func (b *Broker) number(name string) int64 { return b.effective(name).number }
+
+// effectiveValue is the value of a broker config, also as a number.
+type effectiveValue struct {
+	text   string
+	number int64
+}
+
+// effective returns the effective value of a broker config. It stores the values until a config
+// changes.
+func (b *Broker) effective(name string) effectiveValue {
+	v, known := b.effectiveValues[name]
+	if !known {
+		d := configs.Setting(name)
+		v.text = b.lookup().Broker(d).Value
+		v.number = d.Number(v.text)
+		b.effectiveValues[name] = v
+	}
+	return v
 }
 
 // topicConfig returns the effective configuration of a topic. Topics without configs of their own share

@@ -69,6 +69,7 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 		return
 	}
 	r := c.newRequest()
+	old := r.body
 	*r = request{b: c.b, conn: c, hdr: hdr, api: a, frame: buf, arrived: c.b.h.Now(), subject: c.subject, byToken: c.byToken}
 	if err != nil || hdr.Version < a.min || hdr.Version > a.max {
 		if a.key != kmsg.ApiVersions.Int16() {
@@ -79,7 +80,7 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 		r.reply(unsupportedApiVersions(a))
 		return
 	}
-	if r.body, err = wire.DecodeRequest(hdr, body); err != nil {
+	if r.body, err = wire.DecodeNext(old, hdr, body); err != nil {
 		c.refuse(buf, err.Error())
 		return
 	}

@@ -21,14 +21,17 @@ type leaderConnection struct {
 	node    int32
 	queries *peer.Conn // nil before the first
 
-	conn        engine.ConnID
-	host        string // conn leads to host:port
-	port        int32
-	correlation int32
-	clientID    string
-	call        leaderCall
-	resp        kmsg.FetchResponse // valid until the next request
-	timeout     engine.Timer
+	conn          engine.ConnID
+	host          string // conn leads to host:port
+	port          int32
+	correlation   int32
+	clientID      string
+	call          leaderCall
+	resp          kmsg.FetchResponse // valid until the next request
+	frame         *engine.Buf        // of resp
+	release       func()             // releaseFrame, allocated once
+	timeout       engine.Timer
+	socketTimeout clock.Duration // replica.socket.timeout.ms
 }
 
 // leaderCall is the request in flight.
@@ -41,6 +44,7 @@ var _ engine.ConnHandler = (*leaderConnection)(nil)
 
 func newLeaderConnection(b *Broker, node int32) *leaderConnection {
 	l := &leaderConnection{b: b, node: node, clientID: fmt.Sprintf("broker-%d-fetcher-0", b.cfg.NodeID)}
+	l.release, l.socketTimeout = l.releaseFrame, b.settings.ms("replica.socket.timeout.ms")
 	l.timeout.Class, l.timeout.Fire = timers.RequestTimeout, func() { l.fail(engine.ErrTimeout) }
 	return l
 }
@@ -76,7 +80,7 @@ func (l *leaderConnection) ListOffsets(req *kmsg.ListOffsetsRequest, done func(r
 		l.closeQueries()
 		l.queries = peer.New(l.b.h, addr, l.clientID)
 	}
-	l.queries.Send(req, l.b.settings.ms("replica.socket.timeout.ms"), func(resp kmsg.Response, err error) {
+	l.queries.Send(req, l.socketTimeout, func(resp kmsg.Response, err error) {
 		r, _ := resp.(*kmsg.ListOffsetsResponse)
 		done(r, err)
 	})
@@ -92,7 +96,7 @@ func (l *leaderConnection) closeQueries() {
 // limit is the maximum time until the response: replica.socket.timeout.ms, but
 // at least the maximum wait in the request.
 func (l *leaderConnection) limit(req *kmsg.FetchRequest) clock.Duration {
-	return max(l.b.settings.ms("replica.socket.timeout.ms"), clock.Ms(int64(req.MaxWaitMillis)))
+	return max(l.socketTimeout, clock.Ms(int64(req.MaxWaitMillis)))
 }
 
 // Opened does nothing: frames that were sent before are transmitted
@@ -121,7 +125,13 @@ func (l *leaderConnection) Frame(c engine.ConnID, buf *engine.Buf) {
 	l.b.h.StopTimer(&l.timeout)
 	done := l.call.done
 	l.call = leaderCall{}
-	done(resp, func() { l.b.h.Release(buf) }, nil)
+	l.frame = buf
+	done(resp, l.release, nil)
+}
+
+func (l *leaderConnection) releaseFrame() {
+	l.b.h.Release(l.frame)
+	l.frame = nil
 }
 
 // Closed is called when the leader or the network has ended the connection.

@@ -26,6 +26,9 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 		}
 	}
 	b.bugEXT03Changed(new, delta.Resources)
+	if len(delta.Resources) > 0 {
+		clear(b.effectiveValues)
+	}
 	if b.image = new; delta.ACLs || old.Offset() == 0 {
 		b.updateAuthorizer(new)
 	}

@@ -50,6 +50,7 @@ func (b *Broker) nameVolumes() error {
 		}
 	}
 	b.static = b.staticConfigs()
+	clear(b.effectiveValues)
 	b.emitStaticConfigs()
 	return nil
 }

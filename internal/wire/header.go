@@ -116,7 +116,16 @@ func AppendResponseHeader(dst []byte, correlationID int32, key, version int16) [
 // DecodeRequest decodes the body of a request at the header's version. Byte fields of the request
 // refer to the memory of body. Bytes after the last field are ignored, as in Kafka
 // (RequestContext.parseRequest): librdkafka sends some with Metadata.
-func DecodeRequest(h Header, body []byte) (kmsg.Request, error) {
+func DecodeRequest(h Header, body []byte) (kmsg.Request, error) { return DecodeNext(nil, h, body) }
+
+// DecodeNext is DecodeRequest for the next request of a connection. It may use the memory of the earlier
+// request old, which must not be in use any more. old may be nil.
+func DecodeNext(old kmsg.Request, h Header, body []byte) (kmsg.Request, error) {
+	if old != nil && old.Key() == h.Key && old.GetVersion() == h.Version {
+		if _, ok := decodeOnePass(old, body); ok {
+			return old, nil
+		}
+	}
 	req := kmsg.RequestForKey(h.Key)
 	if req == nil {
 		return nil, ErrKey

@@ -129,10 +129,16 @@ func (s *scanner) string() string {
 	return string(b)
 }
 
-func (s *scanner) nullableString() *string {
+func (s *scanner) nullableString() *string { return s.sameOrNew(nil) }
+
+// sameOrNew reads a nullable string. It returns old if that has the same value.
+func (s *scanner) sameOrNew(old *string) *string {
 	b := s.bytes()
 	if b == nil {
 		return nil
+	}
+	if old != nil && *old == string(b) {
+		return old
 	}
 	v := string(b)
 	return &v
@@ -155,7 +161,7 @@ func (s *scanner) tags(read func(tag, size int) bool) {
 func room[T any](old []T, n int) []T {
 	switch {
 	case n <= 0:
-		return nil
+		return old[:0]
 	case n <= cap(old):
 		return old[:n]
 	}

@@ -7,6 +7,7 @@ import (
 )
 
 func (s *scanner) fetchRequest(r *kmsg.FetchRequest) {
+	topics, cluster := r.Topics, r.ClusterID // of an earlier request
 	*r = kmsg.FetchRequest{Version: r.Version}
 	r.Default()
 	if r.Version < 15 {
@@ -15,15 +16,10 @@ func (s *scanner) fetchRequest(r *kmsg.FetchRequest) {
 	b := s.fixed(21)
 	r.MaxWaitMillis, r.MinBytes, r.MaxBytes = get32(b), get32(b[4:]), get32(b[8:])
 	r.IsolationLevel, r.SessionID, r.SessionEpoch = int8(b[12]), get32(b[13:]), get32(b[17:])
-	if n := s.count(18); n > 0 {
-		r.Topics = make([]kmsg.FetchRequestTopic, n)
-	}
+	r.Topics = room(topics, s.count(18))
 	for i := range r.Topics {
 		t := &r.Topics[i]
-		t.TopicID = [16]byte(s.fixed(16))
-		if n := s.count(33); n > 0 {
-			t.Partitions = make([]kmsg.FetchRequestTopicPartition, n)
-		}
+		*t = kmsg.FetchRequestTopic{TopicID: [16]byte(s.fixed(16)), Partitions: room(t.Partitions, s.count(33))}
 		for j := range t.Partitions {
 			s.fetchPartition(&t.Partitions[j])
 		}
@@ -37,7 +33,7 @@ func (s *scanner) fetchRequest(r *kmsg.FetchRequest) {
 		switch {
 		case tag == 0:
 			before := len(s.b)
-			r.ClusterID = s.nullableString()
+			r.ClusterID = s.sameOrNew(cluster)
 			return before-len(s.b) == size
 		case tag == 1 && size == 13:
 			b := s.fixed(13)
@@ -50,6 +46,7 @@ func (s *scanner) fetchRequest(r *kmsg.FetchRequest) {
 
 func (s *scanner) fetchPartition(p *kmsg.FetchRequestTopicPartition) {
 	b := s.fixed(32)
+	*p = kmsg.FetchRequestTopicPartition{}
 	p.Partition, p.CurrentLeaderEpoch, p.FetchOffset = get32(b), get32(b[4:]), get64(b[8:])
 	p.LastFetchedEpoch, p.LogStartOffset, p.PartitionMaxBytes = get32(b[16:]), get64(b[20:]), get32(b[28:])
 	p.HighWatermark = math.MaxInt64

@@ -3,23 +3,15 @@ package wire
 import "github.com/twmb/franz-go/pkg/kmsg"
 
 func (s *scanner) produceRequest(r *kmsg.ProduceRequest) {
-	*r = kmsg.ProduceRequest{Version: r.Version}
-	r.TransactionID = s.nullableString()
+	*r = kmsg.ProduceRequest{Version: r.Version, TransactionID: s.sameOrNew(r.TransactionID), Topics: r.Topics}
 	b := s.fixed(6)
 	r.Acks, r.TimeoutMillis = get16(b), get32(b[2:])
-	if n := s.count(18); n > 0 {
-		r.Topics = make([]kmsg.ProduceRequestTopic, n)
-	}
+	r.Topics = room(r.Topics, s.count(18))
 	for i := range r.Topics {
 		t := &r.Topics[i]
-		t.TopicID = [16]byte(s.fixed(16))
-		if n := s.count(6); n > 0 {
-			t.Partitions = make([]kmsg.ProduceRequestTopicPartition, n)
-		}
+		*t = kmsg.ProduceRequestTopic{TopicID: [16]byte(s.fixed(16)), Partitions: room(t.Partitions, s.count(6))}
 		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			p.Partition = get32(s.fixed(4))
-			p.Records = s.bytes()
+			t.Partitions[j] = kmsg.ProduceRequestTopicPartition{Partition: get32(s.fixed(4)), Records: s.bytes()}
 			s.noTags()
 		}
 		if s.noTags(); s.general {

@@ -19,6 +19,8 @@ type applier struct {
 	image *image.Image
 	busy  bool
 
+	observer image.Observer // emits facts
+
 	// The next fields are about records that were read after image. They end at offset next, and
 	// the last one has epoch. They are applied to edit. Until their transaction has ended,
 	// no image contains them.
@@ -122,7 +124,10 @@ func (a *applier) replaceImage(edit *image.Editor, id quorum.Snapshot) {
 func (a *applier) startEdit() {
 	a.edit = a.image.Edit()
 	if a.n.h.Observed() {
-		a.edit.Observe = image.Observer{Partition: a.emitPartition, Broker: a.emitBroker, Config: a.emitConfig}
+		if a.observer.Partition == nil {
+			a.observer = image.Observer{Partition: a.emitPartition, Broker: a.emitBroker, Config: a.emitConfig}
+		}
+		a.edit.Observe = a.observer
 	}
 }
 

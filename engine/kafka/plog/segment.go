@@ -80,7 +80,7 @@ func (l *Log) add(s *segment, e entry) {
 			return
 		}
 	}
-	l.addPage(&page{seg: s, entries: append(make([]entry, 0, min(16, l.maxPageEntries)), e)})
+	l.addPage(&page{seg: s, entries: append(make([]entry, 0, min(32, l.maxPageEntries)), e)})
 }
 
 // addToIndexes updates size and indexes for a batch at the end of the segment. It reports whether

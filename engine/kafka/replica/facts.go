@@ -24,6 +24,14 @@ func producerOf(b record.Batch) view.ProducerBatch {
 	}
 }
 
+// lent returns the memory for frequent facts.
+func (p *Partition) lent() *view.Lent {
+	if p.facts == nil {
+		p.facts = new(view.Lent)
+	}
+	return p.facts
+}
+
 // emitAppended emits a fact for every batch in data. It must only be called if facts
 // are observed.
 func (p *Partition) emitAppended(data []byte, leader bool) {
@@ -32,7 +40,9 @@ func (p *Partition) emitAppended(data []byte, leader bool) {
 		if err != nil {
 			return
 		}
-		p.h.Emit(view.Appended{TP: p.tp, Batch: batchView(b), AsLeader: leader, Producer: producerOf(b), Data: view.Raw(b)})
+		f := &p.lent().Appended
+		*f = view.Appended{TP: p.tp, Batch: batchView(b), AsLeader: leader, Producer: producerOf(b), Data: view.Raw(b)}
+		p.h.Emit(f)
 		p.batchesSinceFact++
 		if m, ok := b.EndTxn(); ok {
 			p.h.Emit(view.TxnEnded{

@@ -200,7 +200,8 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 	}
 	r.Slice, r.Bytes = s, s.Len
 	if s.Len > 0 && p.h.Observed() {
-		f := view.FetchServed{
+		f := &p.lent().FetchServed
+		*f = view.FetchServed{
 			TP: p.tp, LeaderEpoch: p.leaderEpoch, Asked: a.Offset, From: s.Base, End: s.Next, Pos: s.Pos, Bytes: s.Len,
 			Bound: p.readBound(a, end), HW: p.hw, LEO: end, Follower: a.Follower, Committed: a.Committed,
 		}

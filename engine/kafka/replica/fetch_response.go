@@ -97,10 +97,12 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 	}
 	item.it.backoffs = 0
 	if p.h.Observed() {
-		p.h.Emit(view.FetchApplied{
+		fact := &p.lent().FetchApplied
+		*fact = view.FetchApplied{
 			TP: p.tp, AskedEpoch: item.epoch, NowEpoch: p.leaderEpoch,
 			AskedOffset: item.offset, NowOffset: p.log.End(),
-		})
+		}
+		p.h.Emit(fact)
 	}
 	if f.bugEXT05(item, rp) {
 		return

@@ -46,6 +46,7 @@ type Fetcher struct {
 	release  func() // releases the response of this round
 	free     []*fetchAppend
 	timer    engine.Timer
+	fetched  func(*kmsg.FetchResponse, func(), error) // onFetched, allocated once
 }
 
 // followState is the state of a partition in a fetcher.
@@ -82,6 +83,7 @@ type roundItem struct {
 func NewFetcher(env Env, self, leader int32, t Transport, cfg FetcherConfig) *Fetcher {
 	f := &Fetcher{env: env, h: env.Host(), self: self, leader: leader, t: t, cfg: cfg}
 	f.timer.Class, f.timer.Fire = timers.ReplicaFetcher, f.send
+	f.fetched = f.onFetched
 	return f
 }
 
@@ -175,7 +177,7 @@ func (f *Fetcher) send() {
 	wake := f.collect()
 	if len(f.items) > 0 {
 		f.inFlight = true
-		f.t.Fetch(&f.req, f.onFetched)
+		f.t.Fetch(&f.req, f.fetched)
 	} else if wake != clock.Never {
 		f.h.SetTimer(&f.timer, wake)
 	}

@@ -69,9 +69,10 @@ func (p *Partition) setHW(to int64) {
 	p.log.Committed(to)
 	p.bugLOG11Note()
 	if p.h.Observed() {
-		f := view.HWMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to, End: p.log.End()}
+		f := &p.lent().HWMoved
+		*f = view.HWMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to, End: p.log.End()}
 		if p.role == RoleLeader {
-			f.Leader, f.MaximalISR, f.MinISR = true, p.MaximalISR(), int32(p.minISR())
+			f.Leader, f.MaximalISR, f.MinISR = true, p.isr.maximal(), int32(p.minISR())
 		}
 		p.h.Emit(f)
 	}

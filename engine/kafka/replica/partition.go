@@ -72,6 +72,8 @@ type Partition struct {
 	woken     watcherList
 	wakeTimer engine.Timer
 
+	facts *view.Lent // nil unless facts are observed
+
 	siteShort *engine.Site
 	siteLate  *engine.Site
 }

@@ -162,7 +162,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	cfg.Later, cfg.EpochMs = o.createdTopic, cmp.Or(o.epochMs, sim.DefaultEpochMs)
 	r := &run{o: o, panel: panel.New(cfg), phase: "safety phase"}
 	r.Cluster = world.New(&p, world.Hooks{
-		OnFact: r.onFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
+		OnFact: r.onFact, OnLent: r.onLentFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
 	})
 	if o.file != nil {
@@ -216,6 +216,17 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	}
 	if r.o.OnFact != nil {
 		r.o.OnFact(at, node, inc, f)
+	}
+}
+
+// onLentFact handles the facts that each batch causes. Most runs need no copy of them.
+func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.LentFact) {
+	if !r.o.BlackBox {
+		r.panel.OnFact(at, node, inc, f)
+	}
+	r.Triggers.OnLentFact(node, f)
+	if r.o.OnFact != nil {
+		r.o.OnFact(at, node, inc, f.Copy())
 	}
 }
 

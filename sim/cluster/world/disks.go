@@ -32,7 +32,9 @@ func (d disks) list(node int32, of func(*simdisk.Volume) []simdisk.Info) []check
 	id := engine.NodeID(node)
 	first := -1 // the first segment of the metadata log
 	for v := range d.w.Volumes(id) {
-		for _, f := range of(d.w.Volume(id, engine.VolumeID(v))) {
+		files := of(d.w.Volume(id, engine.VolumeID(v)))
+		out = slices.Grow(out, len(files))
+		for _, f := range files {
 			if f.Dir {
 				continue
 			}

@@ -215,6 +215,13 @@ func (h *TriggerEvents) OnFact(node engine.NodeID, f engine.Fact) {
 	}
 }
 
+// OnLentFact is OnFact for a lent fact.
+func (h *TriggerEvents) OnLentFact(node engine.NodeID, f engine.LentFact) {
+	if h.on {
+		h.OnFact(node, f.Copy())
+	}
+}
+
 func (h *TriggerEvents) partition(f *view.PartitionRegistered) {
 	i := slices.IndexFunc(h.parts, func(p partitionState) bool { return p.id == f.ID && p.partition == f.Partition })
 	if i < 0 {

@@ -80,6 +80,7 @@ func (w *Cluster) Disturbed() bool { return w.devices.Disturbed() }
 // Hooks are the callbacks of a run, as in sim.Options, and other options of the world.
 type Hooks struct {
 	OnFact  func(clock.Instant, engine.NodeID, engine.Incarnation, engine.Fact)
+	OnLent  func(clock.Instant, engine.NodeID, engine.Incarnation, engine.LentFact)
 	OnExit  func(engine.NodeID, engine.Incarnation, error)
 	OnLate  func(at clock.Instant, node, from engine.NodeID, frame []byte)
 	OnFrame func(sim.Frame)
@@ -124,7 +125,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	}
 	opt := sim.Options{
 		Seed: p.Seed, Net: p.Net.Links(), Disk: p.Disk.Costs(), Limits: p.Net.Limits(),
-		EpochMs: h.EpochMs, Trace: h.Trace, OnLog: h.OnLog, OnProbe: h.OnProbe, OnFact: h.OnFact, OnExit: h.OnExit, OnLate: h.OnLate, OnFrame: h.OnFrame, OnSend: h.OnSend,
+		EpochMs: h.EpochMs, Trace: h.Trace, OnLog: h.OnLog, OnProbe: h.OnProbe, OnFact: h.OnFact, OnLentFact: h.OnLent, OnExit: h.OnExit, OnLate: h.OnLate, OnFrame: h.OnFrame, OnSend: h.OnSend,
 	}
 	if p.Buggify {
 		opt.Buggify = sim.Buggify{Active: 25, Rarest: 100}

@@ -64,28 +64,23 @@ type Synonym struct {
 }
 
 // Topic returns the definition of a topic config, nil if there is none.
-func Topic(name string) *Def { return find(topicDefs, name) }
+func Topic(name string) *Def { return topicIndex[name] }
 
 // Topics are all topic configs by name. Read only.
 func Topics() []Def { return topicDefs }
 
 // Group returns the definition of a config of a consumer group, nil if there is none.
-func Group(name string) *Def { return find(groupDefs, name) }
+func Group(name string) *Def { return groupIndex[name] }
 
 // Groups are all configs of consumer groups by name. Read only.
 func Groups() []Def { return groupDefs }
 
 // Metrics returns the definition of a config of a client metrics subscription, nil if
 // there is none.
-func Metrics(name string) *Def { return find(metricsDefs, name) }
+func Metrics(name string) *Def { return metricsIndex[name] }
 
 // Broker returns the definition of a broker config, nil if there is none.
-func Broker(name string) *Def {
-	if strings.HasPrefix(name, Prefix) {
-		return find(trialDefs, name)
-	}
-	return find(brokerDefs, name)
-}
+func Broker(name string) *Def { return brokerIndex[name] }
 
 // Brokers are Kafka's broker configs by name. Own returns those of this engine. Read only.
 func Brokers() []Def { return brokerDefs }
@@ -153,19 +148,22 @@ func Alternatives(name string) []string {
 	return []string{name}
 }
 
-func find(defs []Def, name string) *Def {
-	lo, hi := 0, len(defs)
-	for lo < hi { // functions of slices would copy each Def
-		if mid := (lo + hi) / 2; defs[mid].Name < name {
-			lo = mid + 1
-		} else {
-			hi = mid
+// The definitions by name. They never change.
+var (
+	topicIndex   = index(topicDefs)
+	groupIndex   = index(groupDefs)
+	metricsIndex = index(metricsDefs)
+	brokerIndex  = index(brokerDefs, trialDefs)
+)
+
+func index(tables ...[]Def) map[string]*Def {
+	byName := map[string]*Def{}
+	for _, defs := range tables {
+		for i := range defs {
+			byName[defs[i].Name] = &defs[i]
 		}
 	}
-	if lo < len(defs) && defs[lo].Name == name {
-		return &defs[lo]
-	}
-	return nil
+	return byName
 }
 
 // Sensitive reports whether Kafka hides the value of the config.

@@ -141,8 +141,11 @@ func (l Lookup) static(name string) (Value, bool) {
 // scale converts the unit of a synonym. A value that is not a number stays unchanged, since it
 // was checked when it was set.
 func scale(v string, factor int64) string {
+	if factor == 1 {
+		return v
+	}
 	n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 64)
-	if factor == 1 || err != nil || n < 0 || n > math.MaxInt64/factor {
+	if err != nil || n < 0 || n > math.MaxInt64/factor {
 		return v
 	}
 	return strconv.FormatInt(n*factor, 10)

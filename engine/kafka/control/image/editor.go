@@ -41,7 +41,15 @@ type partKey struct {
 // Edit starts an edit of im.
 func (im *Image) Edit() *Editor {
 	next := *im
-	return &Editor{im: &next, owner: &token{}, partIdx: map[partKey]int{}, brokIdx: map[int32]int{}, resIdx: map[ResourceKey]bool{}}
+	return &Editor{im: &next}
+}
+
+// put adds an entry to a map that may be nil. Most edits need no map.
+func put[K comparable, V any](m *map[K]V, k K, v V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[k] = v
 }
 
 // Image is the state in the middle of the edit. The caller may only read it, and later calls of
@@ -186,7 +194,7 @@ func (e *Editor) addBrokerDelta(old, new *Broker, offset int64) {
 	if i, ok := e.brokIdx[id]; ok {
 		e.delta.Brokers[i].New = new
 	} else {
-		e.brokIdx[id] = len(e.delta.Brokers)
+		put(&e.brokIdx, id, len(e.delta.Brokers))
 		e.delta.Brokers = append(e.delta.Brokers, BrokerDelta{ID: id, Old: old, New: new})
 	}
 	if e.Observe.Broker != nil {
@@ -197,6 +205,7 @@ func (e *Editor) addBrokerDelta(old, new *Broker, offset int64) {
 func (e *Editor) cloneTopics() {
 	if !e.ownTopics {
 		e.im.topics, e.im.byID, e.ownTopics = slices.Clone(e.im.topics), slices.Clone(e.im.byID), true
+		e.owner = &token{}
 	}
 }
 
@@ -251,7 +260,7 @@ func (e *Editor) ownTopic(id UUID) *Topic {
 		return nil
 	}
 	t := e.im.byID[j]
-	if t.owner == e.owner {
+	if e.owner != nil && t.owner == e.owner {
 		return t
 	}
 	e.cloneTopics()
@@ -368,7 +377,7 @@ func (e *Editor) addPartitionDelta(t *Topic, id int32, old, new *Partition, offs
 	if i, ok := e.partIdx[k]; ok {
 		e.delta.Partitions[i].New = new
 	} else {
-		e.partIdx[k] = len(e.delta.Partitions)
+		put(&e.partIdx, k, len(e.delta.Partitions))
 		e.delta.Partitions = append(e.delta.Partitions, PartitionDelta{TP: tp, Old: old, New: new})
 	}
 	if e.Observe.Partition != nil {
@@ -413,7 +422,7 @@ func (e *Editor) config(m *ConfigRecord, offset int64) {
 		e.im.resources[ri] = &Resource{ResourceKey: key, Entries: entries}
 	}
 	if !e.resIdx[key] {
-		e.resIdx[key] = true
+		put(&e.resIdx, key, true)
 		e.delta.Resources = append(e.delta.Resources, key)
 	}
 }

@@ -13,6 +13,7 @@ package peer
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -38,8 +39,9 @@ type Conn struct {
 
 	id            engine.ConnID // 0: not connected
 	correlationID int32
-	waiting       []*call // in the order of sending
+	waiting       []call // in the order of sending
 	timer         engine.Timer
+	fetched       *kmsg.FetchResponse // used again for each fetch; nil before the first
 }
 
 type call struct {
@@ -63,7 +65,7 @@ func (c *Conn) Addr() string { return c.addr }
 func (c *Conn) Waiting() int { return len(c.waiting) }
 
 // Send sends a request whose version is set. The byte slices of the response point into the
-// received frame, which is released when done returns.
+// received frame, which is released when done returns. A Fetch response is valid only until then, too.
 func (c *Conn) Send(req kmsg.Request, timeout clock.Duration, done func(kmsg.Response, error)) {
 	if c.id == 0 {
 		c.id = c.h.Dial(c.addr, c)
@@ -71,7 +73,7 @@ func (c *Conn) Send(req kmsg.Request, timeout clock.Duration, done func(kmsg.Res
 	c.correlationID++
 	b := c.h.Buf(512)
 	b.B = wire.AppendRequest(b.B, req, c.correlationID, &c.clientID)
-	w := &call{req: req, correlationID: c.correlationID, deadline: c.h.Now().Add(timeout), done: done}
+	w := call{req: req, correlationID: c.correlationID, deadline: c.h.Now().Add(timeout), done: done}
 	c.waiting = append(c.waiting, w)
 	c.arm()
 	c.h.Send(c.id, b)
@@ -94,8 +96,8 @@ func (c *Conn) arm() {
 		return
 	}
 	at := clock.Never
-	for _, w := range c.waiting {
-		at = min(at, w.deadline)
+	for i := range c.waiting {
+		at = min(at, c.waiting[i].deadline)
 	}
 	if !c.timer.Armed() || c.timer.Host.At != at {
 		c.h.SetTimer(&c.timer, at)
@@ -141,15 +143,28 @@ func (c *Conn) Frame(id engine.ConnID, b *engine.Buf) {
 		return
 	}
 	w := c.waiting[0]
-	resp := w.req.ResponseKind()
+	resp := c.responseFor(w.req)
 	corr, err := wire.ParseResponse(b.B, resp)
 	if err != nil || corr != w.correlationID {
 		c.failMalformed()
 		return
 	}
-	c.waiting = c.waiting[1:]
+	c.waiting = slices.Delete(c.waiting, 0, 1)
 	c.arm()
 	w.done(resp, nil)
+}
+
+// responseFor returns the memory for the response to a request.
+func (c *Conn) responseFor(req kmsg.Request) kmsg.Response {
+	fetch, ok := req.(*kmsg.FetchRequest)
+	if !ok {
+		return req.ResponseKind()
+	}
+	if c.fetched == nil {
+		c.fetched = kmsg.NewPtrFetchResponse()
+	}
+	c.fetched.Version = fetch.Version
+	return c.fetched
 }
 
 func (c *Conn) failMalformed() {

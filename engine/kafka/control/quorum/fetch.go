@@ -193,16 +193,25 @@ func (m *Member) respondToFetch(w *waitingFetch) {
 	})
 }
 
-// fetchResponse returns a response without error or records, and a pointer to its partition.
+// fetchMemory is used again for each fetch request of this node, and for each of its responses.
+type fetchMemory struct {
+	request   kmsg.FetchRequest
+	response  kmsg.FetchResponse
+	topic     [1]kmsg.FetchResponseTopic
+	partition [1]kmsg.FetchResponseTopicPartition
+}
+
+// fetchResponse returns a response without error or records, and a pointer to its partition. They are
+// valid until the next call.
 func (m *Member) fetchResponse(req *kmsg.FetchRequest) (*kmsg.FetchResponse, *kmsg.FetchResponseTopicPartition) {
-	resp := req.ResponseKind().(*kmsg.FetchResponse)
-	p := kmsg.NewFetchResponseTopicPartition()
+	f := &m.fetches
+	p := &f.partition[0]
+	*p = kmsg.NewFetchResponseTopicPartition()
 	p.HighWatermark, p.LogStartOffset, p.RecordBatches = m.hw, m.log.Start(), []byte{}
 	p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = m.Leader(), m.epoch
-	t := kmsg.NewFetchResponseTopic()
-	t.Topic, t.TopicID, t.Partitions = TopicName, TopicID, append(t.Partitions, p)
-	resp.Topics = append(resp.Topics, t)
-	return resp, &resp.Topics[0].Partitions[0]
+	f.topic[0] = kmsg.FetchResponseTopic{Topic: TopicName, TopicID: TopicID, Partitions: f.partition[:]}
+	f.response = kmsg.FetchResponse{Version: req.Version, Topics: f.topic[:]}
+	return &f.response, p
 }
 
 func (m *Member) rejectFetch(c Responder, req *kmsg.FetchRequest, code int16) {

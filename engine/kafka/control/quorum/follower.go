@@ -113,9 +113,15 @@ func (m *Member) fetch() {
 	})
 }
 
+// fetchRequest returns the next fetch request. It is valid until the next call.
 func (m *Member) fetchRequest() *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.Version = 18
+	req := &m.fetches.request
+	topics := req.Topics
+	if topics == nil {
+		topics = []kmsg.FetchRequestTopic{{Topic: TopicName, TopicID: TopicID, Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}
+	}
+	*req = kmsg.FetchRequest{Version: 18, Topics: topics}
+	req.Default()
 	req.ClusterID = &m.cfg.ClusterID
 	req.ReplicaState.ID = m.cfg.NodeID
 	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = int32(m.cfg.FetchMaxWait.Ms()), 0, maxFetchBytes
@@ -123,10 +129,7 @@ func (m *Member) fetchRequest() *kmsg.FetchRequest {
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.CurrentLeaderEpoch, p.PartitionMaxBytes, p.ReplicaDirectoryID = m.epoch, maxFetchBytes, m.me.Dir
 	p.FetchOffset, p.LastFetchedEpoch, p.HighWatermark = m.bugCTL01Fetch(m.log.Synced()), m.lastEpoch(), m.hw
-	t := kmsg.NewFetchRequestTopic()
-	t.Topic, t.TopicID = TopicName, TopicID
-	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
+	topics[0].Partitions[0] = p
 	return req
 }
 

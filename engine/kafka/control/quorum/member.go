@@ -84,6 +84,7 @@ type Member struct {
 	ended     bool // the member was stopped by Stop
 
 	ballot    ballot
+	fetches   fetchMemory
 	following following
 	leading   leadership
 	resigning resigning
