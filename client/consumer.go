@@ -24,6 +24,7 @@ type Consumer struct {
 	parts        []*assignment   // by topic, partition
 	fetches      []*fetchCall    // in flight, at most one per broker
 	freeFetches  []*fetchCall    // for the next requests
+	queries      []positionQuery // not sent yet
 	freeBuffer   *responseBuffer // for the next response; may be nil
 	sessions     []*fetchSession
 	rest         kmsg.FetchResponseTopicPartition // default values for partitions that a response omits
@@ -260,6 +261,9 @@ func (k *Consumer) advanceAll(now clock.Instant) clock.Instant {
 			checked = checked && a.checked == k.c.version
 		}
 	}
+	if len(k.queries) > 0 {
+		k.sendQueries()
+	}
 	if !checked {
 		k.checked = 0
 	}
@@ -302,10 +306,8 @@ func (k *Consumer) advance(a *assignment) {
 		return
 	}
 	switch a.state {
-	case needsOffset:
-		k.lookUp(a, leader, epoch)
-	case validating:
-		k.validate(a, leader, epoch)
+	case needsOffset, validating:
+		k.query(a, leader, epoch)
 	case fetchable:
 		a.checked = k.c.version
 	}

@@ -1,6 +1,8 @@
 package client
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
@@ -9,40 +11,95 @@ import (
 // consumerReplicaID is the replica id in requests of consumers.
 const consumerReplicaID = -1
 
-// lookUp queries the leader for the first or last offset (ListOffsets).
-func (k *Consumer) lookUp(a *assignment, leader, epoch int32) {
+// positionQuery is one partition of a ListOffsets or OffsetForLeaderEpoch request.
+type positionQuery struct {
+	a             *assignment
+	gen           int64
+	state         fetchState // needsOffset or validating
+	leader, epoch int32
+}
+
+// query adds a partition to the next offset request for its leader.
+func (k *Consumer) query(a *assignment, leader, epoch int32) {
 	a.offsetInFlight = true
-	gen := a.gen
-	req := listOffsetsRequest(a.topic, a.partition, a.query, epoch, k.cfg.ReadCommitted)
-	k.c.Do(leader, req, func(r *Reply) {
-		if k.closed || a.gen != gen {
-			return
+	k.queries = append(k.queries, positionQuery{a, a.gen, a.state, leader, epoch})
+}
+
+// sendQueries sends one request of each kind to each leader (OffsetFetcher.groupListOffsetRequests,
+// OffsetFetcherUtils.regroupFetchPositionsByLeader).
+func (k *Consumer) sendQueries() {
+	rest := slices.DeleteFunc(k.queries, k.obsolete)
+	for k.queries = nil; len(rest) > 0; {
+		var same []positionQuery
+		first := rest[0]
+		rest = slices.DeleteFunc(rest, func(q positionQuery) bool {
+			together := q.leader == first.leader && q.state == first.state
+			if together {
+				same = append(same, q)
+			}
+			return together
+		})
+		if first.state == needsOffset {
+			k.lookUp(same)
+		} else {
+			k.validate(same)
 		}
-		a.offsetInFlight = false
-		p, code := listOffsetsResult(r, a.topic, a.partition, a.query)
-		if code != codeNone {
-			k.failed(a, code)
-			return
+	}
+}
+
+// obsolete reports whether the position has changed since the query (KAFKA-8429).
+func (k *Consumer) obsolete(q positionQuery) bool { return k.closed || q.a.gen != q.gen }
+
+// lookUp queries a leader for the first or last offsets of partitions (ListOffsets).
+func (k *Consumer) lookUp(queries []positionQuery) {
+	req := newListOffsetsRequest(k.cfg.ReadCommitted)
+	for _, q := range queries {
+		addListOffsetsPartition(req, q.a.topic, q.a.partition, q.a.query, q.epoch)
+	}
+	k.c.Do(queries[0].leader, req, func(r *Reply) {
+		for _, q := range queries {
+			if !k.obsolete(q) {
+				k.onOffset(q.a, q.epoch, r)
+			}
 		}
-		a.offset, a.offsetEpoch, a.leaderEpoch = p.Offset, p.LeaderEpoch, epoch
-		a.moved(fetchable)
-		k.reportPosition(a)
 	})
 }
 
+func (k *Consumer) onOffset(a *assignment, epoch int32, r *Reply) {
+	a.offsetInFlight = false
+	p, code := listOffsetsResult(r, a.topic, a.partition, a.query)
+	if code != codeNone {
+		k.failed(a, code)
+		return
+	}
+	a.offset, a.offsetEpoch, a.leaderEpoch = p.Offset, p.LeaderEpoch, epoch
+	a.moved(fetchable)
+	k.reportPosition(a)
+}
+
 func listOffsetsRequest(topic string, partition int32, query int64, epoch int32, committed bool) *kmsg.ListOffsetsRequest {
+	req := newListOffsetsRequest(committed)
+	addListOffsetsPartition(req, topic, partition, query, epoch)
+	return req
+}
+
+func newListOffsetsRequest(committed bool) *kmsg.ListOffsetsRequest {
 	req := kmsg.NewPtrListOffsetsRequest()
 	req.ReplicaID = consumerReplicaID
 	if committed {
 		req.IsolationLevel = 1
 	}
-	rt := kmsg.NewListOffsetsRequestTopic()
-	rt.Topic = topic
+	return req
+}
+
+func addListOffsetsPartition(req *kmsg.ListOffsetsRequest, topic string, partition int32, query int64, epoch int32) {
+	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != topic {
+		req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: topic})
+	}
 	rp := kmsg.NewListOffsetsRequestTopicPartition()
 	rp.Partition, rp.Timestamp, rp.CurrentLeaderEpoch, rp.MaxNumOffsets = partition, query, epoch, 1
+	rt := &req.Topics[len(req.Topics)-1]
 	rt.Partitions = append(rt.Partitions, rp)
-	req.Topics = append(req.Topics, rt)
-	return req
 }
 
 // listOffsetsResult returns the result of one partition, or an error code if the response does not
@@ -53,10 +110,11 @@ func listOffsetsResult(r *Reply, topic string, partition int32, query int64) (km
 		return kmsg.ListOffsetsResponseTopicPartition{}, codeOf(r.Err)
 	}
 	for i := range resp.Topics {
-		for _, p := range resp.Topics[i].Partitions {
-			if resp.Topics[i].Topic != topic || p.Partition != partition {
+		for j := range resp.Topics[i].Partitions {
+			if resp.Topics[i].Partitions[j].Partition != partition || resp.Topics[i].Topic != topic {
 				continue
 			}
+			p := resp.Topics[i].Partitions[j]
 			// For other queries -1 means that there is no such record.
 			if p.ErrorCode == codeNone && p.Offset < 0 && (query == OffsetLatest || query == OffsetEarliest) {
 				return p, codeOffsetNotAvailable
@@ -76,36 +134,43 @@ func (k *Consumer) failed(a *assignment, code int16) {
 	}
 }
 
-// validate queries a new leader for the end offset of the leader epoch of the last record read
+// validate queries a new leader for the end offsets of the leader epochs of the last records read
 // (KIP-320, OffsetForLeaderEpoch from version 3 on).
-func (k *Consumer) validate(a *assignment, leader, epoch int32) {
-	a.offsetInFlight = true
-	gen := a.gen
+func (k *Consumer) validate(queries []positionQuery) {
 	req := kmsg.NewPtrOffsetForLeaderEpochRequest()
 	req.ReplicaID = consumerReplicaID
-	rt := kmsg.NewOffsetForLeaderEpochRequestTopic()
-	rt.Topic = a.topic
-	rp := kmsg.NewOffsetForLeaderEpochRequestTopicPartition()
-	rp.Partition, rp.CurrentLeaderEpoch, rp.LeaderEpoch = a.partition, epoch, a.offsetEpoch
-	rt.Partitions = append(rt.Partitions, rp)
-	req.Topics = append(req.Topics, rt)
-	k.c.Do(leader, req, func(r *Reply) {
-		if k.closed || a.gen != gen { // the position has changed since the request (KAFKA-8429)
-			return
+	for _, q := range queries {
+		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != q.a.topic {
+			req.Topics = append(req.Topics, kmsg.OffsetForLeaderEpochRequestTopic{Topic: q.a.topic})
 		}
-		a.offsetInFlight = false
-		if r.Err == nil && req.GetVersion() < 3 || r.Err == ErrNoVersion {
-			a.leaderEpoch = epoch // this broker supports no such request from consumers
-			a.moved(fetchable)
-			return
+		rp := kmsg.NewOffsetForLeaderEpochRequestTopicPartition()
+		rp.Partition, rp.CurrentLeaderEpoch, rp.LeaderEpoch = q.a.partition, q.epoch, q.a.offsetEpoch
+		rt := &req.Topics[len(req.Topics)-1]
+		rt.Partitions = append(rt.Partitions, rp)
+	}
+	k.c.Do(queries[0].leader, req, func(r *Reply) {
+		unsupported := r.Err == nil && req.GetVersion() < 3 || r.Err == ErrNoVersion
+		for _, q := range queries {
+			if !k.obsolete(q) {
+				k.onEpochEnd(q.a, q.epoch, r, unsupported)
+			}
 		}
-		p, code := epochEndResult(r, a.topic, a.partition)
-		if code != codeNone {
-			k.failed(a, code)
-			return
-		}
-		k.validated(a, epoch, p.LeaderEpoch, p.EndOffset)
 	})
+}
+
+func (k *Consumer) onEpochEnd(a *assignment, epoch int32, r *Reply, unsupported bool) {
+	a.offsetInFlight = false
+	if unsupported { // this broker supports no such request from consumers
+		a.leaderEpoch = epoch
+		a.moved(fetchable)
+		return
+	}
+	p, code := epochEndResult(r, a.topic, a.partition)
+	if code != codeNone {
+		k.failed(a, code)
+		return
+	}
+	k.validated(a, epoch, p.LeaderEpoch, p.EndOffset)
 }
 
 func epochEndResult(r *Reply, topic string, partition int32) (kmsg.OffsetForLeaderEpochResponseTopicPartition, int16) {
@@ -115,7 +180,7 @@ func epochEndResult(r *Reply, topic string, partition int32) (kmsg.OffsetForLead
 	}
 	for i := range resp.Topics {
 		for _, p := range resp.Topics[i].Partitions {
-			if resp.Topics[i].Topic == topic && p.Partition == partition {
+			if p.Partition == partition && resp.Topics[i].Topic == topic {
 				return p, p.ErrorCode
 			}
 		}

@@ -210,10 +210,9 @@ type Fact interface {
 // LentFact is a fact whose memory the program uses again after Emit has returned. Frequent facts are
 // lent, so that they need no allocation. A host passes the result of Copy to all receivers that may keep
 // a fact.
-type LentFact interface {
-	Fact
-	// Copy returns the fact as a value that stays valid.
-	Copy() Fact
+type LentFact struct {
+	Fact             // a pointer to the fact
+	Copy func() Fact // returns the fact as a value that stays valid
 }
 
 // Site is a buggify site. The zero Site and a nil Site never hit.

@@ -164,7 +164,7 @@ func (m *engineHost) Emit(f engine.Fact) {
 	if m.spec.Facts == nil {
 		return
 	}
-	if lent, ok := f.(engine.LentFact); ok {
+	if lent, ok := f.(*engine.LentFact); ok {
 		f = lent.Copy()
 	}
 	m.spec.Facts(m.spec.ID, f)

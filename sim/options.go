@@ -37,7 +37,7 @@ type Options struct {
 	// OnFact is called with each fact that a program emits.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
 	// OnLentFact, if not nil, gets the lent facts in place of OnFact, which would get copies of them.
-	OnLentFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.LentFact)
+	OnLentFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact)
 	// OnProbe is called each time a program reaches a probe.
 	OnProbe func(at clock.Instant, node engine.NodeID, name string)
 	// OnLog is called with each log line of a program, formatted.

@@ -329,7 +329,7 @@ func (p *proc) Emit(f engine.Fact) {
 	if p.dead {
 		return
 	}
-	lent, isLent := f.(engine.LentFact)
+	lent, isLent := f.(*engine.LentFact)
 	kept := func() engine.Fact {
 		if isLent {
 			return lent.Copy()

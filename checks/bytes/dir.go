@@ -19,7 +19,11 @@ func SplitPath(path string) (dir string, base int64, ok bool) {
 	if slash <= 0 || !strings.HasSuffix(path, ".log") {
 		return "", 0, false
 	}
-	base, err := strconv.ParseInt(path[slash+1:len(path)-len(".log")], 10, 64)
+	digits := path[slash+1 : len(path)-len(".log")]
+	for len(digits) > 1 && digits[0] == '0' && digits[1] >= '0' { // most of the 20 digits; ParseInt is slower
+		digits = digits[1:]
+	}
+	base, err := strconv.ParseInt(digits, 10, 64)
 	return path[:slash], base, err == nil && base >= 0
 }
 

@@ -2,12 +2,14 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
+	"trial/internal/record/codec"
 )
 
 // HugeBytes is the size of a value with ProducerSettings.Huge.
@@ -104,7 +106,7 @@ func (w *producer) boot() error {
 	}
 	cfg.DeliveryTimeout = max(cfg.DeliveryTimeout, cfg.Linger+cfg.RequestTimeout)
 	cfg.FirstSequence = int32(w.cfg.FirstSequence)
-	cfg.Compression = w.cfg.Codec
+	cfg.Compression, cfg.CompressionLevel = w.cfg.Codec, codec.QuickLevel
 	p, err := NewRecordedProducer(w.h, w.run.History, cfg)
 	if err != nil {
 		return err
@@ -194,6 +196,10 @@ func (w *producer) fill(m *client.Message, id history.RecordID, topic client.Top
 
 // label gives the record its headers. One is a counter, the others are empty or null.
 func (w *producer) label(m *client.Message) {
+	var counter []byte // the memory of an earlier record
+	if i := slices.IndexFunc(m.Headers, func(h client.Header) bool { return h.Key == "h0" }); i >= 0 {
+		counter = m.Headers[i].Value[:0]
+	}
 	m.Headers = m.Headers[:0]
 	for i := range w.cfg.Headers {
 		if i == len(w.headers) {
@@ -202,7 +208,7 @@ func (w *producer) label(m *client.Message) {
 		h := client.Header{Key: w.headers[i]}
 		switch i {
 		case 0:
-			h.Value = strconv.AppendUint(nil, w.counter, 10)
+			h.Value = strconv.AppendUint(counter, w.counter, 10)
 		case 1:
 			h.Value = []byte{}
 		}

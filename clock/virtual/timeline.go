@@ -17,6 +17,8 @@
 package virtual
 
 import (
+	"math/bits"
+
 	"trial/clock"
 	"trial/internal/must"
 )
@@ -43,6 +45,20 @@ type entry struct {
 }
 
 func (e entry) before(o entry) bool { return e.at < o.at || e.at == o.at && e.key < o.key }
+
+// firstOfFour returns the index of the first entry. It has no branches, because the processor cannot
+// predict them.
+func firstOfFour(c *[4]entry) int {
+	a, b := c[1].below(&c[0]), 2+c[3].below(&c[2])
+	return a + (b-a)*c[b&3].below(&c[a&3])
+}
+
+// below is before as a number: 1 or 0. Times on the timeline are not negative.
+func (e *entry) below(o *entry) int {
+	_, borrow := bits.Sub64(e.key, o.key, 0)
+	_, borrow = bits.Sub64(uint64(e.at), uint64(o.at), borrow)
+	return int(borrow)
+}
 
 // Timeline is the queue of tasks. The zero Timeline is empty and starts at time 0.
 type Timeline struct {
@@ -209,9 +225,13 @@ func (t *Timeline) down(i int, e entry) {
 			break
 		}
 		least := child
-		for c, end := child+1, min(child+4, len(h)); c < end; c++ {
-			if h[c].before(h[least]) {
-				least = c
+		if child+4 <= len(h) {
+			least += firstOfFour((*[4]entry)(h[child:]))
+		} else {
+			for c := child + 1; c < len(h); c++ {
+				if h[c].before(h[least]) {
+					least = c
+				}
 			}
 		}
 		if !h[least].before(e) {

@@ -1,6 +1,8 @@
 package kafka
 
 import (
+	"slices"
+
 	"trial/engine/kafka/replica"
 	"trial/engine/kafka/view"
 )
@@ -163,6 +165,7 @@ func (b *Broker) View() view.Broker {
 		v.ControllerID, v.ControllerEpoch = b.node.Leader()
 		v.QuorumRole = b.node.Role().String()
 	}
+	v.Partitions = slices.Grow(v.Partitions, len(b.parts.list))
 	for _, p := range b.parts.list {
 		v.Partitions = append(v.Partitions, p.view(b.cfg.NodeID))
 	}

@@ -23,6 +23,7 @@ const (
 // by 256 MB only. GOGC in the environment has priority.
 func Set() {
 	if os.Getenv("GOGC") == "" {
+		useHugePages()
 		debug.SetGCPercent(most)
 		afterCollection(&marker{percent: most})
 	}

@@ -24,14 +24,6 @@ func producerOf(b record.Batch) view.ProducerBatch {
 	}
 }
 
-// lent returns the memory for frequent facts.
-func (p *Partition) lent() *view.Lent {
-	if p.facts == nil {
-		p.facts = new(view.Lent)
-	}
-	return p.facts
-}
-
 // emitAppended emits a fact for every batch in data. It must only be called if facts
 // are observed.
 func (p *Partition) emitAppended(data []byte, leader bool) {
@@ -40,9 +32,9 @@ func (p *Partition) emitAppended(data []byte, leader bool) {
 		if err != nil {
 			return
 		}
-		f := &p.lent().Appended
-		*f = view.Appended{TP: p.tp, Batch: batchView(b), AsLeader: leader, Producer: producerOf(b), Data: view.Raw(b)}
-		p.h.Emit(f)
+		l := &p.lent().appended
+		l.fact = view.Appended{TP: p.tp, Batch: batchView(b), AsLeader: leader, Producer: producerOf(b), Data: view.Raw(b)}
+		l.emit(p.h)
 		p.batchesSinceFact++
 		if m, ok := b.EndTxn(); ok {
 			p.h.Emit(view.TxnEnded{

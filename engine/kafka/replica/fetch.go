@@ -200,15 +200,15 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 	}
 	r.Slice, r.Bytes = s, s.Len
 	if s.Len > 0 && p.h.Observed() {
-		f := &p.lent().FetchServed
-		*f = view.FetchServed{
+		l := &p.lent().served
+		l.fact = view.FetchServed{
 			TP: p.tp, LeaderEpoch: p.leaderEpoch, Asked: a.Offset, From: s.Base, End: s.Next, Pos: s.Pos, Bytes: s.Len,
 			Bound: p.readBound(a, end), HW: p.hw, LEO: end, Follower: a.Follower, Committed: a.Committed,
 		}
 		for _, t := range r.Aborted {
-			f.Aborted = append(f.Aborted, view.AbortedTxn{Producer: t.Producer, First: t.First})
+			l.fact.Aborted = append(l.fact.Aborted, view.AbortedTxn{Producer: t.Producer, First: t.First})
 		}
-		p.h.Emit(f)
+		l.emit(p.h)
 	}
 }
 

@@ -97,12 +97,12 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 	}
 	item.it.backoffs = 0
 	if p.h.Observed() {
-		fact := &p.lent().FetchApplied
-		*fact = view.FetchApplied{
+		l := &p.lent().applied
+		l.fact = view.FetchApplied{
 			TP: p.tp, AskedEpoch: item.epoch, NowEpoch: p.leaderEpoch,
 			AskedOffset: item.offset, NowOffset: p.log.End(),
 		}
-		p.h.Emit(fact)
+		l.emit(p.h)
 	}
 	if f.bugEXT05(item, rp) {
 		return

@@ -123,13 +123,13 @@ func (p *Partition) updateFetchState(f *follower, a *FetchArgs, end int64) {
 	f.fetchedAt = now
 	f.brokerEpoch = a.FollowerEpoch
 	if p.h.Observed() {
-		fact := &p.lent().FollowerFetched
-		*fact = view.FollowerFetched{
+		l := &p.lent().fetched
+		l.fact = view.FollowerFetched{
 			TP: p.tp, LeaderEpoch: p.leaderEpoch, Follower: f.id,
 			BrokerEpoch: a.FollowerEpoch, Offset: a.Offset, AskedEpoch: a.CurrentEpoch,
 			MinISR: int32(p.minISR()),
 		}
-		p.h.Emit(fact)
+		l.emit(p.h)
 	}
 	p.maybeExpand(f)
 	if moved {

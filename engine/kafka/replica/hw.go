@@ -69,12 +69,12 @@ func (p *Partition) setHW(to int64) {
 	p.log.Committed(to)
 	p.bugLOG11Note()
 	if p.h.Observed() {
-		f := &p.lent().HWMoved
-		*f = view.HWMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to, End: p.log.End()}
+		l := &p.lent().moved
+		l.fact = view.HWMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to, End: p.log.End()}
 		if p.role == RoleLeader {
-			f.Leader, f.MaximalISR, f.MinISR = true, p.isr.maximal(), int32(p.minISR())
+			l.fact.Leader, l.fact.MaximalISR, l.fact.MinISR = true, p.isr.maximal(), int32(p.minISR())
 		}
-		p.h.Emit(f)
+		l.emit(p.h)
 	}
 	if p.role == RoleLeader || p.bugREP31Complete() {
 		p.completeCovered()

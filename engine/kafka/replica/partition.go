@@ -72,7 +72,7 @@ type Partition struct {
 	woken     watcherList
 	wakeTimer engine.Timer
 
-	facts *view.Lent // nil unless facts are observed
+	facts *lentFacts // nil unless facts are observed
 
 	siteShort *engine.Site
 	siteLate  *engine.Site

@@ -278,10 +278,10 @@ func (p *Partition) emitAcked(w *ProduceWaiter) {
 			w.batch.CRC = at.CRC
 		}
 	}
-	f := &p.lent().ProduceAcked
-	*f = view.ProduceAcked{
+	l := &p.lent().acked
+	l.fact = view.ProduceAcked{
 		TP: p.tp, LeaderEpoch: p.leaderEpoch, Batch: w.batch, Acks: w.acks, HW: p.hw,
 		MaximalISR: p.isr.maximal(), MinISR: int32(p.minISR()), StillThere: ok && at == w.batch, Duplicate: duplicate,
 	}
-	p.h.Emit(f)
+	l.emit(p.h)
 }

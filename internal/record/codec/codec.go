@@ -3,6 +3,7 @@ package codec
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 )
 
@@ -42,6 +43,10 @@ func Parse(name string) (ID, bool) {
 
 // DefaultLevel means Kafka's default level.
 const DefaultLevel = 0
+
+// QuickLevel is no level of Kafka. It takes the least time for small batches: zstd builds no Huffman
+// table, and the other codecs use their default.
+const QuickLevel = math.MinInt32
 
 // Errors of decompression.
 var (

@@ -61,7 +61,7 @@ func (s *state) lz4(dst, src []byte, level int) []byte {
 
 // lz4Block compresses one block into s.block, which is always large enough.
 func (s *state) lz4Block(part []byte, level int) (n int) {
-	if level == DefaultLevel || level == lz4FastLevel {
+	if level == DefaultLevel || level == QuickLevel || level == lz4FastLevel {
 		if s.lz4Fast == nil {
 			s.lz4Fast = new(lz4.Compressor)
 		}

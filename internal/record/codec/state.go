@@ -24,6 +24,7 @@ type state struct {
 	gzipReader  *gzip.Reader
 
 	zstdEncoders     [zstd.SpeedBestCompression + 1]*zstd.Encoder // by level
+	zstdQuick        *zstd.Encoder
 	zstdDecoder      *zstd.Decoder
 	zstdDecoderLimit int // its limit
 

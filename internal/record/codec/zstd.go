@@ -15,11 +15,15 @@ const zstdSlack = 256 << 10
 
 func (s *state) zstd(dst, src []byte, level int) []byte {
 	speed := zstdLevel(level)
-	if s.zstdEncoders[speed] == nil {
-		s.zstdEncoders[speed], _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true),
-			zstd.WithWindowSize(zstdWindow), zstd.WithZeroFrames(true), zstd.WithEncoderLevel(speed))
+	e := &s.zstdEncoders[speed]
+	if level == QuickLevel {
+		speed, e = zstd.SpeedFastest, &s.zstdQuick
 	}
-	return s.zstdEncoders[speed].EncodeAll(src, dst)
+	if *e == nil {
+		*e, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true),
+			zstd.WithWindowSize(zstdWindow), zstd.WithZeroFrames(true), zstd.WithEncoderLevel(speed), zstd.WithNoEntropyCompression(level == QuickLevel))
+	}
+	return (*e).EncodeAll(src, dst)
 }
 
 // zstdLevel converts Kafka's levels to those of the library. It does not use the highest one, which

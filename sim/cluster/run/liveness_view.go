@@ -43,6 +43,7 @@ type partitionWatch struct {
 	partition int32
 	producers []liveness.Producer // clients that have sent after the fault phase
 	read      clock.Instant
+	ends      logEnds
 	latent    bool          // in the last view the partition was healthy except for undetected corruption
 	corruptAt clock.Instant // time of the latest such view or, after the detection, of the view after it
 }
@@ -151,6 +152,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Groups = t.groups(v.At)
 	}
 	im := t.w.NewestImage()
+	replicas := make([][]view.Replica, t.w.Plan.Brokers+1) // by node
 	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
 		n := liveness.Node{ID: k, Controller: -1, Up: t.w.Running(engine.NodeID(k)), NoBroker: !t.w.Plan.IsBroker(k)}
 		epoch := int64(-1)
@@ -158,33 +160,19 @@ func (t *watch) view(idle bool) *liveness.View {
 			bv := b.View()
 			n.Controller, n.ControllerEpoch, n.MetadataOffset = bv.ControllerID, bv.ControllerEpoch, bv.MetadataOffset
 			n.Active = bv.ControllerID == k
-			epoch = bv.Epoch
+			epoch, replicas[k] = bv.Epoch, bv.Partitions
 		}
 		if reg := im.Broker(k); reg != nil && reg.Epoch == epoch { // otherwise the metadata describe its previous incarnation
 			n.Registered, n.Unfenced = true, !reg.Fenced && !reg.InControlledShutdown
 		}
 		v.Nodes = append(v.Nodes, n)
 	}
-	type end struct{ hw, leo int64 }
-	leaders, ends := map[view.TP]end{}, map[view.TP]map[int32]int64{} // ends: by node
-	t.w.Replicas(func(node int32, r *view.Replica) {
-		if ends[r.TP] == nil {
-			ends[r.TP] = map[int32]int64{}
-		}
-		ends[r.TP][node] = r.LEO
-		if p := im.Partition(r.Topic, r.Partition); r.Leading && p != nil && p.Leader == node && p.LeaderEpoch == r.LeaderEpoch {
-			leaders[r.TP] = end{r.HW, r.LEO}
-		}
-	})
+	t.noteEnds(im, replicas)
 	consumers := slices.ContainsFunc(t.w.Plan.Clients, func(c plan.Client) bool { return c.Role == workload.Consumer })
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
-			tp := view.TP{Topic: topic.Name, ID: view.TopicID(topic.ID), Partition: int32(i)}
-			e, leads := leaders[tp]
-			if !leads {
-				e = end{-1, 0} // the leader does not know its role yet, so the partition is not idle
-			}
 			c := t.part(history.TopicID(topic.ID), int32(i))
+			e := &c.ends
 			read := c.read
 			if !consumers || t.w.Plan.PartitionAdded(topic.Name, i) {
 				read = v.At // no consumer of the plan reads this partition
@@ -202,7 +190,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			c.latent = latent
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
-				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e.leo, ends[tp]), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, Producers: c.producers, Damaged: c.corruptAt,
+				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, Producers: c.producers, Damaged: c.corruptAt,
 				Withheld: t.checkers.Withheld(name), DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
@@ -210,13 +198,51 @@ func (t *watch) view(idle bool) *liveness.View {
 	return v
 }
 
+// logEnds are the offsets of the replicas of a partition in the latest view.
+type logEnds struct {
+	hw, leo int64   // of the leader; hw is -1 if the leader does not know its role yet, so the partition is not idle
+	byNode  []int64 // log end offsets
+}
+
+// of returns the log end offset of a replica, 0 without a log.
+func (e *logEnds) of(node int32) int64 {
+	if int(node) >= len(e.byNode) {
+		return 0
+	}
+	return e.byNode[node]
+}
+
+// noteEnds sets the offsets of all partitions of an image from the replicas of each node.
+func (t *watch) noteEnds(im *image.Image, replicas [][]view.Replica) {
+	for _, topic := range im.Topics() {
+		for i := range topic.Partitions {
+			e := &t.part(history.TopicID(topic.ID), int32(i)).ends
+			*e = logEnds{hw: -1, byNode: append(e.byNode[:0], make([]int64, len(replicas))...)}
+		}
+	}
+	for node := range replicas {
+		for i := range replicas[node] {
+			r := &replicas[node][i]
+			p := im.TopicByID(image.UUID(r.ID)).Partition(r.Partition)
+			if p == nil {
+				continue
+			}
+			e := &t.part(history.TopicID(r.ID), r.Partition).ends
+			e.byNode[node] = r.LEO
+			if r.Leading && int(p.Leader) == node && p.LeaderEpoch == r.LeaderEpoch {
+				e.hw, e.leo = r.HW, r.LEO
+			}
+		}
+	}
+}
+
 // lag returns the largest number of offsets that a replica outside the ISR is missing. A replica
 // without a log is missing all of them.
-func lag(p *image.Partition, leo int64, ends map[int32]int64) int64 {
+func lag(p *image.Partition, e *logEnds) int64 {
 	most := int64(0)
 	for _, id := range p.Replicas {
 		if !slices.Contains(p.ISR, id) {
-			most = max(most, leo-ends[id])
+			most = max(most, e.leo-e.of(id))
 		}
 	}
 	return most

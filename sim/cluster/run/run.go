@@ -220,9 +220,9 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 }
 
 // onLentFact handles the facts that each batch causes. Most runs need no copy of them.
-func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.LentFact) {
+func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact) {
 	if !r.o.BlackBox {
-		r.panel.OnFact(at, node, inc, f)
+		r.panel.OnFact(at, node, inc, f.Fact)
 	}
 	r.Triggers.OnLentFact(node, f)
 	if r.o.OnFact != nil {

@@ -216,11 +216,14 @@ func (h *TriggerEvents) OnFact(node engine.NodeID, f engine.Fact) {
 }
 
 // OnLentFact is OnFact for a lent fact.
-func (h *TriggerEvents) OnLentFact(node engine.NodeID, f engine.LentFact) {
-	if h.on {
+func (h *TriggerEvents) OnLentFact(node engine.NodeID, f *engine.LentFact) {
+	if h.wanted() {
 		h.OnFact(node, f.Copy())
 	}
 }
+
+// wanted reports whether a trigger event would have a receiver now.
+func (h *TriggerEvents) wanted() bool { return h.on && (h.record != nil || len(h.subscriptions) > 0) }
 
 func (h *TriggerEvents) partition(f *view.PartitionRegistered) {
 	i := slices.IndexFunc(h.parts, func(p partitionState) bool { return p.id == f.ID && p.partition == f.Partition })
@@ -281,7 +284,7 @@ func (h *TriggerEvents) broker(f *view.BrokerRegistered) {
 
 // onClientEvent converts an event of the client history into a trigger event.
 func (h *TriggerEvents) onClientEvent(e history.Event) {
-	if !h.on {
+	if !h.wanted() {
 		return
 	}
 	var what faults.Happening

@@ -80,7 +80,7 @@ func (w *Cluster) Disturbed() bool { return w.devices.Disturbed() }
 // Hooks are the callbacks of a run, as in sim.Options, and other options of the world.
 type Hooks struct {
 	OnFact  func(clock.Instant, engine.NodeID, engine.Incarnation, engine.Fact)
-	OnLent  func(clock.Instant, engine.NodeID, engine.Incarnation, engine.LentFact)
+	OnLent  func(clock.Instant, engine.NodeID, engine.Incarnation, *engine.LentFact)
 	OnExit  func(engine.NodeID, engine.Incarnation, error)
 	OnLate  func(at clock.Instant, node, from engine.NodeID, frame []byte)
 	OnFrame func(sim.Frame)
