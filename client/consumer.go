@@ -29,6 +29,7 @@ type Consumer struct {
 	sessions     []*fetchSession
 	rest         kmsg.FetchResponseTopicPartition // default values for partitions that a response omits
 	checked      uint64                           // Cluster.version for which no partition had anything to do but fetch
+	lastPause    pause
 	turn         int
 	closed       bool
 	soonSet      bool // the timer is set to run the consumer in a separate event
@@ -359,9 +360,19 @@ func (k *Consumer) report(a *assignment, err error) {
 	}
 }
 
-// backOff pauses requests for a partition after an error.
+// pause is the back-off that partitions with a number of errors got at a time.
+type pause struct {
+	from, until clock.Instant
+	fails       int
+}
+
+// backOff pauses requests for a partition after an error. Partitions that fail together continue
+// together, so that they share a request (SubscriptionState.requestFailed).
 func (k *Consumer) backOff(a *assignment) {
 	k.checked = 0
-	a.retryAt = k.h.Now().Add(backoff(k.cfg.RetryBackoff, k.cfg.RetryBackoffMax, a.fails, k.rng))
+	if now, last := k.h.Now(), &k.lastPause; last.until == 0 || last.from != now || last.fails != a.fails {
+		*last = pause{now, now.Add(backoff(k.cfg.RetryBackoff, k.cfg.RetryBackoffMax, a.fails, k.rng)), a.fails}
+	}
+	a.retryAt = k.lastPause.until
 	a.fails++
 }

@@ -97,10 +97,17 @@ func (k *Consumer) fetchFrom(n *node) {
 	var f *fetchCall
 	k.turn++
 	now := k.h.Now()
-	for i := range k.parts {
-		a := k.parts[(k.turn+i)%len(k.parts)]
+	next := k.turn % max(len(k.parts), 1)
+	for range k.parts {
+		a := k.parts[next]
+		if next++; next == len(k.parts) {
+			next = 0
+		}
+		if a.state != fetchable || a.fetching || a.paused || now.Before(a.retryAt) {
+			continue
+		}
 		leader, epoch, ok := k.leaderOf(a)
-		if !ok || k.readFrom(a, leader) != n.id || a.state != fetchable || a.fetching || a.paused || now.Before(a.retryAt) {
+		if !ok || k.readFrom(a, leader) != n.id {
 			continue
 		}
 		if a.completed != nil {
