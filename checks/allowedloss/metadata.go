@@ -23,9 +23,13 @@ type Metadata struct {
 	minNow  map[string]int // current min.insync.replicas by topic; "": the default of the cluster
 	raises  []raise
 	brokers []broker
-	batch   int64 // base offset of the batch that is being replayed
-	batchMs int64 // timestamp of that batch
+	batch   int64      // base offset of the batch that is being replayed
+	batchMs int64      // timestamp of that batch
+	unclean []changeAt // its unclean elections
 }
+
+// changeAt is an index in Metadata.Partitions, and one in its Changes.
+type changeAt struct{ partition, change int }
 
 // Topic is a topic that ever existed.
 type Topic struct {
@@ -106,36 +110,6 @@ func (p *Partition) LeaderChanges() int {
 	return int(p.Last().LeaderEpoch - p.Changes[0].LeaderEpoch)
 }
 
-// ReadMetadata replays the longest metadata log on the nodes' disks. If several are equally long,
-// it takes the one that begins first. A snapshot has the records from before that.
-func ReadMetadata(d checks.Disk, nodes []int32) *Metadata {
-	var best bytes.Log
-	m := &Metadata{Node: -1, index: map[checks.Part]int{}}
-	first := int64(0)
-	for _, n := range nodes {
-		list := bytes.Segments(d, n, bytes.MetadataDir)
-		log, base := bytes.DecodeLog(list), int64(0)
-		if len(list) > 0 {
-			base = list[0].Base
-		}
-		if e := log.End(base); m.Node < 0 || e > m.End || e == m.End && base < first {
-			best, m.Node, m.End, first = log, n, e, base
-		}
-	}
-	if first > 0 {
-		if log, end, found := bytes.Snapshot(d, m.Node, first); found {
-			m.restore(log, end)
-			first = end
-		}
-	}
-	for i := range best.Batches {
-		if best.Batches[i].Base >= first {
-			m.apply(&best.Batches[i])
-		}
-	}
-	return m
-}
-
 // restore loads a snapshot, as if its last record contained everything.
 func (m *Metadata) restore(log bytes.Log, end int64) {
 	for i := range log.Batches {
@@ -154,10 +128,8 @@ func (m *Metadata) apply(b *bytes.Batch) {
 	if b.Control() {
 		return
 	}
-	first := make([]int, len(m.Partitions)) // changes before this batch
-	for i := range m.Partitions {
-		first[i] = len(m.Partitions[i].Changes)
-	}
+	existing := len(m.Partitions)
+	m.unclean = m.unclean[:0]
 	m.batch, m.batchMs = b.Base, b.MaxTimestamp
 	err := b.Each(func(r bytes.Record) {
 		rec, err := bytes.DecodeMetadata(r.Value)
@@ -170,9 +142,9 @@ func (m *Metadata) apply(b *bytes.Batch) {
 	if err != nil {
 		m.Problems = append(m.Problems, fmt.Sprintf("metadata batch at offset %d: %v", b.Base, err))
 	}
-	for i := range first {
-		for k := first[i]; k < len(m.Partitions[i].Changes); k++ {
-			m.findAlive(&m.Partitions[i].Changes[k], b.Base)
+	for _, at := range m.unclean {
+		if at.partition < existing {
+			m.findAlive(&m.Partitions[at.partition].Changes[at.change], b.Base)
 		}
 	}
 }
@@ -181,9 +153,6 @@ func (m *Metadata) apply(b *bytes.Batch) {
 // alive in an unclean election. A broker that registered in the same batch had ended uncleanly, and
 // was removed from ISR and ELR.
 func (m *Metadata) findAlive(c *Change, batch int64) {
-	if !c.Unclean {
-		return
-	}
 	for _, id := range c.Before {
 		k := m.broker(id)
 		if slices.Contains(c.electable, id) && k.mayLead(c) {
@@ -338,6 +307,7 @@ func (m *Metadata) changed(offset int64, r *bytes.PartitionChange) {
 			c.Unclean, c.Before = true, slices.Concat(was.ISR, was.ELR)
 			c.electable = slices.DeleteFunc(slices.Clone(c.Before), func(id int32) bool { return !m.broker(id).mayLead(&c) })
 			c.LastKnown = p.lastLeader() == r.Leader // findAlive determines the rest
+			m.unclean = append(m.unclean, changeAt{m.index[p.Key], len(p.Changes)})
 		}
 	}
 	p.Changes = append(p.Changes, c)

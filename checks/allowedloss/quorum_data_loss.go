@@ -47,7 +47,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	// Store the partitions in time. When a volume is emptied, it is too late. And voters with the
 	// metadata may continue for a long time before a majority without it elects a leader.
 	if d != nil && (len(l.quorumLosses) > 0 || e.Kind.Crash() && slices.Contains(l.voters(d), e.Node)) {
-		l.storePartitions(ReadMetadata(l.Undamaged(d), l.cfg.Brokers))
+		l.storePartitions(l.replay.read(l.Undamaged(d), l.cfg.Brokers))
 	}
 	var was []bytes.Segment
 	for i := range e.Lost {
@@ -83,7 +83,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	if f.Lacks <= len(voters)/2 {
 		return
 	}
-	l.storePartitions(ReadMetadata(l.Undamaged(d), l.cfg.Brokers))
+	l.storePartitions(l.replay.read(l.Undamaged(d), l.cfg.Brokers))
 	if k := len(l.quorumLosses); k == 0 || !l.quorumLosses[k-1].last.Same(&f.last) {
 		l.quorumLosses = append(l.quorumLosses, f)
 	}
@@ -92,13 +92,18 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 // storePartitions stores the partitions that may be lost with the metadata. A partition may have several
 // histories, because voters without the metadata may have continued it in another way.
 func (l *Tracker) storePartitions(m *Metadata) {
+	if l.pastOf == nil {
+		l.pastOf = map[checks.Part][]int{}
+	}
 	for _, p := range m.Partitions {
-		i := slices.IndexFunc(l.past, func(o Partition) bool { return o.begins(&p) || p.begins(&o) })
+		same := l.pastOf[p.Key]
+		i := slices.IndexFunc(same, func(i int) bool { return l.past[i].begins(&p) || p.begins(&l.past[i]) })
 		switch {
 		case i < 0:
+			l.pastOf[p.Key] = append(same, len(l.past))
 			l.past = append(l.past, p)
-		case len(p.Changes) > len(l.past[i].Changes):
-			l.past[i] = p
+		case len(p.Changes) > len(l.past[same[i]].Changes):
+			l.past[same[i]] = p
 		}
 	}
 }

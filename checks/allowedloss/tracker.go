@@ -36,6 +36,9 @@ type Tracker struct {
 	past         []Partition      // partitions in that metadata, as far as any disk ever had them
 	damages      []damage         // corrupted parts of files
 	latestVoters []int32          // voters by the latest disks, see voters
+
+	pastOf map[checks.Part][]int // indexes in past
+	replay replay                // for past
 }
 
 // loss is what one event removed from one replica.
@@ -164,8 +167,9 @@ func committedEnd(d checks.Disk, voters []int32) int64 {
 	}
 	ends := make([]int64, 0, len(voters))
 	for _, n := range voters {
-		log := bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir))
-		ends = append(ends, log.End(0))
+		end := int64(0)
+		bytes.EachBatch(bytes.Segments(d, n, bytes.MetadataDir), func(b *bytes.Batch) { end = b.Last + 1 })
+		ends = append(ends, end)
 	}
 	slices.Sort(ends)
 	return ends[(len(ends)-1)/2]

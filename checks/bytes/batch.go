@@ -137,30 +137,34 @@ type Segment struct {
 // valid batch with a higher offset than the previous one.
 func DecodeLog(segments []Segment) Log {
 	l := Log{Batches: make([]Batch, 0, countBatches(segments))}
+	l.TailAt, l.Tail = walk(segments, func(b *Batch) { l.Batches = append(l.Batches, *b) })
+	return l
+}
+
+// EachBatch calls f for the batches that DecodeLog returns, without memory for all of them. A batch is valid
+// during the call.
+func EachBatch(segments []Segment, f func(*Batch)) { _, _ = walk(segments, f) }
+
+// walk calls f for each valid batch, and returns Log.TailAt and Log.Tail.
+func walk(segments []Segment, f func(*Batch)) (at string, err error) {
+	var b Batch
 	next := int64(-1)
 	for _, s := range segments {
-		pos := 0
-		for pos < len(s.Data) {
-			b, err := Decode(s.Data[pos:])
-			switch {
-			case err != nil && zeros(s.Data[pos:]):
-				err = nil
-				pos = len(s.Data)
-				continue
-			case err == nil && b.Base < next:
+		for pos := 0; pos < len(s.Data); pos += b.Len {
+			if b, err = Decode(s.Data[pos:]); err != nil && zeros(s.Data[pos:]) {
+				break
+			}
+			if err == nil && b.Base < next {
 				err = fmt.Errorf("batch at offset %d follows offset %d", b.Base, next-1)
 			}
 			if err != nil {
-				l.Tail, l.TailAt = err, fmt.Sprintf("%s byte %d", s.Path, pos)
-				return l
+				return fmt.Sprintf("%s byte %d", s.Path, pos), err
 			}
-			b.Pos = pos
-			l.Batches = append(l.Batches, b)
-			pos += b.Len
-			next = b.Last + 1
+			b.Pos, next = pos, b.Last+1
+			f(&b)
 		}
 	}
-	return l
+	return "", nil
 }
 
 // countBatches returns the number of batches in the segments. It reads only the length field of each batch.

@@ -13,7 +13,6 @@ package history
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/clock"
 )
@@ -198,7 +197,11 @@ func (h *History) Add(e Event) int64 {
 		h.packOld()
 	}
 	if n := len(h.Events); n == cap(h.Events) {
-		h.Events = slices.Grow(h.Events, growth(n)) // append alone would copy the large events about four times as often
+		room := n + growth(n) // append alone would copy the large events about four times as often
+		if h.old != nil {
+			room = min(room, h.old.keep)
+		}
+		h.Events = append(make([]Event, 0, room), h.Events...)
 	}
 	h.Events = append(h.Events, e)
 	h.kinds |= 1 << e.Kind

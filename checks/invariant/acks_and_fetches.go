@@ -48,11 +48,11 @@ func (c *Checker) onAcked(n int, f *view.ProduceAcked) {
 		fail("the ISR is %v and %d in-sync replicas are required", f.MaximalISR, p.needed())
 	default:
 		i := p.committedAt(f.Batch.Base)
-		if i == len(p.committed) {
+		if i == p.committed.Len() {
 			fail("no batch is committed there")
-		} else if p.committed[i].Batch != mine {
-			fail("the committed batch there is %s", show(p.committed[i].Batch))
-		} else if copies := bits.OnesCount64(p.committed[i].copies); copies < p.needed() {
+		} else if p.committed.At(i).Batch != mine {
+			fail("the committed batch there is %s", show(p.committed.At(i).Batch))
+		} else if copies := bits.OnesCount64(p.committed.At(i).copies); copies < p.needed() {
 			fail("only %d replicas have ever had it and %d are required", copies, p.needed())
 		}
 	}

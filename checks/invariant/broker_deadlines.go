@@ -98,7 +98,7 @@ func (c *Checker) checkOverdue(applied int64) {
 	}
 	for _, o := range c.overdueChanges {
 		i, b := c.meta.committedAt(o.end-1), &c.nodes[o.broker]
-		if o.end > applied || i == len(c.meta.committed) || c.meta.committed[i].LeaderEpoch != o.epoch || b.regOffset != o.regOffset {
+		if o.end > applied || i == c.meta.committed.Len() || c.meta.committed.At(i).LeaderEpoch != o.epoch || b.regOffset != o.regOffset {
 			continue // not committed yet, overwritten by another controller, or done
 		}
 		was := c.subject

@@ -218,8 +218,8 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 	if f.Base <= r.end || !r.seen {
 		return // no batch was skipped, or the replica is new
 	}
-	for k := p.committedAt(r.end); k < len(p.committed) && p.committed[k].Last < f.Base; k++ {
-		o := &p.committed[k]
+	for k := p.committedAt(r.end); k < p.committed.Len() && p.committed.At(k).Last < f.Base; k++ {
+		o := p.committed.At(k)
 		if now := p.origin(o.Batch); now != nil { // committed has a copy, in which aborted may be out of date
 			o = now
 		}
@@ -348,14 +348,14 @@ func (c *Checker) checkCompactedDeletions(n int, p *partition, key checks.Part, 
 		}
 		from = o
 		k := p.committedAt(o)
-		if k == len(p.committed) {
+		if k == p.committed.Len() {
 			return
 		}
-		i := slices.IndexFunc(p.committed[k].records, func(r keyedRecord) bool { return r.offset == o })
+		i := slices.IndexFunc(p.committed.At(k).records, func(r keyedRecord) bool { return r.offset == o })
 		if i < 0 {
 			continue
 		}
-		if why := c.whyKept(p.cleaned, &p.committed[k].records[i]); why != "" {
+		if why := c.whyKept(p.cleaned, &p.committed.At(k).records[i]); why != "" {
 			rule.Fail(-1, c.now, p.where(o), "n%d has %s only from offset %d on, without %s, and neither retention nor DeleteRecords permits its deletion", c.id(n), p.name, start, why)
 			return
 		}
@@ -375,6 +375,7 @@ func (c *Checker) AtEnd(at clock.Instant) {
 			if p.reg.removed || p.reg.known && !has(p.reg.replicas, c.id(n)) {
 				continue // a deletion or a reassignment has removed the replica, and the broker deletes its log
 			}
+			c.pool.Trim()
 			c.subject = subject{node: c.id(n)}
 			c.checkRemaining(n, &p.logModel, r, c.readCompacted(n, p, r.start, "has").log, "has")
 		}

@@ -218,7 +218,10 @@ func TestCompactedLogsAgree(t *testing.T) {
 		{"it ends earlier", []view.Batch{batch(0, 0), batch(2, 0)}, 1},
 		{"it is empty", nil, 0},
 	} {
-		l := logModel{cleaned: &cleaned{}, committed: []knownBatch{{Batch: batch(0, 0)}, {Batch: batch(4, 1)}, {Batch: batch(7, 1)}}, trueHW: 8}
+		l := logModel{cleaned: &cleaned{}, trueHW: 8}
+		for _, b := range []view.Batch{batch(0, 0), batch(4, 1), batch(7, 1)} {
+			l.committed.Append(knownBatch{Batch: b})
+		}
 		r := noReplica()
 		r.log = c.log
 		if l.follow(&r); r.match != c.match {

@@ -18,7 +18,7 @@ type decidedImage struct {
 func (c *Checker) checkDecided(f *view.MetadataApplied) {
 	for _, d := range c.decided {
 		i := c.meta.committedAt(d.Offset - 1)
-		if d.Offset != f.Offset || i == len(c.meta.committed) || c.meta.committed[i].LeaderEpoch != d.Epoch {
+		if d.Offset != f.Offset || i == c.meta.committed.Len() || c.meta.committed.At(i).LeaderEpoch != d.Epoch {
 			continue // another controller has overwritten these records
 		}
 		c.r.w15.Evaluated++

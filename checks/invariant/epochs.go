@@ -28,7 +28,9 @@ func showEpochs(list []view.EpochStart) string {
 
 // hadRecords reports whether a leader epoch ever had a batch between its start offset and end.
 func (l *logModel) hadRecords(e view.EpochStart, end int64) bool {
-	return slices.ContainsFunc(l.epochLog(e.Epoch).batches, func(b knownBatch) bool { return b.Last >= e.Start && b.Base < end })
+	batches := &l.epochLog(e.Epoch).batches
+	i := search(batches, e.Start)
+	return i < batches.Len() && batches.At(i).Base < end
 }
 
 // epochCache checks W19: the leader epoch cache has exactly the epochs of the batches in the log,

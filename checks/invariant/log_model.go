@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/disk/spill"
 	"trial/engine/kafka/view"
 )
 
@@ -24,11 +25,14 @@ type knownBatch struct {
 	content  *content      // nil: it has no content for coordinators, or could not be decoded
 }
 
+// knownBatches is a list of batches by base offset. The old ones of a long run are in its temporary file.
+type knownBatches = spill.Table[int, knownBatch]
+
 // epochLog contains all batches that were ever appended in one leader epoch, by base offset.
 type epochLog struct {
 	epoch    int32
 	appender int32 // 1 + node index of the leader that appended; 0 unknown
-	batches  []knownBatch
+	batches  knownBatches
 }
 
 // replica is the reference log of one replica.
@@ -101,12 +105,19 @@ type epochEnd struct {
 type logModel struct {
 	name      string
 	epochs    []epochLog   // sorted
-	committed []knownBatch // committed batches, by base offset
+	committed knownBatches // committed batches, by base offset
 	trueHW    int64        // end of committed: the highest high watermark that a leader had
 	era       int32        // leader epoch in which the current era began
 	reached   []epochEnd   // how far the leaders of each epoch committed, in the order of their first commit
-	reps      []replica    // by node index
-	cleaned   *cleaned     // nil: the log is not compacted, so no batch is missing in its middle
+	pool      *spill.Pool
+	reps      []replica // by node index
+	cleaned   *cleaned  // nil: the log is not compacted, so no batch is missing in its middle
+}
+
+// use sets the pool for the tables of batches, before the first batch.
+func (l *logModel) use(p *spill.Pool) {
+	l.pool = p
+	l.committed.Use(p)
 }
 
 func (l *logModel) rep(node int) *replica {
@@ -129,7 +140,7 @@ func (l *logModel) epochLog(epoch int32) *epochLog {
 	if i > 0 && l.epochs[i-1].epoch == epoch {
 		return &l.epochs[i-1]
 	}
-	l.epochs = slices.Insert(l.epochs, i, epochLog{epoch: epoch})
+	l.epochs = slices.Insert(l.epochs, i, epochLog{epoch: epoch, batches: spill.In[int, knownBatch](l.pool)})
 	return &l.epochs[i]
 }
 
@@ -137,29 +148,36 @@ func (l *logModel) epochLog(epoch int32) *epochLog {
 // register returns that batch as conflict and notes nothing.
 func (l *logModel) register(node int, b view.Batch) (o *knownBatch, conflict *knownBatch) {
 	e := l.epochLog(b.LeaderEpoch)
-	n := len(e.batches)
+	n := e.batches.Len()
 	i := n
-	if n > 0 && e.batches[n-1].Last >= b.Base {
-		i = search(e.batches, b.Base)
+	if n > 0 && e.batches.At(n-1).Last >= b.Base {
+		i = search(&e.batches, b.Base)
 	}
-	if i < n && e.batches[i].Base <= b.Last {
-		if o = &e.batches[i]; o.Batch != b {
+	if i < n && e.batches.At(i).Base <= b.Last {
+		if o = e.batches.At(i); o.Batch != b {
 			return nil, o
 		}
 	} else {
-		e.batches = slices.Insert(e.batches, i, knownBatch{Batch: b})
-		o = &e.batches[i]
+		e.batches.Insert(i, knownBatch{Batch: b})
+		o = e.batches.At(i)
 	}
 	o.copies |= 1 << node
 	return o, nil
 }
 
 // search returns the index of the first batch that ends at or above an offset. Checkers search for nearly every
-// fact, and slices.BinarySearchFunc would copy the large elements.
-func search(batches []knownBatch, offset int64) int {
-	low, high := 0, len(batches)
+// fact, mostly for one of the last batches, so it begins at the end.
+func search(batches *knownBatches, offset int64) int {
+	low, high := 0, batches.Len()
+	for step := 1; step <= high; step *= 2 {
+		if batches.At(high-step).Last < offset {
+			low = high - step + 1
+			break
+		}
+		high -= step
+	}
 	for low < high {
-		if mid := (low + high) / 2; batches[mid].Last < offset {
+		if mid := (low + high) / 2; batches.At(mid).Last < offset {
 			low = mid + 1
 		} else {
 			high = mid
@@ -180,11 +198,11 @@ func cmp64(a, b int64) int {
 // origin returns the origin of a batch; nil if it is unknown.
 func (l *logModel) origin(b view.Batch) *knownBatch {
 	e := l.epochLog(b.LeaderEpoch)
-	i := search(e.batches, b.Base)
-	if i == len(e.batches) || e.batches[i].Base != b.Base {
+	i := search(&e.batches, b.Base)
+	if i == e.batches.Len() || e.batches.At(i).Base != b.Base {
 		return nil
 	}
-	return &e.batches[i]
+	return e.batches.At(i)
 }
 
 // at returns the index of the first batch that ends at or above an offset. It is search for another type.
@@ -208,7 +226,7 @@ func batchAt(log []view.Batch, offset int64) (view.Batch, bool) {
 	return view.Batch{}, false
 }
 
-func (l *logModel) committedAt(offset int64) int { return search(l.committed, offset) }
+func (l *logModel) committedAt(offset int64) int { return search(&l.committed, offset) }
 
 // push appends a batch to a replica's log and updates match.
 func (l *logModel) push(r *replica, b view.Batch) {
@@ -217,7 +235,7 @@ func (l *logModel) push(r *replica, b view.Batch) {
 	if l.cleaned != nil {
 		l.follow(r)
 	} else if r.match == b.Base && b.Base < l.trueHW {
-		if i := l.committedAt(b.Base); i < len(l.committed) && l.committed[i].Batch == b {
+		if i := l.committedAt(b.Base); i < l.committed.Len() && l.committed.At(i).Batch == b {
 			l.matched(r, r.end)
 		}
 	}
@@ -242,22 +260,22 @@ func (l *logModel) follow(r *replica) {
 	}
 	r.match = max(r.match, min(max(r.start, r.differed), l.trueHW))
 	i, k := at(r.log, r.match), l.committedAt(r.match)
-	for i < len(r.log) && k < len(l.committed) {
-		if l.cleaned != nil && l.committed[k].Last < r.log[i].Base {
+	for i < len(r.log) && k < l.committed.Len() {
+		if l.cleaned != nil && l.committed.At(k).Last < r.log[i].Base {
 			k++
 			continue
 		}
-		if l.cleaned != nil && r.log[i].Last < l.committed[k].Base {
+		if l.cleaned != nil && r.log[i].Last < l.committed.At(k).Base {
 			i++ // the leader that committed this range no longer had the batch
 			continue
 		}
-		if r.log[i] != l.committed[k].Batch {
+		if r.log[i] != l.committed.At(k).Batch {
 			break
 		}
 		r.match = r.log[i].Last + 1
 		i, k = i+1, k+1
 	}
-	if n := len(l.committed); l.cleaned != nil && i < len(r.log) && k == n && (n == 0 || r.log[i].LeaderEpoch >= l.committed[n-1].LeaderEpoch) {
+	if n := l.committed.Len(); l.cleaned != nil && i < len(r.log) && k == n && (n == 0 || r.log[i].LeaderEpoch >= l.committed.At(n-1).LeaderEpoch) {
 		r.match = l.trueHW // its next batch comes after everything that is committed
 	}
 	l.matched(r, r.match)
@@ -305,7 +323,7 @@ func (l *logModel) commit(r *replica, epoch int32, to int64) {
 		if note := l.origin(r.log[i]); note != nil {
 			o = *note
 		}
-		l.committed = append(l.committed, o)
+		l.committed.Append(o)
 		if l.cleaned != nil {
 			l.cleaned.committed(&o)
 		}
@@ -327,7 +345,7 @@ func (l *logModel) current(epoch int32) bool { return epoch >= l.era }
 
 // endEra begins a new era: the committed log loses everything at and above an offset.
 func (l *logModel) endEra(to int64, epoch int32) {
-	l.committed = l.committed[:l.committedAt(to)]
+	l.committed.Truncate(l.committedAt(to))
 	l.trueHW = min(l.trueHW, to)
 	l.era = epoch
 	for i := range l.reached {
@@ -363,8 +381,8 @@ func (l *logModel) batchOrCleaned(r *replica, base, last int64) (view.Batch, boo
 // fewestCopies returns the smallest number of copies among the committed batches from an offset on.
 func (l *logModel) fewestCopies(from int64) int {
 	few := 64
-	for i := l.committedAt(from); i < len(l.committed); i++ {
-		few = min(few, bits.OnesCount64(l.committed[i].copies))
+	for i := l.committedAt(from); i < l.committed.Len(); i++ {
+		few = min(few, bits.OnesCount64(l.committed.At(i).copies))
 	}
 	return few
 }

@@ -241,9 +241,9 @@ func (c *Checker) lastKnownLoss(p *partition, r *replica, need int64) (why strin
 			crashed |= 1 << i
 		}
 	}
-	for i := p.committedAt(r.match); i < len(p.committed); i++ {
-		copies := p.committed[i].copies
-		if o := p.origin(p.committed[i].Batch); o != nil {
+	for i := p.committedAt(r.match); i < p.committed.Len(); i++ {
+		copies := p.committed.At(i).copies
+		if o := p.origin(p.committed.At(i).Batch); o != nil {
 			copies = o.copies // also replicas that got the batch after it was committed
 		}
 		if n := bits.OnesCount64(copies & crashed); n < p.needed() {

@@ -22,7 +22,7 @@ func (c *Checker) onQuorumRestored(n int, f *view.QuorumRestored) {
 	q := &c.meta
 	r := q.rep(n)
 	c.r.w14.Evaluated++
-	last, there := batchOf(q.committed, f.End-1)
+	last, there := batchOf(&q.committed, f.End-1)
 	switch {
 	case f.End > q.trueHW:
 		c.r.w14.Fail(-1, c.now, q.where(f.End), "n%d loaded a metadata snapshot with end offset %d, but only the records below offset %d are committed", c.id(n), f.End, q.trueHW)
@@ -42,10 +42,10 @@ func (c *Checker) onQuorumRestored(n int, f *view.QuorumRestored) {
 }
 
 // batchOf returns the committed batch that contains an offset.
-func batchOf(committed []knownBatch, offset int64) (view.Batch, bool) {
-	for i := len(committed) - 1; i >= 0 && committed[i].Last >= offset; i-- {
-		if committed[i].Base <= offset {
-			return committed[i].Batch, true
+func batchOf(committed *knownBatches, offset int64) (view.Batch, bool) {
+	for i := committed.Len() - 1; i >= 0 && committed.At(i).Last >= offset; i-- {
+		if committed.At(i).Base <= offset {
+			return committed.At(i).Batch, true
 		}
 	}
 	return view.Batch{}, false

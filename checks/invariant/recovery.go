@@ -177,7 +177,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	p := c.part(&f.TP)
 	c.nodes[n].dirOf[p.name] = p
 	r := p.rep(n)
-	if f.Start == p.topic.FirstOffset && len(p.committed) == 0 && p.lossless() {
+	if f.Start == p.topic.FirstOffset && p.committed.Len() == 0 && p.lossless() {
 		p.trueHW = max(p.trueHW, f.Start) // not in a partition that was created during the run: it begins at offset 0
 	}
 	if f.End == 0 {

@@ -132,8 +132,8 @@ func (c *Checker) onMetadataSnapshot(f *StoredFile) {
 	switch {
 	case end > c.meta.trueHW:
 		why = fmt.Sprintf("only the records below offset %d are committed", c.meta.trueHW)
-	case i < len(c.meta.committed) && c.meta.committed[i].Base < end && c.meta.committed[i].LeaderEpoch != epoch:
-		why = fmt.Sprintf("its last record is of epoch %d", c.meta.committed[i].LeaderEpoch)
+	case i < c.meta.committed.Len() && c.meta.committed.At(i).Base < end && c.meta.committed.At(i).LeaderEpoch != epoch:
+		why = fmt.Sprintf("its last record is of epoch %d", c.meta.committed.At(i).LeaderEpoch)
 	default:
 		why = cmp.Or(c.partitionsDiffer(&s, end), c.brokersDiffer(&s, end), c.configsDiffer(&s, end))
 	}

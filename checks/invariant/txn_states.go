@@ -106,8 +106,8 @@ func showTxn(t *bytes.TxnState) string {
 
 // onCommitted handles the batches that have just been committed in a partition, from an offset on.
 func (c *Checker) onCommitted(p *partition, from int64) {
-	for i := p.committedAt(from); i < len(p.committed); i++ {
-		o := &p.committed[i]
+	for i := p.committedAt(from); i < p.committed.Len(); i++ {
+		o := p.committed.At(i)
 		c.txns.order++
 		if o.content != nil || o.producer.Transactional {
 			c.coordinated()
@@ -218,8 +218,8 @@ func (t *txnID) timeoutOf(startMs int64) int64 {
 	if t.StartMs == startMs || t.log == nil {
 		return int64(t.TimeoutMs)
 	}
-	for i := range slices.Backward(t.log.committed) {
-		o := &t.log.committed[i]
+	for i := t.log.committed.Len() - 1; i >= 0; i-- {
+		o := t.log.committed.At(i)
 		if o.content == nil {
 			continue
 		}

@@ -122,7 +122,7 @@ func (c *Checker) checkPreferred(applied int64) {
 		if o.end > applied {
 			return false
 		}
-		if i := c.meta.committedAt(o.end - 1); i < len(c.meta.committed) && c.meta.committed[i].LeaderEpoch == o.epoch && o.p.reg.offset == o.regOffset {
+		if i := c.meta.committedAt(o.end - 1); i < c.meta.committed.Len() && c.meta.committed.At(i).LeaderEpoch == o.epoch && o.p.reg.offset == o.regOffset {
 			c.r.v12.Fail(-1, c.now, []string{o.p.name}, "n%d, active controller of epoch %d, has not made n%d the leader of %s, although this preferred replica has been in the ISR since %v",
 				c.id(o.by), o.epoch, o.p.reg.replicas[0], o.p.name, o.since)
 			o.p.changedAt = c.now

@@ -84,10 +84,11 @@ func (p *Panel) BeforeFileChange(node int32, path string, d checks.Disk) {
 func (p *Panel) OnStored(f *invariant.StoredFile) { p.invariants.OnStored(f) }
 
 // Follow gives the checkers the history during the run. Without it they do not know which records
-// may be deleted from the front of a log.
+// may be deleted from the front of a log. Call it before the first fact.
 func (p *Panel) Follow(h *history.History) {
 	p.removals = removal.New(h, p.cfg.EpochMs, p.cfg.FirstOffset)
 	p.invariants.Follow(p.removals)
+	p.invariants.Spill(history.FileOf(h))
 }
 
 // AddClient extends the deadlines for a client that is not in the configuration: by its

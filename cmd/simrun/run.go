@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/clock"
+	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -120,6 +122,9 @@ type timed struct {
 // each runs the seeds, with up to --jobs runs at the same time, and reports the results
 // in the order of the seeds. It returns false if the context ended first.
 func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Options, report func(timed)) bool {
+	if opts.For >= 2*clock.Minute {
+		lessgc.ForLongRuns(min(r.seeds, r.jobs))
+	}
 	return inOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
 }
 

@@ -8,16 +8,18 @@ import (
 	"trial/disk/spill"
 )
 
-// Content whose chunks are moved to the temporary file again and again is like a slice, and its views never change.
+// Content whose chunks are moved to the temporary file again and again is like a slice, and its views and images never change.
 func TestColdChunksAreLikeOthers(t *testing.T) {
 	f := spill.New(0)
 	defer f.Close()
 	source := rand.NewChaCha8([32]byte{})
 	rnd := rand.New(source)
+	store := &coldStore{file: f}
 	var c content
 	var want, view, viewed []byte
 	for step := range 150 {
 		pos := rnd.IntN(3*chunkBytes) >> (rnd.IntN(2) * rnd.IntN(12))
+		image := c.image()
 		if rnd.IntN(4) == 0 {
 			c.resize(int64(pos))
 			want = append(want, make([]byte, max(0, pos-len(want)))...)[:pos]
@@ -28,8 +30,15 @@ func TestColdChunksAreLikeOthers(t *testing.T) {
 			want = append(want, make([]byte, max(0, pos+len(b)-len(want)))...)
 			copy(want[pos:], b)
 		}
+		if !bytes.Equal(image.Bytes(), viewed) {
+			t.Fatalf("step %d changed an image", step)
+		}
+		for _, r := range store.freed {
+			f.Free(r)
+		}
+		store.freed = nil
 		if c.changed = rnd.IntN(2) == 0; rnd.IntN(2) == 0 {
-			c.spill(f)
+			c.spill(store)
 		}
 		if !bytes.Equal(view, viewed) {
 			t.Fatalf("step %d changed a view", step)

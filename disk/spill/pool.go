@@ -10,8 +10,10 @@ type Pool struct {
 	file         *File
 	excess       int       // bytes of the pages in queue, minus the limit
 	queue        []anyPage // the pages in memory, oldest first
-	loads, steps int64     // pages that were read, and calls of Trim, since the last comparison
+	loads, steps int64     // calls of Trim after a page was read, and all calls, since the last comparison
+	loaded       bool      // a page was read since the last call
 	grown        int       // see maxGrowth
+	buf          []byte    // for pages with pointers
 	seed         maphash.Seed
 	pointers     map[reflect.Type][]uintptr
 }
@@ -47,6 +49,9 @@ const (
 )
 
 func (p *Pool) trim() {
+	if p.loaded {
+		p.loads, p.loaded = p.loads+1, false
+	}
 	if p.loads >= manyLoads {
 		if p.steps < stepsPerLoad*p.loads && p.grown < maxGrowth {
 			p.grown++
@@ -84,8 +89,10 @@ func appendPointers(list []uintptr, t reflect.Type, at uintptr) []uintptr {
 		for i := range t.Len() {
 			list = appendPointers(list, t.Elem(), at+uintptr(i)*t.Elem().Size())
 		}
-	case reflect.Pointer, reflect.UnsafePointer, reflect.Slice, reflect.String, reflect.Map, reflect.Func, reflect.Chan, reflect.Interface:
-		list = append(list, at) // the first word is nil only if the value refers to nothing
+	case reflect.Pointer, reflect.UnsafePointer, reflect.Slice, reflect.String, reflect.Map, reflect.Func, reflect.Chan:
+		list = append(list, at) // the pointer is the first word
+	case reflect.Interface:
+		list = append(list, at, at+t.Size()/2)
 	}
 	return list
 }

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"weak"
 )
 
 func newFile(t *testing.T, limit int, works bool) (f *File, dir string) {
@@ -55,6 +56,10 @@ func TestATableIsLikeASlice(t *testing.T) {
 				table.Put(i, v)
 				want = append(want, make([]int64, max(0, i+1-len(want)))...)
 				want[i] = v
+			case 13:
+				i = min(i, len(want))
+				table.Insert(i, v)
+				want = slices.Insert(want, i, v)
 			case 7, 8, 9, 10, 11, 12:
 				if got := table.Get(i); i < len(want) && got != want[i] || i >= len(want) && got != 0 {
 					t.Fatalf("row %d of %d is %d", i, len(want), got)
@@ -82,7 +87,7 @@ func TestATableIsLikeASlice(t *testing.T) {
 	}
 }
 
-func TestPagesWithPointersStayInMemory(t *testing.T) {
+func TestPointersInStoredPagesStayValid(t *testing.T) {
 	type row struct {
 		n    int32
 		list [2]struct{ b []byte }
@@ -91,12 +96,13 @@ func TestPagesWithPointersStayInMemory(t *testing.T) {
 	table := In[int, row](f.NewPool())
 	table.Extend(2*pageRows, row{n: 7})
 	table.At(5).list[1].b = bytes.Repeat([]byte{9}, 100)
+	target := weak.Make(&table.At(5).list[1].b[0])
 	table.pool.Trim()
-	runtime.GC()
-	if table.pages[0].rows == nil || table.pages[1].rows != nil {
-		t.Error("only the second page should be in the file")
+	if table.pages[0].rows != nil {
+		t.Error("the page is not in the file")
 	}
-	if table.At(5).list[1].b[99] != 9 || table.At(pageRows).n != 7 {
+	runtime.GC()
+	if target.Value() == nil || table.At(5).list[1].b[99] != 9 || table.At(pageRows).n != 7 {
 		t.Error("rows have changed")
 	}
 }

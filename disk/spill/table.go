@@ -1,31 +1,18 @@
 package spill
 
-import (
-	"hash/maphash"
-	"iter"
-	"reflect"
-	"unsafe"
-)
+import "iter"
 
 const (
 	pageShift = 8
 	pageRows  = 1 << pageShift
 )
 
-// Table is a list of rows with indexes of type I. Its pages may be in the file of a Pool. A page with a pointer
-// that is not nil stays in memory. The zero Table is empty and keeps everything in memory.
+// Table is a list of rows with indexes of type I. Its pages may be in the file of a Pool. Pointers in
+// rows stay in memory, with their targets. The zero Table is empty and keeps everything in memory.
 type Table[I ~int | ~int32 | ~int64, T any] struct {
 	pages []*page[T]
 	n     I
 	pool  *Pool
-}
-
-type page[T any] struct {
-	rows    []T    // nil while they are in the file
-	stored  Ref    // the rows when they were last stored
-	sum     uint64 // their hash: a page that was only read is not written again
-	counted int    // bytes with which the page is in the queue of the pool; 0: it is not there
-	pool    *Pool
 }
 
 // In returns an empty table in a pool.
@@ -101,6 +88,15 @@ func (t *Table[I, T]) Put(i I, row T) {
 	}
 }
 
+// Insert adds a row before index i.
+func (t *Table[I, T]) Insert(i I, row T) {
+	t.Append(row)
+	for k := t.n - 1; k > i; k-- {
+		*t.At(k) = *t.At(k - 1)
+	}
+	*t.At(i) = row
+}
+
 // Truncate removes the rows from index n on.
 func (t *Table[I, T]) Truncate(n I) {
 	if n >= t.n {
@@ -111,7 +107,7 @@ func (t *Table[I, T]) Truncate(n I) {
 		if p.stored.n > 0 {
 			p.pool.file.Free(p.stored)
 		}
-		p.rows, p.stored = nil, Ref{}
+		p.rows, p.stored, p.held = nil, Ref{}, nil
 	}
 	t.pages, t.n = t.pages[:kept], n
 	if rest := n & (pageRows - 1); rest > 0 {
@@ -124,75 +120,9 @@ func (t *Table[I, T]) Truncate(n I) {
 func (t *Table[I, T]) addPage() {
 	rows := pageRows
 	if t.n == 0 {
-		rows = pageRows / 32
+		rows = pageRows / 64
 	}
 	p := &page[T]{rows: make([]T, 0, rows), pool: t.pool}
 	p.count()
 	t.pages = append(t.pages, p)
 }
-
-// grow makes room for another row.
-func (p *page[T]) grow() {
-	if p.rows == nil {
-		p.load()
-	}
-	p.rows = append(make([]T, 0, min(4*len(p.rows), pageRows)), p.rows...)
-	p.count()
-}
-
-// count updates the size of the page in its pool.
-func (p *page[T]) count() {
-	if p.pool == nil {
-		return
-	}
-	if p.counted == 0 {
-		p.pool.queue = append(p.pool.queue, p)
-	}
-	size := cap(p.rows) * rowSize[T]()
-	p.pool.excess += size - p.counted
-	p.counted = size
-}
-
-func (p *page[T]) load() {
-	p.rows = make([]T, p.stored.n/rowSize[T]())
-	p.pool.loads++
-	p.pool.file.Read(p.stored, 0, p.bytes())
-	p.count()
-}
-
-// store moves the rows to the file, if that is possible. In any case the page does not count for its pool any more.
-func (p *page[T]) store() {
-	p.pool.excess -= p.counted
-	p.counted = 0
-	if len(p.rows) == 0 || p.hasPointers() {
-		return
-	}
-	b := p.bytes()
-	if sum := maphash.Bytes(p.pool.seed, b); sum != p.sum || len(b) != p.stored.n {
-		p.pool.file.Free(p.stored)
-		p.stored, _ = p.pool.file.Put(b)
-		p.sum = sum
-	}
-	if p.stored.n > 0 {
-		p.rows = nil
-	}
-}
-
-// hasPointers reports whether a row refers to other memory. The garbage collector would not see that in the file.
-func (p *page[T]) hasPointers() bool {
-	for _, at := range p.pool.pointersOf(reflect.TypeFor[T]()) {
-		for i := range p.rows {
-			if *(*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(&p.rows[i]), at)) != nil {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// bytes returns the memory of the rows.
-func (p *page[T]) bytes() []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(&p.rows[0])), len(p.rows)*rowSize[T]())
-}
-
-func rowSize[T any]() int { return int(unsafe.Sizeof(*new(T))) }

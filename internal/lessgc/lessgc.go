@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 )
 
 const (
@@ -29,6 +30,16 @@ func Set() {
 	}
 }
 
+// longRoom is room for each long run. Such a run has about 100 MB of live data.
+const longRoom = 96 << 20
+
+// longRuns is the argument of ForLongRuns.
+var longRuns atomic.Int64
+
+// ForLongRuns tells Set that the program has this many long runs at a time. For one or two runs the heap then grows
+// by less.
+func ForLongRuns(n int) { longRuns.Store(int64(n)) }
+
 // marker is unreachable, so its finalizer runs after each collection.
 type marker struct{ percent int }
 
@@ -46,5 +57,9 @@ func (m *marker) adjust() {
 }
 
 func percentFor(live uint64) int {
-	return int(min(most, max(least, room*100/max(live, 1))))
+	by := uint64(room)
+	if n := longRuns.Load(); n > 0 {
+		by = min(by, uint64(n)*longRoom)
+	}
+	return int(min(most, max(least, by*100/max(live, 1))))
 }

@@ -12,3 +12,13 @@ func TestLargeHeapsGrowByAFixedAmount(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHeapOfALongRunGrowsByLess(t *testing.T) {
+	defer ForLongRuns(0)
+	for runs, want := range []int{200, 75, 150, 200} {
+		ForLongRuns(runs)
+		if got := percentFor(128 << 20); got != want {
+			t.Errorf("%d runs: %d %%, want %d %%", runs, got, want)
+		}
+	}
+}

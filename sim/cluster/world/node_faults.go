@@ -119,7 +119,6 @@ func (t Target) Start(node string) {
 // Kill ends the process of a node.
 func (t Target) Kill(node string) {
 	id := t.NodeID(node)
-	t.FaultLog.before(id)
 	if t.World.Kill(id) {
 		t.crashed(id)
 		t.FaultLog.Kill(id)
