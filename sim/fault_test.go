@@ -3,9 +3,11 @@ package sim_test
 import (
 	"bytes"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
+	"weak"
 
 	"trial/clock"
 	"trial/disk/simdisk"
@@ -442,4 +444,18 @@ func TestCapturedFramesWaitForTheRelease(t *testing.T) {
 	if n := p[0].Echoed() - before; n < 100 {
 		t.Errorf("%d echoes in the half second after the release", n)
 	}
+}
+
+func TestATimerKeepsNoEndedProgramInMemory(t *testing.T) {
+	var timer weak.Pointer[engine.Timer]
+	w := runOne(func(h engine.Host) {
+		armed := &engine.Timer{Fire: func() {}}
+		h.SetTimer(armed, at(clock.Hour))
+		timer = weak.Make(armed)
+	}, nil)
+	w.Kill(1)
+	if runtime.GC(); timer.Value() != nil {
+		t.Error("the timer of the killed process is still in memory")
+	}
+	w.RunUntil(at(2 * clock.Hour))
 }

@@ -381,6 +381,7 @@ func (p *proc) Exit(err error) {
 // end removes the process and its pending events.
 func (n *node) end() {
 	n.proc.dead = true
+	n.proc.w.tl.Mute(timerOfEnded) // else a timer that is due in an hour keeps the whole program in memory
 	n.proc = nil
 	n.inbox.clear()
 	n.machine.Appends = 0

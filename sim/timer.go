@@ -86,6 +86,12 @@ func (t *timerTask) Fire() {
 	t.p.n.post(work{kind: workTimer, timer: t, gen: t.gen})
 }
 
+// timerOfEnded reports whether a task is a timer of a process that has ended.
+func timerOfEnded(task virtual.Task) bool {
+	t, ok := task.(*timerTask)
+	return ok && t.p.dead
+}
+
 // fire calls the program. It ends the run if the program sets the timer to the current time
 // too many times in a row. On a real machine, such a program would use a processor
 // completely.

@@ -140,6 +140,21 @@ func (t *Timeline) Remove(id ID) {
 	t.release(slot)
 }
 
+// Mute replaces each task for which obsolete returns true by one that does nothing, so that the timeline no longer
+// refers to it. Its place on the timeline stays.
+func (t *Timeline) Mute(obsolete func(Task) bool) {
+	for slot, task := range t.tasks {
+		if task != nil && obsolete(task) {
+			t.tasks[slot] = muted{}
+		}
+	}
+}
+
+type muted struct{}
+
+// Fire does nothing.
+func (muted) Fire() {}
+
 // At returns the time of a task.
 func (t *Timeline) At(id ID) clock.Instant { return t.due[id-1].at }
 
