@@ -29,7 +29,7 @@ func (f fromFirst) offset(o int64) int64 {
 
 // back is the inverse of offset, for an offset that the event seq shows.
 func (f fromFirst) back(o, seq int64) int64 {
-	if f.high(f.events.At(seq).Offset) {
+	if f.first > 0 && f.high(f.events.At(seq).Offset) {
 		return o + f.first
 	}
 	return o

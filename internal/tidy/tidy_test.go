@@ -49,6 +49,7 @@ func report(t *testing.T, bad []string) {
 func TestImportsKeepTheirDirections(t *testing.T)    { report(t, ours(t).Imports()) }
 func TestNothingUnorderedBelowTheSeed(t *testing.T)  { report(t, ours(t).Banned()) }
 func TestPackagesSayWhatTheyAre(t *testing.T)        { report(t, ours(t).Docs()) }
+func TestCheckersReadWholeHistories(t *testing.T)    { report(t, ours(t).WholeHistories()) }
 func TestFilesAndFunctionsStayReadable(t *testing.T) { report(t, ours(t).Sizes()) }
 
 func TestDocumentsNameOnlyWhatIsThere(t *testing.T) {

@@ -21,15 +21,9 @@ type fewWritten struct {
 	refused bool   // the configs of the cluster do not allow these records
 }
 
-// checkWritten checks whether nearly no record of a run was written. acked is the number of
-// acknowledged records.
-func checkWritten(h *history.History, acked int64) (s fewWritten) {
-	sent := 0
-	for e := range h.All() {
-		if e.Kind == history.SendInvoked {
-			sent++
-		}
-	}
+// checkWritten checks whether nearly no record of a run was written. It gets the numbers of
+// sent and of acknowledged records.
+func checkWritten(h *history.History, sent int, acked int64) (s fewWritten) {
 	if sent < writtenLeast || acked*writtenShare >= int64(sent) {
 		return s
 	}

@@ -36,7 +36,7 @@ func TestARunThatWroteNearlyNothingSaysSo(t *testing.T) {
 			}
 			h.Add(e)
 		}
-		got := checkWritten(h, acked)
+		got := checkWritten(h, c.sent, acked)
 		if !strings.Contains(got.note, c.want) || (got.note == "") != (c.want == "") || got.refused != c.refused {
 			t.Errorf("%s: %q, by the configs: %v", c.name, got.note, got.refused)
 		}
