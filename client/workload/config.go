@@ -108,6 +108,7 @@ type Config struct {
 	EveryMs  int `plan:"every.ms" default:"500"`
 	ByTime   int `plan:"by.time"`
 	Recent   int `plan:"recent"`
+	Describe int `plan:"describe"`
 	Reuse    int `plan:"reuse"`
 	Voters   int `plan:"voters"`
 	Upkeep   int `plan:"upkeep"`

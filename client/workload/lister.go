@@ -13,6 +13,8 @@ type ListerSettings struct {
 	// Recent: half of the queries by timestamp are for the last seconds, where records may be uncommitted. With
 	// Committed these queries have both isolation levels, too.
 	Recent bool
+	// Describe: one query in so many describes or lists something else, as tools for monitoring do; 0: none.
+	Describe int
 }
 
 // lister queries the first and last offsets of partitions during the run, one query at a time.
@@ -27,6 +29,10 @@ func (w *lister) begin() {
 	}
 	i := w.rng.Pick(w.numTopics())
 	topic, partition := w.topicName(i), int32(w.rng.Pick(w.partitionsOf(i)))
+	if w.cfg.Describe > 0 && w.rng.Chance(1, int64(w.cfg.Describe)) {
+		w.describe(topic, partition)
+		return
+	}
 	query := client.OffsetLatest
 	if w.rng.Chance(1, 4) {
 		query = client.OffsetEarliest

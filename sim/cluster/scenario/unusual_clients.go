@@ -16,11 +16,16 @@ import (
 // combinations of clients that the scenario does not have. Each has a random stream of its own.
 func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	drawReaders(p, engine.NewStream(seed, "plan/readers"))
+	drawMonitoring(p, engine.NewStream(seed, "plan/monitoring"))
+	drawSubscriptions(p, engine.NewStream(seed, "plan/subscriptions"))
 	drawImpatience(p, engine.NewStream(seed, "plan/impatience"))
 	drawSlowMembers(p, engine.NewStream(seed, "plan/slow-members"))
 	drawFewConfigs(p, engine.NewStream(seed, "plan/few-configs"))
 	if p.Scenario != plan.Mixed {
 		drawSecondOperator(p, engine.NewStream(seed, "plan/second-operator"))
+	}
+	if p.Transacts() && len(o.Set) == 0 {
+		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
 	}
 	if p.Scenario == "groups" && len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
@@ -55,6 +60,38 @@ func drawReaders(p *plan.Plan, s *engine.Stream) {
 		if c := &p.Clients[i]; c.Role == workload.Lister && s.Chance(3, 4) {
 			c.Committed, c.Recent = 1, 1
 		}
+	}
+}
+
+// drawMonitoring makes one of three listers also describe the cluster, its groups and its transactions.
+func drawMonitoring(p *plan.Plan, s *engine.Stream) {
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Lister && s.Chance(1, 3) {
+			c.Describe = int(s.Between(2, 4))
+		}
+	}
+}
+
+// drawSubscriptions adds a member that subscribes to fewer topics than the others, to half of the groups that read
+// several topics. Assignors have other algorithms for such groups.
+func drawSubscriptions(p *plan.Plan, s *engine.Stream) {
+	for _, group := range groupsOf(p) {
+		c := p.Clients[slices.IndexFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Worker && c.Group == group })]
+		if c.Input < 2 || !s.Chance(1, 2) {
+			continue
+		}
+		if c.Input = int(s.Between(1, int64(c.Input-1))); c.TxnID != 0 {
+			c.TxnID = 100 + group
+		}
+		addClient(p, c)
+	}
+}
+
+// drawShortTxnExpiration lets unused transactional ids expire within seconds, in one of six plans.
+func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
+	if s.Chance(1, 6) {
+		p.Set("transactional.id.expiration.ms", strconv.FormatInt(s.Between(2000, 10_000), 10))
+		p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
 	}
 }
 
