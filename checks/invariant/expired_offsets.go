@@ -130,6 +130,7 @@ func (c *Checker) checkKeptTooLong(n int, p *partition, log *groupsOf, o *view.C
 	if end < 0 {
 		end = o.CommitMs + c.offsetsRetention(n)
 	}
+	end = max(end, log.releasedMs[offsetKey{o.Group, bytes.NamedPartition{Topic: o.Topic, Partition: o.Partition}}]) // an open transaction has kept it
 	c.r.v12.Evaluated++
 	from := max(clock.Instant(clock.Ms(end-c.cfg.EpochMs)+c.cfg.ClockSkew), by.since, c.nodes[n].since, p.writableSince)
 	limit := clock.Ms(c.staticMs(n, "offsets.retention.check.interval.ms", 1, 600_000)) + deadlineSlack

@@ -80,6 +80,16 @@ func TestExpiredOffsets(t *testing.T) {
 			expire(w, 9000)
 		})},
 		{name: "expired, and the next check comes later", cfg: single(), events: on(func(w *world) { w.commitsAt(7, 1000); kept(w, 2*clock.Second) })},
+		{name: "a transaction has kept it until its marker", cfg: single(), events: on(func(w *world) {
+			w.commitsAt(7, 1000)
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, groupAt)
+			w.commits(3, true)
+			w.goes(toAbort, 0, groupAt)
+			w.markerMs = 2000
+			w.marks(groupAt, 0, false, 0)
+			kept(w, 3*clock.Second)
+		})},
 		{name: "V12 still there after the next check", cfg: single(), want: []string{"V12"}, events: on(func(w *world) { w.commitsAt(7, 1000); kept(w, 3*clock.Second) })},
 	})
 }
