@@ -112,9 +112,9 @@ var ruleTable = []RuleInfo{
 	{Code: "G10", Name: "committed offset deleted too early, or not with its topic", Area: AreaGroups,
 		Promise: "A committed offset is not deleted before its retention time has passed, while a member subscribes to its topic, during a rebalance, or while an open transaction may change it. It is deleted with its topic, but not with another topic of the same name, which does not inherit it",
 		Source:  "KIP-211, `OffsetMetadataManager.cleanupExpiredOffsets`, `OffsetMetadataManager.onTopicsDeleted`", Packages: []string{"groups", "invariant"}},
-	{Code: "G11", Name: "closed member still in its group", Area: AreaGroups,
-		Promise: "A member that is closed without an error has left its group, unless it is static. The other members do not have to wait for its session timeout",
-		Source:  "`KafkaConsumer.close`, KIP-848", Packages: []string{"invariant"}},
+	{Code: "G11", Name: "wrong end of a membership", Area: AreaGroups,
+		Promise: "A member that is closed without an error has left its group, unless it is static. The other members do not have to wait for its session timeout. A member of a classic group does not drop a generation that is still valid",
+		Source:  "`KafkaConsumer.close`, `AbstractCoordinator`, KIP-848", Packages: []string{"invariant"}},
 
 	{Code: "W1", Name: "different batches with one leader epoch and offset", Area: AreaReplication,
 		Promise: "A leader epoch and an offset identify one batch, on all replicas and permanently",

@@ -36,6 +36,7 @@ type Member struct {
 	commits     []*commit
 	queries     []*offsetQuery
 	leaving     func()
+	expelled    bool // see Expelled
 	mayRemain   bool // it has ended, but the coordinator may still have it
 	timer       engine.Timer
 }
@@ -105,6 +106,10 @@ func (m *Member) Close(then func()) {
 // Left reports whether the member is out of its group after Close. It is false for a static member, and if the member
 // had no coordinator, no generation, or an error.
 func (m *Member) Left() bool { return m.ended && !m.mayRemain && m.cfg.InstanceID == "" }
+
+// Expelled reports, during OnLost, whether the member of a classic group has lost its partitions because of
+// UNKNOWN_MEMBER_ID or ILLEGAL_GENERATION.
+func (m *Member) Expelled() bool { return m.expelled }
 
 // Kill ends the member at once, without a request to the coordinator.
 func (m *Member) Kill() {

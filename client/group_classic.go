@@ -200,8 +200,9 @@ func (m *classicMember) handleRemoval(code int16) bool {
 			m.id = ""
 		}
 		m.restart()
-		m.joinedGeneration = -1
+		m.joinedGeneration, m.expelled = -1, true
 		m.lose(m.rejoinOrLeave)
+		m.expelled = false
 		return true
 	case kerr.FencedInstanceID.Code:
 		m.fail(code)

@@ -11,3 +11,14 @@ type MemberLeft struct {
 
 // FactName implements engine.Fact.
 func (MemberLeft) FactName() string { return "member-left" }
+
+// MemberExpelled is a fact of a client: its member of a classic group has dropped its partitions, because a response
+// said that it is no longer in the group. Since is when it got them in this generation.
+type MemberExpelled struct {
+	Group, ID  string
+	Generation int32
+	Since      clock.Instant
+}
+
+// FactName implements engine.Fact.
+func (MemberExpelled) FactName() string { return "member-expelled" }

@@ -424,7 +424,7 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.GroupPhaseChanged:
 		c.onPhase(n, &f)
 	case view.GroupMemberSeen:
-		c.member(f.Group, f.ID).seen = c.now
+		c.onMemberSeen(n, &f)
 	case view.GroupMemberChanged:
 		c.groupOn(n, f.Group).kip848 = true
 	case view.GroupAssigned:

@@ -78,6 +78,17 @@ func TestTimeoutsOfGroups(t *testing.T) {
 		w.OnMemberLeft(w.at, &history.MemberLeft{Group: "g", ID: "m", Since: since})
 	}
 	remove := func(w *world) { w.fact(1, view.GroupMemberRemoved{Group: "g", ID: "m", Why: "left"}) }
+	expelled := func(between func(w *world)) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.fact(1, view.GroupMemberSeen{Group: "g", ID: "m"})
+			w.generation(200, "m")
+			phase(w, phaseStable, -1)
+			since := w.at
+			between(w)
+			w.OnMemberExpelled(w.at, &history.MemberExpelled{Group: "g", ID: "m", Generation: 1, Since: since})
+		}
+	}
 	expire := func(w *world, name string) {
 		w.alone()
 		w.commitsAt(100, 300)
@@ -102,6 +113,9 @@ func TestTimeoutsOfGroups(t *testing.T) {
 		{name: "G11 a closed member was not removed", want: []string{"G11"}, events: func(w *world) { closed(w, w.at) }},
 		{name: "G11 it was removed before it joined again", want: []string{"G11"}, events: func(w *world) { remove(w); w.pass(clock.Second); closed(w, w.at) }},
 		{name: "a closed member was removed", events: func(w *world) { since := w.at; remove(w); closed(w, since) }},
+		{name: "G11 a member drops a valid generation", cfg: cfg, want: []string{"G11"}, events: expelled(func(*world) {})},
+		{name: "it was removed", cfg: cfg, events: expelled(remove)},
+		{name: "another coordinator may have rejected it", cfg: cfg, events: expelled(func(w *world) { w.fact(2, view.GroupMemberSeen{Group: "g", ID: "m"}) })},
 		{name: "G10 an offset expires during a rebalance", cfg: cfg, want: []string{"G10"}, events: func(w *world) { expire(w, "PreparingRebalance") }},
 		{name: "an offset of an empty group expires", cfg: cfg, events: func(w *world) { expire(w, "Empty") }},
 	})

@@ -37,6 +37,8 @@ type memberKey struct{ group, id string }
 
 type memberTimes struct {
 	seen    clock.Instant // when a coordinator last received a request of the member, or tried to remove it
+	by      int           // the node of that coordinator
+	moved   clock.Instant // when it last was another node than before
 	stored  clock.Instant // when the checker first found it in the committed log; 0: never
 	removed clock.Instant // when a coordinator last removed it; 0: never
 }
@@ -58,6 +60,14 @@ func (c *Checker) member(group, id string) *memberTimes {
 		c.groupTimes.members[key] = m
 	}
 	return m
+}
+
+func (c *Checker) onMemberSeen(n int, f *view.GroupMemberSeen) {
+	m := c.member(f.Group, f.ID)
+	if m.seen == 0 || m.by != n {
+		m.by, m.moved = n, c.now
+	}
+	m.seen = c.now
 }
 
 // phaseOn returns the state of a classic group in the running process of a node; nil if it is unknown.
@@ -151,6 +161,27 @@ func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
 	if m := c.member(f.Group, f.ID); m.removed == 0 || m.removed < f.Since {
 		c.subject = subject{group: f.Group}
 		c.r.g11.Fail(-1, now, []string{f.Group}, "member %q of group %q was closed without an error, but no coordinator has removed it since %v, when its client began to close it", f.ID, f.Group, f.Since)
+		c.subject = subject{}
+	}
+}
+
+// OnMemberExpelled checks G11: a member drops its partitions only if a coordinator can have rejected its generation. That
+// is impossible if the group has been stable in this generation on the only coordinator that the member has used.
+func (c *Checker) OnMemberExpelled(now clock.Instant, f *history.MemberExpelled) {
+	if c.now = now; c.disabled != "" {
+		return
+	}
+	c.coordinated()
+	c.r.g11.Evaluated++
+	m := c.member(f.Group, f.ID)
+	if m.seen == 0 || m.moved > f.Since {
+		return
+	}
+	g, phase := c.groupOn(m.by, f.Group), c.phaseOn(m.by, f.Group)
+	if phase != nil && phase.name == phaseStable && phase.since <= f.Since && g.generation == f.Generation && slices.Contains(g.members, f.ID) {
+		c.subject = subject{node: c.id(m.by), group: f.Group}
+		c.r.g11.Fail(-1, now, []string{f.Group}, "member %q of group %q dropped its partitions of generation %d, but its coordinator n%d has had it in this generation since %v",
+			f.ID, f.Group, f.Generation, c.id(m.by), phase.since)
 		c.subject = subject{}
 	}
 }

@@ -56,8 +56,11 @@ func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnat
 
 // OnClientFact checks one fact of a client.
 func (p *Panel) OnClientFact(at clock.Instant, f engine.Fact) {
-	if f, ok := f.(history.MemberLeft); ok {
+	switch f := f.(type) {
+	case history.MemberLeft:
 		p.invariants.OnMemberLeft(at, &f)
+	case history.MemberExpelled:
+		p.invariants.OnMemberExpelled(at, &f)
 	}
 }
 

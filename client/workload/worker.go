@@ -69,6 +69,7 @@ type worker struct {
 	p        *RecordedProducer
 	instance uint32
 	counter  uint64
+	assigned history.MemberExpelled // the fact for the loss of its latest assignment
 
 	parts          []workPart // in the order in which they were assigned
 	txn            int64      // open transaction, 0: none
@@ -291,7 +292,8 @@ func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartiti
 }
 
 func (w *worker) onAssigned(parts []client.TopicPartition) {
-	_, generation := w.m.Generation()
+	id, generation := w.m.Generation()
+	w.assigned = history.MemberExpelled{Group: w.run.GroupID(int32(w.cfg.Group)), ID: id, Generation: generation, Since: w.h.Now()}
 	for _, p := range parts {
 		t, _ := w.k.Cluster().Topic(p.Topic)
 		w.parts = append(w.parts, workPart{TopicPartition: p, id: t.ID, session: w.run.History.NewSession(), generation: generation, committed: -1, next: -1, epoch: -1})
@@ -314,6 +316,9 @@ func (w *worker) onRevoked(parts []client.TopicPartition, then func()) {
 }
 
 func (w *worker) onLost(parts []client.TopicPartition, then func()) {
+	if w.m != nil && w.m.Expelled() && w.h.Observed() {
+		w.h.Emit(w.assigned)
+	}
 	w.recordAssignment(history.Lost, parts)
 	w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
 	w.inputs = slices.DeleteFunc(w.inputs, func(in input) bool { return slices.Contains(parts, in.TopicPartition) })
@@ -550,44 +555,4 @@ func (w *worker) seekCommitted() {
 			w.k.Seek(p.Topic, p.Partition, p.committed)
 		}
 	}
-}
-
-func (w *worker) finished() bool { return true }
-
-func (w *worker) close(then func()) {
-	w.stopped = true
-	if w.m == nil {
-		if w.k != nil {
-			w.closeClients()
-		}
-		then()
-		return
-	}
-	ended := false
-	end := func() {
-		if !ended {
-			ended = true
-			w.h.StopTimer(&w.commitTimer)
-			w.h.StopTimer(&w.closeTimer)
-			w.k.Close()
-			w.p.Close()
-			then()
-		}
-	}
-	w.closeTimer.Class, w.closeTimer.Fire = timers.Application, end
-	w.h.SetTimer(&w.closeTimer, w.h.Now().Add(10*clock.Second))
-	m, since := w.m, w.h.Now()
-	m.Close(func() {
-		if id, _ := m.Generation(); m.Left() && w.h.Observed() {
-			w.h.Emit(history.MemberLeft{Group: w.run.GroupID(int32(w.cfg.Group)), ID: id, Since: since})
-		}
-		flush := func() {
-			if w.unacknowledged > 0 && !w.awaitsOutputs() { // no other member writes the outputs of committed records
-				w.p.Flush(end)
-			} else {
-				end()
-			}
-		}
-		w.pool.await(flush)
-	})
 }

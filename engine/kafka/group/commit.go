@@ -191,6 +191,9 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 	if by.misplaced {
 		return nil, 0
 	}
+	if !by.transactional {
+		c.emitSeen(id, by.member)
+	}
 	if g == nil {
 		switch {
 		case by.generation < 0:
@@ -205,7 +208,6 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 		return nil, 0
 	}
 	if classic, ok := g.(*classicGroup); ok && code == 0 && !by.transactional {
-		c.emitSeen(classic.id, by.member)
 		if m := classic.byID[by.member]; m != nil && (classic.phase == stable || classic.phase == preparing) {
 			c.restartSession(classic, m)
 		}
