@@ -113,6 +113,8 @@ func Read(in Input) *Partitions {
 	m.sends.Use(m.pool)
 	m.opOf.Use(m.pool)
 	m.positions.Use(m.pool)
+	m.scratch.others.Use(m.pool)
+	m.scratch.merged.Use(m.pool)
 	m.sends.Append(send{})
 	for _, e := range in.Ends {
 		p := &m.parts[m.part(e.Topic, e.Partition)]

@@ -3,11 +3,13 @@ package linear
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
+	"trial/disk/spill"
 )
 
 // Options limit the porcupine check.
@@ -53,7 +55,8 @@ func (m *Partitions) Search(o Options) *SearchResult {
 				op.Skipped++
 				continue
 			}
-			for _, w := range split(m.operations(p, d, queries), o.MaxOps) {
+			for w := range split(m.operations(p, d, queries), o.MaxOps) {
+				m.pool.Trim()
 				windows++
 				switch {
 				case len(w.ops) >= o.MaxOps: // this single position has too many operations
@@ -108,24 +111,29 @@ type slice struct {
 // slice become its initial state and one carry operation. The carry operation takes effect first and is
 // invoked with the latest of them. So no violation is missed, and a slice may start while operations
 // are open.
-func split(ops []timed, maxOps int) []slice {
-	var list []slice
-	invoked, produced := int64(-1), int64(0)
-	for len(ops) > 0 {
-		n := splitAt(ops, maxOps-1)
-		list = append(list, slice{produced, invoked, ops[:n]})
-		for i := range ops[:n] {
-			o := &ops[i]
-			if o.kind == produce {
-				produced++
+// A slice is valid until the next one is returned.
+func split(ops *timedList, maxOps int) iter.Seq[slice] {
+	return func(yield func(slice) bool) {
+		w := slice{invoked: -1}
+		for from := 0; from < ops.Len(); {
+			w.ops = w.ops[:0]
+			for end := splitAt(ops, from, maxOps-1); from < end; from++ {
+				w.ops = append(w.ops, *ops.At(from))
 			}
-			if o.kind != deliver { // a delivery may happen at any time after its record was written
-				invoked = max(invoked, o.call)
+			if !yield(w) {
+				return
+			}
+			for i := range w.ops {
+				o := &w.ops[i]
+				if o.kind == produce {
+					w.start++
+				}
+				if o.kind != deliver { // a delivery may happen at any time after its record was written
+					w.invoked = max(w.invoked, o.call)
+				}
 			}
 		}
-		ops = ops[n:]
 	}
-	return list
 }
 
 // operations returns the operations of the slice for porcupine, beginning with the carry operation for
@@ -164,14 +172,14 @@ func (w *slice) event(o *porcupine.Operation) int64 { return o.Call / int64(len(
 
 // splitAt returns the end of a slice with at most limit operations. All operations of one index stay
 // together, even if the first index alone exceeds the limit.
-func splitAt(ops []timed, limit int) int {
-	n := 0
-	for n < len(ops) {
+func splitAt(ops *timedList, from, limit int) int {
+	n := from
+	for n < ops.Len() {
 		k := n + 1
-		for k < len(ops) && ops[k].index == ops[n].index {
+		for index := ops.At(n).index; k < ops.Len() && ops.At(k).index == index; {
 			k++
 		}
-		if k > limit && n > 0 {
+		if k-from > limit && n > from {
 			break
 		}
 		n = k
@@ -183,78 +191,91 @@ func splitAt(ops []timed, limit int) int {
 // queries or the deliveries.
 //
 // The result is valid until the next call.
-func (m *Partitions) operations(p *part, d dense, queries bool) []timed {
-	others := m.scratch.others[:0]
+func (m *Partitions) operations(p *part, d dense, queries bool) *timedList {
+	others := &m.scratch.others
+	others.Truncate(0)
 	if queries {
-		for _, l := range p.lists {
-			others = append(others, timed{step{latest, d.of(l.value)}, l.inv, l.comp})
+		lists := slices.Clone(p.lists)
+		slices.SortStableFunc(lists, func(a, b list) int { return cmp.Compare(a.inv, b.inv) })
+		for _, l := range lists {
+			others.Append(timed{step{latest, d.of(l.value)}, l.inv, l.comp})
 		}
-		slices.SortStableFunc(others, func(a, b timed) int { return cmp.Compare(a.call, b.call) })
 	} else {
 		for _, v := range p.deliveries.All() {
 			// Only the first copy of a record has an index.
 			if p.inFinalLog(v) && m.sends.At(v.send).pos == v.pos {
-				others = append(others, timed{step{deliver, d.of(v.pos)}, v.seq, v.seq})
+				others.Append(timed{step{deliver, d.of(v.pos)}, v.seq, v.seq})
 			}
 		}
 	}
-	m.scratch.others, m.scratch.produces = others, m.produces(m.scratch.produces[:0], d, others)
-	m.scratch.merged = merge(m.scratch.merged[:0], m.scratch.produces, others)
-	return m.scratch.merged
+	m.merge(d, queries)
+	return &m.scratch.merged
 }
+
+// timedList is a list of operations.
+type timedList = spill.Table[int, timed]
 
 // scratch is memory that is used again for each partition.
-type scratch struct{ others, produces, merged []timed }
+type scratch struct{ others, merged timedList }
 
-// merge sorts the operations by index, kind and invocation, in linear time. The indexes of the produces are 0, 1, 2
-// and so on. The others have one kind and are already in the order of their invocations. The result uses the memory
-// of ops, which must be empty.
-func merge(ops, produces, others []timed) []timed {
-	end := int64(len(produces)) // all others at or above the log end are in one group
-	next := make([]int, end+2)  // the place of the next operation of each group
-	for i := range others {
-		next[min(others[i].index, end)+1]++
-	}
-	for i := range produces {
-		next[i+1] += next[i] + 1
-	}
-	ops = slices.Grow(ops, len(produces)+len(others))[:len(produces)+len(others)]
-	place := func(list []timed) {
-		for i := range list {
-			at := &next[min(list[i].index, end)]
-			ops[*at] = list[i]
-			*at++
+// merge fills scratch.merged with the sends and scratch.others, sorted by index, kind and invocation, in linear
+// time. The indexes of the sends are 0, 1, 2 and so on. The others have one kind and are already in the order of their
+// invocations.
+func (m *Partitions) merge(d dense, queries bool) {
+	others, ops := &m.scratch.others, &m.scratch.merged
+	end := int64(len(d.order)) // all others at or above the log end are in one group
+	next := make([]int, end+1) // the place of the next of the others in each group
+	var above []timed
+	for _, o := range others.All() {
+		if o.index < end {
+			next[o.index+1]++
+		} else {
+			above = append(above, *o)
 		}
 	}
-	first, second := produces, others
-	if len(others) > 0 && others[0].kind < produce {
-		first, second = others, produces
+	for i := range end {
+		next[i+1] += next[i] + 1
 	}
-	place(first)
-	place(second)
-	above := ops[len(ops)-next[end+1]:]
+	for ops.Truncate(0); ops.Len() < next[end]; m.pool.Trim() {
+		ops.Append(timed{})
+	}
+	m.produces(d, func(o timed) {
+		if queries { // the send is the last operation of its group
+			*ops.At(next[o.index+1] - 1) = o
+		} else {
+			*ops.At(next[o.index]) = o
+			next[o.index]++
+		}
+	})
+	for _, o := range others.All() {
+		if o.index < end {
+			*ops.At(next[o.index]) = *o
+			next[o.index]++
+		}
+	}
 	slices.SortStableFunc(above, func(a, b timed) int { return cmp.Compare(a.index, b.index) })
-	return ops
+	for _, o := range above {
+		ops.Append(o)
+	}
 }
 
-// produces returns the sends. A send without an acknowledgement that limits the order completes at the latest when
-// an operation at a later position completed. This follows from the order, and it keeps the number of open
-// operations in the search small. The result uses the memory of ops, which must be empty.
-func (m *Partitions) produces(ops []timed, d dense, others []timed) []timed {
+// produces calls f for the sends, the last one first. A send without an acknowledgement that limits the order
+// completes at the latest when an operation at a later position completed. This follows from the order, and it keeps
+// the number of open operations in the search small.
+func (m *Partitions) produces(d dense, f func(timed)) {
 	bound := make([]int64, len(d.order)+1) // earliest completion of an operation that needs this many records
 	for i := range bound {
 		bound[i] = inf
 	}
-	for i := range others {
-		at := others[i].index
-		if others[i].kind == deliver {
+	for _, o := range m.scratch.others.All() {
+		at := o.index
+		if o.kind == deliver {
 			at++ // the log already contains the record itself
 		}
 		at = min(at, int64(len(d.order)))
-		bound[at] = min(bound[at], others[i].ret)
+		bound[at] = min(bound[at], o.ret)
 	}
-	ops = slices.Grow(ops, len(d.order))[:len(d.order)]
-	for i := len(ops) - 1; i >= 0; i-- {
+	for i := len(d.order) - 1; i >= 0; i-- {
 		m.pool.Trim()
 		s := m.sends.At(d.order[i])
 		comp := s.compByList
@@ -262,9 +283,8 @@ func (m *Partitions) produces(ops []timed, d dense, others []timed) []timed {
 			comp = bound[i+1]
 		}
 		bound[i] = min(bound[i], bound[i+1], s.compByList)
-		ops[i] = timed{step{produce, int64(i)}, s.inv, comp}
+		f(timed{step{produce, int64(i)}, s.inv, comp})
 	}
-	return ops
 }
 
 // dense numbers the data records of a committed log without gaps.

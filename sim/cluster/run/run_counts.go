@@ -16,6 +16,7 @@ import (
 // changeCounts counts leader and ISR changes in the committed metadata.
 type changeCounts struct {
 	parts                 []countedPartition
+	index                 map[checks.Part]int // in parts
 	elections, isrChanges int64
 }
 
@@ -32,8 +33,13 @@ func (t *changeCounts) fact(f engine.Fact) {
 	if !ok {
 		return
 	}
-	i := slices.IndexFunc(t.parts, func(x countedPartition) bool { return x.tp.ID == p.ID && x.tp.Partition == p.Partition })
-	if i < 0 {
+	key := checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}
+	i, found := t.index[key]
+	if !found {
+		if t.index == nil {
+			t.index = map[checks.Part]int{}
+		}
+		t.index[key] = len(t.parts)
 		t.parts = append(t.parts, countedPartition{p.TP, p.Offset, p.Leader, p.LeaderEpoch, p.ISR})
 		return
 	}
