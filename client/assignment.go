@@ -37,12 +37,13 @@ type assignment struct {
 
 	resetEpoch     int32 // leader epoch of the last fetch that was out of range, see ResetEpoch
 	offset         int64
-	offsetEpoch    int32 // leader epoch of the last record read, -1 unknown
-	leaderEpoch    int32 // leader epoch for which the position was last valid, -1 none
-	validatingIn   int32 // leader epoch of the metadata when state became validating
-	gen            int64 // changes whenever the position is set by anything but reading
-	offsetInFlight bool  // an offset request is in flight
-	fetching       bool
+	offsetEpoch    int32           // leader epoch of the last record read, -1 unknown
+	leaderEpoch    int32           // leader epoch for which the position was last valid, -1 none
+	validatingIn   int32           // leader epoch of the metadata when state became validating
+	gen            int64           // changes whenever the position is set by anything but reading
+	offsetInFlight bool            // an offset request is in flight
+	session        *fetchSession   // of the last fetch
+	round          uint64          // fetchSession.round of the last fetch
 	lastFetch      *wire.FetchPart // of the last fetch
 	preferred      preferredReplica
 	leader         cachedLeader

@@ -227,7 +227,7 @@ func (k *conn) write(call *call) {
 	k.corr++
 	call.corr = k.corr
 	call.deadline = k.c.h.Now().Add(call.timeout)
-	b := k.c.h.Buf(requestSize(call.req))
+	b := k.c.h.Buf(requestSize(call.req) + len(k.c.cfg.ClientID))
 	b.B = wire.AppendRequest(b.B, call.req, call.corr, &k.c.cfg.ClientID)
 	if !call.oneWay {
 		k.inFlight = append(k.inFlight, call)

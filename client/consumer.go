@@ -21,8 +21,9 @@ type Consumer struct {
 	record  Record   // passed to OnRecord
 	headers []Header // of record
 
-	parts        []*assignment   // by topic, partition
-	fetches      []*fetchCall    // in flight, at most one per broker
+	parts        []*assignment // by topic, partition
+	changes      uint64        // counts the events after which other partitions may be fetched from a broker
+	siteAmend    *engine.Site
 	freeFetches  []*fetchCall    // for the next requests
 	queries      []positionQuery // not sent yet
 	freeBuffer   *responseBuffer // for the next response; may be nil
@@ -49,6 +50,7 @@ func NewConsumer(h engine.Host, cfg ConsumerConfig) (*Consumer, error) {
 	k := &Consumer{h: h, cfg: cfg, c: c, rng: h.Stream(cfg.Stream + ".consumer")}
 	k.timer.Class, k.timer.Fire = timers.ConsumerFetcher, func() { k.soonSet = false; k.run() }
 	k.deliverTimer.Class, k.deliverTimer.Fire = timers.Deferred, k.deliver
+	k.siteAmend = h.Site("consumer.amend")
 	c.onChange = k.run
 	return k, nil
 }
@@ -109,6 +111,7 @@ func (k *Consumer) Resume(topic string, partition int32) { k.setPaused(topic, pa
 func (k *Consumer) setPaused(topic string, partition int32, paused bool) {
 	if a := k.find(topic, partition); a != nil {
 		a.paused = paused
+		k.changes++
 		if !paused && a.completed != nil { // the next fetch follows after the buffered records are delivered
 			k.h.SetTimer(&k.deliverTimer, k.h.Now())
 		}
@@ -250,6 +253,7 @@ func (k *Consumer) run() {
 // advanceAll calls advance for all partitions that need it. It returns when the first back-off ends.
 func (k *Consumer) advanceAll(now clock.Instant) clock.Instant {
 	at, checked := clock.Never, true
+	k.changes++
 	k.checked = k.c.version // uncheck resets it
 	for i := 0; i < len(k.parts) && !k.closed; i++ {
 		a := k.parts[i]

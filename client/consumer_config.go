@@ -42,7 +42,9 @@ type ConsumerConfig struct {
 	// OnFetch, if set, is called for each partition of a fetch: when the request is sent and when
 	// the response arrives. The Fetch is the same.
 	OnFetch func(f *Fetch)
-	// ReuseFetches saves memory: a Fetch is valid only until the second call of OnFetch returns.
+	// ReuseFetches saves memory and time: a Fetch is valid only until the second call of OnFetch returns, and
+	// calls for idle partitions may be omitted. If such a partition gets records, its Fetch is that of an earlier
+	// request with the same offset.
 	ReuseFetches bool
 	// OnError, if set, is called for errors that a retry alone may not resolve.
 	OnError func(topic string, partition int32, offset int64, err error)

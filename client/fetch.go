@@ -1,9 +1,12 @@
 package client
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/clock"
 	"trial/internal/wire"
 )
 
@@ -14,6 +17,20 @@ const fetchTopicIDs = 13
 type fetchSession struct {
 	wire.FetchSession
 	node int32
+
+	inFlight bool
+	round    uint64 // counts the requests for which the consumer looked at all partitions
+
+	// last has the partitions of the last request, if the next one may have the same. This is so until reviewAt, and
+	// as long as Consumer.changes is equal to changes.
+	last     *fetchCall
+	reviewAt clock.Instant
+	changes  uint64
+}
+
+// fetching reports whether a request with the partition is in flight.
+func (a *assignment) fetching() bool {
+	return a.session != nil && a.session.inFlight && a.round == a.session.round
 }
 
 // session returns the session with a broker, and makes it if necessary.
@@ -47,6 +64,7 @@ type fetchCall struct {
 	node       int32
 	session    *fetchSession
 	partitions []fetchPartition
+	active     []int // indexes of the partitions that may have changed since the request before
 	call       call
 	req        kmsg.FetchRequest
 	resp       kmsg.FetchResponse
@@ -70,7 +88,7 @@ func (f *fetchCall) recycle() {
 		f.partitions = nil // the program may keep the Fetch
 	}
 	clear(f.partitions)
-	f.partitions = f.partitions[:0]
+	f.partitions, f.active = f.partitions[:0], f.active[:0]
 	f.k.freeFetches = append(f.k.freeFetches, f)
 }
 
@@ -89,13 +107,12 @@ func (k *Consumer) fetchFrom(n *node) {
 	if n.removed || k.closed {
 		return
 	}
-	for _, f := range k.fetches {
-		if f.node == n.id {
-			return
-		}
+	if s := k.session(n.id); s.inFlight || k.fetchAgain(s) {
+		return
 	}
 	var f *fetchCall
 	k.turn++
+	changes := k.changes
 	now := k.h.Now()
 	next := k.turn % max(len(k.parts), 1)
 	for range k.parts {
@@ -103,11 +120,15 @@ func (k *Consumer) fetchFrom(n *node) {
 		if next++; next == len(k.parts) {
 			next = 0
 		}
-		if a.state != fetchable || a.fetching || a.paused || now.Before(a.retryAt) {
+		if a.state != fetchable || a.paused || now.Before(a.retryAt) {
 			continue
 		}
 		leader, epoch, ok := k.leaderOf(a)
 		if !ok || k.readFrom(a, leader) != n.id {
+			continue
+		}
+		if a.fetching() { // from its earlier leader
+			k.changes++
 			continue
 		}
 		if a.completed != nil {
@@ -129,11 +150,12 @@ func (k *Consumer) fetchFrom(n *node) {
 		}})
 	}
 	if f != nil {
-		k.sendFetch(f)
+		k.sendFetch(f, changes)
 	}
 }
 
-func (k *Consumer) sendFetch(f *fetchCall) {
+// sendFetch sends a request. changes is Consumer.changes before its partitions were chosen.
+func (k *Consumer) sendFetch(f *fetchCall, changes uint64) {
 	req := &f.req
 	req.Default()
 	req.ReplicaID, req.Rack = consumerReplicaID, k.cfg.Rack
@@ -143,36 +165,75 @@ func (k *Consumer) sendFetch(f *fetchCall) {
 	}
 	f.session = k.session(f.node)
 	max := int16(-1)
+	f.session.round++
 	for i := range f.partitions {
 		s := &f.partitions[i]
-		s.a.fetching = true
+		s.a.session, s.a.round = f.session, f.session.round
 		if s.info.TopicID == (TopicID{}) {
 			max = fetchTopicIDs - 1
 		}
-		rp := kmsg.NewFetchRequestTopicPartition()
-		rp.Partition, rp.FetchOffset, rp.CurrentLeaderEpoch = s.info.Partition, s.info.Offset, s.info.LeaderEpoch
-		rp.LastFetchedEpoch, rp.LogStartOffset, rp.PartitionMaxBytes = -1, -1, k.cfg.MaxPartitionFetchBytes
+		rp := k.parameters(s)
 		s.part = f.session.Ask(s.a.lastFetch, s.info.Topic, s.info.TopicID, &rp)
-		s.a.lastFetch = s.part
-		if k.cfg.OnFetch != nil {
-			k.cfg.OnFetch(&s.info)
-		}
+		s.a.lastFetch, f.active = s.part, append(f.active, i)
 	}
 	f.session.Fill(req)
-	k.fetches = append(k.fetches, f)
-	f.call.timeout, f.call.max, f.call.deadline = k.cfg.RequestTimeout, max, 0
-	k.c.submit(f.node, &f.call)
+	f.session.reviewAt, f.session.changes = 0, changes
+	if k.checked == k.c.version && (k.cfg.OnFetch == nil || k.cfg.ReuseFetches) && (len(f.partitions) >= wire.LargeSession || k.siteAmend.Hit()) {
+		f.session.reviewAt = k.h.Now().Add(clock.Ms(wire.ReviewMs))
+	}
+	f.call.max = max
+	f.submit()
+}
+
+// parameters returns a partition of a request, and reports it to the program.
+func (k *Consumer) parameters(s *fetchPartition) kmsg.FetchRequestTopicPartition {
+	rp := kmsg.NewFetchRequestTopicPartition()
+	rp.Partition, rp.FetchOffset, rp.CurrentLeaderEpoch = s.info.Partition, s.info.Offset, s.info.LeaderEpoch
+	rp.LastFetchedEpoch, rp.LogStartOffset, rp.PartitionMaxBytes = -1, -1, k.cfg.MaxPartitionFetchBytes
+	if k.cfg.OnFetch != nil {
+		k.cfg.OnFetch(&s.info)
+	}
+	return rp
+}
+
+func (f *fetchCall) submit() {
+	f.session.inFlight = true
+	f.call.timeout, f.call.deadline = f.k.cfg.RequestTimeout, 0
+	f.k.c.submit(f.node, &f.call)
+}
+
+// fetchAgain sends a request with the partitions of the last one, and looks only at the active ones. It
+// returns false if the consumer must look at all partitions.
+func (k *Consumer) fetchAgain(s *fetchSession) bool {
+	f := s.last
+	if f == nil {
+		return false
+	}
+	if k.h.Now() >= s.reviewAt || s.changes != k.changes || k.checked != k.c.version || !s.Incremental() {
+		s.last = nil
+		f.recycle()
+		return false
+	}
+	if slices.ContainsFunc(f.active, func(i int) bool { return f.partitions[i].a.completed != nil }) || !k.c.Ready(s.node) {
+		return true
+	}
+	for _, i := range f.active {
+		p := &f.partitions[i]
+		was := &p.info
+		p.info = Fetch{Topic: was.Topic, TopicID: was.TopicID, Partition: was.Partition, Offset: p.a.offset, LeaderEpoch: was.LeaderEpoch, FromFollower: was.FromFollower}
+		rp := k.parameters(p)
+		s.Amend(p.part, &rp)
+	}
+	s.last = nil
+	s.FillAmended(&f.req)
+	f.submit()
+	return true
 }
 
 // onReply passes the response to the partitions of the request.
 func (f *fetchCall) onReply(r *Reply) {
 	k := f.k
-	for i, o := range k.fetches {
-		if o == f {
-			k.fetches = append(k.fetches[:i], k.fetches[i+1:]...)
-			break
-		}
-	}
+	f.session.inFlight = false
 	resp, _ := r.Resp.(*kmsg.FetchResponse)
 	fr := k.newResponseBuffer()
 	usable := false
@@ -186,17 +247,33 @@ func (f *fetchCall) onReply(r *Reply) {
 			k.c.addBroker(b.NodeID, address(b.Host, b.Port), "")
 		}
 	}
-	for i := range f.partitions {
+	visited := f.active[:0]
+	if usable {
+		visited = f.session.Answers(f.active)
+	} else {
+		for i := range f.partitions {
+			visited = append(visited, i)
+		}
+	}
+	f.active = visited[:0]
+	for _, i := range visited {
 		if !k.closed {
 			s := &f.partitions[i]
 			var p *kmsg.FetchResponseTopicPartition
 			if usable {
 				p = s.part.Take(&k.rest)
 			}
+			if p != &k.rest {
+				f.active = append(f.active, i)
+			}
 			k.onPartition(s, r, resp, p, fr)
 		}
 	}
-	f.recycle()
+	if usable && k.h.Now() < f.session.reviewAt {
+		f.session.last = f
+	} else {
+		f.recycle()
+	}
 	k.unref(fr)
 	if !k.closed {
 		k.deliver()
@@ -206,7 +283,6 @@ func (f *fetchCall) onReply(r *Reply) {
 // onPartition handles one partition of a fetch response.
 func (k *Consumer) onPartition(s *fetchPartition, r *Reply, resp *kmsg.FetchResponse, p *kmsg.FetchResponseTopicPartition, fr *responseBuffer) {
 	a := s.a
-	a.fetching = false
 	s.info.Done = true
 	switch {
 	case resp == nil:
@@ -245,6 +321,7 @@ func (k *Consumer) onPartition(s *fetchPartition, r *Reply, resp *kmsg.FetchResp
 
 // onFetchError handles an error as FetchCollector.handleInitializeErrors does.
 func (k *Consumer) onFetchError(a *assignment, s *fetchPartition, p *kmsg.FetchResponseTopicPartition) {
+	k.changes++
 	if s.info.Code != codeUnknownLeaderEpoch && a.backToLeader() && s.info.Code == codeOffsetOutOfRange {
 		return // a follower may lag: the next request goes to the leader
 	}

@@ -31,6 +31,7 @@ func (k *Consumer) readFrom(a *assignment, leader int32) int32 {
 func (k *Consumer) preferred(a *assignment, node int32) {
 	if a.preferred.until == 0 || a.preferred.node != node {
 		a.preferred = preferredReplica{node, k.h.Now().Add(k.cfg.MetadataMaxAge)}
+		k.changes++
 		k.h.Probe("client.fetch.preferred-replica")
 	}
 }

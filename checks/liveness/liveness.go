@@ -419,10 +419,11 @@ func (c *Checker) progress(v *View) string {
 		if !p.Probed || p.MayBeOffline {
 			continue
 		}
-		written, stalled := false, false
+		written, stalled, allLate := false, false, true
 		for _, client := range p.Producers {
 			written = written || client.LastProduce > c.heal
 			late := v.At >= c.due.V5 && v.At < client.Since.Add(c.t.Request+c.t.Slack)
+			allLate = allLate && late
 			if client.LastProduce > c.heal || late || !client.tries(v.At, c.t.Request+c.t.Slack) {
 				continue
 			}
@@ -432,7 +433,7 @@ func (c *Checker) progress(v *View) string {
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
 			}
 		}
-		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) { // else there is nothing to read
+		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) && !(allLate && len(p.Producers) > 0) { // else there is nothing to read
 			idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
 		}
 	}

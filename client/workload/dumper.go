@@ -2,6 +2,7 @@ package workload
 
 import (
 	"errors"
+	"slices"
 
 	"trial/checks/history"
 	"trial/client"
@@ -12,6 +13,9 @@ import (
 
 // Both makes a dumper read everything twice: first all records, then as read_committed.
 const Both = 2
+
+// maxReserved limits the records for which a dumper reserves memory: a compacted log has fewer than offsets.
+const maxReserved = 1 << 13
 
 // DumperSettings are the settings of a dumper.
 type DumperSettings struct {
@@ -174,7 +178,7 @@ func (w *dumper) onPosition(topic string, _ client.TopicID, partition int32, off
 		w.restarted = true
 	}
 	w.start = offset
-	w.read = w.read[:0]
+	w.read = slices.Grow(w.read[:0], int(min(max(w.end-offset, 0), maxReserved)))
 	w.check()
 }
 

@@ -49,6 +49,8 @@ type delayedFetch struct {
 	epoch        int32            // epoch of the session when the request arrived
 	opensSession bool             // the response opens a session, if the cache has room
 
+	idle idleSlots
+
 	resp    kmsg.FetchResponse
 	regions []frame.Region
 	enc     frame.FetchEncoder
@@ -77,8 +79,11 @@ type fetchSlot struct {
 	watch     replica.Watcher
 	cached    *session.Part // entry in the session of the request
 	of        *delayedFetch // of a slot that a session keeps for the next request
-	image     *image.Image  // the metadata with which topic and part were found
+	metadata  uint64        // hash of the image with which topic and part were found
 	served    servedAt      // the entry of delayedFetch.served
+
+	idle    bool            // requests skip it, see idleSlots
+	changed replica.Watcher // of an idle slot
 
 	sameArgs bool // res is the result of a fetch with args
 	corrupt  bool // the log is corrupt: the position of the records is unknown
@@ -90,7 +95,7 @@ func handleFetch(r *request) {
 	f := r.conn.delayedFetch()
 	f.begin(r, req)
 	done := f.readLogs(false)
-	if !f.needsLoad && (done || req.MaxWaitMillis <= 0 || len(f.slots) == 0) { // also after a session error
+	if !f.needsLoad && (done || req.MaxWaitMillis <= 0 || len(f.slots)+f.idle.idle == 0) { // also after a session error
 		f.respond()
 		return
 	}
@@ -143,6 +148,7 @@ func (c *conn) delayedFetch() *delayedFetch {
 		f.timer.Class, f.timer.Fire = timers.FetchPurgatory, f.onDeadline
 		f.limit, f.byRack = int(c.b.settings.long("fetch.max.bytes")), c.b.settings.str("replica.selector.class") != ""
 		f.onCancel, f.wake = f.cancel, f.onWake
+		f.idle.wake, f.idle.notice = f.onIdleChange, f.idle.note
 		c.fetch = f
 	}
 	return c.fetch
@@ -209,15 +215,19 @@ func (f *delayedFetch) checkRepeated() {
 // addSlots creates a slot for every requested partition: those in the request, or all
 // partitions of its session.
 func (f *delayedFetch) addSlots(req *kmsg.FetchRequest, followerEpoch int64) {
-	f.releaseSlots()
-	if f.resp.ErrorCode = f.findSession(req); f.resp.ErrorCode != 0 {
-		return
-	}
+	f.resp.ErrorCode = f.findSession(req)
 	args := replica.FetchArgs{
 		Follower: f.follower, FollowerEpoch: followerEpoch, Committed: req.IsolationLevel == 1, AnyReplica: req.Version >= 11,
 	}
 	if f.byRack {
 		args.Rack = req.Rack
+	}
+	if f.continueSession(req, &args) {
+		return
+	}
+	f.endIdleSlots()
+	if f.releaseSlots(); f.resp.ErrorCode != 0 {
+		return
 	}
 	if f.session != nil {
 		same := f.args == args
@@ -225,6 +235,7 @@ func (f *delayedFetch) addSlots(req *kmsg.FetchRequest, followerEpoch int64) {
 		for p := f.session.First(); p != nil; p = p.Next() {
 			f.slots = append(f.slots, f.sessionSlot(p, &args, same))
 		}
+		f.reviewed()
 		return
 	}
 	for i := range req.Topics {
@@ -266,7 +277,7 @@ func (f *delayedFetch) sessionSlot(p *session.Part, args *replica.FetchArgs, sam
 		s = &fetchSlot{}
 		p.Read = s
 	}
-	if same && s.of != nil && s.image == f.b.image && s.part != nil && s.hosted.phase == online {
+	if same && s.of != nil && s.metadata == f.b.image.Hash() && s.part != nil && s.hosted.phase == online {
 		s.args.ToEnd, s.corrupt = false, false
 		if s.sameArgs = s.params == p.FetchParams; !s.sameArgs {
 			s.setParams(p.FetchParams)
@@ -282,9 +293,9 @@ func (f *delayedFetch) sessionSlot(p *session.Part, args *replica.FetchArgs, sam
 
 // fill prepares a slot for a partition.
 func (f *delayedFetch) fill(s *fetchSlot, key session.Key, ask session.FetchParams, args *replica.FetchArgs) {
-	*s = fetchSlot{key: key, args: *args, image: f.b.image}
+	*s = fetchSlot{key: key, args: *args, metadata: f.b.image.Hash()}
 	s.setParams(ask)
-	if n := len(f.slots); n > 0 && f.slots[n-1].ofTopic(&key) {
+	if n := len(f.slots); n > 0 && f.slots[n-1] != s && f.slots[n-1].ofTopic(&key) {
 		s.topic, s.code = f.slots[n-1].topic, f.slots[n-1].topicCode
 	} else {
 		s.topic, s.code = f.b.topicOf(key.Topic, key.ID, f.resp.Version >= 13)

@@ -63,6 +63,7 @@ type Broker struct {
 	idle                       idleConns
 	clientAPIs, controllerAPIs []api
 	topicConfs                 map[string]*topicConf
+	siteIdle                   *engine.Site              // a small fetch session has idleSlots, too
 	effectiveValues            map[string]effectiveValue // of broker configs
 	recompressors              recompressors
 	creating                   map[string][]func()   // topics that are being auto-created, with callbacks
@@ -131,6 +132,7 @@ func (b *Broker) Boot(h engine.Host) {
 	if beat, lease := b.settings.long("broker.heartbeat.interval.ms"), b.settings.long("broker.session.timeout.ms"); beat*2 > lease {
 		h.Logf(engine.Error, "broker.heartbeat.interval.ms (%d ms) must be less than or equal to half of the broker.session.timeout.ms (%d ms), or the broker may lose its lease", beat, lease)
 	}
+	b.siteIdle = h.Site("fetch.idle")
 	b.sessions = session.NewCache(int(b.settings.long("max.incremental.fetch.session.cache.slots")), h.Stream("fetch-sessions"))
 	b.isrTimer.Class, b.isrTimer.Fire = timers.ISRExpiration, b.maybeShrinkISRs
 	b.idle.start(b)

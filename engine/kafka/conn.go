@@ -140,6 +140,9 @@ func (c *conn) cleanUp() {
 		c.cancel = nil
 		cancel()
 	}
+	if c.fetch != nil {
+		c.fetch.endIdleSlots()
+	}
 	if r := c.current; r != nil {
 		r.abandon()
 	}

@@ -18,7 +18,7 @@ func (f *delayedFetch) throttled(r *request) bool {
 	r.conn.mute(ms)
 	for _, s := range f.slots {
 		if s.res.Bytes > 0 { // the client has not received them, see begin
-			s.res.Bytes, s.image = 0, nil
+			s.res.Bytes, s.metadata = 0, 0
 		}
 	}
 	return true

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -139,4 +140,57 @@ func TestFollowersFetchInSessions(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Requests skip the idle partitions of a large session. A change of such a partition is still in the next
+// response, and ends the wait of a request.
+func TestALargeFetchSessionReportsChangesOfIdlePartitions(t *testing.T) {
+	const n = 40
+	c := single(t)
+	id := c.createTopic("t", n, 1)
+	conn, producer := c.conn(1), c.conn(1)
+	var all []int32
+	for p := range int32(n) {
+		all = append(all, p)
+	}
+	s, epoch := openSession(t, conn, 13, id, 0, all...), int32(0)
+	next := func(maxWaitMs int32, read ...int32) *kmsg.FetchRequest {
+		epoch++
+		req := sessionReq(s, epoch, maxWaitMs)
+		req.SetVersion(13)
+		for _, p := range read {
+			req.Topics = append(req.Topics, fetchReq("t", id, p, 1, 0, 1).Topics...)
+		}
+		return req
+	}
+	expect := func(resp kmsg.Response, want ...int32) {
+		t.Helper()
+		var got []int32
+		for _, p := range partitionsIn(resp.(*kmsg.FetchResponse)) {
+			if got = append(got, p.Partition); len(values(t, p.RecordBatches)) != 1 || p.HighWatermark != 1 {
+				t.Errorf("request %d: %+v", epoch, p)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("request %d: partitions %v, want %v", epoch, got, want)
+		}
+	}
+	expect(conn.call(next(0), 13))
+	expect(conn.call(next(0), 13))
+	producer.call(produceReq("t", id, 31, 1, batch("x")), 9)
+	producer.call(produceReq("t", id, 7, 1, batch("x")), 9)
+	expect(conn.call(next(0), 13), 7, 31)
+	expect(conn.call(next(0), 13), 7, 31) // their offsets have not changed
+	expect(conn.call(next(0, 7, 31), 13))
+
+	waiting := next(10_000)
+	conn.send(waiting)
+	c.Run(clock.Ms(20))
+	producer.call(produceReq("t", id, 12, 1, batch("x")), 9)
+	expect(conn.receive(waiting, clock.Ms(20)), 12)
+	expect(conn.call(next(0, 12), 13))
+
+	back := next(0)
+	back.Topics = fetchReq("t", id, 31, 0, 0, 1).Topics
+	expect(conn.call(back, 13), 31)
 }

@@ -9,14 +9,19 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 //
 // For each request call Ask for every partition, then Fill. After a response call Answered, then
 // Take for each partition. If there is no response, call Failed.
+//
+// A request with the partitions of the last one takes less time with Amend and FillAmended. Then only the
+// partitions of Answers need a call of Take.
 type FetchSession struct {
 	id, epoch int32 // of the next request; epoch 0: a full request
 
-	parts  []*FetchPart // partitions of the last request, including unchanged ones, which the request omitted
-	next   []*FetchPart // the same for the next request
-	round  uint64
-	byID   map[idKey]*FetchPart
-	byName map[nameKey]*FetchPart
+	parts   []*FetchPart // partitions of the last request, including unchanged ones, which the request omitted
+	next    []*FetchPart // the same for the next request
+	amended []*FetchPart // changed partitions for FillAmended
+	answers []*FetchPart // partitions in the last response
+	round   uint64
+	byID    map[idKey]*FetchPart
+	byName  map[nameKey]*FetchPart
 }
 
 type idKey struct {
@@ -33,6 +38,7 @@ type nameKey struct {
 type FetchPart struct {
 	of     *FetchSession // nil: removed from the session
 	round  uint64        // of the last request with this partition
+	index  int           // in FetchSession.parts
 	topic  string
 	id     [16]byte
 	ask    kmsg.FetchRequestTopicPartition
@@ -49,7 +55,7 @@ func (s *FetchSession) Ask(p *FetchPart, topic string, id [16]byte, ask *kmsg.Fe
 		p = s.enter(topic, id, ask.Partition)
 	}
 	p.unsaid = p.unsaid && same(&p.ask, ask)
-	p.ask, p.round = *ask, s.round
+	p.ask, p.round, p.index = *ask, s.round, len(s.next)
 	s.next = append(s.next, p)
 	return p
 }
@@ -113,7 +119,7 @@ func (s *FetchSession) Fill(req *kmsg.FetchRequest) {
 		}
 		p.unsaid = true
 	}
-	s.parts, s.next = s.next, s.parts[:0]
+	s.parts, s.next, s.amended = s.next, s.parts[:0], s.amended[:0]
 	s.round++
 }
 
@@ -195,6 +201,7 @@ func (s *FetchSession) Failed() { s.epoch = 0 }
 // match finds the partitions of a response.
 func (s *FetchSession) match(resp *kmsg.FetchResponse, full bool) bool {
 	n := 0
+	s.answers = s.answers[:0]
 	for i := range resp.Topics {
 		t := &resp.Topics[i]
 		for j := range t.Partitions {
@@ -205,6 +212,7 @@ func (s *FetchSession) match(resp *kmsg.FetchResponse, full bool) bool {
 			}
 			if p.answer == nil {
 				n++
+				s.answers = append(s.answers, p)
 			}
 			p.answer = rp
 			if p.hw, p.logStart = rp.HighWatermark, rp.LogStartOffset; rp.ErrorCode != 0 {

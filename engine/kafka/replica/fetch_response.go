@@ -29,22 +29,35 @@ func (f *Fetcher) onFetched(resp *kmsg.FetchResponse, release func(), err error)
 		f.session.Failed()
 		f.backOffAll()
 	case f.session.Answered(resp):
-		for i := range f.items {
-			item := &f.items[i]
-			rp := item.it.sessionPart.Take(&f.omitted)
-			if rp == &f.omitted && item.current() && item.it.p.hasApplied(rp) {
-				item.it.backoffs, item.it.inSync = 0, item.offset >= rp.HighWatermark
-				item.it.p.bugREP12()
-				continue
-			}
-			f.onPartition(item, rp)
-		}
+		f.onPartitions()
 	case resp.ErrorCode != 0 && !wire.SessionError(resp.ErrorCode):
 		f.backOffAll()
 	default:
 		f.h.Probe("replica.fetcher.session-lost")
 	}
 	f.endAppend()
+}
+
+// onPartitions applies a response to its partitions and to the other active ones. Those that it changes stay
+// active.
+func (f *Fetcher) onPartitions() {
+	visited := f.session.Answers(f.active)
+	f.active = visited[:0]
+	for _, i := range visited {
+		item := &f.items[i]
+		rp := item.it.sessionPart.Take(&f.omitted)
+		idle := rp == &f.omitted && item.current() && item.it.p.hasApplied(rp)
+		if item.it.p.fetcher == f {
+			item.it.p.inRound = !idle
+		}
+		if idle {
+			item.it.backoffs, item.it.inSync = 0, item.offset >= rp.HighWatermark
+			item.it.p.bugREP12()
+			continue
+		}
+		f.active = append(f.active, i)
+		f.onPartition(item, rp)
+	}
 }
 
 // hasApplied reports whether a response without records would change nothing. Most partitions of a response

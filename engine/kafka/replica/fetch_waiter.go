@@ -18,6 +18,8 @@ type Watcher struct {
 	// Wake is called once, in an event after the change. Call Watch again to wait for
 	// the next change.
 	Wake func(w *Watcher)
+	// Notice, if not nil, is called at the time of the change. It must not call the partition.
+	Notice func(w *Watcher)
 	// On avoids useless wake-ups.
 	On Change
 	// Tag is for the caller.
@@ -55,6 +57,9 @@ func (p *Partition) wake(what Change) {
 		if what == AnyChange || w.On == AnyChange || w.On == what || what == StableChange && w.On == HWChange {
 			w.unlink()
 			p.woken.push(w)
+			if w.Notice != nil {
+				w.Notice(w)
+			}
 		}
 		l = next
 	}

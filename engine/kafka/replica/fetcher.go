@@ -37,16 +37,19 @@ type Fetcher struct {
 	closed     bool
 	dead       bool // mutant REP-28
 
-	req      kmsg.FetchRequest
-	session  wire.FetchSession
-	omitted  kmsg.FetchResponseTopicPartition // used for partitions that a response omits
-	items    []roundItem                      // the partitions in the request in flight, in its order
-	inFlight bool
-	appends  int    // appends of this round that are in progress
-	release  func() // releases the response of this round
-	free     []*fetchAppend
-	timer    engine.Timer
-	fetched  func(*kmsg.FetchResponse, func(), error) // onFetched, allocated once
+	req       kmsg.FetchRequest
+	session   wire.FetchSession
+	omitted   kmsg.FetchResponseTopicPartition // used for partitions that a response omits
+	items     []roundItem                      // the partitions in the request in flight, in its order
+	active    []int                            // indexes of the items that may have changed; all of them after a review
+	reviewAt  clock.Instant                    // from then on a round looks at all partitions again, see amend
+	siteAmend *engine.Site
+	inFlight  bool
+	appends   int    // appends of this round that are in progress
+	release   func() // releases the response of this round
+	free      []*fetchAppend
+	timer     engine.Timer
+	fetched   func(*kmsg.FetchResponse, func(), error) // onFetched, allocated once
 }
 
 // followState is the state of a partition in a fetcher.
@@ -83,7 +86,7 @@ type roundItem struct {
 func NewFetcher(env Env, self, leader int32, t Transport, cfg FetcherConfig) *Fetcher {
 	f := &Fetcher{env: env, h: env.Host(), self: self, leader: leader, t: t, cfg: cfg}
 	f.timer.Class, f.timer.Fire = timers.ReplicaFetcher, f.send
-	f.fetched = f.onFetched
+	f.fetched, f.siteAmend = f.onFetched, f.h.Site("fetcher.amend")
 	return f
 }
 
@@ -119,7 +122,7 @@ func (f *Fetcher) Add(p *Partition) {
 	} else {
 		f.partitions = slices.Insert(f.partitions, i, &fetchedPartition{p: p})
 	}
-	p.fetcher = f
+	p.fetcher, p.inRound, f.reviewAt = f, false, 0
 	f.scheduleRound()
 }
 
@@ -134,7 +137,7 @@ func (f *Fetcher) Remove(p *Partition) {
 }
 
 func (f *Fetcher) drop(it *fetchedPartition) {
-	it.removed = true
+	it.removed, f.reviewAt = true, 0
 	it.gen++
 	if it.p.fetcher == f {
 		it.p.fetcher = nil
@@ -174,7 +177,10 @@ func (f *Fetcher) send() {
 		return
 	}
 	f.h.StopTimer(&f.timer)
-	wake := f.collect()
+	wake := clock.Never
+	if !f.amend() {
+		wake = f.collect()
+	}
 	if len(f.items) > 0 {
 		f.inFlight = true
 		f.t.Fetch(&f.req, f.fetched)
@@ -186,7 +192,7 @@ func (f *Fetcher) send() {
 // collect builds the request from all partitions that can be fetched now. It
 // returns the time when the next partition can be fetched after its backoff.
 func (f *Fetcher) collect() clock.Instant {
-	f.items = f.items[:0]
+	f.items, f.active, f.reviewAt = f.items[:0], f.active[:0], 0
 	f.req = kmsg.FetchRequest{
 		Version: fetchVersion, ReplicaID: f.self,
 		ReplicaState:  kmsg.FetchRequestReplicaState{ID: f.self, Epoch: f.env.BrokerEpoch()},
@@ -216,19 +222,48 @@ func (f *Fetcher) collect() clock.Instant {
 	if len(f.items) > 0 {
 		f.session.Fill(&f.req)
 	}
+	if n := len(f.items); n == len(f.partitions) && (n >= wire.LargeSession || f.siteAmend.Hit()) {
+		f.reviewAt = now.Add(clock.Ms(wire.ReviewMs))
+	}
 	return wake
+}
+
+// amend builds a request with the partitions of the last one, and looks only at the active ones. It returns
+// false if the request needs collect.
+func (f *Fetcher) amend() bool {
+	if f.h.Now() >= f.reviewAt || !f.session.Incremental() || f.req.ReplicaState.Epoch != f.env.BrokerEpoch() {
+		return false
+	}
+	for _, i := range f.active {
+		item := &f.items[i]
+		it, p := item.it, item.it.p
+		if it.state != following || !p.fetchable(f.leader) || !it.inSync && f.env.Throttled(p.tp) {
+			return false
+		}
+		item.offset, item.epoch = p.log.End(), p.leaderEpoch
+		ask := f.parameters(p)
+		f.session.Amend(it.sessionPart, &ask)
+	}
+	f.session.FillAmended(&f.req)
+	return true
 }
 
 // addToRequest adds one partition to the request.
 func (f *Fetcher) addToRequest(it *fetchedPartition) {
 	p := it.p
+	f.active, p.inRound = append(f.active, len(f.items)), true
 	f.items = append(f.items, roundItem{it: it, gen: it.gen, offset: p.log.End(), epoch: p.leaderEpoch})
-	it.sessionPart = f.session.Ask(it.sessionPart, p.tp.Topic, p.tp.ID, &kmsg.FetchRequestTopicPartition{
+	ask := f.parameters(p)
+	it.sessionPart = f.session.Ask(it.sessionPart, p.tp.Topic, p.tp.ID, &ask)
+}
+
+func (f *Fetcher) parameters(p *Partition) kmsg.FetchRequestTopicPartition {
+	return kmsg.FetchRequestTopicPartition{
 		Partition: p.tp.Partition, CurrentLeaderEpoch: p.leaderEpoch,
 		FetchOffset: p.log.End(), LastFetchedEpoch: p.lastFetchedEpoch(),
 		LogStartOffset: p.storedStart(), PartitionMaxBytes: f.cfg.PartitionMaxBytes,
 		HighWatermark: -1,
-	})
+	}
 }
 
 func (f *Fetcher) backOff(it *fetchedPartition) {
@@ -237,7 +272,7 @@ func (f *Fetcher) backOff(it *fetchedPartition) {
 		pause = min(f.cfg.FirstBackoff<<min(it.backoffs, 20), pause)
 		it.backoffs++
 	}
-	it.notBefore = f.h.Now().Add(pause)
+	it.notBefore, f.reviewAt = f.h.Now().Add(pause), 0
 }
 
 func (f *Fetcher) fail(it *fetchedPartition) {

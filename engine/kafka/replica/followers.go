@@ -105,6 +105,21 @@ func (f *follower) caughtUp(leaderEnd int64, now clock.Instant, lag clock.Durati
 	return f.leo == leaderEnd || now.Sub(f.lastCaughtUp) <= lag
 }
 
+// InSyncAtEnd reports whether further fetches of a follower at the same offset change nothing but the time of
+// its last fetch.
+func (p *Partition) InSyncAtEnd(id int32) bool {
+	f := p.follower(id)
+	return f != nil && f.leo == p.log.End() && slices.Contains(p.isr.committed, id) && p.isr.proposed == nil
+}
+
+// FetchedAtEnd stores the time of the last of these fetches, which had the arguments a. The log may have
+// grown since.
+func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at clock.Instant) {
+	if f := p.follower(a.Follower); f != nil && p.leaderEpoch == leaderEpoch && f.leo == a.Offset && f.fetchedAt < at {
+		f.fetchedAt, f.lastCaughtUp = at, max(f.lastCaughtUp, at)
+	}
+}
+
 // updateFetchState stores a fetch of a follower. end is the log end offset of the leader before
 // the read (Replica.updateFetchStateOrThrow). If the fetch is at this offset, the follower
 // is caught up now. If it is at the log end offset of the previous fetch, the follower was

@@ -72,7 +72,8 @@ type Partition struct {
 	woken     watcherList
 	wakeTimer engine.Timer
 
-	facts *lentFacts // nil unless facts are observed
+	inRound bool       // its fetcher looks at it in the next round, see Fetcher.active
+	facts   *lentFacts // nil unless facts are observed
 
 	siteShort *engine.Site
 	siteLate  *engine.Site
@@ -250,7 +251,11 @@ func (p *Partition) onLogIdle() {
 }
 
 func (p *Partition) scheduleFetch() {
-	if p.fetcher != nil {
-		p.fetcher.scheduleRound()
+	if p.fetcher == nil {
+		return
 	}
+	if !p.inRound {
+		p.fetcher.reviewAt = 0
+	}
+	p.fetcher.scheduleRound()
 }

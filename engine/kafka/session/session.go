@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -52,10 +53,14 @@ type Part struct {
 	Read         any   // belongs to the reader of the session, which needs not prepare unchanged partitions again
 	hw, logStart int64 // as in the last response; -1 at first
 	prev, next   *Part
+	place        uint64 // increases along the list
 }
 
 // Next returns the partition after this one, nil after the last.
 func (p *Part) Next() *Part { return p.next }
+
+// Compare orders the partitions of a session as they are read.
+func (p *Part) Compare(o *Part) int { return cmp.Compare(p.place, o.place) }
 
 // UpdateResponse reports whether a response must contain the partition, and stores the offsets
 // that it contains (CachedPartition.maybeUpdateResponseData). hasData is set for records, an
@@ -84,6 +89,7 @@ type Session struct {
 
 	parts       map[Key]*Part
 	first, last *Part
+	places      uint64
 	bytes       int
 }
 
@@ -92,6 +98,9 @@ func (s *Session) Len() int { return len(s.parts) }
 
 // First returns the partition that is read first, nil without partitions.
 func (s *Session) First() *Part { return s.first }
+
+// Find returns a partition, nil if the session does not have it.
+func (s *Session) Find(k Key) *Part { return s.parts[k] }
 
 // Add adds a partition or changes its fetch parameters.
 func (s *Session) Add(k Key, a FetchParams) *Part {
@@ -124,7 +133,8 @@ func (s *Session) MoveToEnd(p *Part) {
 }
 
 func (s *Session) append(p *Part) {
-	p.prev, p.next = s.last, nil
+	s.places++
+	p.prev, p.next, p.place = s.last, nil, s.places
 	if s.last != nil {
 		s.last.next = p
 	} else {
