@@ -69,6 +69,7 @@ type Partition struct {
 	// 0 for never. Producers are the clients that have sent since healing.
 	Probed    bool
 	LastFetch clock.Instant
+	AtEnd     clock.Instant // latest fetch response that showed a consumer at the high watermark
 	Producers []Producer
 }
 
@@ -419,11 +420,14 @@ func (c *Checker) progress(v *View) string {
 		if !p.Probed || p.MayBeOffline {
 			continue
 		}
-		written, stalled, allLate := false, false, true
+		written, stalled := false, false
+		// With many partitions, records are rare. The first one may be on its way, and a consumer that has kept its
+		// position in a deleted topic skips all of them.
+		allLate, allRead := len(p.Producers) > 0, v.At >= c.due.V5 && p.AtEnd > c.heal
 		for _, client := range p.Producers {
 			written = written || client.LastProduce > c.heal
 			late := v.At >= c.due.V5 && v.At < client.Since.Add(c.t.Request+c.t.Slack)
-			allLate = allLate && late
+			allLate, allRead = allLate && late, allRead && p.AtEnd > client.LastProduce
 			if client.LastProduce > c.heal || late || !client.tries(v.At, c.t.Request+c.t.Slack) {
 				continue
 			}
@@ -433,7 +437,7 @@ func (c *Checker) progress(v *View) string {
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
 			}
 		}
-		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) && !(allLate && len(p.Producers) > 0) { // else there is nothing to read
+		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) && !allLate && !allRead { // else there is nothing to read
 			idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
 		}
 	}

@@ -268,3 +268,28 @@ func TestDamageThatIsFoundLateExtendsTheDeadline(t *testing.T) {
 		}
 	}
 }
+
+// A consumer at the high watermark has nothing to read. That counts only after the last write.
+func TestAConsumerAtTheEndNeedsNoRecord(t *testing.T) {
+	for atEnd, failed := range map[clock.Instant]bool{heal + 1: true, heal + 2: false} {
+		checker := New(heal, checks.Timeouts{})
+		v := healthy(end)
+		v.Partitions[0].LastFetch, v.Partitions[0].AtEnd = 0, atEnd
+		if checker.Observe(v); checker.Findings().Failed() != failed {
+			t.Errorf("at the end at %v: %v", atEnd, checker.Findings().Violations())
+		}
+	}
+}
+
+// The first record of a partition gets the full time until it is read.
+func TestALateFirstRecordHasTheFullTime(t *testing.T) {
+	checker := New(heal, checks.Timeouts{})
+	since := checker.Deadlines().V5.Add(clock.Minute)
+	for _, at := range []clock.Instant{since, since.Add(clock.Hour)} {
+		v := healthy(at)
+		v.Partitions[0].LastFetch, v.Partitions[0].Producers = 0, []Producer{{Client: 1, Since: since, LastProduce: since}}
+		if checker.Observe(v); checker.Findings().Failed() != (at > since) {
+			t.Errorf("%v after the first send: %v", at.Sub(since), checker.Findings().Violations())
+		}
+	}
+}

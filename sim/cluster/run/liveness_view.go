@@ -43,6 +43,7 @@ type partitionWatch struct {
 	partition int32
 	producers []liveness.Producer // clients that have sent after the fault phase
 	read      clock.Instant
+	atEnd     clock.Instant
 	ends      logEnds
 	latent    bool          // in the last view the partition was healthy except for undetected corruption
 	corruptAt clock.Instant // time of the latest such view or, after the detection, of the view after it
@@ -126,6 +127,10 @@ func (t *watch) catchUp() {
 			if e.Bad == "" {
 				t.part(e.Topic, e.Partition).read = e.At
 			}
+		case history.Fetched:
+			if !healing && e.Offset >= e.Query {
+				t.part(e.Topic, e.Partition).atEnd = e.At
+			}
 		case history.ClientCrashed:
 			t.dropClient(e.Client)
 		}
@@ -190,7 +195,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			c.latent = latent
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
-				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, Producers: c.producers, Damaged: c.corruptAt,
+				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Withheld: t.checkers.Withheld(name), DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
