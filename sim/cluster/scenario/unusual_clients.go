@@ -87,12 +87,19 @@ func drawSubscriptions(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawShortTxnExpiration lets unused transactional ids expire within seconds, in one of six plans.
+// drawShortTxnExpiration lets unused transactional ids expire within seconds, in one of six plans. A worker initializes
+// its id before it joins its group, and may then wait for the sessions of failed members. If the id expired in that time,
+// the worker would restart without end.
 func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
-	if s.Chance(1, 6) {
-		p.Set("transactional.id.expiration.ms", strconv.FormatInt(s.Between(2000, 10_000), 10))
-		p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
+	if !s.Chance(1, 6) {
+		return
 	}
+	session := 0
+	for i := range p.Clients {
+		session = max(session, p.Clients[i].GroupSessionMs)
+	}
+	p.Set("transactional.id.expiration.ms", strconv.FormatInt(2*int64(session)+s.Between(3000, 5000), 10))
+	p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
 }
 
 // drawImpatience gives producers about the shortest delivery.timeout.ms that Kafka's client accepts, in one of eight
