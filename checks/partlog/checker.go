@@ -107,6 +107,7 @@ type op struct {
 	class     class
 	idem      bool
 	tombstone bool
+	inherited bool // it was sent to a deleted topic, and read from a new one with the same name
 	// renumbered: resent with a new producer epoch while the outcome of an earlier attempt was unknown.
 	// The broker cannot detect a duplicate then (case H).
 	renumbered bool

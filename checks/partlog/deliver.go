@@ -58,6 +58,9 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 		return 0
 	}
 	o := c.ops.At(pos)
+	if &c.parts[o.part] != p && o.inherited && c.parts[o.part].name == p.name {
+		return 0 // an earlier attempt is in the deleted topic, which an outdated broker still serves
+	}
 	if &c.parts[o.part] != p {
 		c.r.l9.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(o.inv), Describe(e)}, "%s was sent to %s, but read from %s",
 			o.id.Name(), c.parts[o.part].name, p.name)
@@ -85,7 +88,7 @@ func (c *checker) sentToDeletedTopic(p *part, e *history.Event) bool {
 	if was := &c.parts[o.part]; was == p || was.name != p.name || o.careful {
 		return &c.parts[o.part] == p
 	}
-	o.part = c.index[p.key]
+	o.part, o.inherited = c.index[p.key], true
 	o.acked, o.first, o.floor, o.copies = -1, -1, -1, 0
 	c.add(tallyInherited, p, e.Offset, o)
 	return true

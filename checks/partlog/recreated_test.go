@@ -36,3 +36,18 @@ func TestPositionsInARecreatedTopic(t *testing.T) {
 		})
 	}
 }
+
+// A retry goes to the new topic, and a consumer reads the first attempt from the deleted one only after that.
+func TestARecordMayBeInADeletedTopicAndInTheNewOne(t *testing.T) {
+	h := New()
+	old := h.Topic
+	h.Sent(a, All, 0)
+	h.Topic = history.TopicID{8}
+	h.Deliver(1, 0, a, 0)
+	h.At(h.Len() - 1).Bad = history.Misplaced
+	h.Topic = old
+	h.Deliver(2, 0, a, 0)
+	if r := Check(Input{History: &h.History, Names: func(history.TopicID) string { return "t" }}); r.Findings.Failed() {
+		t.Errorf("violations %v", r.Findings.Violations())
+	}
+}
