@@ -93,6 +93,7 @@ type checker struct {
 	started     map[int32]int64
 	requests    map[int64]commitRequest
 	txns        map[int64]*pending
+	markersLost bool  // an allowed loss in a log of a coordinator may have left a transaction without its markers
 	lossAt      int64 // from this event on, committed offsets and generations may have gone back
 	at          clock.Instant
 }
@@ -108,6 +109,7 @@ type group struct {
 	latest      clock.Instant // time of the last such commit request
 	changed     clock.Instant
 	renews      bool        // its generations may start from the beginning again
+	transacts   bool        // offsets were committed within a transaction
 	searched    bool        // since the last change, findUnassigned has searched for partitions without an owner
 	missing     checks.Part // one partition without an owner
 	reader      int32       // 1 + index of a partition of the same topic with an owner; 0: no partition is missing
@@ -185,6 +187,9 @@ func Check(in Input) *checks.Findings {
 		owned: map[int32][]int32{}, started: map[int32]int64{}, requests: map[int64]commitRequest{}, txns: map[int64]*pending{},
 	}
 	c.lossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.GroupTopic })
+	c.markersLost = slices.ContainsFunc(in.Ends, func(e checks.EraEnd) bool {
+		return in.Names(e.Topic) == checks.GroupTopic || in.Names(e.Topic) == checks.TxnTopic
+	})
 	for e := range in.History.All() {
 		c.onEvent(e)
 	}
@@ -216,6 +221,9 @@ func (c *checker) onEvent(e *history.Event) {
 		c.onProcessed(e)
 	case history.CommitInvoked, history.TxnOffsets:
 		c.onCommit(e)
+		if e.Kind == history.TxnOffsets {
+			c.group(e.Group).transacts = true
+		}
 	case history.CommitDone, history.TxnOffsetsDone:
 		c.onCommitted(e)
 	case history.TxnEndInvoked, history.TxnEndDone:

@@ -12,10 +12,11 @@ import (
 )
 
 var (
-	offsets = checks.Part{Topic: history.TopicID{8}}
-	r0      = ID(1, 1)
-	r1      = ID(1, 2)
-	r2      = ID(1, 3)
+	offsets   = checks.Part{Topic: history.TopicID{8}}
+	txnStates = checks.Part{Topic: history.TopicID{9}}
+	r0        = ID(1, 1)
+	r1        = ID(1, 2)
+	r2        = ID(1, 3)
 )
 
 type testCase struct {
@@ -37,6 +38,9 @@ func run(t *testing.T, s testCase) {
 		in := Input{History: &h.History, Ends: s.ends, Faulty: s.faulty, Settle: clock.Minute, Names: func(id history.TopicID) string {
 			if id == offsets.Topic {
 				return "__consumer_offsets"
+			}
+			if id == txnStates.Topic {
+				return checks.TxnTopic
 			}
 			return "t"
 		}}
@@ -139,6 +143,12 @@ func TestPartitionsWithoutAnOwner(t *testing.T) {
 	run(t, testCase{name: "every partition has one", topic: two, events: work(2*clock.Minute, 0, 1)})
 	run(t, testCase{name: "the group is not idle", topic: two, events: work(clock.Second, 0)})
 	run(t, testCase{name: "there are faults", topic: two, faulty: true, events: work(2*clock.Minute, 0)})
+
+	lost := []checks.EraEnd{{Part: txnStates}}
+	pending := func(h *H) { h.Assign(1, 1, 1); h.CommitIn(1, 1, 0, history.OK); work(2*clock.Minute, 0)(h) }
+	run(t, testCase{name: "a pending commit lost its coordinator state", topic: two, ends: lost, events: pending})
+	run(t, testCase{name: "a pending commit without a loss", want: "G3", topic: two, events: pending})
+	run(t, testCase{name: "a loss without transactional commits", want: "G3", topic: two, ends: lost, events: work(2*clock.Minute, 0)})
 }
 
 func TestGenerations(t *testing.T) {

@@ -234,6 +234,9 @@ func (c *checker) checkComplete(g *group) {
 	if g.reader == 0 || c.in.Settle == 0 || c.in.Faulty && c.in.Calm == 0 || c.at <= since.Add(c.in.Settle) {
 		return
 	}
+	if g.transacts && c.markersLost {
+		return // a new owner waits for its offsets as long as a transactional commit is pending (KIP-447)
+	}
 	c.r.g3.Evaluated++
 	s := &c.partitions[g.reader-1]
 	o := s.owners[0]

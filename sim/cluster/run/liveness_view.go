@@ -173,7 +173,10 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Nodes = append(v.Nodes, n)
 	}
 	t.noteEnds(im, replicas)
-	consumers := slices.ContainsFunc(t.w.Plan.Clients, func(c plan.Client) bool { return c.Role == workload.Consumer })
+	// After an allowed loss a transaction may stay open, and read_committed consumers then get no more records.
+	consumers := slices.ContainsFunc(t.w.Plan.Clients, func(c plan.Client) bool {
+		return c.Role == workload.Consumer && (c.Committed == 0 || !t.txnsMayHang)
+	})
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
 			c := t.part(history.TopicID(topic.ID), int32(i))
