@@ -28,20 +28,26 @@ type message interface {
 
 func TestOnePassEqualsTheGeneralCodec(t *testing.T) {
 	for kind, m := range onePassMessages() {
-		encoded, decoded := 0, 0
+		m.SetVersion(m.MaxVersion())
+		if _, ok := appendOnePass(nil, m); !ok || !compareDecoders(t, m, m.GetVersion(), m.AppendTo(nil)) {
+			t.Errorf("%T: an empty message needs the general codec", m)
+		}
+		used := onePassMessages()[kind] // has the content of earlier messages
 		rapid.Check(t, func(t *rapid.T) {
 			m := onePassMessages()[kind]
 			fillRarely(t, reflect.ValueOf(m).Elem())
 			m.SetVersion(m.MaxVersion() - rapid.SampledFrom([]int16{0, 0, 0, 1, 4}).Draw(t, "older"))
 			body := m.AppendTo(nil)
 			if got, ok := appendOnePass([]byte("x"), m); ok {
-				encoded++
 				if !bytes.Equal(got[1:], body) {
 					t.Fatalf("%T %+v:\n%x, want\n%x", m, m, got[1:], body)
 				}
 			}
 			if compareDecoders(t, m, m.GetVersion(), body) {
-				decoded++
+				used.SetVersion(m.GetVersion())
+				if _, ok := decodeOnePass(used, body); !ok || !bytes.Equal(used.AppendTo(nil), body) {
+					t.Fatalf("%T %+v: decoded as %+v into used memory", m, m, used)
+				}
 			}
 			for range rapid.IntRange(1, 2).Draw(t, "damage") {
 				at := rapid.IntRange(0, len(body)-1).Draw(t, "at")
@@ -53,9 +59,6 @@ func TestOnePassEqualsTheGeneralCodec(t *testing.T) {
 			}
 			compareDecoders(t, m, m.GetVersion(), body)
 		})
-		if decoded == 0 || encoded == 0 {
-			t.Errorf("%T: %d messages encoded and %d decoded in one pass", m, encoded, decoded)
-		}
 	}
 }
 

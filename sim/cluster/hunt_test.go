@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"os"
@@ -21,7 +22,11 @@ import (
 func TestPlantedBugsAreFound(t *testing.T) {
 	t.Parallel()
 	clean := CleanSeeds{}
+	firsts := loadFirstDetections(t)
 	for _, m := range loadHunts(t) {
+		if d := firsts[m.ID]; d.Rule != "" {
+			m.Seed = d.seed()
+		}
 		t.Run(m.ID, func(t *testing.T) {
 			if s := os.Getenv("SIM_RUNS"); s != "" {
 				huntFresh(t, &m, s, clean)
@@ -77,13 +82,12 @@ func (m *measured) window() int { return min(Within, max(20, int(math.Ceil(6*m.o
 func (h *Hunted) measure() measured {
 	m := measured{ID: h.ID, Trials: h.Judged()}
 	var gaps []int
-	var events, virtual []int64
-	gap, ev, vi := 0, int64(0), int64(0)
+	gap := 0
 	for _, x := range h.Trials {
 		if x.Dirty {
 			continue
 		}
-		gap, ev, vi = gap+1, ev+x.Events, vi+x.Virtual.Ms()/1000
+		gap++
 		m.Reached += one(x.Reached > 0)
 		m.Infected += one(x.Infected > 0)
 		m.Other += one(x.Other)
@@ -93,14 +97,13 @@ func (h *Hunted) measure() measured {
 		if m.Found++; m.Found == 1 {
 			m.Seed = x.Seed
 		}
-		gaps, events, virtual = append(gaps, gap), append(events, ev), append(virtual, vi)
-		gap, ev, vi = 0, 0, 0
+		gaps, gap = append(gaps, gap), 0
 		for _, r := range x.Rules {
 			m.All = count(m.All, r)
 		}
 	}
 	m.First = hitsOf(h.FirstRules(func(t *Trial) bool { return t.Found }))
-	m.Median, m.Events, m.VirtualSec = median(gaps), median(events), median(virtual)
+	m.Median = median(gaps)
 	return m
 }
 
@@ -129,12 +132,36 @@ func hitsOf(list []checks.Evaluation) []hits {
 	return out
 }
 
-func median[T int | int64](list []T) T {
-	if len(list) == 0 {
-		return 0
+// TestFirstDetections searches each mutant until its first detection, and writes docs/MUTANTS.md. SIM_RUNS
+// limits the seeds of a search.
+func TestFirstDetections(t *testing.T) {
+	if os.Getenv("SIM_PUBLISH") == "" {
+		t.Skip("SIM_PUBLISH=1 searches each mutant once and writes " + tableFile)
 	}
-	slices.Sort(list)
-	return list[len(list)/2]
+	limit, err := strconv.Atoi(cmp.Or(os.Getenv("SIM_RUNS"), strconv.Itoa(Within)))
+	if err != nil {
+		t.Fatalf("SIM_RUNS is not a number of runs: %v", err)
+	}
+	clean := CleanSeeds{}
+	for _, q := range Quarries {
+		t.Run(q.ID, func(t *testing.T) {
+			h, err := Hunt(q.ID, firstSeed, limit, HuntOptions{Clean: clean})
+			if err != nil {
+				t.Fatal(err)
+			}
+			d := firstDetection{ID: q.ID, Seeds: len(h.Trials)}
+			for _, x := range h.Trials {
+				if d.Events += x.Events; x.Found {
+					d.Rule = x.First
+				} else if x.Other || x.Dirty {
+					t.Logf("seed %d: %s, also without the mutant: %v", x.Seed, x.First, x.Dirty)
+				}
+			}
+			saveFirstDetection(t, d)
+			writeTable(t)
+			t.Logf("%+v", d)
+		})
+	}
 }
 
 // Number of seeds that TestPublish runs for each mutant. It runs more of them until there are enough
@@ -165,14 +192,11 @@ func TestPublish(t *testing.T) {
 
 func publish(t *testing.T, q *Quarry, clean CleanSeeds) measured {
 	var h Hunted
-	var spent time.Duration
 	for len(h.Trials) < Within {
-		start := cpu()
 		more, err := Hunt(q.ID, publishFirst+uint64(len(h.Trials)), publishTrials, HuntOptions{All: true, Clean: clean})
 		if err != nil {
 			t.Fatal(err)
 		}
-		spent += cpu() - start
 		h.Quarry, h.Trials = more.Quarry, append(h.Trials, more.Trials...)
 		if len(h.Found()) >= publishFound {
 			break
@@ -180,7 +204,6 @@ func publish(t *testing.T, q *Quarry, clean CleanSeeds) measured {
 	}
 	m := h.measure()
 	m.FirstSeed = publishFirst
-	m.CPUSec = tenths(spent.Seconds() / float64(max(len(h.Trials), 1)) * float64(m.Median))
 	if m.Found == 0 {
 		t.Errorf("not found within %d seeds", len(h.Trials))
 		return m
@@ -244,7 +267,5 @@ func save(t *testing.T, m measured) {
 	if err := os.WriteFile(huntsFile, append(b, '\n'), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(tableFile, []byte(table(out)), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	writeTable(t)
 }

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -32,11 +31,6 @@ type measured struct {
 	Median    int    `json:"median"`
 	First     []hits `json:"first"` // rules that were violated first, if detected
 	All       []hits `json:"all"`   // all violated rules
-
-	// Until the first detection, median over the searches.
-	Events     int64   `json:"events"`
-	VirtualSec int64   `json:"virtualSeconds"`
-	CPUSec     float64 `json:"cpuSeconds"`
 
 	BlackTrials int    `json:"blackTrials"`
 	BlackFound  int    `json:"blackFound"`
@@ -144,13 +138,11 @@ func TestTableOfMutantsIsWhatWasMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := table(list); string(got) != want {
+	if string(got) != table(list, loadFirstDetections(t)) {
 		if os.Getenv("UPDATE_GOLDEN") == "" {
 			t.Fatalf("%s is not what %s says (UPDATE_GOLDEN=1 writes it)", tableFile, huntsFile)
 		}
-		if err := os.WriteFile(tableFile, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		writeTable(t)
 	}
 	small := 0
 	for i := range list {
@@ -167,16 +159,31 @@ func TestTableOfMutantsIsWhatWasMeasured(t *testing.T) {
 	}
 }
 
+func writeTable(t *testing.T) {
+	t.Helper()
+	if err := os.WriteFile(tableFile, []byte(table(loadHunts(t), loadFirstDetections(t))), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
 const tableHead = `# Mutants, and how long it takes to find them
 
 A mutant is a historical bug in the engine or the client. The build tag ` + "`mutants`" + ` compiles all of them in, and ` + "`simrun run --mutant ID`" + ` enables one.
 For each rule that no historical bug of the catalogue violates, there is an invented bug with the id SYN and the rule. The other invented bugs, SYN-01 to SYN-10, make the memory of a node or a response to a client differ from the committed log. SYN-12 and SYN-13 make the controller enforce a timeout too late. With SYN-14 and SYN-15 brokers use other configs than those in the metadata. SYN-16 stores a wrong high watermark, and with SYN-17 to SYN-20 something never ends. This page is generated; do not edit it:
 
-    SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster           # all
-    SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster    # one
+    SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster   # first detections
+    SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster           # rates of all
+    SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster    # rate of one
 
 All mutants are searched with the same generic fault mix: scenario ` + "`mixed`" + `, with odd seeds in budget mode and even seeds in unbounded mode.
 Mutants that this mix cannot reach have another scenario, such as ` + "`transactions`, `groups` or `compaction`" + `. No schedule is written for a mutant.
+
+`
+
+const ratesHead = `
+## Rates
+
+These rates take hours to measure, so they are from the first release, unless a test has reported a lower one since.
 
 | column | meaning |
 |---|---|
@@ -190,12 +197,12 @@ Mutants that this mix cannot reach have another scenario, such as ` + "`transact
 `
 
 // table returns the text of docs/MUTANTS.md.
-func table(list []measured) string {
+func table(list []measured, firsts map[string]firstDetection) string {
 	var b strings.Builder
-	b.WriteString(tableHead)
+	b.WriteString(tableHead + firstDetections(firsts) + ratesHead)
 	b.WriteString("| mutant | bug | found | 95 % | seeds | median | first rules | reached | infected | black box | its rules | shrunk |\n")
 	b.WriteString("|---|---|---|---|---|---|---|---|---|---|---|---|\n")
-	var small, black, found int
+	var small, black int
 	for i := range list {
 		m := &list[i]
 		q, _ := FindQuarry(m.ID)
@@ -210,18 +217,9 @@ func table(list []measured) string {
 		if m.BlackFound > 0 {
 			black++
 		}
-		if m.Found > 0 {
-			found++
-		}
 	}
-	fmt.Fprintf(&b, "\n%d of %d mutants are found, %d of them by rules on client histories alone. %d of %d failing schedules shrink to 5 faults or fewer within %d runs.\n",
-		found, len(Quarries), black, small, len(list), ShrinkBudget)
-	b.WriteString(unseen(list))
-	b.WriteString("\n## Cost of a first detection\n\nMedians over consecutive searches. CPU seconds are those of the machine on which they ran.\n\n")
-	b.WriteString("| mutant | events | virtual s | CPU s | CPU s to shrink |\n|---|---|---|---|---|\n")
-	for _, m := range list {
-		fmt.Fprintf(&b, "| %s | %d | %d | %.1f | %.1f |\n", m.ID, m.Events, m.VirtualSec, m.CPUSec, m.Shrunk.CPUSec)
-	}
+	fmt.Fprintf(&b, "\n%d of these %d mutants are found by rules on client histories alone. %d of %d failing schedules shrink to 5 faults or fewer within %d runs.\n",
+		black, len(list), small, len(list), ShrinkBudget)
 	b.WriteString("\n## Added rules\n\nThe catalogue does not expect these rules for the mutant, but they detect it, too. Each line has the reason.\n\n")
 	for _, q := range Quarries {
 		for _, a := range q.Added {
@@ -233,20 +231,6 @@ func table(list []measured) string {
 		fmt.Fprintf(&b, "| %s | %s |\n", m.ID, rules(m.All))
 	}
 	return b.String()
-}
-
-// unseen lists the mutants that no seed has detected, with the missing situation.
-func unseen(list []measured) string {
-	out := ""
-	for _, q := range Quarries {
-		if !slices.ContainsFunc(list, func(m measured) bool { return m.ID == q.ID }) {
-			out += fmt.Sprintf("- %s, %s. Seeds lack %s.\n", q.ID, q.What, cmp.Or(q.Lacks, "a measurement"))
-		}
-	}
-	if out == "" {
-		return ""
-	}
-	return "\n## Not found yet\n\n" + out
 }
 
 func rules(list []hits) string {
