@@ -90,6 +90,7 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	}
 	if sc.Name != "light" { // which measures speed
 		drawAllDifficult(&p, seed, &o)
+		drawIdleQuorum(&p, engine.NewStream(seed, "plan/idle-quorum"))
 	}
 	fixTopics(&p, o.Topics)
 	if err := override(&p, o); err != nil {
@@ -412,6 +413,18 @@ func drawSnapshots(p *plan.Plan, s *engine.Stream) {
 	p.Set("internal.metadata.log.segment.bytes", between(1000, 6000))
 	if s.Chance(1, 3) {
 		p.Set("metadata.log.max.snapshot.interval.ms", between(1000, 10_000))
+	}
+}
+
+// drawIdleQuorum makes the controller write no-op records rarely or never, in two of three plans (KIP-835). With
+// Kafka's default the metadata log grows twice a second. That hides bugs in which a change takes effect only with
+// the next record, and takes a tenth of the time of a run.
+func drawIdleQuorum(p *plan.Plan, s *engine.Stream) {
+	switch s.Pick(3) {
+	case 1:
+		p.Set("metadata.max.idle.interval.ms", "0")
+	case 2:
+		p.Set("metadata.max.idle.interval.ms", strconv.FormatInt(s.Between(1000, 10_000), 10))
 	}
 }
 
