@@ -81,6 +81,9 @@ func (l *Tracker) MisplacedBatch(dir string, offset, seq int64) bool {
 	})
 }
 
+// AnyDamage reports whether a fault has corrupted a file.
+func (l *Tracker) AnyDamage() bool { return len(l.damages) > 0 }
+
 // Stuck reports whether damage in the log of a partition's leader stops replication: no other replica
 // has the records after it, and followers cannot fetch them (case F). Only the last damage counts,
 // because a follower that has passed earlier damage stops there.

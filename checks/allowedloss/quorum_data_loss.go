@@ -261,6 +261,14 @@ func (b *Losses) addQuorumLoss(f *QuorumDataLoss, past []Partition) {
 // beyond the end of every replica's log after a volume was emptied (case W). Others still exist, in
 // partitions that have no replica that may lead (case U).
 func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []checks.Allowed {
+	possible := b.QuorumDataLoss != nil
+	for i := range b.Metadata.Partitions {
+		p := &b.Metadata.Partitions[i]
+		possible = possible || p.Last().stranded() || l.emptied(p.Name())
+	}
+	if !possible {
+		return nil
+	}
 	sent, read := map[int64]int32{}, map[checks.Part]bool{}
 	type tally struct {
 		key  checks.Part

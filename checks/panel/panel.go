@@ -214,7 +214,7 @@ func (p *Panel) End(e End) *Report {
 			return p.losses.DamagedBatch(name(losses, k), first.back(offset, seq), seq)
 		},
 		MisplacedBatch: func(k checks.Part, offset, seq int64) bool {
-			return p.losses.MisplacedBatch(name(losses, k), first.back(offset, seq), seq)
+			return p.losses.AnyDamage() && p.losses.MisplacedBatch(name(losses, k), first.back(offset, seq), seq)
 		},
 		Stuck: func(k checks.Part) bool {
 			part := losses.Metadata.Partition(k)

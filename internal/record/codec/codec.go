@@ -45,7 +45,7 @@ func Parse(name string) (ID, bool) {
 const DefaultLevel = 0
 
 // QuickLevel is no level of Kafka. It takes the least time for small batches: zstd builds no Huffman
-// table, and the other codecs use their default.
+// table, gzip stores small data as it is, and the other codecs use their default.
 const QuickLevel = math.MinInt32
 
 // Errors of decompression.

@@ -10,9 +10,14 @@ import (
 // gzipDefault is the level that gzip.DefaultCompression means.
 const gzipDefault = 5
 
+// gzipSmall is the size below which most of the time is for the Huffman tables.
+const gzipSmall = 2048
+
 // gzip writes one member. Kafka's levels are those of gzip: 1 to 9.
 func (s *state) gzip(dst, src []byte, level int) []byte {
-	if level < gzip.BestSpeed || level > gzip.BestCompression {
+	if level == QuickLevel && len(src) < gzipSmall {
+		level = gzip.NoCompression
+	} else if level < gzip.BestSpeed || level > gzip.BestCompression {
 		level = gzipDefault
 	}
 	s.out.b = dst

@@ -124,18 +124,19 @@ const (
 	snappyTail = 15
 )
 
-func snappyHash(word uint32) uint32 { return word * 0x1e35a7bd >> (32 - snappyBits) }
+func snappyHash(word uint32, shift int) uint32 { return word * 0x1e35a7bd >> (shift & 31) }
 
 // block appends src as a raw block of snappy. src has at most 64 KiB, so every distance fits into
 // two bytes.
 func (t *snappyTable) block(dst, src []byte) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(src)))
-	clear(t[:]) // remove the positions of the last block
+	shift := 32 - min(max(bits.Len(uint(len(src))), 8), snappyBits) // a small block needs a small part of the table
+	clear(t[:1<<(32-shift)])                                        // remove the positions of the last block
 	load := func(at int) uint32 { return binary.LittleEndian.Uint32(src[at:]) }
 	literal, at, misses := 0, 1, 32
 	for at < len(src)-snappyTail {
 		word := load(at)
-		slot := &t[snappyHash(word)]
+		slot := &t[snappyHash(word, shift)]
 		match := int(*slot) // 0 if there is none; position 0 itself is also possible
 		*slot = uint16(at)
 		if load(match) != word {
@@ -152,7 +153,7 @@ func (t *snappyTable) block(dst, src []byte) []byte {
 		at += n
 		literal, misses = at, 32
 		if at < len(src)-snappyTail {
-			t[snappyHash(load(at-1))] = uint16(at - 1)
+			t[snappyHash(load(at-1), shift)] = uint16(at - 1)
 		}
 	}
 	return appendLiteral(dst, src[literal:])
