@@ -78,7 +78,7 @@ func (p *Producer) newBatch(t *sendTopic, m *Message, limit int) *batch {
 		b.b.Reset(dst)
 	} else {
 		b = &batch{msgs: make([]*Message, 0, 8)}
-		b.b.Reset(make([]byte, 0, 1024)) // enough for most batches of a simulated run
+		b.b.Reset(make([]byte, 0, min(limit, 4096))) // enough for most batches of a simulated run
 	}
 	b.created, b.pid = p.h.Now(), -1
 	b.limit, b.saved, b.ratio = max(limit, m.sizeBound()), t.saved, ratioOne

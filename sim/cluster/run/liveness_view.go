@@ -34,6 +34,7 @@ type watch struct {
 	open    openOperations
 	parts   []partitionWatch
 	index   map[checks.Part]int // in parts
+	last    int                 // index of the latest result of part
 	failed  map[int32]bool      // clients with a failed attempt to send
 }
 
@@ -82,6 +83,9 @@ func newWatch(w *world.Cluster, checkers *panel.Panel) watch {
 }
 
 func (t *watch) part(id history.TopicID, partition int32) *partitionWatch {
+	if t.last < len(t.parts) && t.parts[t.last].partition == partition && t.parts[t.last].topic == id {
+		return &t.parts[t.last]
+	}
 	key := checks.Part{Topic: id, Partition: partition}
 	i, found := t.index[key]
 	if !found {
@@ -89,6 +93,7 @@ func (t *watch) part(id history.TopicID, partition int32) *partitionWatch {
 		t.index[key] = i
 		t.parts = append(t.parts, partitionWatch{topic: id, partition: partition})
 	}
+	t.last = i
 	return &t.parts[i]
 }
 

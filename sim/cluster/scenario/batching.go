@@ -19,6 +19,9 @@ func drawBatching(p *plan.Plan, s *engine.Stream) {
 				c.Burst = int(s.Between(2, 8))
 			}
 		case workload.Consumer:
+			if c.SessionMs > 0 {
+				c.UntilMs = int(p.For.Ms()) // after the faults, the final read begins at the start again
+			}
 			if s.Chance(1, 2) {
 				c.FetchMinBytes = int(s.Between(2, 4000))
 			}
