@@ -241,7 +241,7 @@ var Quarries = []Quarry{
 	{ID: mutant.EXT16, What: "offsets expire during a rebalance", Rules: []string{"G10", "G6"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.EXT17, What: "the new member id of a restarted static member is not stored", Rules: []string{"G9"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.EXT18, What: "the committed offsets of a deleted topic stay", Rules: []string{"G10", "G6", "L6"}, Difficulty: Hard, Scenario: "groups"},
-	{ID: mutant.EXT19, What: "a late response for an expired batch removes another batch with the same sequence number from those in flight", Rules: []string{"L3", "V5"}, Difficulty: Medium},
+	{ID: mutant.EXT19, What: "a late response for an expired batch removes another batch with the same sequence number from those in flight", Rules: []string{"L3", "V5"}, Difficulty: Hard, Scenario: "network", Lacks: "a visible effect of the removed batch: one seed in 25 removes one, and no rule was violated afterwards"},
 	{ID: mutant.EXT20, What: "a consumer continues after the last record that it got, not after the end of the batch", Rules: []string{"V5", "V7"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.BLD01, What: "a sync includes the files of removed segments, and takes the volume offline if they are closed", Rules: []string{"W26"}, Difficulty: Medium},
 	{ID: mutant.BLD02, What: "for a `read_committed` consumer, an offset query by timestamp can return an offset above the last stable offset", Rules: []string{"W6"}, Difficulty: Hard, Scenario: "transactions"},
