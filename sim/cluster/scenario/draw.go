@@ -101,11 +101,7 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
 		}
 	}
-	// Java's producer has the bugs IDM-08 and IDM-09, and can stall in the same way as with IDM-10. So
-	// the effect of these mutants is visible only in careful producers, see client.ProducerConfig.
-	if o.Mutant == mutant.IDM08 || o.Mutant == mutant.IDM09 || o.Mutant == mutant.IDM10 {
-		producers(&p, func(c *plan.Client) { c.Careful, c.Huge = 1, 0 })
-	}
+	fitMutant(&p, o.Mutant)
 	drawAdministrators(&p, seed, &o)
 	if o.NoClients {
 		p.Clients = nil
@@ -115,6 +111,15 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}
 	return p, p.Validate()
+}
+
+// fitMutant changes the clients for mutants that they would hide. Java's producer has the bugs IDM-08 and IDM-09,
+// and can stall in the same way as with IDM-10. So the effect of these mutants is visible only in careful
+// producers, see client.ProducerConfig.
+func fitMutant(p *plan.Plan, id string) {
+	if id == mutant.IDM08 || id == mutant.IDM09 || id == mutant.IDM10 {
+		producers(p, func(c *plan.Client) { c.Careful, c.Huge = 1, 0 })
+	}
 }
 
 // drawSchedule generates the faults and the rolling restarts. Plans with a mix of faults also get unusual clients.
