@@ -256,17 +256,22 @@ func (b *Losses) addQuorumLoss(f *QuorumDataLoss, past []Partition) {
 	}
 }
 
+// mayBeUnreadable reports whether one of the cases of Unreadable applies to any partition.
+func (l *Tracker) mayBeUnreadable(b *Losses) bool {
+	for i := range b.Metadata.Partitions {
+		if p := &b.Metadata.Partitions[i]; p.Last().stranded() || l.emptied(p.Name()) {
+			return true
+		}
+	}
+	return b.QuorumDataLoss != nil
+}
+
 // Unreadable counts records that were acknowledged with acks=all, in partitions that cannot be read at
 // the end. Some are lost: those of topics that are missing in the metadata (case M), and those
 // beyond the end of every replica's log after a volume was emptied (case W). Others still exist, in
 // partitions that have no replica that may lead (case U).
 func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []checks.Allowed {
-	possible := b.QuorumDataLoss != nil
-	for i := range b.Metadata.Partitions {
-		p := &b.Metadata.Partitions[i]
-		possible = possible || p.Last().stranded() || l.emptied(p.Name())
-	}
-	if !possible {
+	if !l.mayBeUnreadable(b) {
 		return nil
 	}
 	sent, read := map[int64]int32{}, map[checks.Part]bool{}
