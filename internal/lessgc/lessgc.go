@@ -41,7 +41,10 @@ var longRuns atomic.Int64
 func ForLongRuns(n int) { longRuns.Store(int64(n)) }
 
 // marker is unreachable, so its finalizer runs after each collection.
-type marker struct{ percent int }
+type marker struct {
+	percent int
+	_       *byte // without a pointer it would share its memory with other tiny objects, which may stay reachable
+}
 
 func afterCollection(m *marker) { runtime.SetFinalizer(m, (*marker).adjust) }
 
