@@ -266,6 +266,17 @@ func (l *Tracker) mayBeUnreadable(b *Losses) bool {
 	return b.QuorumDataLoss != nil
 }
 
+// readAtEnd returns the partitions with a complete final read.
+func readAtEnd(h *history.History) map[checks.Part]bool {
+	read := map[checks.Part]bool{}
+	for e := range h.All() {
+		if e.Kind == history.DumpEnd && e.Why == "" {
+			read[checks.Part{Topic: e.Topic, Partition: e.Partition}] = true
+		}
+	}
+	return read
+}
+
 // Unreadable counts records that were acknowledged with acks=all, in partitions that cannot be read at
 // the end. Some are lost: those of topics that are missing in the metadata (case M), and those
 // beyond the end of every replica's log after a volume was emptied (case W). Others still exist, in
@@ -274,18 +285,13 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 	if !l.mayBeUnreadable(b) {
 		return nil
 	}
-	sent, read := map[int64]int32{}, map[checks.Part]bool{}
+	sent, read := map[int64]int32{}, readAtEnd(h)
 	type tally struct {
 		key  checks.Part
 		acks []int64
 	}
 	var parts []tally
 	index := map[checks.Part]int{}
-	for e := range h.All() {
-		if e.Kind == history.DumpEnd && e.Why == "" {
-			read[checks.Part{Topic: e.Topic, Partition: e.Partition}] = true
-		}
-	}
 	for e := range h.All() {
 		key := checks.Part{Topic: e.Topic, Partition: e.Partition}
 		switch {
