@@ -178,10 +178,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Nodes = append(v.Nodes, n)
 	}
 	t.noteEnds(im, replicas)
-	// After an allowed loss a transaction may stay open, and read_committed consumers then get no more records.
-	consumers := slices.ContainsFunc(t.w.Plan.Clients, func(c plan.Client) bool {
-		return c.Role == workload.Consumer && (c.Committed == 0 || !t.txnsMayHang)
-	})
+	consumers := mustDeliver(t.w.Plan.Clients, t.txnsMayHang)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
 			c := t.part(history.TopicID(topic.ID), int32(i))
@@ -259,6 +256,14 @@ func lag(p *image.Partition, e *logEnds) int64 {
 		}
 	}
 	return most
+}
+
+// mustDeliver reports whether one of the clients is a consumer that must get records. After an allowed loss a
+// transaction may stay open, and read_committed consumers then get no more records.
+func mustDeliver(clients []plan.Client, txnsMayHang bool) bool {
+	return slices.ContainsFunc(clients, func(c plan.Client) bool {
+		return c.Role == workload.Consumer && (c.Committed == 0 || !txnsMayHang)
+	})
 }
 
 // diskBusy reports whether a broker with a replica outside the ISR waits for the sync of a directory.
