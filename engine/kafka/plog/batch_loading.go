@@ -53,7 +53,7 @@ func (l *Log) readable() error {
 	switch {
 	case l.failure != nil:
 		return ErrOffline
-	case l.state == closed:
+	case l.state == closed || l.closesFiles:
 		return ErrClosed
 	}
 	return nil
@@ -144,8 +144,8 @@ func (l *Log) lastBatchMissing(at int) (s *segment, offset int64, missing bool) 
 func (l *Log) loadPage(s *segment, offset int64, done func(err error)) {
 	gen := l.gen
 	stale := func(err error) bool {
-		if err == nil {
-			err = l.readable()
+		if why := l.readable(); err == nil || why == ErrClosed {
+			err = why
 		}
 		if s.removed || gen != l.gen { // no error: loadNext checks again what is missing
 			err = nil

@@ -168,8 +168,9 @@ func (f *cleanEnd) unchanged(l *Log) bool {
 	return f.seg != nil && f.seg == l.active() && !f.seg.indexOutdated && f.next == l.next && f.gen == l.gen
 }
 
-// closeSteps closes the file handles.
+// closeSteps closes the file handles. Loads in progress then end with ErrClosed.
 func (l *Log) closeSteps(allow error) []step {
+	l.closesFiles = l.state == closing
 	var steps []step
 	for _, file := range l.pendingDeletion.handles() {
 		steps = append(steps, onFile(engine.OpClose, &file).allowing(allow))

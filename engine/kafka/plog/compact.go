@@ -388,7 +388,7 @@ func (r *compaction) read(s *segment, pos, want int64, done func(n int)) {
 	l, have := r.l, len(r.c.src)
 	n := int(min(want-int64(have), s.size-pos, recoverChunk))
 	if cap(r.c.src) < have+n {
-		r.c.src = append(make([]byte, 0, max(int64(have+n), want)), r.c.src...)
+		r.c.src = append(make([]byte, 0, max(int64(have+n), min(want, 2*s.size))), r.c.src...)
 	}
 	op := &engine.DiskOp{Kind: engine.OpReadAt, Volume: l.vol, File: s.file, Pos: pos, Data: r.c.src[have : have+n]}
 	op.Done = func(op *engine.DiskOp) {

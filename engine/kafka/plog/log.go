@@ -17,7 +17,10 @@ type Log struct {
 	dir string
 	cfg Config
 
-	state     state
+	state state
+
+	closesFiles bool // the last step of closing has begun
+
 	failure   error // why the log is offline; never cleared
 	onOffline func(err error)
 	onDurable func(end int64)
