@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/internal/bytestest"
+	"trial/engine"
 	"trial/engine/kafka/view"
 )
 
@@ -478,6 +479,16 @@ func TestStorageRules(t *testing.T) {
 			w.OnPower(w.at, 2, loss(w, 2, 1))
 			w.reopen(2, false)
 		}},
+		{name: "a power failure restores the empty log of a replica that was removed twice", events: func(w *world) {
+			w.append(0, 2)
+			w.fact(2, view.LogSynced{TP: tp, End: 2})
+			w.commit(func(o int64) engine.Fact {
+				w.pe++
+				return view.PartitionRegistered{TP: tp, Offset: o, Leader: 1, PartitionEpoch: w.pe, Replicas: []int32{1, 3}, ISR: []int32{1, 3}}
+			})
+			w.ReadFrom(noFiles{})
+			w.OnPower(w.at, 2, []checks.FileLoss{{Path: "t-0/00000000000000000000.log"}})
+		}},
 		{name: "W18 a power failure removes records that recovery had synced", want: []string{"W18"}, events: func(w *world) {
 			w.append(0, 2)
 			w.OnKill(w.at, 2)
@@ -570,3 +581,10 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 		t.Errorf("broken rules %v", got)
 	}
 }
+
+// noFiles is a disk without files.
+type noFiles struct{}
+
+func (noFiles) Files(int32) []checks.FileRef           { return nil }
+func (noFiles) FilesIn(int32, string) []checks.FileRef { return nil }
+func (noFiles) Read(int32, checks.FileRef) []byte      { return nil }

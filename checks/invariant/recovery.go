@@ -94,7 +94,9 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 		} else if p != nil {
 			switch e.Kind {
 			case checks.PowerFail:
-				c.checkDurable(n, p, from)
+				if !p.rep(n).undeleted(&e.Lost[i]) { // else the synced records were deleted with the replica
+					c.checkDurable(n, p, from)
+				}
 			case checks.Wipe:
 				p.rep(n).clearDamage()
 			}
