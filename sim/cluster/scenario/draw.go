@@ -409,6 +409,9 @@ func drawRetention(p *plan.Plan, s *engine.Stream) {
 // drawSnapshots makes nodes write metadata snapshots in some plans, and delete the part of the metadata
 // log that a snapshot replaces. A node that was down for long has to fetch a snapshot.
 func drawSnapshots(p *plan.Plan, s *engine.Stream) {
+	if p.For > 2*clock.Minute { // by default there is one in an hour, so each restart would take longer than the one before
+		p.Set("metadata.log.max.snapshot.interval.ms", "60000")
+	}
 	if !s.Chance(1, 3) {
 		return
 	}
