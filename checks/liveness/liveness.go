@@ -83,7 +83,8 @@ type Producer struct {
 	Open        int           // sends that have not ended
 	// Stall is how long the client may delay its batches in a healthy cluster, because earlier ones
 	// failed: Java's idempotent producer can need delivery.timeout.ms twice until it notices that a
-	// broker will never accept their sequence numbers.
+	// broker will never accept their sequence numbers. It also includes the time for which a send to a
+	// deleted topic blocked the client.
 	Stall clock.Duration
 }
 

@@ -8,6 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/checks/panel"
+	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
@@ -35,7 +36,9 @@ type watch struct {
 	parts   []partitionWatch
 	index   map[checks.Part]int // in parts
 	last    int                 // index of the latest result of part
-	failed  map[int32]bool      // clients with a failed attempt to send
+	// blocked is the latest time at which a client waited for the metadata of a deleted topic; see noteBlocked.
+	blocked map[int32]clock.Instant
+	failed  map[int32]bool // clients with a failed attempt to send
 }
 
 // partitionWatch is the state of the clients of a partition.
@@ -162,6 +165,9 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Groups = t.groups(v.At)
 	}
 	im := t.w.NewestImage()
+	if t.w.Plan.Recreates() {
+		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
+	}
 	replicas := make([][]view.Replica, t.w.Plan.Brokers+1) // by node
 	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
 		n := liveness.Node{ID: k, Controller: -1, Up: t.w.Running(engine.NodeID(k)), NoBroker: !t.w.Plan.IsBroker(k)}
@@ -189,7 +195,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			}
 			name := topic.Name + "-" + strconv.Itoa(i)
 			for k := range c.producers {
-				c.producers[k].Stall = t.stall(c.producers[k].Client)
+				c.producers[k].Stall = t.stall(c.producers[k].Client) + t.blockedFor(c.producers[k].Client)
 			}
 			unwell := e.hw != e.leo || len(p.ISR) < len(p.Replicas)
 			// The first view after the detection also sets corruptAt: the final read may detect corruption, and there are no views during it.
@@ -279,6 +285,26 @@ func (t *watch) diskBusy(p *image.Partition) bool {
 		}
 	}
 	return false
+}
+
+// noteBlocked notes the clients with an open send to a deleted topic. If the topic or the partition is not
+// created again, the send waits for max.block.ms, and all later sends wait for it (KafkaProducer.waitOnMetadata).
+func (t *watch) noteBlocked(now clock.Instant, exists func(history.TopicID) bool) {
+	if t.blocked == nil {
+		t.blocked = map[int32]clock.Instant{}
+	}
+	maxBlock := client.DefaultProducerConfig().MaxBlock
+	for i := range t.open.list {
+		if o := &t.open.list[i]; o.ID != 0 && o.What == "send" && !exists(o.topic) {
+			t.blocked[o.Client] = max(t.blocked[o.Client], min(now, o.Invoked.Add(maxBlock)))
+		}
+	}
+}
+
+// blockedFor returns for how long a client was still blocked when all partitions had to have their leaders.
+func (t *watch) blockedFor(id int32) clock.Duration {
+	d, _ := t.checkers.Deadlines()
+	return max(t.blocked[id].Sub(d.V3), 0)
 }
 
 // stall returns how long a client may delay batches, see liveness.Producer.

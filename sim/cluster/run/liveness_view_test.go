@@ -3,7 +3,9 @@ package run
 import (
 	"testing"
 
+	"trial/checks/history"
 	"trial/client/workload"
+	"trial/clock"
 	"trial/sim/cluster/plan"
 )
 
@@ -16,6 +18,20 @@ func TestOnlyReadCommittedConsumersWaitForAnOpenTransaction(t *testing.T) {
 		k.Role, k.Committed = workload.Consumer, c.committed
 		if got := mustDeliver([]plan.Client{k}, c.hang); got != c.want {
 			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+func TestASendToADeletedTopicBlocksItsClientForAtMostMaxBlock(t *testing.T) {
+	var w watch
+	deleted, existing := history.TopicID{1}, history.TopicID{2}
+	w.open.begin(&history.Event{Op: 1, Client: 101, Topic: deleted}, "send", false)
+	w.open.begin(&history.Event{Op: 2, Client: 102, Topic: existing}, "send", false)
+	w.open.begin(&history.Event{Op: 3, Client: 103, Topic: deleted}, "list offsets", false)
+	for _, d := range []clock.Duration{10 * clock.Second, 2 * clock.Minute} {
+		w.noteBlocked(clock.Instant(d), func(id history.TopicID) bool { return id == existing })
+		if len(w.blocked) != 1 || w.blocked[101] != clock.Instant(min(d, clock.Minute)) {
+			t.Errorf("after %v: %v", d, w.blocked)
 		}
 	}
 }
