@@ -20,7 +20,7 @@ type omittedMarker struct {
 // onMarkerLeftOut checks T6: a coordinator may omit a marker only if the partition has no leader
 // (case T). The consequences are allowed as soon as the transaction is complete.
 func (c *Checker) onMarkerLeftOut(n int, f *view.TxnMarkerLeftOut) {
-	p := c.named(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition})
+	p := c.withoutMarker(f)
 	if p == nil {
 		c.unplaced = append(c.unplaced, *f)
 		return
@@ -35,6 +35,21 @@ func (c *Checker) onMarkerLeftOut(n int, f *view.TxnMarkerLeftOut) {
 	if c.txns.disabled {
 		p.omit(f, c.txns.order)
 	}
+}
+
+// withoutMarker returns the partition in which a marker was omitted; nil if it is unknown. Coordinators know
+// only the names of topics. If a topic was created again, this is the newest one that had no leader in
+// the leader epoch.
+func (c *Checker) withoutMarker(f *view.TxnMarkerLeftOut) *partition {
+	if p := c.named(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition}); p != nil {
+		return p
+	}
+	for _, p := range slices.Backward(c.parts) {
+		if p.key.partition == f.Partition && p.topic.Name == f.Topic && slices.Contains(p.leaderless, f.LeaderEpoch) {
+			return p
+		}
+	}
+	return nil
 }
 
 // omit notes that the producer's transaction in this partition has no marker.
@@ -55,7 +70,7 @@ func (c *Checker) disableTxns() {
 	c.txns.disabled = true
 	for i := range c.txns.leftOut {
 		f := &c.txns.leftOut[i]
-		if p := c.named(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition}); p != nil {
+		if p := c.withoutMarker(f); p != nil {
 			p.omit(f, c.txns.order)
 		}
 	}
@@ -69,7 +84,7 @@ func (c *Checker) registerOmitted(o *knownBatch, was *bytes.TxnState) {
 		if f.ProducerID != was.ProducerID {
 			return false
 		}
-		q := c.named(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition})
+		q := c.withoutMarker(&f)
 		if f.Epoch != o.LeaderEpoch || f.ProducerEpoch != was.ProducerEpoch || q == nil {
 			return true
 		}

@@ -61,6 +61,13 @@ func TestOmittedMarkers(t *testing.T) {
 	awaited.AwaitedMarkers = true
 	run(t, []testCase{
 		{name: "the next transaction continues the open one", cfg: single(), events: func(w *world) { unmarkedA(w); next(w) }},
+		{name: "the same in a topic that was created again", cfg: single(), events: func(w *world) {
+			deleted := soloA
+			deleted.ID[15]++
+			w.Checker.part(&deleted)
+			unmarkedA(w)
+			next(w)
+		}},
 		{name: "the previous leader had appended the marker", cfg: single(), events: func(w *world) {
 			w.version = 2
 			w.alone()
