@@ -40,6 +40,7 @@ func (c *Checker) onISRUsed(n int, f *view.ISRUsed) {
 	if !p.reg.known {
 		return
 	}
+	p.changedAt = c.now // until now the leader may have waited for the result of its last proposal
 	c.r.w15.Evaluated++
 	isr := slices.Clone(p.reg.isr)
 	slices.Sort(isr)

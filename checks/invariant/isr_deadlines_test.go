@@ -31,6 +31,16 @@ func TestSlowFollowers(t *testing.T) {
 			w.fact(1, view.ISRProposed{TP: tp, PartitionEpoch: w.pe, ISR: []view.ISRMember{{Broker: 1}}})
 			later(w, clock.Minute)
 		}},
+		{name: "the leader learns the result of its proposal late", cfg: cfg, events: func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			w.append(0, 1)
+			later(w, clock.Second)
+			w.fact(1, view.ISRProposed{TP: tp, PartitionEpoch: w.pe, ISR: []view.ISRMember{{Broker: 1}}})
+			w.isr(1, 0, 1, 2)
+			w.at = w.at.Add(15 * clock.Second)
+			w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe, ISR: []int32{1, 2}})
+			later(w, 15*clock.Second)
+		}},
 		{name: "the leader was paused", cfg: cfg, events: func(w *world) {
 			w.replicated(1, 0, 2, 3)
 			w.append(0, 1)

@@ -140,6 +140,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	if need := p.committedBefore(f.LeaderEpoch); !p.current(f.LeaderEpoch) {
 		// The broker applies this election only now, after the era has ended. No rule says which
 		// records it must have.
+	} else if need == 0 && f.LeaderEpoch < p.led {
+		// The broker applies the first election only now. Later leaders have committed records since.
 	} else if need == 0 && r.match < p.trueHW {
 		p.endEra(r.match, f.LeaderEpoch) // its disk was replaced, so the log begins at offset 0 again; no record was lost
 	} else if r.match < need {

@@ -50,6 +50,13 @@ func TestStateInMemory(t *testing.T) {
 			r := w.part().rep(w.node(2))
 			w.fact(2, view.LogOpened{TP: tp, End: r.end, HW: r.end, Batches: r.log, Epochs: epochsOf(r.log)})
 		}},
+		{name: "a broker applies the first election after a later leader has committed records", events: func(w *world) {
+			w.isr(2, 1, 2, 3)
+			w.lead(2, 1)
+			w.replicated(2, 1, 3)
+			w.lead(1, 0)
+			w.fact(3, view.HWMoved{TP: tp, LeaderEpoch: 1, To: w.end(3), End: w.end(3)})
+		}},
 		{name: "a leader uses the committed ISR", events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe, ISR: []int32{1, 2, 3}}) }},
 		{name: "W15 a leader uses another ISR", want: []string{"W15"}, events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe, ISR: []int32{1, 2}}) }},
 		{name: "W15 a leader uses an ISR before it is committed", want: []string{"W15"}, events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe + 1, ISR: []int32{1, 2}}) }},
