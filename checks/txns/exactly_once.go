@@ -138,7 +138,7 @@ func (c *checker) output(pos int32) {
 		if f.part != from.part || at < 0 || at > 16*c.in.History.Len()+1<<20 {
 			continue
 		}
-		if int64(len(f.outputs)) > at && f.outputs[at] != 0 && at < f.back {
+		if int64(len(f.outputs)) > at && f.outputs[at] != 0 && at < f.back && !c.parts[f.part].replaces {
 			first := c.records.At(f.outputs[at])
 			e := c.in.History.At(r.inv)
 			c.r.t8.FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []string{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},

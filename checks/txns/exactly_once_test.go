@@ -101,6 +101,13 @@ func TestExactlyOnce(t *testing.T) {
 			w.take(true, history.OK, 2, true, x, y)
 			w.end(2)
 		}},
+		{name: "processed twice, because the topic was created again", events: func(h *H) {
+			h.Add(history.Event{Kind: history.DumpEnd, Topic: history.TopicID{0xde}, Why: "deleted"})
+			w := newWorker(h)
+			w.take(true, history.OK, 1, true, x)
+			w.take(true, history.OK, 2, true, x, y)
+			w.end(2)
+		}},
 		{name: "processed twice, because an administrator has set the offset back", events: func(h *H) { takeAgain(h, history.OK, 0) }},
 		{name: "processed twice, because an administrator has deleted the offset", events: func(h *H) { takeAgain(h, history.Info, -1) }},
 		{name: "processed twice, but the change of the administrator was rejected", want: "T8", events: func(h *H) { takeAgain(h, history.Fail, 0) }},

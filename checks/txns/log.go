@@ -20,6 +20,7 @@ type part struct {
 	removed  bool // the topic was deleted, and with it the committed offsets
 	// replaces is true if a deleted topic had the same name. Members may continue at their position in the deleted topic, so its
 	// offsets do not show which records a group processed.
+	// A member may also read it by name until it revokes the deleted partition, while another member owns the new one.
 	replaces bool
 	shared   bool // the partition has transactional records
 	ru, rc   dump
