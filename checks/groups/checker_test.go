@@ -28,6 +28,7 @@ type testCase struct {
 	faulty  bool
 	kept    clock.Duration
 	topic   checks.Topic
+	deleted history.TopicID
 }
 
 func run(t *testing.T, s testCase) {
@@ -45,6 +46,9 @@ func run(t *testing.T, s testCase) {
 			return "t"
 		}}
 		in.Config.Default, in.Kept = s.topic, func(int32) clock.Duration { return s.kept }
+		if s.deleted != (history.TopicID{}) {
+			in.Removed = func(id history.TopicID) bool { return id == s.deleted }
+		}
 		f := Check(in)
 		var rules []string
 		said := s.message == ""

@@ -35,3 +35,20 @@ func TestOffsetsOfARecreatedTopic(t *testing.T) {
 		run(t, s)
 	}
 }
+
+// The owner of a deleted partition reads and commits the new partition with the same name, until its next member epoch.
+func TestCommitOfTheOwnerOfADeletedTopic(t *testing.T) {
+	commit := func(generation int32) func(h *H) {
+		return func(h *H) {
+			h.Topic = history.TopicID{21}
+			h.Assign(1, 2, 1)
+			h.Topic = history.TopicID{22}
+			h.Assign(1, generation, 2)
+			h.Assign(2, 4, 3)
+			h.Client = 1
+			h.Commit(generation, 5, history.OK)
+		}
+	}
+	run(t, testCase{name: "in the generation in which it had the deleted topic", deleted: history.TopicID{21}, events: commit(2)})
+	run(t, testCase{name: "in a later generation", want: "G5", deleted: history.TopicID{21}, events: commit(3)})
+}

@@ -237,17 +237,18 @@ func (a *Account) onDeleted(e *history.Event) {
 func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64, sent Sent, at clock.Instant) bool {
 	a.catchUp()
 	a.pool.Trim()
+	// The clocks of leader and producer both have a resolution of one millisecond.
+	expired := keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond
 	p := a.parts[key]
 	if p == nil {
-		return false
+		return expired // all its records were sent to a deleted topic with the same name (case R)
 	}
 	for i := range p.deletions {
 		if w := &p.deletions[i]; (offset < w.to || sent.Seq < w.all) && sent.Seq < w.until && w.at <= at {
 			return true
 		}
 	}
-	// The clocks of leader and producer both have a resolution of one millisecond.
-	return keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond || keep.BySize && a.bytesAfter(p, offset-p.first) >= keep.Bytes
+	return expired || keep.BySize && a.bytesAfter(p, offset-p.first) >= keep.Bytes
 }
 
 // bytesAfter is an upper bound for the bytes in the log after an offset.

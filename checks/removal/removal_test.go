@@ -1,0 +1,20 @@
+package removal
+
+import (
+	"testing"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/clock"
+)
+
+// No record was sent to this partition: it has only records that were sent to a deleted topic with the same name.
+func TestRecordsForADeletedTopicExpire(t *testing.T) {
+	a := New(&history.History{}, 0, 0)
+	key, keep := checks.Part{Topic: history.TopicID{8}}, checks.Retention{ByTime: true, Time: 10 * clock.Second}
+	for age, want := range map[clock.Duration]bool{9 * clock.Second: false, 11 * clock.Second: true} {
+		if got := a.MayBeGone(key, keep, 0, Sent{}, clock.Instant(age)); got != want {
+			t.Errorf("a record of age %v may be gone: %v, want %v", age, got, want)
+		}
+	}
+}
