@@ -26,6 +26,7 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	}
 	if p.Transacts() && len(o.Set) == 0 {
 		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
+		drawShortTxnTimeouts(p, engine.NewStream(seed, "plan/txn-timeouts"))
 	}
 	if p.Scenario == "groups" && len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
@@ -100,6 +101,19 @@ func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
 	}
 	p.Set("transactional.id.expiration.ms", strconv.FormatInt(2*int64(session)+s.Between(3000, 5000), 10))
 	p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
+}
+
+// drawShortTxnTimeouts gives transactional producers a transaction.timeout.ms of less than a second, in one of four
+// plans. The coordinator uses it as the timeout of its own writes, too, so a slow follower makes their outcome unknown.
+func drawShortTxnTimeouts(p *plan.Plan, s *engine.Stream) {
+	if !s.Chance(1, 4) {
+		return
+	}
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Transactor {
+			c.TxnTimeoutMs = int(s.Between(400, 900))
+		}
+	}
 }
 
 // drawImpatience gives producers about the shortest delivery.timeout.ms that Kafka's client accepts, in one of eight
