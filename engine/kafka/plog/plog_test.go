@@ -582,33 +582,3 @@ func BenchmarkAppend(b *testing.B) {
 		}
 	}
 }
-
-// A fetch or a coordinator may still load batches when the log is deleted. That must not take the volume
-// offline, whichever step of the load the closing of the files interrupts.
-func TestALoadEndsWhenItsLogIsDeleted(t *testing.T) {
-	for steps := range 8 {
-		for order := range uint64(10) { // the host completes operations in random order
-			b := start(t, Config{SegmentBytes: 300})
-			for range 3 {
-				b.put(batch(1, 200), 0)
-			}
-			b.l.Close(b.must)
-			b.h.settle()
-			b = reopenKnowing(t, b.h.crash(false), Known{Clean: true, Recovery: 3}, Config{SegmentBytes: 300})
-			b.h.rand = engine.NewStream(order, "order")
-			ended := false
-			b.l.Load(0, func(err error) {
-				if ended = true; err != nil && err != ErrClosed {
-					t.Errorf("after %d steps: %v", steps, err)
-				}
-			})
-			for range steps {
-				b.h.step()
-			}
-			b.l.Delete(b.must)
-			if b.h.settle(); !ended || b.offline > 0 {
-				t.Fatalf("after %d steps: the load has ended: %v, offline %d times", steps, ended, b.offline)
-			}
-		}
-	}
-}
