@@ -27,7 +27,7 @@ const firstSeed = 5001
 
 // eventCost is the CPU time of an event, as a share of that in the first release. docs/SIMRUN.md has the
 // measurement.
-const eventCost = 0.60
+const eventCost = 0.61
 
 // seed returns the seed that detected the mutant.
 func (d *firstDetection) seed() uint64 { return firstSeed + uint64(d.Seeds) - 1 }
