@@ -15,7 +15,7 @@ type fakeGroup struct {
 	last    int32            // the last epoch
 	log     []string         // log of requests and of calls to the program
 	open    bool             // a transaction may change the offsets
-	code    int16            // error code of commits
+	code    int16            // error code of the first partition of commits
 	fakeClassic
 }
 
@@ -35,6 +35,9 @@ func (f *fakeGroup) respond(c *cluster, req kmsg.Request) kmsg.Response {
 		resp := kmsg.NewPtrOffsetCommitResponse()
 		t := kmsg.NewOffsetCommitResponseTopic()
 		t.Topic, t.Partitions = req.Topics[0].Topic, []kmsg.OffsetCommitResponseTopicPartition{{Partition: req.Topics[0].Partitions[0].Partition, ErrorCode: f.code}}
+		for _, p := range req.Topics[0].Partitions[1:] {
+			t.Partitions = append(t.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition})
+		}
 		resp.Topics = append(resp.Topics, t)
 		return resp
 	case *kmsg.OffsetFetchRequest:

@@ -212,3 +212,19 @@ func TestACommitIsUnknownAfterNotCoordinator(t *testing.T) {
 		}
 	}
 }
+
+// A topic was created again with fewer partitions. The coordinator stores the offsets of those that exist.
+func TestACommitIsUnknownIfOnlySomePartitionsFail(t *testing.T) {
+	s := assigned(t, func(cfg *client.GroupConfig) { cfg.APITimeout = 3 * clock.Second }, heartbeatReply{epoch: 1, parts: []int32{0, 1}})
+	s.w.runUntil(clock.Instant(clock.Second), nil)
+	s.f.code = kerr.UnknownTopicOrPartition.Code
+	var got error
+	s.m.Commit([]client.GroupOffset{
+		{TopicPartition: client.TopicPartition{Topic: "t", Partition: 1}, Offset: 5},
+		{TopicPartition: client.TopicPartition{Topic: "t", Partition: 0}, Offset: 7},
+	}, func(_ bool, err error) { got = err })
+	s.w.runUntil(clock.Instant(10*clock.Second), nil)
+	if !errors.As(got, new(client.ErrCommitUnknown)) {
+		t.Errorf("the commit ended with %v", got)
+	}
+}

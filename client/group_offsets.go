@@ -205,6 +205,8 @@ func (m *Member) onCommitted(c *commit, r *Reply) {
 	if resp, ok := r.Resp.(*kmsg.OffsetCommitResponse); ok && r.Err == nil {
 		for i := range resp.Topics {
 			for _, p := range resp.Topics[i].Partitions {
+				// Partitions have their own results: one may not exist, while the offsets of the others are stored.
+				c.unknown = c.unknown || p.ErrorCode == codeNone
 				if code == codeNone {
 					code = p.ErrorCode
 				}
