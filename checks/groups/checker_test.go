@@ -351,6 +351,15 @@ func TestProcessedRecords(t *testing.T) {
 		}
 	}
 	read := func(h *H, client, generation int32, from int64) { begin(h, client, generation, from, history.WhyStart) }
+	resetToEarliest := func(h *H) {
+		h.Assign(1, 1, 1)
+		h.Position(1, 0, history.WhyStart)
+		h.Position(1, 3, history.WhyReset)
+		h.Deliver(1, 3, r2, 0)
+		h.Process(1, 3, r2)
+		h.Commit(1, 4, history.OK)
+		log(h)
+	}
 	for _, s := range []testCase{
 		{name: "committed after processing", events: func(h *H) {
 			read(h, 1, 1, 0)
@@ -461,6 +470,8 @@ func TestProcessedRecords(t *testing.T) {
 			h.Commit(2, 4, history.OK)
 			log(h)
 		}},
+		{name: "retention deleted the records at the position, and they came back", topic: checks.Topic{Retention: checks.Retention{ByTime: true}}, events: resetToEarliest},
+		{name: "a reset skipped records that nothing may delete", want: "G7", events: resetToEarliest},
 		{name: "the position was out of range, and it was reset to the latest offset", events: func(h *H) {
 			h.Assign(1, 1, 1)
 			h.Position(1, 0, history.WhyStart)

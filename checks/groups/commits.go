@@ -183,7 +183,9 @@ func (c *checker) onPositioned(e *history.Event) {
 	}
 	// A position or a committed offset of a deleted topic may skip records of the new one.
 	kept := e.Why == history.WhyRecreated || !x.ready && len(c.sameName(s)) > 1
-	if kept || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
+	// Retention deleted the records at the position; checks/partlog checks that. They may be back in the final log (case S).
+	expired := x.ready && e.Why == history.WhyReset && c.in.Config.Topic(c.in.Names(s.part.Topic)).Retention.Any()
+	if kept || expired || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
 		s.skips = append(s.skips, skip{e.Seq, e.Offset})
 	}
 	if x.ready && e.Why == history.WhySeek && e.Offset > x.next {

@@ -301,3 +301,20 @@ func TestASecondCopyAfterTheFirstWasDeleted(t *testing.T) {
 	run(t, testCase{name: "after an election", topic: keep, chg: 1, events: tell})
 	run(t, testCase{name: "by the same leader", topic: keep, want: []string{"L2"}, events: tell})
 }
+
+// The last stable offset is never below the log start offset, which a new leader may have set back.
+func TestLastStableOffsetAtTheLogStart(t *testing.T) {
+	decrease := func(deleted int64) func(h *H) {
+		return func(h *H) {
+			h.Sent(a, All, 0)
+			h.Sent(b, All, 1)
+			h.Delete(deleted, deleted, 0)
+			h.Told(h.Query(-1, true), 2, 0)
+			h.Told(h.Query(-1, true), 1, 1)
+			h.Dump(At(a, 0), At(b, 0))
+		}
+	}
+	topic := checks.Topic{Transactional: true}
+	run(t, testCase{name: "the first result may be the log start offset", topic: topic, events: decrease(2)})
+	run(t, testCase{name: "the log starts below the first result", topic: topic, want: []string{"L8"}, events: decrease(1)})
+}

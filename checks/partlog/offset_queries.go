@@ -109,6 +109,9 @@ func (c *checker) onResponse(e *history.Event) {
 		if !q.committed {
 			c.notDecreasing(p, e, q, q.latest[1], "latest offset", " with read_committed")
 		}
+		if q.committed && c.mayBeLogStart(p, q.value, e) {
+			iso = 0 // it is a lower bound of the high watermark only
+		}
 		p.latest[iso] = raise(p.latest[iso], q.epoch, q.value)
 		if q.value < c.limit && !p.endedBy(q) {
 			p.maxAcked = max(p.maxAcked, q.value-1) // everything below the latest offset is committed
@@ -125,6 +128,17 @@ func (c *checker) onResponse(e *history.Event) {
 		}
 		p.earliest = raise(p.earliest, q.epoch, q.value)
 	}
+}
+
+// mayBeLogStart reports whether a last stable offset may be the log start offset inside an open transaction
+// (UnifiedLog.maybeIncrementFirstUnstableOffset). The next leader may have a lower log start offset, and then has a
+// lower last stable offset, too.
+func (c *checker) mayBeLogStart(p *part, stable int64, e *history.Event) bool {
+	if !p.topic.Transactional || !p.mayDelete() {
+		return false
+	}
+	_, required := c.firstRequired(p, 0, stable, e)
+	return !required
 }
 
 // comparable reports whether the leader epochs show which responses are from the same or an older leader.
