@@ -61,6 +61,8 @@ type Partition struct {
 	Added        bool  // it may have been created after a group was formed
 	// Withheld says that read_committed consumers may wait for an omitted marker (case T).
 	Withheld bool
+	// CommittedOnly says that all its consumers use read_committed, so they wait for open transactions.
+	CommittedOnly bool
 	// Damaged is the latest time at which the partition was fully replicated although a disk had damage
 	// that no broker had noticed; 0 for never. A broker repairs damage when it notices it, and that may
 	// be long after healing.
@@ -137,7 +139,7 @@ type Checker struct {
 	lags      map[string]lagNote  // by partition
 	stable    bool                // V1 was due, and epoch is set
 	repairing bool                // a replica outside the ISR repairs damage that it noticed late, or catches up
-	stalled   bool                // a producer delays its batches, and may do so
+	stalled   bool                // a producer delays its batches or a consumer waits for a transaction, and may do so
 	lastHolds bool
 
 	// For V7: the high watermarks when groups were first checked, and which partitions each group
@@ -411,6 +413,9 @@ func idleCommitted(v *View) bool {
 	return true
 }
 
+// markerRetry is the default of a broker's request.timeout.ms. A coordinator sends a lost marker again after this time.
+const markerRetry = 30 * clock.Second
+
 // progress is V5: clients that try can produce and fetch. A client that starts late gets the full time
 // limit.
 func (c *Checker) progress(v *View) string {
@@ -439,7 +444,11 @@ func (c *Checker) progress(v *View) string {
 			}
 		}
 		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) && !allLate && !allRead { // else there is nothing to read
-			idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
+			if p.CommittedOnly && v.At >= c.due.V5 && v.At < c.due.V5.Add(c.t.Transaction+markerRetry) {
+				c.stalled = true
+			} else {
+				idle = append(idle, "no fetch request for "+p.Name+" has succeeded")
+			}
 		}
 	}
 	return strings.Join(idle, ", ")

@@ -293,3 +293,15 @@ func TestALateFirstRecordHasTheFullTime(t *testing.T) {
 		}
 	}
 }
+
+// A read_committed consumer gets nothing while a transaction is open or its marker is lost.
+func TestReadCommittedConsumersWaitForTransactions(t *testing.T) {
+	for late, failed := range map[clock.Duration]bool{clock.Minute: false, clock.Hour: true} {
+		checker := New(heal, checks.Timeouts{})
+		v := healthy(checker.Deadlines().V5.Add(late))
+		v.Partitions[0].LastFetch, v.Partitions[0].CommittedOnly = 0, true
+		if checker.Observe(v); checker.Findings().Failed() != failed || checker.Settled() {
+			t.Errorf("%v after the deadline: settled %v, %v", late, checker.Settled(), checker.Findings().Violations())
+		}
+	}
+}

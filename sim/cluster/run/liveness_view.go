@@ -185,6 +185,7 @@ func (t *watch) view(idle bool) *liveness.View {
 	}
 	t.noteEnds(im, replicas)
 	consumers := mustDeliver(t.w.Plan.Clients, t.txnsMayHang)
+	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
 			c := t.part(history.TopicID(topic.ID), int32(i))
@@ -207,7 +208,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
-				Withheld: t.checkers.Withheld(name), DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
 	}
