@@ -29,9 +29,6 @@ const firstSeed = 5001
 // measurement.
 const eventCost = 0.61
 
-// seed returns the seed that detected the mutant.
-func (d *firstDetection) seed() uint64 { return firstSeed + uint64(d.Seeds) - 1 }
-
 // cost returns the CPU time of the search, as a share of that in the first release.
 func (d *firstDetection) cost() float64 { return eventCost * float64(d.Events) / float64(d.Released) }
 
@@ -50,24 +47,6 @@ func loadFirstDetections(t *testing.T) map[string]firstDetection {
 		byID[d.ID] = d
 	}
 	return byID
-}
-
-// saveFirstDetection replaces the line of one mutant.
-func saveFirstDetection(t *testing.T, d firstDetection) {
-	t.Helper()
-	byID := loadFirstDetections(t)
-	d.Released = byID[d.ID].Released
-	byID[d.ID] = d
-	var out []byte
-	for _, q := range Quarries {
-		if d, ok := byID[q.ID]; ok {
-			line, _ := json.Marshal(d) // it has only numbers and strings
-			out = append(append(out, line...), '\n')
-		}
-	}
-	if err := os.WriteFile(firstFile, out, 0o644); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // firstDetections returns the part of docs/MUTANTS.md with one search for each mutant.

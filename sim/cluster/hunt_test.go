@@ -164,6 +164,27 @@ func TestFirstDetections(t *testing.T) {
 	}
 }
 
+// seed returns the seed that detected the mutant.
+func (d *firstDetection) seed() uint64 { return firstSeed + uint64(d.Seeds) - 1 }
+
+// saveFirstDetection replaces the line of one mutant.
+func saveFirstDetection(t *testing.T, d firstDetection) {
+	t.Helper()
+	byID := loadFirstDetections(t)
+	d.Released = byID[d.ID].Released
+	byID[d.ID] = d
+	var out []byte
+	for _, q := range Quarries {
+		if d, ok := byID[q.ID]; ok {
+			line, _ := json.Marshal(d) // it has only numbers and strings
+			out = append(append(out, line...), '\n')
+		}
+	}
+	if err := os.WriteFile(firstFile, out, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // Number of seeds that TestPublish runs for each mutant. It runs more of them until there are enough
 // detections for a useful confidence interval.
 const (
