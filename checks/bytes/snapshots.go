@@ -31,7 +31,7 @@ func ProducerSnapshotAt(path string) (offset int64, ok bool) {
 func DecodeProducerSnapshot(data []byte) (list []SnapshotProducer, ok bool) {
 	r := &reader{p: data}
 	version, sum := r.i16(), uint32(r.i32())
-	if r.bad || version != 1 || crc32.Checksum(r.p, crc32.MakeTable(crc32.Castagnoli)) != sum {
+	if r.bad || version != 1 || crc32.Checksum(r.p, castagnoli) != sum {
 		return nil, false
 	}
 	for n := r.i32(); n > 0 && !r.bad; n-- {

@@ -43,10 +43,8 @@ func (c *Checker) onQuorumRestored(n int, f *view.QuorumRestored) {
 
 // batchOf returns the committed batch that contains an offset.
 func batchOf(committed *knownBatches, offset int64) (view.Batch, bool) {
-	for i := committed.Len() - 1; i >= 0 && committed.At(i).Last >= offset; i-- {
-		if committed.At(i).Base <= offset {
-			return committed.At(i).Batch, true
-		}
+	if i := search(committed, offset); i < committed.Len() && committed.At(i).Base <= offset {
+		return committed.At(i).Batch, true
 	}
 	return view.Batch{}, false
 }
