@@ -115,8 +115,8 @@ func decodeMetadataSnapshot(f *StoredFile) (s metadataSnapshot, err error) {
 	return s, err
 }
 
-// onMetadataSnapshot checks W27 if the file is a metadata snapshot: it has the state after the committed records below its
-// end offset. The checker has only the latest state, so it skips what has changed since.
+// onMetadataSnapshot checks W27 for a metadata snapshot. The snapshot must equal the result of the committed records below
+// its end offset. The checker has only the latest state, so it skips entries that have changed since.
 func (c *Checker) onMetadataSnapshot(f *StoredFile) {
 	end, epoch, ok := bytes.MetadataSnapshotID(f.Path)
 	if !ok || end == 0 {

@@ -244,7 +244,7 @@ func (c *Checker) sizesKnown(n int, p *partition) bool {
 	return !c.upkeep.sizesUnknown && c.config(n, p, "preallocate", 1) == 0
 }
 
-// compactionTime is the longest time for the compaction of one simulated log without a throttle, with the checkpoint before it.
+// compactionTime is the time limit for one unthrottled compaction of a log. It includes the preceding checkpoint.
 const compactionTime = 10 * clock.Second
 
 // checkCompaction checks that the log cleaner completes a compaction, of any log, while this one is dirty enough

@@ -427,8 +427,8 @@ func (c *Checker) progress(v *View) string {
 			continue
 		}
 		written, stalled := false, false
-		// With many partitions, records are rare. The first one may be on its way, and a consumer that has kept its
-		// position in a deleted topic skips all of them.
+		// A consumer may have nothing to read. Either the first record was sent only recently (allLate), or the
+		// consumer was at the high watermark after the last write (allRead), for example after a topic was recreated.
 		allLate, allRead := len(p.Producers) > 0, v.At >= c.due.V5 && p.AtEnd > c.heal
 		for _, client := range p.Producers {
 			written = written || client.LastProduce > c.heal

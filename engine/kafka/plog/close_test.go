@@ -54,7 +54,7 @@ func TestAnUntouchedLogIsClosedWithoutAWrite(t *testing.T) {
 }
 
 // A fetch or a coordinator may still load batches when the log is deleted. That must not take the volume
-// offline, whichever step of the load the closing of the files interrupts.
+// offline. The test deletes the log after each step of the load.
 func TestALoadEndsWhenItsLogIsDeleted(t *testing.T) {
 	for steps := range 8 {
 		for order := range uint64(10) { // the host completes operations in random order
