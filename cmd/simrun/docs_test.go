@@ -54,7 +54,7 @@ var notRun = map[string]string{
 	"go test -tags mutants ./seeds":                                                    "a step of .ci/run",
 	"cd examples/raftkv && go test ./...":                                              "package trialrun runs it",
 	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync": "the command has a test of its own",
-	"go run ./internal/site -o site":                                                   "compiles everything for WebAssembly; TestPlayInABrowser does it",
+	"go run ./internal/site -o site":                                                   "compiles everything for WebAssembly; TestPlayInABrowser does it with SIM_RUNS",
 	"simrun matrix":                                                                    "hundreds of runs; docs/SIMRUN.md has a smaller one",
 	"simrun collect part-*.jsonl":                                                      "docs/HUNT.md makes such files and collects them",
 	"simrun play":                                                                      "it ends with Ctrl-C; the page has tests of its own",

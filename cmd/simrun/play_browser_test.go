@@ -3,6 +3,7 @@ package main
 import (
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"os/exec"
 	"testing"
 
@@ -13,17 +14,21 @@ import (
 func TestPlayInABrowser(t *testing.T) {
 	pagetest.Need(t, pages)
 	served := openPlay(t)
-	dir := t.TempDir()
-	if out, err := exec.Command("go", "run", "trial/internal/site", "-o", dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	static := httptest.NewServer(http.FileServer(http.Dir(dir)))
-	defer static.Close()
-	for name, address := range map[string]string{"served": served.url, "static": static.URL} {
-		t.Run(name, func(t *testing.T) {
-			pagetest.Run(t, pages, []string{"LIVE=" + address + "/"}, "test/live.test.mjs")
-		})
-	}
+	t.Run("served", func(t *testing.T) {
+		pagetest.Run(t, pages, []string{"LIVE=" + served.url + "/"}, "test/live.test.mjs")
+	})
+	t.Run("static", func(t *testing.T) {
+		if os.Getenv("SIM_RUNS") == "" {
+			t.Skip("compiles the standard library and the module for WebAssembly: set SIM_RUNS")
+		}
+		dir := t.TempDir()
+		if out, err := exec.Command("go", "run", "trial/internal/site", "-o", dir).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		static := httptest.NewServer(http.FileServer(http.Dir(dir)))
+		defer static.Close()
+		pagetest.Run(t, pages, []string{"LIVE=" + static.URL + "/"}, "test/live.test.mjs")
+	})
 }
 
 const pages = "../../internal/page"

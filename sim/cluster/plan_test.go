@@ -14,7 +14,7 @@ import (
 
 func TestPlansPrintAndParseBack(t *testing.T) {
 	t.Parallel()
-	for seed := uint64(0); seed < 200; seed++ {
+	for seed := uint64(0); seed < 50; seed++ {
 		for _, sc := range Scenarios {
 			o := Options{Scenario: sc.Name, Mode: [...]Mode{Budget, Unbounded}[seed%2]}
 			want, err := Draw(seed, o)

@@ -48,7 +48,7 @@ func sh(t *testing.T, dir, line string) (out string, failed bool) {
 	t.Helper()
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "SIM_SEED=", "SIM_RUNS=", "SIM_PLAN=")
+	cmd.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod", "SIM_SEED=", "SIM_RUNS=", "SIM_PLAN=")
 	b, err := cmd.CombinedOutput()
 	return string(b), err != nil
 }
