@@ -208,6 +208,9 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	if f, leads := f.(view.BecameLeader); leads && r.Workload.Serves != nil {
 		r.Workload.Recreated(f.Topic, client.TopicID(f.ID), at)
 	}
+	if f, proposed := f.(view.ISRProposed); proposed {
+		r.OnISRProposed(f)
+	}
 	r.counts.fact(f)
 	r.failovers.fact(at, f)
 	r.Triggers.OnFact(node, f)

@@ -1,10 +1,13 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 
 	"trial/checks/bytes"
 	"trial/engine"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
 	"trial/faults"
 	"trial/sim/cluster/plan"
 )
@@ -116,7 +119,29 @@ func (b budget) mayLose(id engine.NodeID) (bool, string) {
 			return false, "it is the last in-sync or eligible replica of " + p.name
 		}
 	}
+	for _, f := range b.w.undecided(im) {
+		if f.ISR[0].Broker == int32(id) {
+			return false, fmt.Sprintf("it has proposed to be the last in-sync replica of %s-%d", f.Topic, f.Partition)
+		}
+	}
 	return true, ""
+}
+
+// OnISRProposed tells the budget about a proposed ISR. The controller may commit it after its leader has failed.
+// With ELR the removed replicas can still be elected.
+func (w *Cluster) OnISRProposed(f view.ISRProposed) {
+	if len(f.ISR) == 1 && !w.Plan.ELR {
+		w.alone = append(slices.DeleteFunc(w.alone, func(old view.ISRProposed) bool { return old.TP == f.TP }), f)
+	}
+}
+
+// undecided returns the proposals of OnISRProposed that the controller can still accept.
+func (w *Cluster) undecided(im *image.Image) []view.ISRProposed {
+	w.alone = slices.DeleteFunc(w.alone, func(f view.ISRProposed) bool {
+		t := im.Topic(f.Topic)
+		return t == nil || t.ID != image.UUID(f.ID) || int(f.Partition) < len(t.Partitions) && t.Partitions[f.Partition].PartitionEpoch > f.PartitionEpoch
+	})
+	return w.alone
 }
 
 // mayLoseVoter does the same for a quorum that identifies voters by their directory ids (KIP-853).

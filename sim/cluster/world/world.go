@@ -14,6 +14,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/engine/kafka/view"
 	"trial/internal/timers"
 	"trial/sim"
 	"trial/sim/cluster/plan"
@@ -51,6 +52,7 @@ type Cluster struct {
 	Emptied       []bool               // broker index -> it was restarted with empty volumes
 	failing       []bool               // broker index -> its next append or sync will fail, which ends its process
 	lossy         []bool               // broker index -> it lost data, and its replicas are not all back in sync
+	alone         []view.ISRProposed   // proposals of leaders to be the only in-sync replica, see OnISRProposed
 	disks         [][]diskState        // broker index, volume -> lasting faults
 	Limping       []engine.Incarnation // broker index -> the latest incarnation that continued without a failed volume
 
