@@ -263,6 +263,9 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 	if f.Action == ClockAhead || f.Action == ClockBack {
 		return in.setClock(f, n)
 	}
+	if f.Action == Refuse {
+		return in.refuse(f, n)
+	}
 	in.log(f, []string{n}, "", false)
 	switch f.Action {
 	case Kill:

@@ -45,6 +45,7 @@ const (
 	Roll         Action = "roll"         // a rolling update: the targets are replaced one after the other, each is down for For
 	Hold         Action = "hold"         // requests or responses of one class from a node are delayed until For has passed
 	Late         Action = "late"         // the next message of one class from a node arrives only after another change, at the latest after For
+	Refuse       Action = "refuse"       // a node responds to half of the requests of one class with a retriable error for For
 )
 
 // actionSyntax describes the parts that a fault of an action has.
@@ -55,6 +56,7 @@ type actionSyntax struct {
 	hasDuration, hasDelay bool // "for D", "by D"
 	hasClass              bool // "hold CLASS from TARGET"
 	hasTimer              bool // "latetimer CLASS of TARGET"
+	hasError              bool // "refuse CLASS at TARGET with ERROR"
 	hasChange             bool // "after CHANGE of TARGET" may follow; "by" may be missing
 	loses, downs          bool // may lose unsynced bytes; ends the process
 	affectsDisks          bool // affects disks: a target may name one, "volume 1 of n2"
@@ -95,6 +97,7 @@ var actionSyntaxes = [...]actionSyntax{
 	{action: Roll, sides: 1, hasDuration: true, downs: true},
 	{action: Hold, sides: 1, hasDuration: true, hasClass: true},
 	{action: Late, sides: 1, hasDuration: true, hasDelay: true, hasClass: true, hasChange: true},
+	{action: Refuse, sides: 1, hasDuration: true, hasClass: true, hasError: true},
 }
 
 func syntaxOf(a Action) (actionSyntax, bool) {
@@ -124,6 +127,14 @@ func (a Action) Damages() bool { s, _ := syntaxOf(a); return s.damages }
 
 func (a Action) affectsDisks() bool { s, _ := syntaxOf(a); return s.affectsDisks }
 
+// preposition is the word between the class of requests and the targets.
+func (a Action) preposition() string {
+	if a == Refuse {
+		return "at"
+	}
+	return "from"
+}
+
 // Downs reports whether the action ends the process of its target.
 func (a Action) Downs() bool { s, _ := syntaxOf(a); return s.downs }
 
@@ -134,7 +145,8 @@ type Fault struct {
 	Steps  []Step        // its trigger: the fault is injected when the last condition is met
 	Before Event         // the fault is skipped if this has happened after the last event of Steps; What is "" without it
 	Action Action
-	Class  string     // of Hold and Late: the class of requests, as the simulation names it
+	Class  string     // of Hold, Late and Refuse: the class of requests, as the simulation names it
+	Error  string     // of Refuse: the name of the error
 	File   FileFault  // the operation on a file with which the fault begins, if any
 	Timer  TimerFault // the timer with which the fault begins, if any
 	Left   []Target   // the targets; the sending side if OneWay
@@ -150,7 +162,7 @@ func (f Fault) String() string {
 	var b strings.Builder
 	b.WriteString(string(f.Action))
 	if f.Class != "" {
-		b.WriteString(" " + f.Class + " from")
+		b.WriteString(" " + f.Class + " " + f.Action.preposition())
 	}
 	if f.File.Kind != "" && f.File.When == "" {
 		b.WriteString(" " + f.File.Kind + " of")
@@ -172,6 +184,9 @@ func (f Fault) String() string {
 			b.WriteString(" |")
 		}
 		writeTargets(&b, f.Right)
+	}
+	if f.Error != "" {
+		b.WriteString(" with " + f.Error)
 	}
 	if f.After.Kind != "" {
 		b.WriteString(" after " + f.After.String())

@@ -109,7 +109,10 @@ func (p *parser) fault(f *Fault) (err error) {
 		if strings.TrimSuffix(f.Class, "s") == timerWord {
 			return fmt.Errorf("%s delays requests; for timers write: %s election of n1 by 0.8s for 5s", f.Action, LateTimer)
 		}
-		if f.Class == "" || p.next() != "from" {
+		if f.Class == "" || p.next() != f.Action.preposition() {
+			if sh.hasError {
+				return errRefuseSyntax
+			}
 			return fmt.Errorf("%s needs a request class and a node, as in: %s heartbeat from n1 for 4s", f.Action, f.Action)
 		}
 	}
@@ -122,7 +125,9 @@ func (p *parser) fault(f *Fault) (err error) {
 	if f.Left, err = p.targets(); err != nil {
 		return err
 	}
-	if sh.hasChange {
+	if sh.hasError {
+		err = p.errorName(f)
+	} else if sh.hasChange {
 		err = p.change(f)
 	} else {
 		err = p.moment(f)

@@ -13,8 +13,8 @@ import (
 	"trial/internal/timers"
 )
 
-// Disturb replaces the rules for requests that get an error or a late response on demand. They are for the
-// listeners of clients. Without rules requests are as fast as before.
+// Disturb replaces the rules for requests that get an error or a late response on demand. Without
+// rules requests are as fast as before.
 func (b *Broker) Disturb(rules []*ondemand.Rule) {
 	b.disturbances = nil
 	for _, x := range rules {
@@ -23,6 +23,9 @@ func (b *Broker) Disturb(rules []*ondemand.Rule) {
 		}
 	}
 }
+
+// AddDisturbance adds a rule to those of Disturb.
+func (b *Broker) AddDisturbance(x *ondemand.Rule) { b.Disturb(append(b.disturbances, x)) }
 
 // DisturbedAPIs returns the keys of the APIs for which there may be rules: those that are supported, except
 // ApiVersions and those for SASL, without which a client cannot use its connection.
@@ -54,14 +57,11 @@ func (r *request) slowDown(x *ondemand.Rule) {
 
 // rules returns the rules that can match a request.
 func (r *request) rules() (list []*ondemand.Rule) {
-	if r.conn.listener == controllerListener {
-		return nil
-	}
 	over := false
 	for _, x := range r.b.disturbances {
 		if x.Over() {
 			over = true
-		} else if x.Matches(r.hdr.Key, r.hdr.ClientID) {
+		} else if x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID) {
 			list = append(list, x)
 		}
 	}
@@ -73,7 +73,7 @@ func (r *request) rules() (list []*ondemand.Rule) {
 
 // disturb applies the rules before the handler gets the request. It returns false if it has sent the response.
 func (r *request) disturb() bool {
-	if kmsg.Key(r.hdr.Key) == kmsg.Fetch {
+	if kmsg.Key(r.hdr.Key) == kmsg.Fetch && r.conn.listener != controllerListener {
 		return true // see delayedFetch.disturb: a session has partitions that are not in the request
 	}
 	for _, x := range r.rules() {
@@ -103,6 +103,10 @@ func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
 		r.whenAnswered(func(resp kmsg.Response) { failMetadata(resp.(*kmsg.MetadataResponse), x) })
 		return true
 	case *kmsg.AddPartitionsToTxnRequest: // all partitions or none
+		if req.Version >= 4 {
+			r.Respond(failedTransactions(req, x.Error))
+			return false
+		}
 		resp := errorResponse(req, x.Error)
 		if rest != nil {
 			ondemand.Merge(resp, errorResponse(rest, kerr.OperationNotAttempted.Code))
@@ -121,6 +125,23 @@ func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
 	r.body = rest
 	r.whenAnswered(func(answer kmsg.Response) { ondemand.Merge(answer, resp) })
 	return true
+}
+
+// failedTransactions returns the response of a coordinator to another broker, with an error for each partition.
+func failedTransactions(req *kmsg.AddPartitionsToTxnRequest, code int16) kmsg.Response {
+	resp := kmsg.NewPtrAddPartitionsToTxnResponse()
+	for i := range req.Transactions {
+		txn := kmsg.AddPartitionsToTxnResponseTransaction{TransactionalID: req.Transactions[i].TransactionalID}
+		for _, in := range req.Transactions[i].Topics {
+			t := kmsg.AddPartitionsToTxnResponseTransactionTopic{Topic: in.Topic}
+			for _, id := range in.Partitions {
+				t.Partitions = append(t.Partitions, kmsg.AddPartitionsToTxnResponseTransactionTopicPartition{Partition: id, ErrorCode: code})
+			}
+			txn.Topics = append(txn.Topics, t)
+		}
+		resp.Transactions = append(resp.Transactions, txn)
+	}
+	return resp
 }
 
 // produceError returns the error on demand for a partition of a produce request.

@@ -19,12 +19,28 @@ type Rule struct {
 	Client     string  // client id
 	Group      string
 	Replicas   bool // affects requests of other brokers, too
+	Listeners  Listeners
 
 	Error    int16          // code; 0: none
 	Delay    clock.Duration // of the response
 	Throttle clock.Duration // the throttle time in the response
 
 	Turns Chooser // nil: the rule affects all requests that match it
+}
+
+// Listeners are the listeners of a node on which a rule applies.
+type Listeners uint8
+
+// The sets of listeners.
+const (
+	BrokerListeners Listeners = iota
+	ControllerListener
+	AllListeners
+)
+
+// Has reports whether the set contains the listener of the controller, or else those of the broker.
+func (l Listeners) Has(controller bool) bool {
+	return l == AllListeners || controller == (l == ControllerListener)
 }
 
 // Chooser chooses some of the requests that match a rule.

@@ -83,6 +83,9 @@ func (p *Plan) Validate() error {
 	if err := faults.CheckTimers(p.Faults, TimerClassNames()); err != nil {
 		return err
 	}
+	if err := p.validateRefusals(); err != nil {
+		return err
+	}
 	return faults.Check(p.Faults, p.BrokerNames(), p.ClientNames())
 }
 

@@ -145,6 +145,7 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		if !o.steady {
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
 			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
+			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
 		}
 	}
 }

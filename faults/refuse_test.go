@@ -1,0 +1,35 @@
+package faults
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"trial/engine"
+)
+
+func TestGeneratedRefusalsRoundTrip(t *testing.T) {
+	classes := []RefusedClass{{"vote", []string{"A", "B"}, true}, {"fetch", []string{"C"}, false}}
+	total := 0
+	for seed := range uint64(30) {
+		want := DrawRefusals(engine.NewStream(seed, "refusals"), scope, classes)
+		got, err := Parse(want.String())
+		if d := cmp.Diff(want, got); err != nil || d != "" {
+			t.Fatalf("seed %d: %v\n%s", seed, err, d)
+		}
+		total += len(want)
+	}
+	if total == 0 {
+		t.Error("no fault was generated")
+	}
+}
+
+func TestIncompleteRefusalsAreRejected(t *testing.T) {
+	for _, line := range []string{
+		"1s refuse vote from n1 with A for 1s", "1s refuse vote at n1 for 1s", "1s refuse vote at n1 with for 1s", "1s refuse vote at n1 with A", "1s hold vote at n1 for 1s",
+	} {
+		if f, err := ParseFault(line); err == nil {
+			t.Errorf("%q was read as %q", line, f)
+		}
+	}
+}

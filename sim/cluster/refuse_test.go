@@ -1,0 +1,55 @@
+package cluster
+
+import (
+	"strings"
+	"testing"
+
+	"trial/clock"
+	"trial/engine/kafka/ondemand"
+	"trial/faults"
+	"trial/sim/cluster/plan"
+)
+
+// Requests of clients, brokers and controllers get retriable errors, and all guarantees hold.
+func TestRefusedRequestsAreRetried(t *testing.T) {
+	t.Parallel()
+	p, err := Draw(1, Options{Scenario: "elections", For: 10 * clock.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Faults, err = faults.Parse(`
+		3s refuse produce at rest with NOT_ENOUGH_REPLICAS for 2s
+		4s refuse fetch at rest with UNKNOWN_LEADER_EPOCH for 2s
+		5s refuse heartbeat at rest with REQUEST_TIMED_OUT for 2s
+		6s refuse quorum-fetch at rest with UNKNOWN_SERVER_ERROR for 2s`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := Run(p, RunOptions{})
+	if r.Failed() {
+		t.Error(r.Sentence())
+	}
+	for _, f := range p.Faults {
+		if !r.Reached("refuse." + f.Class) {
+			t.Errorf("%v: no request was refused", f)
+		}
+	}
+	p.Faults[0].Error = "MESSAGE_TOO_LARGE"
+	if err := p.Validate(); err == nil || !strings.Contains(err.Error(), "NOT_ENOUGH_REPLICAS") {
+		t.Errorf("an error that is not retriable: %v", err)
+	}
+}
+
+func TestEveryClassOfRequestsHasRetriableErrors(t *testing.T) {
+	for _, c := range plan.HoldClasses {
+		list := plan.RetriableErrors(c.Name)
+		if len(list) == 0 && c.Name != "api-versions" && c.Name != "describe-log-dirs" {
+			t.Errorf("%s has no errors", c.Name)
+		}
+		for _, name := range list {
+			if ondemand.ErrorCode(name) == 0 {
+				t.Errorf("%s: unknown error %s", c.Name, name)
+			}
+		}
+	}
+}

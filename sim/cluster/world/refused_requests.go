@@ -1,0 +1,67 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/ondemand"
+	"trial/faults"
+	"trial/sim/cluster/plan"
+)
+
+var _ faults.Refuser = Target{}
+
+// refusal chooses the requests that a refuse fault affects.
+type refusal struct {
+	w       *Cluster
+	probe   string
+	choices *engine.Stream
+	ended   bool
+}
+
+// Next implements ondemand.Chooser.
+func (r *refusal) Next() bool {
+	if !r.choices.Chance(1, 2) {
+		return false
+	}
+	r.w.Probe(r.probe)
+	return true
+}
+
+// Over implements ondemand.Chooser.
+func (r *refusal) Over() bool { return r.ended }
+
+// Refuse makes a broker or controller respond with a retriable error. See faults.Refuser.
+func (t Target) Refuse(node, class, errorName string, until clock.Instant) (end func(), why string) {
+	id := t.NodeID(node)
+	if id >= FirstClientID {
+		return nil, "only brokers and controllers get requests"
+	}
+	if err := plan.CheckRefusal(class, errorName); err != nil {
+		return nil, err.Error()
+	}
+	classes := plan.RefusedClasses()
+	c := classes[slices.IndexFunc(classes, func(c plan.HoldClass) bool { return c.Name == class })]
+	r := &refusal{w: t.Cluster, probe: "refuse." + class, choices: engine.NewStream(t.Plan.Seed, fmt.Sprint("world/refusals/", node, "/", class, "/", errorName))}
+	rule := &ondemand.Rule{API: c.Key, Replicas: true, Listeners: ondemand.AllListeners, Error: ondemand.ErrorCode(errorName), Turns: r}
+	if class == plan.QuorumFetchClass {
+		rule.Listeners = ondemand.ControllerListener
+	} else if kmsg.Key(c.Key) == kmsg.Fetch {
+		rule.Listeners = ondemand.BrokerListeners
+	}
+	t.Broker(int32(id)).AddDisturbance(rule)
+	if c.From&plan.FromBrokers == 0 {
+		return func() { r.ended = true }, ""
+	}
+	// For the fault budget and the checkers, requests of brokers are delayed. The pause before a retry may double.
+	t.HeldUntil = max(t.HeldUntil, until.Add(until.Sub(t.Now())))
+	t.FaultLog.Note(id, 0, "slow")
+	return func() {
+		r.ended = true
+		t.FaultLog.Note(id, 0, "recovered")
+	}, ""
+}
