@@ -173,7 +173,7 @@ func (c *Cluster) addBroker(id int32, addr, rack string) (news bool) {
 // another id and its own leader epochs (KAFKA-12257). For the same id, a response with a lower
 // leader epoch is out of date.
 func (t *topicMeta) apply(rt *kmsg.MetadataResponseTopic) (news bool) {
-	if rt.ErrorCode != codeNone && rt.ErrorCode != codeLeaderNotAvailable {
+	if rt.ErrorCode != codeNone && (rt.ErrorCode != codeLeaderNotAvailable || len(rt.Partitions) == 0) {
 		news = t.known || t.err != rt.ErrorCode
 		t.err, t.known = rt.ErrorCode, false
 		return news
