@@ -67,6 +67,7 @@ type Checker struct {
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
 	followed followedHW
+	newISRs  []newISR
 
 	served int64 // fetch responses with records, see checkEvery
 
@@ -119,6 +120,9 @@ type node struct {
 	dirOf            map[string]*partition
 	points           map[int32]map[string]int64 // recovery points in the file of each volume, see recoveryPoints
 	static           map[string]string          // configs with which the broker was started
+
+	diskFailed bool            // a fault has made operations of its disks fail or write only a part
+	damaged    map[string]bool // paths of producer snapshots that a fault has changed
 
 	activity
 	contact contact
@@ -294,6 +298,9 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 	if c.followed.p != nil && (now > c.now || !c.deletes(id, f)) {
 		c.endFollowed()
 	}
+	if len(c.newISRs) > 0 && now > c.now {
+		c.checkNewISRs()
+	}
 	c.now = now
 	if c.disabled != "" {
 		if f, left := f.(view.TxnMarkerLeftOut); left {
@@ -365,6 +372,11 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onProposed(n, &f)
 	case view.ISRUsed:
 		c.onISRUsed(n, &f)
+		c.noteNewISR(n, c.part(&f.TP), &f)
+	case view.ISRChangeFailed:
+		c.onISRChangeFailed(n, &f)
+	case view.ISRChangeRetried:
+		c.part(&f.TP).rep(n).due.failedAt = 0
 	case view.ISRCheckSkipped:
 		c.part(&f.TP).changedAt = c.now
 	case view.ISRRefused:

@@ -38,6 +38,36 @@ func (c *Checker) onOffsetsRemoved(n int, f *view.GroupOffsetsRemoved) {
 	}
 }
 
+// checkDeletedGroups checks G10 for a batch that a coordinator has appended: after the tombstone of a group, the log has
+// no offsets of the group, not even in open transactions. Otherwise these would never expire, and the next coordinator
+// might load a group that this one does not have (GroupCoordinatorShard.cleanupGroupMetadata, deleteGroups).
+func (c *Checker) checkDeletedGroups(n int, p *partition, o *knownBatch) {
+	deleted := o.content.deletedGroups()
+	if len(deleted) == 0 || !p.lossless() {
+		return
+	}
+	log, known := c.replayGroups(p, n, o.Last+1)
+	if !known {
+		return
+	}
+	c.coordinated()
+	for _, id := range deleted {
+		if log.groups[id] != nil || log.consumerGroups[id] != nil {
+			continue // the batch replaces it by a group with the other protocol
+		}
+		c.r.g10.Evaluated++
+		if r := log.firstOffsetOf(id); r != nil {
+			kind := "a committed offset"
+			if log.offsets[offsetKey{id, r.At}] != r {
+				kind = "an offset in an open transaction"
+			}
+			c.subject.group = id
+			c.r.g10.Fail(-1, c.now, p.where(o.Base), "n%d, coordinator of %s in leader epoch %d, deleted group %q, but the group has %s for %s, in the record at offset %d",
+				c.id(n), p.name, o.LeaderEpoch, id, kind, r.At, r.RecordAt)
+		}
+	}
+}
+
 // exists reports whether the committed metadata have a partition of the topic with this id.
 func (c *Checker) exists(id [16]byte, partition int32) bool {
 	p := c.index[partKey{id, partition}]

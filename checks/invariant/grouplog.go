@@ -129,6 +129,37 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 	}
 }
 
+// deletedGroups returns the groups for which a batch has a tombstone.
+func (s *content) deletedGroups() (ids []string) {
+	for i := range s.groups {
+		if r := &s.groups[i]; !r.IsOffset && r.Removed {
+			ids = append(ids, r.Group)
+		}
+	}
+	for i := range s.assign {
+		if r := &s.assign[i]; r.Kind == bytes.GroupEpochRecord && r.Removed {
+			ids = append(ids, r.Group)
+		}
+	}
+	return ids
+}
+
+// firstOffsetOf returns the oldest offset of a group, committed or in an open transaction; nil if there is none.
+func (g *groupsOf) firstOffsetOf(group string) (first *bytes.GroupRecord) {
+	search := func(offsets map[offsetKey]*bytes.GroupRecord) {
+		for k, r := range offsets { // unordered: the oldest one is returned
+			if k.group == group && (first == nil || r.RecordAt < first.RecordAt) {
+				first = r
+			}
+		}
+	}
+	search(g.offsets)
+	for _, open := range g.pending { // unordered: the oldest one is returned
+		search(open)
+	}
+	return first
+}
+
 // replayGroups applies a replica's log up to an offset. It returns false if the content of a batch is
 // unknown.
 func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) {

@@ -191,3 +191,31 @@ func TestFullTruncationForgetsCleanedBatches(t *testing.T) {
 		t.Errorf("after the truncation n2 still has %+v", r.cleanedBatches)
 	}
 }
+
+// A group has no offsets after its tombstone.
+func TestDeletedGroups(t *testing.T) {
+	group := (&kmsg.GroupMetadataKey{Version: 2, Group: "g"}).AppendTo(nil)
+	offset := (&kmsg.OffsetCommitKey{Version: 1, Group: "g", Topic: "a"}).AppendTo(nil)
+	deletes := func(transactional bool, keys ...[]byte) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			if transactional {
+				w.goes(empty, 0)
+				w.goes(ongoing, 0, groupAt)
+			}
+			w.commits(7, transactional)
+			var b encode.Builder
+			b.Reset(nil)
+			for _, key := range keys {
+				b.Add(1000, key, nil)
+			}
+			w.solo(groupAt, &b)
+		}
+	}
+	run(t, []testCase{
+		{name: "with its offset", cfg: single(), events: deletes(false, offset, group)},
+		{name: "with its offset in a transaction", cfg: single(), events: deletes(true, offset, group)},
+		{name: "G10 without its offset", cfg: single(), want: []string{"G10"}, events: deletes(false, group)},
+		{name: "G10 without its offset in a transaction", cfg: single(), want: []string{"G10"}, events: deletes(true, group)},
+	})
+}

@@ -3,6 +3,7 @@ package invariant
 import (
 	"slices"
 
+	"trial/clock"
 	"trial/engine/kafka/view"
 )
 
@@ -13,6 +14,9 @@ type due struct {
 	// request.
 	proposed []view.ISRMember
 	based    int32
+	failedAt clock.Instant // when that request had a retriable error; 0 if it has none, or was sent again
+	// hwByISR is the least high watermark that it must have after the event in which it began to use another ISR.
+	hwByISR int64
 }
 
 // checkStalledHW checks V11 for the high watermark. The leader must advance it as soon as every replica
@@ -63,6 +67,66 @@ func (c *Checker) mayJoin(p *partition, r *replica, m int32, knows int64) bool {
 		return true
 	}
 	return r.due.based >= p.reg.partitionEpoch && slices.ContainsFunc(r.due.proposed, func(x view.ISRMember) bool { return x.Broker == m })
+}
+
+// newISR is a leader that has begun to use another ISR at the current instant.
+type newISR struct {
+	p    *partition
+	node int
+	isr  []int32
+}
+
+// markSlow marks the followers that a leader proposes to remove from the ISR. They are not caught up, so after
+// their removal the leader may wait for them only if they fetch again.
+func (c *Checker) markSlow(p *partition, r *replica, f *view.ISRProposed) {
+	if len(f.Added) > 0 || f.PartitionEpoch != p.reg.partitionEpoch {
+		return
+	}
+	for _, m := range p.reg.isr {
+		if i := c.node(m); i < len(r.fetched) && !slices.ContainsFunc(f.ISR, func(x view.ISRMember) bool { return x.Broker == m }) {
+			r.fetched[i].slow = true
+		}
+	}
+}
+
+// noteNewISR notes how far a leader must move its high watermark with another ISR. It must do that at once, because
+// there may be no further append or fetch (Partition.submitAlterPartition, Partition.makeLeader).
+func (c *Checker) noteNewISR(n int, p *partition, f *view.ISRUsed) {
+	r := p.rep(n)
+	if r.due.failedAt = 0; !r.leading || r.epoch != f.LeaderEpoch || len(f.ISR) < int(f.MinISR) {
+		return
+	}
+	to := r.end
+	for _, m := range f.ISR {
+		if i := c.node(m); i != n && (i >= len(r.fetched) || !r.fetched[i].valid) {
+			return
+		}
+	}
+	for i, note := range r.fetched {
+		if note.valid && (has(f.ISR, c.id(i)) || !note.slow && c.mayJoin(p, r, c.id(i), c.nodes[n].applied)) {
+			to = min(to, note.offset)
+		}
+	}
+	c.r.v11.Evaluated++
+	if to > r.hw {
+		r.due.hwByISR = to
+		c.newISRs = append(c.newISRs, newISR{p, n, f.ISR})
+	}
+}
+
+// checkNewISRs checks V11 after an instant at which leaders began to use another ISR.
+func (c *Checker) checkNewISRs() {
+	for _, x := range c.newISRs {
+		r := x.p.rep(x.node)
+		if r.hw < r.due.hwByISR && !c.nodes[x.node].ending {
+			c.subject = subject{node: c.id(x.node)}
+			c.r.v11.Fail(-1, c.now, x.p.where(r.hw),
+				"n%d, leader of %s in leader epoch %d, keeps its high watermark at %d after a change of the ISR, but the new ISR %v, and all replicas that may join it, have fetched up to offset %d",
+				c.id(x.node), x.p.name, r.epoch, r.hw, x.isr, r.due.hwByISR)
+		}
+		r.due.hwByISR = 0
+	}
+	c.newISRs = c.newISRs[:0]
 }
 
 // onRefusedISR checks V11 for the ISR. After the controller has rejected a change, the leader may

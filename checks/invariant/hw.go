@@ -149,7 +149,7 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 		r.fetched = append(r.fetched, fetchNote{})
 	}
 	moved := !r.fetched[m].valid || r.fetched[m].offset != f.Offset
-	r.fetched[m] = fetchNote{c.now, 0, f.Offset, f.BrokerEpoch, true}
+	r.fetched[m] = fetchNote{at: c.now, offset: f.Offset, brokerEpoch: f.BrokerEpoch, valid: true}
 	c.checkStalledHW(n, p, r, f.MinISR, moved)
 	if f.Offset >= r.hw && f.Offset >= r.epochStart {
 		e := f.BrokerEpoch
@@ -167,7 +167,8 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 func (c *Checker) onProposed(n int, f *view.ISRProposed) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.due.proposed, r.due.based = f.ISR, f.PartitionEpoch
+	r.due.proposed, r.due.based, r.due.failedAt = f.ISR, f.PartitionEpoch, 0
+	c.markSlow(p, r, f)
 	for _, a := range f.Added {
 		c.r.w11.Evaluated++
 		m := c.node(a.Broker)

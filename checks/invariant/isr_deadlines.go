@@ -18,6 +18,9 @@ func (c *Checker) checkSlowFollowers() {
 		}
 		n := c.node(p.reg.leader)
 		r, node := p.rep(n), &c.nodes[n]
+		if r.due.failedAt > 0 {
+			c.checkISRRetry(p, n, r)
+		}
 		if r.end == r.start || !r.leading || r.epoch != p.reg.leaderEpoch || !node.up || node.halted() || node.applied <= p.reg.offset || r.due.proposed != nil && r.due.based >= p.reg.partitionEpoch {
 			continue
 		}
@@ -49,6 +52,42 @@ func (c *Checker) checkSlowFollower(p *partition, n int, r *replica, m int32) {
 	c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d, leader of %s in leader epoch %d, has not proposed to remove n%d from the ISR, although n%d lacks records and has not fetched since %v (limit: %v)",
 		c.id(n), p.name, r.epoch, m, m, from, c.deadlines.shrinkISR)
 	p.changedAt = c.now // report it once
+}
+
+// finalISRErrors are the errors after which a leader does not send an ISR change again
+// (Partition.handleAlterPartitionError).
+var finalISRErrors = [...]int16{
+	3,   // UNKNOWN_TOPIC_OR_PARTITION
+	42,  // INVALID_REQUEST
+	55,  // OPERATION_NOT_ATTEMPTED
+	74,  // FENCED_LEADER_EPOCH
+	95,  // INVALID_UPDATE_VERSION
+	100, // UNKNOWN_TOPIC_ID
+	107, // INELIGIBLE_REPLICA
+	108, // NEW_LEADER_ELECTED
+}
+
+func (c *Checker) onISRChangeFailed(n int, f *view.ISRChangeFailed) {
+	if !slices.Contains(finalISRErrors[:], f.Code) {
+		c.part(&f.TP).rep(n).due.failedAt = c.now
+	}
+}
+
+// checkISRRetry checks V12 for an ISR change that had a retriable error: the leader sends it again soon. It
+// proposes no other change while this one is pending.
+func (c *Checker) checkISRRetry(p *partition, n int, r *replica) {
+	node := &c.nodes[n]
+	if !r.leading || r.epoch != p.reg.leaderEpoch || r.due.based != p.reg.partitionEpoch || !node.up || node.halted() {
+		return
+	}
+	c.r.v12.Evaluated++
+	if c.now <= c.late.Deadline(node.id, timers.AlterPartition, max(r.due.failedAt, node.since).Add(deadlineSlack), deadlineSlack) {
+		return
+	}
+	c.subject = subject{node: node.id}
+	c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d, leader of %s in leader epoch %d, has not sent its ISR change again, which had a retriable error at %v (limit: %v)",
+		node.id, p.name, r.epoch, r.due.failedAt, deadlineSlack)
+	r.due.failedAt = 0
 }
 
 // checkReassignment checks V12 for a reassignment: the record that adds the last missing replica to the ISR ends

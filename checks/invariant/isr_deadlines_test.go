@@ -93,3 +93,26 @@ func TestReassignmentsEnd(t *testing.T) {
 		{name: "V12 only replicas to remove are left", want: []string{"V12"}, events: register(nil, []int32{3}, []int32{1, 2, 3}, []int32{1, 2, 3})},
 	})
 }
+
+// A leader sends an ISR change again after a retriable error.
+func TestISRChangesAreRetried(t *testing.T) {
+	fails := func(code int16, then func(w *world)) func(w *world) {
+		return func(w *world) {
+			w.fact(1, view.ISRProposed{TP: tp, PartitionEpoch: w.pe, ISR: []view.ISRMember{{Broker: 1}, {Broker: 2}}})
+			w.fact(1, view.ISRChangeFailed{TP: tp, Code: code})
+			then(w)
+			w.at = w.at.Add(2 * clock.Second)
+			w.fact(2, view.FetchApplied{TP: tp})
+		}
+	}
+	const timedOut, ineligible = 7, 107
+	nothing := func(*world) {}
+	run(t, []testCase{
+		{name: "sent again", events: fails(timedOut, func(w *world) { w.fact(1, view.ISRChangeRetried{TP: tp}) })},
+		{name: "a final error", events: fails(ineligible, nothing)},
+		{name: "the partition has changed", events: fails(timedOut, func(w *world) { w.isr(1, 0, 1, 2) })},
+		{name: "the leader is paused", events: fails(timedOut, func(w *world) { w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Pause, Node: 1}) })},
+		{name: "V12 not after an error", want: []string{"V12"}, events: fails(timedOut, nothing)},
+		{name: "V12 not after a lost response", want: []string{"V12"}, events: fails(0, nothing)},
+	})
+}

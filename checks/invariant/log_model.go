@@ -94,6 +94,7 @@ type fetchNote struct {
 	offset      int64
 	brokerEpoch int64
 	valid       bool
+	slow        bool // since then the leader has proposed to remove the follower from the ISR
 }
 
 type epochEnd struct {

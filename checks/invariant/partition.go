@@ -63,6 +63,9 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 		}
 		r.producers.note(f.Batch, &f.Producer, s)
 	}
+	if f.AsLeader && o != nil && o.content != nil {
+		c.checkDeletedGroups(n, p, o)
+	}
 }
 
 // onTruncated checks W13: a leader does not truncate, and a follower removes no committed record.

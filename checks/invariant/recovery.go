@@ -22,6 +22,7 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	c.late.OnFault(e)
 	if e.Node != 0 {
 		c.nodes[c.node(e.Node)].activity.onFault(e)
+		c.nodes[c.node(e.Node)].noteDamagedSnapshots(e)
 	}
 	switch e.Kind {
 	case checks.HealAll:

@@ -32,9 +32,32 @@ func (c *Checker) checkProducerSnapshots() {
 			if end <= r.log[0].Base {
 				continue
 			}
-			if list, ok := bytes.DecodeProducerSnapshot(c.disk.Read(c.id(n), newest)); ok { // a broker ignores an incomplete one
-				c.checkProducerSnapshot(n, p, end, list)
+			c.checkSnapshotFile(n, p, end, newest.Path, c.disk.Read(c.id(n), newest))
+		}
+	}
+}
+
+// checkSnapshotFile checks a producer snapshot. It may be unreadable only if a fault may have damaged it, or if the
+// broker has created it and not written it yet.
+func (c *Checker) checkSnapshotFile(n int, p *partition, end int64, path string, data []byte) {
+	if list, ok := bytes.DecodeProducerSnapshot(data); ok {
+		c.checkProducerSnapshot(n, p, end, list)
+	} else if node := &c.nodes[n]; len(data) > 0 && !node.diskFailed && !node.damaged[path] {
+		c.subject = subject{node: node.id}
+		c.r.w27.Evaluated++
+		c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has a wrong version, checksum or length, but no fault has damaged it", node.id, p.name, end)
+	}
+}
+
+// noteDamagedSnapshots notes which producer snapshots of a node a fault may have damaged.
+func (n *node) noteDamagedSnapshots(e *checks.FaultEvent) {
+	n.diskFailed = n.diskFailed || e.Kind == checks.DiskFail
+	for i := range e.Lost {
+		if _, ok := bytes.ProducerSnapshotAt(e.Lost[i].Path); ok && !e.Lost[i].Gone {
+			if n.damaged == nil {
+				n.damaged = map[string]bool{}
 			}
+			n.damaged[e.Lost[i].Path] = true
 		}
 	}
 }

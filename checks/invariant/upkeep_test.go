@@ -89,6 +89,27 @@ func TestProducerSnapshots(t *testing.T) {
 	})
 }
 
+func TestUnreadableProducerSnapshots(t *testing.T) {
+	const path = "t-0/00000000000000000001.snapshot"
+	after := func(data string, e checks.FaultEvent) func(w *world) {
+		return func(w *world) {
+			e.At = w.at
+			w.OnFault(&e)
+			w.checkSnapshotFile(w.node(1), w.part(), 1, path, []byte(data))
+		}
+	}
+	power := func(path string) checks.FaultEvent {
+		return checks.FaultEvent{Kind: checks.PowerFail, Node: 1, Lost: []checks.FileLoss{{Path: path}}}
+	}
+	run(t, []testCase{
+		{name: "not written yet", events: after("", checks.FaultEvent{Kind: checks.HealAll})},
+		{name: "torn", events: after("x", power(path))},
+		{name: "a failed disk", events: after("x", checks.FaultEvent{Kind: checks.DiskFail, Node: 1})},
+		{name: "W27 another file was torn", want: []string{"W27"}, events: after("x", power("t-0/00000000000000000002.snapshot"))},
+		{name: "W27 a failed disk of another broker", want: []string{"W27"}, events: after("x", checks.FaultEvent{Kind: checks.DiskFail, Node: 2})},
+	})
+}
+
 func TestMetadataSnapshots(t *testing.T) {
 	all := []int32{1, 2, 3}
 	// stores stores a snapshot that ends so many offsets after the committed log, and leaves out one of its records.

@@ -18,4 +18,7 @@ const (
 	BLD13 = "BLD-13"
 	BLD14 = "BLD-14"
 	BLD15 = "BLD-15"
+	BLD16 = "BLD-16"
+	BLD17 = "BLD-17"
+	BLD18 = "BLD-18"
 )

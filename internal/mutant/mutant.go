@@ -176,6 +176,7 @@ const (
 	Syn24 = "SYN-24"
 	Syn25 = "SYN-25"
 	Syn26 = "SYN-26"
+	Syn27 = "SYN-27"
 )
 
 // The ids of bugs in the group coordinator.

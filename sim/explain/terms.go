@@ -82,6 +82,7 @@ var allTerms = map[string]terms{
 	"G9/group-gone":             {"A new coordinator gives every member a full session timeout.", "It should have waited for the session timeout, counted from the time when it had loaded the group."},
 	"G10":                       {"A committed offset is kept for its retention time.", "The coordinator should have kept the offset while the group has members."},
 	"G11":                       {"A member and its coordinator agree about the end of the membership.", "A closed member should have left its group, and a valid one should have kept its partitions."},
+	"G10/append":                {"A group is not deleted while it has offsets, not even in an open transaction.", "The coordinator should have kept the group, or deleted its offsets with it."},
 	"G10/meta-apply":            {"The committed offsets of a topic are deleted with it.", "The coordinator should have deleted them when its broker applied the deletion of the topic."},
 	"G10/group-offsets-removed": {"A committed offset does not expire while a member of the group reads the partition.",
 		"The coordinator should have kept the offset."},

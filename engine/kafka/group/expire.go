@@ -94,7 +94,7 @@ func (c *Coordinator) expiredOffsets(id string) (expired []topicPartition, all b
 			expired = append(expired, p)
 		}
 	}
-	return expired, len(expired) == len(offsets)
+	return expired, len(expired) == len(offsets) || c.bugBLD18(g, offsets, len(expired))
 }
 
 // retentionStart is the time from which the retention of an offset counts. ok is false while the

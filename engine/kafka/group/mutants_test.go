@@ -25,6 +25,11 @@ var mutantTests = []struct {
 		w.maybeCommit()
 		return w.fetchOffset("g", "a", 0, false) == "none"
 	}},
+	{mutant.BLD18, func(w *world) bool {
+		w.commitInTxn("g", 7, 0, 5, nil)
+		w.run(clock.Hour)
+		return w.c.groups["g"] != nil
+	}},
 	{mutant.GRP02, func(w *world) bool {
 		a := w.staticClient("g", "i").joinGroup()
 		w.waitUntil(func() bool { return a.join != nil })

@@ -16,3 +16,13 @@ func (l *Log) bugSyn22(right []byte) []byte {
 	}
 	return format.AppendProducers(nil, list[:len(list)-1])
 }
+
+// bugSyn27 is the mutant SYN-27: a producer snapshot has a wrong checksum, so every reader ignores it. right is
+// the correct file.
+func (l *Log) bugSyn27(right []byte) []byte {
+	if !l.bug(mutant.Syn27) {
+		return right
+	}
+	right[2] ^= 1 // the checksum follows the version
+	return right
+}

@@ -42,7 +42,7 @@ func (l *Log) encodeProducers() []byte {
 	if l.producers.stale {
 		return nil
 	}
-	return l.bugSyn22(l.producers.encode())
+	return l.bugSyn27(l.bugSyn22(l.producers.encode()))
 }
 
 func (ps *producers) encode() []byte {

@@ -49,7 +49,7 @@ func (p *Partition) emitAppended(data []byte, leader bool) {
 // emitISR emits a fact: from now on, this leader uses another committed ISR.
 func (p *Partition) emitISR() {
 	if p.h.Observed() {
-		p.h.Emit(view.ISRUsed{TP: p.tp, LeaderEpoch: p.leaderEpoch, PartitionEpoch: p.partitionEpoch, ISR: slices.Clone(p.isr.committed)})
+		p.h.Emit(view.ISRUsed{TP: p.tp, LeaderEpoch: p.leaderEpoch, PartitionEpoch: p.partitionEpoch, ISR: slices.Clone(p.isr.committed), MinISR: int32(p.minISR())})
 	}
 }
 

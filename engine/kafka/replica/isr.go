@@ -147,15 +147,22 @@ func (p *Partition) sendAlter() {
 }
 
 func (p *Partition) retryAlter() {
-	if p.isr.proposed != nil {
-		p.sendAlter()
+	if p.isr.proposed == nil {
+		return
 	}
+	if p.h.Observed() {
+		p.h.Emit(view.ISRChangeRetried{TP: p.tp})
+	}
+	p.sendAlter()
 }
 
 // onAltered handles the result of a proposal, unless newer metadata have replaced it.
 func (p *Partition) onAltered(prop *proposal, r AlterResult) {
 	if p.isr.proposed != prop {
 		return
+	}
+	if (r.Err != nil || r.Code != 0) && p.h.Observed() {
+		p.h.Emit(view.ISRChangeFailed{TP: p.tp, Code: r.Code})
 	}
 	switch {
 	case r.Err != nil:
@@ -174,6 +181,7 @@ func (p *Partition) onAltered(prop *proposal, r AlterResult) {
 		if p.h.Observed() {
 			p.h.Emit(view.ISRRefused{TP: p.tp, LeaderEpoch: prop.req.LeaderEpoch, PartitionEpoch: prop.req.PartitionEpoch, Code: r.Code})
 		}
+	case p.bugBLD17():
 	default:
 		p.h.SetTimer(&p.isr.timer, p.h.Now().Add(alterBackoff))
 	}
@@ -186,10 +194,12 @@ func (p *Partition) onAccepted(r AlterResult) {
 		return // a result of another epoch decides nothing: wait for new metadata
 	}
 	p.partitionEpoch = r.PartitionEpoch
-	isr := slices.Clone(r.ISR)
+	isr, before := slices.Clone(r.ISR), len(p.isr.committed)
 	slices.Sort(isr)
 	p.isr.commit(p.h, isr)
 	p.emitISR()
 	p.markComplete(isr, nil)
-	p.advanceHW()
+	if !p.bugBLD16(before) {
+		p.advanceHW()
+	}
 }

@@ -155,7 +155,17 @@ type ISRUsed struct {
 	TP
 	LeaderEpoch, PartitionEpoch int32
 	ISR                         []int32
+	MinISR                      int32 // the effective value on the leader
 }
+
+// ISRChangeFailed: the AlterPartition request with the pending ISR change of a leader had an error.
+type ISRChangeFailed struct {
+	TP
+	Code int16 // 0: there was no response
+}
+
+// ISRChangeRetried: a leader sent its pending ISR change again.
+type ISRChangeRetried struct{ TP }
 
 // ISRMember is a broker in a proposed ISR, with the broker epoch that the leader has for it.
 type ISRMember struct {
@@ -220,23 +230,25 @@ type VolumeOffline struct {
 	Reason string
 }
 
-func (Appended) FactName() string        { return "append" }
-func (AppendDuplicate) FactName() string { return "duplicate" }
-func (LogSynced) FactName() string       { return "synced" }
-func (LogOpening) FactName() string      { return "opening" }
-func (LogOpened) FactName() string       { return "opened" }
-func (ReplicaMoved) FactName() string    { return "moved" }
-func (Truncated) FactName() string       { return "truncate" }
-func (LogStartMoved) FactName() string   { return "log-start" }
-func (BecameLeader) FactName() string    { return "lead" }
-func (BecameFollower) FactName() string  { return "follow" }
-func (HWMoved) FactName() string         { return "hw" }
-func (FollowerFetched) FactName() string { return "fetched" }
-func (ISRProposed) FactName() string     { return "propose" }
-func (ISRRefused) FactName() string      { return "refused" }
-func (ISRCheckSkipped) FactName() string { return "isr-check-skipped" }
-func (ISRUsed) FactName() string         { return "isr-used" }
-func (ProduceAcked) FactName() string    { return "ack" }
-func (FetchServed) FactName() string     { return "serve" }
-func (FetchApplied) FactName() string    { return "apply-fetch" }
-func (VolumeOffline) FactName() string   { return "offline" }
+func (Appended) FactName() string         { return "append" }
+func (AppendDuplicate) FactName() string  { return "duplicate" }
+func (LogSynced) FactName() string        { return "synced" }
+func (LogOpening) FactName() string       { return "opening" }
+func (LogOpened) FactName() string        { return "opened" }
+func (ReplicaMoved) FactName() string     { return "moved" }
+func (Truncated) FactName() string        { return "truncate" }
+func (LogStartMoved) FactName() string    { return "log-start" }
+func (BecameLeader) FactName() string     { return "lead" }
+func (BecameFollower) FactName() string   { return "follow" }
+func (HWMoved) FactName() string          { return "hw" }
+func (FollowerFetched) FactName() string  { return "fetched" }
+func (ISRProposed) FactName() string      { return "propose" }
+func (ISRRefused) FactName() string       { return "refused" }
+func (ISRCheckSkipped) FactName() string  { return "isr-check-skipped" }
+func (ISRChangeFailed) FactName() string  { return "isr-change-failed" }
+func (ISRChangeRetried) FactName() string { return "isr-change-retried" }
+func (ISRUsed) FactName() string          { return "isr-used" }
+func (ProduceAcked) FactName() string     { return "ack" }
+func (FetchServed) FactName() string      { return "serve" }
+func (FetchApplied) FactName() string     { return "apply-fetch" }
+func (VolumeOffline) FactName() string    { return "offline" }

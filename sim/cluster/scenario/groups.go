@@ -40,10 +40,7 @@ func memberships(p *plan.Plan, s *engine.Stream) {
 	for range int(s.Between(2, 3)) {
 		p.Clients = append(p.Clients, plain)
 	}
-	keeper := plan.Client{Config: workload.Default(workload.Keeper)}
-	keeper.Group, keeper.UntilMs, keeper.EveryMs, keeper.TxnTimeoutMs = 4, int(p.For.Ms()), int(s.Between(20, 300)), int(s.Between(2000, 5000))
-	keeper.RequestMs, keeper.RetryMs, keeper.TxnID = int(s.Between(500, 3000)), int(s.Between(20, 200)), 40
-	p.Clients = append(p.Clients, keeper)
+	p.Clients = append(p.Clients, keeper(p, s))
 	for i := range p.Clients {
 		c := &p.Clients[i]
 		c.Name = "c" + strconv.Itoa(i+1)
@@ -67,6 +64,14 @@ func memberships(p *plan.Plan, s *engine.Stream) {
 		p.Set("offsets.load.buffer.size", between(1, 1000))
 	}
 	drawAutoCommit(p, s)
+}
+
+// keeper returns a client that sets and deletes the offsets of a group without members, also in transactions.
+func keeper(p *plan.Plan, s *engine.Stream) plan.Client {
+	c := plan.Client{Config: workload.Default(workload.Keeper)}
+	c.Group, c.UntilMs, c.EveryMs, c.TxnTimeoutMs = 4, int(p.For.Ms()), int(s.Between(20, 300)), int(s.Between(2000, 5000))
+	c.RequestMs, c.RetryMs, c.TxnID = int(s.Between(500, 3000)), int(s.Between(20, 200)), 40
+	return c
 }
 
 // drawAutoCommit makes the group with at-least-once delivery use Kafka's consumer defaults in some

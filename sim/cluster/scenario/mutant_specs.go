@@ -223,6 +223,7 @@ var Quarries = []Quarry{
 	{ID: mutant.Syn24, What: "after a failover the active controller elects no preferred leaders", Rules: []string{"V12"}, Difficulty: Medium},
 	{ID: mutant.Syn25, What: "retention skips a log whose start has been deleted before", Rules: []string{"V12"}, Difficulty: Medium},
 	{ID: mutant.Syn26, What: "the log cleaner stops after its first compaction", Rules: []string{"V12"}, Difficulty: Hard, Scenario: "compaction"},
+	{ID: mutant.Syn27, What: "a producer snapshot has a wrong checksum", Rules: []string{"W27", "W16"}, Difficulty: Easy},
 	{ID: mutant.EXT01, What: "without an open transaction, compaction also cleans records above the high watermark", Rules: []string{"W17"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.EXT02, What: "the stored recovery point stays above the end of a truncated log", Rules: []string{"W23", "W18"}, Difficulty: Medium},
 	{ID: mutant.EXT03, What: "after the second change of the broker defaults, the configs of topics have no effect", Rules: []string{"L3", "W3"}, Difficulty: Hard, Scenario: "upkeep"},
@@ -258,6 +259,9 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD13, What: "the abort marker of a transaction without records makes a consumer deliver the next aborted transaction", Rules: []string{"T2"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.BLD14, What: "if the committed offsets are not known after one second, a member starts where auto.offset.reset says", Rules: []string{"G6"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD15, What: "a transaction is committed without the messages that have exceeded a time limit of the producer", Rules: []string{"T1"}, Difficulty: Hard, Scenario: "transactions"},
+	{ID: mutant.BLD16, What: "the leader does not advance its high watermark when the controller confirms a smaller ISR", Rules: []string{"V11"}, Difficulty: Medium},
+	{ID: mutant.BLD17, What: "after a retriable error the leader does not send its ISR change again", Rules: []string{"V12", "V4"}, Difficulty: Medium},
+	{ID: mutant.BLD18, What: "an empty group is deleted although an open transaction contains offsets for it", Rules: []string{"G10"}, Difficulty: Hard, Scenario: "transactions"},
 }
 
 // GenericMode returns the mode of a seed in a seed search: one half of the seeds has mode budget,

@@ -28,7 +28,7 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
 		drawShortTxnTimeouts(p, engine.NewStream(seed, "plan/txn-timeouts"))
 	}
-	if p.Scenario == "groups" && len(o.Set) == 0 {
+	if len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
 	}
 }
@@ -180,11 +180,17 @@ func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
 	addClient(p, c)
 }
 
-// drawShortOffsetRetention lets committed offsets expire within seconds, in one of five plans. A group without offsets
-// reads its topics again, so its members can only guarantee at-least-once delivery. Transactions of keepers
-// stay open for some time.
+// drawShortOffsetRetention lets committed offsets expire within seconds, in one of five plans of the scenario groups and in
+// one of ten of the scenario transactions. A group without offsets reads its topics again, so its members can only
+// guarantee at-least-once delivery. A keeper commits offsets in transactions, which stay open for some time.
 func drawShortOffsetRetention(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 5) {
+	switch {
+	case p.Scenario == "groups" && s.Chance(1, 5):
+	case p.Scenario == "transactions" && s.Chance(1, 10):
+		c := keeper(p, s)
+		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+		addClient(p, c)
+	default:
 		return
 	}
 	p.Set(configs.InternalOffsetsRetention, strconv.FormatInt(s.Between(300, 6000), 10))
