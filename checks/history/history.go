@@ -111,6 +111,10 @@ const WhyApart = "apart"
 // the new one yet. So the coordinator may remove the offset with those of the deleted topic.
 const WhyUnsettled = "unsettled"
 
+// WhyOtherTopic is the Why of a DeleteInvoked that repeats an earlier one for another topic with the same name, which
+// its request may reach. The client may have ended by then.
+const WhyOtherTopic = "other-topic"
+
 // Misplaced is the Bad of a record whose payload names another topic than the one it was read from.
 const Misplaced = "the record was meant for another topic"
 

@@ -65,7 +65,7 @@ func (r *Run) mayReach(d *pendingDeletion, id client.TopicID, at clock.Instant) 
 	if e.Topic == history.TopicID(id) {
 		return
 	}
-	e.At, e.Op, e.Topic = at, r.History.NewOp(), history.TopicID(id)
+	e.At, e.Op, e.Topic, e.Why = at, r.History.NewOp(), history.TopicID(id), history.WhyOtherTopic
 	d.ops = append(d.ops, e.Op)
 	r.History.Add(e)
 }

@@ -119,7 +119,9 @@ func (t *watch) catchUp() {
 		case history.ListInvoked:
 			t.open.begin(e, "list offsets", false)
 		case history.DeleteInvoked:
-			t.open.begin(e, "delete records", false)
+			if e.Why != history.WhyOtherTopic { // else the first operation of this request is checked
+				t.open.begin(e, "delete records", false)
+			}
 		case history.AdminInvoked:
 			t.open.begin(e, e.Why, false)
 		case history.SendDone:
