@@ -161,6 +161,9 @@ func (c *Checker) isLate(t *txnID) bool {
 	if t.holder != (holder{n.id, by.epoch}) || n.halted() || !n.up || n.incarnation != by.incarnation || c.coordinatedBy(by.node, checks.TxnTopic, p.key.partition, by.epoch) != p {
 		return false
 	}
+	if r := &p.reps[by.node]; r.dismissed > r.begun && p.reg.leaderEpoch != by.epoch {
+		return false // a reassignment has removed its replica, which then ends without a fact
+	}
 	if p.reps[by.node].end != p.trueHW || t.tried > 0 && t.tried >= by.since && n.writesSlowly(t.tried) {
 		t.touched = c.now
 	}
