@@ -83,7 +83,7 @@ func (k *Consumer) AssignAfter(topic string, partition int32, offset int64, epoc
 	}
 }
 
-// Seek moves the position of an assigned partition.
+// Seek moves the position of an assigned partition to offset: a number, OffsetEarliest or OffsetLatest.
 func (k *Consumer) Seek(topic string, partition int32, offset int64) {
 	if a := k.find(topic, partition); a != nil {
 		k.moveTo(a, offset, history.WhySeek)
@@ -207,6 +207,15 @@ func (k *Consumer) moveTo(a *assignment, offset int64, why string) {
 func (k *Consumer) ResetEpoch(topic string, partition int32) int32 {
 	if a := k.find(topic, partition); a != nil && (a.why == history.WhyReset || a.why == history.WhyLatest) {
 		return a.resetEpoch
+	}
+	return -1
+}
+
+// PositionEpoch returns the latest leader epoch in which a leader has returned or confirmed the position of a
+// partition, or -1.
+func (k *Consumer) PositionEpoch(topic string, partition int32) int32 {
+	if a := k.find(topic, partition); a != nil {
+		return a.leaderEpoch
 	}
 	return -1
 }

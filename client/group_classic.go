@@ -13,15 +13,17 @@ import (
 type classicMember struct {
 	*Member
 	phase               phase
-	joinedGeneration    int32            // -1: none. The member has its assignment as soon as generation is equal.
-	pending             []TopicPartition // assigned, but their committed offsets are not known yet
-	groupTopics         []string         // as group leader: the topics to which any member subscribes
-	partitionCounts     []int32          // their numbers of partitions when this member assigned them
-	state               *assignor.State  // state of the assignor
-	lastAssignment      *lastAssignment  // last assignment, for StickyAssignor
-	mustRejoin          bool             // as group leader: some partitions may have to wait for another rebalance
-	skipped             bool             // as group leader: it returned as a static member, and computed no assignment
-	joinSent            clock.Instant    // when it sent the JoinGroup request for that generation
+	joinedGeneration    int32              // -1: none. The member has its assignment as soon as generation is equal.
+	pending             []TopicPartition   // assigned, but their committed offsets are not known yet
+	groupTopics         []string           // as group leader: the topics to which any member subscribes
+	partitionCounts     []int32            // their numbers of partitions when this member assigned them
+	state               *assignor.State    // state of the assignor
+	lastAssignment      *lastAssignment    // last assignment, for StickyAssignor
+	mustRejoin          bool               // as group leader: some partitions may have to wait for another rebalance
+	skipped             bool               // as group leader: it returned as a static member, and computed no assignment, or the group may use an earlier one
+	computed            computedAssignment // as group leader: its first assignment for a generation
+	reported            uint64             // as group leader: Cluster.version of the last LeaderSettled in this generation, or 0
+	joinSent            clock.Instant      // when it sent the JoinGroup request for that generation
 	lastHeartbeat       clock.Instant
 	heartbeatInFlight   bool
 	offsetFetchInFlight bool          // an OffsetFetch request is in flight
@@ -60,6 +62,7 @@ func (m *classicMember) run() {
 		m.h.Probe("client.group.topics-changed")
 		m.rejoin()
 	case m.phase == stable:
+		m.reportSettled()
 		m.heartbeat()
 	}
 }

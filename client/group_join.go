@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
 	"trial/client/assignor"
 	"trial/clock"
 )
@@ -91,9 +92,10 @@ func (m *classicMember) sync(joined *kmsg.JoinGroupResponse, members []assignor.
 	req.Group, req.Generation, req.MemberID, req.InstanceID = m.cfg.GroupID, m.joinedGeneration, m.id, m.instance()
 	kind := "consumer"
 	req.ProtocolType, req.Protocol = &kind, joined.Protocol
-	m.partitionCounts, m.mustRejoin, m.skipped = nil, false, joined.SkipAssignment
+	m.partitionCounts, m.mustRejoin, m.skipped, m.reported = nil, false, joined.SkipAssignment, 0
 	if joined.LeaderID == m.id {
 		m.partitionCounts = m.counts()
+		m.noteComputed()
 		// A member that revokes partitions joins again, so that other members get them. If a static
 		// member restarts before it does so, it no longer knows about that (KAFKA-9821), so the group
 		// leader joins again, too. A restarted group leader does not get the members' subscriptions.
@@ -109,6 +111,32 @@ func (m *classicMember) sync(joined *kmsg.JoinGroupResponse, members []assignor.
 	}
 	m.sendToCoordinator(req, m.k.cfg.RequestTimeout, m.onSynced)
 	m.soon()
+}
+
+// computedAssignment is the input of an assignment that a group leader has sent.
+type computedAssignment struct {
+	member     string
+	generation int32
+	counts     []int32
+}
+
+// noteComputed is called when the group leader sends an assignment. If its SyncGroup request fails, it may get the same
+// generation again and assign other partitions. The coordinator keeps the assignment that arrives first.
+func (m *classicMember) noteComputed() {
+	if c := &m.computed; c.member != m.id || c.generation != m.joinedGeneration {
+		*c = computedAssignment{m.id, m.joinedGeneration, m.partitionCounts}
+	} else if !slices.Equal(c.counts, m.partitionCounts) {
+		m.skipped = true
+	}
+}
+
+// reportSettled tells the checkers with which metadata a group leader stays in its generation.
+func (m *classicMember) reportSettled() {
+	if m.partitionCounts == nil || m.reported == m.c.version || m.skipped || m.mustRejoin || !m.h.Observed() {
+		return
+	}
+	m.reported = m.c.version
+	m.h.Emit(history.LeaderSettled{Group: m.cfg.GroupID, ID: m.id, Generation: m.generation, Topics: m.groupTopics, Partitions: m.counts()})
 }
 
 // assign computes the assignments of all members.
@@ -149,7 +177,8 @@ func (m *classicMember) topicsChanged() bool {
 
 // Skipped returns the partitions that a static group leader had in its metadata when it returned to its
 // generation. It computes no assignment then (KIP-814), so a partition that was added while it was down has
-// no owner until the next rebalance. The result is nil for all other members.
+// no owner until the next rebalance. The same can happen if it has sent two different assignments for one generation.
+// The result is nil for all other members.
 func (m *Member) Skipped() []TopicPartition {
 	c, classic := m.protocol.(*classicMember)
 	if !classic || !c.skipped || c.phase == syncing {
@@ -198,6 +227,7 @@ func (m *classicMember) applyAssignment(data []byte) {
 	}
 	slices.SortStableFunc(given, ByTopic)
 	m.storeAssignment(given)
+	m.bugEXT22()
 	// From here on commits use the new generation. Another member may own the revoked partitions in
 	// it, so their last commits had to use the old one.
 	m.lastHeartbeat, m.generation, m.since = m.h.Now(), m.joinedGeneration, m.joinSent

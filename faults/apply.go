@@ -460,7 +460,7 @@ func (f Fault) targets() []Target {
 	if of := f.Timer.Of; of.Node != "" {
 		all = append(all, of)
 	}
-	if of := f.After.Of; f.After.Kind != "" && of.Node != Sender && of.Node != Receiver {
+	if of := f.After.Of; of.Node != "" && of.Node != Sender && of.Node != Receiver {
 		all = append(all, of)
 	}
 	return all

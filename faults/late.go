@@ -8,18 +8,24 @@ import (
 	"trial/clock"
 )
 
-// Change is a change of a node's role or incarnation: "kill of receiver". The zero value is none.
+// Change is what happens before a late message arrives. Most are changes of a node's role or incarnation: "kill of
+// receiver". The zero value is none.
 type Change struct {
 	Kind ChangeKind
-	Of   Target
+	Of   Target // zero if the kind takes no node
 }
 
-func (c Change) String() string { return string(c.Kind) + " of " + c.Of.String() }
+func (c Change) String() string {
+	if !c.Kind.ofNode() {
+		return string(c.Kind)
+	}
+	return string(c.Kind) + " of " + c.Of.String()
+}
 
 // ChangeKind is a kind of change.
 type ChangeKind string
 
-// The changes. Connections survive the last five.
+// The changes of a node. Connections survive the last five.
 const (
 	Killed     ChangeKind = "kill"         // the process is killed and starts again
 	PoweredOff ChangeKind = "power"        // the same with a power failure
@@ -34,7 +40,20 @@ const (
 
 var changeKinds = [...]ChangeKind{Killed, PoweredOff, Restarted, Broken, Deposed, Reelected, Resigned, Fenced, Reassigned}
 
-// ChangeKinds returns all kinds of changes, in a fixed order.
+// The changes that take no node. All but the first are made by an administrator.
+const (
+	Retried         ChangeKind = "retry"             // the sender of a request loses its connection, and sends the next one of this class
+	PartitionsAdded ChangeKind = "create-partitions" // topics get more partitions
+	TopicCreated    ChangeKind = "create-topics"     // there is one more topic
+	ConfigAltered   ChangeKind = "alter-configs"     // a config of topics changes
+)
+
+var otherKinds = [...]ChangeKind{Retried, PartitionsAdded, TopicCreated, ConfigAltered}
+
+// ofNode reports whether the change takes a node.
+func (k ChangeKind) ofNode() bool { return !slices.Contains(otherKinds[:], k) }
+
+// ChangeKinds returns all kinds of changes of a node, in a fixed order.
 func ChangeKinds() []ChangeKind { return slices.Clone(changeKinds[:]) }
 
 // action returns the action whose fault budget applies to a change. Role changes delay or reorder requests, like Hold.
@@ -72,6 +91,13 @@ type Captured interface {
 	Seal()
 	// Release lets the messages arrive. It returns their number. after is the change that was visible before, or "".
 	Release(after ChangeKind) int
+}
+
+// Abandoner is an optional interface of Captured, for the change Retried.
+type Abandoner interface {
+	// Abandon makes the connection of the first message fail for its sender only, so that the message can still arrive.
+	// It calls retried when the sender has sent another request of the class. If that is impossible, why is the reason.
+	Abandon(retried func()) (why string)
 }
 
 // late is a late fault in progress.
@@ -114,7 +140,9 @@ func (l *late) begin(from, to string) {
 		return
 	}
 	l.ends, l.started = []string{from, to}, l.w.Now()
-	l.messages.Seal()
+	if k := l.f.After.Kind; k.ofNode() || k == Retried || !slices.Contains(l.in.world.Clients(), from) {
+		l.messages.Seal() // else all clients are in the same step when they learn of the change
+	}
 	node, why := l.target()
 	if why == "" {
 		why = l.forbidden(node)
@@ -131,7 +159,11 @@ func (l *late) begin(from, to string) {
 	if l.f.After.Kind == "" {
 		return
 	}
-	l.undo, l.impossible = l.w.Change(l.f.After.Kind, node, l.peer(node), l.visible)
+	if a, ok := l.messages.(Abandoner); ok && l.f.After.Kind == Retried {
+		l.impossible = a.Abandon(l.visible)
+	} else {
+		l.undo, l.impossible = l.w.Change(l.f.After.Kind, node, l.peer(node), l.visible)
+	}
 	if l.impossible != "" {
 		l.release()
 	}
@@ -249,9 +281,12 @@ func (p *parser) change(f *Fault) error {
 	}
 	p.next()
 	f.After.Kind = ChangeKind(p.next())
+	if !f.After.Kind.ofNode() {
+		return nil
+	}
 	if !slices.Contains(changeKinds[:], f.After.Kind) {
 		var known []string
-		for _, k := range changeKinds {
+		for _, k := range slices.Concat(changeKinds[:], otherKinds[:]) {
 			known = append(known, string(k))
 		}
 		return fmt.Errorf("unknown change %q; known are %s", f.After.Kind, strings.Join(known, ", "))

@@ -1,6 +1,8 @@
 package faults
 
 import (
+	"slices"
+
 	"trial/clock"
 	"trial/engine"
 )
@@ -29,12 +31,72 @@ func DrawLate(s *engine.Stream, sc Scope, classes []MessageClass) Schedule {
 	return out.Sorted()
 }
 
-func (c Climate) late(s *engine.Stream, sc Scope, class MessageClass) Fault {
+// DrawRetries generates requests that arrive after their retries, in one of three runs. A frequent class gets several
+// faults with different delays, so that its requests meet different operations of their senders.
+func DrawRetries(s *engine.Stream, sc Scope, classes []MessageClass) Schedule {
+	if !s.Chance(1, 3) || len(classes) == 0 || sc.Until <= sc.From {
+		return nil
+	}
+	var out Schedule
+	for range s.Between(1, maxLate) {
+		class := classes[s.Pick(len(classes))]
+		from, times := senders(s, class, false), s.Between(1, 5)
+		if from[0].Node == Everyone && len(sc.Clients) == 0 {
+			continue
+		}
+		if class.Rare {
+			times = 1
+		}
+		for range times {
+			out = append(out, Fault{
+				At: lateStart(s, sc, class), Action: Late, Class: class.Name, Left: slices.Clone(from), After: Change{Kind: Retried},
+				By: clock.Ms(s.Between(1, 100<<s.N(5))), For: clock.Ms(s.Between(3000, 6000)),
+			})
+		}
+	}
+	return out.Sorted()
+}
+
+// DrawAdminChanges generates messages that arrive after a change by an administrator, in one of four runs. They are late
+// enough for clients to get the new metadata first.
+func DrawAdminChanges(s *engine.Stream, sc Scope, classes []MessageClass) Schedule {
+	if !s.Chance(1, 4) || len(classes) == 0 || sc.Until <= sc.From {
+		return nil
+	}
+	kinds := [...]ChangeKind{PartitionsAdded, PartitionsAdded, TopicCreated, ConfigAltered}
+	var out Schedule
+	for range s.Between(1, maxLate) {
+		class := classes[s.Pick(len(classes))]
+		f := Fault{At: lateStart(s, sc, class), Action: Late, Class: class.Name, After: Change{Kind: kinds[s.Pick(len(kinds))]}}
+		answer := s.Chance(1, 2) || len(sc.Clients) == 0
+		if f.Left = senders(s, class, answer); answer {
+			f.Class += "-answer"
+		}
+		f.By, f.For = clock.Ms(s.Between(300, 1500)), clock.Ms(s.Between(2000, 5000))
+		out = append(out, f)
+	}
+	return out.Sorted()
+}
+
+// senders returns all clients or all brokers, whichever send the requests or the responses of a class.
+func senders(s *engine.Stream, class MessageClass, answer bool) []Target {
+	if !answer && (!class.Brokers || class.Clients && s.Chance(1, 2)) {
+		return []Target{{Node: Everyone}}
+	}
+	return []Target{{Node: Rest}}
+}
+
+// lateStart returns when a fault begins to wait for a message of a class.
+func lateStart(s *engine.Stream, sc Scope, class MessageClass) clock.Instant {
 	wait := s.N(int64(sc.Until.Sub(sc.From)))
 	if class.Rare { // start early, so that some messages follow
 		wait = s.N(wait + 1)
 	}
-	f := Fault{At: clock.Instant(clock.Ms(sc.From.Add(clock.Duration(wait)).Ms())), Action: Late, Class: class.Name}
+	return clock.Instant(clock.Ms(sc.From.Add(clock.Duration(wait)).Ms()))
+}
+
+func (c Climate) late(s *engine.Stream, sc Scope, class MessageClass) Fault {
+	f := Fault{At: lateStart(s, sc, class), Action: Late, Class: class.Name}
 	byClient := !class.Brokers || class.Clients && s.Chance(1, 2)
 	answer := s.Chance(1, 2) || byClient && len(sc.Clients) == 0 // clients outside of the scope are not affected directly
 	if answer {

@@ -22,6 +22,12 @@ type fakeCapture struct{ w *changingWorld }
 func (c fakeCapture) Seal()                        { c.w.note("seal") }
 func (c fakeCapture) Release(after ChangeKind) int { c.w.note("release after %q", after); return 3 }
 
+func (c fakeCapture) Abandon(retried func()) string {
+	c.w.note("abandon")
+	c.w.visible = retried
+	return ""
+}
+
 func (w *changingWorld) Now() clock.Instant              { return w.now }
 func (w *changingWorld) Note(format string, args ...any) { w.note(format, args...) }
 func (w *changingWorld) Capture(nodes []string, class string, first func(from, to string)) (Captured, bool) {
@@ -67,6 +73,15 @@ func TestLateMessagesArriveAfterTheChange(t *testing.T) {
 		{"1s late vote from n1 after power of sender for 5s", func(w *changingWorld, _ *Injector) {
 			w.At(at(2), func() { w.first("n1", "n2") })
 		}, `1s capture vote [n1]; 2s seal; 2s release after ""; not allowed in budget mode: the delay could remove the other replicas from the ISR`},
+		{"1s late markers from n1 after retry by 1s for 5s", func(w *changingWorld, _ *Injector) {
+			w.At(at(2), func() { w.first("n1", "n2") })
+			w.At(at(3), func() { w.visible() })
+		}, `1s capture markers [n1]; 2s seal; 2s abandon; 4s release after "retry"; 4s late: 3 markers from n1 to n2 released after retry, 2s late`},
+		{"1s late sync-group from c1 after create-partitions for 5s", func(w *changingWorld, _ *Injector) {
+			w.At(at(2), func() { w.first("c1", "n2") })
+			w.At(at(3), func() { w.visible() })
+		}, `1s capture sync-group [c1]; 2s create-partitions n2, not c1; 3s release after "create-partitions"; 3s undo; ` +
+			`3s late: 3 sync-group from c1 to n2 released after create-partitions, 1s late`},
 		{"1s late laundry from n1 for 5s", func(*changingWorld, *Injector) {}, "1s capture laundry [n1]; this simulation has no requests of class laundry"},
 	} {
 		s, err := Parse(c.line)

@@ -141,6 +141,13 @@ func (w *World) CaptureFrames(match func(Frame) bool) Capture {
 	return Capture{w, c}
 }
 
+// Abandon fails the connection of the first captured frame at its sender. The frame can still arrive. It returns false if
+// the connection has ended already.
+func (c Capture) Abandon() bool {
+	c.w.fault(0, "abandon")
+	return c.c.Abandon()
+}
+
 // Seal ends the capture of further frames. Those that are captured stay in flight.
 func (c Capture) Seal() {
 	c.w.fault(0, "seal")

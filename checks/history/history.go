@@ -80,6 +80,9 @@ const (
 	TxnReady         // InitProducerId succeeded: Key = HashKey of the transactional id, Record = the producer's instance with counter 0, Offset = producer id, Generation = producer epoch
 	Fetched          // a consumer got a fetch response without an error, see Fetches: Topic, Partition, Offset = requested offset, Query = high watermark, LeaderEpoch, Op = Seq of the first event after the request
 	DeliveredAgain   // a consumer got records again, see Redeliveries: Session, Topic, Partition, Offset = the first one, Query = number of records
+	Sought           // op, Session, Topic, Partition, Committed: the application called seek. Query = -1 to the end, -2 to the beginning, 0 to Offset. The next Positioned of the session is the result; its LeaderEpoch is that of the offset query
+	Paused           // Session, Topic, Partition: the application paused the partition
+	Resumed          // Session, Topic, Partition: it resumed the partition
 )
 
 // Outcome is the result of a completed operation.

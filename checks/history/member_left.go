@@ -22,3 +22,15 @@ type MemberExpelled struct {
 
 // FactName implements engine.Fact.
 func (MemberExpelled) FactName() string { return "member-expelled" }
+
+// LeaderSettled is a fact of a client: it has assigned the partitions of a generation of a classic group, and sees no
+// reason for another rebalance. Partitions are the numbers of partitions that Topics have in its metadata now.
+type LeaderSettled struct {
+	Group, ID  string
+	Generation int32
+	Topics     []string
+	Partitions []int32
+}
+
+// FactName implements engine.Fact.
+func (LeaderSettled) FactName() string { return "leader-settled" }

@@ -3,6 +3,8 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks/bytes"
+	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -112,4 +114,40 @@ func (c *Checker) onGroupAssigned(n int, f *view.GroupAssigned) {
 			return
 		}
 	}
+}
+
+// OnLeaderSettled checks G3: a group leader stays in a generation only if that has an owner for each partition in
+// the leader's metadata to which a member subscribes (ConsumerCoordinator.rejoinNeededOrPending).
+func (c *Checker) OnLeaderSettled(now clock.Instant, f *history.LeaderSettled) {
+	if c.now = now; c.disabled != "" {
+		return
+	}
+	for _, p := range c.parts {
+		r := p.generations[f.Group]
+		if r == nil || r.Generation != f.Generation || r.Leader != f.ID || !p.lossless() {
+			continue
+		}
+		g3 := c.f.Rule("G3")
+		g3.Evaluated++
+		if at, found := unassigned(r, f); found {
+			c.subject = subject{group: f.Group}
+			g3.Fail(-1, now, []string{f.Group}, "generation %d of group %q has no owner for %s, but its leader %q has this partition in its metadata and does not join again",
+				f.Generation, f.Group, partitionName(at.Topic, at.Partition), f.ID)
+			c.subject = subject{}
+		}
+	}
+}
+
+// unassigned returns a partition of a subscribed topic that the group leader knows and that has no owner.
+func unassigned(r *bytes.GroupRecord, f *history.LeaderSettled) (at bytes.NamedPartition, found bool) {
+	subscribes := func(m bytes.GroupMember) bool { return slices.Contains(m.Topics, at.Topic) }
+	owns := func(m bytes.GroupMember) bool { return slices.Contains(m.Assigned, at) }
+	for i, topic := range f.Topics {
+		for n := range f.Partitions[i] {
+			if at = (bytes.NamedPartition{Topic: topic, Partition: n}); slices.ContainsFunc(r.Members, subscribes) && !slices.ContainsFunc(r.Members, owns) {
+				return at, true
+			}
+		}
+	}
+	return at, false
 }

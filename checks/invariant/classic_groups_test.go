@@ -3,6 +3,8 @@ package invariant
 import (
 	"testing"
 
+	"trial/checks"
+	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -65,5 +67,22 @@ func TestClassicGroupMembers(t *testing.T) {
 			form(w, 1, a)
 			assign(w, 1, b)
 		}},
+	})
+}
+
+func TestAGroupLeaderDoesNotIgnorePartitionsWithoutAnOwner(t *testing.T) {
+	settled := func(generation int32, topic string, partitions int32) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.generation(200, "m") // it subscribes to a, and has no partitions
+			w.OnLeaderSettled(w.at, &history.LeaderSettled{Group: "g", ID: "m", Generation: generation, Topics: []string{topic}, Partitions: []int32{partitions}})
+		}
+	}
+	cfg := checks.Config{Topics: []checks.Topic{{Name: checks.GroupTopic, Compacted: true}}}
+	run(t, []testCase{
+		{name: "G3 the leader knows the partition", want: []string{"G3"}, cfg: cfg, events: settled(1, "a", 1)},
+		{name: "its metadata lack the topic", cfg: cfg, events: settled(1, "a", 0)},
+		{name: "no member subscribes to the topic", cfg: cfg, events: settled(1, "b", 1)},
+		{name: "the log has another generation", cfg: cfg, events: settled(2, "a", 1)},
 	})
 }

@@ -27,6 +27,9 @@ func (w *world) commitsAt(commitMs, expireMs int64) {
 func (w *world) generation(stateMs int64, members ...string) {
 	k, v := kmsg.GroupMetadataKey{Version: 2, Group: "g"}, kmsg.NewGroupMetadataValue()
 	v.Version, v.ProtocolType, v.Generation, v.CurrentStateTimestamp = 3, "consumer", 1, stateMs
+	if len(members) > 0 {
+		v.Leader = &members[0]
+	}
 	f := view.GroupFormed{Group: "g", Generation: 1}
 	for _, id := range members {
 		s := kmsg.ConsumerMemberMetadata{Version: 1, Topics: []string{"a"}}

@@ -61,6 +61,8 @@ func (p *Panel) OnClientFact(at clock.Instant, f engine.Fact) {
 		p.invariants.OnMemberLeft(at, &f)
 	case history.MemberExpelled:
 		p.invariants.OnMemberExpelled(at, &f)
+	case history.LeaderSettled:
+		p.invariants.OnLeaderSettled(at, &f)
 	}
 }
 

@@ -201,6 +201,7 @@ type checker struct {
 	opOf     spill.Table[int64, int32]   // history op -> position in ops
 	byID     []spill.Table[int64, int32] // instance, counter -> position in ops
 	sessions []session
+	controls map[int32]control // by session
 	queries  map[int64]*query
 	fetches  spill.Table[int, fetched] // in the order of their requests
 	again    map[int32][]int64         // position in ops -> further offsets at which the record was seen
@@ -230,7 +231,7 @@ func Check(in Input) *Result {
 	res := &Result{}
 	f := &res.Findings
 	c := &checker{
-		in: in, res: res, index: map[checks.Part]int32{}, last: -1, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
+		in: in, res: res, index: map[checks.Part]int32{}, last: -1, controls: map[int32]control{}, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
 		r: rules{f.Rule("L1"), f.Rule("L2"), f.Rule("L3"), f.Rule("L4"), f.Rule("L5"), f.Rule("L6"), f.Rule("L7"),
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
 		pool:  history.FileOf(in.History).NewPool(),
@@ -335,6 +336,8 @@ func (c *checker) onEvent(e *history.Event) {
 		c.in.History.Expand(e, c.onEvent)
 	case history.Positioned:
 		c.onPositioned(e)
+	case history.Sought, history.Paused, history.Resumed:
+		c.onControl(e)
 	case history.ListInvoked, history.FetchInvoked, history.DeleteInvoked:
 		c.onQuery(e)
 	case history.ListDone, history.FetchDone:

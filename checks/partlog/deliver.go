@@ -17,6 +17,7 @@ func (c *checker) onDelivered(e *history.Event) {
 		return
 	}
 	c.res.Stats.Delivered++
+	c.checkWanted(p, e)
 	if e.Foreign {
 		c.advance(p, e)
 		return
@@ -180,12 +181,13 @@ func (c *checker) session(id int32) *session {
 // onPositioned checks position changes that the application did not request.
 func (c *checker) onPositioned(e *history.Event) {
 	p := &c.parts[c.part(e.Topic, e.Partition)]
+	c.endSeek(p, e)
 	s := c.session(e.Session)
 	was, next := s.next, e.Offset
 	if s.part != c.last {
 		was = -1
 	}
-	if e.Why == history.WhyRecreated || e.Why == history.WhyStart && p.replaces {
+	if e.Why == history.WhyRecreated || p.replaces && (e.Why == history.WhyStart || e.Why == history.WhySeek && e.Offset > p.maxAcked+1) {
 		next = -1 // the position, or the committed offset, may be from the deleted topic, and need not exist in the new one
 	}
 	*s = session{part: c.last, next: next, epoch: -1}

@@ -30,6 +30,12 @@ func Describe(e *history.Event) string {
 		return fmt.Sprintf("%sgets %d records from offset %d on again (session %d)", head, e.Query, e.Offset, e.Session)
 	case history.Positioned:
 		return fmt.Sprintf("%ssets its position to offset %d, reason: %s (session %d)", head, e.Offset, e.Why, e.Session)
+	case history.Sought:
+		return fmt.Sprintf("%sseeks to %s (session %d)", head, sought(e), e.Session)
+	case history.Paused:
+		return fmt.Sprintf("%spauses the partition (session %d)", head, e.Session)
+	case history.Resumed:
+		return fmt.Sprintf("%sresumes the partition (session %d)", head, e.Session)
 	case history.ListInvoked:
 		return fmt.Sprintf("%squeries the %s (op %d)", head, queried(e.Query), e.Op)
 	case history.FetchInvoked:

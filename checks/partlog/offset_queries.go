@@ -239,7 +239,7 @@ func (c *checker) secondPass() {
 			if o := c.op(e.Op); o != nil && o.comp == e.Seq && o.class == ok {
 				c.secondAck(e, o)
 			}
-		case history.ListInvoked, history.FetchInvoked:
+		case history.ListInvoked, history.FetchInvoked, history.Sought:
 			if q := c.queries[e.Op]; q != nil && q.seq == e.Seq && q.completed {
 				c.secondQuery(q)
 			}

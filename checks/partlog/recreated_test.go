@@ -17,6 +17,8 @@ func TestPositionsInARecreatedTopic(t *testing.T) {
 	}{
 		{"kept position", history.TopicID{8}, history.WhyRecreated, false},
 		{"committed offset", history.TopicID{8}, history.WhyStart, false},
+		{"seek to a committed offset", history.TopicID{8}, history.WhySeek, false},
+		{"seek in the same topic", history.TopicID{}, history.WhySeek, true},
 		{"same topic", history.TopicID{}, history.WhyStart, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -96,6 +96,7 @@ type Config struct {
 
 	// ConsumerSettings
 	SessionMs      int `plan:"session.ms"`
+	SeekMs         int `plan:"seek.ms"`
 	FetchWaitMs    int `plan:"fetch.wait.ms"`
 	FetchMinBytes  int `plan:"fetch.min.bytes"`
 	FetchBytes     int `plan:"fetch.bytes"`

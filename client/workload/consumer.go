@@ -13,6 +13,7 @@ import (
 type ConsumerSettings struct {
 	FetchSettings
 	Session   clock.Duration // the client reads from the start again after this time; 0: never
+	Seek      clock.Duration // mean time between two seeks or pauses, before Until; 0: none
 	Committed bool           // isolation.level=read_committed
 }
 
@@ -25,6 +26,7 @@ type consumer struct {
 	sessions []int32           // by topic and partition
 	fetches  []history.Fetches // the same
 	received []history.Redeliveries
+	seeker   *seeker // nil without ConsumerSettings.Seek
 }
 
 func (w *consumer) boot() (err error) {
@@ -36,11 +38,17 @@ func (w *consumer) boot() (err error) {
 	w.k, err = client.NewConsumer(w.h, cfg)
 	w.sessions, w.fetches = make([]int32, w.numParts()), make([]history.Fetches, w.numParts())
 	w.received = make([]history.Redeliveries, w.numParts())
+	if w.cfg.Seek > 0 {
+		w.seeker = newSeeker(w)
+	}
 	return err
 }
 
 // begin starts a new session for every partition.
 func (w *consumer) begin() {
+	if w.seeker != nil {
+		w.seeker.begin()
+	}
 	for i := range w.sessions {
 		t, p := w.part(i)
 		w.sessions[i] = w.run.History.NewSession()
@@ -52,10 +60,14 @@ func (w *consumer) begin() {
 }
 
 func (w *consumer) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {
-	w.add(history.Event{
+	e := history.Event{
 		Kind: history.Positioned, Session: w.sessions[w.index(topic, partition)], Topic: history.TopicID(id),
 		Partition: partition, Offset: offset, Why: why, LeaderEpoch: w.k.ResetEpoch(topic, partition), Committed: w.cfg.Committed,
-	})
+	}
+	if w.seeker != nil && why == history.WhySeek {
+		w.seeker.describe(topic, &e)
+	}
+	w.add(e)
 }
 
 func (w *consumer) onRecord(r *client.Record) {
@@ -64,6 +76,9 @@ func (w *consumer) onRecord(r *client.Record) {
 	e.At, e.Client = w.h.Now(), int32(w.h.Node())
 	e.Session, e.Committed = w.sessions[i], w.cfg.Committed
 	w.run.History.AddDelivered(&e, &w.received[i])
+	if w.seeker != nil {
+		w.seeker.parts[i].note(r)
+	}
 }
 
 // Observed returns the event for a consumed record, including what is wrong with the record.
@@ -114,6 +129,9 @@ func (w *consumer) onError(topic string, partition int32, offset int64, err erro
 func (w *consumer) finished() bool { return true }
 
 func (w *consumer) close(then func()) {
+	if w.seeker != nil {
+		w.h.StopTimer(&w.seeker.timer)
+	}
 	if w.k != nil {
 		w.k.Close()
 	}

@@ -30,6 +30,9 @@ func (w *offsetAdmin) manage(at targetOffset) {
 	}
 }
 
+// maxRewind keeps offsets near the log if that begins at a high offset.
+const maxRewind = 1 << 20
+
 // rewind sets a committed offset back, as with kafka-consumer-groups.sh --reset-offsets.
 func (w *offsetAdmin) rewind(at targetOffset, then func()) {
 	w.inProgress++
@@ -39,7 +42,8 @@ func (w *offsetAdmin) rewind(at targetOffset, then func()) {
 			then()
 			return
 		}
-		o := client.GroupOffset{TopicPartition: client.TopicPartition{Topic: at.topic, Partition: at.partition}, Offset: w.rng.N(offsets[0].Offset), LeaderEpoch: -1}
+		least := max(offsets[0].Offset-maxRewind, 0)
+		o := client.GroupOffset{TopicPartition: client.TopicPartition{Topic: at.topic, Partition: at.partition}, Offset: least + w.rng.N(offsets[0].Offset-least), LeaderEpoch: -1}
 		done := w.recordCommit(at, o.Offset)
 		w.a.CommitOffset(w.group(), o, func(r client.AdminReply) {
 			done(r.Outcome, r.Code)

@@ -54,9 +54,7 @@ func (w *operator) boot() error {
 		w.a.Cluster().Want(w.topicName(0))
 	}
 	if w.cfg.Recreate { // an earlier incarnation may have deleted any topic
-		for i := range w.numTopics() {
-			w.missing = append(w.missing, i)
-		}
+		w.missAll()
 	}
 	return err
 }
@@ -71,6 +69,9 @@ func (w *operator) begin() {
 		return
 	}
 	if w.over() {
+		if w.cfg.Recreate { // a late request may still delete a topic
+			w.after(recheckEvery, func() { w.missAll(); w.begin() })
+		}
 		return
 	}
 	if w.cfg.Recreate {

@@ -22,4 +22,7 @@ const (
 	EXT18 = "EXT-18"
 	EXT19 = "EXT-19"
 	EXT20 = "EXT-20"
+	EXT21 = "EXT-21"
+	EXT22 = "EXT-22"
+	EXT23 = "EXT-23"
 )

@@ -1,12 +1,17 @@
 package simnet
 
-import "slices"
+import (
+	"slices"
+
+	"trial/engine"
+)
 
 // capture keeps matching frames in flight until it is released. A hold delays a frame until a time that is known
 // when the frame is sent; a capture ends with an event.
 type capture struct {
 	match   func(e *End, frame []byte) bool // nil: no further frames
 	id      uint16
+	first   *End    // the sender of the first frame
 	stalled []*pipe // their first packet is a captured frame that would have arrived
 }
 
@@ -28,6 +33,17 @@ func (n *Net) Capture(match func(e *End, frame []byte) bool) Capture {
 // Seal ends the capture of further frames. Those that are captured stay in flight.
 func (c Capture) Seal() { c.c.match = nil }
 
+// Abandon fails the connection of the first captured frame at its sender. The frame stays in flight, and a reset follows
+// it, as when a proxy drops one of its two connections. It returns false if the connection has ended already.
+func (c Capture) Abandon() bool {
+	e := c.c.first
+	if e == nil || e.state != stateOpen || e.broken || e.finished {
+		return false
+	}
+	e.abort(engine.ErrReset)
+	return true
+}
+
 // Release lets the captured frames arrive after the latency of their links. Further calls have no effect.
 func (c Capture) Release() {
 	n := c.n
@@ -43,6 +59,9 @@ func (c Capture) Release() {
 func (n *Net) capturedBy(e *End, frame []byte) uint16 {
 	for _, c := range n.captures {
 		if c.match != nil && c.match(e, frame) {
+			if c.first == nil {
+				c.first = e
+			}
 			return c.id
 		}
 	}

@@ -218,3 +218,14 @@ func (h *H) Dump(log ...Slot) {
 	}
 	h.add(history.Event{Kind: history.DumpEnd, Client: h.dumper, Offset: int64(len(log))})
 }
+
+// Seek writes a seek: to the end with offset -1, to the beginning with -2.
+func (h *H) Seek(session int32, offset int64) {
+	h.add(history.Event{Kind: history.Sought, Op: h.NewOp(), Session: session, Offset: max(offset, 0), Query: min(offset, 0), Committed: h.Committed})
+}
+
+// Pause writes that a consumer pauses its partition.
+func (h *H) Pause(session int32) { h.add(history.Event{Kind: history.Paused, Session: session}) }
+
+// Resume writes the end of a Pause.
+func (h *H) Resume(session int32) { h.add(history.Event{Kind: history.Resumed, Session: session}) }

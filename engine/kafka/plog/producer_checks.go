@@ -32,7 +32,7 @@ func (l *Log) checkProducers(a *Append) (original *ProducerBatch, code int16) {
 		case a.Origin == OriginClient:
 			original, code = l.checkClientBatch(a, b)
 		case b.Control():
-			code = l.producers.checkMarker(b, a.TransactionVersion)
+			code = l.producers.checkMarker(b, l.bugEXT23(b, a.TransactionVersion))
 		default:
 			code = l.checkCoordinatorBatch(a, b)
 		}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
+	"trial/faults"
 )
 
 // setCompaction sets which records compaction may delete from a topic.
@@ -103,7 +105,11 @@ func (p *Plan) groupSettleTime(c *Client) clock.Duration {
 		session = max(session, ms("group.consumer.session.timeout.ms", 45_000))
 		beat = ms("group.consumer.heartbeat.interval.ms", 5000) + ms("group.consumer.assignment.interval.ms", 1000) + p.clockSkew()
 	}
-	return 2*session + clock.Ms(int64(c.MaxPollMs+c.SlowMs)) + 4*beat
+	learn := clock.Duration(0) // until the group leader has added partitions in its metadata
+	if p.Recreates() || slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.After.Kind == faults.PartitionsAdded }) {
+		learn = cmp.Or(clock.Ms(int64(c.MetadataAgeMs)), client.DefaultConsumerConfig().MetadataMaxAge)
+	}
+	return learn + 2*session + clock.Ms(int64(c.MaxPollMs+c.SlowMs)) + 4*beat
 }
 
 // Transacts reports whether clients of the plan use transactions or groups.

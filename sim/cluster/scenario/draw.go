@@ -146,6 +146,8 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
 			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
+			drawRetries(p, engine.NewStream(seed, "plan/retries"))
+			drawAdminChanges(p, engine.NewStream(seed, "plan/admin-changes"), o)
 		}
 	}
 }
@@ -466,22 +468,6 @@ func faultScope(p *plan.Plan) faults.Scope {
 		}
 	}
 	return scope
-}
-
-// drawLate makes messages arrive after a change of roles.
-func drawLate(p *plan.Plan, s *engine.Stream) {
-	var classes []faults.MessageClass
-	for _, c := range plan.HoldClasses {
-		if p.Sends(c) {
-			classes = append(classes, faults.MessageClass{Name: c.Name, Clients: c.From&plan.FromClients != 0, Brokers: c.From&plan.FromBrokers != 0, Rare: c.Rare})
-		}
-	}
-	for _, name := range []string{plan.ReplicationClass, plan.QuorumFetchClass} {
-		classes = append(classes, faults.MessageClass{Name: name, Brokers: true})
-	}
-	if late := faults.DrawLate(s, faultScope(p), classes); len(late) > 0 {
-		p.Faults = append(p.Faults, late...).Sorted()
-	}
 }
 
 func drawFaults(p *plan.Plan, s *engine.Stream, sc *Scenario) {

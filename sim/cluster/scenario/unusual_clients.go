@@ -16,6 +16,7 @@ import (
 // combinations of clients that the scenario does not have. Each has a random stream of its own.
 func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	drawReaders(p, engine.NewStream(seed, "plan/readers"))
+	drawSeeks(p, engine.NewStream(seed, "plan/seeks"))
 	drawMonitoring(p, engine.NewStream(seed, "plan/monitoring"))
 	drawSubscriptions(p, engine.NewStream(seed, "plan/subscriptions"))
 	drawImpatience(p, engine.NewStream(seed, "plan/impatience"))
@@ -60,6 +61,16 @@ func drawReaders(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Lister && s.Chance(3, 4) {
 			c.Committed, c.Recent = 1, 1
+		}
+	}
+}
+
+// drawSeeks makes half of the consumers that read their partitions repeatedly seek and pause at random instead. They
+// read about as many records.
+func drawSeeks(p *plan.Plan, s *engine.Stream) {
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Consumer && c.SessionMs > 0 && s.Chance(1, 2) {
+			c.SessionMs, c.SeekMs, c.UntilMs = 0, int(s.Between(300, 2000)), int(p.For.Ms())
 		}
 	}
 }

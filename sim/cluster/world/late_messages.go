@@ -13,7 +13,10 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-var _ faults.Changer = Target{}
+var (
+	_ faults.Changer   = Target{}
+	_ faults.Abandoner = (*capturedMessages)(nil)
+)
 
 // messageClass finds the requests or the responses of a class.
 type messageClass struct {
@@ -76,6 +79,7 @@ type capturedMessages struct {
 	t        Target
 	class    string
 	capture  sim.Capture
+	watch    *sim.Capture // waits for the retry after Abandon, and captures nothing
 	n        int
 	from     engine.NodeID // sender of the first one, if there is one
 	brokers  bool          // both ends of the first one are brokers
@@ -130,6 +134,27 @@ func (m *capturedMessages) begin(from, to engine.NodeID, first func(from, to str
 // Seal implements faults.Captured.
 func (m *capturedMessages) Seal() { m.capture.Seal() }
 
+// Abandon implements faults.Abandoner.
+func (m *capturedMessages) Abandon(retried func()) (why string) {
+	c, _ := newMessageClass(m.class)
+	if c.answer {
+		return "only requests are sent again"
+	}
+	if !m.capture.Abandon() {
+		return "its connection has ended"
+	}
+	seen := false
+	watch := m.t.CaptureFrames(func(f sim.Frame) bool {
+		if !seen && f.From == m.from && c.has(&f) {
+			seen = true
+			m.t.Soon(retried)
+		}
+		return false
+	})
+	m.watch = &watch
+	return ""
+}
+
 // Release implements faults.Captured.
 func (m *capturedMessages) Release(after faults.ChangeKind) int {
 	if m.released {
@@ -137,6 +162,9 @@ func (m *capturedMessages) Release(after faults.ChangeKind) int {
 	}
 	m.released = true
 	m.capture.Release()
+	if m.watch != nil {
+		m.watch.Release()
+	}
 	if m.counted {
 		if m.brokers {
 			m.t.capturing--

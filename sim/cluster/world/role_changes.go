@@ -56,6 +56,8 @@ func (t Target) Change(kind faults.ChangeKind, node, peer string, visible func()
 		t.ResetConns(node, peer)
 		t.Soon(visible)
 		return nil, ""
+	case faults.PartitionsAdded, faults.TopicCreated, faults.ConfigAltered:
+		return nil, t.administer(kind, visible)
 	}
 	if id >= FirstClientID || !t.Running(id) {
 		return nil, node + " is no running broker"

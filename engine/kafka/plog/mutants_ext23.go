@@ -1,0 +1,19 @@
+package plog
+
+import (
+	"trial/internal/mutant"
+	"trial/internal/record"
+)
+
+// bugEXT23 is the mutant EXT-23 (KAFKA-19446): every marker is checked as with transaction version 1, so one with the
+// current producer epoch is accepted. If it is late, it ends the next transaction. It returns the version for the check.
+func (l *Log) bugEXT23(b record.Batch, version int16) int16 {
+	if !mutant.Enabled || l.cfg.Mutant != mutant.EXT23 {
+		return version
+	}
+	l.h.Probe("mutant.reached")
+	if l.producers.checkMarker(b, version) != l.producers.checkMarker(b, 1) {
+		l.h.Probe("mutant.infected")
+	}
+	return 1
+}
