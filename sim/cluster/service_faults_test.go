@@ -44,7 +44,7 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 			return true
 		})
 		for _, f := range p.Faults {
-			if f.Timer.Class == "" { // the others wait for a timer, and are often skipped
+			if f.Timer.Class == "" && f.After.Kind != faults.Retried { // the others wait for a timer or a request, and are often skipped
 				others++
 			}
 		}
