@@ -51,6 +51,7 @@ type logOn struct {
 // logWork is the work that a replica waits for. A time is when the checker first found it due; 0: it is not.
 type logWork struct {
 	start     int64 // log start offset at that time
+	oldest    int64 // base offset of the first segment file at that time
 	expired   clock.Instant
 	dirty     clock.Instant
 	cleanedTo int64 // the highest offset up to which the log was compacted
@@ -168,12 +169,16 @@ func (c *Checker) checkLogUpkeep() {
 }
 
 // closedSegments returns the closed segments of a replica, and the size of its log. It omits those below the log start offset.
-func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, size int64) {
+// oldest is the base offset of the first segment file, which may be one of these.
+func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, size, oldest int64) {
 	r, last := p.rep(n), closedSegment{base: -1}
 	for _, f := range c.disk.FilesIn(c.id(n), p.name) {
 		_, base, ok := bytes.SplitPath(f.Path)
 		if !ok || r.volume != 0 && f.Volume+1 != r.volume {
 			continue
+		}
+		if last.base < 0 {
+			oldest = base
 		}
 		if last.end = base; base <= r.start {
 			size = 0
@@ -182,7 +187,7 @@ func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, siz
 		}
 		last, size = closedSegment{base: base, file: f}, size+f.Size
 	}
-	return list, size
+	return list, size, oldest
 }
 
 // olderThan reports whether all records of a segment are certainly older than so many milliseconds, by every clock.
@@ -227,7 +232,10 @@ func (c *Checker) overdueSince(since *clock.Instant, due bool, n int, class engi
 // checkRetention checks that the first segment is deleted when retention.ms or retention.bytes requires it
 // (UnifiedLog.deleteOldSegments). One check of the broker may find the log in a truncation, so the limit is two.
 func (c *Checker) checkRetention(n int, p *partition, w *logWork, from clock.Instant) {
-	list, size := c.closedSegments(n, p)
+	list, size, oldest := c.closedSegments(n, p)
+	if oldest != w.oldest { // the broker is still removing the files of segments that expired earlier; a truncation waits for that
+		w.oldest, w.expired = oldest, 0
+	}
 	ms, most := c.config(n, p, "retention.ms", -1), c.config(n, p, "retention.bytes", -1)
 	due := len(list) > 0 && c.config(n, p, "cleanup.policy", 0) == policyDelete &&
 		(most >= 0 && size-list[0].file.Size >= most && c.sizesKnown(n, p) || ms >= 0 && ms < math.MaxInt32 && c.olderThan(n, p, list[0], ms))
@@ -263,7 +271,7 @@ func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.In
 		w.dirty = 0
 		return
 	}
-	list, _ := c.closedSegments(n, p)
+	list, _, _ := c.closedSegments(n, p)
 	lag := c.config(n, p, "min.compaction.lag.ms", math.MaxInt32)
 	var clean, dirty int64
 	for _, s := range list {

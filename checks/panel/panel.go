@@ -220,7 +220,14 @@ func (p *Panel) End(e End) *Report {
 		},
 		Stuck: func(k checks.Part) bool {
 			part := losses.Metadata.Partition(k)
-			return part == nil || p.losses.Stuck(part.Name(), part.Last().Leader, part.Last().Replicas, e.Disk)
+			if part == nil {
+				return true
+			}
+			leaders := []int32{part.Last().Leader}
+			if losses.QuorumDataLoss != nil { // the brokers may follow other metadata than the checker
+				leaders = part.Last().Replicas
+			}
+			return slices.ContainsFunc(leaders, func(n int32) bool { return p.losses.Stuck(part.Name(), n, part.Last().Replicas, e.Disk) })
 		},
 	})
 	order := linear.Read(linear.Input{History: seen.History, Name: func(k checks.Part) string { return name(losses, k) }, Ends: ends,
