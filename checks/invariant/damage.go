@@ -62,6 +62,10 @@ func (c *Checker) deletedDamage(n int) {
 			continue
 		}
 		r := &p.reps[n]
+		if r.recovering { // an interrupted recovery may have removed the segment because of the damage
+			continue
+		}
+		r.recovering = true
 		list := bytes.Segments(c.disk, c.id(n), p.name)
 		r.damages = slices.DeleteFunc(r.damages, func(h damage) bool { return len(list) == 0 || h.file < list[0].Base })
 	}

@@ -56,6 +56,7 @@ type replica struct {
 	endUnsure     bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
 	wiped         bool     // it lost synced records, too: the disk was emptied or damaged
 	damages       []damage // damage on the disk that the process may not have noticed
+	recovering    bool     // with damages: its node has restarted, and no recovery has ended since
 	crashed       bool     // its process ended since a leader last counted it for the high watermark
 	checkPoint    bool     // the next append compares its offset with the stored recovery point
 	touched       bool     // since recovery the node may have appended batches that it has not reported
