@@ -20,6 +20,7 @@ type classicMember struct {
 	state               *assignor.State    // state of the assignor
 	lastAssignment      *lastAssignment    // last assignment, for StickyAssignor
 	mustRejoin          bool               // as group leader: some partitions may have to wait for another rebalance
+	staleClaim          bool               // see Member.FailedOnStaleClaim
 	skipped             bool               // as group leader: it returned as a static member, and computed no assignment, or the group may use an earlier one
 	computed            computedAssignment // as group leader: its first assignment for a generation
 	reported            uint64             // as group leader: Cluster.version of the last LeaderSettled in this generation, or 0

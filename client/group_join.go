@@ -146,6 +146,9 @@ func (m *classicMember) assign(members []assignor.Member) ([]kmsg.SyncGroupReque
 		return assignor.Topic{Partitions: m.partitionsOf(topic)}
 	})
 	if err != nil { // Java's client throws an exception
+		m.staleClaim = slices.ContainsFunc(members, func(o assignor.Member) bool {
+			return slices.ContainsFunc(o.Owned, func(p assignor.Partition) bool { return p.Partition >= m.partitionsOf(p.Topic) })
+		})
 		return nil, kerr.UnknownServerError.Code
 	}
 	m.mustRejoin = more
@@ -173,6 +176,13 @@ func (m *classicMember) counts() []int32 {
 // assigned.
 func (m *classicMember) topicsChanged() bool {
 	return m.partitionCounts != nil && !slices.Equal(m.partitionCounts, m.counts())
+}
+
+// FailedOnStaleClaim reports whether the assignor of this group leader has failed while a member claimed a partition that
+// does not exist. That happens after a topic was created again with fewer partitions.
+func (m *Member) FailedOnStaleClaim() bool {
+	c, classic := m.protocol.(*classicMember)
+	return classic && c.staleClaim
 }
 
 // Skipped returns the partitions that a static group leader had in its metadata when it returned to its

@@ -26,6 +26,7 @@ type partMeta struct {
 	leader int32
 	epoch  int32
 	err    int16
+	hinted bool // leader and epoch are from the response to a produce or fetch request
 }
 
 // Topic is the metadata of a topic.
@@ -213,13 +214,15 @@ func (t *topicMeta) applyPartition(rp *kmsg.MetadataResponseTopicPartition) (new
 		t.parts = append(t.parts, partMeta{leader: -1, epoch: -1})
 	}
 	p := &t.parts[rp.Partition]
-	if rp.LeaderEpoch >= 0 && rp.LeaderEpoch < p.epoch {
+	// A hint may be about a deleted topic with the same name. Java's client keeps it, and never finds the leader.
+	if rp.LeaderEpoch >= 0 && rp.LeaderEpoch < p.epoch && (!p.hinted || len(t.retired) == 0) {
 		return false
 	}
 	next := partMeta{leader: rp.Leader, epoch: rp.LeaderEpoch, err: rp.ErrorCode}
 	if next.epoch < 0 {
 		next.epoch = p.epoch
 	}
+	p.hinted = false
 	news = next != *p
 	*p = next
 	return news
@@ -234,7 +237,7 @@ func (c *Cluster) hint(t *topicMeta, partition, leader, epoch int32) bool {
 	if epoch <= p.epoch || c.broker(leader) == nil {
 		return false
 	}
-	p.leader, p.epoch, p.err = leader, epoch, codeNone
+	*p = partMeta{leader: leader, epoch: epoch, hinted: true}
 	c.version++
 	return true
 }

@@ -32,10 +32,19 @@ func (c *Checker) endFollowed() {
 	c.subject = was
 }
 
-// deletes reports whether a fact of a node is the deletion that the check waits for.
+// deletes reports whether a fact of a node is the deletion that the check waits for, or the change of the last stable
+// offset that comes before it.
 func (c *Checker) deletes(id engine.NodeID, f engine.Fact) bool {
-	moved, ok := f.(view.LogStartMoved)
-	return ok && int32(id) == c.id(c.followed.node) && c.part(&moved.TP) == c.followed.p
+	var tp view.TP
+	switch f := f.(type) {
+	case view.LogStartMoved:
+		tp = f.TP
+	case view.LastStableOffsetMoved:
+		tp = f.TP
+	default:
+		return false
+	}
+	return int32(id) == c.id(c.followed.node) && c.part(&tp) == c.followed.p
 }
 
 // checkCovered checks W22 for a replica that has this high watermark after an event: the records below

@@ -77,7 +77,8 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 	p.commit(r, f.LeaderEpoch, f.To)
 	c.onCommitted(p, from)
 	for _, m := range f.MaximalISR {
-		if o := p.rep(c.node(m)); o.open {
+		// A leader with old metadata may count a replica that the controller has removed because of its crash.
+		if o := p.rep(c.node(m)); o.open && (!p.reg.known || has(p.reg.isr, m)) {
 			o.crashed = false
 		}
 	}

@@ -185,9 +185,13 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	}
 	if f.End == 0 {
 		if r.dismissed > r.begun { // a reassignment removed the old replica, and this is a new one
-			crashed := r.crashed || r.lossy && r.wiped // its copies of committed records count as lost in a crash (case C2)
+			old := *r
 			*r = noReplica()
-			r.crashed = crashed
+			r.crashed = old.crashed // its copies of committed records count as lost in a crash (case C2)
+			if old.lossy && old.wiped {
+				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
+				r.crashed, r.lossy, r.wiped, r.lost, r.lostEnd = true, true, true, old.lost, old.lostEnd
+			}
 		}
 		r.begun = c.nodes[n].applied
 	}

@@ -168,9 +168,15 @@ func (c *Checker) checkLogUpkeep() {
 	}
 }
 
-// closedSegments returns the closed segments of a replica, and the size of its log. It omits those below the log start offset.
-// oldest is the base offset of the first segment file, which may be one of these.
-func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, size, oldest int64) {
+// segmentFiles describes the files of a replica.
+type segmentFiles struct {
+	closed  []closedSegment // without those below the log start offset
+	size    int64           // of the log
+	deleted int64           // size of the segments below the log start offset that still exist
+	oldest  int64           // base offset of the first file
+}
+
+func (c *Checker) segmentFiles(n int, p *partition) (s segmentFiles) {
 	r, last := p.rep(n), closedSegment{base: -1}
 	for _, f := range c.disk.FilesIn(c.id(n), p.name) {
 		_, base, ok := bytes.SplitPath(f.Path)
@@ -178,16 +184,16 @@ func (c *Checker) closedSegments(n int, p *partition) (list []closedSegment, siz
 			continue
 		}
 		if last.base < 0 {
-			oldest = base
+			s.oldest = base
 		}
 		if last.end = base; base <= r.start {
-			size = 0
+			s.deleted, s.size = s.deleted+s.size, 0
 		} else if last.base >= 0 && base <= r.hw {
-			list = append(list, last)
+			s.closed = append(s.closed, last)
 		}
-		last, size = closedSegment{base: base, file: f}, size+f.Size
+		last, s.size = closedSegment{base: base, file: f}, s.size+f.Size
 	}
-	return list, size, oldest
+	return s
 }
 
 // olderThan reports whether all records of a segment are certainly older than so many milliseconds, by every clock.
@@ -232,9 +238,10 @@ func (c *Checker) overdueSince(since *clock.Instant, due bool, n int, class engi
 // checkRetention checks that the first segment is deleted when retention.ms or retention.bytes requires it
 // (UnifiedLog.deleteOldSegments). One check of the broker may find the log in a truncation, so the limit is two.
 func (c *Checker) checkRetention(n int, p *partition, w *logWork, from clock.Instant) {
-	list, size, oldest := c.closedSegments(n, p)
-	if oldest != w.oldest { // the broker is still removing the files of segments that expired earlier; a truncation waits for that
-		w.oldest, w.expired = oldest, 0
+	files := c.segmentFiles(n, p)
+	list, size := files.closed, files.size
+	if files.oldest != w.oldest { // the broker is still removing the files of segments that expired earlier; a truncation waits for that
+		w.oldest, w.expired = files.oldest, 0
 	}
 	ms, most := c.config(n, p, "retention.ms", -1), c.config(n, p, "retention.bytes", -1)
 	due := len(list) > 0 && c.config(n, p, "cleanup.policy", 0) == policyDelete &&
@@ -271,10 +278,10 @@ func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.In
 		w.dirty = 0
 		return
 	}
-	list, _, _ := c.closedSegments(n, p)
+	files := c.segmentFiles(n, p)
 	lag := c.config(n, p, "min.compaction.lag.ms", math.MaxInt32)
-	var clean, dirty int64
-	for _, s := range list {
+	clean, dirty := files.deleted, int64(0) // Kafka counts all segments below the first dirty offset (LogToClean.cleanBytes)
+	for _, s := range files.closed {
 		if s.base < max(w.cleanedTo, p.rep(n).start) {
 			clean += s.file.Size
 		} else if lag == 0 || c.olderThan(n, p, s, lag) {

@@ -23,6 +23,9 @@ type Member struct {
 	// Skipped are the partitions that the member had in its metadata when it returned as static group leader of
 	// this generation, and so computed no assignment (KIP-814).
 	Skipped []string
+	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
+	// topic. With Java's clients such a group makes no progress either.
+	StaleClaim bool
 }
 
 // Reading is the position of a member in a partition, -1 while it is unknown.
@@ -54,6 +57,9 @@ func (c *Checker) groupsComplete(v *View) string {
 
 // groupComplete is groupsComplete for one group.
 func (c *Checker) groupComplete(v *View, g *Group) string {
+	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.StaleClaim }) {
+		return ""
+	}
 	newest := int32(0)
 	for i := range g.Members {
 		newest = max(newest, g.Members[i].Generation)

@@ -16,6 +16,8 @@ type Membership struct {
 	Awaits []client.TopicPartition
 	// Skipped are the partitions that it did not assign as group leader, see client.Member.Skipped.
 	Skipped []client.TopicPartition
+	// StaleClaim means that it is in no generation because its assignor fails, see client.Member.FailedOnStaleClaim.
+	StaleClaim bool
 }
 
 // Membership implements Member. It is empty for a program without a group.
@@ -24,12 +26,12 @@ func (p *program) Membership() (m Membership) {
 	if !ok {
 		return m
 	}
-	m.Topics = w.reads()
+	m.Topics, m.StaleClaim = w.reads(), w.staleClaim
 	if w.m == nil {
 		return m
 	}
 	_, m.Generation = w.m.Generation()
-	m.Skipped = w.m.Skipped()
+	m.Skipped, m.StaleClaim = w.m.Skipped(), w.staleClaim && m.Generation <= 0
 	for i := range w.parts {
 		at := client.GroupOffset{TopicPartition: w.parts[i].TopicPartition, Offset: -1}
 		if o, known := w.k.Position(at.Topic, at.Partition); known {

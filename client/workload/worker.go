@@ -81,6 +81,7 @@ type worker struct {
 	committing     bool       // a commit or an abort is in progress
 	revoke         func()     // called when that has ended
 	incarnations   int
+	staleClaim     bool // the reason of its last restart, see client.Member.FailedOnStaleClaim
 	stopped        bool
 	commitTimer    engine.Timer
 	retryTimer     engine.Timer
@@ -223,6 +224,7 @@ func (w *worker) restart(err error) {
 		return
 	}
 	w.h.Logf(engine.Info, "worker restarts its clients: %v", err)
+	w.staleClaim = w.m != nil && w.m.FailedOnStaleClaim()
 	w.closeClients()
 	if w.stopped {
 		w.closeTimer.Fire()

@@ -154,7 +154,11 @@ type deletedFile struct {
 // renameRemoved renames the files of the next removed segment. Appends to other segments continue.
 func (l *Log) renameRemoved() {
 	d := &l.pendingDeletion
-	if d.busy || l.swapping > 0 || l.finalizing.busy || len(d.waiting) == 0 || l.failure != nil || l.state != open || l.queue.alone() {
+	if d.busy || l.swapping > 0 || l.finalizing.busy || len(d.waiting) == 0 || l.failure != nil || l.queue.alone() {
+		return
+	}
+	// Close renames the others. But a truncation comes before it, and needs the snapshots of keepProducers.
+	if l.state != open && (l.state != closing || l.truncating == 0) {
 		return
 	}
 	s := d.waiting[0]
@@ -247,7 +251,7 @@ func (l *Log) keepProducers(s *segment) []step {
 }
 
 func (l *Log) armDeletion() {
-	if d := &l.pendingDeletion; len(d.renamed) > 0 && !d.timer.Armed() {
+	if d := &l.pendingDeletion; len(d.renamed) > 0 && !d.timer.Armed() && l.state == open {
 		l.h.SetTimer(&d.timer, d.renamed[0].at)
 	}
 }

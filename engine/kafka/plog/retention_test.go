@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/plog/format"
 	"trial/internal/record"
 )
@@ -231,5 +232,44 @@ func TestSegmentThatEndsAtTheRecoveryPointIsRead(t *testing.T) {
 	d.offsets(2, 3, 3)
 	if diff := cmp.Diff(want, d.l.Producers()); diff != "" || len(want) != 1 {
 		t.Errorf("producers after their segment has gone: %s", diff)
+	}
+}
+
+// A truncation rebuilds the producer state from a snapshot. It needs the one at the end of the removed segments,
+// also if they were removed before they were finalized, and if the log is closed before the truncation has ended.
+func TestATruncationRightAfterRetentionKeepsTheProducers(t *testing.T) {
+	const batches = 8
+	size := len(idempotent(1, 0, 0, 1))
+	for seed := range uint64(200) {
+		b := start(t, Config{SegmentBytes: int32(size) * int32(1+seed%2), Delete: true, RetentionMs: -1})
+		b.h.rand = engine.NewStream(seed, "steps")
+		steps := func() {
+			for range b.h.rand.Pick(1 + int(seed%30)) {
+				b.h.step()
+			}
+		}
+		for id := range int64(batches) {
+			b.put(idempotent(id, 0, 0, 1), 0)
+			if steps(); b.h.rand.Chance(1, 3) {
+				b.l.Expire(func() int64 { return min(b.l.End(), batches-3) })
+			}
+			steps()
+		}
+		b.l.TruncateTo(batches-2, func(error) {
+			if n := len(b.l.producers.byID); n != batches-2 {
+				t.Fatalf("seed %d: the log knows %d producers", seed, n)
+			}
+		})
+		if seed%4 < 2 {
+			b.l.Close(b.must)
+			b.h.settle()
+			b = reopen(t, b.h.crash(false), Config{})
+		}
+		b.h.settle()
+		for id := range int64(batches - 2) {
+			if r, code := b.l.AppendLeader(&Append{Data: idempotent(id, 0, 0, 1)}, 0); code != 0 || !r.Duplicate {
+				t.Fatalf("seed %d: the retry of producer %d is answered with %+v, code %d", seed, id, r, code)
+			}
+		}
 	}
 }

@@ -141,7 +141,7 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 // and the log start.
 func (f *Fetcher) onRecords(item *roundItem, rp *kmsg.FetchResponseTopicPartition) {
 	p := item.it.p
-	if base, ok := p.startsWithinBatch(rp.RecordBatches); ok && !p.bugEXT06() {
+	if base, ok := p.startsWithinBatch(rp.RecordBatches, rp.LogStartOffset); ok && !p.bugEXT06() {
 		f.restartAtBatch(item, rp, base)
 		return
 	}
@@ -179,7 +179,7 @@ func (f *Fetcher) onRecords(item *roundItem, rp *kmsg.FetchResponseTopicPartitio
 	f.appends++
 }
 
-// restartAtBatch restarts an empty log at the base offset of the first batch that it gets.
+// restartAtBatch restarts a log at the base offset of the first batch that it gets.
 // Records were deleted up to an offset within that batch, and batches are never split
 // (Partition.appendRecordsToFollowerOrFutureReplica).
 func (f *Fetcher) restartAtBatch(item *roundItem, rp *kmsg.FetchResponseTopicPartition, base int64) {

@@ -56,11 +56,12 @@ func validPrefix(data []byte, offset int64, epoch int32) ([]byte, error) {
 	return data[:len(data)-len(rest)], nil
 }
 
-// startsWithinBatch reports whether the log is empty and the first fetched batch contains its
-// start offset, but begins below it.
-func (p *Partition) startsWithinBatch(data []byte) (base int64, ok bool) {
+// startsWithinBatch reports whether the first fetched batch contains the log end offset, but begins below it,
+// and no record of the log is needed: it is empty, or ends at the log start offset of the leader. In the second case the
+// logs have diverged, and the leader cannot detect that any more, because it has deleted these leader epochs.
+func (p *Partition) startsWithinBatch(data []byte, leaderStart int64) (base int64, ok bool) {
 	at := p.log.End()
-	if len(data) == 0 || p.log.Start() != at {
+	if len(data) == 0 || p.log.Start() != at && leaderStart != at {
 		return 0, false
 	}
 	b, _, err := record.Next(data)

@@ -42,7 +42,7 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 			continue
 		}
 		is := p.Membership()
-		m := liveness.Member{Client: int32(id), Generation: is.Generation}
+		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
 		for _, r := range is.Reads {
 			m.Reads = append(m.Reads, liveness.Reading{
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),

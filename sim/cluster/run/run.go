@@ -359,7 +359,7 @@ func (r *run) overLimit() bool {
 
 // drain stops the producers and waits until the cluster is idle.
 func (r *run) drain() bool {
-	r.phase = "convergence phase"
+	r.phase, r.Draining = "convergence phase", true
 	for i, c := range r.Plan.Clients {
 		if c.Role != workload.Consumer {
 			r.World.Stop(world.FirstClientID + engine.NodeID(i))

@@ -2,10 +2,12 @@ package run
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks/history"
+	"trial/clock"
 )
 
 // A run shows nothing if fewer than one in writtenShare of its records were written. With fewer
@@ -22,17 +24,22 @@ type fewWritten struct {
 }
 
 // checkWritten checks whether nearly no record of a run was written. It gets the numbers of
-// sent and of acknowledged records.
-func checkWritten(h *history.History, sent int, acked int64) (s fewWritten) {
+// sent and of acknowledged records, and the end of the faults. If some records were written before that time and most of the
+// later ones, the faults have blocked the others, and the run shows how the cluster recovers.
+func checkWritten(h *history.History, sent int, acked int64, healed clock.Instant) (s fewWritten) {
 	if sent < writtenLeast || acked*writtenShare >= int64(sent) {
 		return s
 	}
 	written := map[history.RecordID]bool{}
 	ops := map[int64]history.RecordID{}
 	refused := map[int16]int{}
+	var later []history.RecordID // sent after the faults
 	for e := range h.All() {
 		switch e.Kind {
 		case history.SendInvoked:
+			if e.At >= healed {
+				later = append(later, e.Record)
+			}
 			if e.Acks != 0 {
 				ops[e.Op] = e.Record
 			}
@@ -47,6 +54,11 @@ func checkWritten(h *history.History, sent int, acked int64) (s fewWritten) {
 		}
 	}
 	if len(written)*writtenShare >= sent {
+		return s
+	}
+	sentLater := len(later)
+	later = slices.DeleteFunc(later, func(id history.RecordID) bool { return !written[id] })
+	if 2*len(later) > sentLater && len(written) > len(later) {
 		return s
 	}
 	s.note = fmt.Sprintf("%d of %d records were written", len(written), sent)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks/history"
+	"trial/clock"
 )
 
 func TestARunThatWroteNearlyNothingSaysSo(t *testing.T) {
@@ -36,9 +37,25 @@ func TestARunThatWroteNearlyNothingSaysSo(t *testing.T) {
 			}
 			h.Add(e)
 		}
-		got := checkWritten(h, c.sent, acked)
+		got := checkWritten(h, c.sent, acked, clock.Instant(c.sent))
 		if !strings.Contains(got.note, c.want) || (got.note == "") != (c.want == "") || got.refused != c.refused {
 			t.Errorf("%s: %q, by the configs: %v", c.name, got.note, got.refused)
+		}
+	}
+}
+
+func TestARunThatRecoversFromLongFaultsIsNotEmpty(t *testing.T) {
+	for _, recovers := range []bool{true, false} {
+		h := &history.History{}
+		for i := range 1000 {
+			op := h.NewOp()
+			h.Add(history.Event{Kind: history.SendInvoked, At: clock.Instant(i), Op: op, Record: history.MakeID(1, uint64(i+1)), Acks: -1})
+			if i < 10 || recovers && i >= 990 {
+				h.Add(history.Event{Kind: history.SendDone, Op: op, Outcome: history.OK})
+			}
+		}
+		if got := checkWritten(h, 1000, 20, 990); (got.note == "") != recovers {
+			t.Errorf("the last records are written: %v, but the note is %q", recovers, got.note)
 		}
 	}
 }

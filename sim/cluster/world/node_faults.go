@@ -106,7 +106,7 @@ func (t Target) Paused(node string) bool { return t.World.Paused(t.NodeID(node))
 // Start starts the next incarnation of a node.
 func (t Target) Start(node string) {
 	id := t.NodeID(node)
-	if h := t.manualClient(id); h != nil && h.Closed {
+	if h := t.manualClient(id); h != nil && h.Closed || t.Draining && id >= FirstClientID {
 		return
 	}
 	if t.World.Start(id) {

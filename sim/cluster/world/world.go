@@ -48,6 +48,7 @@ type Cluster struct {
 	delays        holdTracker
 	capturing     int                  // number of late faults that delay messages between brokers now
 	changeWaits   []changeWait         // role changes that are not visible yet
+	Draining      bool                 // the workload has ended: a client whose shutdown began during a fault is not started again
 	Stopped       []engine.Incarnation // broker index -> the latest incarnation that was asked to stop
 	Emptied       []bool               // broker index -> it was restarted with empty volumes
 	failing       []bool               // broker index -> its next append or sync will fail, which ends its process
