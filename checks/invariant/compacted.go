@@ -17,6 +17,9 @@ import (
 // be missing when a later one of its key is committed, or when it is a tombstone older than
 // delete.retention.ms. The last batch of each producer and the last batch of the log must stay.
 type cleaned struct {
+	// markerMissed: a replica has records of a transaction, but the leader had removed its marker before that replica
+	// fetched it. There the next marker of the producer decides, so its cleaner may keep other records.
+	markerMissed bool
 	topic   checks.Topic
 	epochMs int64
 	byKey   map[uint64][]keyedRecord // committed records
@@ -106,7 +109,7 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 		}
 	}
 	switch {
-	case r.key == 0:
+	case r.key == 0, log.markerMissed:
 		return ""
 	case !r.tombstone:
 		return fmt.Sprintf("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
@@ -213,6 +216,9 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 	if b, err := bytes.Decode(f.Data); err == nil {
 		full := c.original(n, &p.logModel, f.Batch, &b, "copied")
 		r.noteCleaned(full, f.Batch, &b)
+		if _, there := bytes.DecodeEndTxn(&b); full.Control && !there {
+			p.noteMissedMarker(r, p.origin(full))
+		}
 		f.Batch = full
 	}
 	if f.Base <= r.end || !r.seen {
@@ -224,6 +230,21 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 			o = now
 		}
 		if !c.mayLackBatch(n, &p.logModel, o, "copied") {
+			return
+		}
+		p.noteMissedMarker(r, o)
+	}
+}
+
+// noteMissedMarker sets markerMissed if a batch that a replica does not get is the marker of records that it has.
+func (p *partition) noteMissedMarker(r *replica, marker *knownBatch) {
+	if marker == nil || !marker.Control {
+		return
+	}
+	for _, b := range slices.Backward(r.log) {
+		if o := p.origin(b); o != nil && o.producer.ID == marker.producer.ID {
+			x := r.cleanedAt(b.Base)
+			p.cleaned.markerMissed = p.cleaned.markerMissed || o.marker == marker.Base && (x == nil || len(x.left) > 0)
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
+	"trial/engine/kafka/view"
 )
 
 // onCorrupt notes corrupted files of a running node. The process has not noticed the damage and
@@ -85,4 +86,22 @@ func (r *replica) removeDamaged(from int64) {
 // with it, but none of an earlier segment.
 func (r *replica) repairs(to int64) bool {
 	return to < r.end && slices.ContainsFunc(r.damages, func(h damage) bool { return to >= h.file })
+}
+
+// repair is what a truncation that removes damage has removed from the reference log.
+type repair struct {
+	damages []damage
+	batches []view.Batch
+}
+
+// undoRepair restores the damage and the batches below the end of a recovered log: the process ended before
+// the truncation had removed all their files.
+func (r *replica) undoRepair(end int64) {
+	if r.repair == nil || end <= r.end || len(r.repair.batches) == 0 || r.repair.batches[0].Base != r.end {
+		return
+	}
+	r.damages = r.repair.damages
+	for _, b := range r.repair.batches[:at(r.repair.batches, end)] {
+		r.log, r.end = append(r.log, b), b.Last+1
+	}
 }

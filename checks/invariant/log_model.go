@@ -56,6 +56,7 @@ type replica struct {
 	endUnsure     bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
 	wiped         bool     // it lost synced records, too: the disk was emptied or damaged
 	damages       []damage // damage on the disk that the process may not have noticed
+	repair        *repair  // the truncation that removes damage may not have reached the files
 	recovering    bool     // with damages: its node has restarted, and no recovery has ended since
 	crashed       bool     // its process ended since a leader last counted it for the high watermark
 	checkPoint    bool     // the next append compares its offset with the stored recovery point
@@ -233,7 +234,7 @@ func (l *logModel) committedAt(offset int64) int { return search(&l.committed, o
 // push appends a batch to a replica's log and updates match.
 func (l *logModel) push(r *replica, b view.Batch) {
 	r.log = append(r.log, b)
-	r.end = b.Last + 1
+	r.end, r.repair = b.Last+1, nil
 	if l.cleaned != nil {
 		l.follow(r)
 	} else if r.match == b.Base && b.Base < l.trueHW {

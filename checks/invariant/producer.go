@@ -283,7 +283,7 @@ func (c *Checker) checkFirstSequence(n int, p *partition, f *view.Appended) {
 		return
 	}
 	c.r.w16.Evaluated++
-	if f.Producer.First != 0 && !slices.Contains(c.cfg.FirstSequences, f.Producer.First) {
+	if f.Producer.First != 0 && !slices.Contains(c.cfg.FirstSequences, f.Producer.First) && !c.wroteToNamesake(p, f.Producer.ID) {
 		c.r.w16.Fail(-1, c.now, p.where(f.Base), "n%d appended to %s at offset %d a batch of producer id %d (producer epoch %d) with sequence numbers %d to %d, but the log has no earlier batch of this producer",
 			c.id(n), p.name, f.Base, f.Producer.ID, f.Producer.Epoch, f.Producer.First, f.Producer.Last)
 	}
@@ -343,4 +343,22 @@ func (c *Checker) onDuplicate(n int, f *view.AppendDuplicate) {
 	c.r.w16.Fail(-1, c.now, p.where(f.Base),
 		"n%d treated the sequence numbers %d to %d of producer id %d (producer epoch %d) as a duplicate of %s [%d,%d], but its log does not have this batch there",
 		c.id(n), f.Producer.First, f.Producer.Last, f.Producer.ID, f.Producer.Epoch, p.name, f.Base, f.Last)
+}
+
+// wroteToNamesake reports whether a producer has a batch in a deleted partition with the name of p. A broker with old
+// metadata accepts it there, if the request names the topic and not its id.
+func (c *Checker) wroteToNamesake(p *partition, producer int64) bool {
+	for _, old := range c.parts {
+		if old == p || old.name != p.name {
+			continue
+		}
+		for i := range old.epochs {
+			for k := range old.epochs[i].batches.Len() {
+				if o := old.epochs[i].batches.At(k); o.known && o.producer.ID == producer {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }

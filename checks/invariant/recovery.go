@@ -195,6 +195,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		}
 		r.begun = c.nodes[n].applied
 	}
+	r.undoRepair(f.End)
 	var cut []cleanedBatch
 	if p.cleaned != nil && c.disk != nil {
 		found := c.readCompacted(n, p, f.Start, "recovered")

@@ -55,6 +55,7 @@ type Partition struct {
 	ISR, ELR     []int32
 	HW, LEO      int64 // of the leader
 	Lag          int64 // the most offsets that a replica outside the ISR lacks
+	Removing     bool  // such a replica has removed segment files since the last view
 	DiskBusy     bool  // a disk of a replica outside the ISR is syncing, so that a new segment has to wait
 	MayBeOffline bool  // it may be without a leader (case Q)
 	Idle         bool  // no producer writes to it now
@@ -287,7 +288,11 @@ func (c *Checker) leaderChanges(v *View) {
 			n.changes += int(p.LeaderEpoch - n.epoch)
 		}
 		c.v10.Evaluated++
-		if n.changes > 1 && !n.reported { // one planned move to the preferred leader is allowed
+		allowed := 1 // a planned move to the preferred leader
+		if p.Damaged > 0 {
+			allowed += 2 // a leader that finds damage resigns, and returns after the repair
+		}
+		if n.changes > allowed && !n.reported {
 			n.reported = true
 			c.v10.Fail(-1, v.At, []string{p.Name}, "the leader of %s changed %d times after all faults had ended, up to leader epoch %d", p.Name, n.changes, p.LeaderEpoch)
 		}
@@ -397,6 +402,9 @@ func (c *Checker) catchesUp(p *Partition, at clock.Instant) bool {
 	}
 	if end := p.LEO - p.Lag; fresh || end > n.end {
 		n.end, n.copied = end, at
+	}
+	if p.Removing { // the fetcher waits for a truncation, which removes segments one by one, after the expired ones
+		n.copied = at
 	}
 	n.seen = at
 	c.lags[p.Name] = n

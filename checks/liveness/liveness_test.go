@@ -305,3 +305,19 @@ func TestReadCommittedConsumersWaitForTransactions(t *testing.T) {
 		}
 	}
 }
+
+// A replica copies nothing while it removes the segments of a truncation.
+func TestAReplicaThatRemovesSegmentsHasMoreTime(t *testing.T) {
+	for _, removing := range []bool{true, false} {
+		checker := New(heal, checks.Timeouts{})
+		for i := range int64(90) {
+			v := healthy(checker.Deadlines().V4.Add(clock.Duration(i-5) * 100 * clock.Millisecond))
+			p := &v.Partitions[0]
+			p.ISR, p.Lag, p.DiskBusy, p.Removing = []int32{1, 2}, 1000, true, removing
+			checker.Observe(v)
+		}
+		if checker.Findings().Failed() == removing {
+			t.Errorf("it removes segments: %v: %v", removing, checker.Findings().Violations())
+		}
+	}
+}

@@ -14,9 +14,10 @@ type finalizing struct {
 	busy bool
 }
 
-// finalizeSegments finalizes the next segment that is ready.
+// finalizeSegments finalizes the next segment that is ready. A truncation has priority: with a slow disk hundreds
+// of segments may be waiting, and in Kafka a truncation does not wait for their flushes either.
 func (l *Log) finalizeSegments() {
-	if l.finalizing.busy || l.swapping > 0 || l.failure != nil || l.state != open || l.queue.alone() {
+	if l.finalizing.busy || l.swapping > 0 || l.truncating > 0 || l.failure != nil || l.state != open || l.queue.alone() {
 		return
 	}
 	for i, s := range l.segs[:len(l.segs)-1] {

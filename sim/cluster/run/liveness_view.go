@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/checks/panel"
@@ -49,6 +50,7 @@ type partitionWatch struct {
 	read      clock.Instant
 	atEnd     clock.Instant
 	ends      logEnds
+	segments  int           // segment files of the replicas outside the ISR
 	latent    bool          // in the last view the partition was healthy except for undetected corruption
 	corruptAt clock.Instant // time of the latest such view or, after the detection, of the view after it
 }
@@ -210,7 +212,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
-				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
 	}
@@ -288,6 +290,26 @@ func (t *watch) diskBusy(p *image.Partition) bool {
 		}
 	}
 	return false
+}
+
+// removing reports whether a replica outside the ISR has fewer segment files than at the last call.
+func (t *watch) removing(c *partitionWatch, dir string, p *image.Partition) bool {
+	if d, _ := t.checkers.Deadlines(); t.w.Now() < d.V4 {
+		return false
+	}
+	was := c.segments
+	c.segments = 0
+	for _, id := range p.Replicas {
+		if slices.Contains(p.ISR, id) || id < 1 || id > t.w.Plan.Brokers {
+			continue
+		}
+		for _, f := range t.w.Disks().FilesIn(id, dir) {
+			if _, _, ok := bytes.SplitPath(f.Path); ok {
+				c.segments++
+			}
+		}
+	}
+	return c.segments < was
 }
 
 // noteBlocked notes the clients with an open send to a deleted topic. If the topic or the partition is not

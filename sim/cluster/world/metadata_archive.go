@@ -19,7 +19,7 @@ type metadataArchive struct {
 	data []byte
 	ends []archivedEnd // end of each batch
 	// removed are the segments that nodes have removed or truncated without a rename, because their log
-	// starts again after a snapshot of the leader, or differs from the leader's.
+	// starts again after a snapshot of the leader, or differs from the leader's; and see add.
 	removed []bytes.Segment
 }
 
@@ -70,8 +70,12 @@ func (w *Cluster) EachVolume(visit func(node engine.NodeID, vol *simdisk.Volume)
 	}
 }
 
-// add appends the batches of a deleted segment that continue the archive.
+// add appends the batches of a deleted segment that continue the archive. If there is a gap before the segment, fill needs it later.
 func (a *metadataArchive) add(s bytes.Segment) {
+	if s.Base > a.end() {
+		a.removed = append(a.removed, s)
+		return
+	}
 	log := bytes.DecodeLog([]bytes.Segment{s})
 	for i := range log.Batches {
 		a.take(s.Data, &log.Batches[i])
@@ -109,7 +113,7 @@ func (a *metadataArchive) fill(segments []bytes.Segment, end int64) {
 				starts[b.Base] = append(starts[b.Base], c)
 			}
 			if before != nil {
-				before.next = append(before.next, c)
+				before.next, c.follows = append(before.next, c), true
 			} else {
 				firsts[b.Base] = append(firsts[b.Base], c)
 			}
@@ -119,7 +123,7 @@ func (a *metadataArchive) fill(segments []bytes.Segment, end int64) {
 	slices.SortStableFunc(all, func(x, y *continuation) int { return cmp.Compare(y.batch.Base, x.batch.Base) })
 	for _, c := range all { // the last ones first
 		for _, first := range firsts[c.batch.Last+1] {
-			if first.batch.LeaderEpoch >= c.batch.LeaderEpoch {
+			if !first.follows && first.batch.LeaderEpoch >= c.batch.LeaderEpoch {
 				c.next = append(c.next, first)
 			}
 		}
@@ -135,11 +139,12 @@ func (a *metadataArchive) fill(segments []bytes.Segment, end int64) {
 
 // continuation is a batch with the batches that follow it in some log.
 type continuation struct {
-	batch bytes.Batch
-	data  []byte
-	next  []*continuation
-	reach int64 // last offset of the longest log from here
-	epoch int32 // leader epoch at that offset
+	batch   bytes.Batch
+	data    []byte
+	next    []*continuation
+	follows bool  // a segment shows the batch before it, which is the same in all logs (Raft, section 5.3)
+	reach   int64 // last offset of the longest log from here
+	epoch   int32 // leader epoch at that offset
 }
 
 type continuationKey struct {
