@@ -2,6 +2,7 @@ package seeds
 
 import (
 	"encoding/binary"
+	"strings"
 	"sync"
 	"testing"
 
@@ -48,6 +49,9 @@ func (a *apis) check(t *testing.T) {
 		delete(a.seen, c.Key)
 	}
 	for key := range a.seen { // unordered: one error each
-		t.Errorf("plan.HoldClasses does not contain %s, API key %d", kmsg.NameForKey(key), key)
+		// No rule checks the responses to the lister's other requests, and these change nothing. A delay would have no effect.
+		if name := kmsg.NameForKey(key); !strings.Contains(name, "Describe") && !strings.HasPrefix(name, "List") {
+			t.Errorf("plan.HoldClasses does not contain %s, API key %d", name, key)
+		}
 	}
 }

@@ -57,12 +57,13 @@ func TestTheArchiveContinuesWithTheLogOfTheNextLeader(t *testing.T) {
 	}
 }
 
-// A node that has skipped offsets with a snapshot deletes a segment before the archive has reached it.
+// A node that has skipped offsets with a snapshot deletes a segment before the archive has reached it. The segment
+// at offset 4 continues that one, and not the uncommitted batches of epoch 1.
 func TestTheArchiveKeepsASegmentAfterAGap(t *testing.T) {
 	var a metadataArchive
 	a.add(segment(0, 1))
-	a.add(segment(2, 2, 2))
-	a.fill(append(a.removed, segment(1, 1, 1, 1, 1), segment(1, 2), segment(4, 2, 2)), 6)
+	a.add(segment(2, 2, 2, 2, 2))
+	a.fill(append(a.removed, segment(1, 1, 1, 1, 1), segment(1, 2, 2), segment(4, 2, 2)), 6)
 	if log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}}); a.end() != 6 || log.Batches[2].LeaderEpoch != 2 {
 		t.Errorf("the archive ends at %d, and offset 2 has leader epoch %d", a.end(), log.Batches[2].LeaderEpoch)
 	}
