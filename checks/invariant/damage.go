@@ -100,7 +100,7 @@ func (r *replica) undoRepair(end int64) {
 	if r.repair == nil || end <= r.end || len(r.repair.batches) == 0 || r.repair.batches[0].Base != r.end {
 		return
 	}
-	r.damages = r.repair.damages
+	r.damages = append(r.damages, r.repair.damages...)
 	for _, b := range r.repair.batches[:at(r.repair.batches, end)] {
 		r.log, r.end = append(r.log, b), b.Last+1
 	}
