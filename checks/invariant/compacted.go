@@ -20,10 +20,10 @@ type cleaned struct {
 	// markerMissed: a replica has records of a transaction, but the leader had removed its marker before that replica
 	// fetched it. There the next marker of the producer decides, so its cleaner may keep other records.
 	markerMissed bool
-	topic   checks.Topic
-	epochMs int64
-	byKey   map[uint64][]keyedRecord // committed records
-	last    map[int64]lastData
+	topic        checks.Topic
+	epochMs      int64
+	byKey        map[uint64][]keyedRecord // committed records
+	last         map[int64]lastData
 }
 
 // lastData is the last data batch that any leader appended for a producer. It is deleted when a
