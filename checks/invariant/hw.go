@@ -35,7 +35,8 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 	if !f.Leader && f.To > f.From && p.current(f.LeaderEpoch) {
 		c.checkFollowed(n, p, f)
 	}
-	if f.Leader && f.To > f.From && !c.justCopied(r) {
+	// After a move to another volume a leader restores its high watermark, and may commit more at once.
+	if f.Leader && f.To > f.From && (!c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW) {
 		c.advanced(n, p, r, f)
 	}
 }
