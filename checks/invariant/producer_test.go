@@ -92,12 +92,21 @@ func TestProducerStateOfALog(t *testing.T) {
 			w.remembers(2, known(7, 2, 2, 2), known(8, 0, 0, 3))
 		}},
 		{name: "a copy begins above the original, which a crash has restored from its first record on", events: func(w *world) {
-			sent(w, 2, 7, 3)
-			sent(w, 2, 8, 1)
+			for _, n := range []int32{1, 2, 3} {
+				sent(w, n, 7, 3)
+				sent(w, n, 8, 1)
+			}
+			w.fetched(1, 0, 2, 3)
+			w.advance(1, 0, 3, 1, 2, 3)
 			w.fact(2, view.ReplicaMoved{TP: tp, To: 1, End: 4})
 			w.OnFact(w.at, 2, w.inc[2], view.HWMoved{TP: tp, To: 3, End: 4, Leader: true, MaximalISR: []int32{2}, MinISR: 2})
 			w.OnFact(w.at, 2, w.inc[2], view.LogStartMoved{TP: tp, To: 3})
 			w.remembers(2, known(8, 0, 0, 3))
+		}},
+		{name: "W12 a leader commits records with too small an ISR at the instant of a move", want: []string{"W12", "W3", "W4"}, events: func(w *world) {
+			sent(w, 1, 7, 3)
+			w.fact(1, view.ReplicaMoved{TP: tp, To: 1, End: 3})
+			w.OnFact(w.at, 1, w.inc[1], view.HWMoved{TP: tp, To: 3, End: 3, Leader: true, MaximalISR: []int32{1}, MinISR: 2})
 		}},
 		{name: "W16 a log start offset that increases later removes no producer", want: []string{"W16"}, events: func(w *world) {
 			sent(w, 2, 7, 3)
