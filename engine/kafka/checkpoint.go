@@ -147,7 +147,11 @@ func (b *Broker) checkpointNow(v *volume, c *checkpoint) map[string]int64 {
 			keep(p.dir)
 		case p.vol != v.id || v.offline:
 		case p.phase == online:
-			if offset := b.bugSyn16(c, p, c.offsetOf(p)); offset >= 0 {
+			offset := b.bugSyn16(c, p, c.offsetOf(p))
+			if c == &v.checkpoints.hw && p.log.Replacing() {
+				offset = min(offset, c.get(p.dir)) // the new value would include uncommitted records of the old log
+			}
+			if offset >= 0 {
 				now[p.dir] = offset
 			}
 		case !p.created: // still opening

@@ -349,6 +349,24 @@ func TestCheckpointIsCappedBeforeALogIsUsed(t *testing.T) {
 	}
 }
 
+// A crash during a full truncation leaves records of the old log, which may be uncommitted. The checkpoint
+// of the high watermark must not grow to include them.
+func TestCheckpointDoesNotGrowDuringAFullTruncation(t *testing.T) {
+	c := newCluster(t, 1, 1, nil)
+	c.up()
+	id := c.createTopic("t", 1, 1)
+	c.conn(1).call(produceReq("t", id, 0, -1, batch("x")), 13)
+	b := c.broker(1)
+	v := &b.volumes[0]
+	if got := b.checkpointNow(v, &v.checkpoints.hw)["t-0"]; got != 1 || v.checkpoints.hw.get("t-0") > 0 {
+		t.Fatalf("the next checkpoint is %d after %d, want 1 after none", got, v.checkpoints.hw.get("t-0"))
+	}
+	b.parts.list[0].log.TruncateFully(20, nil)
+	if got := b.checkpointNow(v, &v.checkpoints.hw)["t-0"]; got != 0 {
+		t.Errorf("the next checkpoint is %d while the old log exists", got)
+	}
+}
+
 // checkpointIn returns the offsets in a checkpoint, none if it is corrupt.
 func checkpointIn(data []byte) map[string]int64 {
 	offsets, _ := parseCheckpoint(data)

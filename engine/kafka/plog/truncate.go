@@ -207,6 +207,9 @@ func (l *Log) TruncateFully(start int64, done func(err error)) {
 	l.enqueue(&job{alone: true, fail: done, run: func() { l.replaceFiles(fresh, reused, gone, done) }})
 }
 
+// Replacing reports whether TruncateFully has not finished, so that a crash may leave the old records.
+func (l *Log) Replacing() bool { return l.fullTruncations > 0 }
+
 // replaceFiles removes the old segments, each durably, from the last to the first, and then
 // creates the new one. A crash in between leaves a prefix of the old log or no segment, and
 // both are valid. Old and new segments must never exist together: a restart trusts a segment
