@@ -16,11 +16,16 @@ type damage struct {
 	file          checks.FileRef
 	pos           int
 	before, after []byte
+	headPos       int
+	head          []byte // start of the damaged batch, with its checksum; it tells this batch from a later one at its position
 	dir           string // directory of the log; hit are the offsets of its damaged batches
 	hit           checks.Range
 	misplaced     checks.Range // offsets that a damaged batch has now, although its checksum is right
 	seq           int64
 }
+
+// headBytes is the size of a batch's header up to the end of its checksum.
+const headBytes = 21
 
 // misplacedAt returns the offsets that a batch has after damage to its base offset or leader epoch. No
 // checksum covers these fields, so a broker serves the batch, and readers accept it.
@@ -55,6 +60,7 @@ func (l *Tracker) damaged(e *checks.FaultEvent) {
 				if b.Pos < to && from < b.Pos+b.Len {
 					if h.hit.To == 0 {
 						h.hit.From = b.Base
+						h.headPos, h.head = b.Pos, slices.Clone(f.After[min(b.Pos, len(f.After)):min(b.Pos+headBytes, len(f.After))])
 					}
 					h.hit.To = b.Last + 1
 					h.misplaced = misplacedAt(&b, from, to, f.After)
@@ -127,7 +133,10 @@ func (h *damage) lastHidden(d checks.Disk) int64 {
 
 // present reports whether the damage is still in the file, by its content.
 func (h *damage) present(b []byte) bool {
-	return len(b) >= h.pos+len(h.after) && string(b[h.pos:h.pos+len(h.after)]) == string(h.after)
+	has := func(pos int, want []byte) bool {
+		return len(b) >= pos+len(want) && string(b[pos:pos+len(want)]) == string(want)
+	}
+	return has(h.pos, h.after) && has(h.headPos, h.head)
 }
 
 // growLosses extends the losses by corruption. A broker may append records after damage that it has not

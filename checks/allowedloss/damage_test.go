@@ -301,3 +301,17 @@ func TestDifferentLogsWithOneEpochAfterQuorumDataLoss(t *testing.T) {
 		t.Error("all voters have other batches before the last committed one, but this is no quorum data loss")
 	}
 }
+
+// A later batch at the position of a damaged one may have the damaged byte by chance.
+func TestALaterBatchIsNotTakenForDamage(t *testing.T) {
+	w := newSimulation(checks.Topic{MinISR: 1})
+	w.append(0, 0, 1)
+	w.rot(1, "t-0", 0)
+	path := bytestest.Path("t-0")
+	later := slices.Clone(w.disk[1][path])
+	later[headBytes-1]++ // another checksum
+	w.disk[1][path] = later
+	if got := w.log.Undamaged(w.disk).Read(1, checks.FileRef{Path: path}); !slices.Equal(got, later) {
+		t.Error("the later batch was changed")
+	}
+}

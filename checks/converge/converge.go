@@ -25,6 +25,8 @@ type Group struct {
 	// Growing says that the log still grows: the metadata log with its no-op records, or the log of
 	// coordinators with members that time out. Only what both replicas have is compared.
 	Growing bool
+	// Start is the offset from which the replicas are compared, unless the files of one begin later.
+	Start int64
 	// Compacted says how the topic is compacted; nil if it is not.
 	Compacted *Compacted
 }
@@ -86,7 +88,7 @@ type copyOf struct {
 func logs(at clock.Instant, d checks.Disk, g Group, rule *checks.Rule) {
 	var copies []copyOf
 	var first []bytes.Segment // of the first node, if its log can be read to the end
-	start := int64(0)
+	start := g.Start
 	for i, n := range g.Nodes {
 		segments := bytes.Segments(d, n, g.Dir)
 		rule.Evaluated++

@@ -71,3 +71,14 @@ func TestImagesMustBeEqual(t *testing.T) {
 		}
 	}
 }
+
+func TestLogsAreComparedFromTheStartOfTheGroup(t *testing.T) {
+	d := Disk{}
+	d.Put(1, "t-0", logOf(50, -1)...)
+	d.Put(2, "t-0", logOf(50, 17)...)
+	for start, want := range map[int64]int{17: 1, 18: 0} {
+		if v := Check(0, d, []Group{{Dir: "t-0", Nodes: []int32{1, 2}, Start: start}}, nil).Violations(); len(v) != want {
+			t.Errorf("from offset %d: %v, want %d violations", start, v, want)
+		}
+	}
+}

@@ -56,6 +56,7 @@ type Checker struct {
 	parts    []*partition
 	ready    readyGroup
 	index    map[partKey]*partition
+	topicIDs map[string]view.TopicID // of the first topic with each name
 	last     *partition
 	subject  subject
 	meta     quorum
@@ -117,6 +118,7 @@ type node struct {
 	// Since the last registration: crashed means that a fault ended the process, stopped that it
 	// was asked to stop.
 	crashed, stopped bool
+	unopened         bool // no log was opened since it was asked to stop, so a crash leaves its shutdown clean
 	dirOf            map[string]*partition
 	points           map[int32]map[string]int64 // recovery points in the file of each volume, see recoveryPoints
 	static           map[string]string          // configs with which the broker was started
@@ -160,6 +162,7 @@ type partition struct {
 	roles []appliedRole // by node, of its current incarnation
 
 	highestStart int64 // highest log start offset that a replica had
+	recreated    bool  // a deleted partition had the same name
 
 	changedAt     clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
 	writableSince clock.Instant // since when the ISR has had min.insync.replicas members; -1: it has fewer
@@ -210,7 +213,7 @@ type applied struct {
 // New returns a checker for a run with this configuration.
 func New(cfg checks.Config) *Checker {
 	c := &Checker{
-		cfg: cfg, index: map[partKey]*partition{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, configs: dynamicConfigs{},
+		cfg: cfg, index: map[partKey]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, configs: dynamicConfigs{},
 		deadlines: newDeadlines(cfg.Timeouts), active: activeController{epoch: -1},
 	}
 	f := &c.f
@@ -252,6 +255,10 @@ func (c *Checker) part(tp *view.TP) *partition {
 	if p == nil {
 		p = &partition{key: key, topic: c.cfg.Topic(tp.Topic), reg: registration{uncleanEpoch: -1}, led: -1, lastLeader: -1}
 		p.name, p.cleaned = fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), newCleaned(&c.cfg, p.topic)
+		p.recreated = c.topicIDs[tp.Topic] != tp.ID && c.topicIDs[tp.Topic] != view.TopicID{}
+		if !p.recreated {
+			c.topicIDs[tp.Topic] = tp.ID
+		}
 		p.use(c.pool)
 		c.index[key] = p
 		c.parts = append(c.parts, p)

@@ -51,7 +51,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		}
 		return
 	}
-	c.checkReassignment(p, f)
+	c.checkReassignment(p, &was, f)
 	if was.known {
 		c.epochsGrow(p, &was)
 		c.reassigned(p, &was, f)
@@ -228,7 +228,7 @@ func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
 		// asked to stop may have ended cleanly before it was killed.
 		b.unclean = b.registered && b.crashed && !b.stopped && !f.Clean
 		b.doubtful = b.registered && !f.Clean
-		b.crashed, b.stopped = false, false
+		b.crashed, b.stopped, b.unopened = false, false, false
 	} else if f.Incarnation != b.incarnID {
 		c.r.w8.Fail(-1, c.now, nil, "two incarnations of n%d have the same broker epoch %d (metadata offset %d)", f.ID, f.Epoch, f.Offset)
 	}

@@ -46,30 +46,56 @@ func (r *replica) damaged() int64 {
 	return first
 }
 
-// clearDamage deletes all notes on damage: the log has restarted empty, or is on another disk.
-func (r *replica) clearDamage() { r.damages = nil }
-
-// truncateDamage deletes the notes on damage at and above the offset to which a log was truncated. Damage
-// below it may be found later, or be deleted unnoticed from the front of the log.
-func (r *replica) truncateDamage(to int64) {
-	r.damages = slices.DeleteFunc(r.damages, func(h damage) bool { return h.from >= to })
+// dropDamage moves notes on damage to droppedDamages, because the broker removes the damaged bytes.
+func (r *replica) dropDamage(removed func(damage) bool) {
+	r.damages = slices.DeleteFunc(r.damages, func(h damage) bool {
+		if removed(h) {
+			r.droppedDamages = append(r.droppedDamages, h)
+		}
+		return removed(h)
+	})
 }
 
-// deletedDamage deletes the notes on damage in segments that were deleted from the front of a log: the
-// next incarnation of the node cannot find it.
-func (c *Checker) deletedDamage(n int) {
+// clearDamage drops all notes on damage: the log has restarted empty, or is on another disk.
+func (r *replica) clearDamage() { r.dropDamage(func(damage) bool { return true }) }
+
+// truncateDamage drops the notes on damage at and above the offset to which a log was truncated. Damage
+// below it may be found later, or be deleted unnoticed from the front of the log.
+func (r *replica) truncateDamage(to int64) {
+	r.dropDamage(func(h damage) bool { return h.from >= to })
+}
+
+// updateDamage compares the notes on damage with the files of a node that starts. Its new incarnation cannot
+// find damage in segments that were deleted from the front of a log. It can find damage whose removal
+// was not durable yet.
+func (c *Checker) updateDamage(n int) {
 	for _, p := range c.parts {
-		if c.disk == nil || n >= len(p.reps) || len(p.reps[n].damages) == 0 {
+		if c.disk == nil || n >= len(p.reps) || len(p.reps[n].damages)+len(p.reps[n].droppedDamages) == 0 {
 			continue
 		}
-		r := &p.reps[n]
-		if r.recovering { // an interrupted recovery may have removed the segment because of the damage
-			continue
+		r, list := &p.reps[n], bytes.Segments(c.disk, c.id(n), p.name)
+		r.droppedDamages = slices.DeleteFunc(r.droppedDamages, func(h damage) bool {
+			restored := h.isIn(list)
+			if restored {
+				r.damages = append(r.damages, h)
+			}
+			return restored
+		})
+		if !r.recovering { // else an interrupted recovery may have removed the segment because of the damage
+			r.recovering = len(r.damages) > 0
+			r.dropDamage(func(h damage) bool { return len(list) == 0 || h.file < list[0].Base })
 		}
-		r.recovering = true
-		list := bytes.Segments(c.disk, c.id(n), p.name)
-		r.damages = slices.DeleteFunc(r.damages, func(h damage) bool { return len(list) == 0 || h.file < list[0].Base })
 	}
+}
+
+// isIn reports whether the segment of the damage exists and cannot be read from the damaged offset on.
+func (h damage) isIn(list []bytes.Segment) bool {
+	i := slices.IndexFunc(list, func(s bytes.Segment) bool { return s.Base == h.file })
+	if i < 0 {
+		return false
+	}
+	log := bytes.DecodeLog(list[i : i+1])
+	return log.Tail != nil && log.End(h.file) <= h.from
 }
 
 // removeDamaged notes that a replica has removed its records from an offset on because of damage, synced
@@ -88,7 +114,7 @@ func (r *replica) repairs(to int64) bool {
 	return to < r.end && slices.ContainsFunc(r.damages, func(h damage) bool { return to >= h.file })
 }
 
-// repair is what a truncation that removes damage has removed from the reference log.
+// repair holds the damage notes and the batches that the truncation of a damaged log took from the reference log.
 type repair struct {
 	damages []damage
 	batches []view.Batch

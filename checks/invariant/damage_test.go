@@ -209,3 +209,24 @@ func TestEachDamageIsRemovedSeparately(t *testing.T) {
 		t.Errorf("damage %v although its segment has left the front of the log", r.damages)
 	}
 }
+
+// The removal of damage may not be durable. The files show whether a crash has restored it.
+func TestACrashRestoresRemovedDamage(t *testing.T) {
+	intact := slices.Concat(bytestest.Batch(0, 0, []byte{0}), bytestest.Batch(1, 0, []byte{1}))
+	broken := slices.Clone(intact)
+	broken[len(broken)-1] ^= 1
+	for want, file := range map[int64][]byte{1: broken, never: intact} {
+		w := newWorld(checks.Config{})
+		w.ReadFrom(disk{"t-0/00000000000000000000.log": file})
+		w.append(0, 1, 2, 3)
+		w.append(0, 1, 2, 3)
+		r := w.part().rep(w.node(2))
+		r.addDamage(1, 0)
+		w.truncate(2, view.Truncated{To: 5, End: 2, Full: true})
+		w.OnKill(w.at, 2)
+		w.OnRestart(w.at, 2)
+		if got := r.damaged(); got != want {
+			t.Errorf("the log is damaged from offset %d on, want %d", got, want)
+		}
+	}
+}

@@ -41,7 +41,11 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 		}
 	}
 	if r := p.rep(n); r.damaged() < known {
-		for _, b := range r.log[at(r.log, read):] {
+		hidden := r.log
+		if f.Start < r.start && (len(hidden) == 0 || hidden[0].Base > read) { // a crash has undone a full truncation
+			hidden = r.beforeDeletion
+		}
+		for _, b := range hidden[at(hidden, read):] {
 			if b.Last < known {
 				all = append(all, b)
 			}

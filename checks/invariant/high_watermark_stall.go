@@ -114,7 +114,8 @@ func (c *Checker) noteNewISR(n int, p *partition, f *view.ISRUsed) {
 	}
 }
 
-// checkNewISRs checks V11 after an instant at which leaders began to use another ISR.
+// checkNewISRs checks V11 for the leaders whose ISR changed at the last instant: each has moved its high
+// watermark to the offset that its new ISR permits.
 func (c *Checker) checkNewISRs() {
 	for _, x := range c.newISRs {
 		r := x.p.rep(x.node)

@@ -91,10 +91,13 @@ func (c *Checker) checkISRRetry(p *partition, n int, r *replica) {
 }
 
 // checkReassignment checks V12 for a reassignment: the record that adds the last missing replica to the ISR ends
-// it, too (PartitionReassignmentReplicas.maybeCompleteReassignment). An unclean election changes the ISR only
-// after this step.
-func (c *Checker) checkReassignment(p *partition, f *view.PartitionRegistered) {
+// it, too (PartitionReassignmentReplicas.maybeCompleteReassignment). An unclean election, or one from the
+// ELR, changes the ISR only after this step (PartitionChangeBuilder.build).
+func (c *Checker) checkReassignment(p *partition, was *registration, f *view.PartitionRegistered) {
 	if len(f.Adding)+len(f.Removing) == 0 || f.Unclean || f.Recovering {
+		return
+	}
+	if missed := f.PartitionEpoch != was.partitionEpoch+1; len(f.ISR) == 1 && f.LeaderEpoch != was.leaderEpoch && (missed || has(was.elr, f.Leader)) {
 		return
 	}
 	isr := slices.DeleteFunc(slices.Clone(f.ISR), func(m int32) bool { return has(f.Removing, m) })

@@ -1,6 +1,9 @@
 package invariant
 
 import (
+	"slices"
+
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -39,4 +42,11 @@ func (c *Checker) placed(n int, p *partition, start int64) {
 			return
 		}
 	}
+}
+
+// wipedAfterMove reports whether a fault empties a volume while the known volume of a replica has no such log.
+// The process then ended during a move, right after the copy had replaced the log.
+func (c *Checker) wipedAfterMove(n int, p *partition, e *checks.FaultEvent) bool {
+	return e.Kind == checks.Wipe && c.disk != nil &&
+		!slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 == p.rep(n).volume })
 }

@@ -50,17 +50,18 @@ type replica struct {
 	// pending is the lowest offset that power failures may have removed since the last recovery.
 	// lost and lostEnd are the range of the records that the replica has lost since it last had all
 	// committed records.
-	pending       int64
-	lost, lostEnd int64
-	lossy         bool     // lost and lostEnd are set
-	endUnsure     bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
-	wiped         bool     // it lost synced records, too: the disk was emptied or damaged
-	damages       []damage // damage on the disk that the process may not have noticed
-	repair        *repair  // the truncation that removes damage may not have reached the files
-	recovering    bool     // with damages: its node has restarted, and no recovery has ended since
-	crashed       bool     // its process ended since a leader last counted it for the high watermark
-	checkPoint    bool     // the next append compares its offset with the stored recovery point
-	touched       bool     // since recovery the node may have appended batches that it has not reported
+	pending        int64
+	lost, lostEnd  int64
+	lossy          bool     // lost and lostEnd are set
+	endUnsure      bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
+	wiped          bool     // it lost synced records, too: the disk was emptied or damaged
+	damages        []damage // damage on the disk that the process may not have noticed
+	droppedDamages []damage // damage that the broker has removed; a crash may restore it
+	repair         *repair  // the truncation that removes damage may not have reached the files
+	recovering     bool     // with damages: its node has restarted, and no recovery has ended since
+	crashed        bool     // its process ended since a leader last counted it for the high watermark
+	checkPoint     bool     // the next append compares its offset with the stored recovery point
+	touched        bool     // since recovery the node may have appended batches that it has not reported
 
 	// begun is the end offset of the metadata that the node had applied when it created the log.
 	// dismissed is the offset after the last partition record without this node among the replicas.

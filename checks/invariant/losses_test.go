@@ -340,3 +340,26 @@ func (w *world) eligible(leader, epoch int32, isr, elr []int32) {
 		return view.PartitionRegistered{TP: tp, Offset: o, Leader: leader, LeaderEpoch: epoch, PartitionEpoch: w.pe, Replicas: []int32{1, 2, 3}, ISR: isr, ELR: elr}
 	})
 }
+
+// A crash does not undo a clean shutdown until the broker opens a log.
+func TestCrashAfterACleanShutdown(t *testing.T) {
+	events := func(opens bool) func(w *world) {
+		return func(w *world) {
+			w.eligible(1, 0, []int32{1}, []int32{2})
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Stop, Node: 2})
+			w.OnKill(w.at, 2)
+			if w.OnRestart(w.at, 2); opens {
+				w.reopen(2, true)
+			}
+			w.OnKill(w.at, 2)
+			w.reopen(2, true)
+			w.broker(2, 60, true, false)
+			w.broker(2, 60, false, false)
+			w.eligible(2, 1, []int32{2}, []int32{1})
+		}
+	}
+	run(t, []testCase{
+		{name: "before it opens a log", cfg: checks.Config{ELR: true}, events: events(false)},
+		{name: "W9 after it has opened a log", cfg: checks.Config{ELR: true}, want: []string{"W9"}, events: events(true)},
+	})
+}

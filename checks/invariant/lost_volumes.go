@@ -9,7 +9,7 @@ import (
 // onWipe handles volumes of a node that were emptied: its replicas have lost everything, synced or
 // not, and a voter has lost its votes, too.
 func (c *Checker) onWipe(n int, e *checks.FaultEvent) {
-	c.nodes[n].crashed, c.nodes[n].stopped = true, false
+	c.nodes[n].crashed, c.nodes[n].stopped, c.nodes[n].unopened = true, false, false
 	c.removeLost(n, e)
 	for _, p := range c.parts {
 		if n < len(p.reps) {

@@ -46,11 +46,11 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	case checks.Corrupt:
 		c.onCorrupt(c.node(e.Node), e)
 	case checks.Restart:
-		c.deletedDamage(c.node(e.Node))
+		c.updateDamage(c.node(e.Node))
 		n := &c.nodes[c.node(e.Node)]
 		n.up = true
-		if n.stopped { // its last incarnation may have ended cleanly, even if it was killed at the end
-			n.stopped, n.crashed = false, false
+		if n.stopped || n.unopened { // its last incarnation may have ended cleanly, even if it was killed at the end
+			n.stopped, n.crashed, n.unopened = false, false, true
 		}
 	}
 }
@@ -78,7 +78,7 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 			continue
 		}
 		p := c.nodes[n].dirOf[dir]
-		if p != nil && p.rep(n).volume > 0 && p.rep(n).volume != e.Lost[i].Volume+1 {
+		if p != nil && p.rep(n).volume > 0 && p.rep(n).volume != e.Lost[i].Volume+1 && !c.wipedAfterMove(n, p, e) {
 			continue // it belongs to a copy on another volume, which the replica does not use yet or no longer
 		}
 		from, any := FirstLost(base, &e.Lost[i])
@@ -178,7 +178,7 @@ func FirstLost(base int64, l *checks.FileLoss) (from int64, any bool) {
 // watermark, W19 for its leader epoch cache, and W3 for its completeness.
 func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	p := c.part(&f.TP)
-	c.nodes[n].dirOf[p.name] = p
+	c.nodes[n].dirOf[p.name], c.nodes[n].unopened = p, false
 	r := p.rep(n)
 	if f.Start == p.topic.FirstOffset && p.committed.Len() == 0 && p.lossless() {
 		p.trueHW = max(p.trueHW, f.Start) // not in a partition that was created during the run: it begins at offset 0
@@ -257,7 +257,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	}
 	*r = replica{
 		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, partial: r.partial, differed: min(r.differed, end),
-		damages: r.damages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
+		damages: r.damages, droppedDamages: r.droppedDamages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}
 	for _, b := range found {

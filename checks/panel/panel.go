@@ -242,7 +242,7 @@ func (p *Panel) End(e End) *Report {
 		stuck := func(name string, leader int32, replicas []int32) bool {
 			return p.losses.Stuck(name, leader, replicas, e.Disk)
 		}
-		found = append(found, converge.Check(e.At, p.losses.Undamaged(e.Disk), replicas(losses, &p.cfg, e.History, stuck), e.Images))
+		found = append(found, converge.Check(e.At, p.losses.Undamaged(e.Disk), p.replicas(losses, e.History, stuck), e.Images))
 	}
 	r := &Report{Losses: losses, Allowed: log.Allowed, Stats: log.Stats, Disabled: p.invariants.Disabled()}
 	if !e.NoSearch {
@@ -290,15 +290,15 @@ func name(b *allowedloss.Losses, k checks.Part) string {
 
 // replicas returns the logs that must be equal: every partition on its replicas, and the metadata
 // log on all brokers.
-func replicas(b *allowedloss.Losses, cfg *checks.Config, h *history.History, stuck func(name string, leader int32, replicas []int32) bool) []converge.Group {
-	list := []converge.Group{{Dir: bytes.MetadataDir, Nodes: cfg.Brokers, Growing: true}}
+func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, stuck func(name string, leader int32, replicas []int32) bool) []converge.Group {
+	list := []converge.Group{{Dir: bytes.MetadataDir, Nodes: p.cfg.Brokers, Growing: true}}
 	for i := range b.Metadata.Partitions {
-		p := &b.Metadata.Partitions[i]
-		last := p.Last() // without a leader no replica can catch up; V3 requires one
-		if !b.Metadata.Removed(p.Key.Topic) && last.Leader >= 0 && !stuck(p.Name(), last.Leader, last.Replicas) {
-			g := converge.Group{Dir: p.Name(), Nodes: last.Replicas, Growing: p.TopicName == checks.GroupTopic || p.TopicName == checks.TxnTopic}
-			if t := cfg.Topic(p.TopicName); t.Compacted {
-				g.Compacted = &converge.Compacted{Topic: t, EpochMs: cfg.EpochMs, Replaced: replaced(h, b, p.Key, g.Growing)}
+		part := &b.Metadata.Partitions[i]
+		last := part.Last() // without a leader no replica can catch up; V3 requires one
+		if !b.Metadata.Removed(part.Key.Topic) && last.Leader >= 0 && !stuck(part.Name(), last.Leader, last.Replicas) {
+			g := converge.Group{Dir: part.Name(), Nodes: last.Replicas, Start: p.invariants.DivergedBelow(part.Key), Growing: part.TopicName == checks.GroupTopic || part.TopicName == checks.TxnTopic}
+			if t := p.cfg.Topic(part.TopicName); t.Compacted {
+				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs, Replaced: replaced(h, b, part.Key, g.Growing)}
 			}
 			list = append(list, g)
 		}

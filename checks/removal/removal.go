@@ -167,8 +167,22 @@ func (a *Account) sentBy(id history.RecordID) int64 {
 	return 0
 }
 
+// Appended notes a batch in the log of a topic that was deleted and created again. The history may have its
+// records under the deleted topic (case R), but they count for retention.bytes of the new one.
+func (a *Account) Appended(key checks.Part, base, last int64, bytes int) {
+	p := a.partOf(key)
+	if last < base || last-p.first > a.h.Len()*16+1<<20 {
+		return // no producer has sent that many records
+	}
+	p.recs.Extend(last+1-p.first, rec{})
+	p.largest, p.guess = max(p.largest, int64(bytes)/(last-base+1)+1), 0
+}
+
 func (a *Account) part(e *history.Event) *part {
-	key := checks.Part{Topic: e.Topic, Partition: e.Partition}
+	return a.partOf(checks.Part{Topic: e.Topic, Partition: e.Partition})
+}
+
+func (a *Account) partOf(key checks.Part) *part {
 	p := a.parts[key]
 	if p == nil {
 		p = &part{number: int32(len(a.list) + 1), recs: spill.In[int64, rec](a.pool), below: spill.In[int64, sum](a.pool)}
