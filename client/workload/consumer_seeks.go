@@ -112,7 +112,7 @@ func (s *seeker) resume() {
 	}
 }
 
-// describe completes the event for the position after a seek.
+// describe adds the leader epoch to the event of a seek, and marks an offset that may belong to a deleted topic.
 func (s *seeker) describe(topic string, e *history.Event) {
 	w := s.w
 	e.LeaderEpoch = w.k.PositionEpoch(topic, e.Partition)

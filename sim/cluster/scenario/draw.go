@@ -139,9 +139,7 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		drawReplacement(p, engine.NewStream(seed, "plan/replacement"))
 		drawZombies(p, engine.NewStream(seed, "plan/zombies"))
 		drawLate(p, engine.NewStream(seed, "plan/late"))
-		if clocks := faults.DrawClocks(engine.NewStream(seed, "plan/clocks"), faultScope(p)); len(clocks) > 0 {
-			p.Faults = append(p.Faults, clocks...).Sorted()
-		}
+		addFaults(p, faults.DrawClocks(engine.NewStream(seed, "plan/clocks"), faultScope(p)))
 		if !o.steady {
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
 			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))

@@ -14,7 +14,5 @@ func drawRefusals(p *plan.Plan, s *engine.Stream) {
 			classes = append(classes, faults.RefusedClass{Name: c.Name, Errors: plan.RetriableErrors(c.Name), Rare: c.Rare})
 		}
 	}
-	if list := faults.DrawRefusals(s, faultScope(p), classes); len(list) > 0 {
-		p.Faults = append(p.Faults, list...).Sorted()
-	}
+	addFaults(p, faults.DrawRefusals(s, faultScope(p), classes))
 }

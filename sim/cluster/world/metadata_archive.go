@@ -18,8 +18,8 @@ import (
 type metadataArchive struct {
 	data []byte
 	ends []archivedEnd // end of each batch
-	// removed are the segments that nodes have removed or truncated without a rename, because their log
-	// starts again after a snapshot of the leader, or differs from the leader's; and see add.
+	// removed are segments that may fill gaps in data later. Nodes removed or truncated them without a rename,
+	// after a snapshot of the leader or a divergence, or they began above the end of data.
 	removed []bytes.Segment
 }
 
