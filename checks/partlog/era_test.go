@@ -119,6 +119,15 @@ func TestAnEraEndAllowsOnlyItsOwnLosses(t *testing.T) {
 			h.Latest(0, 5)
 			h.Dump(At(a, 1), At(b, 1))
 		}},
+		{name: "the restored first attempt has the offset of the acknowledged retry", chg: 2, fault: checks.Kill,
+			ends: []checks.EraEnd{{Part: Part, Epoch: 5, Offset: 0, Case: "D"}, {Part: Part, Epoch: 7, Offset: 0, Case: "D"}},
+			events: func(h *H) {
+				o := Plain
+				o.Attempts = 2
+				h.Sent(a, o, 0)
+				h.Fetch(0, 1)
+				h.Dump(At(a, 1))
+			}},
 		{name: "a record that was lost and restored is one copy", chg: 2, fault: checks.Kill,
 			ends: []checks.EraEnd{{Part: Part, Epoch: 5, Offset: 1, Case: "D"}, {Part: Part, Epoch: 7, Offset: 1, Case: "D"}},
 			events: func(h *H) {

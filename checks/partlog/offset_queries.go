@@ -261,8 +261,9 @@ func (c *checker) secondAck(e *history.Event, o *op) {
 	}
 	if o.acks == -1 {
 		// The response to an idempotent retry may be from a later leader than the one that appended the
-		// record, so its leader epoch is unknown.
-		if !o.idem || o.attempts <= 1 {
+		// record, so its leader epoch is unknown. Without idempotence the final log may have an earlier
+		// attempt at the same offset, if an unclean election restored it.
+		if o.attempts <= 1 || !o.idem && len(p.ends) == 0 {
 			p.raiseEpoch(epoch, o.acked)
 		}
 	} else if o.acks != 0 {
