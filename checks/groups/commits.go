@@ -8,9 +8,11 @@ import (
 )
 
 // commit is one commit of an offset. A transactional commit starts when the client requests the end of
-// the transaction.
+// the transaction, but its record is in the coordinator's log since the client sent the offset. The order of the
+// records decides which commit or deletion is the last (OffsetMetadataManager.replayEndTransactionMarker).
 type commit struct {
 	inv, comp int64 // comp is the event of the acknowledgement, open if there was none, -1 if the commit had no effect
+	sent      int64 // event at which the client sent the offset; before inv in a transaction
 	offset    int64
 	plain     bool
 	unsettled bool // see history.WhyUnsettled
@@ -68,7 +70,7 @@ func (c *checker) onCommit(e *history.Event) {
 	}
 	if e.Kind == history.CommitInvoked {
 		a.at = int32(len(s.commits))
-		s.commits = append(s.commits, commit{inv: e.Seq, comp: open, offset: e.Offset, plain: true, unsettled: e.Why == history.WhyUnsettled})
+		s.commits = append(s.commits, commit{inv: e.Seq, comp: open, sent: e.Seq, offset: e.Offset, plain: true, unsettled: e.Why == history.WhyUnsettled})
 		s.otherCommits = s.otherCommits || !a.member
 	} else {
 		s.txnal = true
@@ -149,7 +151,7 @@ func (c *checker) onTxnEnd(e *history.Event) {
 			for _, a := range p.offsets {
 				s := &c.partitions[a.partition]
 				p.refs = append(p.refs, ref{a.partition, int32(len(s.commits))})
-				s.commits = append(s.commits, commit{inv: e.Seq, comp: open, offset: a.offset, unsettled: a.unsettled})
+				s.commits = append(s.commits, commit{inv: e.Seq, comp: open, sent: a.seq, offset: a.offset, unsettled: a.unsettled})
 			}
 		}
 		return
@@ -240,21 +242,11 @@ func (c *checker) finishReads(s *groupPartition) {
 func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	c.r.g6.Evaluated++
 	c.r.g10.Evaluated++
-	last := -1 // the last commit that was completed before the query was sent
 	end, _ := slices.BinarySearchFunc(s.commits, r.to, func(done commit, seq int64) int { return cmp.Compare(done.inv, seq) })
-	for i := end - 1; i >= 0; i-- {
-		done := &s.commits[i]
-		if last >= 0 && latest[i] < s.commits[last].inv {
-			break // all earlier commits were completed before that one started
-		}
-		if done.comp == open || done.comp < 0 {
-			continue
-		}
-		if r.shows(done.offset) && (last < 0 || done.comp >= s.commits[last].inv) {
+	last, sent := s.lastCompleted(end, r.from)
+	for i := end - 1; i >= 0 && latest[i] >= sent; i-- {
+		if done := &s.commits[i]; done.comp != open && done.comp >= sent && r.shows(done.offset) {
 			return
-		}
-		if last < 0 && done.comp < r.from {
-			last = i
 		}
 	}
 	if last < 0 {
@@ -287,6 +279,18 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		c.r.g10.FailWith(e.Seq, e.At, c.objects(s, done.offset), events,
 			"group %d has no committed offset of %s, but offset %d was committed only %v before", s.group, c.part(s.part).name, done.offset, age)
 	}
+}
+
+// lastCompleted considers those of the first n commits that were completed before the event. It returns the one
+// that was sent last, and when it was sent; -1 and 0 if there is none. It replaces all commits completed before that.
+func (s *groupPartition) lastCompleted(n int, before int64) (last int, sent int64) {
+	last = -1
+	for i := n - 1; i >= 0 && s.commits[i].inv >= sent; i-- {
+		if done := &s.commits[i]; done.comp >= 0 && done.comp < before && done.sent >= sent {
+			last, sent = i, done.sent
+		}
+	}
+	return last, sent
 }
 
 // explainedByUnknown reports whether a commit with unknown outcome, or a repeated one, explains the result of a
