@@ -29,6 +29,7 @@ type testCase struct {
 	kept    clock.Duration
 	topic   checks.Topic
 	deleted history.TopicID
+	missed  func(group int32, k checks.Part, from, to clock.Instant) bool
 }
 
 func run(t *testing.T, s testCase) {
@@ -36,7 +37,7 @@ func run(t *testing.T, s testCase) {
 		h := New()
 		h.Group = 3
 		s.events(h)
-		in := Input{History: &h.History, Ends: s.ends, Faulty: s.faulty, Settle: clock.Minute, Names: func(id history.TopicID) string {
+		in := Input{History: &h.History, Ends: s.ends, Faulty: s.faulty, Missed: s.missed, Settle: clock.Minute, Names: func(id history.TopicID) string {
 			if id == offsets.Topic {
 				return "__consumer_offsets"
 			}
@@ -147,6 +148,12 @@ func TestPartitionsWithoutAnOwner(t *testing.T) {
 	run(t, testCase{name: "every partition has one", topic: two, events: work(2*clock.Minute, 0, 1)})
 	run(t, testCase{name: "the group is not idle", topic: two, events: work(clock.Second, 0)})
 	run(t, testCase{name: "there are faults", topic: two, faulty: true, events: work(2*clock.Minute, 0)})
+
+	missed := func(partition int32) func(int32, checks.Part, clock.Instant, clock.Instant) bool {
+		return func(_ int32, k checks.Part, _, _ clock.Instant) bool { return k.Partition == partition }
+	}
+	run(t, testCase{name: "its owner has missed the assignment", topic: two, missed: missed(1), events: work(2*clock.Minute, 0)})
+	run(t, testCase{name: "another assignment was missed", want: "G3", topic: two, missed: missed(0), events: work(2*clock.Minute, 0)})
 
 	lost := []checks.EraEnd{{Part: txnStates}}
 	pending := func(h *H) { h.Assign(1, 1, 1); h.CommitIn(1, 1, 0, history.OK); work(2*clock.Minute, 0)(h) }
@@ -337,6 +344,35 @@ func TestStartOffsetsOfNewOwners(t *testing.T) {
 	} {
 		run(t, s)
 	}
+}
+
+// The order of the records in the coordinator's log decides, not the end of a transaction.
+func TestCommitsDuringATransaction(t *testing.T) {
+	// A transaction commits offset 7. An administrator sets another offset before or after the member has sent it.
+	events := func(other int64, during bool, read int64, why string) func(h *H) {
+		return func(h *H) {
+			stored(h)
+			h.Assign(2, 2, 2)
+			n := h.Begin(1)
+			if !during {
+				h.Commit(0, other, history.OK)
+			}
+			h.CommitIn(n, 2, 7, history.OK)
+			if during {
+				h.Commit(0, other, history.OK)
+			}
+			h.End(n, true, history.OK)
+			h.Revoke(2, 2)
+			h.Committed = true
+			h.Assign(1, 8, 1)
+			h.Position(1, read, why)
+		}
+	}
+	run(t, testCase{name: "a later deletion wins", events: events(-1, true, 0, history.WhyPolicy)})
+	run(t, testCase{name: "a later commit wins", events: events(3, true, 3, history.WhyStart)})
+	run(t, testCase{name: "an earlier deletion wins", want: "G6", events: events(-1, false, 0, history.WhyPolicy)})
+	run(t, testCase{name: "an earlier commit wins", want: "G6", events: events(3, false, 3, history.WhyStart)})
+	run(t, testCase{name: "the offset before both is back", want: "G6", events: events(3, true, 5, history.WhyStart)})
 }
 
 func TestProcessedRecords(t *testing.T) {

@@ -238,6 +238,9 @@ func (c *checker) checkComplete(g *group) {
 		return // a new owner waits for its offsets as long as a transactional commit is pending (KIP-447)
 	}
 	c.r.g3.Evaluated++
+	if c.findUnassigned(g); g.reader == 0 {
+		return // a member has missed its assignment since the last search
+	}
 	s := &c.partitions[g.reader-1]
 	o := s.owners[0]
 	c.r.g3.FailWith(o.seq, c.at, []string{c.part(g.missing).name}, []string{c.event(o.seq)},
@@ -259,7 +262,7 @@ func (c *checker) findUnassigned(g *group) int {
 		topics = append(topics, s.part.Topic)
 		for n := range c.in.Config.Topic(c.in.Names(s.part.Topic)).Partitions {
 			key := groupPartitionKey{g.id, checks.Part{Topic: s.part.Topic, Partition: n}}
-			if c.in.Exists != nil && !c.in.Exists(key.part) {
+			if c.in.Exists != nil && !c.in.Exists(key.part) || c.in.Missed != nil && c.in.Missed(g.id, key.part, c.at.Add(-c.in.Settle), c.at) {
 				continue
 			}
 			if k, found := c.partitionOf[key]; !found || len(c.partitions[k].owners) == 0 {

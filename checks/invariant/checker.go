@@ -67,6 +67,8 @@ type Checker struct {
 	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
+	assignments missedAssignments
+
 	followed followedHW
 	newISRs  []newISR
 
@@ -309,6 +311,9 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 		c.checkNewISRs()
 	}
 	c.now = now
+	if len(c.assignments.late)+len(c.assignments.missed) > 0 {
+		c.assignments.onFact(now, id, f)
+	}
 	if c.disabled != "" {
 		if f, left := f.(view.TxnMarkerLeftOut); left {
 			c.unplaced = append(c.unplaced, f)

@@ -23,6 +23,9 @@ type Member struct {
 	// Skipped are the partitions that the member had in its metadata when it returned as static group leader of
 	// this generation, and so computed no assignment (KIP-814).
 	Skipped []string
+	// Missed are the partitions that the coordinator has last assigned to the member on a connection that the client had
+	// closed (KIP-848).
+	Missed []string
 	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
 	// topic. With Java's clients such a group makes no progress either.
 	StaleClaim bool
@@ -83,7 +86,7 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 			}
 		}
 		switch {
-		case readers == 0 && p.Added && g.skipped(p.Name):
+		case readers == 0 && p.Added && g.skipped(p.Name), readers == 0 && g.missed(p.Name):
 			continue
 		case readers != 1:
 			return fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)
@@ -100,6 +103,11 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 // (ConsumerCoordinator.onLeaderElected).
 func (g *Group) skipped(partition string) bool {
 	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Skipped, partition) })
+}
+
+// missed reports whether the owner of a partition has not received its assignment.
+func (g *Group) missed(partition string) bool {
+	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Missed, partition) })
 }
 
 // groupsDue returns the deadline of V7. After all partitions have leaders, the coordinator may have

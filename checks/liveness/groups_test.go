@@ -106,3 +106,16 @@ func TestAnAddedPartitionMayWaitForTheNextRebalance(t *testing.T) {
 		}
 	}
 }
+
+func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
+	for _, missed := range []string{"t-0", "t-1"} {
+		checker := New(heal, checks.Timeouts{})
+		v := gathering(heal, 5)
+		v.Groups[0].Members[0].Reads, v.Groups[0].Members[0].Missed = nil, []string{missed}
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		if checker.Observe(v); checker.Findings().Failed() != (missed != "t-0") {
+			t.Errorf("missed %s: %v", missed, checker.Findings().Violations())
+		}
+	}
+}

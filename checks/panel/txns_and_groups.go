@@ -7,7 +7,9 @@ import (
 	"trial/checks/allowedloss"
 	"trial/checks/bytes"
 	"trial/checks/groups"
+	"trial/checks/invariant"
 	"trial/checks/txns"
+	"trial/engine"
 )
 
 // txnsAndGroups runs the checkers of transactions and consumer groups. Both report nothing for a history
@@ -33,6 +35,7 @@ func (p *Panel) txnsAndGroups(e *End, losses *allowedloss.Losses, ends []checks.
 		},
 	}
 	gr := groups.Input{History: e.History, Config: p.cfg, Names: losses.Name, Ends: ends, Removed: losses.Metadata.Removed, Settle: settle, Kept: p.cfg.OffsetsKept}
+	gr.Missed = p.invariants.MissedDuring
 	gr.Exists = func(k checks.Part) bool { return losses.Metadata.Partition(k) != nil }
 	for _, f := range p.losses.Faults() {
 		gr.Faulty = gr.Faulty || f.Kind != checks.HealAll && f.Kind != checks.Restart
@@ -58,6 +61,14 @@ func (p *Panel) Withheld(name string) bool { return p.invariants.Withheld(name) 
 // OffsetsWithheld reports whether members of groups may wait for committed offsets: a coordinator
 // omitted the marker of a transactional offset commit (case T).
 func (p *Panel) OffsetsWithheld() bool { return p.invariants.OffsetsWithheld() }
+
+// OnLateHeartbeat is called before a broker receives a heartbeat whose connection the client has closed.
+func (p *Panel) OnLateHeartbeat(h invariant.LateHeartbeat) { p.invariants.OnLateHeartbeat(h) }
+
+// MissedAssignment returns the names of the partitions that a client may own without knowing it.
+func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
+	return p.invariants.MissedAssignment(client)
+}
 
 // unmarked returns the transactions that are affected by omitted markers (case T).
 func (p *Panel) unmarked(losses *allowedloss.Losses) []checks.Unmarked {

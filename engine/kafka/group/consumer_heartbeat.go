@@ -120,7 +120,7 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 		return
 	}
 	resp.MemberID = &id
-	member, end := d.g.members[id], c.end
+	member, end, now := d.g.members[id], c.end, c.env.Now()
 	c.writeDraft(d, func(code int16) {
 		if code != 0 {
 			c.env.Probe("group.consumer.not-written")
@@ -128,7 +128,7 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 			return
 		}
 		if len(d.records) > 0 || resp.Assignment != nil {
-			c.emitMemberConfirmed(req.Group, member, end)
+			c.emitMemberConfirmed(req.Group, member, end, now, resp.Assignment != nil)
 		}
 		done(resp)
 	})

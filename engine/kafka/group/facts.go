@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -157,13 +158,13 @@ func (c *Coordinator) emitSynced(g *classicGroup, m *classicMember) {
 
 // emitMemberConfirmed emits a fact: a member of a consumer group (KIP-848) gets its member epoch and
 // its assignment, which are in the log below end.
-func (c *Coordinator) emitMemberConfirmed(id string, m *consumerMember, end int64) {
+func (c *Coordinator) emitMemberConfirmed(id string, m *consumerMember, end int64, handled clock.Instant, listed bool) {
 	if !c.env.Observed() {
 		return
 	}
 	c.emitWriteConfirmed(id, "the state of a member", end)
 	c.env.Emit(view.GroupMemberConfirmed{
-		Group: id, Partition: c.log.Partition(), Epoch: c.epoch, End: end, Generation: m.epoch, Assigns: true,
+		Group: id, Partition: c.log.Partition(), Epoch: c.epoch, End: end, Generation: m.epoch, Assigns: true, Handled: int64(handled), Listed: listed,
 		Member: view.GroupMember{ID: m.id, Instance: orEmpty(m.instance), Assigned: c.viewPartitions(sortedPartitions(m.assigned))},
 	})
 }

@@ -197,6 +197,9 @@ type GroupMemberConfirmed struct {
 	Generation int32
 	Assigns    bool // a consumer group (KIP-848)
 	Member     GroupMember
+	// Only for a ConsumerGroupHeartbeat: when the coordinator handled it, and whether the response lists the partitions.
+	Handled int64 // a clock.Instant
+	Listed  bool
 }
 
 // GroupWriteConfirmed: a coordinator confirms to clients that offsets or an assignment are

@@ -6,6 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
+	"trial/checks/invariant"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
@@ -13,22 +14,34 @@ import (
 )
 
 // onLate is called when a paused broker receives a request whose connection the client has closed.
-// For a produce request it reports the records to the checkers: the broker may append them although
-// it has rejected a retry in the meantime.
+// It reports the requests to the checkers that can have an effect after their retry.
 func (r *run) onLate(_ clock.Instant, node, from engine.NodeID, frame []byte) {
 	if node >= world.FirstClientID || from < world.FirstClientID {
 		return
 	}
 	h, body, err := wire.ParseRequest(frame)
-	if err != nil || h.Key != int16(kmsg.Produce) {
+	if err != nil || h.Key != int16(kmsg.Produce) && h.Key != int16(kmsg.ConsumerGroupHeartbeat) {
 		return
 	}
 	req, err := wire.DecodeRequest(h, body)
 	if err != nil {
 		return // corrupted on the network: the broker rejects it, too
 	}
+	switch req := req.(type) {
+	case *kmsg.ProduceRequest:
+		r.onLateProduce(req)
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		if i := int(from - world.FirstClientID); i < len(r.Plan.Clients) {
+			r.panel.OnLateHeartbeat(invariant.LateHeartbeat{Node: node, Client: from, Group: int32(r.Plan.Clients[i].Group), GroupID: req.Group, MemberID: req.MemberID})
+		}
+	}
+}
+
+// onLateProduce stores the records of a late request: the broker may append them although it has rejected a retry
+// in the meantime.
+func (r *run) onLateProduce(req *kmsg.ProduceRequest) {
 	late := checks.LateRequest{Seq: r.History.Len()}
-	for _, t := range req.(*kmsg.ProduceRequest).Topics {
+	for _, t := range req.Topics {
 		for _, p := range t.Partitions {
 			for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: p.Records}}).Batches {
 				_ = b.Each(func(x bytes.Record) { // a truncated batch is rejected as a whole
