@@ -187,7 +187,9 @@ func (c *checker) onPositioned(e *history.Event) {
 	if s.part != c.last {
 		was = -1
 	}
-	if e.Why == history.WhyRecreated || p.replaces && (e.Why == history.WhyStart || e.Why == history.WhySeek && e.Offset > p.maxAcked+1) {
+	// The validation of a position from a deleted topic returns the end of a leader epoch, which need not be committed.
+	carried := e.Why == history.WhySeek || e.Why == history.WhyTruncation && was < 0
+	if e.Why == history.WhyRecreated || p.replaces && (e.Why == history.WhyStart || carried && e.Offset > p.maxAcked+1) {
 		next = -1 // the position, or the committed offset, may be from the deleted topic, and need not exist in the new one
 	}
 	*s = session{part: c.last, next: next, epoch: -1}

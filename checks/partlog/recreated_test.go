@@ -39,6 +39,23 @@ func TestPositionsInARecreatedTopic(t *testing.T) {
 	}
 }
 
+// The validation of a kept position can end at records that are not committed. The next leader need not have them.
+func TestValidatedPositionsInARecreatedTopic(t *testing.T) {
+	for validated, fails := range map[int64]bool{1: true, 5: false} {
+		h := New()
+		h.Sent(a, All, 0)
+		h.Topic = history.TopicID{8}
+		h.Sent(x, All, 0)
+		h.Position(1, 9, history.WhyRecreated)
+		h.Position(1, validated, history.WhyTruncation)
+		h.Position(1, 0, history.WhyTruncation)
+		r := Check(Input{History: &h.History, Names: func(history.TopicID) string { return "t" }})
+		if r.Findings.Failed() != fails {
+			t.Errorf("from offset %d: violations %v", validated, r.Findings.Violations())
+		}
+	}
+}
+
 // A retry goes to the new topic, and a consumer reads the first attempt from the deleted one only after that.
 func TestARecordMayBeInADeletedTopicAndInTheNewOne(t *testing.T) {
 	h := New()
