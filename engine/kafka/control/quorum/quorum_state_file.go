@@ -178,8 +178,11 @@ func (s *store) rewrite() {
 	}
 }
 
-// isDurable reports whether the newest saved state is durable.
-func (s *store) isDurable() bool { return s.saved == s.durable }
+// isDurable reports whether the newest saved state is durable. A node can return to the state in the file while
+// another state is being written. That write replaces the file, so the state must be written again.
+func (s *store) isDurable() bool {
+	return s.saved == s.durable && (!s.writing || s.stateBeingWritten == s.saved)
+}
 
 func (s *store) write() {
 	s.writing, s.votersOutdated, s.stateBeingWritten, s.appliedBeingWritten, s.step = true, false, s.saved, max(s.appliedInFile, s.applied()), 0
