@@ -112,6 +112,8 @@ func (n *Net) Enlighten() {
 	for _, m := range n.machines {
 		for _, e := range m.openEnds() {
 			switch {
+			case e.broken && e.state == stateOpen && !e.finished && e.peer.out.flight.n == 0: // the reset was lost in a cut
+				e.peer.out.transmit(packet{kind: packetRSTFlush}, n.tl.Now())
 			case e.broken:
 				e.peer.out.speedUpReset()
 			case e.state == stateOpen && !e.finished && e.peer.state == stateDead && e.peer.out.flight.n == 0:

@@ -316,6 +316,20 @@ func TestEnlightenReplacesALostReset(t *testing.T) {
 	}
 }
 
+func TestEnlightenRepeatsAResetDuringACut(t *testing.T) {
+	l := newLab(t, func(_ *Climate, lim *Limits, _ []Spec) { lim.UserTimeout, lim.HalfOpen = clock.Second, 0 })
+	l.open()
+	l.net.Cut(1, 0)
+	l.net.Reset(0, 1)
+	l.run(5 * clock.Second)
+	l.net.Heal(1, 0)
+	l.run(6 * clock.Second)
+	l.a.want()
+	l.net.Enlighten()
+	l.run(7 * clock.Second)
+	l.a.want("closed: connection reset by peer")
+}
+
 func TestKillResetsAfterTransmittedData(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.open()
