@@ -1,5 +1,5 @@
 // Package invariant (internal) checks what brokers, controllers and coordinators do, by the facts
-// that the engine emits. It evaluates the white-box rules W1 to W27, V11 and V12, and for coordinators
+// that the engine emits. It evaluates the white-box rules W1 to W28, V11 and V12, and for coordinators
 // T4, T6, T9, G1, G2, G5, G8, G9, G10 and G11.
 //
 // # Terms
@@ -71,6 +71,9 @@ type Checker struct {
 
 	followed followedHW
 	newISRs  []newISR
+	removed  []removedReplica
+
+	producerIDs []assignedIDs
 
 	served int64 // fetch responses with records, see checkEvery
 
@@ -144,7 +147,7 @@ type image struct {
 }
 
 type rules struct {
-	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, v11, v12 *checks.Rule
+	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, w28, v11, v12 *checks.Rule
 
 	coordinatorRules
 }
@@ -222,7 +225,7 @@ func New(cfg checks.Config) *Checker {
 	f.Complete = c.complete
 	c.r = rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
 		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
-		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("V11"), f.Rule("V12"), coordinatorRules{}}
+		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("V11"), f.Rule("V12"), coordinatorRules{}}
 	c.meta = newQuorum()
 	c.txns = txnStates{ids: map[string]*txnID{}, byProducer: map[int64]*txnID{}}
 	return c
@@ -509,6 +512,8 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 		c.upkeep.onConfigSet(c.now, &f)
 	case view.BrokerServes:
 		c.onBrokerServes(n)
+	case view.ProducerIDAssigned:
+		c.onProducerID(n, &f)
 	case view.LogCleaned:
 		c.onLogCleaned(n, &f)
 	case view.StaticConfigs:

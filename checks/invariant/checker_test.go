@@ -570,6 +570,8 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	w.reopen(1, false)
 	for _, e := range w.Findings().Evaluations() {
 		switch e.Rule {
+		case "W28": // see TestProducerIDsAreAssignedOnce
+			continue
 		case "W17", "W23", "W27": // they need a compacted topic and files: see TestCompactionChangesNoRecord, TestStoredRecoveryPoint and TestMetadataSnapshots
 			continue
 		}

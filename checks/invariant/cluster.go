@@ -14,6 +14,7 @@ func itoa(n int64) string { return strconv.FormatInt(n, 10) }
 func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	p := c.part(&f.TP)
 	c.noteRole(n, p, f)
+	c.noteRemoved(n, p, f)
 	if f.Leader < 0 && !f.Removed && !slices.Contains(p.leaderless, f.LeaderEpoch) {
 		p.leaderless = append(p.leaderless, f.LeaderEpoch)
 	}

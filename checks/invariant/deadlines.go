@@ -122,6 +122,7 @@ func (c *Checker) checkDeadlines() {
 	c.checkGroupDeadlines()
 	c.checkLogUpkeep()
 	c.checkSlowFollowers()
+	c.checkRemoved()
 }
 
 // checkOpenTxns checks V12 for all open transactions: soon after the timeout of a transaction, the

@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/txn"
+	"trial/engine/kafka/view"
 )
 
 // handleInitProducerID answers InitProducerId 0-5. Without a transactional id, the
@@ -57,14 +58,22 @@ type producerIDs struct {
 
 func (p *producerIDs) take(done func(id int64, code int16)) {
 	if p.next < p.end && len(p.waiting) == 0 {
-		p.next++
-		done(p.next-1, 0)
+		done(p.assign(), 0)
 		return
 	}
 	p.waiting = append(p.waiting, done)
 	if !p.fetching {
 		p.fetchBlock()
 	}
+}
+
+// assign returns the next id of the block.
+func (p *producerIDs) assign() int64 {
+	if p.b.h.Observed() {
+		p.b.h.Emit(view.ProducerIDAssigned{ID: p.next})
+	}
+	p.next++
+	return p.next - 1
 }
 
 func (p *producerIDs) fetchBlock() {
@@ -91,8 +100,7 @@ func (p *producerIDs) serve() {
 	for len(p.waiting) > 0 && p.next < p.end {
 		done := p.waiting[0]
 		p.waiting = p.waiting[1:]
-		p.next++
-		done(p.next-1, 0)
+		done(p.assign(), 0)
 	}
 	if len(p.waiting) > 0 {
 		p.fetchBlock()

@@ -1,0 +1,26 @@
+package invariant
+
+import (
+	"slices"
+
+	"trial/engine/kafka/view"
+)
+
+// assignedIDs are consecutive producer ids that one broker has assigned: from first up to, but without, end.
+type assignedIDs struct {
+	first, end int64
+	by         int32
+}
+
+// onProducerID checks W28: no producer id is assigned twice. Brokers would take the batches of one of the two
+// producers for duplicates of the other's.
+func (c *Checker) onProducerID(n int, f *view.ProducerIDAssigned) {
+	c.r.w28.Evaluated++
+	if i := slices.IndexFunc(c.producerIDs, func(a assignedIDs) bool { return a.first <= f.ID && f.ID < a.end }); i >= 0 {
+		c.r.w28.Fail(-1, c.now, []string{nodeName(c.id(n))}, "n%d assigned the producer id %d, but n%d had assigned it before", c.id(n), f.ID, c.producerIDs[i].by)
+	} else if i := slices.IndexFunc(c.producerIDs, func(a assignedIDs) bool { return a.end == f.ID && a.by == c.id(n) }); i >= 0 {
+		c.producerIDs[i].end++
+	} else {
+		c.producerIDs = append(c.producerIDs, assignedIDs{f.ID, f.ID + 1, c.id(n)})
+	}
+}

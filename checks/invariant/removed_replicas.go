@@ -1,0 +1,62 @@
+package invariant
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+)
+
+// removedReplica is an open log that its broker must delete: the metadata no longer has the replica.
+type removedReplica struct {
+	p           *partition
+	node        int
+	incarnation engine.Incarnation
+	since       clock.Instant // when the broker applied the metadata, or last changed the files
+	size        int64         // of the files at that time, plus their number
+}
+
+// deletionSlack is how long the files of a removed replica may stay unchanged under their name.
+const deletionSlack = 5 * clock.Second
+
+// noteRemoved notes that a node has applied a partition record without its replica, or with a replica of this name.
+func (c *Checker) noteRemoved(n int, p *partition, f *view.PartitionRegistered) {
+	same := func(x removedReplica) bool { return x.node == n && x.p.name == p.name }
+	switch {
+	case !f.Removed && has(f.Replicas, c.id(n)):
+		c.removed = slices.DeleteFunc(c.removed, same)
+	case c.disk != nil && n < len(p.reps) && p.reps[n].open && c.nodes[n].dirOf[p.name] == p && !slices.ContainsFunc(c.removed, same):
+		c.removed = append(c.removed, removedReplica{p: p, node: n, incarnation: c.nodes[n].incarnation, since: c.now})
+	}
+}
+
+// checkRemoved checks W25 for removed replicas: a broker renames their directories for deletion
+// (ReplicaManager.stopPartitions, LogManager.asyncDelete). It may wait for operations on these files.
+func (c *Checker) checkRemoved() {
+	kept := c.removed[:0]
+	for _, x := range c.removed {
+		node := &c.nodes[x.node]
+		if !node.up || node.incarnation != x.incarnation || node.ending || node.diskFailed {
+			continue
+		}
+		c.r.w25.Evaluated++
+		size := int64(0)
+		for _, f := range c.disk.FilesIn(node.id, x.p.name) {
+			size += f.Size + 1
+		}
+		if size != x.size || node.halted() || node.writesSlowly(c.now) {
+			x.size, x.since = size, c.now
+		}
+		switch since := max(x.since, node.since); {
+		case size == 0:
+		case c.now.Sub(since) <= deletionSlack:
+			kept = append(kept, x)
+		default:
+			c.subject = subject{node: node.id}
+			c.r.w25.Fail(-1, c.now, []string{x.p.name, nodeName(node.id)}, "n%d still has its log of %s, although it has known at least since %v that it is no longer a replica",
+				node.id, x.p.name, since)
+		}
+	}
+	c.removed = kept
+}
