@@ -27,10 +27,26 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	}
 	if p.Transacts() && len(o.Set) == 0 {
 		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
+		drawImpatientTransactors(p, engine.NewStream(seed, "plan/txn-impatience"))
 		drawShortTxnTimeouts(p, engine.NewStream(seed, "plan/txn-timeouts"))
 	}
 	if len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
+	}
+}
+
+// drawImpatientTransactors gives the transactors of one plan in five a delivery timeout that is much shorter than their
+// transaction timeout. Their batches then expire in a transaction that could still be committed.
+func drawImpatientTransactors(p *plan.Plan, s *engine.Stream) {
+	if !s.Chance(1, 5) {
+		return
+	}
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Transactor {
+			c.RequestMs = int(s.Between(1000, 2000))
+			c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
+			c.TxnTimeoutMs = max(c.TxnTimeoutMs, 10_000)
+		}
 	}
 }
 
