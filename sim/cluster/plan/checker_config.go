@@ -232,6 +232,17 @@ func (p *Plan) CheckerTopic(t *Topic) checks.Topic {
 	return c
 }
 
+// logOpeningTime is how long a broker with many logs may need to create or recover them. Its disk is busy
+// during that time, so elections of the metadata quorum wait, too. The default deadlines cover the first 50 logs.
+func (p *Plan) logOpeningTime() clock.Duration {
+	const covered, syncsPerLog = 50, 8
+	logs := int64(0)
+	for i := range p.Topics {
+		logs += int64(p.Topics[i].Partitions) * int64(p.Topics[i].Replicas)
+	}
+	return clock.Duration(max(logs/int64(max(p.Brokers, 1))-covered, 0)*syncsPerLog) * (p.Disk.Sync + p.Disk.Latency + p.Disk.Jitter)
+}
+
 func (p *Plan) timeouts() checks.Timeouts {
 	none := &Topic{}
 	ms := func(key string, def int64) clock.Duration { return clock.Ms(p.number(none, key, def)) }
@@ -243,6 +254,7 @@ func (p *Plan) timeouts() checks.Timeouts {
 
 		TransactionCheck: ms("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000),
 	}
+	t.Slack = t.WithDefaults().Slack + p.logOpeningTime()
 	for _, c := range p.Clients {
 		t.Request = max(t.Request, clock.Ms(int64(c.RequestMs)))
 		t.LongestClient = max(t.LongestClient, clock.Ms(int64(c.DeliveryMs)), 2*clock.Ms(int64(c.RequestMs)))

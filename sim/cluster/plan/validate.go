@@ -144,7 +144,7 @@ func (c *Client) validate(topics []Topic) error {
 		return err
 	}
 	if c.Topics != len(topics) || c.Partitions != int(topics[0].Partitions) {
-		return fmt.Errorf("topics=%d partitions=%d; the plan has %d topics, the first of %d partitions", c.Topics, c.Partitions, len(topics), topics[0].Partitions)
+		return fmt.Errorf("topics=%d partitions=%d; write topics=%d partitions=%d, the number of topics and the partitions of the first one", c.Topics, c.Partitions, len(topics), topics[0].Partitions)
 	}
 	return nil
 }
