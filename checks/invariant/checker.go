@@ -78,13 +78,14 @@ type Checker struct {
 	served int64 // fetch responses with records, see checkEvery
 
 	// The committed metadata, as far as any node has applied it.
-	metaSeen int64                // highest record offset seen
-	runStart int64                // first offset of the latest uninterrupted sequence of partition changes, see excludeFromElection
-	fencing  bool                 // a broker's state changed since W10 was evaluated
-	brokers  map[int64]brokerName // by broker epoch
-	images   map[int64]image
-	configs  dynamicConfigs
-	decided  []decidedImage // images of active controllers that no node has applied yet
+	metaSeen  int64                // highest record offset seen
+	runStart  int64                // first offset of the latest uninterrupted sequence of partition changes, see excludeFromElection
+	fencing   bool                 // a broker's state changed since W10 was evaluated
+	brokers   map[int64]brokerName // by broker epoch
+	images    map[int64]image
+	snapshots map[int64]bool // end offsets of the metadata snapshots that any node has stored
+	configs   dynamicConfigs
+	decided   []decidedImage // images of active controllers that no node has applied yet
 
 	deadlines      deadlines
 	late           latetimers.List
@@ -128,8 +129,9 @@ type node struct {
 	points           map[int32]map[string]int64 // recovery points in the file of each volume, see recoveryPoints
 	static           map[string]string          // configs with which the broker was started
 
-	diskFailed bool            // a fault has made operations of its disks fail or write only a part
-	damaged    map[string]bool // paths of producer snapshots that a fault has changed
+	diskFailed      bool            // a fault has made operations of its disks fail or write only a part
+	metadataDamaged bool            // a fault has corrupted a file in the directory of the metadata log
+	damaged         map[string]bool // paths of producer snapshots that a fault has changed
 
 	activity
 	contact contact
@@ -218,7 +220,7 @@ type applied struct {
 // New returns a checker for a run with this configuration.
 func New(cfg checks.Config) *Checker {
 	c := &Checker{
-		cfg: cfg, index: map[partKey]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, configs: dynamicConfigs{},
+		cfg: cfg, index: map[partKey]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, snapshots: map[int64]bool{}, configs: dynamicConfigs{},
 		deadlines: newDeadlines(cfg.Timeouts), active: activeController{epoch: -1},
 	}
 	f := &c.f

@@ -17,7 +17,7 @@ func (c *Checker) onWipe(n int, e *checks.FaultEvent) {
 			r.wiped, r.endUnsure = r.wiped || r.lossy, true
 		}
 	}
-	if emptiesQuorum(e) {
+	if hitsMetadata(e) {
 		c.meta.loseDisk(n)
 	}
 	c.down(n)

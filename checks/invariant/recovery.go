@@ -135,8 +135,8 @@ func (c *Checker) checkDurable(n int, p *partition, from int64) {
 	}
 }
 
-// emptiesQuorum reports whether a fault removed files of the metadata log.
-func emptiesQuorum(e *checks.FaultEvent) bool {
+// hitsMetadata reports whether a fault removed or changed files of the metadata log.
+func hitsMetadata(e *checks.FaultEvent) bool {
 	for i := range e.Lost {
 		if strings.HasPrefix(e.Lost[i].Path, bytes.MetadataDir+"/") {
 			return true

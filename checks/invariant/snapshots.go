@@ -49,9 +49,10 @@ func (c *Checker) checkSnapshotFile(n int, p *partition, end int64, path string,
 	}
 }
 
-// noteDamagedSnapshots notes which producer snapshots of a node a fault may have damaged.
+// noteDamagedSnapshots notes which snapshots of a node a fault may have damaged.
 func (n *node) noteDamagedSnapshots(e *checks.FaultEvent) {
 	n.diskFailed = n.diskFailed || e.Kind == checks.DiskFail
+	n.metadataDamaged = n.metadataDamaged || e.Kind == checks.Corrupt && hitsMetadata(e)
 	for i := range e.Lost {
 		if _, ok := bytes.ProducerSnapshotAt(e.Lost[i].Path); ok && !e.Lost[i].Gone {
 			if n.damaged == nil {
@@ -146,10 +147,16 @@ func (c *Checker) onMetadataSnapshot(f *StoredFile) {
 		return
 	}
 	s, err := decodeMetadataSnapshot(f)
-	if err != nil {
-		return // a fetched snapshot may be corrupted in transit. The node notices that when it loads the file
-	}
+	first := !c.snapshots[end]
+	c.snapshots[end] = true
 	c.r.w27.Evaluated++
+	if err != nil {
+		// A later snapshot with this offset may have been fetched, and corrupted in transit. The node notices that when it loads the file.
+		if node := &c.nodes[c.node(f.Node)]; first && !node.diskFailed && !node.metadataDamaged {
+			c.r.w27.Fail(-1, c.now, nil, "n%d stored the metadata snapshot %s, but it cannot be decoded: %v", f.Node, f.Path, err)
+		}
+		return
+	}
 	i := c.meta.committedAt(end - 1)
 	var why string
 	switch {

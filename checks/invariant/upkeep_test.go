@@ -125,6 +125,11 @@ func TestMetadataSnapshots(t *testing.T) {
 			w.OnStored(&StoredFile{At: w.at, Node: 1, Path: fmt.Sprintf("%s/%020d-%010d.checkpoint", bytes.MetadataDir, w.meta+after, epoch), Data: data, Synced: int64(len(data))})
 		}
 	}
+	corrupt := func(w *world) {
+		data := bytestest.Batch(0, 1, bytestest.Topic("t", tp.ID))
+		data[len(data)-1]++
+		w.OnStored(&StoredFile{At: w.at, Node: 2, Path: fmt.Sprintf("%s/%020d-%010d.checkpoint", bytes.MetadataDir, w.meta, 1), Data: data, Synced: int64(len(data))})
+	}
 	run(t, []testCase{
 		{name: "all that the checker follows", events: stores(0, 1, 0)},
 		{name: "W27 without a partition", want: []string{"W27"}, events: stores(0, 1, 1)},
@@ -132,11 +137,8 @@ func TestMetadataSnapshots(t *testing.T) {
 		{name: "W27 without a config", want: []string{"W27"}, events: stores(0, 1, 2)},
 		{name: "W27 without a broker", want: []string{"W27"}, events: stores(0, 1, 3)},
 		{name: "W27 with uncommitted records", want: []string{"W27"}, events: stores(1, 1, 0)},
-		{name: "corrupted in transit", events: func(w *world) {
-			data := bytestest.Batch(0, 1, bytestest.Topic("t", tp.ID))
-			data[len(data)-1]++
-			w.OnStored(&StoredFile{At: w.at, Node: 1, Path: fmt.Sprintf("%s/%020d-%010d.checkpoint", bytes.MetadataDir, w.meta, 1), Data: data, Synced: int64(len(data))})
-		}},
+		{name: "a copy is corrupted in transit", events: func(w *world) { stores(0, 1, 0)(w); corrupt(w) }},
+		{name: "W27 the original cannot be decoded", want: []string{"W27"}, events: corrupt},
 		{name: "W27 with another epoch", want: []string{"W27"}, events: stores(0, 2, 0)},
 	})
 }
