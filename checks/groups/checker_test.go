@@ -375,6 +375,23 @@ func TestCommitsDuringATransaction(t *testing.T) {
 	run(t, testCase{name: "the offset before both is back", want: "G6", events: events(3, true, 5, history.WhyStart)})
 }
 
+// The retention time of an offset starts when it is sent, not when its transaction ends.
+func TestRetentionOfTransactionalOffsets(t *testing.T) {
+	events := func(open clock.Duration) func(h *H) {
+		return func(h *H) {
+			h.Assign(2, 2, 2)
+			n := h.Begin(1)
+			h.CommitIn(n, 2, 7, history.OK)
+			h.Later(open)
+			h.End(n, true, history.OK)
+			h.Revoke(2, 2)
+			h.Final(-1)
+		}
+	}
+	run(t, testCase{name: "after the retention time", kept: 5 * clock.Second, events: events(6 * clock.Second)})
+	run(t, testCase{name: "before it", want: "G10", kept: 5 * clock.Second, events: events(clock.Second)})
+}
+
 func TestProcessedRecords(t *testing.T) {
 	log := func(h *H) { h.Dump(At(r0, 0), At(r1, 0), Hole, At(r2, 0)) }
 	begin := func(h *H, client, generation int32, from int64, why string) {

@@ -163,7 +163,7 @@ func (c *checker) onTxnEnd(e *history.Event) {
 		s := &c.partitions[r.partition]
 		if e.Outcome == history.OK && s.commits[r.at].comp == open {
 			s.commits[r.at].comp = e.Seq
-			c.store(s, s.commits[r.at].inv)
+			c.store(s, s.commits[r.at].sent)
 		} else if p.failedRequests == p.endRequests {
 			s.commits[r.at].comp = never
 		}
@@ -266,7 +266,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	}
 	e := c.in.History.At(r.to)
 	events := []string{c.event(done.inv), c.event(done.comp), c.event(r.from), c.event(r.to)}
-	age := e.At.Sub(c.in.History.At(done.inv).At)
+	age := e.At.Sub(c.in.History.At(done.sent).At) // the retention time starts with the record
 	if !r.none && !r.final && age >= c.kept(s.group) {
 		return // the offset may have expired, so auto.offset.reset applies
 	}
