@@ -57,7 +57,7 @@ type replica struct {
 	wiped          bool     // it lost synced records, too: the disk was emptied or damaged
 	damages        []damage // damage on the disk that the process may not have noticed
 	droppedDamages []damage // damage that the broker has removed; a crash may restore it
-	repair         *repair  // the truncation that removes damage may not have reached the files
+	repair         *repair  // the last truncation of the damaged log may not have reached the files
 	recovering     bool     // with damages: its node has restarted, and no recovery has ended since
 	crashed        bool     // its process ended since a leader last counted it for the high watermark
 	checkPoint     bool     // the next append compares its offset with the stored recovery point

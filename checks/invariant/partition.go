@@ -93,18 +93,16 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	switch {
 	case r.repairs(f.To):
 		r.removeDamaged(f.To)
-		if !f.Full {
-			r.repair = &repair{slices.Clone(r.damages), slices.Clone(r.log[at(r.log, f.To):])}
-		}
 	case r.match > max(f.To, r.start, p.leaderStart(f.LeaderEpoch)) && !beyond: // below its start it has nothing
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
 			c.id(n), p.name, r.end, f.To, f.To, f.LeaderEpoch)
 	}
+	if !f.Full && f.To < r.end && len(r.damages) > 0 {
+		r.repair = &repair{slices.Clone(r.damages), slices.Clone(r.log[at(r.log, f.To):])}
+	}
 	r.truncateDamage(f.To)
 	if f.Full {
 		r.clearDamage()
-	}
-	if f.Full {
 		r.beforeDeletion, r.partial, r.endUnsure = r.log, false, true
 		r.log, r.cleanedBatches, r.start, r.end = nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
