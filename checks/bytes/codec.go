@@ -10,6 +10,8 @@ import (
 	"github.com/klauspost/compress/snappy/xerial"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
+
+	"trial/internal/reuse"
 )
 
 // maxRecords is the maximum size of the decompressed records of a batch.
@@ -20,33 +22,55 @@ var (
 	errBomb  = errors.New("records decompress to more than 128 MiB")
 )
 
+// decoders has a reader for each codec. A new reader allocates much more memory than most batches have.
+type decoders struct {
+	packed bytes.Reader
+	gzip   gzip.Reader
+	lz4    *lz4.Reader
+	zstd   *zstd.Decoder
+}
+
+var spareDecoders reuse.Values[decoders]
+
+// open returns a reader for data that is compressed with gzip (1), lz4 (3) or zstd.
+func (d *decoders) open(codec int16, packed []byte) (_ io.Reader, err error) {
+	d.packed.Reset(packed)
+	switch codec {
+	case 1:
+		return &d.gzip, d.gzip.Reset(&d.packed)
+	case 3:
+		if d.lz4 == nil {
+			d.lz4 = lz4.NewReader(nil)
+		}
+		d.lz4.Reset(&d.packed)
+		return d.lz4, nil
+	}
+	if d.zstd == nil {
+		if d.zstd, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxRecords)); err != nil {
+			return nil, err
+		}
+	}
+	return d.zstd, d.zstd.Reset(&d.packed)
+}
+
 // decompressed returns the records, decompressed if necessary.
 func (b *Batch) decompressed() ([]byte, error) {
-	var stream io.Reader
-	var err error
-	packed := bytes.NewReader(b.RecordsEncoded)
 	switch b.Attributes & 7 {
 	case 0:
 		return b.RecordsEncoded, nil
-	case 1:
-		stream, err = gzip.NewReader(packed)
 	case 2:
 		return unsnappy(b.RecordsEncoded)
-	case 3:
-		stream = lz4.NewReader(packed)
-	case 4:
-		var z *zstd.Decoder
-		if z, err = zstd.NewReader(packed, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxRecords)); err == nil {
-			defer z.Close()
-			stream = z
-		}
+	case 1, 3, 4:
 	default:
 		return nil, errCodec
 	}
-	if err != nil {
-		return nil, fmt.Errorf("records do not decompress: %w", err)
+	d := spareDecoders.Get()
+	defer spareDecoders.Put(d)
+	var out []byte
+	stream, err := d.open(b.Attributes&7, b.RecordsEncoded)
+	if err == nil {
+		out, err = io.ReadAll(io.LimitReader(stream, maxRecords+1))
 	}
-	out, err := io.ReadAll(io.LimitReader(stream, maxRecords+1))
 	if err != nil {
 		return nil, fmt.Errorf("records do not decompress: %w", err)
 	}

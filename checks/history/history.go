@@ -15,6 +15,7 @@ import (
 	"fmt"
 
 	"trial/clock"
+	"trial/internal/prefetch"
 )
 
 // RecordID identifies one record permanently. It does not depend on producer ids, epochs and sequence
@@ -184,22 +185,35 @@ type Event struct {
 type History struct {
 	// Events are all events, or after Spill the latest ones.
 	Events []Event
-	// Seen, if not nil, is called with a copy of every added event.
-	Seen func(Event)
+	// Seen, if not nil, is called with every added event. It must not change or keep it.
+	Seen func(*Event)
 
 	ops      int64
 	sessions int32
 	txns     int64
 	kinds    uint64 // bit set of the kinds that were added
 	repeats  repeats
+	again    Event        // the argument of Seen for a repeated record
 	first    int64        // Seq of Events[0]
 	old      *oldEvents   // nil: no events are packed
 	edit     func(*Event) // see Edited; it was already applied to Events
 }
 
 // Add appends e, sets its Seq and returns it.
-func (h *History) Add(e Event) int64 {
-	e.Seq = h.Len()
+func (h *History) Add(e Event) int64 { return h.AddCopy(&e) }
+
+// AddCopy is Add for callers that add an event for each record: it copies the event only once.
+func (h *History) AddCopy(e *Event) int64 {
+	added := h.store(e)
+	seq := added.Seq
+	if h.Seen != nil {
+		h.Seen(added)
+	}
+	return seq
+}
+
+// store appends a copy of an event and returns it.
+func (h *History) store(e *Event) *Event {
 	if h.old != nil && len(h.Events) >= h.old.keep {
 		h.packOld()
 	}
@@ -210,12 +224,14 @@ func (h *History) Add(e Event) int64 {
 		}
 		h.Events = append(make([]Event, 0, room), h.Events...)
 	}
-	h.Events = append(h.Events, e)
+	n := len(h.Events)
+	h.Events = h.Events[:n+1]
+	added := &h.Events[n]
+	*added = *e
+	added.Seq = h.first + int64(n)
+	prefetch.At(h.Events[:cap(h.Events)], n+3) // events often come in groups
 	h.kinds |= 1 << e.Kind
-	if h.Seen != nil {
-		h.Seen(e)
-	}
-	return e.Seq
+	return added
 }
 
 // growth returns how many events more a history of n events gets room for. It doubles, but the long history of a

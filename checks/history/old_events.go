@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/disk/spill"
+	"trial/internal/prefetch"
 )
 
 const (
@@ -112,6 +113,7 @@ func (h *History) From(seq int64) iter.Seq[*Event] {
 			var events []Event
 			events, buf = h.following(at, buf)
 			for i := range events {
+				prefetch.At(events, i+12)
 				if !yield(&events[i]) {
 					return
 				}

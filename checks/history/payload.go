@@ -69,6 +69,7 @@ func pad(b []byte, id RecordID) {
 // the payload contains value, which the caller chooses.
 func WrapPayload(dst []byte, id RecordID, topic TopicID, partition int32, value []byte) []byte {
 	start := len(dst)
+	dst = slices.Grow(dst, PayloadMin+len(value))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(id))
 	dst = append(dst, topic[:]...)
 	dst = binary.BigEndian.AppendUint32(dst, uint32(partition))

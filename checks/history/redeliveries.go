@@ -69,7 +69,7 @@ func (h *History) AddDelivered(e *Event, r *Redeliveries) {
 	}
 	i := e.Offset - r.base
 	if i < 0 || i > r.seen.Len()+maxSkip || h.Len() >= 1<<31-1 {
-		h.Add(*e)
+		h.AddCopy(e)
 		return
 	}
 	h.repeats.pool.Trim()
@@ -86,7 +86,7 @@ func (h *History) AddDelivered(e *Event, r *Redeliveries) {
 			return
 		}
 	}
-	r.seen.Put(i, int32(h.Add(*e))+1)
+	r.seen.Put(i, int32(h.AddCopy(e))+1)
 }
 
 // addAgain adds a reference to a repeated event. It extends the last event, if that is from the same
@@ -94,16 +94,14 @@ func (h *History) AddDelivered(e *Event, r *Redeliveries) {
 func (h *History) addAgain(e *Event, record int32) {
 	if n := len(h.Events) - 1; !h.Events[n].continues(e) {
 		last := Event{Kind: DeliveredAgain, At: e.At, Client: e.Client, Session: e.Session, Topic: e.Topic, Partition: e.Partition, Offset: e.Offset, Op: h.repeats.order.Len(), Committed: e.Committed}
-		seen := h.Seen
-		h.Seen = nil
-		h.Add(last)
-		h.Seen = seen
+		h.store(&last)
 	}
 	h.Events[len(h.Events)-1].Query++
 	h.repeats.order.Append(record)
 	if h.Seen != nil {
-		e.Seq = h.Len() - 1
-		h.Seen(*e)
+		h.again = *e
+		h.again.Seq = h.Len() - 1
+		h.Seen(&h.again)
 	}
 }
 

@@ -58,6 +58,7 @@ type Checker struct {
 	index    map[partKey]*partition
 	topicIDs map[string]view.TopicID // of the first topic with each name
 	last     *partition
+	recent   [64]*partition // a part of index that needs no hash function
 	subject  subject
 	meta     quorum
 	txns     txnStates
@@ -86,6 +87,9 @@ type Checker struct {
 	snapshots map[int64]bool // end offsets of the metadata snapshots that any node has stored
 	configs   dynamicConfigs
 	decided   []decidedImage // images of active controllers that no node has applied yet
+
+	resolved         resolvedConfigs
+	hasBrokerConfigs bool // configs has one of a broker or of all brokers
 
 	deadlines      deadlines
 	late           latetimers.List
@@ -258,6 +262,11 @@ func (c *Checker) part(tp *view.TP) *partition {
 		return p
 	}
 	key := partKey{tp.ID, tp.Partition}
+	recent := &c.recent[(uint(tp.ID[15])*8+uint(tp.Partition))%uint(len(c.recent))]
+	if p := *recent; p != nil && p.key == key {
+		c.last = p
+		return p
+	}
 	p := c.index[key]
 	if p == nil {
 		p = &partition{key: key, topic: c.cfg.Topic(tp.Topic), reg: registration{uncleanEpoch: -1}, led: -1, lastLeader: -1}
@@ -270,7 +279,7 @@ func (c *Checker) part(tp *view.TP) *partition {
 		c.index[key] = p
 		c.parts = append(c.parts, p)
 	}
-	c.last = p
+	c.last, *recent = p, p
 	return p
 }
 

@@ -48,11 +48,13 @@ func (d dynamicConfigs) at(k configKey, end int64) (value string, set bool) {
 }
 
 func (c *Checker) onConfigSet(f *view.ConfigSet) {
+	c.resolved.valid, c.hasBrokerConfigs = false, c.hasBrokerConfigs || !f.Topic
 	c.configs.set(configKey{f.Topic, f.Resource, f.Name}, configVersion{f.Offset, f.Value, f.Removed})
 }
 
 // onTopicRemoved removes the configs of a deleted topic: a new topic of the same name starts without.
 func (c *Checker) onTopicRemoved(topic string, offset int64) {
+	c.resolved.valid = false
 	for k := range c.configs { // unordered: each key is independent
 		if _, set := c.configs.at(k, offset+1); set && k.topic && k.resource == topic {
 			c.configs.set(k, configVersion{offset: offset, removed: true})
@@ -65,7 +67,7 @@ func (c *Checker) onStaticConfigs(n int, f *view.StaticConfigs) {
 	for _, s := range f.Configs {
 		static[s.Name] = s.Value
 	}
-	c.nodes[n].static = static
+	c.nodes[n].static, c.resolved.valid = static, false
 }
 
 // inherited describes a topic config: the broker configs from which a topic inherits it, in order of
@@ -124,6 +126,9 @@ func (c *Checker) effective(n int, topic string, end int64, d *inherited) (value
 		return parseConfig(v, 1)
 	}
 	for level := range 3 {
+		if level < 2 && !c.hasBrokerConfigs {
+			continue
+		}
 		for _, b := range d.from {
 			var v string
 			var set bool
@@ -172,6 +177,33 @@ func parseConfig(v string, unit int64) (int64, bool) {
 	return n * unit, err == nil
 }
 
+// resolvedConfigs are the results of effective for all topicConfigs.
+type resolvedConfigs struct {
+	valid bool // no config has changed since
+	node  int
+	topic string
+	end   int64
+
+	values               view.TopicValues
+	known                [len(view.TopicValues{})]bool
+	internalSegmentBytes int64
+}
+
+// resolveConfigs returns the configs of a topic, see effective. It keeps the last result, because a broker that starts
+// reports all partitions of a topic in a row.
+func (c *Checker) resolveConfigs(n int, topic string, end int64) *resolvedConfigs {
+	r := &c.resolved
+	if r.valid && r.node == n && r.topic == topic && r.end == end {
+		return r
+	}
+	*r = resolvedConfigs{valid: true, node: n, topic: topic, end: end}
+	for i := range topicConfigs {
+		r.values[i], r.known[i] = c.effective(n, topic, end, &topicConfigs[i])
+	}
+	r.internalSegmentBytes, _ = c.effective(n, topic, end, &internalSegmentBytes)
+	return r
+}
+
 // onConfigsUsed checks W24: a broker runs its replicas with the configs that result from the metadata that it
 // has applied.
 func (c *Checker) onConfigsUsed(n int, f *view.TopicConfigsUsed) {
@@ -179,15 +211,15 @@ func (c *Checker) onConfigsUsed(n int, f *view.TopicConfigsUsed) {
 		return
 	}
 	c.r.w24.Evaluated++
-	var want view.TopicValues
+	r := c.resolveConfigs(n, f.Topic, f.Offset)
+	want := r.values
 	for i := range topicConfigs {
-		v, known := c.effective(n, f.Topic, f.Offset, &topicConfigs[i])
-		if want[i] = v; !known {
+		if !r.known[i] {
 			want[i] = f.Values[i]
 		}
 	}
-	if own, _ := c.effective(n, f.Topic, f.Offset, &internalSegmentBytes); own > 0 {
-		want[1] = own
+	if r.internalSegmentBytes > 0 {
+		want[1] = r.internalSegmentBytes
 	}
 	if want[0]&policyCompact != 0 { // the active segment is not compacted (LogConfig.maxSegmentMs)
 		want[2] = min(want[2], want[15])

@@ -33,13 +33,12 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 	p := c.part(&f.TP)
 	var all []view.Batch
 	read := f.Start
-	onDisk := bytes.DecodeLog(bytes.Segments(c.disk, c.id(n), p.name)).Batches
-	all = slices.Grow(all, len(onDisk))
-	for i := range onDisk {
-		if b := &onDisk[i]; b.Last < known && b.Last >= f.Start {
+	all = slices.Grow(all, len(p.rep(n).log)) // about as many
+	bytes.EachBatch(bytes.Segments(c.disk, c.id(n), p.name), func(b *bytes.Batch) {
+		if b.Last < known && b.Last >= f.Start {
 			all, read = append(all, seen(b)), b.Last+1
 		}
-	}
+	})
 	if r := p.rep(n); r.damaged() < known {
 		hidden := r.log
 		if f.Start < r.start && (len(hidden) == 0 || hidden[0].Base > read) { // a crash has undone a full truncation

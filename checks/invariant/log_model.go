@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/disk/spill"
 	"trial/engine/kafka/view"
+	"trial/internal/prefetch"
 )
 
 // never is an offset above every real one.
@@ -33,6 +34,7 @@ type epochLog struct {
 	epoch    int32
 	appender int32 // 1 + node index of the leader that appended; 0 unknown
 	batches  knownBatches
+	next     int // index after the batch that was found last
 }
 
 // replica is the reference log of one replica.
@@ -155,18 +157,32 @@ func (l *logModel) register(node int, b view.Batch) (o *knownBatch, conflict *kn
 	n := e.batches.Len()
 	i := n
 	if n > 0 && e.batches.At(n-1).Last >= b.Base {
-		i = search(&e.batches, b.Base)
+		i = e.search(b.Base)
 	}
 	if i < n && e.batches.At(i).Base <= b.Last {
 		if o = e.batches.At(i); o.Batch != b {
 			return nil, o
 		}
+	} else if i == n {
+		e.batches.Append(knownBatch{Batch: b})
+		o = e.batches.At(i)
 	} else {
 		e.batches.Insert(i, knownBatch{Batch: b})
 		o = e.batches.At(i)
 	}
 	o.copies |= 1 << node
 	return o, nil
+}
+
+// search is search in the batches of the epoch. After a restart the checker looks for all batches of a log in
+// their order, so it tries the next one first.
+func (e *epochLog) search(offset int64) int {
+	i := e.next
+	if i >= e.batches.Len() || e.batches.At(i).Base != offset {
+		i = search(&e.batches, offset)
+	}
+	e.next = i + 1
+	return i
 }
 
 // search returns the index of the first batch that ends at or above an offset. Checkers search for nearly every
@@ -202,16 +218,24 @@ func cmp64(a, b int64) int {
 // origin returns the origin of a batch; nil if it is unknown.
 func (l *logModel) origin(b view.Batch) *knownBatch {
 	e := l.epochLog(b.LeaderEpoch)
-	i := search(&e.batches, b.Base)
-	if i == e.batches.Len() || e.batches.At(i).Base != b.Base {
-		return nil
+	if i := e.search(b.Base); i < e.batches.Len() {
+		if o := e.batches.At(i); o.Base == b.Base {
+			return o
+		}
 	}
-	return e.batches.At(i)
+	return nil
 }
 
 // at returns the index of the first batch that ends at or above an offset. It is search for another type.
 func at(log []view.Batch, offset int64) int {
 	low, high := 0, len(log)
+	for step := 1; step <= high; step *= 2 {
+		if log[high-step].Last < offset {
+			low = high - step + 1
+			break
+		}
+		high -= step
+	}
 	for low < high {
 		if mid := (low + high) / 2; log[mid].Last < offset {
 			low = mid + 1
@@ -235,6 +259,7 @@ func (l *logModel) committedAt(offset int64) int { return search(&l.committed, o
 // push appends a batch to a replica's log and updates match.
 func (l *logModel) push(r *replica, b view.Batch) {
 	r.log = append(r.log, b)
+	prefetch.After(r.log)
 	r.end, r.repair = b.Last+1, nil
 	if l.cleaned != nil {
 		l.follow(r)

@@ -116,8 +116,9 @@ func split(ops *timedList, maxOps int) iter.Seq[slice] {
 	return func(yield func(slice) bool) {
 		w := slice{invoked: -1}
 		for from := 0; from < ops.Len(); {
-			w.ops = w.ops[:0]
-			for end := splitAt(ops, from, maxOps-1); from < end; from++ {
+			end := splitAt(ops, from, maxOps-1)
+			w.ops = slices.Grow(w.ops[:0], end-from)
+			for ; from < end; from++ {
 				w.ops = append(w.ops, *ops.At(from))
 			}
 			if !yield(w) {
@@ -193,7 +194,7 @@ func splitAt(ops *timedList, from, limit int) int {
 // The result is valid until the next call.
 func (m *Partitions) operations(p *part, d dense, queries bool) *timedList {
 	others := &m.scratch.others
-	others.Truncate(0)
+	others.Recycle()
 	if queries {
 		lists := slices.Clone(p.lists)
 		slices.SortStableFunc(lists, func(a, b list) int { return cmp.Compare(a.inv, b.inv) })
@@ -236,7 +237,7 @@ func (m *Partitions) merge(d dense, queries bool) {
 	for i := range end {
 		next[i+1] += next[i] + 1
 	}
-	for ops.Truncate(0); ops.Len() < next[end]; m.pool.Trim() {
+	for ops.Recycle(); ops.Len() < next[end]; m.pool.Trim() {
 		ops.Append(timed{})
 	}
 	m.produces(d, func(o timed) {

@@ -223,11 +223,14 @@ func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []ep
 // acknowledged offsets and the log end (L8), and the order of acks=1 records that are in the final log
 // (L4).
 func (c *checker) secondPass() {
-	next := 0
+	next, due := 0, int64(0) // the next fetch is not before the event due
 	for e := range c.in.History.All() {
 		c.pool.Trim()
-		for ; next < c.fetches.Len() && c.fetches.At(next).seq <= e.Seq; next++ {
+		for ; due <= e.Seq && next < c.fetches.Len(); next++ {
 			f := c.fetches.At(next)
+			if due = f.seq; due > e.Seq {
+				break
+			}
 			c.secondQuery(&query{part: f.part, seq: f.seq, fetch: true, value: f.value, epoch: f.epoch, responseSeq: f.responseSeq})
 		}
 		switch e.Kind {

@@ -64,7 +64,9 @@ func (p *program) difficultHeaders() (list []client.Header) {
 	if p.rng.Chance(1, 32) {
 		n = 100
 	}
-	for i := range p.rng.Between(1, n) {
+	n = p.rng.Between(1, n)
+	list = make([]client.Header, 0, n)
+	for i := range n {
 		h := client.Header{Key: [...]string{"", "h", history.Identity, "größe", strconv.Itoa(int(i))}[p.rng.Pick(5)]}
 		switch p.rng.Pick(3) {
 		case 0:
@@ -102,8 +104,8 @@ func (x *special) valueBytes(m *client.Message, size int) int {
 	var b record.Builder
 	b.Reset(nil)
 	n := x.edge - record.HeaderBytes
-	value := slices.Grow(m.Value[:0], max(n, 0))[:max(n, 0)] // only its length counts
-	for ; len(value) >= history.PayloadMin; value = value[1:] {
+	m.Value = slices.Grow(m.Value[:0], max(n, 0))                                           // the payload will need the room
+	for value := m.Value[:max(n, 0)]; len(value) >= history.PayloadMin; value = value[1:] { // only its length counts
 		if b.AddSize(0, m.Key, value, m.Headers...) <= n {
 			return len(value)
 		}

@@ -88,6 +88,7 @@ type producer struct {
 	counter  uint64
 	turn     int
 	free     []*client.Message
+	unplaced []*unplaced                          // unused ones
 	keep     func(*client.Message, client.Result) // puts a message into free
 	headers  []string                             // their names
 	onTick   func()                               // tick, allocated once
@@ -177,12 +178,45 @@ func (w *producer) send() {
 	m.Topic, m.Partition, m.Key, m.TimestampMs = t.Name, partition, key, w.h.WallMs()
 	m.Placed = nil
 	if partition == client.AnyPartition {
-		later := special // only here, because a captured variable is on the heap
-		m.Placed = func(m *client.Message, partition int32) { w.fill(m, id, t.ID, partition, bytes, &later) }
+		m.Placed = w.placeLater(id, t.ID, bytes, &special)
 	}
 	m.Done = w.keep
 	w.fill(m, id, t.ID, partition, bytes, &special)
-	w.p.Send(m, history.Event{})
+	if partition == client.AnyPartition {
+		w.p.Send(m, history.Event{})
+	} else { // the payload need not be decoded again
+		w.p.Send(m, history.Event{Record: id, Topic: history.TopicID(t.ID), Partition: partition})
+	}
+}
+
+// unplaced is a record whose partition the producer has not chosen yet. A later record uses its memory.
+type unplaced struct {
+	id      history.RecordID
+	topic   client.TopicID
+	bytes   int
+	special special
+	placed  func(*client.Message, int32)
+}
+
+// placeLater returns the function that fills a record again when it has its partition.
+func (w *producer) placeLater(id history.RecordID, topic client.TopicID, bytes int, s *special) func(*client.Message, int32) {
+	var u *unplaced
+	if n := len(w.unplaced); n > 0 {
+		u, w.unplaced = w.unplaced[n-1], w.unplaced[:n-1]
+	} else {
+		u = w.newUnplaced()
+	}
+	u.id, u.topic, u.bytes, u.special = id, topic, bytes, *s
+	return u.placed
+}
+
+func (w *producer) newUnplaced() *unplaced {
+	u := &unplaced{}
+	u.placed = func(m *client.Message, partition int32) {
+		w.fill(m, u.id, u.topic, partition, u.bytes, &u.special)
+		w.unplaced = append(w.unplaced, u)
+	}
+	return u
 }
 
 // fill gives a record its value and headers.
@@ -190,7 +224,8 @@ func (w *producer) fill(m *client.Message, id history.RecordID, topic client.Top
 	w.label(m)
 	s.apply(m, id, topic, partition)
 	if !s.free {
-		m.Value = history.AppendPayload(m.Value[:0], id, history.TopicID(topic), partition, s.valueBytes(m, bytes))
+		size := s.valueBytes(m, bytes)
+		m.Value = history.AppendPayload(m.Value[:0], id, history.TopicID(topic), partition, size)
 	}
 }
 
@@ -200,7 +235,7 @@ func (w *producer) label(m *client.Message) {
 	if i := slices.IndexFunc(m.Headers, func(h client.Header) bool { return h.Key == "h0" }); i >= 0 {
 		counter = m.Headers[i].Value[:0]
 	}
-	m.Headers = m.Headers[:0]
+	m.Headers = slices.Grow(m.Headers[:0], w.cfg.Headers)
 	for i := range w.cfg.Headers {
 		if i == len(w.headers) {
 			w.headers = append(w.headers, "h"+strconv.Itoa(i))
@@ -241,7 +276,7 @@ func (w *producer) target() (topic int, partition int32, key []byte) {
 		return w.rng.Pick(w.numTopics()), client.AnyPartition, nil
 	case SpreadKeys:
 		topic = w.rng.Pick(w.numTopics())
-		key = strconv.AppendInt([]byte("k"), w.rng.N(int64(w.cfg.Keys)), 10)
+		key = strconv.AppendInt(append(make([]byte, 0, 8), 'k'), w.rng.N(int64(w.cfg.Keys)), 10)
 		return topic, client.KeyPartition(key, int32(w.partitionsOf(topic))), key
 	default:
 		i = w.rng.Pick(all)

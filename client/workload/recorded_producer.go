@@ -24,7 +24,7 @@ type RecordedProducer struct {
 type recordedSend struct {
 	op      int64 // 0 if the history has no open operation for the message
 	topic   client.TopicID
-	invoked history.Event // for the history, when the partition is known
+	invoked *history.Event // for the history, when the partition is known
 
 	// The callbacks of the caller, and those that replace them in the message.
 	done, onDone     func(*client.Message, client.Result)
@@ -34,7 +34,10 @@ type recordedSend struct {
 // NewRecordedProducer makes a producer. It replaces cfg.OnAttempt.
 func NewRecordedProducer(h engine.Host, log *history.History, cfg client.ProducerConfig) (*RecordedProducer, error) {
 	p := &RecordedProducer{cfg: cfg, h: h, log: log}
-	cfg.OnAttempt = func(m *client.Message, a client.Attempt) { p.add(a.Event(m.Tag)) }
+	cfg.OnAttempt = func(m *client.Message, a client.Attempt) {
+		e := a.Event(m.Tag)
+		p.add(&e)
+	}
 	var err error
 	if p.Producer, err = client.NewProducer(h, cfg); err != nil {
 		return nil, err
@@ -52,7 +55,10 @@ func (p *RecordedProducer) Send(m *client.Message, e history.Event) {
 	s := p.newSend()
 	s.done, s.placed, m.Done = m.Done, m.Placed, s.onDone
 	if m.Partition == client.AnyPartition {
-		s.invoked, m.Placed = e, s.onPlaced
+		if s.invoked == nil {
+			p.allowAnyPartition(s)
+		}
+		*s.invoked, m.Placed = e, s.onPlaced
 	} else {
 		p.begin(s, m, &e)
 	}
@@ -69,10 +75,6 @@ func (p *RecordedProducer) newSend() *recordedSend {
 		return s
 	}
 	s := &recordedSend{}
-	s.onPlaced = func(m *client.Message, partition int32) {
-		s.placed(m, partition) // it writes the partition into the payload
-		p.begin(s, m, &s.invoked)
-	}
 	s.onDone = func(m *client.Message, r client.Result) {
 		p.end(s, r)
 		m.Done, m.Placed = s.done, s.placed
@@ -81,6 +83,15 @@ func (p *RecordedProducer) newSend() *recordedSend {
 	}
 	p.sends = append(p.sends, s)
 	return s
+}
+
+// allowAnyPartition prepares a recordedSend for messages whose partition the producer chooses.
+func (p *RecordedProducer) allowAnyPartition(s *recordedSend) {
+	s.invoked = new(history.Event)
+	s.onPlaced = func(m *client.Message, partition int32) {
+		s.placed(m, partition) // it writes the partition into the payload
+		p.begin(s, m, s.invoked)
+	}
 }
 
 func (p *RecordedProducer) begin(s *recordedSend, m *client.Message, e *history.Event) {
@@ -103,7 +114,7 @@ func (p *RecordedProducer) begin(s *recordedSend, m *client.Message, e *history.
 	e.Key, e.Label, e.Tombstone = history.HashKey(m.Key), LabelOf(m.Key, m.Headers), m.Key != nil && m.Value == nil
 	e.Acks, e.Idempotent, e.MaxInFlight = int8(p.cfg.Acks), p.cfg.EnableIdempotence, int16(min(p.cfg.MaxInFlight, math.MaxInt16))
 	s.op, s.topic = m.Tag, client.TopicID(e.Topic)
-	p.add(*e)
+	p.add(e)
 }
 
 // end records a result. A Produce response has no leader epoch, so the event has the one that the
@@ -114,7 +125,7 @@ func (p *RecordedProducer) end(s *recordedSend, r client.Result) {
 	}
 	op := s.op
 	s.op = 0
-	p.add(history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(s.topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
+	p.add(&history.Event{Kind: history.SendDone, Op: op, Outcome: r.Outcome, Offset: r.OffsetIn(s.topic), Err: r.Code, LeaderEpoch: r.LeaderEpoch})
 }
 
 // Abandon closes the producer, and records that the results of its open sends are unknown. A closed
@@ -127,9 +138,9 @@ func (p *RecordedProducer) Abandon() {
 	}
 }
 
-func (p *RecordedProducer) add(e history.Event) {
+func (p *RecordedProducer) add(e *history.Event) {
 	e.At, e.Client = p.h.Now(), int32(p.h.Node())
-	p.log.Add(e)
+	p.log.AddCopy(e)
 }
 
 // identity returns the value of the header that identifies a record, nil without one.

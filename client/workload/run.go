@@ -231,7 +231,7 @@ func (p *program) over() bool {
 // add adds an event of this client to the history.
 func (p *program) add(e history.Event) {
 	e.At, e.Client = p.h.Now(), int32(p.h.Node())
-	p.run.History.Add(e)
+	p.run.History.AddCopy(&e)
 }
 
 // jittered returns a random duration around d, so that the clients do not run in step.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"strings"
 
@@ -92,6 +93,7 @@ summary.`,
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
 			if cmd.Name() != "serve" {
 				lessgc.Set()
+				runtime.MemProfileRate = 0 // only serve has a heap profile, and sampling costs 1 % of a run
 			}
 		},
 	}

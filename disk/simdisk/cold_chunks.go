@@ -61,7 +61,7 @@ func (c *content) spill(to *coldStore) {
 		c.cold.stored = append(c.cold.stored, make([]spill.Ref, max(0, i+1-len(c.cold.stored)))...)
 		c.cold.stored[i], c.chunks[i] = r, nil
 		if i == 0 {
-			c.lent = 0 // views keep the old memory, which no longer changes
+			c.lent, c.outgrown = 0, nil // views keep the old memory, which no longer changes
 		}
 	}
 }

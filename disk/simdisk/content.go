@@ -1,6 +1,10 @@
 package simdisk
 
-import "slices"
+import (
+	"slices"
+
+	"trial/internal/prefetch"
+)
 
 // chunkBytes is the size of all chunks of a file except the last.
 const chunkBytes = 512 << 10
@@ -12,6 +16,8 @@ type content struct {
 	changed bool        // since the last Volume.Spill
 	size    int64
 	lent    int64 // the first chunk must not change below this position: view has returned it
+	// outgrown are earlier, smaller arrays of the first chunk that view has returned. They wait for Volume.Free.
+	outgrown [][]byte
 }
 
 // read copies the available bytes from pos on and returns their number.
@@ -70,6 +76,8 @@ func (c *content) extend(b []byte, n int) {
 		*last = append(room(min(max(from+n, 2*from), chunkBytes)), old...)
 		if c.lent == 0 || len(c.chunks) > 1 {
 			spare(old)
+		} else if cap(old) >= spareBytes {
+			c.outgrown = append(c.outgrown, old)
 		}
 	}
 	*last = (*last)[:from+n]
@@ -80,6 +88,19 @@ func (c *content) extend(b []byte, n int) {
 	}
 	c.size += int64(n)
 }
+
+// expect prepares the processor for an append of n bytes.
+func (c *content) expect(n int) {
+	if k := len(c.chunks); k > 0 {
+		last := c.chunks[k-1]
+		for i := 0; i < min(n, maxExpected); i += prefetch.Bytes {
+			prefetch.At(last[:cap(last)], len(last)+i)
+		}
+	}
+}
+
+// maxExpected is the number of bytes after which the processor detects a long copy by itself.
+const maxExpected = 2048
 
 // resize truncates the file or extends it with zeros.
 func (c *content) resize(size int64) {
@@ -105,7 +126,7 @@ func (c *content) own() {
 	if len(c.chunks) > 0 {
 		c.chunks[0] = slices.Clone(c.chunks[0])
 	}
-	c.lent = 0
+	c.lent, c.outgrown = 0, nil // a file that is truncated often must not collect arrays
 }
 
 // view returns the range [from, to), which must exist and must not be changed. It never changes itself. Only

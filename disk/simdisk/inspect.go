@@ -1,6 +1,10 @@
 package simdisk
 
-import "trial/engine"
+import (
+	"slices"
+
+	"trial/engine"
+)
 
 // Info is one file or directory of a volume.
 type Info struct {
@@ -26,19 +30,39 @@ func info(path string, ino *inode) Info {
 // SnapshotOf lists the entries of one directory, sorted by name. If there is no such directory, the
 // list is empty.
 func (v *Volume) SnapshotOf(dir string) []Info {
+	var in []Info
+	for _, f := range v.listing(dir) {
+		in = append(in, info(f.path, f.ino))
+	}
+	return in
+}
+
+// AppendFiles appends the regular files of one directory to a list, sorted by name. It is faster than SnapshotOf.
+func AppendFiles[T any](list []T, v *Volume, dir string, entry func(path string, size int64) T) []T {
+	files := v.listing(dir)
+	list = slices.Grow(list, len(files))
+	for _, f := range files {
+		if !f.ino.dir {
+			list = append(list, entry(f.path, f.ino.data.size))
+		}
+	}
+	return list
+}
+
+// listing returns the entries of a directory with their paths, until its next change.
+func (v *Volume) listing(dir string) []listedFile {
 	at := v.lookup(dir)
 	if at == nil {
 		return nil
 	}
-	in := make([]Info, 0, len(at.entries))
-	for _, name := range at.names() {
-		ino := at.entries[name]
-		if path := ino.listed; len(path) != len(dir)+1+len(name) || path[:len(dir)] != dir || path[len(dir)+1:] != name {
-			ino.listed = dir + "/" + name
+	renamed := at.filesIn != dir
+	at.filesIn = dir
+	for i, name := range at.names() {
+		if f := &at.files[i]; renamed || f.path == "" {
+			f.path = dir + "/" + name
 		}
-		in = append(in, info(ino.listed, ino))
 	}
-	return in
+	return at.files
 }
 
 // ReadFile returns the bytes of a file as the operating system shows them now. The caller must not change

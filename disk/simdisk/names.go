@@ -12,16 +12,23 @@ type inode struct {
 	dir     bool
 	entries map[string]*inode // of a directory; changed by put only
 	sorted  []string          // its names, see names; nil before the first listing
+	files   []listedFile      // by index in sorted
+	filesIn string            // path of the directory in the paths of files
 	links   int               // names, 1 for a directory that has one
 	open    int               // handles
 	parent  *inode            // with name: the latest place in the tree, also after the name was removed
 	name    string
-	listed  string // its path in the latest SnapshotOf
 
 	data    content
 	alloc   int64 // bytes that the file uses on the volume: its size or the preallocated size
 	changes []change
 	queue   queue
+}
+
+// listedFile is an entry of a directory.
+type listedFile struct {
+	ino  *inode
+	path string // empty until it is needed
 }
 
 func newDir() *inode { return &inode{dir: true, entries: map[string]*inode{}} }
@@ -32,9 +39,11 @@ func (d *inode) put(name string, ino *inode) {
 		i, found := slices.BinarySearch(d.sorted, name)
 		switch {
 		case ino == nil && found:
-			d.sorted = slices.Delete(d.sorted, i, i+1)
+			d.sorted, d.files = slices.Delete(d.sorted, i, i+1), slices.Delete(d.files, i, i+1)
 		case ino != nil && !found:
-			d.sorted = slices.Insert(d.sorted, i, name)
+			d.sorted, d.files = slices.Insert(d.sorted, i, name), slices.Insert(d.files, i, listedFile{ino: ino})
+		case found:
+			d.files[i].ino = ino
 		}
 	}
 	if ino == nil {
@@ -54,6 +63,10 @@ func (d *inode) names() []string {
 			d.sorted = append(d.sorted, name)
 		}
 		slices.Sort(d.sorted)
+		d.files = make([]listedFile, len(d.sorted))
+		for i, name := range d.sorted {
+			d.files[i].ino = d.entries[name]
+		}
 	}
 	return d.sorted
 }

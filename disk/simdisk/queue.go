@@ -36,6 +36,7 @@ func (v *Volume) Start(op *engine.DiskOp, at clock.Instant) {
 	if onFile(op.Kind) {
 		if f := v.file(op.File); f != nil {
 			q = &f.queue
+			f.data.expect(len(op.Data))
 		}
 		// An operation with an invalid handle fails in the queue of the names: its order does not
 		// matter.

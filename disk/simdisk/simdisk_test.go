@@ -189,6 +189,24 @@ func (b *bench) tree() string {
 	return s
 }
 
+func TestListedFilesFollowChangesOfNames(t *testing.T) {
+	b := newBench(1)
+	want := func(dir string, paths ...string) {
+		t.Helper()
+		if got := AppendFiles(nil, b.v, dir, func(path string, _ int64) string { return path }); !slices.Equal(got, paths) {
+			t.Errorf("in %s are %v, want %v", dir, got, paths)
+		}
+	}
+	b.Do(&engine.DiskOp{Kind: engine.OpMkdir, Path: "d"}, &engine.DiskOp{Kind: engine.OpMkdir, Path: "d/sub"},
+		&engine.DiskOp{Kind: engine.OpCreate, Path: "d/b"}, &engine.DiskOp{Kind: engine.OpCreate, Path: "d/c"})
+	want("d", "d/b", "d/c")
+	b.Do(&engine.DiskOp{Kind: engine.OpCreate, Path: "d/a"}, &engine.DiskOp{Kind: engine.OpRename, Path: "d/b", NewPath: "d/c"})
+	want("d", "d/a", "d/c")
+	b.Do(&engine.DiskOp{Kind: engine.OpRename, Path: "d", NewPath: "e"})
+	want("d")
+	want("e", "e/a", "e/c")
+}
+
 func TestSnapshotOfOneDirectory(t *testing.T) {
 	b := newBench(1)
 	b.Do(&engine.DiskOp{Kind: engine.OpMkdir, Path: "d"}, &engine.DiskOp{Kind: engine.OpMkdir, Path: "d/sub"},

@@ -88,6 +88,9 @@ type Volume struct {
 	refuse   func(op *engine.DiskOp) error // set by Refuse, otherwise nil
 	onRename func(from, to string)         // set by OnRename, otherwise nil
 	onCut    func(path string)             // set by OnCut, otherwise nil
+
+	retired      [][]byte // chunks of forgotten files, see retire
+	retiredBytes int
 }
 
 // unlimited is the free space that OpFree returns for a volume without a limit.
@@ -181,7 +184,7 @@ func (v *Volume) forget() {
 		if ino.links > 0 || ino.open > 0 {
 			kept = append(kept, ino)
 		} else {
-			ino.data.cold.truncate(0)
+			v.retire(&ino.data)
 		}
 	}
 	clear(v.inodes[len(kept):])

@@ -25,6 +25,7 @@ type File struct {
 	failed bool // the file could not be created or written
 	end    int64
 	free   map[int][]int64 // positions of unused extents, by their size
+	pools  []*Pool
 }
 
 // Ref is the place of stored bytes. The zero Ref is no place.
@@ -98,9 +99,17 @@ func (f *File) Free(r Ref) {
 	}
 }
 
-// Close deletes the file. Stored data cannot be read any more.
+// Close deletes the file. Stored data and the tables of its pools cannot be read any more.
 func (f *File) Close() {
-	if f == nil || f.f == nil {
+	if f == nil {
+		return
+	}
+	for _, p := range f.pools {
+		for _, page := range p.queue {
+			page.release()
+		}
+	}
+	if f.pools = nil; f.f == nil {
 		return
 	}
 	_ = f.f.Close() // the content is not needed any more

@@ -28,7 +28,7 @@ func (p *page[T]) grow() {
 	if p.rows == nil {
 		p.load()
 	}
-	p.rows = append(make([]T, 0, min(4*len(p.rows), pageRows)), p.rows...)
+	p.rows = append(newRows[T](min(4*len(p.rows), pageRows)), p.rows...)
 	p.count()
 }
 

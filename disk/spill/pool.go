@@ -19,14 +19,19 @@ type Pool struct {
 }
 
 // anyPage is a page with rows of any type.
-type anyPage interface{ store() }
+type anyPage interface {
+	store()
+	release()
+}
 
 // NewPool returns a pool that stores pages in the file; nil if f is nil.
 func (f *File) NewPool() *Pool {
 	if f == nil {
 		return nil
 	}
-	return &Pool{file: f, excess: -f.limit, seed: maphash.MakeSeed()}
+	p := &Pool{file: f, excess: -f.limit, seed: maphash.MakeSeed()}
+	f.pools = append(f.pools, p)
+	return p
 }
 
 // Trim moves the oldest pages to the file until the others are within the limit. Pages leave the memory only here.

@@ -106,3 +106,36 @@ func TestPointersInStoredPagesStayValid(t *testing.T) {
 		t.Error("rows have changed")
 	}
 }
+
+func TestPagesOfAClosedFileAreUsedAgainWithoutTheirRows(t *testing.T) {
+	type row struct{ to *int }
+	var first *row
+	for run := range 2 {
+		f := New(1 << 20)
+		table := In[int, row](f.NewPool())
+		table.Extend(pageRows, row{&run})
+		if run == 0 {
+			first = table.At(0)
+		} else if table.At(0) != first {
+			t.Error("the second table has new memory")
+		}
+		if f.Close(); first.to != nil {
+			t.Error("the unused page keeps the target of a pointer in memory")
+		}
+	}
+}
+
+func TestARecycledTableIsEmpty(t *testing.T) {
+	var table Table[int, int]
+	for round := range 3 {
+		table.Extend(3*pageRows, round)
+		for i, row := range table.All() {
+			if *row != round {
+				t.Fatalf("row %d is %d in round %d", i, *row, round)
+			}
+		}
+		if table.Recycle(); table.Len() != 0 {
+			t.Fatalf("%d rows", table.Len())
+		}
+	}
+}

@@ -1,6 +1,10 @@
 package spill
 
-import "iter"
+import (
+	"iter"
+
+	"trial/internal/prefetch"
+)
 
 const (
 	pageShift = 8
@@ -66,6 +70,7 @@ func (t *Table[I, T]) Append(row T) {
 		p.grow()
 	}
 	p.rows = append(p.rows, row)
+	prefetch.After(p.rows)
 	t.n++
 }
 
@@ -122,7 +127,7 @@ func (t *Table[I, T]) addPage() {
 	if t.n == 0 {
 		rows = pageRows / 64
 	}
-	p := &page[T]{rows: make([]T, 0, rows), pool: t.pool}
+	p := &page[T]{rows: newRows[T](rows), pool: t.pool}
 	p.count()
 	t.pages = append(t.pages, p)
 }

@@ -7,15 +7,26 @@ func TestSlicesComeBackEmpty(t *testing.T) {
 	if got := s.Get(); got != nil {
 		t.Errorf("an empty store returned %v", got)
 	}
-	for range 100 { // a sync.Pool may drop what it gets
-		s.Put([]int{1, 2, 3})
-		if got := s.Get(); len(got) != 0 || cap(got) != 0 && cap(got) != 3 {
-			t.Fatalf("%v with capacity %d", got, cap(got))
-		} else if cap(got) == 3 {
-			return
+	s.Put([]int{1, 2, 3}, 100)
+	if got := s.Get(); len(got) != 0 || cap(got) != 3 {
+		t.Errorf("%v with capacity %d", got, cap(got))
+	}
+}
+
+func TestSlicesAboveTheLimitAreDropped(t *testing.T) {
+	var s Slices[int64]
+	for range 2 { // Get makes room again
+		for range processors + 5 {
+			s.Put(make([]int64, 10), 80)
+		}
+		n := 0
+		for s.Get() != nil {
+			n++
+		}
+		if n != processors {
+			t.Errorf("%d slices were kept for %d processors", n, processors)
 		}
 	}
-	t.Error("nothing was used again")
 }
 
 func TestValuesComeBackAsTheyWere(t *testing.T) {

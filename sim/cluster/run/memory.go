@@ -6,9 +6,15 @@ import (
 	"trial/engine"
 )
 
-// memoryLimit is the limit of spill.New: about the bytes that each volume and the tables of each checker keep in
-// memory. The history keeps three times as much. Runs of 30 s rarely reach it.
-const memoryLimit = 4 << 20
+// memoryLimit returns the limit of spill.New for a run with this fault phase: about the bytes that each volume and
+// the tables of each checker keep in memory. The history keeps three times as much. A short run gets more, because
+// the file would cost it more time than the memory is worth.
+func memoryLimit(d clock.Duration) int {
+	if d <= clock.Minute {
+		return 24 << 20
+	}
+	return 4 << 20
+}
 
 // spillEvery is the interval in which old files of the volumes leave the memory.
 const spillEvery = 5 * clock.Second

@@ -25,6 +25,9 @@ type openOperation struct {
 
 // begin adds an operation.
 func (o *openOperations) begin(e *history.Event, what string, healed bool) {
+	if len(o.list) == cap(o.list) {
+		o.list = slices.Grow(o.list, len(o.list)) // append grows large slices by only a quarter
+	}
 	o.list = append(o.list, openOperation{
 		Op:    liveness.Op{ID: e.Op, Client: e.Client, What: what, Invoked: e.At},
 		topic: e.Topic, partition: e.Partition, healed: healed,

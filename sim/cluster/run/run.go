@@ -88,6 +88,7 @@ type run struct {
 	o            RunOptions
 	panel        *panel.Panel
 	counts       changeCounts
+	acks         ackCounts
 	failovers    failovers
 	watch        watch
 	avail        availabilityLog
@@ -112,7 +113,7 @@ type run struct {
 // Run executes a plan and returns its result. It panics if the plan is not valid. A long run moves old data to a
 // temporary file, if it can create one.
 func Run(p plan.Plan, o RunOptions) Result {
-	o.file = spill.New(memoryLimit)
+	o.file = spill.New(memoryLimit(p.For))
 	defer o.file.Close()
 	return runWithFile(p, o)
 }
@@ -127,7 +128,7 @@ func runWithFile(p plan.Plan, o RunOptions) Result {
 	r.History.Events = events.Get()
 	r.execute()
 	res := r.result()
-	events.Put(r.History.Events)
+	events.Put(r.History.Events, keptEventBytes)
 	if o.OnChange == nil { // else the caller may have kept the content of files
 		r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { vol.Free() })
 	}
@@ -136,6 +137,9 @@ func runWithFile(p plan.Plan, o RunOptions) Result {
 
 // events has the histories of ended runs. Nothing of a result refers to them.
 var events reuse.Slices[history.Event]
+
+// keptEventBytes is enough for the history of nearly every run of 30 s.
+const keptEventBytes = 32 << 20
 
 // Recorded runs a plan and records its trigger events and faults.
 func Recorded(p plan.Plan) *world.Recording {
@@ -170,8 +174,13 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.panel.ReadFrom(r.Disks())
 	r.panel.Follow(r.History)
-	if seen := r.History.Seen; o.OnHistory != nil {
-		r.History.Seen = func(e history.Event) { seen(e); o.OnHistory(e) }
+	seen := r.History.Seen
+	r.History.Seen = func(e *history.Event) {
+		seen(e)
+		r.acks.on(e)
+		if o.OnHistory != nil {
+			o.OnHistory(*e)
+		}
 	}
 	r.EachVolume(func(node engine.NodeID, vol *simdisk.Volume) {
 		vol.OnCut(func(path string) {

@@ -56,26 +56,28 @@ func (t *changeCounts) fact(f engine.Fact) {
 	x.offset, x.leader, x.leaderEpoch, x.isr = p.Offset, p.Leader, p.LeaderEpoch, p.ISR
 }
 
-// countAcks counts successful sends by their acks setting.
-func (r *Result) countAcks(h *history.History) {
-	asked := make([]int8, 1, 1+h.Len()/4) // by operation, a dense integer
-	for e := range h.All() {
-		switch {
-		case e.Kind == history.SendInvoked:
-			for int64(len(asked)) <= e.Op {
-				asked = append(asked, 0)
-			}
-			asked[e.Op] = e.Acks
-		case e.Kind == history.SendDone && e.Outcome == history.OK && e.Op < int64(len(asked)):
-			switch asked[e.Op] {
-			case 0:
-				r.SentZero++
-			case 1:
-				r.AckedOne++
-				r.Acked++
-			default:
-				r.Acked++
-			}
+// ackCounts counts successful sends by their acks setting.
+type ackCounts struct {
+	asked                     []int8 // by operation, a dense integer
+	acked, ackedOne, sentZero int64
+}
+
+func (c *ackCounts) on(e *history.Event) {
+	switch {
+	case e.Kind == history.SendInvoked:
+		for int64(len(c.asked)) <= e.Op {
+			c.asked = append(c.asked, 0)
+		}
+		c.asked[e.Op] = e.Acks
+	case e.Kind == history.SendDone && e.Outcome == history.OK && e.Op < int64(len(c.asked)):
+		switch c.asked[e.Op] {
+		case 0:
+			c.sentZero++
+		case 1:
+			c.ackedOne++
+			c.acked++
+		default:
+			c.acked++
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (r *run) result() Result {
 	})
 	res.Violations, res.Evaluations = report.Violations, report.Evaluations
 	res.Delivered = report.Stats.Delivered
-	res.countAcks(r.History)
+	res.Acked, res.AckedOne, res.SentZero = r.acks.acked, r.acks.ackedOne, r.acks.sentZero
 	for i, made := range r.Emptied {
 		if made {
 			res.Emptied = append(res.Emptied, plan.NodeName(int32(i+1)))

@@ -19,39 +19,46 @@ func (w *Cluster) Disks() checks.Disk { return disks{w} }
 
 // Files returns the regular files of a node, sorted by volume and path.
 func (d disks) Files(node int32) []checks.FileRef {
-	return d.list(node, (*simdisk.Volume).Snapshot)
+	var out []checks.FileRef
+	for v := range engine.VolumeID(d.w.Volumes(engine.NodeID(node))) {
+		for _, f := range d.w.Volume(engine.NodeID(node), v).Snapshot() {
+			if !f.Dir {
+				out = append(out, checks.FileRef{Volume: int32(v), Path: f.Path, Size: f.Size})
+			}
+		}
+	}
+	return d.withArchive(out)
 }
 
 // FilesIn returns the files in one directory.
 func (d disks) FilesIn(node int32, dir string) []checks.FileRef {
-	return d.list(node, func(v *simdisk.Volume) []simdisk.Info { return v.SnapshotOf(dir) })
+	var out []checks.FileRef
+	for v := range engine.VolumeID(d.w.Volumes(engine.NodeID(node))) {
+		out = simdisk.AppendFiles(out, d.w.Volume(engine.NodeID(node), v), dir, func(path string, size int64) checks.FileRef {
+			return checks.FileRef{Volume: int32(v), Path: path, Size: size}
+		})
+	}
+	if dir != bytes.MetadataDir {
+		return out
+	}
+	return d.withArchive(out)
 }
 
-func (d disks) list(node int32, of func(*simdisk.Volume) []simdisk.Info) []checks.FileRef {
-	var out []checks.FileRef
-	id := engine.NodeID(node)
-	first := -1 // the first segment of the metadata log
-	for v := range d.w.Volumes(id) {
-		files := of(d.w.Volume(id, engine.VolumeID(v)))
-		out = slices.Grow(out, len(files))
-		for _, f := range files {
-			if f.Dir {
-				continue
-			}
-			if first < 0 && strings.HasPrefix(f.Path, bytes.MetadataDir+"/") { // sorted by path
-				if _, _, ok := bytes.SplitPath(f.Path); ok {
-					first = len(out)
-				}
-			}
-			out = append(out, checks.FileRef{Volume: int32(v), Path: f.Path, Size: f.Size})
+// withArchive adds the archive before the first segment of the metadata log.
+func (d disks) withArchive(files []checks.FileRef) []checks.FileRef {
+	for i, f := range files { // sorted by path
+		if !strings.HasPrefix(f.Path, bytes.MetadataDir+"/") {
+			continue
 		}
-	}
-	if first >= 0 {
-		if past := d.w.metadataBefore(out[first].Path); len(past) > 0 {
-			out = slices.Insert(out, first, checks.FileRef{Volume: out[first].Volume, Path: archivePath, Size: int64(len(past))})
+		if _, _, ok := bytes.SplitPath(f.Path); !ok {
+			continue
 		}
+		if past := d.w.metadataBefore(f.Path); len(past) > 0 {
+			return slices.Insert(files, i, checks.FileRef{Volume: f.Volume, Path: archivePath, Size: int64(len(past))})
+		}
+		break
 	}
-	return out
+	return files
 }
 
 // Read returns the content of a file.

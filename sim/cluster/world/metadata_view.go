@@ -53,6 +53,9 @@ func (w *Cluster) registered() []registeredPartition {
 // committed records. The current incarnation of the node must be registered. Before that, the ISR
 // can still refer to the previous incarnation.
 func (w *Cluster) refreshLossy() {
+	if !slices.Contains(w.lossy, true) {
+		return
+	}
 	parts := w.registered()
 	im := w.NewestImage()
 	for i := range w.lossy {

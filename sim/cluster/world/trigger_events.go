@@ -283,7 +283,7 @@ func (h *TriggerEvents) broker(f *view.BrokerRegistered) {
 }
 
 // onClientEvent converts an event of the client history into a trigger event.
-func (h *TriggerEvents) onClientEvent(e history.Event) {
+func (h *TriggerEvents) onClientEvent(e *history.Event) {
 	if !h.wanted() {
 		return
 	}

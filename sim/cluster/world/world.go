@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -246,11 +247,15 @@ func (w *Cluster) Broker(id int32) *kafka.Broker {
 
 // NodeID returns the node with a name.
 func (w *Cluster) NodeID(name string) engine.NodeID {
-	if i := slices.Index(w.Plan.BrokerNames(), name); i >= 0 {
-		return engine.NodeID(i + 1)
+	if digits, ok := strings.CutPrefix(name, "n"); ok && digits != "" && digits[0] >= '1' && digits[0] <= '9' {
+		if k, err := strconv.Atoi(digits); err == nil && k <= int(w.Plan.Brokers) {
+			return engine.NodeID(k)
+		}
 	}
-	if i := slices.Index(w.Plan.ClientNames(), name); i >= 0 {
-		return FirstClientID + engine.NodeID(i)
+	for i := range w.Plan.Clients {
+		if w.Plan.Clients[i].Name == name {
+			return FirstClientID + engine.NodeID(i)
+		}
 	}
 	for _, h := range w.ManualClients {
 		if h.Name == name {
