@@ -68,7 +68,8 @@ type inbox struct {
 	n    int
 }
 
-func (q *inbox) push(v work) {
+// add appends an empty entry. The caller fills it in place, which is faster than a copy.
+func (q *inbox) add() *work {
 	if q.n == len(q.buf) {
 		grown := make([]work, max(8, 2*len(q.buf)))
 		for i := range q.n {
@@ -76,17 +77,18 @@ func (q *inbox) push(v work) {
 		}
 		q.buf, q.head = grown, 0
 	}
-	q.buf[(q.head+q.n)&(len(q.buf)-1)] = v
 	q.n++
+	return &q.buf[(q.head+q.n-1)&(len(q.buf)-1)]
 }
 
-func (q *inbox) pop() work {
+// pop moves the first entry to v.
+func (q *inbox) pop(v *work) {
 	p := &q.buf[q.head]
-	v := *p
+	// Field by field: a wide load must wait for the narrow stores that have just filled the entry.
+	v.kind, v.gen, v.end, v.timer, v.op, v.job, v.fn = p.kind, p.gen, p.end, p.timer, p.op, p.job, p.fn
 	*p = work{}
 	q.head = (q.head + 1) & (len(q.buf) - 1)
 	q.n--
-	return v
 }
 
 func (q *inbox) clear() {
@@ -96,7 +98,7 @@ func (q *inbox) clear() {
 
 // post adds an event to the inbox and schedules the node.
 func (n *node) post(v work) {
-	n.inbox.push(v)
+	*n.inbox.add() = v
 	n.schedule()
 }
 
@@ -127,7 +129,8 @@ func (n *node) work() {
 		return
 	}
 	for n.inbox.n > 0 && n.proc != nil {
-		if n.proc.deliver(n.inbox.pop()) {
+		var v work
+		if n.inbox.pop(&v); n.proc.deliver(&v) {
 			break
 		}
 	}
@@ -142,7 +145,11 @@ func (n *node) serve(bytes int) {
 }
 
 // Ready is called by the network when a connection has an event.
-func (n *node) Ready(e *simnet.End) { n.post(work{kind: workEnd, end: e}) }
+func (n *node) Ready(e *simnet.End) {
+	v := n.inbox.add()
+	v.kind, v.end = workEnd, e
+	n.schedule()
+}
 
 // ReadRegion is called by the network to read a file region that it sends.
 func (n *node) ReadRegion(file engine.FileID, pos int64, b []byte) error {
@@ -159,7 +166,9 @@ func (n *node) DiskDone(op *engine.DiskOp) {
 		n.machine.Appends -= int64(len(op.Data))
 		n.machine.Fed()
 	}
-	n.post(work{kind: workDisk, op: op})
+	v := n.inbox.add()
+	v.kind, v.op = workDisk, op
+	n.schedule()
 }
 
 // BeforeTruncate is called by a disk before a file shrinks. It resets the connections

@@ -75,7 +75,7 @@ func (p *proc) free() clock.Instant { return max(p.n.busy, p.w.tl.Now()) }
 
 // deliver passes one event to the program. It returns false if the event is obsolete:
 // its timer was stopped or its connection closed while it waited.
-func (p *proc) deliver(v work) bool {
+func (p *proc) deliver(v *work) bool {
 	n, w := p.n, p.w
 	switch v.kind {
 	case workEnd:

@@ -83,7 +83,9 @@ func (t *timerTask) Fire() {
 		return
 	}
 	t.timer.Host.Index = due
-	t.p.n.post(work{kind: workTimer, timer: t, gen: t.gen})
+	v := t.p.n.inbox.add()
+	v.kind, v.timer, v.gen = workTimer, t, t.gen
+	t.p.n.schedule()
 }
 
 // timerOfEnded reports whether a task is a timer of a process that has ended.

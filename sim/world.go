@@ -266,6 +266,9 @@ func (w *World) Host(id engine.NodeID) engine.Host {
 }
 
 func (w *World) node(id engine.NodeID) *node {
+	if i := int(id) - 1; i >= 0 && i < len(w.nodes) && w.nodes[i].id == id { // most calls are for servers, which come first
+		return w.nodes[i]
+	}
 	n := w.byID[id]
 	if n == nil {
 		must.Fail("sim: there is no node %d", id)

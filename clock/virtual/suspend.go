@@ -6,6 +6,11 @@ import "trial/clock"
 // sends one request after the other. Together with Resume this is cheaper than Remove and Add. The timeline
 // refers to the task until the time for which it was added.
 func (t *Timeline) Suspend(id ID) {
+	if slot := int32(id) - 1; t.pos[slot] == inNear {
+		t.removeNear(slot)
+		t.release(slot)
+		return
+	}
 	t.due[id-1] = entry{}
 	t.suspended++
 }

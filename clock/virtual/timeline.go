@@ -11,7 +11,8 @@
 // The queue is a 4-ary heap of 16-byte entries: the four children of a node fit into one cache
 // line. Taking the first task leaves a gap at the root, which the next Add fills. Most tasks add
 // another one, so they cost one sift operation instead of two. A task that is moved to a later time,
-// or suspended, keeps its place in the heap until that place is the first.
+// or suspended, keeps its place in the heap until that place is the first. Most tasks are due within
+// milliseconds, while most entries of the heap are timeouts. So a short sorted list has the tasks that are due soon.
 //
 // Not here: the effect of a task, timers of programs (package sim), any real clock.
 package virtual
@@ -65,10 +66,11 @@ type Timeline struct {
 	now  clock.Instant
 	seq  uint64
 	heap []entry
-	hole bool // heap[0] was taken and is not replaced yet
+	hole bool    // heap[0] was taken and is not replaced yet
+	near []entry // tasks that are due soon and not in heap; the first one is at the end
 
 	tasks     []Task  // by slot
-	pos       []int32 // by slot: index in heap
+	pos       []int32 // by slot: index in heap, or inNear
 	due       []entry // by slot: the real entry, not before the one in heap; zero if suspended
 	free      []int32 // slots
 	suspended int
@@ -79,7 +81,7 @@ func (t *Timeline) Now() clock.Instant { return t.now }
 
 // Len returns the number of tasks.
 func (t *Timeline) Len() int {
-	n := len(t.heap) - t.suspended
+	n := len(t.heap) + len(t.near) - t.suspended
 	if t.hole {
 		n--
 	}
@@ -100,7 +102,12 @@ func (t *Timeline) Add(at clock.Instant, task Task) ID {
 		t.pos = append(t.pos, 0)
 		t.due = append(t.due, entry{})
 	}
-	e := t.entry(at, slot)
+	t.place(t.entry(at, slot))
+	return ID(slot + 1)
+}
+
+// push adds an entry to the heap.
+func (t *Timeline) push(e entry) {
 	if t.hole {
 		t.hole = false
 		t.down(0, e)
@@ -108,7 +115,6 @@ func (t *Timeline) Add(at clock.Instant, task Task) ID {
 		t.heap = append(t.heap, e)
 		t.up(len(t.heap)-1, e)
 	}
-	return ID(slot + 1)
 }
 
 // entry makes the entry of a slot.
@@ -123,7 +129,10 @@ func (t *Timeline) entry(at clock.Instant, slot int32) entry {
 func (t *Timeline) Move(id ID, at clock.Instant) {
 	slot := int32(id) - 1
 	e, i := t.entry(at, slot), int(t.pos[slot])
-	if e.before(t.heap[i]) {
+	if i == inNear {
+		t.removeNear(slot)
+		t.place(e)
+	} else if e.before(t.heap[i]) {
 		t.up(i, e)
 	}
 }
@@ -132,6 +141,11 @@ func (t *Timeline) Move(id ID, at clock.Instant) {
 func (t *Timeline) Remove(id ID) {
 	slot := int32(id) - 1
 	i, last := int(t.pos[slot]), len(t.heap)-1
+	if i == inNear {
+		t.removeNear(slot)
+		t.release(slot)
+		return
+	}
 	e := t.heap[last]
 	t.heap = t.heap[:last]
 	if i < last {
@@ -160,7 +174,9 @@ func (t *Timeline) At(id ID) clock.Instant { return t.due[id-1].at }
 
 // NextAt returns the time of the first task, or false if there is none.
 func (t *Timeline) NextAt() (clock.Instant, bool) {
-	t.settle()
+	if t.nearIsFirst() {
+		return t.near[len(t.near)-1].at, true
+	}
 	if len(t.heap) == 0 {
 		return 0, false
 	}
@@ -169,12 +185,15 @@ func (t *Timeline) NextAt() (clock.Instant, bool) {
 
 // Next removes the first task and advances time to it. It returns nil if there is none.
 func (t *Timeline) Next() Task {
-	t.settle()
-	if len(t.heap) == 0 {
+	var e entry
+	switch {
+	case t.nearIsFirst():
+		e, t.near = t.near[len(t.near)-1], t.near[:len(t.near)-1]
+	case len(t.heap) == 0:
 		return nil
+	default:
+		e, t.hole = t.heap[0], true
 	}
-	e := t.heap[0]
-	t.hole = true
 	t.now = e.at
 	slot := int32(e.key & slotMask)
 	task := t.tasks[slot]
@@ -185,7 +204,9 @@ func (t *Timeline) Next() Task {
 // Advance advances time to at, which must not be later than the first task.
 func (t *Timeline) Advance(at clock.Instant) {
 	next, any := t.NextAt()
-	must.Hold(!any || at <= next, "timeline: advance to %v past a task at %v", at, next)
+	if any && at > next {
+		must.Fail("timeline: advance to %v past a task at %v", at, next)
+	}
 	t.now = max(t.now, at)
 }
 

@@ -68,7 +68,8 @@ func TestTimelineAgreesWithAModel(t *testing.T) {
 			})
 		}
 		pick := func() int { return rapid.IntRange(0, len(model)-1).Draw(t, "which") }
-		at := func() clock.Instant { return clock.Instant(rapid.IntRange(0, 60).Draw(t, "at")) }
+		unit := rapid.SampledFrom([]clock.Duration{1, nearSpan / 10, 2 * nearSpan}).Draw(t, "unit") // all near, some, or none
+		at := func() clock.Instant { return clock.Instant(clock.Duration(rapid.IntRange(0, 60).Draw(t, "at")) * unit) }
 		for range rapid.IntRange(1, 200).Draw(t, "steps") {
 			op := rapid.IntRange(0, 7).Draw(t, "op")
 			if len(model) == 0 && op != 7 || len(suspended) == 0 && op == 7 {
