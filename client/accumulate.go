@@ -74,11 +74,14 @@ func (p *Producer) newBatch(t *sendTopic, m *Message, limit int) *batch {
 		b = p.free[n-1]
 		p.free = p.free[:n-1]
 		dst := b.b.Bytes()[:0]
+		if b.msgs == nil {
+			b.msgs = b.completed
+		}
 		*b = batch{b: b.b, msgs: b.msgs[:0]}
 		b.b.Reset(dst)
 	} else {
 		b = &batch{msgs: make([]*Message, 0, 8)}
-		b.b.Reset(make([]byte, 0, min(limit, 4096))) // enough for most batches of a simulated run
+		b.b.Reset(make([]byte, 0, min(limit, 1024))) // enough for most batches of a simulated run
 	}
 	b.created, b.pid = p.h.Now(), -1
 	b.limit, b.saved, b.ratio = max(limit, m.sizeBound()), t.saved, ratioOne
@@ -87,7 +90,7 @@ func (p *Producer) newBatch(t *sendTopic, m *Message, limit int) *batch {
 
 // recycle keeps the buffers of a finished batch for the next one.
 func (p *Producer) recycle(b *batch) {
-	if len(p.free) < 64 {
+	if len(p.free) < 256 {
 		p.free = append(p.free, b)
 	}
 }

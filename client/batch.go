@@ -9,23 +9,24 @@ import (
 
 // batch is a record batch of a producer, with its messages, until it is completed.
 type batch struct {
-	b        record.Builder
-	msgs     []*Message
-	created  clock.Instant
-	closed   bool  // accepts no more messages
-	sealed   bool  // compressed
-	split    bool  // part of a batch that was too large for the broker
-	limit    int   // estimated size up to which messages are added
-	largest  int   // sizeBound of its largest message
-	saved    int64 // by compression, in ten thousandths: the estimate for its topic when the batch was made
-	ratio    int64 // compressed size to plain size, in ten thousandths, after compression
-	attempts int32
-	retryAt  clock.Instant
-	topicID  TopicID // topic id at the last attempt
-	epochAt  int32   // leader epoch in the metadata at the last attempt
-	unknown  bool    // the outcome of some attempt is unknown
-	newestAt int32   // highest epochAt of the attempts with unknown outcome
-	done     bool    // its messages are completed, but a request with it is still in flight
+	b         record.Builder
+	msgs      []*Message
+	completed []*Message // msgs when the batch is done; the next batch uses the memory
+	created   clock.Instant
+	closed    bool  // accepts no more messages
+	sealed    bool  // compressed
+	split     bool  // part of a batch that was too large for the broker
+	limit     int   // estimated size up to which messages are added
+	largest   int   // sizeBound of its largest message
+	saved     int64 // by compression, in ten thousandths: the estimate for its topic when the batch was made
+	ratio     int64 // compressed size to plain size, in ten thousandths, after compression
+	attempts  int32
+	retryAt   clock.Instant
+	topicID   TopicID // topic id at the last attempt
+	epochAt   int32   // leader epoch in the metadata at the last attempt
+	unknown   bool    // the outcome of some attempt is unknown
+	newestAt  int32   // highest epochAt of the attempts with unknown outcome
+	done      bool    // its messages are completed, but a request with it is still in flight
 
 	sequenced  bool // has a sequence number: an idempotent producer has sent it
 	pid        int64

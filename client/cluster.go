@@ -23,7 +23,8 @@ type Cluster struct {
 	closed        bool
 
 	clusterID  string
-	txnVersion int16 // finalized level of transaction.version
+	versions   kmsg.ApiVersionsResponse // memory for the responses of all connections
+	txnVersion int16                    // finalized level of transaction.version
 	controller int32
 	topics     []*topicMeta // by name
 	meta       metadataUpdater

@@ -123,7 +123,7 @@ func (k *conn) throttle(resp kmsg.Response) {
 // request responds with body v0, error 35 and its own range (KIP-511).
 func (k *conn) onVersions(call *call, frame []byte) {
 	asked := call.req.GetVersion()
-	resp := kmsg.NewPtrApiVersionsResponse()
+	resp := &k.c.versions
 	resp.SetVersion(asked)
 	unsupported := len(frame) >= 6 && int16(frame[4])<<8|int16(frame[5]) == codeUnsupportedVersion
 	if unsupported {

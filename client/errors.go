@@ -106,10 +106,10 @@ func codeOf(err error) int16 {
 	if err == nil {
 		return codeNone
 	}
-	var ke *kerr.Error
-	switch {
-	case errors.As(err, &ke):
+	if ke, ok := errors.AsType[*kerr.Error](err); ok {
 		return ke.Code
+	}
+	switch {
 	case errors.Is(err, ErrDeliveryTimeout), errors.Is(err, ErrTimeout), errors.Is(err, ErrRequestTimeout):
 		return codeRequestTimedOut
 	case errors.Is(err, ErrNoVersion):

@@ -22,7 +22,8 @@ type metadataUpdater struct {
 	staleAt  clock.Instant
 	since    clock.Instant // start of the attempts since the last response with metadata, Never if there is none
 	timer    engine.Timer
-	waiting  []func() // called after the next update, see ensureFresh
+	waiting  []func()              // called after the next update, see ensureFresh
+	resp     kmsg.MetadataResponse // memory for the responses
 }
 
 func (r *metadataUpdater) init(c *Cluster) {
@@ -140,14 +141,13 @@ func (r *metadataUpdater) send(n *node) {
 	r.wanted, r.again, r.inFlight = false, false, true
 	req := kmsg.NewPtrMetadataRequest()
 	req.AllowAutoTopicCreation = r.c.cfg.AllowAutoTopicCreation
-	req.Topics = []kmsg.MetadataRequestTopic{} // null would request all topics
+	req.Topics = make([]kmsg.MetadataRequestTopic, 0, len(r.c.topics)) // null would request all topics
 	for _, t := range r.c.topics {
 		rt := kmsg.NewMetadataRequestTopic()
-		name := t.name
-		rt.Topic = &name
+		rt.Topic = &t.name
 		req.Topics = append(req.Topics, rt)
 	}
-	n.conn.submit(&call{req: req, done: r.onReply, timeout: r.c.cfg.RequestTimeout, max: -1})
+	n.conn.submit(&call{req: req, resp: &r.resp, done: r.onReply, timeout: r.c.cfg.RequestTimeout, max: -1})
 }
 
 func (r *metadataUpdater) onReply(reply *Reply) {

@@ -229,7 +229,7 @@ func (p *Producer) complete(m *Message, r Result) {
 // completeBatch calls Done for every message of b.
 func (p *Producer) completeBatch(q *sendQueue, b *batch, outcome history.Outcome, base int64, err error) {
 	msgs := b.msgs
-	b.msgs, b.done = b.msgs[len(b.msgs):], true
+	b.msgs, b.done = nil, true
 	r := Result{
 		Outcome: outcome, Offset: -1, TopicID: b.topicID, Partition: q.partition,
 		Err: err, Code: codeOf(err), Attempts: b.attempts, Renumbered: b.renumbered || b.disputed,
@@ -244,6 +244,7 @@ func (p *Producer) completeBatch(q *sendQueue, b *batch, outcome history.Outcome
 		}
 		p.complete(m, r)
 	}
+	b.completed = msgs
 }
 
 // failBatch completes b without an acknowledgement. For adjust see failed.

@@ -3,6 +3,7 @@ package record
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"trial/internal/record/codec"
 )
@@ -58,6 +59,9 @@ func (w *Builder) Add(timestamp int64, key, value []byte, headers ...Header) {
 	}
 	w.maxTime = max(w.maxTime, timestamp)
 	size := w.recordSize(timestamp, key, value, headers)
+	if need := size + binary.MaxVarintLen32; need > cap(w.buf)-len(w.buf) {
+		w.buf = slices.Grow(w.buf, max(need, len(w.buf))) // append grows large slices by only a quarter
+	}
 	b := appendVarint(w.buf, int64(size))
 	b = append(b, 0) // attributes
 	b = appendVarint(b, timestamp-w.base)

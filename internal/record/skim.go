@@ -23,7 +23,7 @@ type Skim struct {
 // Skim starts an iteration over the records of b. Call Close at the end.
 func (b Batch) Skim() *Skim {
 	s := codec.Stream(b[HeaderBytes:], b.Codec())
-	return &Skim{it: b.Walk(nil), stream: s, r: bufio.NewReaderSize(s, 64<<10)}
+	return &Skim{it: b.Walk(nil), stream: s, r: bufio.NewReaderSize(s, min(4*len(b), 64<<10))}
 }
 
 // Close releases the memory of the decoder.

@@ -39,6 +39,18 @@ func decodeOnePass(to any, body []byte) (rest []byte, ok bool) {
 		if s.general = v.Version < onePassProduce; !s.general {
 			s.produceResponse(v)
 		}
+	case *kmsg.MetadataResponse:
+		old := *v
+		*v = kmsg.MetadataResponse{Version: v.Version} // as above
+		if s.general = v.Version < onePassMetadata; !s.general {
+			s.metadataResponse(v, &old)
+		}
+	case *kmsg.ApiVersionsResponse:
+		old := *v
+		*v = kmsg.ApiVersionsResponse{Version: v.Version} // as above
+		if s.general = v.Version < onePassVersions; !s.general {
+			s.apiVersionsResponse(v, &old)
+		}
 	default:
 		return nil, false
 	}

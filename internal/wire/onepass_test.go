@@ -14,7 +14,7 @@ import (
 
 // onePassMessages returns a new request or response of each kind that onepass.go knows.
 func onePassMessages() []message {
-	return []message{&kmsg.FetchRequest{}, &kmsg.FetchResponse{}, &kmsg.ProduceRequest{}, &kmsg.ProduceResponse{}}
+	return []message{&kmsg.FetchRequest{}, &kmsg.FetchResponse{}, &kmsg.ProduceRequest{}, &kmsg.ProduceResponse{}, &kmsg.MetadataResponse{}, &kmsg.ApiVersionsResponse{}}
 }
 
 type message interface {
@@ -29,7 +29,8 @@ type message interface {
 func TestOnePassEqualsTheGeneralCodec(t *testing.T) {
 	for kind, m := range onePassMessages() {
 		m.SetVersion(m.MaxVersion())
-		if _, ok := appendOnePass(nil, m); !ok || !compareDecoders(t, m, m.GetVersion(), m.AppendTo(nil)) {
+		onlyDecoded := m.Key() == kmsg.Metadata.Int16() || m.Key() == kmsg.ApiVersions.Int16()
+		if _, ok := appendOnePass(nil, m); ok == onlyDecoded || !compareDecoders(t, m, m.GetVersion(), m.AppendTo(nil)) {
 			t.Errorf("%T: an empty message needs the general codec", m)
 		}
 		used := onePassMessages()[kind] // has the content of earlier messages
