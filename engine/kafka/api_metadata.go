@@ -28,7 +28,8 @@ func handleMetadata(r *request) {
 	}
 	resp.ClusterID = kmsg.StringPtr(b.cfg.ClusterID)
 	resp.ControllerID = b.anyBroker(im)
-	resp.Topics = []kmsg.MetadataResponseTopic{}
+	resp.Topics = make([]kmsg.MetadataResponseTopic, 0, min(len(req.Topics), len(im.Topics())))
+	resp.Brokers = make([]kmsg.MetadataResponseBroker, 0, len(im.Brokers()))
 	for _, br := range im.Brokers() {
 		if host, port, ok := r.endpoint(br); ok && !br.Fenced {
 			resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: br.ID, Host: host, Port: port, Rack: br.Rack})
@@ -190,7 +191,7 @@ func (r *request) topicMetadata(im *image.Image, t *image.Topic, version int16) 
 func (r *request) partitionMetadata(im *image.Image, id int32, p *image.Partition, version int16) kmsg.MetadataResponseTopicPartition {
 	out := kmsg.NewMetadataResponseTopicPartition()
 	out.Partition, out.Leader, out.LeaderEpoch = id, -1, p.LeaderEpoch
-	out.Replicas, out.ISR = clone32(p.Replicas), clone32(p.ISR)
+	out.Replicas, out.ISR = slices.Clip(p.Replicas), slices.Clip(p.ISR) // responses are only read
 	out.OfflineReplicas = offlineReplicas(im, p)
 	if version == 0 {
 		out.Replicas, out.ISR = aliveBrokers(im, p.Replicas), aliveBrokers(im, p.ISR)

@@ -165,6 +165,27 @@ func (c *controller) onHeartbeat(to Responder, req *kmsg.BrokerHeartbeatRequest)
 	// brokers.
 	s.lastContact, s.metadataOffset = c.h.Now(), max(s.metadataOffset, req.CurrentMetadataOffset)
 	now, next := c.nextBrokerState(b, s, req)
+	moved, ok := c.applyHeartbeat(b, req, now, next)
+	if !ok {
+		resp.ErrorCode = kerr.UnknownServerError.Code
+		c.respond(to, req, resp)
+		return
+	}
+	if next == controlledShutdown && (moved || s.controlledShutdownOffset < 0) {
+		s.controlledShutdownOffset = c.workingImage.Offset() - 1
+	}
+	s.shutdownAllowed = next == shutdownNow
+	resp.IsCaughtUp = req.CurrentMetadataOffset >= b.RegisteredAt
+	resp.IsFenced = next == fenced || next == shutdownNow
+	resp.ShouldShutdown = next == shutdownNow
+	c.respond(to, req, resp)
+}
+
+// applyHeartbeat writes the records that follow from a heartbeat. ok is false if they do not fit into a batch.
+func (c *controller) applyHeartbeat(b *image.Broker, req *kmsg.BrokerHeartbeatRequest, now, next brokerControlState) (wrote, ok bool) {
+	if now == next && len(req.OfflineLogDirs) == 0 && req.CordonedLogDirs == nil {
+		return false, true // most heartbeats need no copy of the image
+	}
 	d := c.decide()
 	if now != next {
 		switch next {
@@ -178,20 +199,7 @@ func (c *controller) onHeartbeat(to Responder, req *kmsg.BrokerHeartbeatRequest)
 	}
 	c.dirsOffline(d, req)
 	c.dirsCordoned(d, req)
-	moved := len(d.records) > 0
-	if !d.commit() {
-		resp.ErrorCode = kerr.UnknownServerError.Code
-		c.respond(to, req, resp)
-		return
-	}
-	if next == controlledShutdown && (moved || s.controlledShutdownOffset < 0) {
-		s.controlledShutdownOffset = c.workingImage.Offset() - 1
-	}
-	s.shutdownAllowed = next == shutdownNow
-	resp.IsCaughtUp = req.CurrentMetadataOffset >= b.RegisteredAt
-	resp.IsFenced = next == fenced || next == shutdownNow
-	resp.ShouldShutdown = next == shutdownNow
-	c.respond(to, req, resp)
+	return len(d.records) > 0, d.commit()
 }
 
 // emitContact emits a fact about a heartbeat, for checkers.

@@ -69,6 +69,9 @@ func (p *page) first() int64 { return p.entries[0].base }
 // find returns the index of the first batch whose last offset is at or above offset.
 func (p *page) find(offset int64) int {
 	lo, hi := 0, len(p.entries)
+	if hi > 2 && p.entries[hi-3].last() < offset { // most fetches are at the end of the log
+		lo = hi - 2
+	}
 	for lo < hi {
 		if mid := int(uint(lo+hi) >> 1); p.entries[mid].last() >= offset {
 			hi = mid

@@ -99,11 +99,11 @@ func (l *Log) indexFiles(s *segment, state string, exist bool) [][]step {
 // readers detect that and use the batches instead.
 func (l *Log) writeSmallFile(name string, data []byte, exists bool) []step {
 	var file engine.FileID
-	var steps []step
+	steps, path := make([]step, 0, 6), l.path(name)
 	if exists {
-		steps = append(steps, onPath(engine.OpRemove, l.path(name)).allowing(engine.ErrNotExist))
+		steps = append(steps, onPath(engine.OpRemove, path).allowing(engine.ErrNotExist))
 	}
-	steps = append(steps, onPath(engine.OpCreate, l.path(name)), keepHandle(&file))
+	steps = append(steps, onPath(engine.OpCreate, path), keepHandle(&file))
 	if len(data) > 0 {
 		steps = append(steps, step{fill: func(op, _ *engine.DiskOp) { op.Kind, op.File, op.Data = engine.OpAppend, file, data }})
 	}

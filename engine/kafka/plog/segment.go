@@ -5,6 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
+	"trial/internal/prefetch"
 	"trial/internal/record"
 )
 
@@ -76,6 +77,7 @@ func (l *Log) add(s *segment, e entry) {
 	if n := len(s.pages); n > 0 {
 		if p := s.pages[n-1]; !pointed || len(p.entries) < l.maxPageEntries && e.end()-p.pos() <= pageBytes {
 			p.entries = append(p.entries, e)
+			prefetch.After(p.entries)
 			l.cached++
 			return
 		}

@@ -72,9 +72,10 @@ type Named struct {
 // name itself (ConfigHelper.configSynonyms).
 func (l Lookup) Given(name string) []Named {
 	var given []Named
-	for _, level := range [...]func(string) (Value, bool){l.node, l.cluster, l.static, byDefault} {
+	levels := l.levels()
+	for _, value := range [...]func(string) (Value, bool){levels[0].value, levels[1].value, levels[2].value, byDefault} {
 		for _, n := range Alternatives(name) {
-			if v, ok := level(n); ok && (n == name || len(given) > 0) {
+			if v, ok := value(n); ok && (n == name || len(given) > 0) {
 				given = append(given, Named{n, v})
 			}
 		}
@@ -92,9 +93,9 @@ func byDefault(name string) (Value, bool) {
 
 // Inherited is the value that a topic config gets from its synonyms, or else its default.
 func (l Lookup) Inherited(d *Def) Value {
-	for _, level := range [...]func(string) (Value, bool){l.node, l.cluster, l.static} {
+	for _, level := range l.levels() {
 		for _, s := range d.Synonyms {
-			if v, ok := level(s.Name); ok {
+			if v, ok := level.value(s.Name); ok {
 				v.Value = scale(v.Value, s.Factor)
 				if d.Name == "retention.ms" && strings.HasPrefix(trim(v.Value), "-") {
 					v.Value = "-1" // KafkaConfig.logRetentionTimeMillis
@@ -110,8 +111,8 @@ func (l Lookup) Inherited(d *Def) Value {
 
 // Broker is the effective value of a broker config.
 func (l Lookup) Broker(d *Def) Value {
-	for _, level := range [...]func(string) (Value, bool){l.node, l.cluster, l.static} {
-		if v, ok := level(d.Name); ok {
+	for _, level := range l.levels() {
+		if v, ok := level.value(d.Name); ok {
 			if own, ok := l.parseValue(d, v.Value, v.Source); ok {
 				return own
 			}
@@ -120,22 +121,32 @@ func (l Lookup) Broker(d *Def) Value {
 	return Value{d.Default, kmsg.ConfigSourceDefaultConfig}
 }
 
-func (l Lookup) node(name string) (Value, bool) {
-	if l.Node < 0 {
-		return Value{}, false
+// level is one source of broker configs.
+type level struct {
+	source  kmsg.ConfigSource
+	dynamic *image.Resource
+	static  map[string]string
+}
+
+// levels returns the sources in the order of their priority: the node, the cluster, the static configs.
+func (l Lookup) levels() [3]level {
+	levels := [3]level{
+		{source: kmsg.ConfigSourceDynamicBrokerConfig},
+		{source: kmsg.ConfigSourceDynamicDefaultBrokerConfig, dynamic: l.Image.Resource(image.ResourceBroker, "")},
+		{source: kmsg.ConfigSourceStaticBrokerConfig, static: l.Static},
 	}
-	v, ok := l.Image.Config(image.ResourceBroker, image.BrokerResource(l.Node), name)
-	return Value{v, kmsg.ConfigSourceDynamicBrokerConfig}, ok
+	if l.Node >= 0 {
+		levels[0].dynamic = l.Image.Resource(image.ResourceBroker, image.BrokerResource(l.Node))
+	}
+	return levels
 }
 
-func (l Lookup) cluster(name string) (Value, bool) {
-	v, ok := l.Image.Config(image.ResourceBroker, "", name)
-	return Value{v, kmsg.ConfigSourceDynamicDefaultBrokerConfig}, ok
-}
-
-func (l Lookup) static(name string) (Value, bool) {
-	v, ok := l.Static[name]
-	return Value{v, kmsg.ConfigSourceStaticBrokerConfig}, ok
+func (l level) value(name string) (Value, bool) {
+	v, ok := l.dynamic.Value(name)
+	if l.static != nil {
+		v, ok = l.static[name]
+	}
+	return Value{v, l.source}, ok
 }
 
 // scale converts the unit of a synonym. A value that is not a number stays unchanged, since it

@@ -88,6 +88,9 @@ func withPoint(s string) string {
 // Whole is the integer part of a number. It is limited to the largest integer, and 0 for text
 // that is not a number.
 func Whole(v string) int64 {
+	if v == "" { // the default of many configs; each failed attempt to parse it would allocate an error
+		return 0
+	}
 	if n, err := strconv.ParseInt(v, 10, 64); err == nil {
 		return n
 	}

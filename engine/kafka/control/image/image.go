@@ -82,6 +82,18 @@ type Resource struct {
 	Entries []ConfigEntry
 }
 
+// Value returns the value of a config, if it is set. A nil Resource has none.
+func (r *Resource) Value(name string) (string, bool) {
+	if r != nil {
+		for i := range r.Entries { // few, and most names differ in length
+			if e := &r.Entries[i]; e.Name == name {
+				return e.Value, true
+			}
+		}
+	}
+	return "", false
+}
+
 // Feature is a finalized feature level.
 type Feature struct {
 	Name  string
@@ -168,14 +180,7 @@ func (im *Image) Feature(name string) int16 {
 
 // Config returns the value that is set on a resource.
 func (im *Image) Config(typ int8, resource, name string) (string, bool) {
-	r := im.Resource(typ, resource)
-	if r == nil {
-		return "", false
-	}
-	if i, ok := entryIdx(r.Entries, name); ok {
-		return r.Entries[i].Value, true
-	}
-	return "", false
+	return im.Resource(typ, resource).Value(name)
 }
 
 // Configs returns the configs that are set on a resource, sorted by name. Read only.
@@ -201,6 +206,9 @@ func (im *Image) Resources() []*Resource { return im.resources }
 func BrokerResource(id int32) string { return strconv.Itoa(int(id)) }
 
 func (im *Image) brokerIdx(id int32) (int, bool) {
+	if i := int(id) - 1; i >= 0 && i < len(im.brokers) && im.brokers[i].ID == id { // ids usually count from 1
+		return i, true
+	}
 	return slices.BinarySearchFunc(im.brokers, id, func(b *Broker, id int32) int { return cmp.Compare(b.ID, id) })
 }
 
@@ -234,10 +242,14 @@ func entryIdx(s []ConfigEntry, name string) (int, bool) {
 }
 
 func resourceIdx(s []*Resource, k ResourceKey) (int, bool) {
-	return slices.BinarySearchFunc(s, k, func(r *Resource, k ResourceKey) int {
-		if c := cmp.Compare(r.Type, k.Type); c != 0 {
-			return c
+	from, to := 0, len(s)
+	for from < to { // slices.BinarySearchFunc takes twice as long
+		mid := (from + to) / 2
+		if r := s[mid]; r.Type < k.Type || r.Type == k.Type && r.Name < k.Name {
+			from = mid + 1
+		} else {
+			to = mid
 		}
-		return strings.Compare(r.Name, k.Name)
-	})
+	}
+	return from, from < len(s) && s[from].ResourceKey == k
 }
