@@ -14,6 +14,9 @@ type Refuser interface {
 	Refuse(node, class, errorName string, until clock.Instant) (end func(), why string)
 }
 
+// AnyError, as the error of a refuse fault, stands for all retriable errors of the class. Each refused request gets one of them.
+const AnyError = "any"
+
 var errRefuseSyntax = errors.New("refuse needs a request class, a node and an error, as in: refuse heartbeat at controller with REQUEST_TIMED_OUT for 4s")
 
 // errorName parses "with ERROR".
@@ -52,7 +55,7 @@ type RefusedClass struct {
 const maxRefusals = 8
 
 // DrawRefusals generates the refuse faults of a schedule, in one of three runs. It chooses the class first. Faults for
-// rare requests last longer and affect all nodes, so that they find some.
+// rare requests last longer and affect all nodes, so that they find some. Every second fault uses all errors of its class.
 func DrawRefusals(s *engine.Stream, sc Scope, classes []RefusedClass) Schedule {
 	if len(classes) == 0 || len(sc.Brokers) == 0 || sc.Until <= sc.From || !s.Chance(1, 3) {
 		return nil
@@ -62,6 +65,9 @@ func DrawRefusals(s *engine.Stream, sc Scope, classes []RefusedClass) Schedule {
 	for i := range out {
 		class := &classes[s.Pick(len(classes))]
 		f := Fault{Action: Refuse, Class: class.Name, Error: class.Errors[s.Pick(len(class.Errors))], Left: []Target{{Node: Rest}}, For: c.duration(s)}
+		if len(class.Errors) > 1 && i%2 == 0 {
+			f.Error = AnyError
+		}
 		wait := s.N(int64(sc.Until.Sub(sc.From)))
 		if class.Rare {
 			wait, f.For = s.N(wait+1), clock.Ms(s.Between(2000, 15_000))

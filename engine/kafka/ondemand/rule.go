@@ -19,6 +19,7 @@ type Rule struct {
 	Client     string  // client id
 	Group      string
 	Replicas   bool // affects requests of other brokers, too
+	NoClients  bool // with Replicas: affects only those
 	Listeners  Listeners
 
 	Error    int16          // code; 0: none
@@ -60,7 +61,7 @@ func (x *Rule) Matches(api int16, client *string) bool {
 	if client != nil {
 		id = *client
 	}
-	return (x.API == api || x.API == AnyAPI) && (x.Client == "" || x.Client == id) && (x.Replicas || !brokerClient.MatchString(id))
+	return (x.API == api || x.API == AnyAPI) && (x.Client == "" || x.Client == id) && (x.Replicas || !brokerClient.MatchString(id)) && (!x.NoClients || brokerClient.MatchString(id))
 }
 
 // Covers reports whether a rule matches a partition.

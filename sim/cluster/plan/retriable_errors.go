@@ -20,11 +20,15 @@ const (
 	ofForwarding  = "REQUEST_TIMED_OUT"
 )
 
+// FollowersOnly is the error of a refuse fault that only followers get. They query the offsets of the leader's log and
+// fetch again (AbstractFetcherThread.fetchOffsetAndTruncate). A consumer would reset its position.
+const FollowersOnly = "OFFSET_OUT_OF_RANGE"
+
 // retriableErrors has the errors that Kafka may return for a correct request of each class, and after which the sender
 // tries again. ApiVersions and DescribeLogDirs have none.
 var retriableErrors = map[string]string{
 	"produce":                 ofLeaders + " NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND REQUEST_TIMED_OUT",
-	"fetch":                   ofReplicas + " UNKNOWN_TOPIC_ID FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH",
+	"fetch":                   ofReplicas + " UNKNOWN_TOPIC_ID FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH " + FollowersOnly,
 	"list-offsets":            ofReplicas + " UNKNOWN_TOPIC_OR_PARTITION OFFSET_NOT_AVAILABLE",
 	"offset-for-leader-epoch": ofReplicas + " UNKNOWN_TOPIC_OR_PARTITION",
 	"markers":                 ofLeaders + " UNKNOWN_TOPIC_OR_PARTITION NOT_ENOUGH_REPLICAS REQUEST_TIMED_OUT",
@@ -69,8 +73,8 @@ func CheckRefusal(class, errorName string) error {
 		}
 		return fmt.Errorf("requests of class %s cannot be refused; possible are %s", class, strings.Join(names, ", "))
 	}
-	if list := RetriableErrors(class); !slices.Contains(list, errorName) {
-		return fmt.Errorf("%s is not a retriable error of %s; possible are %s", errorName, class, strings.Join(list, ", "))
+	if list := RetriableErrors(class); errorName != faults.AnyError && !slices.Contains(list, errorName) {
+		return fmt.Errorf("%s is not a retriable error of %s; possible are %s, and %s for all of them", errorName, class, strings.Join(list, ", "), faults.AnyError)
 	}
 	return nil
 }

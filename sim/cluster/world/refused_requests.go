@@ -20,12 +20,13 @@ type refusal struct {
 	w       *Cluster
 	probe   string
 	choices *engine.Stream
-	ended   bool
+	oneIn   int64
+	ended   *bool
 }
 
 // Next implements ondemand.Chooser.
 func (r *refusal) Next() bool {
-	if !r.choices.Chance(1, 2) {
+	if !r.choices.Chance(1, r.oneIn) {
 		return false
 	}
 	r.w.Probe(r.probe)
@@ -33,7 +34,7 @@ func (r *refusal) Next() bool {
 }
 
 // Over implements ondemand.Chooser.
-func (r *refusal) Over() bool { return r.ended }
+func (r *refusal) Over() bool { return *r.ended }
 
 // Refuse makes a broker or controller respond with a retriable error. See faults.Refuser.
 func (t Target) Refuse(node, class, errorName string, until clock.Instant) (end func(), why string) {
@@ -46,22 +47,30 @@ func (t Target) Refuse(node, class, errorName string, until clock.Instant) (end 
 	}
 	classes := plan.RefusedClasses()
 	c := classes[slices.IndexFunc(classes, func(c plan.HoldClass) bool { return c.Name == class })]
-	r := &refusal{w: t.Cluster, probe: "refuse." + class, choices: engine.NewStream(t.Plan.Seed, fmt.Sprint("world/refusals/", node, "/", class, "/", errorName))}
-	rule := &ondemand.Rule{API: c.Key, Replicas: true, Listeners: ondemand.AllListeners, Error: ondemand.ErrorCode(errorName), Turns: r}
-	if class == plan.QuorumFetchClass {
-		rule.Listeners = ondemand.ControllerListener
-	} else if kmsg.Key(c.Key) == kmsg.Fetch {
-		rule.Listeners = ondemand.BrokerListeners
+	names, ended := []string{errorName}, new(bool)
+	if errorName == faults.AnyError {
+		names = plan.RetriableErrors(class)
 	}
-	t.Broker(int32(id)).AddDisturbance(rule)
+	for i, name := range names {
+		// The first rule that chooses a request applies. With these shares each error is about equally frequent.
+		r := &refusal{w: t.Cluster, probe: "refuse." + class, oneIn: int64(2*len(names) - i), ended: ended}
+		r.choices = engine.NewStream(t.Plan.Seed, fmt.Sprint("world/refusals/", node, "/", class, "/", name))
+		rule := &ondemand.Rule{API: c.Key, Replicas: true, NoClients: name == plan.FollowersOnly, Listeners: ondemand.AllListeners, Error: ondemand.ErrorCode(name), Turns: r}
+		if class == plan.QuorumFetchClass {
+			rule.Listeners = ondemand.ControllerListener
+		} else if kmsg.Key(c.Key) == kmsg.Fetch {
+			rule.Listeners = ondemand.BrokerListeners
+		}
+		t.Broker(int32(id)).AddDisturbance(rule)
+	}
 	if c.From&plan.FromBrokers == 0 {
-		return func() { r.ended = true }, ""
+		return func() { *ended = true }, ""
 	}
 	// For the fault budget and the checkers, requests of brokers are delayed. The pause before a retry may double.
 	t.HeldUntil = max(t.HeldUntil, until.Add(until.Sub(t.Now())))
 	t.FaultLog.Note(id, 0, "slow")
 	return func() {
-		r.ended = true
+		*ended = true
 		t.FaultLog.Note(id, 0, "recovered")
 	}, ""
 }
