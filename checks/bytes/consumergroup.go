@@ -15,11 +15,14 @@ type ConsumerGroupRecord struct {
 	Removed       bool // a tombstone
 	RecordAt      int64
 
-	Epoch     int32 // of the group, or of the member
-	Instance  string
-	SessionMs int32 // session timeout of a member that uses the classic protocol; 0: the broker's config applies
-	Has       []OwnedPartition
-	Revoking  []OwnedPartition // partitions that the member must revoke and may still have
+	Epoch         int32 // of the group, or of the member
+	PreviousEpoch int32 // of the member
+	Instance      string
+	Topics        []string // subscribed by name
+	RebalanceMs   int32
+	SessionMs     int32 // session timeout of a member that uses the classic protocol; 0: the broker's config applies
+	Has           []OwnedPartition
+	Revoking      []OwnedPartition // partitions that the member must revoke and may still have
 }
 
 // OwnedPartition is a partition of a member, with the member epoch in which it was assigned.
@@ -51,10 +54,11 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 			v.str()
 		}
 		for n, _ := v.count(1); n > 0 && !v.bad; n-- {
-			v.str()
+			topic, _ := v.str()
+			g.Topics = append(g.Topics, topic)
 		}
 		v.str() // regular expression
-		v.i32() // rebalance timeout
+		g.RebalanceMs = v.i32()
 		v.str() // assignor
 		v.tags(func(tag uint64, f *reader) {
 			if tag == 0 && f.i8() > 0 {
@@ -63,8 +67,8 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 		})
 	case GroupCurrentRecord:
 		g.Epoch = v.i32()
-		v.i32() // previous member epoch
-		v.i8()  // state
+		g.PreviousEpoch = v.i32()
+		v.i8() // state
 		g.Has, g.Revoking = heldPartitions(&v, g.Epoch), heldPartitions(&v, g.Epoch)
 		v.tags(nil)
 	default:

@@ -106,6 +106,7 @@ type GroupRecord struct {
 type GroupMember struct {
 	ID, Instance string
 	SessionMs    int32
+	RebalanceMs  int32            // 0 or -1: unknown
 	Topics       []string         // its subscription in a group of consumers
 	Assigned     []NamedPartition // sorted; nil if the assignment is not in the format of consumers
 }
@@ -161,7 +162,7 @@ func decodeGeneration(v *older, version int16, g *GroupRecord) {
 		v.text() // client
 		v.text() // host
 		if version >= 1 {
-			v.i32() // rebalance timeout
+			m.RebalanceMs = v.i32()
 		}
 		m.SessionMs = v.i32()
 		if subscription := v.blob(); g.Protocol == "consumer" {

@@ -440,6 +440,9 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.GroupMemberConfirmed:
 		c.coordinated()
 		c.onMemberConfirmed(n, &f)
+	case view.GroupHeartbeatRefused:
+		c.coordinated()
+		c.onHeartbeatRefused(n, &f)
 	case view.GroupOffsetsFetched:
 		c.coordinated()
 		c.onOffsetFetch(n, &f)

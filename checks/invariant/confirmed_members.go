@@ -89,3 +89,27 @@ func samePartitions[T any](a []view.TP, b []T, same func(view.TP, T) bool) bool 
 		return !slices.ContainsFunc(b, func(y T) bool { return same(x, y) })
 	})
 }
+
+// Error codes with which a coordinator makes a member give up its partitions.
+const unknownMemberID, fencedMemberEpoch = 25, 110
+
+// onHeartbeatRefused checks G11 for a consumer group (KIP-848): a member may always join again with epoch 0, and
+// may continue with the epoch that it has in the log (GroupMetadataManager.throwIfConsumerGroupMemberEpochIsInvalid).
+func (c *Checker) onHeartbeatRefused(n int, f *view.GroupHeartbeatRefused) {
+	p := c.coordinatedBy(n, checks.GroupTopic, f.Partition, f.Epoch)
+	if p == nil || p.rep(n).end < f.End || f.Code != unknownMemberID && f.Code != fencedMemberEpoch {
+		return
+	}
+	c.r.g11.Evaluated++
+	why := "but a member may always join"
+	if f.MemberEpoch != 0 {
+		_, current, known := c.placeOf(p, n, &view.GroupMemberConfirmed{Group: f.Group, End: f.End, Member: view.GroupMember{ID: f.ID}})
+		if !known || current == nil || current.Removed || current.Epoch != f.MemberEpoch {
+			return
+		}
+		why = fmt.Sprintf("but the member has this epoch in the record at offset %d", current.RecordAt)
+	}
+	c.subject.group = f.Group
+	c.r.g11.Fail(-1, c.now, []string{f.Group}, "n%d, coordinator of %s in leader epoch %d, rejected the heartbeat of member %q of group %q with member epoch %d (error %d), %s",
+		c.id(n), p.name, f.Epoch, f.ID, f.Group, f.MemberEpoch, f.Code, why)
+}

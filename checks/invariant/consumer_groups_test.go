@@ -135,3 +135,20 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 		{name: "G5 a commit for a partition that the member did not own then", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); w.holds("a", 3, held{0: 3}, nil); commit(w, "a", 2, 0) })},
 	})
 }
+
+func TestOnlyMembersWithAnotherEpochAreFenced(t *testing.T) {
+	refuse := func(epoch int32, code int16) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.epoch(2)
+			w.holds("m", 2, nil, nil)
+			w.fact(1, view.GroupHeartbeatRefused{Group: "g", ID: "m", End: w.Checker.part(&groupAt).rep(w.node(1)).end, MemberEpoch: epoch, Code: code})
+		}
+	}
+	run(t, []testCase{
+		{name: "an old epoch", cfg: single(), events: refuse(1, fencedMemberEpoch)},
+		{name: "another error", cfg: single(), events: refuse(0, 81)},
+		{name: "G11 it joins", want: []string{"G11"}, cfg: single(), events: refuse(0, fencedMemberEpoch)},
+		{name: "G11 its current epoch", want: []string{"G11"}, cfg: single(), events: refuse(2, unknownMemberID)},
+	})
+}

@@ -38,6 +38,8 @@ type groupsOf struct {
 type epochs struct {
 	group   int32
 	members map[string]int32
+	// metadata and current are the latest records of each member.
+	metadata, current map[string]*bytes.ConsumerGroupRecord
 }
 
 // cleaned reports whether compaction may have removed a committed offset, because a transaction had
@@ -109,8 +111,19 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 		if r.Removed {
 			return
 		}
-		e = &epochs{members: map[string]int32{}}
+		e = &epochs{members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
 		g.consumerGroups[r.Group] = e
+	}
+	switch {
+	case r.Removed && r.Kind == bytes.GroupMemberRecord:
+		delete(e.metadata, r.Member)
+		delete(e.current, r.Member)
+	case r.Removed && r.Kind == bytes.GroupCurrentRecord:
+		delete(e.current, r.Member)
+	case r.Kind == bytes.GroupMemberRecord:
+		e.metadata[r.Member] = r
+	case r.Kind == bytes.GroupCurrentRecord:
+		e.current[r.Member] = r
 	}
 	_, member := e.members[r.Member]
 	switch {
@@ -275,6 +288,9 @@ func groupsDiffer(want *groupsOf, got []view.GroupState) (group, why string) {
 			return g.ID, fmt.Sprintf("has loaded group %q with generation %d, leader %q and members %q, but its log has generation %d, leader %q and members %q at offset %d",
 				g.ID, g.Generation, g.Leader, g.Members, r.Generation, r.Leader, ids, r.RecordAt)
 		}
+		if why := classicDetailsDiffer(r, g); why != "" {
+			return g.ID, why
+		}
 		delete(want.groups, g.ID)
 	}
 	for _, id := range names(want.groups) {
@@ -308,7 +324,7 @@ func epochsDiffer(want *epochs, got *view.GroupState) string {
 		same = want.members[ids[i]] == got.Epochs[i]
 	}
 	if same {
-		return ""
+		return consumerDetailsDiffer(want, got)
 	}
 	return fmt.Sprintf("has loaded group %q with epoch %d and members %q in epochs %d, but its log has epoch %d and members in epochs %v",
 		got.ID, got.Generation, got.Members, got.Epochs, want.group, want.members)

@@ -219,3 +219,21 @@ func TestDeletedGroups(t *testing.T) {
 		{name: "G10 without its offset in a transaction", cfg: single(), want: []string{"G10"}, events: deletes(true, group)},
 	})
 }
+
+func TestAllValuesOfALoadedGroupAreCompared(t *testing.T) {
+	load := func(change func(d *view.GroupDetails)) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.assigns(1, []int32{0, 1})
+			d := &view.GroupDetails{ProtocolType: "consumer", StateMs: -1, Members: []view.MemberDetails{{Assigned: 2}}}
+			change(d)
+			w.loads([]view.GroupState{{ID: "g", Generation: 1, Leader: "m0", Members: []string{"m0"}, Details: d}})
+		}
+	}
+	run(t, []testCase{
+		{name: "all are equal", cfg: single(), events: load(func(*view.GroupDetails) {})},
+		{name: "G9 another state timestamp", want: []string{"G9"}, cfg: single(), events: load(func(d *view.GroupDetails) { d.StateMs = 5 })},
+		{name: "G9 another session timeout", want: []string{"G9"}, cfg: single(), events: load(func(d *view.GroupDetails) { d.Members[0].SessionMs = 5 })},
+		{name: "G9 another assignment", want: []string{"G9"}, cfg: single(), events: load(func(d *view.GroupDetails) { d.Members[0].Assigned = 1 })},
+	})
+}

@@ -21,4 +21,8 @@ const (
 	BLD16 = "BLD-16"
 	BLD17 = "BLD-17"
 	BLD18 = "BLD-18"
+	BLD19 = "BLD-19"
+	BLD20 = "BLD-20"
+	BLD21 = "BLD-21"
+	BLD22 = "BLD-22"
 )

@@ -116,6 +116,7 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 	}
 	if r != nil {
 		c.env.Probe("group.consumer.rejected")
+		c.emitHeartbeatRefused(req.Group, id, req.MemberEpoch, r.code)
 		refuse(r)
 		return
 	}
@@ -290,7 +291,7 @@ func (d *draft) findOrCreateMember(req *kmsg.ConsumerGroupHeartbeatRequest, id s
 	lost := req.MemberEpoch == m.previousEpoch && req.Topics != nil && allAssigned(ownedPartitions(req.Topics), m.assigned)
 	than := ""
 	switch {
-	case joins:
+	case joins && !d.c.bugBLD22(m, lost):
 	case req.MemberEpoch > m.epoch:
 		than = "greater"
 	case req.MemberEpoch < m.epoch && !lost:

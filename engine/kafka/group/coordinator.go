@@ -53,7 +53,7 @@ type group interface {
 	// the offset cannot expire now.
 	retentionStart(o *offset) (ms int64, ok bool)
 	// loadedView is the state of the group after loading, for checkers.
-	loadedView() view.GroupState
+	loadedView(c *Coordinator) view.GroupState
 	// tombstones are the records that delete the group from the log.
 	tombstones() []coord.Record
 	// stop stops all timers and sends an error response to all waiting requests.

@@ -302,7 +302,7 @@ func (c *Coordinator) emitState(loaded bool) {
 	f := view.GroupCoordinatorState{Partition: c.log.Partition(), Epoch: c.epoch, End: c.end, Loaded: loaded}
 	for _, id := range c.groupIDs() {
 		if loaded {
-			f.Groups = append(f.Groups, c.groups[id].loadedView())
+			f.Groups = append(f.Groups, c.groups[id].loadedView(c))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.offsets.byGroup)) {
@@ -316,18 +316,34 @@ func (c *Coordinator) emitState(loaded bool) {
 	c.env.Emit(f)
 }
 
-func (g *classicGroup) loadedView() view.GroupState {
-	to := view.GroupState{ID: g.id, Generation: g.generation, Leader: g.leader}
+func (g *classicGroup) loadedView(c *Coordinator) view.GroupState {
+	to := view.GroupState{ID: g.id, Generation: g.generation, Leader: g.leader, Details: &view.GroupDetails{ProtocolType: g.protocolType, StateMs: g.phaseStartMs}}
 	for _, m := range g.members {
 		to.Members = append(to.Members, m.id)
+		to.Details.Members = append(to.Details.Members, view.MemberDetails{
+			Instance: orEmpty(m.instance), SessionMs: int32(m.sessionTimeout.Ms()), RebalanceMs: int32(m.rebalanceTimeout.Ms()), Assigned: len(c.decodeAssignment(m.assignment)),
+		})
 	}
 	return to
 }
 
-func (g *consumerGroup) loadedView() view.GroupState {
-	to := view.GroupState{ID: g.id, Generation: g.epoch, Members: g.memberIDs(), Epochs: []int32{}}
+func (g *consumerGroup) loadedView(*Coordinator) view.GroupState {
+	to := view.GroupState{ID: g.id, Generation: g.epoch, Members: g.memberIDs(), Epochs: []int32{}, Details: &view.GroupDetails{}}
 	for _, id := range to.Members {
-		to.Epochs = append(to.Epochs, g.members[id].epoch)
+		m := g.members[id]
+		d := view.MemberDetails{
+			Instance: orEmpty(m.instance), RebalanceMs: m.rebalanceTimeoutMs, Topics: len(m.topicNames), PreviousEpoch: m.previousEpoch, Assigned: len(m.assigned), Revoking: len(m.revoking),
+		}
+		if m.classic != nil {
+			d.SessionMs = m.classic.sessionTimeoutMs
+		}
+		to.Epochs, to.Details.Members = append(to.Epochs, m.epoch), append(to.Details.Members, d)
 	}
 	return to
+}
+
+func (c *Coordinator) emitHeartbeatRefused(group, id string, memberEpoch int32, code int16) {
+	if c.env.Observed() {
+		c.env.Emit(view.GroupHeartbeatRefused{Group: group, ID: id, Partition: c.log.Partition(), Epoch: c.epoch, End: c.end, MemberEpoch: memberEpoch, Code: code})
+	}
 }

@@ -116,6 +116,7 @@ func (c *Coordinator) applyClassicGroup(e *coord.Entry) {
 	c.savePreviousGroup(e, k.Group)
 	g := c.newClassicGroup(k.Group)
 	g.protocolType, g.generation, g.phaseStartMs = v.ProtocolType, v.Generation, v.CurrentStateTimestamp
+	c.bugBLD21(g)
 	if v.Protocol != nil {
 		g.protocol = *v.Protocol
 	}

@@ -154,6 +154,7 @@ func (c *Coordinator) onMarkerResponse(list []txnMarkers, resp *kmsg.WriteTxnMar
 				// one does nothing more until it loads this partition of __transaction_state again.
 				c.env.Probe("txn.marker.outdated")
 				c.env.Logf(engine.Info, "transaction %q: the leader of %s-%d rejected the marker: %v", m.t.name, p.topic, p.id, kerr.ErrorForCode(code))
+			case c.bugBLD20(code):
 			default: // the broker is not the leader any more, or the partition cannot be written to now
 				retry = append(retry, p)
 			}

@@ -148,8 +148,37 @@ type GroupState struct {
 	ID         string
 	Generation int32 // generation, or the group epoch of a consumer group
 	Leader     string
-	Members    []string // member ids, in the order of the record
-	Epochs     []int32  // member epochs, by member id, in a consumer group; otherwise nil
+	Members    []string      // member ids, in the order of the record
+	Epochs     []int32       // member epochs, by member id, in a consumer group; otherwise nil
+	Details    *GroupDetails // nil: the engine does not report them
+}
+
+// GroupDetails are the other values that a coordinator has loaded for a group.
+type GroupDetails struct {
+	ProtocolType string          // of a classic group
+	StateMs      int64           // when a classic group entered its state; -1 unknown
+	Members      []MemberDetails // in the order of GroupState.Members
+}
+
+// MemberDetails are the values that a coordinator has loaded for a member. Assigned, Revoking and Topics are
+// numbers of partitions and of subscribed topics. A member of a classic group has only the first four fields.
+type MemberDetails struct {
+	Instance               string
+	SessionMs, RebalanceMs int32 // SessionMs is 0 for a member that does not use the classic protocol
+	Assigned               int
+	Revoking, Topics       int
+	PreviousEpoch          int32
+}
+
+// GroupHeartbeatRefused: a coordinator responds to a ConsumerGroupHeartbeat (KIP-848) with an error, because
+// of its state after applying its partition's log below End. MemberEpoch is that of the request.
+type GroupHeartbeatRefused struct {
+	Group, ID   string
+	Partition   int32
+	Epoch       int32 // leader epoch of the partition
+	End         int64
+	MemberEpoch int32
+	Code        int16
 }
 
 // CommittedOffset is a committed offset of a group.
@@ -212,6 +241,7 @@ type GroupWriteConfirmed struct {
 	End       int64
 }
 
+func (GroupHeartbeatRefused) FactName() string     { return "group-heartbeat-refused" }
 func (GroupOffsetsFetched) FactName() string       { return "group-offsets-told" }
 func (GroupMemberConfirmed) FactName() string      { return "group-member-confirmed" }
 func (GroupJoinReceived) FactName() string         { return "group-join" }

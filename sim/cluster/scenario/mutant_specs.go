@@ -265,6 +265,10 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD16, What: "the leader does not advance its high watermark when the controller confirms a smaller ISR", Rules: []string{"V11"}, Difficulty: Medium},
 	{ID: mutant.BLD17, What: "after a retriable error the leader does not send its ISR change again", Rules: []string{"V12", "V4"}, Difficulty: Medium},
 	{ID: mutant.BLD18, What: "an empty group is deleted although an open transaction contains offsets for it", Rules: []string{"G10"}, Difficulty: Hard, Scenario: "transactions"},
+	{ID: mutant.BLD19, What: "after OFFSET_OUT_OF_RANGE a follower deletes its whole log, although the leader has the records after its end", Rules: []string{"W13", "W3"}, Difficulty: Hard},
+	{ID: mutant.BLD20, What: "a transaction marker that got KAFKA_STORAGE_ERROR is not sent again", Rules: []string{"V12", "V6", "V7", "V8", "V5"}, Difficulty: Hard, Scenario: "transactions"},
+	{ID: mutant.BLD21, What: "a coordinator does not load the time at which a classic group entered its state", Rules: []string{"G9", "G10"}, Difficulty: Easy, Scenario: "groups"},
+	{ID: mutant.BLD22, What: "in a consumer group (KIP-848), a known member cannot join again with epoch 0", Rules: []string{"G11"}, Difficulty: Hard, Scenario: "groups"},
 }
 
 // GenericMode returns the mode of a seed in a seed search: one half of the seeds has mode budget,
