@@ -185,15 +185,17 @@ type Event struct {
 type History struct {
 	// Events are all events, or after Spill the latest ones.
 	Events []Event
-	// Seen, if not nil, is called with every added event. It must not change or keep it.
-	Seen func(*Event)
+	// Seen, if not nil, is called with every added event.
+	Seen func(Event)
+	// Watch is like Seen, without a copy of the event. It must not change or keep the event.
+	Watch func(*Event)
 
 	ops      int64
 	sessions int32
 	txns     int64
 	kinds    uint64 // bit set of the kinds that were added
 	repeats  repeats
-	again    Event        // the argument of Seen for a repeated record
+	again    Event        // the argument of Watch for a repeated record
 	first    int64        // Seq of Events[0]
 	old      *oldEvents   // nil: no events are packed
 	edit     func(*Event) // see Edited; it was already applied to Events
@@ -206,10 +208,17 @@ func (h *History) Add(e Event) int64 { return h.AddCopy(&e) }
 func (h *History) AddCopy(e *Event) int64 {
 	added := h.store(e)
 	seq := added.Seq
-	if h.Seen != nil {
-		h.Seen(added)
-	}
+	h.notify(added)
 	return seq
+}
+
+func (h *History) notify(e *Event) {
+	if h.Seen != nil {
+		h.Seen(*e)
+	}
+	if h.Watch != nil {
+		h.Watch(e)
+	}
 }
 
 // store appends a copy of an event and returns it.

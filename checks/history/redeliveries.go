@@ -98,10 +98,10 @@ func (h *History) addAgain(e *Event, record int32) {
 	}
 	h.Events[len(h.Events)-1].Query++
 	h.repeats.order.Append(record)
-	if h.Seen != nil {
+	if h.Seen != nil || h.Watch != nil {
 		h.again = *e
 		h.again.Seq = h.Len() - 1
-		h.Seen(&h.again)
+		h.notify(&h.again)
 	}
 }
 

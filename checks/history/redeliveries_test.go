@@ -10,7 +10,7 @@ func TestRecordsReadAgainNeedNoNewEvents(t *testing.T) {
 	var h History
 	var r Redeliveries
 	var seen, want []Event
-	h.Seen = func(e *Event) { seen = append(seen, *e) }
+	h.Seen = func(e Event) { seen = append(seen, e) }
 	read := func(session int32, offset int64, id RecordID) {
 		e := Event{Kind: Delivered, Client: 7, Session: session, Topic: TopicID{1}, Partition: 2, Offset: offset, Record: id, Timestamp: 9}
 		h.AddDelivered(&e, &r)

@@ -174,8 +174,8 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.panel.ReadFrom(r.Disks())
 	r.panel.Follow(r.History)
-	seen := r.History.Seen
-	r.History.Seen = func(e *history.Event) {
+	seen := r.History.Watch
+	r.History.Watch = func(e *history.Event) {
 		seen(e)
 		r.acks.on(e)
 		if o.OnHistory != nil {

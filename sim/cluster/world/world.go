@@ -105,7 +105,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.disks, w.Limping = make([][]diskState, p.Brokers), make([]engine.Incarnation, p.Brokers)
 	w.delays.w = w
 	w.Triggers = TriggerEvents{w: w, on: p.Faults.Anchored() || h.Spare > 0} // the caller of a Stage may add faults with triggers
-	w.History.Seen = w.Triggers.onClientEvent
+	w.History.Watch = w.Triggers.onClientEvent
 	w.Guests = h.Guests
 	w.FaultLog = &FaultLog{w: w, Emit: h.OnFault}
 	w.isolation = newIsolation(w)
