@@ -31,6 +31,11 @@ func (w *World) CutOneWay(a, b []engine.NodeID) {
 	})
 }
 
+// LastRead returns when the program of b last took a frame from a; 0 for never.
+func (w *World) LastRead(a, b engine.NodeID) clock.Instant {
+	return w.net.LastRead(w.node(a).index, w.node(b).index)
+}
+
 // LinkCut reports whether all traffic from a to b is dropped.
 func (w *World) LinkCut(a, b engine.NodeID) bool { return w.net.Cuts(w.node(a).index, w.node(b).index) }
 

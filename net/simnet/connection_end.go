@@ -217,6 +217,7 @@ func (e *End) takeFrame(ev Event) (Event, bool) {
 		e.m.in += int64(n)
 	}
 	p := &e.peer.out
+	p.link.lastRead = e.m.net.tl.Now()
 	p.inFlight = max(0, p.inFlight-int64(n))
 	if p.full && p.pumping == 0 {
 		p.schedulePump(e.m.net.tl.Now().Add(e.out.link.latency()))

@@ -40,6 +40,15 @@ func (l *link) block(flag *bool, now clock.Instant) {
 // Cuts reports whether the link from a to b is partitioned.
 func (n *Net) Cuts(a, b int) bool { l := n.used(a, b); return l != nil && l.cut }
 
+// LastRead returns when the program of b last took a frame from a; 0 for never. This can be during a cut: a request
+// waits until the earlier ones on its connection have their responses.
+func (n *Net) LastRead(a, b int) clock.Instant {
+	if l := n.used(a, b); l != nil {
+		return l.lastRead
+	}
+	return 0
+}
+
 // Slow multiplies the latency from a to b; 1 is the normal latency.
 func (n *Net) Slow(a, b int, factor int64) {
 	if factor > 1 || n.used(a, b) != nil {

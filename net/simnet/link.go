@@ -47,6 +47,8 @@ func DefaultLimits() Limits {
 
 // link is one direction between two machines.
 type link struct {
+	lastRead clock.Instant // when the receiving program last took a frame
+
 	from, to *Machine
 	draw     *engine.Stream
 	climate  Climate

@@ -86,6 +86,11 @@ func (i *isolation) view() []liveness.Isolated {
 		if since == clock.Never || i.w.Paused(id) {
 			continue
 		}
+		for _, from := range i.nodes {
+			if i.w.devices.Blocked(engine.NodeID(from), id) { // requests from before the fault may have waited on their connection
+				since = max(since, i.w.World.LastRead(engine.NodeID(from), id))
+			}
+		}
 		if b := i.w.Broker(int32(id)); b != nil {
 			out = append(out, liveness.Isolated{Node: int32(id), Since: since, Partly: i.partly[k], Active: b.View().ControllerID == int32(id)})
 		}
