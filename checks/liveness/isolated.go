@@ -39,10 +39,6 @@ type isolation struct {
 // stepDownSlack is what simulated processing time may add to a timer.
 const stepDownSlack = 250 * clock.Millisecond
 
-// queuedFetch is how long a fetch request that arrived before the isolation may stay unread. A connection
-// has one request in progress, and an earlier fetch waits this long for records (KafkaRaftClient.MAX_FETCH_WAIT_MS).
-const queuedFetch = 500 * clock.Millisecond
-
 // NewQuorum returns a checker for a run with these timeouts.
 func NewQuorum(t checks.Timeouts) *Quorum {
 	t = t.WithDefaults()
@@ -69,7 +65,7 @@ func (q *Quorum) Observe(at clock.Instant, voters []Isolated) {
 			// as its own vote is on its disk. Its time limit begins then.
 			now.from = at
 		}
-		limit := q.limit + queuedFetch
+		limit := q.limit
 		if v.Partly { // their next fetch can complete a majority with earlier ones, which starts the timeout again
 			limit += q.limit - stepDownSlack
 		}
