@@ -412,6 +412,10 @@ func drawRetention(p *plan.Plan, s *engine.Stream) {
 func drawSnapshots(p *plan.Plan, s *engine.Stream) {
 	if p.For > 2*clock.Minute { // by default there is one in an hour, so each restart would take longer than the one before
 		p.Set("metadata.log.max.snapshot.interval.ms", "60000")
+		// The interval begins again at each start, and few nodes run for a minute. A start also reads all segments.
+		p.Set("metadata.log.max.record.bytes.between.snapshots", "30000")
+		p.Set("metadata.max.retention.bytes", "100000")
+		p.Set("internal.metadata.log.segment.bytes", "30000")
 	}
 	if !s.Chance(1, 3) {
 		return
