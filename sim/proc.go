@@ -65,6 +65,7 @@ func (p *proc) end(c engine.ConnID) *simnet.End {
 
 func (p *proc) unregister(c engine.ConnID) {
 	slot := int32(c & connMask)
+	p.conns[slot].Handler = nil // see node.end
 	p.conns[slot] = nil
 	p.freeConns = append(p.freeConns, slot)
 }
@@ -152,8 +153,9 @@ func (p *proc) deliverEnd(e *simnet.End) bool {
 	case simnet.Closed:
 		n.serve(0)
 		w.note(n.id, kindClosed, uint64(e.ID), errorCode(ev.Err), 0, 0)
+		handler := e.Handler
 		p.unregister(e.ID)
-		e.Handler.Closed(e.ID, ev.Err)
+		handler.Closed(e.ID, ev.Err)
 	}
 	n.running = false
 	if !p.dead {
@@ -382,6 +384,13 @@ func (p *proc) Exit(err error) {
 func (n *node) end() {
 	n.proc.dead = true
 	n.proc.w.tl.Mute(timerOfEnded) // else a timer that is due in an hour keeps the whole program in memory
+	// The other end of a connection refers to this one. With their handlers, each process would keep its former
+	// peers in memory, and they would keep theirs.
+	for _, e := range n.proc.conns {
+		if e != nil {
+			e.Handler = nil
+		}
+	}
 	n.proc = nil
 	n.inbox.clear()
 	n.machine.Appends = 0
