@@ -1,6 +1,9 @@
 package allowedloss
 
 import (
+	"slices"
+	"sort"
+
 	"trial/checks"
 	"trial/checks/bytes"
 )
@@ -12,9 +15,15 @@ func ReadMetadata(d checks.Disk, nodes []int32) *Metadata { return new(replay).r
 // replay continues the previous replay of the metadata log, if the log has only grown. A long run replays it
 // after each crash.
 type replay struct {
-	m       *Metadata // nil: there is nothing to continue
-	batches int       // number of replayed batches
-	sum     uint64    // see addBatch
+	m    *Metadata // nil: there is nothing to continue
+	data []byte    // the replayed batches
+	ends []replayedEnd
+}
+
+// replayedEnd is the end of a replayed batch.
+type replayedEnd struct {
+	pos    int   // in replay.data
+	offset int64 // after its last record
 }
 
 // read is ReadMetadata. The next call may change the result, except for the Changes that it already has.
@@ -27,28 +36,31 @@ func (r *replay) read(d checks.Disk, nodes []int32) *Metadata {
 			base = list[0].Base
 		}
 		e := base
-		bytes.EachBatch(list, func(b *bytes.Batch) { e = b.Last + 1 })
+		known, rest := r.skip(list)
+		if known > 0 {
+			e = r.ends[known-1].offset
+		}
+		r.eachAfter(known, rest, func(b *bytes.Batch, _ []byte) { e = b.Last + 1 })
 		if node < 0 || e > end || e == end && base < first {
 			best, node, end, first = list, n, e, base
 		}
 	}
-	if first > 0 || !r.begins(best) {
-		*r = replay{m: &Metadata{index: map[checks.Part]int{}}}
+	known, rest := r.skip(best)
+	if first > 0 || r.m == nil || known < len(r.ends) {
+		*r, known, rest = replay{m: &Metadata{index: map[checks.Part]int{}}}, 0, best
 	}
-	m, replayed := r.m, r.batches
+	m := r.m
 	m.Node, m.End = node, end
 	if first > 0 {
-		defer func() { r.m = nil }() // the result also depends on a snapshot
+		defer func() { *r = replay{} }() // the result also depends on a snapshot
 		if log, end, found := bytes.Snapshot(d, node, first); found {
 			m.restore(log, end)
 			first = end
 		}
 	}
-	bytes.EachBatch(best, func(b *bytes.Batch) {
-		if replayed--; replayed >= 0 {
-			return
-		}
-		r.batches, r.sum = r.batches+1, addBatch(r.sum, b)
+	r.eachAfter(known, rest, func(b *bytes.Batch, data []byte) {
+		r.data = append(r.data, data...)
+		r.ends = append(r.ends, replayedEnd{len(r.data), b.Last + 1})
 		if b.Base >= first {
 			m.apply(b)
 		}
@@ -56,25 +68,54 @@ func (r *replay) read(d checks.Disk, nodes []int32) *Metadata {
 	return m
 }
 
-// begins reports whether a log begins with the replayed batches.
-func (r *replay) begins(log []bytes.Segment) bool {
-	if r.m == nil {
-		return false
-	}
-	n, sum := 0, uint64(0)
-	bytes.EachBatch(log, func(b *bytes.Batch) {
-		if n < r.batches {
-			n, sum = n+1, addBatch(sum, b)
+// skip returns the number of replayed batches with which a log begins, and the rest of the log. A comparison of
+// bytes takes much less time than decoding them.
+func (r *replay) skip(log []bytes.Segment) (known int, rest []bytes.Segment) {
+	pos := 0
+	for i, s := range log {
+		same := pos + commonPrefix(s.Data, r.data[pos:])
+		known = sort.Search(len(r.ends), func(k int) bool { return r.ends[k].pos > same })
+		if known > 0 {
+			s.Data, pos = s.Data[r.ends[known-1].pos-pos:], r.ends[known-1].pos
 		}
-	})
-	return n == r.batches && sum == r.sum
+		if len(s.Data) > 0 && (known == len(r.ends) || slices.ContainsFunc(s.Data, func(b byte) bool { return b != 0 })) {
+			return known, append([]bytes.Segment{s}, log[i+1:]...)
+		}
+	}
+	return known, nil
 }
 
-// addBatch continues a hash of batches. The checksum of a batch covers neither its base offset nor its leader epoch.
-func addBatch(sum uint64, b *bytes.Batch) uint64 {
-	for _, v := range [...]uint64{uint64(b.Base), uint64(uint32(b.LeaderEpoch))<<32 | uint64(b.CRC)} {
-		sum = (sum ^ v) * 0x9e3779b97f4a7c15
-		sum ^= sum >> 32
+// commonPrefix returns the number of equal bytes at the start of a and b.
+func commonPrefix(a, b []byte) int {
+	const block = 4096
+	n, most := 0, min(len(a), len(b))
+	for n+block <= most && string(a[n:n+block]) == string(b[n:n+block]) {
+		n += block
 	}
-	return sum
+	for n < most && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+// eachAfter calls f for the valid batches of the rest of a log, after the replayed batches that skip has found.
+func (r *replay) eachAfter(known int, rest []bytes.Segment, f func(b *bytes.Batch, data []byte)) {
+	next := int64(-1)
+	if known > 0 {
+		next = r.ends[known-1].offset
+	}
+	for _, s := range rest {
+		log := bytes.DecodeLog([]bytes.Segment{s})
+		for i := range log.Batches {
+			b := &log.Batches[i]
+			if b.Base < next {
+				return
+			}
+			next = b.Last + 1
+			f(b, s.Data[b.Pos:b.Pos+b.Len])
+		}
+		if log.Tail != nil {
+			return
+		}
+	}
 }

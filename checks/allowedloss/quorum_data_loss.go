@@ -111,6 +111,9 @@ func (l *Tracker) storePartitions(m *Metadata) {
 // begins reports whether another history of the same partition starts with all changes of this one.
 func (p *Partition) begins(o *Partition) bool {
 	n := len(p.Changes)
+	if p.Key == o.Key && n > 0 && n <= len(o.Changes) && &p.Changes[0] == &o.Changes[0] {
+		return true // the replay has only appended to the list
+	}
 	return p.Key == o.Key && n <= len(o.Changes) && slices.EqualFunc(p.Changes, o.Changes[:n], func(a, b Change) bool {
 		return a.Offset == b.Offset && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch && slices.Equal(a.ISR, b.ISR)
 	})

@@ -16,10 +16,14 @@ type coldChunks struct {
 type coldStore struct {
 	file  *spill.File
 	freed []spill.Ref // they are released by the next Spill, because an Image may still need them
+	calls int // of Spill since it last looked at the files
 }
 
 // coldBytes is the size of the smallest chunk that is worth moving.
 const coldBytes = 256
+
+// filesPerCall limits the mean work of Spill: it looks at a volume with more files less often.
+const filesPerCall = 2000
 
 // Spill moves chunks to the temporary file if the files of a volume have more bytes in memory than its limit. The
 // last chunk of a file stays if the file has changed since the previous call. No operation on the volume can
@@ -32,6 +36,10 @@ func Spill(v *Volume, to *spill.File) {
 		to.Free(r)
 	}
 	v.cold.freed = v.cold.freed[:0]
+	if v.cold.calls++; v.cold.calls*filesPerCall < len(v.inodes) {
+return
+}
+	v.cold.calls = 0
 	total := 0
 	for _, ino := range v.inodes {
 		for _, chunk := range ino.data.chunks {

@@ -2,6 +2,7 @@ package simdisk
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"trial/engine"
@@ -14,6 +15,8 @@ type inode struct {
 	sorted  []string          // its names, see names; nil before the first listing
 	files   []listedFile      // by index in sorted
 	filesIn string            // path of the directory in the paths of files
+	// unsyncedFrom is the number of the first change of its names since its last sync; 0: none.
+	unsyncedFrom int64
 	links   int               // names, 1 for a directory that has one
 	open    int               // handles
 	parent  *inode            // with name: the latest place in the tree, also after the name was removed
@@ -78,6 +81,7 @@ type nameChange struct {
 	from, to         *inode
 	fromName, toName string
 	replaced         *inode
+	number int64 // see Volume.numChanges
 }
 
 // touches reports whether a sync of dir makes the change durable. For a rename between two
@@ -156,6 +160,13 @@ func (v *Volume) parent(path string) (*inode, string) {
 // change applies and stores an unsynced change of names.
 func (v *Volume) change(c nameChange) {
 	c.apply()
+	v.numChanges++
+	c.number = v.numChanges
+	for _, dir := range [...]*inode{c.from, c.to} {
+		if dir != nil && dir.unsyncedFrom == 0 {
+			dir.unsyncedFrom = c.number
+		}
+	}
 	v.nameChanges = append(v.nameChanges, c)
 }
 
@@ -237,6 +248,10 @@ func (v *Volume) reclaim(ino *inode) {
 }
 
 func (v *Volume) syncDir(dir *inode) {
-	v.nameChanges = slices.DeleteFunc(v.nameChanges, func(c nameChange) bool { return c.touches(dir) })
+	if dir.unsyncedFrom > 0 { // a long run has many earlier changes in directories that are never synced
+		i := sort.Search(len(v.nameChanges), func(i int) bool { return v.nameChanges[i].number >= dir.unsyncedFrom })
+		kept := slices.DeleteFunc(v.nameChanges[i:], func(c nameChange) bool { return c.touches(dir) })
+		v.nameChanges, dir.unsyncedFrom = v.nameChanges[:i+len(kept)], 0
+	}
 	v.forget()
 }

@@ -91,6 +91,8 @@ type Volume struct {
 
 	retired      [][]byte // chunks of forgotten files, see retire
 	retiredBytes int
+
+	numChanges int64 // changes of names so far; nameChanges is sorted by their numbers
 }
 
 // unlimited is the free space that OpFree returns for a volume without a limit.

@@ -82,7 +82,14 @@ func (l *Log) add(s *segment, e entry) {
 			return
 		}
 	}
-	l.addPage(&page{seg: s, entries: append(make([]entry, 0, min(32, l.maxPageEntries)), e)})
+	l.addPage(&page{seg: s, entries: append(make([]entry, 0, l.expectedEntries(&e)), e)})
+}
+
+// expectedEntries returns the capacity of a new page. A log with small segments has thousands of pages with few
+// entries each.
+func (l *Log) expectedEntries(first *entry) int {
+	fit := (int64(l.cfg.SegmentBytes) - int64(first.pos)) / max(int64(first.size), 1)
+	return int(max(1, min(32, int64(l.maxPageEntries), fit+1)))
 }
 
 // addToIndexes updates size and indexes for a batch at the end of the segment. It reports whether
