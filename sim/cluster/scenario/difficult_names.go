@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -45,6 +47,7 @@ func drawNames(p *plan.Plan, s *engine.Stream, fixed bool) {
 	if !fixed && s.Chance(1, 6) {
 		drawTopicNames(p, s, roomy)
 	}
+	room := roomForNames(p)
 	for _, kind := range []string{"g", "x", "i", ""} {
 		list := namedParts(p, kind)
 		if !s.Chance(1, 6) {
@@ -55,12 +58,40 @@ func drawNames(p *plan.Plan, s *engine.Stream, fixed bool) {
 			names = hardNames[s.Pick(2)]
 		}
 		if s.Chance(1, 4) {
-			names = longNames(len(list), longSize(s, kind, roomy))
+			size := longSize(s, kind, roomy)
+			if kind != "x" {
+				size = max(min(size, room), shortestLongName)
+				room -= size
+			}
+			names = longNames(len(list), size)
 		}
 		for i, key := range list[:min(len(list), len(names))] {
 			p.Names = plan.SetConfig(p.Names, key, names[i])
 		}
 	}
+}
+
+// shortestLongName is the length of a long name if there is no room for more.
+const shortestLongName = 16
+
+// roomForNames returns how long a group id, an instance id and a client id may be together. A coordinator that
+// converts a group to the consumer protocol (KIP-848) writes several records for each member in one batch. If that
+// does not fit into a segment, the member can never join, as in Kafka.
+func roomForNames(p *plan.Plan) int {
+	const recordsOfMember, recordsOfGroup, otherBytes = 4, 8, 100
+	room := math.MaxInt32
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Worker && c.Protocol == client.ConsumerProtocol {
+			records := recordsOfGroup
+			for k := range p.Clients {
+				if o := &p.Clients[k]; o.Role == workload.Worker && o.Group == c.Group {
+					records += recordsOfMember
+				}
+			}
+			room = min(room, int(min(p.SettingOr("internal.segment.bytes", 1<<20), 1<<20))/records-otherBytes)
+		}
+	}
+	return room
 }
 
 // drawTopicNames renames all topics except the first. If there is no other, it adds one.
