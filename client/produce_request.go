@@ -282,6 +282,8 @@ func (p *Producer) onResult(q *sendQueue, b *batch, a produceResult) {
 		}
 		if !b.done {
 			p.completeBatch(q, b, history.OK, a.base, nil)
+		} else if t, known := p.c.Topic(q.topic.name); known && p.h.Observed() {
+			p.h.Emit(history.AckedLate{Topic: history.TopicID(t.ID), Partition: q.partition})
 		}
 		p.recycle(b)
 		return

@@ -150,6 +150,14 @@ func (t *watch) catchUp() {
 	t.healed = true
 }
 
+// ackedLate counts the request as a success. If a producer writes more than a partition can take, all its batches
+// wait until shortly before delivery.timeout.ms, and expire in flight.
+func (t *watch) ackedLate(at clock.Instant, client int32, f history.AckedLate) {
+	if t.healed {
+		t.part(f.Topic, f.Partition).answered(client, at, false, true)
+	}
+}
+
 func (t *watch) dropClient(client int32) {
 	t.open.dropClient(client)
 	for i := range t.parts {

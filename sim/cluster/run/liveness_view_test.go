@@ -3,6 +3,7 @@ package run
 import (
 	"testing"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
@@ -32,6 +33,22 @@ func TestASendToADeletedTopicBlocksItsClientForAtMostMaxBlock(t *testing.T) {
 		w.noteBlocked(clock.Instant(d), func(id history.TopicID) bool { return id == existing })
 		if len(w.blocked) != 1 || w.blocked[101] != clock.Instant(min(d, clock.Minute)) {
 			t.Errorf("after %v: %v", d, w.blocked)
+		}
+	}
+}
+
+func TestALateAcknowledgementCountsForItsClientAndPartition(t *testing.T) {
+	w := watch{index: map[checks.Part]int{}, healed: true}
+	for partition := range int32(2) {
+		w.part(history.TopicID{}, partition).sent(101, 1)
+		w.part(history.TopicID{}, partition).sent(102, 1)
+	}
+	w.ackedLate(5, 101, history.AckedLate{Partition: 1})
+	for _, p := range w.parts {
+		for _, c := range p.producers {
+			if (c.LastProduce == 5) != (p.partition == 1 && c.Client == 101) || c.Open != 1 {
+				t.Errorf("partition %d: %+v", p.partition, c)
+			}
 		}
 	}
 }

@@ -206,6 +206,9 @@ func (r *run) onFaultEvent(e checks.FaultEvent) {
 
 func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 	if node >= world.FirstClientID {
+		if f, late := f.(history.AckedLate); late {
+			r.watch.ackedLate(at, int32(node), f)
+		}
 		if !r.o.BlackBox {
 			r.panel.OnClientFact(at, f)
 		}
