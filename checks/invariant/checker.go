@@ -568,7 +568,7 @@ func (r *replica) close() {
 	r.open, r.leading, r.hwGiven = false, false, false
 	r.crashed = r.crashed || r.seen
 	r.fetched, r.due = r.fetched[:0], due{}
-	r.producers = nil
+	r.producers, r.groups = nil, nil
 }
 
 func (c *Checker) id(n int) int32 { return c.nodes[n].id }

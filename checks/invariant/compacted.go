@@ -266,7 +266,7 @@ func (r *replica) noteCleaned(full, stored view.Batch, data *bytes.Batch) {
 	for _, w := range keyedRecords(data) {
 		x.left = append(x.left, w.offset)
 	}
-	r.cleanedBatches = append(r.cleanedBatches, x)
+	r.cleanedBatches, r.groups = append(r.cleanedBatches, x), nil
 }
 
 func (r *replica) cleanedAt(base int64) *cleanedBatch {

@@ -3,6 +3,7 @@ package invariant
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"trial/checks"
@@ -173,16 +174,6 @@ func (g *groupsOf) firstOffsetOf(group string) (first *bytes.GroupRecord) {
 	return first
 }
 
-// replayGroups applies a replica's log up to an offset. It returns false if the content of a batch is
-// unknown.
-func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) {
-	g, known := newGroupsOf(), true
-	g.lossy = !p.lossless()
-	g.lacks = p.rep(n).lacks
-	c.replayLog(p, n, end, g.apply, &known)
-	return g, known
-}
-
 // onGroups checks G9: a group coordinator has the state that results from all records in its
 // partition's log. So a failover loses neither an offset nor a generation.
 func (c *Checker) onGroups(n int, f *view.GroupCoordinatorState) {
@@ -198,6 +189,8 @@ func (c *Checker) onGroups(n int, f *view.GroupCoordinatorState) {
 	if !known {
 		return
 	}
+	// The comparisons delete what they find.
+	want.offsets, want.groups, want.consumerGroups = maps.Clone(want.offsets), maps.Clone(want.groups), maps.Clone(want.consumerGroups)
 	c.r.g9.Evaluated++
 	fail := func(group, why string) {
 		c.subject.group = group

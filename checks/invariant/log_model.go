@@ -87,6 +87,7 @@ type replica struct {
 	eligibleEarly bool
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
+	groups    *groupReplay   // nil until it is needed, and after a change that it cannot detect
 	// partial: a crash interrupted the deletion of the whole log, and perhaps restored only a part of
 	// it. The producer snapshots may be missing until the whole log is deleted again.
 	partial        bool
@@ -318,7 +319,7 @@ func (l *logModel) rematch(r *replica) {
 
 // truncateLog removes everything at or above an offset from a replica's log.
 func (l *logModel) truncateLog(r *replica, to int64) {
-	r.producers = nil
+	r.producers, r.groups = nil, nil
 	if i := at(r.log, to); i < len(r.log) { // a batch that contains the offset is removed as a whole, as in UnifiedLog.truncateTo
 		r.cleanedBatches = slices.DeleteFunc(r.cleanedBatches, func(x cleanedBatch) bool { return x.base >= r.log[i].Base })
 		r.log = r.log[:i]

@@ -104,7 +104,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	if f.Full {
 		r.clearDamage()
 		r.beforeDeletion, r.partial, r.endUnsure = r.log, false, true
-		r.log, r.cleanedBatches, r.start, r.end = nil, nil, f.To, f.To
+		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
 		r.match, r.differed = min(f.To, p.trueHW), 0
 		p.follow(r)

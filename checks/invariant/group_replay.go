@@ -1,0 +1,40 @@
+package invariant
+
+import "trial/engine/kafka/view"
+
+// groupReplay is the state after the first batches of a replica's log. Each OffsetFetch is compared with the whole
+// log, so a new replay for each would take a time that grows with the square of the run.
+type groupReplay struct {
+	state   groupsOf
+	batches int
+	last    view.Batch // the last of them
+}
+
+// continues reports whether a log still begins with the replayed batches, and they all end below an offset. If
+// retention or compaction has removed one, the last one has another index.
+func (g *groupReplay) continues(log []view.Batch, end int64) bool {
+	return g != nil && g.batches > 0 && g.batches <= len(log) && log[g.batches-1] == g.last && g.last.Last < end
+}
+
+// replayGroups applies a replica's log up to an offset. It returns false if the content of a batch is
+// unknown. The caller must not change the maps of the result, which are valid until the next call.
+func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) {
+	r := p.rep(n)
+	if !r.groups.continues(r.log, end) {
+		r.groups = &groupReplay{state: newGroupsOf()}
+	}
+	g := r.groups
+	g.state.lossy, g.state.lacks = !p.lossless(), r.lacks
+	for _, b := range r.log[g.batches:] {
+		if b.Last >= end {
+			break
+		}
+		o := p.origin(b)
+		if o == nil || o.content == nil {
+			return g.state, false
+		}
+		g.state.apply(o)
+		g.batches, g.last = g.batches+1, b
+	}
+	return g.state, true
+}
