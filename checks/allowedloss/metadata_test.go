@@ -1,6 +1,8 @@
 package allowedloss
 
 import (
+	"reflect"
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -31,5 +33,31 @@ func TestMetadataStartsWithASnapshot(t *testing.T) {
 	d[2] = map[string][]byte{bytes.MetadataDir + "/00000000000000000000.log": append(made, elected...)}
 	if m = ReadMetadata(d, []int32{1, 2}); m.Node != 2 || m.Partition(key).Changes[0].Offset != 1 {
 		t.Errorf("n%d is believed, which knows less of the past", m.Node)
+	}
+}
+
+func TestAContinuedReplayEqualsANewOne(t *testing.T) {
+	made := bytestest.Batch(0, 1, bytestest.Topic("t", id), bytestest.Partition(id, 0, []int32{1, 2}, []int32{1, 2}, 1, 3))
+	elect := func(at int64, leader int32) []byte {
+		return bytestest.Batch(at, 2, bytestest.PartitionChange(id, 0, nil, leader))
+	}
+	first, second := bytestest.Path(bytes.MetadataDir), bytes.MetadataDir+"/00000000000000000003.log"
+	var r replay
+	for i, files := range []map[string][]byte{
+		{first: made},
+		{first: slices.Concat(made, elect(2, 2), make([]byte, 100))}, // preallocated
+		{first: slices.Concat(made, elect(2, 2), make([]byte, 100)), second: elect(3, 1)},
+		{first: slices.Concat(made, elect(2, 2)), second: slices.Concat(elect(3, 1), elect(4, 2)[:30])}, // torn
+		{first: slices.Concat(made, elect(2, 2)), second: slices.Concat(elect(3, 1), elect(3, 2))},      // an offset twice
+		{first: slices.Concat(made, elect(2, 2)[:70]), second: elect(3, 1)},                             // corrupt in the middle
+		{first: slices.Concat(made, elect(2, 2))},
+		{first: slices.Concat(made, elect(2, -1))}, // diverged
+	} {
+		d := bytestest.Disk{1: files}
+		got, want := r.read(d, []int32{1}), ReadMetadata(d, []int32{1})
+		log := bytes.DecodeLog(bytes.Segments(d, 1, bytes.MetadataDir))
+		if got.End != log.End(0) || !reflect.DeepEqual(got.Partitions, want.Partitions) {
+			t.Errorf("step %d: %+v up to offset %d, want %+v up to offset %d", i, got.Partitions, got.End, want.Partitions, log.End(0))
+		}
 	}
 }
