@@ -11,6 +11,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -81,6 +82,9 @@ func newReplay() *cobra.Command {
 					now = at
 					watch.set(int(at/clock.Instant(clock.Second)), "")
 				}
+			}
+			if p.For >= longRun {
+				lessgc.ForLongRuns(1)
 			}
 			res := run.Run(p, ro)
 			watch.end()

@@ -122,11 +122,14 @@ type timed struct {
 // each runs the seeds, with up to --jobs runs at the same time, and reports the results
 // in the order of the seeds. It returns false if the context ended first.
 func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Options, report func(timed)) bool {
-	if opts.For >= 2*clock.Minute {
+	if opts.For >= longRun {
 		lessgc.ForLongRuns(min(r.seeds, r.jobs))
 	}
 	return inOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
 }
+
+// longRun is the shortest fault phase of a run whose heap should grow by less, see lessgc.ForLongRuns.
+const longRun = 2 * clock.Minute
 
 // runAhead is how many calls of inOrder, for each job, can begin before the result of the earliest
 // one is there. It bounds the memory for results that wait for an earlier one.
