@@ -230,7 +230,7 @@ var Quarries = []Quarry{
 	{ID: mutant.EXT04, What: "retention deletes segments above the high watermark", Rules: []string{"W6", "W3"}, Difficulty: Medium},
 	{ID: mutant.EXT05, What: "a follower applies the leader's high watermark before it truncates divergent records", Rules: []string{"W22", "W6", "L7"}, Difficulty: Medium},
 	{ID: mutant.EXT06, What: "a replica whose log begins within a batch rejects that batch", Rules: []string{"V4"}, Difficulty: Medium},
-	{ID: mutant.EXT07, What: "a broker keeps the replica and the coordinator of a partition that was reassigned to other brokers", Rules: []string{"W25", "W13", "W2", "W3", "G9"}, Difficulty: Medium, Scenario: "reassignment"},
+	{ID: mutant.EXT07, What: "a broker keeps the replica and the coordinator of a partition that was reassigned to other brokers", Rules: []string{"W25", "W13", "W2", "W3", "G9"}, Difficulty: Hard, Scenario: "reassignment"},
 	{ID: mutant.EXT08, What: "a follower stops fetching a partition with a batch above the current max.message.bytes", Rules: []string{"V4"}, Difficulty: Hard, Scenario: "upkeep"},
 	{ID: mutant.EXT09, What: "if two broker sessions expire together, the partition changes for the second one ignore those for the first one", Rules: []string{"W10", "V3"}, Difficulty: Medium},
 	{ID: mutant.EXT10, What: "a broker is unfenced only when it has applied the last committed metadata record", Rules: []string{"V12", "V2"}, Difficulty: Medium},
@@ -267,7 +267,7 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD18, What: "an empty group is deleted although an open transaction contains offsets for it", Rules: []string{"G10"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.BLD19, What: "after OFFSET_OUT_OF_RANGE a follower deletes its whole log, although the leader has the records after its end", Rules: []string{"W13", "W3"}, Difficulty: Hard},
 	{ID: mutant.BLD20, What: "a transaction marker that got KAFKA_STORAGE_ERROR is not sent again", Rules: []string{"V12", "V6", "V7", "V8", "V5"}, Difficulty: Hard, Scenario: "transactions"},
-	{ID: mutant.BLD21, What: "a coordinator does not load the time at which a classic group entered its state", Rules: []string{"G9", "G10"}, Difficulty: Easy, Scenario: "groups"},
+	{ID: mutant.BLD21, What: "a coordinator does not load the time at which a classic group entered its state", Rules: []string{"G9", "G10"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD22, What: "in a consumer group (KIP-848), a known member cannot join again with epoch 0", Rules: []string{"G11"}, Difficulty: Hard, Scenario: "groups"},
 }
 
