@@ -101,7 +101,11 @@ func stateName(s int8) string {
 }
 
 func showTxn(t *bytes.TxnState) string {
-	return fmt.Sprintf("%s, producer id %d, producer epoch %d, partitions %v, started at %d ms, timeout %d ms", stateName(t.State), t.ProducerID, t.ProducerEpoch, t.Partitions, t.StartMs, t.TimeoutMs)
+	id := itoa(t.ProducerID)
+	if t.NextID > 0 {
+		id += " and next producer id " + itoa(t.NextID)
+	}
+	return fmt.Sprintf("%s, producer id %s, producer epoch %d, partitions %v, started at %d ms, timeout %d ms", stateName(t.State), id, t.ProducerEpoch, t.Partitions, t.StartMs, t.TimeoutMs)
 }
 
 // onCommitted handles the batches that have just been committed in a partition, from an offset on.
