@@ -27,7 +27,7 @@ const firstSeed = 5001
 
 // eventCost is the CPU time of an event, as a share of that in the first release. docs/SIMRUN.md has the
 // measurement.
-const eventCost = 0.61
+const eventCost = 0.56
 
 // cost returns the CPU time of the search, as a share of that in the first release.
 func (d *firstDetection) cost() float64 { return eventCost * float64(d.Events) / float64(d.Released) }
