@@ -16,7 +16,7 @@ type coldChunks struct {
 type coldStore struct {
 	file  *spill.File
 	freed []spill.Ref // they are released by the next Spill, because an Image may still need them
-	calls int // of Spill since it last looked at the files
+	calls int         // of Spill since it last looked at the files
 }
 
 // coldBytes is the size of the smallest chunk that is worth moving.
@@ -37,8 +37,8 @@ func Spill(v *Volume, to *spill.File) {
 	}
 	v.cold.freed = v.cold.freed[:0]
 	if v.cold.calls++; v.cold.calls*filesPerCall < len(v.inodes) {
-return
-}
+		return
+	}
 	v.cold.calls = 0
 	total := 0
 	for _, ino := range v.inodes {

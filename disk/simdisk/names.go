@@ -17,10 +17,10 @@ type inode struct {
 	filesIn string            // path of the directory in the paths of files
 	// unsyncedFrom is the number of the first change of its names since its last sync; 0: none.
 	unsyncedFrom int64
-	links   int               // names, 1 for a directory that has one
-	open    int               // handles
-	parent  *inode            // with name: the latest place in the tree, also after the name was removed
-	name    string
+	links        int    // names, 1 for a directory that has one
+	open         int    // handles
+	parent       *inode // with name: the latest place in the tree, also after the name was removed
+	name         string
 
 	data    content
 	alloc   int64 // bytes that the file uses on the volume: its size or the preallocated size
@@ -81,7 +81,7 @@ type nameChange struct {
 	from, to         *inode
 	fromName, toName string
 	replaced         *inode
-	number int64 // see Volume.numChanges
+	number           int64 // see Volume.numChanges
 }
 
 // touches reports whether a sync of dir makes the change durable. For a rename between two
