@@ -32,14 +32,15 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 	}
 	p := c.part(&f.TP)
 	var all []view.Batch
-	read := f.Start
+	read, damaged := f.Start, p.rep(n).damaged()
 	all = slices.Grow(all, len(p.rep(n).log)) // about as many
 	bytes.EachBatch(bytes.Segments(c.disk, c.id(n), p.name), func(b *bytes.Batch) {
-		if b.Last < known && b.Last >= f.Start {
+		// A lost write at the end of a segment leaves zeros, which look like preallocated space, and then a gap.
+		if afterGap := b.Base > read && read >= damaged; b.Last < known && b.Last >= f.Start && !afterGap {
 			all, read = append(all, seen(b)), b.Last+1
 		}
 	})
-	if r := p.rep(n); r.damaged() < known {
+	if r := p.rep(n); damaged < known {
 		hidden := r.log
 		if f.Start < r.start && (len(hidden) == 0 || hidden[0].Base > read) { // a crash has undone a full truncation
 			hidden = r.beforeDeletion
