@@ -25,7 +25,7 @@ func (c *Checker) onMemberConfirmed(n int, f *view.GroupMemberConfirmed) {
 		return
 	}
 	// The latest committed records may be newer than the response, or its records not committed yet.
-	generation, current, known := c.placeOf(p, n, f)
+	generation, current, known := c.placeOf(p, n, f.End, f.Group, f.Member.ID)
 	if why := whyOtherPlace(f, generation, current); known && why != "" {
 		c.r.g9.Fail(-1, c.now, p.where(f.End), "n%d, coordinator of %s in leader epoch %d, told member %q of group %q that it is in generation %d with %d partitions, but its log has %s",
 			c.id(n), p.name, f.Epoch, f.Member.ID, f.Group, f.Generation, len(f.Member.Assigned), why)
@@ -34,16 +34,16 @@ func (c *Checker) onMemberConfirmed(n int, f *view.GroupMemberConfirmed) {
 
 // placeOf returns the latest records about a member in the log of its coordinator: the generation of
 // a classic group, and the current assignment in a consumer group (KIP-848).
-func (c *Checker) placeOf(p *partition, n int, f *view.GroupMemberConfirmed) (generation *bytes.GroupRecord, current *bytes.ConsumerGroupRecord, known bool) {
+func (c *Checker) placeOf(p *partition, n int, end int64, group, member string) (generation *bytes.GroupRecord, current *bytes.ConsumerGroupRecord, known bool) {
 	known = true
-	c.replayLog(p, n, f.End, func(o *knownBatch) {
+	c.replayLog(p, n, end, func(o *knownBatch) {
 		for i := range o.content.groups {
-			if r := &o.content.groups[i]; !r.IsOffset && r.Group == f.Group {
+			if r := &o.content.groups[i]; !r.IsOffset && r.Group == group {
 				generation = r
 			}
 		}
 		for i := range o.content.assign {
-			if r := &o.content.assign[i]; r.Kind == bytes.GroupCurrentRecord && r.Group == f.Group && r.Member == f.Member.ID {
+			if r := &o.content.assign[i]; r.Kind == bytes.GroupCurrentRecord && r.Group == group && r.Member == member {
 				current = r
 			}
 		}
@@ -103,7 +103,7 @@ func (c *Checker) onHeartbeatRefused(n int, f *view.GroupHeartbeatRefused) {
 	c.r.g11.Evaluated++
 	why := "but a member may always join"
 	if f.MemberEpoch != 0 {
-		_, current, known := c.placeOf(p, n, &view.GroupMemberConfirmed{Group: f.Group, End: f.End, Member: view.GroupMember{ID: f.ID}})
+		_, current, known := c.placeOf(p, n, f.End, f.Group, f.ID)
 		if !known || current == nil || current.Removed || current.Epoch != f.MemberEpoch {
 			return
 		}

@@ -49,10 +49,11 @@ func (r *replica) damaged() int64 {
 // dropDamage moves notes on damage to droppedDamages, because the broker removes the damaged bytes.
 func (r *replica) dropDamage(removed func(damage) bool) {
 	r.damages = slices.DeleteFunc(r.damages, func(h damage) bool {
-		if removed(h) {
-			r.droppedDamages = append(r.droppedDamages, h)
+		if !removed(h) {
+			return false
 		}
-		return removed(h)
+		r.droppedDamages = append(r.droppedDamages, h)
+		return true
 	})
 }
 

@@ -115,17 +115,6 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 		e = &epochs{members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
 		g.consumerGroups[r.Group] = e
 	}
-	switch {
-	case r.Removed && r.Kind == bytes.GroupMemberRecord:
-		delete(e.metadata, r.Member)
-		delete(e.current, r.Member)
-	case r.Removed && r.Kind == bytes.GroupCurrentRecord:
-		delete(e.current, r.Member)
-	case r.Kind == bytes.GroupMemberRecord:
-		e.metadata[r.Member] = r
-	case r.Kind == bytes.GroupCurrentRecord:
-		e.current[r.Member] = r
-	}
 	_, member := e.members[r.Member]
 	switch {
 	case r.Kind == bytes.GroupEpochRecord && r.Removed:
@@ -134,12 +123,18 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 		e.group = r.Epoch
 	case r.Kind == bytes.GroupMemberRecord && r.Removed:
 		delete(e.members, r.Member)
-	case r.Kind == bytes.GroupMemberRecord && !member:
-		e.members[r.Member] = 0
+		delete(e.metadata, r.Member)
+		delete(e.current, r.Member)
+	case r.Kind == bytes.GroupMemberRecord:
+		e.metadata[r.Member] = r
+		if !member {
+			e.members[r.Member] = 0
+		}
 	case r.Kind == bytes.GroupCurrentRecord && !r.Removed:
-		e.members[r.Member] = r.Epoch
+		e.members[r.Member], e.current[r.Member] = r.Epoch, r
 	case r.Kind == bytes.GroupCurrentRecord && member:
 		e.members[r.Member] = -1
+		delete(e.current, r.Member)
 	}
 }
 

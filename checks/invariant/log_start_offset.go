@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"trial/checks"
-	"trial/checks/history"
 	"trial/checks/removal"
 	"trial/engine/kafka/view"
 )
@@ -44,7 +43,7 @@ func (c *Checker) checkDeletions(n int, p *partition, start int64, rule *checks.
 		return
 	}
 	rule.Evaluated++
-	key := checks.Part{Topic: history.TopicID(p.key.id), Partition: p.key.partition}
+	key := p.part()
 	if p.cleaned != nil {
 		c.checkCompactedDeletions(n, p, key, start, rule)
 		return

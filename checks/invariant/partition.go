@@ -5,9 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/history"
 	"trial/engine/kafka/view"
 )
 
@@ -57,7 +55,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	if f.AsLeader {
 		c.checkSequence(n, p, p.producerState(r), f)
 		if p.recreated && c.gone != nil {
-			c.gone.Appended(checks.Part{Topic: history.TopicID(p.key.id), Partition: p.key.partition}, f.Base, f.Last, len(f.Data))
+			c.gone.Appended(p.part(), f.Base, f.Last, len(f.Data))
 		}
 	}
 	p.push(r, f.Batch)

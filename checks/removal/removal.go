@@ -148,11 +148,14 @@ func (a *Account) catchUp() {
 	}
 }
 
+// maxRecords is an upper bound for the number of records that were sent. Larger counters and offsets are invalid.
+func (a *Account) maxRecords() int64 { return a.h.Len()*16 + 1<<20 }
+
 // index notes which operation sent a record.
 func (a *Account) index(id history.RecordID, op int64) {
 	instance, n := int(id.Instance()), id.Counter()
-	if n > uint64(a.h.Len())*16+1<<20 {
-		return // no producer has sent that many records
+	if n > uint64(a.maxRecords()) {
+		return
 	}
 	for len(a.byID) <= instance {
 		a.byID = append(a.byID, spill.In[int64, int64](a.pool))
@@ -171,8 +174,8 @@ func (a *Account) sentBy(id history.RecordID) int64 {
 // records under the deleted topic (case R), but they count for retention.bytes of the new one.
 func (a *Account) Appended(key checks.Part, base, last int64, bytes int) {
 	p := a.partOf(key)
-	if last < base || last-p.first > a.h.Len()*16+1<<20 {
-		return // no producer has sent that many records
+	if last < base || last-p.first > a.maxRecords() {
+		return
 	}
 	p.recs.Extend(last+1-p.first, rec{})
 	p.largest, p.guess = max(p.largest, int64(bytes)/(last-base+1)+1), 0
@@ -208,7 +211,7 @@ func (a *Account) place(o *op, offset int64) {
 		p.first = a.first
 	}
 	offset -= p.first
-	if offset < 0 || offset > a.h.Len()*16+1<<20 {
+	if offset < 0 || offset > a.maxRecords() {
 		return
 	}
 	p.recs.Extend(offset+1, rec{})

@@ -6,9 +6,8 @@ import "trial/clock"
 // sends one request after the other. Together with Resume this is cheaper than Remove and Add. The timeline
 // refers to the task until the time for which it was added.
 func (t *Timeline) Suspend(id ID) {
-	if slot := int32(id) - 1; t.pos[slot] == inNear {
-		t.removeNear(slot)
-		t.release(slot)
+	if t.pos[id-1] == inNear {
+		t.Remove(id)
 		return
 	}
 	t.due[id-1] = entry{}

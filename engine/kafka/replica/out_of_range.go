@@ -21,7 +21,7 @@ func (f *Fetcher) handleOutOfRange(item *roundItem) {
 		}
 		f.listOffset(it, gen, epoch, QueryEarliest, func(start int64) {
 			f.resumeFetching(it)
-			if start > it.p.log.End() || f.bugBLD19(it.p) {
+			if start > it.p.log.End() || it.p.bugBLD19() {
 				it.p.truncateFully(start)
 				it.p.finish()
 			}

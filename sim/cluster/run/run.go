@@ -174,9 +174,9 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.panel.ReadFrom(r.Disks())
 	r.panel.Follow(r.History)
-	seen := r.History.Watch
+	triggers := r.History.Watch
 	r.History.Watch = func(e *history.Event) {
-		seen(e)
+		triggers(e)
 		r.acks.on(e)
 		if o.OnHistory != nil {
 			o.OnHistory(*e)

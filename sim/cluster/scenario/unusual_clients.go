@@ -43,8 +43,7 @@ func drawImpatientTransactors(p *plan.Plan, s *engine.Stream) {
 	}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor {
-			c.RequestMs = int(s.Between(1000, 2000))
-			c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
+			drawShortDelivery(c, s)
 			c.TxnTimeoutMs = max(c.TxnTimeoutMs, 10_000)
 		}
 	}
@@ -149,10 +148,13 @@ func drawImpatience(p *plan.Plan, s *engine.Stream) {
 	if !s.Chance(1, 8) {
 		return
 	}
-	producers(p, func(c *plan.Client) {
-		c.RequestMs = int(s.Between(1000, 2000))
-		c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
-	})
+	producers(p, func(c *plan.Client) { drawShortDelivery(c, s) })
+}
+
+// drawShortDelivery sets delivery.timeout.ms close to its minimum, request.timeout.ms plus linger.ms.
+func drawShortDelivery(c *plan.Client, s *engine.Stream) {
+	c.RequestMs = int(s.Between(1000, 2000))
+	c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
 }
 
 // drawSlowMembers makes the application of a group slow during the fault phase, in one of five plans with groups. Its
