@@ -84,7 +84,7 @@ func (q *inbox) add() *work {
 // pop moves the first entry to v.
 func (q *inbox) pop(v *work) {
 	p := &q.buf[q.head]
-	// Field by field: a wide load must wait for the narrow stores that have just filled the entry.
+	// The copy is field by field, because a wide load after the narrow stores to this entry would stall store forwarding.
 	v.kind, v.gen, v.end, v.timer, v.op, v.job, v.fn = p.kind, p.gen, p.end, p.timer, p.op, p.job, p.fn
 	*p = work{}
 	q.head = (q.head + 1) & (len(q.buf) - 1)

@@ -2,8 +2,9 @@ package allowedloss
 
 import "slices"
 
-// addedReplicas returns the brokers that a reassignment has added to a partition and that have joined its ISR
-// between two metadata offsets, by index in Config.Brokers. They have all records that were committed before.
+// addedReplicas returns the new replicas of reassignments that joined the ISR between the metadata offsets from and
+// to. Such a replica has all records that were committed before it joined. The result has one bit for each broker in
+// Config.Brokers.
 func (l *Tracker) addedReplicas(p *Partition, from, to int64) (inSync uint64) {
 	var added uint64
 	for k := 1; k < len(p.Changes) && p.Changes[k].Offset < to; k++ {

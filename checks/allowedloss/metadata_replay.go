@@ -68,8 +68,8 @@ func (r *replay) read(d checks.Disk, nodes []int32) *Metadata {
 	return m
 }
 
-// skip returns the number of replayed batches with which a log begins, and the rest of the log. A comparison of
-// bytes takes much less time than decoding them.
+// skip compares the start of a log with the batches that were already replayed. It returns the number of equal batches
+// and the rest of the log. Comparing bytes is much faster than decoding them.
 func (r *replay) skip(log []bytes.Segment) (known int, rest []bytes.Segment) {
 	pos := 0
 	for i, s := range log {

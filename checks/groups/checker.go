@@ -66,8 +66,9 @@ type Input struct {
 	// Settle is how long a group may need to detect a missing member and to assign its partitions to
 	// other members: session timeout plus rebalance timeout. 0: G3 is not checked.
 	Settle clock.Duration
-	// Missed, if not nil, reports whether a member of the group owned the partition at any time between from and to, but
-	// could not know it: the coordinator had sent the assignment on a connection that the client had closed.
+	// Missed may be nil. It reports whether the partition was assigned to a member that had not received the assignment,
+	// at any time between from and to. This happens if the coordinator responds on a connection that the client has
+	// closed.
 	Missed func(group int32, k checks.Part, from, to clock.Instant) bool
 	// Kept, if not nil, returns the shortest time for which a group without members keeps its offsets.
 	// 0 means Kafka's default, one week.

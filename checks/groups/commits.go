@@ -281,8 +281,9 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	}
 }
 
-// lastCompleted considers those of the first n commits that were completed before the event. It returns the one
-// that was sent last, and when it was sent; -1 and 0 if there is none. It replaces all commits completed before that.
+// lastCompleted searches the first n commits for those that completed before the given history event. It returns the
+// index and the send event of the one that was sent last, or -1 and 0. That commit overwrites all commits that
+// completed before it was sent.
 func (s *groupPartition) lastCompleted(n int, before int64) (last int, sent int64) {
 	last = -1
 	for i := n - 1; i >= 0 && s.commits[i].inv >= sent; i-- {

@@ -185,7 +185,7 @@ type Event struct {
 type History struct {
 	// Events are all events, or after Spill the latest ones.
 	Events []Event
-	// Seen, if not nil, is called with every added event.
+	// Seen, if not nil, is called with a copy of every added event.
 	Seen func(Event)
 	// Watch is like Seen, without a copy of the event. It must not change or keep the event.
 	Watch func(*Event)

@@ -58,7 +58,7 @@ type Checker struct {
 	index    map[partKey]*partition
 	topicIDs map[string]view.TopicID // of the first topic with each name
 	last     *partition
-	recent   [64]*partition // a part of index that needs no hash function
+	recent   [64]*partition // direct-mapped cache for index
 	subject  subject
 	meta     quorum
 	txns     txnStates
@@ -89,7 +89,7 @@ type Checker struct {
 	decided   []decidedImage // images of active controllers that no node has applied yet
 
 	resolved         resolvedConfigs
-	hasBrokerConfigs bool // configs has one of a broker or of all brokers
+	hasBrokerConfigs bool // a dynamic broker config was set at least once
 
 	deadlines      deadlines
 	late           latetimers.List

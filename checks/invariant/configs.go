@@ -189,8 +189,8 @@ type resolvedConfigs struct {
 	internalSegmentBytes int64
 }
 
-// resolveConfigs returns the configs of a topic, see effective. It keeps the last result, because a broker that starts
-// reports all partitions of a topic in a row.
+// resolveConfigs returns the effective configs of a topic. It caches the last result, because a starting broker
+// reports the partitions of one topic consecutively.
 func (c *Checker) resolveConfigs(n int, topic string, end int64) *resolvedConfigs {
 	r := &c.resolved
 	if r.valid && r.node == n && r.topic == topic && r.end == end {

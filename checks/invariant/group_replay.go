@@ -2,16 +2,17 @@ package invariant
 
 import "trial/engine/kafka/view"
 
-// groupReplay is the state after the first batches of a replica's log. Each OffsetFetch is compared with the whole
-// log, so a new replay for each would take a time that grows with the square of the run.
+// groupReplay caches the group state that results from a prefix of a replica's log. Each OffsetFetch is compared with
+// the whole log. Without the cache, the total time would be quadratic in the length of the run.
 type groupReplay struct {
 	state   groupsOf
 	batches int
 	last    view.Batch // the last of them
 }
 
-// continues reports whether a log still begins with the replayed batches, and they all end below an offset. If
-// retention or compaction has removed one, the last one has another index.
+// continues reports whether the cached state can be used for a replay up to end. The log must still begin with the
+// replayed batches, and these must be below end. Checking the last one is enough: the removal of an earlier batch
+// changes its index.
 func (g *groupReplay) continues(log []view.Batch, end int64) bool {
 	return g != nil && g.batches > 0 && g.batches <= len(log) && log[g.batches-1] == g.last && g.last.Last < end
 }

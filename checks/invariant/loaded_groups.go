@@ -33,8 +33,8 @@ func classicDetailsDiffer(r *bytes.GroupRecord, g *view.GroupState) string {
 	return ""
 }
 
-// consumerDetailsDiffer is classicDetailsDiffer for a consumer group (KIP-848). It skips members of which
-// compaction has left only one of the two records.
+// consumerDetailsDiffer compares the members of a loaded consumer group (KIP-848) with their records. It skips a
+// member if compaction has removed its metadata record or its assignment record.
 func consumerDetailsDiffer(e *epochs, g *view.GroupState) string {
 	for i, id := range g.Members {
 		m, current := e.metadata[id], e.current[id]

@@ -87,7 +87,7 @@ type replica struct {
 	eligibleEarly bool
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
-	groups    *groupReplay   // nil until it is needed, and after a change that it cannot detect
+	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
 	// partial: a crash interrupted the deletion of the whole log, and perhaps restored only a part of
 	// it. The producer snapshots may be missing until the whole log is deleted again.
 	partial        bool
@@ -175,8 +175,8 @@ func (l *logModel) register(node int, b view.Batch) (o *knownBatch, conflict *kn
 	return o, nil
 }
 
-// search is search in the batches of the epoch. After a restart the checker looks for all batches of a log in
-// their order, so it tries the next one first.
+// search returns the index of the first batch of the epoch that ends at or above an offset. It first tries the batch
+// after the previous result, because the checker looks up batches in offset order after a restart.
 func (e *epochLog) search(offset int64) int {
 	i := e.next
 	if i >= e.batches.Len() || e.batches.At(i).Base != offset {

@@ -73,8 +73,8 @@ func (r *replica) older(start int64, found []view.Batch) []view.Batch {
 	return r.log[:at(r.log, start)]
 }
 
-// DivergedBelow returns the offset below which replicas of a partition may differ for ever; 0 if there is none.
-// A follower does not truncate records that are below the log start offset of its leader.
+// DivergedBelow returns the offset below which the replicas of a partition may differ permanently, or 0. A follower
+// does not truncate divergent records that are below the log start offset of its leader.
 func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 	if p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]; p != nil {
 		for i := range p.reps {

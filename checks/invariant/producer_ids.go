@@ -6,14 +6,14 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// assignedIDs are consecutive producer ids that one broker has assigned: from first up to, but without, end.
+// assignedIDs is the range [first, end) of producer ids that one broker has assigned.
 type assignedIDs struct {
 	first, end int64
 	by         int32
 }
 
-// onProducerID checks W28: no producer id is assigned twice. Brokers would take the batches of one of the two
-// producers for duplicates of the other's.
+// onProducerID checks W28: no producer id is assigned twice. If two producers shared an id, brokers could drop new
+// batches as duplicates.
 func (c *Checker) onProducerID(n int, f *view.ProducerIDAssigned) {
 	c.r.w28.Evaluated++
 	if i := slices.IndexFunc(c.producerIDs, func(a assignedIDs) bool { return a.first <= f.ID && f.ID < a.end }); i >= 0 {

@@ -8,19 +8,21 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// removedReplica is an open log that its broker must delete: the metadata no longer has the replica.
+// removedReplica is a replica that was removed from the metadata while its log was open. The broker must delete the
+// log.
 type removedReplica struct {
 	p           *partition
 	node        int
 	incarnation engine.Incarnation
 	since       clock.Instant // when the broker applied the metadata, or last changed the files
-	size        int64         // of the files at that time, plus their number
+	size        int64         // total bytes plus number of files at that time; used to detect changes
 }
 
-// deletionSlack is how long the files of a removed replica may stay unchanged under their name.
+// deletionSlack is how long a broker may leave the directory of a removed replica unchanged.
 const deletionSlack = 5 * clock.Second
 
-// noteRemoved notes that a node has applied a partition record without its replica, or with a replica of this name.
+// noteRemoved starts the deadline for the deletion when a node applies a partition record that removes its replica. It
+// cancels the deadline if the node gets a replica with the same directory name again.
 func (c *Checker) noteRemoved(n int, p *partition, f *view.PartitionRegistered) {
 	same := func(x removedReplica) bool { return x.node == n && x.p.name == p.name }
 	switch {

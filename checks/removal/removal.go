@@ -170,8 +170,8 @@ func (a *Account) sentBy(id history.RecordID) int64 {
 	return 0
 }
 
-// Appended notes a batch in the log of a topic that was deleted and created again. The history may have its
-// records under the deleted topic (case R), but they count for retention.bytes of the new one.
+// Appended adds a batch to the size of a recreated topic. Producers may have sent its records to the deleted topic
+// with the same name (case R). These records still count for retention.bytes of the new topic.
 func (a *Account) Appended(key checks.Part, base, last int64, bytes int) {
 	p := a.partOf(key)
 	if last < base || last-p.first > a.maxRecords() {

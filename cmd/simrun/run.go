@@ -128,7 +128,7 @@ func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Optio
 	return inOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
 }
 
-// longRun is the shortest fault phase of a run whose heap should grow by less, see lessgc.ForLongRuns.
+// longRun is the length of the fault phase from which garbage is collected more often, see lessgc.ForLongRuns.
 const longRun = 2 * clock.Minute
 
 // runAhead is how many calls of inOrder, for each job, can begin before the result of the earliest

@@ -22,7 +22,8 @@ type coldStore struct {
 // coldBytes is the size of the smallest chunk that is worth moving.
 const coldBytes = 256
 
-// filesPerCall limits the mean work of Spill: it looks at a volume with more files less often.
+// filesPerCall limits the average cost of Spill. A volume with k times this number of files is scanned at every k-th
+// call.
 const filesPerCall = 2000
 
 // Spill moves chunks to the temporary file if the files of a volume have more bytes in memory than its limit. The

@@ -89,7 +89,7 @@ func (c *content) extend(b []byte, n int) {
 	c.size += int64(n)
 }
 
-// expect prepares the processor for an append of n bytes.
+// expect prefetches the memory for an append of n bytes.
 func (c *content) expect(n int) {
 	if k := len(c.chunks); k > 0 {
 		last := c.chunks[k-1]
@@ -99,7 +99,7 @@ func (c *content) expect(n int) {
 	}
 }
 
-// maxExpected is the number of bytes after which the processor detects a long copy by itself.
+// maxExpected limits expect. The hardware prefetcher handles the rest of a longer copy.
 const maxExpected = 2048
 
 // resize truncates the file or extends it with zeros.

@@ -37,7 +37,8 @@ func (v *Volume) SnapshotOf(dir string) []Info {
 	return in
 }
 
-// AppendFiles appends the regular files of one directory to a list, sorted by name. It is faster than SnapshotOf.
+// AppendFiles appends entry(path, size) to list for each regular file of a directory, in the order of the names.
+// Unlike SnapshotOf, it allocates no intermediate list.
 func AppendFiles[T any](list []T, v *Volume, dir string, entry func(path string, size int64) T) []T {
 	files := v.listing(dir)
 	list = slices.Grow(list, len(files))
@@ -49,7 +50,7 @@ func AppendFiles[T any](list []T, v *Volume, dir string, entry func(path string,
 	return list
 }
 
-// listing returns the entries of a directory with their paths, until its next change.
+// listing returns the entries of a directory with their paths. The result is valid until the directory changes.
 func (v *Volume) listing(dir string) []listedFile {
 	at := v.lookup(dir)
 	if at == nil {

@@ -349,8 +349,8 @@ func TestCheckpointIsCappedBeforeALogIsUsed(t *testing.T) {
 	}
 }
 
-// A crash during a full truncation leaves records of the old log, which may be uncommitted. The checkpoint
-// of the high watermark must not grow to include them.
+// After a crash during a full truncation, the broker opens the old log again. That log may have uncommitted records,
+// so the high watermark checkpoint must not increase until the truncation has finished.
 func TestCheckpointDoesNotGrowDuringAFullTruncation(t *testing.T) {
 	c := newCluster(t, 1, 1, nil)
 	c.up()

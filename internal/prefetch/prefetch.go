@@ -1,6 +1,6 @@
-// Package prefetch asks the processor to load memory that a list will use for its next elements. A simulated run
-// appends to hundreds of lists in turn. The processor cannot predict that, and would wait for the main memory at
-// each new cache line. The content of a run never depends on this package.
+// Package prefetch loads the memory for the next elements of a slice into the CPU cache. A simulated run appends to
+// hundreds of slices alternately. The hardware prefetcher cannot predict this pattern, so each new cache line would be
+// a cache miss. Prefetching never changes the result of a run.
 //
 // Not here: memory that is used again (package reuse).
 package prefetch

@@ -11,7 +11,7 @@ const (
 	onePassVersions = 3
 )
 
-// sameString reads a string that must not be null. It returns old if that has the same value.
+// sameString reads a non-nullable string. It returns old if the value is equal, which avoids an allocation.
 func (s *scanner) sameString(old string) string {
 	b := s.bytes()
 	if s.general = s.general || b == nil; old == string(b) {

@@ -19,7 +19,7 @@ type Rule struct {
 	Client     string  // client id
 	Group      string
 	Replicas   bool // affects requests of other brokers, too
-	NoClients  bool // with Replicas: affects only those
+	NoClients  bool // with Replicas: affects only requests of other brokers
 	Listeners  Listeners
 
 	Error    int16          // code; 0: none

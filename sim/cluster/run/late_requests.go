@@ -14,7 +14,8 @@ import (
 )
 
 // onLate is called when a paused broker receives a request whose connection the client has closed.
-// It reports the requests to the checkers that can have an effect after their retry.
+// It reports Produce and ConsumerGroupHeartbeat requests to the checkers, because they can take effect after their
+// retry.
 func (r *run) onLate(_ clock.Instant, node, from engine.NodeID, frame []byte) {
 	if node >= world.FirstClientID || from < world.FirstClientID {
 		return

@@ -150,8 +150,8 @@ func (t *watch) catchUp() {
 	t.healed = true
 }
 
-// ackedLate counts the request as a success. If a producer writes more than a partition can take, all its batches
-// wait until shortly before delivery.timeout.ms, and expire in flight.
+// ackedLate counts the acknowledgement of an expired batch as a successful request. On an overloaded partition each
+// batch is sent shortly before delivery.timeout.ms ends, so it expires while the request is in flight.
 func (t *watch) ackedLate(at clock.Instant, client int32, f history.AckedLate) {
 	if t.healed {
 		t.part(f.Topic, f.Partition).answered(client, at, false, true)

@@ -18,8 +18,8 @@ import (
 type metadataArchive struct {
 	data []byte
 	ends []archivedEnd // end of each batch
-	// removed are segments that may fill gaps in data later. Nodes removed or truncated them without a rename,
-	// after a snapshot of the leader or a divergence, or they began above the end of data.
+	// removed are segments that are kept to fill gaps in data later. They have two sources: a node deleted or truncated
+	// them without a rename, or they began above the end of data when they were added.
 	removed []bytes.Segment
 }
 
