@@ -257,7 +257,7 @@ func (o *Outline) Divergence(p *Outline) (offset int64, differ bool) {
 		return x.End
 	}
 	switch {
-	case i == 0 || i == len(o.Epochs) && i == len(p.Epochs):
+	case i == len(o.Epochs) && i == len(p.Epochs):
 		return 0, false
 	case i == len(o.Epochs):
 		return next(p), o.End > next(p)

@@ -156,6 +156,7 @@ func TestDivergenceOfOutlines(t *testing.T) {
 		{"the start of one log was deleted, with an epoch", outline(9, EpochStart{1, 6}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 0, false},
 		{"they diverge above a deleted start", outline(9, EpochStart{0, 3}, EpochStart{2, 7}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 5, true},
 		{"they diverged in a deleted start", outline(9, EpochStart{2, 6}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 6, true},
+		{"they have no record in common", outline(4, EpochStart{3, 0}), outline(9, EpochStart{0, 0}), 0, true},
 		{"one is empty", outline(0), outline(9, EpochStart{0, 0}), 0, false},
 	} {
 		for range 2 {
