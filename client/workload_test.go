@@ -330,3 +330,20 @@ func TestChurnReusesNames(t *testing.T) {
 		t.Errorf("%d names, %d topics, %d of them filled", len(ids), lives, filled)
 	}
 }
+
+func TestEasedProducersSendAQuarter(t *testing.T) {
+	w := newWorld(t, 46, 1)
+	w.cluster.create("t", 1)
+	run := &workload.Run{History: &history.History{}, Bootstrap: w.cluster.bootstrap()}
+	mix(w, run, "producer rate=200 ease.ms=5000")
+	w.runUntil(clock.Instant(10*clock.Second), nil)
+	var sent [2]int
+	for _, e := range run.History.Events {
+		if e.Kind == history.SendInvoked {
+			sent[min(1, e.At.Ms()/5000)]++
+		}
+	}
+	if sent[0] < 900 || sent[1] < 200 || sent[1] > 300 {
+		t.Errorf("%v records before and after, want 1,000 and 250", sent)
+	}
+}

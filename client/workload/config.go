@@ -74,6 +74,7 @@ type Config struct {
 	// ProducerSettings
 	Rate           int `plan:"rate" default:"10"`
 	Burst          int `plan:"burst"`
+	EaseMs         int `plan:"ease.ms"`
 	Records        int `plan:"records"`
 	RecordBytes    int `plan:"record.bytes" default:"100"`
 	Huge           int `plan:"huge"`

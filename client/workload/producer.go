@@ -33,6 +33,8 @@ type ProducerSettings struct {
 	MaxOutstanding int  // records without a result; at this number the producer waits
 	Sync           bool // each record is sent after the callback of the one before
 
+	Ease clock.Duration // from this time on the producer sends at a quarter of its rate; 0: never
+
 	RecordBytes int // size of a value
 	Huge        int // one record in so many has a value of HugeBytes; 0: none
 	Headers     int // number of headers of each record
@@ -138,6 +140,9 @@ func (w *producer) tick() {
 	} else if w.cfg.Burst > 1 && !w.cfg.Sync {
 		n = int(w.rng.Between(1, int64(2*w.cfg.Burst-1)))
 		every *= clock.Duration(n)
+	}
+	if w.cfg.Ease > 0 && w.h.Now() >= clock.Instant(w.cfg.Ease) {
+		every = max(every, min(4*every, clock.Second/2)) // longer pauses would delay the liveness checks
 	}
 	for ; n > 0; n-- {
 		if w.cfg.Records > 0 && w.counter >= uint64(w.cfg.Records) {

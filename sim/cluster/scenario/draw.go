@@ -141,6 +141,7 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		drawLate(p, engine.NewStream(seed, "plan/late"))
 		addFaults(p, faults.DrawClocks(engine.NewStream(seed, "plan/clocks"), faultScope(p)))
 		if !o.steady {
+			easeAfterFaults(p)
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
 			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
