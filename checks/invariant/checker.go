@@ -138,8 +138,9 @@ type node struct {
 	damaged         map[string]bool // paths of producer snapshots that a fault has changed
 
 	activity
-	contact contact
-	deleted []deletedTopic // since its last metadata image
+	contact   contact
+	wrongDirs wrongDirs
+	deleted   []deletedTopic // since its last metadata image
 }
 
 type brokerName struct {
@@ -372,6 +373,8 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onOpened(n, &f)
 	case view.ReplicaMoved:
 		c.onMoved(n, &f)
+	case view.ReplicaDirs:
+		c.onReplicaDirs(n, &f)
 	case view.LogSynced:
 		c.onLogSynced(n, &f)
 	case view.LogStartMoved:

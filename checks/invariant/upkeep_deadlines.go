@@ -102,7 +102,7 @@ func (c *Checker) notePreferred(n int, f *view.ControllerImage) {
 	}
 	for _, p := range c.parts {
 		g := &p.reg
-		if !g.known || g.leader < 0 || g.leader == g.replicas[0] || !has(g.isr, g.replicas[0]) {
+		if !g.known || g.leader < 0 || g.leader == g.replicas[0] || !has(g.isr, g.replicas[0]) || !c.mayLead(p, g.replicas[0]) {
 			continue
 		}
 		c.r.v12.Evaluated++

@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
 )
 
 // assignments sends the controller the log directories of the replicas, where its
@@ -19,6 +20,7 @@ type assignments struct {
 	busy   bool
 	failed bool // the last request failed: the next one waits for the timer
 	timer  engine.Timer
+	sent   int // number of requests
 }
 
 const assignmentRetry = 500 * clock.Millisecond
@@ -37,7 +39,7 @@ func (a *assignments) check(p *hosted) {
 // that the partition was on a failed volume, AssignReplicasToDirs must report the
 // replica as lost.
 func (a *assignments) registered(p *hosted) bool {
-	if p.phase != online && p.phase != failed {
+	if p.phase != online && p.phase != failed || a.bugBLD23(p) {
 		return true
 	}
 	due := a.dirOf(p)
@@ -101,6 +103,7 @@ func (a *assignments) send() {
 		return
 	}
 	a.busy = true
+	a.sent++
 	a.b.isrChanges.channel.Send(req, a.b.settings.ms("request.timeout.ms"), func(resp kmsg.Response, err error) {
 		r, ok := resp.(*kmsg.AssignReplicasToDirsResponse)
 		a.busy, a.failed = false, err != nil || !ok || r.ErrorCode != 0
@@ -135,4 +138,27 @@ func (a *assignments) again() {
 		}
 	}
 	a.send()
+}
+
+// emit reports the real directories of all replicas to the checkers.
+func (a *assignments) emit() {
+	b := a.b
+	if len(b.volumes) < 2 || !b.h.Observed() {
+		return
+	}
+	f := view.ReplicaDirs{Requests: a.sent, Waiting: a.busy, Replicas: make([]view.ReplicaDir, 0, len(b.parts.list))}
+	for _, p := range b.parts.list {
+		if p.phase != online && p.phase != failed {
+			continue
+		}
+		r := view.ReplicaDir{TP: p.tp, Offline: true, Corrupt: p.corruption.found}
+		if p.vol != nowhere {
+			r.Dir, r.Offline = b.volumes[p.vol].dir, b.volumes[p.vol].offline
+		}
+		if p.future != nil && !b.volumes[p.future.vol].offline {
+			r.Next = b.volumes[p.future.vol].dir
+		}
+		f.Replicas = append(f.Replicas, r)
+	}
+	b.h.Emit(f)
 }

@@ -238,6 +238,7 @@ func (l *lifecycle) heartbeat() {
 			req.Version, req.CordonedLogDirs = 2, cordoned
 		}
 	}
+	l.b.assignments.emit()
 	l.inFlight = true
 	l.b.heartbeats.Send(req, l.sessionTimeout(), func(resp kmsg.Response, err error) {
 		l.inFlight = false

@@ -25,4 +25,5 @@ const (
 	BLD20 = "BLD-20"
 	BLD21 = "BLD-21"
 	BLD22 = "BLD-22"
+	BLD23 = "BLD-23"
 )

@@ -68,6 +68,22 @@ type ReplicaMoved struct {
 	End      int64
 }
 
+// ReplicaDirs: a broker with several log directories sent a heartbeat, and has its replicas in these directories.
+type ReplicaDirs struct {
+	Requests int  // AssignReplicasToDirs requests that this process has sent
+	Waiting  bool // the last of them has no response yet
+	Replicas []ReplicaDir
+}
+
+// ReplicaDir is the log directory of a replica.
+type ReplicaDir struct {
+	TP
+	Dir     [16]byte // zero if it was in a directory that is gone
+	Next    [16]byte // the online directory to which it moves; zero if there is none
+	Offline bool     // Dir has failed or is gone
+	Corrupt bool     // the broker has found damage in the log
+}
+
 // Truncated: a replica removed every record at or above To. Full means that it removed
 // everything and the log starts again at To. Epochs is the leader epoch cache after that.
 type Truncated struct {
@@ -236,6 +252,7 @@ func (LogSynced) FactName() string        { return "synced" }
 func (LogOpening) FactName() string       { return "opening" }
 func (LogOpened) FactName() string        { return "opened" }
 func (ReplicaMoved) FactName() string     { return "moved" }
+func (ReplicaDirs) FactName() string      { return "dirs" }
 func (Truncated) FactName() string        { return "truncate" }
 func (LogStartMoved) FactName() string    { return "log-start" }
 func (BecameLeader) FactName() string     { return "lead" }

@@ -269,6 +269,7 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD20, What: "a transaction marker that got KAFKA_STORAGE_ERROR is not sent again", Rules: []string{"V12", "V6", "V7", "V8", "V5"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.BLD21, What: "a coordinator does not load the time at which a classic group entered its state", Rules: []string{"G9", "G10"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD22, What: "in a consumer group (KIP-848), a known member cannot join again with epoch 0", Rules: []string{"G11"}, Difficulty: Hard, Scenario: "groups"},
+	{ID: mutant.BLD23, What: "a broker does not report the loss of a replica whose old log directory fails during a move", Rules: []string{"V12"}, Difficulty: Hard, Scenario: "jbod"},
 }
 
 // GenericMode returns the mode of a seed in a seed search: one half of the seeds has mode budget,

@@ -1,0 +1,72 @@
+package invariant
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/timers"
+)
+
+// wrongDirs are the replicas of a broker whose log directory in the metadata has been wrong at each heartbeat since
+// its last AssignReplicasToDirs request.
+type wrongDirs struct {
+	incarnation engine.Incarnation
+	requests    int
+	list        []wrongDir
+}
+
+type wrongDir struct {
+	p     *partition
+	since clock.Instant
+}
+
+// assignmentDelay is the time for which a broker may collect assignments, or wait after an error (AssignmentsManager).
+const assignmentDelay = clock.Second
+
+// onReplicaDirs checks V12: a broker sends the directory of a replica soon if the metadata has another one (KIP-858).
+// Otherwise the controller would move the wrong leaders when a directory fails.
+func (c *Checker) onReplicaDirs(n int, f *view.ReplicaDirs) {
+	node := &c.nodes[n]
+	was := node.wrongDirs
+	node.wrongDirs = wrongDirs{incarnation: node.incarnation, requests: f.Requests}
+	if f.Waiting || node.halted() {
+		return
+	}
+	if was.incarnation != node.incarnation || was.requests != f.Requests {
+		was.list = nil
+	}
+	for i := range f.Replicas {
+		p := c.part(&f.Replicas[i].TP)
+		c.r.v12.Evaluated++
+		if node.applied <= p.reg.offset || node.hasRightDir(&p.reg, &f.Replicas[i]) {
+			continue
+		}
+		since := c.now
+		if k := slices.IndexFunc(was.list, func(w wrongDir) bool { return w.p == p }); k >= 0 {
+			since = max(was.list[k].since, p.changedAt, node.since)
+		}
+		if c.now > c.late.Deadline(node.id, timers.DirectoryAssignment, since.Add(assignmentDelay+deadlineSlack), deadlineSlack) {
+			c.r.v12.Fail(-1, c.now, []string{p.name, nodeName(node.id)}, "n%d has not sent the log directory of %s to the controller, although the metadata has had a wrong one since %v",
+				node.id, p.name, since)
+			since = c.now
+		}
+		node.wrongDirs.list = append(node.wrongDirs.list, wrongDir{p, since})
+	}
+}
+
+// hasRightDir reports whether a registration has a directory for the broker's replica that the broker need not correct.
+func (b *node) hasRightDir(reg *registration, r *view.ReplicaDir) bool {
+	i := slices.Index(reg.replicas, b.id)
+	if !reg.known || i < 0 || i >= len(reg.dirs) {
+		return true
+	}
+	switch dir := reg.dirs[i]; {
+	case dir == [16]byte{}:
+		return false // unassigned
+	case dir == r.Dir, dir == r.Next && !r.Offline:
+		return true
+	}
+	return (r.Offline || r.Corrupt) && b.lacks(reg)
+}
