@@ -40,6 +40,9 @@ const (
 
 var changeKinds = [...]ChangeKind{Killed, PoweredOff, Restarted, Broken, Deposed, Reelected, Resigned, Fenced, Reassigned}
 
+// DirLost is the fault LoseDisk as a change. Its target can name a volume. It lasts as long as the late fault may wait.
+const DirLost ChangeKind = "losedisk"
+
 // The changes that take no node. All but the first are made by an administrator.
 const (
 	Retried         ChangeKind = "retry"             // the sender of a request loses its connection, and sends the next one of this class
@@ -59,7 +62,7 @@ func ChangeKinds() []ChangeKind { return slices.Clone(changeKinds[:]) }
 // action returns the action whose fault budget applies to a change. Role changes delay or reorder requests, like Hold.
 func (k ChangeKind) action() Action {
 	switch k {
-	case Killed, PoweredOff, Restarted:
+	case Killed, PoweredOff, Restarted, DirLost:
 		return Action(k)
 	}
 	return Hold
@@ -157,6 +160,11 @@ func (l *late) begin(from, to string) {
 	l.log(l.f, l.ends, "", false)
 	l.in.world.At(l.started.Add(l.f.For), l.timeout)
 	if l.f.After.Kind == "" {
+		return
+	}
+	if l.f.After.Kind == DirLost {
+		l.in.inject(Fault{At: l.started, Action: LoseDisk, Left: []Target{{Node: node, Volumes: l.f.After.Of.Volumes}}, For: l.f.For})
+		l.visible()
 		return
 	}
 	if a, ok := l.messages.(Abandoner); ok && l.f.After.Kind == Retried {
@@ -284,9 +292,9 @@ func (p *parser) change(f *Fault) error {
 	if !f.After.Kind.ofNode() {
 		return nil
 	}
-	if !slices.Contains(changeKinds[:], f.After.Kind) {
+	if !slices.Contains(changeKinds[:], f.After.Kind) && f.After.Kind != DirLost {
 		var known []string
-		for _, k := range slices.Concat(changeKinds[:], otherKinds[:]) {
+		for _, k := range slices.Concat(changeKinds[:], []ChangeKind{DirLost}, otherKinds[:]) {
 			known = append(known, string(k))
 		}
 		return fmt.Errorf("unknown change %q; known are %s", f.After.Kind, strings.Join(known, ", "))
@@ -294,9 +302,17 @@ func (p *parser) change(f *Fault) error {
 	if p.next() != "of" {
 		return fmt.Errorf("%s needs a node, as in: after %s of receiver", f.After.Kind, f.After.Kind)
 	}
+	volumes, err := p.volume()
+	if err != nil {
+		return err
+	}
 	t, err := p.target()
+	t.Volumes = volumes
 	if err == nil && slices.Contains([]string{Rest, Everyone, Zone}, t.Node) {
 		err = fmt.Errorf("%s names several nodes; name one, as in: after %s of receiver", t, f.After.Kind)
+	}
+	if err == nil && f.After.Kind != DirLost {
+		err = noVolumes([]Target{t}, string(f.After.Kind))
 	}
 	f.After.Of = t
 	return err

@@ -111,14 +111,14 @@ func TestLateMessagesArriveAfterTheChange(t *testing.T) {
 
 func TestErrorsOfLateFaultsShowAValidForm(t *testing.T) {
 	for rest, want := range map[string]string{
-		"after":                      "known are kill, power",
-		"after explosion of n1":      "known are kill, power",
-		"after kill n1":              "after kill of receiver",
-		"after kill of clients":      "name one",
-		"after kill of leader":       "need, a partition",
-		"after kill of n1 by 0s":     "above zero",
-		"after kill of volume 1":     "not expected",
-		"by 20ms after kill of peer": "not expected",
+		"after":                        "known are kill, power",
+		"after explosion of n1":        "known are kill, power",
+		"after kill n1":                "after kill of receiver",
+		"after kill of clients":        "name one",
+		"after kill of leader":         "need, a partition",
+		"after kill of n1 by 0s":       "above zero",
+		"after kill of volume 1 of n1": "not to single volumes",
+		"by 20ms after kill of peer":   "not expected",
 	} {
 		if _, err := ParseFault(fmt.Sprintf("1s late vote from n1 %s for 5s", rest)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want one that says %q", rest, err, want)
@@ -147,6 +147,30 @@ func TestLateFaultsShrinkToADelay(t *testing.T) {
 		})
 		if len(got) != 1 || !strings.HasPrefix(got[0].String(), strings.TrimSuffix(want, "1s")) {
 			t.Errorf("shrunk to %v, want %s", got, want)
+		}
+	}
+}
+
+// lateDiskWorld has volumes, and delays messages.
+type lateDiskWorld struct {
+	*changingWorld
+	Disks
+}
+
+func TestALogDirectoryFailsWhileAMessageIsLate(t *testing.T) {
+	disks := newDiskWorld()
+	w := lateDiskWorld{&changingWorld{fakeWorld: disks.fakeWorld}, disks}
+	s, err := Parse("1s late vote from rest after losedisk of volume 1 of receiver by 1s for 5s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	Apply(w, s, nil, func(Fault, []string, string, bool) {})
+	w.At(clock.Instant(2*clock.Second), func() { w.first("n1", "n2") })
+	w.run(clock.Instant(20 * clock.Second))
+	got := strings.Join(w.calls, "; ")
+	for _, want := range []string{"2s break volume 1 of n2", `3s release after "losedisk"`, "7s new volume 1 of n2"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is missing in %s", want, got)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/checks"
 )
@@ -10,6 +11,11 @@ import (
 // not, and a voter has lost its votes, too.
 func (c *Checker) onWipe(n int, e *checks.FaultEvent) {
 	c.nodes[n].crashed, c.nodes[n].stopped, c.nodes[n].unopened = true, false, false
+	if r, v := c.meta.rep(n), c.meta.voter(n); hitsMetadata(e) {
+		if last, there := batchAt(r.log, r.synced-1); there {
+			v.hadDurably = append(v.hadDurably, durableEnd{v.dir, last.LeaderEpoch, r.synced})
+		}
+	}
 	c.removeLost(n, e)
 	for _, p := range c.parts {
 		if n < len(p.reps) {
@@ -31,7 +37,7 @@ func (q *quorum) loseDisk(n int) {
 	if r.wiped = !q.byDirectoryID(); r.wiped {
 		q.lostVotesUpTo = max(q.lostVotesUpTo, v.epoch, v.voteEpoch)
 	}
-	*v = voter{epoch: -1, voteEpoch: -1, vote: -1}
+	*v = voter{epoch: -1, voteEpoch: -1, vote: -1, hadDurably: v.hadDurably}
 	r.synced, r.endUnsure = 0, true
 	r.clearDamage()
 	for k := range q.votes { // unordered: each entry is checked alone
@@ -39,6 +45,21 @@ func (q *quorum) loseDisk(n int) {
 			delete(q.votes, k)
 		}
 	}
+}
+
+// durableEnd is the synced end of a metadata log on a disk that is lost.
+type durableEnd struct {
+	dir   [16]byte
+	epoch int32 // of the last record
+	end   int64
+}
+
+// reported reports whether the voter had the log of a leader up to an end before it lost a disk. The leader may have
+// got this end offset with a fetch request, or may get it later. dir is the directory with which the voter is registered.
+func (v *voter) reported(dir [16]byte, epoch int32, end int64) bool {
+	return slices.ContainsFunc(v.hadDurably, func(d durableEnd) bool {
+		return (dir == [16]byte{} || dir == d.dir) && d.epoch == epoch && d.end >= end
+	})
 }
 
 // lostMetadata reports whether a voter with an emptied or damaged disk may have elected a leader that

@@ -120,3 +120,22 @@ func TestAnElectionWithoutTheCommittedLogWithIntactDisks(t *testing.T) {
 		t.Errorf("void %q, %v", w.Disabled(), w.Findings().Violations())
 	}
 }
+
+// The fetch request of a voter may arrive after the voter has lost its disk.
+func TestAVoterCountsForWhatItHadSyncedBeforeItLostItsDisk(t *testing.T) {
+	for _, synced := range []bool{true, false} {
+		w := newWorld(checks.Config{})
+		b := view.Batch{Base: w.meta, Last: w.meta, LeaderEpoch: 1, CRC: 4}
+		w.fact(1, view.QuorumAppended{Batch: b, AsLeader: true})
+		w.fact(1, view.QuorumSynced{End: b.Last + 1})
+		w.fact(2, view.QuorumAppended{Batch: b})
+		if synced {
+			w.fact(2, view.QuorumSynced{End: b.Last + 1})
+		}
+		w.empty(2)
+		w.fact(1, view.QuorumHW{Epoch: 1, From: b.Base, To: b.Last + 1, Leader: true})
+		if v := w.Findings().Violations(); (v == nil) != synced {
+			t.Errorf("synced %v: %v", synced, v)
+		}
+	}
+}

@@ -50,6 +50,8 @@ type voter struct {
 	voteEpoch  int32
 	vote       int32
 	knewLeader bool
+
+	hadDurably []durableEnd
 }
 
 func newQuorum() quorum {
@@ -280,10 +282,9 @@ func (c *Checker) majority(n int, f *view.QuorumHW, last view.Batch) {
 		ids = append(ids, v.ID)
 		i := c.node(v.ID)
 		r := c.meta.rep(i)
-		if v.Dir != [16]byte{} && v.Dir != c.meta.voter(i).dir {
-			continue // the voter lost the disk with which it is registered
-		}
-		if b, there := batchAt(r.log, f.To-1); there && b == last && r.synced >= f.To {
+		registered := v.Dir == [16]byte{} || v.Dir == c.meta.voter(i).dir // else it has lost the disk with which it is registered
+		b, there := batchAt(r.log, f.To-1)
+		if registered && there && b == last && r.synced >= f.To || c.meta.voter(i).reported(v.Dir, f.Epoch, f.To) {
 			durable = append(durable, v.ID)
 		}
 	}

@@ -31,7 +31,7 @@ func (c *Checker) onReplicaDirs(n int, f *view.ReplicaDirs) {
 	node := &c.nodes[n]
 	was := node.wrongDirs
 	node.wrongDirs = wrongDirs{incarnation: node.incarnation, requests: f.Requests}
-	if f.Waiting || node.halted() {
+	if f.Waiting || node.paused || node.stopped { // the deadline also applies after a volume has failed
 		return
 	}
 	if was.incarnation != node.incarnation || was.requests != f.Requests {

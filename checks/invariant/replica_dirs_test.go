@@ -20,7 +20,9 @@ func TestBrokersCorrectTheDirectoriesOfReplicas(t *testing.T) {
 				w.pe++
 				return view.PartitionRegistered{TP: tp, Offset: o, Leader: 1, PartitionEpoch: w.pe, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, Dirs: [][16]byte{assigned, {}, {}}}
 			})
-			real.TP = tp
+			if real.TP = tp; real.Offline {
+				w.fact(1, view.VolumeOffline{})
+			}
 			f := view.ReplicaDirs{Replicas: []view.ReplicaDir{real}}
 			for range 6 {
 				w.at = w.at.Add(500 * clock.Millisecond)

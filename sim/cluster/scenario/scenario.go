@@ -47,7 +47,7 @@ var Scenarios = []Scenario{
 		faults.Weight{Action: faults.FailSync, Share: 1}, faults.Weight{Action: faults.Power, Share: 4}, faults.Weight{Action: faults.Kill, Share: 4},
 		faults.Weight{Action: faults.AnyFile, Share: 6})},
 	{Name: "compaction", Doc: "compacted topics whose keys are overwritten and deleted, in some runs in transactions, under all kinds of faults", shape: compactedTxns},
-	{Name: "jbod", Doc: "brokers with several log directories: directories fail one at a time, and replicas move between them", shape: jbod, faultMix: only(
+	{Name: "jbod", Doc: "brokers with several log directories: directories fail one at a time, and replicas move between them", shape: jbod, moreFaults: failDirsUnderMessages, faultMix: only(
 		faults.Weight{Action: faults.LoseDisk, Share: 4}, faults.Weight{Action: faults.FailAppend, Share: 3}, faults.Weight{Action: faults.FailSync, Share: 3},
 		faults.Weight{Action: faults.FailRead, Share: 2}, faults.Weight{Action: faults.FullDisk, Share: 2}, faults.Weight{Action: faults.Rot, Share: 1},
 		faults.Weight{Action: faults.Power, Share: 4}, faults.Weight{Action: faults.Kill, Share: 4}, faults.Weight{Action: faults.Cut, Share: 4},
