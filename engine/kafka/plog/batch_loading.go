@@ -272,7 +272,7 @@ func (r *batchReader) onRead(op *engine.DiskOp) {
 	r.buf.B = r.buf.B[:len(r.buf.B)+op.N]
 	rest, ok := r.scan.feed(r.buf.B)
 	if !ok || op.N == 0 || r.pos == r.scan.end && r.scan.pos < r.scan.end {
-		r.finish(fmt.Errorf("%w: no valid batch at position %d of %s: %w", ErrDamaged, r.scan.pos, r.l.segmentPath(r.s.base), r.scan.reason()))
+		r.finish(&DamagedSegment{r.s.base, fmt.Errorf("%w: no valid batch at position %d of %s: %w", ErrDamaged, r.scan.pos, r.l.segmentPath(r.s.base), r.scan.reason())})
 		return
 	}
 	if r.pos == r.scan.end {

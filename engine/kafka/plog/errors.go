@@ -13,3 +13,11 @@ var (
 	ErrDamaged    = errors.New("plog: the log is damaged")
 	ErrKept       = errors.New("plog: the log is no longer compacted: cleanup.policy has changed")
 )
+
+// DamagedSegment is an ErrDamaged for which the segment is known.
+type DamagedSegment struct {
+	Base int64 // base offset of the segment
+	error
+}
+
+func (e *DamagedSegment) Unwrap() error { return e.error }

@@ -235,7 +235,11 @@ func (p *Partition) afterTruncation(end int64, full bool) {
 func (p *Partition) onTruncated(err error) {
 	switch {
 	case errors.Is(err, plog.ErrDamaged):
-		p.env.Damaged(p.tp, p.log.Start(), err)
+		from := p.log.Start()
+		if s, known := errors.AsType[*plog.DamagedSegment](err); known { // the segments before it may be the only intact copy
+			from = max(from, s.Base)
+		}
+		p.env.Damaged(p.tp, from, err)
 	case err != nil:
 		p.MarkOffline()
 	case p.ops == 1 && p.h.Observed(): // the last step: the producer state has been rebuilt
