@@ -29,7 +29,7 @@ func (c *Checker) onQuorumRestored(n int, f *view.QuorumRestored) {
 	case there && last.LeaderEpoch != f.Epoch:
 		c.r.w14.Fail(-1, c.now, q.where(f.End), "n%d loaded a metadata snapshot with end offset %d and last epoch %d, but the committed record there has quorum epoch %d",
 			c.id(n), f.End, f.Epoch, last.LeaderEpoch)
-	case r.match > f.End && r.damaged() < f.End: // recovery truncated the log at the damage, and the snapshot reaches further
+	case r.match > f.End && r.damaged() <= f.End: // recovery truncated the log at the damage, and the snapshot reaches at least as far
 		r.removeDamaged(f.End)
 	case r.match > f.End:
 		c.r.w14.Fail(-1, c.now, q.where(f.End), "n%d restarted its metadata log at offset %d after a snapshot, but its log had committed records up to offset %d", c.id(n), f.End, r.match)
