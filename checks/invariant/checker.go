@@ -191,6 +191,10 @@ type partition struct {
 	// The ISR of the controller may already be one of them.
 	accepted []acceptedISR
 
+	// uncleanEpochs are the leader epochs that unclean elections began, at least those above led. The next election may
+	// be committed before a leader has applied its own.
+	uncleanEpochs []int32
+
 	lastLeader int32   // latest leader; -1 if there was none yet
 	lastKnown  bool    // the latest unclean election chose the last known leader, because ISR and ELR had no member left
 	before     []int32 // ISR and ELR before the latest unclean election

@@ -176,7 +176,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 // unclean reports whether there was an unclean election after the latest leader that took over, and up
 // to this epoch. The broker that was elected uncleanly may never have applied its election.
 func (p *partition) unclean(epoch int32) bool {
-	return p.reg.uncleanEpoch > p.led && p.reg.uncleanEpoch <= epoch
+	return slices.ContainsFunc(p.uncleanEpochs, func(e int32) bool { return e > p.led && e <= epoch })
 }
 
 // allowedLoss decides whether a new leader may lack committed records, by the metadata log and the
