@@ -286,7 +286,7 @@ func (r *replica) lacks(o *knownBatch, offset int64) bool {
 // only, which is not enough to check the work of a cleaner.
 func (c *Checker) readCompacted(n int, p *partition, start int64, what string) replica {
 	var all replica
-	log := bytes.DecodeLog(bytes.Segments(c.disk, c.id(n), p.name))
+	log := bytes.DecodeLog(c.segments(n, p))
 	for i := range log.Batches {
 		b := &log.Batches[i]
 		if b.Last >= start {

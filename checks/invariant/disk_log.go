@@ -34,7 +34,7 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 	var all []view.Batch
 	read, damaged := f.Start, p.rep(n).damaged()
 	all = slices.Grow(all, len(p.rep(n).log)) // about as many
-	bytes.EachBatch(bytes.Segments(c.disk, c.id(n), p.name), func(b *bytes.Batch) {
+	bytes.EachBatch(c.segments(n, p), func(b *bytes.Batch) {
 		// A lost write at the end of a segment leaves zeros, which look like preallocated space, and then a gap.
 		if afterGap := b.Base > read && read >= damaged; b.Last < known && b.Last >= f.Start && !afterGap {
 			all, read = append(all, seen(b)), b.Last+1

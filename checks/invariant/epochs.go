@@ -94,7 +94,7 @@ func (c *Checker) readable(n int, p *partition, r *replica) func(offset int64) b
 	if len(r.damages) == 0 || c.disk == nil {
 		return func(int64) bool { return true }
 	}
-	segments := bytes.Segments(c.disk, c.id(n), p.name)
+	segments := c.segments(n, p)
 	return func(offset int64) bool {
 		return !slices.ContainsFunc(r.damages, func(h damage) bool {
 			i := slices.IndexFunc(segments, func(s bytes.Segment) bool { return s.Base > h.file })

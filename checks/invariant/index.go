@@ -69,7 +69,7 @@ func (c *Checker) onOffsetFound(n int, f *view.OffsetFound) {
 		return
 	}
 	c.r.w20.Evaluated++
-	segments := bytes.Segments(c.disk, c.id(n), p.name)
+	segments := c.segments(n, p)
 	want, query := record{offset: -1, ms: -1, epoch: -1}, f.QueryMs
 	if query < 0 { // the query is for the largest timestamp
 		query = largest(segments, f.StartNow, f.Limit)

@@ -28,20 +28,36 @@ func (c *Checker) justCopied(r *replica) bool { return r.copiedAt > 0 && r.copie
 
 // placed notes the volume on which a node has opened a log. The volume may change without a
 // ReplicaMoved fact, if the process ended right after the copy had replaced the log.
-func (c *Checker) placed(n int, p *partition, start int64) {
+func (c *Checker) placed(n int, p *partition, f *view.LogOpened) {
 	if c.disk == nil {
 		return
 	}
 	r := p.rep(n)
-	for _, f := range c.disk.FilesIn(c.id(n), p.name) {
-		if _, _, ok := bytes.SplitPath(f.Path); ok {
-			if r.volume > 0 && r.volume != f.Volume+1 {
-				r.copied = start
-			}
-			r.volume = f.Volume + 1
-			return
+	if r.volume > 0 && r.volume != f.Volume+1 {
+		r.copied = f.Start
+	}
+	r.volume = f.Volume + 1
+}
+
+// segments returns the segments of an open replica. Other volumes may have a directory of the same name: a copy, or the log
+// of a deleted topic on a volume that has failed.
+func (c *Checker) segments(n int, p *partition) []bytes.Segment {
+	if v := p.rep(n).volume; v > 0 {
+		if list := bytes.Segments(oneVolume{c.disk, v - 1}, c.id(n), p.name); len(list) > 0 {
+			return list
 		}
 	}
+	return bytes.Segments(c.disk, c.id(n), p.name) // a copy is replacing the log
+}
+
+// oneVolume shows the directories of one volume.
+type oneVolume struct {
+	checks.Disk
+	volume int32
+}
+
+func (d oneVolume) FilesIn(node int32, dir string) []checks.FileRef {
+	return slices.DeleteFunc(d.Disk.FilesIn(node, dir), func(f checks.FileRef) bool { return f.Volume != d.volume })
 }
 
 // wipedAfterMove reports whether a fault empties a volume while the known volume of a replica has no such log.

@@ -29,7 +29,7 @@ func TestAVolumeChangeWithoutAFact(t *testing.T) {
 		w.ReadFrom(s)
 		opened := view.LogOpened{TP: tp, Start: 2, End: 2}
 		w.fact(2, opened)
-		s.volume = int32(volume)
+		s.volume, opened.Volume = int32(volume), int32(volume)
 		w.OnKill(w.at, 2)
 		w.OnRestart(w.at, 2)
 		w.inc[2]++

@@ -101,7 +101,7 @@ func (c *Checker) readProducers(n int, p *partition, found []view.Batch) {
 	if c.disk == nil || !slices.ContainsFunc(found, unknown) {
 		return
 	}
-	for _, b := range bytes.DecodeLog(bytes.Segments(c.disk, c.id(n), p.name)).Batches {
+	for _, b := range bytes.DecodeLog(c.segments(n, p)).Batches {
 		o := p.origin(seen(&b))
 		if o == nil || o.known || o.CRC != b.CRC {
 			continue

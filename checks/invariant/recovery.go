@@ -197,13 +197,13 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	}
 	r.undoRepair(f.End)
 	var cut []cleanedBatch
+	c.placed(n, p, f)
 	if p.cleaned != nil && c.disk != nil {
 		found := c.readCompacted(n, p, f.Start, "recovered")
 		f.Batches, cut = found.log, found.cleanedBatches
 	} else {
 		f.Batches = c.allBatches(n, f)
 	}
-	c.placed(n, p, f.Start)
 	c.checkGaps(n, p, f.Batches)
 	c.recovered(n, &p.logModel, r, f.Start, f.End, f.Batches, f.Clean, c.r.w1)
 	c.readProducers(n, p, f.Batches)

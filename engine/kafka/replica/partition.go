@@ -108,7 +108,7 @@ func (p *Partition) Opened(clean bool, hw int64) {
 	p.bugLOG11Note()
 	if p.h.Observed() {
 		p.h.Emit(view.LogOpened{
-			TP: p.tp, Start: p.log.Start(), End: p.log.End(), HW: p.hw, Clean: clean,
+			TP: p.tp, Volume: int32(p.log.Volume()), Start: p.log.Start(), End: p.log.End(), HW: p.hw, Clean: clean,
 			Epochs: p.log.Epochs(), Batches: p.log.Batches(),
 		})
 		p.emitProducers()

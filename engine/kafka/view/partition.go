@@ -47,6 +47,7 @@ type LogOpening struct{ TP }
 // them.
 type LogOpened struct {
 	TP
+	Volume         int32
 	Start, End, HW int64
 	Clean          bool
 	Epochs         []EpochStart
