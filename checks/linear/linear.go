@@ -21,6 +21,7 @@ package linear
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -252,8 +253,10 @@ func (m *Partitions) place(p *part) {
 			continue
 		}
 		at := s.acked
-		if p.committed.Get(at).send == *n {
-			s.pos = at
+		if x := p.committed.Get(at); x.send == *n {
+			if s.pos = at; s.attempts > 1 && p.restores(at, x.epoch) {
+				s.comp, s.compByList = inf, inf // the acknowledgement may be for another attempt in a log that is lost
+			}
 			continue
 		}
 		if m.removed(p, at) || s.pos >= 0 {
@@ -318,4 +321,9 @@ func (m *Partitions) removed(p *part, offset int64) bool {
 		}
 	}
 	return false
+}
+
+// restores reports whether the record at an offset of the final log is from before an era end that affects this offset.
+func (p *part) restores(offset int64, epoch int32) bool {
+	return slices.ContainsFunc(p.ends, func(e checks.EraEnd) bool { return offset >= e.Offset && epoch < e.Epoch })
 }

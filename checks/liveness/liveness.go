@@ -57,6 +57,7 @@ type Partition struct {
 	Lag          int64 // the most offsets that a replica outside the ISR lacks
 	Removing     bool  // such a replica has removed segment files since the last view
 	DiskBusy     bool  // a disk of a replica outside the ISR is syncing, so that a new segment has to wait
+	Ahead        bool  // a follower has records above the log end of the leader, and has not truncated them yet
 	MayBeOffline bool  // it may be without a leader (case Q)
 	Idle         bool  // no producer writes to it now
 	Added        bool  // it may have been created after a group was formed
@@ -411,10 +412,10 @@ func (c *Checker) catchesUp(p *Partition, at clock.Instant) bool {
 	return !fresh && (shrank || p.Lag > 0 && at.Sub(n.copied) < c.t.Slack && n.unused < c.due.V4.Sub(c.heal))
 }
 
-// idleCommitted reports whether idle partitions are committed to their end.
+// idleCommitted reports whether idle partitions are committed to the end of each replica.
 func idleCommitted(v *View) bool {
 	for i := range v.Partitions {
-		if p := &v.Partitions[i]; p.Idle && !p.MayBeOffline && p.HW != p.LEO {
+		if p := &v.Partitions[i]; p.Idle && !p.MayBeOffline && (p.HW != p.LEO || p.Ahead) {
 			return false
 		}
 	}
