@@ -79,6 +79,7 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 		}
 		p := c.nodes[n].dirOf[dir]
 		if p != nil && p.rep(n).volume > 0 && p.rep(n).volume != e.Lost[i].Volume+1 && !c.wipedAfterMove(n, p, e) {
+			c.removeOnlyInCopy(n, p, e)
 			continue // it belongs to a copy on another volume, which the replica does not use yet or no longer
 		}
 		from, any := FirstLost(base, &e.Lost[i])
