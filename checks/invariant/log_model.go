@@ -78,7 +78,7 @@ type replica struct {
 	hwGiven        bool           // it has followed the leader's high watermark since the last role change, truncation or restart
 	admitted       int64          // broker epoch in which it last proved that it has all committed records; -1 none
 	synced         int64          // durable end of the log, as the broker reports it
-	copied         int64          // log start offset when it last switched to a copy on another volume
+	copied         int64          // its producer state may lack the batches below this offset, for example in a copy on another volume
 	copiedAt       clock.Instant  // when it switched to that copy
 	volume         int32          // 1 + the volume of the log; 0 unknown
 	cleanedBatches []cleanedBatch // batches that compaction has changed

@@ -205,6 +205,9 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	} else {
 		f.Batches = c.allBatches(n, f)
 	}
+	if r.endUnsure && len(r.log) == 0 && len(r.beforeDeletion) > 0 && len(f.Batches) > 0 {
+		r.copied = max(r.copied, f.Start) // an interrupted full truncation has left records, but perhaps no producer snapshot
+	}
 	c.checkGaps(n, p, f.Batches)
 	c.recovered(n, &p.logModel, r, f.Start, f.End, f.Batches, f.Clean, c.r.w1)
 	c.readProducers(n, p, f.Batches)
