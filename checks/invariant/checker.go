@@ -373,6 +373,8 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onAppended(n, &f)
 	case view.AppendDuplicate:
 		c.onDuplicate(n, &f)
+	case view.LogOpening:
+		c.onOpening(n, &f)
 	case view.LogOpened:
 		c.onOpened(n, &f)
 	case view.ReplicaMoved:

@@ -175,6 +175,13 @@ func FirstLost(base int64, l *checks.FileLoss) (from int64, any bool) {
 	return 0, false
 }
 
+// onOpening notes that the directory of a deleted topic's log now belongs to a new topic of the same name.
+func (c *Checker) onOpening(n int, f *view.LogOpening) {
+	if p := c.part(&f.TP); c.nodes[n].dirOf[p.name] != p {
+		delete(c.nodes[n].dirOf, p.name)
+	}
+}
+
 // onOpened checks a log that a broker has opened: W18 and W1 for its batches, W6 for its high
 // watermark, W19 for its leader epoch cache, and W3 for its completeness.
 func (c *Checker) onOpened(n int, f *view.LogOpened) {
