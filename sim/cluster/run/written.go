@@ -24,8 +24,8 @@ type fewWritten struct {
 }
 
 // checkWritten checks whether nearly no record of a run was written. It gets the numbers of
-// sent and of acknowledged records, and the end of the faults. If some records were written before that time and most of the
-// later ones, the faults have blocked the others, and the run shows how the cluster recovers.
+// sent and of acknowledged records, and the end of the faults. If some records were written before that time and most of those
+// after the recovery, the faults have blocked the others, and the run shows how the cluster recovers.
 func checkWritten(h *history.History, sent int, acked int64, healed clock.Instant) (s fewWritten) {
 	if sent < writtenLeast || acked*writtenShare >= int64(sent) {
 		return s
@@ -55,6 +55,9 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 	}
 	if len(written)*writtenShare >= sent {
 		return s
+	}
+	if first := slices.IndexFunc(later, func(id history.RecordID) bool { return written[id] }); first > 0 {
+		later = later[first:] // the cluster needs time to recover
 	}
 	sentLater := len(later)
 	later = slices.DeleteFunc(later, func(id history.RecordID) bool { return !written[id] })
