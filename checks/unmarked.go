@@ -10,6 +10,9 @@ type Unmarked struct {
 	// Open means that no marker has followed, so the last stable offset stays at the first record of
 	// these transactions.
 	Open bool
+	// Compacted means that the coordinator wrote the marker, but the cleaner removed it before a follower had fetched it.
+	// Only the logs of such followers are affected.
+	Compacted bool
 }
 
 // Covers reports whether the record at offset belongs to one of the transactions.

@@ -217,7 +217,7 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 		full := c.original(n, &p.logModel, f.Batch, &b, "copied")
 		r.noteCleaned(full, f.Batch, &b)
 		if _, there := bytes.DecodeEndTxn(&b); full.Control && !there {
-			p.noteMissedMarker(r, p.origin(full))
+			c.noteMissedMarker(p, r, p.origin(full))
 		}
 		f.Batch = full
 	}
@@ -232,21 +232,33 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 		if !c.mayLackBatch(n, &p.logModel, o, "copied") {
 			return
 		}
-		p.noteMissedMarker(r, o)
+		c.noteMissedMarker(p, r, o)
 	}
 }
 
-// noteMissedMarker sets markerMissed if a batch that a replica does not get is the marker of records that it has.
-func (p *partition) noteMissedMarker(r *replica, marker *knownBatch) {
+// noteMissedMarker handles a batch that a replica does not get, because the cleaner has removed it. If it is the marker
+// of records that the replica has, the next marker of their producer ends them on this replica (case T).
+func (c *Checker) noteMissedMarker(p *partition, r *replica, marker *knownBatch) {
 	if marker == nil || !marker.Control {
 		return
 	}
+	var ranges []checks.Range
 	for _, b := range slices.Backward(r.log) {
-		if o := p.origin(b); o != nil && o.producer.ID == marker.producer.ID {
-			x := r.cleanedAt(b.Base)
-			p.cleaned.markerMissed = p.cleaned.markerMissed || o.marker == marker.Base && (x == nil || len(x.left) > 0)
-			return
+		o := p.origin(b)
+		if o == nil || o.producer.ID != marker.producer.ID {
+			continue
 		}
+		if o.marker != marker.Base {
+			break
+		}
+		if x := r.cleanedAt(b.Base); x == nil || len(x.left) > 0 {
+			ranges = append(ranges, checks.Range{From: b.Base, To: b.Last + 1})
+		}
+	}
+	if len(ranges) > 0 {
+		slices.Reverse(ranges)
+		p.cleaned.markerMissed = true
+		c.unmarked = append(c.unmarked, checks.Unmarked{Part: p.part(), Ranges: ranges, Compacted: true})
 	}
 }
 

@@ -19,7 +19,10 @@ func (c *checker) finishUnmarked() {
 	if len(c.in.Unmarked) == 0 || c.in.Allow == nil {
 		return
 	}
-	const why = "a transaction coordinator omitted the marker for a partition without a leader (trial.transaction.markers.awaited=false)"
+	why := "a transaction coordinator omitted the marker for a partition without a leader (trial.transaction.markers.awaited=false)"
+	if !slices.ContainsFunc(c.in.Unmarked, func(u checks.Unmarked) bool { return !u.Compacted }) {
+		why = "compaction removed a transaction marker before a follower had fetched it (delete.retention.ms)"
+	}
 	shown := checks.Allowed{Case: "T", What: "delivered although aborted", Sentence: why + ", and the next transaction of the producer was committed"}
 	hidden := checks.Allowed{Case: "T", What: "withheld although committed", Sentence: why + ", and the next transaction of the producer was aborted or is open"}
 	waiting := checks.Allowed{Case: "T", What: "held back", Sentence: why + ", so read_committed consumers wait until the producer ends another transaction in this partition"}
