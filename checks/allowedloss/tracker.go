@@ -412,7 +412,7 @@ func (l *Tracker) addLedAgain(b *Losses, p *Partition, topic checks.Topic, log [
 			if !topic.Unclean { // else a later election may have restored old records
 				from = max(from, l.began(p.Name(), log, c.LeaderEpoch))
 			}
-			ranges := l.ranges(x, from, c.LeaderEpoch, needed, dropped, l.addedReplicas(p, x.decided, c.Offset))
+			ranges := l.ranges(x, from, c.LeaderEpoch, needed, dropped, l.laterHolders(p, x.decided, c.Offset))
 			if len(ranges) == 0 {
 				continue
 			}
@@ -453,12 +453,12 @@ func (l *Tracker) ledAgain(p *Partition, x *loss) (list []*Change) {
 }
 
 // ranges returns the lost offsets with a lower leader epoch whose loss is allowed: enough replicas had
-// the records, and with ELR enough of these replicas had left the ELR. Replicas that were added later count, too.
-func (l *Tracker) ranges(x *loss, from int64, epoch int32, needed int, dropped []int32, added uint64) []checks.Range {
+// the records, and with ELR enough of these replicas had left the ELR. Replicas that got the records later count, too.
+func (l *Tracker) ranges(x *loss, from int64, epoch int32, needed int, dropped []int32, later uint64) []checks.Range {
 	var list []checks.Range
 	for k := range x.batches {
 		b := &x.batches[k]
-		if b.Last < from || b.LeaderEpoch >= epoch || bits.OnesCount64(b.holders) < needed || l.cfg.ELR && l.ineligible(x.dir, b.holders|added, dropped) < needed {
+		if b.Last < from || b.LeaderEpoch >= epoch || bits.OnesCount64(b.holders) < needed || l.cfg.ELR && l.ineligible(x.dir, b.holders|later, dropped) < needed {
 			continue
 		}
 		if n := len(list); n > 0 && list[n-1].To == b.Base {
