@@ -38,7 +38,7 @@ func (c *checker) onDumped(e *history.Event) {
 		c.r.l6.Fail(e.Seq, e.At, p.objects(e.Offset), "the final read of %s returned offset %d after offset %d", p.name, e.Offset, n-1)
 		return
 	}
-	if n := p.cur.Len(); n > 0 && p.cur.At(n-1).epoch > e.LeaderEpoch && e.LeaderEpoch >= 0 {
+	if n := p.cur.Len(); n > 0 && p.cur.At(n-1).epoch > e.LeaderEpoch && e.LeaderEpoch >= 0 && !p.quorumLostData(e.Seq) {
 		c.r.l9.Fail(e.Seq, e.At, p.objects(e.Offset), "leader epoch %d of the record in %s at offset %d is lower than leader epoch %d of the record before it",
 			e.LeaderEpoch, p.name, e.Offset, p.cur.At(n-1).epoch)
 	}
