@@ -91,7 +91,7 @@ func (b *batch) answered(code int16, outcome history.Outcome) {
 func (b *batch) attempt() {
 	b.attempts++
 	if b.reset && b.unknown {
-		denied := b.refused && !b.deposed
+		denied := b.refused && !b.deposed && !b.splitLate
 		b.renumbered = b.renumbered || !denied
 		b.disputed = b.disputed || denied
 	}
