@@ -1,6 +1,7 @@
 package client
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -18,6 +19,7 @@ type topicMeta struct {
 	parts   []partMeta
 	last    TopicID   // the id before the metadata was deleted (rebootstrap), see lastID
 	retired []TopicID // earlier ids of the name; a broker with old metadata may still send them
+	ignored int       // consecutive responses with such an id
 }
 
 // partMeta is the metadata of one partition. leader is -1 if there is none. epoch is -1 if the
@@ -179,11 +181,13 @@ func (t *topicMeta) apply(rt *kmsg.MetadataResponseTopic) (news bool) {
 		t.err, t.known = rt.ErrorCode, false
 		return news
 	}
-	for _, old := range t.retired {
-		if old == rt.TopicID && rt.TopicID != (TopicID{}) {
+	if i := slices.Index(t.retired, rt.TopicID); i >= 0 {
+		if t.ignored++; t.ignored < maxIgnored {
 			return false
 		}
+		t.retired = slices.Delete(t.retired, i, i+1)
 	}
+	t.ignored = 0
 	if t.id != rt.TopicID && rt.TopicID != (TopicID{}) {
 		if t.id != (TopicID{}) {
 			t.retired = append(t.retired, t.id)
@@ -202,6 +206,10 @@ func (t *topicMeta) apply(rt *kmsg.MetadataResponseTopic) (news bool) {
 	}
 	return news
 }
+
+// maxIgnored is the number of consecutive responses with a retired topic id after which the client accepts that id
+// again. Ids have no order: the response that replaced it may have come from a broker with old metadata.
+const maxIgnored = 3
 
 // maxPartitions limits the size of the partition table, whatever a response contains.
 const maxPartitions = 1 << 20
