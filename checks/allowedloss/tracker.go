@@ -204,6 +204,9 @@ func (l *Tracker) holders(x *loss, d checks.Disk) {
 	for i := range l.losses {
 		if o := &l.losses[i]; o.dir == x.dir {
 			for k := range x.batches {
+				if o.wiped && o.batches[0].Base > x.batches[k].Last { // it was below the start of the lost log
+					x.batches[k].holders |= 1 << (slices.Index(l.cfg.Brokers, o.node) & 63)
+				}
 				for m := range o.batches {
 					if same(&o.batches[m].Batch, &x.batches[k].Batch) {
 						x.batches[k].holders |= o.batches[m].holders
