@@ -77,7 +77,7 @@ func (b *Broker) alterLogDir(key topicPartition, name string, done func(code int
 		done(kerr.InvalidTopicException.Code)
 	case v == nil:
 		done(kerr.LogDirNotFound.Code)
-	case v.offline, p != nil && p.phase == failed:
+	case v.offline, p != nil && p.phase == failed, b.lifecycle.state == ShuttingDown: // closeMoves has ended all moves
 		done(kerr.KafkaStorageError.Code)
 	case b.cordoned(v):
 		done(kerr.InvalidReplicaAssignment.Code)

@@ -66,6 +66,9 @@ func (b *Broker) moveReplica(p *hosted, vol engine.VolumeID) {
 // resumeMove is called when the log of a replica is open. It continues a move that a restart
 // has interrupted, or starts one that was requested before.
 func (b *Broker) resumeMove(p *hosted) {
+	if b.lifecycle.state == ShuttingDown {
+		return // the next start continues it
+	}
 	if at := p.resume; at.foundDir != nil && !at.v.offline {
 		b.h.Probe("broker.future.resumed")
 		b.newFutureLog(p, at.v.id, at.name).open(nil)
