@@ -88,10 +88,14 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	if f.Full && f.To > r.end {
 		c.checkDeletions(n, p, f.To, c.r.w3)
 	}
+	committed := r.match
+	if f.LeaderEpoch < p.led && !p.member(c.id(n)) { // it still follows a deposed leader, which lacks what later ones have committed
+		committed = min(committed, p.committedBefore(f.LeaderEpoch+1))
+	}
 	switch {
 	case r.repairs(f.To):
 		r.removeDamaged(f.To)
-	case r.match > max(f.To, r.start, p.leaderStart(f.LeaderEpoch)) && !beyond: // below its start it has nothing
+	case committed > max(f.To, r.start, p.leaderStart(f.LeaderEpoch)) && !beyond: // below its start it has nothing
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
 			c.id(n), p.name, r.end, f.To, f.To, f.LeaderEpoch)
 	}
