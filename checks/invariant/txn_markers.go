@@ -157,6 +157,9 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	if !p.lossless() || c.txns.disabled || was != nil && was.reported || own {
 		return
 	}
+	if p.reg.removed {
+		return // a leader with old metadata has committed the marker, for which the coordinator did not wait
+	}
 	c.r.t6.Evaluated++
 	what := "abort"
 	if m.Commit {

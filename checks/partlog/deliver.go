@@ -203,6 +203,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	c.r.l6.Evaluated++
 	switch {
 	case e.Offset == was || len(p.ends) > 0 || e.Offset < was && p.unknownTo(e.LeaderEpoch, was):
+	case e.Offset < was && c.in.Removed != nil && c.in.Removed(p.key.Topic): // offset queries use names, so a new topic may have answered
 	case e.Why == history.WhyReset && p.mayDelete():
 		c.checkReset(p, e, was)
 	case e.Offset < was:
