@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"math"
 	"strconv"
 
 	"trial/client/workload"
@@ -78,4 +79,15 @@ func limits(p *plan.Plan) (sizes []int) {
 		add(int64(p.Clients[i].BatchBytes))
 	}
 	return sizes
+}
+
+// fitUnacknowledged keeps the batches of producers with acks=0 within all limits, for plans in which no record may be
+// lost. A broker closes the connection when it rejects such a batch, and the producer does not learn of it.
+func fitUnacknowledged(p *plan.Plan) {
+	largest := int(p.SettingOr("internal.segment.bytes", math.MaxInt32))
+	producers(p, func(c *plan.Client) {
+		if c.Acks == 0 {
+			c.EdgeBytes, c.BatchBytes = 0, min(c.BatchBytes, largest)
+		}
+	})
 }

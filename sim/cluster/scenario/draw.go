@@ -101,6 +101,9 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
 		}
 	}
+	if sc.calm {
+		fitUnacknowledged(&p)
+	}
 	fitMutant(&p, o.Mutant)
 	drawAdministrators(&p, seed, &o)
 	if o.NoClients {
