@@ -91,7 +91,7 @@ func (c *Checker) checkOpened(p *partition, id int64, o *openTxn) {
 		fail("the committed state of " + t.ID + " is (" + showTxn(&t.TxnState) + ")")
 	case t.State == bytes.TxnOngoing && t.ProducerEpoch != o.epoch:
 		fail("the coordinator has another transaction (" + showTxn(&t.TxnState) + ")")
-	case t.prepared() && p.txns.marked[id].order > t.decided:
+	case t.prepared() && p.txns.marked[id].order > t.decided && p.txns.marked[id].epoch >= t.ProducerEpoch: // else it repeats an earlier marker
 		fail("the log already has the marker for (" + showTxn(&t.TxnState) + ")")
 	}
 }
