@@ -104,7 +104,9 @@ func (l *Log) finishSwaps(files, swaps []engine.DirEntry, done func(err error)) 
 }
 
 func (l *Log) swapSteps(files, swaps []engine.DirEntry, from, to int64) []step {
-	var steps []step
+	// The last process may have ended before the names of the .swap files were durable. If they became .cleaned files
+	// again after the old segments are removed, the next start would remove the only copy.
+	steps := []step{onPath(engine.OpSyncDir, l.dir)}
 	for _, f := range files {
 		base, suffix, ok := format.ParseSegmentName(f.Name)
 		if ok && !f.Dir && base >= from && base < to && suffix != format.Snapshot && !slices.ContainsFunc(swaps, func(s engine.DirEntry) bool { return s.Name == f.Name }) {
