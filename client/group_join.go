@@ -203,6 +203,21 @@ func (m *Member) Skipped() []TopicPartition {
 	return parts
 }
 
+// Omitted returns the partitions that are missing in the first of two assignments that a group leader has sent for its
+// generation. If the coordinator has kept the first one, they have no owner until the next rebalance.
+func (m *Member) Omitted() (parts []TopicPartition) {
+	c, classic := m.protocol.(*classicMember)
+	if !classic || c.computed.member != m.id || c.computed.generation != c.joinedGeneration {
+		return nil
+	}
+	for _, p := range m.Skipped() {
+		if i := slices.Index(c.groupTopics, p.Topic); i < len(c.computed.counts) && p.Partition >= c.computed.counts[i] {
+			parts = append(parts, p)
+		}
+	}
+	return parts
+}
+
 func (m *classicMember) onSynced(r *Reply) {
 	resp, ok := r.Resp.(*kmsg.SyncGroupResponse)
 	code := codeOf(r.Err)

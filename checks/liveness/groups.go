@@ -24,7 +24,7 @@ type Member struct {
 	// this generation, and so computed no assignment (KIP-814).
 	Skipped []string
 	// Missed are the partitions that the coordinator has last assigned to the member on a connection that the client had
-	// closed (KIP-848).
+	// closed (KIP-848). For a classic group leader they are missing in the first of its two assignments for one generation.
 	Missed []string
 	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
 	// topic. With Java's clients such a group makes no progress either.

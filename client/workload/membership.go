@@ -16,6 +16,8 @@ type Membership struct {
 	Awaits []client.TopicPartition
 	// Skipped are the partitions that it did not assign as group leader, see client.Member.Skipped.
 	Skipped []client.TopicPartition
+	// Omitted are the partitions that its first assignment as group leader lacked, see client.Member.Omitted.
+	Omitted []client.TopicPartition
 	// StaleClaim means that it is in no generation because its assignor fails, see client.Member.FailedOnStaleClaim.
 	StaleClaim bool
 }
@@ -31,7 +33,7 @@ func (p *program) Membership() (m Membership) {
 		return m
 	}
 	_, m.Generation = w.m.Generation()
-	m.Skipped, m.StaleClaim = w.m.Skipped(), w.staleClaim && m.Generation <= 0
+	m.Skipped, m.Omitted, m.StaleClaim = w.m.Skipped(), w.m.Omitted(), w.staleClaim && m.Generation <= 0
 	for i := range w.parts {
 		at := client.GroupOffset{TopicPartition: w.parts[i].TopicPartition, Offset: -1}
 		if o, known := w.k.Position(at.Topic, at.Partition); known {

@@ -51,6 +51,9 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 		for _, p := range is.Skipped {
 			m.Skipped = append(m.Skipped, plan.PartitionName(p.Topic, p.Partition))
 		}
+		for _, p := range is.Omitted {
+			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
+		}
 		for _, p := range t.checkers.MissedAssignment(id) {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
