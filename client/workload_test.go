@@ -243,19 +243,27 @@ func TestProducerShutsDownCleanly(t *testing.T) {
 	}
 }
 
-// With burst=5 a producer sends as many records as without, in a fifth of the instants.
-func TestBurstsKeepTheRate(t *testing.T) {
-	w := newWorld(t, 45, 1)
+// sendTimes runs one producer for 10 s, and returns the time at which it sent each record.
+func sendTimes(t *testing.T, seed uint64, producer string) (times []clock.Instant) {
+	w := newWorld(t, seed, 1)
 	w.cluster.create("t", 1)
 	run := &workload.Run{History: &history.History{}, Bootstrap: w.cluster.bootstrap()}
-	mix(w, run, "producer rate=200 burst=5")
+	mix(w, run, producer)
 	w.runUntil(clock.Instant(10*clock.Second), nil)
-	records, instants := 0, map[clock.Instant]bool{}
 	for _, e := range run.History.Events {
 		if e.Kind == history.SendInvoked {
-			records++
-			instants[e.At] = true
+			times = append(times, e.At)
 		}
+	}
+	return times
+}
+
+// With burst=5 a producer sends as many records as without, in a fifth of the instants.
+func TestBurstsKeepTheRate(t *testing.T) {
+	records, instants := 0, map[clock.Instant]bool{}
+	for _, at := range sendTimes(t, 45, "producer rate=200 burst=5") {
+		records++
+		instants[at] = true
 	}
 	if records < 1700 || records > 2300 || len(instants) < records/7 || len(instants) > records/3 {
 		t.Errorf("%d records at %d instants in 10 s, want 2,000 at 400", records, len(instants))
@@ -332,16 +340,9 @@ func TestChurnReusesNames(t *testing.T) {
 }
 
 func TestEasedProducersSendAQuarter(t *testing.T) {
-	w := newWorld(t, 46, 1)
-	w.cluster.create("t", 1)
-	run := &workload.Run{History: &history.History{}, Bootstrap: w.cluster.bootstrap()}
-	mix(w, run, "producer rate=200 ease.ms=5000")
-	w.runUntil(clock.Instant(10*clock.Second), nil)
 	var sent [2]int
-	for _, e := range run.History.Events {
-		if e.Kind == history.SendInvoked {
-			sent[min(1, e.At.Ms()/5000)]++
-		}
+	for _, at := range sendTimes(t, 46, "producer rate=200 ease.ms=5000") {
+		sent[min(1, at.Ms()/5000)]++
 	}
 	if sent[0] < 900 || sent[1] < 200 || sent[1] > 300 {
 		t.Errorf("%v records before and after, want 1,000 and 250", sent)

@@ -412,7 +412,7 @@ func (l *Tracker) addLedAgain(b *Losses, p *Partition, topic checks.Topic, log [
 		}
 		for _, c := range l.ledAgain(p, x) {
 			from := x.first()
-			if !topic.Unclean && p.Last().Leader >= 0 { // else the final log may have the old records: after a later election, or on a follower
+			if !topic.Unclean && p.Last().Leader >= 0 { // else `log` may still have the lost records: it is a restored log, or that of a follower
 				from = max(from, l.began(p.Name(), log, c.LeaderEpoch))
 			}
 			ranges := l.ranges(x, from, c.LeaderEpoch, needed, dropped, l.laterHolders(p, x.decided, c.Offset))

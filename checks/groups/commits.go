@@ -185,7 +185,8 @@ func (c *checker) onPositioned(e *history.Event) {
 	}
 	// A position or a committed offset of a deleted topic may skip records of the new one.
 	kept := e.Why == history.WhyRecreated || !x.ready && len(c.sameName(s)) > 1
-	// If the deleted topic began at a high offset, the history has its offsets from there on. A truncation then seems to move forward.
+	// The checkers subtract Config.FirstOffset from the offsets of the deleted topic, but the new topic begins at 0. So
+	// a position that is truncated from the old topic to the new one can look like a move forward.
 	kept = kept || x.ready && e.Why == history.WhyTruncation && e.Offset > x.next && len(c.sameName(s)) > 1
 	// Retention deleted the records at the position; checks/partlog checks that. They may be back in the final log (case S).
 	expired := x.ready && e.Why == history.WhyReset && c.in.Config.Topic(c.in.Names(s.part.Topic)).Retention.Any()

@@ -191,8 +191,8 @@ type partition struct {
 	// The ISR of the controller may already be one of them.
 	accepted []acceptedISR
 
-	// uncleanEpochs are the leader epochs that unclean elections began, at least those above led. The next election may
-	// be committed before a leader has applied its own.
+	// uncleanEpochs are the leader epochs of recent unclean elections, in order: the latest one, and all above led. There
+	// can be several, because the controller can elect the next leader before a broker has applied its own election.
 	uncleanEpochs []int32
 
 	lastLeader int32   // latest leader; -1 if there was none yet
@@ -212,7 +212,6 @@ type registration struct {
 	replicas, isr, elr          []int32
 	adding                      []int32
 	dirs                        [][16]byte // log directory of each replica, in the order of replicas
-	uncleanEpoch                int32      // latest leader epoch that an unclean election began; -1 none
 }
 
 type acceptedISR struct {
@@ -274,7 +273,7 @@ func (c *Checker) part(tp *view.TP) *partition {
 	}
 	p := c.index[key]
 	if p == nil {
-		p = &partition{key: key, topic: c.cfg.Topic(tp.Topic), reg: registration{uncleanEpoch: -1}, led: -1, lastLeader: -1}
+		p = &partition{key: key, topic: c.cfg.Topic(tp.Topic), led: -1, lastLeader: -1}
 		p.name, p.cleaned = fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), newCleaned(&c.cfg, p.topic)
 		p.recreated = c.topicIDs[tp.Topic] != tp.ID && c.topicIDs[tp.Topic] != view.TopicID{}
 		if !p.recreated {

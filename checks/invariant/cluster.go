@@ -36,7 +36,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	was := p.reg
 	p.reg = registration{
 		known: !f.Removed, removed: f.Removed, offset: f.Offset, leader: f.Leader, leaderEpoch: f.LeaderEpoch, partitionEpoch: f.PartitionEpoch,
-		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs, uncleanEpoch: was.uncleanEpoch,
+		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
 	}
 	if p.changedAt = c.now; len(f.ISR) < p.needed() || f.Leader < 0 {
 		p.writableSince = -1
@@ -57,7 +57,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		c.epochsGrow(p, &was)
 		c.reassigned(p, &was, f)
 		if f.Leader >= 0 && f.LeaderEpoch != was.leaderEpoch && (f.Unclean || !has(was.isr, f.Leader) && !has(was.elr, f.Leader) && !joins) {
-			p.reg.uncleanEpoch, p.before, p.unresolved, p.alive = f.LeaderEpoch, slices.Concat(was.isr, was.elr), true, -1
+			p.before, p.unresolved, p.alive = slices.Concat(was.isr, was.elr), true, -1
 			p.uncleanEpochs = append(slices.DeleteFunc(p.uncleanEpochs, func(e int32) bool { return e <= p.led }), f.LeaderEpoch)
 			p.electable = slices.DeleteFunc(slices.Clone(p.before), func(m int32) bool { return !c.mayLead(p, m) })
 			p.lastKnown = c.cfg.ELR && f.Leader == p.lastLeader
@@ -171,7 +171,7 @@ func (c *Checker) admission(p *partition, was *registration) {
 		n := c.node(m)
 		r := p.rep(n)
 		b := &c.nodes[n]
-		elected := p.reg.uncleanEpoch == p.reg.leaderEpoch && p.reg.leader == m // W2 checks that
+		elected := p.lastUncleanEpoch() == p.reg.leaderEpoch && p.reg.leader == m // W2 checks that
 		if !was.known || !b.unclean || elected || !c.cfg.ELR && len(p.reg.isr) == 1 {
 			r.admitted = b.epoch
 			continue

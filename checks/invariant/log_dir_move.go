@@ -67,8 +67,8 @@ func (c *Checker) wipedAfterMove(n int, p *partition, e *checks.FaultEvent) bool
 		!slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 == p.rep(n).volume })
 }
 
-// removeOnlyInCopy handles an emptied volume that had a copy with the name of the log. If a power failure interrupted
-// the last step of the move, the original may have lost records that the copy still had.
+// removeOnlyInCopy is called when a volume with the target of an unfinished move is wiped. It removes the records that
+// only the target had from the reference log. A power failure may have removed them from the source before.
 func (c *Checker) removeOnlyInCopy(n int, p *partition, e *checks.FaultEvent) {
 	if e.Kind == checks.Wipe && c.disk != nil {
 		p.removeLost(p.rep(n), bytes.ReadableEnd(c.segments(n, p)))

@@ -54,9 +54,9 @@ type durableEnd struct {
 	end   int64
 }
 
-// reported reports whether the voter had the log of a leader up to an end before it lost a disk. The leader may have
-// got this end offset with a fetch request, or may get it later. dir is the directory with which the voter is registered.
-func (v *voter) reported(dir [16]byte, epoch int32, end int64) bool {
+// hadSynced reports whether the voter had synced the log of an epoch up to an end offset before it lost its disk. The
+// leader still counts the fetch request with this offset. dir is the directory with which the voter is registered.
+func (v *voter) hadSynced(dir [16]byte, epoch int32, end int64) bool {
 	return slices.ContainsFunc(v.hadDurably, func(d durableEnd) bool {
 		return (dir == [16]byte{} || dir == d.dir) && d.epoch == epoch && d.end >= end
 	})

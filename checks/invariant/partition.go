@@ -183,6 +183,14 @@ func (p *partition) unclean(epoch int32) bool {
 	return slices.ContainsFunc(p.uncleanEpochs, func(e int32) bool { return e > p.led && e <= epoch })
 }
 
+// lastUncleanEpoch returns the leader epoch of the latest unclean election; -1 if there was none.
+func (p *partition) lastUncleanEpoch() int32 {
+	if n := len(p.uncleanEpochs); n > 0 {
+		return p.uncleanEpochs[n-1]
+	}
+	return -1
+}
+
 // allowedLoss decides whether a new leader may lack committed records, by the metadata log and the
 // power failures of the simulation. After an unclean election these are the loss cases D, and C2
 // for the last known leader. After a clean one it is case N with ELR, and C1, C3 or E without.
@@ -359,7 +367,7 @@ func (c *Checker) incomplete(p *partition, n int) bool {
 	if !r.open || r.lossy || r.eligibleEarly || !p.member(c.id(n)) {
 		return false
 	}
-	if p.reg.uncleanEpoch > p.led {
+	if p.lastUncleanEpoch() > p.led {
 		return false // the leader of an unclean election has not applied it yet; W2 checks it when it does
 	}
 	c.r.w3.Evaluated++

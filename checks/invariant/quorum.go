@@ -284,7 +284,7 @@ func (c *Checker) majority(n int, f *view.QuorumHW, last view.Batch) {
 		r := c.meta.rep(i)
 		registered := v.Dir == [16]byte{} || v.Dir == c.meta.voter(i).dir // else it has lost the disk with which it is registered
 		b, there := batchAt(r.log, f.To-1)
-		if registered && there && b == last && r.synced >= f.To || c.meta.voter(i).reported(v.Dir, f.Epoch, f.To) {
+		if registered && there && b == last && r.synced >= f.To || c.meta.voter(i).hadSynced(v.Dir, f.Epoch, f.To) {
 			durable = append(durable, v.ID)
 		}
 	}

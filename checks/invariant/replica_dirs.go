@@ -56,7 +56,8 @@ func (c *Checker) onReplicaDirs(n int, f *view.ReplicaDirs) {
 	}
 }
 
-// hasRightDir reports whether a registration has a directory for the broker's replica that the broker need not correct.
+// hasRightDir reports whether the metadata has a correct log directory for the broker's replica: its current one, the
+// target of its move, or any offline directory if the replica is lost.
 func (b *node) hasRightDir(reg *registration, r *view.ReplicaDir) bool {
 	i := slices.Index(reg.replicas, b.id)
 	if !reg.known || i < 0 || i >= len(reg.dirs) {

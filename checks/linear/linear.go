@@ -323,7 +323,8 @@ func (m *Partitions) removed(p *part, offset int64) bool {
 	return false
 }
 
-// restores reports whether the record at an offset of the final log is from before an era end that affects this offset.
+// restores reports whether a record of the final log may have been lost and then restored: its leader epoch is older than
+// an allowed loss that includes its offset.
 func (p *part) restores(offset int64, epoch int32) bool {
 	return slices.ContainsFunc(p.ends, func(e checks.EraEnd) bool { return offset >= e.Offset && epoch < e.Epoch })
 }

@@ -24,8 +24,8 @@ type fewWritten struct {
 }
 
 // checkWritten checks whether nearly no record of a run was written. It gets the numbers of
-// sent and of acknowledged records, and the end of the faults. If some records were written before that time and most of those
-// after the recovery, the faults have blocked the others, and the run shows how the cluster recovers.
+// sent and of acknowledged records, and the end of the faults. A run is not empty if some records were written before that
+// time, and most records after the recovery: the faults have blocked the others.
 func checkWritten(h *history.History, sent int, acked int64, healed clock.Instant) (s fewWritten) {
 	if sent < writtenLeast || acked*writtenShare >= int64(sent) {
 		return s

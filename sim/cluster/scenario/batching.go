@@ -35,9 +35,9 @@ func drawBatching(p *plan.Plan, s *engine.Stream) {
 // easeAfterFaults makes producers send less from one second after the fault phase. The cluster then mostly waits
 // for timeouts, and a few records are enough to show that it works again.
 func easeAfterFaults(p *plan.Plan) {
-	for i := range p.Clients {
-		if c := &p.Clients[i]; c.Role == workload.Producer && c.UntilMs == 0 {
+	producers(p, func(c *plan.Client) {
+		if c.UntilMs == 0 {
 			c.EaseMs = int(p.For.Ms()) + 1000
 		}
-	}
+	})
 }
