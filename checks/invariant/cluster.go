@@ -20,7 +20,8 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	}
 	for i := range p.reps {
 		if !f.Removed && !has(f.Replicas, c.id(i)) {
-			p.reps[i].dismissed = max(p.reps[i].dismissed, f.Offset+1) // it may delete its log
+			r := &p.reps[i] // it may delete its log
+			r.dismissed, r.dismissedEpoch = max(r.dismissed, f.Offset+1), max(r.dismissedEpoch, f.PartitionEpoch)
 		}
 	}
 	if f.Removed && f.Partition == 0 {

@@ -35,7 +35,10 @@ type damage struct {
 	file int64 // base offset of the segment
 }
 
-func (r *replica) addDamage(from, base int64) { r.damages = append(r.damages, damage{from, base}) }
+func (r *replica) addDamage(from, base int64) {
+	r.damages = append(r.damages, damage{from, base})
+	r.recovering = r.recovering || !r.open // the running recovery may find it
+}
 
 // damaged returns the lowest damaged offset; never if there is none.
 func (r *replica) damaged() int64 {

@@ -68,6 +68,7 @@ type replica struct {
 	// begun is the end offset of the metadata that the node had applied when it created the log.
 	// dismissed is the offset after the last partition record without this node among the replicas.
 	begun, dismissed int64
+	dismissedEpoch   int32 // partition epoch of that record
 
 	leading        bool
 	ledSince       clock.Instant // when it began to lead

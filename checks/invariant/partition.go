@@ -141,6 +141,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	r := p.rep(n)
 	r.touched, r.seen, r.open, r.leading, r.hwGiven = true, true, true, true, false
 	r.epoch, r.epochStart, r.hw, r.ledSince = f.LeaderEpoch, f.Start, f.HW, c.now
+	r.tookRole(f.PartitionEpoch)
 	r.fetched, r.due = r.fetched[:0], due{}
 	c.r.w6.Evaluated++
 	if f.HW > f.Start {
@@ -327,6 +328,7 @@ func (c *Checker) onFollower(n int, f *view.BecameFollower) {
 	r := p.rep(n)
 	r.touched, r.seen, r.open, r.leading, r.hwGiven = true, true, true, false, false
 	r.epoch, r.hw = f.LeaderEpoch, f.HW
+	r.tookRole(f.PartitionEpoch)
 	r.fetched, r.due = r.fetched[:0], due{}
 	if p.lossless() {
 		c.checkCovered(n, p, f.HW, "became follower")

@@ -108,9 +108,10 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 }
 
 // undeleted reports whether a power failure may have undone the deletion of a replica that a reassignment had
-// removed. The files had other names before, so only their content shows what was lost.
+// removed. The files had other names before, so only their content shows what was lost. They may replace the empty
+// file of a new replica.
 func (r *replica) undeleted(l *checks.FileLoss) bool {
-	return r.dismissed > r.begun && len(l.Before) == 0 && !l.Gone
+	return r.dismissed > r.begun && len(l.Before) == 0
 }
 
 // onLogSynced checks W5 for the log of a partition: its durable end decreases only by truncation.
@@ -267,7 +268,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		r.clearDamage()
 	}
 	*r = replica{
-		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, partial: r.partial, differed: min(r.differed, end),
+		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end),
 		damages: r.damages, droppedDamages: r.droppedDamages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}

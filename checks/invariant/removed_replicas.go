@@ -33,6 +33,14 @@ func (c *Checker) noteRemoved(n int, p *partition, f *view.PartitionRegistered) 
 	}
 }
 
+// tookRole notes that a replica became leader or follower in a partition epoch. If it was removed before that epoch, the
+// broker has kept the old log for the new replica, and must not delete it any more.
+func (r *replica) tookRole(partitionEpoch int32) {
+	if partitionEpoch > r.dismissedEpoch {
+		r.begun = max(r.begun, r.dismissed)
+	}
+}
+
 // checkRemoved checks W25 for removed replicas: a broker renames their directories for deletion
 // (ReplicaManager.stopPartitions, LogManager.asyncDelete). It may wait for operations on these files.
 func (c *Checker) checkRemoved() {
