@@ -19,8 +19,16 @@ func memoryLimit(d clock.Duration) int {
 // spillEvery is the interval in which old files of the volumes leave the memory.
 const spillEvery = 5 * clock.Second
 
+// writeBackEvery is the interval in which data without a sync becomes durable. Linux needs about 30 seconds
+// (vm.dirty_expire_centisecs). The interval is much longer, so that ordinary runs can lose data of any age.
+const writeBackEvery = 5 * clock.Minute
+
 // spillVolumes limits the memory of the volumes.
 func (r *run) spillVolumes() {
+	if r.Now() >= r.writtenBackAt.Add(writeBackEvery) {
+		r.writtenBackAt = r.Now()
+		r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { simdisk.WriteBack(vol) })
+	}
 	if r.o.file.Works() && r.Now() >= r.spilledAt.Add(spillEvery) {
 		r.spilledAt = r.Now()
 		r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { simdisk.Spill(vol, r.o.file) })

@@ -96,7 +96,7 @@ type run struct {
 	phase        string
 	lateRequests []checks.LateRequest
 
-	spilledAt clock.Instant // see spillVolumes
+	spilledAt, writtenBackAt clock.Instant // see spillVolumes
 
 	recorded *world.Recording // with RunOptions.record
 

@@ -1,0 +1,24 @@
+package simdisk
+
+// WriteBack makes all data and names of a volume durable, as the operating system does by itself from time to time.
+// Writes that a failed sync has dropped stay lost. The volume then needs no memory for deleted files and old
+// contents. An offline volume does not change.
+func WriteBack(v *Volume) {
+	if v.offline {
+		return
+	}
+	for _, c := range v.nameChanges {
+		for _, dir := range [...]*inode{c.from, c.to} {
+			if dir != nil {
+				dir.unsyncedFrom = 0
+			}
+		}
+	}
+	v.nameChanges = nil
+	for _, f := range v.inodes {
+		if f.applySync(); len(f.changes) == 0 {
+			f.changes = nil
+		}
+	}
+	v.forget()
+}
