@@ -22,6 +22,8 @@ type Member struct {
 	rng      *engine.Stream
 	protocol groupProtocol
 
+	everSubscribed []string // the coordinator may still assign topics of an earlier subscription
+
 	coordinator int32 // -1: not known
 	finding     bool
 	ended       bool          // permanently
@@ -70,10 +72,7 @@ func NewMember(k *Consumer, cfg GroupConfig) (*Member, error) {
 	if cfg.Protocol == ConsumerProtocol {
 		m.protocol = newConsumerMember(m)
 	}
-	for _, t := range cfg.Topics {
-		c.Want(t)
-		k.c.Want(t)
-	}
+	m.wantTopics()
 	m.soon()
 	return m, nil
 }

@@ -1,6 +1,8 @@
 package client
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -15,6 +17,7 @@ type classicMember struct {
 	phase               phase
 	joinedGeneration    int32              // -1: none. The member has its assignment as soon as generation is equal.
 	pending             []TopicPartition   // assigned, but their committed offsets are not known yet
+	joinedTopics        []string           // the subscription in its last JoinGroup request
 	groupTopics         []string           // as group leader: the topics to which any member subscribes
 	partitionCounts     []int32            // their numbers of partitions when this member assigned them
 	state               *assignor.State    // state of the assignor
@@ -54,11 +57,16 @@ func (m *classicMember) run() {
 	case m.phase == unjoined && m.cfg.Assignor != CooperativeSticky && len(m.owned) > 0:
 		m.revoke(m.owned, m.join)
 		m.soon()
+	case m.phase == unjoined && len(m.unsubscribed()) > 0: // ConsumerCoordinator.onJoinPrepare
+		m.revoke(m.unsubscribed(), m.join)
+		m.soon()
 	case m.phase == unjoined:
 		m.join()
 	case m.phase == fetchingOffsets:
 		m.fetchOffsets()
 		m.heartbeat()
+	case m.phase == stable && !slices.Equal(m.joinedTopics, m.cfg.Topics):
+		m.rejoin()
 	case m.phase == stable && m.topicsChanged():
 		m.h.Probe("client.group.topics-changed")
 		m.rejoin()

@@ -50,6 +50,7 @@ type GroupConfig struct {
 	MaxPollInterval   clock.Duration // max.poll.interval.ms: how long a rebalance waits for this member
 	APITimeout        clock.Duration // default.api.timeout.ms: the time limit of a commit with all its retries
 	Topics            []string       // subscribed
+	Pattern           bool           // with the consumer protocol: it sends a regular expression that matches Topics, not their names
 	Assignor          Assignor       // partition.assignment.strategy, or group.remote.assignor: range, or uniform for the others
 	OffsetRetention   clock.Duration // in OffsetCommit, as clients before Kafka 2.1 set it; 0: the cluster decides
 

@@ -21,6 +21,7 @@ type consumerMember struct {
 	sent              clock.Instant  // when the last heartbeat was sent
 	heartbeatInterval clock.Duration // heartbeat interval, set by the coordinator
 	stateSent         bool           // the coordinator has the complete state of this member: no request has failed since
+	patternSent       bool           // the coordinator may have a regular expression of this member
 	failedAt          clock.Instant  // when the first failed heartbeat of the current member epoch was sent; Never: none
 	failedBefore      clock.Instant  // the same for the previous member epoch
 	heartbeatNow      bool           // a heartbeat with changes is due at once
@@ -120,7 +121,8 @@ func (m *consumerMember) heartbeat() {
 		req.RackID = &m.k.cfg.Rack
 	}
 	if !m.stateSent {
-		req.RebalanceTimeoutMillis, req.SubscribedTopicNames = int32(m.cfg.MaxPollInterval.Ms()), slices.Clone(m.cfg.Topics)
+		req.RebalanceTimeoutMillis = int32(m.cfg.MaxPollInterval.Ms())
+		req.SubscribedTopicNames, req.SubscribedTopicRegex = m.subscription()
 		assignor := "uniform"
 		if m.cfg.Assignor == Range {
 			assignor = "range"
@@ -250,7 +252,7 @@ func (m *consumerMember) reconcile() {
 func (m *consumerMember) resolve() (has []idPartition, names []TopicPartition) {
 	m.namesMissing = false
 	for _, p := range m.target {
-		i := slices.IndexFunc(m.cfg.Topics, func(name string) bool {
+		i := slices.IndexFunc(m.everSubscribed, func(name string) bool {
 			t, known := m.k.c.Topic(name)
 			return t.ID == p.topic && (known || slices.ContainsFunc(m.reported, func(h idPartition) bool { return h.topic == p.topic }))
 		})
@@ -258,7 +260,7 @@ func (m *consumerMember) resolve() (has []idPartition, names []TopicPartition) {
 			m.namesMissing = true
 			continue
 		}
-		has, names = append(has, p), append(names, TopicPartition{Topic: m.cfg.Topics[i], Partition: p.partition})
+		has, names = append(has, p), append(names, TopicPartition{Topic: m.everSubscribed[i], Partition: p.partition})
 	}
 	if m.namesMissing {
 		m.h.Probe("client.group.unnamed-topic")

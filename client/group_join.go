@@ -14,7 +14,7 @@ import (
 // join starts the next generation (JoinGroup). The response arrives when all members have joined or
 // the rebalance timeout has passed.
 func (m *classicMember) join() {
-	m.phase, m.joinSent = joining, m.h.Now()
+	m.phase, m.joinSent, m.joinedTopics = joining, m.h.Now(), m.cfg.Topics
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Group, req.MemberID, req.InstanceID, req.ProtocolType = m.cfg.GroupID, m.id, m.instance(), "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(m.cfg.SessionTimeout.Ms()), int32(m.cfg.MaxPollInterval.Ms())
@@ -53,7 +53,7 @@ func (m *classicMember) onJoined(r *Reply) {
 // are read at once, because the response does not outlive this event.
 func (m *classicMember) onElected(joined *kmsg.JoinGroupResponse) {
 	members := make([]assignor.Member, len(joined.Members))
-	m.groupTopics = slices.Clone(m.cfg.Topics)
+	m.groupTopics = slices.Clone(m.joinedTopics)
 	for i := range joined.Members {
 		one, err := m.subscriber(&joined.Members[i])
 		if err != nil {

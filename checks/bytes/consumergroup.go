@@ -19,6 +19,7 @@ type ConsumerGroupRecord struct {
 	PreviousEpoch int32 // of the member
 	Instance      string
 	Topics        []string // subscribed by name
+	Regex         string   // subscribed by a regular expression
 	RebalanceMs   int32
 	SessionMs     int32 // session timeout of a member that uses the classic protocol; 0: the broker's config applies
 	Has           []OwnedPartition
@@ -57,7 +58,7 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 			topic, _ := v.str()
 			g.Topics = append(g.Topics, topic)
 		}
-		v.str() // regular expression
+		g.Regex, _ = v.str()
 		g.RebalanceMs = v.i32()
 		v.str() // assignor
 		v.tags(func(tag uint64, f *reader) {

@@ -112,11 +112,12 @@ type group struct {
 	stored      bool          // the group has committed offsets, so the coordinator keeps it when it is empty
 	latest      clock.Instant // time of the last such commit request
 	changed     clock.Instant
-	renews      bool        // its generations may start from the beginning again
-	transacts   bool        // offsets were committed within a transaction
-	searched    bool        // since the last change, findUnassigned has searched for partitions without an owner
-	missing     checks.Part // one partition without an owner
-	reader      int32       // 1 + index of a partition of the same topic with an owner; 0: no partition is missing
+	restarted   clock.Instant // when a member requested the first generation after the last deletion of the group
+	renews      bool          // its generations may start from the beginning again
+	transacts   bool          // offsets were committed within a transaction
+	searched    bool          // since the last change, findUnassigned has searched for partitions without an owner
+	missing     checks.Part   // one partition without an owner
+	reader      int32         // 1 + index of a partition of the same topic with an owner; 0: no partition is missing
 	partitions  []int32
 	statics     map[uint64]int32 // hash of group.instance.id -> last client with it
 }

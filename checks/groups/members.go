@@ -77,11 +77,13 @@ func (c *checker) onAssigned(e *history.Event) {
 		}
 	}
 	m.generation, m.seq, m.key, m.fenced = e.Generation, e.Seq, e.Key, never
-	if e.Generation > g.newest || g.seq < 0 {
+	// A paused member may still report a generation of the group from before its deletion.
+	former := g.seq >= 0 && e.Generation > g.newest && clock.Instant(e.Timestamp) < g.restarted
+	if !former && (e.Generation > g.newest || g.seq < 0) {
 		g.newest, g.seq = e.Generation, e.Seq
 		g.generations = append(g.generations, firstSeen{e.Generation, e.Seq})
 	}
-	if e.Generation > s.newest || s.seq < 0 {
+	if !former && (e.Generation > s.newest || s.seq < 0) {
 		s.newest, s.seq = e.Generation, e.Seq
 	}
 	c.fenceStatic(g, e)
@@ -121,6 +123,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 	c.r.g4.Evaluated++
 	if e.Generation < g.newest && !c.mustKeep(g) {
 		c.restartGenerations(g)
+		g.restarted = clock.Instant(e.Timestamp)
 	}
 	known := c.knownAt(g, clock.Instant(e.Timestamp))
 	if e.Generation >= known {

@@ -55,6 +55,8 @@ func (c *Checker) placeOf(p *partition, n int, end int64, group, member string) 
 func whyOtherPlace(f *view.GroupMemberConfirmed, generation *bytes.GroupRecord, current *bytes.ConsumerGroupRecord) string {
 	if f.Assigns {
 		switch {
+		case (current == nil || current.Removed) && f.Generation == 0 && len(f.Member.Assigned) == 0:
+			// A member without a subscription does not raise the group epoch. In epoch 0 it needs no such record.
 		case current == nil || current.Removed:
 			return "no such member"
 		case current.Epoch != f.Generation || !samePartitions(f.Member.Assigned, current.Has, func(a view.TP, b bytes.OwnedPartition) bool { return a.ID == b.Topic && a.Partition == b.Partition }):

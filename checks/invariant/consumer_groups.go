@@ -14,6 +14,8 @@ type consumerGroup struct {
 	epoch    int32
 	has      map[string]*bytes.ConsumerGroupRecord // current assignment of each member
 	sessions map[string]int32                      // session timeout of each member in ms; 0 if it does not use the classic protocol
+
+	subscriptions map[string]*bytes.ConsumerGroupRecord // metadata record of each member
 }
 
 // ownedKey identifies a partition by its topic id.
@@ -45,6 +47,11 @@ func (c *Checker) onGroupRecords(p *partition, s *content) {
 			c.checkOneOwner(p, id, g)
 		}
 	}
+	for i := range s.assign {
+		if r := &s.assign[i]; r.Member != "" && !r.Removed {
+			c.checkSubscribed(p, r)
+		}
+	}
 }
 
 // applyConsumerGroup applies a record to its group. It checks G1: epochs do not go back, except after an
@@ -58,7 +65,7 @@ func (c *Checker) applyConsumerGroup(p *partition, r *bytes.ConsumerGroupRecord)
 		if r.Removed {
 			return
 		}
-		g = &consumerGroup{has: map[string]*bytes.ConsumerGroupRecord{}, sessions: map[string]int32{}}
+		g = &consumerGroup{has: map[string]*bytes.ConsumerGroupRecord{}, sessions: map[string]int32{}, subscriptions: map[string]*bytes.ConsumerGroupRecord{}}
 		p.consumerGroups[r.Group] = g
 	}
 	switch {
@@ -72,8 +79,10 @@ func (c *Checker) applyConsumerGroup(p *partition, r *bytes.ConsumerGroupRecord)
 		g.epoch = r.Epoch
 	case r.Kind == bytes.GroupMemberRecord && r.Removed:
 		delete(g.sessions, r.Member)
+		delete(g.subscriptions, r.Member)
 	case r.Kind == bytes.GroupMemberRecord:
 		g.sessions[r.Member] = r.SessionMs
+		g.subscriptions[r.Member] = r
 	case r.Kind == bytes.GroupCurrentRecord && r.Removed:
 		delete(g.has, r.Member)
 	case r.Kind == bytes.GroupCurrentRecord:

@@ -128,6 +128,8 @@ type Config struct {
 	Latest         int `plan:"latest"`
 	ThinkMs        int `plan:"think.ms"`
 	SlowMs         int `plan:"slow.ms"`
+	ResubscribeMs  int `plan:"resubscribe.ms"`
+	Pattern        int `plan:"pattern"`
 	Input          int `plan:"input"`
 	Output         int `plan:"output"`
 	Group          int `plan:"group"`
@@ -149,6 +151,7 @@ type Config struct {
 	RetryMs       int `plan:"retry.ms"`
 	ReconnectMs   int `plan:"reconnect.ms"`
 	MetadataAgeMs int `plan:"metadata.age.ms"`
+	Release       int `plan:"release"`
 
 	Codec     client.Codec    // printed by its name, after the integers
 	Protocol  client.Protocol // the same
@@ -308,6 +311,12 @@ func (c *Config) Validate() error {
 	}
 	if c.Protocol != client.ClassicProtocol && c.Role != Worker {
 		return fmt.Errorf("protocol=%s: only clients with the role worker are in groups", c.Protocol)
+	}
+	if c.Pattern != 0 && c.Protocol != client.ConsumerProtocol {
+		return fmt.Errorf("pattern=%d needs protocol=consumer", c.Pattern)
+	}
+	if err := c.checkRelease(); err != nil {
+		return err
 	}
 	if c.Role == Producer {
 		s := settings[ProducerSettings](c)

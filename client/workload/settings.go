@@ -22,6 +22,7 @@ type CommonSettings struct {
 	Retry       clock.Duration // retry.backoff.ms
 	Reconnect   clock.Duration // reconnect.backoff.max.ms
 	MetadataAge clock.Duration // metadata.max.age.ms
+	Release     int            // it uses the request versions of one of Releases; 0: the current ones
 }
 
 // FetchSettings are the settings of all roles with a consumer.
@@ -93,7 +94,7 @@ func (p *program) clientConfig(cfg *client.Config) {
 	cfg.ReconnectBackoff = min(cfg.ReconnectBackoff, cfg.ReconnectBackoffMax)
 	override(&cfg.MetadataMaxAge, p.common.MetadataAge)
 	cfg.ConnectionSetupTimeout = min(cfg.ConnectionSetupTimeout, cfg.RequestTimeout)
-	cfg.MaxVersions = p.run.MaxVersions
+	cfg.MaxVersions = withRelease(p.run.MaxVersions, p.common.Release)
 }
 
 // consumerConfig returns the configuration of a consumer.

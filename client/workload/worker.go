@@ -43,6 +43,9 @@ type WorkerSettings struct {
 	Think       clock.Duration // with AutoCommitAsync: mean processing time of a record
 	// Slow is the longest time that the assignor or a revocation takes, before Until. One in three is slow.
 	Slow clock.Duration
+	// Resubscribe is the mean time between two changes of the subscription, before Until; 0: it never changes.
+	Resubscribe clock.Duration
+	Pattern     bool // with the consumer protocol: it subscribes with a regular expression
 
 	Group        int             // group.id is g1, g2, ...
 	GroupSession clock.Duration  // session.timeout.ms
@@ -86,6 +89,7 @@ type worker struct {
 	commitTimer    engine.Timer
 	retryTimer     engine.Timer
 	closeTimer     engine.Timer // time limit for leaving the group
+	subscribeTimer engine.Timer // next change of the subscription
 	slowTimer      engine.Timer // end of a slow callback
 }
 
@@ -197,7 +201,7 @@ func (w *worker) join() {
 	cfg.OffsetRetention = w.cfg.Keep
 	cfg.HeartbeatInterval = min(cfg.HeartbeatInterval, cfg.SessionTimeout/3)
 	cfg.APITimeout = 2 * max(w.common.Request, clock.Second)
-	cfg.Protocol, cfg.Assignor = w.cfg.Protocol, w.cfg.Assignor
+	cfg.Protocol, cfg.Assignor, cfg.Pattern = w.cfg.Protocol, w.cfg.Assignor, w.cfg.Pattern
 	if w.cfg.Static {
 		cfg.InstanceID = w.run.name("i" + strconv.Itoa(int(w.h.Node())))
 	}
@@ -210,6 +214,7 @@ func (w *worker) join() {
 	}
 	w.m = m
 	w.arm()
+	w.armResubscribe()
 }
 
 // arm schedules the next commit.
@@ -242,6 +247,7 @@ func (w *worker) closeClients() {
 	w.h.StopTimer(&w.commitTimer)
 	w.h.StopTimer(&w.retryTimer)
 	w.h.StopTimer(&w.slowTimer)
+	w.h.StopTimer(&w.subscribeTimer)
 	w.recordAssignment(history.Lost, w.names())
 	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, nil, 0, 0, false, nil
 	w.failedOutputs, w.outputLost = nil, false

@@ -179,6 +179,9 @@ const (
 	Syn27 = "SYN-27"
 )
 
+// Syn28 is an invented bug after which a changed subscription takes effect too late.
+const Syn28 = "SYN-28"
+
 // The ids of bugs in the group coordinator.
 const (
 	GRP01 = "GRP-01"

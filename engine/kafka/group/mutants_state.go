@@ -33,3 +33,6 @@ func (c *Coordinator) bugSyn19(g group) bool {
 func (c *Coordinator) bugSyn20(group string) bool {
 	return !c.groups[group].empty() && c.bug(mutant.Syn20, len(c.offsets.byGroup[group]) > 0)
 }
+
+// bugSyn28 is SYN-28: a changed subscription has no effect until the next target assignment.
+func (c *Coordinator) bugSyn28() bool { return c.bug(mutant.Syn28, true) }

@@ -169,7 +169,7 @@ func sameSet(a, b []topicIDPartition) bool {
 func (d *draft) reconcile(id string, owned map[topicIDPartition]bool, resubscribed bool) {
 	g := d.g
 	old := g.members[id]
-	if old.state == memberStable && old.epoch == g.targetEpoch && !resubscribed {
+	if old.state == memberStable && old.epoch == g.targetEpoch && (!resubscribed || d.c.bugSyn28()) {
 		return
 	}
 	m := *old

@@ -32,7 +32,11 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	}
 	if len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
+		drawShortIdleTime(p, engine.NewStream(seed, "plan/idle-time"))
 	}
+	drawPatterns(p, engine.NewStream(seed, "plan/patterns"))
+	drawResubscriptions(p, engine.NewStream(seed, "plan/resubscriptions"))
+	drawReleases(p, engine.NewStream(seed, "plan/releases"))
 }
 
 // drawImpatientTransactors gives the transactors of one plan in five a delivery timeout that is much shorter than their
