@@ -70,6 +70,8 @@ type Input struct {
 	// at any time between from and to. This happens if the coordinator responds on a connection that the client has
 	// closed.
 	Missed func(group int32, k checks.Part, from, to clock.Instant) bool
+	// GenerationLost, if not 0, is when a coordinator first lacked an uncommitted generation that a member had received.
+	GenerationLost clock.Instant
 	// Kept, if not nil, returns the shortest time for which a group without members keeps its offsets.
 	// 0 means Kafka's default, one week.
 	Kept func(group int32) clock.Duration
@@ -208,6 +210,9 @@ func Check(in Input) *checks.Findings {
 
 func (c *checker) onEvent(e *history.Event) {
 	c.at = e.At
+	if c.in.GenerationLost > 0 && e.At >= c.in.GenerationLost {
+		c.lossAt = min(c.lossAt, e.Seq)
+	}
 	switch e.Kind {
 	case history.ClientStarted, history.ClientCrashed:
 		c.onRestart(e)

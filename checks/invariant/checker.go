@@ -68,7 +68,8 @@ type Checker struct {
 	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
-	assignments missedAssignments
+	assignments    missedAssignments
+	generationLost clock.Instant // see GenerationLost
 
 	followed followedHW
 	newISRs  []newISR
@@ -172,6 +173,8 @@ type partition struct {
 	regs  []applied     // hash of the partition record at each metadata offset, sorted by offset
 	led   int32         // highest leader epoch in which a broker has begun to lead
 	roles []appliedRole // by node, of its current incarnation
+
+	uncommittedGenerations []view.Batch // see noteUncommitted
 
 	highestStart int64 // highest log start offset that a replica had
 	recreated    bool  // a deleted partition had the same name

@@ -26,6 +26,9 @@ func (c *Checker) onMemberConfirmed(n int, f *view.GroupMemberConfirmed) {
 	}
 	// The latest committed records may be newer than the response, or its records not committed yet.
 	generation, current, known := c.placeOf(p, n, f.End, f.Group, f.Member.ID)
+	if generation != nil && !f.Assigns {
+		c.noteUncommitted(p, n, generation.RecordAt)
+	}
 	if why := whyOtherPlace(f, generation, current); known && why != "" {
 		c.r.g9.Fail(-1, c.now, p.where(f.End), "n%d, coordinator of %s in leader epoch %d, told member %q of group %q that it is in generation %d with %d partitions, but its log has %s",
 			c.id(n), p.name, f.Epoch, f.Member.ID, f.Group, f.Generation, len(f.Member.Assigned), why)

@@ -173,6 +173,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	if p.lossless() {
 		c.checkCovered(n, p, f.HW, "became leader")
 	}
+	c.noteLostGenerations(p, r)
 	r.eligibleEarly = false
 	p.led = max(p.led, f.LeaderEpoch)
 	c.epochCache(n, p, r, &epochView{f.Epochs, f.LogStart, "when it became leader"}, f.LeaderEpoch)

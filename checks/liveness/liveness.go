@@ -441,12 +441,13 @@ func (c *Checker) progress(v *View) string {
 		allLate, allRead := len(p.Producers) > 0, v.At >= c.due.V5 && p.AtEnd > c.heal
 		for _, client := range p.Producers {
 			written = written || client.LastProduce > c.heal
-			late := v.At >= c.due.V5 && v.At < client.Since.Add(c.t.Request+c.t.Slack)
+			due := max(c.due.V5, client.Since.Add(c.t.Request+c.t.Slack))
+			late := v.At >= c.due.V5 && v.At < due
 			allLate, allRead = allLate && late, allRead && p.AtEnd > client.LastProduce
 			if client.LastProduce > c.heal || late || !client.tries(v.At, c.t.Request+c.t.Slack) {
 				continue
 			}
-			if v.At >= c.due.V5 && v.At < c.due.V5.Add(client.Stall) {
+			if v.At >= c.due.V5 && v.At < due.Add(client.Stall) {
 				c.stalled, stalled = true, true
 			} else {
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))

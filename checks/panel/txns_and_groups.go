@@ -35,7 +35,7 @@ func (p *Panel) txnsAndGroups(e *End, losses *allowedloss.Losses, ends []checks.
 		},
 	}
 	gr := groups.Input{History: e.History, Config: p.cfg, Names: losses.Name, Ends: ends, Removed: losses.Metadata.Removed, Settle: settle, Kept: p.cfg.OffsetsKept}
-	gr.Missed = p.invariants.MissedDuring
+	gr.Missed, gr.GenerationLost = p.invariants.MissedDuring, p.invariants.GenerationLost()
 	gr.Exists = func(k checks.Part) bool { return losses.Metadata.Partition(k) != nil }
 	for _, f := range p.losses.Faults() {
 		gr.Faulty = gr.Faulty || f.Kind != checks.HealAll && f.Kind != checks.Restart

@@ -1,0 +1,35 @@
+package invariant
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/engine/kafka/view"
+)
+
+// noteUncommitted notes a generation of a classic group that a coordinator has loaded from an uncommitted batch, and has confirmed to a
+// member. The response to SyncGroup in a stable group does not wait for the high watermark (GroupMetadataManager.classicGroupSync).
+func (c *Checker) noteUncommitted(p *partition, n int, recordAt int64) {
+	r := p.rep(n)
+	if b, there := batchAt(r.log, recordAt); there && recordAt >= p.trueHW && recordAt < r.epochStart && !slices.Contains(p.uncommittedGenerations, b) {
+		p.uncommittedGenerations = append(p.uncommittedGenerations, b)
+	}
+}
+
+// noteLostGenerations notes the time if a new leader lacks such a batch.
+func (c *Checker) noteLostGenerations(p *partition, r *replica) {
+	p.uncommittedGenerations = slices.DeleteFunc(p.uncommittedGenerations, func(b view.Batch) bool {
+		i := p.committedAt(b.Base)
+		if i < p.committed.Len() && p.committed.At(i).Batch == b {
+			return true
+		}
+		if own, _ := batchAt(r.log, b.Base); own != b && c.generationLost == 0 {
+			c.generationLost = c.now
+		}
+		return false
+	})
+}
+
+// GenerationLost returns when a coordinator first lacked an uncommitted generation that an earlier one had confirmed to a member; 0 if
+// that has not happened. The generations of the group can then repeat.
+func (c *Checker) GenerationLost() clock.Instant { return c.generationLost }
