@@ -11,6 +11,7 @@ const (
 	RecoveryPoints = "recovery-point-offset-checkpoint"
 	HighWatermarks = "replication-offset-checkpoint"
 	LogStarts      = "log-start-offset-checkpoint"
+	CleanerOffsets = "cleaner-offset-checkpoint"
 	leaderEpochs   = "leader-epoch-checkpoint"
 	quorumState    = MetadataDir + "/quorum-state"
 )

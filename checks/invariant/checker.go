@@ -497,6 +497,9 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.TxnEndConfirmed:
 		c.coordinated()
 		c.onTxnProducer(n, &f)
+	case view.TxnProducerRejected:
+		c.coordinated()
+		c.onProducerRejected(n, &f)
 	case view.TxnMarkerLeftOut:
 		c.coordinated()
 		c.onMarkerLeftOut(n, &f)

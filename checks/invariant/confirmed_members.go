@@ -41,12 +41,12 @@ func (c *Checker) placeOf(p *partition, n int, end int64, group, member string) 
 	known = true
 	c.replayLog(p, n, end, func(o *knownBatch) {
 		for i := range o.content.groups {
-			if r := &o.content.groups[i]; !r.IsOffset && r.Group == group {
+			if r := &o.content.groups[i]; !r.IsOffset && r.Group == group && !p.rep(n).lacks(o, r.RecordAt) {
 				generation = r
 			}
 		}
 		for i := range o.content.assign {
-			if r := &o.content.assign[i]; r.Kind == bytes.GroupCurrentRecord && r.Group == group && r.Member == member {
+			if r := &o.content.assign[i]; r.Kind == bytes.GroupCurrentRecord && r.Group == group && r.Member == member && !p.rep(n).lacks(o, r.RecordAt) {
 				current = r
 			}
 		}

@@ -15,6 +15,7 @@ import (
 type omittedMarker struct {
 	order       int64 // txnStates.order when the completion was committed
 	leaderEpoch int32 // leader epoch in which the partition had no leader
+	epoch       int16 // producer epoch of the marker
 }
 
 // onMarkerLeftOut checks T6: a coordinator may omit a marker only if the partition has no leader
@@ -55,7 +56,7 @@ func (c *Checker) withoutMarker(f *view.TxnMarkerLeftOut) *partition {
 // omit notes that the producer's transaction in this partition has no marker.
 func (p *partition) omit(f *view.TxnMarkerLeftOut, order int64) {
 	p.txns.make()
-	p.txns.left[f.ProducerID] = omittedMarker{order, f.LeaderEpoch}
+	p.txns.left[f.ProducerID] = omittedMarker{order, f.LeaderEpoch, f.ProducerEpoch}
 	if t := p.txns.open[f.ProducerID]; t != nil {
 		t.unmarked = true
 	}

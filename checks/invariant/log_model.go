@@ -73,6 +73,7 @@ type replica struct {
 	leading        bool
 	ledSince       clock.Instant // when it began to lead
 	epoch          int32
+	partitionEpoch int32 // of the ISR that it uses, while leading
 	epochStart     int64
 	fetched        []fetchNote    // by node index, while leading
 	due            due            // what the leader must do next, see due

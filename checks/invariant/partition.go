@@ -142,7 +142,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	r.touched, r.seen, r.open, r.leading, r.hwGiven = true, true, true, true, false
 	r.epoch, r.epochStart, r.hw, r.ledSince = f.LeaderEpoch, f.Start, f.HW, c.now
 	r.tookRole(f.PartitionEpoch)
-	r.fetched, r.due = r.fetched[:0], due{}
+	r.fetched, r.due, r.partitionEpoch = r.fetched[:0], due{}, f.PartitionEpoch
 	c.r.w6.Evaluated++
 	if f.HW > f.Start {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",

@@ -133,7 +133,7 @@ func (c *Checker) checkRecoveryPoint(n int, p *partition, f *StoredFile, point i
 
 // checkAppendPoint checks W23 for an append: the stored recovery point is not above its first offset.
 // After a truncation it must be lowered first (LogManager.truncateTo). Otherwise the new records count as
-// durable before they are synced.
+// durable before they are synced. The same holds for the offset of the log cleaner (LogCleanerManager.maybeTruncateCheckpoint).
 func (c *Checker) checkAppendPoint(n int, p *partition, r *replica, base int64) {
 	if c.disk == nil || r.volume == 0 || len(r.damages) > 0 {
 		return
@@ -141,5 +141,13 @@ func (c *Checker) checkAppendPoint(n int, p *partition, r *replica, base int64) 
 	c.r.w23.Evaluated++
 	if point := c.recoveryPoints(n, r.volume-1)[p.name]; base < point {
 		c.r.w23.Fail(-1, c.now, p.where(base), "n%d appended to %s at offset %d, but the stored recovery point is %d: a restart would not check the new records", c.id(n), p.name, base, point)
+	}
+	if p.cleaned == nil {
+		return
+	}
+	for _, o := range bytes.OffsetCheckpoint(c.disk.Read(c.id(n), checks.FileRef{Volume: r.volume - 1, Path: bytes.CleanerOffsets})) {
+		if o.Dir == p.name && base < o.Offset {
+			c.r.w23.Fail(-1, c.now, p.where(base), "n%d appended to %s at offset %d, but the stored offset of the log cleaner is %d: the new records would count as compacted", c.id(n), p.name, base, o.Offset)
+		}
 	}
 }

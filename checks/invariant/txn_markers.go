@@ -157,6 +157,9 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	if !p.lossless() || c.txns.disabled || was != nil && was.reported || own {
 		return
 	}
+	if isLeft && o.producer.Epoch == left.epoch && was != nil && was.epoch < left.epoch {
+		return // an earlier coordinator has sent the omitted marker, and it has arrived late
+	}
 	if p.reg.removed {
 		return // a leader with old metadata has committed the marker, for which the coordinator did not wait
 	}
@@ -237,5 +240,19 @@ func (c *Checker) onTxnProducer(n int, f *view.TxnEndConfirmed) {
 	if f.ProducerID != id || f.ProducerEpoch != epoch {
 		c.r.t9.Fail(-1, c.now, nil, "n%d assigned to %q the producer id %d and producer epoch %d, but its log has producer id %d and producer epoch %d",
 			c.id(n), f.ID, f.ProducerID, f.ProducerEpoch, id, epoch)
+	}
+}
+
+// onProducerRejected checks T9: a coordinator does not reject the producer id and epoch that its log has. It is not checked while
+// the log has uncommitted records, because the coordinator may have applied them, nor after an allowed loss.
+func (c *Checker) onProducerRejected(n int, f *view.TxnProducerRejected) {
+	t, p := c.txns.ids[f.ID], c.coordinatedBy(n, checks.TxnTopic, f.Partition, f.Epoch)
+	if c.txns.disabled || p == nil || t == nil || !p.lossless() || f.Epoch < p.led || p.rep(n).end != p.trueHW {
+		return
+	}
+	c.r.t9.Evaluated++
+	if f.ProducerID == t.ProducerID && f.ProducerEpoch == t.ProducerEpoch {
+		c.r.t9.Fail(-1, c.now, nil, "n%d rejected the producer id %d and producer epoch %d of %q with error %d, but they are the latest ones in its log",
+			c.id(n), f.ProducerID, f.ProducerEpoch, f.ID, f.Code)
 	}
 }

@@ -16,6 +16,7 @@ import (
 // content is what a batch contains for coordinators and read_committed consumers.
 type content struct {
 	txns   []bytes.TxnState
+	txnAt  []int64 // offset of each
 	groups []bytes.GroupRecord
 	assign []bytes.ConsumerGroupRecord
 	end    *bytes.EndTxn // set for the marker of a transaction
@@ -41,7 +42,7 @@ func (p *partition) read(o *knownBatch, b *bytes.Batch) {
 		err := b.Each(func(r bytes.Record) {
 			if p.topic.Name == checks.TxnTopic {
 				if t, ok := bytes.DecodeTxn(&r); ok {
-					s.txns = append(s.txns, t)
+					s.txns, s.txnAt = append(s.txns, t), append(s.txnAt, r.Offset)
 				}
 			} else if g, ok := bytes.DecodeGroup(&r); ok {
 				s.groups = append(s.groups, g)
@@ -278,6 +279,9 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 	want, known := map[string]*bytes.TxnState{}, true
 	c.replayLog(p, n, f.End, func(o *knownBatch) {
 		for i := range o.content.txns {
+			if p.rep(n).lacks(o, o.content.txnAt[i]) {
+				continue
+			}
 			t := &o.content.txns[i]
 			if want[t.ID] = t; t.Removed {
 				delete(want, t.ID)

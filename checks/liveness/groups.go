@@ -40,14 +40,20 @@ type Reading struct {
 	Outdated bool
 }
 
+// backlog is the high watermark that groups must reach. A topic that is created again has its own.
+type backlog struct {
+	topic [16]byte
+	end   int64
+}
+
 // groupsComplete is V7: all members of a group are in one generation, every partition of its topics has
 // one of them as its reader, and the group has read up to the high watermark that the partition had
 // when groups were first checked after healing.
 func (c *Checker) groupsComplete(v *View) string {
 	for i := range v.Partitions {
 		p := &v.Partitions[i]
-		if _, known := c.backlog[p.Name]; !known && p.HW >= 0 {
-			c.backlog[p.Name] = p.HW
+		if b, known := c.backlog[p.Name]; (!known || b.topic != p.Topic) && p.HW >= 0 {
+			c.backlog[p.Name] = backlog{p.Topic, p.HW}
 		}
 	}
 	for i := range v.Groups {
@@ -90,8 +96,8 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 			continue
 		case readers != 1:
 			return fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)
-		case position < c.backlog[p.Name] && !p.Withheld && !outdated && !c.read[g.Name+" "+p.Name]:
-			return fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name])
+		case position < c.backlog[p.Name].end && !p.Withheld && !outdated && !c.read[g.Name+" "+p.Name]:
+			return fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)
 		}
 		c.read[g.Name+" "+p.Name] = true // the next reader may start again at the committed offset
 	}

@@ -49,7 +49,8 @@ type Node struct {
 // Partition is one partition, by the committed metadata and by the state of its replicas.
 type Partition struct {
 	Name         string
-	Leader       int32 // -1 none
+	Topic        [16]byte // id of its topic
+	Leader       int32    // -1 none
 	LeaderEpoch  int32
 	Replicas     []int32
 	ISR, ELR     []int32
@@ -146,7 +147,7 @@ type Checker struct {
 
 	// For V7: the high watermarks when groups were first checked, and which partitions each group
 	// has read up to there.
-	backlog map[string]int64
+	backlog map[string]backlog
 	read    map[string]bool
 }
 
@@ -204,7 +205,7 @@ func (c *Checker) Settled() bool { return c.lastHolds }
 // Observe checks one view.
 func (c *Checker) Observe(v *View) {
 	if len(v.Groups) > 0 && c.backlog == nil {
-		c.backlog, c.read = map[string]int64{}, map[string]bool{}
+		c.backlog, c.read = map[string]backlog{}, map[string]bool{}
 		c.due.V7 = c.groupsDue()
 		c.rules = append(c.rules, rule{counter: c.f.Rule("V7"), due: c.due.V7, holds: c.groupsComplete})
 	}

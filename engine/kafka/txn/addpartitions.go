@@ -98,7 +98,10 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 		if version > 3 { // TransactionVersion.transactionVersionForAddPartitionsToTxn
 			clientVersion = 2
 		}
-		respond := c.trackRequest(func(r result) { done(transactionError(req, codeForVersion(r.code, version, 2))) })
+		respond := c.trackRequest(func(r result) {
+			c.emitRejected(req.TransactionalID, sender, r.code)
+			done(transactionError(req, codeForVersion(r.code, version, 2)))
+		})
 		c.addToTransaction(req.TransactionalID, sender, all, clientVersion, respond)
 	}
 }
@@ -107,6 +110,7 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 // transaction.version 2 does not send this request.
 func (c *Coordinator) AddOffsets(req *kmsg.AddOffsetsToTxnRequest, offsetsPartition int32, done func(*kmsg.AddOffsetsToTxnResponse)) {
 	respond := c.trackRequest(func(r result) {
+		c.emitRejected(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, r.code)
 		resp := kmsg.NewPtrAddOffsetsToTxnResponse()
 		resp.Version, resp.ErrorCode = req.Version, codeForVersion(r.code, req.Version, 2)
 		done(resp)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/engine/kafka/view"
 )
 
@@ -43,6 +45,13 @@ func (c *Coordinator) emitChange(t *txn, was *metadata) {
 func (c *Coordinator) emitProducerConfirmed(name string, next producer) {
 	if c.env.Observed() {
 		c.env.Emit(view.TxnEndConfirmed{Partition: c.log.Partition(), Epoch: c.epoch, ID: name, ProducerID: next.id, ProducerEpoch: next.epoch})
+	}
+}
+
+// emitRejected emits a fact if the code ends the work of a producer.
+func (c *Coordinator) emitRejected(name string, sender producer, code int16) {
+	if c.env.Observed() && (code == kerr.ProducerFenced.Code || code == kerr.InvalidProducerIDMapping.Code) {
+		c.env.Emit(view.TxnProducerRejected{Partition: c.log.Partition(), Epoch: c.epoch, ID: name, ProducerID: sender.id, ProducerEpoch: sender.epoch, Code: code})
 	}
 }
 

@@ -62,6 +62,17 @@ type TxnEndConfirmed struct {
 	ProducerEpoch int16
 }
 
+// TxnProducerRejected: a coordinator answers a producer with PRODUCER_FENCED or INVALID_PRODUCER_ID_MAPPING, after which the
+// producer cannot continue. The fields are those of TxnEndConfirmed, with the producer id and epoch of the request.
+type TxnProducerRejected struct {
+	Partition     int32
+	Epoch         int32
+	ID            string
+	ProducerID    int64
+	ProducerEpoch int16
+	Code          int16
+}
+
 // TxnMarkerLeftOut: a coordinator completes a transaction without a marker in a partition, which
 // has no leader in the metadata of the coordinator. LeaderEpoch is the partition's there. The
 // producer epoch is the marker's.
@@ -78,6 +89,7 @@ type TxnMarkerLeftOut struct {
 func (TxnMarkerLeftOut) FactName() string { return "txn-marker-left-out" }
 
 func (TxnEndConfirmed) FactName() string     { return "txn-told" }
+func (TxnProducerRejected) FactName() string { return "txn-producer-rejected" }
 func (TxnChanged) FactName() string          { return "txn" }
 func (TxnCoordinatorState) FactName() string { return "txns" }
 func (TxnTimedOut) FactName() string         { return "txn-timeout" }

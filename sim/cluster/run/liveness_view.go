@@ -218,7 +218,7 @@ func (t *watch) view(idle bool) *liveness.View {
 			}
 			c.latent = latent
 			v.Partitions = append(v.Partitions, liveness.Partition{
-				Name: name, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
+				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:    slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),

@@ -58,7 +58,7 @@ func compaction(p *plan.Plan, s *engine.Stream) {
 // transactions are long enough to start in one segment and end in another.
 func compactedTxns(p *plan.Plan, s *engine.Stream) {
 	compaction(p, s)
-	if !s.Chance(1, 3) || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Compacter }) {
+	if !s.Chance(1, 2) || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Compacter }) {
 		return
 	}
 	p.Txn = 2

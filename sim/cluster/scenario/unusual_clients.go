@@ -33,6 +33,11 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	if len(o.Set) == 0 {
 		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
 		drawShortIdleTime(p, engine.NewStream(seed, "plan/idle-time"))
+		drawSmallLimits(p, engine.NewStream(seed, "plan/limits"))
+		drawSlowMoves(p, engine.NewStream(seed, "plan/slow-moves"))
+	}
+	if p.Transacts() && len(o.Set) == 0 && len(o.Topics) == 0 {
+		drawSplitTransactions(p, engine.NewStream(seed, "plan/split-transactions"))
 	}
 	drawPatterns(p, engine.NewStream(seed, "plan/patterns"))
 	drawResubscriptions(p, engine.NewStream(seed, "plan/resubscriptions"))
