@@ -250,6 +250,10 @@ func (m *classicMember) applyAssignment(data []byte) {
 			given = append(given, TopicPartition{Topic: t.Topic, Partition: p})
 		}
 	}
+	if slices.ContainsFunc(given, func(p TopicPartition) bool { return !slices.Contains(m.cfg.Topics, p.Topic) }) {
+		m.rejoin() // SubscriptionState.checkAssignmentMatchedSubscription
+		return
+	}
 	slices.SortStableFunc(given, ByTopic)
 	m.storeAssignment(given)
 	m.bugEXT22()

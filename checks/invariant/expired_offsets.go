@@ -113,12 +113,12 @@ func (c *Checker) subscriber(n int, log *groupsOf, r *bytes.GroupRecord, k offse
 			}
 		}
 	}
-	members, p := log.consumerGroups[k.group], c.consumerGroupLog(k.group)
-	if members == nil || p == nil {
+	members := log.consumerGroups[k.group]
+	if members == nil {
 		return ""
 	}
 	for _, id := range names(members.members) { // a member that owns partitions of the topic subscribes to it
-		if has := p.consumerGroups[k.group].has[id]; has != nil && slices.ContainsFunc(has.Has, func(o bytes.OwnedPartition) bool { return o.Topic == r.TopicID }) {
+		if has := members.current[id]; has != nil && slices.ContainsFunc(has.Has, func(o bytes.OwnedPartition) bool { return o.Topic == r.TopicID }) {
 			return id
 		}
 	}
