@@ -26,4 +26,5 @@ const (
 	BLD21 = "BLD-21"
 	BLD22 = "BLD-22"
 	BLD23 = "BLD-23"
+	BLD24 = "BLD-24"
 )

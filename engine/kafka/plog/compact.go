@@ -305,7 +305,7 @@ func (r *compaction) filterFrom(i int) {
 	}
 	s := r.groups[0][i]
 	end := r.l.segs[slices.Index(r.l.segs, s)+1].base
-	r.withAborted(s.base, end, r.c.filter.Aborted, func() {
+	r.withAborted(s.base, end, r.bugBLD24(r.c.filter.Aborted), func() {
 		r.feedSegment(s, feed, r.write, func(bool) { r.filterFrom(i + 1) })
 	})
 }
