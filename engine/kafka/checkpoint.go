@@ -279,7 +279,7 @@ func (b *Broker) capCheckpoint(p *hosted, done func()) {
 // is nothing to do. Otherwise it calls done in a later event.
 func (b *Broker) lowerCheckpoint(p *hosted, done func()) bool {
 	v := &b.volumes[p.vol]
-	p.cleaned = min(p.cleaned, p.log.End()) // new records at the truncated offsets are dirty
+	p.cleaned = b.bugBLD25(p, min(p.cleaned, p.log.End())) // new records at the truncated offsets are dirty
 	over := func(c *checkpoint) bool { return b.bugEXT02(p, c, c.busy || c.get(p.dir) > c.offsetOf(p)) }
 	if v.offline || p.phase != online || !slices.ContainsFunc(v.checkpoints.all(), over) {
 		return false

@@ -27,4 +27,5 @@ const (
 	BLD22 = "BLD-22"
 	BLD23 = "BLD-23"
 	BLD24 = "BLD-24"
+	BLD25 = "BLD-25"
 )
