@@ -28,4 +28,5 @@ const (
 	BLD23 = "BLD-23"
 	BLD24 = "BLD-24"
 	BLD25 = "BLD-25"
+	BLD26 = "BLD-26"
 )

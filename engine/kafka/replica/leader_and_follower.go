@@ -20,7 +20,7 @@ func (p *Partition) Apply(reg Registration) {
 	if p.pending != nil {
 		known, knownLeader = p.pending.PartitionEpoch, p.pending.LeaderEpoch
 	}
-	if reg.PartitionEpoch < known || reg.LeaderEpoch < knownLeader {
+	if reg.LeaderEpoch < knownLeader || reg.PartitionEpoch < known && !p.bugBLD26() {
 		return
 	}
 	reg.Replicas = slices.Clone(reg.Replicas)
