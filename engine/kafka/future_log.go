@@ -191,6 +191,7 @@ func (f *futureLog) divergence() int64 {
 	if !any { // it has no records; the current log may begin again at a lower offset
 		return min(end, f.p.log.End())
 	}
+	epoch = f.bugBLD27(epoch)
 	known, upto := f.p.log.EndOffsetFor(epoch)
 	switch {
 	case known < 0:

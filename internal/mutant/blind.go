@@ -29,4 +29,5 @@ const (
 	BLD24 = "BLD-24"
 	BLD25 = "BLD-25"
 	BLD26 = "BLD-26"
+	BLD27 = "BLD-27"
 )
