@@ -30,4 +30,5 @@ const (
 	BLD25 = "BLD-25"
 	BLD26 = "BLD-26"
 	BLD27 = "BLD-27"
+	BLD28 = "BLD-28"
 )

@@ -154,7 +154,7 @@ func (x *partitionChange) electLeader() (leader int32, unclean bool) {
 			return r, false
 		}
 	}
-	if known := x.p.LastKnownELR; x.elr && len(x.targetELR)+len(x.isr) == 0 && len(known) == 1 && x.acceptable(known[0]) && slices.Contains(x.replicas, known[0]) {
+	if known := x.p.LastKnownELR; x.elr && len(x.targetELR)+len(x.isr) == 0 && len(known) == 1 && (x.acceptable(known[0]) || x.bugBLD28(known[0])) && slices.Contains(x.replicas, known[0]) {
 		return known[0], true // (Kafka 4.3 does not check whether it is still a replica)
 	}
 	if x.elect == electUnclean || x.bugREP22() {
