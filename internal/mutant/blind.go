@@ -31,4 +31,5 @@ const (
 	BLD26 = "BLD-26"
 	BLD27 = "BLD-27"
 	BLD28 = "BLD-28"
+	BLD29 = "BLD-29"
 )

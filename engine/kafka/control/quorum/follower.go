@@ -244,7 +244,7 @@ func (m *Member) truncate(e int32, end int64) {
 	default:
 		to = ownEnd
 	}
-	to = min(to, m.log.Next())
+	to = m.bugBLD29(min(to, m.log.Next()), end)
 	if m.h.Observed() {
 		m.h.Emit(view.QuorumTruncated{To: to, HW: m.hw})
 	}
