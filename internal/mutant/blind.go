@@ -32,4 +32,5 @@ const (
 	BLD27 = "BLD-27"
 	BLD28 = "BLD-28"
 	BLD29 = "BLD-29"
+	BLD30 = "BLD-30"
 )

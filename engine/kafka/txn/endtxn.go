@@ -84,6 +84,10 @@ func (c *Coordinator) endTransactionV1(e *endTxnRequest) {
 // produce request may have been lost before or after the transaction was started.
 func (c *Coordinator) endTransactionV2(e *endTxnRequest, newID int64) {
 	t := c.txns[e.name]
+	if c.bugBLD30(t, e.sender) {
+		e.respond(errorResult(kerr.ProducerFenced))
+		return
+	}
 	if t.transitionInProgress() { // check this first: the producer may have received a new producer id before its change is committed here
 		e.respond(errorResult(kerr.ConcurrentTransactions))
 		return
