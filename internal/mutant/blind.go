@@ -33,4 +33,5 @@ const (
 	BLD28 = "BLD-28"
 	BLD29 = "BLD-29"
 	BLD30 = "BLD-30"
+	BLD31 = "BLD-31"
 )

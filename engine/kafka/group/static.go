@@ -85,7 +85,7 @@ func (c *Coordinator) replaceInStableGroup(g *classicGroup, old *classicMember, 
 			m.respondJoin(joinError("", code))
 		default:
 			r := g.joinResponse(m)
-			if r.SkipAssignment = m.id == g.leader && j.version >= 9; m.id == g.leader && !r.SkipAssignment {
+			if r.SkipAssignment = m.id == g.leader && j.version >= 9 && !c.bugBLD31(); m.id == g.leader && !r.SkipAssignment {
 				// This version has no field that tells the leader to skip the assignment
 				// (KIP-814). So the response names the old member id as the leader.
 				r.LeaderID, r.Members = old.id, nil
