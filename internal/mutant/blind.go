@@ -34,4 +34,5 @@ const (
 	BLD29 = "BLD-29"
 	BLD30 = "BLD-30"
 	BLD31 = "BLD-31"
+	BLD32 = "BLD-32"
 )

@@ -125,7 +125,9 @@ func (c *Coordinator) writeAssignment(g *classicGroup, from []kmsg.SyncGroupRequ
 		for _, m := range g.members {
 			if m.respondSync(g.syncResponse(m)) {
 				c.emitSynced(g, m)
-				c.restartSession(g, m)
+				if !c.bugBLD32(m) {
+					c.restartSession(g, m)
+				}
 			}
 		}
 		c.env.Logf(engine.Info, "group %s: generation %d is stable with %d members", g.id, g.generation, len(g.members))
@@ -148,7 +150,7 @@ func (c *Coordinator) resetAssignments(g *classicGroup, code int16) {
 	g.writingAssignment = false
 	for _, m := range g.members {
 		m.assignment = []byte{}
-		if m.respondSync(syncError(code)) {
+		if m.respondSync(syncError(code)) && !c.bugBLD32(m) {
 			c.restartSession(g, m)
 		}
 	}
