@@ -35,4 +35,5 @@ const (
 	BLD30 = "BLD-30"
 	BLD31 = "BLD-31"
 	BLD32 = "BLD-32"
+	BLD33 = "BLD-33"
 )
