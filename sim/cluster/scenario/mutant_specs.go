@@ -271,6 +271,16 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD21, What: "a coordinator does not load the time at which a classic group entered its state", Rules: []string{"G9", "G10"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD22, What: "in a consumer group (KIP-848), a known member cannot join again with epoch 0", Rules: []string{"G11"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD23, What: "a broker does not report the loss of a replica whose old log directory fails during a move", Rules: []string{"V12"}, Difficulty: Hard, Scenario: "jbod"},
+	{ID: mutant.BLD24, What: "the cleaner misses aborted transactions that start after the point where its offset map was full", Rules: []string{"T2", "T6", "W17"}, Difficulty: Hard, Scenario: "compaction"},
+	{ID: mutant.BLD25, What: "a truncation does not lower the offset at which the next compaction starts", Rules: []string{"W23"}, Difficulty: Hard, Scenario: "compaction"},
+	{ID: mutant.BLD26, What: "a leader applies metadata with an older partition epoch than its last AlterPartition response", Rules: []string{"W15"}, Difficulty: Hard, Scenario: "elections"},
+	{ID: mutant.BLD27, What: "a log that moves to another directory misses a truncation of the original", Rules: []string{"W1", "C1"}, Difficulty: Hard, Scenario: "jbod"},
+	{ID: mutant.BLD28, What: "the last known leader is elected although it is fenced", Rules: []string{"W10"}, Difficulty: Hard},
+	{ID: mutant.BLD29, What: "a follower of the metadata quorum ignores the epoch in a diverging response", Rules: []string{"V2"}, Difficulty: Hard},
+	{ID: mutant.BLD30, What: "a producer that aborts an empty transaction is fenced while its last one is completed", Rules: []string{"T9"}, Difficulty: Hard, Scenario: "transactions"},
+	{ID: mutant.BLD31, What: "a static group leader that restarts is not told that it is the leader", Rules: []string{"V7"}, Difficulty: Hard, Scenario: "groups"},
+	{ID: mutant.BLD32, What: "the response to a waiting SyncGroup does not start a new session", Rules: []string{"V12"}, Difficulty: Hard, Scenario: "groups"},
+	{ID: mutant.BLD33, What: "the parts of a split batch are not transactional", Rules: []string{"T1", "T2"}, Difficulty: Hard, Scenario: "transactions"},
 }
 
 // GenericMode returns the mode of a seed in a seed search: one half of the seeds has mode budget,
