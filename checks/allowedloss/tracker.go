@@ -95,6 +95,9 @@ func (l *Tracker) OnFault(e *checks.FaultEvent, d checks.Disk) {
 		}
 		batches := l.lostBatches(e, d, dir)
 		if len(batches) == 0 {
+			batches = l.lostStart(e, dir)
+		}
+		if len(batches) == 0 {
 			continue
 		}
 		if decided < 0 {

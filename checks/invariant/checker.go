@@ -69,7 +69,8 @@ type Checker struct {
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
 	assignments    missedAssignments
-	generationLost clock.Instant // see GenerationLost
+	generationLost clock.Instant   // see GenerationLost
+	divergent      []checks.EraEnd // see DivergentLeaders
 
 	followed followedHW
 	newISRs  []newISR

@@ -47,7 +47,8 @@ type replica struct {
 	match      int64 // below this offset the log equals the committed log
 	// differed is the log start offset that deleted records which were not the committed ones. A crash may restore
 	// them (case S), and no leader can detect that.
-	differed int64
+	differed    int64
+	differsFrom int64 // the first of these records
 
 	// pending is the lowest offset that power failures may have removed since the last recovery.
 	// lost and lostEnd are the range of the records that the replica has lost since it last had all

@@ -23,6 +23,9 @@ func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 	}
 	c.checkDeletions(n, p, f.To, c.r.w3)
 	if !r.leading && r.match < f.To {
+		if r.differed == 0 {
+			r.differsFrom = r.match
+		}
 		r.differed = f.To
 	}
 	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
@@ -83,3 +86,15 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 	}
 	return offset
 }
+
+// noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
+func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
+	if r.differed > f.LogStart {
+		c.divergent = append(c.divergent, checks.EraEnd{
+			Part: p.part(), Epoch: f.LeaderEpoch, Offset: r.differsFrom, Ranges: []checks.Range{{From: r.differsFrom, To: r.differed}}, Case: "S",
+		})
+	}
+}
+
+// DivergentLeaders returns the ranges of deleted records in which a leader has returned other records than the committed ones (case S).
+func (c *Checker) DivergentLeaders() []checks.EraEnd { return c.divergent }

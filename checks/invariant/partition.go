@@ -174,6 +174,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		c.checkCovered(n, p, f.HW, "became leader")
 	}
 	c.noteLostGenerations(p, r)
+	c.noteDivergentLeader(p, r, f)
 	r.eligibleEarly = false
 	p.led = max(p.led, f.LeaderEpoch)
 	c.epochCache(n, p, r, &epochView{f.Epochs, f.LogStart, "when it became leader"}, f.LeaderEpoch)

@@ -198,7 +198,7 @@ func (p *Panel) End(e End) *Report {
 	}
 	losses := p.losses.Losses(e.Disk)
 	losses.Names = p.invariants.Topics()
-	ends := losses.Ends()
+	ends := append(losses.Ends(), p.invariants.DivergentLeaders()...)
 	e.History = txns.WithoutUnreliableAcks(e.History, losses.Name, ends)
 	seen, first, removals := e, fromFirst{p.cfg.FirstOffset, e.History}, p.removals
 	if first.first > 0 {
