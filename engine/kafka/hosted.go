@@ -209,7 +209,11 @@ func (b *Broker) newLog(p *hosted, vol engine.VolumeID, dir string) *plog.Log {
 
 // observe reports to the checkers how far the log is durable.
 func (b *Broker) observe(p *hosted) {
-	p.log.OnSynced(func(end int64) { b.h.Emit(view.LogSynced{TP: p.tp, End: end}) })
+	p.log.OnSynced(func(end int64) {
+		if p.phase != deleting { // another volume may already have a new replica of the partition
+			b.h.Emit(view.LogSynced{TP: p.tp, End: end})
+		}
+	})
 }
 
 // onOpened is called when the log of a partition is open, or could not be opened.
@@ -273,7 +277,7 @@ func (b *Broker) unhost(p *hosted) {
 	was := p.phase
 	b.removeFromFetcher(p)
 	if p.part != nil {
-		p.part.Close()
+		p.part.Remove()
 	}
 	p.stopCoordinator()
 	b.parts.remove(p)

@@ -33,6 +33,7 @@ type Partition struct {
 	opened  bool
 	offline bool
 	closed  bool
+	removed bool // see Remove
 
 	role           Role
 	leaderID       int32
@@ -182,7 +183,13 @@ func (p *Partition) MarkOffline() {
 	p.finish()
 }
 
-// Close ends this replica: it was deleted or reassigned. Every waiting produce fails, and
+// Remove is Close for a replica that was deleted or reassigned.
+func (p *Partition) Remove() {
+	p.removed = true
+	p.Close()
+}
+
+// Close ends this replica. Every waiting produce fails, and
 // watchers are woken. Appends in progress still report their end.
 func (p *Partition) Close() {
 	if p.closed {

@@ -73,7 +73,7 @@ func (r *run) result() Result {
 		res.Verdict = Failed
 	case report.Search != nil && report.Search.Exhausted > 0:
 		res.Verdict, res.Note = Exhausted, "the check of linearizability reached its limit of steps"
-	case whole && res.Acked == 0 && res.Delivered == 0:
+	case whole && res.Acked == 0 && res.Delivered == 0 && res.Forgot == "":
 		res.Verdict, res.Note = Empty, cmp.Or(scarce.note, "no record was acknowledged or delivered")
 	case scarce.note != "":
 		res.Verdict, res.Note = Empty, scarce.note
