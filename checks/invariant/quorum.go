@@ -258,6 +258,10 @@ func (c *Checker) onQuorumHW(n int, f *view.QuorumHW) {
 	default:
 		c.majority(n, f, last)
 	}
+	if r.match < min(f.To, q.trueHW) && f.Epoch < q.lostVotesUpTo && q.lostMetadata() {
+		c.disable("n%d, leader of quorum epoch %d, commits other metadata at offset %d than a later epoch: a voter that lost its disk follows it again", c.id(n), f.Epoch, r.match)
+		return
+	}
 	if f.To <= q.trueHW {
 		return
 	}
