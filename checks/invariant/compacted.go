@@ -385,7 +385,7 @@ func (c *Checker) checkCompactedDeletions(n int, p *partition, key checks.Part, 
 			return
 		}
 		i := slices.IndexFunc(p.committed.At(k).records, func(r keyedRecord) bool { return r.offset == o })
-		if i < 0 {
+		if b := p.origin(p.committed.At(k).Batch); i < 0 || b != nil && b.aborted { // compaction removes aborted records
 			continue
 		}
 		if why := c.whyKept(p.cleaned, &p.committed.At(k).records[i]); why != "" {

@@ -112,7 +112,7 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 		if r.Removed {
 			return
 		}
-		e = &epochs{members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
+		e = &epochs{group: 1, members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
 		g.consumerGroups[r.Group] = e
 	}
 	_, member := e.members[r.Member]
