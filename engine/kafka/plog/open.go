@@ -253,7 +253,12 @@ func (r *recovery) readTail(s *segment) {
 		if _, there := slices.BinarySearch(l.snapshots, r.next); s.hasIndexFiles && (there || r.next == 0) {
 			l.cleanEnd = cleanEnd{seg: s, next: r.next, gen: l.gen}
 		}
-		l.firstTimestamp(s, r.onFilesReady)
+		l.firstTimestamp(s, func(err error) {
+			if errors.Is(err, ErrDamaged) { // the damage is reported when the batch is read
+				err = nil
+			}
+			r.onFilesReady(err)
+		})
 	})
 }
 
