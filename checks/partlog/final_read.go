@@ -160,7 +160,8 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 // that was delivered must not be missing (finishDelivered).
 func (c *checker) lostAcks1(p *part, pos int32) {
 	o := c.ops.At(pos)
-	if c.disturbed(p, o) {
+	uncommitted := o.acked >= p.dumpEnd && c.in.Stuck != nil && c.in.Stuck(p.key) // damage has stopped the high watermark
+	if uncommitted || c.disturbed(p, o) {
 		c.add(tallyWeak, p, o.acked, o)
 		return
 	}
