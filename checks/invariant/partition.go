@@ -93,7 +93,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		committed = min(committed, p.committedBefore(f.LeaderEpoch+1))
 	}
 	switch {
-	case r.repairs(f.To):
+	case r.repairs(f.To), f.Full && f.To < r.start && r.repairs(r.start): // a damaged first segment takes the whole log with it
 		r.removeDamaged(f.To)
 	case committed > max(f.To, r.start, p.leaderStart(f.LeaderEpoch)) && !beyond: // below its start it has nothing
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",

@@ -179,6 +179,9 @@ func (t *watch) view(idle bool) *liveness.View {
 	im := t.w.NewestImage()
 	if t.w.Plan.Recreates() {
 		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
+		for i := range v.Open { // the timeouts of a send begin when it is no longer blocked
+			v.Open[i].Invoked = max(v.Open[i].Invoked, t.blocked[v.Open[i].Client])
+		}
 	}
 	replicas := make([][]view.Replica, t.w.Plan.Brokers+1) // by node
 	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
