@@ -142,6 +142,9 @@ func (l *Tracker) divergence(p *Partition, i int, log []bytes.Batch) int64 {
 			continue
 		}
 		if hasEpoch(log, before.LeaderEpoch) {
+			if known {
+				at = min(at, l.skippedBefore(p.Name(), log, before.LeaderEpoch))
+			}
 			return min(at, l.began(p.Name(), log, before.LeaderEpoch+1))
 		}
 		if base, seen := l.start(p.Name(), before.LeaderEpoch); seen {
@@ -151,6 +154,22 @@ func (l *Tracker) divergence(p *Partition, i int, log []bytes.Batch) int64 {
 	}
 	if !known {
 		return 0
+	}
+	return at
+}
+
+// skippedBefore returns the lowest start of the epochs directly before this one that the log lacks; math.MaxInt64 if there is none.
+// Later leaders may have continued such an epoch, and not the one in the log.
+func (l *Tracker) skippedBefore(dir string, log []bytes.Batch, epoch int32) int64 {
+	at := int64(math.MaxInt64)
+	for _, e := range slices.Backward(l.startsOf(dir).epochs) {
+		switch {
+		case e.Epoch >= epoch:
+		case hasEpoch(log, e.Epoch) || e.Base < log[0].Base:
+			return at
+		default:
+			at = min(at, e.Base)
+		}
 	}
 	return at
 }

@@ -100,6 +100,7 @@ type checker struct {
 	requests    map[int64]commitRequest
 	txns        map[int64]*pending
 	markersLost bool  // an allowed loss in a log of a coordinator may have left a transaction without its markers
+	txnLossAt   int64 // from this event on, a marker may commit the offsets of another transaction
 	lossAt      int64 // from this event on, committed offsets and generations may have gone back
 	at          clock.Instant
 }
@@ -194,6 +195,7 @@ func Check(in Input) *checks.Findings {
 		owned: map[int32][]int32{}, started: map[int32]int64{}, requests: map[int64]commitRequest{}, txns: map[int64]*pending{},
 	}
 	c.lossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.GroupTopic })
+	c.txnLossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.TxnTopic })
 	c.markersLost = slices.ContainsFunc(in.Ends, func(e checks.EraEnd) bool {
 		return in.Names(e.Topic) == checks.GroupTopic || in.Names(e.Topic) == checks.TxnTopic
 	})

@@ -238,6 +238,9 @@ func (c *checker) finishReads(s *groupPartition) {
 		if r.to >= c.lossAt || s.txnal && !r.committed {
 			continue // without read_committed the query does not wait for open transactions
 		}
+		if s.txnal && r.to >= c.txnLossAt {
+			continue
+		}
 		c.checkRead(s, &r, latest)
 	}
 }
