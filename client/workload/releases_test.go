@@ -1,0 +1,42 @@
+package workload
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kversion"
+)
+
+func TestVersionsAreThoseOfTheReleases(t *testing.T) {
+	for i, known := range []*kversion.Versions{kversion.V2_1_0(), kversion.V2_5_0(), kversion.V3_0_0(), kversion.V3_6_0()} {
+		limits := withRelease(nil, Releases[i])
+		if len(limits) != len(releaseVersions) {
+			t.Fatalf("release %d has %d limits", Releases[i], len(limits))
+		}
+		for _, l := range limits {
+			if want, _ := known.LookupMaxKeyVersion(l.Key); l.Max != want {
+				t.Errorf("release %d, API key %d: version %d, want %d", Releases[i], l.Key, l.Max, want)
+			}
+		}
+	}
+}
+
+func TestAReleaseMustSupportTheOtherSettings(t *testing.T) {
+	for text, want := range map[string]string{
+		"producer release=21":                "",
+		"worker static=1 release=36":         "",
+		"producer release=22":                "known are [21 25 30 36]",
+		"lister release=25":                  "need 30 or later",
+		"transactor release=36":              "without transactions",
+		"worker pattern=1":                   "needs protocol=consumer",
+		"worker pattern=1 protocol=consumer": "",
+	} {
+		c, err := Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Validate(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: error %v, want %q", text, err, want)
+		}
+	}
+}

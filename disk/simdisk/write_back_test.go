@@ -1,0 +1,39 @@
+package simdisk
+
+import (
+	"strconv"
+	"testing"
+
+	"trial/engine"
+)
+
+func TestWriteBackMakesDataAndNamesDurable(t *testing.T) {
+	for seed := range uint64(30) {
+		b := newBench(seed)
+		kept, dropped := b.create(t, "kept"), b.create(t, "dropped")
+		b.v.Fail(FailSync, 0, 1)
+		b.Do(appendOp(dropped, []byte("lost")), syncOp(dropped))
+		b.Do(appendOp(kept, []byte("durable")))
+		WriteBack(b.v)
+		if ino := b.v.lookup("dropped"); ino.firstUnsynced() != 0 {
+			t.Fatalf("seed %d: a write that a failed sync has dropped became durable", seed)
+		}
+		b.v.PowerFail()
+		if got, err := b.v.ReadFile("kept"); err != nil || string(got) != "durable" {
+			t.Fatalf("seed %d: the file has %q after the power failure, %v", seed, got, err)
+		}
+	}
+}
+
+func TestWriteBackFreesDeletedFiles(t *testing.T) {
+	b := newBench(1)
+	for i := range 200 {
+		name := strconv.Itoa(i)
+		b.Do(&engine.DiskOp{Kind: engine.OpClose, File: b.create(t, name)})
+		b.Do(&engine.DiskOp{Kind: engine.OpRemove, Path: name})
+	}
+	before := len(b.v.inodes)
+	if WriteBack(b.v); before != 200 || len(b.v.inodes) != 0 {
+		t.Errorf("the volume keeps %d files before and %d after, want 200 and 0", before, len(b.v.inodes))
+	}
+}
