@@ -13,7 +13,7 @@ func TestConsumerGroupsReadAsKafkaWritesThem(t *testing.T) {
 	for text, want := range map[string]ConsumerGroupRecord{
 		"0003000167 0000000000030100080000000000000004":                                               {Kind: GroupEpochRecord, Group: "g", Epoch: 3},
 		"0006000167 0000000000030100080000000000000063":                                               {Kind: GroupTargetRecord, Group: "g", Epoch: 3},
-		"000500016700016d 0000026900046170700a2f31302e302e302e31030261026204622e2a000075300001000100": {Kind: GroupMemberRecord, Group: "g", Member: "m", Instance: "i", Topics: []string{"a", "b"}, RebalanceMs: 30000},
+		"000500016700016d 0000026900046170700a2f31302e302e302e31030261026204622e2a000075300001000100": {Kind: GroupMemberRecord, Group: "g", Member: "m", Instance: "i", Topics: []string{"a", "b"}, Regex: "b.*", RebalanceMs: 30000},
 		"000500016700016d 000000000101010100000009000100110100000008020672616e67650301020000":         {Kind: GroupMemberRecord, Group: "g", Member: "m", SessionMs: 8, RebalanceMs: 9},
 		"000800016700016d 000000000007000000060102010000000000000000000000000000000200000003010005020000000502020000000000000000000000000000000200000000010005020000000400": {
 			Kind: GroupCurrentRecord, Group: "g", Member: "m", Epoch: 7, PreviousEpoch: 6, Has: []OwnedPartition{{[16]byte{1}, 3, 5}}, Revoking: []OwnedPartition{{[16]byte{2}, 0, 4}}},

@@ -62,7 +62,10 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 		w.fact(1, view.GroupOffsetsCommitted{Group: "g", Generation: epoch, Member: member, Offsets: []view.GroupOffset{{TP: view.TP{Topic: "a", ID: topicA, Partition: partition}}}})
 	}
 	type held = map[int32]uint32
-	member := append([]byte{0, 0, 0, 0, 1, 1, 1, 1, 0, 0, 0, 0, 0}, 1, 0, 1, 0) // without an instance id, with the KIP-848 protocol
+	reader := func(topic byte) []byte { // without an instance id, with the KIP-848 protocol
+		return []byte{0, 0, 0, 0, 1, 1, 2, 2, topic, 1, 0, 0, 0, 0, 0, 1, 0, 1, 0}
+	}
+	member := reader('a')
 	gone := func(w *world, member string) {
 		w.fact(1, view.GroupMemberRemoved{Group: "g", Generation: 1, ID: member, Why: "expired"})
 	}
@@ -89,6 +92,13 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 			loaded(w, 3)
 			w.modern(bytes.GroupEpochRecord, "", nil)
 			w.loads(nil)
+		})},
+		{name: "G2 a member keeps a partition of another topic", cfg: cfg(), want: []string{"G2"}, events: tell(func(w *world) {
+			w.fact(1, view.LogOpening{TP: view.TP{Topic: "a", ID: topicA}})
+			w.epoch(3)
+			w.modern(bytes.GroupMemberRecord, "a", member)
+			w.holds("a", 3, held{0: 3}, nil)
+			w.modern(bytes.GroupMemberRecord, "a", reader('b'))
 		})},
 		{name: "G9 an older epoch is loaded", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.epoch(4); loaded(w, 3) })},
 		{name: "G9 a member is missing", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.holds("a", 3, nil, nil); loaded(w, 3) })},

@@ -152,6 +152,13 @@ func (c *Checker) startOf(t *txnID) clock.Instant {
 	return clock.Instant(clock.Ms(t.StartMs - c.cfg.EpochMs))
 }
 
+// onTimeoutDeferred extends the deadline if a slow disk delays the write for which the coordinator waits.
+func (c *Checker) onTimeoutDeferred(n int, f *view.TxnTimeoutDeferred) {
+	if t := c.txns.ids[f.ID]; t != nil && c.nodes[n].writesSlowly(c.now) {
+		t.touched = c.now
+	}
+}
+
 // isLate reports whether the coordinator of an open transaction should have tried to abort it. The
 // coordinator skips ids with a write in progress, until its next check. On a slow disk this write may take
 // any time.

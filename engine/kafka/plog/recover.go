@@ -252,13 +252,14 @@ func (r *recovery) keepLastEpoch() {
 	}
 }
 
-// removeAllSteps returns the steps that remove all segments, the last one first.
+// removeAllSteps returns the steps that remove all segments, the last one first. The producer snapshots are removed before
+// them: after a crash, an empty log would take an old snapshot for the state at its start.
 func (r *recovery) removeAllSteps() []step {
-	var steps []step
+	steps := append(r.l.dropSnapshots(-1), onPath(engine.OpSyncDir, r.l.dir))
 	for _, s := range slices.Backward(r.l.segs) {
 		steps = append(steps, r.l.removeSteps(s)...)
 	}
-	return append(append(steps, r.l.dropSnapshots(-1)...), onPath(engine.OpSyncDir, r.l.dir))
+	return append(steps, onPath(engine.OpSyncDir, r.l.dir))
 }
 
 // removeStraySnapshots removes the snapshots above the log end, and those that are neither at

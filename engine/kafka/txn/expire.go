@@ -36,7 +36,13 @@ func (c *Coordinator) abortTimedOut() {
 		c.startAbortTimer()
 		// The largest timeout means no timeout: the producer takes part in a two-phase commit
 		// (KIP-939).
-		if t.pendingWrite || t.timeoutMs == math.MaxInt32 || t.startMs+int64(t.timeoutMs) >= now || c.bugEXT13(t) {
+		if t.timeoutMs == math.MaxInt32 || t.startMs+int64(t.timeoutMs) >= now {
+			continue
+		}
+		if t.pendingWrite && c.env.Observed() {
+			c.env.Emit(view.TxnTimeoutDeferred{ID: t.name})
+		}
+		if t.pendingWrite || c.bugEXT13(t) {
 			continue
 		}
 		if c.env.Observed() {

@@ -51,6 +51,9 @@ type TxnTimedOut struct {
 	TimeoutMs      int32
 }
 
+// TxnTimeoutDeferred: a coordinator does not abort a transaction after its timeout yet, because a change of it is being written.
+type TxnTimeoutDeferred struct{ ID string }
+
 // TxnEndConfirmed: a coordinator sends a producer the producer id and epoch for its next
 // transaction, after InitProducerId or when a transaction is prepared. Epoch is the leader epoch of
 // Partition, the partition of __transaction_state.
@@ -90,6 +93,7 @@ func (TxnMarkerLeftOut) FactName() string { return "txn-marker-left-out" }
 
 func (TxnEndConfirmed) FactName() string     { return "txn-told" }
 func (TxnProducerRejected) FactName() string { return "txn-producer-rejected" }
+func (TxnTimeoutDeferred) FactName() string  { return "txn-timeout-deferred" }
 func (TxnChanged) FactName() string          { return "txn" }
 func (TxnCoordinatorState) FactName() string { return "txns" }
 func (TxnTimedOut) FactName() string         { return "txn-timeout" }
