@@ -128,7 +128,7 @@ func (h *damage) lastHidden(d checks.Disk) int64 {
 			return s.Base - 1
 		}
 	}
-	return h.hit.From
+	return h.hit.To - 1 // a misdirected write can damage two distant batches of one file
 }
 
 // present reports whether the damage is still in the file, by its content.

@@ -242,7 +242,7 @@ func (m *Member) onLoaded(e election, found bool) {
 		m.becomeCandidate()
 	case e.Leader == self.ID:
 		m.becomeResigned(nil, func() {})
-	case e.Vote.matches(self) && e.Leader < 0 && m.canBecomeCandidate():
+	case e.Vote.matches(self) && e.Leader < 0 && m.canBecomeCandidate() && !m.lacksCommittedRecords(): // voters would repeat the votes that they gave its longer log
 		m.transition(Candidate, e.Epoch, -1, self)
 		m.startElection()
 	case e.Leader >= 0 && at != "":
