@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"slices"
 	"strings"
 
 	"trial/checks"
@@ -258,7 +259,8 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		r.removeDamaged(end)
 	}
 	older := r.older(start, found)
-	if n := len(r.beforeDeletion); n > 0 && (start < r.start && (end <= r.beforeDeletion[n-1].Last+1 || start == end) || start > r.end) {
+	back := len(r.log) == 0 && len(found) > 0 && slices.Contains(r.beforeDeletion, found[len(found)-1])
+	if n := len(r.beforeDeletion); n > 0 && (back || start < r.start && (end <= r.beforeDeletion[n-1].Last+1 || start == end) || start > r.end) {
 		// The old log was restored, perhaps without a part of it or of its producer snapshots. An
 		// empty log has only these snapshots.
 		r.partial = true

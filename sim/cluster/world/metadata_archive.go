@@ -18,8 +18,8 @@ import (
 type metadataArchive struct {
 	data []byte
 	ends []archivedEnd // end of each batch
-	// removed are segments that are kept to fill gaps in data later. They have two sources: a node deleted or truncated
-	// them without a rename, or they began above the end of data when they were added.
+	// removed are segments that are kept to fill gaps in data later. They have two sources: a node deleted, truncated
+	// or lost them without a rename, or they began above the end of data when they were added.
 	removed []bytes.Segment
 }
 

@@ -3,6 +3,7 @@ package world
 import (
 	"slices"
 
+	"trial/checks/bytes"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
@@ -35,6 +36,10 @@ func (t Target) empty(id engine.NodeID, emptied []int) {
 	}
 	t.FaultLog.before(id)
 	for _, v := range emptied {
+		vol := t.Volume(id, engine.VolumeID(v))
+		for _, f := range vol.SnapshotOf(bytes.MetadataDir) { // the other copies may be damaged
+			t.KeepMetadata(vol, f.Path)
+		}
 		t.WipeDisk(id, engine.VolumeID(v))
 	}
 	t.Emptied[id-1], t.lossy[id-1] = true, true
