@@ -124,7 +124,32 @@ func (b budget) mayLose(id engine.NodeID) (bool, string) {
 			return false, fmt.Sprintf("it has proposed to be the last in-sync replica of %s-%d", f.Topic, f.Partition)
 		}
 	}
+	if !b.w.Plan.ELR && b.w.becomesLastInSync(im, int32(id)) {
+		return false, "uncommitted metadata makes it the last in-sync replica of a partition"
+	}
 	return true, ""
+}
+
+// becomesLastInSync reports whether a controller has a record beyond the image that leaves only this broker in an ISR.
+// After a pause, the active controller may fence all brokers, one after the other.
+func (w *Cluster) becomesLastInSync(im *image.Image, id int32) (found bool) {
+	for k := int32(1); k <= w.Plan.Brokers; k++ {
+		segments := bytes.Segments(disks{w}, k, bytes.MetadataDir)
+		for len(segments) > 1 && segments[1].Base <= im.Offset() {
+			segments = segments[1:]
+		}
+		bytes.EachBatch(segments, func(b *bytes.Batch) {
+			if b.Last < im.Offset() || b.Control() {
+				return
+			}
+			_ = b.Each(func(r bytes.Record) { // a batch that cannot be decoded has no effect
+				record, _ := bytes.DecodeMetadata(r.Value)
+				change, ok := record.(bytes.PartitionChange)
+				found = found || ok && len(change.ISR) == 1 && change.ISR[0] == id
+			})
+		})
+	}
+	return found
 }
 
 // OnISRProposed tells the budget about a proposed ISR. The controller may commit it after its leader has failed.
