@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/engine"
+	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 )
 
@@ -68,13 +69,17 @@ func (b *Broker) repair(p *hosted) {
 }
 
 // countsAsLost reports whether the controller must treat a replica as lost: it is corrupt, and
-// another replica can lead, or the controller assumes that this one is complete.
+// another replica can lead, or the controller assumes that this one is complete, or may soon do so.
 func (b *Broker) countsAsLost(p *hosted) bool {
 	if !p.corruption.found {
 		return false
 	}
 	if len(p.reg.ISR) > 1 && slices.Contains(p.reg.ISR, b.cfg.NodeID) || slices.Contains(p.reg.ELR, b.cfg.NodeID) {
 		return true
+	}
+	if p.reg.Leader >= 0 && p.reg.Leader != b.cfg.NodeID && !p.corruption.truncated {
+		// The leader may have proposed to add this replica to the ISR. The report raises the partition epoch, so that proposal fails.
+		return b.assignedDir(p.reg) != image.LostDir
 	}
 	return p.reg.Leader == b.cfg.NodeID && slices.ContainsFunc(p.reg.ELR, func(id int32) bool { return b.image.Broker(id).Active() })
 }
