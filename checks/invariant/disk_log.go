@@ -47,9 +47,10 @@ func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
 		}
 		for _, b := range hidden[at(hidden, read):] {
 			if b.Last < known {
-				all = append(all, b)
+				all, read = append(all, b), b.Last+1
 			}
 		}
+		r.partial = r.partial || read < known // a crash has undone a truncation, so the reference log lacks the hidden batches
 	}
 	return append(all, f.Batches...)
 }

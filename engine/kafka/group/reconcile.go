@@ -30,7 +30,10 @@ func (d *draft) resolveRegex(regex, previous string) *heartbeatError {
 	}
 	version := d.c.env.MetadataOffset()
 	last, checked := d.before.regexChecks[regex]
-	if r, ok := g.regexes[regex]; ok && !checked {
+	switch r, resolved := g.regexes[regex]; {
+	case !resolved: // the result is deleted with the last member that has the expression
+		checked = false
+	case !checked:
 		last, checked = regexCheck{r.version, r.atMs}, true
 	}
 	if regex == "" || checked && (last.version == version || now-last.atMs < regexRefreshInterval.Ms()) {
