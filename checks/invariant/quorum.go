@@ -212,6 +212,11 @@ func (c *Checker) onQuorumOpened(n int, f *view.QuorumOpened) {
 	q := &c.meta
 	r, v := q.rep(n), q.voter(n)
 	synced := min(r.synced, r.damaged()) // damaged records may be missing, synced or not
+	if node := &c.nodes[n]; (node.diskFailed || node.metadataDamaged) && len(r.log) == 0 && len(f.Batches) > 0 && f.End < r.start {
+		// It could not read the snapshot that was replacing its log, and continues with the old log. The snapshot has
+		// only records that were committed without this node.
+		r.endUnsure, synced = true, 0
+	}
 	c.recovered(n, &q.logModel, r, min(f.Start, r.start), f.End, f.Batches, false, c.r.w14)
 	if b, there := batchAt(r.log, f.VotersAt); there && f.Voters != nil { // the process may have ended before it reported the append
 		q.addVoterSet(&view.QuorumAppended{Batch: b, Voters: f.Voters})
