@@ -9,10 +9,20 @@ import (
 // offset is, so the offsets below it may be used again. The result stands for the last deleted batch. That batch was
 // committed, so all replicas count as its holders.
 func (l *Tracker) lostStart(e *checks.FaultEvent, dir string) []lostBatch {
+	if e.Kind != checks.Wipe {
+		return nil
+	}
+	last := bytes.Batch{Base: -1, Last: -1}
 	for i := range e.Lost {
-		if at, base, ok := bytes.SplitPath(e.Lost[i].Path); e.Kind == checks.Wipe && ok && at == dir && base > 0 {
-			return []lostBatch{{Batch: bytes.Batch{Base: base - 1, Last: base - 1}, holders: 1<<len(l.cfg.Brokers) - 1}}
+		f := &e.Lost[i]
+		if at, base, ok := bytes.SplitPath(f.Path); ok && at == dir && base > 0 {
+			last.Base, last.Last = base-1, base-1
+		} else if epoch, ok := bytes.LastLeaderEpoch(dir, f.Path, f.Before); ok {
+			last.LeaderEpoch = epoch
 		}
 	}
-	return nil
+	if last.Base < 0 {
+		return nil
+	}
+	return []lostBatch{{Batch: last, holders: 1<<len(l.cfg.Brokers) - 1}}
 }

@@ -126,9 +126,12 @@ type repair struct {
 
 // undoRepair restores the damage and the batches below the end of a recovered log: the process ended before
 // the truncation had removed all their files.
-func (r *replica) undoRepair(end int64) {
+func (r *replica) undoRepair(end int64, found []view.Batch) {
 	if r.repair == nil || end <= r.end || len(r.repair.batches) == 0 || r.repair.batches[0].Base != r.end {
 		return
+	}
+	if b, there := batchAt(found, r.end); there && b != r.repair.batches[0] {
+		return // the truncation was complete, and the process ended before it reported the next append
 	}
 	r.damages = append(r.damages, r.repair.damages...)
 	for _, b := range r.repair.batches[:at(r.repair.batches, end)] {

@@ -205,7 +205,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		}
 		r.begun = c.nodes[n].applied
 	}
-	r.undoRepair(f.End)
+	r.undoRepair(f.End, f.Batches)
 	var cut []cleanedBatch
 	c.placed(n, p, f)
 	if p.cleaned != nil && c.disk != nil {
