@@ -260,7 +260,11 @@ func (c *Checker) sizesKnown(n int, p *partition) bool {
 }
 
 // compactionTime is the time limit for one unthrottled compaction of a log. It includes the preceding checkpoint.
-const compactionTime = 10 * clock.Second
+// A broker with many segments gets segmentTime for each, because each needs several syncs.
+const (
+	compactionTime = 10 * clock.Second
+	segmentTime    = 250 * clock.Millisecond
+)
 
 // checkCompaction checks that the log cleaner completes a compaction, of any log, while this one is dirty enough
 // (LogCleanerManager.grabFilthiestCompactedLog). It skips logs with transactions, which limit the dirty part.
@@ -295,8 +299,17 @@ func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.In
 	if !c.overdueSince(&w.dirty, percent > int64(100*least)+10, n, timers.LogCleaner, from, limit) {
 		return
 	}
+	all, segments := c.disk.Files(c.id(n)), clock.Duration(0)
+	for _, f := range all {
+		if strings.HasSuffix(f.Path, ".log") {
+			segments++
+		}
+	}
+	if c.now.Sub(w.dirty) <= segments*segmentTime {
+		return
+	}
 	moves := func(f checks.FileRef) bool { return strings.Contains(f.Path, "-future/") } // the cleaner skips a log that moves to another volume
-	if !slices.ContainsFunc(c.disk.Files(c.id(n)), moves) {
+	if !slices.ContainsFunc(all, moves) {
 		c.subject = subject{node: c.id(n)}
 		c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d has compacted no log since %v, although %d %% of %s are dirty and min.cleanable.dirty.ratio is %s (limit: %v)",
 			c.id(n), w.dirty, percent, p.name, ratio, limit)
