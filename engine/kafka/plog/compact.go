@@ -44,6 +44,9 @@ func (l *Log) Measure(checkpoint int64, done func(err error)) {
 				}
 				l.firstTimestamp(s, func(err error) {
 					s.evictIndexes()
+					if s.firstTs == 0 { // a record may have this timestamp, but here it means "not read yet"
+						s.firstTs = 1
+					}
 					if err == nil {
 						err = l.usable()
 					}

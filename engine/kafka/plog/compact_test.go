@@ -332,3 +332,17 @@ func TestCompactionKeepsOnlyTheLastValue(t *testing.T) {
 		}
 	}
 }
+
+func TestMeasureEndsIfASegmentBeginsWithTimestampZero(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 2000})
+	var w record.Builder
+	w.Reset(nil)
+	w.Add(0, []byte("k"), []byte("v"))
+	b.put(w.Batch(), 0)
+	b.filled(100)
+	ended := false
+	b.l.Measure(0, func(err error) { ended = err == nil })
+	if b.h.settle(); !ended {
+		t.Error("Measure has not ended without an error")
+	}
+}
