@@ -22,8 +22,11 @@ func (p *Producer) bugCLI03(q *sendQueue) bool {
 // bugIDM08 is the mutant IDM-08 (KAFKA-14359). A broker without state of the producer accepts
 // any first sequence number, as Kafka's does. The mutant sends more batches before the first one is
 // acknowledged.
-func (p *Producer) bugIDM08() bool {
-	if !mutant.Enabled || p.cfg.Mutant != mutant.IDM08 {
+func (p *Producer) bugIDM08() bool { return p.bug(mutant.IDM08) }
+
+// bug reports whether a mutant is enabled. It is for mutants that have an effect whenever their code runs.
+func (p *Producer) bug(id string) bool {
+	if !mutant.Enabled || p.cfg.Mutant != id {
 		return false
 	}
 	p.h.Probe("mutant.reached")

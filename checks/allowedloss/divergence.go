@@ -158,8 +158,9 @@ func (l *Tracker) divergence(p *Partition, i int, log []bytes.Batch) int64 {
 	return at
 }
 
-// skippedBefore returns the lowest start of the epochs directly before this one that the log lacks; math.MaxInt64 if there is none.
-// Later leaders may have continued such an epoch, and not the one in the log.
+// skippedBefore looks at the leader epochs below the given one, back to the first that the log contains. Other replicas had
+// records of these epochs, and later leaders may have built on them. It returns the lowest start offset of these epochs, or
+// math.MaxInt64 if there are none.
 func (l *Tracker) skippedBefore(dir string, log []bytes.Batch, epoch int32) int64 {
 	at := int64(math.MaxInt64)
 	for _, e := range slices.Backward(l.startsOf(dir).epochs) {

@@ -59,7 +59,8 @@ func whyOtherPlace(f *view.GroupMemberConfirmed, generation *bytes.GroupRecord, 
 	if f.Assigns {
 		switch {
 		case (current == nil || current.Removed) && f.Generation == 0 && len(f.Member.Assigned) == 0:
-			// A member without a subscription does not raise the group epoch. In epoch 0 it needs no such record.
+			// A member without a subscription does not raise the group epoch. In member epoch 0 the coordinator
+			// writes no record of its current assignment.
 		case current == nil || current.Removed:
 			return "no such member"
 		case current.Epoch != f.Generation || !samePartitions(f.Member.Assigned, current.Has, func(a view.TP, b bytes.OwnedPartition) bool { return a.ID == b.Topic && a.Partition == b.Partition }):

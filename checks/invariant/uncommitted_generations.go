@@ -30,6 +30,6 @@ func (c *Checker) noteLostGenerations(p *partition, r *replica) {
 	})
 }
 
-// GenerationLost returns when a coordinator first lacked an uncommitted generation that an earlier one had confirmed to a member; 0 if
-// that has not happened. The generations of the group can then repeat.
+// GenerationLost returns the first time at which a failover lost an uncommitted generation that a member had already received;
+// 0 if none did. After that time a group can use a generation number twice.
 func (c *Checker) GenerationLost() clock.Instant { return c.generationLost }

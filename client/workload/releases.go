@@ -46,8 +46,8 @@ func withRelease(limits []client.VersionCap, release int) []client.VersionCap {
 	return limits
 }
 
-// OldestRelease returns the oldest release whose requests support the settings of the client. It is 0 if the client
-// needs the current versions.
+// OldestRelease returns the oldest Kafka release that this client can imitate with its settings, as in 21 for Kafka 2.1.
+// It returns 0 if the client needs the current request versions.
 func (c *Config) OldestRelease() int {
 	switch {
 	case c.Role == Lister:

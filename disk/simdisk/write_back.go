@@ -1,6 +1,6 @@
 package simdisk
 
-// WriteBack makes all data and names of a volume durable, as the operating system does by itself from time to time.
+// WriteBack makes all file contents and directory entries of a volume durable, like the periodic writeback of the kernel.
 // Writes that a failed sync has dropped stay lost. The volume then needs no memory for deleted files and old
 // contents. An offline volume does not change.
 func WriteBack(v *Volume) {

@@ -69,7 +69,7 @@ func (b *Broker) repair(p *hosted) {
 }
 
 // countsAsLost reports whether the controller must treat a replica as lost: it is corrupt, and
-// another replica can lead, or the controller assumes that this one is complete, or may soon do so.
+// another replica can lead, or the replica is in the ISR or ELR, or its leader may be adding it to the ISR.
 func (b *Broker) countsAsLost(p *hosted) bool {
 	if !p.corruption.found {
 		return false

@@ -49,7 +49,7 @@ func drawSlowMoves(p *plan.Plan, s *engine.Stream) {
 }
 
 // drawSplitTransactions gives the topics of one in six plans with transactions a max.message.bytes below the batch size of
-// their clients. These then split batches within transactions.
+// their clients. The producers then split batches within transactions.
 func drawSplitTransactions(p *plan.Plan, s *engine.Stream) {
 	if !s.Chance(1, 6) {
 		return

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"slices"
 	"strconv"
 
 	"trial/client"
@@ -10,15 +9,10 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// recreates reports whether a client deletes the main topics and creates them again.
-func recreates(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Recreate != 0 })
-}
-
 // drawReleases makes half of the clients use the request versions of an older release, in one of four plans. Topics
 // must keep their ids: these requests have only names, and the history needs the id of each record.
 func drawReleases(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 4) || recreates(p) {
+	if !s.Chance(1, 4) || p.Recreates() {
 		return
 	}
 	for i := range p.Clients {
@@ -32,7 +26,7 @@ func drawReleases(p *plan.Plan, s *engine.Stream) {
 // drawPatterns makes half of the members with the consumer protocol subscribe with a regular expression, in one of three plans.
 // Topics must stay, because the coordinator evaluates an expression only every 10 seconds.
 func drawPatterns(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 3) || recreates(p) {
+	if !s.Chance(1, 3) || p.Recreates() {
 		return
 	}
 	for i := range p.Clients {
