@@ -24,6 +24,7 @@ type Cluster struct {
 
 	clusterID  string
 	versions   kmsg.ApiVersionsResponse // memory for the responses of all connections
+	unanswered int                      // requests whose connection ended before their response
 	txnVersion int16                    // finalized level of transaction.version
 	controller int32
 	topics     []*topicMeta // by name

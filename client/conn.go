@@ -272,6 +272,7 @@ func (k *conn) detach() {
 func (k *conn) failCalls(err error) {
 	sent, waiting := k.inFlight, k.waiting
 	k.inFlight, k.waiting = nil, nil
+	k.c.unanswered += len(sent)
 	for _, call := range sent {
 		if call.done != nil && !k.c.closed {
 			call.done(&Reply{Err: err, Sent: true, Node: k.node.id})

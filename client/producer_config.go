@@ -51,6 +51,8 @@ type ProducerConfig struct {
 	// aborts transactions that are open for longer.
 	TransactionalID    string
 	TransactionTimeout clock.Duration
+	// Renewal says when a producer with transactions of version 1 requests another producer epoch.
+	Renewal Renewal
 	// FirstSequence is the first sequence number in each partition. Kafka's clients begin at 0, but
 	// brokers accept any number (KAFKA-14359), and numbers wrap at 2^31 (KAFKA-7693).
 	FirstSequence int32

@@ -46,6 +46,7 @@ type txn struct {
 	addInFlight bool         // an AddPartitionsToTxn request is in progress
 	offsetsSent bool         // offsets were sent
 	bump        bool         // the next transaction needs another producer epoch (version 1)
+	unanswered  int          // Cluster.unanswered when this producer epoch began
 
 	ending *ending
 	calls  []*coordinatorCall
@@ -105,7 +106,7 @@ func (t *txn) initID(id int64, epoch int16, done func(r TxnResult)) {
 			return
 		}
 		resp := r.(*kmsg.InitProducerIDResponse)
-		t.v2 = t.p.c.txnVersion >= 2
+		t.v2 = t.p.c.txnVersion >= 2 && t.p.c.cfg.cap(int16(kmsg.EndTxn), endTxnV2) == endTxnV2
 		t.setProducerID(resp.ProducerID, resp.ProducerEpoch)
 		t.state = txnReady
 		done(TxnResult{Outcome: history.OK})
@@ -118,7 +119,7 @@ func (t *txn) setProducerID(id int64, epoch int16) {
 	if id == p.pid && epoch == p.epoch {
 		return
 	}
-	p.pid, p.epoch, t.bump = id, epoch, false
+	p.pid, p.epoch, t.bump, t.unanswered = id, epoch, false, p.c.unanswered
 	for _, q := range p.queues {
 		q.seq = newSequence()
 	}
@@ -237,6 +238,9 @@ func (t *txn) run() {
 	}})
 }
 
+// endTxnV2 is the first version of EndTxn for transactions of version 2.
+const endTxnV2 = 5
+
 // maxVersion returns the highest version of a request: v1 with transaction version 1, otherwise no limit.
 func (t *txn) maxVersion(v1 int16) int16 {
 	if t.v2 {
@@ -262,11 +266,15 @@ func (t *txn) ended(e *ending, resp *kmsg.EndTxnResponse, code int16, unknown bo
 		e.done(failed(code, unknown))
 		return
 	}
-	if resp != nil && resp.Version >= 5 && resp.ProducerID >= 0 {
+	if resp != nil && resp.Version >= endTxnV2 && resp.ProducerID >= 0 {
 		t.setProducerID(resp.ProducerID, resp.ProducerEpoch)
 	}
 	if t.bump { // version 1, after an abort
 		t.initID(t.p.pid, t.p.epoch, e.done)
+		return
+	}
+	if t.mustRenew() { // if that fails, this transaction has still ended
+		t.initID(t.p.pid, t.p.epoch, func(TxnResult) { e.done(TxnResult{Outcome: history.OK}) })
 		return
 	}
 	t.state = txnReady

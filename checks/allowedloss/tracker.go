@@ -435,7 +435,8 @@ func (l *Tracker) addLedAgain(b *Losses, p *Partition, topic checks.Topic, log [
 
 // ledAgain returns the elections in which the replica became leader without the records that it had
 // lost. After a power failure there is one. After damage there may be several, because the log can grow
-// after the damage before the broker notices it and truncates the log.
+// after the damage before the broker notices it and truncates the log. An election from before the fault may be listed,
+// too: the fault may have removed a voter's copy of it, so that it did not count as committed.
 func (l *Tracker) ledAgain(p *Partition, x *loss) (list []*Change) {
 	newest := int32(-1)
 	for k := range x.batches {
@@ -450,7 +451,7 @@ func (l *Tracker) ledAgain(p *Partition, x *loss) (list []*Change) {
 			continue
 		}
 		if l.cfg.ELR && c.LastKnown || !l.cfg.ELR && !c.Unclean && len(c.ISR) == 1 && c.ISR[0] == x.node {
-			if list = append(list, c); !x.corrupt {
+			if list = append(list, c); !x.corrupt && c.ms >= l.cfg.EpochMs+x.at.Ms() {
 				break
 			}
 		}

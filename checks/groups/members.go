@@ -2,6 +2,7 @@ package groups
 
 import (
 	"slices"
+	"sort"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -96,7 +97,15 @@ func (c *checker) onAssigned(e *history.Event) {
 	}
 	if x := c.session(e.Session); x.partition == 0 {
 		*x = session{partition: i + 1, since: g.queriedAfter(e)}
+		if former || g.renews { // generations cannot be compared
+			x.since = c.firstEventAt(clock.Instant(e.Timestamp), e.Seq)
+		}
 	}
+}
+
+// firstEventAt returns the first event at or after an instant, or else last.
+func (c *checker) firstEventAt(at clock.Instant, last int64) int64 {
+	return int64(sort.Search(int(last), func(i int) bool { return c.in.History.At(int64(i)).At >= at }))
 }
 
 // queriedAfter returns an event after which the member queried its committed offsets. Normally this is

@@ -148,7 +148,7 @@ func (c *Checker) mayLackBatch(n int, l *logModel, o *knownBatch, what string) b
 	}
 	c.r.w16.Evaluated++
 	p := o.producer
-	if last, lasts := l.cleaned.last[p.ID]; lasts && o.known && !o.Control && last == (lastData{o.Last, p.Epoch}) {
+	if last, lasts := l.cleaned.last[p.ID]; lasts && o.known && !o.Control && last == (lastData{o.Last, p.Epoch}) && !l.expired[p.ID] {
 		c.r.w16.Fail(-1, c.now, l.where(o.Last), "n%d %s %s without the batch %s, the last one of producer id %d: a replica built from this log would accept sequence number %d again",
 			c.id(n), what, l.name, show(o.Batch), p.ID, p.Last)
 		return false

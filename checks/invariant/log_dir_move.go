@@ -21,6 +21,22 @@ func (c *Checker) onMoved(n int, f *view.ReplicaMoved) {
 	r.copied, r.copiedAt, r.producers, r.volume = r.start, c.now, nil, f.To+1
 }
 
+// onCopyContinues checks W1 for the copy of a log on another volume: its last record has the same leader epoch as that
+// record of the original.
+func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
+	p := c.part(&f.TP)
+	r := p.rep(n)
+	b, there := batchAt(r.log, f.End-1)
+	if !there || f.End <= r.start {
+		return
+	}
+	c.r.w1.Evaluated++
+	if b.LeaderEpoch != f.LastEpoch {
+		c.r.w1.Fail(-1, c.now, p.where(f.End-1), "n%d continues its copy of %s after offset %d from leader epoch %d, but the original has this offset from leader epoch %d",
+			c.id(n), p.name, f.End-1, f.LastEpoch, b.LeaderEpoch)
+	}
+}
+
 // justCopied reports whether a replica has just switched to a copy. The copy may begin above the original:
 // after a crash the original has deleted records again. The log start offset then increases, and so do the
 // high watermark and the first record that the producer state covers.

@@ -113,15 +113,17 @@ type epochEnd struct {
 
 // logModel is the reference log of one partition: what is committed, and the logs of all replicas.
 type logModel struct {
-	name      string
-	epochs    []epochLog   // sorted
-	committed knownBatches // committed batches, by base offset
-	trueHW    int64        // end of committed: the highest high watermark that a leader had
-	era       int32        // leader epoch in which the current era began
-	reached   []epochEnd   // how far the leaders of each epoch committed, in the order of their first commit
-	pool      *spill.Pool
-	reps      []replica // by node index
-	cleaned   *cleaned  // nil: the log is not compacted, so no batch is missing in its middle
+	name            string
+	epochs          []epochLog   // sorted
+	committed       knownBatches // committed batches, by base offset
+	trueHW          int64        // end of committed: the highest high watermark that a leader had
+	era             int32        // leader epoch in which the current era began
+	reached         []epochEnd   // how far the leaders of each epoch committed, in the order of their first commit
+	pool            *spill.Pool
+	reps            []replica      // by node index
+	cleaned         *cleaned       // nil: the log is not compacted, so no batch is missing in its middle
+	expired         map[int64]bool // producer ids that some replica has removed after producer.id.expiration.ms
+	expiredReturned bool           // a leader has appended a batch of such a producer since
 }
 
 // use sets the pool for the tables of batches, before the first batch.

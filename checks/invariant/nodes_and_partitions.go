@@ -37,9 +37,11 @@ type node struct {
 	damaged         map[string]bool // paths of producer snapshots that a fault has changed
 
 	activity
-	contact   contact
-	wrongDirs wrongDirs
-	deleted   []deletedTopic // since its last metadata image
+	contact    contact
+	wrongDirs  wrongDirs
+	waiting    engine.Incarnation // its incarnation, while it has a request that V13 has not decided yet; else 0
+	unanswered clock.Instant      // arrival of the last request that V13 has reported
+	deleted    []deletedTopic     // since its last metadata image
 }
 
 type brokerName struct {
@@ -75,8 +77,6 @@ type partition struct {
 	txns           partitionTxns
 	generations    map[string]*bytes.GroupRecord // latest committed generation of each classic group, in a partition of __consumer_offsets
 	consumerGroups map[string]*consumerGroup     // consumer groups (KIP-848) by their committed records, in a partition of __consumer_offsets
-
-	expired map[int64]bool // producer ids that some replica has removed after producer.id.expiration.ms
 
 	// accepted are the ISR changes that a controller has accepted and that no node has applied yet.
 	// The ISR of the controller may already be one of them.

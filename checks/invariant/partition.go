@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -53,6 +54,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 		c.checkAppendPoint(n, p, r, f.Base)
 	}
 	if f.AsLeader {
+		p.expiredReturned = p.expiredReturned || !f.Control && p.expired[f.Producer.ID]
 		c.checkSequence(n, p, p.producerState(r), f)
 		if p.recreated && c.gone != nil {
 			c.gone.Appended(p.part(), f.Base, f.Last, len(f.Data))
@@ -91,6 +93,9 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	committed := r.match
 	if f.LeaderEpoch < p.led && !p.member(c.id(n)) { // it still follows a deposed leader, which lacks what later ones have committed
 		committed = min(committed, p.committedBefore(f.LeaderEpoch+1))
+	}
+	if r.differed > 0 && committed <= r.differed { // a crash has restored records that count as equal, but are not
+		committed = min(committed, r.differsFrom)
 	}
 	switch {
 	case r.repairs(f.To), f.Full && f.To < r.start && r.repairs(r.start): // a damaged first segment takes the whole log with it
@@ -172,6 +177,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	}
 	if p.lossless() {
 		c.checkCovered(n, p, f.HW, "became leader")
+	} else if p.topic.Name == checks.TxnTopic { // the coordinator may repeat an old decision before it writes a record
+		c.disableTxns()
 	}
 	c.noteLostGenerations(p, r)
 	c.noteDivergentLeader(p, r, f)

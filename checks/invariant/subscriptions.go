@@ -19,6 +19,9 @@ func (c *Checker) checkSubscribed(p *partition, r *bytes.ConsumerGroupRecord) {
 	if s == nil || current == nil || s.Regex != "" {
 		return
 	}
+	if s.SessionMs > 0 && current.Epoch == current.PreviousEpoch {
+		return // a converted member keeps its assignment from the classic group until it joins again
+	}
 	c.r.g2.Evaluated++
 	c.subject.group = r.Group
 	for _, h := range current.Has {

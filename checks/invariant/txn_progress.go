@@ -61,11 +61,11 @@ func (c *Checker) checkTxnProgress() {
 	}
 }
 
-// Waits reports whether a step of a coordinator takes unusually long. The run must continue until the step has ended
+// Waits reports whether a step of a coordinator or a request takes unusually long. The run must continue until it has ended
 // or its deadline has passed.
 func (c *Checker) Waits() bool {
 	t, _, since := c.oldestTxnStep()
-	return t != nil && c.disabled == "" && (c.now > since.Add(deadlineSlack) || t.touched < c.healed)
+	return c.disabled == "" && (c.requestWaits() || t != nil && (c.now > since.Add(deadlineSlack) || t.touched < c.healed))
 }
 
 // oldestTxnStep returns the transactional id whose coordinator has had a step to do for the longest time; nil if there is none.

@@ -125,6 +125,7 @@ func (p *Panel) AddTransactions(longest clock.Duration) {
 func (p *Panel) Observe(v *liveness.View) {
 	if p.progress != nil {
 		p.progress.Observe(v)
+		p.invariants.OnSettled(v.At, p.progress.Settled())
 	}
 }
 
@@ -207,7 +208,7 @@ func (p *Panel) End(e End) *Report {
 	seen.History, ends = first.history(e.History), first.ends(ends)
 	log := partlog.Check(partlog.Input{
 		History: seen.History, Config: p.cfg, Names: losses.Name, Ends: ends, LeaderChanges: losses.Metadata.LeaderChanges,
-		Removed: losses.Metadata.Removed, Faults: p.losses.Faults(), Late: e.Late,
+		Removed: losses.Metadata.Removed, Faults: p.losses.Faults(), Late: e.Late, Unmarked: p.unmarked(losses), StateExpired: p.invariants.ExpiredProducerReturned,
 		LastEpochLed: losses.Metadata.LastEpochLed, NonISRLeader: losses.Metadata.NonISRLeader, Removals: removals,
 		Restored: func(k checks.Part, after, upTo int32, since, until int64) bool {
 			return p.losses.Restored(losses.Metadata, k, after, upTo, since, until)

@@ -57,6 +57,10 @@ type Input struct {
 	MisplacedBatch func(p checks.Part, offset, seq int64) bool
 	// Stuck reports whether no replica has an intact copy of a corrupt batch of the partition.
 	Stuck func(p checks.Part) bool
+	// StateExpired reports whether a producer wrote to the partition after its state had expired (cases H and I); nil means never.
+	StateExpired func(p checks.Part) bool
+	// Unmarked are the transactions that are affected by omitted markers (case T).
+	Unmarked []checks.Unmarked
 	// Late are the requests that reached a broker after the client had closed the connection, in order.
 	Late []checks.LateRequest
 }
@@ -155,6 +159,8 @@ type mustExist struct {
 }
 
 type part struct {
+	stateExpired bool // see Input.StateExpired
+
 	key       checks.Part
 	name      string
 	topic     checks.Topic
@@ -292,7 +298,8 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 		c.index[key] = i
 		name := c.in.Names(topic)
 		c.parts = append(c.parts, part{
-			key: key, name: fmt.Sprintf("%s-%d", name, partition), topic: c.in.Config.Topic(name), maxAcked: -1, weakMax: -1,
+			stateExpired: c.in.StateExpired != nil && c.in.StateExpired(key),
+			key:          key, name: fmt.Sprintf("%s-%d", name, partition), topic: c.in.Config.Topic(name), maxAcked: -1, weakMax: -1,
 		})
 		c.parts[i].slots.Use(c.pool)
 		c.parts[i].cur.Use(c.pool)

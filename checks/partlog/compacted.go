@@ -24,13 +24,15 @@ func (p *part) keyed(pos int32, key uint64) {
 // records of an aborted transaction, whatever their keys.
 func (c *checker) aborted(p *part, pos int32) bool {
 	txn := c.ops.At(pos).txn
-	return txn != 0 && (c.commits[txn] == 0 || p.mayReopen(txn))
+	return txn != 0 && (c.commits[txn] == 0 || c.mayReopen(p, txn))
 }
 
-// mayReopen reports whether an era end may have removed the marker of a committed transaction. The
+// mayReopen reports whether the marker of a committed transaction may be omitted, or removed by an era end. The
 // transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
 // its records then, although they had already replaced older records.
-func (p *part) mayReopen(txn int64) bool { return txn != 0 && len(p.ends) > 0 }
+func (c *checker) mayReopen(p *part, txn int64) bool {
+	return txn != 0 && (len(p.ends) > 0 || slices.ContainsFunc(c.in.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
+}
 
 // old reports whether min.compaction.lag.ms of a record had passed at the given time. Kafka compares
 // timestamps in milliseconds.
@@ -90,7 +92,7 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 		case c.anywhere(k, later(k)):
 			return true
 		case k == pos:
-		case p.mayReopen(o.txn):
+		case c.mayReopen(p, o.txn):
 			return true
 		case o.acked >= 0 && p.allowedBy(o.acked, o) != nil, c.mayBeDeleted(p, max(o.acked, o.first), o, at):
 			return true

@@ -362,7 +362,7 @@ func (c *checker) finishOrder(p *part) {
 		}
 		// An era end may have removed all records of the producer. A broker without producer state accepts
 		// any sequence number (KAFKA-14359), so a resent batch may be after later ones.
-		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && p.endsBelow(o) {
+		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && (p.endsBelow(o) || p.stateExpired) {
 			kind := tallyReorder
 			if resent {
 				kind = tallyResentLater

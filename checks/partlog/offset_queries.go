@@ -385,8 +385,8 @@ func (c *checker) addEra(name string, p *part, o *op) {
 var tallies = [numTally]checks.Allowed{
 	tallyWeak:        {Case: "B", What: "lost", Sentence: "acks=1 guarantees one copy only: a leader change or a crash after the acknowledgement may remove the record"},
 	tallyZero:        {Case: "A", What: "lost", Sentence: "acks=0 guarantees nothing after a fault or a leader change of the partition"},
-	tallyDuplicates:  {Case: "H", What: "duplicated", Sentence: "a retry may append the record again if the producer is not idempotent, or if an allowed loss removed the producer state"},
-	tallyReorder:     {Case: "I", What: "reordered", Sentence: "a batch that is resent, or was sent to an earlier leader, may be appended after later batches: if the producer is not idempotent and has several requests in flight, or if an allowed loss removed the producer state"},
+	tallyDuplicates:  {Case: "H", What: "duplicated", Sentence: "a retry may append the record again if the producer is not idempotent, or if the producer state has expired or an allowed loss removed it"},
+	tallyReorder:     {Case: "I", What: "reordered", Sentence: "a batch that is resent, or was sent to an earlier leader, may be appended after later batches: if the producer is not idempotent and has several requests in flight, or if the producer state has expired or an allowed loss removed it"},
 	tallyGone:        {Case: "G", What: "deleted", Sentence: "retention or DeleteRecords deleted the records"},
 	tallyRemoved:     {Case: "R", What: "lost", Sentence: "the topic was deleted"},
 	tallyRestored:    {Case: "S", What: "restored", Sentence: "after a crash a leader has the log start offset of its last checkpoint, so it returns records again that DeleteRecords had deleted"},

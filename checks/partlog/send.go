@@ -180,9 +180,12 @@ func (c *checker) count(p *part, pos int32, offset int64) {
 	}
 }
 
-// stateLost reports whether an era end may have removed the producer state with which a broker detects a
-// retry of the record (case H).
+// stateLost reports whether an era end or producer.id.expiration.ms may have removed the producer state with which a broker
+// detects a retry of the record (case H).
 func (p *part) stateLost(o *op) bool {
+	if p.stateExpired {
+		return true
+	}
 	for i := range p.ends {
 		if o.inv < p.ends[i].seen {
 			return true

@@ -142,6 +142,7 @@ type Config struct {
 	Old            int `plan:"old"`
 	TxnID          int `plan:"txn.id"`
 	TxnTimeoutMs   int `plan:"txn.timeout.ms"`
+	Renewal        int `plan:"renewal"`
 	Aborts         int `plan:"aborts"`
 	Accounts       int `plan:"accounts"`
 
@@ -314,6 +315,9 @@ func (c *Config) Validate() error {
 	}
 	if c.Pattern != 0 && c.Protocol != client.ConsumerProtocol {
 		return fmt.Errorf("pattern=%d needs protocol=consumer", c.Pattern)
+	}
+	if c.Renewal > int(client.RenewAlways) {
+		return fmt.Errorf("renewal=%d: must be 0 (after failed records), 1 (also after a request without response) or 2 (after each transaction)", c.Renewal)
 	}
 	if err := c.checkRelease(); err != nil {
 		return err

@@ -50,6 +50,7 @@ func (s *SendSettings) firstAlone() bool { return s.Careful && !s.FirstTogether 
 type TxnSettings struct {
 	TxnID      int            // transactional.id is x1, x2, ...
 	TxnTimeout clock.Duration // transaction.timeout.ms
+	Renewal    client.Renewal // of the producer epoch, with transactions of version 1
 }
 
 // settings returns the settings of a role, for example settings[ProducerSettings]. Each field gets
@@ -121,6 +122,7 @@ func (p *program) txnConfig(s *SendSettings, t *TxnSettings) client.ProducerConf
 	cfg.Stream += strconv.FormatInt(int64(p.run.instances), 10)
 	cfg.TransactionalID = p.run.name("x" + strconv.Itoa(t.TxnID))
 	override(&cfg.TransactionTimeout, t.TxnTimeout)
+	cfg.Renewal = t.Renewal
 	return cfg
 }
 

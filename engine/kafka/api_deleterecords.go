@@ -97,7 +97,7 @@ func (op *delayedDeleteRecords) slotDone() {
 		return
 	}
 	op.r.b.h.StopTimer(&op.timer)
-	if !op.r.answered { // if it is, the connection has ended
+	if !op.r.dropped() {
 		op.r.reply(op.resp)
 	}
 }

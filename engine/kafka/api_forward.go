@@ -27,7 +27,7 @@ func forwardAs(r *request, req kmsg.Request, answer func(kmsg.Response) kmsg.Res
 		sent = r.envelop(req)
 	}
 	r.b.forwards.Send(sent, r.b.settings.ms("request.timeout.ms"), func(resp kmsg.Response, err error) {
-		if r.answered {
+		if r.dropped() {
 			return
 		}
 		if err == nil && enveloped {

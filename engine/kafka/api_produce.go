@@ -262,8 +262,8 @@ func (op *delayedProduce) slotDone() {
 		return
 	}
 	op.r.b.h.StopTimer(&op.timer)
-	if op.r.answered {
-		return // the connection has ended
+	if op.r.dropped() {
+		return
 	}
 	if op.r.b.quotas.on {
 		op.r.throttleProducer()

@@ -15,7 +15,7 @@ import (
 func handleInitProducerID(r *request) {
 	req := r.body.(*kmsg.InitProducerIDRequest)
 	answer := func(id int64, epoch, code int16) {
-		if r.answered {
+		if r.dropped() {
 			return
 		}
 		resp := kmsg.NewPtrInitProducerIDResponse()

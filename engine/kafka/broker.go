@@ -61,6 +61,7 @@ type Broker struct {
 	listening     bool
 
 	idle                       idleConns
+	handling                   handling
 	clientAPIs, controllerAPIs []api
 	topicConfs                 map[string]*topicConf
 	siteIdle                   *engine.Site              // a small fetch session has idleSlots, too

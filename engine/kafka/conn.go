@@ -86,6 +86,7 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 	}
 	c.current = r
 	c.b.metrics.Requests++
+	c.b.handling.add(r)
 	r.start()
 }
 

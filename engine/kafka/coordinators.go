@@ -88,7 +88,7 @@ func coordinatorPartition(t *image.Topic, key string) int32 {
 func handleFindCoordinator(r *request) {
 	req := r.body.(*kmsg.FindCoordinatorRequest)
 	r.b.whenCoordinatorsReady(coordinatorTopic(req.CoordinatorType), func() {
-		if !r.answered {
+		if !r.dropped() {
 			r.findCoordinators(req)
 		}
 	})

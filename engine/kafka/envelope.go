@@ -96,8 +96,8 @@ func forwardable(key int16) bool {
 // controller if this one is not active.
 func (r *request) replyInEnvelope(resp kmsg.Response) {
 	r.answered = true
-	if r.envelope.answered {
-		return // the connection has ended
+	if r.envelope.dropped() {
+		return
 	}
 	env := r.envelope.body.ResponseKind().(*kmsg.EnvelopeResponse)
 	if control.Moved(resp) {

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/replica"
+	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )
 
@@ -225,6 +226,9 @@ func (f *futureLog) copy() {
 func (f *futureLog) read(s plog.Slice) {
 	own := f.p.log
 	f.busy, f.nearlyCaughtUp = true, s.Next == own.End()
+	if epoch, any := f.log.LastEpoch(); any && f.b.h.Observed() {
+		f.b.h.Emit(view.CopyContinues{TP: f.p.tp, End: f.log.End(), LastEpoch: epoch})
+	}
 	f.buf = slices.Grow(f.buf[:0], s.Len)[:s.Len]
 	own.Read(s, f.buf, func(_ int, err error) {
 		if err != nil || f.stage == moveEnded {

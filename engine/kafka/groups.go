@@ -479,7 +479,7 @@ func handleTxnOffsetCommit(r *request) {
 	client := txnSupportOf(req.Version, 4, 5)
 	guard, code := r.b.parts.get(t.ID, partition).part.StartVerification(req.ProducerID, req.ProducerEpoch, -1, client == txnAddPartition)
 	commit := func(code int16) {
-		if r.answered {
+		if r.dropped() {
 			return
 		}
 		g, moved := r.b.groupOf(req.Group)

@@ -31,6 +31,8 @@ func handleWriteTxnMarkers(r *request) {
 	}
 	if last || w.waits || !appended {
 		w.done()
+	} else {
+		r.b.handling.remove(r) // no response, see markerWrites
 	}
 }
 

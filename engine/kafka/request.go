@@ -79,7 +79,7 @@ const replySizeHint = 512
 
 // Respond sends the response, unless the connection has ended meanwhile.
 func (r *request) Respond(resp kmsg.Response) {
-	if r.answered {
+	if r.dropped() {
 		return
 	}
 	resp.SetVersion(r.hdr.Version)
@@ -113,9 +113,24 @@ func (r *request) closeConnection(why string) {
 	r.conn.close()
 }
 
+// dropped reports whether the request needs no response any more, because its connection has ended. Its
+// handler must then stop.
+func (r *request) dropped() bool {
+	if r.answered {
+		r.b.handling.remove(r)
+	}
+	return r.answered
+}
+
 // finish marks the request as answered. It returns false if the connection has
 // ended.
 func (r *request) finish() bool {
+	r.b.handling.remove(r)
+	return r.detach()
+}
+
+// detach separates the request from its connection. It returns false if the connection has ended.
+func (r *request) detach() bool {
 	if r.answered {
 		must.Fail("request %d of key %d answered twice", r.hdr.CorrelationID, r.hdr.Key)
 	}
@@ -129,7 +144,7 @@ func (r *request) finish() bool {
 // abandon ends a request whose connection has ended.
 func (r *request) abandon() {
 	if !r.answered {
-		r.finish()
+		r.detach()
 	}
 }
 

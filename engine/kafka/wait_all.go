@@ -39,7 +39,7 @@ func (b *Broker) whenAll(then func()) *pending {
 // replying returns a pending that sends a response, unless the connection has ended.
 func (r *request) replying(resp kmsg.Response) *pending {
 	return newPending(func() {
-		if !r.answered {
+		if !r.dropped() {
 			r.reply(resp)
 		}
 	})

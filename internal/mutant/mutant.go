@@ -216,3 +216,6 @@ const (
 	TXN13 = "TXN-13"
 	TXN19 = "TXN-19"
 )
+
+// Syn29 is an invented bug after which a request gets no response.
+const Syn29 = "SYN-29"

@@ -132,6 +132,7 @@ var allTerms = map[string]terms{
 	"V10": {"Without faults, leaders and controllers stay.", "No election was needed."},
 	"V11": {"The high watermark moves as soon as all in-sync replicas have fetched.", "The leader should have moved it."},
 	"V12": {"Timeouts are enforced in time, also during faults.", "The coordinator or controller should have acted soon after the timeout."},
+	"V13": {"Every request gets a response.", "The broker should have responded, at least with an error."},
 	"C1":  {"All replicas have the same records.", "The follower should have copied the log of its leader."},
 	"C3":  {"All nodes have the same metadata.", "The node should have applied the same records."},
 

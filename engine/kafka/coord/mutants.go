@@ -48,3 +48,13 @@ func (s *Shard) bugOFF06() bool {
 	s.h.SetTimer(&engine.Timer{Fire: s.load}, s.h.Now().Add(100*clock.Millisecond))
 	return true
 }
+
+// bugSyn29 is the mutant SYN-29: a marker gets no response if the shard ends before the marker is committed.
+func (s *Shard) bugSyn29() bool {
+	if !mutant.Enabled || s.settings().Mutant != mutant.Syn29 {
+		return false
+	}
+	s.h.Probe("mutant.reached")
+	s.h.Probe("mutant.infected")
+	return true
+}

@@ -20,6 +20,7 @@ type write struct {
 	respond  func(code int16)
 	done     bool // the write has failed or is committed
 	appended bool // append has returned
+	marker   bool // it belongs to no request of the state machine, so Unload does not respond to it
 }
 
 // Write implements Writer.
@@ -37,7 +38,7 @@ func (s *Shard) Write(b Batch, done func(code int16)) (code int16) {
 	for i := range b.Records {
 		s.builder.Add(now, b.Records[i].Key, b.Records[i].Value)
 	}
-	base, code := s.append(b.Timeout, done, func(w *replica.ProduceWaiter) { s.part.ProduceAs(w, s.builder.Batch(), plog.OriginCoordinator) })
+	base, code := s.append(&write{respond: done}, b.Timeout, func(w *replica.ProduceWaiter) { s.part.ProduceAs(w, s.builder.Batch(), plog.OriginCoordinator) })
 	if code != 0 {
 		return code
 	}
@@ -65,7 +66,7 @@ func (s *Shard) WithGuard(guard plog.Guard, f func()) {
 // and passes it to the state machine. done is called as in Write, and also if nothing was
 // written.
 func (s *Shard) EndTransaction(m replica.Marker, done func(code int16)) {
-	base, code := s.append(0, done, func(w *replica.ProduceWaiter) { s.part.WriteMarker(w, m) })
+	base, code := s.append(&write{respond: done, marker: true}, 0, func(w *replica.ProduceWaiter) { s.part.WriteMarker(w, m) })
 	if code != 0 {
 		done(code)
 		return
@@ -74,14 +75,14 @@ func (s *Shard) EndTransaction(m replica.Marker, done func(code int16)) {
 }
 
 // append calls put to append to the partition, and waits until the records are committed.
-func (s *Shard) append(timeout clock.Duration, done func(code int16), put func(w *replica.ProduceWaiter)) (base int64, code int16) {
+func (s *Shard) append(w *write, timeout clock.Duration, put func(w *replica.ProduceWaiter)) (base int64, code int16) {
 	switch {
 	case s.state != active:
 		return 0, kerr.NotCoordinator.Code
 	case s.part.WritesPaused(): // the write would wait, and could fail later
 		return 0, kerr.CoordinatorNotAvailable.Code
 	}
-	w := &write{shard: s, respond: done}
+	w.shard = s
 	w.waiter.Tag, w.waiter.Done, w.waiter.Guard = w, onProduceDone, s.guard
 	w.timer.Class, w.timer.Fire = timers.CoordinatorWrite, func() { s.part.Expire(&w.waiter) }
 	base = s.part.Log().Next()
@@ -104,6 +105,8 @@ func onProduceDone(p *replica.ProduceWaiter) {
 	w.shard.h.StopTimer(&w.timer)
 	if w.shard.state != ended {
 		w.respond(ClientCode(p.Code))
+	} else if w.marker && !w.shard.bugSyn29() {
+		w.respond(kerr.NotCoordinator.Code)
 	}
 }
 

@@ -46,6 +46,9 @@ func (c *Coordinator) heartbeat(req *kmsg.HeartbeatRequest) int16 {
 		return illegalGeneration
 	}
 	c.restartSession(g, m)
+	if c.env.Observed() {
+		g.assertSessions()
+	}
 	if g.phase == preparing {
 		return rebalanceInProgress
 	}

@@ -8,6 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/internal/javahash"
+	"trial/internal/must"
 	"trial/internal/timers"
 )
 
@@ -141,6 +142,15 @@ func (g *classicGroup) electJoinedLeader() bool {
 // restartSession restarts the session timeout of a member.
 func (c *Coordinator) restartSession(g *classicGroup, m *classicMember) {
 	c.env.SetTimer(&m.timer, c.env.Now().Add(m.sessionTimeout))
+}
+
+// assertSessions asserts that each member can expire: it has a session, or waits for a response that starts one.
+func (g *classicGroup) assertSessions() {
+	for _, m := range g.members {
+		if !m.timer.Armed() && m.awaitingJoin == nil && m.awaitingSync == nil {
+			must.Fail("group %s: member %s has no session timeout", g.id, m.id)
+		}
+	}
 }
 
 // onSessionTimeout removes a member whose session has expired. A member that waits for a

@@ -361,7 +361,7 @@ func (l *Log) rebuildIndex(s *segment, suffix string, why error, done func(err e
 		l.readBatches(s, 0, s.size, func(e *entry) { fresh.addToIndexes(e, l.cfg.IndexIntervalBytes) }, func(err error) {
 			if err == nil && !s.indexLoaded && !s.removed {
 				s.index, s.times, s.sinceIndex = fresh.index, fresh.times, fresh.sinceIndex
-				s.maxTs, s.maxAt, s.firstTs = fresh.maxTs, fresh.maxAt, fresh.firstTs
+				s.maxTs, s.maxAt, s.firstTs, s.firstKnown = fresh.maxTs, fresh.maxAt, fresh.firstTs, true
 				s.indexLoaded, s.timesKnown, s.indexOutdated = true, true, true
 				l.finalizeSegments()
 			}

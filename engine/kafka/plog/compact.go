@@ -29,7 +29,7 @@ type Compactor struct {
 // timestamp of each segment, and the first one of each segment that ends above checkpoint.
 func (l *Log) Measure(checkpoint int64, done func(err error)) {
 	for i, s := range l.segs[:len(l.segs)-1] {
-		if s.timesKnown && (s.firstTs != 0 || l.segs[i+1].base <= checkpoint) {
+		if s.timesKnown && (s.firstKnown || l.segs[i+1].base <= checkpoint) {
 			continue
 		}
 		l.openFile(s, func(err error) {
@@ -44,9 +44,6 @@ func (l *Log) Measure(checkpoint int64, done func(err error)) {
 				}
 				l.firstTimestamp(s, func(err error) {
 					s.evictIndexes()
-					if s.firstTs == 0 { // a record may have this timestamp, but here it means "not read yet"
-						s.firstTs = 1
-					}
 					if err == nil {
 						err = l.usable()
 					}

@@ -20,6 +20,9 @@ func (l *Log) finalizeSegments() {
 	if l.finalizing.busy || l.swapping > 0 || l.truncating > 0 || l.failure != nil || l.state != open || l.queue.alone() {
 		return
 	}
+	if l.pendingDeletion.firstUnfinalized() != nil {
+		return // a restart would find it again, and trust it because of the later snapshot
+	}
 	for i, s := range l.segs[:len(l.segs)-1] {
 		if s.finalized && !s.indexOutdated {
 			continue
@@ -119,6 +122,9 @@ func (l *Log) RecoveryPoint() int64 {
 		return 0 // a crash may leave segments of the old log, and not all of them are durable
 	}
 	point := min(l.Synced(), l.epochFile.firstDifference(l.epochs.entries))
+	if s := l.pendingDeletion.firstUnfinalized(); s != nil {
+		return min(point, s.base)
+	}
 	for _, s := range l.segs[:max(len(l.segs)-1, 0)] {
 		if !s.finalized {
 			return min(point, s.base)

@@ -265,7 +265,7 @@ func (r *recovery) readTail(s *segment) {
 // firstTimestamp reads the timestamp of the first batch of a segment. segment.ms counts from
 // it.
 func (l *Log) firstTimestamp(s *segment, done func(err error)) {
-	s.firstTs = -1
+	s.firstTs, s.firstKnown = -1, true
 	switch {
 	case s.size == 0:
 		done(nil)

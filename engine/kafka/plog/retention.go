@@ -145,6 +145,17 @@ type pendingDeletion struct {
 	timer   engine.Timer
 }
 
+// firstUnfinalized returns the first segment that was not finalized and still has its name; nil if there is none.
+func (d *pendingDeletion) firstUnfinalized() *segment {
+	if d.moving != nil && !d.moving.finalized {
+		return d.moving
+	}
+	if i := slices.IndexFunc(d.waiting, func(s *segment) bool { return !s.finalized }); i >= 0 {
+		return d.waiting[i]
+	}
+	return nil
+}
+
 type deletedFile struct {
 	at    clock.Instant
 	file  engine.FileID
@@ -182,8 +193,7 @@ func (l *Log) runDeletion(then func(), steps []step) {
 		}
 		then()
 		l.armDeletion()
-		l.renameRemoved()
-		l.pump()
+		l.resume()
 	}, steps...)
 }
 

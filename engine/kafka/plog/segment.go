@@ -29,7 +29,8 @@ type segment struct {
 	txnsOnDisk bool      // txns is not in memory; false while the other indexes are
 	txnFile    bool      // the file with txns may exist
 
-	timesKnown bool  // maxTs, maxAt and firstTs are known
+	timesKnown bool  // maxTs and maxAt are known
+	firstKnown bool  // firstTs is known
 	maxTs      int64 // the largest timestamp, -1 without any
 	maxAt      int64 // last offset of the first batch that has it
 	firstTs    int64 // the largest timestamp of the first batch
@@ -51,7 +52,7 @@ type segment struct {
 
 // newSegment returns an empty segment. Its indexes are empty, so nothing must be read.
 func (l *Log) newSegment(base int64) *segment {
-	s := &segment{base: base, createdMs: l.h.WallMs(), indexLoaded: true, timesKnown: true, maxTs: record.NoTimestamp, firstTs: record.NoTimestamp}
+	s := &segment{base: base, createdMs: l.h.WallMs(), indexLoaded: true, timesKnown: true, firstKnown: true, maxTs: record.NoTimestamp, firstTs: record.NoTimestamp}
 	if j := l.cfg.SegmentJitterMs; j > 0 {
 		s.jitterMs = l.h.Stream("plog.jitter").N(min(j, l.cfg.SegmentMs))
 	}
@@ -96,7 +97,7 @@ func (l *Log) expectedEntries(first *entry) int {
 // the offset index got an entry for it, with the last offset and the position of the batch.
 func (s *segment) addToIndexes(e *entry, interval int64) bool {
 	if s.size == 0 {
-		s.firstTs = e.maxTs
+		s.firstTs, s.firstKnown = e.maxTs, true
 	}
 	if e.maxTs > s.maxTs {
 		s.maxTs, s.maxAt = e.maxTs, e.last()
@@ -223,7 +224,7 @@ func (s *segment) recomputeMaxTimestamp() {
 	if s.size == 0 {
 		s.index, s.times = nil, nil
 		s.indexLoaded, s.timesKnown, s.sinceIndex, s.txnsOnDisk = true, true, 0, false
-		s.maxTs, s.maxAt, s.firstTs = record.NoTimestamp, 0, record.NoTimestamp
+		s.maxTs, s.maxAt, s.firstTs, s.firstKnown = record.NoTimestamp, 0, record.NoTimestamp, true
 		return
 	}
 	p := s.pages[len(s.pages)-1]

@@ -69,6 +69,13 @@ type ReplicaMoved struct {
 	End      int64
 }
 
+// CopyContinues: the copy of a log on another volume gets more records. It has those below End, and its last batch is from LastEpoch.
+type CopyContinues struct {
+	TP
+	End       int64
+	LastEpoch int32
+}
+
 // ReplicaDirs: a broker with several log directories sent a heartbeat, and has its replicas in these directories.
 type ReplicaDirs struct {
 	Requests int  // AssignReplicasToDirs requests that this process has sent
@@ -252,6 +259,7 @@ func (AppendDuplicate) FactName() string  { return "duplicate" }
 func (LogSynced) FactName() string        { return "synced" }
 func (LogOpening) FactName() string       { return "opening" }
 func (LogOpened) FactName() string        { return "opened" }
+func (CopyContinues) FactName() string    { return "copy" }
 func (ReplicaMoved) FactName() string     { return "moved" }
 func (ReplicaDirs) FactName() string      { return "dirs" }
 func (Truncated) FactName() string        { return "truncate" }

@@ -324,7 +324,7 @@ func (m *mutation) replace() bool {
 func (m *mutation) reseed() bool { return true }
 
 // coupled are the beginnings of settings whose values depend on other parts of a plan.
-var coupled = []string{"log.flush.", "internal."}
+var coupled = []string{"log.flush.", "internal.", "producer.id.expiration.ms"}
 
 // set takes one setting from a new plan.
 func (m *mutation) set() bool {

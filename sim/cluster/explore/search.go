@@ -125,6 +125,7 @@ func (s *Search) denser(p *plan.Plan) (plan.Plan, bool) {
 	}
 	m.removeForeign()
 	m.p.Faults = m.p.Faults.Sorted()
+	scenario.Refit(&m.p)
 	return m.p, m.p.Validate() == nil
 }
 
@@ -282,6 +283,7 @@ func (s *Search) change() (Trial, bool) {
 	m := mutation{s: s, draw: s.choices, p: s.kept[k.Plan].Plan.Clone(), at: k.At, node: k.Node}
 	for range 4 { // some changes are not possible in each plan
 		if text := m.apply(); text != "" && m.p.Validate() == nil {
+			scenario.Refit(&m.p)
 			return Trial{Plan: m.p, Origin: Changed, Changes: text + " near: " + k.Name, kinds: m.kinds}, true
 		}
 		m.p, m.kinds = s.kept[k.Plan].Plan.Clone(), nil

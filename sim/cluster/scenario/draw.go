@@ -116,6 +116,15 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	return p, p.Validate()
 }
 
+// Refit adapts a generated plan to faults or settings from another plan. Some workloads are only safe in Kafka
+// without certain faults.
+func Refit(p *plan.Plan) {
+	fitRenewals(p)
+	if wrongClocks(p) {
+		p.Settings = slices.DeleteFunc(p.Settings, func(c plan.Setting) bool { return c.Key == producerExpiration })
+	}
+}
+
 // fitMutant changes the clients for mutants that they would hide. Java's producer has the bugs IDM-08 and IDM-09,
 // and can stall in the same way as with IDM-10. So the effect of these mutants is visible only in careful
 // producers, see client.ProducerConfig.
@@ -150,6 +159,10 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
 			drawRetries(p, engine.NewStream(seed, "plan/retries"))
 			drawAdminChanges(p, engine.NewStream(seed, "plan/admin-changes"), o)
+			drawOldTransactions(p, engine.NewStream(seed, "plan/old-transactions"))
+			if len(o.Set) == 0 {
+				drawProducerExpiration(p, engine.NewStream(seed, "plan/producer-expiration"))
+			}
 		}
 	}
 }

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"trial/client/workload"
@@ -66,6 +68,34 @@ func drawSplitTransactions(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor {
 			c.RecordBytes, c.Rate = int(s.Between(300, 1200)), 1000
+		}
+	}
+}
+
+const producerExpiration = "producer.id.expiration.ms"
+
+func wrongClocks(p *plan.Plan) bool {
+	ahead, back := p.Faults.ClockErrors()
+	return ahead > 0 || back > 0
+}
+
+// drawProducerExpiration lets the state of idle producers expire during the run, in one of six plans. A broker cannot detect
+// duplicates after that. So the time is longer than any retry takes, as Kafka's documentation of
+// producer.id.expiration.ms asks, and clocks and timestamps must be right.
+func drawProducerExpiration(p *plan.Plan, s *engine.Stream) {
+	wrongTimes := slices.ContainsFunc(p.Clients, func(c plan.Client) bool {
+		return c.Difficult&(workload.DifficultTimes|workload.DifficultFarTimes) != 0
+	})
+	if wrongTimes || wrongClocks(p) || !s.Chance(1, 6) {
+		return
+	}
+	expiration := s.Between(12_000, 20_000)
+	p.Set(producerExpiration, strconv.FormatInt(expiration, 10))
+	p.Set("producer.id.expiration.check.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Numbers() {
+			c.RequestMs = min(cmp.Or(c.RequestMs, 30_000), 3000)
+			c.DeliveryMs = min(cmp.Or(c.DeliveryMs, 120_000), int(expiration/2))
 		}
 	}
 }

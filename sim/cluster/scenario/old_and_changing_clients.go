@@ -17,7 +17,7 @@ func drawReleases(p *plan.Plan, s *engine.Stream) {
 	}
 	for i := range p.Clients {
 		c := &p.Clients[i]
-		if oldest := c.OldestRelease(); oldest > 0 && s.Chance(1, 2) {
+		if oldest := c.OldestRelease(); oldest > 0 && !c.Transacts() && s.Chance(1, 2) {
 			c.Release = max(oldest, workload.Releases[s.Pick(len(workload.Releases))])
 		}
 	}

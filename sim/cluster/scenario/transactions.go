@@ -133,7 +133,7 @@ func coordinatorSettings(p *plan.Plan, s *engine.Stream) {
 	p.Set("group.min.session.timeout.ms", "500")
 	p.Set("group.initial.rebalance.delay.ms", between(0, 1000))
 	p.Set("transaction.abort.timed.out.transaction.cleanup.interval.ms", between(200, 2000))
-	p.Set("producer.id.expiration.check.interval.ms", "2000") // no producer state is old enough to expire during a run
+	p.Set("producer.id.expiration.check.interval.ms", "2000")
 	// Each new segment needs syncs. They delay the writes of votes, so with smaller segments no
 	// controller would be elected within the short timeouts of quick.
 	if least := smallestSegment(p); p.SettingOr("internal.segment.bytes", least) < least {

@@ -1,0 +1,40 @@
+package kafka
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+)
+
+// handling lists the requests whose handlers have not ended, oldest first, also after the end of their connection.
+// It is only for the checkers. It leaves out requests that wait for other clients.
+type handling struct {
+	list     []*request
+	reported bool // the last fact has named a request
+}
+
+func (h *handling) add(r *request) {
+	if key := kmsg.Key(r.hdr.Key); key != kmsg.Fetch && key != kmsg.JoinGroup && key != kmsg.SyncGroup && r.b.h.Observed() {
+		h.list = append(h.list, r)
+	}
+}
+
+func (h *handling) remove(r *request) {
+	if i := slices.Index(h.list, r); i >= 0 {
+		h.list = slices.Delete(h.list, i, i+1)
+	}
+}
+
+// emit reports the oldest request, if it is older than a second, and once when there is no such request any more.
+func (h *handling) emit(host engine.Host) {
+	was := h.reported
+	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].arrived) > clock.Second; h.reported {
+		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: h.list[0].arrived})
+	} else if was {
+		host.Emit(view.RequestWaits{})
+	}
+}
