@@ -49,7 +49,7 @@ var ruleTable = []RuleInfo{
 		Source:  "Lowe 2017, porcupine", Packages: []string{"linear"}},
 
 	{Code: "T1", Name: "transaction completed in part", Area: AreaTransactions,
-		Promise: "A transaction is committed completely, with all records that its producer sent, with its offsets and in all its partitions, or not at all",
+		Promise: "A transaction is committed completely, with all records that its producer sent, with its offsets and in all its partitions, or not at all. A commit does not succeed after a send has failed",
 		Source:  "KIP-98", Packages: []string{"txns"}},
 	{Code: "T2", Name: "record of an aborted or open transaction delivered", Area: AreaTransactions,
 		Promise: "A `read_committed` consumer gets no record of an aborted transaction, and no record of a transaction before its commit was requested",

@@ -230,7 +230,7 @@ func (c *Checker) onExpired(n int, f *view.ProducersExpired) {
 	m := p.producerState(p.rep(n))
 	for _, id := range f.IDs {
 		c.r.w16.Evaluated++
-		if m != nil && m.byID[id] != nil {
+		if m != nil && m.byID[id] != nil && !f.Appending {
 			if m.byID[id].txnFirst >= 0 {
 				c.r.w16.Fail(-1, c.now, p.where(m.byID[id].txnFirst), "n%d removed the state of producer id %d in %s, but the producer has an open transaction from offset %d on", c.id(n), id, p.name, m.byID[id].txnFirst)
 			}
@@ -238,6 +238,8 @@ func (c *Checker) onExpired(n int, f *view.ProducersExpired) {
 				c.r.w16.Fail(-1, c.now, p.where(0), "n%d removed the state of producer id %d in %s %d ms after its last batch or marker, but producer.id.expiration.ms is %d",
 					c.id(n), id, p.name, f.NowMs-last, f.AfterMs)
 			}
+		}
+		if m != nil {
 			delete(m.byID, id)
 		}
 		if p.expired == nil {

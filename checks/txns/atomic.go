@@ -12,16 +12,16 @@ func (c *checker) finishTxn(t *txn) {
 		return // the coordinator may have lost the result
 	}
 	response := t.response()
-	if t.shown != 0 || t.hidden != 0 || t.omitted != 0 {
+	if t.shown != 0 || t.hidden != 0 || t.undelivered != 0 {
 		c.r.t1.Evaluated++
 	}
 	switch {
 	case response == committed && t.hidden != 0:
 		r := c.records.At(t.hidden)
 		c.partial(t, "transaction %d was committed, but read_committed consumers do not get %s", t.name, c.where(r))
-	case response == committed && t.omitted != 0:
-		t.hidden = t.omitted
-		c.partial(t, "the commit of transaction %d succeeded, but the producer had not delivered %s", t.name, c.records.At(t.omitted).id.Name())
+	case response == committed && t.undelivered != 0:
+		t.hidden = t.undelivered
+		c.partial(t, "the commit of transaction %d succeeded, but the producer had no acknowledgement for %s", t.name, c.records.At(t.undelivered).id.Name())
 	case response == aborted && t.shown != 0:
 		r := c.records.At(t.shown)
 		c.partial(t, "transaction %d %s, but read_committed consumers get %s", t.name, t.whyAborted(), c.where(r))

@@ -133,7 +133,7 @@ type txn struct {
 	read          int64 // event of the first delivery to a read_committed consumer; -1 none
 	shown         int32 // a record that the final read_committed read contains; 0 none
 	hidden        int32 // an acknowledged record that it does not contain; 0 none
-	omitted       int32 // a record without an acknowledgement that is in no log; 0 none
+	undelivered   int32 // a record without an acknowledgement; 0 none
 	offsets       []offsetCommit
 }
 

@@ -132,7 +132,7 @@ func TestAtomicity(t *testing.T) {
 			h.Dump(At(a, 0), Hole, Hole)
 			h.DumpCommitted(At(a, 0), Hole, Hole)
 		}},
-		{name: "the commit succeeds without a record that was not delivered", want: "T1", message: "the commit of transaction 1 succeeded, but the producer had not delivered record 1/2", events: func(h *H) {
+		{name: "the commit succeeds without a record that was not delivered", want: "T1", message: "the commit of transaction 1 succeeded, but the producer had no acknowledgement for record 1/2", events: func(h *H) {
 			h.Client = 1
 			n := h.Begin(1)
 			h.Sent(a, In(n), 0)

@@ -171,6 +171,9 @@ func (c *checker) onDumpEnd(e *history.Event) {
 func (c *checker) place(pos int32) {
 	r := c.records.At(pos)
 	p := &c.parts[r.part]
+	if r.txn != 0 && r.outcome != history.OK {
+		c.txns[r.txn].undelivered = pos
+	}
 	if !p.ru.done || !p.rc.done || p.ended < c.in.History.Len() {
 		return
 	}
@@ -179,10 +182,6 @@ func (c *checker) place(pos int32) {
 	}
 	if r.ru < 0 && r.rc < 0 && r.acked >= 0 && r.acked < min(p.ru.end, p.rc.end) && p.complete && r.outcome == history.OK && r.txn != 0 {
 		c.hide(r, pos) // it is in neither of the two reads
-		return
-	}
-	if r.ru < 0 && r.rc < 0 && p.complete && r.outcome != history.OK && r.txn != 0 {
-		c.txns[r.txn].omitted = pos
 		return
 	}
 	if r.rc >= 0 {

@@ -81,7 +81,7 @@ func (b *Broker) expireProducers() {
 			continue
 		}
 		if gone := p.log.ExpireProducers(after); len(gone) > 0 && b.h.Observed() {
-			b.h.Emit(view.ProducersExpired{TP: p.tp, IDs: gone, NowMs: b.h.WallMs(), AfterMs: after})
+			b.h.Emit(view.ProducersExpired{TP: p.tp, IDs: gone, NowMs: b.h.WallMs(), AfterMs: after, Appending: p.log.Next() != p.log.End()})
 		}
 	}
 }

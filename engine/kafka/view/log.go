@@ -33,6 +33,7 @@ type ProducersExpired struct {
 	TP
 	IDs            []int64
 	NowMs, AfterMs int64
+	Appending      bool // its producer state includes batches that no fact has reported yet
 }
 
 // AppendRefused: a leader rejected a produced batch because of its sequence number or producer

@@ -275,12 +275,12 @@ var Quarries = []Quarry{
 	{ID: mutant.BLD24, What: "the cleaner misses aborted transactions that start after the point where its offset map was full", Rules: []string{"T2", "T6", "W17"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.BLD25, What: "a truncation does not lower the offset at which the next compaction starts", Rules: []string{"W23"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.BLD26, What: "a leader applies metadata with an older partition epoch than its last AlterPartition response", Rules: []string{"W15"}, Difficulty: Hard, Scenario: "elections"},
-	{ID: mutant.BLD27, What: "a log that moves to another directory misses a truncation of the original", Rules: []string{"W1", "C1"}, Difficulty: Hard, Scenario: "jbod", Lacks: "a move that completes after such a truncation: one seed in 150 has the truncation"},
+	{ID: mutant.BLD27, What: "a log that moves to another directory misses a truncation of the original", Rules: []string{"W1", "C1"}, Difficulty: Hard, Scenario: "jbod"},
 	{ID: mutant.BLD28, What: "the last known leader is elected although it is fenced", Rules: []string{"W10"}, Difficulty: Hard},
 	{ID: mutant.BLD29, What: "a follower of the metadata quorum ignores the epoch in a diverging response", Rules: []string{"V2"}, Difficulty: Hard},
 	{ID: mutant.BLD30, What: "a producer that aborts an empty transaction is fenced while its last one is completed", Rules: []string{"T9"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.BLD31, What: "a static group leader that restarts is not told that it is the leader", Rules: []string{"V7"}, Difficulty: Hard, Scenario: "groups"},
-	{ID: mutant.BLD32, What: "the response to a waiting SyncGroup does not start a new session", Rules: []string{"V12"}, Difficulty: Hard, Scenario: "groups", Lacks: "a member that waits for its assignment for longer than its session timeout, and then stays down"},
+	{ID: mutant.BLD32, What: "the response to a waiting SyncGroup does not start a new session", Rules: []string{"ASSERT", "V12"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.BLD33, What: "the parts of a split batch are not transactional", Rules: []string{"T1", "T2"}, Difficulty: Hard, Scenario: "transactions"},
 }
 
