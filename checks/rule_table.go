@@ -11,7 +11,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A record is in the log only once. Case H lists the exceptions",
 		Source:  "KIP-98", Packages: []string{"partlog"}},
 	{Code: "L3", Name: "record lost", Area: AreaLog,
-		Promise: "A record that was acknowledged with acks=all, or delivered to a consumer, is in the final log at the same offset",
+		Promise: "A record that was acknowledged with acks=all, or delivered to a consumer, is in the final log at the same offset. An idempotent producer uses a sequence number once in each producer epoch",
 		Source:  "`acks` and `min.insync.replicas` in Kafka's documentation", Packages: []string{"partlog"}},
 	{Code: "L4", Name: "records reordered", Area: AreaLog,
 		Promise: "If a record was acknowledged before another one was sent, it has the lower offset. The records of an idempotent producer keep their order",

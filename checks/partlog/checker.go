@@ -159,7 +159,8 @@ type mustExist struct {
 }
 
 type part struct {
-	stateExpired bool // see Input.StateExpired
+	stateExpired bool                   // see Input.StateExpired
+	numbered     map[uint32]givenNumber // by producer instance
 
 	key       checks.Part
 	name      string
@@ -330,6 +331,7 @@ func (c *checker) onEvent(e *history.Event) {
 			if o.attempts++; o.attempts == 2 {
 				o.retried = e.Seq
 			}
+			c.checkNumber(o, e)
 			o.moved = o.moved || o.attempts > 1 && o.number != e.Offset
 			o.number, o.batch, o.careful = e.Offset, e.Query, e.Careful
 			o.renumbered = o.renumbered || e.Renumbered

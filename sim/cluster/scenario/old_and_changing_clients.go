@@ -23,6 +23,18 @@ func drawReleases(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
+// drawStickyAssignors gives the StickyAssignor to a third of the groups with an eager assignor.
+func drawStickyAssignors(p *plan.Plan, s *engine.Stream) {
+	for _, group := range groupsOf(p) {
+		sticky := s.Chance(1, 3)
+		for i := range p.Clients {
+			if c := &p.Clients[i]; sticky && c.Role == workload.Worker && c.Group == group && c.Assignor != int(client.CooperativeSticky) {
+				c.Assignor = int(client.Sticky)
+			}
+		}
+	}
+}
+
 // drawPatterns makes half of the members with the consumer protocol subscribe with a regular expression, in one of three plans.
 // Topics must stay, because the coordinator evaluates an expression only every 10 seconds.
 func drawPatterns(p *plan.Plan, s *engine.Stream) {

@@ -39,6 +39,7 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	if p.Transacts() && len(o.Set) == 0 && len(o.Topics) == 0 {
 		drawSplitTransactions(p, engine.NewStream(seed, "plan/split-transactions"))
 	}
+	drawStickyAssignors(p, engine.NewStream(seed, "plan/sticky"))
 	drawPatterns(p, engine.NewStream(seed, "plan/patterns"))
 	drawResubscriptions(p, engine.NewStream(seed, "plan/resubscriptions"))
 	drawReleases(p, engine.NewStream(seed, "plan/releases"))
