@@ -200,6 +200,9 @@ var ruleTable = []RuleInfo{
 	{Code: "W28", Name: "producer id assigned twice", Area: AreaReplication,
 		Promise: "Each producer id is assigned once, also after a restart of a broker or a failover of the controller",
 		Source:  "KIP-98, KIP-730, KAFKA-15552", Packages: []string{"invariant"}},
+	{Code: "W29", Name: "wrong eligible leader replicas", Area: AreaReplication,
+		Promise: "A replica that leaves an ISR with fewer than `min.insync.replicas` members is in the ELR, until its broker restarts or its log is damaged. No other replica is in the ELR",
+		Source:  "KIP-966, `PartitionChangeBuilder.maybePopulateTargetElr`", Packages: []string{"invariant"}},
 
 	{Code: "V1", Name: "no active controller", Area: AreaProgress,
 		Promise: "There is one active controller soon after the faults have ended",

@@ -21,12 +21,15 @@ type txnTest struct {
 	r *produceRun
 }
 
-func newTxnTest(t *testing.T, version int16, say map[int16][]int16) *txnTest {
+func newTxnTest(t *testing.T, version int16, say map[int16][]int16, change ...func(*client.ProducerConfig)) *txnTest {
 	w := newWorld(t, 1, 3)
 	w.cluster.create("t", 3)
 	w.cluster.txns.version, w.cluster.txns.say = version, say
 	cfg := client.DefaultProducerConfig(w.cluster.bootstrap()...)
 	cfg.TransactionalID, cfg.Linger, cfg.MaxBlock = "x", 0, 20*clock.Second
+	for _, f := range change {
+		f(&cfg)
+	}
 	return &txnTest{t, w, startProducer(w, cfg)}
 }
 

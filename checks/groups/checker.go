@@ -116,6 +116,7 @@ type group struct {
 	latest      clock.Instant // time of the last such commit request
 	changed     clock.Instant
 	restarted   clock.Instant // when a member requested the first generation after the last deletion of the group
+	keptSince   clock.Instant // since when mustKeep has been true
 	renews      bool          // its generations may start from the beginning again
 	transacts   bool          // offsets were committed within a transaction
 	searched    bool          // since the last change, findUnassigned has searched for partitions without an owner

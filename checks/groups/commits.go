@@ -133,6 +133,9 @@ func (c *checker) onCommitted(e *history.Event) {
 func (c *checker) store(s *groupPartition, seq int64) {
 	if !c.removed(s.part.Topic) {
 		g := c.group(s.group)
+		if !c.mustKeep(g) {
+			g.keptSince = c.at
+		}
 		g.stored, g.latest = true, max(g.latest, c.in.History.At(seq).At)
 	}
 }

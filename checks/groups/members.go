@@ -201,6 +201,11 @@ func (c *checker) keptPartitions(e *history.Event) {
 }
 
 func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *history.Event) {
+	// A slow member may report a generation of a group that was deleted before the other member joined.
+	first, second := min(e.Timestamp, c.in.History.At(o.seq).Timestamp), max(e.Timestamp, c.in.History.At(o.seq).Timestamp)
+	if clock.Instant(first) < c.group(s.group).keptSince && clock.Duration(second-first) > shortestSession {
+		return
+	}
 	c.r.g2.FailWith(e.Seq, e.At, c.objects(s, 0)[1:], []string{c.event(o.seq), c.event(e.Seq)},
 		"%s has two owners in generation %d of group %d: client %d and client %d", c.part(s.part).name, generation, s.group, o.client, e.Client)
 }
@@ -285,3 +290,6 @@ func (c *checker) findUnassigned(g *group) int {
 	}
 	return len(topics)
 }
+
+// shortestSession is the lowest group.min.session.timeout.ms in generated plans. A group is deleted only after its members have expired.
+const shortestSession = 500 * clock.Millisecond

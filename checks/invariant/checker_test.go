@@ -463,6 +463,14 @@ func TestStorageRules(t *testing.T) {
 			w.append(0, 1)
 			w.fact(1, view.ReplicaMoved{TP: tp, To: 1, End: 1})
 		}},
+		{name: "a copy on another volume continues", events: func(w *world) {
+			w.append(0, 1)
+			w.fact(1, view.CopyContinues{TP: tp, End: 1})
+		}},
+		{name: "W1 a copy continues after a record of another leader epoch", want: []string{"W1"}, events: func(w *world) {
+			w.append(0, 1)
+			w.fact(1, view.CopyContinues{TP: tp, End: 1, LastEpoch: 1})
+		}},
 		{name: "W18 a replica switches to a copy that lacks a record", want: []string{"W18"}, events: func(w *world) {
 			w.append(0, 1)
 			w.fact(1, view.ReplicaMoved{TP: tp, To: 1})
@@ -570,6 +578,8 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	w.reopen(1, false)
 	for _, e := range w.Findings().Evaluations() {
 		switch e.Rule {
+		case "W29", "V13": // see TestEligibleLeaderReplicas and TestASettledClusterCompletesRequests
+			continue
 		case "W28": // see TestProducerIDsAreAssignedOnce
 			continue
 		case "W17", "W23", "W27": // they need a compacted topic and files: see TestCompactionChangesNoRecord, TestStoredRecoveryPoint and TestMetadataSnapshots

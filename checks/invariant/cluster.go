@@ -57,6 +57,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	if was.known {
 		c.epochsGrow(p, &was)
 		c.reassigned(p, &was, f)
+		c.checkEligible(p, &was, f)
 		if f.Leader >= 0 && f.LeaderEpoch != was.leaderEpoch && (f.Unclean || !has(was.isr, f.Leader) && !has(was.elr, f.Leader) && !joins) {
 			p.before, p.unresolved, p.alive = slices.Concat(was.isr, was.elr), true, -1
 			p.uncleanEpochs = append(slices.DeleteFunc(p.uncleanEpochs, func(e int32) bool { return e <= p.led }), f.LeaderEpoch)

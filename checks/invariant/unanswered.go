@@ -11,7 +11,10 @@ import (
 func (c *Checker) OnSettled(at clock.Instant, settled bool) {
 	if !settled {
 		c.settled = 0
-	} else if c.settled == 0 {
+		return
+	}
+	c.r.v13.Evaluated++ // brokers report only the requests that wait
+	if c.settled == 0 {
 		c.settled = at
 	}
 }
@@ -28,7 +31,6 @@ func (c *Checker) onRequestWaits(n int, f *view.RequestWaits) {
 	if node.waiting = node.incarnation; c.settled == 0 || node.halted() {
 		return
 	}
-	c.r.v13.Evaluated++
 	if c.now > max(f.Since, c.settled).Add(responseLimit) {
 		node.unanswered, node.waiting = f.Since, 0
 		c.r.v13.Fail(-1, c.now, []string{nodeName(node.id)}, "n%d has not completed the %s request that arrived at %v, although the cluster has been settled since %v",

@@ -132,6 +132,14 @@ func TestAtomicity(t *testing.T) {
 			h.Dump(At(a, 0), Hole, Hole)
 			h.DumpCommitted(At(a, 0), Hole, Hole)
 		}},
+		{name: "the commit succeeds after a failed send, although the log has its record", want: "T1", message: "the producer had no acknowledgement for record 1/1", events: func(h *H) {
+			h.Client = 1
+			n := h.Begin(1)
+			h.Done(h.Send(a, In(n)), history.Info, -1)
+			h.End(n, true, history.OK)
+			h.Dump(At(a, 0), Hole)
+			h.DumpCommitted(At(a, 0), Hole)
+		}},
 		{name: "the commit succeeds without a record that was not delivered", want: "T1", message: "the commit of transaction 1 succeeded, but the producer had no acknowledgement for record 1/2", events: func(h *H) {
 			h.Client = 1
 			n := h.Begin(1)

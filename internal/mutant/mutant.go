@@ -217,5 +217,9 @@ const (
 	TXN19 = "TXN-19"
 )
 
-// Syn29 is an invented bug after which a request gets no response.
-const Syn29 = "SYN-29"
+// Invented bugs after which a request gets no response or has no effect, or the controller forgets a replica.
+const (
+	Syn29 = "SYN-29"
+	Syn30 = "SYN-30"
+	Syn31 = "SYN-31"
+)

@@ -121,6 +121,7 @@ var allTerms = map[string]terms{
 	"W26":                  {"A log directory goes offline only if its disk has failed.", "The broker should not have used a file that it had closed or removed."},
 	"W27":                  {"A snapshot has the state of the log below its offset.", "The node should have written all of its state, and nothing newer."},
 	"W28":                  {"Each producer id is assigned once.", "The broker should have got a block of ids that no broker had before."},
+	"W29":                  {"Replicas with all committed records stay eligible as leaders.", "The controller should have kept exactly these replicas in the ELR."},
 
 	"V1":  {"There is an active controller soon after the faults have ended.", "The voters should have elected one."},
 	"V2":  {"Every running broker is registered and unfenced soon after the faults have ended.", "The controller should have unfenced the broker."},

@@ -55,6 +55,7 @@ func ID(p uint32, n uint64) history.RecordID { return history.MakeID(p, n) }
 
 // How describes how a record is sent.
 type How struct {
+	Number     int64 // producer epoch and sequence number, as in a SendAttempt event
 	Acks       int8
 	Idempotent bool
 	InFlight   int16
@@ -100,7 +101,7 @@ func (h *H) Send(id history.RecordID, o How) int64 {
 	}
 	h.add(e)
 	for i := range o.Attempts {
-		e := history.Event{Kind: history.SendAttempt, Op: op, Careful: o.Careful, Query: o.Batch}
+		e := history.Event{Kind: history.SendAttempt, Op: op, Careful: o.Careful, Query: o.Batch, Offset: o.Number}
 		if i == o.Attempts-1 {
 			e.Renumbered, e.Disputed = o.Renumbered, o.Disputed
 			if o.Renumbered || o.Disputed || o.Moved {

@@ -136,7 +136,9 @@ func (c *controller) incremental(im *image.Image, key image.ResourceKey, ops []k
 		switch e.Op {
 		case kmsg.IncrementalAlterConfigOpSet:
 		case kmsg.IncrementalAlterConfigOpDelete:
-			value = nil
+			if value = nil; c.bugSyn31(im, key, e.Name) {
+				continue
+			}
 		case kmsg.IncrementalAlterConfigOpAppend, kmsg.IncrementalAlterConfigOpSubtract:
 			def := configs.Of(key.Type, e.Name)
 			// Kafka's controller does not know which configs of other resources are lists.

@@ -249,6 +249,9 @@ func (c *controller) commitAndRespond(d *decision, to Responder, req kmsg.Reques
 // respond sends resp once all records that were appended so far are committed. This also applies
 // to a response without own records: it may depend on state that is not committed yet.
 func (c *controller) respond(to Responder, req kmsg.Request, resp kmsg.Response) {
+	if c.h.Observed() {
+		assertEffects(c.workingImage, req, resp)
+	}
 	end := c.workingImage.Offset()
 	if end <= c.committedEnd() {
 		to.Respond(resp)

@@ -51,3 +51,20 @@ func (c *controller) bugSyn13(req *kmsg.BrokerHeartbeatRequest) bool {
 func (x *partitionChange) bugSyn17() bool {
 	return mutant.Enabled && len(x.adding) == 0 && len(x.p.Removing) == 0 && x.c.bug(mutant.Syn17)
 }
+
+// bugSyn30 is the mutant SYN-30: a change of a partition drops the members that the ELR already has.
+func (x *partitionChange) bugSyn30(elr []int32) []int32 {
+	if mutant.Enabled && len(elr) > 0 && x.c.bug(mutant.Syn30) {
+		return nil
+	}
+	return elr
+}
+
+// bugSyn31 is the mutant SYN-31: the deletion of a config is confirmed, but no record is written.
+func (c *controller) bugSyn31(im *image.Image, key image.ResourceKey, name string) bool {
+	if !mutant.Enabled {
+		return false
+	}
+	_, set := im.Config(key.Type, key.Name, name)
+	return set && c.bug(mutant.Syn31)
+}

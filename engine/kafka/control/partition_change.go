@@ -120,7 +120,7 @@ func (x *partitionChange) populateELR() {
 		x.targetELR, x.lastKnown = nil, nil
 		return
 	}
-	all := slices.Clone(x.targetELR)
+	all := slices.Clone(x.bugSyn30(x.targetELR))
 	for _, r := range x.p.ISR {
 		if !slices.Contains(all, r) {
 			all = append(all, r)
