@@ -136,7 +136,14 @@ func (h *damage) present(b []byte) bool {
 	has := func(pos int, want []byte) bool {
 		return len(b) >= pos+len(want) && string(b[pos:pos+len(want)]) == string(want)
 	}
-	return has(h.pos, h.after) && has(h.headPos, h.head)
+	if !has(h.pos, h.after) || !has(h.headPos, h.head) {
+		return false
+	}
+	if h.hit.To == 0 || slices.ContainsFunc(h.head, func(x byte) bool { return x != 0 }) {
+		return true
+	}
+	// A lost write leaves zeros. After a truncation the records of a later, valid batch may have zeros there, too.
+	return !slices.ContainsFunc(bytes.DecodeLog([]bytes.Segment{{Data: b}}).Batches, func(o bytes.Batch) bool { return o.Pos < h.headPos && h.headPos < o.Pos+o.Len })
 }
 
 // growLosses extends the losses by corruption. A broker may append records after damage that it has not

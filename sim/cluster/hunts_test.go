@@ -169,7 +169,7 @@ func writeTable(t *testing.T) {
 const tableHead = `# Mutants, and how long it takes to find them
 
 A mutant is a historical bug in the engine or the client. The build tag ` + "`mutants`" + ` compiles all of them in, and ` + "`simrun run --mutant ID`" + ` enables one.
-For each rule that no historical bug of the catalogue violates, there is an invented bug with the id SYN and the rule. The other invented bugs, SYN-01 to SYN-10, make the memory of a node or a response to a client differ from the committed log. SYN-12 and SYN-13 make the controller enforce a timeout too late. With SYN-14 and SYN-15 brokers use other configs than those in the metadata. SYN-16 stores a wrong high watermark, and with SYN-17 to SYN-20 something never ends. With SYN-28 a changed subscription takes effect too late. This page is generated; do not edit it:
+For each rule that no historical bug of the catalogue violates, there is an invented bug with the id SYN and the rule. The other invented bugs, SYN-01 to SYN-10, make the memory of a node or a response to a client differ from the committed log. SYN-12 and SYN-13 make the controller enforce a timeout too late. With SYN-14 and SYN-15 brokers use other configs than those in the metadata. SYN-16 stores a wrong high watermark, and with SYN-17 to SYN-20 something never ends. With SYN-28 a changed subscription takes effect too late. With SYN-29 to SYN-31 a request has no response or no effect, or the ELR lacks a replica. This page is generated; do not edit it:
 
     SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster   # first detections
     SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster           # rates of all
