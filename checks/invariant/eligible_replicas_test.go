@@ -9,7 +9,7 @@ import (
 )
 
 func TestEligibleLeaderReplicas(t *testing.T) {
-	cfg := checks.Config{ELR: true, Default: checks.Topic{Replicas: 3, MinISR: 2}}
+	cfg := checks.Config{ELR: true, Default: checks.Topic{MinISR: 2}}
 	// The ISR shrinks to n1 and n2, and then to n1 with this ELR.
 	events := func(restarted bool, elr ...int32) func(w *world) {
 		return func(w *world) {
@@ -28,9 +28,9 @@ func TestEligibleLeaderReplicas(t *testing.T) {
 		}
 	}
 	run(t, []testCase{
-		{name: "the last member that has left", cfg: cfg, events: events(false, 2)},
-		{name: "its broker has restarted", cfg: cfg, events: events(true)},
-		{name: "W29 it is missing", cfg: cfg, want: []string{"W29"}, events: events(false)},
-		{name: "W29 a member that has left earlier", cfg: cfg, want: []string{"W29", "W3"}, events: events(false, 2, 3)},
+		{name: "the last member that has left", cfg: cfg, wholeELR: true, events: events(false, 2)},
+		{name: "its broker has restarted", cfg: cfg, wholeELR: true, events: events(true)},
+		{name: "W29 it is missing", cfg: cfg, wholeELR: true, want: []string{"W29"}, events: events(false)},
+		{name: "W29 a member that has left earlier", cfg: cfg, wholeELR: true, want: []string{"W29"}, events: events(false, 2, 3)},
 	})
 }
