@@ -465,14 +465,6 @@ func TestStorageRules(t *testing.T) {
 			w.append(0, 1)
 			w.fact(1, view.ReplicaMoved{TP: tp, To: 1, End: 1})
 		}},
-		{name: "a copy on another volume continues", events: func(w *world) {
-			w.append(0, 1)
-			w.fact(1, view.CopyContinues{TP: tp, End: 1})
-		}},
-		{name: "W1 a copy continues after a record of another leader epoch", want: []string{"W1"}, events: func(w *world) {
-			w.append(0, 1)
-			w.fact(1, view.CopyContinues{TP: tp, End: 1, LastEpoch: 1})
-		}},
 		{name: "W18 a replica switches to a copy that lacks a record", want: []string{"W18"}, events: func(w *world) {
 			w.append(0, 1)
 			w.fact(1, view.ReplicaMoved{TP: tp, To: 1})

@@ -16,7 +16,7 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 				m, p.name, f.PartitionEpoch, f.ISR, was.isr, was.elr)
 		}
 	}
-	if p.topic.MinISRChanges || f.Unclean || f.Recovering || len(f.ISR) >= min(p.needed(), len(was.replicas)) {
+	if p.topic.MinISRChanges || max(c.minISRSet[""], c.minISRSet[p.topic.Name]) > p.regs[0].offset || f.Unclean || f.Recovering || len(f.ISR) >= min(p.needed(), len(was.replicas)) {
 		return
 	}
 	for _, m := range f.Replicas {
@@ -33,4 +33,19 @@ func (c *Checker) mayHaveLost(p *partition, id int32) bool {
 	n := c.node(id)
 	b := &c.nodes[n]
 	return b.incarnation > 1 || b.diskFailed || p.rep(n).wiped || len(p.rep(n).damages)+len(p.rep(n).droppedDamages) > 0
+}
+
+// noteMinISR notes a change of min.insync.replicas, which clears ELRs.
+func (c *Checker) noteMinISR(f *view.ConfigSet) {
+	if f.Name != "min.insync.replicas" {
+		return
+	}
+	if c.minISRSet == nil {
+		c.minISRSet = map[string]int64{}
+	}
+	topic := ""
+	if f.Topic {
+		topic = f.Resource
+	}
+	c.minISRSet[topic] = max(c.minISRSet[topic], f.Offset)
 }

@@ -55,3 +55,16 @@ func TestLossesOfACopyOnAnotherVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyAgreesWithItsOriginal(t *testing.T) {
+	run(t, []testCase{
+		{name: "a copy on another volume continues", events: func(w *world) {
+			w.append(0, 1)
+			w.fact(1, view.CopyContinues{TP: tp, End: 1})
+		}},
+		{name: "W1 a copy continues after a record of another leader epoch", want: []string{"W1"}, events: func(w *world) {
+			w.append(0, 1)
+			w.fact(1, view.CopyContinues{TP: tp, End: 1, LastEpoch: 1})
+		}},
+	})
+}

@@ -24,17 +24,17 @@ const responseLimit = 2 * clock.Second
 
 // onRequestWaits checks V13: in a settled cluster a broker completes each request. The client may have sent it again long ago.
 func (c *Checker) onRequestWaits(n int, f *view.RequestWaits) {
-	node := &c.nodes[n]
-	if node.waiting = 0; f.API == "" || node.unanswered == f.Since {
+	node, since := &c.nodes[n], clock.Instant(f.Since)
+	if node.waiting = 0; f.API == "" || node.unanswered == since {
 		return
 	}
 	if node.waiting = node.incarnation; c.settled == 0 || node.halted() {
 		return
 	}
-	if c.now > max(f.Since, c.settled).Add(responseLimit) {
-		node.unanswered, node.waiting = f.Since, 0
+	if c.now > max(since, c.settled).Add(responseLimit) {
+		node.unanswered, node.waiting = since, 0
 		c.r.v13.Fail(-1, c.now, []string{nodeName(node.id)}, "n%d has not completed the %s request that arrived at %v, although the cluster has been settled since %v",
-			node.id, f.API, f.Since, c.settled)
+			node.id, f.API, since, c.settled)
 	}
 }
 

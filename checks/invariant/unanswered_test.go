@@ -15,7 +15,7 @@ func TestASettledClusterCompletesRequests(t *testing.T) {
 			for i := range heartbeats {
 				w.at = w.at.Add(500 * clock.Millisecond)
 				w.OnSettled(w.at, i >= settledFrom)
-				w.fact(1, view.RequestWaits{API: "EndTxn", Since: since})
+				w.fact(1, view.RequestWaits{API: "EndTxn", Since: int64(since)})
 			}
 			if completed {
 				w.fact(1, view.RequestWaits{})

@@ -31,7 +31,7 @@ var releaseVersions = [...]struct {
 	{kmsg.ApiVersions, [...]int16{2, 3, 3, 3, 4}},
 	{kmsg.InitProducerID, [...]int16{1, 3, 4, 4, 5}},
 	{kmsg.OffsetForLeaderEpoch, [...]int16{2, 3, 4, 4, 4}},
-	{kmsg.AddPartitionsToTxn, [...]int16{1, 1, 3, 3, 3}},
+	{kmsg.AddPartitionsToTxn, [...]int16{1, 1, 3, 4, 5}},
 	{kmsg.AddOffsetsToTxn, [...]int16{1, 1, 3, 3, 4}},
 	{kmsg.EndTxn, [...]int16{1, 1, 3, 3, 4}},
 	{kmsg.TxnOffsetCommit, [...]int16{2, 3, 3, 3, 4}},

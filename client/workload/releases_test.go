@@ -8,7 +8,7 @@ import (
 )
 
 func TestVersionsAreThoseOfTheReleases(t *testing.T) {
-	for i, known := range []*kversion.Versions{kversion.V2_1_0(), kversion.V2_5_0(), kversion.V3_0_0(), kversion.V3_6_0()} {
+	for i, known := range []*kversion.Versions{kversion.V2_1_0(), kversion.V2_5_0(), kversion.V3_0_0(), kversion.V3_6_0(), kversion.V3_9_0()} {
 		limits := withRelease(nil, Releases[i])
 		if len(limits) != len(releaseVersions) {
 			t.Fatalf("release %d has %d limits", Releases[i], len(limits))
@@ -23,13 +23,16 @@ func TestVersionsAreThoseOfTheReleases(t *testing.T) {
 
 func TestAReleaseMustSupportTheOtherSettings(t *testing.T) {
 	for text, want := range map[string]string{
-		"producer release=21":                "",
-		"worker static=1 release=36":         "",
-		"producer release=22":                "known are [21 25 30 36]",
-		"lister release=25":                  "need 30 or later",
-		"transactor release=36":              "without transactions",
-		"worker pattern=1":                   "needs protocol=consumer",
-		"worker pattern=1 protocol=consumer": "",
+		"producer release=21":                 "",
+		"worker static=1 release=36":          "",
+		"producer release=22":                 "known are [21 25 30 36 39]",
+		"lister release=25":                   "need 30 or later",
+		"transactor release=36 renewal=1":     "",
+		"transactor release=21":               "need 25 or later",
+		"transactor renewal=3":                "must be 0",
+		"worker protocol=consumer release=36": "with the classic protocol",
+		"worker pattern=1":                    "needs protocol=consumer",
+		"worker pattern=1 protocol=consumer":  "",
 	} {
 		c, err := Parse(text)
 		if err != nil {

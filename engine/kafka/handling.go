@@ -33,7 +33,7 @@ func (h *handling) remove(r *request) {
 func (h *handling) emit(host engine.Host) {
 	was := h.reported
 	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].arrived) > clock.Second; h.reported {
-		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: h.list[0].arrived})
+		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: int64(h.list[0].arrived)})
 	} else if was {
 		host.Emit(view.RequestWaits{})
 	}

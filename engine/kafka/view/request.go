@@ -1,12 +1,10 @@
 package view
 
-import "trial/clock"
-
 // RequestWaits: a broker sent a heartbeat, and this is its oldest request without a response. Fetch, JoinGroup and
 // SyncGroup requests do not count.
 type RequestWaits struct {
 	API   string // "": there is none any more
-	Since clock.Instant
+	Since int64  // when it arrived, as a clock.Instant
 }
 
 // FactName implements engine.Fact.

@@ -227,7 +227,7 @@ var Quarries = []Quarry{
 	{ID: mutant.Syn28, What: "a member keeps the partitions of a topic that it no longer subscribes to, until the next target assignment", Rules: []string{"G2"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.Syn29, What: "a group coordinator that is unloaded does not respond to a transaction marker that it is writing", Rules: []string{"V13"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.Syn30, What: "each change of a partition computes the ELR from the ISR alone, so earlier members are dropped", Rules: []string{"W29"}, Difficulty: Medium},
-	{ID: mutant.Syn31, What: "the controller confirms the deletion of a config without a record", Rules: []string{"ASSERT"}, Difficulty: Medium, Scenario: "upkeep"},
+	{ID: mutant.Syn31, What: "the controller confirms the deletion of a config without a record", Rules: []string{"ASSERT"}, Difficulty: Hard, Scenario: "upkeep"},
 	{ID: mutant.EXT01, What: "without an open transaction, compaction also cleans records above the high watermark", Rules: []string{"W17"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.EXT02, What: "the stored recovery point stays above the end of a truncated log", Rules: []string{"W23", "W18"}, Difficulty: Medium},
 	{ID: mutant.EXT03, What: "after the second change of the broker defaults, the configs of topics have no effect", Rules: []string{"W24", "L3", "W3"}, Difficulty: Hard, Scenario: "upkeep"},
