@@ -117,7 +117,7 @@ var ruleTable = []RuleInfo{
 		Source:  "`KafkaConsumer.close`, `AbstractCoordinator`, KIP-848", Packages: []string{"invariant"}},
 
 	{Code: "W1", Name: "different batches with one leader epoch and offset", Area: AreaReplication,
-		Promise: "A leader epoch and an offset identify one batch, on all replicas and permanently",
+		Promise: "A leader epoch and an offset identify one batch, on all replicas and permanently. This includes a copy in another log directory",
 		Source:  "Raft, log matching; KIP-101", Packages: []string{"invariant"}},
 	{Code: "W2", Name: "committed batch changed or lost", Area: AreaReplication,
 		Promise: "A batch that was once below a high watermark never changes within an era. A leader that was elected cleanly has all these batches",
@@ -235,7 +235,7 @@ var ruleTable = []RuleInfo{
 		Promise: "During faults: the current coordinator aborts a transaction soon after its timeout, also after a failover. The active controller fences a broker soon after its session has expired, and unfences a broker as soon as that has applied the metadata up to its registration. A leader removes members from the ISR that have not fetched for one and a half times `replica.lag.time.max.ms`. It sends an ISR change again soon after a retriable error. A broker with several log directories corrects the directory of a replica in the metadata within two seconds. A reassignment ends as soon as its new replicas are in sync. A group coordinator removes a member soon after its session timeout, and ends each phase of a rebalance soon after the rebalance timeout. A transaction coordinator applies each committed change. After the faults it completes each transaction whose markers are committed. The active controller elects preferred leaders at its next check. A broker deletes a segment within two checks after retention requires it, and its log cleaner works while a log without transactions is dirty enough. The offsets of a group that never had members are deleted soon after their retention time. Times in which a node is paused, or writes its decision to a slow disk, do not count",
 		Source:  "`TransactionCoordinator.abortTimedOutTransactions`, `BrokerHeartbeatManager`, `ReplicaManager.maybeShrinkIsr`, `PartitionReassignmentReplicas`, `AssignmentsManager`", Packages: []string{"invariant"}},
 	{Code: "V13", Name: "request without a response", Area: AreaProgress,
-		Promise: "When all other rules of this area hold, a broker completes each request within two seconds, even if the client has closed its connection. `Fetch`, `JoinGroup` and `SyncGroup` may wait longer",
+		Promise: "When all other rules of this area hold, a broker completes each request within two seconds, even if the client has closed its connection. `Fetch`, `JoinGroup` and `SyncGroup` may wait longer, and so may all requests while a move between log directories pauses writes",
 		Source:  "`KafkaApis.handle`", Packages: []string{"invariant"}},
 
 	{Code: "C1", Name: "different replicas", Area: AreaConvergence,

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/engine"
 	"trial/engine/kafka/view"
 )
 
@@ -29,10 +28,12 @@ func (h *handling) remove(r *request) {
 	}
 }
 
-// emit reports the oldest request, if it is older than a second, and once when there is no such request any more.
-func (h *handling) emit(host engine.Host) {
-	was := h.reported
-	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].arrived) > clock.Second; h.reported {
+// emit reports the oldest request, if it is older than a second, and once when there is no such request any more. It reports none
+// while a move between log directories pauses writes, which takes seconds with many segments.
+func (h *handling) emit(b *Broker) {
+	was, host := h.reported, b.h
+	paused := func(p *hosted) bool { return p.part != nil && p.part.WritesPaused() }
+	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].arrived) > clock.Second && !slices.ContainsFunc(b.parts.list, paused); h.reported {
 		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: int64(h.list[0].arrived)})
 	} else if was {
 		host.Emit(view.RequestWaits{})

@@ -239,7 +239,7 @@ func (l *lifecycle) heartbeat() {
 		}
 	}
 	l.b.assignments.emit()
-	l.b.handling.emit(l.b.h)
+	l.b.handling.emit(l.b)
 	l.inFlight = true
 	l.b.heartbeats.Send(req, l.sessionTimeout(), func(resp kmsg.Response, err error) {
 		l.inFlight = false
