@@ -142,7 +142,8 @@ func (h *damage) present(b []byte) bool {
 	if h.hit.To == 0 || slices.ContainsFunc(h.head, func(x byte) bool { return x != 0 }) {
 		return true
 	}
-	// A lost write leaves zeros. After a truncation the records of a later, valid batch may have zeros there, too.
+	// A lost write leaves zeros. But the file may have been truncated and rewritten since, and a valid batch may contain
+	// zeros at the same position.
 	return !slices.ContainsFunc(bytes.DecodeLog([]bytes.Segment{{Data: b}}).Batches, func(o bytes.Batch) bool { return o.Pos < h.headPos && h.headPos < o.Pos+o.Len })
 }
 

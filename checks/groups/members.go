@@ -201,7 +201,8 @@ func (c *checker) keptPartitions(e *history.Event) {
 }
 
 func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *history.Event) {
-	// A slow member may report a generation of a group that was deleted before the other member joined.
+	// The group may have been deleted and created again between the two joins. Equal generation ids then belong to
+	// different generations.
 	first, second := min(e.Timestamp, c.in.History.At(o.seq).Timestamp), max(e.Timestamp, c.in.History.At(o.seq).Timestamp)
 	if clock.Instant(first) < c.group(s.group).keptSince && clock.Duration(second-first) > shortestSession {
 		return

@@ -90,8 +90,7 @@ type Checker struct {
 	decided   []decidedImage // images of active controllers that no node has applied yet
 
 	resolved         resolvedConfigs
-	minISRSet        map[string]int64 // offset of the last change of min.insync.replicas, by topic; "": of brokers
-	hasBrokerConfigs bool             // a dynamic broker config was set at least once
+	hasBrokerConfigs bool // a dynamic broker config was set at least once
 
 	deadlines      deadlines
 	late           latetimers.List

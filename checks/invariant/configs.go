@@ -50,7 +50,6 @@ func (d dynamicConfigs) at(k configKey, end int64) (value string, set bool) {
 func (c *Checker) onConfigSet(f *view.ConfigSet) {
 	c.resolved.valid, c.hasBrokerConfigs = false, c.hasBrokerConfigs || !f.Topic
 	c.configs.set(configKey{f.Topic, f.Resource, f.Name}, configVersion{f.Offset, f.Value, f.Removed})
-	c.noteMinISR(f)
 }
 
 // onTopicRemoved removes the configs of a deleted topic: a new topic of the same name starts without.

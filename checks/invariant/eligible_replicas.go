@@ -16,7 +16,7 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 				m, p.name, f.PartitionEpoch, f.ISR, was.isr, was.elr)
 		}
 	}
-	if p.topic.MinISRChanges || max(c.minISRSet[""], c.minISRSet[p.topic.Name]) > p.regs[0].offset || f.Unclean || f.Recovering || len(f.ISR) >= min(p.needed(), len(was.replicas)) {
+	if p.topic.MinISRChanges || f.Unclean || f.Recovering || len(f.ISR) >= min(p.needed(), len(was.replicas)) || c.minISRChanged(p) {
 		return
 	}
 	for _, m := range f.Replicas {
@@ -27,25 +27,21 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 	}
 }
 
-// mayHaveLost reports whether the controller may have learned that a replica has lost records: from a new registration of
-// its broker, or from a report of a lost log.
+// mayHaveLost reports whether a replica may have lost records, because its broker has restarted or its disk had a fault.
+// The controller may then remove it from the ELR.
 func (c *Checker) mayHaveLost(p *partition, id int32) bool {
 	n := c.node(id)
 	b := &c.nodes[n]
 	return b.incarnation > 1 || b.diskFailed || p.rep(n).wiped || len(p.rep(n).damages)+len(p.rep(n).droppedDamages) > 0
 }
 
-// noteMinISR notes a change of min.insync.replicas, which clears ELRs.
-func (c *Checker) noteMinISR(f *view.ConfigSet) {
-	if f.Name != "min.insync.replicas" {
-		return
+// minISRChanged reports whether min.insync.replicas of the topic or of a broker has changed since the partition was
+// created. Such a change clears the ELR.
+func (c *Checker) minISRChanged(p *partition) bool {
+	for k, versions := range c.configs { // unordered: any one is enough
+		if k.name == "min.insync.replicas" && (!k.topic || k.resource == p.topic.Name) && versions[len(versions)-1].offset > p.regs[0].offset {
+			return true
+		}
 	}
-	if c.minISRSet == nil {
-		c.minISRSet = map[string]int64{}
-	}
-	topic := ""
-	if f.Topic {
-		topic = f.Resource
-	}
-	c.minISRSet[topic] = max(c.minISRSet[topic], f.Offset)
+	return false
 }

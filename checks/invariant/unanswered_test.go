@@ -21,7 +21,7 @@ func TestASettledClusterCompletesRequests(t *testing.T) {
 				w.fact(1, view.RequestWaits{})
 			}
 			if w.Waits() != waits {
-				t.Errorf("after %d heartbeats Waits is %v", heartbeats, !waits)
+				t.Errorf("Waits() = %v after %d heartbeats, want %v", !waits, heartbeats, waits)
 			}
 		}
 	}

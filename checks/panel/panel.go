@@ -199,7 +199,7 @@ func (p *Panel) End(e End) *Report {
 	}
 	losses := p.losses.Losses(e.Disk)
 	losses.Names = p.invariants.Topics()
-	ends := append(losses.Ends(), p.invariants.DivergentLeaders()...)
+	ends, unmarked := append(losses.Ends(), p.invariants.DivergentLeaders()...), p.unmarked(losses)
 	e.History = txns.WithoutUnreliableAcks(e.History, losses.Name, ends)
 	seen, first, removals := e, fromFirst{p.cfg.FirstOffset, e.History}, p.removals
 	if first.first > 0 {
@@ -208,7 +208,7 @@ func (p *Panel) End(e End) *Report {
 	seen.History, ends = first.history(e.History), first.ends(ends)
 	log := partlog.Check(partlog.Input{
 		History: seen.History, Config: p.cfg, Names: losses.Name, Ends: ends, LeaderChanges: losses.Metadata.LeaderChanges,
-		Removed: losses.Metadata.Removed, Faults: p.losses.Faults(), Late: e.Late, Unmarked: p.unmarked(losses), StateExpired: p.invariants.ExpiredProducerReturned,
+		Removed: losses.Metadata.Removed, Faults: p.losses.Faults(), Late: e.Late, Unmarked: unmarked, StateExpired: p.invariants.ExpiredProducerReturned,
 		LastEpochLed: losses.Metadata.LastEpochLed, NonISRLeader: losses.Metadata.NonISRLeader, Removals: removals,
 		Restored: func(k checks.Part, after, upTo int32, since, until int64) bool {
 			return p.losses.Restored(losses.Metadata, k, after, upTo, since, until)
@@ -234,7 +234,7 @@ func (p *Panel) End(e End) *Report {
 	order := linear.Read(linear.Input{History: seen.History, Name: func(k checks.Part) string { return name(losses, k) }, Ends: ends,
 		Compacted: func(k checks.Part) bool { return p.cfg.Topic(losses.Name(k.Topic)).Compacted }})
 	found := []*checks.Findings{p.invariants.Findings(), &log.Findings, order.Check(), p.quorum.Findings()}
-	found = append(found, p.txnsAndGroups(&seen, losses, ends, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
+	found = append(found, p.txnsAndGroups(&seen, losses, ends, unmarked, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings())

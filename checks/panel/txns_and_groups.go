@@ -14,10 +14,9 @@ import (
 
 // txnsAndGroups runs the checkers of transactions and consumer groups. Both report nothing for a history
 // without them.
-func (p *Panel) txnsAndGroups(e *End, losses *allowedloss.Losses, ends []checks.EraEnd, first fromFirst, allow func(checks.Allowed)) []*checks.Findings {
+func (p *Panel) txnsAndGroups(e *End, losses *allowedloss.Losses, ends []checks.EraEnd, unmarked []checks.Unmarked, first fromFirst, allow func(checks.Allowed)) []*checks.Findings {
 	t := p.cfg.Timeouts.WithDefaults()
 	settle := t.Group + t.Slack
-	unmarked := p.unmarked(losses)
 	for i := range unmarked {
 		unmarked[i].Ranges = first.ranges(unmarked[i].Ranges)
 	}

@@ -27,7 +27,7 @@ func (c *checker) aborted(p *part, pos int32) bool {
 	return txn != 0 && (c.commits[txn] == 0 || c.mayReopen(p, txn))
 }
 
-// mayReopen reports whether the marker of a committed transaction may be omitted, or removed by an era end. The
+// mayReopen reports whether a partition may lack a commit marker, which was never written or was lost. The
 // transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
 // its records then, although they had already replaced older records.
 func (c *checker) mayReopen(p *part, txn int64) bool {

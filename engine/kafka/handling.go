@@ -9,8 +9,8 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// handling lists the requests whose handlers have not ended, oldest first, also after the end of their connection.
-// It is only for the checkers. It leaves out requests that wait for other clients.
+// handling lists the requests in progress, oldest first. A request stays in the list after its connection is closed.
+// It is only for the checkers. It leaves out Fetch, JoinGroup and SyncGroup, which may wait for other clients.
 type handling struct {
 	list     []*request
 	reported bool // the last fact has named a request

@@ -21,7 +21,7 @@ func (l *Log) finalizeSegments() {
 		return
 	}
 	if l.pendingDeletion.firstUnfinalized() != nil {
-		return // a restart would find it again, and trust it because of the later snapshot
+		return // after a crash, recovery would skip the removed segment, because a later segment has a producer snapshot
 	}
 	for i, s := range l.segs[:len(l.segs)-1] {
 		if s.finalized && !s.indexOutdated {

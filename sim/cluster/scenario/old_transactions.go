@@ -19,8 +19,8 @@ func drawOldTransactions(p *plan.Plan, s *engine.Stream) {
 	if p.Txn != 2 || p.Recreates() || !s.Chance(1, 3) {
 		return
 	}
-	// Clients with one transactional id have one version. Otherwise a coordinator could take the abort of a fenced producer
-	// for a retry of version 2, and respond with the epoch of its successor (TransactionCoordinator.endTransaction).
+	// Producers that share a transactional id use the same transaction version. Otherwise a coordinator could treat the abort
+	// of a fenced producer as a retry, and respond with the current producer epoch (TransactionCoordinator.endTransaction).
 	old := map[int]bool{}
 	for i := range p.Clients {
 		c := &p.Clients[i]
