@@ -52,3 +52,14 @@ func parseBootstrap(data []byte) (values [][]byte, err error) {
 	}
 	return values, nil
 }
+
+// setupRecords returns the records of Config.Setup.
+func (b *Broker) setupRecords() []image.Record {
+	return b.cfg.Setup.Records(func(random []byte) {
+		if b.secrets != nil {
+			b.secrets.Secret(random)
+		} else {
+			b.h.Stream("setup").Fill(random)
+		}
+	})
+}

@@ -230,6 +230,7 @@ func (b *Broker) controlConfig() control.Config {
 		Features:           b.cfg.initialFeatures(),
 		Supported:          featureRanges(),
 		Bootstrap:          b.bootstrap,
+		Setup:              b.setupRecords,
 		Mutant:             b.cfg.Mutant,
 	}
 	c.LeaderImbalance = clock.Duration(b.settings.long("leader.imbalance.check.interval.seconds")) * clock.Second

@@ -12,6 +12,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
+	"trial/engine/kafka/setup"
 )
 
 // Config has the identity and the addresses of a broker. Everything tunable is in Settings, under
@@ -55,6 +56,9 @@ type Config struct {
 	// Features are the feature levels with which a new cluster is formatted, where they differ from
 	// the newest levels of this engine (kafka-storage format --feature).
 	Features map[string]int16
+	// Setup has the users, ACLs and quotas of a new cluster. They are among its first metadata records, as
+	// those of kafka-storage format --add-scram are. A cluster that has metadata ignores them.
+	Setup setup.Setup
 	// FirstRelease says that the first release of this engine may have written the log directories.
 	// It stored some transactional ids in other partitions than Kafka does.
 	FirstRelease bool
@@ -97,7 +101,7 @@ func (c Config) Validate() error {
 	if c.ControllerOnly && !c.isVoter() && !c.dynamic() {
 		bad("process.roles=controller: node %d must be among the voters of controller.quorum.voters", c.NodeID)
 	}
-	errs = append(errs, c.checkListeners()...)
+	errs = append(append(errs, c.checkListeners()...), c.Setup.Validate())
 	if err := c.checkNodePrincipals(); err != nil {
 		errs = append(errs, err)
 	}

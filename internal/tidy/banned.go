@@ -18,7 +18,7 @@ var Deterministic = []string{
 // floats are the packages that may use floating-point numbers: their results must be equal to those of
 // Kafka, which uses them, too. A product that is added to something must be converted to float64 first,
 // because a conversion forbids a fused multiply-add.
-var floats = []string{"engine/kafka/quota"}
+var floats = []string{"engine/kafka/quota", "engine/kafka/setup"}
 
 // bannedImports must not be used in these packages.
 var bannedImports = map[string]string{

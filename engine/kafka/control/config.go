@@ -48,6 +48,8 @@ type Config struct {
 	// Bootstrap are the first metadata records of a new cluster. They replace Features and ELR,
 	// and come from the bootstrap.checkpoint that Kafka's format command writes.
 	Bootstrap [][]byte
+	// Setup returns more records for a new cluster: its users, ACLs and quotas. It may be nil.
+	Setup func() []image.Record
 	// Supported are the features of this engine and their levels. Brokers need not support a
 	// finalized feature that is not among them, since it came with Kafka's metadata. Nil:
 	// brokers must support all finalized features.

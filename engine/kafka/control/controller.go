@@ -157,6 +157,11 @@ func (c *controller) bootstrap() {
 	if d.image().Feature(elrFeature) > 0 {
 		c.addELRSafetyRecords(d)
 	}
+	if c.cfg.Setup != nil {
+		for _, rec := range c.cfg.Setup() {
+			d.add(rec)
+		}
+	}
 	d.commit()
 }
 

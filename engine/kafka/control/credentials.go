@@ -1,16 +1,11 @@
 package control
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"crypto/sha512"
-	"hash"
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/setup"
 )
 
 // Limits for the number of iterations of a SCRAM credential (ScramMechanism,
@@ -20,8 +15,7 @@ const (
 	maxIterations = 16384
 )
 
-// onAlterCredentials sets and removes SCRAM credentials (ScramControlManager). They are stored
-// and can be described, but no listener uses them.
+// onAlterCredentials sets and removes SCRAM credentials (ScramControlManager).
 func (c *controller) onAlterCredentials(to Responder, req *kmsg.AlterUserSCRAMCredentialsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 	d := c.decide()
@@ -92,7 +86,7 @@ func (c *credentialChange) apply(d *decision) *apiError {
 	case c.set == nil:
 		d.add(&image.RemoveUserCredential{Name: c.user, Mechanism: mechanism})
 	default:
-		d.add(newCredential(c.set))
+		d.add(setup.Credential(c.set))
 	}
 	return nil
 }
@@ -105,21 +99,4 @@ func checkCredential(name string, mechanism int8) *apiError {
 		return apiErrorf(kerr.UnsupportedSaslMechanism, "Unknown SCRAM mechanism")
 	}
 	return nil
-}
-
-// newCredential computes the keys that a server stores from the salted password (RFC 5802).
-func newCredential(u *kmsg.AlterUserSCRAMCredentialsRequestUpsertion) *image.UserCredential {
-	h := func() hash.Hash { return sha256.New() }
-	if u.Mechanism == 2 {
-		h = sha512.New
-	}
-	mac := func(text string) []byte {
-		m := hmac.New(h, u.SaltedPassword)
-		m.Write([]byte(text))
-		return m.Sum(nil)
-	}
-	stored := h()
-	stored.Write(mac("Client Key"))
-	return &image.UserCredential{Name: u.Name, Mechanism: u.Mechanism, Salt: slices.Clone(u.Salt), StoredKey: stored.Sum(nil),
-		ServerKey: mac("Server Key"), Iterations: u.Iterations}
 }
