@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"net/http/pprof"
 	"strconv"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -16,33 +18,95 @@ import (
 	"trial/host/serve"
 )
 
-// serveMetrics serves /metrics, /debug/pprof and the control API on addr until the
-// returned function is called.
-func serveMetrics(addr string, c *serve.Cluster, remoteCtl bool) (func(), error) {
+// metricsServer is the HTTP server of --metrics. It listens before the cluster has started, so that
+// callers can wait for the cluster with GET /ready.
+type metricsServer struct {
+	srv     *http.Server
+	addr    string
+	done    chan struct{}
+	handler atomic.Pointer[http.ServeMux] // nil until the cluster has started
+}
+
+// listenMetrics binds addr. All requests get the status 503 until attach is called.
+func listenMetrics(addr string) (*metricsServer, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("--metrics %s: %w", addr, err)
 	}
+	m := &metricsServer{addr: l.Addr().String(), done: make(chan struct{})}
+	m.srv = &http.Server{Handler: m, ReadHeaderTimeout: 10 * time.Second}
+	go func() {
+		defer close(m.done)
+		_ = m.srv.Serve(l) // returns when closed
+	}()
+	return m, nil
+}
+
+// Addr returns the bound address, with the actual port.
+func (m *metricsServer) Addr() string { return m.addr }
+
+// Close ends the server and its connections.
+func (m *metricsServer) Close() {
+	_ = m.srv.Close()
+	<-m.done
+}
+
+// ServeHTTP implements http.Handler.
+func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if mux := m.handler.Load(); mux != nil {
+		mux.ServeHTTP(w, r)
+		return
+	}
+	w.Header().Set("Retry-After", "1")
+	http.Error(w, "the cluster is starting", http.StatusServiceUnavailable)
+}
+
+// attach serves /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
+func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &collector{c, descriptions()})
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { answerReady(w, c) })
 	mux.Handle("/ctl/", c.Control(remoteCtl))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/cmdline", pprof.Cmdline)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	srv := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = srv.Serve(l) // returns when closed
-	}()
-	return func() {
-		_ = srv.Close()
-		<-done
-	}, nil
+	m.handler.Store(mux)
+}
+
+// answerReady responds with 200 if all brokers of this process serve, and else with 503 and those
+// that do not.
+func answerReady(w http.ResponseWriter, c *serve.Cluster) {
+	var missing []string
+	for _, id := range c.IDs() {
+		serves := false
+		_ = c.Do(id, func(b *kafka.Broker) { // fails if the broker is down or paused
+			self := b.Image().Broker(id)
+			serves = b.State() == kafka.Running && self != nil && self.Active()
+		})
+		if !serves {
+			missing = append(missing, fmt.Sprintf("broker %d is not ready", id))
+		}
+	}
+	if len(missing) > 0 {
+		w.Header().Set("Retry-After", "1")
+		http.Error(w, strings.Join(missing, "\n"), http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprintln(w, "ready")
+}
+
+// serveMetrics serves a cluster that has started on addr, until the returned function is called.
+func serveMetrics(addr string, c *serve.Cluster, remoteCtl bool) (func(), error) {
+	m, err := listenMetrics(addr)
+	if err != nil {
+		return nil, err
+	}
+	m.attach(c, remoteCtl)
+	return m.Close, nil
 }
 
 // collector reads the metrics of every running broker at each scrape.

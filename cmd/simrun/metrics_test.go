@@ -1,0 +1,51 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"trial/host/serve"
+)
+
+// fetchText returns the status and the body of a GET request.
+func fetchText(t *testing.T, url string) (int, string) {
+	t.Helper()
+	req, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+	req.Close = true
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	body, _ := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(body)
+}
+
+func TestReadyFollowsTheCluster(t *testing.T) {
+	t.Parallel()
+	m, err := listenMetrics("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(m.Close)
+	expect := func(status int, text string) {
+		t.Helper()
+		if got, body := fetchText(t, "http://"+m.Addr()+"/ready"); got != status || !strings.Contains(body, text) {
+			t.Errorf("%d %s, want %d %s", got, body, status, text)
+		}
+	}
+	expect(503, "starting")
+	c, err := serve.Start(t.Context(), serve.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.KillAll)
+	m.attach(c, false)
+	expect(200, "ready")
+	if err := c.Inject("pause n1"); err != nil {
+		t.Fatal(err)
+	}
+	expect(503, "broker 1 is not ready")
+}
