@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/engine/kafka/setup"
 	"trial/sim/cluster"
 )
 
@@ -28,6 +29,17 @@ type Cluster struct {
 	Moot []cluster.Setting
 	// Ignored lists the parts of the files that have no effect in a simulation.
 	Ignored []string
+
+	Listeners []Listener
+	Users     []User
+	// Authorization is nil if every client may do everything.
+	Authorization *Authorization
+	// DefaultLimits are the quotas of users that have none of their own.
+	DefaultLimits []setup.Limit
+	// ClientsCA has the certificates in the Secret of the clients CA, in PEM, if the files have it.
+	ClientsCA string
+	// Notes are the warnings that were found while the files were read; see Warnings.
+	Notes []string
 }
 
 // Pool is a KafkaNodePool.

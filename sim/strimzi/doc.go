@@ -7,12 +7,13 @@
 // # Invariants
 //
 //   - every error names file and line, the mistake, and a correct value
+//   - no message contains a value of a Secret
 //   - the user sees every part of the files that has no effect in a simulation
 //   - a plan depends only on the files, the question and the seed
 //   - a verdict depends only on the results that clients saw and on the allowed losses
 //     of the run
 //
-// Not here: how a run works (sim/cluster), parallel runs and output (cmd/simrun). Users,
-// listeners, certificates and authorization are read and have no effect. Other resources
-// of Strimzi are listed and skipped.
+// Not here: how a run works (sim/cluster), parallel runs and output (cmd/simrun). Certificates
+// and generated passwords for real brokers (cmd/simrun). Other resources of Strimzi are
+// listed and skipped.
 package strimzi

@@ -12,8 +12,8 @@ import (
 // Fields of the resources that have no effect in a simulation (CRDs v1 and v1beta2).
 var (
 	mootOfSpec = []string{"entityOperator", "clusterCa", "clientsCa", "cruiseControl", "kafkaExporter", "maintenanceTimeWindows", "jmxTrans"}
-	mootOfNode = []string{"image", "listeners", "authorization", "brokerRackInitImage", "livenessProbe", "readinessProbe", "jvmOptions", "jmxOptions",
-		"resources", "metricsConfig", "logging", "template", "tieredStorage", "quotas"}
+	mootOfNode = []string{"image", "brokerRackInitImage", "livenessProbe", "readinessProbe", "jvmOptions", "jmxOptions",
+		"resources", "metricsConfig", "logging", "template", "tieredStorage"}
 	mootOfRack = []string{"type", "envVarName"}
 )
 
@@ -30,7 +30,7 @@ func (l *loader) readKafka(res *resource) {
 		return
 	}
 	l.cluster.ELR = true // default of new clusters since Kafka 4.1
-	list := node.open([]string{"version", "metadataVersion", "config", "rack", "replicas", "storage"}, mootOfNode)
+	list := node.open([]string{"version", "metadataVersion", "config", "rack", "replicas", "storage", "listeners", "authorization", "quotas"}, mootOfNode)
 	l.older.replicas, _ = find(list, "replicas")
 	l.older.storage, _ = find(list, "storage")
 	if f, ok := find(list, "version"); ok {
@@ -48,6 +48,16 @@ func (l *loader) readKafka(res *resource) {
 	}
 	if f, ok := find(list, "config"); ok {
 		l.readConfig(f)
+	}
+	for _, f := range present(list) {
+		switch f.name {
+		case "listeners":
+			l.readListeners(f)
+		case "authorization":
+			l.readAuthorization(f)
+		case "quotas":
+			l.readQuotas(f)
+		}
 	}
 }
 
@@ -85,6 +95,10 @@ func (l *loader) readConfig(f field) {
 		}
 		if ownedByOperator(kv.name) {
 			l.ignore(kv.path + " (set by Strimzi)")
+			continue
+		}
+		if kv.name == allowEveryone {
+			l.allowEveryone = kv.boolean()
 			continue
 		}
 		l.config = append(l.config, kv)
@@ -200,11 +214,4 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		return
 	}
 	t.Configs = append(t.Configs, cluster.Setting{Key: kv.name, Value: v})
-}
-
-// readUser reads a KafkaUser. It has no effect, because simulated brokers do not
-// authenticate clients.
-func (l *loader) readUser(res resource) {
-	res.spec.open([]string{"authentication", "authorization", "quotas", "template"}, nil)
-	l.ignore("KafkaUser " + res.name)
 }

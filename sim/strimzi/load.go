@@ -47,6 +47,15 @@ type loader struct {
 	config    []field // of spec.kafka.config, for errors that concern several configs
 	older     older   // node settings in files without node pools
 	namesakes bool    // another cluster has the same name in another namespace
+
+	allowEveryone   bool // allow.everyone.if.no.acl.found
+	otherAuthorizer bool // the cluster uses a plug-in instead of Kafka's authorizer
+	otherQuotas     bool // the cluster uses a plug-in instead of Kafka's quotas
+}
+
+// warn adds a note for the user.
+func (l *loader) warn(format string, args ...any) {
+	l.cluster.Notes = append(l.cluster.Notes, fmt.Sprintf(format, args...))
 }
 
 // pool is a node pool before its node ids are assigned.
@@ -116,6 +125,7 @@ func LoadAll(files ...File) ([]*Cluster, error) {
 		if whole && len(r.errs) == errs {
 			l.together()
 		}
+		l.ignoreUnusedSecrets()
 		l.cluster.Ignored = r.ignored
 		out = append(out, &l.cluster)
 	}
@@ -147,7 +157,9 @@ func (r *reader) kafkas(all []resource) []*resource {
 func (l *loader) resource(res *resource, kafkas []*resource) {
 	switch {
 	case res.moot != "":
-		l.ignore(res.moot)
+		if !slices.ContainsFunc(l.secrets, func(s secret) bool { return s.node == res.node }) {
+			l.ignore(res.moot)
+		}
 		return
 	case res.kind == "Kafka":
 		if res == l.kafka {
@@ -196,7 +208,10 @@ func (r *reader) head(doc value) (res resource, ok bool) {
 			api.fail("apiVersion is %q; for a %s it must be %sv1 or %sv1beta2", version, res.kind, group, group)
 			return res, false
 		}
-		res.moot = res.kind + " of " + version
+		if res.kind == "Secret" && version == "v1" {
+			r.addSecret(doc, top)
+		}
+		res.value, res.moot = doc, res.kind+" of "+version
 		return res, true
 	}
 	if v := strings.TrimPrefix(version, group); v != "v1" && v != "v1beta2" {
@@ -280,6 +295,7 @@ func (l *loader) together() {
 	c := &l.cluster
 	c.Name, c.Namespace = l.kafka.name, l.kafka.namespace
 	l.placePools()
+	l.settleSecurity()
 	for i := range l.topics {
 		l.addTopic(&l.topics[i])
 	}

@@ -48,7 +48,8 @@ func TestShopIsRead(t *testing.T) {
 			{Name: "orders", Partitions: 6, Replicas: 3, Configs: []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}, {Key: "retention.ms", Value: "604800000"}}},
 			{Name: "audit", Partitions: 2, Replicas: 1},
 		},
-		Ignored: []string{"spec.kafka.listeners", "KafkaUser teller"},
+		Listeners: []Listener{{Name: "plain", Port: 9092, Type: "internal"}},
+		Users:     []User{{Name: "teller", Authentication: MutualTLS}},
 	}
 	if d := cmp.Diff(want, c); d != "" {
 		t.Errorf("-want +got:\n%s", d)

@@ -40,6 +40,7 @@ func (e *Error) Error() string {
 type reader struct {
 	errs    []*Error
 	ignored []string
+	secrets []secret
 }
 
 func (r *reader) ignore(what string) {
@@ -57,8 +58,11 @@ func (r *reader) err() error {
 		}
 		return cmp.Compare(a.Line, b.Line)
 	})
+	seen := map[Error]bool{} // a value that is read twice has the same error twice
 	for _, e := range r.errs {
-		list = append(list, e)
+		if !seen[*e] {
+			list, seen[*e] = append(list, e), true
+		}
 	}
 	return errors.Join(list...)
 }
@@ -94,6 +98,10 @@ func (r *reader) documents(f File) []value {
 		}
 		if len(n.Content) == 0 || n.Content[0].Tag == "!!null" {
 			continue // an empty document, as after a last ---
+		}
+		if bad := new(aliases).check(&n, nil); bad != nil {
+			r.errs = append(r.errs, &Error{f.Name, bad.Line, fmt.Sprintf("the alias *%s contains itself or repeats more than %d values", bad.Value, maxRepeated)})
+			continue
 		}
 		out = r.items(out, value{r: r, file: f.Name, node: resolve(n.Content[0])})
 	}
@@ -143,14 +151,6 @@ func (r *reader) items(out []value, v value) []value {
 	return out
 }
 
-// resolve follows aliases.
-func resolve(n *yaml.Node) *yaml.Node {
-	for n.Kind == yaml.AliasNode {
-		n = n.Alias
-	}
-	return n
-}
-
 // kind describes the type of the value for messages.
 func (v value) kind() string {
 	switch v.node.Kind {
@@ -180,8 +180,13 @@ func (v value) fields() []field {
 		return nil
 	}
 	var out []field
+	var merged []*yaml.Node
 	for i := 0; i+1 < len(v.node.Content); i += 2 {
 		k := v.node.Content[i]
+		if k.Tag == "!!merge" {
+			merged = append(merged, resolve(v.node.Content[i+1]))
+			continue
+		}
 		f := field{
 			name: k.Value, key: value{v.r, v.file, v.of, v.path, k},
 			value: value{v.r, v.file, v.of, strings.TrimPrefix(v.path+"."+k.Value, "."), resolve(v.node.Content[i+1])},
@@ -191,6 +196,9 @@ func (v value) fields() []field {
 			continue
 		}
 		out = append(out, f)
+	}
+	for _, n := range merged {
+		out = v.merge(out, n)
 	}
 	return out
 }
@@ -224,6 +232,47 @@ func find(list []field, name string) (field, bool) {
 		return field{}, false
 	}
 	return list[i], true
+}
+
+// present removes the entries without a value, as Kubernetes does.
+func present(list []field) []field {
+	return slices.DeleteFunc(list, func(f field) bool { return f.node.Tag == "!!null" })
+}
+
+// require reports whether the entries of a mapping have all these names. Each missing one is an error.
+func (v value) require(list []field, names ...string) bool {
+	all := true
+	for _, name := range names {
+		if _, ok := find(list, name); !ok {
+			if v.node.Kind == yaml.MappingNode { // else fields has reported it
+				v.fail("%s has no %s", v.path, name)
+			}
+			all = false
+		}
+	}
+	return all
+}
+
+// typed returns the entry type of a mapping, which must be one of the words, or "" after an error.
+func (v value) typed(words ...string) (string, value) {
+	f, ok := find(v.fields(), "type")
+	if !ok {
+		if v.node.Kind == yaml.MappingNode { // else fields has reported it
+			v.fail("%s has no type; it must be %s", v.path, orList(words))
+		}
+		return "", v
+	}
+	s, _ := f.oneOf(words...)
+	return s, f.value
+}
+
+// boolean returns a scalar that is true or false.
+func (v value) boolean() bool {
+	s, ok := v.configText()
+	if ok && s != "true" && s != "false" {
+		v.fail("%s is %q; it must be true or false", v.path, s)
+	}
+	return s == "true"
 }
 
 // text returns a scalar as written in the file.
