@@ -22,7 +22,7 @@ func forward(r *request) {
 // response to the one for the client.
 func forwardAs(r *request, req kmsg.Request, answer func(kmsg.Response) kmsg.Response) {
 	before, sent := r.b.image, req
-	enveloped := r.b.authorizer != nil || r.b.quotas.on // the controller must know the client
+	enveloped := r.b.authorizer != nil || r.b.quotas.on || needsPrincipal(req) // the controller must know the client
 	if enveloped {
 		sent = r.envelop(req)
 	}

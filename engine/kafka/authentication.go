@@ -1,18 +1,23 @@
 package kafka
 
 import (
+	"bytes"
 	"encoding/base64"
+	"encoding/binary"
+	"errors"
 	"fmt"
-	"math"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
+	"trial/internal/javahash"
 	"trial/internal/timers"
 	"trial/internal/wire"
 )
@@ -20,9 +25,10 @@ import (
 // authentication is the state of a connection to a listener with SASL (SaslServerAuthenticator). Until it is
 // complete, the connection serves only ApiVersions and the requests of the exchange.
 type authentication struct {
-	c        *conn
-	listener *security.Listener
-	step     authStep
+	c           *conn
+	listener    *security.Listener
+	step        authStep
+	credentials credentials
 
 	mechanism string
 	server    sasl.Server
@@ -40,6 +46,7 @@ const (
 	awaitsHandshake
 	awaitsToken
 	authenticated
+	changedMechanism // the client wants to authenticate again with another mechanism
 	authFailed
 )
 
@@ -47,9 +54,11 @@ const (
 // (KafkaChannel.MIN_REAUTH_INTERVAL_ONE_SECOND_NANOS).
 const minReauth = clock.Second
 
+// maxSession is 100 years. Clients compute the end of a session in nanoseconds, which overflow after 292 years.
+const maxSession = 100 * 365 * 24 * 3600 * clock.Second
+
 func (c *conn) newAuthentication(l *security.Listener) *authentication {
-	a := &authentication{c: c, listener: l, expires: clock.Never}
-	return a
+	return &authentication{c: c, listener: l, credentials: credentials{listener: l, tokenKey: c.b.tokenKey()}, expires: clock.Never}
 }
 
 // frame processes a frame. It returns false if the frame is an ordinary request of an authenticated client.
@@ -64,6 +73,9 @@ func (a *authentication) frame(buf *engine.Buf) bool {
 			return false
 		}
 		a.step = awaitsHandshake
+	case changedMechanism:
+		a.fail(wire.Header{}, nil, "the client must authenticate again with its first SASL mechanism, "+a.mechanism)
+		fallthrough
 	case authFailed:
 		a.c.b.h.Release(buf)
 		return true
@@ -73,7 +85,8 @@ func (a *authentication) frame(buf *engine.Buf) bool {
 		return true
 	}
 	if a.step == awaitsToken && a.bare {
-		a.bareToken(buf)
+		a.bareToken(buf.B)
+		a.c.b.h.Release(buf)
 		return true
 	}
 	if why := a.request(buf.B); why != "" {
@@ -87,9 +100,8 @@ func (a *authentication) frame(buf *engine.Buf) bool {
 // startsAgain reports whether a frame begins a new authentication (KIP-368). Without an expiry the
 // request gets the answer of a listener without SASL.
 func (a *authentication) startsAgain(frame []byte) bool {
-	hdr, _, err := a.c.parser.Request(frame)
 	now := a.c.b.h.Now()
-	if err != nil || hdr.Key != kmsg.SASLHandshake.Int16() || a.expires == clock.Never || a.began != 0 && now.Sub(a.began) < minReauth {
+	if len(frame) < 2 || kmsg.Key(binary.BigEndian.Uint16(frame)) != kmsg.SASLHandshake || a.expires == clock.Never || a.began != 0 && now.Sub(a.began) < minReauth {
 		return false
 	}
 	a.began = now
@@ -112,17 +124,20 @@ func (a *authentication) request(frame []byte) (why string) {
 	if err != nil {
 		return err.Error()
 	}
+	if a.step == awaitsToken && hdr.Key != kmsg.SASLAuthenticate.Int16() {
+		return a.unexpected(hdr, body)
+	}
 	switch req := body.(type) {
 	case *kmsg.ApiVersionsRequest:
 		if a.step != awaitsVersionsOrHandshake {
 			return "unexpected ApiVersions request during authentication"
 		}
-		a.step = awaitsHandshake
-		a.send(hdr, a.c.b.apiVersions(a.c.listener, req))
-	case *kmsg.SASLHandshakeRequest:
-		if a.step == awaitsToken {
-			return "unexpected SaslHandshake request during authentication"
+		resp := a.c.b.apiVersions(a.c.listener, req)
+		if resp.ErrorCode == 0 {
+			a.step = awaitsHandshake
 		}
+		a.send(hdr, resp)
+	case *kmsg.SASLHandshakeRequest:
 		a.handshake(hdr, req)
 	case *kmsg.SASLAuthenticateRequest:
 		if a.step != awaitsToken {
@@ -135,63 +150,118 @@ func (a *authentication) request(frame []byte) (why string) {
 	return ""
 }
 
+// unexpected responds with ILLEGAL_SASL_STATE to a request in the middle of an exchange, or returns the reason to close the
+// connection without a response.
+func (a *authentication) unexpected(hdr wire.Header, req kmsg.Request) (why string) {
+	why = fmt.Sprintf("unexpected request of type %s during authentication", kmsg.NameForKey(hdr.Key))
+	if p, ok := req.(*kmsg.ProduceRequest); ok && p.Acks == 0 {
+		return why
+	}
+	a.fail(hdr, ondemand.Errors(req, kerr.IllegalSaslState.Code, false), why)
+	return ""
+}
+
+// handshake chooses the mechanism. If it differs from that of the last exchange, the connection ends with the next request.
 func (a *authentication) handshake(hdr wire.Header, req *kmsg.SASLHandshakeRequest) {
 	resp := req.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	resp.SupportedMechanisms = slices.Clone(a.listener.Mechanisms)
+	resp.SupportedMechanisms = hashSetOrder(a.listener.Mechanisms)
 	switch {
 	case !slices.Contains(a.listener.Mechanisms, req.Mechanism):
 		resp.ErrorCode = kerr.UnsupportedSaslMechanism.Code
-		a.fail(hdr, resp, "SASL mechanism "+req.Mechanism+" is not enabled")
+		a.fail(hdr, resp, fmt.Sprintf("the SASL mechanism %.40q is not enabled; sasl.enabled.mechanisms has %s", req.Mechanism, strings.Join(a.listener.Mechanisms, ",")))
 		return
 	case a.completed && req.Mechanism != a.mechanism:
-		resp.ErrorCode = kerr.UnsupportedSaslMechanism.Code
-		a.fail(hdr, resp, "the client changed its SASL mechanism from "+a.mechanism+" to "+req.Mechanism)
+		a.step = changedMechanism
+	default:
+		a.mechanism, a.bare, a.step = req.Mechanism, hdr.Version == 0, awaitsToken
+		a.server = sasl.NewServer(req.Mechanism, &a.credentials, a.c.b.nonce)
+	}
+	a.send(hdr, resp)
+}
+
+// hashSetOrder returns names in the order of a HashSet of Java.
+func hashSetOrder(names []string) []string {
+	set := javahash.NewMapOf[string, bool](javahash.String, javahash.CapacityFor(len(names)))
+	for _, name := range names {
+		set.Put(name, true)
+	}
+	return set.Keys()
+}
+
+// evaluate passes a message to the mechanism, and calls then with the response. Tokens are checked outside of the event
+// loop: a validator of OAUTHBEARER may read a file, and the credential of a delegation token takes milliseconds to compute. The host
+// delivers no other frame before the response.
+func (a *authentication) evaluate(message []byte, then func(answer []byte, err error)) {
+	var answer []byte
+	var done bool
+	var err error
+	server, message := a.server, slices.Clone(message)
+	a.credentials.image, a.credentials.nowMs = a.c.b.image, a.c.b.h.WallMs()
+	job := &engine.Job{Bytes: int64(len(message))}
+	job.Run = func() { answer, done, err = server.Step(message) }
+	job.Done = func() {
+		a.credentials.image = nil // an open connection must not keep old metadata in memory
+		if a.c.closed {
+			return
+		}
+		if rejected := sasl.Rejected(server); err == nil && rejected != nil {
+			a.c.b.h.Logf(engine.Info, "rejected the token of %s: %v", a.c.peer, rejected)
+		}
+		if err == nil && done {
+			err = a.complete()
+		}
+		then(answer, err)
+	}
+	if a.mechanism == sasl.OAuthBearer || a.mechanism != sasl.Plain && bytes.Contains(message, []byte(",tokenauth=")) {
+		a.c.b.h.Offload(job)
 		return
 	}
-	a.mechanism, a.bare, a.step = req.Mechanism, hdr.Version == 0, awaitsToken
-	a.server = sasl.NewServer(req.Mechanism, credentials{a.c.b, a.listener}, a.c.b.nonce)
-	a.send(hdr, resp)
+	job.Run()
+	job.Done()
 }
 
 func (a *authentication) token(hdr wire.Header, req *kmsg.SASLAuthenticateRequest) {
 	resp := req.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-	answer, done, err := a.server.Step(req.SASLAuthBytes)
-	if err == nil && done {
-		err = a.complete()
-	}
-	if err != nil {
-		text := fmt.Sprintf("Authentication failed during authentication due to invalid credentials with SASL mechanism %s", a.mechanism)
-		if a.completed {
-			text = fmt.Sprintf("Authentication failed during re-authentication due to invalid credentials with SASL mechanism %s", a.mechanism)
+	a.evaluate(req.SASLAuthBytes, func(answer []byte, err error) {
+		if err != nil {
+			resp.ErrorCode, resp.ErrorMessage, resp.SASLAuthBytes = kerr.SaslAuthenticationFailed.Code, kmsg.StringPtr(a.errorText(err)), []byte{}
+			a.fail(hdr, resp, err.Error())
+			return
 		}
-		if shown, ok := err.(sasl.Refusal); ok {
-			text = string(shown)
+		resp.ErrorMessage, resp.SASLAuthBytes = kmsg.StringPtr(""), answer
+		if a.step == authenticated && a.expires != clock.Never {
+			resp.SessionLifetimeMillis = a.expires.Sub(a.c.b.h.Now()).Ms()
 		}
-		resp.ErrorCode, resp.ErrorMessage, resp.SASLAuthBytes = kerr.SaslAuthenticationFailed.Code, &text, []byte{}
-		a.fail(hdr, resp, err.Error())
-		return
+		a.send(hdr, resp)
+	})
+}
+
+// maxErrorText limits the error for a client. The text may quote the client, and a string in a response has less than 32 KiB.
+const maxErrorText = 1000
+
+// errorText returns what the client may know of an error.
+func (a *authentication) errorText(err error) string {
+	if shown, ok := errors.AsType[sasl.Refusal](err); ok {
+		return fmt.Sprintf("%.*s", maxErrorText, string(shown))
 	}
-	resp.SASLAuthBytes = answer
-	if done && a.expires != clock.Never {
-		resp.SessionLifetimeMillis = a.expires.Sub(a.c.b.h.Now()).Ms()
+	during := "authentication"
+	if a.completed {
+		during = "re-authentication"
 	}
-	a.send(hdr, resp)
+	return "Authentication failed during " + during + " due to invalid credentials with SASL mechanism " + a.mechanism
 }
 
 // bareToken handles a token without a Kafka header. A failure ends the connection without a response.
-func (a *authentication) bareToken(buf *engine.Buf) {
-	answer, done, err := a.server.Step(buf.B)
-	if err == nil && done {
-		err = a.complete()
-	}
-	if err != nil {
-		a.c.refuse(buf, "authentication failed: "+err.Error())
-		return
-	}
-	a.c.b.h.Release(buf)
-	out := a.c.b.h.Buf(len(answer))
-	out.B = append(out.B, answer...)
-	a.c.b.h.Send(a.c.id, out)
+func (a *authentication) bareToken(message []byte) {
+	a.evaluate(message, func(answer []byte, err error) {
+		if err != nil {
+			a.fail(wire.Header{}, nil, err.Error())
+			return
+		}
+		out := a.c.b.h.Buf(len(answer))
+		out.B = append(out.B, answer...)
+		a.c.b.h.Send(a.c.id, out)
+	})
 }
 
 // complete gives the connection the identity of the exchange. A client cannot change its principal.
@@ -205,17 +275,14 @@ func (a *authentication) complete() error {
 	a.step, a.completed, a.server = authenticated, true, nil
 	a.c.subject.Principal, a.c.byToken = principal, id.ByToken
 	a.expires = clock.Never
-	life := clock.Duration(math.MaxInt64)
-	if a.listener.MaxReauth > 0 {
-		life = a.listener.MaxReauth
+	if life := a.listener.MaxSession(a.mechanism); life > 0 {
+		a.expires = a.c.b.h.Now().Add(min(life, maxSession))
 	}
 	if id.ExpiresMs > 0 {
-		life = min(life, max(clock.Ms(id.ExpiresMs-a.c.b.h.WallMs()), 0))
+		life := clock.Ms(max(id.ExpiresMs-a.c.b.h.WallMs(), 0))
+		a.expires = min(a.expires, a.c.b.h.Now().Add(min(life, maxSession)))
 	}
-	if life < math.MaxInt64 {
-		a.expires = a.c.b.h.Now().Add(life)
-	}
-	a.c.b.h.Logf(engine.Debug, "client %s is %s, authenticated with %s", a.c.peer, principal, a.mechanism)
+	a.c.b.h.Logf(engine.Debug, "client %s is %q, authenticated with %s", a.c.peer, principal, a.mechanism)
 	return nil
 }
 
@@ -226,16 +293,18 @@ func (a *authentication) send(hdr wire.Header, resp kmsg.Response) {
 	a.c.b.h.Send(a.c.id, buf)
 }
 
-// fail sends the response of a failed authentication and closes the connection, both after
+// fail sends the response of a failed authentication, if it has one, and closes the connection, both after
 // connection.failed.authentication.delay.ms, which makes guessing slow.
 func (a *authentication) fail(hdr wire.Header, resp kmsg.Response, why string) {
 	b := a.c.b
 	a.step = authFailed
 	b.h.Probe("broker.authentication.failed")
-	b.h.Logf(engine.Info, "failed authentication of %s: %s", a.c.peer, why)
+	b.h.Logf(engine.Info, "failed authentication of %s: %.*q", a.c.peer, maxErrorText, why)
 	b.metrics.FailedAuthentications++
 	a.failure.Class, a.failure.Fire = timers.FailedAuthentication, func() {
-		a.send(hdr, resp)
+		if resp != nil {
+			a.send(hdr, resp)
+		}
 		a.c.close()
 	}
 	b.h.SetTimer(&a.failure, b.h.Now().Add(b.settings.ms("connection.failed.authentication.delay.ms")))
@@ -243,46 +312,6 @@ func (a *authentication) fail(hdr wire.Header, resp kmsg.Response, why string) {
 
 // end stops the timer of a connection that has ended.
 func (a *authentication) end() { a.c.b.h.StopTimer(&a.failure) }
-
-// credentials finds the credentials for a listener: SCRAM's are in the metadata.
-type credentials struct {
-	b        *Broker
-	listener *security.Listener
-}
-
-var _ sasl.Credentials = credentials{}
-
-// Password implements sasl.Credentials.
-func (c credentials) Password(user string) (string, bool) {
-	password, ok := c.listener.Plain[user]
-	return password, ok
-}
-
-// Scram implements sasl.Credentials.
-func (c credentials) Scram(mechanism, user string) (sasl.ScramCredential, bool) {
-	number := int8(1)
-	if mechanism == sasl.ScramSHA512 {
-		number = 2
-	}
-	found := c.b.image.Credential(user, number)
-	if found == nil {
-		return sasl.ScramCredential{}, false
-	}
-	return sasl.ScramCredential{Salt: found.Salt, StoredKey: found.StoredKey, ServerKey: found.ServerKey, Iterations: found.Iterations}, true
-}
-
-// Token implements sasl.Credentials.
-func (c credentials) Token(string, string) (sasl.ScramCredential, sasl.Identity, bool) {
-	return sasl.ScramCredential{}, sasl.Identity{}, false
-}
-
-// Bearer implements sasl.Credentials.
-func (c credentials) Bearer(token string) (sasl.Identity, error) {
-	if c.listener.Bearer == nil {
-		return sasl.Identity{}, sasl.Refusal("no token validator is configured")
-	}
-	return c.listener.Bearer(token)
-}
 
 // nonce returns a random text for an exchange.
 func (b *Broker) nonce() string {

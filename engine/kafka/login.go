@@ -59,11 +59,9 @@ func (h *loginHost) Send(id engine.ConnID, b *engine.Buf) {
 		h.Host.Send(id, b)
 		return
 	}
-	if c.client == nil && c.inFlight == 0 && h.Now() >= c.again {
-		c.begin()
-	}
-	if c.client != nil {
+	if c.client != nil || h.Now() >= c.again {
 		c.waiting = append(c.waiting, b)
+		c.beginAgain()
 		return
 	}
 	c.inFlight++
@@ -99,6 +97,13 @@ func (c *loginConn) begin() {
 	c.ask(req)
 }
 
+// beginAgain starts the next exchange when frames wait for it, and all earlier requests have their responses.
+func (c *loginConn) beginAgain() {
+	if c.client == nil && c.inFlight == 0 && len(c.waiting) > 0 {
+		c.begin()
+	}
+}
+
 func (c *loginConn) ask(req kmsg.Request) {
 	c.next = req
 	b := c.h.Buf(replySizeHint)
@@ -120,6 +125,7 @@ func (c *loginConn) Frame(id engine.ConnID, b *engine.Buf) {
 	if c.client == nil {
 		c.inFlight--
 		c.handler.Frame(id, b)
+		c.beginAgain()
 		return
 	}
 	err := c.advance(b)
@@ -154,7 +160,7 @@ func (c *loginConn) advance(b *engine.Buf) error {
 		message = resp.SASLAuthBytes
 		c.again = clock.Never
 		if life := resp.SessionLifetimeMillis; life > 0 {
-			c.again = c.h.Now().Add(clock.Ms(life * 85 / 100)) // SaslClientAuthenticator: 85 to 95 %
+			c.again = c.h.Now().Add(clock.Ms(life) / 100 * 85) // SaslClientAuthenticator: 85 to 95 %
 		}
 	}
 	answer, err := c.client.Step(message)

@@ -81,6 +81,7 @@ const (
 	Application
 
 	DelayedResponse
+	TokenExpiration
 
 	end
 )
@@ -168,6 +169,7 @@ var Classes = [...]Class{
 	{Application, "application", Clients, "an application does its next step: it sends, polls, or has processed a record"},
 
 	{DelayedResponse, "delayed-response", 0, "a broker sends a response that was delayed on demand"},
+	{TokenExpiration, "token-expiration", 0, "the active controller removes expired delegation tokens (`delegation.token.expiry.check.interval.ms`)"},
 }
 
 // Name returns the name of a class, or "" if there is no such class.

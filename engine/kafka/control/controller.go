@@ -42,7 +42,7 @@ type controller struct {
 	topicIDStream    *engine.Stream
 	allocatedIn      int32 // for the mutant BLD-05: the epoch of the last block of producer ids
 
-	staleTimer, idleTimer, balanceTimer, uncleanTimer engine.Timer
+	staleTimer, idleTimer, balanceTimer, uncleanTimer, tokenTimer engine.Timer
 }
 
 // pendingResponse is a response that waits until all records below end are committed.
@@ -64,6 +64,7 @@ func newController(n *Node) *controller {
 	c.idleTimer.Class, c.idleTimer.Fire = timers.NoOpRecord, c.writeNoOp
 	c.balanceTimer.Class, c.balanceTimer.Fire = timers.LeaderBalance, c.onBalance
 	c.uncleanTimer.Class, c.uncleanTimer.Fire = timers.UncleanElection, c.onUncleanCheck
+	c.tokenTimer.Class, c.tokenTimer.Fire = timers.TokenExpiration, c.removeExpiredTokens
 	n.OnImage(c.onConfigChange)
 	return c
 }
@@ -115,13 +116,14 @@ func (c *controller) activate() {
 		c.arm(&c.balanceTimer, c.cfg.LeaderImbalance)
 	}
 	c.arm(&c.uncleanTimer, c.cfg.UncleanCheck)
+	c.armTokenCheck()
 }
 
 // resign drops the working image and responds to all waiting requests with NOT_CONTROLLER.
 func (c *controller) resign() {
 	c.h.Logf(engine.Info, "no longer the active controller of epoch %d", c.epoch)
 	c.active, c.workingImage = false, nil
-	for _, t := range [...]*engine.Timer{&c.staleTimer, &c.idleTimer, &c.balanceTimer, &c.uncleanTimer} {
+	for _, t := range [...]*engine.Timer{&c.staleTimer, &c.idleTimer, &c.balanceTimer, &c.uncleanTimer, &c.tokenTimer} {
 		c.h.StopTimer(t)
 	}
 	held := c.pendingResponses
@@ -357,6 +359,12 @@ func (c *controller) handler(req kmsg.Request) func(Responder) {
 		return func(to Responder) { c.onAlterClientQuotas(to, r) }
 	case *kmsg.AlterUserSCRAMCredentialsRequest:
 		return func(to Responder) { c.onAlterCredentials(to, r) }
+	case *kmsg.CreateDelegationTokenRequest:
+		return func(to Responder) { c.onCreateToken(to, r) }
+	case *kmsg.RenewDelegationTokenRequest:
+		return func(to Responder) { c.onRenewToken(to, r) }
+	case *kmsg.ExpireDelegationTokenRequest:
+		return func(to Responder) { c.onExpireToken(to, r) }
 	case *kmsg.ElectLeadersRequest:
 		return func(to Responder) { c.onElectLeaders(to, r) }
 	case *kmsg.AlterPartitionAssignmentsRequest:

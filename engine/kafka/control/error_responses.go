@@ -61,6 +61,8 @@ func Refusal(req kmsg.Request, code int16) kmsg.Response {
 			resp.Results = append(resp.Results, credentialResult(change.user, &apiError{code, kerr.TypedErrorForCode(code).Description}))
 		}
 		return resp
+	case *kmsg.CreateDelegationTokenRequest:
+		return TokenRefusal(&kmsg.CreateDelegationTokenRequest{Version: r.Version}, anonymous, code)
 	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
 		return refuseACLs(req, code)
 	}
@@ -121,6 +123,10 @@ func setCode(resp kmsg.Response, code int16) {
 	case *kmsg.AddRaftVoterResponse:
 		r.ErrorCode = code
 	case *kmsg.RemoveRaftVoterResponse:
+		r.ErrorCode = code
+	case *kmsg.RenewDelegationTokenResponse:
+		r.ErrorCode = code
+	case *kmsg.ExpireDelegationTokenResponse:
 		r.ErrorCode = code
 	}
 }
@@ -187,6 +193,12 @@ func codeOf(resp kmsg.Response) int16 {
 		if len(r.Results) > 0 {
 			return r.Results[0].ErrorCode
 		}
+	case *kmsg.CreateDelegationTokenResponse:
+		return r.ErrorCode
+	case *kmsg.RenewDelegationTokenResponse:
+		return r.ErrorCode
+	case *kmsg.ExpireDelegationTokenResponse:
+		return r.ErrorCode
 	case *kmsg.EnvelopeResponse:
 		return r.ErrorCode
 	case *kmsg.AddRaftVoterResponse:

@@ -1,80 +1,105 @@
 package sasl
 
 import (
-	"bytes"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 )
 
 // bearerServer is the server of OAUTHBEARER (RFC 7628, OAuthBearerSaslServer). After an invalid token it
-// tells the reason in JSON, and the client ends the exchange with one byte.
+// sends the status in JSON, and the client ends the exchange with one byte.
 type bearerServer struct {
 	credentials Credentials
 	id          Identity
-	failed      error
+	rejected    error // of the last token; nil: none was rejected
 	ended       bool
 }
 
 // separator is the byte between the parts of a message.
-const separator = 0x01
+const separator = "\x01"
+
+// MissingScope is the error of a valid token that lacks one of these scopes.
+type MissingScope []string
+
+func (m MissingScope) Error() string { return "the token needs the scopes " + strings.Join(m, " ") }
+
+// status returns what the client gets for a rejected token. It does not contain the reason.
+func status(rejected error) string {
+	if scopes, ok := errors.AsType[MissingScope](rejected); ok {
+		return `{"status":"insufficient_scope", "scope":"[` + strings.Join(scopes, ", ") + `]"}`
+	}
+	return `{"status":"invalid_token"}`
+}
 
 func (s *bearerServer) Step(message []byte) ([]byte, bool, error) {
-	switch {
-	case s.ended:
+	if s.ended {
 		return nil, false, errState
-	case s.failed != nil:
-		s.ended = true
-		if len(message) == 1 && message[0] == separator {
-			return nil, false, Refusal(`{"status":"invalid_token"}`)
-		}
-		return nil, false, errors.New("invalid message after a failed authentication")
-	}
-	token, as, err := parseBearer(message)
-	if err != nil {
-		s.ended = true
-		return nil, false, err
-	}
-	if s.id, s.failed = s.credentials.Bearer(token); s.failed != nil {
-		return []byte(`{"status":"invalid_token"}`), false, nil
 	}
 	s.ended = true
-	if as != "" && as != s.id.Name {
-		return nil, false, Refusal("Authentication failed: Client requested an authorization id (" + as + ") that is different from the token's principal name (" + s.id.Name + ")")
+	if s.rejected != nil && string(message) == separator {
+		return nil, false, fmt.Errorf("%w: %w", Refusal(status(s.rejected)), s.rejected)
 	}
+	token, as, err := parseBearer(string(message))
+	if err != nil {
+		return nil, false, err
+	}
+	id, err := s.credentials.Bearer(token)
+	if s.rejected = err; err != nil {
+		s.ended = false // as in Kafka, the client may also send another token
+		return []byte(status(err)), false, nil
+	}
+	if as != "" && as != id.Name {
+		return nil, false, Refusal("Authentication failed: Client requested an authorization id (" + as + ") that is different from the token's principal name (" + id.Name + ")")
+	}
+	s.id = id
 	return []byte{}, true, nil
 }
 
-// parseBearer reads the first message: n,a=USER,\x01auth=Bearer TOKEN\x01KEY=VALUE\x01\x01
-// (OAuthBearerClientInitialResponse).
-func parseBearer(message []byte) (token, as string, err error) {
-	malformed := errors.New("invalid OAUTHBEARER client first message")
-	head, rest, ok := bytes.Cut(message, []byte{separator})
-	gs2 := strings.Split(string(head), ",")
-	if !ok || len(gs2) != 3 || gs2[0] != "n" || gs2[2] != "" || !bytes.HasSuffix(rest, []byte{separator, separator}) {
-		return "", "", malformed
+func (s *bearerServer) Identity() Identity { return s.id }
+
+// Rejected returns why a server of OAUTHBEARER has rejected the last token, or nil. Many clients close the
+// connection then, so that Step never returns this error.
+func Rejected(s Server) error {
+	if s, ok := s.(*bearerServer); ok {
+		return s.rejected
 	}
-	if gs2[1] != "" {
-		if as, ok = strings.CutPrefix(gs2[1], "a="); !ok || as == "" {
-			return "", "", malformed
-		}
-	}
-	for pair := range bytes.SplitSeq(rest[:len(rest)-2], []byte{separator}) {
-		key, value, ok := strings.Cut(string(pair), "=")
-		if !ok {
-			return "", "", malformed
-		}
-		if key != "auth" {
-			continue // an extension (KIP-342)
-		}
-		scheme, t, ok := strings.Cut(value, " ")
-		if token = strings.TrimSpace(t); !ok || !strings.EqualFold(scheme, "bearer") || token == "" {
-			return "", "", malformed
-		}
-	}
-	if token == "" {
-		return "", "", malformed
-	}
-	return token, as, nil
+	return nil
 }
 
-func (s *bearerServer) Identity() Identity { return s.id }
+// The grammar of RFC 7628, as far as Kafka accepts it (OAuthBearerClientInitialResponse).
+const bearerPair = `[A-Za-z]+=[\x20-\x7E\t\r\n]+`
+
+var (
+	bearerFirst     = regexp.MustCompile(`^n,(?:a=(` + saslName + `))?,\x01((?:` + bearerPair + `\x01)*)\x01$`)
+	bearerAuth      = regexp.MustCompile(`^[Bb][Ee][Aa][Rr][Ee][Rr] +([-_~+/.a-zA-Z0-9]+=*)$`)
+	bearerExtension = regexp.MustCompile(`^` + bearerPair + `$`)
+)
+
+// parseBearer reads the first message: n,a=USER,\x01auth=Bearer TOKEN\x01KEY=VALUE\x01\x01. Extensions (KIP-342) have no
+// effect, as with Kafka's own validators.
+func parseBearer(message string) (token, as string, err error) {
+	part := bearerFirst.FindStringSubmatch(message)
+	if part == nil {
+		return "", "", errors.New("invalid OAUTHBEARER client first message")
+	}
+	auth := ""
+	for pair := range strings.SplitSeq(part[2], separator) {
+		if value, ok := strings.CutPrefix(pair, "auth="); ok {
+			auth = value
+		}
+	}
+	found := bearerAuth.FindStringSubmatch(auth)
+	if found == nil {
+		return "", "", errors.New("the OAUTHBEARER client first message has no auth=Bearer TOKEN")
+	}
+	return found[1], part[1], nil
+}
+
+// CheckExtension returns an error if a client cannot send an extension.
+func CheckExtension(name, value string) error {
+	if name == "auth" || strings.Contains(name, "=") || !bearerExtension.MatchString(name+"="+value) {
+		return fmt.Errorf("the SASL extension %q is invalid: its name must consist of letters and differ from auth, and its value of printable ASCII", name)
+	}
+	return nil
+}

@@ -1,5 +1,6 @@
 // Package sasl (internal) has the mechanisms with which clients authenticate: the server's side of PLAIN,
-// SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER, and the client's side for connections between nodes.
+// SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER, and the client's side for connections between nodes. It also reads
+// the JAAS configs that contain their passwords and options.
 //
 // # Invariants
 //
@@ -7,5 +8,6 @@
 //   - an error for the client does not tell whether a user exists
 //   - no exchange blocks or panics, whatever the client sends
 //
-// Not here: Kafka's requests that carry the messages (package kafka), the storage of credentials.
+// Not here: Kafka's requests that carry the messages (package kafka), the storage of credentials, the content of a token
+// of OAUTHBEARER (host/oauth).
 package sasl

@@ -1,48 +1,57 @@
 package sasl
 
 import (
+	"crypto/hmac"
+	"crypto/pbkdf2"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/base64"
 	"errors"
 	"strconv"
+	"strings"
+	"sync"
 	"testing"
-
-	"github.com/xdg-go/scram"
-	"pgregory.net/rapid"
 )
 
-// store has one user, alice, for every mechanism, and one delegation token.
+// store has the users alice and "a,b=c" for every mechanism, and one delegation token. All have the same password.
 type store struct{}
 
-const secret = "wonder,land=1"
+// secret changes with SASLprep, which Kafka does not apply.
+const secret = "wonder,land=\u2168"
 
-func (store) Password(user string) (string, bool) {
-	if user == "alice" {
-		return secret, true
-	}
-	return "", false
-}
+func known(user string) bool { return user == "alice" || user == "a,b=c" }
+
+func (store) Password(user string) (string, bool) { return secret, known(user) }
 
 func (store) Scram(mechanism, user string) (ScramCredential, bool) {
-	return credential(mechanism, secret), user == "alice"
+	return credentials()[mechanism], known(user)
 }
 
 func (store) Token(mechanism, id string) (ScramCredential, Identity, bool) {
-	return credential(mechanism, "hmac"), Identity{Name: "owner", ExpiresMs: 9}, id == "token1"
+	return credentials()[mechanism], Identity{Name: "owner", ExpiresMs: 9}, id == "token1"
 }
 
 func (store) Bearer(token string) (Identity, error) {
-	if token == "good" {
+	switch token {
+	case "good":
 		return Identity{Name: "alice", ExpiresMs: 7}, nil
+	case "narrow":
+		return Identity{}, MissingScope{"read", "write"}
 	}
-	return Identity{}, errors.New("bad token")
+	return Identity{}, errors.New("reason for the log")
 }
 
-func credential(mechanism, password string) ScramCredential {
-	client, err := hashOf(mechanism).NewClient("x", password, "")
+var credentials = sync.OnceValue(func() map[string]ScramCredential {
+	return map[string]ScramCredential{
+		ScramSHA256: check(NewScramCredential(ScramSHA256, secret, []byte("salt"))), ScramSHA512: check(NewScramCredential(ScramSHA512, secret, []byte("salt"))),
+	}
+})
+
+func check[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
-	c := client.GetStoredCredentials(scram.KeyFactors{Salt: "salt", Iters: minIterations})
-	return ScramCredential{Salt: []byte("salt"), StoredKey: c.StoredKey, ServerKey: c.ServerKey, Iterations: minIterations}
+	return v
 }
 
 func nonces() func() string {
@@ -50,109 +59,131 @@ func nonces() func() string {
 	return func() string { n++; return "nonce" + strconv.Itoa(n) }
 }
 
+type fixedToken string
+
+func (f fixedToken) Token() (string, []string) { return string(f), []string{"trace=1"} }
+
 // exchange lets a client authenticate. It returns the last error of either side.
-func exchange(t interface{ Fatal(...any) }, l Login) (Identity, error) {
+func exchange(l Login) (_ Identity, err error) {
 	random := nonces()
-	server := NewServer(l.Mechanism, store{}, random)
-	client, err := NewClient(l, random)
-	if err != nil {
-		t.Fatal(err)
-	}
+	server, client := NewServer(l.Mechanism, store{}, random), check(NewClient(l, random))
 	var message []byte
 	for {
 		if message, err = client.Step(message); err != nil || message == nil {
 			return server.Identity(), err
 		}
 		if message, _, err = server.Step(message); err != nil {
-			return Identity{}, err
+			return server.Identity(), err
 		}
 	}
 }
 
 func TestOnlyTheRightCredentialAuthenticates(t *testing.T) {
 	for _, m := range []string{Plain, ScramSHA256, ScramSHA512} {
-		if id, err := exchange(t, Login{m, "alice", secret}); err != nil || id != (Identity{Name: "alice"}) {
-			t.Errorf("%s: %+v, %v", m, id, err)
+		for _, user := range []string{"alice", "a,b=c"} {
+			if id, err := exchange(Login{Mechanism: m, User: user, Password: secret}); err != nil || id != (Identity{Name: user}) {
+				t.Errorf("%s: %+v, %v", m, id, err)
+			}
 		}
-		for _, l := range []Login{{m, "alice", "wonder"}, {m, "bob", secret}, {m, "alice", secret + " "}, {m, "Alice", secret}} {
-			if id, err := exchange(t, l); err == nil || id.Name != "" {
-				t.Errorf("%+v was accepted as %+v", l, id)
+		for _, x := range [][2]string{{"alice", "wonder,land=IX"}, {"bob", secret}, {"alice", secret + " "}, {"Alice", secret}, {"token1", secret}} {
+			if id, err := exchange(Login{Mechanism: m, User: x[0], Password: x[1]}); err == nil || id.Name != "" {
+				t.Errorf("%s: %q was accepted as %+v", m, x, id)
 			}
 		}
 	}
-}
-
-func TestDelegationTokensAuthenticateTheirOwner(t *testing.T) {
-	s := NewServer(ScramSHA256, store{}, nonces())
-	client, err := scram.SHA256.NewClient("token1", "hmac", "")
-	if err != nil {
-		t.Fatal(err)
+	if id, err := exchange(Login{Mechanism: OAuthBearer, Token: fixedToken("good")}); err != nil || id.Name != "alice" {
+		t.Errorf("a valid token: %+v, %v", id, err)
 	}
-	c := client.WithNonceGenerator(nonces()).NewConversation()
-	first, err := c.Step("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	// The library cannot send extensions, and the proof covers them: only the first answer is checked here.
-	// Real Java clients complete the exchange in host/interop.
-	if _, done, err := s.Step([]byte(first + ",tokenauth=true")); err != nil || done {
-		t.Fatalf("first message with a token: %v, %v", done, err)
-	}
-	if s.Identity() != (Identity{Name: "owner", ExpiresMs: 9, ByToken: true}) {
-		t.Errorf("identity %+v", s.Identity())
+	if id, err := exchange(Login{Mechanism: OAuthBearer, Token: fixedToken("bad")}); err == nil || id.Name != "" {
+		t.Errorf("an invalid token: %+v, %v", id, err)
 	}
 }
 
-func TestBearerTokens(t *testing.T) {
-	for _, c := range []struct {
-		message string
-		want    string // name, or the beginning of the error
-	}{
-		{"n,,\x01auth=Bearer good\x01\x01", "alice"},
-		{"n,a=alice,\x01auth=bearer good\x01ext=1\x01\x01", "alice"},
-		{"n,a=bob,\x01auth=Bearer good\x01\x01", "!Authentication failed"},
-		{"n,,\x01auth=Bearer bad\x01\x01", "!{\"status\""},
-		{"n,,\x01auth=Basic good\x01\x01", "!invalid"},
-		{"n,,\x01\x01", "!invalid"},
-		{"", "!invalid"},
-	} {
+var salted = sync.OnceValue(func() []byte { return check(pbkdf2.Key(sha256.New, secret, []byte("salt"), minIterations, 32)) })
+
+// prove completes the last message of a client of SCRAM-SHA-256 that knows the password.
+func prove(first string, challenge []byte, final string) []byte {
+	mac := func(key []byte, text string) []byte {
+		m := hmac.New(sha256.New, key)
+		m.Write([]byte(text))
+		return m.Sum(nil)
+	}
+	key := mac(salted(), "Client Key")
+	stored := sha256.Sum256(key)
+	bare := strings.SplitN(first, ",", 3)[2]
+	subtle.XORBytes(key, key, mac(stored[:], bare+","+string(challenge)+","+final))
+	return []byte(final + ",p=" + base64.StdEncoding.EncodeToString(key))
+}
+
+// scramCases are the messages of clients that know the password. The server's nonce is nonce1.
+var scramCases = []struct {
+	name, first, final string
+	want               Identity // zero: rejected
+}{
+	{"ordinary", "n,,n=alice,r=x", "c=biws,r=xnonce1", Identity{Name: "alice"}},
+	{"nonce in Base64, as kafkajs", "n,,n=alice,r=a+/==", "c=biws,r=a+/==nonce1", Identity{Name: "alice"}},
+	{"escaped name", "n,,n=a=2Cb=3Dc,r=x", "c=biws,r=xnonce1", Identity{Name: "a,b=c"}},
+	{"authorization id, as the RFC", "n,a=alice,n=alice,r=x", "c=bixhPWFsaWNlLA==,r=xnonce1", Identity{Name: "alice"}},
+	{"authorization id, as franz-go", "n,a=alice,n=alice,r=x", "c=biws,r=xnonce1", Identity{Name: "alice"}},
+	{"unknown extension", "n,,n=alice,r=x,trace=1", "c=biws,r=xnonce1", Identity{Name: "alice"}},
+	{"no token", "n,,n=alice,r=x,tokenauth=false", "c=biws,r=xnonce1", Identity{Name: "alice"}},
+	{"token", "n,,n=token1,r=x,tokenauth=true", "c=biws,r=xnonce1", Identity{Name: "owner", ExpiresMs: 9, ByToken: true}},
+	{"token in capitals", "n,,n=token1,r=x,tokenauth=TRUE", "c=biws,r=xnonce1", Identity{Name: "owner", ExpiresMs: 9, ByToken: true}},
+	{"user as a token", "n,,n=alice,r=x,tokenauth=true", "c=biws,r=xnonce1", Identity{}},
+	{"other authorization id", "n,a=bob,n=alice,r=x", "c=biws,r=xnonce1", Identity{}},
+	{"client nonce twice, as librdkafka before 2.6.1", "n,,n=alice,r=x", "c=biws,r=xxnonce1", Identity{}},
+	{"old nonce", "n,,n=alice,r=x", "c=biws,r=xnonce0", Identity{}},
+	{"no nonce", "n,,n=alice,r=", "c=biws,r=nonce1", Identity{}},
+	{"channel binding", "y,,n=alice,r=x", "c=eSws,r=xnonce1", Identity{}},
+	{"no header", ",,n=alice,r=x", "c=biws,r=xnonce1", Identity{}},
+	{"name without escapes", "n,,n=a=b,r=x", "c=biws,r=xnonce1", Identity{}},
+}
+
+func TestSCRAMMessagesOfDifferentClients(t *testing.T) {
+	for _, c := range scramCases {
+		s := NewServer(ScramSHA256, store{}, nonces())
+		challenge, done, err := s.Step([]byte(c.first))
+		if done || s.Identity() != (Identity{}) {
+			t.Errorf("%s: authenticated without a proof", c.name)
+		}
+		if err == nil {
+			_, done, err = s.Step(prove(c.first, challenge, c.final))
+		}
+		if s.Identity() != c.want || done != (c.want != Identity{}) || done != (err == nil) {
+			t.Errorf("%s: %+v, %v, %v", c.name, s.Identity(), done, err)
+		}
+	}
+}
+
+// bearerCases are first messages, with the principal or with what the client may see of the error.
+var bearerCases = []struct{ message, want string }{
+	{"n,,\x01auth=Bearer good\x01\x01", "alice"},
+	{"n,a=alice,\x01host=h\x01auth=bearer  good\x01ext=1 =2\x01\x01", "alice"},
+	{"n,a=bob,\x01auth=Bearer good\x01\x01", "Authentication failed: Client requested an authorization id (bob) that is different from the token's principal name (alice)"},
+	{"n,,\x01auth=Bearer bad\x01\x01", `{"status":"invalid_token"}`},
+	{"n,,\x01auth=Bearer narrow\x01\x01", `{"status":"insufficient_scope", "scope":"[read, write]"}`},
+	{"n,,\x01auth=Basic good\x01\x01", ""},
+	{"n,,\x01auth=Bearer good \x01\x01", ""},
+	{"n,,\x01auth=Bearer good\x01e1=1\x01\x01", ""},
+	{"n,,\x01auth=Bearer good\x01\x01\n", ""},
+	{"n,,\x01\x01", ""},
+	{"\x01", ""},
+	{"", ""},
+}
+
+func TestBearerMessages(t *testing.T) {
+	for _, c := range bearerCases {
 		s := NewServer(OAuthBearer, store{}, nil)
-		_, done, err := s.Step([]byte(c.message))
+		response, done, err := s.Step([]byte(c.message))
 		if err == nil && !done {
-			_, done, err = s.Step([]byte{separator})
+			if string(response) != c.want || Rejected(s) == nil {
+				t.Errorf("%q: response %q, reason %v", c.message, response, Rejected(s))
+			}
+			_, done, err = s.Step([]byte(separator))
 		}
-		got := s.Identity().Name
-		if err != nil {
-			got = "!" + err.Error()
-		}
-		if done != (c.want[0] != '!') || len(got) < len(c.want) || got[:len(c.want)] != c.want {
-			t.Errorf("%q: %v %q, want %q", c.message, done, got, c.want)
+		shown, _ := errors.AsType[Refusal](err)
+		if got := s.Identity().Name + string(shown); got != c.want || done != (c.want == "alice") || done != (err == nil) {
+			t.Errorf("%q: %q, %v, %v; want %q", c.message, got, done, err, c.want)
 		}
 	}
-}
-
-func TestNoMessageOfAStrangerAuthenticates(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		m := rapid.SampledFrom([]string{Plain, ScramSHA256, ScramSHA512, OAuthBearer}).Draw(t, "mechanism")
-		s := NewServer(m, store{}, nonces())
-		for range 3 {
-			text := rapid.SampledFrom([]string{"n,,n=alice,r=x", "c=biws,r=xnonce1,p=AAAA", "\x00alice\x00", "n,,\x01auth=Bearer ", "v", ",", "="}).Draw(t, "begin") +
-				rapid.StringN(0, 8, 16).Draw(t, "end")
-			if _, done, _ := s.Step([]byte(text)); done {
-				t.Fatalf("%s accepted %q", m, text)
-			}
-		}
-	})
-}
-
-func FuzzServersNeverPanic(f *testing.F) {
-	f.Add([]byte("n,,n=alice,r=x"), []byte("c=biws,r=xnonce1,p=AAAA"), 1)
-	f.Add([]byte("n,,\x01auth=Bearer good\x01\x01"), []byte{1}, 3)
-	f.Fuzz(func(t *testing.T, a, b []byte, mechanism int) {
-		all := []string{Plain, ScramSHA256, ScramSHA512, OAuthBearer}
-		s := NewServer(all[uint(mechanism)%4], store{}, nonces())
-		for _, message := range [][]byte{a, b, a} {
-			_, _, _ = s.Step(message)
-		}
-	})
 }

@@ -1,9 +1,10 @@
 package sasl
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
-	"slices"
+	"regexp"
 	"strings"
 
 	"github.com/xdg-go/scram"
@@ -17,17 +18,22 @@ type ScramCredential struct {
 	Iterations int32
 }
 
-// scramServer is the server of SCRAM-SHA-256 and SCRAM-SHA-512 with Kafka's extension for delegation
-// tokens (ScramSaslServer).
-type scramServer struct {
-	conversation *scram.ServerConversation
-	id           Identity
-	byToken      bool
-	refusal      error
-}
+// The least and the greatest number of iterations that Kafka accepts (ScramMechanism).
+const (
+	minIterations = 4096
+	maxIterations = 16384
+)
 
-// minIterations is the least number of iterations that Kafka accepts (ScramMechanism).
-const minIterations = 4096
+// NewScramCredential returns the credential for a password, with the least number of iterations. As in Kafka, the
+// password is not normalized with SASLprep.
+func NewScramCredential(mechanism, password string, salt []byte) (ScramCredential, error) {
+	client, err := hashOf(mechanism).NewClientUnprepped("", password, "")
+	if err != nil {
+		return ScramCredential{}, err
+	}
+	c, err := client.GetStoredCredentialsWithError(scram.KeyFactors{Salt: string(salt), Iters: minIterations})
+	return ScramCredential{Salt: salt, StoredKey: c.StoredKey, ServerKey: c.ServerKey, Iterations: minIterations}, err
+}
 
 func hashOf(mechanism string) scram.HashGeneratorFcn {
 	if mechanism == ScramSHA512 {
@@ -36,58 +42,136 @@ func hashOf(mechanism string) scram.HashGeneratorFcn {
 	return scram.SHA256
 }
 
-func newScramServer(mechanism string, c Credentials, nonce func() string) *scramServer {
-	s := &scramServer{}
-	find := func(user string) (scram.StoredCredentials, error) {
-		found, id, ok := ScramCredential{}, Identity{Name: user}, false
-		if s.byToken {
-			found, id, ok = c.Token(mechanism, user)
-			id.ByToken = true
-		} else {
-			found, ok = c.Scram(mechanism, user)
-		}
-		switch {
-		case !ok:
-			return scram.StoredCredentials{}, errors.New("authentication failed: invalid user credentials")
-		case found.Iterations < minIterations:
-			return scram.StoredCredentials{}, fmt.Errorf("%d iterations are less than the minimum %d for %s", found.Iterations, minIterations, mechanism)
-		}
-		s.id = id
-		return scram.StoredCredentials{
-			KeyFactors: scram.KeyFactors{Salt: string(found.Salt), Iters: int(found.Iterations)}, StoredKey: found.StoredKey, ServerKey: found.ServerKey,
-		}, nil
-	}
-	server, err := hashOf(mechanism).NewServer(find)
-	if err != nil { // never: NewServer has no error of its own
-		s.refusal = err
-		return s
-	}
-	s.conversation = server.WithNonceGenerator(nonce).NewConversation()
-	return s
+// The grammar of RFC 5802, as far as Kafka accepts it (ScramMessages): names are ASCII, there is no channel binding, and the
+// name of an extension may have several letters.
+const (
+	saslName        = `(?:[^\x00=,[:^ascii:]]|=2C|=3D)+`
+	scramValue      = `[^\x00,[:^ascii:]]+`
+	scramNonce      = `[\x21-\x2B\x2D-\x7E]+`
+	scramBase64     = `[a-zA-Z0-9/+=]*`
+	scramExtensions = `(?:,[A-Za-z]+=` + scramValue + `)*`
+)
+
+var (
+	scramFirst = regexp.MustCompile(`^(n,(?:a=` + saslName + `)?,)(?:m=` + scramValue + `,)?(n=` + saslName + `,r=` + scramNonce + `(` + scramExtensions + `))$`)
+	scramFinal = regexp.MustCompile(`^c=(` + scramBase64 + `),r=` + scramNonce + scramExtensions + `,p=` + scramBase64 + `$`)
+)
+
+// plainHeader is the GS2 header without an authorization id.
+const plainHeader = "n,,"
+
+// scramServer is the server of SCRAM-SHA-256 and SCRAM-SHA-512 with Kafka's extension for delegation
+// tokens (ScramSaslServer).
+type scramServer struct {
+	mechanism   string
+	credentials Credentials
+	newNonce    func() string
+
+	header, bare string // the two parts of the client's first message
+	nonce        string // the server's part
+	stored       scram.StoredCredentials
+	claimed      Identity // until the client has sent its proof
+	id           Identity
+	ended        bool
 }
 
 func (s *scramServer) Step(message []byte) ([]byte, bool, error) {
-	if s.refusal != nil || s.conversation.Done() {
-		return nil, false, errors.Join(errState, s.refusal)
+	if s.ended {
+		return nil, false, errState
 	}
-	if s.conversation.Username() == "" {
-		s.byToken = hasTokenExtension(string(message))
+	if s.header == "" {
+		response, err := s.first(string(message))
+		s.ended = err != nil
+		return response, false, err
 	}
-	response, err := s.conversation.Step(string(message))
-	if err == nil && s.conversation.AuthzID() != "" && s.conversation.AuthzID() != s.conversation.Username() {
-		err = Refusal("Authentication failed: Client requested an authorization id that is different from username")
-	}
-	if err != nil {
-		s.refusal = err
-		return nil, false, err
-	}
-	return []byte(response), s.conversation.Valid(), nil
+	s.ended = true
+	response, err := s.final(string(message))
+	return response, err == nil, err
 }
 
-// hasTokenExtension reports whether the first message of a client has the extension tokenauth=true
-// (KIP-48).
-func hasTokenExtension(message string) bool {
-	return slices.Contains(strings.Split(message, ","), "tokenauth=true")
+func (s *scramServer) first(message string) ([]byte, error) {
+	part := scramFirst.FindStringSubmatch(message)
+	if part == nil {
+		return nil, errors.New("invalid SCRAM client first message; names must be ASCII, and there is no channel binding")
+	}
+	s.header, s.bare, s.nonce = part[1], part[2], s.newNonce()
+	c, response, err := s.converse(s.header, func(user string) (scram.StoredCredentials, error) {
+		err := s.find(user, hasTokenExtension(part[3]))
+		return s.stored, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if c.AuthzID() != "" && c.AuthzID() != c.Username() {
+		return nil, Refusal("Authentication failed: Client requested an authorization id that is different from username")
+	}
+	return []byte(response), nil
+}
+
+// final checks the proof. The RFC wants the header of the first message in the last one. Kafka does not compare them, and
+// franz-go always sends plainHeader there, so the conversation is repeated with the header that the client names now.
+func (s *scramServer) final(message string) ([]byte, error) {
+	part := scramFinal.FindStringSubmatch(message)
+	if part == nil {
+		return nil, errors.New("invalid SCRAM client final message")
+	}
+	header := s.header
+	if part[1] == base64.StdEncoding.EncodeToString([]byte(plainHeader)) {
+		header = plainHeader
+	}
+	c, _, err := s.converse(header, func(string) (scram.StoredCredentials, error) { return s.stored, nil })
+	if err != nil {
+		return nil, err
+	}
+	response, err := c.Step(message)
+	if err != nil {
+		return nil, fmt.Errorf("user %q: %w", s.claimed.Name, err)
+	}
+	s.id = s.claimed
+	return []byte(response), nil
+}
+
+// converse starts a conversation with the client's first message, and returns the response.
+func (s *scramServer) converse(header string, find scram.CredentialLookup) (*scram.ServerConversation, string, error) {
+	server, err := hashOf(s.mechanism).NewServer(find)
+	if err != nil {
+		return nil, "", err
+	}
+	c := server.WithNonceGenerator(func() string { return s.nonce }).NewConversation()
+	response, err := c.Step(header + s.bare)
+	return c, response, err
+}
+
+// find sets the credential of a user, or of the delegation token with this id. The errors do not contain the name: an
+// unknown name may be a password in the wrong field.
+func (s *scramServer) find(user string, byToken bool) error {
+	found, id, ok := ScramCredential{}, Identity{Name: user}, false
+	if byToken {
+		if found, id, ok = s.credentials.Token(s.mechanism, user); !ok {
+			return errors.New("the delegation token is unknown or has expired")
+		}
+		id.ByToken = true
+	} else if found, ok = s.credentials.Scram(s.mechanism, user); !ok {
+		return errors.New("the user has no credential for " + s.mechanism)
+	}
+	if found.Iterations < minIterations {
+		return fmt.Errorf("%d iterations are less than the minimum %d for %s", found.Iterations, minIterations, s.mechanism)
+	}
+	s.claimed = id
+	s.stored = scram.StoredCredentials{
+		KeyFactors: scram.KeyFactors{Salt: string(found.Salt), Iters: int(found.Iterations)}, StoredKey: found.StoredKey, ServerKey: found.ServerKey,
+	}
+	return nil
+}
+
+// hasTokenExtension reports whether the extensions of a client's first message contain tokenauth=true (KIP-48).
+func hasTokenExtension(extensions string) (has bool) {
+	for pair := range strings.SplitSeq(extensions, ",") {
+		if value, ok := strings.CutPrefix(pair, "tokenauth="); ok {
+			has = strings.EqualFold(value, "true")
+		}
+	}
+	return has
 }
 
 func (s *scramServer) Identity() Identity { return s.id }

@@ -13,6 +13,9 @@ const (
 	OAuthBearer = "OAUTHBEARER"
 )
 
+// Names lists the mechanisms, for errors.
+const Names = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+
 // Known reports whether there is a server for a mechanism.
 func Known(mechanism string) bool {
 	return slices.Contains([]string{Plain, ScramSHA256, ScramSHA512, OAuthBearer}, mechanism)
@@ -28,8 +31,8 @@ type Identity struct {
 // Server is the server's side of one exchange.
 type Server interface {
 	// Step processes a message of the client and returns the response. done is true after the last
-	// message of a successful exchange. After an error the exchange has failed. If the error is a
-	// Refusal, the client may see its text.
+	// message of a successful exchange. After an error the exchange has failed. If the error contains a
+	// Refusal, the client may see the text of that.
 	Step(message []byte) (response []byte, done bool, err error)
 	// Identity is the client's identity after a successful exchange.
 	Identity() Identity
@@ -62,7 +65,7 @@ func NewServer(mechanism string, c Credentials, nonce func() string) Server {
 	case Plain:
 		return &plainServer{credentials: c}
 	case ScramSHA256, ScramSHA512:
-		return newScramServer(mechanism, c, nonce)
+		return &scramServer{mechanism: mechanism, credentials: c, newNonce: nonce}
 	case OAuthBearer:
 		return &bearerServer{credentials: c}
 	}

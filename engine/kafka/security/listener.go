@@ -5,7 +5,7 @@
 package security
 
 import (
-	"errors"
+	"fmt"
 
 	"trial/clock"
 	"trial/engine/kafka/sasl"
@@ -18,11 +18,28 @@ type Listener struct {
 	Mechanisms []string
 	// Plain has the passwords of PLAIN by user.
 	Plain map[string]string
-	// Bearer checks a token of OAUTHBEARER; nil: every token is invalid.
-	Bearer func(token string) (sasl.Identity, error)
+	// Bearer checks the tokens of OAUTHBEARER; nil: every token is invalid.
+	Bearer Validator
 	// MaxReauth is the longest session before a client has to authenticate again
 	// (connections.max.reauth.ms); 0: no limit.
 	MaxReauth clock.Duration
+	// MaxReauthOf replaces MaxReauth for some mechanisms.
+	MaxReauthOf map[string]clock.Duration
+}
+
+// Validator checks the tokens of OAUTHBEARER.
+type Validator interface {
+	// Validate returns the identity in a token that is valid at a time, in milliseconds since 1970. It runs outside of the event
+	// loop, on any goroutine. Its errors are logged, so they must not contain the token.
+	Validate(token string, nowMs int64) (sasl.Identity, error)
+}
+
+// MaxSession returns the longest session for a mechanism; 0 or less: no limit.
+func (l *Listener) MaxSession(mechanism string) clock.Duration {
+	if d, ok := l.MaxReauthOf[mechanism]; ok {
+		return d
+	}
+	return l.MaxReauth
 }
 
 // Authenticates reports whether clients must authenticate with SASL.
@@ -31,12 +48,20 @@ func (l *Listener) Authenticates() bool { return len(l.Mechanisms) > 0 }
 // Validate returns the first error.
 func (l *Listener) Validate() error {
 	for _, m := range l.Mechanisms {
-		if m == "GSSAPI" {
-			return errors.New("sasl.enabled.mechanisms: this broker has no GSSAPI (Kerberos); use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER")
+		if err := CheckMechanism("sasl.enabled.mechanisms", m); err != nil {
+			return err
 		}
-		if !sasl.Known(m) {
-			return errors.New("sasl.enabled.mechanisms: " + m + " is unknown; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER")
-		}
+	}
+	return nil
+}
+
+// CheckMechanism returns an error if this broker does not have a mechanism that a config names.
+func CheckMechanism(config, mechanism string) error {
+	switch {
+	case mechanism == "GSSAPI":
+		return fmt.Errorf("%s: this broker has no GSSAPI (Kerberos), which is Kafka's default; use %s", config, sasl.Names)
+	case !sasl.Known(mechanism):
+		return fmt.Errorf("%s: %s is unknown; use %s", config, mechanism, sasl.Names)
 	}
 	return nil
 }

@@ -14,6 +14,16 @@ type DelegationToken struct {
 	TokenID             string
 }
 
+// Expired reports whether the token has expired at a time.
+func (m *DelegationToken) Expired(nowMs int64) bool {
+	return min(m.MaxTimestamp, m.ExpirationTimestamp) < nowMs
+}
+
+// Principals returns the owner, the requester and the renewers.
+func (m *DelegationToken) Principals() []string {
+	return append([]string{m.Owner, m.Requester}, m.Renewers...)
+}
+
 // Key implements Record.
 func (*DelegationToken) Key() int16     { return 10 }
 func (*DelegationToken) version() int16 { return 0 }
