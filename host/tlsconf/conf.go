@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,15 +31,21 @@ type Conf struct {
 	opt   Options
 	rules rules
 
+	wanted         atomic.Pointer[storeConfigs] // see UseConfigs
+	betweenBrokers atomic.Bool                  // see CheckSelf
+
 	mu       sync.Mutex
 	current  *material
-	files    []stamp // of current
-	failed   []stamp // of the last files that could not be used
+	failed   source // the last one that could not be used
 	failedAt time.Time
 }
 
+// settings returns the value of a config of a listener.
+type settings func(name string) string
+
 // material is what the stores contain, with the configurations made from it.
 type material struct {
+	source         source
 	identity       *identity
 	server, client *tls.Config
 }
@@ -53,8 +60,9 @@ func New(opt Options) (*Conf, error) {
 	if c.rules, err = parseRules(c.get("ssl.principal.mapping.rules")); err != nil {
 		return nil, c.failure(err)
 	}
-	c.files = c.stamps()
-	if c.current, err = c.load(); err != nil {
+	static := c.storeConfigs(nil)
+	c.wanted.Store(&static)
+	if c.current, err = c.load(static.source()); err != nil {
 		return nil, c.failure(err)
 	}
 	return c, nil
@@ -65,26 +73,27 @@ func (c *Conf) get(name string) string { return c.opt.Get(name) }
 func (c *Conf) failure(err error) error { return fmt.Errorf("listener %s: %w", c.opt.Listener, err) }
 
 // load reads the stores.
-func (c *Conf) load() (*material, error) {
-	base, err := c.protocols()
+func (c *Conf) load(from source) (*material, error) {
+	get := from.configs.over(c.get)
+	base, err := get.protocols()
 	if err != nil {
 		return nil, err
 	}
-	if base.CipherSuites, err = c.cipherSuites(base); err != nil {
+	if base.CipherSuites, err = get.cipherSuites(base); err != nil {
 		return nil, err
 	}
-	m := &material{}
-	if m.identity, err = c.identity(); err != nil {
+	m := &material{source: from}
+	if m.identity, err = get.identity(); err != nil {
 		return nil, err
 	}
-	trusted, err := c.trusted()
+	trusted, err := get.trusted()
 	if err != nil {
 		return nil, err
 	}
 	if m.identity != nil {
 		base.Certificates = []tls.Certificate{m.identity.certificate()}
 	} else if c.opt.Accepts {
-		return nil, errors.New("ssl.keystore.location is missing: an encrypted listener needs a certificate with its private key")
+		return nil, refusal{errors.New("ssl.keystore.location is missing: an encrypted listener needs a certificate with its private key"), kafkaNoKeyStore}
 	}
 	m.client, m.server = base.Clone(), base
 	// VerifyConnection does the same check as Java, see verify.
@@ -156,15 +165,23 @@ func verifyFor(shown []*x509.Certificate, roots *x509.CertPool, usage x509.ExtKe
 }
 
 // CheckSelf returns an error if this node does not accept its own certificate, which is necessary at a listener for other
-// brokers (SslFactory.SslEngineValidator).
+// brokers. From then on new stores must also work together with the previous ones, which other brokers may still use.
 func (c *Conf) CheckSelf() error {
-	m := c.material()
-	err := verify(m.identity.chain, m.client.RootCAs, "", false)
-	if err == nil && m.server.ClientAuth == tls.RequireAndVerifyClientCert {
-		err = verifyFor(m.identity.chain, m.server.ClientCAs, x509.ExtKeyUsageClientAuth)
-	}
-	if err != nil {
-		return c.failure(fmt.Errorf("brokers could not connect to each other with these configs: ssl.truststore does not accept the certificate in ssl.keystore: %w", err))
+	c.betweenBrokers.Store(true)
+	if m := c.material(); m.identity != nil {
+		if err := m.acceptedBy(m); err != nil {
+			return c.failure(fmt.Errorf("brokers could not connect to each other with these configs: ssl.truststore does not accept the certificate in ssl.keystore: %w", err))
+		}
 	}
 	return nil
+}
+
+// acceptedBy checks that a node with the other stores accepts the certificate of m, as that of a server and of a client
+// (SslFactory.SslEngineValidator).
+func (m *material) acceptedBy(other *material) error {
+	err := verify(m.identity.chain, other.client.RootCAs, "", false)
+	if err == nil && other.server.ClientAuth == tls.RequireAndVerifyClientCert {
+		err = verifyFor(m.identity.chain, other.server.ClientCAs, x509.ExtKeyUsageClientAuth)
+	}
+	return err
 }

@@ -95,6 +95,13 @@ func TestStoresOfAllFormats(t *testing.T) {
 		"PEM file":      {"ssl.keystore.type": "PEM", "ssl.keystore.location": write(t, "a.pem", []byte(key+node.PEM()))},
 		"PKCS12": {"ssl.keystore.type": "PKCS12", "ssl.keystore.location": write(t, "a.p12", p12), "ssl.keystore.password": "secret",
 			"ssl.truststore.type": "PKCS12", "ssl.truststore.location": write(t, "b.p12", trust), "ssl.truststore.password": "secret", "ssl.truststore.certificates": ""},
+		"JKS as both stores": {"ssl.keystore.location": "testdata/both.jks", "ssl.keystore.password": "secret", "ssl.key.password": "keypass",
+			"ssl.truststore.type": "JKS", "ssl.truststore.location": "testdata/both.jks", "ssl.truststore.password": "secret", "ssl.truststore.certificates": ""},
+		"PKCS12 as both stores": {"ssl.keystore.location": "testdata/both.p12", "ssl.keystore.password": "secret",
+			"ssl.truststore.type": "PKCS12", "ssl.truststore.location": "testdata/both.p12", "ssl.truststore.password": "secret", "ssl.truststore.certificates": ""},
+		"3DES, and JKS without its password": {"ssl.keystore.type": "PEM", "ssl.keystore.location": "testdata/triple-des.pem", "ssl.key.password": "keypass",
+			"ssl.truststore.type": "JKS", "ssl.truststore.location": "testdata/both.jks", "ssl.truststore.certificates": ""},
+		"Windows": {"ssl.keystore.type": "PEM", "ssl.keystore.location": write(t, "a.pem", []byte("\ufeff"+strings.ReplaceAll(key+node.PEM(), "\n", "\r\n")))},
 		"keytool": {"ssl.keystore.location": "testdata/keystore.p12", "ssl.keystore.password": "secret", "ssl.key.password": "secret",
 			"ssl.truststore.type": "JKS", "ssl.truststore.location": "testdata/truststore.p12", "ssl.truststore.password": "secret", "ssl.truststore.certificates": ""},
 	} {
@@ -115,6 +122,20 @@ func TestStoresOfAllFormats(t *testing.T) {
 	}
 }
 
+// As in Java, the issuer of a key is trusted only if it was also imported.
+func TestAKeyStoreAsTrustStore(t *testing.T) {
+	for file, want := range map[string]string{"both.jks": "ca localhost", "both.p12": "ca localhost", "openssl.p12": "localhost"} { // unordered: each is tested by itself
+		list, err := (&store{kind: "JKS", password: "secret"}).trustedIn(testdata(t, file))
+		var names []string
+		for _, c := range list {
+			names = append(names, c.Subject.CommonName)
+		}
+		if got := strings.Join(names, " "); err != nil || got != want {
+			t.Errorf("%s trusts %q, want %q: %v", file, got, want, err)
+		}
+	}
+}
+
 func TestErrorsSayWhatIsWrong(t *testing.T) {
 	ca := tlstest.NewCA(t, "ca")
 	node := ca.Issue(t, "node", nil, nil)
@@ -128,12 +149,17 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		{"keystore.location=none keystore.password=x", "no such file"},
 		{"keystore.location=" + file, "ssl.keystore.password is not"},
 		{"keystore.location=" + file + " keystore.password=x", "set ssl.keystore.type=PEM"},
-		{"keystore.location=testdata/truststore.jks keystore.password=x", "keytool -importkeystore -srckeystore testdata/truststore.jks -destkeystore testdata/truststore.p12 -deststoretype PKCS12"},
+		{"keystore.location=testdata/truststore.jks keystore.password=x", "password is incorrect"},
+		{"keystore.location=testdata/truststore.jks keystore.password=secret", "no private key"},
+		{"keystore.location=testdata/both.jks keystore.password=secret", "set it as ssl.key.password"},
+		{"keystore.location=testdata keystore.password=secret", "not a regular file"},
+		{"keystore.location=" + write(t, "a.jceks", []byte("\xce\xce\xce\xce")) + " keystore.password=secret", "keytool -importkeystore"},
+		{"keystore.type=PEM keystore.location=testdata/triple-des.pem key.password=hidden", "incorrect password"},
 		{"keystore.location=testdata/keystore.p12 keystore.password=hidden", "password incorrect"},
 		{"keystore.location=testdata/keystore.p12 keystore.password=secret key.password=hidden", "has one password"},
 		{"keystore.location=testdata/truststore.p12 keystore.password=secret", "private key missing"},
 		{"keystore.location=doc.go keystore.password=secret", "error reading P12 data"},
-		{"keystore.type=BKS keystore.location=" + file, "the types are PEM, PKCS12 and JKS"},
+		{"keystore.type=BKS keystore.password=hidden keystore.location=" + file, "the types are PEM, PKCS12 and JKS"},
 		{"keystore.type=PEM keystore.location=doc.go", "no certificate"},
 		{"keystore.type=PEM keystore.password=hidden keystore.location=" + file, "cannot be used with PEM"},
 		{"keystore.type=PEM key.password=hidden keystore.location=" + file, "not encrypted"},
@@ -144,7 +170,8 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=CERT", "one private key"},
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=OTHER", "does not belong"},
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=RSA", "openssl pkcs8 -topk8"},
-		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/keystore.p12 truststore.password=secret", "only trusted certificates"},
+		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=doc.go", "keytool -importcert"},
+		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/both.jks truststore.password=hidden", "password is incorrect"},
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/truststore.p12", "password incorrect"},
 		{"enabled.protocols=SSLv3", "SSLv3"},
 		{"protocol=TLSv1.2 enabled.protocols=TLSv1.3", "only later ones"},
@@ -290,13 +317,4 @@ func TestRenewedFiles(t *testing.T) {
 	if !c.material().identity.chain[0].Equal(third.X509) {
 		t.Error("changes are allowed, and the certificate has not changed")
 	}
-}
-
-// PKCS12 is not here: such a file says how long its password is hashed, which may be hours.
-func FuzzStores(f *testing.F) {
-	f.Add([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----"))
-	f.Fuzz(func(_ *testing.T, data []byte) { // must not panic
-		_, _ = pemIdentity(data, data, "")
-		_, _ = distinguishedName(data)
-	})
 }

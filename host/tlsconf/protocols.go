@@ -11,9 +11,9 @@ import (
 var versions = map[string]uint16{"TLSv1": tls.VersionTLS10, "TLSv1.1": tls.VersionTLS11, "TLSv1.2": tls.VersionTLS12, "TLSv1.3": tls.VersionTLS13}
 
 // protocols applies ssl.enabled.protocols, and ssl.protocol as the highest one.
-func (c *Conf) protocols() (*tls.Config, error) {
+func (get settings) protocols() (*tls.Config, error) {
 	conf := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: tls.VersionTLS13, DynamicRecordSizingDisabled: true}
-	if list := words(c.get("ssl.enabled.protocols")); len(list) > 0 {
+	if list := words(get("ssl.enabled.protocols")); len(list) > 0 {
 		conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, 0
 		for _, name := range list {
 			v := versions[name]
@@ -23,7 +23,7 @@ func (c *Conf) protocols() (*tls.Config, error) {
 			conf.MinVersion, conf.MaxVersion = min(conf.MinVersion, v), max(conf.MaxVersion, v)
 		}
 	}
-	if name := c.get("ssl.protocol"); name != "" && name != "TLS" {
+	if name := get("ssl.protocol"); name != "" && name != "TLS" {
 		highest := versions[name]
 		if highest == 0 {
 			return nil, fmt.Errorf("ssl.protocol is %s: the protocols are TLSv1.3, TLSv1.2, TLSv1.1 and TLSv1", name)
@@ -38,8 +38,8 @@ func (c *Conf) protocols() (*tls.Config, error) {
 
 // cipherSuites returns the suites for TLSv1.2 and earlier that ssl.cipher.suites allows, and nil for the defaults. Those of
 // TLSv1.3 cannot be chosen (crypto/tls).
-func (c *Conf) cipherSuites(conf *tls.Config) (list []uint16, err error) {
-	names := words(c.get("ssl.cipher.suites"))
+func (get settings) cipherSuites(conf *tls.Config) (list []uint16, err error) {
+	names := words(get("ssl.cipher.suites"))
 	if len(names) == 0 {
 		return nil, nil
 	}

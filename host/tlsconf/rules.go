@@ -53,8 +53,12 @@ func parseRule(text string) (r rule, rest string, err error) {
 	if r.part, err = regexp.Compile(pattern); err != nil {
 		return r, "", fmt.Errorf("%w; patterns have the syntax of RE2, without lookahead and lookbehind", err)
 	}
-	r.whole = regexp.MustCompile(`\A(?:` + pattern + `)\z`)
-	r.end = regexp.MustCompile(`\A(?s:.*)(` + pattern + `)\z`)
+	if r.whole, err = regexp.Compile(`\A(?:` + pattern + `)\z`); err == nil {
+		r.end, err = regexp.Compile(`\A(?s:.*)(` + pattern + `)\z`)
+	}
+	if err != nil {
+		return r, "", errors.New(`the pattern is too large, or has a \Q without \E`)
+	}
 	r.replacement = replacement
 	if after, ok := strings.CutPrefix(text, "L"); ok {
 		r.change, text = strings.ToLower, after

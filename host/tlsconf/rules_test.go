@@ -25,6 +25,7 @@ func TestRulesMapNamesAsKafkaDoes(t *testing.T) {
 		{"bad", "CN=a", "!a rule is"},
 		{"DEFAULTx", "CN=a", "!comma"},
 		{"RULE:^CN=(a$/$1/", "CN=a", "!missing closing"},
+		{`RULE:CN=\Qa.b/x/`, "CN=a.b", `!\E`},
 		{"RULE:^CN=.*$/$1/", "CN=a", "!has no group"},
 		{"RULE:^CN=(.*),(.*)$/$2$1/", "CN=a,é", "éa"},
 		{"RULE:(^|,)?(CN|O)=([a-z]+)(,|$)?(O=b)?/<$3>/", "CN=a,O=b", "<a>"},

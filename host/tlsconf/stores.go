@@ -5,16 +5,12 @@ import (
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
-	"slices"
 	"strings"
 
-	"github.com/youmark/pkcs8"
-	"software.sslmate.com/src/go-pkcs12"
+	"trial/internal/textfile"
 )
 
 // store has the configs of a key store or a trust store (DefaultSslEngineFactory).
@@ -24,45 +20,49 @@ type store struct {
 	password       string
 }
 
-func (c *Conf) store(prefix string) store {
-	return store{prefix: prefix, kind: c.get(prefix + ".type"), location: c.get(prefix + ".location"), password: c.get(prefix + ".password")}
+func (get settings) store(prefix string) store {
+	return store{prefix: prefix, kind: get(prefix + ".type"), location: get(prefix + ".location"), password: get(prefix + ".password")}
 }
 
 // pemType is the only type that is compared exactly, as in Kafka.
 const pemType = "PEM"
 
-// check returns the errors that do not depend on the content of files. inline is the config with the content in PEM.
-func (s *store) check(inline string, set bool) error {
-	switch {
-	case set && s.kind != pemType:
-		return fmt.Errorf("%s is set, and %s.type is %s: only PEM can be written into the configs", inline, s.prefix, s.kind)
-	case set && s.location != "":
-		return fmt.Errorf("%s and %s.location are set: use one of them", inline, s.prefix)
-	case s.kind == pemType && s.password != "":
-		return fmt.Errorf("%s.password cannot be used with PEM; the password of an encrypted key is ssl.key.password", s.prefix)
-	case !set && s.location == "" && s.password != "":
-		return fmt.Errorf("%s.password is set, but %s.location is not", s.prefix, s.prefix)
-	case s.kind != pemType && !strings.EqualFold(s.kind, "JKS") && !strings.EqualFold(s.kind, "PKCS12"):
-		return fmt.Errorf("%s.type is %s: the types are PEM, PKCS12 and JKS", s.prefix, s.kind)
-	}
-	return nil
-}
+// maxStoreBytes limits the file of a store. All public authorities together have 200 KiB.
+const maxStoreBytes = 16 << 20
 
 // read reads the file of the store. Errors of the other formats say what would be right.
 func (s *store) read() ([]byte, error) {
+	if s.kind != pemType && !strings.EqualFold(s.kind, "JKS") && !strings.EqualFold(s.kind, "PKCS12") {
+		return nil, fmt.Errorf("%s.type is %s: the types are PEM, PKCS12 and JKS", s.prefix, s.kind)
+	}
+	// A client can name any path. Reading a pipe or a device might never end.
+	if info, err := os.Stat(s.location); err == nil && (!info.Mode().IsRegular() || info.Size() > maxStoreBytes) {
+		return nil, errors.New("it is not a regular file of at most 16 MiB")
+	}
 	data, err := os.ReadFile(s.location)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s.location: %w", s.prefix, err)
+		return nil, errors.Unwrap(err) // the caller names the path
 	case s.kind == pemType:
-		return data, nil
-	case bytes.HasPrefix(data, []byte("\xfe\xed\xfe\xed")), bytes.HasPrefix(data, []byte("\xce\xce\xce\xce")):
-		return nil, fmt.Errorf("%s.location: %s is a JKS file, which this broker cannot read. Convert it to PKCS12: keytool -importkeystore -srckeystore %s -destkeystore %s.p12 -deststoretype PKCS12",
-			s.prefix, s.location, s.location, strings.TrimSuffix(s.location, ".jks"))
+		return []byte(textfile.Text(string(data))), nil
+	case bytes.HasPrefix(data, []byte("\xce\xce\xce\xce")):
+		return nil, errors.New("it is a JCEKS file, which this broker cannot read; convert it with keytool -importkeystore -deststoretype PKCS12")
 	case bytes.Contains(data, []byte("-----BEGIN ")):
-		return nil, fmt.Errorf("%s.location: %s is a PEM file; set %s.type=PEM", s.prefix, s.location, s.prefix)
+		return nil, fmt.Errorf("it is a PEM file; set %s.type=PEM", s.prefix)
 	}
 	return data, nil
+}
+
+// failure is the error of a file that cannot be used.
+func (s *store) failure(err error) error {
+	err = fmt.Errorf("%s.location: %s: %w", s.prefix, s.location, err)
+	if _, ok := errors.AsType[refusal](err); ok {
+		return err
+	}
+	if s.kind == pemType {
+		return refusal{err, invalidConfiguration + "Failed to load PEM SSL keystore " + s.location}
+	}
+	return refusal{err, kafkaException + "Failed to load SSL keystore " + s.location + " of type " + s.kind}
 }
 
 // identity is a private key with its certificate, which is the first one, and those of its issuers.
@@ -79,115 +79,6 @@ func (id *identity) certificate() tls.Certificate {
 	return c
 }
 
-// identity returns the identity with which this node is known to others, and nil if none is configured.
-func (c *Conf) identity() (*identity, error) {
-	s := c.store("ssl.keystore")
-	chain, key := c.get("ssl.keystore.certificate.chain"), c.get("ssl.keystore.key")
-	keyPassword := c.get("ssl.key.password")
-	if err := s.check("ssl.keystore.key", chain != "" || key != ""); err != nil {
-		return nil, err
-	}
-	switch {
-	case key != "" && chain == "":
-		return nil, errors.New("ssl.keystore.key is set, but ssl.keystore.certificate.chain is not")
-	case key == "" && chain != "":
-		return nil, errors.New("ssl.keystore.certificate.chain is set, but ssl.keystore.key is not")
-	case key != "":
-		return pemIdentity([]byte(chain), []byte(key), keyPassword)
-	case s.location == "":
-		return nil, nil
-	case s.kind != pemType && s.password == "":
-		return nil, errors.New("ssl.keystore.location is set, but ssl.keystore.password is not")
-	}
-	data, err := s.read()
-	if err != nil {
-		return nil, err
-	}
-	var found *identity
-	if s.kind == pemType {
-		found, err = pemIdentity(data, data, keyPassword)
-	} else if keyPassword != "" && keyPassword != s.password {
-		err = errors.New("ssl.key.password differs from ssl.keystore.password: a PKCS12 file has one password")
-	} else {
-		found, err = pkcs12Identity(data, s.password)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("ssl.keystore.location: %s: %w", s.location, err)
-	}
-	return found, nil
-}
-
-// trusted returns the certificates that this node trusts. Without a trust store these are those of the system (nil), as
-// Java uses those of its installation.
-func (c *Conf) trusted() (*x509.CertPool, error) {
-	s, inline := c.store("ssl.truststore"), c.get("ssl.truststore.certificates")
-	if err := s.check("ssl.truststore.certificates", inline != ""); err != nil {
-		return nil, err
-	}
-	var list []*x509.Certificate
-	var err error
-	switch {
-	case inline != "":
-		list, err = pemCertificates([]byte(inline))
-	case s.location == "":
-		return nil, nil
-	default:
-		data, failed := s.read()
-		if failed != nil {
-			return nil, failed
-		}
-		if s.kind == pemType {
-			list, err = pemCertificates(data)
-		} else if list, err = pkcs12.DecodeTrustStore(data, s.password); err == nil && len(list) == 0 {
-			err = errors.New("it has no certificate")
-		} else if err != nil && !errors.Is(err, pkcs12.ErrIncorrectPassword) {
-			err = fmt.Errorf("%w; a trust store has only trusted certificates, as made by keytool -importcert", err)
-		}
-		if err != nil {
-			err = fmt.Errorf("ssl.truststore.location: %s: %w", s.location, err)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	for _, c := range list {
-		pool.AddCert(c)
-	}
-	return pool, nil
-}
-
-// pkcs12Identity reads a private key with its certificates. Their order in the file means nothing: the first one may be a
-// trusted certificate that was imported before.
-func pkcs12Identity(data []byte, password string) (*identity, error) {
-	key, first, more, err := pkcs12.DecodeChain(data, password)
-	if err != nil {
-		return nil, err
-	}
-	all := append([]*x509.Certificate{first}, more...)
-	for _, leaf := range all {
-		if !belongs(key, leaf) {
-			continue
-		}
-		chain := []*x509.Certificate{leaf}
-		for next := issuerOf(leaf, all); next != nil && !slices.Contains(chain, next); next = issuerOf(next, all) {
-			chain = append(chain, next)
-		}
-		return &identity{key, chain}, nil
-	}
-	return nil, errors.New("the private key belongs to none of the certificates")
-}
-
-// issuerOf returns the certificate of the issuer, and nil for one that is self-signed.
-func issuerOf(c *x509.Certificate, all []*x509.Certificate) *x509.Certificate {
-	for _, issuer := range all {
-		if !issuer.Equal(c) && bytes.Equal(c.RawIssuer, issuer.RawSubject) && c.CheckSignatureFrom(issuer) == nil {
-			return issuer
-		}
-	}
-	return nil
-}
-
 func belongs(key any, c *x509.Certificate) bool {
 	signer, ok := key.(crypto.Signer)
 	if !ok {
@@ -197,70 +88,136 @@ func belongs(key any, c *x509.Certificate) bool {
 	return ok && public.Equal(c.PublicKey)
 }
 
-// pemIdentity reads a private key in PKCS#8 and its certificates, of which the first belongs to the key.
-func pemIdentity(chain, key []byte, password string) (*identity, error) {
-	list, err := pemCertificates(chain)
-	if err != nil {
-		return nil, err
+// checkKeyStore returns the errors that do not depend on the content of the store.
+func checkKeyStore(s store, chain, key bool) error {
+	const noPassword = "ssl.keystore.password cannot be used with PEM; the password of an encrypted key is ssl.key.password"
+	const kafkaNoPassword = "SSL key store password cannot be specified with PEM format, only key password may be specified"
+	switch file := s.location != ""; {
+	case key && s.kind != pemType:
+		return invalid("ssl.keystore.key is set, and ssl.keystore.type is "+s.kind+": only PEM can be written into the configs",
+			"SSL private key can be specified only for PEM, but key store type is "+s.kind+".")
+	case key && !chain:
+		return invalid("ssl.keystore.key is set, but ssl.keystore.certificate.chain is not", "SSL private key is specified, but certificate chain is not specified.")
+	case key && file:
+		return invalid("ssl.keystore.key and ssl.keystore.location are set: use one of them", "Both SSL key store location and separate private key are specified.")
+	case key && s.password != "":
+		return invalid(noPassword, kafkaNoPassword+".")
+	case chain && !key:
+		return invalid("ssl.keystore.certificate.chain is set, but ssl.keystore.key is not", "SSL certificate chain is specified, but private key is not specified")
+	case file && s.kind == pemType && s.password != "":
+		return invalid(noPassword, kafkaNoPassword)
+	case !file && s.password != "":
+		return invalid("ssl.keystore.password is set, but ssl.keystore.location is not", "SSL key store is not specified, but key store password is specified.")
+	case file && s.kind != pemType && s.password == "":
+		return invalid("ssl.keystore.location is set, but ssl.keystore.password is not", "SSL key store is specified, but key store password is not specified.")
 	}
-	private, err := pemKey(key, password)
-	if err != nil {
-		return nil, err
-	}
-	if !belongs(private, list[0]) {
-		return nil, errors.New("the private key does not belong to the first certificate")
-	}
-	return &identity{private, list}, nil
+	return nil
 }
 
-func pemKey(text []byte, password string) (any, error) {
-	keys := pemBlocks(text, "PRIVATE KEY")
-	if len(keys) != 1 {
-		return nil, fmt.Errorf("there must be one private key, and there are %d", len(keys))
+// identity returns the identity with which this node is known to others, and nil if none is configured.
+func (get settings) identity() (*identity, error) {
+	s := get.store("ssl.keystore")
+	chain, key := get("ssl.keystore.certificate.chain"), get("ssl.keystore.key")
+	keyPassword := get("ssl.key.password")
+	if err := checkKeyStore(s, chain != "", key != ""); err != nil {
+		return nil, err
 	}
-	switch k := keys[0]; {
-	case k.Type == "ENCRYPTED PRIVATE KEY" && password == "":
-		return nil, errors.New("the private key is encrypted: set ssl.key.password")
-	case k.Type == "ENCRYPTED PRIVATE KEY":
-		key, err := pkcs8.ParsePKCS8PrivateKey(k.Bytes, []byte(password))
+	if key != "" {
+		found, err := pemIdentity([]byte(chain), []byte(key), keyPassword)
 		if err != nil {
-			return nil, fmt.Errorf("the private key cannot be decrypted with ssl.key.password: %w", err)
+			return nil, invalid("ssl.keystore.key and ssl.keystore.certificate.chain: "+err.Error(), "Invalid PEM keystore configs")
 		}
-		return key, nil
-	case k.Type != "PRIVATE KEY":
-		return nil, fmt.Errorf("the private key is a %s: convert it to PKCS#8 with openssl pkcs8 -topk8 -nocrypt", k.Type)
-	case password != "":
-		return nil, errors.New("ssl.key.password is set, but the private key is not encrypted")
+		return found, nil
+	}
+	if s.location == "" {
+		return nil, nil
+	}
+	data, err := s.read()
+	if err != nil {
+		return nil, s.failure(err)
+	}
+	found, err := s.identityIn(data, keyPassword)
+	if err != nil {
+		return nil, s.failure(err)
+	}
+	return found, nil
+}
+
+// identityIn reads the content of a key store. Like Java, it accepts JKS and PKCS12 under either type.
+func (s *store) identityIn(data []byte, keyPassword string) (*identity, error) {
+	switch {
+	case s.kind == pemType:
+		return pemIdentity(data, data, keyPassword)
+	case isJKS(data):
+		return jksIdentity(data, s.password, keyPassword)
+	case keyPassword != "" && keyPassword != s.password:
+		return nil, errors.New("ssl.key.password differs from ssl.keystore.password: a PKCS12 file has one password")
+	}
+	found, _, err := pkcs12Identity(data, s.password)
+	return found, err
+}
+
+// checkTrustStore returns the errors that do not depend on the content of the store.
+func checkTrustStore(s store, inline bool) error {
+	switch file := s.location != ""; {
+	case inline && s.kind != pemType:
+		return invalid("ssl.truststore.certificates is set, and ssl.truststore.type is "+s.kind+": only PEM can be written into the configs",
+			"SSL trust store certs can be specified only for PEM, but trust store type is "+s.kind+".")
+	case inline && file:
+		return invalid("ssl.truststore.certificates and ssl.truststore.location are set: use one of them", "Both SSL trust store location and separate trust certificates are specified.")
+	case (inline || file) && s.kind == pemType && s.password != "":
+		return invalid("ssl.truststore.password cannot be used with PEM", "SSL trust store password cannot be specified for PEM format.")
+	case !file && s.password != "":
+		return invalid("ssl.truststore.password is set, but ssl.truststore.location is not", "SSL trust store is not specified, but trust store password is specified.")
+	}
+	return nil
+}
+
+// trusted returns the certificates that this node trusts. Without a trust store these are those of the system (nil), as
+// Java uses those of its installation.
+func (get settings) trusted() (*x509.CertPool, error) {
+	s, inline := get.store("ssl.truststore"), get("ssl.truststore.certificates")
+	err := checkTrustStore(s, inline != "")
+	if err != nil || inline == "" && s.location == "" {
+		return nil, err
+	}
+	var list []*x509.Certificate
+	if inline != "" {
+		if list, err = pemCertificates([]byte(inline)); err != nil {
+			why := "Invalid PEM truststore configs"
+			if errors.Is(err, errNoCertificate) {
+				why = "No matching CERTIFICATE entries in PEM file"
+			}
+			return nil, invalid("ssl.truststore.certificates: "+err.Error(), why)
+		}
+	} else {
+		data, err := s.read()
+		if err == nil {
+			list, err = s.trustedIn(data)
+		}
+		if err != nil {
+			return nil, s.failure(err)
+		}
+	}
+	pool := x509.NewCertPool()
+	for _, c := range list {
+		pool.AddCert(c)
+	}
+	return pool, nil
+}
+
+// trustedIn reads the content of a trust store.
+func (s *store) trustedIn(data []byte) (list []*x509.Certificate, err error) {
+	switch {
+	case s.kind == pemType:
+		return pemCertificates(data)
+	case isJKS(data):
+		list, err = jksTrusted(data, s.password)
 	default:
-		return x509.ParsePKCS8PrivateKey(k.Bytes)
+		list, err = pkcs12Trusted(data, s.password)
 	}
-}
-
-func pemCertificates(text []byte) (list []*x509.Certificate, err error) {
-	for _, b := range pemBlocks(text, "CERTIFICATE") {
-		c, err := x509.ParseCertificate(b.Bytes)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, c)
+	if err == nil && len(list) == 0 {
+		err = errors.New("it has no certificate")
 	}
-	if len(list) == 0 {
-		return nil, errors.New("there is no certificate in PEM, as in -----BEGIN CERTIFICATE-----")
-	}
-	return list, nil
-}
-
-// onLines finds blocks whose lines are separated by any white space. Kafka accepts them: a properties file often has a
-// certificate in one line.
-var onLines = regexp.MustCompile(`-----BEGIN ([A-Z0-9 ]+)-----\s+([A-Za-z0-9+/=\s]*?)\s*-----END [A-Z0-9 ]+-----`)
-
-// pemBlocks returns the blocks whose type ends with kind.
-func pemBlocks(text []byte, kind string) (list []*pem.Block) {
-	text = onLines.ReplaceAll(text, []byte("\n-----BEGIN $1-----\n$2\n-----END $1-----\n"))
-	for b, rest := pem.Decode(text); b != nil; b, rest = pem.Decode(rest) {
-		if strings.HasSuffix(b.Type, kind) {
-			list = append(list, b)
-		}
-	}
-	return list
+	return list, err
 }
