@@ -150,6 +150,11 @@ type Encryption interface {
 	// Certified returns the name in the certificate of an accepted connection's client. ok is false if the client has
 	// no certificate. It may be called from Accept on.
 	Certified(c ConnID) (name string, ok bool)
+	// CheckTLS finds out whether all listeners could continue with these configs, which replace those of the last UseTLS.
+	// It may read files, so done is called in a later event.
+	CheckTLS(configs map[string]string, done func(error))
+	// UseTLS passes configs that were changed at run time to all listeners. They apply to new connections.
+	UseTLS(configs map[string]string)
 }
 
 // Timer is a one-shot timer owned by the program. Set Fire before the first SetTimer, and do not

@@ -108,3 +108,25 @@ func (m *engineHost) Certified(id engine.ConnID) (name string, ok bool) {
 	}
 	return "", false
 }
+
+// CheckTLS implements engine.Encryption.
+func (m *engineHost) CheckTLS(configs map[string]string, done func(error)) {
+	var err error
+	check := func() {
+		for _, l := range m.spec.Listeners {
+			if l.TLS != nil && err == nil {
+				err = l.TLS.CheckConfigs(configs)
+			}
+		}
+	}
+	m.Offload(&engine.Job{Run: check, Done: func() { done(err) }})
+}
+
+// UseTLS implements engine.Encryption. The files are read at once, because they may be gone when the next client connects.
+func (m *engineHost) UseTLS(configs map[string]string) {
+	for _, l := range m.spec.Listeners {
+		if l.TLS != nil && l.TLS.UseConfigs(configs) {
+			m.Offload(&engine.Job{Run: l.TLS.Reload, Done: func() {}})
+		}
+	}
+}

@@ -45,6 +45,10 @@ func (m mutual) Connect(ctx context.Context, nc net.Conn, _ string) (*tls.Conn, 
 	return c, c.HandshakeContext(ctx)
 }
 
+func (mutual) CheckConfigs(map[string]string) error { return nil }
+func (mutual) UseConfigs(map[string]string) bool    { return false }
+func (mutual) Reload()                              {}
+
 // encrypting is a program whose host encrypts every connection.
 type encrypting struct{ engine.Program }
 

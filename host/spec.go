@@ -47,6 +47,8 @@ type Listener struct {
 	// TLS encrypts the connections of the listener; nil: they are not encrypted. For engine.Encryption it also encrypts
 	// connections to other nodes.
 	TLS TLS
+	// Hold delays the listener: connections wait in the queue of the system until it is closed. nil: no delay.
+	Hold <-chan struct{}
 }
 
 // TLS does the handshakes of a listener. If ctx ends, they end with an error. Any goroutine may call its methods.
@@ -56,6 +58,13 @@ type TLS interface {
 	Accept(ctx context.Context, nc net.Conn) (conn *tls.Conn, name string, certified bool, err error)
 	// Connect does the handshake with another node. host is the host in its address.
 	Connect(ctx context.Context, nc net.Conn, host string) (*tls.Conn, error)
+	// CheckConfigs returns an error if the listener could not continue with these configs of the program. It may read files.
+	CheckConfigs(configs map[string]string) error
+	// UseConfigs sets the configs of the program for later handshakes, and reports whether they change something. It must
+	// not block.
+	UseConfigs(configs map[string]string) (changed bool)
+	// Reload reads the files of changed configs.
+	Reload()
 }
 
 // Limits are the resource limits of a node.

@@ -31,12 +31,18 @@ func (a *alteration) refuse(err *kerr.Error, format string, args ...any) {
 // changes to the controller (ConfigAdminManager.preprocess).
 func handleIncrementalAlterConfigs(r *request) {
 	req := r.body.(*kmsg.IncrementalAlterConfigsRequest)
-	list, rest := make([]alteration, len(req.Resources)), *req
+	list := make([]alteration, len(req.Resources))
 	for i := range req.Resources {
 		in := &req.Resources[i]
 		list[i] = alteration{key: image.ResourceKey{Type: int8(in.ResourceType), Name: in.ResourceName}, ops: in.Configs}
 	}
 	r.b.preprocess(list)
+	r.checkStores(list, func() { forwardIncrementalAlterConfigs(r, req, list) })
+}
+
+// forwardIncrementalAlterConfigs forwards the changes whose result is not known yet.
+func forwardIncrementalAlterConfigs(r *request, req *kmsg.IncrementalAlterConfigsRequest, list []alteration) {
+	rest := *req
 	rest.Resources = nil
 	for i := range list {
 		if !list[i].done {
@@ -69,7 +75,7 @@ func handleIncrementalAlterConfigs(r *request) {
 // handleAlterConfigs does the same for AlterConfigs, the older API.
 func handleAlterConfigs(r *request) {
 	req := r.body.(*kmsg.AlterConfigsRequest)
-	list, rest := make([]alteration, len(req.Resources)), *req
+	list := make([]alteration, len(req.Resources))
 	for i := range req.Resources {
 		in := &req.Resources[i]
 		list[i] = alteration{key: image.ResourceKey{Type: int8(in.ResourceType), Name: in.ResourceName}, replacesAll: true}
@@ -78,6 +84,12 @@ func handleAlterConfigs(r *request) {
 		}
 	}
 	r.b.preprocess(list)
+	r.checkStores(list, func() { forwardAlterConfigs(r, req, list) })
+}
+
+// forwardAlterConfigs forwards the changes whose result is not known yet.
+func forwardAlterConfigs(r *request, req *kmsg.AlterConfigsRequest, list []alteration) {
+	rest := *req
 	rest.Resources = nil
 	for i := range list {
 		if !list[i].done {

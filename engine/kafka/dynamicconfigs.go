@@ -117,7 +117,7 @@ func checkUpdateModes(set map[string]string, own bool) error {
 			fixed = append(fixed, name)
 			continue
 		}
-		if base == name && d.PerBroker && strings.HasPrefix(name, "ssl.") && name != "ssl.client.auth" {
+		if strings.HasPrefix(name, "ssl.keystore.") || strings.HasPrefix(name, "ssl.truststore.") || name == "ssl.key.password" {
 			bare = append(bare, name)
 		}
 		if d.PerBroker || base != name && !slices.Contains([]string{"max.connections", "max.connection.creation.rate", "num.network.threads"}, base) {
@@ -168,8 +168,13 @@ func (b *Broker) checkThreads(after map[string]string) error {
 		default:
 			continue
 		}
-		// Kafka wraps its exception as the value of a config with this name.
-		return configs.Refusal("Invalid value org.apache.kafka.common.config.ConfigException: " + why + " for configuration Invalid dynamic configuration")
+		return invalidDynamic(why)
 	}
 	return nil
+}
+
+// invalidDynamic is the error of a part of the broker that refuses a change. Kafka wraps its exception as the value of a
+// config with this name (DynamicBrokerConfig.processReconfiguration).
+func invalidDynamic(why string) error {
+	return configs.Refusal("Invalid value org.apache.kafka.common.config.ConfigException: " + why + " for configuration Invalid dynamic configuration")
 }

@@ -3,8 +3,12 @@ package kafka
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/engine"
 	"trial/engine/kafka/acl"
+	"trial/engine/kafka/control/image"
 )
 
 // encryptedHost encrypts every connection that the node opens to another node.
@@ -44,4 +48,35 @@ func (b *Broker) newClient(c engine.ConnID, peer string) acl.Client {
 		}
 	}
 	return client
+}
+
+// checkStores refuses a change of this broker's configs with which a listener could not use its key store or trust store. It
+// calls then afterwards, unless the connection has ended.
+//
+// Kafka reads the files for every client, before the controller checks the permission. Here a client without the
+// permission gets only the controller's refusal, and so learns nothing about files.
+func (r *request) checkStores(list []alteration, then func()) {
+	b := r.b
+	i := slices.IndexFunc(list, func(a alteration) bool { return !a.done && a.key.Type == image.ResourceBroker && a.key.Name != "" })
+	if i < 0 || b.encryption == nil || !r.allowedCluster(kmsg.ACLOperationAlterConfigs) {
+		then()
+		return
+	}
+	after, _ := b.alteredConfigs(&list[i]) // preprocessBroker has reported its error
+	b.encryption.CheckTLS(after, func(err error) {
+		if b.stopped || r.dropped() {
+			return
+		}
+		if err != nil {
+			list[i].refuse(kerr.InvalidRequest, "%v", invalidDynamic(err.Error()))
+		}
+		then()
+	})
+}
+
+// updateStores passes the dynamic configs of this node to its encrypted listeners.
+func (b *Broker) updateStores() {
+	if b.encryption != nil {
+		b.encryption.UseTLS(b.dynamicConfigs(image.BrokerResource(b.cfg.NodeID)))
+	}
 }

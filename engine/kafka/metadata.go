@@ -35,6 +35,9 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 	if delta.ClientQuotas || old.Offset() == 0 {
 		b.quotas.set(new.ClientQuotas())
 	}
+	if len(delta.Resources) > 0 || old.Offset() == 0 {
+		b.updateStores()
+	}
 	b.topicsDeleted(delta.TopicsRemoved)
 	b.lifecycle.onImage()
 	for _, t := range delta.TopicsRemoved {

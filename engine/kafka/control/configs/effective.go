@@ -72,9 +72,14 @@ type Named struct {
 // name itself (ConfigHelper.configSynonyms).
 func (l Lookup) Given(name string) []Named {
 	var given []Named
-	levels := l.levels()
+	levels, names := l.levels(), Alternatives(name)
+	if rest, ok := strings.CutPrefix(name, "listener.name."); ok { // the config for all listeners is a synonym
+		if _, base, _ := strings.Cut(rest, "."); Broker(base) != nil {
+			names = append(names, base)
+		}
+	}
 	for _, value := range [...]func(string) (Value, bool){levels[0].value, levels[1].value, levels[2].value, byDefault} {
-		for _, n := range Alternatives(name) {
+		for _, n := range names {
 			if v, ok := value(n); ok && (n == name || len(given) > 0) {
 				given = append(given, Named{n, v})
 			}
