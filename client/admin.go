@@ -118,6 +118,10 @@ func (call *adminCall) onReply(r *Reply) {
 			call.end(history.Fail, r.Err, codeUnsupportedVersion)
 			return
 		}
+		if failedLogin(r.Err) {
+			call.end(history.Fail, r.Err, codeOf(r.Err))
+			return
+		}
 		call.retry(r.Err, codeOf(r.Err))
 		return
 	}

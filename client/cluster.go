@@ -2,6 +2,7 @@ package client
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/xdg-go/scram"
 
 	"trial/clock"
 	"trial/engine"
@@ -30,6 +31,10 @@ type Cluster struct {
 	topics     []*topicMeta // by name
 	meta       metadataUpdater
 	version    uint64 // changes with brokers and topics; from 1 on
+
+	scram    *scram.Client // nil before the first exchange
+	rejected error         // why the latest authentication failed; nil after a successful one
+	answers  uint64        // number of metadata responses and failed authentications
 
 	onChange   func() // called when a connection became ready or ended, or metadata changed
 	deferred   []func()

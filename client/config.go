@@ -15,6 +15,8 @@ type Config struct {
 	// Stream is the prefix of this client's random streams. Two clients of one program need
 	// different prefixes, so that their random numbers are independent.
 	Stream string
+	// Login is the credential for listeners with SASL.
+	Login Login
 
 	ReconnectBackoff       clock.Duration // reconnect.backoff.ms
 	ReconnectBackoffMax    clock.Duration // reconnect.backoff.max.ms
@@ -80,7 +82,7 @@ func (c Config) Validate() error {
 	case c.MetadataRecoveryRebootstrapTrigger < 0:
 		return errors.New("metadata.recovery.rebootstrap.trigger.ms must not be negative")
 	}
-	return nil
+	return c.Login.validate()
 }
 
 // cap returns the highest version of key that the configuration allows, at most max.

@@ -14,6 +14,7 @@ type connState uint8
 const (
 	connDialing connState = iota
 	connNegotiating
+	connAuthenticating
 	connReady
 	connClosed
 )
@@ -31,6 +32,7 @@ type conn struct {
 	corr      int32
 	setupBy   clock.Instant
 	throttled clock.Instant // KIP-219: send no request before this time
+	logInAt   clock.Instant // KIP-368: authenticate again before the first request after this time
 	timer     engine.Timer
 	reply     Reply // passed to the callback of a call
 }
@@ -43,7 +45,7 @@ const (
 )
 
 func dial(c *Cluster, n *node) *conn {
-	k := &conn{c: c, node: n, setupBy: c.h.Now().Add(c.cfg.ConnectionSetupTimeout)}
+	k := &conn{c: c, node: n, logInAt: clock.Never, setupBy: c.h.Now().Add(c.cfg.ConnectionSetupTimeout)}
 	k.timer.Class, k.timer.Fire = timers.RequestTimeout, k.onTimer
 	k.id = c.h.Dial(n.addr, k)
 	k.arm()
@@ -154,8 +156,17 @@ func (k *conn) onVersions(call *call, frame []byte) {
 			k.c.txnVersion = f.MaxVersionLevel
 		}
 	}
+	if k.c.cfg.Login.Mechanism != "" {
+		k.logIn()
+		return
+	}
+	k.onReady()
+}
+
+// onReady is called when the connection can send ordinary requests.
+func (k *conn) onReady() {
 	k.state = connReady
-	k.node.failures = 0
+	k.node.failures, k.c.rejected = 0, nil
 	k.arm()
 	k.flush()
 	k.c.notify()
@@ -209,6 +220,10 @@ func (k *conn) flush() {
 	}
 	if k.c.h.Now().Before(k.throttled) {
 		return
+	}
+	if !k.c.h.Now().Before(k.logInAt) {
+		k.c.h.Probe("client.login.again")
+		k.logIn()
 	}
 	for len(k.waiting) > 0 && k.state == connReady {
 		call := k.waiting[0]
@@ -281,7 +296,7 @@ func (k *conn) failCalls(err error) {
 	for _, call := range waiting {
 		switch {
 		case k.c.closed:
-		case call.anyNode: // another broker can handle it
+		case call.anyNode && !failedLogin(err): // another broker can handle it
 			k.c.anyQueue = append(k.c.anyQueue, call)
 		default:
 			call.done(&Reply{Err: err, Node: k.node.id})

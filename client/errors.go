@@ -62,6 +62,7 @@ const (
 	codeDuplicateSequence    = 46
 	codeInvalidProducerEpoch = 47
 	codeInvalidTxnState      = 48
+	codeTxnAuthorization     = 53
 	codeStorageError         = 56
 	codeUnknownProducerID    = 59
 	codeFencedLeaderEpoch    = 74

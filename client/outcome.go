@@ -10,7 +10,7 @@ func produceOutcome(code int16, firstAttempt bool) history.Outcome {
 	case codeNone, codeDuplicateSequence:
 		return history.OK
 	case codeNotEnoughReplicas, codeMessageTooLarge, codeRecordListTooLarge, codeCorruptMessage, codeInvalidRecord,
-		codeInvalidTimestamp, codeInvalidRequiredAcks, codeTopicAuthorization, codeClusterAuthorization,
+		codeInvalidTimestamp, codeInvalidRequiredAcks, codeTopicAuthorization, codeClusterAuthorization, codeTxnAuthorization,
 		codeUnsupportedVersion, codeUnsupportedFormat, codeInvalidProducerEpoch, codeOutOfOrderSequence,
 		codeInvalidTxnState, codeUnknownProducerID, codeTransactionAbortable, codeInvalidTopic,
 		codeConcurrentTransactions, codeProducerFenced, codeInvalidProducerIDMapping:

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -99,7 +100,7 @@ func (p *Producer) Send(m *Message) error {
 	t := p.topic(m.Topic)
 	if len(t.pending) > 0 || !p.enqueue(t, m) {
 		deadline := p.h.Now().Add(p.cfg.MaxBlock)
-		t.pending = append(t.pending, pendingMessage{m, deadline})
+		t.pending = append(t.pending, pendingMessage{m, deadline, p.c.answers})
 		p.wake(deadline)
 		p.c.meta.request()
 	}
@@ -201,15 +202,16 @@ func (p *Producer) placePending() {
 		}
 		t.pending = append(t.pending[:0], t.pending[placed:]...)
 		late := 0
-		for late < len(t.pending) && !now.Before(t.pending[late].deadline) {
+		for late < len(t.pending) && (!now.Before(t.pending[late].deadline) || p.c.Denied(t.name, t.pending[late].since) != nil) {
 			late++
 		}
 		given := append([]pendingMessage(nil), t.pending[:late]...)
 		t.pending = append(t.pending[:0], t.pending[late:]...)
 		for _, w := range given {
-			p.complete(w.m, Result{Outcome: history.Fail, Offset: -1, LeaderEpoch: -1, Partition: w.m.Partition, Err: ErrUnknownTopic, Code: codeUnknownTopic})
+			err := cmp.Or(p.c.Denied(t.name, w.since), ErrUnknownTopic)
+			p.complete(w.m, Result{Outcome: history.Fail, Offset: -1, LeaderEpoch: -1, Partition: w.m.Partition, Err: err, Code: codeOf(err)})
 			if p.txn != nil {
-				p.txn.onMessagesFailed(codeUnknownTopic)
+				p.txn.onMessagesFailed(codeOf(err))
 			}
 		}
 		if len(t.pending) > 0 {
@@ -358,9 +360,25 @@ func (p *Producer) onProducerID(r *Reply) {
 		p.pidAt = p.h.Now().Add(backoff(p.cfg.RetryBackoff, p.cfg.RetryBackoffMax, p.pidFails, p.rng))
 		p.h.Probe("client.producer-id.failed")
 		p.pidFails++
+		if ok && resp.ErrorCode == codeClusterAuthorization {
+			p.failWaiting(kafkaError(resp.ErrorCode))
+		}
 		return // run is called after this
 	}
 	p.pid, p.epoch, p.pidFails = resp.ProducerID, resp.ProducerEpoch, 0
+}
+
+// failWaiting fails the batches of a producer that may not have a producer id (Sender.shouldHandleAuthorizationError).
+func (p *Producer) failWaiting(err error) {
+	for i := 0; i < len(p.queues); i++ {
+		q := p.queues[i]
+		for n := len(q.waiting); n > 0 && len(q.waiting) > 0; n-- { // callbacks may add batches
+			b := q.waiting[0]
+			q.take(0)
+			p.failBatch(q, b, err, false)
+			p.recycle(b)
+		}
+	}
 }
 
 // finish runs the callbacks that wait for an empty producer or for buffer memory.

@@ -37,6 +37,7 @@ type sendTopic struct {
 type pendingMessage struct {
 	m        *Message
 	deadline clock.Instant
+	since    uint64 // see Cluster.Denied
 }
 
 // openBatch returns the batch for the next message, nil if there is none.

@@ -200,7 +200,7 @@ func (t *txn) onMessagesFailed(code int16) {
 		return
 	}
 	switch code {
-	case codeProducerFenced, codeInvalidProducerIDMapping, codeClusterAuthorization, codeUnsupportedVersion, kerr.TransactionalIDAuthorizationFailed.Code:
+	case codeProducerFenced, codeInvalidProducerIDMapping, codeClusterAuthorization, codeUnsupportedVersion, codeTxnAuthorization:
 		t.fatal(code)
 	default:
 		t.bump = true // the sequence numbers of the failed batches are missing
@@ -386,7 +386,7 @@ func (t *txn) addRequest() kmsg.Request {
 // handleError handles an error within the open transaction.
 func (t *txn) handleError(code int16) {
 	switch code {
-	case codeProducerFenced, codeInvalidProducerEpoch, codeInvalidTxnState, codeInvalidProducerIDMapping, kerr.TransactionalIDAuthorizationFailed.Code:
+	case codeProducerFenced, codeInvalidProducerEpoch, codeInvalidTxnState, codeInvalidProducerIDMapping, codeTxnAuthorization:
 		t.fatal(code)
 	default:
 		t.mustAbort()

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/access"
 	"trial/checks/allowedloss"
 	"trial/checks/bytes"
 	"trial/checks/converge"
@@ -37,6 +38,7 @@ type Panel struct {
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
 	quorum     *liveness.Quorum
+	access     *access.Checker  // nil unless AddAccess was called
 	removals   *removal.Account // nil unless Follow was called
 }
 
@@ -48,6 +50,12 @@ func New(cfg checks.Config) *Panel {
 // ReadFrom gives the checkers access to the disks during the run. They need it only for the parts
 // of a log that the engine has not read.
 func (p *Panel) ReadFrom(d checks.Disk) { p.invariants.ReadFrom(d) }
+
+// AddAccess adds the checker of access. The caller gives it the facts and the responses.
+func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
+
+// KnowsMetadata reports whether the facts still describe one metadata log; see invariant.Checker.Disabled.
+func (p *Panel) KnowsMetadata() bool { return p.invariants.Disabled() == "" }
 
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
@@ -146,7 +154,9 @@ func (p *Panel) Deadlines() (d liveness.Deadlines, healed bool) {
 }
 
 // Failed reports whether a white-box rule was violated: the run can stop.
-func (p *Panel) Failed() bool { return p.invariants.Findings().Failed() }
+func (p *Panel) Failed() bool {
+	return p.invariants.Findings().Failed() || p.access != nil && p.access.Findings().Failed()
+}
 
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their
 // disks; nil if there is none.
@@ -164,7 +174,13 @@ func (p *Panel) Stuck(name string, leader int32, replicas []int32, d checks.Disk
 func (p *Panel) HasDamage(name string, d checks.Disk) bool { return p.losses.HasDamage(name, d) }
 
 // Violations returns the violations of white-box rules so far.
-func (p *Panel) Violations() []checks.Violation { return p.invariants.Findings().Violations() }
+func (p *Panel) Violations() []checks.Violation {
+	all := p.invariants.Findings().Violations()
+	if p.access != nil {
+		all = append(all, p.access.Findings().Violations()...)
+	}
+	return all
+}
 
 // End is the input for the checks at the end of a run.
 type End struct {
@@ -235,6 +251,9 @@ func (p *Panel) End(e End) *Report {
 		Compacted: func(k checks.Part) bool { return p.cfg.Topic(losses.Name(k.Topic)).Compacted }})
 	found := []*checks.Findings{p.invariants.Findings(), &log.Findings, order.Check(), p.quorum.Findings()}
 	found = append(found, p.txnsAndGroups(&seen, losses, ends, unmarked, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
+	if p.access != nil {
+		found = append(found, p.access.Findings())
+	}
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings())

@@ -16,34 +16,39 @@ type Role int
 
 // The roles.
 const (
-	Setup      Role = iota + 1 // creates the topics
-	Producer                   // sends records
-	Consumer                   // reads from the beginning, repeatedly
-	Lister                     // queries first and last offsets
-	Admin                      // creates, alters and deletes other topics than the main ones
-	Deleter                    // deletes the first records of partitions
-	Mover                      // moves replicas between the log directories of their brokers
-	Compacter                  // changes the topics to cleanup.policy=compact
-	Operator                   // reassigns partitions and elects preferred leaders
-	Worker                     // reads as a member of a group, and writes one record for each record read
-	Transactor                 // writes transactions, and aborts some
-	Keeper                     // sets and deletes the offsets of a group without members
-	Dumper                     // reads everything once, at the end
+	Setup       Role = iota + 1 // creates the topics
+	Producer                    // sends records
+	Consumer                    // reads from the beginning, repeatedly
+	Lister                      // queries first and last offsets
+	Admin                       // creates, alters and deletes other topics than the main ones
+	Deleter                     // deletes the first records of partitions
+	Mover                       // moves replicas between the log directories of their brokers
+	Compacter                   // changes the topics to cleanup.policy=compact
+	Operator                    // reassigns partitions and elects preferred leaders
+	Worker                      // reads as a member of a group, and writes one record for each record read
+	Transactor                  // writes transactions, and aborts some
+	Keeper                      // sets and deletes the offsets of a group without members
+	Dumper                      // reads everything once, at the end
+	AccessAdmin                 // changes ACLs, passwords and quotas
+	Prober                      // sends requests without an effect, as users whose permissions change
 )
 
-var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper"}
+var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober"}
 
 // String returns the role's name in a plan.
 func (r Role) String() string {
-	if r < Setup || r > Dumper {
+	if r < Setup || r > Prober {
 		return "role" + strconv.Itoa(int(r))
 	}
 	return roleNames[r]
 }
 
+// NeedsUsers reports whether the role works only in a cluster with users.
+func (r Role) NeedsUsers() bool { return r == AccessAdmin || r == Prober }
+
 // ParseRole parses a role's name.
 func ParseRole(s string) (Role, error) {
-	for r := Setup; r <= Dumper; r++ {
+	for r := Setup; r <= Prober; r++ {
 		if roleNames[r] == s {
 			return r, nil
 		}
@@ -106,7 +111,7 @@ type Config struct {
 	Committed      int `plan:"committed"`
 	Rack           int `plan:"rack"`
 
-	// CommonSettings, ListerSettings, AdminSettings and OperatorSettings
+	// CommonSettings, ListerSettings, AdminSettings, OperatorSettings and AccessAdminSettings
 	EveryMs  int `plan:"every.ms" default:"500"`
 	ByTime   int `plan:"by.time"`
 	Recent   int `plan:"recent"`
@@ -122,6 +127,7 @@ type Config struct {
 	Recreate int `plan:"recreate"`
 	Policies int `plan:"policies"`
 	Members  int `plan:"members"`
+	Revoke   int `plan:"revoke"`
 
 	// WorkerSettings and TransactorSettings
 	Promise        int `plan:"promise"`

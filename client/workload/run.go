@@ -34,6 +34,10 @@ type Run struct {
 	// Serves reports whether every running broker has a topic with this name and id. It is needed only if topics
 	// are deleted and created again with the same names; nil: they are not.
 	Serves func(topic string, id client.TopicID) bool
+	// LogIn completes the configuration of a client on a node with its credential; nil: the cluster has no users.
+	LogIn func(node engine.NodeID, cfg *client.Config)
+	// Users are the users of the cluster. An access admin and a prober need them.
+	Users []User
 
 	groups    []group                       // with clients in this run
 	deletions map[string][]*pendingDeletion // with Serves, by topic
@@ -60,7 +64,7 @@ func New(run *Run, cfg Config) Program {
 	admin := adminBase{program: p}
 	switch cfg.Role {
 	case Setup:
-		p.role = &setup{program: p, cfg: settings[SetupSettings](&cfg)}
+		p.role = &topicSetup{program: p, cfg: settings[SetupSettings](&cfg)}
 	case Producer:
 		p.role = &producer{program: p, cfg: settings[ProducerSettings](&cfg)}
 	case Consumer:
@@ -87,6 +91,10 @@ func New(run *Run, cfg Config) Program {
 		p.role = &transactor{program: p, cfg: settings[TransactorSettings](&cfg)}
 	case Dumper:
 		p.role = &dumper{program: p, cfg: settings[DumperSettings](&cfg)}
+	case AccessAdmin:
+		p.role = &accessAdmin{adminBase: admin, cfg: settings[AccessAdminSettings](&cfg)}
+	case Prober:
+		p.role = &prober{program: p}
 	default:
 		panic("workload: a Config without a role")
 	}

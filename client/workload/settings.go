@@ -96,6 +96,9 @@ func (p *program) clientConfig(cfg *client.Config) {
 	override(&cfg.MetadataMaxAge, p.common.MetadataAge)
 	cfg.ConnectionSetupTimeout = min(cfg.ConnectionSetupTimeout, cfg.RequestTimeout)
 	cfg.MaxVersions = withRelease(p.run.MaxVersions, p.common.Release)
+	if p.run.LogIn != nil {
+		p.run.LogIn(p.h.Node(), cfg)
+	}
 }
 
 // consumerConfig returns the configuration of a consumer.

@@ -22,21 +22,21 @@ type SetupSettings struct {
 	MaxMessage    int  // max.message.bytes
 }
 
-// setup creates the main topics, one after the other. The other clients wait until their metadata
+// topicSetup creates the main topics, one after the other. The other clients wait until their metadata
 // has them.
-type setup struct {
+type topicSetup struct {
 	*program
 	cfg  SetupSettings
 	a    *client.Admin
 	next int
 }
 
-func (w *setup) boot() (err error) {
+func (w *topicSetup) boot() (err error) {
 	w.a, err = w.newAdmin()
 	return err
 }
 
-func (w *setup) begin() {
+func (w *topicSetup) begin() {
 	if w.finished() {
 		return
 	}
@@ -54,7 +54,7 @@ func (w *setup) begin() {
 }
 
 // settings returns the topic configs of the plan.
-func (w *setup) settings() (list []client.ConfigChange) {
+func (w *topicSetup) settings() (list []client.ConfigChange) {
 	add := func(name string, value int) {
 		if value > 0 {
 			list = append(list, client.ConfigChange{Name: name, Value: strconv.Itoa(value)})
@@ -71,9 +71,9 @@ func (w *setup) settings() (list []client.ConfigChange) {
 	return list
 }
 
-func (w *setup) finished() bool { return w.next >= w.common.Topics }
+func (w *topicSetup) finished() bool { return w.next >= w.common.Topics }
 
-func (w *setup) close(then func()) {
+func (w *topicSetup) close(then func()) {
 	if w.a != nil {
 		w.a.Close()
 	}

@@ -62,6 +62,7 @@ type (
 	Setting   = plan.Setting
 	Topic     = plan.Topic
 	Client    = plan.Client
+	User      = plan.User
 	Net       = plan.Net
 	Disk      = plan.Disk
 	Update    = plan.Update
@@ -92,6 +93,7 @@ type (
 	Outage          = run.Outage
 	Span            = run.Span
 	Recovery        = run.Recovery
+	Restriction     = run.Restriction
 	Verdict         = run.Verdict
 	Result          = run.Result
 	LossLine        = run.LossLine

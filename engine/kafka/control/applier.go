@@ -165,6 +165,9 @@ func (a *applier) applyBatch(batch record.Batch) error {
 		if offset < from {
 			return nil
 		}
+		if a.n.h.Observed() {
+			a.emitAccess(rec, offset)
+		}
 		return a.bugCTL09Apply(a.apply(rec, offset))
 	})
 }

@@ -192,3 +192,6 @@ func (q Quota) Entry(remove bool) kmsg.AlterClientQuotasRequestEntry {
 	}
 	return out
 }
+
+// Whole returns a limit whose value is a whole number.
+func Whole(name string, value int64) Limit { return Limit{name, float64(value)} }

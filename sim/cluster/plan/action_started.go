@@ -15,8 +15,8 @@ func (p *Plan) Started() []Client {
 	var started []Client
 	for i := range p.Actions {
 		a := &p.Actions[i]
-		if slices.Contains([]string{"create", "extend", "delete", "config", "elect"}, a.Verb) && !slices.ContainsFunc(started, func(k Client) bool { return k.Name == AdminName }) {
-			started = append(started, Client{AdminName, workload.Default(workload.Admin)})
+		if a.Administers() && !slices.ContainsFunc(started, func(k Client) bool { return k.Name == AdminName }) {
+			started = append(started, Client{Name: AdminName, Config: workload.Default(workload.Admin)})
 		}
 		if n := len(c.clients); c.Add(a) == nil && len(c.clients) > n {
 			k := c.clients[n]

@@ -66,6 +66,9 @@ func (c *Cast) Add(a *Action) error {
 	switch a.Verb {
 	case "create", "extend", "delete", "config", "elect":
 		return c.admin(a)
+	case "acl", "user", "quota":
+		_, err := a.AccessChange()
+		return err
 	case "producer", "consumer":
 		return c.start(a)
 	case "set", "send", "begin", "commit", "abort", "close":
@@ -236,7 +239,10 @@ func (c *Cast) start(a *Action) error {
 	case c.started == MaxStarted:
 		return fmt.Errorf("client %s: the actions of a plan can start at most %d clients", name, MaxStarted)
 	}
-	k := Client{Name: name}
+	k := Client{Name: name, User: a.Value("user", "")}
+	if _, ok := c.plan.FindUser(k.User); k.User != "" && !ok {
+		return c.plan.UnknownUser(k.User)
+	}
 	if k.Role = workload.Producer; a.Verb == "consumer" {
 		k.Role = workload.Worker
 		cfg := DefaultConsumerConfig("n1:9092")

@@ -84,6 +84,8 @@ func commonConfigs(c *client.Config) []clientConfig {
 				return !ok || host == "" || err != nil || n == 0
 			})
 		}},
+		textConfig("user", &c.Login.User),
+		textConfig("password", &c.Login.Password),
 		msConfig("request.timeout.ms", &c.RequestTimeout),
 		msConfig("retry.backoff.ms", &c.RetryBackoff),
 		msConfig("retry.backoff.max.ms", &c.RetryBackoffMax),

@@ -14,13 +14,14 @@ const (
 const FaultsFrom = 3 * clock.Second
 
 // Names of scenarios: Mixed is the default, Rolling has rolling restarts, Upkeep has leader
-// elections and config changes, Fleet adds and removes brokers, and Failover only kills leaders.
+// elections and config changes, Fleet adds and removes brokers, Failover only kills leaders, and Access has users and ACLs.
 const (
 	Mixed    = "mixed"
 	Rolling  = "rolling"
 	Upkeep   = "upkeep"
 	Fleet    = "fleet"
 	Failover = "failover"
+	Access   = "access"
 )
 
 // Names of two client nodes that each run adds. The first creates the topics, the second reads all

@@ -42,6 +42,9 @@ type Plan struct {
 	Updates  []Update  // config changes of brokers and topics during the run
 	Topics   []Topic
 	Names    []Setting // other names for groups, transactional ids and so on, see workload.Run; sorted
+	Users    []User
+	ACLs     []string // as in: allow alice read,write topic orders
+	Quotas   []string // as in: user alice producer_byte_rate=1048576
 	Clients  []Client
 	Net      Net
 	Disk     Disk
@@ -67,6 +70,7 @@ type Topic struct {
 type Client struct {
 	Name string
 	workload.Config
+	User string // one of Plan.Users; empty: SuperUser
 }
 
 // Net is the timing profile of the links.
@@ -84,6 +88,7 @@ func (p Plan) Clone() Plan {
 		p.Topics[i].Configs = slices.Clone(p.Topics[i].Configs)
 	}
 	p.Names = slices.Clone(p.Names)
+	p.Users, p.ACLs, p.Quotas = slices.Clone(p.Users), slices.Clone(p.ACLs), slices.Clone(p.Quotas)
 	p.Clients = slices.Clone(p.Clients)
 	p.Faults = slices.Clone(p.Faults)
 	p.Actions = slices.Clone(p.Actions) // their parts never change

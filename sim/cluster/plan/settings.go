@@ -14,6 +14,7 @@ func (p *Plan) BrokerSettings() map[string]string {
 	for _, s := range p.Settings {
 		m[s.Key] = s.Value
 	}
+	p.addAuthorizer(m)
 	return m
 }
 

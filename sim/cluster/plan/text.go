@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -62,8 +63,9 @@ func (p Plan) String() string {
 	for _, n := range p.Names {
 		line("name", n.Key+"="+encodeName(n.Value))
 	}
+	p.printAccess(line)
 	for i := range p.Clients {
-		line("client", p.Clients[i].Name+" "+p.Clients[i].Config.String())
+		line("client", p.Clients[i].line())
 	}
 	for _, a := range p.Actions {
 		line("do", a.String())
@@ -110,6 +112,12 @@ func ParsePlan(text string) (Plan, error) {
 		if key == "do" {
 			if err := p.parseAction(strings.TrimPrefix(strings.TrimSpace(raw), key)); err != nil {
 				return p, fmt.Errorf("line %d: do: %w", i+1, err)
+			}
+			continue
+		}
+		if key == "acl" || key == "quota" {
+			if err := p.parseAccess(key, strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(raw), key))); err != nil {
+				return p, fmt.Errorf("line %d: %w", i+1, err)
 			}
 			continue
 		}
@@ -160,6 +168,8 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		return p.parseUpdate(rest)
 	case "topic":
 		return p.parseTopic(rest)
+	case "user":
+		return p.parseUser(rest)
 	case "client":
 		return p.parseClient(rest)
 	}
@@ -203,7 +213,7 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, mode, for, brokers, buggify, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, mode, for, brokers, buggify, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }
@@ -248,16 +258,30 @@ func (p *Plan) parseTopic(words []string) error {
 	return nil
 }
 
-func (p *Plan) parseClient(words []string) error {
+func (p *Plan) parseClient(words []string) (err error) {
 	if len(words) < 2 {
 		return fmt.Errorf("it needs a name and a role, as in: client c1 producer acks=-1 rate=20")
 	}
-	cfg, err := workload.Parse(strings.Join(words[1:], " "))
-	if err != nil {
+	c := Client{Name: words[0]}
+	if i := slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "user=") }); i > 1 {
+		if c.User, err = decodeName(strings.TrimPrefix(words[i], "user=")); err != nil {
+			return err
+		}
+		words = slices.Delete(words, i, i+1)
+	}
+	if c.Config, err = workload.Parse(strings.Join(words[1:], " ")); err != nil {
 		return err
 	}
-	p.Clients = append(p.Clients, Client{words[0], cfg})
+	p.Clients = append(p.Clients, c)
 	return nil
+}
+
+// line returns the line of the client in a plan, without its key.
+func (c *Client) line() string {
+	if c.User != "" {
+		return c.Name + " " + c.Config.String() + " user=" + encodeName(c.User)
+	}
+	return c.Name + " " + c.Config.String()
 }
 
 // ParseMode parses a mode.

@@ -62,6 +62,9 @@ func (p *Plan) Validate() error {
 	if err := p.validateClients(); err != nil {
 		return err
 	}
+	if err := p.validateAccess(); err != nil {
+		return err
+	}
 	if err := climate.Check(&p.Net, &p.Disk); err != nil {
 		return err
 	}

@@ -8,12 +8,19 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// administer executes an action on topics or configs with an admin client, which the first one starts.
+// administer executes an action on topics, configs or permissions with an admin client, which the first one starts.
 func (s *Stage) administer(a *plan.Action) (err error) {
 	if s.admin == nil {
 		if s.admin, err = s.Admin(plan.AdminName); err != nil {
 			return err
 		}
+	}
+	if len(a.Args) == 0 { // acl, user or quota
+		change, err := a.AccessChange()
+		if err == nil {
+			s.follow(a, s.admin.changeAccess(change))
+		}
+		return err
 	}
 	c, topic := s.admin, a.Args[0]
 	switch a.Verb {

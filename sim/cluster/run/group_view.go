@@ -34,7 +34,7 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 	var list []liveness.Group
 	for i, c := range t.w.Plan.Clients {
 		id := world.FirstClientID + engine.NodeID(i)
-		if c.Role != workload.Worker || !t.w.Running(id) {
+		if c.Role != workload.Worker || !t.w.Running(id) || t.anyRestricted(func(o *plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group }) {
 			continue
 		}
 		p, ok := t.w.Program(id).(workload.Member)

@@ -15,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/sim/cluster/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -39,6 +40,7 @@ type watch struct {
 	last    int                 // index of the latest result of part
 	// blocked is the latest time at which a client waited for the metadata of a deleted topic; see noteBlocked.
 	blocked map[int32]clock.Instant
+	audit   *audit.Audit   // nil if the plan has no users, ACLs or quotas
 	failed  map[int32]bool // clients with a failed attempt to send
 }
 
@@ -199,7 +201,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Nodes = append(v.Nodes, n)
 	}
 	t.noteEnds(im, replicas)
-	consumers := mustDeliver(t.w.Plan.Clients, t.txnsMayHang)
+	consumers := mustDeliver(t.w.Plan.Clients, t.txnsMayHang) && !t.anyRestricted(func(c *plan.Client) bool { return c.Role == workload.Consumer })
 	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
@@ -210,6 +212,7 @@ func (t *watch) view(idle bool) *liveness.View {
 				read = v.At // no consumer of the plan reads this partition
 			}
 			name := topic.Name + "-" + strconv.Itoa(i)
+			c.producers = slices.DeleteFunc(c.producers, func(k liveness.Producer) bool { return t.restricted(engine.NodeID(k.Client)) })
 			for k := range c.producers {
 				c.producers[k].Stall = t.stall(c.producers[k].Client) + t.blockedFor(c.producers[k].Client)
 			}

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -10,6 +11,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/setup"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -57,7 +59,7 @@ func (s *Stage) Admin(name string, change ...func(*client.AdminConfig)) (*Admin,
 	for _, f := range change {
 		f(&a.cfg)
 	}
-	if err := a.cfg.Validate(); err != nil {
+	if err := cmp.Or(s.run.LogIn(name, &a.cfg.Config), a.cfg.Validate()); err != nil {
 		return nil, err
 	}
 	h, err := s.newClient(name, workload.Admin, func() world.ManualProgram { return &adminProgram{a: a} })
@@ -116,6 +118,13 @@ func (a *Admin) SetBrokerConfig(broker int32, key, value string) *Asked {
 	change := client.ConfigChange{Name: key, Value: value, Delete: value == ""}
 	return a.ask("alter broker "+name, func(c *client.Admin, done func(client.AdminReply)) {
 		c.AlterConfigs(client.ResourceBroker, name, []client.ConfigChange{change}, done)
+	})
+}
+
+// changeAccess sets or removes a user, an ACL or a quota.
+func (a *Admin) changeAccess(change setup.Change) *Asked {
+	return a.ask(change.String(), func(c *client.Admin, done func(client.AdminReply)) {
+		workload.ChangeAccess(c, change, a.s.salts, done)
 	})
 }
 

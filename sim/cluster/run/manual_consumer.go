@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -51,7 +52,7 @@ func (s *Stage) Consumer(name string, change ...func(*client.ConsumerConfig)) (*
 	for _, f := range change {
 		f(&c.cfg)
 	}
-	if err := c.cfg.Validate(); err != nil {
+	if err := cmp.Or(s.run.LogIn(name, &c.cfg.Config), c.cfg.Validate()); err != nil {
 		return nil, err
 	}
 	h, err := s.newClient(name, workload.Consumer, func() world.ManualProgram { return &consumerProgram{c: c} })

@@ -85,7 +85,7 @@ func (s *Stage) startGroupConsumer(g *GroupConsumer, name string, membership cli
 	c.OnAssigned = func([]client.TopicPartition) {}
 	c.OnRevoked = func([]client.TopicPartition, func()) {}
 	c.OnLost = c.OnRevoked
-	if err := c.Validate(); err != nil {
+	if err := cmp.Or(s.run.LogIn(name, &c.Consumer.Config), c.Validate()); err != nil {
 		return err
 	}
 	node, err := s.newClient(name, workload.Worker, func() world.ManualProgram { return &groupProgram{g: g} })

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 
 	"trial/checks/history"
@@ -76,7 +77,7 @@ func (s *Stage) startProducer(p *Producer, name string, role workload.Role, prog
 	for _, f := range change {
 		f(&p.cfg)
 	}
-	if err := p.cfg.Validate(); err != nil {
+	if err := cmp.Or(s.run.LogIn(name, &p.cfg.Config), p.cfg.Validate()); err != nil {
 		return err
 	}
 	if role == workload.Producer && p.cfg.TransactionalID != "" {
@@ -159,6 +160,7 @@ type producerProgram struct {
 type waiting struct {
 	m     *Sent
 	until clock.Instant
+	since uint64 // see client.Cluster.Denied
 }
 
 // Boot starts the client.
@@ -196,7 +198,7 @@ func (l *producerProgram) Stop() {
 }
 
 func (l *producerProgram) take(m *Sent) {
-	l.waiting = append(l.waiting, waiting{m, l.h.Now().Add(l.p.cfg.MaxBlock)})
+	l.waiting = append(l.waiting, waiting{m, l.h.Now().Add(l.p.cfg.MaxBlock), l.c.Cluster().Answers()})
 	l.c.Cluster().Want(m.Topic)
 	l.sendWaiting()
 }
@@ -206,7 +208,8 @@ func (l *producerProgram) sendWaiting() {
 	for len(l.waiting) > 0 {
 		w := l.waiting[0]
 		t, known := l.c.Cluster().Topic(w.m.Topic)
-		if known = known && w.m.Partition < t.Partitions; !known && l.h.Now() < w.until {
+		denied := l.c.Cluster().Denied(w.m.Topic, w.since)
+		if known = known && w.m.Partition < t.Partitions; !known && denied == nil && l.h.Now() < w.until {
 			l.c.Cluster().RequestUpdate()
 			l.h.SetTimer(&l.timer, l.h.Now().Add(retryEvery))
 			return
@@ -215,7 +218,7 @@ func (l *producerProgram) sendWaiting() {
 		if known {
 			l.send(w.m, t)
 		} else {
-			l.p.done(w.m, l.h.Now(), history.Fail, -1, client.ErrUnknownTopic)
+			l.p.done(w.m, l.h.Now(), history.Fail, -1, cmp.Or(denied, client.ErrUnknownTopic))
 		}
 	}
 	l.finish()

@@ -59,8 +59,9 @@ type Result struct {
 	Probes      []Probe
 	Elections   int64 // leader changes of partitions
 	ISRChanges  int64
-	Handled     Handled    // counts of the first consumer group, if there is one
-	Recoveries  []Recovery // times without a leader after crashes of leaders, in the order of their end
+	Handled     Handled       // counts of the first consumer group, if there is one
+	Restricted  []Restriction // clients that were denied or throttled
+	Recoveries  []Recovery    // times without a leader after crashes of leaders, in the order of their end
 }
 
 // LossLine describes an allowed loss, with the number of lost records.

@@ -21,6 +21,7 @@ import (
 	"trial/faults"
 	"trial/internal/reuse"
 	"trial/sim"
+	"trial/sim/cluster/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -87,6 +88,7 @@ type run struct {
 	*world.Cluster
 	o            RunOptions
 	panel        *panel.Panel
+	audit        *audit.Audit // nil: the rules of access are not checked
 	counts       changeCounts
 	acks         ackCounts
 	failovers    failovers
@@ -165,10 +167,12 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	cfg.FirstAlone = cfg.FirstAlone && len(o.guests) == 0 // external clients do not wait for the first response
 	cfg.Later, cfg.EpochMs = o.createdTopic, cmp.Or(o.epochMs, sim.DefaultEpochMs)
 	r := &run{o: o, panel: panel.New(cfg), phase: "safety phase"}
-	r.Cluster = world.New(&p, world.Hooks{
+	hooks := world.Hooks{
 		OnFact: r.onFact, OnLent: r.onLentFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
-	})
+	}
+	r.auditFrames(&p, &hooks)
+	r.Cluster = world.New(&p, hooks)
 	if o.file != nil {
 		history.Spill(r.History, o.file)
 	}
@@ -192,6 +196,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		r.BeforeRename = r.beforeRename
 	}
 	r.watch = newWatch(r.Cluster, r.panel)
+	r.startAudit()
 	return r
 }
 
@@ -216,6 +221,9 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	}
 	if _, leftOut := f.(view.TxnMarkerLeftOut); leftOut || !r.o.BlackBox { // black-box checks need this fact, too: histories do not show why a marker is missing
 		r.panel.OnFact(at, node, inc, f)
+	}
+	if r.audit != nil {
+		r.audit.OnFact(node, inc, f)
 	}
 	if f, leads := f.(view.BecameLeader); leads && r.Workload.Serves != nil {
 		r.Workload.Recreated(f.Topic, client.TopicID(f.ID), at)

@@ -32,6 +32,7 @@ type Stage struct {
 	finished      bool
 	next          int // index of the next action of the plan
 	admin         *Admin
+	salts         *engine.Stream           // for passwords that an Admin sets
 	producers     []*Producer              // started by actions
 	transactional []*TransactionalProducer // the same
 	result        Result
@@ -42,7 +43,7 @@ var errFinished = errors.New("the run has finished")
 // Open starts a run that the caller controls, with the brokers, topics and clients of the plan. No
 // virtual time has passed when it returns. It panics if the plan is not valid.
 func Open(p plan.Plan, o RunOptions) *Stage {
-	s := &Stage{}
+	s := &Stage{salts: engine.NewStream(p.Seed, "stage/salts")}
 	o.spare, o.createdTopic = spareNodes, s.createdTopic
 	own := o.OnFact
 	o.OnFact = func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {

@@ -38,7 +38,7 @@ func (r *run) result() Result {
 			res.Emptied = append(res.Emptied, plan.NodeName(int32(i+1)))
 		}
 	}
-	res.Stayed, res.Undone = r.stayed, r.undone
+	res.Stayed, res.Undone, res.Restricted = r.stayed, r.undone, r.restrictions()
 	if r.Plan.Transacts() {
 		res.Handled = handled(r.History)
 	}

@@ -110,6 +110,9 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 		p.Clients = nil
 	}
 	drawSchedule(&p, seed, sc, &o)
+	if sc.Name == plan.Access {
+		drawAccess(&p, engine.NewStream(seed, "plan/access"), &o)
+	}
 	if o.Services {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}

@@ -66,6 +66,7 @@ var Scenarios = []Scenario{
 	{Name: "pipelines", Doc: "two consumer groups in sequence copy records exactly once, other producers transfer amounts between accounts, and members are paused for longer than their session timeout", shape: pipelines},
 	{Name: "groups", Doc: "members of consumer groups are killed, paused and restarted, while other clients set and delete the offsets of groups without members", shape: memberships, faultMix: groupFaults, moreFaults: memberFaults},
 	{Name: "kip-890", Doc: "transactions of version 1, in which a delayed request can end the next transaction; --set transaction.version=2 prevents this", shape: transactionsV1, faultMix: delays, moreFaults: delayedRequests},
+	{Name: plan.Access, Doc: "clients authenticate and have the ACLs that they need, while an admin changes ACLs, passwords and quotas, under all kinds of faults", shape: accessWorkload},
 	{Name: "network", Doc: "network faults only: partitions in one or both directions, stalled and slow links, and broken connections", faultMix: only(
 		faults.Weight{Action: faults.Cut, Share: 8}, faults.Weight{Action: faults.Clog, Share: 3}, faults.Weight{Action: faults.Slow, Share: 3},
 		faults.Weight{Action: faults.Reset, Share: 4}, faults.Weight{Action: faults.Hold, Share: 4})},

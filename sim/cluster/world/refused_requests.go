@@ -45,6 +45,7 @@ func (t Target) Refuse(node, class, errorName string, until clock.Instant) (end 
 	if err := plan.CheckRefusal(class, errorName); err != nil {
 		return nil, err.Error()
 	}
+	t.Refusing = true
 	classes := plan.RefusedClasses()
 	c := classes[slices.IndexFunc(classes, func(c plan.HoldClass) bool { return c.Name == class })]
 	names, ended := []string{errorName}, new(bool)

@@ -33,6 +33,9 @@ const (
 func (s *Setup) Boot(h engine.Host) {
 	s.h = h
 	cfg := client.DefaultAdminConfig(s.bootstrap...)
+	if s.operator.w.Plan.Secured() {
+		cfg.Login = superLogin
+	}
 	if s.longest > 0 { // V8 expects that every operation ends within this time
 		cfg.RequestTimeout = min(cfg.RequestTimeout, s.longest/2)
 		cfg.APITimeout = min(cfg.APITimeout, 2*cfg.RequestTimeout)

@@ -72,10 +72,14 @@ type Cluster struct {
 	HeldUntil         clock.Instant // time when all delayed frames have arrived
 	LongestHold       clock.Duration
 
+	certificates map[string]string // by the name of a client's node, see LogIn
+	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
+	Refusing bool
+
 	clockFaults map[engine.NodeID]int // how often the wall clock of a node was set
 }
 
-func brokerAddr(id int32) string     { return plan.NodeName(id) + ":9092" }
+func brokerAddr(id int32) string     { return plan.NodeName(id) + clientPort }
 func controllerAddr(id int32) string { return plan.NodeName(id) + ":9093" }
 
 // Disturbed reports whether any link or disk has a fault now.
@@ -117,6 +121,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	}
 	w.Workload = &workload.Run{History: w.History, Bootstrap: bootstrap, Mutant: p.Mutant, Controller: func(id int32) (string, uint16) { return plan.NodeName(id), 9093 }}
 	w.Workload.Names = p.NameMap()
+	w.describeUsers()
 	if p.Recreates() {
 		w.Workload.Serves = w.allHave
 	}
@@ -166,9 +171,10 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
 			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
 		}
+		more := w.secure(&cfg)
 		specs = append(specs, sim.NodeSpec{
 			ID: engine.NodeID(id), Factory: func() engine.Program { return kafka.New(w.withFormattedDisk(w.withCurrentSettings(cfg))) },
-			Listeners: []string{brokerAddr(id), controllerAddr(id)}, Volumes: node.NumVolumes(),
+			Listeners: append([]string{brokerAddr(id), controllerAddr(id)}, more...), Volumes: node.NumVolumes(),
 			MaxFrame: kafka.RequestMaxBytes(p.BrokerSettings()),
 		})
 	}

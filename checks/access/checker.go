@@ -1,0 +1,146 @@
+// Package access (internal) checks who may do what: the rules A1 to A5. It compares the responses that clients get with the
+// committed ACLs, credentials and quotas.
+//
+// # Terms
+//
+//   - state: the ACLs, credentials and quotas that result from the committed metadata below an offset
+//   - floor of a node: the oldest state by which it may decide now. That is the state that it has applied, but none from before
+//     the start of its process: a node loads the committed metadata before it serves clients
+//   - span: the states by which a request may have been decided, from the floor at its arrival to the applied state at its response
+//
+// # Invariants
+//
+//   - states are built from metadata records, and decisions are computed here, without code of the engine
+//   - a node that has not applied a change yet may decide without it, as in Kafka
+//
+// Not here: the frames, and the permissions that each API needs (sim/cluster/audit).
+package access
+
+import (
+	"fmt"
+	"sort"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+)
+
+// Config has the static configs of the nodes.
+type Config struct {
+	Authorizer    bool              // without one, everything is allowed
+	SuperUsers    []string          // principals
+	AllowEveryone bool              // allow.everyone.if.no.acl.found
+	Passwords     map[string]string // of PLAIN, by user
+	MaxSession    clock.Duration    // connections.max.reauth.ms; 0: no limit
+	Window        clock.Duration    // quota.window.size.seconds
+	Windows       int64             // quota.window.num
+}
+
+// Checker gets facts and observations in the order in which they happened.
+type Checker struct {
+	cfg                Config
+	f                  checks.Findings
+	a1, a2, a3, a4, a5 *checks.Rule
+
+	states    []*state // by offset; the first one is empty
+	committed int64    // highest offset that any node has applied
+	nodes     []*node
+}
+
+type node struct {
+	id          engine.NodeID
+	incarnation engine.Incarnation
+	applied     int64
+	atStart     int64 // Checker.committed when the process started
+	led         bool  // it was a leader of the metadata quorum at some time, so brokers may forward requests to it
+	usage       map[usageKey]*usage
+}
+
+func (n *node) floor() int64 { return max(n.applied, n.atStart) }
+
+// New returns a checker.
+func New(cfg Config) *Checker {
+	c := &Checker{cfg: cfg, states: []*state{{}}}
+	c.a1, c.a2, c.a3, c.a4, c.a5 = c.f.Rule("A1"), c.f.Rule("A2"), c.f.Rule("A3"), c.f.Rule("A4"), c.f.Rule("A5")
+	return c
+}
+
+// Findings returns the results so far.
+func (c *Checker) Findings() *checks.Findings { return &c.f }
+
+func (c *Checker) node(id engine.NodeID) *node {
+	for _, n := range c.nodes {
+		if n.id == id {
+			return n
+		}
+	}
+	c.nodes = append(c.nodes, &node{id: id})
+	return c.nodes[len(c.nodes)-1]
+}
+
+// OnFact processes one fact of a broker or controller.
+func (c *Checker) OnFact(id engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	n := c.node(id)
+	if n.incarnation != inc {
+		*n = node{id: id, incarnation: inc, atStart: c.committed, led: n.led}
+	}
+	switch f := f.(type) {
+	case view.MetadataApplied:
+		n.applied, c.committed = f.Offset, max(c.committed, f.Offset)
+	case view.QuorumRole:
+		n.led = n.led || f.Role == "leader"
+	default:
+		if s := c.states[len(c.states)-1].next(f); s != nil {
+			c.states = append(c.states, s)
+		}
+	}
+}
+
+// Request is a request that a broker has received.
+type Request struct {
+	API       string
+	Principal string // as in User:alice
+	ClientID  string
+	Client    string // name of the client's node
+
+	node      *node
+	forwarded bool
+	from      int64
+}
+
+// Arrived starts the span of a request. forwarded means that the broker passes it to the controller, which decides.
+func (c *Checker) Arrived(r *Request, broker engine.NodeID, forwarded bool) {
+	r.node, r.forwarded = c.node(broker), forwarded
+	r.from = r.node.floor()
+	for _, n := range c.nodes {
+		if forwarded && n.led {
+			r.from = min(r.from, n.floor())
+		}
+	}
+}
+
+// span returns the states by which a request may have been decided, if its response is sent now.
+func (c *Checker) span(r *Request) []*state {
+	after := func(offset int64) int {
+		return sort.Search(len(c.states), func(i int) bool { return c.states[i].end > offset })
+	}
+	return c.states[after(r.from)-1 : after(c.spanEnd(r))]
+}
+
+func (c *Checker) spanEnd(r *Request) int64 {
+	if r.forwarded {
+		return c.committed
+	}
+	return r.node.floor()
+}
+
+// fail reports a violation by the response to a request.
+func (c *Checker) fail(rule *checks.Rule, r *Request, now clock.Instant, details []string, format string, args ...any) {
+	broker := fmt.Sprintf("n%d", r.node.id)
+	span := fmt.Sprintf("the metadata below offset %d counts", r.from)
+	if end := c.spanEnd(r); end != r.from {
+		span = fmt.Sprintf("the metadata below any offset from %d to %d counts", r.from, end)
+	}
+	rule.FailWith(-1, now, []string{broker}, append(details, span), "%s of %s on %s: %s %s", r.API, r.Client, broker, r.Principal, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,176 @@
+// Package audit (internal) decodes the frames between clients and brokers of a simulated cluster, and tells the checker of
+// access (checks/access) what each response shows: who was authenticated, what was allowed or denied, and who was throttled.
+// It works for any client, because it reads only frames.
+//
+// # Invariants
+//
+//   - it does not change a run
+//   - the permissions of each API follow Kafka's documentation, and share no code with the engine
+//
+// Not here: the rules, and requests between nodes.
+package audit
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/access"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/wire"
+	"trial/sim"
+	"trial/sim/cluster/world"
+)
+
+// Audit follows the connections of all clients.
+type Audit struct {
+	w       *world.Cluster
+	checker *access.Checker
+	conns   map[connKey]*conn
+	topics  map[[16]byte]string
+	clients []*Client
+}
+
+type connKey struct {
+	client engine.NodeID
+	id     engine.ConnID
+}
+
+// conn is a connection of a client. A broker processes its requests one at a time.
+type conn struct {
+	session access.Session
+	open    []*exchange
+}
+
+// exchange is a request, and later its response.
+type exchange struct {
+	a *Audit
+	access.Request
+	client      engine.NodeID
+	correlation int32
+	body        kmsg.Request
+	arrived     clock.Instant
+	now         clock.Instant
+}
+
+// New returns an Audit that reports to a checker.
+func New(w *world.Cluster, c *access.Checker) *Audit {
+	return &Audit{w: w, checker: c, conns: map[connKey]*conn{}, topics: map[[16]byte]string{}}
+}
+
+// OnFact processes a fact of a broker or controller.
+func (a *Audit) OnFact(node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	if f, ok := f.(view.PartitionRegistered); ok {
+		a.topics[f.ID] = f.Topic
+	}
+	a.checker.OnFact(node, inc, f)
+}
+
+func isBroker(id engine.NodeID) bool { return id < world.FirstClientID }
+
+// OnFrame processes a frame that a node receives.
+func (a *Audit) OnFrame(f sim.Frame) {
+	if f.Response || isBroker(f.From) || !isBroker(f.To) {
+		return
+	}
+	hdr, data, err := wire.ParseRequest(f.Data)
+	if err != nil {
+		return
+	}
+	key := connKey{f.From, f.Conn}
+	if hdr.Key == kmsg.ApiVersions.Int16() {
+		return
+	}
+	body, err := wire.DecodeRequest(hdr, append([]byte(nil), data...)) // the request refers to these bytes
+	if p, ok := body.(*kmsg.ProduceRequest); err != nil || ok && p.Acks == 0 {
+		return
+	}
+	c := a.conns[key]
+	if c == nil {
+		c = &conn{}
+		a.conns[key] = c
+	}
+	x := &exchange{a: a, client: f.From, correlation: hdr.CorrelationID, body: body, arrived: f.At}
+	if x.API, x.Client = kmsg.NameForKey(hdr.Key), a.w.NodeName(f.From); hdr.ClientID != nil {
+		x.ClientID = *hdr.ClientID
+	}
+	a.checker.Arrived(&x.Request, f.To, forwarded(kmsg.Key(hdr.Key)))
+	c.open = append(c.open, x)
+}
+
+// OnSend processes a frame that a node has sent.
+func (a *Audit) OnSend(f sim.Frame) {
+	c := a.conns[connKey{f.To, f.Conn}]
+	if !f.Response || c == nil {
+		return
+	}
+	correlation, _ := wire.ResponseCorrelation(f.Data)
+	for i, x := range c.open {
+		if x.correlation == correlation {
+			c.open, x.now = c.open[i+1:], f.At
+			if resp := x.body.ResponseKind(); parse(f.Data, resp) {
+				x.answered(&c.session, resp)
+			}
+			return
+		}
+	}
+}
+
+func parse(frame []byte, resp kmsg.Response) bool {
+	_, err := wire.ParseResponse(frame, resp)
+	return err == nil
+}
+
+// answered checks a response.
+func (x *exchange) answered(s *access.Session, resp kmsg.Response) {
+	checker, certificate := x.a.checker, x.a.w.Certificate(x.client)
+	sasl := x.a.w.Plan.Secured() && certificate == ""
+	switch x.Principal = s.Principal; {
+	case certificate != "":
+		x.Principal = "User:" + certificate
+	case x.Principal == "":
+		x.Principal = "User:ANONYMOUS"
+	}
+	switch resp := resp.(type) {
+	case *kmsg.SASLHandshakeResponse:
+		if resp.ErrorCode == 0 {
+			s.Begin(x.body.(*kmsg.SASLHandshakeRequest).Mechanism)
+		}
+	case *kmsg.SASLAuthenticateResponse:
+		if resp.ErrorCode == 0 || resp.ErrorCode == authenticationFailed {
+			checker.Step(s, &x.Request, x.now, string(x.body.(*kmsg.SASLAuthenticateRequest).SASLAuthBytes), string(resp.SASLAuthBytes), resp.ErrorCode == 0)
+		}
+		if resp.ErrorCode != 0 {
+			x.deny(resp.ErrorCode)
+		}
+	default:
+		if sasl {
+			checker.Served(s, &x.Request, x.arrived, x.now)
+		}
+		if ms := throttleTime(resp); ms > 0 {
+			x.throttle(clock.Ms(int64(ms)))
+		}
+		x.records(resp)
+		x.groups(resp)
+		x.transactions(resp)
+		x.administration(resp)
+		x.changes(resp)
+	}
+}
+
+func throttleTime(resp kmsg.Response) (ms int32) {
+	if t, ok := resp.(kmsg.ThrottleResponse); ok {
+		ms, _ = t.Throttle()
+	}
+	return ms
+}
+
+// forwarded reports whether brokers pass an API to the controller.
+func forwarded(key kmsg.Key) bool {
+	switch key {
+	case kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.CreatePartitions, kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.IncrementalAlterConfigs,
+		kmsg.AlterClientQuotas, kmsg.AlterUserSCRAMCredentials, kmsg.ElectLeaders, kmsg.AlterPartitionAssignments:
+		return true
+	}
+	return false
+}

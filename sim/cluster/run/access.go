@@ -1,0 +1,90 @@
+package run
+
+import (
+	"strings"
+
+	"trial/checks/access"
+	"trial/clock"
+	"trial/engine"
+	"trial/sim"
+	"trial/sim/cluster/audit"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// auditFrames lets the audit see the frames of a run, if the plan has users, ACLs or quotas.
+func (r *run) auditFrames(p *plan.Plan, h *world.Hooks) {
+	if !p.Audited() {
+		return
+	}
+	onFrame, onSend := h.OnFrame, h.OnSend
+	h.OnFrame = func(f sim.Frame) {
+		if r.audit.OnFrame(f); onFrame != nil {
+			onFrame(f)
+		}
+	}
+	h.OnSend = func(f sim.Frame, arrives clock.Instant) {
+		if r.panel.KnowsMetadata() {
+			r.audit.OnSend(f)
+		}
+		if onSend != nil {
+			onSend(f, arrives)
+		}
+	}
+}
+
+// startAudit makes the audit and its checker.
+func (r *run) startAudit() {
+	p := r.Plan
+	if !p.Audited() {
+		return
+	}
+	settings := p.BrokerSettings()
+	cfg := access.Config{
+		Authorizer: p.Authorizes(), AllowEveryone: strings.EqualFold(strings.TrimSpace(settings[plan.AllowEveryone]), "true"), Passwords: r.Passwords(),
+		MaxSession: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
+		Window:     clock.Duration(p.SettingOr("quota.window.size.seconds", 1)) * clock.Second, Windows: p.SettingOr("quota.window.num", 11),
+	}
+	for principal := range strings.SplitSeq(settings[plan.SuperUsers], ";") {
+		cfg.SuperUsers = append(cfg.SuperUsers, strings.TrimSpace(principal))
+	}
+	checker := access.New(cfg)
+	if !r.o.BlackBox {
+		r.panel.AddAccess(checker)
+	}
+	r.audit = audit.New(r.Cluster, checker)
+	r.watch.audit = r.audit
+}
+
+// Restriction describes a client that brokers have denied or throttled.
+type Restriction struct {
+	Client    string
+	Errors    []string       // of authentication and authorization, each once, as in TOPIC_AUTHORIZATION_FAILED
+	Throttled clock.Duration // the sum of the throttle times in its responses
+}
+
+func (r *run) restrictions() (list []Restriction) {
+	if r.audit == nil {
+		return nil
+	}
+	for _, c := range r.audit.Restricted() {
+		list = append(list, Restriction{c.Name, c.Errors, c.Throttled})
+	}
+	return list
+}
+
+// restricted reports whether a client was denied or throttled after the fault phase. The rules of progress expect
+// nothing of such a client. A2 and A5 check that the reason is right.
+func (t *watch) restricted(client engine.NodeID) bool {
+	return t.audit != nil && t.audit.RestrictedAfter(client, clock.Instant(t.w.Plan.For))
+}
+
+// anyRestricted reports whether a client of the plan that matches is restricted.
+func (t *watch) anyRestricted(matches func(c *plan.Client) bool) bool {
+	for i := range t.w.Plan.Clients {
+		if t.restricted(world.FirstClientID+engine.NodeID(i)) && matches(&t.w.Plan.Clients[i]) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,103 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"trial/client"
+	"trial/client/workload"
+	"trial/engine"
+	"trial/engine/kafka/setup"
+	"trial/sim/cluster/plan"
+)
+
+// accessWorkload chooses the workload of the scenario access: the mixed one, or one with groups and transactions.
+func accessWorkload(p *plan.Plan, s *engine.Stream) {
+	if quick(p, s); s.Chance(1, 2) {
+		transactions(p, s)
+	}
+}
+
+// drawAccess gives the clients of a plan users with the permissions that they need. It adds an admin who changes the
+// permissions, passwords and quotas of other users, and probers that log in as these.
+func drawAccess(p *plan.Plan, s *engine.Stream, o *Options) {
+	if o.NoClients {
+		return
+	}
+	mechanisms := []string{client.Plain, client.ScramSHA256, client.ScramSHA256, client.ScramSHA512, plan.TLS}
+	for i := range p.Clients {
+		if c := &p.Clients[i]; len(needs(p, c)) > 0 && s.Chance(5, 6) {
+			u := plan.User{Name: "user-" + c.Name, Password: "secret-" + c.Name, Mechanism: mechanisms[s.Pick(len(mechanisms))]}
+			if u.Mechanism == plan.TLS {
+				u.Name, u.Password = "CN="+c.Name+",O=Trial", ""
+			}
+			c.User, p.Users = u.Name, append(p.Users, u)
+			for _, need := range needs(p, c) {
+				a, _ := setup.ParseACL("allow " + strconv.Quote(u.Name) + " " + need) // Validate reports errors
+				p.ACLs = append(p.ACLs, a.String())
+			}
+		}
+	}
+	for _, name := range []string{"ann", "bob", "c=y,d"}[:s.Between(1, 3)] {
+		p.Users = append(p.Users, plan.User{Name: name, Password: "secret"})
+	}
+	p.ACLs = append(p.ACLs, "allow ann read,write topic *")
+	if s.Chance(1, 2) {
+		p.Quotas = append(p.Quotas, fmt.Sprintf("user ann producer_byte_rate=%d consumer_byte_rate=%d", s.Between(100, 1000), s.Between(100, 1000)))
+	}
+	drawAccessSettings(p, s, o)
+	admin := addAccessClient(p, workload.AccessAdmin, int(s.Between(50, 600)))
+	if s.Chance(1, 3) {
+		admin.Revoke, admin.UntilMs = 1, int(p.For.Ms()*2/3)
+	}
+	for range s.Between(1, 3) {
+		addAccessClient(p, workload.Prober, int(s.Between(10, 100)))
+	}
+}
+
+func drawAccessSettings(p *plan.Plan, s *engine.Stream, o *Options) {
+	set := func(key, value string) {
+		if !slices.ContainsFunc(o.Set, func(c plan.Setting) bool { return c.Key == key }) {
+			p.Set(key, value)
+		}
+	}
+	if s.Chance(1, 2) {
+		set(plan.MaxReauth, strconv.FormatInt(s.Between(3000, 20_000), 10))
+	}
+	if s.Chance(1, 2) {
+		set("quota.window.num", strconv.FormatInt(s.Between(2, 5), 10))
+	}
+	if s.Chance(1, 6) {
+		set(plan.AllowEveryone, "true")
+	}
+}
+
+func addAccessClient(p *plan.Plan, role workload.Role, everyMs int) *plan.Client {
+	c := plan.Client{Name: "a" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(role)}
+	c.Topics, c.Partitions, c.EveryMs, c.RequestMs, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), everyMs, 2000, int(p.For.Ms())
+	p.Clients = append(p.Clients, c)
+	return &p.Clients[len(p.Clients)-1]
+}
+
+// needs returns the permissions of a client as ends of ACLs; none for administrators, which are super users.
+func needs(p *plan.Plan, c *plan.Client) (list []string) {
+	onTopics := func(operations string) {
+		for _, t := range p.Topics {
+			list = append(list, operations+" topic "+strconv.Quote(t.Name))
+		}
+	}
+	switch c.Role {
+	case workload.Producer:
+		onTopics("write")
+	case workload.Consumer:
+		onTopics("read")
+	case workload.Transactor:
+		onTopics("write")
+		list = append(list, "write transactional-id *")
+	case workload.Worker:
+		onTopics("read,write")
+		list = append(list, "write transactional-id *", "read group *")
+	}
+	return list
+}

@@ -1,0 +1,124 @@
+package world
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"trial/client"
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka"
+	"trial/engine/kafka/sasl"
+	"trial/engine/kafka/security"
+	"trial/internal/must"
+	"trial/sim/cluster/plan"
+)
+
+// A secured cluster has SASL on the port of clients and on that of controllers. Users with certificates have a listener of
+// their own. The simulation does not encrypt: a connection to this listener has the certificate of its node.
+const (
+	clientPort = ":9092"
+	tlsPort    = ":9094"
+)
+
+var superLogin = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
+
+// secure adds the users, ACLs and quotas of the plan to the configuration of a node. It returns the addresses of further listeners.
+func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
+	p := w.Plan
+	var err error
+	cfg.Setup, err = p.Setup()
+	must.Hold(err == nil, "the plan is not valid: %v", err)
+	if !p.Secured() {
+		return nil
+	}
+	cfg.Login = sasl.Login{Mechanism: sasl.Plain, User: superLogin.User, Password: superLogin.Password}
+	cfg.ControllerLogin, cfg.ClientName = cfg.Login, "SASL_PLAINTEXT"
+	cfg.ControllerSecurity = security.Listener{Mechanisms: []string{sasl.Plain}, Plain: map[string]string{superLogin.User: superLogin.Password}}
+	cfg.ClientSecurity = security.Listener{
+		Mechanisms: []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512}, Plain: w.Passwords(), MaxReauth: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
+	}
+	if slices.ContainsFunc(p.Users, func(u plan.User) bool { return u.Mechanism == plan.TLS }) {
+		more = []string{plan.NodeName(cfg.NodeID) + tlsPort}
+		cfg.More = []kafka.Listener{{Name: "SSL", Addr: more[0], Encrypted: true}}
+		cfg.Certificate = func(host string) string {
+			id, _ := strconv.Atoi(strings.TrimPrefix(host, "n")) // the network names a machine by its node id
+			return w.Certificate(engine.NodeID(id))
+		}
+	}
+	return more
+}
+
+// Passwords returns the passwords of PLAIN by user. As in a JAAS file, they do not change during a run.
+func (w *Cluster) Passwords() map[string]string {
+	passwords := map[string]string{superLogin.User: superLogin.Password}
+	for _, u := range w.Plan.Users {
+		if u.Mechanism != plan.TLS {
+			passwords[u.Name] = u.Password
+		}
+	}
+	return passwords
+}
+
+// Certificate returns the name in the certificate of a client's node; "" if the node uses SASL.
+func (w *Cluster) Certificate(node engine.NodeID) string {
+	if len(w.certificates) == 0 {
+		return ""
+	}
+	return w.certificates[w.NodeName(node)]
+}
+
+// LogIn completes the credential in the configuration of a client, if the cluster is secured. A credential without a
+// mechanism names a user of the plan; without a user it is that of the super user. node is the name of the client's node.
+func (w *Cluster) LogIn(node string, cfg *client.Config) error {
+	l := &cfg.Login
+	if l.Mechanism != "" || l.User == "" && !w.Plan.Secured() {
+		return nil
+	}
+	if l.User == "" {
+		*l = superLogin
+		return nil
+	}
+	u, ok := w.Plan.FindUser(l.User)
+	if !ok {
+		return w.Plan.UnknownUser(l.User)
+	}
+	if u.Mechanism != plan.TLS {
+		if l.Mechanism = u.Mechanism; l.Password == "" {
+			l.Password = u.Password
+		}
+		return nil
+	}
+	*l, w.certificates[node] = client.Login{}, u.Name
+	cfg.BootstrapServers = slices.Clone(cfg.BootstrapServers)
+	for i, addr := range cfg.BootstrapServers {
+		cfg.BootstrapServers[i] = strings.Replace(addr, clientPort, tlsPort, 1)
+	}
+	return nil
+}
+
+// logInOfPlan is LogIn for the clients that the run starts itself.
+func (w *Cluster) logInOfPlan(node engine.NodeID, cfg *client.Config) {
+	if i := int(node - FirstClientID); i < len(w.Plan.Clients) {
+		cfg.Login.User = w.Plan.Clients[i].User
+	}
+	err := w.LogIn(w.NodeName(node), cfg)
+	must.Hold(err == nil, "the plan is not valid: %v", err)
+}
+
+// describeUsers tells the workload the users of the plan.
+func (w *Cluster) describeUsers() {
+	p := w.Plan
+	if !p.Secured() {
+		return
+	}
+	w.certificates, w.Workload.LogIn = map[string]string{}, w.logInOfPlan
+	for _, u := range p.Users {
+		busy := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.User == u.Name })
+		if busy || u.Mechanism != plan.TLS {
+			w.Workload.Users = append(w.Workload.Users, workload.User{Name: u.Name, Password: u.Password, Busy: busy})
+		}
+	}
+}
