@@ -140,7 +140,7 @@ func (w *World) CaptureFrames(match func(Frame) bool) Capture {
 	w.fault(0, "capture")
 	c := w.net.Capture(func(e *simnet.End, frame []byte) bool {
 		d := e.Dialed()
-		return match(Frame{w.Now(), e.Machine().ID(), e.PeerID(), d.ID, d != e, frame})
+		return match(Frame{w.Now(), e.Machine().ID(), e.PeerID(), d.ID, d != e, frame, e.AcceptedID()})
 	})
 	w.holds = append(w.holds, c.Release)
 	return Capture{w, c}

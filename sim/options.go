@@ -63,6 +63,8 @@ type Frame struct {
 	Conn     engine.ConnID
 	Response bool // To has opened the connection, so it gets responses
 	Data     []byte
+	// Accepted is the id of the connection at the node that has accepted it; 0 before that. One process does not use an id twice.
+	Accepted engine.ConnID
 }
 
 // NodeSpec describes one node.

@@ -134,7 +134,7 @@ func (p *proc) deliverEnd(e *simnet.End) bool {
 		}
 		if w.opt.OnFrame != nil {
 			d := e.Dialed()
-			w.opt.OnFrame(Frame{w.Now(), e.PeerID(), n.id, d.ID, d == e, ev.Buf.B})
+			w.opt.OnFrame(Frame{w.Now(), e.PeerID(), n.id, d.ID, d == e, ev.Buf.B, e.AcceptedID()})
 		}
 		e.Handler.Frame(e.ID, ev.Buf)
 	case simnet.Accepted:

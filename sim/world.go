@@ -69,7 +69,7 @@ func New(opt Options) *World {
 	if opt.OnSend != nil {
 		w.net.OnSend = func(e *simnet.End, frame []byte, arrives clock.Instant) {
 			d := e.Dialed()
-			opt.OnSend(Frame{w.Now(), e.Machine().ID(), e.PeerID(), d.ID, d != e, frame}, arrives)
+			opt.OnSend(Frame{w.Now(), e.Machine().ID(), e.PeerID(), d.ID, d != e, frame, e.AcceptedID()}, arrives)
 		}
 	}
 	for _, spec := range opt.Nodes {

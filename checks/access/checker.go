@@ -45,6 +45,7 @@ type Checker struct {
 
 	states    []*state // by offset; the first one is empty
 	committed int64    // highest offset that any node has applied
+	first     int64    // end of the first image with ACLs, credentials or quotas
 	nodes     []*node
 }
 
@@ -88,6 +89,9 @@ func (c *Checker) OnFact(id engine.NodeID, inc engine.Incarnation, f engine.Fact
 	switch f := f.(type) {
 	case view.MetadataApplied:
 		n.applied, c.committed = f.Offset, max(c.committed, f.Offset)
+		if c.first == 0 && len(c.states) > 1 {
+			c.first = f.Offset
+		}
 	case view.QuorumRole:
 		n.led = n.led || f.Role == "leader"
 	default:
@@ -115,7 +119,7 @@ func (c *Checker) Arrived(r *Request, broker engine.NodeID, forwarded bool) {
 	r.from = r.node.floor()
 	for _, n := range c.nodes {
 		if forwarded && n.led {
-			r.from = min(r.from, n.floor())
+			r.from = min(r.from, max(n.applied, c.first)) // a controller does not wait for its registration
 		}
 	}
 }

@@ -44,6 +44,11 @@ func (r *request) start() {
 	if r.b.disturbances != nil && !r.disturb() {
 		return
 	}
+	if r.b.authorizer != nil && r.envelope != nil && !r.b.node.Loaded() && !r.b.authorizer.SuperUser(r.subject) {
+		r.b.h.Probe("broker.authorizer.not-ready")
+		r.refuse(kerr.UnknownServerError) // AuthorizerNotReadyException has no code of its own
+		return
+	}
 	if r.b.authorizer != nil && !r.api.guard(r) {
 		return
 	}

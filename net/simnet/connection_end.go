@@ -77,6 +77,17 @@ func (e *End) Dialed() *End {
 	return e
 }
 
+// AcceptedID returns the ID of the end that has accepted the connection.
+func (e *End) AcceptedID() engine.ConnID {
+	if e.accepted {
+		return e.ID
+	}
+	if e.peer == nil {
+		return 0
+	}
+	return e.peer.ID
+}
+
 // Machine returns the machine of this end.
 func (e *End) Machine() *Machine { return e.m }
 

@@ -18,6 +18,8 @@ type applier struct {
 	n     *Node
 	image *image.Image
 	busy  bool
+	// loaded means that the image has reached the high watermark once (MetadataLoader.stillNeedToCatchUp).
+	loaded bool
 
 	observer image.Observer // emits facts
 
@@ -109,6 +111,7 @@ func (a *applier) replaceImage(edit *image.Editor, id quorum.Snapshot) {
 	a.bugBLD06(edit, id.End-1)
 	im, _ := edit.Done(id.End, id.Epoch)
 	delta := image.Between(a.image, im)
+	a.bugSynA2(&delta)
 	a.edit = nil
 	if a.n.h.Observed() {
 		for _, key := range delta.Resources {
@@ -145,6 +148,9 @@ func (a *applier) publish() {
 func (a *applier) callListeners(im *image.Image, delta image.Delta) {
 	old := a.image
 	a.image = im
+	a.loaded = a.loaded || im.Offset() >= a.n.q.HW() && a.n.q.Leader() >= 0
+	a.bugSynA1(old, im, &delta)
+	a.bugSynA5(old, im, &delta)
 	if a.n.h.Observed() {
 		a.n.h.Emit(view.MetadataApplied{Offset: im.Offset(), Hash: im.Hash()})
 	}

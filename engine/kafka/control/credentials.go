@@ -21,7 +21,11 @@ func (c *controller) onAlterCredentials(to Responder, req *kmsg.AlterUserSCRAMCr
 	d := c.decide()
 	resp.Results = []kmsg.AlterUserSCRAMCredentialsResponseResult{}
 	for _, change := range credentialChanges(req) {
-		resp.Results = append(resp.Results, credentialResult(change.user, change.apply(d)))
+		var bad *apiError
+		if !c.bugSynA3(d, change) {
+			bad = change.apply(d)
+		}
+		resp.Results = append(resp.Results, credentialResult(change.user, bad))
 	}
 	c.commitAndRespond(d, to, req, resp, false)
 }

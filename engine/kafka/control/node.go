@@ -80,6 +80,9 @@ func (n *Node) fatal(err error) {
 // Image is the committed metadata; never nil.
 func (n *Node) Image() *image.Image { return n.apply.image }
 
+// Loaded reports whether the image has reached the high watermark since the node started.
+func (n *Node) Loaded() bool { return n.apply.loaded }
+
 // OnImage adds a listener. It is called after committed records were applied, with the images
 // before and after. Listeners are called in the order of registration.
 func (n *Node) OnImage(f func(old, new *image.Image, delta image.Delta)) {

@@ -32,8 +32,9 @@ type Audit struct {
 }
 
 type connKey struct {
-	client engine.NodeID
-	id     engine.ConnID
+	broker      engine.NodeID
+	incarnation engine.Incarnation
+	id          engine.ConnID
 }
 
 // conn is a connection of a client. A broker processes its requests one at a time.
@@ -77,7 +78,7 @@ func (a *Audit) OnFrame(f sim.Frame) {
 	if err != nil {
 		return
 	}
-	key := connKey{f.From, f.Conn}
+	key := connKey{f.To, a.w.Incarnation(f.To), f.Accepted}
 	if hdr.Key == kmsg.ApiVersions.Int16() {
 		return
 	}
@@ -100,8 +101,11 @@ func (a *Audit) OnFrame(f sim.Frame) {
 
 // OnSend processes a frame that a node has sent.
 func (a *Audit) OnSend(f sim.Frame) {
-	c := a.conns[connKey{f.To, f.Conn}]
-	if !f.Response || c == nil {
+	if !f.Response || isBroker(f.To) {
+		return
+	}
+	c := a.conns[connKey{f.From, a.w.Incarnation(f.From), f.Accepted}]
+	if c == nil {
 		return
 	}
 	correlation, _ := wire.ResponseCorrelation(f.Data)
