@@ -157,7 +157,11 @@ func (a *authentication) unexpected(hdr wire.Header, req kmsg.Request) (why stri
 	if p, ok := req.(*kmsg.ProduceRequest); ok && p.Acks == 0 {
 		return why
 	}
-	a.fail(hdr, ondemand.Errors(req, kerr.IllegalSaslState.Code, false), why)
+	resp := ondemand.Errors(req, kerr.IllegalSaslState.Code, false)
+	if cluster, ok := resp.(*kmsg.DescribeClusterResponse); ok { // the first request of Admin clients
+		cluster.ErrorMessage = kmsg.StringPtr("Unexpected Kafka request of type DESCRIBE_CLUSTER during SASL authentication.")
+	}
+	a.fail(hdr, resp, why)
 	return ""
 }
 
@@ -168,7 +172,12 @@ func (a *authentication) handshake(hdr wire.Header, req *kmsg.SASLHandshakeReque
 	switch {
 	case !slices.Contains(a.listener.Mechanisms, req.Mechanism):
 		resp.ErrorCode = kerr.UnsupportedSaslMechanism.Code
-		a.fail(hdr, resp, fmt.Sprintf("the SASL mechanism %.40q is not enabled; sasl.enabled.mechanisms has %s", req.Mechanism, strings.Join(a.listener.Mechanisms, ",")))
+		why := fmt.Sprintf("the SASL mechanism %.40q is not enabled; sasl.enabled.mechanisms has %s", req.Mechanism, strings.Join(a.listener.Mechanisms, ","))
+		if a.completed {
+			a.fail(hdr, nil, why) // Kafka sends no response
+		} else {
+			a.fail(hdr, resp, why)
+		}
 		return
 	case a.completed && req.Mechanism != a.mechanism:
 		a.step = changedMechanism
@@ -299,7 +308,7 @@ func (a *authentication) fail(hdr wire.Header, resp kmsg.Response, why string) {
 	b := a.c.b
 	a.step = authFailed
 	b.h.Probe("broker.authentication.failed")
-	b.h.Logf(engine.Info, "failed authentication of %s: %.*q", a.c.peer, maxErrorText, why)
+	b.h.Logf(engine.Info, "failed authentication of %s: %.*s", a.c.peer, maxErrorText, why)
 	b.metrics.FailedAuthentications++
 	a.failure.Class, a.failure.Fire = timers.FailedAuthentication, func() {
 		if resp != nil {

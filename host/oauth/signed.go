@@ -58,6 +58,7 @@ func (v *signed) Validate(token string, nowMs int64) (sasl.Identity, error) {
 	audiences := c.texts("aud")
 	expected := slices.ContainsFunc(audiences, func(a string) bool { return slices.Contains(v.audiences, a) })
 	c.require(expected || !c.has("aud") && len(v.audiences) == 0, "the audience %.200q is not in %sexpected.audience", strings.Join(audiences, ","), prefix)
+	_, _ = c.text("sub"), c.text("jti") // jose4j checks their types
 	v.checkScopes(c)
 	if c.err != nil {
 		return sasl.Identity{}, c.err

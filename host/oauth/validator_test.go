@@ -119,7 +119,7 @@ var claimCases = []struct {
 	{"sub", " alice ", ""}, {"sub", nil, "no claim sub"}, {"sub", " ", "no claim sub"}, {"sub", 1, "not a string"},
 	{"exp", now - 29, ""}, {"exp", now - 30, "has expired"}, {"exp", nil, "no claim exp"}, {"exp", "1900000000", "not a number"}, {"exp", 1e300, ""},
 	{"iat", nil, "claim iat"}, {"iat", -1, "claim iat"}, {"iat", now + 100, ""}, {"iat", now + 101, "before iat"},
-	{"nbf", now + 30, ""}, {"nbf", now + 31, "not valid before"},
+	{"jti", 1, "not a string"}, {"nbf", now + 30, ""}, {"nbf", now + 31, "not valid before"},
 	{"iss", "other", "expected.issuer"}, {"iss", nil, "expected.issuer"},
 	{"aud", []string{"web", "events"}, ""}, {"aud", "Kafka", "expected.audience"}, {"aud", nil, "expected.audience"}, {"aud", []any{"kafka", 1}, "not a string"},
 	{"scope", nil, ""}, {"scope", []string{"a", "b"}, ""}, {"scope", 1, ""}, {"scope", "", "empty"}, {"scope", []string{"a", "a "}, "twice"},

@@ -38,7 +38,7 @@ func (s *bearerServer) Step(message []byte) ([]byte, bool, error) {
 	}
 	s.ended = true
 	if s.rejected != nil && string(message) == separator {
-		return nil, false, fmt.Errorf("%w: %w", Refusal(status(s.rejected)), s.rejected)
+		return nil, false, Refusal(status(s.rejected))
 	}
 	token, as, err := parseBearer(string(message))
 	if err != nil {
@@ -58,8 +58,8 @@ func (s *bearerServer) Step(message []byte) ([]byte, bool, error) {
 
 func (s *bearerServer) Identity() Identity { return s.id }
 
-// Rejected returns why a server of OAUTHBEARER has rejected the last token, or nil. Many clients close the
-// connection then, so that Step never returns this error.
+// Rejected returns why a server of OAUTHBEARER has rejected the last token, or nil. The client gets only a
+// status, and many clients close the connection then.
 func Rejected(s Server) error {
 	if s, ok := s.(*bearerServer); ok {
 		return s.rejected

@@ -131,6 +131,7 @@ var scramCases = []struct {
 	{"token in capitals", "n,,n=token1,r=x,tokenauth=TRUE", "c=biws,r=xnonce1", Identity{Name: "owner", ExpiresMs: 9, ByToken: true}},
 	{"user as a token", "n,,n=alice,r=x,tokenauth=true", "c=biws,r=xnonce1", Identity{}},
 	{"other authorization id", "n,a=bob,n=alice,r=x", "c=biws,r=xnonce1", Identity{}},
+	{"escaped authorization id", "n,a=a=2Cb=3Dc,n=a=2Cb=3Dc,r=x", "c=biws,r=xnonce1", Identity{}},
 	{"client nonce twice, as librdkafka before 2.6.1", "n,,n=alice,r=x", "c=biws,r=xxnonce1", Identity{}},
 	{"old nonce", "n,,n=alice,r=x", "c=biws,r=xnonce0", Identity{}},
 	{"no nonce", "n,,n=alice,r=", "c=biws,r=nonce1", Identity{}},

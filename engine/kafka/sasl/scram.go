@@ -92,7 +92,7 @@ func (s *scramServer) Step(message []byte) ([]byte, bool, error) {
 func (s *scramServer) first(message string) ([]byte, error) {
 	part := scramFirst.FindStringSubmatch(message)
 	if part == nil {
-		return nil, errors.New("invalid SCRAM client first message; names must be ASCII, and there is no channel binding")
+		return nil, errors.New("invalid SCRAM client first message; names must be ASCII with escapes for , and =, and there is no channel binding")
 	}
 	s.header, s.bare, s.nonce = part[1], part[2], s.newNonce()
 	c, response, err := s.converse(s.header, func(user string) (scram.StoredCredentials, error) {
@@ -102,7 +102,7 @@ func (s *scramServer) first(message string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.AuthzID() != "" && c.AuthzID() != c.Username() {
+	if s.header != plainHeader && s.header != "n,a="+c.Username()+"," { // Kafka does not decode the escapes of this id
 		return nil, Refusal("Authentication failed: Client requested an authorization id that is different from username")
 	}
 	return []byte(response), nil

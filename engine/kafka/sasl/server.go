@@ -31,8 +31,8 @@ type Identity struct {
 // Server is the server's side of one exchange.
 type Server interface {
 	// Step processes a message of the client and returns the response. done is true after the last
-	// message of a successful exchange. After an error the exchange has failed. If the error contains a
-	// Refusal, the client may see the text of that.
+	// message of a successful exchange. After an error the exchange has failed. If the error is a
+	// Refusal, the client may see its text.
 	Step(message []byte) (response []byte, done bool, err error)
 	// Identity is the client's identity after a successful exchange.
 	Identity() Identity
