@@ -287,11 +287,6 @@ func (b *Broker) Accept(c engine.ConnID, l engine.ListenerID, peer string) engin
 		return nil
 	}
 	a := &conn{b: b, id: c, listener: l, peer: peer, subject: b.newClient(c, peer)}
-	if b.cfg.Certificate != nil && b.listeners[l].Encrypted {
-		if name := b.cfg.Certificate(a.subject.Host); name != "" {
-			a.subject.Principal = "User:" + name
-		}
-	}
 	if s := &b.listeners[l].Security; s.Authenticates() {
 		a.auth = a.newAuthentication(s)
 	}

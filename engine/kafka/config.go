@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/sasl"
@@ -29,9 +30,9 @@ type Config struct {
 	ClientEncrypted, ControllerEncrypted bool
 	// More are further listeners for clients: listener 2, 3 and so on of the host.
 	More []Listener
-	// Certificate is for hosts that do not encrypt, as in the simulator. It returns the name in the certificate of a client
-	// of an encrypted listener, by the client's host; "" without a certificate. It may be nil.
-	Certificate func(host string) string
+	// Certificate is for hosts that do not encrypt, as in the simulator. It returns the name in the certificate of a connection
+	// that has sent a request; "" without a certificate. It may be nil.
+	Certificate func(engine.ConnID) string
 	// InterBroker is the name of the listener at which brokers connect to each other
 	// (inter.broker.listener.name); empty: the first one.
 	InterBroker string

@@ -41,6 +41,11 @@ type request struct {
 
 // start applies the rules on demand, checks the permission for a request and calls its handler.
 func (r *request) start() {
+	if r.b.cfg.Certificate != nil && r.b.listeners[r.conn.listener].Encrypted {
+		if name := r.b.cfg.Certificate(r.conn.id); name != "" {
+			r.subject.Principal = "User:" + name
+		}
+	}
 	if r.b.disturbances != nil && !r.disturb() {
 		return
 	}

@@ -135,6 +135,12 @@ func (n *node) carry(orders []order) {
 		if o.dial {
 			n.dial(c)
 		}
+		if len(o.frames) > 0 && !c.spoke {
+			c.spoke = true
+			c.mu.Lock()
+			n.d.live.SetCertificate(n.index, c.id, c.to, c.certificate)
+			c.mu.Unlock()
+		}
 		for _, f := range o.frames {
 			n.d.sawSent(c, f)
 			n.send(c, f)

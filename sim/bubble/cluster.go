@@ -52,6 +52,8 @@ type Cluster struct {
 	dialled atomic.Int64
 	callers sync.Map // from the id of a process to the name of its machine
 
+	authority atomic.Pointer[authority] // nil before TLSConfig
+
 	endWatch func() // ends the watchdog of Join
 }
 

@@ -38,11 +38,12 @@ type Conn struct {
 	order         int // order of the dial calls
 
 	// Used only by the driver.
-	num  int           // order in which the driver processed the dials
-	id   engine.ConnID // 0 before the dial and after the end
-	seen bool          // established, and the observer does not know its end
-	over bool          // has ended; the client may not have noticed
-	rung bool          // in the driver's box already; guarded by the box
+	num   int           // order in which the driver processed the dials
+	id    engine.ConnID // 0 before the dial and after the end
+	seen  bool          // established, and the observer does not know its end
+	over  bool          // has ended; the client may not have noticed
+	spoke bool          // has sent a frame
+	rung  bool          // in the driver's box already; guarded by the box
 
 	// Of a connection between client nodes.
 	stream   bool      // set before the dial has succeeded
@@ -53,6 +54,8 @@ type Conn struct {
 
 	opened  chan struct{} // closed when the dial has succeeded or failed
 	dialErr error
+
+	certificate string // the name with which the client has authenticated in TLS
 
 	in    []byte
 	stuck bool  // in is full, so the node does not read

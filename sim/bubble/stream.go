@@ -44,6 +44,9 @@ func (c *Conn) user() net.Conn {
 	if c.stream {
 		return streamConn{c}
 	}
+	if a := c.n.c.authority.Load(); a != nil {
+		return &tlsConn{Conn: c, authority: a}
+	}
 	return c
 }
 

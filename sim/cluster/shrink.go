@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/sim/cluster/plan"
 )
 
 // ShrinkBudget is the default limit on the runs of Shrink.
@@ -42,6 +43,7 @@ func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 	s.used = 1
 	s.faults()
 	s.clients()
+	s.access()
 	s.data()
 	s.actions()
 	s.changes()
@@ -108,6 +110,28 @@ func (s *shrinker) clients() {
 		p := s.best.Clone()
 		p.Clients = slices.Delete(p.Clients, i, i+1)
 		s.try(p)
+	}
+}
+
+// access removes all users, ACLs and quotas if the failure does not need them. Else it removes them one by one.
+func (s *shrinker) access() {
+	if !s.best.Audited() {
+		return
+	}
+	s.edit(func(p *Plan) {
+		p.Users, p.ACLs, p.Quotas = nil, nil, nil
+		for i := range p.Clients {
+			p.Clients[i].User = ""
+		}
+	})
+	for i := len(s.best.Quotas) - 1; i >= 0; i-- {
+		s.edit(func(p *Plan) { p.Quotas = slices.Delete(p.Quotas, i, i+1) })
+	}
+	for i := len(s.best.Users) - 1; i >= 0; i-- {
+		s.edit(func(p *Plan) { plan.RemoveUser(p, p.Users[i].Name) })
+	}
+	for i := len(s.best.ACLs) - 1; i >= 0; i-- {
+		s.edit(func(p *Plan) { p.ACLs = slices.Delete(p.ACLs, i, i+1) })
 	}
 }
 

@@ -136,6 +136,11 @@ var allTerms = map[string]terms{
 	"V13": {"Every request gets a response.", "The broker should have responded, at least with an error."},
 	"C1":  {"All replicas have the same records.", "The follower should have copied the log of its leader."},
 	"C3":  {"All nodes have the same metadata.", "The node should have applied the same records."},
+	"A1":  {"A client can do only what committed ACLs allow.", "The broker should have denied the request."},
+	"A2":  {"A client can do all that committed ACLs allow.", "The broker should have allowed the request."},
+	"A3":  {"A confirmed change of an ACL, a password or a quota takes effect.", "The controller should have committed the change before its response."},
+	"A4":  {"A client is authenticated if and only if it has a valid credential.", "The broker should have used the committed credentials."},
+	"A5":  {"A client is throttled as its committed quota says.", "The broker should have used the committed quotas."},
 
 	"ASSERT": {"No program stops by itself.", "The program should have handled this case."},
 	"BUDGET": {"The faults of budget mode lose no record that was acknowledged with acks=all.", "The record should still be there."},

@@ -188,7 +188,7 @@ func (c *Cluster) ask(what func(*cluster.Admin) *cluster.Asked) error {
 func (c *Cluster) start(what func(*cluster.Admin) *cluster.Asked) *cluster.Asked {
 	defer c.own()()
 	if c.admin == nil {
-		a, err := c.stage.Admin(adminName)
+		a, err := c.stage.Admin(adminName, c.stage.AsSuperUser)
 		c.must(err)
 		c.admin = a
 	}

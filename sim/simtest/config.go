@@ -21,6 +21,12 @@ type Config struct {
 	// defaults, except that the topics of the coordinators have 3 partitions instead of 50.
 	Set map[string]string
 
+	// Users, ACLs and Quotas exist when the function starts (docs/ACCESS.md). With a user or an ACL, clients must
+	// authenticate. With an ACL, they may do only what ACLs allow.
+	Users  []User
+	ACLs   []string // as in "allow alice read,write topic orders"
+	Quotas []string // as in "user alice producer_byte_rate=1048576"
+
 	// Faults selects random faults of brokers and links, in addition to those that the
 	// function injects. For Live, they also affect the machines of services.
 	Faults Faults
@@ -104,11 +110,14 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 	p, err := cluster.Draw(seed, o)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s cluster.Setting) bool { _, named := c.Set[s.Key]; return !named && weighty(s.Key) })
 	c.setCoordinators(&p)
-	if err == nil && c.Plan != nil {
-		c.Plan(&p)
-		err = p.Validate()
+	if err != nil {
+		return p, err
 	}
-	return p, err
+	p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
+	if c.Plan != nil {
+		c.Plan(&p)
+	}
+	return p, p.Validate()
 }
 
 // setCoordinators sets the size of the internal topics. Replicas of 100 partitions would make each

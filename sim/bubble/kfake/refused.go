@@ -13,7 +13,7 @@ func refuse(reason string) Opt {
 	return opt(func(c *config) { c.refused = append(c.refused, errors.New("kfake: "+reason)) })
 }
 
-const noSecurity = ": Trial's brokers have no authentication and no ACLs; keep this test on the original kfake"
+const noSecurity = ": this package has no authentication and no ACLs; use the users and ACLs of simtest.Config or serve.Config"
 
 // EnableSASL is not possible.
 func EnableSASL() Opt { return refuse("EnableSASL" + noSecurity) }

@@ -39,8 +39,9 @@ type connKey struct {
 
 // conn is a connection of a client. A broker processes its requests one at a time.
 type conn struct {
-	session access.Session
-	open    []*exchange
+	certificate string // empty on the listener with SASL
+	session     access.Session
+	open        []*exchange
 }
 
 // exchange is a request, and later its response.
@@ -88,7 +89,7 @@ func (a *Audit) OnFrame(f sim.Frame) {
 	}
 	c := a.conns[key]
 	if c == nil {
-		c = &conn{}
+		c = &conn{certificate: a.w.Certificate(f.To, f.Accepted)}
 		a.conns[key] = c
 	}
 	x := &exchange{a: a, client: f.From, correlation: hdr.CorrelationID, body: body, arrived: f.At}
@@ -113,7 +114,7 @@ func (a *Audit) OnSend(f sim.Frame) {
 		if x.correlation == correlation {
 			c.open, x.now = c.open[i+1:], f.At
 			if resp := x.body.ResponseKind(); parse(f.Data, resp) {
-				x.answered(&c.session, resp)
+				x.answered(c, resp)
 			}
 			return
 		}
@@ -126,8 +127,8 @@ func parse(frame []byte, resp kmsg.Response) bool {
 }
 
 // answered checks a response.
-func (x *exchange) answered(s *access.Session, resp kmsg.Response) {
-	checker, certificate := x.a.checker, x.a.w.Certificate(x.client)
+func (x *exchange) answered(c *conn, resp kmsg.Response) {
+	checker, certificate, s := x.a.checker, c.certificate, &c.session
 	sasl := x.a.w.Plan.Secured() && certificate == ""
 	switch x.Principal = s.Principal; {
 	case certificate != "":

@@ -44,6 +44,11 @@ func (p *Plan) Secured() bool {
 	return len(p.Users)+len(p.ACLs) > 0 || slices.ContainsFunc(p.Actions, func(a Action) bool { return a.Verb == "user" || a.Verb == "acl" })
 }
 
+// HasCertificates reports whether a user has the mechanism TLS.
+func (p *Plan) HasCertificates() bool {
+	return slices.ContainsFunc(p.Users, func(u User) bool { return u.Mechanism == TLS })
+}
+
 // Authorizes reports whether the nodes have an authorizer. They have if the plan has an ACL, or sets its class.
 func (p *Plan) Authorizes() bool {
 	return len(p.ACLs) > 0 || p.Setting(AuthorizerClass) != "" || slices.ContainsFunc(p.Actions, func(a Action) bool { return a.Verb == "acl" })
@@ -71,6 +76,20 @@ func (p *Plan) FindUser(name string) (u User, ok bool) {
 	}
 	u.Mechanism = cmp.Or(u.Mechanism, client.ScramSHA256)
 	return u, ok
+}
+
+// RemoveUser removes a user from a plan, with its ACLs. Its clients become super users.
+func RemoveUser(p *Plan, name string) {
+	p.Users = slices.DeleteFunc(p.Users, func(u User) bool { return u.Name == name })
+	p.ACLs = slices.DeleteFunc(p.ACLs, func(text string) bool {
+		a, _ := setup.ParseACL(text) // Validate reports errors
+		return a.Principal == "User:"+name
+	})
+	for i := range p.Clients {
+		if p.Clients[i].User == name {
+			p.Clients[i].User = ""
+		}
+	}
 }
 
 // UnknownUser returns the error for a name that FindUser does not find.

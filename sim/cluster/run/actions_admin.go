@@ -11,14 +11,14 @@ import (
 // administer executes an action on topics, configs or permissions with an admin client, which the first one starts.
 func (s *Stage) administer(a *plan.Action) (err error) {
 	if s.admin == nil {
-		if s.admin, err = s.Admin(plan.AdminName); err != nil {
+		if s.admin, err = s.Admin(plan.AdminName, s.AsSuperUser); err != nil {
 			return err
 		}
 	}
 	if len(a.Args) == 0 { // acl, user or quota
 		change, err := a.AccessChange()
 		if err == nil {
-			s.follow(a, s.admin.changeAccess(change))
+			s.follow(a, s.admin.changeAccess(change, nil))
 		}
 		return err
 	}

@@ -87,6 +87,19 @@ func (l *Live) At(at clock.Instant, f func()) { l.s.targets().At(at, f) }
 // Addrs returns the addresses that the brokers advertise.
 func (l *Live) Addrs() []string { return slices.Clone(l.s.run.Workload.Bootstrap) }
 
+// TLSAddrs returns the addresses of the listener for certificates; nil if the plan has no user with a certificate.
+func (l *Live) TLSAddrs() []string {
+	if !l.s.run.Plan.HasCertificates() {
+		return nil
+	}
+	return world.TLSAddrs(l.s.run.Workload.Bootstrap)
+}
+
+// SetCertificate sets the name in the certificate of a guest's connection to an address, before its first frame. The name may be empty.
+func (l *Live) SetCertificate(guest int, id engine.ConnID, addr, name string) {
+	l.s.run.SetCertificate(world.GuestID(guest), id, addr, name)
+}
+
 // Stage returns the run, for the operations that Live does not offer. Its methods that advance time must
 // not be used.
 func (l *Live) Stage() *Stage { return l.s }

@@ -11,7 +11,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/setup"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -118,13 +117,6 @@ func (a *Admin) SetBrokerConfig(broker int32, key, value string) *Asked {
 	change := client.ConfigChange{Name: key, Value: value, Delete: value == ""}
 	return a.ask("alter broker "+name, func(c *client.Admin, done func(client.AdminReply)) {
 		c.AlterConfigs(client.ResourceBroker, name, []client.ConfigChange{change}, done)
-	})
-}
-
-// changeAccess sets or removes a user, an ACL or a quota.
-func (a *Admin) changeAccess(change setup.Change) *Asked {
-	return a.ask(change.String(), func(c *client.Admin, done func(client.AdminReply)) {
-		workload.ChangeAccess(c, change, a.s.salts, done)
 	})
 }
 

@@ -1,9 +1,8 @@
 package world
 
 import (
+	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"trial/client"
 	"trial/client/workload"
@@ -17,7 +16,7 @@ import (
 )
 
 // A secured cluster has SASL on the port of clients and on that of controllers. Users with certificates have a listener of
-// their own. The simulation does not encrypt: a connection to this listener has the certificate of its node.
+// their own.
 const (
 	clientPort = ":9092"
 	tlsPort    = ":9094"
@@ -40,13 +39,10 @@ func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
 	cfg.ClientSecurity = security.Listener{
 		Mechanisms: []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512}, Plain: w.Passwords(), MaxReauth: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
 	}
-	if slices.ContainsFunc(p.Users, func(u plan.User) bool { return u.Mechanism == plan.TLS }) {
+	if id := engine.NodeID(cfg.NodeID); p.HasCertificates() {
 		more = []string{plan.NodeName(cfg.NodeID) + tlsPort}
 		cfg.More = []kafka.Listener{{Name: "SSL", Addr: more[0], Encrypted: true}}
-		cfg.Certificate = func(host string) string {
-			id, _ := strconv.Atoi(strings.TrimPrefix(host, "n")) // the network names a machine by its node id
-			return w.Certificate(engine.NodeID(id))
-		}
+		cfg.Certificate = func(c engine.ConnID) string { return w.Certificate(id, c) }
 	}
 	return more
 }
@@ -62,47 +58,39 @@ func (w *Cluster) Passwords() map[string]string {
 	return passwords
 }
 
-// Certificate returns the name in the certificate of a client's node; "" if the node uses SASL.
-func (w *Cluster) Certificate(node engine.NodeID) string {
-	if len(w.certificates) == 0 {
-		return ""
-	}
-	return w.certificates[w.NodeName(node)]
-}
-
 // LogIn completes the credential in the configuration of a client, if the cluster is secured. A credential without a
-// mechanism names a user of the plan; without a user it is that of the super user. node is the name of the client's node.
+// mechanism names a user of the plan. The default is the user in RunAs, then the one with the name of the client's node, then
+// the super user.
 func (w *Cluster) LogIn(node string, cfg *client.Config) error {
 	l := &cfg.Login
 	if l.Mechanism != "" || l.User == "" && !w.Plan.Secured() {
 		return nil
 	}
-	if l.User == "" {
+	u, ok := w.Plan.FindUser(cmp.Or(l.User, w.RunAs[node], node))
+	if !ok && l.User == "" {
 		*l = superLogin
 		return nil
 	}
-	u, ok := w.Plan.FindUser(l.User)
 	if !ok {
 		return w.Plan.UnknownUser(l.User)
 	}
 	if u.Mechanism != plan.TLS {
-		if l.Mechanism = u.Mechanism; l.Password == "" {
+		if l.Mechanism, l.User = u.Mechanism, u.Name; l.Password == "" {
 			l.Password = u.Password
 		}
 		return nil
 	}
-	*l, w.certificates[node] = client.Login{}, u.Name
-	cfg.BootstrapServers = slices.Clone(cfg.BootstrapServers)
-	for i, addr := range cfg.BootstrapServers {
-		cfg.BootstrapServers[i] = strings.Replace(addr, clientPort, tlsPort, 1)
-	}
+	*l, w.certificates.ofNode[node], cfg.BootstrapServers = client.Login{}, u.Name, TLSAddrs(cfg.BootstrapServers)
 	return nil
 }
 
-// logInOfPlan is LogIn for the clients that the run starts itself.
+// logInOfPlan is LogIn for the "client" lines of the plan and the final read. Their default is the super user.
 func (w *Cluster) logInOfPlan(node engine.NodeID, cfg *client.Config) {
 	if i := int(node - FirstClientID); i < len(w.Plan.Clients) {
 		cfg.Login.User = w.Plan.Clients[i].User
+	}
+	if cfg.Login.User == "" {
+		cfg.Login = superLogin
 	}
 	err := w.LogIn(w.NodeName(node), cfg)
 	must.Hold(err == nil, "the plan is not valid: %v", err)
@@ -114,7 +102,7 @@ func (w *Cluster) describeUsers() {
 	if !p.Secured() {
 		return
 	}
-	w.certificates, w.Workload.LogIn = map[string]string{}, w.logInOfPlan
+	w.RunAs, w.Workload.LogIn = map[string]string{}, w.logInOfPlan
 	for _, u := range p.Users {
 		busy := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.User == u.Name })
 		if busy || u.Mechanism != plan.TLS {

@@ -72,7 +72,8 @@ type Cluster struct {
 	HeldUntil         clock.Instant // time when all delayed frames have arrived
 	LongestHold       clock.Duration
 
-	certificates map[string]string // by the name of a client's node, see LogIn
+	certificates *certificates     // nil without a listener for certificates
+	RunAs        map[string]string // users by the names of manual clients, see LogIn
 	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
 	Refusing bool
 
@@ -139,6 +140,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	if p.Buggify {
 		opt.Buggify = sim.Buggify{Active: 25, Rarest: 100}
 	}
+	w.followCertificates(&opt)
 	opt.Nodes = append(w.nodes(bootstrap), w.manualNodes(h.Spare)...)
 	w.World = sim.New(opt)
 	w.prepareDisks(cmp.Or(h.EpochMs, sim.DefaultEpochMs))

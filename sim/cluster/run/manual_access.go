@@ -1,0 +1,77 @@
+package run
+
+import (
+	"fmt"
+
+	"trial/checks/history"
+	"trial/client"
+	"trial/client/workload"
+	"trial/engine/kafka/setup"
+	"trial/sim/cluster/plan"
+)
+
+// RunAs makes the clients with these names log in as a user of the plan, when they are started.
+func (s *Stage) RunAs(user string, clients ...string) error {
+	if _, ok := s.run.Plan.FindUser(user); !ok {
+		return s.run.Plan.UnknownUser(user)
+	}
+	for _, name := range clients {
+		if s.nameTaken(name) {
+			return fmt.Errorf("client %s has started already; set its user before that", name)
+		}
+		s.run.RunAs[name] = user
+	}
+	return nil
+}
+
+// AsSuperUser is a change for Admin. With it the admin may do anything, even if a user has its name.
+func (s *Stage) AsSuperUser(cfg *client.AdminConfig) {
+	if s.run.Plan.Secured() {
+		cfg.Login = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
+	}
+}
+
+// AddACL adds an ACL, as in "allow alice read topic orders".
+func (a *Admin) AddACL(text string) *Asked {
+	acl, err := setup.ParseACL(text)
+	return a.changeAccess(setup.Change{ACL: &acl}, err)
+}
+
+// RemoveACL removes the entries of an ACL.
+func (a *Admin) RemoveACL(text string) *Asked {
+	acl, err := setup.ParseACL(text)
+	return a.changeAccess(setup.Change{ACL: &acl, Remove: true}, err)
+}
+
+// SetUser creates a user of SCRAM, or changes its password.
+func (a *Admin) SetUser(name, password string) *Asked {
+	u := setup.User{Name: name, Password: password}
+	return a.changeAccess(setup.Change{User: &u}, u.Validate())
+}
+
+// RemoveUser removes the SCRAM credentials of a user. Its open sessions continue.
+func (a *Admin) RemoveUser(name string) *Asked {
+	return a.changeAccess(setup.Change{User: &setup.User{Name: name}, Remove: true}, nil)
+}
+
+// SetQuota sets a quota, as in "user alice producer_byte_rate=1048576".
+func (a *Admin) SetQuota(text string) *Asked {
+	q, err := setup.ParseQuota(text)
+	return a.changeAccess(setup.Change{Quota: &q}, err)
+}
+
+// RemoveQuota removes the quotas that a text of SetQuota names.
+func (a *Admin) RemoveQuota(text string) *Asked {
+	q, err := setup.ParseQuota(text)
+	return a.changeAccess(setup.Change{Quota: &q, Remove: true}, err)
+}
+
+// changeAccess makes a change, unless err says why it is not valid.
+func (a *Admin) changeAccess(change setup.Change, err error) *Asked {
+	if err != nil {
+		return &Asked{What: "change of access", Outcome: history.Fail, Err: err, Offset: -1, At: a.s.Now()}
+	}
+	return a.ask(change.String(), func(c *client.Admin, done func(client.AdminReply)) {
+		workload.ChangeAccess(c, change, a.s.salts, done)
+	})
+}

@@ -1,0 +1,61 @@
+package simtest
+
+import (
+	"crypto/tls"
+
+	"trial/sim/cluster"
+)
+
+// User is a user of the cluster, with its password. Its mechanism is for simulated clients: "PLAIN", "SCRAM-SHA-256" (the
+// default) or "SCRAM-SHA-512". Other clients may choose any of these. A user with the mechanism "TLS" has a certificate instead.
+type User = cluster.User
+
+// RunAs makes the simulated clients with these names log in as a user. Call it before it starts them. Without it a
+// client logs in as the user with its own name or, if there is none, as a super user.
+func (c *Cluster) RunAs(user string, clients ...string) {
+	defer c.own()()
+	c.script.call(c, "RunAs %s %v", user, clients)
+	c.must(c.stage.RunAs(user, clients...))
+}
+
+// AddACL adds an ACL, as in "allow alice read topic orders", and waits for the result. As in Kafka, the controller has
+// then committed the change, and each broker applies it a little later.
+func (c *Cluster) AddACL(acl string) error { return c.change("AddACL", acl, (*cluster.Admin).AddACL) }
+
+// RemoveACL removes an ACL and waits for the result.
+func (c *Cluster) RemoveACL(acl string) error {
+	return c.change("RemoveACL", acl, (*cluster.Admin).RemoveACL)
+}
+
+// SetUser creates a user of SCRAM, or changes its password, and waits for the result.
+func (c *Cluster) SetUser(name, password string) error {
+	return c.change("SetUser", name, func(a *cluster.Admin, name string) *cluster.Asked { return a.SetUser(name, password) })
+}
+
+// RemoveUser removes the SCRAM credentials of a user and waits for the result. Its open sessions continue.
+func (c *Cluster) RemoveUser(name string) error {
+	return c.change("RemoveUser", name, (*cluster.Admin).RemoveUser)
+}
+
+// SetQuota sets a quota, as in "user alice producer_byte_rate=1048576", and waits for the result.
+func (c *Cluster) SetQuota(quota string) error {
+	return c.change("SetQuota", quota, (*cluster.Admin).SetQuota)
+}
+
+// RemoveQuota removes the quotas that a text of SetQuota names, and waits for the result.
+func (c *Cluster) RemoveQuota(quota string) error {
+	return c.change("RemoveQuota", quota, (*cluster.Admin).RemoveQuota)
+}
+
+func (c *Cluster) change(method, text string, do func(*cluster.Admin, string) *cluster.Asked) error {
+	c.script.call(c, "%s %s", method, text)
+	return c.ask(func(a *cluster.Admin) *cluster.Asked { return do(a, text) })
+}
+
+// TLSConfig returns the configuration of a client that speaks TLS to the brokers. Every address of a broker accepts TLS. If
+// user is not empty, the client has a certificate with this name, which authenticates it at TLSAddrs.
+func (c *LiveCluster) TLSConfig(user string) *tls.Config { return c.live.b.TLSConfig(user) }
+
+// TLSAddrs returns the addresses at which brokers authenticate clients by their certificates instead of SASL. They exist
+// if Config.Users has a user with the mechanism "TLS".
+func (c *LiveCluster) TLSAddrs() []string { return c.live.b.TLSAddrs() }
