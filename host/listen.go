@@ -66,6 +66,13 @@ const acceptPause = 50 * time.Millisecond
 // accept accepts connections in a separate goroutine.
 func (m *engineHost) accept(l *listener, id engine.ListenerID) {
 	defer m.edgeTasks.Done()
+	if hold := m.spec.Listeners[id].Hold; hold != nil {
+		select {
+		case <-hold:
+		case <-l.closed:
+			return
+		}
+	}
 	warned := false
 	for {
 		nc, err := l.net.Accept()

@@ -99,16 +99,6 @@ func answerReady(w http.ResponseWriter, c *serve.Cluster) {
 	fmt.Fprintln(w, "ready")
 }
 
-// serveMetrics serves a cluster that has started on addr, until the returned function is called.
-func serveMetrics(addr string, c *serve.Cluster, remoteCtl bool) (func(), error) {
-	m, err := listenMetrics(addr)
-	if err != nil {
-		return nil, err
-	}
-	m.attach(c, remoteCtl)
-	return m.Close, nil
-}
-
 // collector reads the metrics of every running broker at each scrape.
 type collector struct {
 	cluster *serve.Cluster

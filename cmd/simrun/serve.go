@@ -28,7 +28,15 @@ type serveCommand struct {
 	metrics  string
 	remote   bool // simrun ctl may run on other machines
 	config   string
+	contents serveContents
+	announce announcer
+
+	properties map[string]string    // not nil: the content of --config
+	ready      func(*serve.Cluster) // not nil: called when the cluster serves
 }
+
+// defaultAddress is the address of broker 1.
+const defaultAddress = "127.0.0.1:9092"
 
 // downPoll is the time after which serve looks again for a broker that simrun ctl has stopped.
 const downPoll = 100 * time.Millisecond
@@ -42,7 +50,10 @@ func newServe() *cobra.Command {
 		Use:   "serve",
 		Short: "Run a real Kafka cluster for ordinary clients",
 		Long: `serve runs a Kafka cluster for real, in this process: broker k listens on the
-port of --listen plus k - 1. SIGINT and SIGTERM shut it down cleanly.
+port of --listen plus k - 1. SIGINT and SIGTERM shut it down cleanly. It prints
+one line when the brokers serve and have their topics, users, ACLs and quotas:
+
+  simrun serve --brokers 3 --topic orders:12:3 --user alice:secret --json
 
 With --peers each broker is a process of its own, on this machine or on others.
 All get the same list of addresses, and --node says which one a process is:
@@ -54,28 +65,39 @@ All get the same list of addresses, and --node says which one a process is:
 Clients receive these addresses. The controller in a broker listens on the port
 plus 1000, or on the one after a slash, as in kafka1:9092/9093. The first three
 form the metadata quorum and their addresses make the cluster id; the list may
-grow at its end. A broker serves when a majority of these three runs.`,
+grow at its end. A broker serves when a majority of these three runs.
+With the same secret in --secret-file or SIMRUN_SECRET the nodes authenticate
+each other; each then also listens on its port plus 2000.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd) },
 	}
+	s.flags(cmd)
+	return cmd
+}
+
+func (s *serveCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&s.cfg.Brokers, "brokers", 0, "brokers in the cluster (default: those of --data, or 1)")
 	f.StringVar(&s.peers, "peers", "", "`addresses` of all brokers, of which this process is one, as in kafka1:9092,kafka2:9092,kafka3:9092")
 	f.Int32Var(&s.cfg.Node, "node", 0, "which of --peers this process is, from 1")
 	f.StringVar(&s.cfg.ClusterID, "cluster-id", "", "`id` of the cluster (default: that of --data; for new data made from --peers, or random)")
-	f.StringVar(&s.cfg.Listen, "listen", "127.0.0.1:9092", "`address` of broker 1; with --peers the address to listen on, if it differs from the one in --peers")
+	f.StringVar(&s.cfg.Listen, "listen", defaultAddress, "`address` of broker 1; with --peers the address to listen on, if it differs from the one in --peers")
 	f.StringVar(&s.cfg.Advertise, "advertise", "", "`host` that clients connect to (default: that of --listen)")
 	f.StringSliceVar(&s.data, "data", nil, "data `directory` (default: a temporary one); several, as in d1,d2, are log directories of each broker; log directories of Apache Kafka's brokers are served as they are")
+	f.StringVar(&s.cfg.From, "from", "", "start with a copy of this data `directory`, which stays unchanged")
+	f.IntVar(&s.cfg.PortStep, "port-step", 0, "difference between the ports of one broker and those of the next (default 1)")
 	f.StringSliceVar(&s.cfg.Racks, "racks", nil, "rack of each broker, as in r1,r2,r3")
 	f.StringArrayVar(&s.set, "set", nil, "broker config as `config=value`, by Kafka's name; repeatable")
 	f.StringVar(&s.config, "config", "", "server.properties `file` of a Kafka node, to start; --set, --listen and --data override it; with --brokers or --peers it has settings for all")
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
-	f.StringVar(&s.metrics, "metrics", "", "serve Prometheus metrics, pprof and simrun ctl on `address`")
+	f.StringVar(&s.metrics, "metrics", "", "serve a web page, Prometheus metrics, pprof and simrun ctl on `address`")
 	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers")
-	return cmd
+	s.contents.register(f, &s.cfg)
+	s.announce.register(f)
 }
 
-func (s *serveCommand) run(cmd *cobra.Command) error {
+// configure completes the configuration from the flags.
+func (s *serveCommand) configure(cmd *cobra.Command) error {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(s.logLevel)); err != nil || strings.ContainsAny(s.logLevel, "+-") {
 		return usagef("--log-level %q is none of debug, info, warn, error", s.logLevel)
@@ -96,15 +118,39 @@ func (s *serveCommand) run(cmd *cobra.Command) error {
 		s.cfg.Settings[kv.Key] = kv.Value
 	}
 	s.cfg.Data = strings.Join(s.data, ",")
-	if s.config != "" {
-		file, err := serve.ReadProperties(s.config)
-		if err != nil {
+	if !cmd.Flags().Changed("listen") {
+		s.cfg.Listen = ""
+	}
+	if err := s.contents.apply(cmd.Flags(), &s.cfg); err != nil {
+		return err
+	}
+	if s.config != "" && s.properties == nil {
+		if s.properties, err = serve.ReadProperties(s.config); err != nil {
 			return usagef("--config: %w", err)
 		}
-		s.cfg.UseProperties(file)
-		if s.cfg.Own != nil && !cmd.Flags().Changed("listen") {
-			s.cfg.Listen = ""
+	}
+	if s.properties != nil {
+		s.cfg.UseProperties(s.properties)
+	}
+	return nil
+}
+
+func (s *serveCommand) run(cmd *cobra.Command) (err error) {
+	if err := s.configure(cmd); err != nil {
+		return err
+	}
+	if s.cfg.Listen == "" && s.cfg.Own == nil && len(s.cfg.Peers) == 0 && s.cfg.Settings["listeners"] == "" {
+		s.cfg.Listen = defaultAddress
+	}
+	if err := s.announce.prepare(); err != nil {
+		return err
+	}
+	var metrics *metricsServer
+	if s.metrics != "" {
+		if metrics, err = listenMetrics(s.metrics); err != nil {
+			return usageError{err}
 		}
+		defer metrics.Close()
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -118,15 +164,20 @@ func (s *serveCommand) run(cmd *cobra.Command) error {
 	if err != nil {
 		return usageError{err}
 	}
-	closeMetrics := func() {}
-	if s.metrics != "" {
-		if closeMetrics, err = serveMetrics(s.metrics, c, s.remote); err != nil {
-			c.KillAll()
-			return usageError{err}
-		}
+	addrs := addressesOf(c, s.cfg.TLS)
+	if metrics != nil {
+		metrics.attach(c, s.remote)
+		addrs.Metrics = metrics.Addr()
+		s.cfg.Logger.Info("web page, metrics and simrun ctl: http://" + addrs.Metrics + "/")
 	}
-	defer closeMetrics()
-	fmt.Fprintf(cmd.OutOrStdout(), "serving %s\n", strings.Join(c.Addrs(), ","))
+	defer s.announce.withdraw()
+	if err := s.announce.publish(cmd.OutOrStdout(), s.cfg.Logger, addrs); err != nil {
+		c.KillAll()
+		return err
+	}
+	if s.ready != nil {
+		s.ready(c)
+	}
 	return s.wait(ctx, cmd, c)
 }
 
@@ -143,9 +194,6 @@ func (s *serveCommand) join(f *pflag.FlagSet) (err error) {
 	}
 	if !f.Changed("node") {
 		return usagef("--peers needs --node, the number of the broker in this process, as in --node 1")
-	}
-	if !f.Changed("listen") {
-		s.cfg.Listen = ""
 	}
 	return nil
 }
@@ -182,6 +230,7 @@ func (s *serveCommand) wait(ctx context.Context, cmd *cobra.Command, c *serve.Cl
 		c.KillAll()
 		return errors.New("no broker is running any more")
 	}
+	s.announce.withdraw()
 	grace, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()
 	err := c.Stop(grace)

@@ -2,13 +2,12 @@ package serve
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strconv"
 	"sync/atomic"
+	"time"
 
 	"trial/engine"
 	"trial/engine/kafka"
@@ -19,20 +18,26 @@ import (
 
 // Cluster is a running cluster. Its methods may be called from any goroutine.
 type Cluster struct {
-	cfg      Config
-	data     *data
-	group    *host.Group
-	programs []atomic.Pointer[kafka.Broker] // of the latest incarnations
-	addrs    []string                       // addresses of the client listeners, as advertised
-	links    [][]string                     // addresses that other nodes use, by node
-	control  control
+	cfg       Config
+	data      *data
+	nodes     []*identity // in the order of data.nodes
+	group     *host.Group
+	programs  []atomic.Pointer[kafka.Broker] // of the latest incarnations
+	addrs     []string                       // addresses of the client listeners, as advertised
+	links     [][]string                     // addresses that other nodes use, by node
+	opened    chan struct{}                  // closed when clients may connect; nil: as soon as their broker serves
+	control   control
+	providers providers
 }
 
 // Start binds the ports, opens the directories, starts every broker and waits until all of them
-// serve and know each other. The error names the port or directory that is not available, or the
-// broker that does not start. After an error nothing is running. ctx limits the time of the start;
-// it does not end the cluster later.
+// serve and know each other, and have the topics, users, ACLs and quotas of cfg. The error names the
+// port or directory that is not available, or the broker that does not start. After an error nothing
+// is running. ctx limits the time of the start; it does not end the cluster later.
 func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
+	if err := cfg.declare(); err != nil {
+		return nil, err
+	}
 	if err := cfg.normalize(); err != nil {
 		return nil, err
 	}
@@ -49,119 +54,90 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 		}
 	}
 	c := &Cluster{cfg: cfg, data: d, group: host.NewGroup(), programs: make([]atomic.Pointer[kafka.Broker], len(d.nodes))}
+	// The first request of a client must find the complete cluster. Brokers that only recover their
+	// data do not wait for each other.
+	if !cfg.declared.empty() || cfg.From != "" || cfg.allInProcess() && !d.nodes[0].used {
+		c.opened = make(chan struct{})
+	}
 	switch {
 	case cfg.identity != nil:
+		c.nodes = []*identity{cfg.identity}
 		err = c.startOwn(ctx)
 	case len(cfg.Peers) > 0:
 		err = c.join(ctx)
 	default:
 		err = c.start(ctx)
 	}
+	if err == nil && c.nodes[0].broker {
+		err = c.provide(ctx)
+	}
 	if err != nil {
-		c.group.Kill()
-		d.close()
+		c.abandon(ctx)
 		return nil, err
+	}
+	if c.opened != nil {
+		close(c.opened)
 	}
 	return c, nil
 }
 
+// abandon ends a cluster whose start has failed. If its brokers serve, as after a conflict with the
+// data, they shut down cleanly, so that the next start needs no recovery.
+func (c *Cluster) abandon(ctx context.Context) {
+	if len(c.group.Nodes()) == len(c.data.nodes) && c.data.temporary == "" {
+		if missing, err := c.notReady(); err == nil && len(missing) == 0 {
+			ctx, cancel := context.WithTimeout(ctx, abandonLimit)
+			defer cancel()
+			_ = c.group.Stop(ctx) // kills them if it takes too long
+		}
+	}
+	c.KillAll()
+}
+
+// abandonLimit is the time limit for that shutdown.
+const abandonLimit = 5 * time.Second
+
 // start starts all brokers and waits for them.
-func (c *Cluster) start(ctx context.Context) error {
-	seats, err := c.bind()
+func (c *Cluster) start(ctx context.Context) (err error) {
+	if c.nodes, err = c.cfg.inProcess(c.data.nodes); err != nil {
+		return err
+	}
+	bound, err := c.bind()
 	if err != nil {
 		return err
 	}
 	var voters []kafka.Voter
-	for k, n := range c.data.nodes {
-		if len(c.data.voters) == 0 && k < maxVoters || slices.Contains(c.data.voters, n.id) {
-			voters = append(voters, kafka.Voter{ID: n.id, Addr: seats[k].controllerAddr})
+	for k, p := range c.nodes {
+		if len(c.data.voters) == 0 && k < maxVoters || slices.Contains(c.data.voters, p.id) {
+			voters = append(voters, kafka.Voter{ID: p.id, Addr: p.quorum.advertised})
 		}
 	}
-	if err := c.boot(seats, voters); err != nil {
+	if err := c.boot(ctx, bound, voters); err != nil {
 		return err
 	}
-	return c.await(ctx)
-}
-
-// nodeListeners has the listeners of a node, their advertised addresses, and the rack of the node.
-type nodeListeners struct {
-	client, controller   host.Listener
-	more                 []host.Listener // further listeners for clients
-	addr, controllerAddr string
-	rack                 string
-}
-
-// bind binds all ports.
-func (c *Cluster) bind() (seats []nodeListeners, err error) {
-	defer func() {
-		if err != nil {
-			closeAll(seats)
-		}
-	}()
-	h, port, err := splitAddr(c.cfg.Listen)
-	if err != nil {
-		return nil, fmt.Errorf("listen %w", err)
-	}
-	for k, n := range c.data.nodes {
-		p := port
-		if port != 0 {
-			p += k
-		}
-		addr := net.JoinHostPort(h, strconv.Itoa(p))
-		client, err := net.Listen("tcp", addr)
-		if err != nil {
-			return seats, fmt.Errorf("broker %d cannot listen on %s: %w", n.id, addr, cause(err))
-		}
-		seats = append(seats, nodeListeners{client: host.Listener{Bound: client}})
-		controller, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return seats, fmt.Errorf("controller %d cannot listen on a loopback port: %w", n.id, cause(err))
-		}
-		s := &seats[k]
-		s.controller.Bound, s.controllerAddr = controller, controller.Addr().String()
-		s.addr = net.JoinHostPort(c.cfg.Advertise, strconv.Itoa(client.Addr().(*net.TCPAddr).Port))
-		if len(c.cfg.Racks) > 0 {
-			s.rack = c.cfg.Racks[k]
-		}
-	}
-	return seats, nil
-}
-
-// closeAll closes the bound listeners that no node has taken over.
-func closeAll(seats []nodeListeners) {
-	for _, s := range seats {
-		for _, l := range append([]host.Listener{s.client, s.controller}, s.more...) {
-			if l.Bound != nil {
-				_ = l.Bound.Close()
-			}
-		}
-	}
-}
-
-// cause returns the error of the operating system without the context that package net adds.
-func cause(err error) error {
-	var op *net.OpError
-	if errors.As(err, &op) {
-		return op.Err
-	}
-	return err
+	return c.poll(ctx, c.notReady)
 }
 
 // boot starts the nodes of this process.
-func (c *Cluster) boot(seats []nodeListeners, voters []kafka.Voter) error {
-	for k, at := range seats {
+func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []kafka.Voter) error {
+	for k, p := range c.nodes {
 		n := &c.data.nodes[k]
-		c.addrs, c.links = append(c.addrs, at.addr), append(c.links, []string{at.addr, at.controllerAddr})
+		var links []string
+		for _, l := range p.listeners() {
+			links = append(links, l.advertised)
+		}
+		c.addrs, c.links = append(c.addrs, links[0]), append(c.links, links)
 		kc := kafka.Config{
 			NodeID: n.id, ClusterID: c.data.clusterID, Voters: voters, Settings: c.settings(n), LogDirs: n.dirs[:n.parts],
-			Listeners: kafka.Listeners{Client: at.addr, Controller: at.controllerAddr}, Rack: at.rack,
-			FirstRelease: n.used,
+			FirstRelease: n.used, Setup: c.cfg.declared.Setup,
 		}
-		if c.cfg.identity != nil {
-			c.cfg.identity.apply(&kc)
+		p.apply(&kc)
+		if err := c.providers.start(ctx, &kc, c.cfg.Logger); err != nil {
+			closeAll(bound[k:])
+			return err
 		}
 		if err := kc.Validate(); err != nil {
-			closeAll(seats[k:])
+			closeAll(bound[k:])
 			return fmt.Errorf("broker %d: %w", n.id, err)
 		}
 		spec := host.Spec{
@@ -170,15 +146,15 @@ func (c *Cluster) boot(seats []nodeListeners, voters []kafka.Voter) error {
 				c.programs[k].Store(b)
 				return b
 			},
-			Listeners: append([]host.Listener{at.client, at.controller}, at.more...),
+			Listeners: bound[k],
 			Volumes:   n.dirs, AllowBroken: true, Volatile: c.data.temporary != "", Logger: c.cfg.Logger, Facts: c.cfg.Facts,
 			Limits: host.Limits{
 				Options:     tcpnet.Options{FrameLimit: kafka.RequestMaxBytes(kc.Settings)},
-				Descriptors: host.DescriptorsEach(len(seats)),
+				Descriptors: host.DescriptorsEach(len(bound)),
 			},
 		}
 		if _, err := c.group.Start(spec); err != nil {
-			closeAll(seats[k:])
+			closeAll(bound[k:])
 			return err
 		}
 	}
@@ -329,6 +305,7 @@ func (c *Cluster) Do(id int32, f func(*kafka.Broker)) error {
 func (c *Cluster) Stop(ctx context.Context) error {
 	c.control.close()
 	err := c.group.Stop(ctx)
+	c.providers.close()
 	c.data.close()
 	return err
 }
@@ -337,5 +314,6 @@ func (c *Cluster) Stop(ctx context.Context) error {
 func (c *Cluster) KillAll() {
 	c.control.close()
 	c.group.Kill()
+	c.providers.close()
 	c.data.close()
 }

@@ -33,7 +33,10 @@ type node struct {
 	used  bool     // a directory already has data
 }
 
-const metaProperties = "meta.properties"
+const (
+	metaProperties = "meta.properties"
+	lockFile       = ".lock"
+)
 
 // openData finds the directories of all nodes, creates missing ones, locks them and checks their
 // identity. If a node has several directories, one of them may be unusable, for example because its
@@ -54,6 +57,11 @@ func openData(cfg *Config) (_ *data, err error) {
 			return nil, err
 		}
 		roots = []string{d.temporary}
+	}
+	if cfg.From != "" {
+		if roots, err = d.copyFrom(cfg, roots); err != nil {
+			return nil, err
+		}
 	}
 	switch {
 	case cfg.identity != nil:
@@ -215,7 +223,7 @@ var errInUse = errors.New("in use by another process")
 
 // lock locks the file .lock, as Kafka does in each log directory.
 func (d *data) lock(dir string) error {
-	path := filepath.Join(dir, ".lock")
+	path := filepath.Join(dir, lockFile)
 	for {
 		f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
 		if err != nil {

@@ -14,3 +14,8 @@ const ofdSetLock = 37
 func flock(f *os.File) error {
 	return syscall.FcntlFlock(f.Fd(), ofdSetLock, &syscall.Flock_t{Type: syscall.F_WRLCK})
 }
+
+// flockShared takes a lock that excludes only flock. The file may be read-only.
+func flockShared(f *os.File) error {
+	return syscall.FcntlFlock(f.Fd(), ofdSetLock, &syscall.Flock_t{Type: syscall.F_RDLCK})
+}

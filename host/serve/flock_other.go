@@ -6,3 +6,5 @@ import "os"
 
 // flock does nothing where the system has no advisory locks.
 func flock(*os.File) error { return nil }
+
+func flockShared(*os.File) error { return nil }

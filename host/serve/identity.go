@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,10 +17,11 @@ import (
 	"trial/host/tlsconf"
 )
 
-// identity has the id, the roles and the addresses of a node, from its server.properties.
+// identity has the id, the roles and the listeners of a node.
 type identity struct {
 	id                 int32
 	broker, controller bool // process.roles
+	rack               string
 	client, quorum     *endpoint
 	more               []*endpoint // further listeners for clients
 	interBroker        string      // name of the listener at which brokers connect to each other
@@ -37,23 +37,16 @@ type identity struct {
 type endpoint struct {
 	name, bind, advertised string
 	protocol               string
+	private                bool // only nodes have its credential
 	security               security.Listener
 	tls                    *tlsconf.Conf // nil: not encrypted
 }
 
-// newIdentity reads the identity and the addresses of a node from its configs. Errors name the config
-// to change.
-func newIdentity(set map[string]string, logger *slog.Logger) (*identity, error) {
-	get := getter(func(name string) string {
-		if v, ok := set[name]; ok {
-			return strings.TrimSpace(v)
-		}
-		if d := configs.Broker(name); d != nil {
-			return d.Default
-		}
-		return "" // a config with the prefix of a listener
-	})
-	p := &identity{bootstrap: configs.List(get("controller.quorum.bootstrap.servers"))}
+// newIdentity reads the id, the roles and the quorum of a node from its server.properties. Errors
+// name the config to change.
+func newIdentity(set map[string]string) (*identity, error) {
+	get := configsOf(set)
+	p := &identity{rack: get("broker.rack"), bootstrap: configs.List(get("controller.quorum.bootstrap.servers"))}
 	if set["zookeeper.connect"] != "" && get("process.roles") == "" {
 		return nil, errors.New("zookeeper.connect: Kafka 4 has no ZooKeeper; set process.roles=broker,controller, node.id and controller.quorum.bootstrap.servers instead")
 	}
@@ -77,13 +70,12 @@ func newIdentity(set map[string]string, logger *slog.Logger) (*identity, error) 
 		}
 		p.voters = append(p.voters, kafka.Voter{ID: int32(n), Addr: addr})
 	}
-	if err := p.findListeners(get, set["listener.security.protocol.map"] != ""); err != nil {
-		return nil, err
-	}
-	if err := p.checkQuorum(); err != nil {
-		return nil, err
-	}
-	return p, p.encrypt(set, logger)
+	return p, nil
+}
+
+// alone reports whether the node of a server.properties is a complete cluster.
+func (p *identity) alone() bool {
+	return p.broker && p.controller && len(p.voters) <= 1 && len(p.bootstrap) <= 1
 }
 
 // checkQuorum applies the rules for the quorum in KafkaConfig.validateValues.
@@ -100,117 +92,76 @@ func (p *identity) checkQuorum() error {
 	return nil
 }
 
-var listenerForm = regexp.MustCompile(`^([A-Za-z0-9_.-]+)://(\[[0-9a-fA-F:.%]*\]|[^:/\[\]]*):(\d+)$`)
+var errNoClientListener = errors.New("listeners has no listener for clients, such as PLAINTEXT://:9092")
 
-// findListeners reads the listeners for clients and the one for the quorum. mapped reports whether the file has
-// a listener.security.protocol.map.
-func (p *identity) findListeners(get getter, mapped bool) error {
-	ofQuorum := configs.List(strings.ToUpper(get("controller.listener.names")))
-	if len(ofQuorum) == 0 {
-		return errors.New("controller.listener.names is missing: write the name of the controllers' listener, as in CONTROLLER")
+// checkRoles checks that the node has the listeners of its roles.
+func (p *identity) checkRoles(plan *listenerPlan) error {
+	serves, controls := len(plan.clients) > 0, plan.controller.bind != ""
+	switch {
+	case p.broker && !serves:
+		return errNoClientListener
+	case p.controller && !controls:
+		return fmt.Errorf("listeners has no %s, which controller.listener.names names", plan.controller.name)
+	case !p.controller && controls, !p.broker && serves:
+		return errors.New("listeners has a listener for a role that is not in process.roles")
 	}
-	protocols := map[string]string{}
-	for _, pair := range configs.List(get("listener.security.protocol.map")) {
-		name, protocol, _ := strings.Cut(pair, ":")
-		protocols[strings.ToUpper(strings.TrimSpace(name))] = strings.ToUpper(strings.TrimSpace(protocol))
-	}
-	if _, ok := protocols[ofQuorum[0]]; !ok && !mapped {
-		protocols[ofQuorum[0]] = "PLAINTEXT"
-	}
-	told, err := parseListeners("advertised.listeners", get("advertised.listeners"))
-	if err != nil {
-		return err
-	}
-	list, err := parseListeners("listeners", get("listeners"))
-	if err != nil {
-		return err
-	}
-	for _, l := range list {
-		if err := p.addListener(get, l, told, protocols, slices.Contains(ofQuorum, l.name)); err != nil {
+	return nil
+}
+
+// use gives the node the listeners of a plan, with their advertised addresses and their security.
+func (p *identity) use(plan *listenerPlan, logger *slog.Logger) (err error) {
+	get := configsOf(plan.set)
+	for _, l := range plan.all() {
+		switch {
+		case l.bind == "":
+			continue
+		case l == &plan.controller:
+			p.quorum = l
+		case p.client == nil:
+			p.client = l
+		default:
+			p.more = append(p.more, l)
+		}
+		if l.security, err = listenerSecurity(get, l.name, l.protocol); err != nil {
+			return err
+		}
+		if l != p.quorum && !l.private && slices.Contains(l.security.Mechanisms, sasl.Plain) {
+			for _, u := range plan.users {
+				l.security.Plain[u.Name] = u.Password
+			}
+		}
+		if err := p.advertise(l); err != nil {
 			return err
 		}
 	}
-	switch {
-	case p.broker && p.client == nil:
-		return errors.New("listeners has no listener for clients, such as PLAINTEXT://:9092")
-	case p.controller && p.quorum == nil:
-		return fmt.Errorf("listeners has no %s, which controller.listener.names names", ofQuorum[0])
-	case !p.controller && p.quorum != nil, !p.broker && p.client != nil:
-		return errors.New("listeners has a listener for a role that is not in process.roles")
-	}
-	return p.findLogins(get, ofQuorum[0], protocols)
-}
-
-// addListener completes a listener with its advertised address, its protocol and its security.
-func (p *identity) addListener(get getter, l *endpoint, told []*endpoint, protocols map[string]string, ofQuorum bool) (err error) {
-	var known bool
-	if l.protocol, known = protocols[l.name]; !known {
-		return fmt.Errorf("listener.security.protocol.map has no entry for the listener %s", l.name)
-	}
-	switch l.protocol {
-	case "PLAINTEXT", "SASL_PLAINTEXT", "SSL", "SASL_SSL":
-	default:
-		return fmt.Errorf("listener.security.protocol.map has %s:%s: the protocols are PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL", l.name, l.protocol)
-	}
-	if l.security, err = listenerSecurity(get, l.name, l.protocol); err != nil {
+	if err := p.findLogins(get, plan); err != nil {
 		return err
 	}
-	switch {
-	case ofQuorum && p.quorum != nil:
-		return fmt.Errorf("listeners has %s and %s: this broker has one listener for controllers", p.quorum.name, l.name)
-	case ofQuorum:
-		p.quorum = l
-	case p.client == nil:
-		p.client = l
-	default:
-		p.more = append(p.more, l)
-	}
-	l.advertised = l.bind
-	if i := slices.IndexFunc(told, func(t *endpoint) bool { return t.name == l.name }); i >= 0 {
-		l.advertised = told[i].bind
-	}
-	return p.advertise(l)
+	return p.encrypt(plan.set, logger)
 }
 
 // findLogins reads how this node connects to others.
-func (p *identity) findLogins(get getter, quorum string, protocols map[string]string) (err error) {
-	p.controlName, p.controlProtocol = quorum, protocols[quorum]
-	if p.control, err = loginFor(get, quorum, protocols[quorum], get("sasl.mechanism.controller.protocol")); err != nil || p.client == nil {
+func (p *identity) findLogins(get getter, plan *listenerPlan) (err error) {
+	p.controlName, p.controlProtocol = plan.controller.name, plan.controller.protocol
+	if p.control, err = loginFor(get, p.controlName, p.controlProtocol, get(controllerMechanism)); err != nil || p.client == nil {
 		return err
 	}
-	p.interBroker = strings.ToUpper(get("inter.broker.listener.name"))
-	all := append([]*endpoint{p.client}, p.more...)
-	if p.interBroker == "" {
-		protocol := strings.ToUpper(get("security.inter.broker.protocol"))
-		i := slices.IndexFunc(all, func(l *endpoint) bool { return l.protocol == protocol })
-		if i < 0 {
-			return fmt.Errorf("inter.broker.listener.name is missing: no listener uses %s, which security.inter.broker.protocol names", protocol)
-		}
-		p.interBroker = all[i].name
+	l := plan.interBroker()
+	switch {
+	case l == nil && get(interBrokerName) == "":
+		return fmt.Errorf("inter.broker.listener.name is missing: no listener uses %s, which security.inter.broker.protocol names", get(interBrokerProtocol))
+	case l == nil:
+		return fmt.Errorf("inter.broker.listener.name = %s: listeners has no such listener for clients", get(interBrokerName))
 	}
-	i := slices.IndexFunc(all, func(l *endpoint) bool { return l.name == p.interBroker })
-	if i < 0 {
-		return fmt.Errorf("inter.broker.listener.name = %s: listeners has no such listener for clients", p.interBroker)
-	}
-	p.brokers, err = loginFor(get, p.interBroker, all[i].protocol, get("sasl.mechanism.inter.broker.protocol"))
+	p.interBroker = l.name
+	p.brokers, err = loginFor(get, l.name, l.protocol, get(brokerMechanism))
 	return err
-}
-
-func parseListeners(config, text string) (list []*endpoint, err error) {
-	for _, l := range configs.List(text) {
-		part := listenerForm.FindStringSubmatch(l)
-		if part == nil {
-			return nil, fmt.Errorf("%s has %q: write NAME://host:port, as in PLAINTEXT://localhost:9092", config, l)
-		}
-		list = append(list, &endpoint{name: strings.ToUpper(part[1]), bind: part[2] + ":" + part[3]})
-	}
-	return list, nil
 }
 
 // advertise sets the advertised address of a listener. Without a host it is localhost, and for a
 // controller its address in controller.quorum.voters.
 func (p *identity) advertise(l *endpoint) error {
-	host, port, err := splitAddr(l.advertised)
+	host, port, err := splitAddr(l.told())
 	if err != nil {
 		return fmt.Errorf("listener %s %w", l.name, err)
 	}
@@ -227,4 +178,25 @@ func (p *identity) advertise(l *endpoint) error {
 	}
 	l.advertised = net.JoinHostPort(cmp.Or(host, "localhost"), strconv.Itoa(port))
 	return nil
+}
+
+// apply completes the configuration of the engine.
+func (p *identity) apply(c *kafka.Config) {
+	c.ControllerOnly, c.BootstrapServers, c.Rack = !p.broker, p.bootstrap, p.rack
+	c.Listeners = kafka.Listeners{Client: "localhost:1", Controller: "localhost:1"} // for a role that the node does not have
+	if p.quorum != nil {
+		c.Listeners.Controller, c.ControllerSecurity = p.quorum.advertised, p.quorum.security
+	}
+	c.ControllerLogin, c.ControllerEncrypted = p.control, p.controlTLS != nil
+	if p.client == nil {
+		return
+	}
+	c.Listeners.Client = p.client.advertised
+	c.ClientSecurity, c.ClientEncrypted, c.Login = p.client.security, p.client.tls != nil, p.brokers
+	if len(p.more) > 0 || p.client.protocol != plaintext {
+		c.ClientName, c.InterBroker = p.client.name, p.interBroker
+	}
+	for _, l := range p.more {
+		c.More = append(c.More, kafka.Listener{Name: l.name, Addr: l.advertised, Encrypted: l.tls != nil, Security: l.security})
+	}
 }

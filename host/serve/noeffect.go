@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -29,12 +30,11 @@ func (c *Config) logNoEffect() {
 	}
 }
 
-// withoutIdentity removes the identity and the addresses of a node, and configs that Kafka does not
-// define.
+// withoutIdentity removes the identity of a node, and configs that Kafka does not define.
 func withoutIdentity(set map[string]string) map[string]string {
 	out := map[string]string{}
 	for name, v := range set { // unordered: they go into a map
-		if !configs.Place(name) && configs.Broker(name) != nil {
+		if !configs.Place(name) && configs.Broker(name) != nil || slices.Contains(listenerConfigs, name) || kafka.OfAuthorizer(name) || ofListener(name) != nil {
 			out[name] = v
 		}
 	}
@@ -42,13 +42,18 @@ func withoutIdentity(set map[string]string) map[string]string {
 }
 
 // UseProperties sets the content of a server.properties. With Brokers or Peers only its settings
-// are used, for all brokers. Settings override the file.
+// are used, for all brokers. Its listeners then count only if they have security, or if there are
+// several for clients. Settings override the file.
 func (c *Config) UseProperties(set map[string]string) {
 	if c.Brokers == 0 && len(c.Peers) == 0 {
 		c.Own = set
 		return
 	}
-	all := withoutIdentity(set)
+	all, own := withoutIdentity(set), &Config{Settings: withoutIdentity(set)}
+	maps.Copy(own.Settings, c.Settings)
+	if plan, err := own.sharedPlan(freeLoopback); err == nil && plan.plain() && !c.hasListeners() || errors.Is(err, errNoClientListener) {
+		maps.DeleteFunc(all, func(name, _ string) bool { return slices.Contains(listenerConfigs, name) })
+	}
 	maps.Copy(all, c.Settings)
 	c.Settings = all
 }

@@ -9,15 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
-	"trial/host"
 )
 
 // normalizeOwn reads the identity of the node. The configs for the engine remain in Settings.
@@ -27,25 +24,33 @@ func (c *Config) normalizeOwn() (err error) {
 	}
 	all := maps.Clone(c.Own)
 	maps.Copy(all, c.Settings)
-	if c.identity, err = newIdentity(all, c.Logger); err != nil {
+	p, err := newIdentity(all)
+	if err != nil {
 		return err
 	}
-	c.Node = c.identity.id
-	switch at := c.identity.client; {
-	case c.Listen != "":
-		if err := c.identity.listenOn(c.Listen, c.Advertise); err != nil {
-			return err
-		}
-	case c.Advertise != "" && at != nil:
-		_, port, _ := net.SplitHostPort(at.advertised) // newIdentity joined them
-		at.advertised = net.JoinHostPort(c.Advertise, port)
+	c.identity, c.Node = p, p.id
+	if !p.broker && len(c.Topics) > 0 {
+		return errors.New("process.roles is controller: declare the topics for a node with the role broker")
 	}
-	c.Settings = map[string]string{}
-	for name, v := range all { // unordered: they go into a map
-		if configs.Broker(name) != nil || kafka.OfAuthorizer(name) {
-			c.Settings[name] = v
-		}
+	plan, err := readListeners(all)
+	if err != nil {
+		return err
 	}
+	if err := cmp.Or(plan.override(c.Listen, c.Advertise), p.checkRoles(plan), p.checkQuorum(), checkOfListeners(all)); err != nil {
+		return err
+	}
+	nodes := endpoint{bind: freeLoopback}
+	if p.broker && (c.Secret != "" || !p.alone()) {
+		at := cmp.Or(plan.interBroker(), &plan.clients[0])
+		nodes = nodesAt(hostOf(at.bind), hostOf(at.told()), portOf(at.bind))
+	}
+	if err := c.secure(plan, nodes); err != nil {
+		return err
+	}
+	if err := p.use(plan, c.Logger); err != nil {
+		return err
+	}
+	c.Settings = engineSettings(plan.set, all, !c.asksForSecurity())
 	if c.Data == "" {
 		logDirs := configs.Broker("log.dir").Default
 		for _, name := range []string{"log.dir", "log.dirs"} { // log.dirs overrides log.dir
@@ -57,23 +62,6 @@ func (c *Config) normalizeOwn() (err error) {
 	}
 	c.Settings["log.dirs"] = c.Data
 	return kafka.Validate(c.Settings)
-}
-
-// listenOn replaces the address of the client listener.
-func (p *identity) listenOn(addr, told string) error {
-	at := p.client
-	if at == nil {
-		return errors.New("process.roles is controller: this node has no listener for clients that listen could replace")
-	}
-	host, port, err := splitAddr(addr)
-	if err != nil {
-		return fmt.Errorf("listen %w", err)
-	}
-	if told == "" && (host == "" || isUnspecified(host)) {
-		return fmt.Errorf("listen %s: clients cannot connect to this address; set advertise to a host that they can reach", addr)
-	}
-	at.bind, at.advertised = addr, net.JoinHostPort(cmp.Or(told, host), strconv.Itoa(port))
-	return nil
 }
 
 // node returns the node with its log directories. As in Kafka, they have no folder for each node.
@@ -99,26 +87,6 @@ func (p *identity) clusterID() string {
 			return id
 		}
 		sum = sha256.Sum256(sum[:])
-	}
-}
-
-// apply completes the configuration of the engine.
-func (p *identity) apply(c *kafka.Config) {
-	c.ControllerOnly, c.BootstrapServers = !p.broker, p.bootstrap
-	c.Rack = strings.TrimSpace(c.Settings["broker.rack"])
-	if p.quorum != nil {
-		c.ControllerSecurity = p.quorum.security
-	}
-	c.ControllerLogin, c.ControllerEncrypted = p.control, p.controlTLS != nil
-	if p.client == nil {
-		return
-	}
-	c.ClientSecurity, c.ClientEncrypted, c.Login = p.client.security, p.client.tls != nil, p.brokers
-	if len(p.more) > 0 || p.client.protocol != "PLAINTEXT" {
-		c.ClientName, c.InterBroker = p.client.name, p.interBroker
-	}
-	for _, l := range p.more {
-		c.More = append(c.More, kafka.Listener{Name: l.name, Addr: l.advertised, Encrypted: l.tls != nil, Security: l.security})
 	}
 }
 
@@ -158,47 +126,18 @@ func (c *Cluster) quorumVoters() ([]kafka.Voter, error) {
 
 // startOwn starts the node of a server.properties. A broker waits for its controllers.
 func (c *Cluster) startOwn(ctx context.Context) error {
-	p, own := c.cfg.identity, nodeListeners{}
-	own.client.Addr, own.controller.Addr = "127.0.0.1:0", "127.0.0.1:0" // used for a role that the node does not have
-	own.addr, own.controllerAddr = "localhost:1", "localhost:1"
-	own.more = make([]host.Listener, len(p.more))
-	useTLS(&own.controller, p.controlTLS)
-	bind := func(at *endpoint, to *host.Listener, addr *string) error {
-		if at == nil {
-			return nil
-		}
-		bound, err := net.Listen("tcp", at.bind)
-		if err != nil {
-			return fmt.Errorf("node %d cannot listen on %s: %w", p.id, at.bind, cause(err))
-		}
-		to.Bound = bound
-		useTLS(to, at.tls)
-		if told, port, _ := net.SplitHostPort(at.advertised); port == "0" {
-			_, port, _ = net.SplitHostPort(bound.Addr().String())
-			at.advertised = net.JoinHostPort(told, port)
-		}
-		*addr = at.advertised
-		return nil
-	}
-	err := errors.Join(bind(p.client, &own.client, &own.addr), bind(p.quorum, &own.controller, &own.controllerAddr))
-	for i, l := range p.more {
-		err = errors.Join(err, bind(l, &own.more[i], new(string)))
-	}
+	p := c.cfg.identity
+	bound, err := c.bind()
 	if err != nil {
-		closeAll([]nodeListeners{own})
 		return err
 	}
 	voters, err := c.quorumVoters()
 	if err != nil {
-		closeAll([]nodeListeners{own})
+		closeAll(bound)
 		return err
 	}
-	if err := c.boot([]nodeListeners{own}, voters); err != nil {
+	if err := c.boot(ctx, bound, voters); err != nil || !p.broker {
 		return err
-	}
-	if !p.broker {
-		c.addrs = []string{own.controllerAddr}
-		return nil
 	}
 	if len(voters) == 0 {
 		for _, addr := range p.bootstrap {

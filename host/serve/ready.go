@@ -22,15 +22,14 @@ const (
 // the Config was valid.
 var ErrEnded = errors.New("stopped before it was ready")
 
-// await waits until every broker serves and has all others in its metadata. So the first request of
-// a client finds the complete cluster.
-func (c *Cluster) await(ctx context.Context) error {
+// poll waits until check lists nothing that is missing, or returns an error.
+func (c *Cluster) poll(ctx context.Context, check func() (missing []string, err error)) error {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	tick := time.NewTicker(readyPoll)
 	defer tick.Stop()
 	for {
-		behind, err := c.notReady()
+		behind, err := check()
 		if err != nil || len(behind) == 0 {
 			return err
 		}
@@ -45,26 +44,30 @@ func (c *Cluster) await(ctx context.Context) error {
 	}
 }
 
-// notReady lists what is missing. It returns an error if a broker has ended.
+// notReady lists the brokers that do not serve, or do not have the current registrations of all
+// others in their metadata. It returns an error if a broker has ended.
 func (c *Cluster) notReady() (missing []string, err error) {
 	ids := c.IDs()
-	for _, id := range ids {
-		state, sees := kafka.NotRunning, 0
-		ask := func(b *kafka.Broker) {
+	epochs := make([][]int64, len(ids)) // of the active brokers, in the metadata of each broker
+	for k, id := range ids {
+		state := kafka.NotRunning
+		err := c.ask(id, func(b *kafka.Broker) {
 			state = b.State()
 			for _, other := range b.Image().Brokers() {
 				if slices.Contains(ids, other.ID) && other.Active() {
-					sees++
+					epochs[k] = append(epochs[k], other.Epoch)
 				}
 			}
-		}
-		switch err := c.Do(id, ask); {
+		})
+		switch {
 		case err != nil:
-			return nil, fmt.Errorf("broker %d %w: %w", id, ErrEnded, c.whyEnded(id))
+			return nil, err
 		case state != kafka.Running:
 			missing = append(missing, fmt.Sprintf("broker %d is %v", id, state))
-		case sees < c.cfg.Brokers:
-			missing = append(missing, fmt.Sprintf("in the metadata of broker %d only %d of %d brokers are ready", id, sees, c.cfg.Brokers))
+		case len(epochs[k]) < c.cfg.Brokers:
+			missing = append(missing, fmt.Sprintf("in the metadata of broker %d only %d of %d brokers are ready", id, len(epochs[k]), c.cfg.Brokers))
+		case !slices.Equal(epochs[k], epochs[0]):
+			missing = append(missing, fmt.Sprintf("brokers %d and %d have different registrations in their metadata", ids[0], id))
 		}
 	}
 	return missing, nil

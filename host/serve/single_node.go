@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -71,10 +70,11 @@ func (c *Config) listenHost(ctx context.Context) (host string, port int, err err
 
 // join starts the node of this process and waits until it serves.
 func (c *Cluster) join(ctx context.Context) error {
-	at, port, err := c.cfg.listenHost(ctx)
+	p, err := c.cfg.asPeer(ctx)
 	if err != nil {
 		return err
 	}
+	c.nodes = []*identity{p}
 	known, err := c.queryPeers(ctx)
 	if err != nil {
 		return err
@@ -86,14 +86,11 @@ func (c *Cluster) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	self := c.cfg.self()
-	own := nodeListeners{addr: self.Addr(), controllerAddr: self.Controller()}
-	own.client.Addr = net.JoinHostPort(at, strconv.Itoa(port))
-	own.controller.Addr = net.JoinHostPort(at, strconv.Itoa(self.ControllerPort))
-	if len(c.cfg.Racks) > 0 {
-		own.rack = c.cfg.Racks[slices.Index(c.cfg.Peers, self)]
+	bound, err := c.bind()
+	if err == nil {
+		err = c.boot(ctx, bound, voters)
 	}
-	if err := c.boot([]nodeListeners{own}, voters); err != nil {
+	if err != nil {
 		return addLikelyCause(err)
 	}
 	return c.awaitOthers(ctx, voters)

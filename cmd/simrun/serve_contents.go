@@ -1,0 +1,81 @@
+package main
+
+import (
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"trial/host/serve"
+	"trial/internal/textfile"
+)
+
+// serveContents has the flags of serve for what a cluster has at its start, and for its security.
+type serveContents struct {
+	topics, users []string
+	secretFile    string
+}
+
+// secretVariable is the environment variable with the secret of the nodes.
+const secretVariable = "SIMRUN_SECRET"
+
+// maxSecret is the size limit of --secret-file.
+const maxSecret = 64 << 10
+
+func (s *serveContents) register(f *pflag.FlagSet, cfg *serve.Config) {
+	f.StringArrayVar(&s.topics, "topic", nil, "create the `topic` NAME[:PARTITIONS[:REPLICAS]][:CONFIG=VALUE,...], as in orders:12:3; repeatable")
+	f.StringArrayVar(&s.users, "user", nil, "create a user from `name:password`; clients then log in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; repeatable")
+	f.StringArrayVar(&cfg.ACLs, "acl", nil, "turn the authorizer on and add a `permission`, as in 'allow alice read,write topic orders'; repeatable")
+	f.StringArrayVar(&cfg.SuperUsers, "super-user", nil, "turn the authorizer on and give this `user` all permissions; repeatable")
+	f.StringArrayVar(&cfg.Quotas, "quota", nil, "set a `quota`, as in 'user alice producer_byte_rate=1048576'; repeatable")
+	f.StringVar(&cfg.TLS, "tls", "", "encrypt with the certificate authority in `directory`, which is created if it is missing; writes client.properties there")
+	f.StringArrayVar(&cfg.TLSClients, "tls-client", nil, "with --tls: also write a certificate and properties for the client `name`; repeatable")
+	f.StringVar(&s.secretFile, "secret-file", "", "`file` with the secret by which nodes in separate processes authenticate each other (default: $"+secretVariable+")")
+}
+
+// apply parses the flags into cfg.
+func (s *serveContents) apply(f *pflag.FlagSet, cfg *serve.Config) (err error) {
+	for _, name := range []string{"tls", "secret-file", "from"} { // an unset variable of a script must not turn them off
+		if f.Changed(name) && strings.TrimSpace(f.Lookup(name).Value.String()) == "" {
+			return usagef("--%s is empty: name a path", name)
+		}
+	}
+	for _, text := range s.topics {
+		t, err := serve.ParseTopic(text)
+		if err != nil {
+			return usagef("--topic: %w", err)
+		}
+		cfg.Topics = append(cfg.Topics, t)
+	}
+	for _, text := range s.users {
+		u, err := serve.ParseUser(text)
+		if err != nil {
+			return usagef("--user: %w", err)
+		}
+		cfg.Users = append(cfg.Users, u)
+	}
+	cfg.Secret, err = s.secret()
+	return err
+}
+
+// secret returns the secret of the nodes, without the white space around it; "" if there is none.
+func (s *serveContents) secret() (string, error) {
+	if s.secretFile == "" {
+		return strings.TrimSpace(os.Getenv(secretVariable)), nil
+	}
+	f, err := os.Open(s.secretFile)
+	if err != nil {
+		return "", usagef("--secret-file: %w", err)
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
+	if err != nil {
+		return "", usagef("--secret-file: %w", err)
+	}
+	secret := strings.TrimSpace(textfile.Text(string(data)))
+	if secret == "" || len(data) > maxSecret {
+		return "", usagef("--secret-file %s must have 1 to %d bytes, such as the output of: openssl rand -hex 32", s.secretFile, maxSecret)
+	}
+	return secret, nil
+}
