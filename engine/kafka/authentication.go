@@ -36,7 +36,8 @@ type authentication struct {
 	completed bool // authenticated at least once
 	expires   clock.Instant
 	began     clock.Instant // last exchange on an authenticated connection
-	failure   engine.Timer
+	waited    bool          // for a credential, see awaitCredential
+	timer     engine.Timer  // of that wait, or of a failure
 }
 
 type authStep int8
@@ -125,7 +126,8 @@ func (a *authentication) request(frame []byte) (why string) {
 		return err.Error()
 	}
 	if a.step == awaitsToken && hdr.Key != kmsg.SASLAuthenticate.Int16() {
-		return a.unexpected(hdr, body)
+		a.fail(hdr, illegalState(body), fmt.Sprintf("unexpected request of type %s during authentication", kmsg.NameForKey(hdr.Key)))
+		return ""
 	}
 	switch req := body.(type) {
 	case *kmsg.ApiVersionsRequest:
@@ -150,19 +152,31 @@ func (a *authentication) request(frame []byte) (why string) {
 	return ""
 }
 
-// unexpected responds with ILLEGAL_SASL_STATE to a request in the middle of an exchange, or returns the reason to close the
-// connection without a response.
-func (a *authentication) unexpected(hdr wire.Header, req kmsg.Request) (why string) {
-	why = fmt.Sprintf("unexpected request of type %s during authentication", kmsg.NameForKey(hdr.Key))
-	if p, ok := req.(*kmsg.ProduceRequest); ok && p.Acks == 0 {
-		return why
+// illegalState returns the response to a request in the middle of an exchange. It is nil if the response would have no place
+// for the error, and so would look like a success.
+func illegalState(req kmsg.Request) kmsg.Response {
+	code := kerr.IllegalSaslState.Code
+	switch req := req.(type) {
+	case *kmsg.ProduceRequest:
+		if req.Acks == 0 {
+			return nil
+		}
+	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest:
+		return ondemand.Errors(req, code, false)
+	case *kmsg.MetadataRequest:
+		resp := ondemand.Errors(req, code, true).(*kmsg.MetadataResponse)
+		resp.ErrorCode = code
+		return resp
+	case *kmsg.DescribeClusterRequest: // the first request of Admin clients
+		resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
+		resp.ErrorCode, resp.ErrorMessage = code, kmsg.StringPtr("Unexpected Kafka request of type DESCRIBE_CLUSTER during SASL authentication.")
+		return resp
 	}
-	resp := ondemand.Errors(req, kerr.IllegalSaslState.Code, false)
-	if cluster, ok := resp.(*kmsg.DescribeClusterResponse); ok { // the first request of Admin clients
-		cluster.ErrorMessage = kmsg.StringPtr("Unexpected Kafka request of type DESCRIBE_CLUSTER during SASL authentication.")
+	resp := errorResponse(req, code)
+	if bytes.Equal(resp.AppendTo(nil), errorResponse(req, kerr.UnknownServerError.Code).AppendTo(nil)) {
+		return nil
 	}
-	a.fail(hdr, resp, why)
-	return ""
+	return resp
 }
 
 // handshake chooses the mechanism. If it differs from that of the last exchange, the connection ends with the next request.
@@ -216,6 +230,9 @@ func (a *authentication) evaluate(message []byte, then func(answer []byte, err e
 		if rejected := sasl.Rejected(server); err == nil && rejected != nil {
 			a.c.b.h.Logf(engine.Info, "rejected the token of %s: %v", a.c.peer, rejected)
 		}
+		if errors.Is(err, sasl.ErrUnknown) && a.awaitCredential(message, then) {
+			return
+		}
 		if err == nil && done {
 			err = a.complete()
 		}
@@ -227,6 +244,24 @@ func (a *authentication) evaluate(message []byte, then func(answer []byte, err e
 	}
 	job.Run()
 	job.Done()
+}
+
+const failureDelay = "connection.failed.authentication.delay.ms"
+
+// credentialWait is the time in which a new credential reaches the brokers of a healthy cluster. A shorter failureDelay limits it.
+const credentialWait = 100 * clock.Millisecond
+
+// awaitCredential evaluates the first message of SCRAM once more after a short time, and reports whether it will. A client may log
+// in before this broker has applied the record of a new user or token. Kafka rejects it; trial.await.topic.changes avoids such races.
+func (a *authentication) awaitCredential(message []byte, then func(answer []byte, err error)) bool {
+	b := a.c.b
+	if a.waited || !b.awaitsTopicChanges() {
+		return false
+	}
+	a.waited, a.server = true, sasl.NewServer(a.mechanism, &a.credentials, b.nonce)
+	a.timer.Class, a.timer.Fire = timers.MetadataPropagation, func() { a.evaluate(message, then) }
+	b.h.SetTimer(&a.timer, b.h.Now().Add(min(credentialWait, b.settings.ms(failureDelay))))
+	return true
 }
 
 func (a *authentication) token(hdr wire.Header, req *kmsg.SASLAuthenticateRequest) {
@@ -310,17 +345,17 @@ func (a *authentication) fail(hdr wire.Header, resp kmsg.Response, why string) {
 	b.h.Probe("broker.authentication.failed")
 	b.h.Logf(engine.Info, "failed authentication of %s: %.*s", a.c.peer, maxErrorText, why)
 	b.metrics.FailedAuthentications++
-	a.failure.Class, a.failure.Fire = timers.FailedAuthentication, func() {
+	a.timer.Class, a.timer.Fire = timers.FailedAuthentication, func() {
 		if resp != nil {
 			a.send(hdr, resp)
 		}
 		a.c.close()
 	}
-	b.h.SetTimer(&a.failure, b.h.Now().Add(b.settings.ms("connection.failed.authentication.delay.ms")))
+	b.h.SetTimer(&a.timer, b.h.Now().Add(b.settings.ms(failureDelay)))
 }
 
 // end stops the timer of a connection that has ended.
-func (a *authentication) end() { a.c.b.h.StopTimer(&a.failure) }
+func (a *authentication) end() { a.c.b.h.StopTimer(&a.timer) }
 
 // nonce returns a random text for an exchange.
 func (b *Broker) nonce() string {

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"bytes"
 	"errors"
 	"math"
 	"slices"
@@ -189,6 +190,15 @@ func TestNoRequestIsServedDuringAnAuthentication(t *testing.T) {
 		req.SetVersion(a.max)
 		conn.send(req)
 		c.Until("the end of the connection after "+kmsg.NameForKey(a.key), clock.Second, func() bool { return conn.closed != nil })
+		if len(conn.frames) > 0 && a.key != kmsg.SASLAuthenticate.Int16() && !bytes.Contains(conn.frames[0], []byte{0, byte(kerr.IllegalSaslState.Code)}) {
+			t.Errorf("the response to %s has no error", kmsg.NameForKey(a.key))
+		}
+	}
+	conn := c.conn(1)
+	conn.chooseMechanism(sasl.Plain)
+	resp := conn.call(&kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("t")}}}, 9).(*kmsg.MetadataResponse)
+	if len(resp.Topics) != 1 || resp.Topics[0].ErrorCode != kerr.IllegalSaslState.Code {
+		t.Errorf("%+v", resp)
 	}
 }
 

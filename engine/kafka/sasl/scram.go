@@ -57,6 +57,9 @@ var (
 	scramFinal = regexp.MustCompile(`^c=(` + scramBase64 + `),r=` + scramNonce + scramExtensions + `,p=` + scramBase64 + `$`)
 )
 
+// ErrUnknown is the error of the first message if its user or its delegation token has no credential.
+var ErrUnknown = errors.New("unknown credential")
+
 // plainHeader is the GS2 header without an authorization id.
 const plainHeader = "n,,"
 
@@ -148,11 +151,11 @@ func (s *scramServer) find(user string, byToken bool) error {
 	found, id, ok := ScramCredential{}, Identity{Name: user}, false
 	if byToken {
 		if found, id, ok = s.credentials.Token(s.mechanism, user); !ok {
-			return errors.New("the delegation token is unknown or has expired")
+			return fmt.Errorf("%w: the delegation token does not exist or has expired", ErrUnknown)
 		}
 		id.ByToken = true
 	} else if found, ok = s.credentials.Scram(s.mechanism, user); !ok {
-		return errors.New("the user has no credential for " + s.mechanism)
+		return fmt.Errorf("%w: the user has none for %s", ErrUnknown, s.mechanism)
 	}
 	if found.Iterations < minIterations {
 		return fmt.Errorf("%d iterations are less than the minimum %d for %s", found.Iterations, minIterations, s.mechanism)
