@@ -24,7 +24,7 @@ const secretVariable = "SIMRUN_SECRET"
 const maxSecret = 64 << 10
 
 func (s *serveContents) register(f *pflag.FlagSet, cfg *serve.Config) {
-	f.StringArrayVar(&s.topics, "topic", nil, "create the `topic` NAME[:PARTITIONS[:REPLICAS]][:CONFIG=VALUE,...], as in orders:12:3; repeatable")
+	f.StringArrayVar(&s.topics, "topic", nil, "create a `topic` with partitions, replicas and configs, as in orders, orders:12:3 or orders:12:3:retention.ms=60000; repeatable")
 	f.StringArrayVar(&s.users, "user", nil, "create a user from `name:password`; clients then log in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; repeatable")
 	f.StringArrayVar(&cfg.ACLs, "acl", nil, "turn the authorizer on and add a `permission`, as in 'allow alice read,write topic orders'; repeatable")
 	f.StringArrayVar(&cfg.SuperUsers, "super-user", nil, "turn the authorizer on and give this `user` all permissions; repeatable")

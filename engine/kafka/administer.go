@@ -10,9 +10,21 @@ import (
 // node. The version of req must be set. done gets the response, whose byte slices are valid only
 // during the call, or an error after request.timeout.ms. It is not called if the node ends first.
 func (b *Broker) Administer(req kmsg.Request, done func(kmsg.Response, error)) {
-	if b.forwards == nil {
+	if b.node == nil {
 		done(nil, errors.New("the node has not read its log directories yet"))
 		return
 	}
-	b.forwards.Send(req, b.settings.ms("request.timeout.ms"), done)
+	// The controller may throttle the connection, so forwarded requests of clients must not share it.
+	own := b.node.Channel(b.clientID("admin"))
+	own.Send(req, b.settings.ms("request.timeout.ms"), func(resp kmsg.Response, err error) {
+		done(resp, err)
+		own.Close()
+	})
+}
+
+// EndSilentSessions is for a caller that has started all brokers of a cluster again after a crash. The
+// active controller ends the sessions of the crashed brokers, so that the new ones can register at
+// once. It returns false on other nodes.
+func (b *Broker) EndSilentSessions() bool {
+	return b.node != nil && !b.stopped && b.node.EndSilentSessions()
 }

@@ -30,7 +30,7 @@ func clientAPIs() []api {
 	produce.advertised = 0
 	return guarded(clientGuards(), []api{
 		produce,
-		serve(kmsg.Fetch, 4, 18, handleFetch),
+		serve(kmsg.Fetch, 4, 18, handleBrokerFetch),
 		serve(kmsg.ListOffsets, 1, 11, handleListOffsets),
 		serve(kmsg.Metadata, 0, 13, handleMetadata),
 		serve(kmsg.OffsetCommit, 2, 10, handleOffsetCommit),

@@ -16,6 +16,9 @@ type Listener struct {
 	// Encrypted says that the host encrypts its connections (the protocols SSL and SASL_SSL).
 	Encrypted bool
 	Security  security.Listener
+	// OnlyNodes says that this is the listener between brokers, and that only they have its credential. Followers
+	// cannot use other listeners then.
+	OnlyNodes bool
 }
 
 // Protocol is Kafka's name for the security protocol of the listener.

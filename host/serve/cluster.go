@@ -115,6 +115,11 @@ func (c *Cluster) start(ctx context.Context) (err error) {
 	if err := c.boot(ctx, bound, voters); err != nil {
 		return err
 	}
+	if c.cfg.From != "" {
+		if err := c.poll(ctx, c.endOldSessions); err != nil {
+			return err
+		}
+	}
 	return c.poll(ctx, c.notReady)
 }
 
@@ -130,6 +135,9 @@ func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []ka
 		kc := kafka.Config{
 			NodeID: n.id, ClusterID: c.data.clusterID, Voters: voters, Settings: c.settings(n), LogDirs: n.dirs[:n.parts],
 			FirstRelease: n.used, Setup: c.cfg.declared.Setup,
+		}
+		if p.broker {
+			kc.Setup.Quotas = nil // provide sets them after the topics, which must not count for controller_mutation_rate
 		}
 		p.apply(&kc)
 		if err := c.providers.start(ctx, &kc, c.cfg.Logger); err != nil {

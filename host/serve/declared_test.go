@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
@@ -97,11 +98,12 @@ func TestEveryBrokerHasTheDeclarationsAtTheStart(t *testing.T) {
 	if err := produceAs(t, c.Addrs(), "orders", as("bob", "b")); !errors.Is(err, kerr.TopicAuthorizationFailed) && !errors.Is(err, kerr.ClusterAuthorizationFailed) {
 		t.Errorf("without permission: %v", err)
 	}
-	if err := produceAs(t, c.Addrs()[:1], "orders", as("alice", "b")); err == nil {
-		t.Error("a wrong password was accepted")
+	if serves(t, c.Addrs()[0], as("alice", "b")) || serves(t, c.Addrs()[0]) {
+		t.Error("a client without the right password was accepted")
 	}
-	if err := produceAs(t, c.Addrs()[:1], "orders"); err == nil {
-		t.Error("a client without a password was accepted")
+	admin := kadm.NewClient(client(t, c, as("admin", "x")))
+	if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, "later"); err != nil {
+		t.Errorf("the declared topics have used the quota: %v", err)
 	}
 }
 

@@ -29,6 +29,9 @@ func fingerprint(t *testing.T, dir string, writable fs.FileMode) (text string) {
 	return text
 }
 
+// patient has a session timeout for which a start cannot wait.
+var patient = map[string]string{"broker.session.timeout.ms": "600000"}
+
 // Clusters start from the same read-only directory at the same time, and do not share records.
 func TestClustersStartFromACopy(t *testing.T) {
 	t.Parallel()
@@ -50,7 +53,7 @@ func TestClustersStartFromACopy(t *testing.T) {
 			var both sync.WaitGroup
 			for _, data := range []string{"", t.TempDir()} {
 				both.Go(func() {
-					c, err := serve.Start(t.Context(), serve.Config{From: source, Data: data, Settings: quick})
+					c, err := serve.Start(t.Context(), serve.Config{From: source, Data: data, Settings: patient})
 					if err != nil {
 						t.Error(err)
 						return

@@ -197,6 +197,7 @@ func (p *identity) apply(c *kafka.Config) {
 		c.ClientName, c.InterBroker = p.client.name, p.interBroker
 	}
 	for _, l := range p.more {
-		c.More = append(c.More, kafka.Listener{Name: l.name, Addr: l.advertised, Encrypted: l.tls != nil, Security: l.security})
+		c.More = append(c.More, kafka.Listener{Name: l.name, Addr: l.advertised, Encrypted: l.tls != nil, Security: l.security,
+			OnlyNodes: l.private && l.tls != nil})
 	}
 }

@@ -46,16 +46,22 @@ func nodeAddrs(t *testing.T, c *serve.Cluster) (addrs []string) {
 	return addrs
 }
 
-// serves reports whether a listener answers a request that brokers and controllers have.
-func serves(t *testing.T, addr string, opts ...kgo.Opt) bool {
+// answers reports whether a listener answers a request.
+func answers(t *testing.T, addr string, req kmsg.Request, opts ...kgo.Opt) bool {
 	t.Helper()
 	cl, err := kgo.NewClient(append(append([]kgo.Opt{kgo.SeedBrokers(addr), kgo.DisableClientMetrics()}, once...), opts...)...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cl.Close()
-	_, err = cl.SeedBrokers()[0].Request(t.Context(), kmsg.NewPtrDescribeQuorumRequest())
+	_, err = cl.SeedBrokers()[0].Request(t.Context(), req)
 	return err == nil
+}
+
+// serves uses a request that brokers and controllers have.
+func serves(t *testing.T, addr string, opts ...kgo.Opt) bool {
+	t.Helper()
+	return answers(t, addr, kmsg.NewPtrDescribeQuorumRequest(), opts...)
 }
 
 // Users open only the listener for clients, in one process and with a server.properties.
@@ -193,6 +199,11 @@ func TestPeersWithASecret(t *testing.T) {
 		if serves(t, addr) || serves(t, addr, kgo.DialTLSConfig(&tls.Config{InsecureSkipVerify: true})) {
 			t.Errorf("%s serves a client", addr)
 		}
+	}
+	follower := kmsg.NewPtrFetchRequest()
+	follower.ReplicaID, follower.ReplicaState.ID = 2, 2
+	if answers(t, peers[0].Addr(), follower) || !answers(t, peers[0].Addr(), kmsg.NewPtrFetchRequest()) {
+		t.Error("the listener for clients must serve consumers, and no followers")
 	}
 	cfg.Peers, cfg.Node = peers, 4
 	other := cfg

@@ -39,7 +39,10 @@ func (c *Cluster) provide(ctx context.Context) error {
 		c.cfg.log().Info("replacing the stored value with " + what)
 	}
 	if l.String() != "" {
-		if err := errors.Join(c.createTopics(ctx, l.topics), c.send(ctx, l.requests()...)); err != nil {
+		if err := c.createTopics(ctx, l.topics); err != nil {
+			return err
+		}
+		if err := c.send(ctx, l.requests()...); err != nil {
 			return err
 		}
 		now := l
