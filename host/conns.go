@@ -61,7 +61,7 @@ func (m *engineHost) dial(addr string, prepare tcpnet.Prepare, h engine.ConnHand
 	if c.addr = addr; m.exited {
 		return c.id
 	}
-	if m.cut[addr] {
+	if m.cut.has(addr) {
 		m.local = append(m.local, event{kind: evDialed, conn: c, err: engine.ErrReset})
 		return c.id
 	}

@@ -44,7 +44,7 @@ type engineHost struct {
 	conns  map[engine.ConnID]*conn
 	lastID engine.ConnID
 	dirty  []*conn             // with frames to flush
-	cut    map[string]bool     // addresses that Dial cannot reach, see Node.Cut
+	cut    cut                 // addresses that Dial cannot reach, see Node.Cut
 	local  []event             // events that the event loop itself has created
 	frames map[*engine.Buf]int // frames that the program owns, with their size
 	parts  []tcpnet.Part

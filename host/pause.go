@@ -2,6 +2,7 @@ package host
 
 import (
 	"errors"
+	"slices"
 	"sync"
 
 	"trial/engine"
@@ -12,8 +13,9 @@ var ErrPaused = errors.New("node is paused")
 
 // pause is the state of a paused event loop.
 type pause struct {
-	mu  sync.Mutex
-	end chan struct{} // closed by Resume; nil: the node is not paused
+	mu     sync.Mutex
+	end    chan struct{} // closed by Resume; nil: the node is not paused
+	visits chan func()   // calls of Visit during the pause
 }
 
 // Pause stops the event loop of the node until Resume, as SIGSTOP stops a process: connections stay
@@ -24,9 +26,43 @@ func (n *Node) Pause() {
 	if n.pause.end != nil {
 		return
 	}
-	end := make(chan struct{})
-	n.pause.end = end
-	n.m.in.post(event{kind: evFunc, x: func() { <-end }})
+	end, visits := make(chan struct{}), make(chan func())
+	n.pause.end, n.pause.visits = end, visits
+	n.m.in.post(event{kind: evFunc, x: func() {
+		for {
+			select {
+			case <-end:
+				return
+			case f := <-visits:
+				f()
+			}
+		}
+	}})
+}
+
+// Visit is like Do, but it also runs f while the node is paused. Disk operations, frames and timers
+// that f starts wait for the end of the pause.
+func (n *Node) Visit(f func()) error {
+	for {
+		if err := n.Do(f); !errors.Is(err, ErrPaused) {
+			return err
+		}
+		n.pause.mu.Lock()
+		end, visits := n.pause.end, n.pause.visits
+		n.pause.mu.Unlock()
+		if end == nil {
+			continue
+		}
+		ran := make(chan struct{})
+		select {
+		case visits <- func() { defer close(ran); f() }:
+			<-ran
+			return nil
+		case <-end:
+		case <-n.done:
+			return ErrEnded
+		}
+	}
 }
 
 // Resume ends a pause. It does nothing if the node is not paused.
@@ -54,18 +90,27 @@ func (n *Node) postFunc(f func()) error {
 
 // Cut ends the connections that the node has opened to some addresses. New ones fail until the next
 // call. Without addresses the node can reach all others again.
-func (n *Node) Cut(addrs ...string) {
-	n.m.in.post(event{kind: evFunc, x: func() { n.m.setCut(addrs) }})
+func (n *Node) Cut(addrs ...string) { n.setCut(cut{addrs: addrs}) }
+
+// CutExcept is like Cut for all addresses except the given ones.
+func (n *Node) CutExcept(addrs ...string) { n.setCut(cut{addrs: addrs, except: true}) }
+
+// cut is a set of addresses that a node cannot reach.
+type cut struct {
+	addrs  []string
+	except bool // the set has all other addresses
 }
 
-func (m *engineHost) setCut(addrs []string) {
-	m.cut = make(map[string]bool, len(addrs))
-	for _, a := range addrs {
-		m.cut[a] = true
-	}
-	for _, c := range m.conns {
-		if m.cut[c.addr] && !c.finished {
-			m.deliverClosed(c, engine.ErrReset)
+func (c cut) has(addr string) bool { return slices.Contains(c.addrs, addr) != c.except }
+
+func (n *Node) setCut(to cut) {
+	m := n.m
+	m.in.post(event{kind: evFunc, x: func() {
+		m.cut = to
+		for _, c := range m.conns {
+			if !c.accepted && to.has(c.addr) && !c.finished {
+				m.deliverClosed(c, engine.ErrReset)
+			}
 		}
-	}
+	}})
 }
