@@ -61,7 +61,7 @@ func (r *request) rules() (list []*ondemand.Rule) {
 	for _, x := range r.b.disturbances {
 		if x.Over() {
 			over = true
-		} else if x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID) {
+		} else if !x.Isolate && x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID) {
 			list = append(list, x)
 		}
 	}
@@ -73,6 +73,10 @@ func (r *request) rules() (list []*ondemand.Rule) {
 
 // disturb applies the rules before the handler gets the request. It returns false if it has sent the response.
 func (r *request) disturb() bool {
+	if slices.ContainsFunc(r.b.disturbances, func(x *ondemand.Rule) bool { return x.Isolate }) && r.fromOtherNode() {
+		r.closeConnection("this node is cut off")
+		return false
+	}
 	if kmsg.Key(r.hdr.Key) == kmsg.Fetch && r.conn.listener != controllerListener {
 		return true // see delayedFetch.disturb: a session has partitions that are not in the request
 	}
@@ -87,6 +91,12 @@ func (r *request) disturb() bool {
 		}
 	}
 	return true
+}
+
+// fromOtherNode reports whether another broker or controller has sent the request.
+func (r *request) fromOtherNode() bool {
+	client := r.client().ID
+	return (r.conn.listener == controllerListener || ondemand.FromBroker(client)) && !strings.HasPrefix(client, r.b.clientID(""))
 }
 
 // fail gives an error to the part of a request that a rule matches. The handler gets the rest.

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"trial/clock"
 	"trial/engine/kafka"
 	"trial/engine/kafka/ondemand"
 )
@@ -49,7 +48,8 @@ type control struct {
 	lastID int
 	rules  []*activeRule
 	faults []*activeFault
-	timers []*time.Timer
+	timers []*timer // of faults that begin or end later
+	heals  int      // number of calls of Heal
 	closed bool
 }
 
@@ -110,6 +110,7 @@ func (c *Cluster) Throttle(r Rule) (RuleState, error) {
 }
 
 func (c *Cluster) addRule(r Rule) (RuleState, error) {
+	r.Partitions, r.Brokers = slices.Clone(r.Partitions), slices.Clone(r.Brokers)
 	x, warning, err := c.compile(&r)
 	if err != nil {
 		return RuleState{}, err
@@ -155,7 +156,7 @@ func (c *Cluster) ClearRules(ids ...int) error {
 	return nil
 }
 
-// installRules gives brokers their rules. Those that are down or paused get them later. The caller
+// installRules gives brokers their rules. Those that are down get them later. The caller
 // has locked c.control.
 func (c *Cluster) installRules(ids ...int32) {
 	for _, id := range ids {
@@ -165,9 +166,7 @@ func (c *Cluster) installRules(ids ...int32) {
 				list = append(list, a.compile)
 			}
 		}
-		if by := c.control.slow(id); by > 0 {
-			list = append(list, &ondemand.Rule{API: ondemand.AnyAPI, Replicas: true, Delay: clock.Duration(by)})
-		}
-		_ = c.Do(id, func(b *kafka.Broker) { b.Disturb(list) })
+		list = append(list, c.faultRules(id)...)
+		_ = c.visit(id, func(b *kafka.Broker) { b.Disturb(list) })
 	}
 }

@@ -5,13 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka"
+	"trial/engine/kafka/ondemand"
 	"trial/faults"
 )
 
@@ -22,14 +19,20 @@ const (
 	// startTries is the number of attempts to start a broker again. A client connection may have used its
 	// port in the meantime.
 	startTries, startPause = 50, 100 * time.Millisecond
-	// leaderTries is the number of attempts to find the leader or a follower of a partition.
-	leaderTries = 100
 )
 
 // activeFault is a fault that has begun.
 type activeFault struct {
 	faults.Fault
-	left, right []int32
+	left, right []int32       // left has only brokers of this process
+	begun       chan struct{} // closed when the brokers of kill and stop have ended
+	ending      bool          // its brokers are being started
+	timer       *timer        // ends the fault; nil: there is none
+}
+
+// downs reports whether the fault keeps a broker down.
+func (a *activeFault) downs(id int32) bool {
+	return a.Action.Downs() && !a.ending && slices.Contains(a.left, id)
 }
 
 // Inject injects faults in the words of a fault schedule, one a line. A line without a time begins at once, and one
@@ -37,242 +40,134 @@ type activeFault struct {
 //
 //	kill leader of orders-0 for 3s
 //	pause n2
-//	resume n2
+//	5s resume n2
 //
-// Kill, stop, pause, cut and slow are possible. Inject returns when the faults without a time have begun.
+// Kill, stop, pause, cut and slow are possible. Inject checks all lines first. It returns when the faults without a
+// time have begun. If brokers run in separate processes, a schedule with times affects only the broker of this process,
+// so that all processes can run the same one.
 func (c *Cluster) Inject(schedule string) error {
-	var list faults.Schedule
-	for _, line := range strings.Split(schedule, "\n") {
-		words := strings.Fields(line)
-		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
-			continue
-		}
-		if words[0] == "resume" || words[0] == "restart" {
-			if strings.Count(strings.TrimSpace(schedule), "\n") > 0 {
-				return fmt.Errorf("%q: in a schedule faults end by themselves, as in: pause n2 for 3s", line)
-			}
-			return c.recover(words)
-		}
-		f, err := c.parseFault(words)
-		if err != nil {
-			return err
-		}
-		list = append(list, f)
+	list, err := c.parseSchedule(schedule)
+	if err != nil {
+		return err
 	}
+	timed := slices.DeleteFunc(slices.Clone(list), func(f faults.Fault) bool { return f.At == 0 })
 	for _, f := range list {
 		if f.At == 0 {
-			if err := c.begin(f); err != nil {
+			if err := c.apply(f); err != nil && (len(timed) == 0 || !errors.As(err, new(otherProcess))) {
 				return err
 			}
-			continue
 		}
-		c.later(time.Duration(f.At), func() {
-			if err := c.begin(f); err != nil {
-				c.report("fault was skipped", f, err)
-			}
-		})
 	}
+	c.control.mu.Lock()
+	defer c.control.mu.Unlock()
+	if c.control.closed {
+		return errClosed
+	}
+	c.schedule(timed.Sorted())
 	return nil
 }
 
-// parseFault reads a fault and checks that it is possible here.
-func (c *Cluster) parseFault(words []string) (faults.Fault, error) {
-	if words[0][0] > '9' && words[0] != "after" && words[0] != "when" {
-		words = append([]string{"0s"}, words...)
+// apply executes one line of a schedule.
+func (c *Cluster) apply(f faults.Fault) (err error) {
+	a := &activeFault{Fault: f, begun: make(chan struct{})}
+	named, err := c.targets(f.Left, nil)
+	if err != nil {
+		return err
 	}
-	trigger := words[0] == "after" || words[0] == "when"
-	for i, w := range words {
-		if _, err := strconv.Atoi(w); err == nil && i > 1 && !trigger && words[i-1] != "volume" && words[i-1] != faults.Service {
-			words[i] = "n" + w
+	if a.left = slices.DeleteFunc(slices.Clone(named), func(id int32) bool { return c.indexOf(id) < 0 }); len(a.left) == 0 {
+		return otherProcess(named[0])
+	}
+	switch f.Action {
+	case resume, restart:
+		return c.recover(a.left, f.Action == restart)
+	case faults.Cut:
+		if a.right, err = c.targets(f.Right, named); err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(a.right, func(id int32) bool { return slices.Contains(named, id) }); i >= 0 {
+			return fmt.Errorf("%s: broker %d is on both sides", faultText(f), a.right[i])
 		}
 	}
-	line := strings.Join(words, " ")
-	action := faults.Action(words[min(1, len(words)-1)])
-	sides := strings.ContainsAny(line, "|>")
-	if (action == faults.Cut || action == faults.Slow) && !sides {
-		at := slices.IndexFunc(words, func(w string) bool { return w == "by" || w == "for" })
-		if at < 0 {
-			at = len(words)
-		}
-		line = strings.Join(slices.Insert(slices.Clone(words), at, "|", faults.Rest), " ")
-	}
-	if slices.Contains([]faults.Action{faults.Kill, faults.Stop, faults.Pause, faults.Cut, faults.Slow}, action) && !slices.Contains(words, "for") {
-		line += " for " + clock.Duration(endless).String()
-	}
-	possible := []faults.Action{faults.Kill, faults.Stop, faults.Pause, faults.Cut, faults.Slow}
-	if slices.Contains(faults.Actions(), action) && !slices.Contains(possible, action) {
-		return faults.Fault{}, fmt.Errorf("%s is possible only in a simulated cluster; brokers of a running one have kill, stop, pause, cut and slow", action)
-	}
-	f, err := faults.ParseFault(line)
-	switch {
-	case err != nil:
-		return f, err
-	case !slices.Contains(possible, f.Action):
-		return f, fmt.Errorf("%s is possible only in a simulated cluster; brokers of a running one have kill, stop, pause, cut and slow", f.Action)
-	case len(f.Steps) > 0 || f.File != (faults.FileFault{}) || f.Timer != (faults.TimerFault{}):
-		return f, fmt.Errorf("%s: only simulated clusters have triggers; write the time at which the fault begins", f)
-	case f.OneWay:
-		return f, fmt.Errorf("%s: connections of a real host need both directions; write | instead of >", f)
-	case f.Action == faults.Slow && sides:
-		return f, errors.New("slow delays all responses of a broker: write it without a second side, as in: slow n2 by 20ms")
-	case f.Action == faults.Cut && len(c.data.nodes) < 2:
-		return f, errors.New("cut needs at least two brokers in this process")
-	}
-	_, err = c.targets(f.Left, nil)
-	if err == nil {
-		_, err = c.targets(f.Right, nil)
-	}
-	return f, err
-}
-
-// targets returns the ids of the brokers that a fault names. The target "rest" stands for all brokers except others.
-func (c *Cluster) targets(list []faults.Target, others []int32) (ids []int32, err error) {
-	for _, t := range list {
-		id := int32(-1)
-		switch t.Node {
-		case faults.Rest:
-			for _, id := range c.IDs() {
-				if !slices.Contains(others, id) {
-					ids = append(ids, id)
-				}
-			}
-			continue
-		case faults.Controller:
-			c.askAny(func(b *kafka.Broker) { id = b.View().ControllerID })
-		case faults.Leader, faults.Follower:
-			if id, err = c.replica(t); err != nil {
-				return nil, err
-			}
-		default:
-			n, err := strconv.ParseInt(strings.TrimPrefix(t.Node, "n"), 10, 32)
-			if err != nil {
-				return nil, fmt.Errorf("%s is no broker; write its id, as in n%d, leader of orders-0, follower of orders-0 or controller", t, c.IDs()[0])
-			}
-			id = int32(n)
-		}
-		if id < 0 {
-			return nil, fmt.Errorf("there is no %s at the moment", t)
-		}
-		if _, err := c.node(id); err != nil {
-			return nil, err
-		}
-		ids = append(ids, id)
-	}
-	return ids, nil
-}
-
-// replica returns the leader or the first follower of a partition, -1 if there is none.
-func (c *Cluster) replica(t faults.Target) (id int32, err error) {
-	at := strings.LastIndexByte(t.Of, '-')
-	n, bad := strconv.ParseInt(t.Of[at+1:], 10, 32)
-	if at <= 0 || bad != nil {
-		return -1, fmt.Errorf("%q is no partition; write topic-number, as in orders-0", t.Of)
-	}
-	for range leaderTries { // during an election there is no leader
-		if id, err = c.replicaNow(t, t.Of[:at], int32(n)); err != nil || id >= 0 {
-			break
-		}
-		time.Sleep(startPause)
-	}
-	if err != nil && id < 0 && strings.HasPrefix(err.Error(), "no partition") {
-		err = fmt.Errorf("%w%s", err, didYouMean(t.Of[:at], c.topics()))
-	}
-	return id, err
-}
-
-// replicaNow returns the replica according to the broker with the latest metadata.
-func (c *Cluster) replicaNow(t faults.Target, topic string, partition int32) (id int32, err error) {
-	id, err = -1, errors.New("no broker is running")
-	latest := int64(-1)
-	for _, broker := range c.IDs() {
-		_ = c.Do(broker, func(b *kafka.Broker) { // it may be down
-			if b.State() != kafka.Running || b.Image().Offset() <= latest {
-				return
-			}
-			latest = b.Image().Offset()
-			p := b.Image().Partition(topic, partition)
-			if id, err = -1, nil; p == nil {
-				err = fmt.Errorf("no partition %s", t.Of)
-				return
-			}
-			if id = p.Leader; t.Node == faults.Follower {
-				i := slices.IndexFunc(p.Replicas, func(r int32) bool { return r != p.Leader && slices.Contains(p.ISR, r) })
-				if id = -1; i >= 0 {
-					id = p.Replicas[i]
-				}
-			}
-		})
-	}
-	return id, err
+	return c.begin(a)
 }
 
 // begin injects a fault.
-func (c *Cluster) begin(f faults.Fault) (err error) {
-	a := &activeFault{Fault: f}
-	if a.left, err = c.targets(f.Left, nil); err != nil {
-		return err
-	}
-	if a.right, err = c.targets(f.Right, a.left); err != nil {
-		return err
-	}
+func (c *Cluster) begin(a *activeFault) (err error) {
+	defer close(a.begun)
 	c.control.mu.Lock()
+	if c.control.closed {
+		c.control.mu.Unlock()
+		return errClosed
+	}
 	c.control.faults = append(c.control.faults, a)
-	c.sync()
+	if a.Action != faults.Kill { // a paused broker must not continue before it is killed
+		c.sync()
+	}
 	c.control.mu.Unlock()
+	c.log("fault begins", a)
 	for _, id := range a.left {
-		switch f.Action {
-		case faults.Kill:
+		switch {
+		case a.Action == faults.Kill:
 			err = errors.Join(err, c.Kill(id))
-		case faults.Stop:
+		case a.Action == faults.Stop && c.Running(id):
 			ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
 			err = errors.Join(err, c.StopNode(ctx, id))
 			cancel()
 		}
 	}
-	if time.Duration(f.For) >= endless {
-		return err
+	c.control.mu.Lock()
+	defer c.control.mu.Unlock()
+	if time.Duration(a.For) < endless && !a.ending && slices.Contains(c.control.faults, a) {
+		a.timer = c.control.later(time.Duration(a.For), nil, func() {
+			if err := c.end(func(other *activeFault) bool { return other == a }); err != nil {
+				c.report("fault did not end", a.Fault, err)
+			}
+		})
 	}
-	c.later(time.Duration(f.For), func() {
-		if err := c.end(func(other *activeFault) bool { return other == a }); err != nil {
-			c.report("fault did not end", f, err)
-		}
-	})
 	return err
 }
 
 // end ends faults, and starts brokers that are down because of them. Down reports true until they run.
-func (c *Cluster) end(which func(*activeFault) bool) error {
+func (c *Cluster) end(which func(*activeFault) bool) (err error) {
 	c.control.mu.Lock()
-	var down, others []int32
-	for _, a := range c.control.faults {
-		switch {
-		case a.Action.Downs() && which(a):
-			down = append(down, a.left...)
-		case a.Action.Downs():
-			others = append(others, a.left...)
-		}
+	ended := slices.DeleteFunc(slices.Clone(c.control.faults), func(a *activeFault) bool { return !which(a) })
+	for _, a := range ended {
+		a.ending = true
+		c.control.cancel(a.timer)
 	}
-	c.control.faults = slices.DeleteFunc(c.control.faults, func(a *activeFault) bool { return !a.Action.Downs() && which(a) })
+	c.control.faults = slices.DeleteFunc(c.control.faults, func(a *activeFault) bool { return a.ending && !a.Action.Downs() })
 	c.sync()
 	c.control.mu.Unlock()
-	var err error
-	for _, id := range down {
-		if !slices.Contains(others, id) {
-			err = errors.Join(err, c.startAgain(id))
+	for _, a := range ended {
+		if a.Action.Downs() {
+			<-a.begun
+			for _, id := range a.left {
+				err = errors.Join(err, c.startAgain(id))
+			}
 		}
+		c.log("fault ends", a)
 	}
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
-	c.control.faults = slices.DeleteFunc(c.control.faults, which)
+	c.control.faults = slices.DeleteFunc(c.control.faults, func(a *activeFault) bool { return slices.Contains(ended, a) })
 	return err
 }
 
+// startAgain starts a broker, unless it runs or a fault keeps it down.
 func (c *Cluster) startAgain(id int32) (err error) {
+	keptDown := func() bool {
+		c.control.mu.Lock()
+		defer c.control.mu.Unlock()
+		return c.control.keepsDown(id)
+	}
 	for range startTries {
-		if c.Running(id) {
+		if c.Running(id) || keptDown() {
 			return nil
 		}
-		if err = c.StartNode(id); err == nil || errors.Is(err, errClosed) {
+		switch err = c.StartNode(id); {
+		case err == nil && keptDown(): // another fault has begun during the start
+			return c.Kill(id)
+		case err == nil || errors.Is(err, errClosed):
 			return nil
 		}
 		time.Sleep(startPause)
@@ -280,27 +175,61 @@ func (c *Cluster) startAgain(id int32) (err error) {
 	return err
 }
 
-// recover ends the faults of brokers. With restart, running ones are also stopped and started.
-func (c *Cluster) recover(words []string) error {
-	f, err := c.parseFault(append([]string{string(faults.Stop)}, words[1:]...))
-	if err != nil {
-		return err
-	}
-	ids, err := c.targets(f.Left, nil)
-	if err != nil {
-		return err
-	}
+func (c *control) keepsDown(id int32) bool {
+	return slices.ContainsFunc(c.faults, func(a *activeFault) bool { return a.downs(id) })
+}
+
+// recover ends the faults of brokers and starts those that are down. With restart, running ones are stopped first.
+func (c *Cluster) recover(ids []int32, restart bool) (err error) {
 	for _, id := range ids {
-		if words[0] == "restart" && c.Running(id) {
-			f.Left = []faults.Target{{Node: "n" + strconv.Itoa(int(id))}}
-			if err := c.begin(f); err != nil {
-				return err
-			}
+		stop := restart && c.Running(id) && !c.Down(id)
+		if !stop {
+			err = errors.Join(err, c.release(id))
+			continue
+		}
+		// A broker that is cut off could not shut down cleanly, so its faults end first.
+		f := faults.Fault{Action: faults.Stop, Left: []faults.Target{nodeTarget(id)}, For: forever}
+		err = errors.Join(err, c.release(id), c.begin(&activeFault{Fault: f, left: []int32{id}, begun: make(chan struct{})}), c.release(id))
+	}
+	return err
+}
+
+// release ends the faults of one broker. A fault of several brokers continues for the others, except for a cut.
+func (c *Cluster) release(id int32) error {
+	c.control.mu.Lock()
+	for _, a := range c.control.faults {
+		if len(a.left) > 1 && a.Action != faults.Cut && !a.ending && slices.Contains(a.left, id) && isClosed(a.begun) {
+			own := *a
+			own.left, own.Left, own.timer = []int32{id}, []faults.Target{nodeTarget(id)}, nil
+			a.left = slices.DeleteFunc(slices.Clone(a.left), func(other int32) bool { return other == id })
+			c.control.faults = append(c.control.faults, &own)
 		}
 	}
-	return c.end(func(a *activeFault) bool {
-		return slices.ContainsFunc(a.left, func(id int32) bool { return slices.Contains(ids, id) })
+	c.control.mu.Unlock()
+	err := c.end(func(a *activeFault) bool {
+		return slices.Contains(a.left, id) || slices.Contains(a.right, id) && a.Right[0].Node != faults.Rest
 	})
+	return errors.Join(err, c.startAgain(id)) // it may have ended without a fault
+}
+
+func isClosed(c chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// Heal cancels the faults that have not begun, and ends all others. Rules stay.
+func (c *Cluster) Heal() error {
+	c.control.mu.Lock()
+	c.control.heals++
+	for _, t := range slices.Clone(c.control.timers) {
+		c.control.cancel(t)
+	}
+	c.control.mu.Unlock()
+	return c.end(func(*activeFault) bool { return true })
 }
 
 // sync gives the nodes the state that the active faults require. The caller has locked c.control.
@@ -309,7 +238,9 @@ func (c *Cluster) sync() {
 	between := func(from, to []int32) {
 		for _, id := range from {
 			for _, other := range to {
-				cut[id] = append(cut[id], c.links[c.indexOf(other)]...)
+				if k := c.indexOf(other); k >= 0 {
+					cut[id] = append(cut[id], c.links[k]...)
+				}
 			}
 		}
 	}
@@ -320,30 +251,50 @@ func (c *Cluster) sync() {
 			between(a.right, a.left)
 		case faults.Pause:
 			for _, id := range a.left {
-				paused[id] = true
+				paused[id] = !c.control.keepsDown(id) // a clean shutdown needs the event loop
 			}
 		}
 	}
-	for _, id := range c.IDs() {
+	for k, id := range c.IDs() {
 		n := c.group.Node(engine.NodeID(id))
-		n.Cut(cut[id]...)
 		if paused[id] {
 			n.Pause()
+		}
+		if c.isolated(id) {
+			n.CutExcept(c.links[k]...)
 		} else {
-			n.Resume()
+			n.Cut(cut[id]...)
 		}
 	}
 	c.installRules(c.IDs()...)
-}
-
-// slow returns the delay of the responses of a broker.
-func (c *control) slow(id int32) (by time.Duration) {
-	for _, a := range c.faults {
-		if a.Action == faults.Slow && slices.Contains(a.left, id) {
-			by = max(by, time.Duration(a.By))
+	for _, id := range c.IDs() {
+		if !paused[id] {
+			c.group.Node(engine.NodeID(id)).Resume()
 		}
 	}
-	return by
+}
+
+// isolated reports whether a broker in its own process is cut off. The other processes do not know of the fault, so
+// the broker also refuses their requests. The caller has locked c.control.
+func (c *Cluster) isolated(id int32) bool {
+	return c.separate() && slices.ContainsFunc(c.control.faults, func(a *activeFault) bool { return a.Action == faults.Cut && slices.Contains(a.left, id) })
+}
+
+// faultRules returns the rules with which a broker implements its faults. The caller has locked c.control.
+func (c *Cluster) faultRules(id int32) (list []*ondemand.Rule) {
+	if c.isolated(id) {
+		list = append(list, &ondemand.Rule{Isolate: true})
+	}
+	for _, a := range c.control.faults {
+		if a.Action == faults.Slow && slices.Contains(a.left, id) {
+			side := ""
+			if a.Right != nil {
+				side = a.Right[0].Node
+			}
+			list = append(list, &ondemand.Rule{API: ondemand.AnyAPI, Replicas: side != faults.Everyone, NoClients: side == faults.Rest, Delay: a.By})
+		}
+	}
+	return list
 }
 
 // Down reports whether a broker is down because of a fault that Inject has begun.
@@ -359,27 +310,36 @@ func (c *Cluster) Faults() []string {
 	defer c.control.mu.Unlock()
 	list := []string{}
 	for _, a := range c.control.faults {
-		text := a.String()
-		if time.Duration(a.For) >= endless {
-			text = text[:strings.LastIndex(text, " for ")]
-		}
-		list = append(list, text)
+		list = append(list, a.text())
 	}
 	return list
 }
 
-// later calls f after a duration, unless the cluster has ended.
-func (c *Cluster) later(d time.Duration, f func()) {
-	c.control.mu.Lock()
-	defer c.control.mu.Unlock()
-	if !c.control.closed {
-		c.control.timers = append(c.control.timers, time.AfterFunc(d, f))
+// text returns the fault with the brokers that it still affects. The caller has locked the control.
+func (a *activeFault) text() string {
+	f := a.Fault
+	if len(f.Left) > len(a.left) {
+		f.Left = nil
+		for _, id := range a.left {
+			f.Left = append(f.Left, nodeTarget(id))
+		}
 	}
+	return faultText(f)
+}
+
+func (c *Cluster) log(what string, a *activeFault) {
+	if c.cfg.Logger == nil {
+		return
+	}
+	c.control.mu.Lock()
+	text, brokers := a.text(), a.left
+	c.control.mu.Unlock()
+	c.cfg.Logger.Info(what, "fault", text, "brokers", brokers)
 }
 
 func (c *Cluster) report(what string, f faults.Fault, err error) {
-	if c.cfg.Logger != nil {
-		c.cfg.Logger.Error(what, "fault", f.String(), "error", err)
+	if c.cfg.Logger != nil && !errors.Is(err, errClosed) {
+		c.cfg.Logger.Error(what, "fault", faultText(f), "error", err)
 	}
 }
 
@@ -391,7 +351,7 @@ func (c *control) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
-	for _, t := range c.timers {
-		t.Stop()
+	for _, t := range slices.Clone(c.timers) {
+		c.cancel(t)
 	}
 }

@@ -4,10 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
+	"io"
+	"mime"
 	"net/http"
+	"reflect"
 	"strconv"
+	"strings"
 	"time"
+
+	"trial/host/monitor"
 )
 
 // maxControl is the maximum size of a request to the control API.
@@ -27,20 +32,21 @@ type wireRule struct {
 	Throttle string `json:"throttle,omitempty"`
 }
 
-// Control serves the rules and faults of the cluster as JSON below /ctl/. It accepts only requests from this machine,
-// unless anywhere is set. docs/ONDEMAND.md has the paths.
+// Control serves the rules and faults of the cluster, and the data of its web page, as JSON below /ctl/. It accepts
+// only requests from this machine, unless anywhere is set. It never accepts those of other web sites. docs/ONDEMAND.md
+// has the paths.
 func (c *Cluster) Control(anywhere bool) http.Handler {
 	mux := http.NewServeMux()
 	handle := func(pattern string, f func(*http.Request) (any, error)) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			r.Body = http.MaxBytesReader(w, r.Body, maxControl)
-			if !anywhere && !isLocal(r) {
-				respond(w, http.StatusForbidden, errorBody{"this API accepts only requests from the same machine"})
-				return
-			}
-			if out, err := f(r); err != nil {
+			out, err := f(r)
+			switch file, isFile := out.(monitor.Download); {
+			case err != nil:
 				respond(w, http.StatusBadRequest, errorBody{err.Error()})
-			} else {
+			case isFile:
+				sendDownload(w, file)
+			default:
 				respond(w, http.StatusOK, out)
 			}
 		})
@@ -56,18 +62,10 @@ func (c *Cluster) Control(anywhere bool) http.Handler {
 		return struct{}{}, c.ClearRules(id)
 	})
 	handle("GET /ctl/faults", func(*http.Request) (any, error) { return c.Faults(), nil })
-	handle("POST /ctl/faults", func(r *http.Request) (any, error) {
-		var in struct {
-			Schedule string `json:"schedule"`
-		}
-		if err := read(r, &in); err != nil {
-			return nil, err
-		}
-		if in.Schedule == "" {
-			return nil, errors.New(`the schedule is missing, as in {"schedule": "kill n2 for 3s"}`)
-		}
-		return struct{}{}, c.Inject(in.Schedule)
-	})
+	handle("POST /ctl/faults", c.postFaults)
+	handle("DELETE /ctl/faults", func(*http.Request) (any, error) { return struct{}{}, c.Heal() })
+	handle("POST /ctl/schedule", c.postSchedule)
+	handle("GET /ctl/schedule", func(*http.Request) (any, error) { return c.wireScheduled(), nil })
 	handle("GET /ctl/brokers", func(*http.Request) (any, error) {
 		var list []BrokerState
 		for i, id := range c.IDs() {
@@ -75,7 +73,19 @@ func (c *Cluster) Control(anywhere bool) http.Handler {
 		}
 		return list, nil
 	})
-	return http.NewCrossOriginProtection().Handler(mux)
+	m := monitor.New(monitored{c})
+	handle("GET "+viewPath, func(r *http.Request) (any, error) { return m.State(r.URL.Query()) })
+	handle("GET "+viewPath+"/records", func(r *http.Request) (any, error) { return m.Records(r.Context(), r.URL.Query()) })
+	handle("GET "+viewPath+"/bytes", func(r *http.Request) (any, error) { return m.Bytes(r.Context(), r.URL.Query()) })
+	handle("GET "+viewPath+"/apis", func(*http.Request) (any, error) { return monitor.APIs(), nil })
+	return c.guard(anywhere, mux)
+}
+
+// sendDownload sends bytes of a record as a file, which a browser does not display.
+func sendDownload(w http.ResponseWriter, d monitor.Download) {
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": d.Name}))
+	_, _ = w.Write(d.Data) // the client has gone
 }
 
 type errorBody struct {
@@ -94,29 +104,32 @@ func read(r *http.Request, into any) error {
 	if err := d.Decode(into); err != nil {
 		return fmt.Errorf("the request is not valid JSON of this API: %w", err)
 	}
+	if _, err := d.Token(); err != io.EOF {
+		return errors.New("the request is not valid JSON of this API: there is more after the first object")
+	}
 	return nil
 }
 
-// isLocal reports whether a request comes from this machine. The name in its URL must be local, too: a
-// web page could otherwise give a name of its own the address 127.0.0.1.
-func isLocal(r *http.Request) bool {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
-	if ip := net.ParseIP(host); err != nil || ip == nil || !ip.IsLoopback() {
-		return false
-	}
-	name := r.Host
-	if h, _, err := net.SplitHostPort(name); err == nil {
-		name = h
-	}
-	return name == "localhost" || net.ParseIP(name) != nil || name == "[::1]"
-}
-
 func (c *Cluster) postRule(r *http.Request) (any, error) {
-	var in wireRule
+	var in struct {
+		wireRule
+		Probability *float64 `json:"probability"`
+		Seed        *seed    `json:"seed"`
+	}
 	if err := read(r, &in); err != nil {
 		return nil, err
 	}
 	rule := in.Rule
+	if in.Probability != nil { // in Go 0 means that there is no value
+		if rule.Probability = *in.Probability; rule.Probability == 0 {
+			return nil, errors.New("probability = 0: such a rule would affect no request; write a number above 0, up to 1")
+		}
+	}
+	if in.Seed != nil {
+		if rule.Seed = uint64(*in.Seed); rule.Seed == 0 {
+			return nil, errors.New("seed = 0: write a number from 1, or no seed for a random one")
+		}
+	}
 	for _, d := range []struct {
 		text string
 		to   *time.Duration
@@ -124,9 +137,9 @@ func (c *Cluster) postRule(r *http.Request) (any, error) {
 		if d.text == "" {
 			continue
 		}
-		by, err := time.ParseDuration(d.text)
-		if err != nil || by <= 0 {
-			return nil, fmt.Errorf("%q is no duration; write a number and a unit, as in 300ms", d.text)
+		by, err := parseDuration(d.text)
+		if err != nil {
+			return nil, err
 		}
 		*d.to = by
 	}
@@ -135,6 +148,108 @@ func (c *Cluster) postRule(r *http.Request) (any, error) {
 	}
 	state, err := c.addRule(rule)
 	return onWire(state), err
+}
+
+func parseDuration(text string) (time.Duration, error) {
+	d, err := time.ParseDuration(text)
+	if err != nil || d <= 0 {
+		return 0, fmt.Errorf("%q is no duration; write a number and a unit, as in 300ms", text)
+	}
+	return d, nil
+}
+
+// seed is a seed in JSON. It may be a string, because the numbers of JavaScript have only 53 bits.
+type seed uint64
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *seed) UnmarshalJSON(data []byte) error {
+	text, base := strings.Trim(string(data), `"`), 10
+	digits, hex := strings.CutPrefix(text, "0x")
+	if hex {
+		base = 16
+	}
+	n, err := strconv.ParseUint(digits, base, 64)
+	if err != nil {
+		return fmt.Errorf("seed %q is not a number of 64 bits; write 0x9e3779b97f4a7c15 or a decimal", text)
+	}
+	*s = seed(n)
+	return nil
+}
+
+// wireDraw is a Draw in JSON.
+type wireDraw struct {
+	Seed     *seed    `json:"seed"`
+	Duration string   `json:"duration"`
+	Actions  []string `json:"actions"`
+	Topic    string   `json:"topic"`
+	Overlap  bool     `json:"overlap"`
+}
+
+// wireSchedule is a schedule in JSON.
+type wireSchedule struct {
+	Schedule string `json:"schedule"`
+}
+
+func (c *Cluster) drawFromWire(in wireDraw) (out wireSchedule, err error) {
+	if in.Seed == nil {
+		return out, errors.New(`the seed is missing, as in {"seed": 7}`)
+	}
+	d := Draw{Seed: uint64(*in.Seed), Actions: in.Actions, Topic: in.Topic, Overlap: in.Overlap}
+	if in.Duration != "" {
+		if d.Duration, err = parseDuration(in.Duration); err != nil {
+			return out, err
+		}
+	}
+	out.Schedule, err = c.DrawSchedule(d)
+	return out, err
+}
+
+// postSchedule generates a schedule and does not run it.
+func (c *Cluster) postSchedule(r *http.Request) (any, error) {
+	var in wireDraw
+	if err := read(r, &in); err != nil {
+		return nil, err
+	}
+	return c.drawFromWire(in)
+}
+
+// postFaults runs a schedule that is given or generated.
+func (c *Cluster) postFaults(r *http.Request) (any, error) {
+	var in struct {
+		wireSchedule
+		wireDraw
+	}
+	if err := read(r, &in); err != nil {
+		return nil, err
+	}
+	switch draws := !reflect.DeepEqual(in.wireDraw, wireDraw{}); {
+	case in.Schedule != "" && draws:
+		return nil, errors.New("write either a schedule, or a seed with its options")
+	case in.Schedule != "":
+		return struct{}{}, c.Inject(in.Schedule)
+	case !draws:
+		return nil, errors.New(`the schedule is missing, as in {"schedule": "kill n2 for 3s"} or {"seed": 7}`)
+	}
+	out, err := c.drawFromWire(in.wireDraw)
+	if err != nil {
+		return nil, err
+	}
+	return out, c.Inject(out.Schedule)
+}
+
+// wireScheduled is the part of the schedules that has not begun.
+type wireScheduled struct {
+	Pending []string `json:"pending"` // lines of a schedule, with the time until they begin
+	Running bool     `json:"running"` // a fault will begin or end by itself
+}
+
+func (c *Cluster) wireScheduled() wireScheduled {
+	list, running := c.scheduled()
+	out := wireScheduled{Pending: []string{}, Running: running}
+	for _, f := range list {
+		out.Pending = append(out.Pending, f.At.String()+" "+faultText(f))
+	}
+	return out
 }
 
 func (c *Cluster) wireRules() []wireRule {

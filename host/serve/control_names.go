@@ -30,9 +30,13 @@ func (c *Cluster) compile(r *Rule) (x *ondemand.Rule, warning string, err error)
 		err = fmt.Errorf("probability = %v: write a number from 0 to 1", r.Probability)
 	case r.Delay < 0 || r.Throttle < 0 || clock.Duration(r.Throttle).Ms() > math.MaxInt32:
 		err = errors.New("a delay or throttle time is out of range")
+	case r.Delay > endless:
+		err = errors.New("the delay is out of range")
+	case slices.ContainsFunc(r.Partitions, func(p int32) bool { return p < 0 }):
+		err = fmt.Errorf("partitions = %v: the numbers of partitions begin with 0", r.Partitions)
 	}
 	for _, id := range r.Brokers {
-		if _, unknown := c.node(id); unknown != nil {
+		if unknown := c.local(id); unknown != nil {
 			err = unknown
 		}
 	}
@@ -51,7 +55,7 @@ func (c *Cluster) compile(r *Rule) (x *ondemand.Rule, warning string, err error)
 		}
 	}
 	if r.Topic != "" {
-		if topics := c.topics(); topics != nil && !slices.Contains(topics, r.Topic) {
+		if topics := c.topics(); !slices.Contains(topics, r.Topic) {
 			warning = strings.TrimPrefix(warning+fmt.Sprintf("; topic %s does not exist%s", r.Topic, didYouMean(r.Topic, topics)), "; ")
 		}
 	}
@@ -97,10 +101,16 @@ func plain(name string) string {
 	return strings.ToLower(strings.NewReplacer("_", "", "-", "").Replace(name))
 }
 
+// maxName is the length of the longest name of a topic. maxListed is the maximum number of names in an error.
+const maxName, maxListed = 249, 140
+
 // didYouMean suggests the most similar name, or lists all if none is similar.
 func didYouMean(word string, known []string) string {
 	best, least := "", 1+len(word)/3
 	for _, k := range known {
+		if len(word) > maxName { // the comparison would take long
+			break
+		}
 		d := spell.Distance(plain(word), plain(k))
 		if len(word) > 2 && strings.HasPrefix(plain(k), plain(word)) {
 			d = min(d, 1)
@@ -114,31 +124,17 @@ func didYouMean(word string, known []string) string {
 		return "; did you mean " + best + "?"
 	case len(known) == 0:
 		return ""
+	case len(known) > maxListed:
+		return fmt.Sprintf("; known are %s and %d more", strings.Join(known[:maxListed], ", "), len(known)-maxListed)
 	}
 	return "; known are " + strings.Join(known, ", ")
 }
 
-// topics returns the names of the topics that a running broker knows; nil if there is no such broker.
-func (c *Cluster) topics() (names []string) {
-	c.askAny(func(b *kafka.Broker) {
-		names = []string{}
-		for _, t := range b.Image().Topics() {
-			names = append(names, t.Name)
-		}
-	})
-	return names
-}
-
-// askAny calls f with one broker that runs.
-func (c *Cluster) askAny(f func(*kafka.Broker)) {
-	for _, id := range c.IDs() {
-		serves := false
-		if c.Do(id, func(b *kafka.Broker) {
-			if serves = b.State() == kafka.Running; serves {
-				f(b)
-			}
-		}) == nil && serves {
-			return
-		}
+// topics returns the names of all topics.
+func (c *Cluster) topics() []string {
+	names := []string{}
+	for _, t := range c.newestImage().Topics() {
+		names = append(names, t.Name)
 	}
+	return names
 }

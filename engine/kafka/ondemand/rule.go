@@ -26,6 +26,9 @@ type Rule struct {
 	Delay    clock.Duration // of the response
 	Throttle clock.Duration // the throttle time in the response
 
+	// Isolate makes the rule close the connections on which other nodes send requests. It has no other effect.
+	Isolate bool
+
 	Turns Chooser // nil: the rule affects all requests that match it
 }
 
@@ -63,6 +66,9 @@ func (x *Rule) Matches(api int16, client *string) bool {
 	}
 	return (x.API == api || x.API == AnyAPI) && (x.Client == "" || x.Client == id) && (x.Replicas || !brokerClient.MatchString(id)) && (!x.NoClients || brokerClient.MatchString(id))
 }
+
+// FromBroker reports whether a client id is that of a broker.
+func FromBroker(client string) bool { return brokerClient.MatchString(client) }
 
 // Covers reports whether a rule matches a partition.
 func (x *Rule) Covers(topic string, partition int32) bool {

@@ -1,0 +1,89 @@
+package group
+
+import "trial/engine/kafka/view"
+
+// Summary is the current state of a group, for people. It includes changes that are not committed yet.
+type Summary struct {
+	ID           string
+	Type         string // classic or consumer
+	ProtocolType string // of the members, such as consumer or connect
+	State        string
+	Assignor     string
+	Epoch        int32 // generation or group epoch
+	Size         int   // number of members
+
+	// Only Inspect sets these fields.
+	Members []MemberSummary
+	Offsets []OffsetSummary
+}
+
+// MemberSummary is a member of a group with its partitions.
+type MemberSummary struct {
+	ID, Instance string
+	Client       Client
+	Assigned     []view.TP
+}
+
+// OffsetSummary is a committed offset.
+type OffsetSummary struct {
+	Topic     string
+	Partition int32
+	Offset    int64
+}
+
+// Summaries returns all groups without their members and offsets, sorted by id. It changes nothing and emits no facts.
+func (c *Coordinator) Summaries() (list []Summary) {
+	for _, id := range c.groupIDs() {
+		list = append(list, c.summary(id))
+	}
+	return list
+}
+
+func (c *Coordinator) summary(id string) Summary {
+	g := c.groups[id]
+	s := Summary{ID: id, Type: g.groupType(), ProtocolType: g.protocolKind(), State: g.state()}
+	switch g := g.(type) {
+	case *classicGroup:
+		s.Assignor, s.Epoch, s.Size = g.protocol, g.generation, len(g.members)
+	case *consumerGroup:
+		s.Epoch, s.Size = g.epoch, len(g.members)
+	}
+	return s
+}
+
+// Inspect returns a group with its members and offsets. It changes nothing and emits no facts.
+func (c *Coordinator) Inspect(id string) (s Summary, found bool) {
+	if c.groups[id] == nil {
+		return s, false
+	}
+	s = c.summary(id)
+	switch g := c.groups[id].(type) {
+	case *classicGroup:
+		for _, m := range g.members {
+			to := MemberSummary{ID: m.id, Instance: orEmpty(m.instance), Client: m.client}
+			if g.protocolType == consumerType {
+				to.Assigned = c.decodeAssignment(m.assignment)
+			}
+			s.Members = append(s.Members, to)
+		}
+	case *consumerGroup:
+		s.Assignor = g.preferredAssignor(c.env.Settings().ConsumerAssignors)
+		for _, id := range g.memberIDs() {
+			m := g.members[id]
+			to := MemberSummary{ID: m.id, Instance: orEmpty(m.instance), Client: m.client}
+			for _, p := range append(sortedPartitions(m.assigned), sortedPartitions(m.revoking)...) {
+				if t, ok := c.env.TopicByID(p.Topic); ok {
+					to.Assigned = append(to.Assigned, view.TP{Topic: t.Name, ID: t.ID, Partition: p.Index})
+				}
+			}
+			s.Members = append(s.Members, to)
+		}
+	}
+	offsets := c.offsets.byGroup[id]
+	for _, p := range offsets.partitions() {
+		if o := offsets[p].committed; o != nil {
+			s.Offsets = append(s.Offsets, OffsetSummary{p.topic, p.partition, o.position})
+		}
+	}
+	return s, true
+}
