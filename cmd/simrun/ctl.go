@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"trial/faults"
 	"trial/host/serve"
@@ -43,7 +43,8 @@ errors or late responses, and brokers fail as in a fault schedule:
   simrun serve --brokers 3 --metrics 127.0.0.1:9404
   simrun ctl fail Produce --error NOT_LEADER_OR_FOLLOWER --times 2
   simrun ctl delay Fetch --by 300ms
-  simrun ctl kill leader of orders-0 for 5s`,
+  simrun ctl kill leader of orders-0 for 5s
+  simrun ctl run --seed 7 --for 1m`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && slices.Contains(faults.Actions(), faults.Action(args[0])) {
 				return nil
@@ -61,12 +62,9 @@ errors or late responses, and brokers fail as in a fault schedule:
 	cmd.AddCommand(c.rule("fail", "Give requests an error"), c.rule("delay", "Send responses later"), c.rule("throttle", "Add a throttle time to responses, as a quota does"))
 	cmd.AddCommand(&cobra.Command{Use: "list", Short: "Show rules, faults and brokers", Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error { return c.list(cmd.OutOrStdout()) }})
 	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.clear(args) }})
-	cmd.AddCommand(&cobra.Command{Use: "run FILE", Short: "Inject the faults of a schedule", Args: oneArg("a file with a fault schedule"), RunE: func(_ *cobra.Command, args []string) error {
-		text, err := os.ReadFile(args[0])
-		if err != nil {
-			return usageError{err}
-		}
-		return c.inject(string(text))
+	cmd.AddCommand(c.runCommand(), c.scheduleCommand())
+	cmd.AddCommand(&cobra.Command{Use: "heal", Short: "End all faults, and cancel those that have not begun", Args: noArgs, RunE: func(*cobra.Command, []string) error {
+		return c.call(http.MethodDelete, "faults", nil, nil)
 	}})
 	for _, x := range [][2]string{
 		{"kill BROKER [for 3s]", "End a broker as kill -9 does"},
@@ -91,6 +89,7 @@ errors or late responses, and brokers fail as in a fault schedule:
 func (c *ctlCommand) rule(name, short string) *cobra.Command {
 	var r ctlRule
 	var by string
+	var once bool
 	cmd := &cobra.Command{Use: name + " API", Short: short, Args: oneArg("the API, as in Produce")}
 	f := cmd.Flags()
 	f.StringVar(&r.Topic, "topic", "", "only requests or parts of requests for this topic")
@@ -99,6 +98,7 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 	f.StringVar(&r.Group, "group", "", "only requests for this group")
 	f.Int32SliceVar(&r.Brokers, "broker", nil, "only requests to these brokers")
 	f.IntVar(&r.Times, "times", 0, "number of requests (default: all)")
+	f.BoolVar(&once, "once", false, "the same as --times 1")
 	f.Float64Var(&r.Probability, "probability", 0, "probability from 0 to 1 for each request (default: always)")
 	f.Uint64Var(&r.Seed, "seed", 0, "seed for --probability (default: a random one)")
 	needs := "by"
@@ -111,6 +111,9 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !f.Changed(needs) {
 			return usagef("%s needs --%s", cmd.CommandPath(), needs)
+		}
+		if err := checkTurns(f, &r.Rule, once); err != nil {
+			return err
 		}
 		if r.API = args[0]; name == "throttle" {
 			r.Throttle = by
@@ -128,6 +131,27 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 		return nil
 	}
 	return cmd
+}
+
+// checkTurns checks the options that choose among the matching requests. In a rule 0 means that there is no value.
+func checkTurns(f *pflag.FlagSet, r *serve.Rule, once bool) error {
+	switch {
+	case once && f.Changed("times"):
+		return usagef("write either --once or --times")
+	case once:
+		r.Times = 1
+	case f.Changed("times") && r.Times < 1:
+		return usagef("--times %d: write a number from 1; without --times the rule affects all requests", r.Times)
+	}
+	switch {
+	case f.Changed("probability") && !(r.Probability > 0 && r.Probability <= 1):
+		return usagef("--probability %v: write a number above 0, up to 1", r.Probability)
+	case f.Changed("seed") && !f.Changed("probability"):
+		return usagef("--seed needs --probability, as in --probability 0.05")
+	case f.Changed("seed") && r.Seed == 0:
+		return usagef("--seed 0: write a number from 1, or no seed for a random one")
+	}
+	return nil
 }
 
 // String describes a rule on one line.
@@ -156,8 +180,11 @@ func (c *ctlCommand) list(out io.Writer) error {
 	var rules []ctlRule
 	var faults []string
 	var brokers []serve.BrokerState
-	if err := errors.Join(c.call(http.MethodGet, "rules", nil, &rules), c.call(http.MethodGet, "faults", nil, &faults), c.call(http.MethodGet, "brokers", nil, &brokers)); err != nil {
-		return err
+	var scheduled ctlScheduled
+	for path, into := range map[string]any{"rules": &rules, "faults": &faults, "brokers": &brokers, "schedule": &scheduled} {
+		if err := c.call(http.MethodGet, path, nil, into); err != nil {
+			return err
+		}
 	}
 	for _, b := range brokers {
 		state := "running"
@@ -168,6 +195,9 @@ func (c *ctlCommand) list(out io.Writer) error {
 	}
 	for _, f := range faults {
 		fmt.Fprintf(out, "fault: %s\n", f)
+	}
+	for _, f := range scheduled.Pending {
+		fmt.Fprintf(out, "scheduled: %s\n", f)
 	}
 	for _, r := range rules {
 		fmt.Fprintln(out, r)
@@ -200,7 +230,7 @@ func (c *ctlCommand) call(method, path string, in, out any) error {
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequest(method, "http://"+c.at+"/ctl/"+path, bytes.NewReader(body))
+	req, err := http.NewRequest(method, "http://"+strings.TrimSuffix(strings.TrimPrefix(c.at, "http://"), "/")+"/ctl/"+path, bytes.NewReader(body))
 	if err != nil {
 		return usagef("--at %q is no address; write host:port, as in 127.0.0.1:9404", c.at)
 	}

@@ -37,12 +37,22 @@ func TestCtlControlsARunningCluster(t *testing.T) {
 		{"throttle Produce --by 1s --probability 0.5 --seed 7", 0, "rule 3: Produce throttle=1s probability=0.5 seed=7"},
 		{"slow 2 by 20ms", 0, ""},
 		{"stop 2", 0, ""},
-		{"list", 0, "down\nfault: slow n2 | rest by 0.02s\nfault: stop n2\nrule 1: Produce error=NOT_LEADER_OR_FOLLOWER topic=orders times=2"},
+		{"list", 0, "down\nfault: slow n2 by 0.02s\nfault: stop n2\nrule 1: Produce error=NOT_LEADER_OR_FOLLOWER topic=orders times=2"},
 		{"restart 2", 0, ""},
 		{"clear 2", 0, ""},
 		{"clear 2", 2, "no rule 2"},
 		{"clear", 0, ""},
-		{"run " + schedule, 0, ""},
+		{"run --wait " + schedule, 0, ""},
+		{"fail Produce --error MESSAGE_TOO_LARGE --once", 0, "times=1"},
+		{"fail Produce --error MESSAGE_TOO_LARGE --probability 0", 2, "a number above 0"},
+		{"fail Produce --error MESSAGE_TOO_LARGE --partition=-1", 2, "begin with 0"},
+		{"schedule --seed 0x10 --for 20s --actions pause", 0, "# seed 16, 20s, brokers n1 n2\n"},
+		{"schedule --seed x", 2, `simrun: seed "x" is not a number`},
+		{"run --seed 16 --actions slow", 0, " slow n"},
+		{"list", 0, "\nscheduled: "},
+		{"heal", 0, ""},
+		{"run --for 1m", 2, "takes either one file"},
+		{"run " + os.DevNull, 2, "has no fault"},
 		{"kill", 2, "needs a broker"},
 		{"kill 5", 2, "no broker 5; there are [1 2]"},
 		{"power 2", 2, "power is possible only in a simulated cluster"},
@@ -54,7 +64,7 @@ func TestCtlControlsARunningCluster(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d; output, want %q:\n%s", x.line, code, x.code, x.want, &out)
 		}
 	}
-	if !c.Running(2) && !c.Down(2) {
-		t.Error("restart has not started the broker")
+	if !c.Running(2) || len(c.Faults()) > 0 {
+		t.Errorf("broker 2 is down, or there are still faults: %v", c.Faults())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"os"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
+	"trial/internal/page"
 )
 
 // metricsServer is the HTTP server of --metrics. It listens before the cluster has started, so that
@@ -61,16 +63,23 @@ func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.Error(w, "the cluster is starting", http.StatusServiceUnavailable)
 }
 
-// attach serves /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
+// attach serves the web page, /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
 func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &collector{c, descriptions()})
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { answerReady(w, c) })
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { // it has no data: they come from /ctl/
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", page.Policy)
+		_, _ = w.Write(page.Cluster())
+	})
 	mux.Handle("/ctl/", c.Control(remoteCtl))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
-	mux.HandleFunc("/debug/pprof/cmdline", pprof.Cmdline)
+	mux.HandleFunc("/debug/pprof/cmdline", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, os.Args[0]) // the arguments may contain passwords
+	})
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)

@@ -10,12 +10,13 @@ import (
 	"trial/internal/page/pagetest"
 )
 
-// The page passes the same tests in Chromium with the session of simrun play and as a static site.
+// The page passes the same tests in Chromium with the session of simrun play and as a static site. The page of
+// simrun serve is tested in the same browser, which saves its start.
 func TestPlayInABrowser(t *testing.T) {
 	pagetest.Need(t, pages)
 	served := openPlay(t)
 	t.Run("served", func(t *testing.T) {
-		pagetest.Run(t, pages, []string{"LIVE=" + served.url + "/"}, "test/live.test.mjs")
+		pagetest.Run(t, pages, []string{"LIVE=" + served.url + "/", "CLUSTER=" + openClusterPage(t)}, "test/served.mjs")
 	})
 	t.Run("static", func(t *testing.T) {
 		if os.Getenv("SIM_RUNS") == "" {

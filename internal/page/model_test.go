@@ -19,6 +19,7 @@ func TestModelsAreTheSameInBothLanguages(t *testing.T) {
 	for _, m := range []struct{ from, to string }{
 		{"../../sim/timeline/model.go", "src/timeline/model.ts"},
 		{"../../sim/play/protocol.go", "src/live/protocol.ts"},
+		{"../../host/monitor/model.go", "src/cluster/model.ts"},
 	} {
 		want, err := typeScript(m.from)
 		if errors.Is(err, fs.ErrNotExist) {

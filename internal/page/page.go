@@ -1,4 +1,5 @@
-// Package page has the pages of Trial as files for a browser: the timeline of a run and the live cluster.
+// Package page has the pages of Trial as files for a browser: the timeline of a run, the live cluster of simrun play,
+// and the cluster of simrun serve.
 //
 // Their sources are TypeScript below src. dist has the built pages, which Go embeds, so that `go install`
 // needs no Node. [CONTRIBUTING.md] says how to change them.
@@ -9,7 +10,7 @@
 //   - text of a run reaches a page as data only, never as markup
 //   - dist belongs to the sources: a test compares their hashes
 //
-// Not here: what the pages show (sim/timeline, sim/play), and how they are served.
+// Not here: what the pages show (sim/timeline, sim/play, host/monitor), and how they are served.
 //
 // [CONTRIBUTING.md]: ../../CONTRIBUTING.md
 package page
@@ -28,6 +29,9 @@ var timeline []byte
 
 //go:embed dist/live.html
 var live []byte
+
+//go:embed dist/cluster.html
+var cluster []byte
 
 // dataMark is where a page has its data.
 var dataMark = []byte("/*DATA*/")
@@ -59,3 +63,11 @@ func Timeline(w io.Writer, data []byte) error {
 
 // Live returns the page of the live cluster. The caller must not change it.
 func Live() []byte { return live }
+
+// Cluster returns the page of a cluster of simrun serve. The caller must not change it.
+func Cluster() []byte { return cluster }
+
+// Policy is the Content-Security-Policy for the pages that a server delivers: they load nothing, talk only to their
+// server, and other sites cannot show them in a frame.
+const Policy = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; font-src data:; connect-src 'self'; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"

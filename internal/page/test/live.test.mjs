@@ -1,18 +1,15 @@
 // The live page in a browser, with a mock session in a worker. Run: npm test
 // LIVE=http://127.0.0.1:4000/ tests a real session instead: simrun play, or the static site.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import { launch, open as openPage } from './browser.mjs';
+import { test } from 'node:test';
+import { open as openPage } from './browser.mjs';
 import { scenes, serve } from './live/serve.mjs';
-
-let browser;
-before(async () => { browser = await launch(); });
-after(() => browser?.close());
+import { shared } from './shared.mjs';
 
 /** Opens the page with a scene. */
 async function open(t, { scene = scenes.small, path = '', ...view } = {}) {
   const session = process.env.LIVE ? { url: process.env.LIVE, close() {} } : await serve(scene, { every: 100 });
-  const { page, done } = await openPage(browser, session.url + path, view);
+  const { page, done } = await openPage(await shared(), session.url + path, view);
   t.after(async () => {
     await done();
     session.close();

@@ -1,8 +1,7 @@
 // The whole page.
 
-import { useEffect, useRef } from 'preact/hooks';
+import { Announce, Theme } from '../lib/parts.tsx';
 import { plural } from '../lib/text.ts';
-import { themes } from '../lib/tone.ts';
 import { ClusterMap } from './map.tsx';
 import type { Page } from './page.ts';
 import { Panel } from './panel.tsx';
@@ -23,7 +22,7 @@ export function App({ page }: { page: Page }) {
         <b>Trial</b> <span>A live Kafka cluster</span>
         <button type="button" id="stories" class="go" onClick={() => page.openMenu(true)}>Stories</button>
         <span id="facts">{s && facts(s)}</span>
-        <Theme page={page} />
+        <Theme changed={() => page.paint()} />
       </div>
       {s && <p id="verdict"><b class={s.verdict.tone}>{marks[s.verdict.tone]}</b>. {s.verdict.rule}</p>}
       <h1 class={(s?.verdict.headline.length ?? 0) > 100 ? 'long' : ''}>{s ? s.verdict.headline : 'The cluster starts.'}</h1>
@@ -53,17 +52,4 @@ function facts(s: State): string {
   const title = s.story.title ? [s.story.title] : [];
   return [...title, `seed ${s.seed.replace(/^0x0+(?=.)/, '0x')}`, plural(s.nodes.length, 'broker'), plural(s.partitions.length, 'partition'),
     plural(s.producers.filter((p) => p.state !== 'closed').length, 'producer'), plural(consumers, 'consumer')].join(' · ');
-}
-
-function Theme({ page }: { page: Page }) {
-  const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => themes(button.current!, () => page.paint()), []);
-  return <button type="button" id="theme" ref={button} />;
-}
-
-/** Reads the headline to those who do not see it, but not again for each number in it that counts down. */
-function Announce({ text }: { text: string }) {
-  const said = useRef('');
-  if (said.current.replace(/[\d.,]+/g, '') !== text.replace(/[\d.,]+/g, '')) said.current = text;
-  return <p class="hidden" role="status">{said.current}</p>;
 }

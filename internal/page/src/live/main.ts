@@ -2,6 +2,7 @@
 
 import { h, render } from 'preact';
 import '../lib/base.css';
+import '../lib/controls.css';
 import './live.css';
 import { byId } from '../lib/dom.ts';
 import { App } from './app.tsx';

@@ -1,0 +1,48 @@
+// The brokers, with buttons for their faults.
+
+import { useState } from 'preact/hooks';
+import { number } from '../lib/text.ts';
+import type { Broker, State } from './model.ts';
+import { colour, Title } from './parts.tsx';
+import type { Act } from './server.ts';
+import { faultsOf, node, troubles } from './words.ts';
+
+export function Brokers({ s, act }: { s: State; act: Act }) {
+  const [lasts, setLasts] = useState(''), [by, setBy] = useState('200ms');
+  const inject = (action: string, id: number) => act('POST', 'faults', {
+    schedule: `${action} ${node(id)}${action === 'slow' ? ' by ' + by : ''}${lasts && action !== 'resume' && action !== 'restart' ? ' for ' + lasts : ''}`,
+  });
+  return <section>
+    <Title name="Brokers">
+      <label>Faults last <select value={lasts} onChange={(e) => setLasts(e.currentTarget.value)}>
+        <option value="">until resumed</option>{['3s', '15s', '1m'].map((d) => <option key={d}>{d}</option>)}
+      </select></label>
+      <label>Slow by <select value={by} onChange={(e) => setBy(e.currentTarget.value)}>{['20ms', '200ms', '1s', '5s'].map((d) => <option key={d}>{d}</option>)}</select></label>
+    </Title>
+    <div id="brokers">{s.brokers.map((b) => <Card key={b.id} b={b} s={s} inject={inject} />)}</div>
+  </section>;
+}
+
+/** The actions that make sense for a broker, with their labels. */
+function actions(b: Broker, s: State): [string, string][] {
+  const faults = faultsOf(b, s);
+  if (b.state === 'down') return [['restart', 'Start']];
+  const all: [string, string][] = [['kill', 'Kill'], ['stop', 'Stop'], ['restart', 'Restart'], ['pause', 'Pause'], ['cut', 'Cut'], ['slow', 'Slow'], ['resume', 'Resume']];
+  return all.filter(([action]) => action === 'resume' ? faults.length > 0 : !faults.includes(action) && (action !== 'cut' || s.brokers.length > 1));
+}
+
+function Card({ b, s, inject }: { b: Broker; s: State; inject: (action: string, id: number) => Promise<boolean> }) {
+  const wrong = troubles(b, s), halted = b.state === 'down' || b.state === 'paused';
+  const listeners = b.listeners.length ? b.listeners : [{ name: '', protocol: 'PLAINTEXT', address: b.address }];
+  return <div class={'broker' + (halted ? ' halted' : '')} data-broker={b.id} style={{ borderColor: colour(b.id) }}>
+    <p><b>{node(b.id)}</b> <span class={halted ? 'bad state' : wrong.length ? 'warn state' : 'soft'}>{wrong.join(', ') || 'up'}</span>
+      <span class="soft">{b.controller && ', active controller'}{b.rack && <>, rack <span class="user">{b.rack}</span></>}</span></p>
+    {listeners.map((l) => <p key={l.name} class="text">{l.address} <small class="soft">
+      {(listeners.length > 1 || l.protocol !== 'PLAINTEXT') && (l.name === l.protocol ? l.name : `${l.name}, ${l.protocol}`)}</small></p>)}
+    <p class="soft">leads {number(b.leads)} of its {number(b.replicas)} partitions</p>
+    {b.local
+      ? <div class="quick">{actions(b, s).map(([action, label]) =>
+        <button type="button" key={label} class={action === 'resume' || label === 'Start' ? 'repairs' : ''} aria-label={`${label} ${node(b.id)}`} onClick={() => inject(action, b.id)}>{label}</button>)}</div>
+      : <p class="soft">runs in another process</p>}
+  </div>;
+}

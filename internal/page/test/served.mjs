@@ -1,0 +1,3 @@
+// The tests of both pages that simrun serves, in one browser. TestPlayInABrowser in cmd/simrun starts their servers.
+import './live.test.mjs';
+import './cluster/served.test.mjs';
