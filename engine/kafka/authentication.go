@@ -113,9 +113,13 @@ func (a *authentication) startsAgain(frame []byte) bool {
 // is one.
 func (a *authentication) request(frame []byte) (why string) {
 	hdr, data, err := a.c.parser.Request(frame)
-	if err != nil && hdr.Key == kmsg.ApiVersions.Int16() && a.step == awaitsVersionsOrHandshake {
+	served := a.c.b.lookupAPI(hdr.Key, a.c.listener)
+	if err == nil && (served == nil || hdr.Version < served.min || hdr.Version > served.max) {
+		err = fmt.Errorf("%w: %s %d", wire.ErrVersion, kmsg.NameForKey(hdr.Key), hdr.Version)
+	}
+	if errors.Is(err, wire.ErrVersion) && hdr.Key == kmsg.ApiVersions.Int16() && a.step == awaitsVersionsOrHandshake {
 		hdr.Version = 0
-		a.send(hdr, unsupportedApiVersions(a.c.b.lookupAPI(hdr.Key, a.c.listener)))
+		a.send(hdr, unsupportedApiVersions(served))
 		return ""
 	}
 	if err != nil {

@@ -181,6 +181,22 @@ func TestWrongStepsOfAnAuthentication(t *testing.T) {
 	}
 }
 
+// A newer client begins with its own version of ApiVersions, and then uses the broker's (KIP-511).
+func TestApiVersionsAreNegotiatedBeforeTheAuthentication(t *testing.T) {
+	c := saslCluster(t, 1, func(*Config) {})
+	for _, version := range []byte{5, 99} {
+		conn := c.conn(1)
+		conn.sendRaw([]byte{0, 18, 0, version, 0, 0, 0, 0, 0, 0, 0, 2, 'a', 2, '1', 0})
+		if resp := conn.receive(kmsg.NewPtrApiVersionsRequest(), clock.Second).(*kmsg.ApiVersionsResponse); resp.ErrorCode != kerr.UnsupportedVersion.Code {
+			t.Errorf("version %d: %+v", version, resp)
+		}
+		conn.call(&kmsg.ApiVersionsRequest{ClientSoftwareName: "a", ClientSoftwareVersion: "1"}, 4)
+		if resp := conn.exchangeSASL(byPassword("alice")); resp.ErrorCode != 0 || !conn.stillServes() {
+			t.Errorf("after version %d: %+v", version, resp)
+		}
+	}
+}
+
 // Each request gets an error or no response in the middle of an exchange, and the connection ends.
 func TestNoRequestIsServedDuringAnAuthentication(t *testing.T) {
 	c := saslCluster(t, 1, func(*Config) {})
