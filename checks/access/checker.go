@@ -108,43 +108,57 @@ type Request struct {
 	ClientID  string
 	Client    string // name of the client's node
 
-	node      *node
-	forwarded bool
-	from      int64
+	node *node
+	from int64 // floor of the node at the arrival
+	// applied has the offsets of all nodes at the arrival, if a controller decides; else it is nil.
+	applied []int64
 }
 
 // Arrived starts the span of a request. forwarded means that the broker passes it to the controller, which decides.
 func (c *Checker) Arrived(r *Request, broker engine.NodeID, forwarded bool) {
-	r.node, r.forwarded = c.node(broker), forwarded
+	r.node = c.node(broker)
 	r.from = r.node.floor()
 	for _, n := range c.nodes {
-		if forwarded && n.led {
-			r.from = min(r.from, max(n.applied, c.first)) // a controller does not wait for its registration
+		if forwarded {
+			r.applied = append(r.applied, n.applied)
 		}
 	}
 }
 
-// span returns the states by which a request may have been decided, if its response is sent now.
+// bounds returns the offsets of a request's span, if its response is sent now. A forwarded request may reach any node that has
+// been a leader. A controller does not wait for a registration, so after a restart it may know less than was committed.
+func (c *Checker) bounds(r *Request) (from, to int64) {
+	if r.applied == nil {
+		return r.from, r.node.floor()
+	}
+	from = c.committed
+	for i, n := range c.nodes {
+		if n.led {
+			from = min(from, n.applied)
+		}
+		if n.led && i < len(r.applied) {
+			from = min(from, r.applied[i])
+		}
+	}
+	return max(from, c.first), c.committed
+}
+
+// span returns the states by which a request may have been decided.
 func (c *Checker) span(r *Request) []*state {
 	after := func(offset int64) int {
 		return sort.Search(len(c.states), func(i int) bool { return c.states[i].end > offset })
 	}
-	return c.states[after(r.from)-1 : after(c.spanEnd(r))]
-}
-
-func (c *Checker) spanEnd(r *Request) int64 {
-	if r.forwarded {
-		return c.committed
-	}
-	return r.node.floor()
+	from, to := c.bounds(r)
+	return c.states[after(from)-1 : after(to)]
 }
 
 // fail reports a violation by the response to a request.
 func (c *Checker) fail(rule *checks.Rule, r *Request, now clock.Instant, details []string, format string, args ...any) {
 	broker := fmt.Sprintf("n%d", r.node.id)
-	span := fmt.Sprintf("the metadata below offset %d counts", r.from)
-	if end := c.spanEnd(r); end != r.from {
-		span = fmt.Sprintf("the metadata below any offset from %d to %d counts", r.from, end)
+	from, to := c.bounds(r)
+	span := fmt.Sprintf("the deciding node had applied the metadata up to offset %d", from)
+	if to != from {
+		span += fmt.Sprintf(" at the arrival, and up to %d at the response", to)
 	}
 	rule.FailWith(-1, now, []string{broker}, append(details, span), "%s of %s on %s: %s %s", r.API, r.Client, broker, r.Principal, fmt.Sprintf(format, args...))
 }

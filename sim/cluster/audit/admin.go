@@ -54,6 +54,8 @@ func configs(op int8, typ kmsg.ConfigResourceType, name string) access.Need {
 		return topic(op, name)
 	case kmsg.ConfigResourceTypeGroupConfig:
 		return group(op, name)
+	case kmsg.ConfigResourceTypeBrokerLogger:
+		return nil // the broker decides, although the API is forwarded
 	}
 	return cluster(op)
 }
