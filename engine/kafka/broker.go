@@ -39,6 +39,7 @@ type Broker struct {
 	metaLog      *plog.Log
 	node         *control.Node
 	image        *image.Image     // the newest committed metadata, never nil after Boot
+	accessImage  *image.Image     // for credentials; newer than image during a shutdown
 	authorizer   *acl.Authorizer  // nil: every client may do everything
 	disturbances []*ondemand.Rule // errors and delays on demand
 
@@ -124,6 +125,7 @@ func (b *Broker) Boot(h engine.Host) {
 	b.quorumHost = withLogin(b.withEncryption(h, controllerListener), b.cfg.ControllerLogin, b.nonce)
 	h = withLogin(b.withEncryption(h, b.interBrokerListener()), b.cfg.Login, b.nonce)
 	b.h, b.files = h, files{h: h, mutant: b.cfg.Mutant}
+	b.accessImage = b.image
 	b.updateAuthorizer(b.image)
 	b.random, b.booted = h.Stream("broker"), h.Now()
 	if err := b.cfg.Validate(); err != nil {
@@ -154,6 +156,7 @@ func (b *Broker) onVolumes() {
 		b.closing = false // the metadata quorum needs its files until the end
 		b.volumeOffline(b.metaVolume, err)
 	})
+	b.node.OnImage(b.onAccessImage)
 	b.node.OnImage(b.onImage)
 	b.heartbeats = b.node.Channel(b.clientID("heartbeat"))
 	b.isrChanges = isrChanges{b: b, channel: b.node.Channel(b.clientID("alter-partition"))}

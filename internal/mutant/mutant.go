@@ -127,6 +127,7 @@ const (
 	SynA1  = "SYN-A1"
 	SynA2  = "SYN-A2"
 	SynA3  = "SYN-A3"
+	SynA4  = "SYN-A4"
 	SynA5  = "SYN-A5"
 	SynC3  = "SYN-C3"
 	SynG9  = "SYN-G9"

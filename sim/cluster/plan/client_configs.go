@@ -96,10 +96,14 @@ func commonConfigs(c *client.Config) []clientConfig {
 	}
 }
 
+// AutoCreate is the config of librdkafka with which a producer creates no topics.
+const AutoCreate = "allow.auto.create.topics"
+
 func producerConfigs(c *client.ProducerConfig) []clientConfig {
 	return append(commonConfigs(&c.Config),
 		oneOf("acks", &c.Acks, []string{"all", "-1", "1", "0"}, []client.Acks{client.AcksAll, client.AcksAll, client.AcksLeader, client.AcksNone}),
 		boolConfig("enable.idempotence", &c.EnableIdempotence),
+		boolConfig(AutoCreate, &c.AllowAutoTopicCreation),
 		msConfig("linger.ms", &c.Linger),
 		intConfig("batch.size", &c.BatchSize),
 		intConfig("buffer.memory", &c.BufferMemory),

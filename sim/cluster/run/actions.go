@@ -43,6 +43,9 @@ func (s *Stage) advance(at clock.Instant) bool {
 			s.err = s.why()
 			return false
 		}
+		if onTime && r.o.Availability {
+			r.avail.update(r.Cluster)
+		}
 		if onTime && r.Disturbed() {
 			r.panel.ObserveIsolated(next, r.Isolated())
 		}

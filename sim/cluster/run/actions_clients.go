@@ -19,7 +19,7 @@ func (s *Stage) startLoadedProducer(a *plan.Action) error {
 		return err
 	}
 	change := []func(*client.ProducerConfig){func(c *client.ProducerConfig) {
-		cfg.ClientID, cfg.Mutant, cfg.AllowAutoTopicCreation = c.ClientID, c.Mutant, true // the default of the Java producer
+		cfg.ClientID, cfg.Mutant, cfg.AllowAutoTopicCreation = c.ClientID, c.Mutant, a.Value(plan.AutoCreate, "true") == "true" // the Java producer always allows it
 		*c = cfg
 	}}
 	if cfg.TransactionalID != "" {

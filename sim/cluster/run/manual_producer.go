@@ -181,6 +181,9 @@ func (l *producerProgram) start(cfg client.ProducerConfig) {
 		return
 	}
 	l.c, l.timer.Fire = c, l.sendWaiting
+	if l.p.node.Cluster.Plan.Secured() {
+		return // a user may lack the permission for the other topics
+	}
 	for _, t := range run.Topics {
 		c.Cluster().Want(t.Name)
 	}

@@ -96,12 +96,13 @@ func (p *partitionStalls) write() *writes {
 // stalls computes the outages of all partitions from a history. Stalls before the first fault
 // belong to the start of the cluster and do not count.
 type stalls struct {
-	from   clock.Instant // spans that end before it do not count
-	parts  []*partitionStalls
-	index  map[checks.Part]int32        // in parts
-	latest int32                        // index of the partition of the last event
-	sends  spill.Table[int64, openSend] // by operation
-	last   clock.Instant                // time of the latest start or result of a send
+	from    clock.Instant // spans that end before it do not count
+	parts   []*partitionStalls
+	index   map[checks.Part]int32        // in parts
+	latest  int32                        // index of the partition of the last event
+	sends   spill.Table[int64, openSend] // by operation
+	last    clock.Instant                // time of the latest start or result of a send
+	without []int32                      // clients whose sends do not count
 }
 
 // openSend is a send without a result so far.
@@ -126,6 +127,9 @@ func (s *stalls) of(id history.TopicID, partition int32) *partitionStalls {
 }
 
 func (s *stalls) on(e *history.Event) {
+	if e.Kind != history.Delivered && slices.Contains(s.without, e.Client) {
+		return
+	}
 	switch e.Kind {
 	case history.SendInvoked:
 		s.last = e.At
@@ -177,10 +181,10 @@ func (p *partitionStalls) done(w *writes, e *history.Event) {
 }
 
 // outages returns the outages in the history of a completed run, from the first fault on. A send
-// that finally fails does not end an outage.
-func outages(h *history.History, from, end clock.Instant, name func(history.TopicID) string) []Outage {
+// that finally fails does not end an outage. The sends of the clients in without do not count.
+func outages(h *history.History, from, end clock.Instant, name func(history.TopicID) string, without ...int32) []Outage {
 	pool := history.FileOf(h).NewPool()
-	s := stalls{from: from, index: map[checks.Part]int32{}, sends: spill.In[int64, openSend](pool)}
+	s := stalls{from: from, without: without, index: map[checks.Part]int32{}, sends: spill.In[int64, openSend](pool)}
 	on := s.on
 	for e := range h.All() {
 		pool.Trim()
@@ -201,4 +205,14 @@ func outages(h *history.History, from, end clock.Instant, name func(history.Topi
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return out
+}
+
+// unmeasured returns the clients whose sends do not count for outages.
+func (r *run) unmeasured() (ids []int32) {
+	if r.o.OutagesOfWorkload {
+		for _, c := range r.ManualClients {
+			ids = append(ids, int32(c.ID))
+		}
+	}
+	return ids
 }

@@ -38,6 +38,8 @@ type RunOptions struct {
 	Availability bool
 	// OutagesFrom is the time from which outages count, if it is after the first fault.
 	OutagesFrom clock.Instant
+	// OutagesOfWorkload counts only the sends of Plan.Clients for outages, not those of clients that actions start.
+	OutagesOfWorkload bool
 	// OnFact is called for every fact, after the checkers.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
 	// OnHistory is called for every event that clients observe, as it is added to the history.

@@ -42,7 +42,7 @@ func (r *run) result() Result {
 	if r.Plan.Transacts() {
 		res.Handled = handled(r.History)
 	}
-	res.Outages = outages(r.History, max(r.Plan.FirstChange(), r.o.OutagesFrom), r.Now(), report.Losses.Name)
+	res.Outages = outages(r.History, max(r.Plan.FirstChange(), r.o.OutagesFrom), r.Now(), report.Losses.Name, r.unmeasured()...)
 	for i := range res.Outages {
 		o := &res.Outages[i]
 		if p := r.avail.of(o.Topic, o.Partition); p != nil {

@@ -188,6 +188,7 @@ var Quarries = []Quarry{
 	{ID: mutant.SynA1, What: "a node does not update its authorizer after the removal of an ACL", Rules: []string{"A1", "A2"}, Difficulty: Hard, Scenario: plan.Access},
 	{ID: mutant.SynA2, What: "a node that loads a snapshot of the metadata keeps its earlier ACLs", Rules: []string{"A1", "A2"}, Difficulty: Hard, Scenario: plan.Access},
 	{ID: mutant.SynA3, What: "the controller confirms a new password of a user, and keeps the old one", Rules: []string{"A3"}, Difficulty: Hard, Scenario: plan.Access},
+	{ID: mutant.SynA4, What: "a broker keeps the credential of a removed user", Rules: []string{"A4"}, Difficulty: Hard, Scenario: plan.Access},
 	{ID: mutant.SynA5, What: "a node does not apply the removal of a quota", Rules: []string{"A5"}, Difficulty: Hard, Scenario: plan.Access},
 	{ID: mutant.SynC3, What: "standby controllers keep an image of their own that differs only in its offset", Rules: []string{"C3"}, Difficulty: Easy},
 	{ID: mutant.SynG9, What: "after a failover the coordinator measures the sessions of members from the time when their assignment was written", Rules: []string{"G9"}, Difficulty: Hard, Scenario: "transactions"},
