@@ -101,7 +101,7 @@ summary.`,
 	root.SetFlagErrorFunc(flagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
 	root.AddCommand(newRun(), newReplay(), newExplain(), newWhy(), newMatrix(), newSize(), newShow(), newPlay(), newShrink(), newScenarios(), newStory(), newDelivery(), newServe(), newTest(), newOverlay(), newVersion())
-	root.AddCommand(newHunt(), newCollect(), newCtl(), newWait())
+	root.AddCommand(newHunt(), newCollect(), newCtl(), newWait(), newContainer())
 	for _, c := range root.Commands() {
 		c.Long = paragraphs(c.Long)
 	}

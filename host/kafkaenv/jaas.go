@@ -1,0 +1,122 @@
+package kafkaenv
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/textfile"
+)
+
+// jaasOption matches the option of the JVM that names a JAAS file. A second = means "only this file".
+var jaasOption = regexp.MustCompile(`-Djava\.security\.auth\.login\.config==?(?:"([^"]*)"|'([^']*)'|([^\s"']*))`)
+
+// mechanismsOf lists the SASL mechanisms of each login module.
+var mechanismsOf = map[string][]string{
+	"org.apache.kafka.common.security.plain.PlainLoginModule":             {"plain"},
+	"org.apache.kafka.common.security.scram.ScramLoginModule":             {"scram-sha-256", "scram-sha-512"},
+	"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule": {"oauthbearer"},
+}
+
+// readJAAS sets sasl.jaas.config for each SASL listener from the JAAS file in KAFKA_OPTS. A listener uses the
+// section NAME.KafkaServer, or else KafkaServer; its own configs have priority (JaasContext.loadServerContext).
+func (n *Node) readJAAS(options string, readFile func(string) ([]byte, error)) error {
+	found := jaasOption.FindAllStringSubmatch(options, -1)
+	protocols := n.protocols()
+	maps.DeleteFunc(protocols, func(_, protocol string) bool { return !strings.HasPrefix(protocol, "SASL_") })
+	list, _ := n.listeners(listeners)
+	used := strings.Split(strings.ToUpper(strings.ReplaceAll(n.get(controllerNames), " ", "")), ",")
+	for _, l := range list {
+		used = append(used, l.name)
+	}
+	used = slices.DeleteFunc(used, func(name string) bool { return protocols[name] == "" })
+	if len(found) == 0 || len(used) == 0 {
+		return nil
+	}
+	file := strings.TrimPrefix(strings.Join(found[len(found)-1][1:], ""), "file:")
+	data, err := readFile(file)
+	if err != nil {
+		return fmt.Errorf("KAFKA_OPTS names a JAAS file: %w", err)
+	}
+	sections, err := parseJAASFile(textfile.Text(string(data)))
+	if err != nil {
+		return fmt.Errorf("%s:%w", file, err)
+	}
+	for _, name := range used {
+		name = strings.ToLower(name)
+		modules, ok := sections[name+".KafkaServer"]
+		if !ok {
+			modules = sections["KafkaServer"]
+		}
+		for _, module := range modules {
+			class, _, _ := strings.Cut(module, " ")
+			for _, mechanism := range mechanismsOf[class] {
+				n.setDefault("listener.name."+name+"."+mechanism+".sasl.jaas.config", module)
+			}
+		}
+	}
+	return nil
+}
+
+// jaasToken matches space, a comment, a quoted value, a punctuation mark or a word, at the start of a text.
+var jaasToken = regexp.MustCompile(`^(?s:(\s+|//[^\n]*|/\*.*?\*/)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[{};=]|[^\s{};="'/]+)`)
+
+// parseJAASFile returns the login modules of each section, in the form of sasl.jaas.config
+// (javax.security.auth.login.Configuration). An error starts with a line number and quotes nothing.
+func parseJAASFile(text string) (map[string][]string, error) {
+	p := jaasParser{sections: map[string][]string{}}
+	line := 1
+	for text != "" {
+		m := jaasToken.FindStringSubmatch(text)
+		if m == nil {
+			return nil, fmt.Errorf("%d: a quoted value or a comment has no end, or a value with / has no quotes", line)
+		}
+		if m[1] == "" {
+			if err := p.next(m[0]); err != nil {
+				return nil, fmt.Errorf("%d: %w", line, err)
+			}
+		}
+		line += strings.Count(m[0], "\n")
+		text = text[len(m[0]):]
+	}
+	if p.inSection || len(p.words) > 0 {
+		return nil, fmt.Errorf("%d: the last section does not end with };", line)
+	}
+	return p.sections, nil
+}
+
+// jaasParser collects the tokens of a JAAS file.
+type jaasParser struct {
+	sections  map[string][]string
+	section   string
+	inSection bool
+	words     []string // since the last brace or semicolon; an option is one word
+	inOption  bool     // the last token was =
+}
+
+func (p *jaasParser) next(token string) error {
+	switch {
+	case p.inOption && strings.Contains("{};=", token):
+		return errors.New(`an option has no value: write name="value"`)
+	case p.inOption, token == "=" && len(p.words) > 2:
+		p.words[len(p.words)-1] += token
+		p.inOption = !p.inOption
+	case token == "{" && !p.inSection && len(p.words) == 1:
+		p.section, p.inSection, p.words = strings.Trim(p.words[0], `"'`), true, nil
+		p.sections[p.section] = nil
+	case token == "}" && p.inSection && len(p.words) == 0:
+		p.inSection = false
+	case token == ";" && p.inSection && len(p.words) >= 2:
+		p.sections[p.section] = append(p.sections[p.section], strings.Join(p.words, " ")+";")
+		p.words = nil
+	case token == ";" && !p.inSection && len(p.words) == 0:
+	case strings.Contains("{};=", token):
+		return errors.New(`write sections of the form KafkaServer { CLASS required name="value"; };`)
+	default:
+		p.words = append(p.words, token)
+	}
+	return nil
+}
