@@ -8,28 +8,26 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"trial/internal/release/binary"
 )
 
-// writeArchives builds simrun for each platform. It builds from a clone of the commit with its tag,
-// because the go command adds version and commit to the binary from there.
-func (r *release) writeArchives(dir, repo string, at time.Time) error {
+// taggedClone clones the commit of the release into dir, and tags it. The go command adds version and
+// commit to a binary from there.
+func (r *release) taggedClone(dir, repo string) error {
+	if _, err := git(repo, nil, "clone", "--quiet", repo, dir); err != nil {
+		return err
+	}
+	_, err := git(dir, nil, "tag", "--force", "--no-sign", r.version)
+	return err
+}
+
+// writeArchives builds simrun for each platform from the clone. The binaries are written to tmp.
+func (r *release) writeArchives(dir, clone, tmp string, at time.Time) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return err
-	}
-	tmp, err := os.MkdirTemp("", "release-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(tmp)
-	clone := filepath.Join(tmp, "clone")
-	if _, err := git(repo, nil, "clone", "--quiet", repo, clone); err != nil {
-		return err
-	}
-	if _, err := git(clone, nil, "tag", "--force", "--no-sign", r.version); err != nil {
 		return err
 	}
 	var sums strings.Builder
@@ -40,7 +38,7 @@ func (r *release) writeArchives(dir, repo string, at time.Time) error {
 		if goos == "windows" {
 			bin += ".exe"
 		}
-		if err := build(clone, bin, goos, goarch); err != nil {
+		if err := binary.Build(clone, "./cmd/simrun", bin, goos, goarch, "-buildvcs=true"); err != nil {
 			return err
 		}
 		files, err := contents(clone, bin)
@@ -60,15 +58,23 @@ func (r *release) writeArchives(dir, repo string, at time.Time) error {
 	return os.WriteFile(filepath.Join(dir, "simrun-"+r.version+".sha256"), []byte(sums.String()), 0o666)
 }
 
-// build builds simrun with fixed settings, so that the result does not depend on the machine.
-func build(clone, bin, goos, goarch string) error {
-	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", bin, "./cmd/simrun")
-	cmd.Dir = clone
-	cmd.Env = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off", "GOEXPERIMENT=", "GOAMD64=v1", "GOARM64=v8.0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("building simrun for %s/%s: %w\n%s", goos, goarch, err, out)
+// contents returns the files of an archive: the program, the license of Trial, and those of
+// everything that is compiled in.
+func contents(clone, bin string) ([]file, error) {
+	program, err := os.ReadFile(bin)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	files := []file{{filepath.Base(bin), program, true}}
+	for _, name := range []string{"LICENSE", "NOTICE"} {
+		text, err := os.ReadFile(filepath.Join(clone, name))
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, file{name, text, false})
+	}
+	others, err := binary.Licenses(clone, bin)
+	return append(files, file{"LICENSES-OF-DEPENDENCIES", others, false}), err
 }
 
 // writeArchive writes the files and returns the checksum of the archive.

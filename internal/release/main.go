@@ -1,5 +1,5 @@
 // Command release writes this module with the module path under which it will be published: as a
-// commit, as files of a module proxy, and as archives of simrun.
+// commit, as files of a module proxy, as archives of simrun, and as a container image.
 //
 //	go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o DIR
 //
@@ -18,8 +18,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // All platforms for which an archive of simrun can be built.
@@ -40,6 +42,7 @@ type release struct {
 	module, version string
 	dir             string
 	platforms       []string
+	image           string // name and tag of the container image; empty: none
 	log             io.Writer
 }
 
@@ -51,6 +54,7 @@ func run(args []string, stdout, stderr io.Writer) error {
 	f.StringVar(&r.version, "version", "", "`version` of the release, such as v0.2.0")
 	f.StringVar(&r.dir, "o", "", "`directory` for the release")
 	list := f.String("platforms", platforms, "archives of simrun to build, GOOS/GOARCH with commas; \"none\" builds none")
+	f.StringVar(&r.image, "image", "", "also build the container image, with this `name`, such as example.test/kafka/trial:0.2.0")
 	f.Usage = func() {
 		fmt.Fprint(stderr, usage)
 		f.PrintDefaults()
@@ -85,6 +89,7 @@ writes the committed files of this repository, with PATH as the module path, to
                   the address already, the commit is added to its current branch.
   DIR/proxy       files of a module proxy: serve them, or set GOPROXY=file://DIR/proxy
   DIR/archives    archives of simrun with checksums
+  DIR/image       the container image, with -image
 
 `
 
@@ -116,13 +121,39 @@ func (r *release) write(stdout io.Writer) error {
 	fmt.Fprintf(stdout, "publish the commit:   git -C %[1]s tag %[2]s && git -C %[1]s push ADDRESS %[3]s %[2]s\n", repo, r.version, branch)
 	fmt.Fprintf(stdout, "or try it from files: GOPROXY=file://%s,$(go env GOPROXY) GONOSUMDB=%s go install %s/cmd/simrun@%s\n",
 		filepath.ToSlash(proxy), r.module, r.module, r.version)
-	if len(r.platforms) == 0 {
+	return r.writeBinaries(stdout, repo, from.time)
+}
+
+// writeBinaries writes the archives and the container image.
+func (r *release) writeBinaries(stdout io.Writer, repo string, at time.Time) error {
+	if len(r.platforms) == 0 && r.image == "" {
 		return nil
 	}
-	archives := filepath.Join(r.dir, "archives")
-	if err := r.writeArchives(archives, repo, from.time); err != nil {
+	tmp, err := os.MkdirTemp("", "release-")
+	if err != nil {
 		return err
 	}
-	fmt.Fprintf(stdout, "archives of simrun:   %s (%s)\n", archives, strings.Join(r.platforms, ", "))
+	defer os.RemoveAll(tmp)
+	clone := filepath.Join(tmp, "clone")
+	if err := r.taggedClone(clone, repo); err != nil {
+		return err
+	}
+	if len(r.platforms) > 0 {
+		archives := filepath.Join(r.dir, "archives")
+		if err := r.writeArchives(archives, clone, tmp, at); err != nil {
+			return err
+		}
+		fmt.Fprintf(stdout, "archives of simrun:   %s (%s)\n", archives, strings.Join(r.platforms, ", "))
+	}
+	if r.image == "" {
+		return nil
+	}
+	// The builder is a module of its own, so that users of Trial do not need its dependencies.
+	cmd := exec.Command("go", "run", ".", "-o", filepath.Join(r.dir, "image"), "-tag", r.image)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(clone, "internal", "image"), stdout, r.log
+	cmd.Env = append(os.Environ(), "GOWORK=off")
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("building the image: %w", err)
+	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package main
+package binary
 
 import (
 	"bytes"
@@ -11,29 +11,11 @@ import (
 	"strings"
 )
 
-// contents returns the other files of an archive: the license of Trial, and those of everything
-// that is compiled in. Most of these licenses require that.
-func contents(clone, bin string) ([]file, error) {
-	program, err := os.ReadFile(bin)
-	if err != nil {
-		return nil, err
-	}
-	files := []file{{filepath.Base(bin), program, true}}
-	for _, name := range []string{"LICENSE", "NOTICE"} {
-		text, err := os.ReadFile(filepath.Join(clone, name))
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, file{name, text, false})
-	}
-	others, err := licenses(clone, bin)
-	return append(files, file{"LICENSES-OF-DEPENDENCIES", others, false}), err
-}
-
 var license = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)([.-].*)?$`)
 
-// licenses joins the license files of Go and of all modules in a binary.
-func licenses(clone, bin string) ([]byte, error) {
+// Licenses joins the license files of Go and of all modules in a binary that was built in dir. Most
+// of these licenses require that.
+func Licenses(dir, bin string) ([]byte, error) {
 	info, err := buildinfo.ReadFile(bin)
 	if err != nil {
 		return nil, err
@@ -45,7 +27,7 @@ func licenses(clone, bin string) ([]byte, error) {
 	list := "Go " + strings.TrimPrefix(info.GoVersion, "go") + "\t"
 	for _, args := range [][]string{{"env", "GOROOT"}, query} {
 		cmd := exec.Command("go", args...)
-		cmd.Dir = clone
+		cmd.Dir = dir
 		out, err := cmd.Output()
 		if err != nil {
 			return nil, fmt.Errorf("go %s: %w", args[0], err)
@@ -54,8 +36,8 @@ func licenses(clone, bin string) ([]byte, error) {
 	}
 	var all bytes.Buffer
 	for _, line := range strings.Split(strings.TrimSpace(list), "\n") {
-		name, dir, _ := strings.Cut(line, "\t")
-		entries, err := os.ReadDir(dir)
+		name, source, _ := strings.Cut(line, "\t")
+		entries, err := os.ReadDir(source)
 		if err != nil {
 			return nil, err
 		}
@@ -64,7 +46,7 @@ func licenses(clone, bin string) ([]byte, error) {
 			if e.IsDir() || !license.MatchString(e.Name()) {
 				continue
 			}
-			text, err := os.ReadFile(filepath.Join(dir, e.Name()))
+			text, err := os.ReadFile(filepath.Join(source, e.Name()))
 			if err != nil {
 				return nil, err
 			}
@@ -72,7 +54,7 @@ func licenses(clone, bin string) ([]byte, error) {
 			fmt.Fprintf(&all, "==== %s: %s\n\n%s\n\n", name, e.Name(), bytes.TrimSpace(text))
 		}
 		if !found && !strings.HasPrefix(name, "Go ") { // some distributions install it in another place; the license of golang.org/x/sys is the same
-			return nil, fmt.Errorf("%s has no license file in %s", name, dir)
+			return nil, fmt.Errorf("%s has no license file in %s", name, source)
 		}
 	}
 	return all.Bytes(), nil
