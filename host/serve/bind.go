@@ -20,7 +20,12 @@ func (c *Cluster) bind() (all [][]host.Listener, err error) {
 			}
 			own = append(own, at)
 		}
-		useTLS(&own[1], p.controlTLS) // also for connections to controllers
+		if p.quorum == nil { // for connections to controllers
+			useTLS(&own[1], p.controlTLS)
+			if p.controlPrivate {
+				fixTLS(&own[1], p.controlName)
+			}
+		}
 		all = append(all, own)
 	}
 	return all, nil
@@ -33,7 +38,9 @@ func (c *Cluster) bindOne(p *identity, l *endpoint) (at host.Listener, err error
 		return host.Listener{Addr: freeLoopback}, nil
 	}
 	at.Addr = l.bind
-	useTLS(&at, l.tls)
+	if useTLS(&at, l.tls); l.private {
+		fixTLS(&at, l.name)
+	}
 	role := "controller"
 	if l != p.quorum {
 		if role = "broker"; !l.private {

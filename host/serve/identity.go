@@ -28,6 +28,7 @@ type identity struct {
 	brokers, control   sasl.Login  // credentials for the listeners of other nodes
 	controlName        string      // of the listener for controllers
 	controlProtocol    string
+	controlPrivate     bool
 	controlTLS         *tlsconf.Conf // for connections to controllers; nil: not encrypted
 	voters             []kafka.Voter // controller.quorum.voters
 	bootstrap          []string      // controller.quorum.bootstrap.servers
@@ -142,7 +143,7 @@ func (p *identity) use(plan *listenerPlan, logger *slog.Logger) (err error) {
 
 // findLogins reads how this node connects to others.
 func (p *identity) findLogins(get getter, plan *listenerPlan) (err error) {
-	p.controlName, p.controlProtocol = plan.controller.name, plan.controller.protocol
+	p.controlName, p.controlProtocol, p.controlPrivate = plan.controller.name, plan.controller.protocol, plan.controller.private
 	if p.control, err = loginFor(get, p.controlName, p.controlProtocol, get(controllerMechanism)); err != nil || p.client == nil {
 		return err
 	}

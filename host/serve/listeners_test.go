@@ -12,11 +12,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka"
 	"trial/host/serve"
+	"trial/host/tlsconf/tlstest"
 )
 
 // replicated is a topic whose records need the connections between three brokers.
@@ -205,6 +207,10 @@ func TestPeersWithASecret(t *testing.T) {
 	if answers(t, peers[0].Addr(), follower) || !answers(t, peers[0].Addr(), kmsg.NewPtrFetchRequest()) {
 		t.Error("the listener for clients must serve consumers, and no followers")
 	}
+	trust := []kadm.AlterConfig{{Name: "listener.name.controller.ssl.truststore.certificates", Value: kmsg.StringPtr(tlstest.NewCA(t, "other").PEM())}}
+	if got, err := kadmOf(t, nodes[0]).AlterBrokerConfigs(t.Context(), trust, 1); err != nil || !strings.Contains(got[0].ErrMessage, "cannot be changed") {
+		t.Errorf("a client changes the trust store of the controller: %v, %v", got, err)
+	}
 	cfg.Peers, cfg.Node = peers, 4
 	other := cfg
 	other.Secret = "hunter2 is another one"
@@ -242,4 +248,21 @@ func TestPeersWithUsers(t *testing.T) {
 	}
 	cfg.Node, cfg.Users, cfg.Data, cfg.Settings = 1, nil, t.TempDir(), maps.Clone(quick)
 	refusesToStart(t, cfg, "give all of them the same secret")
+}
+
+// A controller and a broker from their own files authenticate each other with a secret.
+func TestFilesWithASecret(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	cfg := serve.Config{ClusterID: "AAAAAAAAAAAAAAAAAAAAAQ", Secret: "the secret of this test", ACLs: []string{"allow * write topic t"}}
+	cfg.Own = properties(t, strings.ReplaceAll(stock["controller"], "DIR", dir))
+	controller := start(t, cfg).Addrs()[0]
+	cfg.Own, cfg.Topics = properties(t, strings.NewReplacer("DIR", dir, "CONTROLLERS", controller).Replace(stock["broker"])), []serve.Topic{{Name: "t"}, {Name: "u"}}
+	addrs := start(t, cfg).Addrs()
+	if err := produceAs(t, addrs, "t"); err != nil {
+		t.Error(err)
+	}
+	if produceAs(t, addrs, "u") == nil || serves(t, controller) {
+		t.Error("an anonymous client has the permissions of a node")
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/setup"
+	"trial/host"
 )
 
 // Nodes use private listeners for each other, unless the configs say how they authenticate. A
@@ -156,6 +157,33 @@ func (p *listenerPlan) withCertificate(secret string) (func(*endpoint), error) {
 	}, nil
 }
 
+// fixedTLS is the TLS of a private listener. A client that may change configs must not be able to add
+// its own certificate to the trust store, and become a node.
+type fixedTLS struct {
+	host.TLS
+	listener string
+}
+
+// fixTLS makes a listener ignore changes of configs.
+func fixTLS(l *host.Listener, name string) {
+	if l.TLS != nil {
+		l.TLS = fixedTLS{l.TLS, name}
+	}
+}
+
+// CheckConfigs implements host.TLS.
+func (f fixedTLS) CheckConfigs(configs map[string]string) error {
+	for name := range configs { // unordered: any of them
+		if strings.HasPrefix(name, prefixOf(f.listener)+"ssl.") {
+			return fmt.Errorf("the listener %s has its key from the secret of the nodes: its ssl configs cannot be changed", f.listener)
+		}
+	}
+	return nil
+}
+
+// UseConfigs implements host.TLS.
+func (fixedTLS) UseConfigs(map[string]string) bool { return false }
+
 // secretIterations makes guessing slow: everybody who connects to a node sees the public key of
 // the secret.
 const secretIterations = 100_000
@@ -214,6 +242,6 @@ func (c *Config) warnOfOpenNodes(p *listenerPlan, self *identity) {
 	}
 }
 
-func isLoopback(host string) bool {
-	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
+func isLoopback(name string) bool {
+	return strings.EqualFold(name, "localhost") || net.ParseIP(name).IsLoopback()
 }

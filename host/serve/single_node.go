@@ -137,11 +137,12 @@ func (c *Cluster) awaitOthers(ctx context.Context, voters []kafka.Voter) error {
 		select {
 		case <-poll.C:
 		case <-ask.C:
-			if _, err := c.queryPeers(ctx); err != nil {
+			known, err := c.queryPeers(ctx)
+			if err != nil {
 				return err
 			}
 			if asked&(asked-1) == 0 { // after 1, 2, 4, 8 seconds and so on
-				c.logMissingVoters(voters)
+				c.logMissingVoters(voters, len(known) > 0)
 			}
 			asked++
 		case <-ctx.Done():
@@ -151,10 +152,15 @@ func (c *Cluster) awaitOthers(ctx context.Context, voters []kafka.Voter) error {
 }
 
 // logMissingVoters logs which voters a node waits for when there is no active controller.
-func (c *Cluster) logMissingVoters(voters []kafka.Voter) {
+// elected says that other nodes have one.
+func (c *Cluster) logMissingVoters(voters []kafka.Voter, elected bool) {
 	alone := false
 	_ = c.Do(c.cfg.Node, func(b *kafka.Broker) { alone = b.View().ControllerID < 0 }) // if the node has ended, notReady reports it
 	if !alone || c.cfg.Logger == nil {
+		return
+	}
+	if elected {
+		c.cfg.Logger.Warn("the other nodes have a controller, but it does not answer this node: check that its port can be reached, and that all nodes have the same secret", "node", c.cfg.Node)
 		return
 	}
 	var list []string
