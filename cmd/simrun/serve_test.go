@@ -89,7 +89,7 @@ func TestWaitEndsWhenTheTopicsExist(t *testing.T) {
 	go func() {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		err := awaitBroker(ctx, addr, false)
+		err := serve.Await(ctx, addr, false)
 		if err == nil {
 			_, err = os.Stat(filepath.Join(data, "n1", "t-19"))
 		}

@@ -2,11 +2,7 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/signal"
@@ -16,16 +12,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/wire"
-)
-
-const (
-	// waitPause is the pause between two attempts.
-	waitPause = 50 * time.Millisecond
-	// attemptLimit ends an attempt whose packets may have been lost.
-	attemptLimit = 5 * time.Second
+	"trial/host/serve"
 )
 
 func newWait() *cobra.Command {
@@ -51,7 +39,7 @@ requires. The exit status is 1 after the timeout, so it also is a health check.`
 			ctx, cancel := context.WithTimeout(signaled, timeout)
 			defer cancel()
 			for _, addr := range addrs {
-				if err := awaitBroker(ctx, addr, onlyTLS); signaled.Err() != nil {
+				if err := serve.Await(ctx, addr, onlyTLS); signaled.Err() != nil {
 					return errInterrupted
 				} else if err != nil {
 					return fmt.Errorf("%s is not ready after %v: %w", addr, timeout, err)
@@ -82,93 +70,4 @@ func waitAddresses(args []string) (addrs []string, err error) {
 		addrs = append(addrs, addr)
 	}
 	return addrs, nil
-}
-
-var (
-	errNoResponse = errors.New("the port is open, but no broker responds")
-	errNotKafka   = errors.New("the port is open, but its program is no Kafka broker, or closes the connection")
-)
-
-// awaitBroker tries until a broker responds. When ctx ends, it returns the reason of the last attempt.
-func awaitBroker(ctx context.Context, addr string, onlyTLS bool) (why error) {
-	for {
-		err := probeBroker(ctx, addr, onlyTLS)
-		if errors.Is(err, errNotKafka) && !onlyTLS {
-			err = probeBroker(ctx, addr, true)
-		}
-		if err == nil {
-			return nil
-		}
-		if why == nil || ctx.Err() == nil {
-			why = err
-		}
-		select {
-		case <-ctx.Done():
-			return why
-		case <-time.After(waitPause):
-		}
-	}
-}
-
-// probeBroker sends ApiVersions, which a broker answers before SASL, too.
-func probeBroker(ctx context.Context, addr string, encrypted bool) error {
-	ctx, cancel := context.WithTimeout(ctx, attemptLimit)
-	defer cancel()
-	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
-	if err != nil {
-		if op := new(net.OpError); errors.As(err, &op) {
-			return op.Err
-		}
-		return err
-	}
-	defer raw.Close()
-	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
-	conn, wantsCertificate := raw, false
-	if encrypted {
-		host, _, _ := net.SplitHostPort(addr) // was checked
-		conn = tls.Client(raw, &tls.Config{
-			ServerName:         host,
-			InsecureSkipVerify: true, // the probe sends no secret and uses no data of the response
-			// A broker starts handshakes only when it is ready. Without a certificate the probe gets no further.
-			GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-				wantsCertificate = true
-				return nil, errors.Join(raw.Close(), net.ErrClosed)
-			},
-		})
-	}
-	switch err := askVersions(conn); {
-	case err == nil || wantsCertificate:
-		return nil
-	case ctx.Err() != nil:
-		return errNoResponse
-	}
-	return errNotKafka
-}
-
-// askVersions returns an error unless the other side responds to ApiVersions.
-func askVersions(conn net.Conn) error {
-	const correlationID, most = 0x7761_6974, 1 << 16
-	name, req := "simrun-wait", kmsg.NewPtrApiVersionsRequest()
-	frame := wire.AppendRequest(make([]byte, 4), req, correlationID, &name)
-	binary.BigEndian.PutUint32(frame, uint32(len(frame)-4))
-	if _, err := conn.Write(frame); err != nil {
-		return err
-	}
-	var size [4]byte
-	if _, err := io.ReadFull(conn, size[:]); err != nil {
-		return err
-	}
-	n := binary.BigEndian.Uint32(size[:])
-	if n < 4 || n > most {
-		return errNotKafka
-	}
-	answer := make([]byte, n)
-	if _, err := io.ReadFull(conn, answer); err != nil {
-		return err
-	}
-	if binary.BigEndian.Uint32(answer) != correlationID {
-		return errNotKafka
-	}
-	_, err := wire.ParseResponse(answer, req.ResponseKind())
-	return err
 }

@@ -147,8 +147,9 @@ func (c *Cluster) queryPeer(ctx context.Context, peer Peer) (clusterID string, v
 
 // sendRequest sends one request and waits for the response.
 func sendRequest(conn net.Conn, req kmsg.Request) (kmsg.Response, error) {
+	const correlationID = 1
 	name := "simrun"
-	frame := wire.AppendRequest(make([]byte, 4), req, 1, &name)
+	frame := wire.AppendRequest(make([]byte, 4), req, correlationID, &name)
 	binary.BigEndian.PutUint32(frame, uint32(len(frame)-4))
 	if _, err := conn.Write(frame); err != nil {
 		return nil, err
@@ -167,6 +168,9 @@ func sendRequest(conn net.Conn, req kmsg.Request) (kmsg.Response, error) {
 		return nil, err
 	}
 	resp := req.ResponseKind()
-	_, err := wire.ParseResponse(answer, resp)
+	id, err := wire.ParseResponse(answer, resp)
+	if err == nil && id != correlationID {
+		err = errors.New("no Kafka broker: its response belongs to another request")
+	}
 	return resp, err
 }
