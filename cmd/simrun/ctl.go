@@ -69,6 +69,7 @@ errors or late responses, and brokers fail as in a fault schedule:
 	for _, x := range [][2]string{
 		{"kill BROKER [for 3s]", "End a broker as kill -9 does"},
 		{"stop BROKER [for 3s]", "Shut a broker down cleanly"},
+		{"start BROKER", "Start a broker that is down"},
 		{"restart BROKER", "Start a broker, or stop and start it"},
 		{"pause BROKER [for 3s]", "Suspend a broker; its connections stay open"},
 		{"cut BROKER [for 3s]", "Separate a broker from the other brokers"},

@@ -48,7 +48,7 @@ func (m *Monitor) open(topic string, partition int32) (*reader, error) {
 		})
 	}
 	if best == nil {
-		return nil, fmt.Errorf("no running broker of this process has %s-%d; its replicas are on the brokers %v", topic, partition, t.Partition(partition).Replicas)
+		return nil, fmt.Errorf("no running broker of this process has a replica of %s-%d", topic, partition)
 	}
 	return best, nil
 }

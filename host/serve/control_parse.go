@@ -60,6 +60,9 @@ func (c *Cluster) parseFault(words []string) (f faults.Fault, err error) {
 		words = append([]string{"0s"}, words...)
 	}
 	action := faults.Action(words[min(1, len(words)-1)])
+	if action == "start" { // as in simrun play
+		action = resume
+	}
 	ends := action == resume || action == restart
 	switch {
 	case ends && slices.Contains(words, "for"):

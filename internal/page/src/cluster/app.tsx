@@ -11,7 +11,7 @@ import { change, query, useRoute, type Route } from './route.ts';
 import { Rules } from './rules.tsx';
 import { call, usePolled, type Act, type Rule } from './server.ts';
 import { TopicView, Topics } from './topics.tsx';
-import { headline } from './words.ts';
+import { headline, sentence } from './words.ts';
 
 export function App() {
   const route = useRoute(), [acts, setActs] = useState(0), [refused, setRefused] = useState('');
@@ -28,7 +28,7 @@ export function App() {
   return <>
     <header>
       <div class="run">
-        <b>Trial</b> <span>A Kafka cluster</span>
+        <a href="#"><b>Trial</b></a> <span>A Kafka cluster</span>
         <span id="facts">{s && [`cluster ${s.cluster}`, plural(s.brokers.length, 'broker'), plural(s.topicCount, 'topic'), plural(s.groupCount, 'group')].join(' · ')}</span>
         <a href="metrics" class="link whole">Metrics</a>
         <Theme />
@@ -52,8 +52,6 @@ export function App() {
     </main>}
   </>;
 }
-
-const sentence = (text: string): string => (text.startsWith('simrun') ? text : capital(text)) + '.';
 
 function Lists({ s, route }: { s: State; route: Route }) {
   return <>

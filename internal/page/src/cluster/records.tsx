@@ -6,7 +6,7 @@ import type { Blob, Record, Records, TopicDetail } from './model.ts';
 import { submit, Table, Title } from './parts.tsx';
 import { change, query, type Change, type Route } from './route.ts';
 import { usePolled } from './server.ts';
-import { bytes, hexDump, timestamp } from './words.ts';
+import { bytes, hexDump, sentence, timestamp, visible } from './words.ts';
 
 type Source = { topic: string; partition: number };
 
@@ -18,7 +18,8 @@ export function RecordsView({ t, route }: { t: TopicDetail; route: Route }) {
   // New records must not move the open one away.
   const toggle = (r: Record) => route.record === String(r.offset) ? change({ record: undefined }, true)
     : change({ partition: source.partition, record: r.offset, before: follows ? page!.offsets.end : route.before }, true);
-  return <section id="records">
+  const notes = page?.records.some((r) => r.transaction || r.codec || r.offset >= page.offsets.hw);
+  return <section id="records" class={notes ? '' : 'plain'}>
     <Title name={`Records of partition ${source.partition}`}>
       <form onSubmit={submit((f) => go({ partition: f.partition || source.partition, from: f.offset || undefined }))}>
         {t.page.total > t.page.size && <input name="partition" type="number" min="0" max={t.page.total - 1} aria-label="Go to partition" placeholder="partition" />}
@@ -31,8 +32,8 @@ export function RecordsView({ t, route }: { t: TopicDetail; route: Route }) {
         <button type="button" disabled={page?.older == null} onClick={() => go({ from: 0 })}>Oldest</button>
       </div>
     </Title>
-    {error && <p class="bad">{error}</p>}
-    {page && (page.records.length ? <Table id="list" head={['#Offset', 'Time?', 'Key', 'Value', 'Headers?', 'Notes']}>
+    {error && <p class="bad">{sentence(error)}</p>}
+    {page && (page.records.length ? <Table id="list" head={['#Offset', 'Time?', 'Key', 'Value', 'Headers?', notes ? 'Notes' : '']}>
       {[...page.records].reverse().map((r) => <Fragment key={r.offset}>
         <Row r={r} hw={page.offsets.hw} open={route.record === String(r.offset)} toggle={() => toggle(r)} />
         {route.record === String(r.offset) && <tr class="chosen whole-record"><td colSpan={matchMedia('(max-width: 700px)').matches ? 4 : 6}><Whole source={source} short={r} /></td></tr>}
@@ -44,10 +45,10 @@ export function RecordsView({ t, route }: { t: TopicDetail; route: Route }) {
 function Row({ r, hw, open, toggle }: { r: Record; hw: number; open: boolean; toggle: () => void }) {
   const { day, time } = timestamp(r.timestampMs), today = day === timestamp(Date.now()).day;
   const note = r.offset >= hw ? <span class="warn" title="above the high watermark: consumers do not get it yet">not replicated</span>
-    : r.transaction ? <span class={{ open: 'warn', aborted: 'bad' }[r.transaction] ?? 'soft'}>{r.transaction === 'open' ? 'open transaction' : r.transaction}</span> : <span class="soft">{r.codec}</span>;
+    : r.transaction ? <span class={{ open: 'warn', aborted: 'bad' }[r.transaction] ?? 'soft'}>{r.transaction === 'open' ? 'uncommitted' : r.transaction}</span> : <span class="soft">{r.codec}</span>;
   return <tr class={open ? 'chosen' : ''} onClick={() => getSelection()?.isCollapsed !== false && toggle()}>
     <th scope="row" class="num"><button type="button" class="link" aria-expanded={open}>{number(r.offset)}</button></th>
-    <td class="wide soft" title={`${day} ${time}`}>{today || !day ? time : `${day} ${time.slice(0, 5)}`}</td>
+    <td class="wide soft" title={`${day} ${time}`}>{today || !day ? time : day}</td>
     {r.marker || r.error ? <><td /><td><i class={r.error ? 'bad' : 'soft'}>{r.error ? 'unreadable batch' : r.marker + ' marker'}</i></td></>
       : <><td><Short b={r.key} /></td><td><Short b={r.value} /></td></>}
     <td class="wide">{r.headers.map((h, i) => <Fragment key={i}>{i > 0 && ', '}<Short b={h.key} /><span class="soft">=</span><Short b={h.value} /></Fragment>)}{r.headerCount > r.headers.length && ', …'}</td>
@@ -57,7 +58,7 @@ function Row({ r, hw, open, toggle }: { r: Record; hw: number; open: boolean; to
 
 function Short({ b }: { b: Blob | null }) {
   if (!b?.size) return <i class="soft">{b ? 'empty' : 'null'}</i>;
-  return <>{(b.cut || b.binary) && <small class="tag">{b.binary && 'binary, '}{bytes(b.size)}</small>}<bdi class="data">{b.binary ? b.text.replace(/..\B/g, '$& ') : b.text}{b.cut && '…'}</bdi></>;
+  return <>{(b.cut || b.binary) && <small class="tag">{b.binary && 'binary, '}{bytes(b.size)}</small>}<bdi class="data">{b.binary ? b.text.replace(/..\B/g, '$& ') : visible(b.text)}{b.cut && '…'}</bdi></>;
 }
 
 function Whole({ source, short }: { source: Source; short: Record }) {
@@ -81,7 +82,7 @@ function Whole({ source, short }: { source: Source; short: Record }) {
 function Long({ b, link }: { b: Blob | null; link: string }) {
   if (!b?.size) return <dd><Short b={b} /></dd>;
   return <dd>
-    <pre class={b.binary ? 'data dump' : 'data'}>{b.binary ? hexDump(b) : b.text}{b.cut && '…'}</pre>
+    <pre class={b.binary ? 'data dump' : 'data'}>{b.binary ? hexDump(b) : visible(b.text)}{b.cut && '…'}</pre>
     <a class="link" href={link} download>{b.cut ? 'Save all' : 'Save'} {bytes(b.size)}</a>
   </dd>;
 }

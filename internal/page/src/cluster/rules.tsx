@@ -22,10 +22,15 @@ export function Rules({ s, rules, act }: { s: State; rules: Rule[]; act: Act }) 
   </>;
 }
 
+/** Errors after which clients retry. The form starts with one of them. */
+const usual = ['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR', 'NOT_CONTROLLER'];
+
 function NewRule({ s, act }: { s: State; act: Act }) {
   const names = usePolled<Names>('view/apis', 0, () => '').value, [api, setAPI] = useState('Produce'), [effect, setEffect] = useState('error');
+  const [chosen, setError] = useState('');
   if (!names) return null;
   const errors = names.apis.find((a) => a.name === api)?.errors ?? names.errors;
+  const error = [chosen, ...usual].find((e) => errors.includes(e)) ?? errors[0];
   const add = submit((f) => act('POST', 'rules', {
     api, [effect]: f[effect], topic: f.topic, group: f.group, client: f.client, partitions: f.partition ? [Number(f.partition)] : undefined,
     brokers: f.broker ? [Number(f.broker)] : undefined, times: Number(f.times), probability: f.probability ? Number(f.probability) : undefined,
@@ -38,7 +43,7 @@ function NewRule({ s, act }: { s: State; act: Act }) {
         <option value="error">fail</option><option>delay</option><option>throttle</option>
       </select></label>
       {effect === 'error'
-        ? <label class="both">Error <select name="error" key={api}>{errors.map((e) => <option key={e}>{e}</option>)}</select></label>
+        ? <label class="both">Error <select name="error" value={error} onChange={(e) => setError(e.currentTarget.value)}>{errors.map((e) => <option key={e}>{e}</option>)}</select></label>
         : <label class="both">Duration <input name={effect} required defaultValue="300ms" /></label>}
       <label>Topic <input name="topic" list="topic-names" placeholder="any" /></label>
       <label>Partition <input name="partition" type="number" min="0" placeholder="any" /></label>

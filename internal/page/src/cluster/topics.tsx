@@ -28,10 +28,9 @@ export function TopicView({ t, route }: { t: TopicDetail; route: Route }) {
       {t.configs.map((c) => <span key={c.name}> · <code class="user">{c.name}={c.value}</code></span>)}</p>
     <section>
       <Title name="Partitions"><Pager page={t.page} name="partitions" /></Title>
-      <Table id="partitions" head={['Partition', 'Leader', '#Epoch?', 'Replicas', '#Start offset?', '#Last stable?', '#High watermark', '#Log end?', '#Size?']}>
+      <Table id="partitions" head={['Partition', 'Leader', '#Epoch?', 'Replicas?', 'ISR', '#Start offset?', '#Last stable?', '#High watermark', '#Log end?', '#Size?']}>
         {t.partitions.map((p) => <PartitionRow key={p.id} p={p} chosen={p.id === t.chosen.id} link={to({ topic: name, partition: p.id, partitions: t.page.from || undefined })} />)}
       </Table>
-      {t.partitions.some((p) => p.isr.length < p.replicas.length) && <p class="note">Replicas that are crossed out are not in the ISR.</p>}
       {t.partitions.some((p) => p.offsets?.stale) && <p class="note">Offsets in italics are the last ones of a broker that is paused or down.</p>}
     </section>
     <RecordsView key={name + '/' + t.chosen.id} t={t} route={route} />
@@ -44,7 +43,8 @@ function PartitionRow({ p, chosen, link }: { p: Partition; chosen: boolean; link
     <th scope="row"><a href={link} aria-current={chosen} aria-label={`Records of partition ${p.id}`}>{p.id}</a></th>
     <td>{p.leader >= 0 && <Node id={p.leader} />} {!p.available && <span class="bad state">{p.leader < 0 ? 'none' : 'unavailable'}</span>}</td>
     <td class="num wide">{p.leaderEpoch}</td>
-    <td>{p.replicas.map((id) => <>{p.isr.includes(id) ? node(id) : <s class="warn" title="not in the ISR">{node(id)}<span class="hidden"> not in the ISR</span></s>} </>)}</td>
+    <td class="wide">{p.replicas.map(node).join(' ')}</td>
+    <td class={p.isr.length < p.replicas.length ? 'warn state' : ''}>{p.replicas.filter((id) => p.isr.includes(id)).map(node).join(' ') || 'empty'}</td>
     <td class={num + ' wide'}>{amount(o?.start)}</td><td class={num + ' wide'}>{amount(o?.lso)}</td><td class={num}>{amount(o?.hw)}</td>
     <td class={num + ' wide'}>{amount(o?.end)}</td><td class={num + ' wide'}>{o ? bytes(o.bytes) : '–'}</td>
   </tr>;

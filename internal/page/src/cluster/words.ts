@@ -1,10 +1,13 @@
 // The state in words.
 
-import { listed, number, plural } from '../lib/text.ts';
+import { capital, listed, number, plural } from '../lib/text.ts';
 import type { Blob, Broker, Health, State } from './model.ts';
 import type { Rule } from './server.ts';
 
 export const node = (id: number): string => 'n' + id;
+
+/** An error of the server as a sentence. */
+export const sentence = (text: string): string => (text.startsWith('simrun') ? text : capital(text)) + '.';
 
 export function bytes(n: number): string {
   const unit = Math.min(Math.floor(Math.log10(Math.max(n, 1)) / 3), 4);
@@ -20,6 +23,9 @@ export function timestamp(ms: number): { day: string; time: string } {
     time: `${two(d.getHours())}:${two(d.getMinutes())}:${two(d.getSeconds())}.${String(d.getMilliseconds()).padStart(3, '0')}`,
   };
 }
+
+/** A text in which the characters that reorder others are written as codes. */
+export const visible = (text: string): string => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, (c) => `<U+${c.charCodeAt(0).toString(16).toUpperCase()}>`);
 
 /** Binary data as lines with the position, 16 bytes, and those that are ASCII. */
 export function hexDump(b: Blob): string {
@@ -54,7 +60,7 @@ export function headline(s: State): { tone: string; mark: string; text: string }
   if (unavailable) parts.push(`${plural(unavailable, 'partition')} ${is(unavailable)} unavailable.`);
   else if (underReplicated) parts.push(`${plural(underReplicated, 'partition')} ${is(underReplicated)} under-replicated.`);
   if (!parts.length) return { tone: 'kept', mark: '✓ Healthy', text: s.brokers.length === 1 ? 'The broker is up.' : `All ${s.brokers.length} brokers are up and in sync.` };
-  return { tone: unavailable ? '' : 'waiting', mark: unavailable ? '✕ Partitions are unavailable' : '△ Degraded', text: parts.join(' ') };
+  return { tone: unavailable ? '' : 'waiting', mark: !unavailable ? '△ Degraded' : unavailable < s.health.partitions ? '✕ Partly unavailable' : '✕ Unavailable', text: parts.join(' ') };
 }
 
 export function ruleWords(r: Rule): { effect: string; scope: string; count: string } {
