@@ -94,6 +94,7 @@ func (c *Cluster) apply(f faults.Fault) (err error) {
 // begin injects a fault.
 func (c *Cluster) begin(a *activeFault) (err error) {
 	defer close(a.begun)
+	end := time.Now().Add(min(time.Duration(a.For), endless)) // the time for a clean shutdown is a part of the duration
 	c.control.mu.Lock()
 	if c.control.closed {
 		c.control.mu.Unlock()
@@ -118,7 +119,7 @@ func (c *Cluster) begin(a *activeFault) (err error) {
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
 	if time.Duration(a.For) < endless && !a.ending && slices.Contains(c.control.faults, a) {
-		a.timer = c.control.later(time.Duration(a.For), nil, func() {
+		a.timer = c.control.later(time.Until(end), nil, func() {
 			if err := c.end(func(other *activeFault) bool { return other == a }); err != nil {
 				c.report("fault did not end", a.Fault, err)
 			}

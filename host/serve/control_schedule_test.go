@@ -1,17 +1,21 @@
 package serve_test
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/clock"
 	"trial/engine/kafka"
 	"trial/faults"
+	"trial/host/monitor"
 	"trial/host/serve"
 )
 
@@ -167,4 +171,33 @@ func TestABrokerInItsOwnProcessIsCutOff(t *testing.T) {
 	}
 	inject(t, own, fmt.Sprint("resume ", id))
 	awaitState(t, "a full ISR", func() bool { return len(isrOf(own, id, "t")) == 3 })
+}
+
+// Faults, rules and the page need no credentials, and a cut applies to the listener that brokers use.
+func TestControlOfASecuredCluster(t *testing.T) {
+	t.Parallel()
+	settings := maps.Clone(quick)
+	settings["listeners"], settings["listener.security.protocol.map"] = "A://127.0.0.1:0,B://127.0.0.1:0", "A:SASL_SSL,B:SASL_PLAINTEXT"
+	c := start(t, serve.Config{
+		Brokers: 3, Settings: settings, TLS: t.TempDir(), Topics: []serve.Topic{{Name: "t", Partitions: 1, Replicas: 3}},
+		Users: []serve.User{{Name: "alice", Password: "a"}}, ACLs: []string{"allow alice write topic t"},
+	})
+	if _, err := c.Fail(serve.Rule{API: "Produce", Error: "MESSAGE_TOO_LARGE", Times: 1}); err != nil {
+		t.Fatal(err)
+	}
+	cl := client(t, c, as("alice", "a"), kgo.DialTLSConfig(c.ClientTLS()), kgo.DefaultProduceTopic("t"))
+	if err := cl.ProduceSync(t.Context(), kgo.StringRecord("a")).FirstErr(); !errors.Is(err, kerr.MessageTooLarge) {
+		t.Errorf("with the rule: %v", err)
+	}
+	inject(t, c, "cut follower of t-0")
+	produceAll(t, cl, kgo.StringRecord("b")) // succeeds when the follower has left the ISR
+	api := c.Control(false)
+	awaitState(t, "a smaller ISR", func() bool { return len(view[monitor.State](t, api, "view?topic=t").Topic.Chosen.ISR) == 2 })
+	if got := view[monitor.Records](t, api, "view/records?topic=t").Records; len(got) != 1 || got[0].Value.Text != "b" {
+		t.Errorf("records: %+v", got)
+	}
+	if err := c.Heal(); err != nil {
+		t.Fatal(err)
+	}
+	awaitState(t, "a full ISR", func() bool { return len(isrOf(c, 1, "t")) == 3 })
 }
