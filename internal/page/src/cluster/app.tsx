@@ -11,7 +11,7 @@ import { change, query, useRoute, type Route } from './route.ts';
 import { Rules } from './rules.tsx';
 import { call, usePolled, type Act, type Rule } from './server.ts';
 import { TopicView, Topics } from './topics.tsx';
-import { headline, sentence } from './words.ts';
+import { headline, sentence, troubles } from './words.ts';
 
 export function App() {
   const route = useRoute(), [acts, setActs] = useState(0), [refused, setRefused] = useState('');
@@ -42,7 +42,8 @@ export function App() {
     {s && <main class={state.error ? 'old' : ''}>
       <div>
         <Brokers s={s} act={act} />
-        {s.separate && <p class="note">Other brokers run in their own processes. This page has the offsets, records and groups that the broker of this process stores or coordinates.</p>}
+        {s.separate && <p class="note">Other brokers run in their own processes. This page has the offsets, records and groups that the broker of this process stores or coordinates.
+          {outdated(s) && <> <b class="warn">This broker gets no new metadata now, so the page may be out of date.</b></>}</p>}
         {route.topic === undefined && route.group === undefined ? <Lists s={s} route={route} /> : <Detail s={s} route={route} loaded={state.path === path} />}
       </div>
       <aside id="panel">
@@ -52,6 +53,8 @@ export function App() {
     </main>}
   </>;
 }
+
+const outdated = (s: State): boolean => s.brokers.some((b) => b.local && troubles(b, s).some((t) => t !== 'slow'));
 
 function Lists({ s, route }: { s: State; route: Route }) {
   return <>
