@@ -109,7 +109,7 @@ func handleDescribeTokens(r *request) {
 		for _, o := range req.Owners {
 			owners[o.PrincipalType+":"+o.PrincipalName] = true
 		}
-		for _, t := range r.b.image.Tokens() {
+		for _, t := range r.b.accessImage.Tokens() {
 			if (req.Owners == nil || slices.ContainsFunc(t.Principals(), func(p string) bool { return owners[p] })) && r.mayDescribeToken(t) {
 				resp.TokenDetails = append(resp.TokenDetails, describeToken(t, key))
 			}

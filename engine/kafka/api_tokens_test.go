@@ -206,9 +206,9 @@ func TestALoginCanWaitForANewToken(t *testing.T) {
 	for await, want := range map[string]*kerr.Error{"true": nil, "false": kerr.SaslAuthenticationFailed} {
 		c := tokenCluster(t, 1, configs.AwaitTopicChanges, await)
 		token, b := c.connAs(1, byPassword("alice")).createToken("", -1), c.broker(1)
-		current := b.image
-		b.image = image.Empty() // the broker applies the record 20 ms later
-		b.h.SetTimer(&engine.Timer{Fire: func() { b.image = current }}, b.h.Now().Add(20*clock.Millisecond))
+		current := b.accessImage
+		b.accessImage = image.Empty() // the broker applies the record 20 ms later
+		b.h.SetTimer(&engine.Timer{Fire: func() { b.accessImage = current }}, b.h.Now().Add(20*clock.Millisecond))
 		expectCode(t, "a new token", c.conn(1).exchangeSASL(byDelegation(token)).ErrorCode, want)
 		token.TokenID = "unknown"
 		expectCode(t, "an unknown token", c.conn(1).exchangeSASL(byDelegation(token)).ErrorCode, kerr.SaslAuthenticationFailed)

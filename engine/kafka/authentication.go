@@ -223,7 +223,7 @@ func (a *authentication) evaluate(message []byte, then func(answer []byte, err e
 	var done bool
 	var err error
 	server, message := a.server, slices.Clone(message)
-	a.credentials.image, a.credentials.nowMs = a.c.b.image, a.c.b.h.WallMs()
+	a.credentials.image, a.credentials.nowMs = a.c.b.accessImage, a.c.b.h.WallMs()
 	job := &engine.Job{Bytes: int64(len(message))}
 	job.Run = func() { answer, done, err = server.Step(message) }
 	job.Done = func() {
