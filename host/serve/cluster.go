@@ -57,7 +57,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	// The first request of a client must find the complete cluster. Brokers that only recover their
 	// data do not wait for each other.
 	if !cfg.declared.empty() || cfg.From != "" || cfg.allInProcess() && !d.nodes[0].used {
-		c.opened = make(chan struct{})
+		c.opened, c.cfg.catchesUp = make(chan struct{}), cfg.allInProcess() && d.nodes[0].used
 	}
 	switch {
 	case cfg.identity != nil:
@@ -75,9 +75,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 		c.abandon(ctx)
 		return nil, err
 	}
-	if c.opened != nil {
-		close(c.opened)
-	}
+	c.open(ctx)
 	return c, nil
 }
 

@@ -86,6 +86,7 @@ type Config struct {
 	identity  *identity  // identity and addresses from Own; nil without Own
 	authority *authority // from TLS; nil without TLS
 	declared  declared
+	catchesUp bool // clients of brokers in this process wait until replicas have caught up
 }
 
 // log returns the logger, never nil.

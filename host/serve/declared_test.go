@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -18,12 +19,12 @@ import (
 )
 
 // once makes a client fail at its first error.
-var once = []kgo.Opt{kgo.RetryTimeout(0), kgo.RequestRetries(0), kgo.RecordRetries(1), kgo.UnknownTopicRetries(0)}
+var once = []kgo.Opt{kgo.RetryTimeout(0), kgo.RequestRetries(0), kgo.UnknownTopicRetries(0)}
 
 // produceAs writes a record with a new client.
 func produceAs(t *testing.T, addrs []string, topic string, opts ...kgo.Opt) error {
 	t.Helper()
-	cl, err := kgo.NewClient(append(append([]kgo.Opt{kgo.SeedBrokers(addrs...), kgo.DisableClientMetrics()}, once...), opts...)...)
+	cl, err := kgo.NewClient(append(append([]kgo.Opt{kgo.SeedBrokers(addrs...), kgo.DisableClientMetrics(), kgo.MetadataMinAge(100 * time.Millisecond)}, once...), opts...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,6 +59,9 @@ func TestClustersStartFromACopy(t *testing.T) {
 						return
 					}
 					defer c.KillAll()
+					if !inSync(t, c) {
+						t.Error("the replicas have not caught up")
+					}
 					if err := produceAs(t, c.Addrs(), "t"); err != nil {
 						t.Error(err)
 					}

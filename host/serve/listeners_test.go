@@ -215,7 +215,8 @@ func TestPeersWithASecret(t *testing.T) {
 	other := cfg
 	other.Secret = "hunter2 is another one"
 	refusesToStart(t, other, "do not accept each other")
-	other.Secret, other.Topics, other.Settings = "", nil, map[string]string{"initial.broker.registration.timeout.ms": "300"}
+	other.Secret, other.Topics, other.Settings = "", nil, map[string]string{
+		"initial.broker.registration.timeout.ms": "300", "broker.session.timeout.ms": "400", "broker.heartbeat.interval.ms": "100"}
 	other.Data = t.TempDir()
 	refusesToStart(t, other, "stopped before it was ready")
 	_ = nodes[0].Do(1, func(b *kafka.Broker) {

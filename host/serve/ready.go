@@ -44,6 +44,52 @@ func (c *Cluster) poll(ctx context.Context, check func() (missing []string, err 
 	}
 }
 
+// inSyncLimit is the time for which Start waits for replicas to catch up.
+const inSyncLimit = 10 * time.Second
+
+// open lets clients connect. After a restart each ISR has one replica, and a producer would get
+// NOT_ENOUGH_REPLICAS. So open also waits for the others: first, unless they use a listener of clients.
+func (c *Cluster) open(ctx context.Context) {
+	if c.opened == nil {
+		return
+	}
+	p := c.nodes[0]
+	if slices.ContainsFunc(p.more, func(l *endpoint) bool { return l.private }) {
+		defer close(c.opened)
+	} else {
+		close(c.opened)
+	}
+	if c.cfg.catchesUp {
+		ctx, cancel := context.WithTimeout(ctx, inSyncLimit)
+		defer cancel()
+		_ = c.poll(ctx, c.notInSync) // the cluster serves also if a replica needs longer
+	}
+}
+
+// notInSync returns a topic with an ISR that lacks a replica that could be in it.
+func (c *Cluster) notInSync() (missing []string, err error) {
+	for _, id := range c.IDs() {
+		err := c.ask(id, func(b *kafka.Broker) {
+			im := b.Image()
+			for _, t := range im.Topics() {
+				for _, p := range t.Partitions {
+					lags := func(r int32) bool {
+						return !slices.Contains(p.ISR, r) && im.Broker(r).Active() && im.Broker(r).DirOnline(p)
+					}
+					if p.Leader >= 0 && slices.ContainsFunc(p.Replicas, lags) {
+						missing = []string{t.Name}
+						return
+					}
+				}
+			}
+		})
+		if err != nil || missing != nil {
+			return missing, err
+		}
+	}
+	return nil, nil
+}
+
 // notReady lists the brokers that do not serve, or do not have the current registrations of all
 // others in their metadata. It returns an error if a broker has ended.
 func (c *Cluster) notReady() (missing []string, err error) {

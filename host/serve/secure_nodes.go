@@ -45,7 +45,7 @@ func (c *Config) privateListeners(p *listenerPlan, nodes endpoint) (names []stri
 	asked, inProcess := c.asksForSecurity(), c.allInProcess()
 	// With an authorizer, anonymous nodes would have no permission.
 	locked := inProcess && p.set[authorizerClass] != "" && !p.isSuperUser(acl.Anonymous)
-	if !asked && !locked && !(inProcess && c.hasListeners()) {
+	if !asked && !locked && !c.catchesUp && !(inProcess && c.hasListeners()) {
 		return nil
 	}
 	unsuitable := func(l *endpoint, mechanism string) bool {
