@@ -37,7 +37,7 @@ const (
 )
 
 func (c *clusterFlags) register(f *pflag.FlagSet) {
-	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic), or - for standard input: test which failures the cluster survives; repeatable")
+	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic, KafkaUser), or - for standard input: test which failures the cluster survives; repeatable")
 	f.StringArrayVar(&c.update, "update", nil, "with --cluster: Strimzi `file` that replaces those of the running cluster: test whether the cluster survives the update; repeatable")
 	f.StringSliceVar(&c.topics, "topics", nil, "with --cluster: more `topics`, as name:partitions:replicas")
 	f.IntVar(&c.zones, "zones", clusterZones, "with --cluster: zones that the pods of each pool are spread over; 1 for none")
@@ -330,6 +330,12 @@ func (t *clusterTrial) head() {
 	if len(t.c.Topics) == 0 {
 		t.out.say(4, "  no KafkaTopic: a topic test with num.partitions (3 if not set) and default.replication.factor")
 	}
+	if t.c.Secured() {
+		for _, l := range t.c.Listeners {
+			t.out.say(4, fmt.Sprintf("  listener %s: %s", l.Name, l.Describe()))
+		}
+	}
+	sayAccess(t.out, t.c)
 	if len(t.c.Ignored) > 0 {
 		t.out.say(4, "  ignored, no effect in the simulation: "+strings.Join(t.c.Ignored, ", "))
 	}
@@ -338,8 +344,23 @@ func (t *clusterTrial) head() {
 		for _, l := range t.change.Lines() {
 			t.out.say(4, "  "+l)
 		}
+		sayWarnings(t.out, t.change.Warnings(t.c))
 	}
 	t.out.say(0, "")
+}
+
+// sayAccess prints who may do what, and the warnings about it.
+func sayAccess(out *screen, c *strimzi.Cluster) {
+	for _, l := range c.Access() {
+		out.say(4, "  "+l)
+	}
+	sayWarnings(out, c.Warnings())
+}
+
+func sayWarnings(out *screen, list []string) {
+	for _, l := range list {
+		out.say(4, "  "+out.paint(bold, "warning:")+" "+l)
+	}
 }
 
 func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
@@ -355,8 +376,10 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 	t.out.table(table)
 	t.out.say(0, "")
 	refilled := 0
+	var restricted []strimzi.Restriction
 	for i := range answers {
 		a := &answers[i]
+		restricted = strimzi.MergeRestrictions(restricted, a.Restricted)
 		switch {
 		case a.Word != strimzi.Survives:
 			t.out.say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
@@ -364,6 +387,9 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		case a.Reason != "":
 			refilled++
 		}
+	}
+	for _, r := range restricted {
+		t.out.say(4, "User "+r.String()+".")
 	}
 	if refilled > 0 {
 		t.out.say(0, fmt.Sprintf("In %d scenarios that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", refilled))
@@ -383,27 +409,45 @@ func (t *clusterTrial) word(w strimzi.Word) string {
 // answerJSON is the result of one question. Its field names must not change, because
 // users parse them.
 type answerJSON struct {
-	Cluster   string `json:"cluster"`
-	Question  string `json:"question"`
-	Name      string `json:"name"`
-	Verdict   string `json:"verdict"`
-	Runs      int    `json:"runs"`
-	Lost      int64  `json:"lost"`
-	Acked     int64  `json:"acked"`
-	NoWriteMs int64  `json:"noWriteMs"`
-	NoReadMs  int64  `json:"noReadMs"`
-	Reason    string `json:"reason,omitempty"`
-	Seed      string `json:"seed"`
-	Replay    string `json:"replay"`
+	Cluster    string           `json:"cluster"`
+	Question   string           `json:"question"`
+	Name       string           `json:"name"`
+	Verdict    string           `json:"verdict"`
+	Runs       int              `json:"runs"`
+	Lost       int64            `json:"lost"`
+	Acked      int64            `json:"acked"`
+	NoWriteMs  int64            `json:"noWriteMs"`
+	NoReadMs   int64            `json:"noReadMs"`
+	Reason     string           `json:"reason,omitempty"`
+	Seed       string           `json:"seed"`
+	Replay     string           `json:"replay"`
+	Restricted []restrictedJSON `json:"restricted,omitempty"`
+	Warnings   []string         `json:"warnings,omitempty"`
+}
+
+// restrictedJSON is a client of a user that was denied or throttled.
+type restrictedJSON struct {
+	User        string   `json:"user"`
+	Client      string   `json:"client"`
+	Errors      []string `json:"errors,omitempty"`
+	ThrottledMs int64    `json:"throttledMs"`
 }
 
 func (t *clusterTrial) printJSON(answers []strimzi.Answer, replays []string) {
+	warnings := t.c.Warnings()
+	if t.change != nil {
+		warnings = append(warnings, t.change.Warnings(t.c)...)
+	}
 	for i := range answers {
 		a := &answers[i]
+		var restricted []restrictedJSON
+		for _, r := range a.Restricted {
+			restricted = append(restricted, restrictedJSON{r.User, r.Client, r.Errors, r.Throttled.Ms()})
+		}
 		b, _ := json.Marshal(answerJSON{ // cannot fail: the struct has only strings and integers
 			Cluster: t.c.Name, Question: a.Question.Key, Name: a.Question.Name, Verdict: string(a.Word), Runs: a.Runs, Lost: a.Lost, Acked: a.Acked,
 			NoWriteMs: a.Write.Length().Ms(), NoReadMs: a.Read.Length().Ms(), Reason: a.Reason,
-			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i],
+			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i], Restricted: restricted, Warnings: warnings,
 		})
 		fmt.Fprintf(t.out.w, "%s\n", b)
 	}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // tiny writes a file for a cluster with one node, which has both roles and the given storage.
@@ -80,7 +82,7 @@ func TestClusterReplayLinesWork(t *testing.T) {
 		words := strings.Fields(a.Replay)
 		again := answers(append(words[1:], "--json")...)
 		again[0].Runs, again[0].Replay = a.Runs, a.Replay
-		if len(again) != 1 || again[0] != a {
+		if len(again) != 1 || !cmp.Equal(again[0], a) {
 			t.Errorf("%s\ngives %+v, want %+v", a.Replay, again, a)
 		}
 	}
@@ -169,7 +171,7 @@ func TestAnUpdateIsSimulated(t *testing.T) {
 		t.Fatalf("%q: %v", out, err)
 	}
 	_, out, _ = simrun(t, append(strings.Fields(a.Replay)[1:], "--json")...)
-	if err := json.Unmarshal([]byte(out), &again); err != nil || a != again {
+	if err := json.Unmarshal([]byte(out), &again); err != nil || !cmp.Equal(a, again) {
 		t.Errorf("%s\ngives %+v, want %+v (%v)", a.Replay, again, a, err)
 	}
 }

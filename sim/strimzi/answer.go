@@ -33,18 +33,22 @@ type Answer struct {
 	Read     cluster.Span // the longest time in which a partition could not be read
 	Reason   string       // "" if there is nothing to explain
 	Plan     cluster.Plan // plan of the worst run
+	// Restricted lists the clients of users that were denied or throttled, in any of the runs.
+	Restricted []Restriction
 }
 
 // Judge returns the worst result of the runs of a question.
 func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
 	worst := Answer{}
+	var restricted []Restriction
 	for i := range runs {
+		restricted = MergeRestrictions(restricted, restrictions(&runs[i]))
 		a := c.one(q, &runs[i])
 		if i == 0 || a.worse(&worst) {
 			worst = a
 		}
 	}
-	worst.Runs = len(runs)
+	worst.Runs, worst.Restricted = len(runs), restricted
 	return worst
 }
 

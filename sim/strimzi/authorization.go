@@ -14,10 +14,10 @@ type Authorization struct {
 	AllowEveryone bool     // allow.everyone.if.no.acl.found in spec.kafka.config
 }
 
-const (
-	standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-	allowEveryone      = "allow.everyone.if.no.acl.found"
-)
+// StandardAuthorizer is the class of Kafka's own authorizer.
+const StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+
+const allowEveryone = "allow.everyone.if.no.acl.found"
 
 // readAuthorization reads spec.kafka.authorization. The types opa and keycloak exist only in v1beta2.
 func (l *loader) readAuthorization(f field) {
@@ -25,7 +25,7 @@ func (l *loader) readAuthorization(f field) {
 	if typ == "" {
 		return
 	}
-	if class, ok := find(f.fields(), "authorizerClass"); typ != "simple" && (!ok || class.node.Value != standardAuthorizer) {
+	if class, ok := find(f.fields(), "authorizerClass"); typ != "simple" && (!ok || class.node.Value != StandardAuthorizer) {
 		l.otherAuthorizer = true
 		l.warn("spec.kafka.authorization of type %s has no meaning here: every client may do everything", typ)
 		return
@@ -113,7 +113,7 @@ func (v value) amount(most int64) (int64, bool) {
 	return v.number(0, most)
 }
 
-// settleSecurity removes the ACLs and quotas that the cluster does not apply.
+// settleSecurity checks the users and listeners against the rest of the cluster.
 func (l *loader) settleSecurity() {
 	c := &l.cluster
 	if c.Authorization != nil {
@@ -123,7 +123,7 @@ func (l *loader) settleSecurity() {
 	for i := range c.Users {
 		u := &c.Users[i]
 		if c.Authorization == nil && len(u.ACLs) > 0 {
-			idle, u.ACLs = append(idle, u.Name), nil
+			idle = append(idle, u.Name)
 		}
 		if l.otherQuotas {
 			u.Limits = nil
@@ -137,15 +137,13 @@ func (l *loader) settleSecurity() {
 			l.warn("the listener %s is left out: %s", x.Name, x.Unsupported)
 		}
 	}
-	if s := l.secret(c.Namespace, c.Name+"-clients-ca-cert"); s != nil {
-		if f, ok := s.entry("ca.crt"); ok {
-			c.ClientsCA, _ = s.decode(f)
-		}
-	}
 }
 
-// ACLs returns the ACLs of all users.
+// ACLs returns the ACLs of all users. A cluster without Authorization has none.
 func (c *Cluster) ACLs() (out []setup.ACL) {
+	if c.Authorization == nil {
+		return nil
+	}
 	for i := range c.Users {
 		out = append(out, c.Users[i].ACLs...)
 	}

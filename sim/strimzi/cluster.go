@@ -36,8 +36,6 @@ type Cluster struct {
 	Authorization *Authorization
 	// DefaultLimits are the quotas of users that have none of their own.
 	DefaultLimits []setup.Limit
-	// ClientsCA has the certificates in the Secret of the clients CA, in PEM, if the files have it.
-	ClientsCA string
 	// Notes are the warnings that were found while the files were read; see Warnings.
 	Notes []string
 }

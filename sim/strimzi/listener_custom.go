@@ -92,6 +92,9 @@ func (l *Listener) readCustom(f field) {
 		if strings.HasSuffix(s.Key, ".class") && !strings.HasPrefix(s.Value, "org.apache.kafka.") {
 			l.Unsupported = "it needs the Java class " + s.Value
 		}
+		if strings.Contains(s.Value, "${") {
+			l.Unsupported = s.Key + " has a placeholder, and config providers are not supported"
+		}
 	}
 	if l.SASL && (len(l.mechanisms()) == 0 || slices.Contains(l.mechanisms(), "GSSAPI")) {
 		l.Unsupported = "it needs a SASL mechanism other than GSSAPI in " + enabledMechanisms

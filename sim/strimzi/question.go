@@ -36,7 +36,7 @@ type Question struct {
 
 // RunOptions returns the options that a run of this question needs.
 func (q Question) RunOptions(p *cluster.Plan) cluster.RunOptions {
-	o := cluster.RunOptions{Availability: true}
+	o := cluster.RunOptions{Availability: true, OutagesOfWorkload: true}
 	if q.when != nil { // the faults before the last one only prepare it
 		o.OutagesFrom = p.Faults[len(p.Faults)-1].At
 	}
@@ -139,6 +139,7 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error)
 		q.change.put(c, &p, clock.Instant(at))
 		return p, p.Validate()
 	}
+	c.secure(&p)
 	var lines []string
 	if q.when != nil {
 		before, after := q.when.before(c, d, q.verb, at)

@@ -50,16 +50,9 @@ func equalLines(t *testing.T, got []string, want ...string) {
 	}
 }
 
-func texts[T any](list []T) (out []string) {
-	for _, x := range list {
-		out = append(out, fmt.Sprint(x))
-	}
-	return out
-}
-
 func TestTheSecureShopIsRead(t *testing.T) {
 	c := load(t, "shop-secure.yaml")
-	equalLines(t, texts(c.ACLs()), "allow checkout write topic orders", "allow CN=billing read topic orders", "allow CN=billing read group billing*",
+	equalLines(t, textsOf(c.ACLs()), "allow checkout write topic orders", "allow CN=billing read topic orders", "allow CN=billing read group billing*",
 		"allow CN=billing write topic invoices", "allow auditor read topic *", "deny auditor read topic orders")
 	equalLines(t, c.Access(), "super users: User:CN=admin", "topic orders: checkout and admin may write, billing and admin may read",
 		"topic invoices: billing and admin may write, auditor and admin may read", "quota of checkout: producer_byte_rate=1048576")
@@ -75,8 +68,8 @@ func TestRulesAndQuotasInAllForms(t *testing.T) {
 		withRules("a", `&first {resource: {type: cluster, name: x}, operation: IdempotentWrite, host: "*"},
 		 {<<: *first, type: deny, host: 10.0.0.1}, {resource: {type: transactionalId, name: tx, patternType: prefix}, operations: [Write, Describe]}`)+
 			userYAML("b", "authentication: {type: tls-external}, authorization: null, quotas: {producerByteRate: 1_000, requestPercentage: 55}"))
-	equalLines(t, texts(c.ACLs()), "allow a idempotent-write cluster", "deny a idempotent-write cluster from 10.0.0.1", "allow a write,describe transactional-id tx*")
-	equalLines(t, texts(c.Quotas()), "user * consumer_byte_rate=1000000 controller_mutation_rate=0.5", "user CN=b producer_byte_rate=1000 request_percentage=55")
+	equalLines(t, textsOf(c.ACLs()), "allow a idempotent-write cluster", "deny a idempotent-write cluster from 10.0.0.1", "allow a write,describe transactional-id tx*")
+	equalLines(t, textsOf(c.Quotas()), "user * consumer_byte_rate=1000000 controller_mutation_rate=0.5", "user CN=b producer_byte_rate=1000 request_percentage=55")
 }
 
 func TestPasswordsComeFromSecrets(t *testing.T) {

@@ -22,6 +22,10 @@ type Change struct {
 	Topics  []TopicChange
 	// Rolls is true if the nodes must be restarted, one after the other.
 	Rolls bool
+	// Access describes the changes of listeners, users, ACLs and quotas, and what follows from them.
+	Access []string
+
+	to *Cluster // after the change
 }
 
 // ConfigChange is a changed value in spec.kafka.config.
@@ -63,6 +67,7 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 	ch.compareConfigs(c, to)
 	ch.comparePools(c, to, zones, refuse)
 	ch.compareTopics(c, to, refuse)
+	ch.compareAccess(c, to)
 	if len(wrong) > 0 {
 		return nil, fmt.Errorf("%s", strings.Join(wrong, "\n"))
 	}
@@ -71,7 +76,7 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 
 // Nothing reports whether the files need no change of the cluster.
 func (ch *Change) Nothing() bool {
-	return len(ch.Configs)+len(ch.Added)+len(ch.Removed)+len(ch.Topics) == 0 && !ch.Rolls
+	return len(ch.Configs)+len(ch.Added)+len(ch.Removed)+len(ch.Topics)+len(ch.Access) == 0 && !ch.Rolls
 }
 
 // compareConfigs finds changed configs. A config that was removed gets its default.
@@ -255,7 +260,7 @@ func (ch *Change) Lines() []string {
 	for i := range ch.Topics {
 		out = append(out, ch.Topics[i].lines()...)
 	}
-	return out
+	return append(out, ch.Access...)
 }
 
 // lines describes the change of one topic.
@@ -297,6 +302,7 @@ func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant) {
 		p.Updates = append(p.Updates, cluster.Update{At: at, Setting: cluster.Setting{Key: x.Key, Value: x.To}})
 	}
 	ch.putTopics(p, at)
+	ch.putAccess(c, p, at)
 	order := p.RollOrder()
 	turns := 1
 	for _, m := range ch.Removed {
