@@ -16,13 +16,9 @@ import (
 // load reads the files and applies the options of the command line to each cluster in
 // them.
 func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) ([]*strimzi.Cluster, error) {
-	var files []strimzi.File
-	for _, name := range names {
-		list, err := readFiles(stdin, name)
-		if err != nil {
-			return nil, usagef("%s: %w", flag, err)
-		}
-		files = append(files, list...)
+	files, err := readAll(stdin, flag, names)
+	if err != nil {
+		return nil, err
 	}
 	all, err := strimzi.LoadAll(files...)
 	if err != nil {
@@ -45,6 +41,18 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 		}
 	}
 	return all, nil
+}
+
+// readAll reads the files and folders that a flag names.
+func readAll(stdin io.Reader, flag string, names []string) (files []strimzi.File, err error) {
+	for _, name := range names {
+		list, err := readFiles(stdin, name)
+		if err != nil {
+			return nil, usagef("%s: %w", flag, err)
+		}
+		files = append(files, list...)
+	}
+	return files, nil
 }
 
 // readFiles reads a file, standard input, or a folder. Of a folder it reads the files

@@ -42,7 +42,7 @@ func (b *bench) serve(t *testing.T, dir string, brokers, clients []quoted) {
 	t.Helper()
 	var ports *strings.Replacer // replaces the documented addresses by free ones
 	if len(brokers) == 1 && !strings.Contains(brokers[0].cmd, " --peers ") {
-		addr := freePorts(t, 3)
+		addr := freePorts(t, 6) // three brokers with two listeners
 		brokers[0].cmd += " --listen " + addr
 		ports = strings.NewReplacer("127.0.0.1:9092", addr)
 	} else {

@@ -30,6 +30,7 @@ type serveCommand struct {
 	config   string
 	contents serveContents
 	announce announcer
+	strimzi  strimziServe
 
 	properties map[string]string    // not nil: the content of --config
 	ready      func(*serve.Cluster) // not nil: called when the cluster serves
@@ -94,6 +95,7 @@ func (s *serveCommand) flags(cmd *cobra.Command) {
 	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers")
 	s.contents.register(f, &s.cfg)
 	s.announce.register(f)
+	s.strimzi.register(f)
 }
 
 // configure completes the configuration from the flags.
@@ -139,6 +141,10 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	if err := s.configure(cmd); err != nil {
 		return err
 	}
+	defer s.strimzi.close()
+	if err := s.strimzi.apply(cmd, &s.cfg); err != nil {
+		return err
+	}
 	if s.cfg.Listen == "" && s.cfg.Own == nil && len(s.cfg.Peers) == 0 && s.cfg.Settings["listeners"] == "" {
 		s.cfg.Listen = defaultAddress
 	}
@@ -163,6 +169,10 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	}
 	if err != nil {
 		return usageError{err}
+	}
+	if err := s.strimzi.started(ctx, cmd, c); err != nil {
+		c.KillAll()
+		return err
 	}
 	addrs := addressesOf(c, s.cfg.TLS)
 	if metrics != nil {

@@ -1,0 +1,220 @@
+package main
+
+import (
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"unicode/utf16"
+
+	"software.sslmate.com/src/go-pkcs12"
+
+	"trial/internal/textfile"
+	"trial/sim/strimzi"
+)
+
+// secretsFolder has what Strimzi's operators put into Secrets, with the same names of the keys, and the
+// configs for clients. Its files are the source of generated passwords at the next start.
+type secretsFolder struct {
+	dir       string // absolute; empty if there is none
+	temporary bool
+	tls       string // serve.Config.TLS, which has the authority and the certificates of users
+}
+
+// open chooses the folder. It creates it only if it is needed.
+func (f *secretsFolder) open(data string, needed bool) (err error) {
+	first, _, _ := strings.Cut(data, ",")
+	first = strings.TrimSpace(first)
+	_, noLogDir := os.Stat(filepath.Join(first, "meta.properties"))
+	switch {
+	case f.dir != "":
+	case first != "" && noLogDir != nil:
+		f.dir = filepath.Join(first, "secrets")
+	case !needed:
+		return nil
+	case first != "":
+		return fmt.Errorf("name a directory for certificates and passwords: %s is a log directory, which may only have partitions", first)
+	default:
+		if f.dir, err = os.MkdirTemp("", "trial-secrets-*"); err != nil {
+			return err
+		}
+		f.temporary = true
+	}
+	if f.dir, err = filepath.Abs(f.dir); err != nil || !needed {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(f.dir), 0o755); err != nil {
+		return err
+	}
+	return os.MkdirAll(f.dir, 0o700)
+}
+
+func (f *secretsFolder) close() {
+	if f.temporary {
+		_ = os.RemoveAll(f.dir) // best effort: it is in the system's temporary directory
+	}
+}
+
+// write replaces a file in one step, because a client may read it at any time. It returns its path.
+func (f *secretsFolder) write(folder, name, text string) (string, error) {
+	dir := filepath.Join(f.dir, folder)
+	path := filepath.Join(dir, name)
+	if old, err := os.ReadFile(path); err == nil && string(old) == text {
+		return path, nil
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	tmp, err := os.CreateTemp(dir, "."+name+"-*") // only the owner may read it
+	if err != nil {
+		return "", err
+	}
+	_, err = tmp.WriteString(text)
+	if err = errors.Join(err, tmp.Close()); err == nil {
+		err = os.Rename(tmp.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(tmp.Name())
+	}
+	return path, err
+}
+
+// password returns the password in a file. If there is none, it generates one and writes it.
+func (f *secretsFolder) password(folder, name string) (string, error) {
+	data, err := os.ReadFile(filepath.Join(f.dir, folder, name))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	if old := strings.TrimRight(textfile.Text(string(data)), "\r\n"); old != "" {
+		return old, nil
+	}
+	password := rand.Text()
+	_, err = f.write(folder, name, password)
+	return password, err
+}
+
+func userFolder(u *strimzi.User) string { return filepath.Join("users", u.Name) }
+
+// choosePassword gives a user without a password that of the last start, or a new one.
+func (f *secretsFolder) choosePassword(u *strimzi.User) (err error) {
+	if u.Password == "" {
+		u.Password, err = f.password(userFolder(u), "password")
+	}
+	return err
+}
+
+// copyCA writes ca.crt into a folder, and returns its path.
+func (f *secretsFolder) copyCA(folder string) (string, error) {
+	ca, err := os.ReadFile(filepath.Join(f.tls, "ca.pem"))
+	if err != nil {
+		return "", err
+	}
+	return f.write(folder, "ca.crt", string(ca))
+}
+
+// clientConfigs collects the same settings for the Java client and for librdkafka.
+type clientConfigs struct{ java, librdkafka strings.Builder }
+
+func (c *clientConfigs) addJava(name, value string) {
+	c.java.WriteString(name + "=")
+	for _, unit := range utf16.Encode([]rune(value)) { // as java.util.Properties reads it
+		switch {
+		case unit == '\\':
+			c.java.WriteString(`\\`)
+		case unit < ' ' || unit > '~':
+			fmt.Fprintf(&c.java, `\u%04x`, unit)
+		default:
+			c.java.WriteByte(byte(unit))
+		}
+	}
+	c.java.WriteByte('\n')
+}
+
+func (c *clientConfigs) addLibrdkafka(name, value string) {
+	if strings.ContainsAny(value, "\r\n") {
+		fmt.Fprintf(&c.librdkafka, "# %s has a line break, which this format cannot have\n", name)
+		return
+	}
+	fmt.Fprintf(&c.librdkafka, "%s=%s\n", name, value)
+}
+
+func (c *clientConfigs) add(name, value string) {
+	c.addJava(name, value)
+	c.addLibrdkafka(name, value)
+}
+
+// writeClient writes the files of a user, or of a client without one if u is nil. It returns the path
+// of client.properties.
+func (f *secretsFolder) writeClient(folder, protocol string, addrs []string, u *strimzi.User) (path string, err error) {
+	var c clientConfigs
+	c.add("bootstrap.servers", strings.Join(addrs, ","))
+	c.add("security.protocol", protocol)
+	if strings.HasSuffix(protocol, "SSL") {
+		ca, err := f.copyCA(folder)
+		if err != nil {
+			return "", err
+		}
+		c.addJava("ssl.truststore.type", "PEM")
+		c.addJava("ssl.truststore.location", ca)
+		c.addLibrdkafka("ssl.ca.location", ca)
+	}
+	if u != nil && u.Authentication == strimzi.SCRAM {
+		err = f.writePassword(&c, folder, u)
+	} else if u != nil {
+		err = f.writeCertificate(&c, folder, u)
+	}
+	if err == nil {
+		_, err = f.write(folder, "librdkafka.properties", c.librdkafka.String())
+	}
+	if err != nil {
+		return "", err
+	}
+	return f.write(folder, "client.properties", c.java.String())
+}
+
+func (f *secretsFolder) writePassword(c *clientConfigs, folder string, u *strimzi.User) error {
+	quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
+	jaas := fmt.Sprintf(`org.apache.kafka.common.security.scram.ScramLoginModule required username="%s" password="%s";`, u.Name, quote(u.Password))
+	c.add("sasl.mechanism", "SCRAM-SHA-512")
+	c.addJava("sasl.jaas.config", jaas)
+	c.addLibrdkafka("sasl.username", u.Name)
+	c.addLibrdkafka("sasl.password", u.Password)
+	_, err1 := f.write(folder, "password", u.Password)
+	_, err2 := f.write(folder, "sasl.jaas.config", jaas)
+	return errors.Join(err1, err2)
+}
+
+// writeCertificate writes the certificate that the brokers' authority has issued, in PEM and as PKCS12.
+func (f *secretsFolder) writeCertificate(c *clientConfigs, folder string, u *strimzi.User) error {
+	both, err1 := os.ReadFile(filepath.Join(f.tls, u.Name+".pem"))
+	key, err2 := os.ReadFile(filepath.Join(f.tls, u.Name+".key"))
+	password, err3 := f.password(folder, "user.password")
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return err
+	}
+	keyText := textfile.Text(string(key))
+	cert := strings.Replace(textfile.Text(string(both)), keyText, "", 1)
+	pair, err := tls.X509KeyPair([]byte(cert), []byte(keyText))
+	if err != nil {
+		return fmt.Errorf("certificate of %s: %w", u.Name, err)
+	}
+	store, _ := os.ReadFile(filepath.Join(f.dir, folder, "user.p12")) // it stays if it is current, because each encoding differs
+	if _, old, err := pkcs12.Decode(store, password); err != nil || !old.Equal(pair.Leaf) {
+		if store, err = pkcs12.Modern.Encode(pair.PrivateKey, pair.Leaf, nil, password); err != nil {
+			return fmt.Errorf("key store of %s: %w", u.Name, err)
+		}
+	}
+	certPath, err1 := f.write(folder, "user.crt", cert)
+	keyPath, err2 := f.write(folder, "user.key", keyText)
+	storePath, err3 := f.write(folder, "user.p12", string(store))
+	c.addJava("ssl.keystore.type", "PKCS12")
+	c.addJava("ssl.keystore.location", storePath)
+	c.addJava("ssl.keystore.password", password)
+	c.addLibrdkafka("ssl.certificate.location", certPath)
+	c.addLibrdkafka("ssl.key.location", keyPath)
+	return errors.Join(err1, err2, err3)
+}
