@@ -1,6 +1,7 @@
 package strimzi
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -63,6 +64,9 @@ func TestAnUpdateChangesPermissions(t *testing.T) {
 		}
 		if err != nil {
 			t.Fatal(err)
+		}
+		if x.rolls && os.Getenv("SIM_RUNS") == "" {
+			continue // a rolling restart takes two seconds
 		}
 		a := x.from.Judge(ch.Question(), []cluster.Result{cluster.Run(p, ch.Question().RunOptions(&p))})
 		got := textsOf(a.Restricted)
