@@ -19,19 +19,25 @@ type acceptor struct {
 	open      int64
 	waiting   []*conn
 	creations quota.Rate
+	ofServer  quota.Rate   // creations at all listeners of the broker; only the acceptor of serverOf has them
 	next      engine.Timer // fires when the rate allows the first waiting connection
 }
 
 // accept takes a connection or makes it wait. It returns false if the client's host has too
 // many connections.
 func (a *acceptor) accept(c *conn) bool {
-	if len(a.waiting) == 0 && a.throttleTime() == 0 && a.open < a.b.number("max.connections") {
+	if len(a.waiting) == 0 && a.throttleTime(c.listener) == 0 && a.hasSlot(c.listener) {
 		return a.register(c)
 	}
 	a.b.h.Probe("broker.connection.waits")
 	c.unaccepted = true
 	a.waiting = append(a.waiting, c)
 	return true
+}
+
+// hasSlot reports whether the listener and the broker may have one more connection.
+func (a *acceptor) hasSlot(l engine.ListenerID) bool {
+	return a.open < a.b.listenerLimit(l, maxConnections) && (a.b.protected(l) || a.b.openAt(serverOf(l)) < a.b.number(maxConnections))
 }
 
 func (a *acceptor) register(c *conn) bool {
@@ -45,6 +51,9 @@ func (a *acceptor) register(c *conn) bool {
 	a.open++
 	a.b.metrics.Connections++
 	a.b.idle.add(c)
+	if a.b.protected(c.listener) {
+		a.b.closeExcess(clientListener)
+	}
 	return true
 }
 
@@ -53,39 +62,45 @@ func (a *acceptor) register(c *conn) bool {
 // (Acceptor.DelayedCloseSocket).
 func (a *acceptor) closeLater(c *conn, ms int64) {
 	a.b.h.Probe("broker.connection.throttled")
-	if a.b.number(creationRate) != math.MaxInt32 {
-		a.creations.Record(quotaWindows(a.b.settings), -1, a.b.h.Now().Ms()) // it does not count for the listener
-	}
+	a.countCreations(c.listener, -1) // it does not count for the listener
 	c.unaccepted = true
 	t := &engine.Timer{}
 	t.Class, t.Fire = timers.ThrottledConnection, c.close
 	a.b.h.SetTimer(t, a.b.h.Now().Add(clock.Ms(ms)))
 }
 
-const creationRate = "max.connection.creation.rate"
-
-// throttleTime counts a new connection and returns how long the rate limit delays it
-// (QuotaUtils.boundedThrottleTime). The timer a.next then accepts the first waiting
-// connection.
-func (a *acceptor) throttleTime() clock.Duration {
-	rate := a.b.number(creationRate)
-	if rate == math.MaxInt32 {
-		return 0
+// countCreations counts n new connections, and returns how long the rates of the listener and of the broker delay
+// them (QuotaUtils.boundedThrottleTime).
+func (a *acceptor) countCreations(l engine.ListenerID, n float64) (wait clock.Duration) {
+	count := func(r *quota.Rate, limit int64) {
+		if limit != math.MaxInt32 {
+			now, w := a.b.h.Now().Ms(), quotaWindows(a.b.settings)
+			r.Record(w, n, now)
+			wait = max(wait, clock.Ms(min(r.ThrottleTime(w, quota.Limit(limit), now), 1000*w.Seconds)))
+		}
 	}
-	now, w := a.b.h.Now(), quotaWindows(a.b.settings)
-	a.creations.Record(w, 1, now.Ms())
-	wait := clock.Ms(min(a.creations.ThrottleTime(w, quota.Limit(rate), now.Ms()), 1000*w.Seconds))
+	count(&a.creations, a.b.listenerLimit(l, creationRate))
+	if !a.b.protected(l) {
+		count(&a.b.acceptors[serverOf(l)].ofServer, a.b.number(creationRate))
+	}
+	return wait
+}
+
+// throttleTime counts a new connection and returns how long the rate limits delay it. The timer a.next then
+// accepts the first waiting connection.
+func (a *acceptor) throttleTime(l engine.ListenerID) clock.Duration {
+	wait := a.countCreations(l, 1)
 	if wait <= 0 {
 		return 0
 	}
 	a.next.Class, a.next.Fire = timers.ConnectionRate, a.acceptWaiting
-	a.b.h.SetTimer(&a.next, now.Add(wait))
+	a.b.h.SetTimer(&a.next, a.b.h.Now().Add(wait))
 	return wait
 }
 
 // acceptWaiting accepts waiting connections as long as the limits allow it.
 func (a *acceptor) acceptWaiting() {
-	for len(a.waiting) > 0 && !a.next.Armed() && a.open < a.b.number("max.connections") {
+	for len(a.waiting) > 0 && !a.next.Armed() && a.hasSlot(a.waiting[0].listener) {
 		c := a.waiting[0]
 		a.waiting = slices.Delete(a.waiting, 0, 1)
 		c.unaccepted = false
@@ -98,7 +113,7 @@ func (a *acceptor) acceptWaiting() {
 			c.Frame(c.id, buf)
 		}
 		if len(a.waiting) > 0 {
-			a.throttleTime()
+			a.throttleTime(c.listener)
 		}
 	}
 }
@@ -114,18 +129,27 @@ func (a *acceptor) remove(c *conn) {
 	a.b.metrics.Connections--
 	a.b.decConnections(originOf(c.listener, c.peer))
 	a.b.idle.remove(c)
+	for l := range a.b.acceptors { // the free slot may be one of the whole broker
+		if serverOf(engine.ListenerID(l)) == serverOf(c.listener) {
+			a.b.acceptors[l].acceptWaiting()
+		}
+	}
+}
+
+// applyLimits applies changed configs.
+func (a *acceptor) applyLimits(l engine.ListenerID) {
+	a.b.closeExcess(serverOf(l))
 	a.acceptWaiting()
 }
 
-// applyLimits applies changed configs. If more connections are open than allowed, it closes the
-// least recently used ones (Processor.closeExcessConnections).
-func (a *acceptor) applyLimits(l engine.ListenerID) {
-	most := a.b.number("max.connections")
-	for e := a.b.idle.order.Front(); e != nil && a.open > most; {
+// closeExcess closes the least recently used connections of clients while the broker, or the controller, has more
+// than max.connections (Processor.closeExcessConnections).
+func (b *Broker) closeExcess(server engine.ListenerID) {
+	most := b.number(maxConnections)
+	for e := b.idle.order.Front(); e != nil && b.openAt(server) > most; {
 		c := e.Value.(*conn)
-		if e = e.Next(); c.listener == l {
+		if e = e.Next(); serverOf(c.listener) == server && !b.protected(c.listener) {
 			c.close()
 		}
 	}
-	a.acceptWaiting()
 }

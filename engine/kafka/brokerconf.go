@@ -21,7 +21,7 @@ func Validate(settings map[string]string) error {
 		if OfAuthorizer(name) {
 			continue
 		}
-		d := configs.Broker(name)
+		d := cmp.Or(configs.Broker(name), listenerLimitDef(name))
 		if d == nil {
 			errs = append(errs, fmt.Errorf("%s: Kafka has no such broker config%s", name, Suggest(name)))
 			continue
