@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/sasl"
@@ -44,10 +45,12 @@ func checkAuthorizer(settings map[string]string) error {
 	return nil
 }
 
-// checkNodePrincipals checks that this node may connect to others: before a controller has loaded the access control
-// entries, it accepts super users only. The principal of a certificate is not known here.
+// checkNodePrincipals checks that the cluster of a controller can start. Before a controller has loaded the access
+// control entries, it accepts super users only, so several voters need one to elect a leader. A broker may get its
+// permissions from entries, or from allow.everyone.if.no.acl.found. The principal of a certificate is not known here.
 func (c *Config) checkNodePrincipals() error {
-	if strings.TrimSpace(c.Settings[authorizerClass]) != standardAuthorizer {
+	open := isTrue(c.Settings[allowEveryone])
+	if strings.TrimSpace(c.Settings[authorizerClass]) != standardAuthorizer || !c.isVoter() || open && len(c.Voters) == 1 {
 		return nil
 	}
 	super, _ := acl.SuperUsers(c.Settings[superUsers]) // checkAuthorizer reports errors
@@ -64,7 +67,7 @@ func (c *Config) checkNodePrincipals() error {
 		return nil
 	}
 	list := c.listenerList()
-	if err := check(&list[controllerListener], c.ControllerLogin); err != nil || c.ControllerOnly {
+	if err := check(&list[controllerListener], c.ControllerLogin); err != nil || c.ControllerOnly || open {
 		return err
 	}
 	i := max(slices.IndexFunc(list, func(l Listener) bool { return l.Name == c.interBroker() }), 0)
@@ -81,9 +84,29 @@ func (b *Broker) updateAuthorizer(im *image.Image) {
 	b.authorizer = acl.New(im.ACLs(), super, im.Offset() > 0 && isTrue(b.static[allowEveryone]))
 }
 
-// allowed reports whether the client may use an operation on a resource.
-func (r *request) allowed(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
+// permitted reports whether the client may use an operation on a resource. It is for filters of lists, and for
+// permissions that have an alternative.
+func (r *request) permitted(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
 	return r.b.authorizer == nil || r.b.authorizer.Allows(r.subject, op, typ, name)
+}
+
+// allowed is like permitted, and logs a refusal, as Kafka's kafka.authorizer.logger does.
+func (r *request) allowed(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
+	if r.permitted(op, typ, name) {
+		return true
+	}
+	r.b.h.Logf(engine.Info, "Principal = %q is Denied operation = %s from host = %s on resource = %s %.300q for request = %s",
+		r.subject.Principal, op, r.subject.Host, typ, name, kmsg.NameForKey(r.hdr.Key))
+	return false
+}
+
+// seesTopic reports whether a topic may be part of a response that the client has not requested it for.
+func (r *request) seesTopic(topic string) bool {
+	return r.permitted(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeTopic, topic)
+}
+
+func (r *request) permittedCluster(op kmsg.ACLOperation) bool {
+	return r.permitted(op, kmsg.ACLResourceTypeCluster, acl.Cluster)
 }
 
 func (r *request) allowedTopic(op kmsg.ACLOperation, topic string) bool {
@@ -135,7 +158,11 @@ func (r *request) whenAnswered(f func(kmsg.Response)) {
 // (AuthHelper.authorizeClusterOperation).
 func needsCluster(op kmsg.ACLOperation) guard {
 	return func(r *request) bool {
-		return r.allowedCluster(op) || r.refuse(kerr.ClusterAuthorizationFailed)
+		if r.allowedCluster(op) {
+			return true
+		}
+		r.Respond(clusterRefusal(r.body, fmt.Sprintf("Request %s needs %s permission.", kmsg.NameForKey(r.hdr.Key), op)))
+		return false
 	}
 }
 

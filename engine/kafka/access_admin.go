@@ -20,16 +20,16 @@ func guardCreateTopics(r *request) bool {
 	for i := range req.Topics {
 		times[req.Topics[i].Topic]++
 	}
-	all := r.allowedCluster(kmsg.ACLOperationCreate)
+	all := r.permittedCluster(kmsg.ACLOperationCreate)
 	refused := denied(&req.Topics, func(t *kmsg.CreateTopicsRequestTopic) bool {
 		return all || times[t.Topic] > 1 || t.Topic == metadataTopic || r.allowedTopic(kmsg.ACLOperationCreate, t.Topic)
 	})
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.CreateTopicsResponse)
 		for i := range out.Topics {
-			if t := &out.Topics[i]; t.ErrorCode == 0 && !r.allowedTopic(kmsg.ACLOperationDescribeConfigs, t.Topic) {
+			if t := &out.Topics[i]; t.ErrorCode == 0 && !r.permitted(kmsg.ACLOperationDescribeConfigs, kmsg.ACLResourceTypeTopic, t.Topic) {
 				t.ConfigErrorCode = kerr.TopicAuthorizationFailed.Code
-				t.Configs, t.NumPartitions, t.ReplicationFactor = nil, -1, -1
+				t.Configs, t.NumPartitions, t.ReplicationFactor = []kmsg.CreateTopicsResponseTopicConfig{}, -1, -1
 			}
 		}
 		for i := range refused {
@@ -42,46 +42,13 @@ func guardCreateTopics(r *request) bool {
 	return true
 }
 
-// guardDeleteTopics removes the topics that the client may not delete. The name of a topic that it
-// identified by id is in the response only if it may describe the topic.
-func guardDeleteTopics(r *request) bool {
-	req := r.body.(*kmsg.DeleteTopicsRequest)
-	if r.allowedCluster(kmsg.ACLOperationDelete) {
-		return true
+// MayDelete implements control.Deleter. Only the active controller has the topics that are not committed yet, so
+// DeleteTopics has no guard.
+func (r *request) MayDelete(topic string) (describe, remove bool) {
+	if r.permittedCluster(kmsg.ACLOperationDelete) {
+		return true, true
 	}
-	var refused []kmsg.DeleteTopicsResponseTopic
-	refuse := func(name *string, id [16]byte) {
-		t := kmsg.NewDeleteTopicsResponseTopic()
-		t.Topic, t.TopicID, t.ErrorCode, t.ErrorMessage = name, id, kerr.TopicAuthorizationFailed.Code, authorizationText(kerr.TopicAuthorizationFailed)
-		refused = append(refused, t)
-	}
-	allowed := func(name string) bool { // a missing topic that the client may describe is reported as missing
-		return r.allowedTopic(kmsg.ACLOperationDelete, name) || r.b.image.Topic(name) == nil && r.allowedTopic(kmsg.ACLOperationDescribe, name)
-	}
-	for _, name := range denied(&req.TopicNames, func(name *string) bool { return allowed(*name) }) {
-		refuse(&name, [16]byte{})
-	}
-	for _, t := range denied(&req.Topics, func(t *kmsg.DeleteTopicsRequestTopic) bool {
-		if t.Topic != nil {
-			return allowed(*t.Topic)
-		}
-		name := r.b.topicName("", t.TopicID, true)
-		return name == "" || allowed(name)
-	}) {
-		if t.Topic == nil {
-			if name := r.b.topicName("", t.TopicID, true); r.allowedTopic(kmsg.ACLOperationDescribe, name) {
-				t.Topic = &name
-			}
-		}
-		refuse(t.Topic, t.TopicID)
-	}
-	r.whenAnswered(func(resp kmsg.Response) {
-		out := resp.(*kmsg.DeleteTopicsResponse)
-		out.Topics = append(out.Topics, refused...)
-		// Kafka shuffles the results, too: their order would show which of the refused topics exist.
-		r.b.random.Shuffle(len(out.Topics), func(i, j int) { out.Topics[i], out.Topics[j] = out.Topics[j], out.Topics[i] })
-	})
-	return true
+	return r.seesTopic(topic), r.allowedTopic(kmsg.ACLOperationDelete, topic)
 }
 
 func guardCreatePartitions(r *request) bool {
@@ -102,6 +69,13 @@ func guardCreatePartitions(r *request) bool {
 		}
 	})
 	return true
+}
+
+// needsClusterForACLs is like needsCluster. It leaves a request that Kafka cannot parse to the handler, which closes
+// the connection.
+func needsClusterForACLs(op kmsg.ACLOperation) guard {
+	needs := needsCluster(op)
+	return func(r *request) bool { return !aclsKnown(r.body) || needs(r) }
 }
 
 // configRefusal checks an operation on the configs of a resource (ControllerApis.authorizeAlterResource,
@@ -129,30 +103,51 @@ func guardDescribeConfigs(r *request) bool {
 	if slices.ContainsFunc(req.Resources, hasNoConfigs) {
 		return true
 	}
+	var reasons []*kerr.Error
 	refused := denied(&req.Resources, func(in *kmsg.DescribeConfigsRequestResource) bool {
-		return r.configRefusal(kmsg.ACLOperationDescribeConfigs, in.ResourceType, in.ResourceName) == nil
+		bad := r.configRefusal(kmsg.ACLOperationDescribeConfigs, in.ResourceType, in.ResourceName)
+		if bad != nil {
+			reasons = append(reasons, bad)
+		}
+		return bad == nil
 	})
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.DescribeConfigsResponse)
 		for i := range refused {
 			o := kmsg.NewDescribeConfigsResponseResource()
 			o.ResourceType, o.ResourceName = refused[i].ResourceType, refused[i].ResourceName
-			bad := r.configRefusal(kmsg.ACLOperationDescribeConfigs, o.ResourceType, o.ResourceName)
-			o.ErrorCode, o.ErrorMessage, o.Configs = bad.Code, authorizationText(bad), []kmsg.DescribeConfigsResponseResourceConfig{}
+			o.ErrorCode, o.ErrorMessage, o.Configs = reasons[i].Code, authorizationText(reasons[i]), []kmsg.DescribeConfigsResponseResourceConfig{}
 			out.Resources = append(out.Resources, o)
 		}
 	})
 	return true
 }
 
-// guardIncrementalAlterConfigs checks on the broker only the log levels, which the broker sets itself.
+// configResource identifies the configs of one resource.
+type configResource struct {
+	typ  kmsg.ConfigResourceType
+	name string
+}
+
+// guardIncrementalAlterConfigs checks on the broker only the log levels, which the broker sets itself. The handlers
+// reject a resource that a request names twice, whoever asks; except for the log levels of a controller.
 func guardIncrementalAlterConfigs(r *request) bool {
 	req, controller := r.body.(*kmsg.IncrementalAlterConfigsRequest), r.conn.listener == controllerListener
-	refusal := func(in *kmsg.IncrementalAlterConfigsRequestResource) *kerr.Error {
-		if !controller && in.ResourceType != kmsg.ConfigResourceTypeBrokerLogger {
-			return nil
+	times := map[configResource]int{}
+	for _, in := range req.Resources {
+		times[configResource{in.ResourceType, in.ResourceName}]++
+	}
+	refusals := map[configResource]*kerr.Error{}
+	for _, in := range req.Resources {
+		switch key, logger := (configResource{in.ResourceType, in.ResourceName}), in.ResourceType == kmsg.ConfigResourceTypeBrokerLogger; {
+		case controller && logger:
+			refusals[key] = r.configRefusal(kmsg.ACLOperationClusterAction, key.typ, key.name)
+		case (controller || logger) && times[key] == 1:
+			refusals[key] = r.configRefusal(kmsg.ACLOperationAlterConfigs, key.typ, key.name)
 		}
-		return r.configRefusal(kmsg.ACLOperationAlterConfigs, in.ResourceType, in.ResourceName)
+	}
+	refusal := func(in *kmsg.IncrementalAlterConfigsRequestResource) *kerr.Error {
+		return refusals[configResource{in.ResourceType, in.ResourceName}]
 	}
 	asked := slices.Clone(req.Resources)
 	denied(&req.Resources, func(in *kmsg.IncrementalAlterConfigsRequestResource) bool { return refusal(in) == nil })
@@ -167,7 +162,9 @@ func guardIncrementalAlterConfigs(r *request) bool {
 			o := kmsg.NewIncrementalAlterConfigsResponseResource()
 			o.ResourceType, o.ResourceName = in.ResourceType, in.ResourceName
 			if bad := refusal(in); bad != nil {
-				o.ErrorCode, o.ErrorMessage = bad.Code, authorizationText(bad)
+				if o.ErrorCode = bad.Code; controller {
+					o.ErrorMessage = authorizationText(bad)
+				}
 			}
 			return o
 		})
@@ -180,8 +177,18 @@ func guardAlterConfigs(r *request) bool {
 	if r.conn.listener != controllerListener {
 		return true
 	}
+	times := map[configResource]int{}
+	for _, in := range req.Resources {
+		times[configResource{in.ResourceType, in.ResourceName}]++
+	}
+	refusals := map[configResource]*kerr.Error{}
+	for _, in := range req.Resources { // the controller rejects repeated resources and log levels, whoever asks
+		if key := (configResource{in.ResourceType, in.ResourceName}); times[key] == 1 && key.typ != kmsg.ConfigResourceTypeBrokerLogger {
+			refusals[key] = r.configRefusal(kmsg.ACLOperationAlterConfigs, key.typ, key.name)
+		}
+	}
 	refusal := func(in *kmsg.AlterConfigsRequestResource) *kerr.Error {
-		return r.configRefusal(kmsg.ACLOperationAlterConfigs, in.ResourceType, in.ResourceName)
+		return refusals[configResource{in.ResourceType, in.ResourceName}]
 	}
 	asked := slices.Clone(req.Resources)
 	denied(&req.Resources, func(in *kmsg.AlterConfigsRequestResource) bool { return refusal(in) == nil })

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/group"
 )
 
 // The permissions for groups and their offsets.
@@ -14,6 +16,13 @@ func readsGroup(name func(kmsg.Request) string) guard {
 	return func(r *request) bool {
 		return r.allowedGroup(kmsg.ACLOperationRead, name(r.body)) || r.refuse(kerr.GroupAuthorizationFailed)
 	}
+}
+
+// guardSyncGroup leaves a request without its protocol to the handler, which rejects it whoever asks.
+func guardSyncGroup(r *request) bool {
+	req := r.body.(*kmsg.SyncGroupRequest)
+	return group.InvalidSync(req) == kerr.InconsistentGroupProtocol.Code ||
+		r.allowedGroup(kmsg.ACLOperationRead, req.Group) || r.refuse(kerr.GroupAuthorizationFailed)
 }
 
 func guardOffsetCommit(r *request) bool {
@@ -90,7 +99,7 @@ func guardOffsetFetch(r *request) bool {
 func (r *request) hideTopics(g *kmsg.OffsetFetchResponseGroup, named []kmsg.OffsetFetchRequestGroupTopic, version int16) {
 	g.Topics = slices.DeleteFunc(g.Topics, func(t kmsg.OffsetFetchResponseGroupTopic) bool {
 		name := r.b.topicName(t.Topic, t.TopicID, version >= 10)
-		return name != "" && !r.allowedTopic(kmsg.ACLOperationDescribe, name)
+		return name != "" && !r.seesTopic(name)
 	})
 	for i := range named {
 		t := kmsg.NewOffsetFetchResponseGroupTopic()
@@ -115,7 +124,7 @@ func (r *request) guardOldOffsetFetch(req *kmsg.OffsetFetchRequest) bool {
 		if out.ErrorCode != 0 {
 			return
 		}
-		out.Topics = slices.DeleteFunc(out.Topics, func(t kmsg.OffsetFetchResponseTopic) bool { return !r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic) })
+		out.Topics = slices.DeleteFunc(out.Topics, func(t kmsg.OffsetFetchResponseTopic) bool { return !r.seesTopic(t.Topic) })
 		for i := range refused {
 			t := kmsg.NewOffsetFetchResponseTopic()
 			t.Topic = refused[i].Topic
@@ -139,6 +148,9 @@ func guardOffsetDelete(r *request) bool {
 	}
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.OffsetDeleteResponse)
+		if out.ErrorCode != 0 {
+			return
+		}
 		for i := range refused {
 			t := kmsg.NewOffsetDeleteResponseTopic()
 			t.Topic = refused[i].Topic
@@ -148,10 +160,6 @@ func guardOffsetDelete(r *request) bool {
 			out.Topics = append(out.Topics, t)
 		}
 	})
-	if len(req.Topics) == 0 {
-		r.Respond(req.ResponseKind())
-		return false
-	}
 	return true
 }
 
@@ -175,12 +183,14 @@ func guardDescribeGroups(r *request) bool {
 }
 
 func guardListGroups(r *request) bool {
-	if r.allowedCluster(kmsg.ACLOperationDescribe) {
+	if r.permittedCluster(kmsg.ACLOperationDescribe) {
 		return true
 	}
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.ListGroupsResponse)
-		out.Groups = slices.DeleteFunc(out.Groups, func(g kmsg.ListGroupsResponseGroup) bool { return !r.allowedGroup(kmsg.ACLOperationDescribe, g.Group) })
+		out.Groups = slices.DeleteFunc(out.Groups, func(g kmsg.ListGroupsResponseGroup) bool {
+			return !r.permitted(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeGroup, g.Group)
+		})
 	})
 	return true
 }
@@ -247,6 +257,6 @@ func guardConsumerGroupDescribe(r *request) bool {
 
 // showsHiddenTopic reports whether a member has a partition of a topic that the client may not describe.
 func (r *request) showsHiddenTopic(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool {
-	hidden := func(t kmsg.AssignmentTopicPartition) bool { return !r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic) }
+	hidden := func(t kmsg.AssignmentTopicPartition) bool { return !r.seesTopic(t.Topic) }
 	return slices.ContainsFunc(m.Assignment.TopicPartitions, hidden) || slices.ContainsFunc(m.TargetAssignment.TopicPartitions, hidden)
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,18 +24,9 @@ func guardMetadata(r *request) bool {
 	}
 	all := req.Topics == nil || req.Version == 0 && len(req.Topics) == 0
 	byID := slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return t.TopicID != [16]byte{} })
-	name := func(t *kmsg.MetadataRequestTopic) string {
-		if t.Topic != nil && !byID {
-			return *t.Topic
-		}
-		return r.b.topicName("", t.TopicID, true)
-	}
-	hidden := denied(&req.Topics, func(t *kmsg.MetadataRequestTopic) bool {
-		n := name(t)
-		return n == "" || r.allowedTopic(kmsg.ACLOperationDescribe, n)
-	})
+	hidden := r.hideRequestedTopics(req, byID)
 	var uncreated []kmsg.MetadataRequestTopic
-	if r.b.settings.bool("auto.create.topics.enable") && (req.Version < 4 || req.AllowAutoTopicCreation) && !byID && !r.allowedCluster(kmsg.ACLOperationCreate) {
+	if r.b.settings.bool("auto.create.topics.enable") && (req.Version < 4 || req.AllowAutoTopicCreation) && !byID && !r.permittedCluster(kmsg.ACLOperationCreate) {
 		uncreated = denied(&req.Topics, func(t *kmsg.MetadataRequestTopic) bool {
 			return r.b.image.Topic(*t.Topic) != nil || r.allowedTopic(kmsg.ACLOperationCreate, *t.Topic)
 		})
@@ -45,9 +37,7 @@ func guardMetadata(r *request) bool {
 			out.Topics = nil
 		}
 		if all {
-			out.Topics = slices.DeleteFunc(out.Topics, func(t kmsg.MetadataResponseTopic) bool {
-				return !r.allowedTopic(kmsg.ACLOperationDescribe, *t.Topic)
-			})
+			out.Topics = slices.DeleteFunc(out.Topics, func(t kmsg.MetadataResponseTopic) bool { return !r.seesTopic(*t.Topic) })
 		}
 		r.showOperations(&out.AuthorizedOperations)
 		for i := range out.Topics {
@@ -67,13 +57,42 @@ func guardMetadata(r *request) bool {
 	return true
 }
 
+// hideRequestedTopics removes the topics that the client may not describe from a request, and returns them. It also
+// removes repeated topics, and the names of a request with ids. The handler ignores these names only as long as the
+// request has an id.
+func (r *request) hideRequestedTopics(req *kmsg.MetadataRequest, byID bool) []kmsg.MetadataRequestTopic {
+	type key struct {
+		name string
+		id   [16]byte
+	}
+	seen := map[key]bool{}
+	denied(&req.Topics, func(t *kmsg.MetadataRequestTopic) bool {
+		k := key{id: t.TopicID}
+		if byID {
+			t.Topic = nil
+		} else {
+			k.name = *t.Topic
+		}
+		repeated := seen[k]
+		seen[k] = true
+		return !repeated && byID == (t.TopicID != [16]byte{})
+	})
+	return denied(&req.Topics, func(t *kmsg.MetadataRequestTopic) bool {
+		if !byID {
+			return r.allowedTopic(kmsg.ACLOperationDescribe, *t.Topic)
+		}
+		name := r.b.topicName("", t.TopicID, true)
+		return name == "" || r.allowedTopic(kmsg.ACLOperationDescribe, name)
+	})
+}
+
 // showOperations replaces the operations for the cluster, which a response without an authorizer
 // shows. Who may not describe the cluster gets none.
 func (r *request) showOperations(bits *int32) {
 	if *bits == noOperations {
 		return
 	}
-	if *bits = 0; r.allowedCluster(kmsg.ACLOperationDescribe) {
+	if *bits = 0; r.permittedCluster(kmsg.ACLOperationDescribe) {
 		*bits = r.authorizedOperations(kmsg.ACLResourceTypeCluster, acl.Cluster)
 	}
 }
@@ -83,6 +102,10 @@ func guardDescribeCluster(r *request) bool {
 		r.showOperations(&resp.(*kmsg.DescribeClusterResponse).ClusterAuthorizedOperations)
 	})
 	return true
+}
+
+func guardDescribeControllers(r *request) bool {
+	return needsCluster(kmsg.ACLOperationAlter)(r) && guardDescribeCluster(r)
 }
 
 // guardDescribeTopicPartitions gives the handler only topics that the client may describe. A cursor at
@@ -104,8 +127,13 @@ func guardDescribeTopicPartitions(r *request) bool {
 		req.Topics = slices.DeleteFunc(req.Topics, func(t kmsg.DescribeTopicPartitionsRequestTopic) bool { return t.Topic < c.Topic })
 	}
 	hidden := denied(&req.Topics, func(t *kmsg.DescribeTopicPartitionsRequestTopic) bool {
+		if all {
+			return r.seesTopic(t.Topic)
+		}
 		return r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic)
 	})
+	slices.SortFunc(hidden, func(a, b kmsg.DescribeTopicPartitionsRequestTopic) int { return strings.Compare(a.Topic, b.Topic) })
+	hidden = slices.CompactFunc(hidden, func(a, b kmsg.DescribeTopicPartitionsRequestTopic) bool { return a.Topic == b.Topic })
 	if c := req.Cursor; c != nil && !slices.ContainsFunc(req.Topics, func(t kmsg.DescribeTopicPartitionsRequestTopic) bool { return t.Topic == c.Topic }) {
 		req.Cursor = nil
 	}

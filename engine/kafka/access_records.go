@@ -83,7 +83,7 @@ func guardListOffsets(r *request) bool {
 
 func guardOffsetForLeaderEpoch(r *request) bool {
 	req := r.body.(*kmsg.OffsetForLeaderEpochRequest)
-	if r.allowedCluster(kmsg.ACLOperationClusterAction) {
+	if r.permittedCluster(kmsg.ACLOperationClusterAction) {
 		return true
 	}
 	refused := denied(&req.Topics, func(t *kmsg.OffsetForLeaderEpochRequestTopic) bool {
@@ -127,7 +127,7 @@ func guardDeleteRecords(r *request) bool {
 func guardDescribeProducers(r *request) bool {
 	req := r.body.(*kmsg.DescribeProducersRequest)
 	refused := denied(&req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool {
-		return r.allowedTopic(kmsg.ACLOperationRead, t.Topic)
+		return !validTopicName(t.Topic) || r.allowedTopic(kmsg.ACLOperationRead, t.Topic)
 	})
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.DescribeProducersResponse)

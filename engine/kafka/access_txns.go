@@ -14,8 +14,8 @@ func guardInitProducerID(r *request) bool {
 	if req.TransactionalID != nil {
 		return r.allowedTransaction(kmsg.ACLOperationWrite, *req.TransactionalID) || r.refuse(kerr.TransactionalIDAuthorizationFailed)
 	}
-	return r.allowedCluster(kmsg.ACLOperationIdempotentWrite) ||
-		r.b.authorizer.AllowsAny(r.subject, kmsg.ACLOperationWrite, kmsg.ACLResourceTypeTopic) || r.refuse(kerr.ClusterAuthorizationFailed)
+	return r.b.authorizer.AllowsAny(r.subject, kmsg.ACLOperationWrite, kmsg.ACLResourceTypeTopic) ||
+		r.allowedCluster(kmsg.ACLOperationIdempotentWrite) || r.refuse(kerr.ClusterAuthorizationFailed)
 }
 
 // guardAddPartitionsToTxn adds all partitions to the transaction or none. From version 4 on only brokers
@@ -29,7 +29,7 @@ func guardAddPartitionsToTxn(r *request) bool {
 		return r.refuse(kerr.TransactionalIDAuthorizationFailed)
 	}
 	hidden := func(t kmsg.AddPartitionsToTxnRequestTopic) bool {
-		return !internalTopic(t.Topic) && !r.allowedTopic(kmsg.ACLOperationWrite, t.Topic)
+		return internalTopic(t.Topic) || !r.allowedTopic(kmsg.ACLOperationWrite, t.Topic)
 	}
 	if !slices.ContainsFunc(req.Topics, hidden) {
 		return true
@@ -38,9 +38,10 @@ func guardAddPartitionsToTxn(r *request) bool {
 	for _, t := range req.Topics {
 		out := kmsg.NewAddPartitionsToTxnResponseTopic()
 		out.Topic = t.Topic
+		refused := hidden(t)
 		for _, id := range t.Partitions {
 			code := kerr.OperationNotAttempted.Code
-			if hidden(t) {
+			if refused {
 				code = kerr.TopicAuthorizationFailed.Code
 			} else if r.b.image.Partition(t.Topic, id) == nil {
 				code = kerr.UnknownTopicOrPartition.Code
@@ -69,7 +70,7 @@ func guardEndTxn(r *request) bool {
 }
 
 func guardWriteTxnMarkers(r *request) bool {
-	return r.allowedCluster(kmsg.ACLOperationAlter) || r.allowedCluster(kmsg.ACLOperationClusterAction) || r.refuse(kerr.ClusterAuthorizationFailed)
+	return r.permittedCluster(kmsg.ACLOperationAlter) || r.allowedCluster(kmsg.ACLOperationClusterAction) || r.refuse(kerr.ClusterAuthorizationFailed)
 }
 
 func guardTxnOffsetCommit(r *request) bool {
@@ -110,7 +111,7 @@ func guardDescribeTransactions(r *request) bool {
 		for i := range out.TransactionStates {
 			t := &out.TransactionStates[i]
 			t.Topics = slices.DeleteFunc(t.Topics, func(t kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
-				return !r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic)
+				return !r.seesTopic(t.Topic)
 			})
 		}
 		for _, id := range refused {
@@ -127,7 +128,7 @@ func guardListTransactions(r *request) bool {
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.ListTransactionsResponse)
 		out.TransactionStates = slices.DeleteFunc(out.TransactionStates, func(t kmsg.ListTransactionsResponseTransactionState) bool {
-			return !r.allowedTransaction(kmsg.ACLOperationDescribe, t.TransactionalID)
+			return !r.permitted(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeTransactionalId, t.TransactionalID)
 		})
 	})
 	return true

@@ -15,7 +15,7 @@ const noAuthorizer = "No Authorizer is configured."
 func handleDescribeACLs(r *request) {
 	req := r.body.(*kmsg.DescribeACLsRequest)
 	switch {
-	case !aclKnown(req.ResourceType, req.ResourcePatternType, req.Operation, req.PermissionType):
+	case !aclsKnown(req):
 		r.closeConnection("DescribeAcls with unknown elements")
 	case r.b.authorizer == nil:
 		resp := req.ResponseKind().(*kmsg.DescribeACLsResponse)
@@ -44,6 +44,8 @@ func handleACLs(r *request) {
 
 func aclsKnown(req kmsg.Request) bool {
 	switch req := req.(type) {
+	case *kmsg.DescribeACLsRequest:
+		return aclKnown(req.ResourceType, req.ResourcePatternType, req.Operation, req.PermissionType)
 	case *kmsg.CreateACLsRequest:
 		return !slices.ContainsFunc(req.Creations, func(c kmsg.CreateACLsRequestCreation) bool {
 			return !aclKnown(c.ResourceType, c.ResourcePatternType, c.Operation, c.PermissionType)

@@ -301,7 +301,7 @@ func (f *delayedFetch) fill(s *fetchSlot, key session.Key, ask session.FetchPara
 		s.topic, s.code = f.b.topicOf(key.Topic, key.ID, f.resp.Version >= 13)
 	}
 	s.topicCode = s.code
-	if s.topic != nil && f.deniesFetch(s.topic.Name) || s.topic == nil && key.Topic != "" && f.deniesFetch(key.Topic) {
+	if s.topic != nil && f.deniesFetch(s.topic.Name) || s.topic == nil && (f.resp.Version < 13 || f.follower >= 0) && f.deniesFetch(key.Topic) {
 		s.topicCode, s.code = kerr.TopicAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code
 		return
 	}
@@ -481,7 +481,7 @@ func (f *delayedFetch) fillPartition(out *kmsg.FetchResponseTopicPartition, s *f
 	out.HighWatermark, out.LastStableOffset, out.LogStartOffset = res.HW, res.LSO, res.LogStart
 	out.RecordBatches = []byte{} // length 0, never null: librdkafka refuses null
 	switch {
-	case res.Code == kerr.UnknownTopicOrPartition.Code || res.Code == kerr.UnknownTopicID.Code:
+	case res.Code == kerr.UnknownTopicOrPartition.Code || res.Code == kerr.UnknownTopicID.Code || res.Code == kerr.TopicAuthorizationFailed.Code:
 		out.AbortedTransactions = []kmsg.FetchResponseTopicPartitionAbortedTransaction{} // FetchResponse.partitionResponse
 	case res.Code == 0 && res.Diverging == nil && s.args.Committed && f.follower < 0:
 		out.AbortedTransactions = make([]kmsg.FetchResponseTopicPartitionAbortedTransaction, len(res.Aborted))

@@ -29,7 +29,11 @@ func handleConsumerGroupHeartbeat(r *request) {
 		refuse(code)
 		return
 	}
-	g.ConsumerHeartbeat(req, r.client(), responder[*kmsg.ConsumerGroupHeartbeatResponse](r))
+	var sees func(topic string) bool
+	if r.b.authorizer != nil {
+		sees = r.seesTopic
+	}
+	g.ConsumerHeartbeat(req, r.client(), sees, responder[*kmsg.ConsumerGroupHeartbeatResponse](r))
 }
 
 func handleConsumerGroupDescribe(r *request) {

@@ -75,7 +75,7 @@ func handleEnvelope(r *request) {
 		return
 	}
 	inner := &request{b: r.b, conn: r.conn, hdr: hdr, api: a, body: body, arrived: r.arrived, envelope: r,
-		subject: acl.Client{Principal: principal, Host: host.String()}, byToken: byToken}
+		subject: acl.Client{Principal: principal, Host: acl.Host(host.String())}, byToken: byToken}
 	r.conn.current = r
 	inner.start()
 }

@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
@@ -45,8 +46,9 @@ func (e groupEnv) Settings() group.Settings {
 		ConsumerMaxSize: int(s.long("group.consumer.max.size")), ConsumerAssignors: assignors(s.str("group.consumer.assignors")),
 		ConsumerAssignmentInterval: min(max(clock.Ms(e.b.number("group.consumer.assignment.interval.ms")),
 			s.ms("group.consumer.min.assignment.interval.ms")), s.ms("group.consumer.max.assignment.interval.ms")),
-		ConsumerUpgrade:   migrates == "bidirectional" || migrates == "upgrade",
-		ConsumerDowngrade: migrates == "bidirectional" || migrates == "downgrade",
+		ConsumerRegexRefresh: s.ms("group.consumer.regex.refresh.interval.ms"),
+		ConsumerUpgrade:      migrates == "bidirectional" || migrates == "upgrade",
+		ConsumerDowngrade:    migrates == "bidirectional" || migrates == "downgrade",
 	}
 }
 
@@ -198,7 +200,7 @@ func responder[T kmsg.Response](r *request) func(T) {
 
 func hostOf(peer string) string {
 	if i := strings.LastIndexByte(peer, ':'); i >= 0 {
-		return strings.Trim(peer[:i], "[]")
+		return acl.Host(strings.Trim(peer[:i], "[]"))
 	}
 	return peer
 }

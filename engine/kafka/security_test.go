@@ -86,11 +86,15 @@ func TestClientQuotasAreKeptAndDescribed(t *testing.T) {
 	both := quotaOf("user", a, "request_percentage", 12.5)
 	both.Entity = append(both.Entity, kmsg.AlterClientQuotasRequestEntryEntity{Type: "client-id", Name: a})
 	got := alter(false, quotaOf("user", a, "producer_byte_rate", 1000), both, quotaOf("ip", none, "connection_creation_rate", 5),
-		quotaOf("user", none, "producer_byte_rate", 1.5), quotaOf("ip", none, "producer_byte_rate", 1), quotaOf("user", kmsg.StringPtr(""), "producer_byte_rate", 1),
+		quotaOf("user", none, "producer_byte_rate", 1.5), quotaOf("ip", new("10.0.0.1"), "producer_byte_rate", 1), quotaOf("user", kmsg.StringPtr(""), "producer_byte_rate", 1),
 		quotaOf("group", a, "producer_byte_rate", 1), quotaOf("ip", kmsg.StringPtr("no host"), "connection_creation_rate", 1))
 	if diff := cmp.Diff([]string{"", "", "", "producer_byte_rate cannot be a fractional value.", "Invalid configuration key producer_byte_rate",
 		"Empty user not supported", "Unhandled client quota entity type: group", "no host is not a valid IP or resolvable host."}, got); diff != "" {
 		t.Error(diff)
+	}
+	twice := quotaOf("user", a, "producer_byte_rate", 1000)
+	if got := alter(false, twice, twice); len(got) != 1 || got[0] != "Ignoring duplicate entity ClientQuotaEntity(entries={user=a})" {
+		t.Errorf("one entity twice: %q", got)
 	}
 	alter(true, quotaOf("user", none, "producer_byte_rate", 7)) // only validated
 	all := map[string]float64{"user=a producer_byte_rate": 1000, "client-id=a user=a request_percentage": 12.5, "ip= connection_creation_rate": 5}

@@ -1,7 +1,10 @@
 package acl
 
 import (
+	"encoding/binary"
+	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +15,30 @@ import (
 // Client is the subject of a decision.
 type Client struct {
 	Principal string // as in User:alice
-	Host      string // IP address
+	Host      string // IP address, as the function Host returns it
+}
+
+// Host returns an IP address in the form that entries must have: that of Java's InetAddress.getHostAddress, which
+// writes all eight groups of an IPv6 address. Names of simulated hosts stay as they are.
+func Host(address string) string {
+	if !strings.Contains(address, ":") {
+		return address
+	}
+	ip, err := netip.ParseAddr(address)
+	if err != nil {
+		return address
+	}
+	if ip.Is4In6() {
+		return ip.Unmap().String()
+	}
+	bytes, groups := ip.As16(), make([]string, 8)
+	for i := range groups {
+		groups[i] = strconv.FormatUint(uint64(binary.BigEndian.Uint16(bytes[2*i:])), 16)
+	}
+	if ip.Zone() != "" {
+		groups[7] += "%" + ip.Zone()
+	}
+	return strings.Join(groups, ":")
 }
 
 // Anonymous is the principal of a connection without authentication.

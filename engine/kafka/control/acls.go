@@ -22,6 +22,7 @@ func (c *controller) onCreateACLs(to Responder, req *kmsg.CreateACLsRequest) {
 	}
 	for i := range req.Creations {
 		out := kmsg.NewCreateACLsResponseResult()
+		out.ErrorMessage = new(string)
 		entry := newEntry(&req.Creations[i])
 		switch bad := checkEntry(&req.Creations[i]); {
 		case bad != nil:
@@ -54,6 +55,20 @@ func newEntry(in *kmsg.CreateACLsRequestCreation) *image.AccessControlEntry {
 	}
 }
 
+// twoPhaseCommit is the last operation that Kafka has (KIP-939).
+const twoPhaseCommit kmsg.ACLOperation = 15
+
+// checkFilter rejects codes that Kafka does not have (AclControlManager.validateFilter).
+func checkFilter(f *kmsg.DeleteACLsRequestFilter) *apiError {
+	switch {
+	case f.ResourceType <= 0 || f.ResourceType > kmsg.ACLResourceTypeUser, f.ResourcePatternType <= 0 || f.ResourcePatternType > kmsg.ACLResourcePatternTypePrefixed:
+		return apiErrorf(kerr.InvalidRequest, "Unknown patternFilter.")
+	case f.Operation <= 0 || f.Operation > twoPhaseCommit, f.PermissionType <= 0 || f.PermissionType > kmsg.ACLPermissionTypeAllow:
+		return apiErrorf(kerr.InvalidRequest, "Unknown entryFilter.")
+	}
+	return nil
+}
+
 // checkEntry checks a new entry as AclApis and AclControlManager.validateNewAcl do, in their order.
 func checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
 	switch {
@@ -61,11 +76,11 @@ func checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
 		return apiErrorf(kerr.InvalidRequest, "The only valid name for the CLUSTER resource is %s", acl.Cluster)
 	case in.ResourceName == "":
 		return apiErrorf(kerr.InvalidRequest, "Invalid empty resource name")
-	case in.ResourceType <= kmsg.ACLResourceTypeAny:
+	case in.ResourceType <= kmsg.ACLResourceTypeAny || in.ResourceType > kmsg.ACLResourceTypeUser:
 		return apiErrorf(kerr.InvalidRequest, "Invalid resourceType %s", in.ResourceType)
 	case in.ResourcePatternType != kmsg.ACLResourcePatternTypeLiteral && in.ResourcePatternType != kmsg.ACLResourcePatternTypePrefixed:
 		return apiErrorf(kerr.InvalidRequest, "Invalid patternType %s", in.ResourcePatternType)
-	case in.Operation <= kmsg.ACLOperationAny:
+	case in.Operation <= kmsg.ACLOperationAny || in.Operation > twoPhaseCommit:
 		return apiErrorf(kerr.InvalidRequest, "Invalid operation %s", in.Operation)
 	case in.PermissionType != kmsg.ACLPermissionTypeDeny && in.PermissionType != kmsg.ACLPermissionTypeAllow:
 		return apiErrorf(kerr.InvalidRequest, "Invalid permissionType %s", in.PermissionType)
@@ -85,6 +100,11 @@ func (c *controller) onDeleteACLs(to Responder, req *kmsg.DeleteACLsRequest) {
 		filter := acl.Filter{ResourceType: f.ResourceType, ResourceName: f.ResourceName, PatternType: f.ResourcePatternType,
 			Principal: f.Principal, Host: f.Host, Operation: f.Operation, PermissionType: f.PermissionType}
 		out.MatchingACLs = []kmsg.DeleteACLsResponseResultMatchingACL{}
+		if bad := checkFilter(f); bad != nil {
+			out.ErrorCode, out.ErrorMessage = bad.code, &bad.why
+			resp.Results = append(resp.Results, out)
+			continue
+		}
 		for _, e := range c.workingImage.ACLs() {
 			if !filter.Matches(e) {
 				continue

@@ -24,6 +24,17 @@ func topicsToDelete(req *kmsg.DeleteTopicsRequest) []kmsg.DeleteTopicsRequestTop
 	return out
 }
 
+// Deleter is implemented by a Responder whose client needs permissions to delete topics.
+type Deleter interface {
+	// MayDelete reports whether the client may describe a topic, and whether it may delete it.
+	MayDelete(topic string) (describe, remove bool)
+}
+
+// anyone may delete every topic.
+type anyone struct{}
+
+func (anyone) MayDelete(string) (describe, remove bool) { return true, true }
+
 // onDeleteTopics deletes topics by name or by id (ControllerApis.deleteTopics).
 func (c *controller) onDeleteTopics(to Responder, req *kmsg.DeleteTopicsRequest) {
 	if strings.EqualFold(strings.TrimSpace(c.cfg.Settings["delete.topic.enable"]), "false") {
@@ -40,15 +51,21 @@ func (c *controller) onDeleteTopics(to Responder, req *kmsg.DeleteTopicsRequest)
 	for i := range asked {
 		named[deletionKeyOf(&asked[i])]++
 	}
+	client, ok := to.(Deleter)
+	if !ok {
+		client = anyone{}
+	}
 	for i := range asked {
-		t, bad := findDeletion(d.image(), &asked[i], named)
+		t, bad := findDeletion(d.image(), &asked[i], named, client)
 		if t == nil && bad == nil {
 			continue // another part of the request has the response
 		}
 		out := kmsg.NewDeleteTopicsResponseTopic()
 		out.Topic, out.TopicID = asked[i].Topic, asked[i].TopicID
-		if bad == nil {
+		if t != nil {
 			out.Topic, out.TopicID = kmsg.StringPtr(t.Name), t.ID
+		}
+		if bad == nil {
 			bad = d.checkQuota(len(t.Partitions))
 		}
 		if bad != nil {
@@ -77,8 +94,8 @@ func deletionKeyOf(t *kmsg.DeleteTopicsRequestTopic) deletionKey {
 
 // findDeletion returns the topic that one part of a request identifies. If several parts
 // identify the same topic, Kafka rejects them with a single response; for the other parts both
-// results are nil.
-func findDeletion(im *image.Image, asked *kmsg.DeleteTopicsRequestTopic, named map[deletionKey]int) (*image.Topic, *apiError) {
+// results are nil. An error comes with the topic if the response shows its name and id.
+func findDeletion(im *image.Image, asked *kmsg.DeleteTopicsRequestTopic, named map[deletionKey]int, client Deleter) (*image.Topic, *apiError) {
 	byID := asked.TopicID != image.UUID{}
 	switch {
 	case asked.Topic == nil && !byID:
@@ -97,18 +114,26 @@ func findDeletion(im *image.Image, asked *kmsg.DeleteTopicsRequestTopic, named m
 		}
 		return nil, apiErrorf(kerr.InvalidRequest, "Duplicate topic name.")
 	}
+	refusal := apiErrorf(kerr.TopicAuthorizationFailed, "%s", wire.ErrorText(kerr.TopicAuthorizationFailed.Code))
 	if byID {
 		t := im.TopicByID(asked.TopicID)
-		switch {
-		case t == nil:
+		if t == nil {
 			return nil, apiErrorf(kerr.UnknownTopicID, "%s", wire.ErrorText(kerr.UnknownTopicID.Code))
-		case named[deletionKey{name: t.Name}] == 1:
+		}
+		switch describe, remove := client.MayDelete(t.Name); {
+		case !remove && describe:
+			return t, refusal
+		case !remove:
+			return nil, refusal
+		case describe && named[deletionKey{name: t.Name}] == 1:
 			return nil, nil
 		}
 		return t, nil
 	}
 	t := im.Topic(*asked.Topic)
-	switch {
+	switch describe, remove := client.MayDelete(*asked.Topic); {
+	case !describe, t != nil && !remove:
+		return nil, refusal
 	case t == nil:
 		return nil, apiErrorf(kerr.UnknownTopicOrPartition, "%s", wire.ErrorText(kerr.UnknownTopicOrPartition.Code))
 	case named[deletionKey{id: t.ID}] > 0:

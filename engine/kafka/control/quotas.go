@@ -1,9 +1,11 @@
 package control
 
 import (
+	"fmt"
 	"math"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -22,11 +24,45 @@ const (
 func (c *controller) onAlterClientQuotas(to Responder, req *kmsg.AlterClientQuotasRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 	d := c.decide()
+	at := map[string]int{} // position of an entity in the response
 	for i := range req.Entries {
 		entry := &req.Entries[i]
+		key, text := describeEntity(quotaEntity(entry))
+		repeated := apiErrorf(kerr.InvalidRequest, "Ignoring duplicate entity %s", text)
+		if first, seen := at[key]; seen { // the first entry has taken effect, as in Kafka
+			resp.Entries[first] = quotaResult(entry, repeated)
+			continue
+		}
+		at[key] = len(resp.Entries)
+		if repeatsKey(entry) { // Kafka overwrites its own message for that
+			resp.Entries = append(resp.Entries, quotaResult(entry, repeated))
+			continue
+		}
 		resp.Entries = append(resp.Entries, quotaResult(entry, c.alterQuotas(d, entry)))
 	}
 	c.commitAndRespond(d, to, req, resp, req.ValidateOnly)
+}
+
+// describeEntity returns a key that is equal for equal entities, and the entity as Kafka's messages show it.
+func describeEntity(entity []image.QuotaEntity) (key, text string) {
+	var keys, texts []string
+	for _, e := range entity {
+		name := "null"
+		if e.Name != nil {
+			name = *e.Name
+		}
+		keys, texts = append(keys, fmt.Sprintf("%q %q %t", e.Type, name, e.Name == nil)), append(texts, e.Type+"="+name)
+	}
+	slices.Sort(keys)
+	return strings.Join(keys, " "), "ClientQuotaEntity(entries={" + strings.Join(texts, ", ") + "})"
+}
+
+func repeatsKey(entry *kmsg.AlterClientQuotasRequestEntry) bool {
+	keys := map[string]bool{}
+	for _, op := range entry.Ops {
+		keys[op.Key] = true
+	}
+	return len(keys) < len(entry.Ops)
 }
 
 func quotaResult(entry *kmsg.AlterClientQuotasRequestEntry, bad *apiError) kmsg.AlterClientQuotasResponseEntry {
@@ -65,12 +101,7 @@ func (c *controller) alterQuotas(d *decision, entry *kmsg.AlterClientQuotasReque
 		return bad
 	}
 	var recs []*image.ClientQuota
-	seen := map[string]bool{}
 	for _, op := range entry.Ops {
-		if seen[op.Key] {
-			return apiErrorf(kerr.InvalidRequest, "Duplicate quota key %s", op.Key)
-		}
-		seen[op.Key] = true
 		old := d.image().ClientQuota(entity, op.Key)
 		if !op.Remove {
 			if bad := checkQuota(entity, &op); bad != nil {

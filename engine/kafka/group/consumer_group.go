@@ -78,7 +78,11 @@ type consumerGroup struct {
 }
 
 // regexCheck is the last evaluation of a regular expression: the metadata offset and the time.
-type regexCheck struct{ version, atMs int64 }
+type regexCheck struct {
+	version, atMs int64
+	matches       []string // before the permissions of a member were applied
+	permittedMs   int64    // when they were applied
+}
 
 // memberTimers contains the timers of a member.
 type memberTimers struct {

@@ -61,7 +61,7 @@ func (k *consumerClient) request() *kmsg.ConsumerGroupHeartbeatRequest {
 func (k *consumerClient) heartbeat() int16 {
 	req := k.request()
 	k.fullRequest, k.awaitingResponse, k.code = false, true, -2
-	k.w.c.ConsumerHeartbeat(req, Client{"app", "/10.0.0.1"}, func(r *kmsg.ConsumerGroupHeartbeatResponse) {
+	k.w.c.ConsumerHeartbeat(req, Client{"app", "/10.0.0.1"}, nil, func(r *kmsg.ConsumerGroupHeartbeatResponse) {
 		k.awaitingResponse, k.code = false, r.ErrorCode
 		switch {
 		case r.ErrorCode == kerr.FencedMemberEpoch.Code || r.ErrorCode == unknownMember:
@@ -487,7 +487,7 @@ func TestInvalidHeartbeatFieldsAreRejected(t *testing.T) {
 	} {
 		req := w.consumerClient("g", "k1", "a").request()
 		spoil(req)
-		w.c.ConsumerHeartbeat(req, Client{}, func(r *kmsg.ConsumerGroupHeartbeatResponse) {
+		w.c.ConsumerHeartbeat(req, Client{}, nil, func(r *kmsg.ConsumerGroupHeartbeatResponse) {
 			w.want(*r.ErrorMessage, r.ErrorCode, kerr.InvalidRequest.Code)
 		})
 	}

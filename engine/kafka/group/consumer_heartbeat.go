@@ -56,6 +56,7 @@ type draft struct {
 	why             string            // reason for the removal of members
 	memberOrder     javahash.Timeline // members before this request, see assignmentOrder
 	sender          string            // the member that sent the request
+	sees            func(string) bool // whether the sender may describe a topic; nil: it may describe all
 	requestedTopics []string          // topic names in the request, in their order; nil if it has none
 
 	upgrades   bool // the group was a classic group
@@ -80,8 +81,9 @@ func (d *draft) add(r coord.Record, name string) {
 
 // ConsumerHeartbeat handles the only request of the new protocol (KIP-848). With it members
 // join, stay in the group, report revoked partitions, and leave
-// (GroupMetadataManager.consumerGroupHeartbeat).
-func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, from Client, done func(*kmsg.ConsumerGroupHeartbeatResponse)) {
+// (GroupMetadataManager.consumerGroupHeartbeat). A regular expression matches only the topics for which
+// sees is true; nil: all.
+func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, from Client, sees func(topic string) bool, done func(*kmsg.ConsumerGroupHeartbeatResponse)) {
 	c.emitSeen(req.Group, req.MemberID)
 	resp := kmsg.NewPtrConsumerGroupHeartbeatResponse()
 	resp.Version = req.Version
@@ -105,7 +107,7 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 		})
 		return
 	}
-	d, r := c.applyHeartbeat(req, id, from)
+	d, r := c.applyHeartbeat(req, id, from, sees)
 	if r == nil {
 		m := d.g.members[id]
 		resp.MemberEpoch, resp.HeartbeatIntervalMillis = m.epoch, int32(c.env.SettingsOf(req.Group).ConsumerHeartbeat.Ms())
@@ -184,7 +186,7 @@ func validateHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, s Settings) *hea
 
 // applyHeartbeat computes the changes of a heartbeat, in this order: the member's subscription,
 // the group epoch, the target assignment, and the current assignment of the member.
-func (c *Coordinator) applyHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, id string, from Client) (*draft, *heartbeatError) {
+func (c *Coordinator) applyHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, id string, from Client, sees func(string) bool) (*draft, *heartbeatError) {
 	d, r := c.draftFor(req.Group, req.MemberEpoch == epochJoin)
 	if r != nil {
 		return nil, r
@@ -196,7 +198,7 @@ func (c *Coordinator) applyHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, id
 	if r != nil {
 		return nil, r
 	}
-	d.sender, d.requestedTopics = id, req.SubscribedTopicNames
+	d.sender, d.sees, d.requestedTopics = id, sees, req.SubscribedTopicNames
 	m := *old
 	m.client, m.classic = from, nil
 	if req.InstanceID != nil {

@@ -64,6 +64,7 @@ type Settings struct {
 	ConsumerMaxSize            int            // group.consumer.max.size
 	ConsumerAssignors          []string       // group.consumer.assignors, by name; the first is the default
 	ConsumerAssignmentInterval clock.Duration // group.consumer.assignment.interval.ms
+	ConsumerRegexRefresh       clock.Duration // group.consumer.regex.refresh.interval.ms
 	// group.consumer.migration.policy: whether a group with members may change to the new
 	// protocol, and back.
 	ConsumerUpgrade, ConsumerDowngrade bool
@@ -85,6 +86,7 @@ func DefaultSettings() Settings {
 		ConsumerMaxSize:            1<<31 - 1,
 		ConsumerAssignors:          []string{assign.NameUniform, assign.NameRange},
 		ConsumerAssignmentInterval: clock.Second,
+		ConsumerRegexRefresh:       10 * clock.Minute,
 		ConsumerUpgrade:            true,
 		ConsumerDowngrade:          true,
 	}

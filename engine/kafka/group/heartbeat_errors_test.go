@@ -47,7 +47,7 @@ func TestHeartbeatErrorsHaveKafkasMessages(t *testing.T) {
 		r := w.consumerClient("g", "", "a").request()
 		r.MemberID = "k1"
 		c.make(r)
-		w.c.ConsumerHeartbeat(r, Client{}, func(a *kmsg.ConsumerGroupHeartbeatResponse) {
+		w.c.ConsumerHeartbeat(r, Client{}, nil, func(a *kmsg.ConsumerGroupHeartbeatResponse) {
 			if a.ErrorCode == 0 || a.ErrorMessage == nil || *a.ErrorMessage != c.want {
 				t.Errorf("code %d, %v; want %s", a.ErrorCode, deref(a.ErrorMessage), c.want)
 			}
@@ -56,7 +56,7 @@ func TestHeartbeatErrorsHaveKafkasMessages(t *testing.T) {
 	// An error code that needs no explanation has no message.
 	w.writeError = coordinatorNotAvailable
 	r := w.consumerClient("y", "k9", "a").request()
-	w.c.ConsumerHeartbeat(r, Client{}, func(a *kmsg.ConsumerGroupHeartbeatResponse) {
+	w.c.ConsumerHeartbeat(r, Client{}, nil, func(a *kmsg.ConsumerGroupHeartbeatResponse) {
 		if a.ErrorCode != coordinatorNotAvailable || a.ErrorMessage != nil {
 			t.Errorf("failed write: code %d, %q", a.ErrorCode, deref(a.ErrorMessage))
 		}

@@ -34,9 +34,9 @@ func (d *draft) resolveRegex(regex, previous string) *heartbeatError {
 	case !resolved: // the result is deleted with the last member that has the expression
 		checked = false
 	case !checked:
-		last, checked = regexCheck{r.version, r.atMs}, true
+		last, checked = regexCheck{version: r.version, atMs: r.atMs}, true
 	}
-	if regex == "" || checked && (last.version == version || now-last.atMs < regexRefreshInterval.Ms()) {
+	if regex == "" || checked && (last.version == version && d.sees == nil || now-last.atMs < regexRefreshInterval.Ms()) {
 		return nil
 	}
 	if _, err := regexp.Compile(regex); err != nil {
@@ -54,7 +54,18 @@ func (d *draft) resolveRegex(regex, previous string) *heartbeatError {
 		}
 	}
 	slices.Sort(topics)
-	d.before.regexChecks[regex] = regexCheck{version, now}
+	check := regexCheck{version: version, atMs: now}
+	if d.sees != nil {
+		// The permissions of one member decide for all (TopicRegexResolver). Members may have different
+		// ones, so they are applied again only for other topics, or after a long time.
+		check.matches, check.permittedMs = topics, now
+		if checked && slices.Equal(topics, last.matches) && now-last.permittedMs <= d.c.env.Settings().ConsumerRegexRefresh.Ms() {
+			check.permittedMs, topics = last.permittedMs, g.regexes[regex].topics
+		} else {
+			topics = slices.DeleteFunc(slices.Clone(topics), func(name string) bool { return !d.sees(name) })
+		}
+	}
+	d.before.regexChecks[regex] = check
 	if r, ok := g.regexes[regex]; !ok || !slices.Equal(r.topics, topics) {
 		d.add(regexRecord(g.id, regex, resolvedRegex{topics, version, now}), regex)
 		d.before.checkedMetadata = -1 // so that maybeBumpEpoch checks the topics again
