@@ -35,22 +35,16 @@ const diffLanes = 128
 
 // Apache Kafka and Trial must send equal responses to generated requests.
 func TestKafkaAnswersAlike(t *testing.T) {
-	replay := os.Getenv(diffReplay)
 	k := newKafka(t, "MkU3OEVBNTcwNTJENDM2Qk", alike, t.TempDir())
 	settings := maps.Clone(alike)
 	settings["trial.await.topic.changes"] = "false" // Kafka does not wait either
 	c := ours(t, serve.Config{Data: t.TempDir(), Settings: settings, ClusterID: k.cluster})
 	k.format()
 	k.start()
-	h := newHunt(t, uint64(number(t, diffSeed, 1)), k.addrs[0], c.Addrs()[0])
-	if replay != "" {
-		h.replay(replay)
+	h := newHunt(t, uint64(number(t, diffSeed, 1)), k.addrs[0], c.Addrs()[0], nil)
+	if !h.compare() {
 		return
 	}
-	began := time.Now()
-	h.search(number(t, diffRequests, 1000), time.Duration(number(t, diffLimit, 1500))*time.Second)
-	t.Logf("%d requests in %.1f s, %d sequences repeated, %d of them too slow to say", h.sent.Load(), time.Since(began).Seconds(), h.repeated.Load(), h.late.Load())
-	h.report()
 	if file := os.Getenv(diffSum); file != "" && !t.Failed() {
 		h.addTo(file)
 	}
@@ -59,17 +53,35 @@ func TestKafkaAnswersAlike(t *testing.T) {
 	}
 }
 
-// newHunt prepares the comparison of two brokers.
-func newHunt(t *testing.T, seed uint64, kafka, trial string) *hunt {
+// compare does what the environment requests: it replays sequences, or it searches for differences and returns true.
+func (h *hunt) compare() (searched bool) {
+	if replay := os.Getenv(diffReplay); replay != "" {
+		h.replay(replay)
+		return false
+	}
+	began := time.Now()
+	h.search(number(h.t, diffRequests, 1000), time.Duration(number(h.t, diffLimit, 1500))*time.Second)
+	h.t.Logf("%d requests in %.1f s, %d sequences repeated, %d of them too slow to say", h.sent.Load(), time.Since(began).Seconds(), h.repeated.Load(), h.late.Load())
+	h.report()
+	return true
+}
+
+// newHunt prepares the comparison of two brokers. secure is nil if their listeners have no authentication.
+func newHunt(t *testing.T, seed uint64, kafka, trial string, secure *security) *hunt {
 	h := &hunt{t: t, seed: seed, found: map[string]*finding{}, tally: map[string]*tally{}}
-	for range diffLanes {
-		h.lanes = append(h.lanes, &lane{kafka: &side{link: link{addr: kafka}}, trial: &side{link: link{addr: trial}}})
+	for i := range diffLanes {
+		l := &lane{kafka: &side{link: link{addr: kafka}}, trial: &side{link: link{addr: trial}}}
+		if secure != nil {
+			l.useAccount(*secure, i)
+		}
+		h.lanes = append(h.lanes, l)
 	}
 	t.Cleanup(func() {
 		for _, l := range h.lanes {
 			for _, s := range l.sides() {
-				s.hangUp()
-				s.control.hangUp()
+				for _, c := range []*link{&s.link, &s.control, &s.user, &s.userControl, &s.fresh} {
+					c.hangUp()
+				}
 			}
 		}
 	})

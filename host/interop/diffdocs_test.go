@@ -69,14 +69,19 @@ func (h *hunt) rows(b *strings.Builder, listener string, here, there map[int16]o
 		if t == nil {
 			t = &tally{}
 		}
-		var why []string
-		for i := range reasons {
-			if n := t.explained[&reasons[i]]; n > 0 {
-				why = append(why, fmt.Sprintf("%d (%d)", n, i+1))
-			}
-		}
-		fmt.Fprintf(b, "| %s | %s | %s | %d | %s |\n", kmsg.NameForKey(key), here[key], there[key], t.sent, strings.Join(why, ", "))
+		fmt.Fprintf(b, "| %s | %s | %s | %d | %s |\n", kmsg.NameForKey(key), here[key], there[key], t.sent, byReason(t.explained))
 	}
+}
+
+// byReason formats numbers of differences, each with the number of its reason.
+func byReason(explained map[*reason]int) string {
+	var why []string
+	for i := range reasons {
+		if n := explained[&reasons[i]]; n > 0 {
+			why = append(why, fmt.Sprintf("%d (%d)", n, i+1))
+		}
+	}
+	return strings.Join(why, ", ")
 }
 
 func (h *hunt) differing() (n int) {
@@ -89,18 +94,21 @@ func (h *hunt) differing() (n int) {
 }
 
 // writeAnswers writes the result of a run to the page.
-func (h *hunt) writeAnswers() {
+func (h *hunt) writeAnswers() { writePart(h.t, answersBegin, h.answers(), answersEnd) }
+
+// writePart replaces the text between two lines of the page.
+func writePart(t *testing.T, begin, text, end string) {
 	doc, err := os.ReadFile(answersDoc)
 	if err != nil {
-		h.t.Fatal(err)
+		t.Fatal(err)
 	}
-	head, rest, ok := strings.Cut(string(doc), answersBegin)
-	_, tail, ok2 := strings.Cut(rest, answersEnd)
+	head, rest, ok := strings.Cut(string(doc), begin)
+	_, tail, ok2 := strings.Cut(rest, end)
 	if !ok || !ok2 {
-		h.t.Fatalf("%s has no place for the answers", answersDoc)
+		t.Fatalf("%s has no place for the answers", answersDoc)
 	}
-	if err := os.WriteFile(answersDoc, []byte(head+answersBegin+h.answers()+answersEnd+tail), 0o644); err != nil {
-		h.t.Fatal(err)
+	if err := os.WriteFile(answersDoc, []byte(head+begin+text+end+tail), 0o644); err != nil {
+		t.Fatal(err)
 	}
 }
 

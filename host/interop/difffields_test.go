@@ -170,7 +170,7 @@ var fields = map[string]values{
 	"AlterClientQuotas.Value":           {[]any{1e9}, []any{0.0, -1.0, 0.5}},
 	"DescribeUserSCRAMCredentials.Name": {[]any{groupName2}, []any{""}}, "AlterUserSCRAMCredentials.Name": {[]any{groupName2}, []any{""}},
 	"Mechanism": {[]any{1, 2}, []any{0, 3}}, "SASLHandshake.Mechanism": {[]any{"PLAIN"}, []any{""}},
-	"Iterations": {[]any{4096}, []any{0, 4095, 16385}}, "Salt": {[]any{[]byte("salt")}, []any{nil}}, "SaltedPassword": {[]any{[]byte("0123456789")}, []any{nil}},
+	"Iterations": {[]any{4096}, []any{0, 4095, 16385}}, "Salt": {[]any{[]byte("salt")}, []any{nil}}, "SaltedPassword": {[]any{[]byte(saltedPassword)}, []any{nil}},
 
 	"ClientSoftwareName": {[]any{"test"}, []any{"", "a b", "-x"}}, "ClientSoftwareVersion": {[]any{"1.0"}, []any{"", "-1"}},
 	"ApiVersions.ClusterID": {[]any{nil}, nil}, "ApiVersions.NodeID": {[]any{-1}, nil},
@@ -183,6 +183,8 @@ var fields = map[string]values{
 	"VoterID":                   {[]any{7}, []any{-1}},
 	"Port":                      {[]any{9}, nil},
 }
+
+const saltedPassword = "0123456789"
 
 var groupName2 = made(groupName)
 

@@ -23,6 +23,8 @@ type step struct {
 	extra   []byte // bytes after the end of the body
 	late    []func(*side)
 	control bool // the request is sent to the controller listener
+	sender  role
+	refused bool // Kafka's response has an authorization error
 }
 
 // frame encodes the step for one side.
@@ -47,6 +49,7 @@ type gen struct {
 	ordinal int          // number of the field within its request
 	plain   map[int]bool // numbers of the fields that get their default
 	api     string
+	secure  *security // nil: the clusters have no authentication
 }
 
 // name returns a random name. Its first character is one of the letters.
@@ -60,6 +63,7 @@ type theme struct {
 	first   []kmsg.Key // requests at the start, with usual values
 	then    []kmsg.Key // following requests; empty means all APIs that Kafka advertises
 	control bool       // most requests go to the controller listener, if it advertises them
+	logsIn  bool       // the requests from the first SaslHandshake on use a new connection
 }
 
 var themes = []theme{
@@ -90,31 +94,42 @@ type plan struct {
 	apis        []offer
 	control     []offer // APIs of the controller listener
 	only        []int16 // only sequences with these API keys; empty means all
+	secure      *security
+}
+
+// theme chooses the theme of a sequence.
+func (p plan) theme(r *rand.Rand) (chosen theme) {
+	all, total := themes, 0
+	if p.secure != nil {
+		all = p.secure.themes()
+	}
+	for _, t := range all {
+		total += t.weight
+	}
+	at := r.IntN(total)
+	for _, chosen = range all {
+		if at -= chosen.weight; at < 0 {
+			break
+		}
+	}
+	return chosen
 }
 
 // sequence generates the requests. The fields listed in plain (by step and number) get their
 // defaults.
 func (p plan) sequence(ns string, plain map[int]map[int]bool) []*step {
 	r := rand.New(rand.NewPCG(p.seed, p.index))
-	total := 0
-	for _, t := range themes {
-		total += t.weight
-	}
-	at, chosen := r.IntN(total), theme{}
-	for _, t := range themes {
-		if at -= t.weight; at < 0 {
-			chosen = t
-			break
-		}
-	}
+	chosen := p.theme(r)
 	n := len(chosen.first) + 1 + r.IntN(most-len(chosen.first))
 	var steps []*step
 	for i := range n {
-		g := &gen{Rand: rand.New(rand.NewPCG(r.Uint64(), r.Uint64())), ns: ns, plain: plain[i]}
+		g := &gen{Rand: rand.New(rand.NewPCG(r.Uint64(), r.Uint64())), ns: ns, plain: plain[i], secure: p.secure}
 		var key int16
 		switch {
 		case i < len(chosen.first):
 			key = chosen.first[i].Int16()
+		case p.secure != nil && p.secure.authorizer && g.IntN(12) == 0:
+			key = []kmsg.Key{grant, revoke}[g.IntN(2)].Int16()
 		case len(p.only) > 0 && g.IntN(2) == 0:
 			key = p.only[g.IntN(len(p.only))]
 		case chosen.then != nil:
@@ -141,7 +156,10 @@ func (p plan) sequence(ns string, plain map[int]map[int]bool) []*step {
 			g.wild = []float64{0, 0, 0.05, 0.1, 0.3}[g.IntN(5)]
 		}
 		if st := g.step(key, apis); st != nil {
-			st.number, st.control = i, toController
+			st.number, st.control = i, st.control || toController
+			if p.secure != nil {
+				g.chooseSender(st, kmsg.Key(key), chosen)
+			}
 			steps = append(steps, st)
 		}
 	}
@@ -150,6 +168,9 @@ func (p plan) sequence(ns string, plain map[int]map[int]bool) []*step {
 
 // step generates a request, or nil if there is none for the key.
 func (g *gen) step(key int16, apis []offer) *step {
+	if k := kmsg.Key(key); k == grant || k == revoke {
+		return g.changeACLs(k)
+	}
 	req := kmsg.RequestForKey(key)
 	if req == nil {
 		return nil
@@ -159,6 +180,9 @@ func (g *gen) step(key int16, apis []offer) *step {
 	g.api = kmsg.NameForKey(key)
 	g.fill(reflect.ValueOf(req).Elem())
 	tame(req)
+	if g.secure != nil {
+		g.confine(req)
+	}
 	if g.IntN(40) != 0 {
 		distinct(reflect.ValueOf(req).Elem())
 	}
@@ -243,6 +267,9 @@ func (g *gen) field(in, f reflect.Value, name string) {
 	vals, listed := fields[g.api+"."+name]
 	if !listed {
 		vals, listed = fields[name]
+	}
+	if own, ok := g.secureValues(name); ok {
+		vals, listed = own, true
 	}
 	switch {
 	case f.Kind() == reflect.Struct:

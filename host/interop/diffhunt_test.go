@@ -42,15 +42,18 @@ type finding struct {
 // tally counts the requests of one API.
 type tally struct {
 	sent      int
+	refused   int // responses with an authorization error
 	explained map[*reason]int
 }
 
-func (h *hunt) plan(index uint64) plan { return plan{h.seed, index, h.apis, h.inner, h.only} }
+func (h *hunt) plan(l *lane, index uint64) plan {
+	return plan{h.seed, index, h.apis, h.inner, h.only, l.secure}
+}
 
 // run runs a sequence, or a reduced one, with unique names.
 func (h *hunt) run(l *lane, index uint64, attempt int, c cut, count func(*step, []difference)) *difference {
 	ns := fmt.Sprintf("ns%06s%03s", strconv.FormatUint(index, 36), strconv.FormatInt(int64(attempt), 36))
-	return l.run(h.plan(index).sequence(ns, c.plain), ns, c.keep, count)
+	return l.run(h.plan(l, index).sequence(ns, c.plain), ns, c.keep, count)
 }
 
 // search compares sequences until enough requests were sent or the time limit is
@@ -133,6 +136,9 @@ func (h *hunt) count(st *step, found []difference) {
 		h.tally[name] = c
 	}
 	c.sent++
+	if st.refused {
+		c.refused++
+	}
 	for _, d := range found {
 		if why := explained(d); why != nil {
 			c.explained[why]++

@@ -20,14 +20,14 @@ type reason struct {
 
 func always(difference) bool { return true }
 
+// ofOtherGroups reports whether an API belongs to share groups or streams groups.
+func ofOtherGroups(key int16) bool { return key >= 76 && key <= 79 || key >= 83 && key <= 93 }
+
 // reasons lists all expected differences. Keep the entries few and general.
 var reasons = []reason{
 	{
-		why: "Share groups and streams groups are not part of this engine. It rejects their requests (UNSUPPORTED_VERSION).",
-		fits: func(d difference) bool {
-			key := d.step.req.Key()
-			return key >= 76 && key <= 79 || key >= 83 && key <= 93
-		},
+		why:  "Share groups and streams groups are not part of this engine. It rejects their requests (UNSUPPORTED_VERSION).",
+		fits: func(d difference) bool { return ofOtherGroups(d.step.req.Key()) },
 		ends: func(d difference) bool { // Kafka has created a group
 			key := kmsg.Key(d.step.req.Key())
 			return key == kmsg.ShareGroupHeartbeat || key == kmsg.StreamsGroupHeartbeat || key == kmsg.AlterShareGroupOffsets
@@ -56,9 +56,13 @@ var reasons = []reason{
 		},
 	},
 	{
-		why:  "A request that names a topic or partition twice, or a topic without partitions: Kafka's hash maps keep one of them.",
-		apis: []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.DeleteRecords, kmsg.AddPartitionsToTxn, kmsg.WriteTxnMarkers, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetDelete},
+		why: "A request that names a topic, a partition or a resource twice, or a topic without partitions: Kafka's hash maps keep one of them.",
+		apis: []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.DeleteRecords, kmsg.AddPartitionsToTxn, kmsg.WriteTxnMarkers, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetDelete,
+			kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs},
 		fits: func(d difference) bool {
+			if strings.HasSuffix(d.api, "AlterConfigs") { // only controllers have such a map
+				return d.path == ".Resources" && strings.Contains(d.kafka, "Duplicate resource.") && strings.Contains(d.trial, "Duplicate resource.")
+			}
 			other := "TopicID"
 			switch {
 			case d.api == "Metadata":
@@ -97,7 +101,7 @@ var reasons = []reason{
 		fits: func(d difference) bool { return d.trial == closedConn },
 	},
 	{
-		why:  "Kafka sends no response to some wrong requests: Produce with null as records, AddPartitionsToTxn without a transaction, AlterConfigs with several resources of unknown types, JoinGroup that names a protocol twice, DescribeUserSCRAMCredentials for all users at a controller.",
+		why:  "Kafka sends no response to some wrong requests: Produce with null as records, AddPartitionsToTxn without a transaction, AlterConfigs with several resources of unknown types, JoinGroup that names a protocol twice, DescribeUserSCRAMCredentials for all users at a controller or without permission.",
 		apis: []kmsg.Key{kmsg.Produce, kmsg.AddPartitionsToTxn, kmsg.AlterConfigs, kmsg.JoinGroup, kmsg.DescribeUserSCRAMCredentials},
 		fits: func(d difference) bool {
 			if d.kafka != noAnswer {
@@ -113,7 +117,7 @@ var reasons = []reason{
 			case *kmsg.JoinGroupRequest:
 				return repeats(reflect.ValueOf(r).Elem(), "")
 			case *kmsg.DescribeUserSCRAMCredentialsRequest:
-				return d.step.control && r.Users == nil
+				return (d.step.control || d.step.sender != asAdmin) && r.Users == nil
 			}
 			return strings.Count(d.trial, "Unknown resource type") > 1
 		},

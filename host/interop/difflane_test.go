@@ -13,8 +13,9 @@ import (
 // lane runs sequences on both clusters, one after the other.
 type lane struct {
 	kafka, trial *side
-	patient      bool     // wait until all parts of a broker have the new metadata, because a difference in a first run may be caused by timing
-	terms        [2]int32 // epochs of the controller quorums at the start of the last patient sequence
+	secure       *security // with the user of this lane; nil: no authentication
+	patient      bool      // wait until all parts of a broker have the new metadata, because a difference in a first run may be caused by timing
+	terms        [2]int32  // epochs of the controller quorums at the start of the last patient sequence
 	pairs        pairs
 	spent        time.Duration        // duration of the last sequence since a member joined a group, without the waiting time of JoinGroup
 	topics       []string             // topics that sequences may have created
@@ -106,7 +107,8 @@ func (l *lane) step(st *step, ns string) (found []difference) {
 	for name, id := range l.kafka.topics { // unordered: each is a separate pair
 		l.pairs.same(fmt.Sprintf("%x", id), fmt.Sprintf("%x", l.trial.topics[name]))
 	}
-	kafka, trial := reader{api, ns, l.pairs.byKafka, true}.outcome(out[0]), reader{api, ns, l.pairs.byTrial, false}.outcome(out[1])
+	kafka, trial := reader{api, ns, l.pairs.byKafka, true, l.kafka.user.account}.outcome(out[0]), reader{api, ns, l.pairs.byTrial, false, l.kafka.user.account}.outcome(out[1])
+	st.refused = kafka.refuses()
 	if l.log != nil {
 		l.log("%s\n  Kafka %s\n  Trial %s", st, kafka, trial)
 	}
@@ -115,7 +117,13 @@ func (l *lane) step(st *step, ns string) (found []difference) {
 	} else if out[0].instead != out[1].instead {
 		report("", kafka.String(), trial.String())
 	}
-	if mutates(st.req) {
+	l.await(st, out)
+	return found
+}
+
+// await waits until both sides have applied the changes of a step.
+func (l *lane) await(st *step, out [2]outcome) {
+	if mutates(st.req) || l.secure != nil && changesAccess(st.req) {
 		for i, s := range l.sides() {
 			switch req := st.req.(type) {
 			case *kmsg.EndTxnRequest:
@@ -143,7 +151,6 @@ func (l *lane) step(st *step, ns string) (found []difference) {
 		}
 		l.spent += time.Since(began)
 	}
-	return found
 }
 
 // outcome converts a response to a tree. If there is none, the tree has the description
@@ -191,6 +198,9 @@ const cleanUpAfter = 8
 
 // cleanUp deletes the topics of the last sequences.
 func (l *lane) cleanUp(ns string) {
+	if l.secure != nil {
+		l.removeAccess(ns)
+	}
 	for _, letter := range "abz" {
 		l.topics = append(l.topics, string(letter)+"-"+ns)
 	}

@@ -20,11 +20,15 @@ func (h *hunt) prepare() {
 		h.awaitCoordinators(h.lanes[0].sides()[i])
 		dir, control := h.logDir(h.lanes[0].sides()[i]), h.controller(h.lanes[0].sides()[i])
 		for _, l := range h.lanes {
-			l.sides()[i].logDir, l.sides()[i].control.addr = dir, control
+			s := l.sides()[i]
+			s.logDir, s.control.addr, s.userControl.addr = dir, control, control
 		}
 	}
 	h.apis, h.inner = offers(&h.lanes[0].kafka.link), offers(&h.lanes[0].kafka.control)
 	h.inner = slices.DeleteFunc(h.inner, func(o offer) bool { return ofNodes[kmsg.Key(o.key)] })
+	if h.lanes[0].secure != nil {
+		h.apis = slices.DeleteFunc(h.apis, func(o offer) bool { return ofOtherGroups(o.key) })
+	}
 	if len(h.apis) == 0 || len(h.inner) == 0 {
 		h.t.Fatal("Kafka does not say what it serves")
 	}

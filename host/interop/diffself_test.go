@@ -18,7 +18,7 @@ func twins(t *testing.T, requests int, more map[string]string) *hunt {
 	maps.Copy(settings, more)
 	a := ours(t, serve.Config{Data: t.TempDir(), Settings: alike})
 	b := ours(t, serve.Config{Data: t.TempDir(), Settings: settings})
-	h := newHunt(t, 1, a.Addrs()[0], b.Addrs()[0])
+	h := newHunt(t, 1, a.Addrs()[0], b.Addrs()[0], nil)
 	h.search(requests, time.Minute)
 	return h
 }
@@ -61,7 +61,7 @@ func TestOneSeedGeneratesTheSameRequests(t *testing.T) {
 	different := false
 	for index := range uint64(300) {
 		print := func(seed uint64) (all []string) {
-			for _, st := range (plan{seed, index, apis, apis, nil}).sequence("ns", nil) {
+			for _, st := range (plan{seed, index, apis, apis, nil, nil}).sequence("ns", nil) {
 				all = append(all, st.String())
 			}
 			return all

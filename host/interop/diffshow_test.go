@@ -20,6 +20,7 @@ func (st *step) String() string {
 	if st.control {
 		s += toController
 	}
+	s += [...]string{asAdmin: "", asUser: " as a user", asNewcomer: " on a new connection"}[st.sender]
 	if st.client == nil {
 		s += " client=null"
 	}

@@ -134,7 +134,7 @@ func (s *shrinking) fields(n, from, to int) {
 }
 
 func (h *hunt) stepOf(index uint64, number int) *step {
-	for _, st := range h.plan(index).sequence("", nil) {
+	for _, st := range h.plan(h.lanes[0], index).sequence("", nil) {
 		if st.number == number {
 			return st
 		}
@@ -166,7 +166,7 @@ func countFields(v reflect.Value) (n int) {
 // lines formats the remaining requests and the replay command.
 func (h *hunt) lines(index uint64, c cut) string {
 	var b strings.Builder
-	steps := h.plan(index).sequence("", c.plain)
+	steps := h.plan(h.lanes[0], index).sequence("", c.plain)
 	for _, st := range steps {
 		if c.keep(st.number) {
 			fmt.Fprintf(&b, "  %s\n", st)
@@ -176,7 +176,7 @@ func (h *hunt) lines(index uint64, c cut) string {
 	for _, key := range h.only {
 		only = append(only, kmsg.NameForKey(key))
 	}
-	fmt.Fprintf(&b, "  %s='%d:%d:%s:%s' go test ./host/interop -run TestKafkaAnswersAlike -v", diffReplay, h.seed, index, c, strings.Join(only, ","))
+	fmt.Fprintf(&b, "  %s='%d:%d:%s:%s' go test ./host/interop -run '%s$' -v", diffReplay, h.seed, index, c, strings.Join(only, ","), h.t.Name())
 	return b.String()
 }
 

@@ -30,11 +30,13 @@ const (
 
 // link is a connection to one listener of a cluster.
 type link struct {
-	addr  string
-	conn  net.Conn
-	in    *bufio.Reader
-	corr  int32
-	frame []byte
+	addr    string
+	secure  bool   // the listener needs SASL
+	account string // logs in on each new connection; empty: nobody
+	conn    net.Conn
+	in      *bufio.Reader
+	corr    int32
+	frame   []byte
 }
 
 // side is one of the two clusters from the point of view of one lane. It holds the
@@ -44,6 +46,9 @@ type side struct {
 	link
 	control link
 
+	user, userControl link // with security: the same for a user who is no super user
+	fresh             link // with security: a connection that generated requests authenticate
+
 	request kmsg.Request // the next request to send
 	known   given
 	topics  map[string][16]byte // last known topic id, by name
@@ -52,7 +57,14 @@ type side struct {
 
 // at returns the connection for a step.
 func (s *side) at(st *step) *link {
-	if st.control {
+	switch {
+	case st.sender == asNewcomer:
+		return &s.fresh
+	case st.sender == asUser && st.control:
+		return &s.userControl
+	case st.sender == asUser:
+		return &s.user
+	case st.control:
 		return &s.control
 	}
 	return &s.link
@@ -70,6 +82,8 @@ type given struct {
 	sessionNext int32
 	members     map[string]bool // member ids of all groups
 	assigned    bool            // a coordinator made the assignment, not a member
+	tokens      []token
+	login       exchange
 }
 
 // anyOrder reports whether a coordinator has assigned partitions to several members, one of
@@ -90,6 +104,7 @@ const noProducer = 1e15
 func (s *side) begin() {
 	s.known = given{generation: -1, producer: noProducer, members: map[string]bool{}}
 	s.topics = map[string][16]byte{}
+	s.fresh.hangUp()
 }
 
 func (l *link) dial() error {
@@ -101,6 +116,9 @@ func (l *link) dial() error {
 		return err
 	}
 	l.conn, l.in = c, bufio.NewReader(c)
+	if l.account != "" {
+		return l.logIn()
+	}
 	return nil
 }
 
@@ -160,6 +178,9 @@ func (l *link) await(limit time.Duration) error {
 // earlier request has no response, and is not only slow.
 func (l *link) probe() bool {
 	other := link{addr: l.addr}
+	if l.secure {
+		other.account = admin
+	}
 	defer other.hangUp()
 	req := kmsg.NewPtrListPartitionReassignmentsRequest()
 	req.TimeoutMillis = int32(probeLimit.Milliseconds())
@@ -228,6 +249,16 @@ func (s *side) learn(resp kmsg.Response) {
 		if r.ErrorCode == 0 && r.Version >= 5 && r.ProducerID >= 0 {
 			k.producer, k.epoch, k.sequence = r.ProducerID, r.ProducerEpoch, 0
 		}
+	case *kmsg.CreateDelegationTokenResponse:
+		if r.ErrorCode == 0 {
+			k.tokens = append(k.tokens, token{r.TokenID, r.HMAC})
+		}
+	case *kmsg.SASLHandshakeResponse:
+		if r.ErrorCode == 0 {
+			k.login = exchange{mechanism: s.request.(*kmsg.SASLHandshakeRequest).Mechanism}
+		}
+	case *kmsg.SASLAuthenticateResponse:
+		k.login.receive(r)
 	case *kmsg.FetchResponse:
 		if r.SessionID != 0 {
 			if r.SessionID != k.session {

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -36,7 +37,7 @@ var notCompared = map[string]bool{
 // the nth id of one side must always correspond to the nth id of the other.
 var chosen = map[string]bool{
 	"TopicID": true, "ClusterID": true, "MemberID": true, "LeaderID": true, "ProducerID": true, "SessionID": true,
-	"ReplicaDirectoryID": true, "DirectoryID": true, "ClientInstanceID": true, "BrokerEpoch": true, "Dir": true,
+	"ReplicaDirectoryID": true, "DirectoryID": true, "ClientInstanceID": true, "BrokerEpoch": true, "Dir": true, "TokenID": true,
 }
 
 // lately is later than the timestamps of generated records and earlier than every run.
@@ -51,6 +52,7 @@ type reader struct {
 	api, ns string
 	ids     map[string]string // known ids, with the corresponding ids of the other side
 	first   bool              // ids of this side are used in sort keys
+	user    string            // of this lane; its name looks like one of a sequence
 }
 
 // tree converts a response to a tree. It leaves out list elements that belong to other
@@ -99,14 +101,21 @@ func (r reader) tree(v reflect.Value, name string) node {
 			n.kids = append(n.kids, kid)
 		}
 		n.emptied = v.Len() > 0 && len(n.kids) == 0
+		n.foreign = n.foreign || n.emptied && name == "ACLs" // the resource has only entries of other sequences
 		slices.SortStableFunc(n.kids, func(a, b node) int { return strings.Compare(a.key, b.key) })
 	default:
 		n.value, n.id = fmt.Sprint(v.Interface()), chosen[name]
 		if v.Kind() == reflect.Int64 && v.Int() > lately && v.Int() < 2*lately {
 			n.value = "a time of this run"
+			if name == "ExpiryTimestamp" || name == "MaxTimestamp" {
+				n.value = "in " + time.Until(time.UnixMilli(v.Int())).Round(time.Hour).String()
+			}
+		}
+		if name == "ErrorMessage" {
+			n.value = quotedRequest.ReplaceAllString(n.value, "Request needs")
 		}
 		other := namespace.FindString(n.value)
-		n.foreign = other != "" && other != "-"+ns || api == "DescribeLogDirs" && strings.HasPrefix(n.value, "__")
+		n.foreign = other != "" && other != "-"+ns && !strings.HasSuffix(r.user, other) || api == "DescribeLogDirs" && strings.HasPrefix(n.value, "__")
 	}
 	return n
 }
@@ -120,7 +129,7 @@ func bytesNode(api string, v reflect.Value, name string) node {
 	if api == "Fetch" && name == "RecordBatches" {
 		return batchesNode(b, name)
 	}
-	return node{name: name, value: fmt.Sprintf("%x", b), id: v.Kind() == reflect.Array}
+	return node{name: name, value: fmt.Sprintf("%x", b), id: v.Kind() == reflect.Array || name == "HMAC"}
 }
 
 // batchesNode converts record batches to a tree. Each side generates its own producer ids,
@@ -187,3 +196,12 @@ func (r reader) sortKey(n node) string {
 
 // namespace matches the suffix of every name that a sequence uses.
 var namespace = regexp.MustCompile(`-ns[0-9a-z]{9}`)
+
+// quotedRequest matches the description of a request in the message of CLUSTER_AUTHORIZATION_FAILED. Kafka's has
+// addresses and the buffer of the request.
+var quotedRequest = regexp.MustCompile(`(?s)^Request .* needs`)
+
+// refuses reports whether a response has an authorization error.
+func (n node) refuses() bool {
+	return strings.HasSuffix(n.name, "ErrorCode") && slices.Contains([]string{"29", "30", "31", "53", "65"}, n.value) || slices.ContainsFunc(n.kids, node.refuses)
+}

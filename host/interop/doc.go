@@ -27,7 +27,12 @@
 //	TMPDIR=/dev/shm KAFKA_LIBS=/opt/kafka/libs INTEROP_REQUESTS=2000 INTEROP_APIS=DescribeConfigs \
 //		go test ./host/interop -run TestKafkaAnswersAlike -v
 //
-// The test fails if a difference has no reason in the table of diffknown_test.go.
+// TestSecureKafkaAnswersAlike does the same with listeners that need SASL: without an authorizer,
+// with one, and with allow.everyone.if.no.acl.found. Most requests come from a user whose access
+// control lists are generated, too. It starts Kafka three times, so it runs only with KAFKA_LIBS.
+// It reads the same variables, except INTEROP_SUM.
+//
+// The tests fail if a difference has no reason in the table of diffknown_test.go.
 //
 // Not here: tests of single files, which plog/format compares with samples written by
 // Kafka.
