@@ -71,11 +71,11 @@ func (a *acceptor) closeLater(c *conn, ms int64) {
 
 // countCreations counts n new connections, and returns how long the rates of the listener and of the broker delay
 // them (QuotaUtils.boundedThrottleTime).
-func (a *acceptor) countCreations(l engine.ListenerID, n float64) (wait clock.Duration) {
+func (a *acceptor) countCreations(l engine.ListenerID, n int) (wait clock.Duration) {
 	count := func(r *quota.Rate, limit int64) {
 		if limit != math.MaxInt32 {
 			now, w := a.b.h.Now().Ms(), quotaWindows(a.b.settings)
-			r.Record(w, n, now)
+			r.Count(w, n, now)
 			wait = max(wait, clock.Ms(min(r.ThrottleTime(w, quota.Limit(limit), now), 1000*w.Seconds)))
 		}
 	}

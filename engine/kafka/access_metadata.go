@@ -132,7 +132,7 @@ func guardDescribeTopicPartitions(r *request) bool {
 		}
 		return r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic)
 	})
-	slices.SortFunc(hidden, func(a, b kmsg.DescribeTopicPartitionsRequestTopic) int { return strings.Compare(a.Topic, b.Topic) })
+	slices.SortStableFunc(hidden, func(a, b kmsg.DescribeTopicPartitionsRequestTopic) int { return strings.Compare(a.Topic, b.Topic) })
 	hidden = slices.CompactFunc(hidden, func(a, b kmsg.DescribeTopicPartitionsRequestTopic) bool { return a.Topic == b.Topic })
 	if c := req.Cursor; c != nil && !slices.ContainsFunc(req.Topics, func(t kmsg.DescribeTopicPartitionsRequestTopic) bool { return t.Topic == c.Topic }) {
 		req.Cursor = nil

@@ -35,16 +35,6 @@ const (
 	creationRate   = "max.connection.creation.rate"
 )
 
-// listenerLimitDef returns the definition of a config that limits the connections of one listener, as
-// listener.name.external.max.connections does; nil for other configs.
-func listenerLimitDef(name string) *configs.Def {
-	rest, ok := strings.CutPrefix(name, "listener.name.")
-	if _, base, _ := strings.Cut(rest, "."); ok && (base == maxConnections || base == creationRate) {
-		return configs.Broker(base)
-	}
-	return nil
-}
-
 // listenerLimit returns a limit of a listener (ConnectionQuotas.ListenerConnectionQuota).
 func (b *Broker) listenerLimit(l engine.ListenerID, base string) int64 {
 	name := "listener.name." + strings.ToLower(b.listeners[l].Name) + "." + base

@@ -21,6 +21,9 @@ type sample struct {
 	value       float64
 }
 
+// Count records n events at the time now.
+func (r *Rate) Count(w Windows, n int, now int64) { r.Record(w, float64(n), now) }
+
 // Record adds a value at the time now, in ms.
 func (r *Rate) Record(w Windows, value float64, now int64) {
 	if len(r.samples) == 0 {
