@@ -158,6 +158,14 @@ func (p *Panel) Failed() bool {
 	return p.invariants.Findings().Failed() || p.access != nil && p.access.Findings().Failed()
 }
 
+// immediate returns the findings of the checkers that report during the run.
+func (p *Panel) immediate() []*checks.Findings {
+	if p.access == nil {
+		return []*checks.Findings{p.invariants.Findings()}
+	}
+	return []*checks.Findings{p.invariants.Findings(), p.access.Findings()}
+}
+
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their
 // disks; nil if there is none.
 func (p *Panel) QuorumDataLoss(d checks.Disk) *allowedloss.QuorumDataLoss {
@@ -174,10 +182,9 @@ func (p *Panel) Stuck(name string, leader int32, replicas []int32, d checks.Disk
 func (p *Panel) HasDamage(name string, d checks.Disk) bool { return p.losses.HasDamage(name, d) }
 
 // Violations returns the violations of white-box rules so far.
-func (p *Panel) Violations() []checks.Violation {
-	all := p.invariants.Findings().Violations()
-	if p.access != nil {
-		all = append(all, p.access.Findings().Violations()...)
+func (p *Panel) Violations() (all []checks.Violation) {
+	for _, f := range p.immediate() {
+		all = append(all, f.Violations()...)
 	}
 	return all
 }
@@ -249,11 +256,8 @@ func (p *Panel) End(e End) *Report {
 	})
 	order := linear.Read(linear.Input{History: seen.History, Name: func(k checks.Part) string { return name(losses, k) }, Ends: ends,
 		Compacted: func(k checks.Part) bool { return p.cfg.Topic(losses.Name(k.Topic)).Compacted }})
-	found := []*checks.Findings{p.invariants.Findings(), &log.Findings, order.Check(), p.quorum.Findings()}
+	found := append(p.immediate(), &log.Findings, order.Check(), p.quorum.Findings())
 	found = append(found, p.txnsAndGroups(&seen, losses, ends, unmarked, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
-	if p.access != nil {
-		found = append(found, p.access.Findings())
-	}
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings())

@@ -67,7 +67,7 @@ var ImportRules = []ImportRule{
 		Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
 	{Of: []string{"sim/cluster/scenario"}, May: []string{"sim/cluster/plan", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/control/configs", "client", "client/workload", "clock", "internal/mutant"},
 		Why: "scenarios generate plans and run nothing"},
-	{Of: []string{"sim/cluster/world"}, May: []string{"sim/cluster/plan", "sim", "sim/inject", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/wire", "internal/record", "internal/javahash", "internal/timers"},
+	{Of: []string{"sim/cluster/world"}, May: []string{"sim/cluster/plan", "sim", "sim/inject", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/must", "internal/wire", "internal/record", "internal/javahash", "internal/timers"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the simulated cluster does not know the run that it is part of"},
 	{Of: []string{"sim/cluster/audit"}, May: []string{"sim/cluster/plan", "sim/cluster/world", "sim", "engine", "engine/kafka/view", "engine/kafka/ondemand", "checks/access", "clock", "internal/record", "internal/wire"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, and not the engine's table of permissions"},
@@ -108,8 +108,8 @@ var ImportRules = []ImportRule{
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/gen"}, May: []string{"sim/cluster", "faults", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
 		Why: "generators make plans; they run nothing"},
-	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/detruntime", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wiretap"},
-		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "software.sslmate.com/src/go-pkcs12", "pgregory.net/rapid"}, Why: "faces use the whole"},
+	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/detruntime", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
+		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "software.sslmate.com/src/go-pkcs12", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
 
 // Imports reports imports that no rule allows.

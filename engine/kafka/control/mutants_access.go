@@ -5,36 +5,47 @@ import (
 	"trial/internal/mutant"
 )
 
-// hit counts the probes of a mutant whose place is reached, and returns infected.
-func (n *Node) hit(infected bool) bool {
-	if n.h.Probe("mutant.reached"); infected {
-		n.h.Probe("mutant.infected")
-	}
-	return infected
-}
-
 // bugSynA1 is the mutant SYN-A1: a node does not update its authorizer if the new image has fewer ACLs.
 func (a *applier) bugSynA1(old, im *image.Image, delta *image.Delta) {
-	if mutant.Enabled && a.n.cfg.Mutant == mutant.SynA1 && delta.ACLs && a.n.hit(len(im.ACLs()) < len(old.ACLs())) {
+	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA1 || !delta.ACLs {
+		return
+	}
+	if a.n.h.Probe("mutant.reached"); len(im.ACLs()) < len(old.ACLs()) {
+		a.n.h.Probe("mutant.infected")
 		delta.ACLs = false
 	}
 }
 
 // bugSynA2 is the mutant SYN-A2: a node that replaces its image by a snapshot keeps its authorizer.
 func (a *applier) bugSynA2(delta *image.Delta) {
-	if mutant.Enabled && a.n.cfg.Mutant == mutant.SynA2 && a.n.hit(delta.ACLs && a.image.Offset() > 0) {
+	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA2 {
+		return
+	}
+	if a.n.h.Probe("mutant.reached"); delta.ACLs && a.image.Offset() > 0 {
+		a.n.h.Probe("mutant.infected")
 		delta.ACLs = false
 	}
 }
 
 // bugSynA3 is the mutant SYN-A3: the controller confirms a new password for a user that has one, and does not write it.
 func (c *controller) bugSynA3(d *decision, change *credentialChange) bool {
-	return mutant.Enabled && c.cfg.Mutant == mutant.SynA3 && change.set != nil && c.n.hit(d.image().Credential(change.user, change.set.Mechanism) != nil)
+	if !mutant.Enabled || c.cfg.Mutant != mutant.SynA3 || change.set == nil {
+		return false
+	}
+	if c.h.Probe("mutant.reached"); d.image().Credential(change.user, change.set.Mechanism) == nil {
+		return false
+	}
+	c.h.Probe("mutant.infected")
+	return true
 }
 
 // bugSynA5 is the mutant SYN-A5: a node does not apply the removal of a quota.
 func (a *applier) bugSynA5(old, im *image.Image, delta *image.Delta) {
-	if mutant.Enabled && a.n.cfg.Mutant == mutant.SynA5 && delta.ClientQuotas && a.n.hit(len(im.ClientQuotas()) < len(old.ClientQuotas())) {
+	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA5 || !delta.ClientQuotas {
+		return
+	}
+	if a.n.h.Probe("mutant.reached"); len(im.ClientQuotas()) < len(old.ClientQuotas()) {
+		a.n.h.Probe("mutant.infected")
 		delta.ClientQuotas = false
 	}
 }

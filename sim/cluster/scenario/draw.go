@@ -110,9 +110,6 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 		p.Clients = nil
 	}
 	drawSchedule(&p, seed, sc, &o)
-	if sc.Name == plan.Access {
-		drawAccess(&p, engine.NewStream(seed, "plan/access"), &o)
-	}
 	if o.Services {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}
@@ -167,6 +164,9 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 				drawProducerExpiration(p, engine.NewStream(seed, "plan/producer-expiration"))
 			}
 		}
+	}
+	if sc.Name == plan.Access { // now that all other clients are known
+		drawAccess(p, engine.NewStream(seed, "plan/access"), o)
 	}
 }
 
