@@ -2,6 +2,7 @@ package client
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -17,21 +18,30 @@ const (
 	Plain       = "PLAIN"
 	ScramSHA256 = "SCRAM-SHA-256"
 	ScramSHA512 = "SCRAM-SHA-512"
+	OAuthBearer = "OAUTHBEARER"
 )
 
 // Login is the credential with which a client authenticates by SASL. The zero value is for listeners without SASL.
 type Login struct {
 	Mechanism string // sasl.mechanism
 	User      string
-	Password  string
+	Password  string // with OAUTHBEARER the token
 }
 
 func (l *Login) validate() error {
 	switch l.Mechanism {
-	case "", Plain, ScramSHA256, ScramSHA512:
+	case "", Plain, ScramSHA256, ScramSHA512, OAuthBearer:
 		return nil
 	}
-	return fmt.Errorf("sasl.mechanism must be %s, %s or %s", Plain, ScramSHA256, ScramSHA512)
+	return fmt.Errorf("sasl.mechanism must be %s, %s, %s or %s", Plain, ScramSHA256, ScramSHA512, OAuthBearer)
+}
+
+// UnsecuredToken returns a token for OAUTHBEARER without a signature (OAuthBearerUnsecuredLoginCallbackHandler). It expires at a
+// time in milliseconds since 1970.
+func UnsecuredToken(user string, expiresMs int64) string {
+	name, _ := json.Marshal(user) // a string has no errors
+	encode := base64.RawURLEncoding.EncodeToString
+	return encode([]byte(`{"alg":"none"}`)) + "." + encode(fmt.Appendf(nil, `{"sub":%s,"exp":%d}`, name, expiresMs/1000)) + "."
 }
 
 // failedLogin reports whether a broker has rejected the credential (AuthenticationException).
@@ -50,11 +60,14 @@ func (k *conn) logIn() {
 			k.loginFailed(kafkaError(code))
 			return
 		}
-		if l := &k.c.cfg.Login; l.Mechanism == Plain {
+		switch l := &k.c.cfg.Login; l.Mechanism {
+		case Plain:
 			k.sendToken("\x00"+l.User+"\x00"+l.Password, nil)
-			return
+		case OAuthBearer:
+			k.sendToken("n,,\x01auth=Bearer "+l.Password+"\x01\x01", nil)
+		default:
+			k.stepScram(k.c.scramClient().NewConversation(), "")
 		}
-		k.stepScram(k.c.scramClient().NewConversation(), "")
 	})
 }
 
@@ -87,7 +100,7 @@ func (k *conn) stepScram(exchange *scram.ClientConversation, challenge string) {
 	}
 }
 
-// sendToken sends one message of the mechanism. exchange is nil for PLAIN, which has only one.
+// sendToken sends one message of the mechanism. exchange is nil except for SCRAM.
 func (k *conn) sendToken(token string, exchange *scram.ClientConversation) {
 	req := kmsg.NewPtrSASLAuthenticateRequest()
 	req.Version, req.SASLAuthBytes = max(k.pick(req, -1), 0), []byte(token)
@@ -101,11 +114,14 @@ func (k *conn) sendToken(token string, exchange *scram.ClientConversation) {
 		if life := clock.Ms(resp.SessionLifetimeMillis); life > 0 {
 			k.logInAt = k.c.h.Now().Add(life / 100 * clock.Duration(k.c.rng.Between(85, 95)))
 		}
-		if exchange == nil {
+		switch {
+		case exchange != nil:
+			k.stepScram(exchange, string(resp.SASLAuthBytes))
+		case len(resp.SASLAuthBytes) > 0: // the status of a rejected token; the error follows (RFC 7628)
+			k.sendToken("\x01", nil)
+		default:
 			k.onReady()
-			return
 		}
-		k.stepScram(exchange, string(resp.SASLAuthBytes))
 	})
 }
 

@@ -32,6 +32,7 @@ type Config struct {
 	SuperUsers    []string          // principals
 	AllowEveryone bool              // allow.everyone.if.no.acl.found
 	Passwords     map[string]string // of PLAIN, by user
+	TokenKey      string            // delegation.token.secret.key
 	MaxSession    clock.Duration    // connections.max.reauth.ms; 0: no limit
 	Window        clock.Duration    // quota.window.size.seconds
 	Windows       int64             // quota.window.num

@@ -21,6 +21,7 @@ type Session struct {
 	mechanism string
 	// The first messages of a SCRAM exchange; empty before its second step.
 	clientFirst, serverFirst string
+	user                     string // who the client claims to be
 	storedKey                string // of the credential whose salt the broker has sent
 }
 
@@ -51,13 +52,17 @@ func (c *Checker) Step(s *Session, r *Request, now clock.Instant, message, respo
 		}
 		password, known := c.cfg.Passwords[parts[1]]
 		user, right, last = parts[1], known && password == parts[2], true
-	case strings.Contains(message, ",tokenauth=") || !strings.HasPrefix(s.mechanism, "SCRAM-"):
-		s.mechanism = ""
-		return
+	case s.mechanism == "OAUTHBEARER":
+		if !ok || response != "" { // rejected, which depends on the wall clock of the broker
+			return
+		}
+		user = subjectOf(message)
+		right, last = user != "", true
 	case s.clientFirst == "":
 		user, right = c.firstStep(s, r, message, response, ok)
+		s.user = user
 	default:
-		user, right, last = userOf(s.clientFirst), s.proves(message), true
+		user, right, last = s.user, s.proves(message), true
 	}
 	if r.Principal = "User:" + user; last && s.Principal != "" && s.Principal != r.Principal {
 		right = false // a client cannot change its principal
@@ -89,11 +94,15 @@ func (c *Checker) firstStep(s *Session, r *Request, message, response string, ok
 	}
 	mechanism, _ := s.hash()
 	user = userOf(parts[2])
+	byToken := attribute(parts[2], "tokenauth=") != ""
 	if !ok {
-		return user, !slices.ContainsFunc(c.span(r), func(st *state) bool { return st.credential(user, mechanism) == nil })
+		return user, !byToken && !slices.ContainsFunc(c.span(r), func(st *state) bool { return st.credential(user, mechanism) == nil })
 	}
 	s.clientFirst, s.serverFirst, s.storedKey = parts[2], response, ""
 	salt, _ := base64.StdEncoding.DecodeString(attribute(response, "s="))
+	if byToken {
+		return c.firstTokenStep(s, r, user, salt)
+	}
 	for _, st := range c.span(r) {
 		if e := st.credential(user, mechanism); e != nil && e.Salt == string(salt) {
 			s.storedKey = e.StoredKey

@@ -12,6 +12,7 @@ type state struct {
 	end         int64
 	acls        []*view.ACLAdded
 	credentials []*view.CredentialSet
+	tokens      []*view.TokenSet
 	quotas      []*view.QuotaSet
 	quotasSince int64 // end of the first state with these quotas
 }
@@ -28,6 +29,10 @@ func (s *state) next(f engine.Fact) *state {
 	case view.CredentialSet:
 		return s.with(f.Offset, func(n *state) {
 			n.credentials = replace(s.credentials, &f, f.Removed, func(e *view.CredentialSet) bool { return e.User == f.User && e.Mechanism == f.Mechanism })
+		})
+	case view.TokenSet:
+		return s.with(f.Offset, func(n *state) {
+			n.tokens = replace(s.tokens, &f, f.Removed, func(e *view.TokenSet) bool { return e.ID == f.ID })
 		})
 	case view.QuotaSet:
 		return s.with(f.Offset, func(n *state) {

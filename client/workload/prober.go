@@ -54,6 +54,9 @@ func (w *prober) logIn(u User) (err error) {
 	if w.rng.Chance(1, 3) {
 		cfg.Login.Password = u.otherPassword()
 	}
+	if w.rng.Chance(1, 5) { // the token may expire soon, or have expired
+		cfg.Login.Mechanism, cfg.Login.Password = client.OAuthBearer, client.UnsecuredToken(u.Name, w.h.WallMs()+w.rng.Between(-2000, 10_000))
+	}
 	w.left = int(w.rng.Between(1, 80))
 	w.c, err = client.NewCluster(w.h, cfg)
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/base64"
 	"errors"
 	"net"
 	"strings"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
@@ -19,7 +22,7 @@ import (
 )
 
 var secured = Config{
-	Topics: orders, Seeds: 1, Set: map[string]string{"internal.segment.bytes": "1048576"},
+	Topics: orders, Seeds: 1, Set: map[string]string{"internal.segment.bytes": "1048576", "delegation.token.secret.key": "key"},
 	Users: []User{{Name: "shop", Password: "secret"}, {Name: "CN=audit", Mechanism: "TLS"}},
 	ACLs:  []string{"allow shop write topic orders", "allow CN=audit read topic orders"},
 }
@@ -85,13 +88,21 @@ func TestAUsersClientLogsIn(t *testing.T) {
 		produce("", shop, withTLS(c.TLSConfig("")))
 		produce("", kgo.SASL(plain.Auth{User: "shop", Pass: "secret"}.AsMechanism()))
 		produce("SASL_AUTHENTICATION_FAILED", kgo.SASL(scram.Auth{User: "shop", Pass: "guess"}.AsSha256Mechanism()))
+		produce("", kgo.SASL(oauth.Auth{Token: client.UnsecuredToken("shop", time.Now().Add(time.Hour).UnixMilli())}.AsMechanism()))
+		owner := newClient(c, shop)
+		defer owner.Close()
+		token, err := kmsg.NewPtrCreateDelegationTokenRequest().RequestWith(c.Context(), owner)
+		c.Must(errors.Join(err, kerr.ErrorForCode(token.ErrorCode)))
+		c.RunFor(time.Second)
+		produce("", kgo.SASL(scram.Auth{User: token.TokenID, Pass: base64.StdEncoding.EncodeToString(token.HMAC), IsToken: true}.AsSha256Mechanism()))
+		produce("SASL_AUTHENTICATION_FAILED", kgo.SASL(scram.Auth{User: token.TokenID, Pass: "guess", IsToken: true}.AsSha256Mechanism()))
 		produce("certificate", shop, withTLS(&tls.Config{RootCAs: x509.NewCertPool()}))
 		produce("TOPIC_AUTHORIZATION_FAILED", kgo.SeedBrokers(c.TLSAddrs()...), withTLS(c.TLSConfig("CN=audit")))
 		produce("TOPIC_AUTHORIZATION_FAILED", kgo.SeedBrokers(c.TLSAddrs()...), withTLS(c.TLSConfig("")))
 
 		audit := newClient(c, kgo.SeedBrokers(c.TLSAddrs()...), withTLS(c.TLSConfig("CN=audit")), kgo.ConsumeTopics("orders"))
 		defer audit.Close()
-		for n := 0; n < 3 && c.Context().Err() == nil; {
+		for n := 0; n < 5 && c.Context().Err() == nil; {
 			fetches := audit.PollFetches(c.Context())
 			c.Must(fetches.Err())
 			n += fetches.NumRecords()

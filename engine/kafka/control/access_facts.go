@@ -17,6 +17,10 @@ func (a *applier) emitAccess(rec image.Record, offset int64) {
 		a.n.h.Emit(view.CredentialSet{Offset: offset, User: m.Name, Mechanism: m.Mechanism, Salt: string(m.Salt), StoredKey: string(m.StoredKey)})
 	case *image.RemoveUserCredential:
 		a.n.h.Emit(view.CredentialSet{Offset: offset, User: m.Name, Mechanism: m.Mechanism, Removed: true})
+	case *image.DelegationToken:
+		a.n.h.Emit(view.TokenSet{Offset: offset, ID: m.TokenID, Owner: m.Owner})
+	case *image.RemoveDelegationToken:
+		a.n.h.Emit(view.TokenSet{Offset: offset, ID: m.TokenID, Removed: true})
 	case *image.ClientQuota:
 		f := view.QuotaSet{Offset: offset, Quota: m.Quota, Value: m.Value, Removed: m.Remove}
 		for _, e := range m.Entity {

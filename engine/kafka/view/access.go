@@ -25,6 +25,13 @@ type CredentialSet struct {
 	Removed         bool
 }
 
+// TokenSet: the record at Offset created or renewed a delegation token, or removed it.
+type TokenSet struct {
+	Offset    int64
+	ID, Owner string
+	Removed   bool
+}
+
 // QuotaSet: the record at Offset set a quota of a user, a client id, or both together, or removed it.
 type QuotaSet struct {
 	Offset         int64
@@ -44,3 +51,4 @@ func (ACLAdded) FactName() string      { return "acl-added" }
 func (ACLRemoved) FactName() string    { return "acl-removed" }
 func (CredentialSet) FactName() string { return "credential" }
 func (QuotaSet) FactName() string      { return "quota" }
+func (TokenSet) FactName() string      { return "token" }

@@ -14,8 +14,8 @@ import (
 // User is a user of the cluster. Its line in a plan is: user alice password=secret mechanism=SCRAM-SHA-512
 type User struct {
 	Name     string
-	Password string // empty with TLS
-	// Mechanism is how its clients authenticate: PLAIN, SCRAM-SHA-256 (if empty), SCRAM-SHA-512, or TLS.
+	Password string // empty with OAUTHBEARER and TLS
+	// Mechanism is how its clients authenticate: PLAIN, SCRAM-SHA-256 (if empty), SCRAM-SHA-512, OAUTHBEARER or TLS.
 	Mechanism string
 }
 
@@ -37,7 +37,7 @@ const (
 	MaxReauth          = "connections.max.reauth.ms"
 )
 
-var mechanisms = []string{client.Plain, client.ScramSHA256, client.ScramSHA512, TLS}
+var mechanisms = []string{client.Plain, client.ScramSHA256, client.ScramSHA512, client.OAuthBearer, TLS}
 
 // Secured reports whether clients must authenticate. They must if the plan has a user or an ACL.
 func (p *Plan) Secured() bool {
@@ -107,7 +107,7 @@ func (p *Plan) UnknownUser(name string) error {
 // Setup returns the SCRAM credentials, ACLs and quotas with which the cluster starts.
 func (p *Plan) Setup() (s setup.Setup, err error) {
 	for _, u := range p.Users {
-		if u.Mechanism != TLS {
+		if u.Password != "" {
 			s.Users = append(s.Users, setup.User{Name: u.Name, Password: u.Password})
 		}
 	}
@@ -137,8 +137,8 @@ func (p *Plan) validateAccess() error {
 			return fmt.Errorf("user %q: mechanism=%s is none of %s", u.Name, u.Mechanism, strings.Join(mechanisms, ", "))
 		case slices.ContainsFunc(p.Users[:i], func(o User) bool { return o.Name == u.Name }):
 			return fmt.Errorf("user %q is defined twice", u.Name)
-		case u.Name == "" || (u.Mechanism == TLS) != (u.Password == ""):
-			return fmt.Errorf("user %q: a user has a name, and either a password or the mechanism %s", u.Name, TLS)
+		case u.Name == "" || (u.Mechanism == TLS || u.Mechanism == client.OAuthBearer) != (u.Password == ""):
+			return fmt.Errorf("user %q: a user has a name, and either a password or the mechanism %s or %s", u.Name, TLS, client.OAuthBearer)
 		}
 	}
 	for _, c := range p.Clients {

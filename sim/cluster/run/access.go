@@ -42,8 +42,8 @@ func (r *run) startAudit() {
 	settings := p.BrokerSettings()
 	cfg := access.Config{
 		Authorizer: p.Authorizes(), AllowEveryone: strings.EqualFold(strings.TrimSpace(settings[plan.AllowEveryone]), "true"), Passwords: r.Passwords(),
-		MaxSession: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
-		Window:     clock.Duration(p.SettingOr("quota.window.size.seconds", 1)) * clock.Second, Windows: p.SettingOr("quota.window.num", 11),
+		TokenKey: strings.TrimSpace(settings["delegation.token.secret.key"]), MaxSession: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
+		Window: clock.Duration(p.SettingOr("quota.window.size.seconds", 1)) * clock.Second, Windows: p.SettingOr("quota.window.num", 11),
 	}
 	for principal := range strings.SplitSeq(settings[plan.SuperUsers], ";") {
 		cfg.SuperUsers = append(cfg.SuperUsers, strings.TrimSpace(principal))

@@ -25,12 +25,14 @@ func drawAccess(p *plan.Plan, s *engine.Stream, o *Options) {
 	if o.NoClients {
 		return
 	}
-	mechanisms := []string{client.Plain, client.ScramSHA256, client.ScramSHA256, client.ScramSHA512, plan.TLS}
+	mechanisms := []string{client.Plain, client.ScramSHA256, client.ScramSHA256, client.ScramSHA512, client.OAuthBearer, plan.TLS}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; len(needs(p, c)) > 0 && s.Chance(5, 6) {
 			u := plan.User{Name: "user-" + c.Name, Password: "secret-" + c.Name, Mechanism: mechanisms[s.Pick(len(mechanisms))]}
 			if u.Mechanism == plan.TLS {
 				u.Name, u.Password = "CN="+c.Name+",O=Trial", ""
+			} else if u.Mechanism == client.OAuthBearer {
+				u.Password = ""
 			}
 			c.User, p.Users = u.Name, append(p.Users, u)
 			for _, need := range needs(p, c) {

@@ -22,6 +22,9 @@ const (
 	tlsPort    = ":9094"
 )
 
+// neverMs is the year 2286, in milliseconds since 1970.
+const neverMs = 9_999_999_999_000
+
 var superLogin = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
 
 // secure adds the users, ACLs and quotas of the plan to the configuration of a node. It returns the addresses of further listeners.
@@ -37,7 +40,8 @@ func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
 	cfg.ControllerLogin, cfg.ClientName = cfg.Login, "SASL_PLAINTEXT"
 	cfg.ControllerSecurity = security.Listener{Mechanisms: []string{sasl.Plain}, Plain: map[string]string{superLogin.User: superLogin.Password}}
 	cfg.ClientSecurity = security.Listener{
-		Mechanisms: []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512}, Plain: w.Passwords(), MaxReauth: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
+		Mechanisms: []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512, sasl.OAuthBearer}, Plain: w.Passwords(), Bearer: anyIssuer{},
+		MaxReauth: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
 	}
 	if id := engine.NodeID(cfg.NodeID); p.HasCertificates() {
 		more = []string{plan.NodeName(cfg.NodeID) + tlsPort}
@@ -51,7 +55,7 @@ func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
 func (w *Cluster) Passwords() map[string]string {
 	passwords := map[string]string{superLogin.User: superLogin.Password}
 	for _, u := range w.Plan.Users {
-		if u.Mechanism != plan.TLS {
+		if u.Password != "" {
 			passwords[u.Name] = u.Password
 		}
 	}
@@ -77,6 +81,9 @@ func (w *Cluster) LogIn(node string, cfg *client.Config) error {
 	if u.Mechanism != plan.TLS {
 		if l.Mechanism, l.User = u.Mechanism, u.Name; l.Password == "" {
 			l.Password = u.Password
+		}
+		if l.Mechanism == client.OAuthBearer && l.Password == "" {
+			l.Password = client.UnsecuredToken(u.Name, neverMs)
 		}
 		return nil
 	}
@@ -105,7 +112,7 @@ func (w *Cluster) describeUsers() {
 	w.RunAs, w.Workload.LogIn = map[string]string{}, w.logInOfPlan
 	for _, u := range p.Users {
 		busy := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.User == u.Name })
-		if busy || u.Mechanism != plan.TLS {
+		if busy || u.Password != "" {
 			w.Workload.Users = append(w.Workload.Users, workload.User{Name: u.Name, Password: u.Password, Busy: busy})
 		}
 	}
