@@ -119,3 +119,15 @@ func TestAReleaseIsAddedToAClone(t *testing.T) {
 		t.Errorf("another module was overwritten: %v", err)
 	}
 }
+
+// The builder of the image is such a module.
+func TestANestedModuleRequiresTheMajorVersionOfTheRelease(t *testing.T) {
+	r, err := newRenamer([]file{{path: "go.mod", data: []byte("module small\n")}, {path: "sim/sim.go"}}, "example.test/small/v2", "v2.1.0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := string(r.rename("nested/go.mod", []byte("module nested\n\nrequire small v0.0.0\n")))
+	if want := "module nested\n\nrequire example.test/small/v2 v2.0.0\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
 )
 
 // exampleAddress is the example address of a release in the documentation of this repository. In a
@@ -79,6 +80,9 @@ func (r *renamer) rename(name string, data []byte) []byte {
 		out = r.modFile.ReplaceAll(out, fmt.Appendf(nil, "${1}%s${2}", r.to))
 	}
 	out = r.required.ReplaceAll(out, fmt.Appendf(nil, "${1}%s${2}", r.to))
+	if major := semver.Major(r.version); major != "v0" && major != "v1" { // the go command rejects v0.0.0 for such a path
+		out = bytes.ReplaceAll(out, []byte(r.to+" v0.0.0\n"), []byte(r.to+" "+major+".0.0\n"))
+	}
 	if path.Ext(name) == ".md" {
 		out = r.installed.ReplaceAll(out, fmt.Appendf(nil, "%s${1}@%s", r.to, r.version))
 	}
