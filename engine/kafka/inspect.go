@@ -95,7 +95,7 @@ func (in Inspector) Group(id string) (_ group.Summary, found bool) {
 
 // InspectedBatch is a record batch with the state of its transaction.
 type InspectedBatch struct {
-	record.Batch
+	Data          []byte
 	Open, Aborted bool
 }
 
@@ -158,7 +158,7 @@ func inspectBatches(data []byte, open map[int64]int64, aborted []plog.Aborted) (
 		if err != nil {
 			return list
 		}
-		x := InspectedBatch{Batch: b}
+		x := InspectedBatch{Data: b}
 		if b.Transactional() && !b.Control() {
 			first, isOpen := open[b.ProducerID()]
 			x.Open = isOpen && first <= b.BaseOffset()

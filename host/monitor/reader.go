@@ -24,6 +24,12 @@ type reader struct {
 	decompressed []byte
 }
 
+// batch is a record batch with the state of its transaction.
+type batch struct {
+	record.Batch
+	open, aborted bool
+}
+
 // open chooses the replica of a partition that has the newest records, among the brokers that process events.
 func (m *Monitor) open(topic string, partition int32) (*reader, error) {
 	d, newest := m.cluster.Describe(), image.Empty()
@@ -87,13 +93,14 @@ func (r *reader) batches(ctx context.Context, offset int64) ([]kafka.InspectedBa
 
 // each calls f for the records in [from, to), until it returns false. The record is valid only during the call. For a
 // batch that cannot be decoded f gets the error and an empty record.
-func (r *reader) each(ctx context.Context, from, to int64, f func(kafka.InspectedBatch, *record.Record, error) bool) error {
+func (r *reader) each(ctx context.Context, from, to int64, f func(batch, *record.Record, error) bool) error {
 	for from < to {
 		list, err := r.batches(ctx, from)
 		if err != nil || len(list) == 0 {
 			return err
 		}
-		for _, b := range list {
+		for _, x := range list {
+			b := batch{record.Batch(x.Data), x.Open, x.Aborted}
 			if b.BaseOffset() >= to || !r.eachOf(b, from, to, f) {
 				return nil
 			}
@@ -106,7 +113,7 @@ func (r *reader) each(ctx context.Context, from, to int64, f func(kafka.Inspecte
 	return nil
 }
 
-func (r *reader) eachOf(b kafka.InspectedBatch, from, to int64, f func(kafka.InspectedBatch, *record.Record, error) bool) bool {
+func (r *reader) eachOf(b batch, from, to int64, f func(batch, *record.Record, error) bool) bool {
 	data, err := b.Records(r.decompressed)
 	if err == nil && b.Codec() != record.None {
 		r.decompressed = data

@@ -11,7 +11,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"trial/engine/kafka"
 	"trial/internal/record"
 )
 
@@ -83,7 +82,7 @@ func (m *Monitor) read(ctx context.Context, q *query, f func(context.Context, *r
 
 // forward returns the first records in [from, to).
 func (r *reader) forward(ctx context.Context, from, to int64, limit int, size preview) (list []Record, err error) {
-	err = r.each(ctx, from, to, func(b kafka.InspectedBatch, rec *record.Record, bad error) bool {
+	err = r.each(ctx, from, to, func(b batch, rec *record.Record, bad error) bool {
 		list = append(list, size.record(b, rec, bad))
 		return len(list) < limit
 	})
@@ -110,7 +109,7 @@ func (r *reader) backward(ctx context.Context, before int64, limit int, size pre
 	return list, before, nil
 }
 
-func (p preview) record(b kafka.InspectedBatch, r *record.Record, bad error) Record {
+func (p preview) record(b batch, r *record.Record, bad error) Record {
 	out := Record{Offset: r.Offset, TimestampMs: r.Timestamp, Headers: []Header{}, LeaderEpoch: b.LeaderEpoch(), ProducerID: b.ProducerID()}
 	if b.LogAppendTime() {
 		out.TimestampMs, out.AppendTime = b.MaxTimestamp(), true
@@ -130,9 +129,9 @@ func (p preview) record(b kafka.InspectedBatch, r *record.Record, bad error) Rec
 			out.Marker = "abort"
 		}
 		return out
-	case b.Aborted:
+	case b.aborted:
 		out.Transaction = "aborted"
-	case b.Open:
+	case b.open:
 		out.Transaction = "open"
 	case b.Transactional():
 		out.Transaction = "committed"
@@ -178,7 +177,7 @@ func (m *Monitor) Bytes(ctx context.Context, values url.Values) (out Download, e
 	err = m.read(ctx, &q, func(ctx context.Context, r *reader) error {
 		out.Name = fmt.Sprintf("%s-%d-%d.%s", values.Get("topic"), r.Partition, offset, part)
 		missing := fmt.Errorf("there is no record at offset %d", offset)
-		err := r.each(ctx, offset, offset+1, func(_ kafka.InspectedBatch, rec *record.Record, bad error) bool {
+		err := r.each(ctx, offset, offset+1, func(_ batch, rec *record.Record, bad error) bool {
 			switch missing = bad; {
 			case part == "key":
 				out.Data = rec.Key

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/ondemand"
 	"trial/faults"
+	"trial/host"
 )
 
 const (
@@ -112,7 +113,9 @@ func (c *Cluster) begin(a *activeFault) (err error) {
 			err = errors.Join(err, c.Kill(id))
 		case a.Action == faults.Stop && c.Running(id):
 			ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
-			err = errors.Join(err, c.StopNode(ctx, id))
+			if failed := c.StopNode(ctx, id); !errors.Is(failed, host.ErrKilled) { // another fault may kill it meanwhile
+				err = errors.Join(err, failed)
+			}
 			cancel()
 		}
 	}
