@@ -1,0 +1,144 @@
+package serve_test
+
+import (
+	"archive/tar"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"trial/host/serve"
+)
+
+// The archives released-*.tar.zst have the data of three brokers of the released commit 31129fc, after a shutdown and after kill -9.
+// TestWriteReleasedData has made them.
+var releasedEnds = []string{"stopped", "killed"}
+
+func releasedArchive(end string) string { return filepath.Join("testdata", "released-"+end+".tar.zst") }
+
+// unexpired keeps the groups and transactions, however old the archives get.
+var unexpired = map[string]string{"offsets.retention.minutes": "2147483647", "offsets.retention.check.interval.ms": "3600000",
+	"transaction.remove.expired.transaction.cleanup.interval.ms": "3600000", "transaction.abort.timed.out.transaction.cleanup.interval.ms": "100",
+	"group.initial.rebalance.delay.ms": "0", "broker.session.timeout.ms": "2000", "broker.heartbeat.interval.ms": "200"}
+
+func sure[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func unpack(t *testing.T, archive string) (dir string) {
+	dir = t.TempDir()
+	z := sure(zstd.NewReader(bytes.NewReader(sure(os.ReadFile(archive)))))
+	defer z.Close()
+	for r := tar.NewReader(z); ; {
+		h, err := r.Next()
+		if err == io.EOF {
+			return dir
+		}
+		if path := filepath.Join(dir, sure(h, err).Name); h.Typeflag == tar.TypeDir {
+			err = os.MkdirAll(path, 0o755)
+		} else {
+			err = os.WriteFile(path, sure(io.ReadAll(r)), 0o644)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// Topics, groups and transactions of the release are served, with and without security.
+func TestDataOfTheReleaseOpens(t *testing.T) {
+	t.Parallel()
+	for _, end := range releasedEnds {
+		for _, secured := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s-secured-%t", end, secured), func(t *testing.T) {
+				t.Parallel()
+				cfg := serve.Config{Data: unpack(t, releasedArchive(end)), Settings: unexpired}
+				if secured {
+					cfg.Users, cfg.SuperUsers, cfg.TLS = []serve.User{{Name: "admin", Password: "a"}, {Name: "bob", Password: "b"}}, []string{"admin"}, t.TempDir()
+				}
+				c := start(t, cfg)
+				as := func(user, password string) []kgo.Opt {
+					if !secured {
+						return nil
+					}
+					return []kgo.Opt{kgo.DialTLSConfig(c.ClientTLS()), kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha512Mechanism())}
+				}
+				checkReleasedData(t, c, as("admin", "a"))
+				if _, err := kadm.NewClient(client(t, c, as("bob", "b")...)).ListTopics(t.Context(), "orders"); errors.Is(err, kerr.TopicAuthorizationFailed) != secured {
+					t.Errorf("a user without ACLs: %v", err)
+				}
+				stop(t, c)
+			})
+		}
+	}
+}
+
+func checkReleasedData(t *testing.T, c *serve.Cluster, login []kgo.Opt) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	admin := kadm.NewClient(client(t, c, login...))
+	topics := sure(admin.ListTopics(ctx))
+	if !slices.Equal(topics.Names(), []string{"orders", "payments"}) || len(topics["orders"].Partitions) != 3 || len(topics["orders"].Partitions[0].Replicas) != 3 {
+		t.Errorf("topics: %v", topics)
+	}
+	if got := sure(admin.DescribeTopicConfigs(ctx, "orders"))[0].Configs; !slices.ContainsFunc(got, func(c kadm.Config) bool { return c.Key == "retention.ms" && c.MaybeValue() == "-1" }) {
+		t.Errorf("configs: %v", got)
+	}
+	offsets := sure(admin.FetchOffsets(ctx, "readers"))
+	for p := range int32(3) {
+		if o, _ := offsets.Lookup("orders", p); o.At != 2 {
+			t.Errorf("the committed offset of partition %d: %+v", p, o)
+		}
+	}
+	read := func(n int, opts ...kgo.Opt) (values []string) {
+		for cl := client(t, c, append(opts, login...)...); len(values) < n; {
+			got := cl.PollFetches(ctx)
+			if err := got.Err(); err != nil {
+				t.Fatalf("%v after %q", err, values)
+			}
+			got.EachRecord(func(r *kgo.Record) { values = append(values, string(r.Value)) })
+		}
+		slices.Sort(values)
+		return values
+	}
+	if got := fmt.Sprint(read(9, kgo.ConsumeTopics("orders"))); got != "[0 1 2 3 4 5 6 7 8]" {
+		t.Errorf("records: %s", got)
+	}
+	if got := fmt.Sprint(read(3, kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("readers"))); got != "[6 7 8]" {
+		t.Errorf("the group continues with %s", got)
+	}
+	// The last record is visible only after the broker has aborted the open transaction.
+	pay(t, client(t, c, append(login, kgo.TransactionalID("closed"))...), "later", kgo.TryCommit)
+	if got := fmt.Sprint(read(2, kgo.ConsumeTopics("payments"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))); got != "[committed later]" {
+		t.Errorf("transactions: %s", got)
+	}
+}
+
+// pay writes a record in a transaction, and ends it if end is given.
+func pay(t *testing.T, cl *kgo.Client, value string, end ...kgo.TransactionEndTry) {
+	err := cl.BeginTransaction()
+	if err == nil {
+		err = cl.ProduceSync(t.Context(), &kgo.Record{Topic: "payments", Value: []byte(value)}).FirstErr()
+	}
+	if err == nil && len(end) > 0 {
+		err = cl.EndTransaction(t.Context(), end[0])
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
