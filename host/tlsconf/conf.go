@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -64,6 +65,9 @@ func New(opt Options) (*Conf, error) {
 	c.wanted.Store(&static)
 	if c.current, err = c.load(static.source()); err != nil {
 		return nil, c.failure(err)
+	}
+	if missing := slices.DeleteFunc(words(c.get("ssl.cipher.suites")), func(name string) bool { return cipherSuite(name) != nil }); len(missing) > 0 {
+		c.opt.Logger.Warn("ssl.cipher.suites has suites that this broker does not have; it uses the others", "listener", opt.Listener, "missing", missing)
 	}
 	return c, nil
 }

@@ -176,6 +176,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		{"enabled.protocols=SSLv3", "SSLv3"},
 		{"protocol=TLSv1.2 enabled.protocols=TLSv1.3", "only later ones"},
 		{"cipher.suites=ROT13", "ROT13"},
+		{"cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384", "only suites that this broker does not have"},
 		{"principal.mapping.rules=RULE:x", "a rule is"},
 	} {
 		set := map[string]string{}
@@ -239,7 +240,7 @@ func TestHandshakesAcceptOnlyWhatTheConfigsAllow(t *testing.T) {
 		{"requested", pemConf(t, node, ca, requested), pemConf(t, alice, ca), "127.0.0.1", "CN=alice,O=Trial", "", ""},
 		{"required", pemConf(t, node, ca, required, mapped), pemConf(t, alice, ca), "localhost", "ALICE", "", ""},
 		{"TLS 1.2", pemConf(t, node, ca, required, "ssl.protocol=TLSv1.2"), pemConf(t, alice, ca), "localhost", "CN=alice,O=Trial", "", ""},
-		{"one suite", pemConf(t, node, ca, "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"), pemConf(t, alice, ca), "localhost", "-", "", ""},
+		{"one suite", pemConf(t, node, ca, "ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"), pemConf(t, alice, ca), "localhost", "-", "", ""},
 		{"required, none", pemConf(t, node, ca, required), pemConf(t, nil, ca), "localhost", "", "didn't provide a certificate", "certificate required"},
 		{"no rule", pemConf(t, node, ca, required, "ssl.principal.mapping.rules=RULE:^CN=bob$/bob/"), pemConf(t, alice, ca), "localhost", "", "no rule", "EOF"},
 		{"expired client", pemConf(t, node, ca, required), pemConf(t, ca.Issue(t, "alice", nil, old), ca), "localhost", "", "expired", "expired"},

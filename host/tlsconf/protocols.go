@@ -45,18 +45,19 @@ func (get settings) cipherSuites(conf *tls.Config) (list []uint16, err error) {
 	}
 	newest := false
 	for _, name := range names {
-		all := append(tls.CipherSuites(), tls.InsecureCipherSuites()...)
-		i := slices.IndexFunc(all, func(s *tls.CipherSuite) bool { return s.Name == name })
-		switch {
-		case i < 0:
-			return nil, fmt.Errorf("ssl.cipher.suites has %s, which this broker does not have", name)
-		case slices.Contains(all[i].SupportedVersions, tls.VersionTLS13):
+		switch s := cipherSuite(name); {
+		case s == nil && !strings.HasPrefix(name, "TLS_"):
+			return nil, fmt.Errorf("ssl.cipher.suites has %s: write names such as TLS_AES_128_GCM_SHA256", name)
+		case s == nil: // Java has more suites; New logs it
+		case slices.Contains(s.SupportedVersions, tls.VersionTLS13):
 			newest = true
 		default:
-			list = append(list, all[i].ID)
+			list = append(list, s.ID)
 		}
 	}
 	switch {
+	case len(list) == 0 && !newest:
+		return nil, fmt.Errorf("ssl.cipher.suites has only suites that this broker does not have: %s", strings.Join(names, ", "))
 	case len(list) == 0 && conf.MaxVersion < tls.VersionTLS13:
 		return nil, fmt.Errorf("ssl.cipher.suites has only suites of TLSv1.3, which ssl.protocol or ssl.enabled.protocols excludes")
 	case len(list) == 0:
@@ -65,6 +66,16 @@ func (get settings) cipherSuites(conf *tls.Config) (list []uint16, err error) {
 		conf.MaxVersion = min(conf.MaxVersion, tls.VersionTLS12)
 	}
 	return list, nil
+}
+
+// cipherSuite returns nil for a suite that crypto/tls does not have.
+func cipherSuite(name string) *tls.CipherSuite {
+	for _, s := range append(tls.CipherSuites(), tls.InsecureCipherSuites()...) {
+		if s.Name == name {
+			return s
+		}
+	}
+	return nil
 }
 
 // words splits a config of type list.
