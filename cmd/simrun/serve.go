@@ -160,6 +160,9 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	if s.strimzi.c != nil { // the files for clients must exist when simrun wait returns
+		s.cfg.Prepare = func(c *serve.Cluster) error { return s.strimzi.started(ctx, cmd, c) }
+	}
 	c, err := serve.Start(ctx, s.cfg)
 	if ctx.Err() != nil && c == nil {
 		return nil // it was stopped before it was serving
@@ -170,11 +173,8 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	if err := s.strimzi.started(ctx, cmd, c); err != nil {
-		c.KillAll()
-		return err
-	}
 	addrs := addressesOf(c, s.cfg.TLS)
+	addrs.Secrets = s.strimzi.secrets.dir
 	if metrics != nil {
 		metrics.attach(c, s.remote)
 		addrs.Metrics = metrics.Addr()

@@ -25,6 +25,7 @@ type addresses struct {
 	Metrics          string              `json:"metrics,omitempty"`
 	CA               string              `json:"ca,omitempty"`
 	ClientProperties string              `json:"clientProperties,omitempty"`
+	Secrets          string              `json:"secrets,omitempty"` // directory of --cluster
 	PID              int                 `json:"pid"`
 }
 

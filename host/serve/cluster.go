@@ -56,7 +56,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	c := &Cluster{cfg: cfg, data: d, group: host.NewGroup(), programs: make([]atomic.Pointer[kafka.Broker], len(d.nodes))}
 	// The first request of a client must find the complete cluster. Brokers that only recover their
 	// data do not wait for each other.
-	if !cfg.declared.empty() || cfg.From != "" || cfg.allInProcess() && !d.nodes[0].used {
+	if !cfg.declared.empty() || cfg.From != "" || cfg.Prepare != nil || cfg.allInProcess() && !d.nodes[0].used {
 		c.opened, c.cfg.catchesUp = make(chan struct{}), cfg.allInProcess() && d.nodes[0].used
 	}
 	switch {
@@ -70,6 +70,9 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	}
 	if err == nil && c.nodes[0].broker {
 		err = c.provide(ctx)
+	}
+	if err == nil && cfg.Prepare != nil {
+		err = cfg.Prepare(c)
 	}
 	if err != nil {
 		c.abandon(ctx)

@@ -77,6 +77,10 @@ type Config struct {
 	// mutual TLS for each other. Empty: nodes with TLS or Users derive a secret from these.
 	Secret string
 
+	// Prepare is called when the cluster has its topics, users, ACLs and quotas, before clients get
+	// their first response. It must not connect to the cluster. Its error ends the start.
+	Prepare func(*Cluster) error
+
 	// Logger gets the log lines for administrators; nil drops them.
 	Logger *slog.Logger
 	// Facts is called with the facts of all nodes, each from the event loop of its node; nil: facts

@@ -154,6 +154,7 @@ func TestErrorsOfDeclarations(t *testing.T) {
 		"is no operation":                                {ACLs: []string{"allow alice eat topic t"}},
 		"without a semicolon":                            {SuperUsers: []string{"a;User:ANONYMOUS"}},
 		"producer_byte_rate is listed twice":             {Quotas: []string{"user a producer_byte_rate=1", "user a producer_byte_rate=2"}},
+		"not prepared":                                   {Prepare: func(*serve.Cluster) error { return errors.New("not prepared") }},
 		"needs a TLS directory":                          {TLSClients: []string{"a"}},
 		"use up to 64 letters":                           {TLS: t.TempDir(), TLSClients: []string{"../a"}},
 	} {

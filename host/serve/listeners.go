@@ -45,18 +45,6 @@ func ofListener(name string) *configs.Def {
 	return nil
 }
 
-// checkOfListeners checks the values of configs with the prefix of a listener.
-func checkOfListeners(set map[string]string) (errs error) {
-	for _, name := range slices.Sorted(maps.Keys(set)) {
-		if d := ofListener(name); d != nil {
-			if err := d.Check(set[name]); err != nil {
-				errs = errors.Join(errs, fmt.Errorf("%s: %w", name, err))
-			}
-		}
-	}
-	return errs
-}
-
 // listenerPlan has the listeners that the configs describe, before the ports of a node are known.
 type listenerPlan struct {
 	set     map[string]string // all configs of the nodes

@@ -21,8 +21,8 @@ import (
 // checkShared checks settings for all brokers.
 func checkShared(settings map[string]string) error {
 	rest := maps.Clone(settings)
-	maps.DeleteFunc(rest, func(name, _ string) bool { return slices.Contains(listenerConfigs, name) || ofListener(name) != nil })
-	return errors.Join(kafka.Validate(rest), kafka.OnlySettings(rest), checkOfListeners(settings))
+	maps.DeleteFunc(rest, func(name, _ string) bool { return slices.Contains(listenerConfigs, name) })
+	return errors.Join(kafka.Validate(rest), kafka.OnlySettings(rest))
 }
 
 // hasListeners reports whether the settings describe listeners.
@@ -222,7 +222,7 @@ func engineSettings(set, ofUser map[string]string, listeners bool) map[string]st
 		}
 	}
 	for name, v := range ofUser { // unordered: they go into a map
-		if ofListener(name) != nil && kafka.Validate(map[string]string{name: v}) == nil {
+		if ofListener(name) != nil {
 			out[name] = v
 		}
 	}

@@ -117,6 +117,15 @@ func TestASecuredFileForSeveralBrokers(t *testing.T) {
 	if err := produceAs(t, c.Addrs(), "t", as("alice", "in wonderland")); err == nil {
 		t.Error("alice needs no permission")
 	}
+	described, err := kadm.NewClient(client(t, c, as("admin", "a"))).DescribeBrokerConfigs(t.Context(), 2)
+	if err != nil || len(described[0].Configs) == 0 {
+		t.Fatal(described, err)
+	}
+	for _, config := range described[0].Configs {
+		if strings.Contains(config.MaybeValue(), "LoginModule") {
+			t.Errorf("%s shows passwords", config.Key)
+		}
+	}
 	if internal := c.AddrsOf("INTERNAL")[2]; !serves(t, internal, as("broker", "b")) || serves(t, internal, as("admin", "a")) {
 		t.Error("INTERNAL must serve its own user and nobody else")
 	}

@@ -36,7 +36,7 @@ func (c *Config) normalizeOwn() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(plan.override(c.Listen, c.Advertise), p.checkRoles(plan), p.checkQuorum(), checkOfListeners(all)); err != nil {
+	if err := cmp.Or(plan.override(c.Listen, c.Advertise), p.checkRoles(plan), p.checkQuorum()); err != nil {
 		return err
 	}
 	nodes := endpoint{bind: freeLoopback}

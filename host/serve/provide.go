@@ -162,18 +162,28 @@ func (c *Cluster) createTopics(ctx context.Context, topics []Topic) error {
 		req.Topics = append(req.Topics, t.creation())
 	}
 	alone := c.cfg.allInProcess() || c.cfg.identity != nil && c.cfg.identity.alone()
-	logged := false
+	var last error
+	tried := -1 // number of serving brokers at the last attempt
 	return c.poll(ctx, func() ([]string, error) {
-		err := c.send(ctx, list...)
-		if alone || !errors.Is(err, kerr.InvalidReplicationFactor) {
+		// A broker that is registered and does not serve yet would get replicas, but no leaderships.
+		serving := 0
+		err := c.ask(c.nodes[0].id, func(b *kafka.Broker) {
+			for _, other := range b.Image().Brokers() {
+				if other.Active() {
+					serving++
+				}
+			}
+		})
+		if err != nil {
 			return nil, err
 		}
-		if !logged {
-			logged = true
-			c.cfg.log().Info("waiting for more brokers: " + err.Error())
+		if serving != tried {
+			if tried, last = serving, c.send(ctx, list...); alone || !errors.Is(last, kerr.InvalidReplicationFactor) {
+				return nil, last
+			}
+			c.cfg.log().Info("waiting for more brokers: " + last.Error())
 		}
-		time.Sleep(10 * nodePoll)
-		return []string{err.Error()}, nil
+		return []string{last.Error()}, nil
 	})
 }
 
