@@ -91,9 +91,9 @@ summary.`,
 		SilenceUsage:  true,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
-			if cmd.Name() != "serve" {
+			if cmd.Name() != "serve" && cmd.Name() != "container" {
 				lessgc.Set()
-				runtime.MemProfileRate = 0 // only serve has a heap profile, and sampling costs 1 % of a run
+				runtime.MemProfileRate = 0 // only real brokers have a heap profile, and sampling costs 1 % of a run
 			}
 		},
 	}

@@ -70,18 +70,15 @@ func (n *Node) completeListeners() {
 	n.setListeners(listeners, list)
 }
 
-// singleNodeDefaults are those of apache/kafka without variables, and of confluentinc/confluent-local.
-var singleNodeDefaults = map[string]string{
-	"process.roles":                            "broker,controller",
-	controllerNames:                            "CONTROLLER",
-	"offsets.topic.replication.factor":         "1",
-	"transaction.state.log.replication.factor": "1",
-	"transaction.state.log.min.isr":            "1",
-	"group.initial.rebalance.delay.ms":         "0",
+// useOneReplica sets defaults with which groups and transactions work on one broker.
+func (n *Node) useOneReplica() {
+	for _, name := range []string{"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr"} {
+		n.setDefault(name, "1")
+	}
 }
 
 // completeSingleNode makes the node a cluster of its own, unless the configs have roles and a quorum, or the node
-// has only one role.
+// has only one role. The defaults are those of apache/kafka without variables.
 func (n *Node) completeSingleNode(port int) {
 	roles := configs.List(n.get("process.roles"))
 	hasQuorum := n.get(voters) != "" || n.get("controller.quorum.bootstrap.servers") != ""
@@ -93,9 +90,10 @@ func (n *Node) completeSingleNode(port int) {
 		n.Warnings = append(n.Warnings, "zookeeper.connect is not used: this node runs its own controller, and is the only broker of its cluster")
 		maps.DeleteFunc(n.Configs, func(name, _ string) bool { return strings.HasPrefix(name, "zookeeper.") })
 	}
-	for name, value := range singleNodeDefaults { // unordered: they go into a map
-		n.setDefault(name, value)
-	}
+	n.setDefault("process.roles", "broker,controller")
+	n.setDefault(controllerNames, "CONTROLLER")
+	n.setDefault("group.initial.rebalance.delay.ms", "0")
+	n.useOneReplica()
 	if n.get("broker.id") == "-1" { // with ZooKeeper this selects a generated id
 		delete(n.Configs, "broker.id")
 	}

@@ -66,6 +66,9 @@ func Translate(c Container) (*Node, error) {
 	if dir := env["SIMRUN_DATA"]; dir != "" && n.get("log.dir") == "" {
 		n.setDefault("log.dirs", dir)
 	}
+	if slices.ContainsFunc(c.Env, func(kv string) bool { return strings.HasPrefix(kv, bitnamiPrefix) }) {
+		n.useOneReplica() // as in the server.properties of Bitnami's image
+	}
 	n.completeListeners()
 	n.completeSingleNode(c.ControllerPort)
 	n.advertiseHostname(c.Hostname)

@@ -106,6 +106,7 @@ func TestANodeOfAClusterKeepsKafkasDefaults(t *testing.T) {
 		table{"offsets.topic.replication.factor": absent, protocolMap: absent, advertised: "A://x:5,B://box:6", voters: "1@a:9093,2@b:9093"})
 	wantConfigs(t, container(nil, append(env, "KAFKA_PROCESS_ROLES=controller", "KAFKA_LISTENERS=CONTROLLER://:9093", "KAFKA_ADVERTISED_LISTENERS=")...),
 		table{listeners: "CONTROLLER://:9093", advertised: absent})
+	wantConfigs(t, container(nil, append(env, "KAFKA_CFG_PROCESS_ROLES=controller,broker")...), table{"offsets.topic.replication.factor": "1"})
 	wantConfigs(t, container(nil, "KAFKA_PROCESS_ROLES=broker"), table{voters: absent})
 }
 
