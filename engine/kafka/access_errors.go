@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
 	"trial/engine/kafka/ondemand"
 )
@@ -134,10 +135,14 @@ func singleError(req kmsg.Request, code int16, text *string) kmsg.Response {
 		resp.ErrorCode = code
 	case *kmsg.EnvelopeResponse:
 		resp.ErrorCode = code
+	case *kmsg.CreateDelegationTokenResponse:
+		resp.PrincipalType, resp.PrincipalName = splitPrincipal(acl.Anonymous)
+		resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = splitPrincipal(acl.Anonymous)
+		resp.ErrorCode, resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = code, -1, -1, -1
 	case *kmsg.ListOffsetsResponse, *kmsg.OffsetForLeaderEpochResponse, *kmsg.DeleteRecordsResponse, *kmsg.DescribeProducersResponse,
 		*kmsg.DescribeGroupsResponse, *kmsg.DeleteGroupsResponse, *kmsg.ConsumerGroupDescribeResponse, *kmsg.DescribeConfigsResponse,
 		*kmsg.ListGroupsResponse, *kmsg.ListTransactionsResponse, *kmsg.DescribeTopicPartitionsResponse,
-		*kmsg.CreateDelegationTokenResponse, *kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse, *kmsg.DescribeDelegationTokenResponse:
+		*kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse, *kmsg.DescribeDelegationTokenResponse:
 		return ondemand.Errors(req, code, false)
 	default:
 		return control.Refusal(req, code)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -58,7 +59,7 @@ func (g *gen) chooseSender(st *step, key kmsg.Key, t theme) {
 		st.sender = asAdmin
 	case t.logsIn && st.number >= slices.Index(t.first, kmsg.SASLHandshake):
 		st.sender, st.control = asNewcomer, false
-	case key == kmsg.CreateDelegationToken: // other lanes would not recognize a token of the super user as foreign
+	case key == kmsg.CreateDelegationToken && g.IntN(3) != 0: // else the user would own no token
 		st.sender = asUser
 	case prepares && g.IntN(5) != 0 || g.IntN(8) == 0:
 		st.sender = asAdmin
@@ -245,12 +246,13 @@ func (l *lane) removeAccess(ns string) {
 	}
 	for _, s := range l.sides() {
 		for _, t := range s.known.tokens {
-			s.userControl.ask(&kmsg.ExpireDelegationTokenRequest{Version: 2, HMAC: t.hmac, ExpiryPeriodMillis: -1})
+			expire := &kmsg.ExpireDelegationTokenRequest{Version: 2, HMAC: t.hmac, ExpiryPeriodMillis: -1}
+			if r, ok := s.userControl.ask(expire).(*kmsg.ExpireDelegationTokenResponse); ok && r.ErrorCode == kerr.DelegationTokenOwnerMismatch.Code {
+				s.control.ask(expire)
+			}
 		}
 		if l.secure.authorizer {
-			s.control.ask(remove)
-		} else if len(s.known.tokens) > 0 { // else the next sequence begins with a change, and waits for that
-			s.settle(remove, nil)
+			s.control.ask(remove) // the next sequence begins with a change, and waits for that
 		}
 	}
 }

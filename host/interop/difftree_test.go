@@ -116,6 +116,9 @@ func (r reader) tree(v reflect.Value, name string) node {
 		}
 		other := namespace.FindString(n.value)
 		n.foreign = other != "" && other != "-"+ns && !strings.HasSuffix(r.user, other) || api == "DescribeLogDirs" && strings.HasPrefix(n.value, "__")
+		if _, known := r.ids[n.value]; api == "DescribeDelegationToken" && name == "TokenID" && !known {
+			n.foreign = true // an earlier sequence or another lane has created it
+		}
 	}
 	return n
 }
