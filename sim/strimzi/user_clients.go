@@ -201,7 +201,7 @@ func (r Restriction) String() string {
 		what = append(what, "was denied with "+list(r.Errors))
 	}
 	if r.Throttled > 0 {
-		what = append(what, "was throttled for "+Seconds(cluster.Span{To: clock.Instant(r.Throttled)})+" by its quota")
+		what = append(what, "was throttled for "+Seconds(cluster.Span{To: clock.Instant(r.Throttled)})+" by its quota (the sum for all brokers)")
 	}
 	return fmt.Sprintf("%s, as %s, %s", r.User, r.Client, list(what))
 }
