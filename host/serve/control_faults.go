@@ -185,6 +185,11 @@ func (c *control) keepsDown(id int32) bool {
 
 // recover ends the faults of brokers and starts those that are down. With restart, running ones are stopped first.
 func (c *Cluster) recover(ids []int32, restart bool) (err error) {
+	c.control.mu.Lock()
+	closed := c.control.closed
+	if c.control.mu.Unlock(); closed {
+		return errClosed
+	}
 	for _, id := range ids {
 		stop := restart && c.Running(id) && !c.Down(id)
 		if !stop {

@@ -36,6 +36,9 @@ func FuzzControl(f *testing.F) {
 	if cl.Close(); err != nil {
 		f.Fatal(err)
 	}
+	if err := c.Inject("pause 1, 2"); err != nil { // running brokers would add coverage that no input causes
+		f.Fatal(err)
+	}
 	c.control.close()
 	api := c.Control(true)
 	f.Fuzz(func(t *testing.T, text string) {
