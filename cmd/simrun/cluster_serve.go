@@ -116,14 +116,6 @@ func configPrefix(l *strimzi.Listener) string {
 	return "listener.name." + strings.ToLower(kafkaName(l)) + "."
 }
 
-// checkAudience warns of a difference between the validators of tokens: that of Strimzi accepts any audience by default.
-func (s *strimziServe) checkAudience(cfg *serve.Config, l *strimzi.Listener) {
-	const audience = "sasl.oauthbearer.expected.audience"
-	if l.Config("sasl.oauthbearer.jwks.endpoint.url") != "" && cfg.Settings[configPrefix(l)+audience]+cfg.Settings[audience] == "" {
-		s.c.Notes = append(s.c.Notes, fmt.Sprintf("the listener %s rejects tokens with an audience, as Kafka's validator does; name theirs with --set %s=NAME", l.Name, audience))
-	}
-}
-
 // useListeners sets the listeners. The first broker has the ports of the files, or those from --listen on.
 func (s *strimziServe) useListeners(cfg *serve.Config) error {
 	s.served = slices.DeleteFunc(slices.Clone(s.c.Listeners), func(l strimzi.Listener) bool { return l.Unsupported != "" })
@@ -158,7 +150,6 @@ func (s *strimziServe) useListeners(cfg *serve.Config) error {
 		for _, kv := range l.Configs {
 			setDefault(cfg, configPrefix(l)+kv.Key, kv.Value)
 		}
-		s.checkAudience(cfg, l)
 	}
 	setDefault(cfg, "listeners", strings.Join(listeners, ","))
 	setDefault(cfg, "listener.security.protocol.map", strings.Join(protocols, ","))

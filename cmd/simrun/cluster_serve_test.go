@@ -16,8 +16,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"trial/host/oauth/oauthtest"
 	"trial/host/serve"
 )
 
@@ -172,4 +174,28 @@ func TestServeRejectsWrongClusterOptions(t *testing.T) {
 			t.Errorf("serve %s: exit %d, want %d with %q; it said %s%s", args, code, exitUsage, want, out, errs)
 		}
 	}
+}
+
+func TestAStrimziListenerWithOAuthAcceptsAnyAudience(t *testing.T) {
+	dir, key := t.TempDir(), oauthtest.NewKey("one")
+	keys, file := filepath.Join(dir, "keys.json"), filepath.Join(dir, "kafka.yaml")
+	text := `{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: shop}, spec: {zookeeper: {replicas: 1, storage: {type: ephemeral}},
+  kafka: {replicas: 1, storage: {type: ephemeral}, listeners: [{name: apps, port: 9092, type: internal, tls: false,
+    authentication: {type: oauth, jwksEndpointUri: "file://` + filepath.ToSlash(keys) + `"}}]}}}`
+	if err := errors.Join(os.WriteFile(keys, oauthtest.JWKS(key), 0o600), os.WriteFile(file, []byte(text), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	serveFiles(t, func(c *serve.Cluster) {
+		for signer, want := range map[*oauthtest.Key]bool{&key: true, new(oauthtest.NewKey("one")): false} {
+			token := signer.Sign(oauthtest.For("alice", time.Hour).With("aud", "account"))
+			k, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.SASL(oauth.Auth{Token: token}.AsMechanism()), kgo.RequestRetries(0))
+			if err == nil {
+				err = k.Ping(t.Context())
+				k.Close()
+			}
+			if (err == nil) != want {
+				t.Errorf("a token whose signature is valid: %v; the login ends with %v", want, err)
+			}
+		}
+	}, "--cluster", file)
 }

@@ -54,9 +54,9 @@ func (v *signed) Validate(token string, nowMs int64) (sasl.Identity, error) {
 	c.require(max(issued, notBefore) <= id.ExpiresMs, "the claim exp is before iat or nbf")
 	issuer := c.text("iss")
 	c.require(v.issuer == "" || issuer == v.issuer, "the issuer %.200q differs from %sexpected.issuer", issuer, prefix)
-	// A token with an audience is rejected also if no audience is expected.
+	// A token with an audience is rejected also if no audience is expected. Kafka has no wildcard; Strimzi's default needs it.
 	audiences := c.texts("aud")
-	expected := slices.ContainsFunc(audiences, func(a string) bool { return slices.Contains(v.audiences, a) })
+	expected := slices.Contains(v.audiences, "*") || slices.ContainsFunc(audiences, func(a string) bool { return slices.Contains(v.audiences, a) })
 	c.require(expected || !c.has("aud") && len(v.audiences) == 0, "the audience %.200q is not in %sexpected.audience", strings.Join(audiences, ","), prefix)
 	_, _ = c.text("sub"), c.text("jti") // jose4j checks their types
 	v.checkScopes(c)

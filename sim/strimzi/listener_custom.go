@@ -55,9 +55,11 @@ func (l *Listener) useOAuth(options map[string]string) {
 			l.set(o.config, v)
 		}
 	}
+	audience := "*"
 	if options["oauth.check.audience"] == "true" {
-		l.set(audienceConfig, options["oauth.client.id"])
+		audience = options["oauth.client.id"]
 	}
+	l.set(audienceConfig, audience)
 	if l.Config(jwksConfig) == "" {
 		l.Unsupported = "it has no JWKS endpoint, and tokens are not checked by introspection"
 	}
