@@ -69,7 +69,11 @@ func (h *hunt) compare() (searched bool) {
 // newHunt prepares the comparison of two brokers. secure is nil if their listeners have no authentication.
 func newHunt(t *testing.T, seed uint64, kafka, trial string, secure *security) *hunt {
 	h := &hunt{t: t, seed: seed, found: map[string]*finding{}, tally: map[string]*tally{}}
-	for i := range diffLanes {
+	lanes := diffLanes
+	if secure != nil {
+		lanes = secure.lanes
+	}
+	for i := range lanes {
 		l := &lane{kafka: &side{link: link{addr: kafka}}, trial: &side{link: link{addr: trial}}}
 		if secure != nil {
 			l.useAccount(*secure, i)

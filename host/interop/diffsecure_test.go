@@ -18,10 +18,17 @@ type security struct {
 	name       string
 	authorizer bool
 	open       bool   // allow.everyone.if.no.acl.found
+	// lanes is lower than diffLanes. Kafka derives SCRAM credentials for each new token in the thread that applies
+	// the metadata, so its broker lags by many seconds if many lanes create tokens.
+	lanes int
 	user       string // the account of a lane
 }
 
-var securities = []security{{name: "no-authorizer"}, {name: "authorizer", authorizer: true}, {name: "allow-everyone", authorizer: true, open: true}}
+var securities = []security{
+{name: "no-authorizer", lanes: 8},
+{name: "authorizer", authorizer: true, lanes: 48},
+{name: "allow-everyone", authorizer: true, open: true, lanes: 48},
+}
 
 // The super user, which the nodes use, too, and the password of all accounts.
 const admin, password = "admin", "secret"
@@ -32,7 +39,7 @@ func account(lane int) string { return fmt.Sprintf("u-nslane%05d", lane) }
 // settings returns the configs that both clusters have.
 func (s security) settings() map[string]string {
 	jaas := fmt.Sprintf(`org.apache.kafka.common.security.plain.PlainLoginModule required username=%q password=%q user_%[1]s=%[2]q`, admin, password)
-	for lane := range diffLanes {
+	for lane := range s.lanes {
 		jaas += fmt.Sprintf(" user_%s=%q", account(lane), password)
 	}
 	const scram = "org.apache.kafka.common.security.scram.ScramLoginModule required;"

@@ -45,7 +45,10 @@ func tame(req kmsg.Request) {
 		}
 	case *kmsg.AlterClientQuotasRequest:
 		for _, e := range r.Entries {
-			for _, c := range e.Entity {
+			for i, c := range e.Entity {
+				if c.Type == "ip" && c.Name != nil && *c.Name != "" { // Kafka would resolve a name
+					e.Entity[i].Name = new("127.0.0.2")
+				}
 				r.ValidateOnly = r.ValidateOnly || c.Name == nil || c.Type == "ip"
 			}
 		}
