@@ -122,8 +122,8 @@ func handleDescribeTokens(r *request) {
 // authorizer every authenticated client may.
 func (r *request) mayDescribeToken(t *image.DelegationToken) bool {
 	return slices.Contains(t.Principals(), r.subject.Principal) ||
-		r.allowed(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeDelegationToken, t.TokenID) ||
-		r.allowed(kmsg.ACLOperationDescribeTokens, kmsg.ACLResourceTypeUser, t.Owner)
+		r.permitted(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeDelegationToken, t.TokenID) ||
+		r.permitted(kmsg.ACLOperationDescribeTokens, kmsg.ACLResourceTypeUser, t.Owner)
 }
 
 func describeToken(t *image.DelegationToken, key string) kmsg.DescribeDelegationTokenResponseTokenDetail {

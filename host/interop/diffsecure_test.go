@@ -17,17 +17,17 @@ import (
 type security struct {
 	name       string
 	authorizer bool
-	open       bool   // allow.everyone.if.no.acl.found
+	open       bool // allow.everyone.if.no.acl.found
 	// lanes is lower than diffLanes. Kafka derives SCRAM credentials for each new token in the thread that applies
 	// the metadata, so its broker lags by many seconds if many lanes create tokens.
 	lanes int
-	user       string // the account of a lane
+	user  string // the account of a lane
 }
 
 var securities = []security{
-{name: "no-authorizer", lanes: 8},
-{name: "authorizer", authorizer: true, lanes: 48},
-{name: "allow-everyone", authorizer: true, open: true, lanes: 48},
+	{name: "no-authorizer", lanes: 8},
+	{name: "authorizer", authorizer: true, lanes: 48},
+	{name: "allow-everyone", authorizer: true, open: true, lanes: 48},
 }
 
 // The super user, which the nodes use, too, and the password of all accounts.
