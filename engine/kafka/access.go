@@ -100,7 +100,7 @@ func (r *request) allowed(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name s
 	return false
 }
 
-// seesTopic reports whether a topic may be part of a response that the client has not requested it for.
+// seesTopic reports whether a topic may appear in a listing. It logs no denial.
 func (r *request) seesTopic(topic string) bool {
 	return r.permitted(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeTopic, topic)
 }

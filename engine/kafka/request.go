@@ -49,7 +49,7 @@ func (r *request) start() {
 	if r.b.disturbances != nil && !r.disturb() {
 		return
 	}
-	if r.b.authorizer != nil && r.envelope != nil && !r.b.node.Loaded() && !r.b.authorizer.SuperUser(r.subject) {
+	if r.b.authorizer != nil && r.precedesACLs() {
 		r.b.h.Probe("broker.authorizer.not-ready")
 		r.refuse(kerr.UnknownServerError) // AuthorizerNotReadyException has no code of its own
 		return
@@ -58,6 +58,14 @@ func (r *request) start() {
 		return
 	}
 	r.api.handle(r)
+}
+
+// precedesACLs reports whether a client's request has reached a controller that is still loading the metadata. Its ACLs may be
+// missing or outdated. Brokers open their listeners later.
+func (r *request) precedesACLs() bool {
+	key := kmsg.Key(r.hdr.Key)
+	direct := r.conn.listener == controllerListener && (key == kmsg.DescribeACLs || key == kmsg.DescribeConfigs)
+	return (r.envelope != nil || direct) && !r.b.node.Loaded() && !r.b.authorizer.SuperUser(r.subject)
 }
 
 // reply sends the response. It is called once per request.

@@ -2,6 +2,7 @@ package oauth
 
 import (
 	"crypto/rand"
+	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
@@ -10,8 +11,8 @@ import (
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
-	"github.com/youmark/pkcs8"
 
+	"trial/host/tlsconf"
 	"trial/internal/textfile"
 )
 
@@ -107,11 +108,10 @@ func (a *assertions) key() (any, error) {
 	if block == nil || block.Type != "PRIVATE KEY" && block.Type != "ENCRYPTED PRIVATE KEY" {
 		return nil, fmt.Errorf("%s: %s has no private key in PEM and PKCS#8; openssl pkcs8 -topk8 converts other keys", assertionKey, a.keyFile)
 	}
-	var passphrase []byte
+	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if block.Type == "ENCRYPTED PRIVATE KEY" {
-		passphrase = []byte(a.passphrase)
+		key, err = tlsconf.DecryptKey(block.Bytes, a.passphrase)
 	}
-	key, err := pkcs8.ParsePKCS8PrivateKey(block.Bytes, passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("%s: the key in %s is invalid, or %sassertion.private.key.passphrase is wrong", assertionKey, a.keyFile, prefix)
 	}

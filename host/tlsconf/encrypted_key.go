@@ -30,8 +30,8 @@ var (
 	errKeyCipher  = errors.New("this broker does not have its cipher; encrypt it with openssl pkcs8 -topk8 -v2 aes-256-cbc")
 )
 
-// decryptKey decrypts a private key in PKCS#8.
-func decryptKey(der []byte, password string) (any, error) {
+// DecryptKey decrypts a private key in PKCS#8.
+func DecryptKey(der []byte, password string) (any, error) {
 	var key encryptedKey
 	if _, err := asn1.Unmarshal(der, &key); err != nil {
 		return nil, errDamagedKey

@@ -61,7 +61,7 @@ func FuzzEncryptedKey(f *testing.F) {
 		if checkIterations(der, fuzzIterations) != nil {
 			return
 		}
-		if key, err := decryptKey(der, "keypass"); err == nil && key == nil {
+		if key, err := DecryptKey(der, "keypass"); err == nil && key == nil {
 			t.Error("no key and no error")
 		}
 	})
@@ -153,7 +153,7 @@ func TestEndlessHashingIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := decryptKey(der, "keypass"); err == nil || !strings.Contains(err.Error(), "more than 5000000 times") {
+	if _, err := DecryptKey(der, "keypass"); err == nil || !strings.Contains(err.Error(), "more than 5000000 times") {
 		t.Error(err)
 	}
 	if data := testdata(t, "both.p12"); checkIterations(data, 1000) == nil || checkIterations(data, maxIterations) != nil {

@@ -34,7 +34,7 @@ func pemKey(text []byte, password string) (any, error) {
 	case k.Type == "ENCRYPTED PRIVATE KEY" && password == "":
 		return nil, errors.New("the private key is encrypted: set ssl.key.password")
 	case k.Type == "ENCRYPTED PRIVATE KEY":
-		key, err := decryptKey(k.Bytes, password)
+		key, err := DecryptKey(k.Bytes, password)
 		if err != nil {
 			return nil, fmt.Errorf("the private key cannot be decrypted with ssl.key.password: %w", err)
 		}

@@ -97,7 +97,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host/tlsconf/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
 	{Of: []string{"host/tlsconf"}, May: []string{"internal/textfile"}, Third: []string{"github.com/pavlo-v-chernykh/keystore-go", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}, Why: "it knows certificates and configs, neither brokers nor their host"},
 	{Of: []string{"host/oauth/oauthtest"}, Third: []string{"github.com/go-jose/go-jose"}, Why: "it issues tokens and knows nothing of their use"},
-	{Of: []string{"host/oauth"}, May: []string{"engine/kafka/sasl", "internal/textfile"}, Third: []string{"github.com/go-jose/go-jose", "github.com/youmark/pkcs8"},
+	{Of: []string{"host/oauth"}, May: []string{"engine/kafka/sasl", "host/tlsconf", "internal/textfile"}, Third: []string{"github.com/go-jose/go-jose"},
 		Why: "it knows tokens and identity providers, neither brokers nor their host"},
 	{Of: []string{"host/kafkaenv"}, May: []string{"engine/kafka/control/configs", "internal/textfile"}, Why: "it translates variables to configs, and starts nothing"},
 	{Of: []string{"host/monitor"}, May: []string{"engine/kafka/...", "internal/record"}, Why: "it reads brokers, and knows neither HTTP nor faults"},

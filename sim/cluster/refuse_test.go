@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -43,7 +44,7 @@ func TestRefusedRequestsAreRetried(t *testing.T) {
 func TestEveryClassOfRequestsHasRetriableErrors(t *testing.T) {
 	for _, c := range plan.HoldClasses {
 		list := plan.RetriableErrors(c.Name)
-		if len(list) == 0 && c.Name != "api-versions" && c.Name != "describe-log-dirs" {
+		if len(list) == 0 && !slices.Contains([]string{"api-versions", "describe-log-dirs", "sasl-handshake", "sasl-authenticate", "envelope"}, c.Name) {
 			t.Errorf("%s has no errors", c.Name)
 		}
 		for _, name := range list {

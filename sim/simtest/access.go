@@ -2,6 +2,8 @@ package simtest
 
 import (
 	"crypto/tls"
+	"fmt"
+	"strings"
 
 	"trial/sim/cluster"
 )
@@ -12,7 +14,7 @@ import (
 type User = cluster.User
 
 // RunAs makes the simulated clients with these names log in as a user. Call it before it starts them. Without it a
-// client logs in as the user with its own name or, if there is none, as a super user.
+// client logs in as the user with its own name. In a cluster with ACLs every client needs a user; the super user is "trial".
 func (c *Cluster) RunAs(user string, clients ...string) {
 	defer c.own()()
 	c.script.call(c, "RunAs %s %v", user, clients)
@@ -60,3 +62,21 @@ func (c *LiveCluster) TLSConfig(user string) *tls.Config { return c.live.b.TLSCo
 // TLSAddrs returns the addresses at which brokers authenticate clients by their certificates instead of SASL. They exist
 // if Config.Users has a user with the mechanism "TLS".
 func (c *LiveCluster) TLSAddrs() []string { return c.live.b.TLSAddrs() }
+
+// restrictions describes the clients that brokers have denied or throttled, for the message of a timeout.
+func (c *Cluster) restrictions() (text string) {
+	defer c.own()()
+	for _, r := range c.stage.Restricted() {
+		if len(r.Errors) > 0 {
+			text += fmt.Sprintf("; %s got %s", r.Client, strings.Join(r.Errors, " and "))
+		}
+		if r.Throttled > 0 {
+			text += fmt.Sprintf("; %s was throttled for %v", r.Client, r.Throttled)
+		}
+	}
+	return text
+}
+
+// needUser fails the test if a simulated client of a cluster with ACLs has no user. As the super user it would pass
+// every test of permissions.
+func (c *Cluster) needUser(name string) { c.must(c.stage.CheckUser(name)) }

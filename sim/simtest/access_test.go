@@ -30,6 +30,7 @@ var secured = Config{
 func TestSimulatedClientsLogIn(t *testing.T) {
 	Run(t, secured, func(c *Cluster) {
 		c.RunAs("CN=audit", "audit", "spy")
+		c.RunAs("shop", "thief")
 		shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
 		send := func(p *Producer, want error) {
 			s := p.Send("orders", "", "order")
@@ -39,7 +40,7 @@ func TestSimulatedClientsLogIn(t *testing.T) {
 		send(shop, nil)
 		c.Await(audit.Delivered(1))
 		send(c.Producer("spy"), kerr.ClusterAuthorizationFailed) // it gets no producer id
-		send(c.Producer("thief", func(cfg *client.ProducerConfig) { cfg.Login.User, cfg.Login.Password = "shop", "guess" }), kerr.SaslAuthenticationFailed)
+		send(c.Producer("thief", func(cfg *client.ProducerConfig) { cfg.Login.Password = "guess" }), kerr.SaslAuthenticationFailed)
 
 		c.Must(c.AddACL("deny shop write topic ord*"))
 		c.RunFor(2 * time.Second)
@@ -55,6 +56,8 @@ func TestSimulatedClientsLogIn(t *testing.T) {
 		}
 		c.Check(c.Now()-began > 9*time.Second, "40,000 bytes took %v at 1,000 bytes a second", c.Now()-began)
 		c.Await(audit.Delivered(3))
+		c.Check(strings.Contains(c.restrictions(), "; thief got SASL_AUTHENTICATION_FAILED"), "a timeout would say %q", c.restrictions())
+		c.Check(c.stage.CheckUser("shop-2") != nil, "a client without a user must be an error")
 		c.Check(c.AddACL("allow shop reed topic orders") != nil, "an invalid ACL must be an error")
 	})
 }
@@ -107,5 +110,25 @@ func TestAUsersClientLogsIn(t *testing.T) {
 			c.Must(fetches.Err())
 			n += fetches.NumRecords()
 		}
+	})
+}
+
+// The example of docs/ACCESS.md.
+func TestARevokedPermission(t *testing.T) {
+	cfg := Config{
+		Topics: []Topic{{Name: "orders"}},
+		Users:  []User{{Name: "shop", Password: "secret"}},
+		ACLs:   []string{"allow shop write topic orders"},
+		Quotas: []string{"user shop producer_byte_rate=100000"},
+	}
+	Run(t, cfg, func(c *Cluster) {
+		shop := c.Producer("shop")
+		shop.Send("orders", "", "order 1")
+		c.Await(shop.Acked(1))
+		c.Must(c.AddACL("deny shop write topic orders"))
+		c.RunFor(time.Second)
+		sent := shop.Send("orders", "", "order 2")
+		c.Await(shop.Settled())
+		c.Check(sent.Refused(), "the send ends with %v", sent.Err())
 	})
 }

@@ -121,7 +121,7 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		}
 		missing = append(missing, x.what+c.progress(x))
 	}
-	c.fatal(c.where(), "timed out after %v of virtual time, waiting for: %s", limit, strings.Join(missing, "; "))
+	c.fatal(c.where(), "timed out after %v of virtual time, waiting for: %s%s", limit, strings.Join(missing, "; "), c.restrictions())
 }
 
 // hold reports whether all conditions are true.

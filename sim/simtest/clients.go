@@ -44,6 +44,7 @@ type Sent struct {
 func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) *Producer {
 	defer c.own()()
 	c.script.call(c, "Producer %s", name)
+	c.needUser(name)
 	p, err := c.stage.Producer(name, change...)
 	c.must(err)
 	made := &Producer{c: c, p: p}
@@ -229,6 +230,7 @@ type Consumer struct {
 func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 	defer c.own()()
 	c.script.call(c, "Consumer %s of %v", name, topics)
+	c.needUser(name)
 	k, err := c.stage.Consumer(name)
 	c.must(err)
 	for _, t := range topics {

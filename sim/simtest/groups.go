@@ -53,6 +53,7 @@ type GroupConsumer struct {
 func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*GroupConfig)) *GroupConsumer {
 	defer c.own()()
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
+	c.needUser(name)
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(change, func(cfg *GroupConfig) {
 		for _, t := range cfg.Topics {
 			if c.stage.Partitions(t) == 0 {

@@ -59,6 +59,7 @@ type TransactionalProducer struct {
 func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...func(*client.ProducerConfig)) *TransactionalProducer {
 	defer c.own()()
 	c.script.call(c, "TransactionalProducer %s with transactional.id %s", name, transactionalID)
+	c.needUser(name)
 	t, err := c.stage.TransactionalProducer(name, transactionalID, change...)
 	c.must(err)
 	p := &Producer{c: c, p: t.Producer(), txns: t}

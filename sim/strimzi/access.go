@@ -92,7 +92,7 @@ func rightsOf(auth *acl.Authorizer, u *User, topics []string) (best rights) {
 	for _, host := range hosts {
 		r := rights{name: u.Name, login: u.Login(), host: host}
 		may := func(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
-			return auth == nil || auth.Allows(acl.Client{Principal: "User:" + r.login, Host: host}, op, typ, name)
+			return auth == nil || auth.Allows(acl.Client{Principal: "User:" + r.login, Host: acl.Host(host)}, op, typ, name)
 		}
 		for _, t := range topics {
 			if !may(kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeTopic, t) { // clients need its metadata

@@ -18,6 +18,7 @@ const (
 	oauthMechanism = "OAUTHBEARER"
 	jwksConfig     = "sasl.oauthbearer.jwks.endpoint.url"
 	audienceConfig = "sasl.oauthbearer.expected.audience"
+	claimCheck     = "oauth.custom.claim.check"
 	oauthHandler   = "oauthbearer.sasl.server.callback.handler.class"
 	oauthJAAS      = "oauthbearer.sasl.jaas.config"
 	// The classes that validate a JWT with a key set, in Kafka and in Strimzi's library.
@@ -37,6 +38,8 @@ func (l *Listener) readOAuth(f field) {
 			options["oauth.client.id"], _ = kv.text()
 		case kv.name == "checkAudience":
 			options["oauth.check.audience"], _ = kv.configText()
+		case kv.name == "customClaimCheck":
+			options[claimCheck], _ = kv.text()
 		case kv.name != "type":
 			f.r.ignore(kv.path)
 		}
@@ -60,6 +63,9 @@ func (l *Listener) useOAuth(options map[string]string) {
 		audience = options["oauth.client.id"]
 	}
 	l.set(audienceConfig, audience)
+	if options[claimCheck] != "" {
+		l.Unsupported = "custom checks of claims are not supported, so it would accept too many tokens"
+	}
 	if l.Config(jwksConfig) == "" {
 		l.Unsupported = "it has no JWKS endpoint, and tokens are not checked by introspection"
 	}
@@ -87,6 +93,10 @@ func (l *Listener) readCustom(f field) {
 		options := map[string]string{}
 		for _, m := range jaasOption.FindAllStringSubmatch(l.Config(oauthJAAS), -1) {
 			options[m[1]] = m[2] + m[3]
+			mapped := slices.ContainsFunc(oauthOptions, func(o struct{ field, option, config string }) bool { return o.option == m[1] })
+			if !mapped && m[1] != "oauth.client.id" && m[1] != "oauth.check.audience" {
+				f.r.ignore(f.path + ": the option " + m[1])
+			}
 		}
 		l.useOAuth(options)
 	}

@@ -186,7 +186,7 @@ func (s *Shard) continueLoading(err error) {
 func (s *Shard) loaded() {
 	s.state, s.buf, s.decompressed = active, nil, nil
 	s.next = s.part.Log().Next()
-	s.h.Logf(engine.Info, "coordinator: loaded %v up to offset %d, leader epoch %d", s.part.TP(), s.next, s.epoch)
+	s.h.Logf(engine.Info, "coordinator: loaded %s-%d up to offset %d, leader epoch %d", s.part.TP().Topic, s.part.TP().Partition, s.next, s.epoch)
 	s.machine.Loaded(s.epoch)
 }
 

@@ -5,7 +5,7 @@
 // # Invariants
 //
 //   - an exchange succeeds only if the client has proved that it knows the credential
-//   - an error for the client does not tell whether a user exists
+//   - a wrong password and an unknown user get the same error. As in Kafka, SCRAM rejects the unknown user one message earlier
 //   - no exchange blocks or panics, whatever the client sends
 //
 // Not here: Kafka's requests that carry the messages (package kafka), the storage of credentials, the content of a token

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
 )
 
@@ -30,7 +31,7 @@ type ACL struct {
 }
 
 // ClusterName is the name of the only resource of the type cluster.
-const ClusterName = "kafka-cluster"
+const ClusterName = acl.Cluster
 
 const (
 	userPrefix = "User:"
@@ -205,7 +206,7 @@ func (a ACL) String() string {
 // Entries returns one entry for each operation, without ids.
 func (a ACL) Entries() []image.AccessControlEntry {
 	e := image.AccessControlEntry{ResourceType: int8(a.Type), ResourceName: a.Name, PatternType: int8(kmsg.ACLResourcePatternTypeLiteral),
-		Principal: a.Principal, Host: a.Host, PermissionType: int8(kmsg.ACLPermissionTypeAllow)}
+		Principal: a.Principal, Host: acl.Host(a.Host), PermissionType: int8(kmsg.ACLPermissionTypeAllow)}
 	if a.Prefixed {
 		e.PatternType = int8(kmsg.ACLResourcePatternTypePrefixed)
 	}

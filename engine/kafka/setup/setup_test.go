@@ -97,6 +97,13 @@ func TestRecords(t *testing.T) {
 	}
 }
 
+func TestAHostHasTheFormOfClients(t *testing.T) {
+	a, _ := setup.ParseACL("deny bob read topic pay from ::1")
+	if got := a.Entries()[0].Host; got != "0:0:0:0:0:0:0:1" {
+		t.Errorf("the host is %s, which matches no client", got)
+	}
+}
+
 func FuzzTexts(f *testing.F) {
 	for _, texts := range []map[string]string{aclTexts, quotaTexts} {
 		for text := range texts {

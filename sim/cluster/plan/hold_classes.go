@@ -24,6 +24,8 @@ var HoldClasses = []HoldClass{
 	{"update-features", 57, FromAll, true}, {"fetch-snapshot", 59, FromBrokers, true}, {"allocate-producer-ids", 67, FromBrokers, true},
 	{"consumer-group-heartbeat", 68, FromClients, false}, {"controller-registration", 70, FromBrokers, true}, {"assign-replicas-to-dirs", 73, FromBrokers, true},
 	{"add-voter", 80, FromAll, true}, {"remove-voter", 81, FromAll, true}, {"update-voter", 82, FromBrokers, true},
+	{"sasl-handshake", 17, FromAll, false}, {"sasl-authenticate", 36, FromAll, false}, {"create-acls", 30, FromAll, false}, {"delete-acls", 31, FromAll, false},
+	{"alter-quotas", 49, FromAll, true}, {"alter-credentials", 51, FromAll, true}, {"envelope", 58, FromBrokers, false},
 }
 
 // FrequentClasses is the number of classes at the start of HoldClasses that the default fault mix uses for hold faults.
@@ -84,6 +86,8 @@ func (p *Plan) Sends(c HoldClass) bool {
 		return slices.ContainsFunc(p.Nodes, func(n Node) bool { return n.NumVolumes() > 1 })
 	case "describe-quorum", "add-voter", "remove-voter", "update-features":
 		return p.VotersChange()
+	case "sasl-handshake", "sasl-authenticate", "create-acls", "delete-acls", "alter-quotas", "alter-credentials", "envelope":
+		return p.Secured()
 	case "fetch-snapshot":
 		return p.Setting("metadata.log.max.record.bytes.between.snapshots") != ""
 	}

@@ -51,6 +51,7 @@ var retriableErrors = map[string]string{
 
 	"create-topics": ofForwarding, "delete-topics": ofForwarding, "create-partitions": ofForwarding, "elect-leaders": ofForwarding,
 	"alter-configs": ofForwarding, "reassign": ofForwarding, "update-features": ofForwarding, "describe-quorum": ofForwarding,
+	"create-acls": ofForwarding, "delete-acls": ofForwarding, "alter-quotas": ofForwarding, "alter-credentials": ofForwarding,
 	"add-voter": ofForwarding, "remove-voter": ofForwarding, "update-voter": ofForwarding,
 }
 

@@ -63,6 +63,9 @@ type Restriction struct {
 	Throttled clock.Duration // the sum of the throttle times in its responses
 }
 
+// Restricted returns the clients that were denied or throttled so far.
+func (s *Stage) Restricted() []Restriction { return s.run.restrictions() }
+
 func (r *run) restrictions() (list []Restriction) {
 	if r.audit == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 
 // RunAs makes the clients with these names log in as a user of the plan, when they are started.
 func (s *Stage) RunAs(user string, clients ...string) error {
-	if _, ok := s.run.Plan.FindUser(user); !ok {
+	if _, ok := s.run.Plan.FindUser(user); !ok && user != plan.SuperUser {
 		return s.run.Plan.UnknownUser(user)
 	}
 	for _, name := range clients {
@@ -22,6 +22,14 @@ func (s *Stage) RunAs(user string, clients ...string) error {
 		s.run.RunAs[name] = user
 	}
 	return nil
+}
+
+// CheckUser returns an error if the cluster has ACLs and a client with this name would be the super user by default.
+func (s *Stage) CheckUser(name string) error {
+	if _, ok := s.run.Plan.FindUser(name); ok || s.run.RunAs[name] != "" || !s.run.Plan.Secured() || !s.run.Plan.Authorizes() {
+		return nil
+	}
+	return fmt.Errorf("client %s has no user: give it the name of one, or call RunAs(USER, %q) first; the super user is %q", name, name, plan.SuperUser)
 }
 
 // AsSuperUser is a change for Admin. With it the admin may do anything, even if a user has its name.

@@ -12,10 +12,19 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// accessWorkload chooses the workload of the scenario access: the mixed one, or one with groups and transactions.
+// accessWorkload chooses the workload of the scenario access: the mixed one, or one with groups and transactions. It adds
+// the users of probers.
 func accessWorkload(p *plan.Plan, s *engine.Stream) {
 	if quick(p, s); s.Chance(1, 2) {
 		transactions(p, s)
+	}
+	for _, name := range []string{"ann", "bob", "c=y,d"}[:s.Between(1, 3)] {
+		p.Users = append(p.Users, plan.User{Name: name, Password: "secret"})
+	}
+	if s.Chance(1, 2) { // nodes that were away get their ACLs from a snapshot
+		p.Set("metadata.log.max.record.bytes.between.snapshots", strconv.FormatInt(s.Between(1500, 3000), 10))
+		p.Set("metadata.max.retention.bytes", "1000")
+		p.Set("internal.metadata.log.segment.bytes", "1500")
 	}
 }
 
@@ -40,9 +49,6 @@ func drawAccess(p *plan.Plan, s *engine.Stream, o *Options) {
 				p.ACLs = append(p.ACLs, a.String())
 			}
 		}
-	}
-	for _, name := range []string{"ann", "bob", "c=y,d"}[:s.Between(1, 3)] {
-		p.Users = append(p.Users, plan.User{Name: name, Password: "secret"})
 	}
 	p.ACLs = append(p.ACLs, "allow ann read,write topic *")
 	if s.Chance(1, 2) {

@@ -61,7 +61,8 @@ func randomUUID() string {
 	}
 }
 
-var scramUser = regexp.MustCompile(`^SCRAM-SHA-(?:256|512)=\[name="?([^":,\n]+)"?,password="?(.+?)"?\]$`)
+// scramUser matches a value of --add-scram. The number of iterations is ignored.
+var scramUser = regexp.MustCompile(`^SCRAM-SHA-(?:256|512)=\[(?:iterations=\d+,)?name="?([^":,\n]+)"?(?:,iterations=\d+)?,password=(?:"(.+)"|([^",\n]+))(?:,iterations=\d+)?\]$`)
 
 // formatScript returns the content of FormatFile.
 func formatScript(id string, scram []string) (string, error) {
@@ -71,7 +72,7 @@ func formatScript(id string, scram []string) (string, error) {
 		if m == nil {
 			return "", errors.New("--add-scram: write SCRAM-SHA-512=[name=alice,password=secret]")
 		}
-		users = append(users, m[1]+":"+m[2]+"\n")
+		users = append(users, m[1]+":"+m[2]+m[3]+"\n")
 	}
 	quotedID, err1 := syntax.Quote(id, syntax.LangBash)
 	quotedUsers, err2 := syntax.Quote(strings.Join(users, ""), syntax.LangBash)
