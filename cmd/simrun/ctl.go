@@ -63,6 +63,9 @@ errors or late responses, and brokers fail as in a fault schedule:
 	cmd.AddCommand(&cobra.Command{Use: "list", Short: "Show rules, faults and brokers", Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error { return c.list(cmd.OutOrStdout()) }})
 	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.clear(args) }})
 	cmd.AddCommand(c.runCommand(), c.scheduleCommand())
+	for _, sub := range cmd.Commands() {
+		refuseRepeatedFlags(sub)
+	}
 	cmd.AddCommand(&cobra.Command{Use: "heal", Short: "End all faults, and cancel those that have not begun", Args: noArgs, RunE: func(*cobra.Command, []string) error {
 		return c.call(http.MethodDelete, "faults", nil, nil)
 	}})
@@ -191,6 +194,8 @@ func (c *ctlCommand) list(out io.Writer) error {
 		state := "running"
 		if !b.Running {
 			state = "down"
+		} else if b.Starting {
+			state = "starting"
 		}
 		fmt.Fprintf(out, "broker %d: %s, %s\n", b.ID, b.Address, state)
 	}

@@ -82,7 +82,7 @@ schedule and prints it. simrun ctl heal ends a schedule early.`,
 	}
 	f := cmd.Flags()
 	d.flags(f, "generate the schedule from this `seed`")
-	f.BoolVar(&wait, "wait", false, "return when all faults with a duration have ended")
+	f.BoolVar(&wait, "wait", false, "return when all faults with a duration have ended, and the brokers serve again")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		switch draws := f.Changed("seed") || f.Changed("for") || f.Changed("actions") || f.Changed("topic") || f.Changed("overlap"); {
 		case len(args) == 1 && !draws:

@@ -13,7 +13,7 @@ import (
 
 func TestCtlControlsARunningCluster(t *testing.T) {
 	t.Parallel()
-	c, err := serve.Start(t.Context(), serve.Config{Brokers: 2})
+	c, err := serve.Start(t.Context(), serve.Config{Brokers: 2, Topics: []serve.Topic{{Name: "pay", Partitions: 3}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,6 +46,9 @@ func TestCtlControlsARunningCluster(t *testing.T) {
 		{"fail Produce --error MESSAGE_TOO_LARGE --once", 0, "times=1"},
 		{"fail Produce --error MESSAGE_TOO_LARGE --probability 0", 2, "a number above 0"},
 		{"fail Produce --error MESSAGE_TOO_LARGE --partition=-1", 2, "begin with 0"},
+		{"fail Produce --error MESSAGE_TOO_LARGE --topic pay --topic hr", 2, "--topic is given 2 times"},
+		{"fail Produce --error MESSAGE_TOO_LARGE --partition 1 --partition 9", 0, "no topic has a partition 9"},
+		{"fail Produce --error MESSAGE_TOO_LARGE --topic pay --partition 3", 0, "pay-3 does not exist; the last one is pay-2"},
 		{"schedule --seed 0x10 --for 20s --actions pause", 0, "# seed 16, 20s, brokers n1 n2\n"},
 		{"schedule --seed x", 2, `simrun: seed "x" is not a number`},
 		{"run --seed 16 --actions slow", 0, " slow n"},

@@ -28,3 +28,24 @@ func (b *Broker) Administer(req kmsg.Request, done func(kmsg.Response, error)) {
 func (b *Broker) EndSilentSessions() bool {
 	return b.node != nil && !b.stopped && b.node.EndSilentSessions()
 }
+
+// RefusedIncarnation returns the incarnation of a broker that cannot register, because the session
+// of an earlier one has not ended.
+func (b *Broker) RefusedIncarnation() (id [16]byte, refused bool) {
+	l := &b.lifecycle
+	return l.incarnation, l.state == Starting && l.duplicate && !l.registered
+}
+
+// EndOldSession is for a caller that knows that only the current incarnation of a broker runs. The
+// active controller ends the session of an earlier one. It reports whether there was such a session.
+func (b *Broker) EndOldSession(broker int32, current [16]byte) bool {
+	return b.node != nil && !b.stopped && b.node.EndOldSession(broker, current)
+}
+
+// RegisterNow makes a broker whose registration was refused try again without a backoff.
+func (b *Broker) RegisterNow() {
+	if _, refused := b.RefusedIncarnation(); refused {
+		b.lifecycle.failures = 0
+		b.lifecycle.sendSoon()
+	}
+}

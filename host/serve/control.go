@@ -51,6 +51,8 @@ type control struct {
 	timers []*timer // of faults that begin or end later
 	heals  int      // number of calls of Heal
 	closed bool
+
+	watcher *timer // see watchStarts
 }
 
 type activeRule struct {

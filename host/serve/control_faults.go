@@ -151,6 +151,7 @@ func (c *Cluster) end(which func(*activeFault) bool) (err error) {
 		}
 		c.log("fault ends", a)
 	}
+	defer c.watchStarts(time.Now().Add(startLimit))
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
 	c.control.faults = slices.DeleteFunc(c.control.faults, func(a *activeFault) bool { return slices.Contains(ended, a) })
@@ -218,7 +219,9 @@ func (c *Cluster) release(id int32) error {
 	err := c.end(func(a *activeFault) bool {
 		return slices.Contains(a.left, id) || slices.Contains(a.right, id) && a.Right[0].Node != faults.Rest
 	})
-	return errors.Join(err, c.startAgain(id)) // it may have ended without a fault
+	err = errors.Join(err, c.startAgain(id)) // it may have ended without a fault
+	c.watchStarts(time.Now().Add(startLimit))
+	return err
 }
 
 func isClosed(c chan struct{}) bool {

@@ -23,6 +23,8 @@ type BrokerState struct {
 	ID      int32  `json:"id"`
 	Address string `json:"address"`
 	Running bool   `json:"running"`
+	// Starting is true for a broker that runs, but does not serve yet.
+	Starting bool `json:"starting"`
 }
 
 // wireRule is a rule in JSON, with durations as in "300ms".
@@ -69,7 +71,7 @@ func (c *Cluster) Control(anywhere bool) http.Handler {
 	handle("GET /ctl/brokers", func(*http.Request) (any, error) {
 		var list []BrokerState
 		for i, id := range c.IDs() {
-			list = append(list, BrokerState{id, c.addrs[i], c.Running(id)})
+			list = append(list, BrokerState{id, c.addrs[i], c.Running(id), c.starting(id)})
 		}
 		return list, nil
 	})
@@ -240,7 +242,7 @@ func (c *Cluster) postFaults(r *http.Request) (any, error) {
 // wireScheduled is the part of the schedules that has not begun.
 type wireScheduled struct {
 	Pending []string `json:"pending"` // lines of a schedule, with the time until they begin
-	Running bool     `json:"running"` // a fault will begin or end by itself
+	Running bool     `json:"running"` // a fault will begin or end by itself, or a broker starts after one
 }
 
 func (c *Cluster) wireScheduled() wireScheduled {

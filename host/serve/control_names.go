@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka"
+	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/ondemand"
 	"trial/internal/spell"
 )
@@ -54,12 +55,32 @@ func (c *Cluster) compile(r *Rule) (x *ondemand.Rule, warning string, err error)
 			return nil, "", err
 		}
 	}
-	if r.Topic != "" {
-		if topics := c.topics(); !slices.Contains(topics, r.Topic) {
-			warning = strings.TrimPrefix(warning+fmt.Sprintf("; topic %s does not exist%s", r.Topic, didYouMean(r.Topic, topics)), "; ")
-		}
+	if absent := c.absent(r); absent != "" {
+		warning = strings.TrimPrefix(warning+"; "+absent, "; ")
 	}
 	return x, warning, nil
+}
+
+// absent describes the topic or partition of a rule that does not exist; "" if there is none.
+func (c *Cluster) absent(r *Rule) string {
+	if r.Topic == "" && len(r.Partitions) == 0 {
+		return ""
+	}
+	im, last := c.newestImage(), int32(-1)
+	if len(r.Partitions) > 0 {
+		last = slices.Max(r.Partitions)
+	}
+	switch topic := im.Topic(r.Topic); {
+	case r.Topic == "":
+		if !slices.ContainsFunc(im.Topics(), func(t *image.Topic) bool { return t.Partition(last) != nil }) {
+			return fmt.Sprintf("no topic has a partition %d", last)
+		}
+	case topic == nil:
+		return fmt.Sprintf("topic %s does not exist%s", r.Topic, didYouMean(r.Topic, c.topics()))
+	case int(last) >= len(topic.Partitions):
+		return fmt.Sprintf("partition %s-%d does not exist; the last one is %[1]s-%[3]d", r.Topic, last, len(topic.Partitions)-1)
+	}
+	return ""
 }
 
 // failure sets the error of a rule.

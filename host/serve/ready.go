@@ -48,7 +48,9 @@ func (c *Cluster) poll(ctx context.Context, check func() (missing []string, err 
 const inSyncLimit = 10 * time.Second
 
 // open lets clients connect. After a restart each ISR has one replica, and a producer would get
-// NOT_ENOUGH_REPLICAS. So open also waits for the others: first, unless they use a listener of clients.
+// NOT_ENOUGH_REPLICAS. So open also waits until the other replicas are in sync. If brokers have a
+// private listener, clients connect after this wait. Otherwise they connect before it, because
+// followers fetch through a listener for clients.
 func (c *Cluster) open(ctx context.Context) {
 	if c.opened == nil {
 		return
