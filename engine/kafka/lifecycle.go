@@ -1,6 +1,8 @@
 package kafka
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -48,8 +50,10 @@ type lifecycle struct {
 	immediate  bool // the next request must follow the response immediately
 	failures   int
 	registered bool
-	duplicate  bool // the id was in use at registration, and this was logged
-	caughtUp   bool // the metadata contain this registration
+	duplicate  bool  // the id was in use at registration, and this was logged
+	denied     bool  // the registration was not authorized, and this was logged
+	lastError  error // of the registration
+	caughtUp   bool  // the metadata contain this registration
 	startedAt  clock.Instant
 
 	readyToUnfence bool
@@ -128,8 +132,8 @@ func (l *lifecycle) sessionTimeout() clock.Duration {
 
 func (l *lifecycle) register() {
 	if l.b.h.Now().Sub(l.startedAt) > l.b.settings.ms("initial.broker.registration.timeout.ms") {
-		l.b.halt(fmt.Errorf("broker %d could not register with the controller quorum for %s",
-			l.b.cfg.NodeID, l.b.settings.ms("initial.broker.registration.timeout.ms")))
+		l.b.halt(fmt.Errorf("broker %d could not register with the controller quorum for %s%s",
+			l.b.cfg.NodeID, l.b.settings.ms("initial.broker.registration.timeout.ms"), l.cause()))
 		return
 	}
 	l.inFlight = true
@@ -145,7 +149,9 @@ func (l *lifecycle) register() {
 			return
 		}
 		if !l.registered {
+			l.lastError = cmp.Or(err, kerr.ErrorForCode(code))
 			l.logDuplicateID(code)
+			l.logDenied(code)
 			l.failed("registration", code, err)
 			return
 		}
@@ -178,6 +184,35 @@ func (l *lifecycle) logDuplicateID(code int16) {
 	l.b.h.Probe("broker.registration.duplicate")
 	l.b.h.Logf(engine.Warn, "broker %d is still registered: after a crash its session expires within %s, and this broker registers then; otherwise another process uses the same id",
 		l.b.cfg.NodeID, l.sessionTimeout())
+}
+
+// logDenied logs once that the controller does not authorize the registration.
+func (l *lifecycle) logDenied(code int16) {
+	if code == kerr.ClusterAuthorizationFailed.Code && !l.denied {
+		l.denied = true
+		l.b.h.Logf(engine.Error, "the controller refuses the registration with CLUSTER_AUTHORIZATION_FAILED: %s", l.permissionHint())
+	}
+}
+
+// permissionHint says how a node gets the permission to register. The engine does not know the
+// principal of the node's certificate.
+func (l *lifecycle) permissionHint() string {
+	principal := "the principal of this node"
+	if user := l.b.cfg.ControllerLogin.User; user != "" {
+		principal = "User:" + user
+	}
+	return "add " + principal + " to super.users of the controllers, with semicolons between the entries"
+}
+
+// cause returns the end of the error for a registration that took too long.
+func (l *lifecycle) cause() string {
+	switch {
+	case l.lastError == nil:
+		return ""
+	case errors.Is(l.lastError, kerr.ClusterAuthorizationFailed):
+		return "; the last error was CLUSTER_AUTHORIZATION_FAILED: " + l.permissionHint()
+	}
+	return "; the last error was: " + l.lastError.Error()
 }
 
 func registrationCode(resp kmsg.Response, err error) (code int16, ok bool) {

@@ -64,7 +64,7 @@ func New(opt Options) (*Conf, error) {
 	static := c.storeConfigs(nil)
 	c.wanted.Store(&static)
 	if c.current, err = c.load(static.source()); err != nil {
-		return nil, c.failure(err)
+		return nil, c.failure(c.explainPlaceholder(err))
 	}
 	if missing := slices.DeleteFunc(words(c.get("ssl.cipher.suites")), func(name string) bool { return cipherSuite(name) != nil }); len(missing) > 0 {
 		c.opt.Logger.Warn("ssl.cipher.suites has suites that this broker does not have; it uses the others", "listener", opt.Listener, "missing", missing)

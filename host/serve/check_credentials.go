@@ -1,0 +1,60 @@
+package serve
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"trial/engine/kafka/acl"
+	"trial/engine/kafka/sasl"
+	"trial/engine/kafka/setup"
+)
+
+// checkCredentials returns an error if a listener of the node rejects the node's own password.
+// Such a cluster would start, but could not replicate.
+func (p *identity) checkCredentials(set map[string]string, logger *slog.Logger) error {
+	for _, l := range p.listeners() {
+		login := p.control
+		if l != p.quorum {
+			login = p.brokers
+		}
+		if login.Mechanism != sasl.Plain || l != p.quorum && l.name != p.interBroker {
+			continue
+		}
+		config := mechanismPrefix(l.name, sasl.Plain) + jaasConfig
+		switch password, known := l.security.Plain[login.User]; {
+		case !known:
+			return fmt.Errorf("listener %s: nodes log in as %q, but the listener has no such user: add user_%[2]s with the same password to %s", l.name, login.User, config)
+		case password != login.Password:
+			return fmt.Errorf("listener %s: nodes log in as %q, but the listener has another password for this user: password and user_%[2]s must be equal in %s", l.name, login.User, config)
+		}
+	}
+	if logger != nil {
+		p.warnIfNoSuperUser(set, logger)
+	}
+	return nil
+}
+
+// warnIfNoSuperUser logs the principal of a controller that is not in super.users. This is no
+// error, because a single node may have its permissions from stored ACLs.
+func (p *identity) warnIfNoSuperUser(set map[string]string, logger *slog.Logger) {
+	open := strings.EqualFold(strings.TrimSpace(set["allow.everyone.if.no.acl.found"]), "true")
+	if !p.controller || p.controlPrivate || set[authorizerClass] == "" || open {
+		return
+	}
+	principal := acl.Anonymous
+	if usesSASL(p.controlProtocol) {
+		if p.control.User == "" { // it is in a token
+			return
+		}
+		principal = setup.Principal(p.control.User)
+	} else if p.controlTLS != nil {
+		if name := p.controlTLS.OwnName(); name != "" {
+			principal = setup.Principal(name)
+		}
+	}
+	if list, _ := acl.SuperUsers(set[superUsers]); !slices.Contains(list, principal) { // kafka.Validate reports errors
+		logger.Warn(fmt.Sprintf("super.users does not contain %s, the principal of this node, so the controllers may refuse its requests: add it, with semicolons between the entries", principal), "node", p.id)
+	}
+}
