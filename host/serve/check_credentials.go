@@ -36,23 +36,17 @@ func (p *identity) checkCredentials(set map[string]string, logger *slog.Logger) 
 	return nil
 }
 
-// warnIfNoSuperUser logs the principal of a controller that is not in super.users. This is no
-// error, because a single node may have its permissions from stored ACLs.
+// warnIfNoSuperUser logs the principal of a controller's certificate if it is not in super.users.
+// The engine checks other principals. This is no error, because a single node may have its
+// permissions from stored ACLs.
 func (p *identity) warnIfNoSuperUser(set map[string]string, logger *slog.Logger) {
-	open := strings.EqualFold(strings.TrimSpace(set["allow.everyone.if.no.acl.found"]), "true")
-	if !p.controller || p.controlPrivate || set[authorizerClass] == "" || open {
+	open := strings.EqualFold(strings.TrimSpace(set["allow.everyone.if.no.acl.found"]), "true") && p.alone()
+	if !p.controller || p.controlPrivate || p.controlProtocol != "SSL" || set[authorizerClass] == "" || open {
 		return
 	}
 	principal := acl.Anonymous
-	if usesSASL(p.controlProtocol) {
-		if p.control.User == "" { // it is in a token
-			return
-		}
-		principal = setup.Principal(p.control.User)
-	} else if p.controlTLS != nil {
-		if name := p.controlTLS.OwnName(); name != "" {
-			principal = setup.Principal(name)
-		}
+	if name := p.controlTLS.OwnName(); name != "" {
+		principal = setup.Principal(name)
 	}
 	if list, _ := acl.SuperUsers(set[superUsers]); !slices.Contains(list, principal) { // kafka.Validate reports errors
 		logger.Warn(fmt.Sprintf("super.users does not contain %s, the principal of this node, so the controllers may refuse its requests: add it, with semicolons between the entries", principal), "node", p.id)

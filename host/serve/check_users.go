@@ -76,6 +76,8 @@ func (c *Cluster) whyUnknown(name string, known map[string]bool) string {
 	switch {
 	case certificates && (!passwords || slices.Contains(c.cfg.TLSClients, name)):
 		return "a client with a certificate has its distinguished name, as in CN=" + name
+	case !passwords && c.cfg.TLS != "":
+		return "each client is the user ANONYMOUS; with ssl.client.auth=required it has the name in its certificate, as in CN=" + strings.TrimPrefix(name, "CN=")
 	case !passwords:
 		return "no listener authenticates clients, so each of them is the user ANONYMOUS"
 	}

@@ -78,6 +78,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 		c.abandon(ctx)
 		return nil, err
 	}
+	c.warnOfUnknownUsers()
 	c.open(ctx)
 	return c, nil
 }

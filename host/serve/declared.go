@@ -35,7 +35,7 @@ func (d *declared) empty() bool { return d.Empty() && len(d.topics) == 0 }
 // declare reads and checks what the cluster must have. An entry may be repeated, but not with
 // other values.
 func (c *Config) declare() error {
-	d, errs := declared{}, []error{c.checkTLSClients()}
+	d, errs := declared{}, []error{c.checkTLSClients(), c.checkPlaceholders()}
 	for _, t := range c.Topics {
 		if i := slices.IndexFunc(d.topics, func(o Topic) bool { return o.Name == t.Name }); i < 0 {
 			d.topics, errs = append(d.topics, t), append(errs, t.check())

@@ -138,7 +138,10 @@ func (p *identity) use(plan *listenerPlan, logger *slog.Logger) (err error) {
 	if err := p.findLogins(get, plan); err != nil {
 		return err
 	}
-	return p.encrypt(plan.set, logger)
+	if err := p.encrypt(plan.set, logger); err != nil {
+		return err
+	}
+	return p.checkCredentials(plan.set, logger)
 }
 
 // findLogins reads how this node connects to others.

@@ -1,0 +1,83 @@
+package serve_test
+
+import (
+	"bytes"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/host/serve"
+)
+
+// startLog starts and ends a cluster. It returns the log and the error of the start.
+func startLog(t *testing.T, cfg serve.Config) (string, error) {
+	var log bytes.Buffer
+	cfg.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	c, err := serve.Start(t.Context(), cfg)
+	if err == nil {
+		c.KillAll()
+	}
+	return log.String(), err
+}
+
+func TestStartRefusesCredentialsThatCannotWork(t *testing.T) {
+	t.Parallel()
+	plain := func(users string) map[string]string {
+		return map[string]string{
+			"listeners": "SASL_PLAINTEXT://127.0.0.1:0", "security.inter.broker.protocol": "SASL_PLAINTEXT",
+			"sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN",
+			"listener.name.sasl_plaintext.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="s3cret" ` + users + ";",
+		}
+	}
+	for want, set := range map[string]map[string]string{
+		"add user_admin with the same password":  plain(`user_alice="a"`),
+		"password and user_admin must be equal":  plain(`user_admin="other"`),
+		"ssl.key.password has a placeholder":     {"config.providers": "file", "ssl.key.password": "${file:/s3cret:key}"},
+		"ssl.keystore.password is a placeholder": {"listeners": "SSL://127.0.0.1:0", "ssl.keystore.location": "checks_test.go", "ssl.keystore.password": "${file:/s3cret:key}"},
+	} {
+		if _, err := startLog(t, serve.Config{Brokers: 3, Settings: set}); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%v, want %q without the password", err, want)
+		}
+	}
+}
+
+func TestANodeThatIsNoSuperUserSaysSo(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	first := start(t, serve.Config{TLS: dir}) // writes the certificates, and finds a free port
+	first.KillAll()
+	addr := first.Addrs()[0]
+	key, _ := os.ReadFile(filepath.Join(dir, "client.key"))
+	chain, _ := os.ReadFile(filepath.Join(dir, "client.pem"))
+	log, err := startLog(t, serve.Config{Data: t.TempDir(), Own: map[string]string{
+		"process.roles": "broker,controller", "node.id": "1", "controller.quorum.bootstrap.servers": addr,
+		"listeners": "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + addr, "controller.listener.names": "CONTROLLER",
+		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL", "ssl.client.auth": "required", "ssl.endpoint.identification.algorithm": "",
+		"ssl.keystore.type": "PEM", "ssl.keystore.key": string(key), "ssl.keystore.certificate.chain": string(chain),
+		"ssl.truststore.type": "PEM", "ssl.truststore.location": filepath.Join(dir, "ca.pem"),
+		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS;User:admin,User:CN=client",
+		"initial.broker.registration.timeout.ms": "1500",
+	}})
+	if err == nil || !strings.Contains(err.Error(), "CLUSTER_AUTHORIZATION_FAILED: add the principal of this node to super.users") {
+		t.Errorf("error: %v", err)
+	}
+	if !strings.Contains(log, "super.users does not contain User:CN=client,") || strings.Count(log, "refuses the registration") != 1 {
+		t.Errorf("log:\n%s", log)
+	}
+}
+
+func TestUsersThatDoNotExistAreLogged(t *testing.T) {
+	t.Parallel()
+	for want, cfg := range map[string]serve.Config{
+		"with ssl.client.auth=required": {TLS: t.TempDir(), ACLs: []string{"allow CN=client read topic a"}},
+		"as in CN=bob":                  {Settings: map[string]string{"ssl.client.auth": "required"}, TLS: t.TempDir(), TLSClients: []string{"bob"}, ACLs: []string{"allow bob read topic a", "allow CN=bob read topic a"}},
+		"did you mean alice?":           {Users: []serve.User{{Name: "alice", Password: "a"}}, SuperUsers: []string{"alice", "alicee"}, ACLs: []string{"allow * read topic a"}},
+		"no listener authenticates ":    {Quotas: []string{"user bob producer_byte_rate=1", "user ANONYMOUS producer_byte_rate=1", "client-id app producer_byte_rate=1"}},
+	} {
+		if log, err := startLog(t, cfg); err != nil || !strings.Contains(log, want) || strings.Count(log, "has no effect") != 1 {
+			t.Errorf("%v; want one warning with %q:\n%s", err, want, log)
+		}
+	}
+}
