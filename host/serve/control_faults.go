@@ -51,25 +51,43 @@ func (c *Cluster) Inject(schedule string) error {
 	if err != nil {
 		return err
 	}
+	c.control.mu.Lock()
+	heals := c.control.heals
+	c.control.mu.Unlock()
 	timed := slices.DeleteFunc(slices.Clone(list), func(f faults.Fault) bool { return f.At == 0 })
 	for _, f := range list {
 		if f.At == 0 {
-			if err := c.apply(f); err != nil && (len(timed) == 0 || !errors.As(err, new(otherProcess))) {
+			if err := c.apply(f, heals); err != nil && (len(timed) == 0 || !errors.As(err, new(otherProcess))) {
 				return err
 			}
 		}
 	}
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
-	if c.control.closed {
-		return errClosed
+	if err := c.control.admits(heals); err != nil && (len(timed) > 0 || c.control.closed) {
+		return err
 	}
-	c.schedule(timed.Sorted())
+	c.schedule(timed.Sorted(), heals)
 	return nil
 }
 
-// apply executes one line of a schedule.
-func (c *Cluster) apply(f faults.Fault) (err error) {
+// errHealed is the error of a fault that Heal has canceled.
+var errHealed = errors.New("heal has canceled the fault before it began")
+
+// admits returns an error if a fault must not begin. heals is the value of c.heals when the fault was injected. The
+// caller has locked c.
+func (c *control) admits(heals int) error {
+	switch {
+	case c.closed:
+		return errClosed
+	case c.heals != heals:
+		return errHealed
+	}
+	return nil
+}
+
+// apply executes one line of a schedule. It may wait for an election, so Heal can cancel the fault meanwhile.
+func (c *Cluster) apply(f faults.Fault, heals int) (err error) {
 	a := &activeFault{Fault: f, begun: make(chan struct{})}
 	named, err := c.targets(f.Left, nil)
 	if err != nil {
@@ -80,7 +98,7 @@ func (c *Cluster) apply(f faults.Fault) (err error) {
 	}
 	switch f.Action {
 	case resume, restart:
-		return c.recover(a.left, f.Action == restart)
+		return c.recover(a.left, f.Action == restart, heals)
 	case faults.Cut:
 		if a.right, err = c.targets(f.Right, named); err != nil {
 			return err
@@ -89,17 +107,17 @@ func (c *Cluster) apply(f faults.Fault) (err error) {
 			return fmt.Errorf("%s: broker %d is on both sides", faultText(f), a.right[i])
 		}
 	}
-	return c.begin(a)
+	return c.begin(a, heals)
 }
 
 // begin injects a fault.
-func (c *Cluster) begin(a *activeFault) (err error) {
+func (c *Cluster) begin(a *activeFault, heals int) (err error) {
 	defer close(a.begun)
 	end := time.Now().Add(min(time.Duration(a.For), endless)) // the time for a clean shutdown is a part of the duration
 	c.control.mu.Lock()
-	if c.control.closed {
+	if err := c.control.admits(heals); err != nil {
 		c.control.mu.Unlock()
-		return errClosed
+		return err
 	}
 	c.control.faults = append(c.control.faults, a)
 	if a.Action != faults.Kill { // a paused broker must not continue before it is killed
@@ -185,11 +203,11 @@ func (c *control) keepsDown(id int32) bool {
 }
 
 // recover ends the faults of brokers and starts those that are down. With restart, running ones are stopped first.
-func (c *Cluster) recover(ids []int32, restart bool) (err error) {
+func (c *Cluster) recover(ids []int32, restart bool, heals int) (err error) {
 	c.control.mu.Lock()
-	closed := c.control.closed
-	if c.control.mu.Unlock(); closed {
-		return errClosed
+	err = c.control.admits(heals)
+	if c.control.mu.Unlock(); err != nil {
+		return err
 	}
 	for _, id := range ids {
 		stop := restart && c.Running(id) && !c.Down(id)
@@ -199,7 +217,7 @@ func (c *Cluster) recover(ids []int32, restart bool) (err error) {
 		}
 		// A broker that is cut off could not shut down cleanly, so its faults end first.
 		f := faults.Fault{Action: faults.Stop, Left: []faults.Target{nodeTarget(id)}, For: forever}
-		err = errors.Join(err, c.release(id), c.begin(&activeFault{Fault: f, left: []int32{id}, begun: make(chan struct{})}), c.release(id))
+		err = errors.Join(err, c.release(id), c.begin(&activeFault{Fault: f, left: []int32{id}, begun: make(chan struct{})}, heals), c.release(id))
 	}
 	return err
 }

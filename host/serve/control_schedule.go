@@ -127,13 +127,7 @@ type timer struct {
 
 // schedule starts the timers of sorted faults. Faults with the same time begin in their order. The caller has locked
 // c.control.
-func (c *Cluster) schedule(list faults.Schedule) {
-	heals := c.control.heals
-	healed := func() bool {
-		c.control.mu.Lock()
-		defer c.control.mu.Unlock()
-		return c.control.heals != heals
-	}
+func (c *Cluster) schedule(list faults.Schedule, heals int) {
 	for len(list) > 0 {
 		n := 1
 		for n < len(list) && list[n].At == list[0].At {
@@ -143,10 +137,9 @@ func (c *Cluster) schedule(list faults.Schedule) {
 		list = list[n:]
 		c.control.later(time.Duration(now[0].At), now, func() {
 			for _, f := range now {
-				if healed() {
+				if err := c.apply(f, heals); errors.Is(err, errHealed) {
 					return
-				}
-				if err := c.apply(f); err != nil && !errors.As(err, new(otherProcess)) {
+				} else if err != nil && !errors.As(err, new(otherProcess)) {
 					c.report("fault was skipped", f, err)
 				}
 			}

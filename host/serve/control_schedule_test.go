@@ -201,3 +201,14 @@ func TestControlOfASecuredCluster(t *testing.T) {
 	}
 	awaitState(t, "a full ISR", func() bool { return len(isrOf(c, 1, "t")) == 3 })
 }
+
+func TestHealCancelsAFaultThatWaitsForARole(t *testing.T) {
+	t.Parallel()
+	c := start(t, serve.Config{Brokers: 3, Settings: quick, Topics: []serve.Topic{{Name: "t", Replicas: 2}}})
+	inject(t, c, "stop follower of t-0")
+	inject(t, c, "20ms pause follower of t-0")
+	time.Sleep(100 * time.Millisecond) // the fault now waits for a follower; the test also passes if it does not
+	if err := errors.Join(c.Heal(), c.AwaitFaults(t.Context())); err != nil || len(c.Faults()) > 0 {
+		t.Errorf("after Heal: %v, faults %v", err, c.Faults())
+	}
+}
