@@ -2,11 +2,15 @@ package serve_test
 
 import (
 	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"trial/host/serve"
 )
@@ -45,25 +49,30 @@ func TestStartRefusesCredentialsThatCannotWork(t *testing.T) {
 
 func TestANodeThatIsNoSuperUserSaysSo(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	first := start(t, serve.Config{TLS: dir}) // writes the certificates, and finds a free port
+	first := start(t, serve.Config{}) // finds a free port
 	first.KillAll()
 	addr := first.Addrs()[0]
-	key, _ := os.ReadFile(filepath.Join(dir, "client.key"))
-	chain, _ := os.ReadFile(filepath.Join(dir, "client.pem"))
+	public, private, _ := ed25519.GenerateKey(nil) // never fails
+	self := &x509.Certificate{Subject: pkix.Name{CommonName: "node"}, NotAfter: time.Now().Add(time.Hour)}
+	der, err := x509.CreateCertificate(rand.Reader, self, self, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pkcs8, _ := x509.MarshalPKCS8PrivateKey(private) // it knows this type
+	key, chain := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	log, err := startLog(t, serve.Config{Data: t.TempDir(), Own: map[string]string{
 		"process.roles": "broker,controller", "node.id": "1", "controller.quorum.bootstrap.servers": addr,
 		"listeners": "PLAINTEXT://127.0.0.1:0,CONTROLLER://" + addr, "controller.listener.names": "CONTROLLER",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL", "ssl.client.auth": "required", "ssl.endpoint.identification.algorithm": "",
 		"ssl.keystore.type": "PEM", "ssl.keystore.key": string(key), "ssl.keystore.certificate.chain": string(chain),
-		"ssl.truststore.type": "PEM", "ssl.truststore.location": filepath.Join(dir, "ca.pem"),
-		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS;User:admin,User:CN=client",
+		"ssl.truststore.type": "PEM", "ssl.truststore.certificates": string(chain),
+		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS;User:admin,User:CN=node",
 		"initial.broker.registration.timeout.ms": "1500",
 	}})
 	if err == nil || !strings.Contains(err.Error(), "CLUSTER_AUTHORIZATION_FAILED: add the principal of this node to super.users") {
 		t.Errorf("error: %v", err)
 	}
-	if !strings.Contains(log, "super.users does not contain User:CN=client,") || strings.Count(log, "refuses the registration") != 1 {
+	if !strings.Contains(log, "super.users does not contain User:CN=node,") || strings.Count(log, "refuses the registration") != 1 {
 		t.Errorf("log:\n%s", log)
 	}
 }
