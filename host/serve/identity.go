@@ -74,9 +74,17 @@ func newIdentity(set map[string]string) (*identity, error) {
 	return p, nil
 }
 
-// alone reports whether the node of a server.properties is a complete cluster.
-func (p *identity) alone() bool {
+// onlyVoter reports whether the node of a server.properties is a complete cluster. Brokers may still join it.
+func (p *identity) onlyVoter() bool {
 	return p.broker && p.controller && len(p.voters) <= 1 && len(p.bootstrap) <= 1
+}
+
+// quorumHost returns the host at which brokers reach the only voter.
+func (p *identity) quorumHost() string {
+	if len(p.voters) > 0 {
+		return hostOf(p.voters[0].Addr)
+	}
+	return hostOf(p.bootstrap[0]) // checkQuorum requires one of both
 }
 
 // checkQuorum applies the rules for the quorum in KafkaConfig.validateValues.

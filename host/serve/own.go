@@ -40,9 +40,12 @@ func (c *Config) normalizeOwn() (err error) {
 		return err
 	}
 	nodes := endpoint{bind: freeLoopback}
-	if p.broker && (c.Secret != "" || !p.alone()) {
+	if p.broker && (c.Secret != "" || !p.onlyVoter()) {
 		at := cmp.Or(plan.interBroker(), &plan.clients[0])
 		nodes = nodesAt(hostOf(at.bind), hostOf(at.told()), portOf(at.bind))
+	} else if host := p.quorumHost(); p.broker && (len(c.Users) > 0 || c.TLS != "") && host != "" && !isLoopback(host) && !isUnspecified(host) {
+		// Brokers that join reach this host. The port is a free one, so that a single node needs no further fixed port.
+		nodes = nodesAt(hostOf(plan.controller.bind), host, 0)
 	}
 	if err := c.secure(plan, nodes); err != nil {
 		return err

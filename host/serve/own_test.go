@@ -160,3 +160,19 @@ func TestPropertiesAreReadAsByJava(t *testing.T) {
 		}
 	}
 }
+
+// The only voter and a broker derive the same secret from their users.
+func TestABrokerWithUsersJoinsTheOnlyVoter(t *testing.T) {
+	t.Parallel()
+	voter := peersOn(t, 1)[0].Controller()
+	fill := strings.NewReplacer("DIR", t.TempDir(), "CONTROLLERS", voter, "localhost:9093", voter, "CONTROLLER://127.0.0.1:0", "CONTROLLER://"+voter)
+	cfg := serve.Config{Users: []serve.User{{Name: "alice", Password: "a"}}, Own: properties(t, fill.Replace(stock["server"]))}
+	first := start(t, cfg)
+	cfg.Own, cfg.Topics = properties(t, fill.Replace(stock["broker"])), []serve.Topic{{Name: "t", Replicas: 2, Configs: map[string]string{"min.insync.replicas": "2"}}}
+	second := start(t, cfg)
+	if err := produceAs(t, second.Addrs(), "t", as("alice", "a")); err != nil {
+		t.Error(err)
+	}
+	stop(t, second)
+	stop(t, first)
+}

@@ -161,7 +161,7 @@ func (c *Cluster) createTopics(ctx context.Context, topics []Topic) error {
 		}
 		req.Topics = append(req.Topics, t.creation())
 	}
-	alone := c.cfg.allInProcess() || c.cfg.identity != nil && c.cfg.identity.alone()
+	alone := c.cfg.allInProcess() || c.cfg.identity != nil && c.cfg.identity.onlyVoter()
 	var last error
 	tried := -1 // number of serving brokers at the last attempt
 	return c.poll(ctx, func() ([]string, error) {

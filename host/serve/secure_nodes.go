@@ -100,7 +100,7 @@ func (c *Config) protectNodes(p *listenerPlan, private []string) error {
 	}
 	p.addSuperUser(setup.Principal(nodeUser))
 	protect := p.withPassword(rand.Text())
-	if secret, err := c.sharedSecret(); err != nil {
+	if secret, err := c.sharedSecret(p); err != nil {
 		return err
 	} else if secret != "" {
 		if protect, err = p.withCertificate(secret); err != nil {
@@ -206,7 +206,9 @@ func nodeCertificate(secret string) (*certificate, error) {
 const goodSecret = 16
 
 // sharedSecret returns the secret of nodes in separate processes; "" if there are no such nodes.
-func (c *Config) sharedSecret() (string, error) {
+// The only voter derives it as other nodes do, because it cannot know whether brokers will join.
+func (c *Config) sharedSecret(p *listenerPlan) (string, error) {
+	onlyVoter := c.identity != nil && c.identity.onlyVoter()
 	switch {
 	case c.allInProcess():
 		return "", nil
@@ -215,18 +217,20 @@ func (c *Config) sharedSecret() (string, error) {
 			c.log().Warn(fmt.Sprintf("the secret of the nodes can be guessed: use at least %d random characters", goodSecret))
 		}
 		return c.Secret, nil
-	case c.identity != nil && c.identity.alone():
-		return "", nil
 	case c.authority != nil:
 		return c.authority.keyPEM, nil
 	case len(c.Users) > 0:
-		c.log().Warn("the nodes have no secret, so they derive one from the passwords: all nodes need the same users, and whoever knows all passwords can act as a node")
+		if !onlyVoter || !isLoopback(hostOf(p.controller.bind)) {
+			c.log().Warn("the nodes have no secret, so they derive one from the passwords: all nodes need the same users, and whoever knows all passwords can act as a node. Set a secret (--secret-file or SIMRUN_SECRET)")
+		}
 		var list []string
 		for _, u := range c.Users {
 			list = append(list, u.Name+"\x00"+u.Password)
 		}
 		slices.Sort(list)
 		return strings.Join(list, "\x00"), nil
+	case onlyVoter: // other nodes do not start without a secret
+		return "", nil
 	}
 	return "", errors.New("with ACLs the nodes must authenticate each other: give all of them the same secret (--secret-file)")
 }
