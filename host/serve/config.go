@@ -33,7 +33,7 @@ type Config struct {
 	// Empty: a temporary directory, which is not synced and is removed at the end.
 	Data string
 	// From is a data directory in the form of Data. The cluster starts with a copy of it, and From
-	// stays unchanged. If Data has this cluster from an earlier start, nothing is copied.
+	// stays unchanged. If Data has this copy from an earlier start, nothing is copied.
 	From string
 	// Racks has the rack of each broker, or is empty.
 	Racks []string

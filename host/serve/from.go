@@ -17,8 +17,48 @@ import (
 // transfer is a log directory and the place of its copy.
 type transfer struct{ from, to string }
 
+// originFile is the file in a copy that names its source.
+const originFile = ".copied-from"
+
+// origin returns the content of originFile. The cluster id is not enough, because all containers have
+// the same one by default.
+func (t transfer) origin() string {
+	props, _ := readProperties(filepath.Join(t.from, metaProperties)) // the copy of this file reports the error
+	return fmt.Sprintf("cluster.id=%s\ndirectory.id=%s\n", props["cluster.id"], props["directory.id"])
+}
+
+// done reports whether an earlier start has completed the copy.
+func (t transfer) done() bool {
+	text, _ := os.ReadFile(filepath.Join(t.to, originFile)) // copyAll reports that the directory is not empty
+	return string(text) == t.origin() && isLogDir(t.to)
+}
+
+// writeOrigin writes originFile.
+func (t transfer) writeOrigin(sync bool) error {
+	f, err := os.Create(filepath.Join(t.to, originFile))
+	if err != nil {
+		return err
+	}
+	if _, err = f.WriteString(t.origin()); err == nil && sync {
+		err = f.Sync()
+	}
+	return errors.Join(err, f.Close())
+}
+
+// create creates the directory of the copy with the mode of the source. An existing one keeps its mode.
+func (t transfer) create() error {
+	info, err := os.Stat(t.from)
+	if err != nil {
+		return err
+	}
+	if os.MkdirAll(filepath.Dir(t.to), 0o755) == nil {
+		_ = os.Mkdir(t.to, info.Mode().Perm()|0o700) // writable reports the errors
+	}
+	return writable(t.to)
+}
+
 // copyFrom fills the data directories with a copy of Config.From, and returns them. It only reads
-// the source. Directories that have the data of an earlier start stay as they are.
+// the source. Directories that have the copy from an earlier start stay as they are.
 func (d *data) copyFrom(cfg *Config, roots []string) (_ []string, err error) {
 	defer func() {
 		if err != nil {
@@ -46,12 +86,12 @@ func (d *data) copyFrom(cfg *Config, roots []string) (_ []string, err error) {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = clusterID // with other addresses, peers would derive another one
 	}
-	copied := func(t transfer) bool {
-		props, _ := readProperties(filepath.Join(t.to, metaProperties)) // copyAll reports that the directory is not empty
-		return props["cluster.id"] == clusterID
+	if len(list) == 0 {
+		cfg.log().Warn(fmt.Sprintf("%s is missing, so this node starts without a copy", nodeDir(sources[0], cfg.Node)))
+		return roots, nil
 	}
-	if !slices.ContainsFunc(list, func(t transfer) bool { return !copied(t) }) {
-		cfg.log().Info("nothing is copied from " + cfg.From + ": the data directory has this cluster already")
+	if !slices.ContainsFunc(list, func(t transfer) bool { return !t.done() }) {
+		cfg.log().Info("nothing is copied from " + cfg.From + ": the data directory has a copy already")
 		return roots, nil
 	}
 	return roots, copyAll(list, d.temporary == "")
@@ -106,7 +146,11 @@ func transfers(cfg *Config, sources, roots []string) (list []transfer, clusterID
 		if clusterID = props["cluster.id"]; clusterID == "" {
 			return nil, "", fmt.Errorf("%s in %s has no cluster.id", metaProperties, found[0].from)
 		}
-		list = append(list, slices.DeleteFunc(found, func(t transfer) bool { return t.to == "" })...)
+		found = slices.DeleteFunc(found, func(t transfer) bool { return t.to == "" })
+		if len(found) == 0 && len(cfg.Peers) == 0 { // a further peer may join the copied cluster
+			return nil, "", fmt.Errorf("%s is missing: set node.id to the id of a node that has a folder there", nodeDir(source, cfg.Node))
+		}
+		list = append(list, found...)
 	}
 	return list, clusterID, nil
 }
@@ -153,7 +197,7 @@ func copyAll(list []transfer, sync bool) (err error) {
 				return fmt.Errorf("%s is %w: stop its broker, because the copy would be inconsistent", t.from, errInUse)
 			}
 		}
-		if err := writable(t.to); err != nil {
+		if err := t.create(); err != nil {
 			return err
 		}
 		if err := locks.lock(t.to); err != nil {
@@ -163,12 +207,15 @@ func copyAll(list []transfer, sync bool) (err error) {
 			return errors.Join(err, fmt.Errorf("%s has other data: remove it, or choose an empty data directory", t.to))
 		}
 	}
+	for _, t := range list {
+		err = errors.Join(err, t.writeOrigin(sync))
+	}
 	for _, last := range []bool{false, true} {
 		for _, t := range list {
 			names, readErr := ownEntries(t.from)
 			err = errors.Join(err, readErr)
 			for _, name := range names {
-				if err == nil && last == (name == metaProperties) {
+				if err == nil && name != originFile && last == (name == metaProperties) {
 					err = copyEntry(filepath.Join(t.from, name), filepath.Join(t.to, name), sync)
 				}
 			}
@@ -185,8 +232,9 @@ func copyAll(list []transfer, sync bool) (err error) {
 	return err
 }
 
-// copyEntry copies a file or a folder. The copy is writable, and has the content of links in their
-// place. Files keep their time, which retention uses for segments without timestamps.
+// copyEntry copies a file or a folder. The copy has the same mode, but its owner may write it. It has the
+// content of links in their place.
+// Files keep their time, which retention uses for segments without timestamps.
 func copyEntry(from, to string, sync bool) error {
 	info, err := os.Stat(from)
 	switch {
@@ -195,7 +243,7 @@ func copyEntry(from, to string, sync bool) error {
 	case info.IsDir():
 		names, err := ownEntries(from)
 		if err == nil {
-			err = os.Mkdir(to, 0o755)
+			err = os.Mkdir(to, info.Mode().Perm()|0o700)
 		}
 		for _, name := range names {
 			if err == nil {
@@ -211,7 +259,7 @@ func copyEntry(from, to string, sync bool) error {
 		return err
 	}
 	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, info.Mode().Perm()|0o600)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -107,4 +108,30 @@ func TestACopyKeepsExistingData(t *testing.T) {
 	if fingerprint(t, filepath.Join(other, "n1", "meta.properties"), 0o200) != before {
 		t.Error("the other data has changed")
 	}
+}
+
+// Containers have the same cluster id by default, so it does not identify a copy.
+func TestACopyKnowsItsSourceAndKeepsModes(t *testing.T) {
+	t.Parallel()
+	const id = "5L6g3nShT-eMCtK--X86sw"
+	source, other, data := t.TempDir(), t.TempDir(), t.TempDir()
+	stop(t, start(t, serve.Config{Data: source, ClusterID: id, Topics: []serve.Topic{{Name: "t"}}}))
+	stop(t, start(t, serve.Config{Data: other, ClusterID: id}))
+	refusesToStart(t, serve.Config{From: source, Data: other}, "has other data")
+	node := properties(t, strings.ReplaceAll(stock["server"], "DIR", t.TempDir())+"node.id=0\n")
+	refusesToStart(t, serve.Config{From: source, Own: node}, filepath.Join(source, "n0")+" is missing")
+
+	modes := map[string]fs.FileMode{"n1": 0o700, "n1/t-0": 0o700, "n1/t-0/00000000000000000000.log": 0o600}
+	for name, mode := range modes {
+		if err := os.Chmod(filepath.Join(source, name), mode); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stop(t, start(t, serve.Config{From: source, Data: data}))
+	for name, mode := range modes {
+		if info, err := os.Stat(filepath.Join(data, name)); err != nil || info.Mode().Perm() != mode {
+			t.Errorf("%s does not have the mode %v: %v", name, mode, err)
+		}
+	}
+	stop(t, start(t, serve.Config{From: data})) // a copy can be a source
 }
