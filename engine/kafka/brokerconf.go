@@ -21,7 +21,7 @@ func Validate(settings map[string]string) error {
 		if OfAuthorizer(name) {
 			continue
 		}
-		d := cmp.Or(configs.Broker(name), ofListener(name))
+		d := cmp.Or(configs.Broker(name), OfListener(name))
 		if d == nil {
 			errs = append(errs, fmt.Errorf("%s: Kafka has no such broker config%s", name, Suggest(name)))
 			continue
@@ -41,9 +41,9 @@ func Validate(settings map[string]string) error {
 	return errors.Join(errs...)
 }
 
-// ofListener returns the definition of a config that is set for one listener, or for one of its SASL mechanisms,
+// OfListener returns the definition of a config that is set for one listener, or for one of its SASL mechanisms,
 // as in listener.name.external.max.connections; nil for other names.
-func ofListener(name string) *configs.Def {
+func OfListener(name string) *configs.Def {
 	rest, ok := strings.CutPrefix(name, "listener.name.")
 	for ok {
 		if _, rest, ok = strings.Cut(rest, "."); ok && configs.Broker(rest) != nil {

@@ -34,17 +34,6 @@ const (
 // prefixOf returns the prefix of configs for one listener.
 func prefixOf(listener string) string { return listenerPrefix + strings.ToLower(listener) + "." }
 
-// ofListener returns the broker config of a name with the prefix of a listener; nil for other names.
-func ofListener(name string) *configs.Def {
-	rest, ok := strings.CutPrefix(name, listenerPrefix)
-	for ok {
-		if _, rest, ok = strings.Cut(rest, "."); ok && configs.Broker(rest) != nil {
-			return configs.Broker(rest)
-		}
-	}
-	return nil
-}
-
 // listenerPlan has the listeners that the configs describe, before the ports of a node are known.
 type listenerPlan struct {
 	set     map[string]string // all configs of the nodes

@@ -222,7 +222,7 @@ func engineSettings(set, ofUser map[string]string, listeners bool) map[string]st
 		}
 	}
 	for name, v := range ofUser { // unordered: they go into a map
-		if ofListener(name) != nil {
+		if kafka.OfListener(name) != nil {
 			out[name] = v
 		}
 	}

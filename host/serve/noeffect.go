@@ -34,7 +34,7 @@ func (c *Config) logNoEffect() {
 func withoutIdentity(set map[string]string) map[string]string {
 	out := map[string]string{}
 	for name, v := range set { // unordered: they go into a map
-		if !configs.Place(name) && configs.Broker(name) != nil || slices.Contains(listenerConfigs, name) || kafka.OfAuthorizer(name) || ofListener(name) != nil {
+		if !configs.Place(name) && configs.Broker(name) != nil || slices.Contains(listenerConfigs, name) || kafka.OfAuthorizer(name) || kafka.OfListener(name) != nil {
 			out[name] = v
 		}
 	}
