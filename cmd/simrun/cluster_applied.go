@@ -69,26 +69,31 @@ func addQuotas(texts []string, more []setup.Quota) []string {
 	return texts
 }
 
-// reconcile removes from the cluster what the previous start has set and this one has not, as the User
-// Operator does. Unlike the operator it keeps what clients have set.
+// reconcile removes from the cluster what the previous start or the source of --from has set and this
+// start has not, as the User Operator does. Unlike the operator it keeps what clients have set.
 func (a *applied) reconcile(ctx context.Context, c *serve.Cluster, f *secretsFolder) error {
-	if f.dir == "" || f.temporary {
-		return nil
-	}
-	var old applied
-	path := filepath.Join(f.dir, appliedFile)
-	switch data, err := os.ReadFile(path); {
-	case errors.Is(err, fs.ErrNotExist):
-		if len(a.Users)+len(a.ACLs)+len(a.Quotas) == 0 {
-			return nil
+	stored := false
+	for _, dir := range []string{f.source, f.dir} {
+		if dir == "" {
+			continue
 		}
-	case err != nil:
-		return err
-	case json.Unmarshal(data, &old) != nil:
-		return fmt.Errorf("%s is damaged; without this file the users, ACLs and quotas of earlier starts stay", path)
+		var old applied
+		path := filepath.Join(dir, appliedFile)
+		switch data, err := os.ReadFile(path); {
+		case errors.Is(err, fs.ErrNotExist):
+			continue
+		case err != nil:
+			return err
+		case json.Unmarshal(data, &old) != nil:
+			return fmt.Errorf("%s is damaged; without this file the users, ACLs and quotas of earlier starts stay", path)
+		}
+		if err := c.Remove(ctx, missing(old.Users, a.Users), missing(old.ACLs, a.ACLs), missing(old.Quotas, a.Quotas)); err != nil {
+			return err
+		}
+		stored = true
 	}
-	if err := c.Remove(ctx, missing(old.Users, a.Users), missing(old.ACLs, a.ACLs), missing(old.Quotas, a.Quotas)); err != nil {
-		return err
+	if f.dir == "" || f.temporary || !stored && len(a.Users)+len(a.ACLs)+len(a.Quotas) == 0 {
+		return nil
 	}
 	data, _ := json.MarshalIndent(a, "", "  ") // cannot fail: it has only strings
 	_, err := f.write(".", appliedFile, string(data)+"\n")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
@@ -9,10 +10,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"unicode/utf16"
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"trial/host/clientfile"
 	"trial/internal/textfile"
 	"trial/sim/strimzi"
 )
@@ -22,11 +23,15 @@ import (
 type secretsFolder struct {
 	dir       string // absolute; empty if there is none
 	temporary bool
+	source    string // the folder of --from, which is only read; empty without --from
 	tls       string // serve.Config.TLS, which has the authority and the certificates of users
 }
 
 // open chooses the folder. It creates it only if it is needed.
-func (f *secretsFolder) open(data string, needed bool) (err error) {
+func (f *secretsFolder) open(data, from string, needed bool) (err error) {
+	if first, _, _ := strings.Cut(from, ","); from != "" {
+		f.source = filepath.Join(strings.TrimSpace(first), "secrets")
+	}
 	first, _, _ := strings.Cut(data, ",")
 	first = strings.TrimSpace(first)
 	_, noLogDir := os.Stat(filepath.Join(first, "meta.properties"))
@@ -69,30 +74,43 @@ func (f *secretsFolder) write(folder, name, text string) (string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
-	tmp, err := os.CreateTemp(dir, "."+name+"-*") // only the owner may read it
-	if err != nil {
-		return "", err
-	}
-	_, err = tmp.WriteString(text)
-	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(tmp.Name())
-	}
-	return path, err
+	return path, clientfile.Write(path, text, 0o600)
 }
 
-// password returns the password in a file. If there is none, it generates one and writes it.
+// inheritCA copies the authority of --from, unless the folder has one. The certificates that clients
+// have from the source then work with the copy.
+func (f *secretsFolder) inheritCA() error {
+	if _, err := os.Stat(filepath.Join(f.dir, "tls", "ca.key")); f.source == "" || err == nil {
+		return nil
+	}
+	cert, err1 := os.ReadFile(filepath.Join(f.source, "tls", "ca.pem"))
+	key, err2 := os.ReadFile(filepath.Join(f.source, "tls", "ca.key"))
+	if err := errors.Join(err1, err2); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	_, err1 = f.write("tls", "ca.pem", string(cert))
+	_, err2 = f.write("tls", "ca.key", string(key))
+	return errors.Join(err1, err2)
+}
+
+// password returns the password in a file. If there is none, it takes that of --from, or generates
+// one and writes it.
 func (f *secretsFolder) password(folder, name string) (string, error) {
 	data, err := os.ReadFile(filepath.Join(f.dir, folder, name))
+	inherited := errors.Is(err, fs.ErrNotExist) && f.source != ""
+	if inherited {
+		data, err = os.ReadFile(filepath.Join(f.source, folder, name))
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
-	if old := strings.TrimRight(textfile.Text(string(data)), "\r\n"); old != "" {
-		return old, nil
+	password := strings.TrimRight(textfile.Text(string(data)), "\r\n")
+	if password != "" && !inherited {
+		return password, nil
 	}
-	password := rand.Text()
+	password = cmp.Or(password, rand.Text())
 	_, err = f.write(folder, name, password)
 	return password, err
 }
@@ -120,18 +138,7 @@ func (f *secretsFolder) copyCA(folder string) (string, error) {
 type clientConfigs struct{ java, librdkafka strings.Builder }
 
 func (c *clientConfigs) addJava(name, value string) {
-	c.java.WriteString(name + "=")
-	for _, unit := range utf16.Encode([]rune(value)) { // as java.util.Properties reads it
-		switch {
-		case unit == '\\':
-			c.java.WriteString(`\\`)
-		case unit < ' ' || unit > '~':
-			fmt.Fprintf(&c.java, `\u%04x`, unit)
-		default:
-			c.java.WriteByte(byte(unit))
-		}
-	}
-	c.java.WriteByte('\n')
+	c.java.WriteString(clientfile.Property(name, value))
 }
 
 func (c *clientConfigs) addLibrdkafka(name, value string) {
@@ -177,8 +184,7 @@ func (f *secretsFolder) writeClient(folder, protocol string, addrs []string, u *
 }
 
 func (f *secretsFolder) writePassword(c *clientConfigs, folder string, u *strimzi.User) error {
-	quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
-	jaas := fmt.Sprintf(`org.apache.kafka.common.security.scram.ScramLoginModule required username="%s" password="%s";`, u.Name, quote(u.Password))
+	jaas := clientfile.Login("org.apache.kafka.common.security.scram.ScramLoginModule", u.Name, u.Password)
 	c.add("sasl.mechanism", "SCRAM-SHA-512")
 	c.addJava("sasl.jaas.config", jaas)
 	c.addLibrdkafka("sasl.username", u.Name)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -185,11 +184,14 @@ func (s *strimziServe) useUsers(cfg *serve.Config) error {
 		cfg.ACLs = append(cfg.ACLs, a.String())
 	}
 	cfg.Quotas = addQuotas(cfg.Quotas, s.c.Quotas())
-	if err := s.secrets.open(cfg.Data, s.c.Secured() || s.encrypts()); err != nil {
+	if err := s.secrets.open(cfg.Data, cfg.From, s.c.Secured() || s.encrypts()); err != nil {
 		return err
 	}
-	if s.encrypts() {
-		cfg.TLS = cmp.Or(cfg.TLS, filepath.Join(s.secrets.dir, "tls"))
+	if s.encrypts() && cfg.TLS == "" {
+		cfg.TLS = filepath.Join(s.secrets.dir, "tls")
+		if err := s.secrets.inheritCA(); err != nil {
+			return err
+		}
 	}
 	s.secrets.tls = cfg.TLS
 	for i := range s.c.Users {

@@ -141,6 +141,11 @@ func TestStrimziUsersGetWhatTheirFilesSay(t *testing.T) {
 	if err := os.WriteFile(changed, []byte(strings.Join(append(docs[:5], docs[6:]...), "---\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	serveFiles(t, func(c *serve.Cluster) { // a copy, with the files for clients of its source
+		at := map[string]string{"bootstrap.servers": c.Addrs()[0]}
+		expect("auditor logs in at a copy", connect(t, user("auditor"), at).Ping(ctx), nil)
+		expect("checkout logs in at a copy", connect(t, user("checkout"), at).Ping(ctx), kerr.SaslAuthenticationFailed)
+	}, "--cluster", changed, "--from", data)
 	serveFiles(t, func(c *serve.Cluster) {
 		expect("billing writes invoices", write("billing", "invoices"), kerr.ClusterAuthorizationFailed) // it gets no producer id
 		expect("auditor logs in", connect(t, user("auditor"), nil).Ping(ctx), nil)

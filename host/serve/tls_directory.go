@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf16"
 
 	"trial/engine/kafka/sasl"
+	"trial/host/clientfile"
 	"trial/internal/textfile"
 )
 
@@ -129,7 +129,7 @@ func (a *authority) open() (err error) {
 	case !a.x509.IsCA:
 		return errors.New("ca.pem is not the certificate of an authority; for a broker's own certificate set ssl.keystore.location")
 	case time.Now().After(a.x509.NotAfter):
-		return fmt.Errorf("ca.pem expired on %s: remove the files to get new ones", a.x509.NotAfter.Format(time.DateOnly))
+		return fmt.Errorf("ca.pem expired on %s: renew it, or name an empty directory to get a new authority", a.x509.NotAfter.Format(time.DateOnly))
 	}
 	return nil
 }
@@ -146,25 +146,13 @@ func (a *authority) read(name string) (*certificate, error) {
 		c, err = parseCertificate(textfile.Text(string(text)), textfile.Text(string(key)))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s.pem and %[1]s.key must be a certificate and its unencrypted key in PEM; remove both to get new ones: %w", name, err)
+		return nil, fmt.Errorf("%s.pem and %[1]s.key must be a certificate and its unencrypted key in PEM; name the certificate %[1]s.pem (not %[1]s.crt), or name an empty directory to get new ones: %w", name, err)
 	}
 	return c, nil
 }
 
-// write replaces a file in one step, because a client may read it at any time.
 func (a *authority) write(name, text string, mode os.FileMode) error {
-	f, err := os.CreateTemp(a.dir, "."+name+"-*")
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	if err = errors.Join(err, f.Chmod(mode), f.Close()); err == nil {
-		err = os.Rename(f.Name(), filepath.Join(a.dir, name))
-	}
-	if err != nil {
-		_ = os.Remove(f.Name())
-	}
-	return err
+	return clientfile.Write(filepath.Join(a.dir, name), text, mode)
 }
 
 // writeClient writes the files of a client. An existing certificate stays.
@@ -181,7 +169,7 @@ func (a *authority) writeClient(name string, p *listenerPlan) error {
 			return err
 		}
 	} else if own.x509.CheckSignatureFrom(a.x509) != nil {
-		return fmt.Errorf("%s.pem is from another authority than ca.pem: remove it and %[1]s.key to get new ones", name)
+		return fmt.Errorf("%s.pem is from another authority than ca.pem: move it and %[1]s.key to another directory to get new ones", name)
 	}
 	if name == defaultClient {
 		a.client = own
@@ -195,12 +183,20 @@ func (a *authority) writeClient(name string, p *listenerPlan) error {
 }
 
 // clientConfigs returns the properties of a Java client for the first listener with TLS. With SASL
-// the client is the user with its name, or else the first user.
+// the client is the user with its name, and only the default client may be the first user instead.
+// A client without a user prefers a listener without SASL.
 func (a *authority) clientConfigs(name string, p *listenerPlan) string {
 	var out strings.Builder
-	add := func(config, value string) { fmt.Fprintf(&out, "%s=%s\n", config, escapeProperty(value)) }
+	add := func(config, value string) { out.WriteString(clientfile.Property(config, value)) }
+	user := slices.IndexFunc(p.users, func(u User) bool { return u.Name == name })
+	if user < 0 && name == defaultClient {
+		user = 0
+	}
 	l := &endpoint{protocol: "SSL"}
 	if i := slices.IndexFunc(p.clients, func(l endpoint) bool { return encrypts(l.protocol) && !l.private }); i >= 0 {
+		l = &p.clients[i]
+	}
+	if i := slices.IndexFunc(p.clients, func(l endpoint) bool { return l.protocol == "SSL" && !l.private }); i >= 0 && user < 0 {
 		l = &p.clients[i]
 	}
 	add("security.protocol", l.protocol)
@@ -211,7 +207,10 @@ func (a *authority) clientConfigs(name string, p *listenerPlan) string {
 	if !usesSASL(l.protocol) || len(p.users) == 0 {
 		return out.String()
 	}
-	u := p.users[max(slices.IndexFunc(p.users, func(u User) bool { return u.Name == name }), 0)]
+	if user < 0 {
+		return out.String() + "# There is no user " + name + ": add sasl.mechanism and sasl.jaas.config.\n"
+	}
+	u := p.users[user]
 	for _, mechanism := range []string{sasl.ScramSHA512, sasl.ScramSHA256, sasl.Plain} {
 		if !slices.Contains(p.mechanismsOf(l), mechanism) {
 			continue
@@ -220,26 +219,9 @@ func (a *authority) clientConfigs(name string, p *listenerPlan) string {
 		if mechanism == sasl.Plain {
 			module = plainModule
 		}
-		quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
 		add("sasl.mechanism", mechanism)
-		add(jaasConfig, fmt.Sprintf(`%s required username="%s" password="%s";`, module, quote(u.Name), quote(u.Password)))
+		add(jaasConfig, clientfile.Login(module, u.Name, u.Password))
 		break
-	}
-	return out.String()
-}
-
-// escapeProperty writes a value as java.util.Properties reads it.
-func escapeProperty(value string) string {
-	var out strings.Builder
-	for _, unit := range utf16.Encode([]rune(value)) {
-		switch {
-		case unit == '\\':
-			out.WriteString(`\\`)
-		case unit < ' ' || unit > '~':
-			fmt.Fprintf(&out, `\u%04x`, unit)
-		default:
-			out.WriteByte(byte(unit))
-		}
 	}
 	return out.String()
 }
