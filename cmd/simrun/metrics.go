@@ -87,12 +87,17 @@ func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
 }
 
 // answerReady responds with 200 if all brokers of this process serve, and else with 503 and those
-// that do not.
+// that do not. A node that is only a controller serves if it knows the leader of the quorum.
 func answerReady(w http.ResponseWriter, c *serve.Cluster) {
 	var missing []string
 	for _, id := range c.IDs() {
 		serves := false
 		_ = c.Do(id, func(b *kafka.Broker) { // fails if the broker is down or paused
+			if in := kafka.Inspect(b); in.ControllerOnly() {
+				leader, _ := in.Controller()
+				serves = leader >= 0
+				return
+			}
 			self := b.Image().Broker(id)
 			serves = b.State() == kafka.Running && self != nil && self.Active()
 		})

@@ -2,9 +2,12 @@ package main
 
 import (
 	"io"
+	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"trial/host/serve"
 )
@@ -48,4 +51,32 @@ func TestReadyFollowsTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(503, "broker 1 is not ready")
+}
+
+func TestAControllerBecomesReady(t *testing.T) {
+	t.Parallel()
+	c := serve.StartTest(t, serve.Config{Data: t.TempDir(), Own: map[string]string{
+		"process.roles": "controller", "node.id": "1", "controller.quorum.bootstrap.servers": freePorts(t, 1),
+		"listeners": "CONTROLLER://127.0.0.1:0", "controller.listener.names": "CONTROLLER",
+	}})
+	for end := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
+		w := httptest.NewRecorder()
+		if answerReady(w, c); w.Code == http.StatusOK {
+			return
+		} else if time.Now().After(end) {
+			t.Fatal(w.Body)
+		}
+	}
+}
+
+func TestRemoteCtlWarnsIfRecordsAreProtected(t *testing.T) {
+	t.Parallel()
+	c := serve.StartTest(t, serve.Config{})
+	for want, acls := range map[bool][]string{false: nil, true: {"allow alice read topic t"}} {
+		var log strings.Builder
+		s := serveCommand{remote: true, cfg: serve.Config{ACLs: acls, Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+		if s.warnOfRemoteCtl(c); strings.Contains(log.String(), "can read all records") != want {
+			t.Errorf("ACLs %v: the log has %q", acls, &log)
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/host/kafkaenv"
 	"trial/host/serve"
 )
 
@@ -92,7 +94,7 @@ func (s *serveCommand) flags(cmd *cobra.Command) {
 	f.StringVar(&s.config, "config", "", "server.properties `file` of a Kafka node, to start; --set, --listen and --data override it; with --brokers or --peers it has settings for all")
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&s.metrics, "metrics", "", "serve a web page, Prometheus metrics, pprof and simrun ctl on `address`")
-	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers")
+	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers and read all records, without login or ACLs")
 	s.contents.register(f, &s.cfg)
 	s.announce.register(f)
 	s.strimzi.register(f)
@@ -129,6 +131,9 @@ func (s *serveCommand) configure(cmd *cobra.Command) error {
 	if s.config != "" && s.properties == nil {
 		if s.properties, err = serve.ReadProperties(s.config); err != nil {
 			return usagef("--config: %w", err)
+		}
+		if err := kafkaenv.AddJAAS(s.properties, s.cfg.Settings, os.Getenv("KAFKA_OPTS"), os.ReadFile); err != nil {
+			return usageError{err}
 		}
 	}
 	if s.properties != nil {
@@ -176,6 +181,7 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	addrs := addressesOf(c, s.cfg.TLS)
 	addrs.Secrets = s.strimzi.secrets.dir
 	if metrics != nil {
+		s.warnOfRemoteCtl(c)
 		metrics.attach(c, s.remote)
 		addrs.Metrics = metrics.Addr()
 		s.cfg.Logger.Info("web page, metrics and simrun ctl: http://" + addrs.Metrics + "/")
@@ -189,6 +195,16 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 		s.ready(c)
 	}
 	return s.wait(ctx, cmd, c)
+}
+
+// warnOfRemoteCtl logs a warning if --remote-ctl gives access to records that the cluster protects.
+func (s *serveCommand) warnOfRemoteCtl(c *serve.Cluster) {
+	const authorizer = "authorizer.class.name"
+	protected := len(s.cfg.Users)+len(s.cfg.ACLs)+len(s.cfg.SuperUsers) > 0 || s.cfg.Settings[authorizer]+s.cfg.Own[authorizer] != "" ||
+		slices.ContainsFunc(c.Listeners(), func(l serve.Listener) bool { return l.Protocol != "PLAINTEXT" })
+	if s.remote && protected {
+		s.cfg.Logger.Warn("with --remote-ctl everybody who reaches " + s.metrics + " can read all records and stop the brokers, without login or ACLs")
+	}
 }
 
 // join reads the options of a broker that runs in its own process.

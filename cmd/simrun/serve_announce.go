@@ -65,8 +65,9 @@ func addressesOf(c *serve.Cluster, tlsDir string) addresses {
 
 // announcer reports that a cluster is ready.
 type announcer struct {
-	json bool
-	file string
+	json    bool
+	file    string
+	release func() // not nil while the file is published
 }
 
 func (a *announcer) register(f *pflag.FlagSet) {
@@ -79,8 +80,8 @@ func (a *announcer) prepare() error {
 	if a.file == "" {
 		return nil
 	}
-	if info, err := os.Lstat(a.file); err == nil && !info.Mode().IsRegular() {
-		return usagef("--ready-file %s exists and is not a regular file: name a file that serve may replace", a.file)
+	if err := a.checkStale(); err != nil {
+		return err
 	}
 	err := os.Remove(a.file)
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
@@ -93,6 +94,36 @@ func (a *announcer) prepare() error {
 		return usagef("--ready-file %s: %w", a.file, path.Err)
 	}
 	return err
+}
+
+// maxReadyFile is more than the size of any file that publish writes.
+const maxReadyFile = 1 << 20
+
+// checkStale returns an error unless the file is missing, empty, or from a cluster that has ended.
+func (a *announcer) checkStale() error {
+	info, err := os.Lstat(a.file)
+	switch {
+	case err != nil: // prepare reports it, unless the file is missing
+		return nil
+	case !info.Mode().IsRegular():
+		return usagef("--ready-file %s exists and is not a regular file: name a file that serve may replace", a.file)
+	case info.Size() == 0:
+		return nil
+	}
+	var data []byte
+	if info.Size() <= maxReadyFile {
+		if data, err = os.ReadFile(a.file); err != nil {
+			return usagef("--ready-file: %w", err)
+		}
+	}
+	var old addresses
+	if json.Unmarshal(data, &old) != nil || old.PID <= 0 || old.ClusterID == "" {
+		return usagef("--ready-file %s exists and has other content: remove it, or name a new file", a.file)
+	}
+	if readyFileInUse(a.file, old.PID) {
+		return usagef("--ready-file %s belongs to a running cluster (process %d): stop it, or name another file", a.file, old.PID)
+	}
+	return nil
 }
 
 // draft is the name of the file until it is complete.
@@ -109,9 +140,12 @@ func (a *announcer) publish(out io.Writer, log *slog.Logger, addrs addresses) er
 		if err := os.WriteFile(a.draft(), line, 0o644); err != nil {
 			return fmt.Errorf("--ready-file: %w", err)
 		}
+		release := holdReadyFile(a.draft())
 		if err := os.Rename(a.draft(), a.file); err != nil {
+			release()
 			return fmt.Errorf("--ready-file: %w", err)
 		}
+		a.release = release
 	}
 	for _, l := range addrs.Listeners {
 		if len(addrs.Listeners) > 1 || l.Protocol != "PLAINTEXT" {
@@ -128,9 +162,11 @@ func (a *announcer) publish(out io.Writer, log *slog.Logger, addrs addresses) er
 	return nil
 }
 
-// withdraw removes the file.
+// withdraw removes the file. It does so only once, because the next process may write it during the shutdown.
 func (a *announcer) withdraw() {
-	if a.file != "" {
+	if a.release != nil {
 		_ = os.Remove(a.file) // it may be gone already
+		a.release()
+		a.release = nil
 	}
 }

@@ -13,6 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
+
 	"trial/host/serve"
 )
 
@@ -125,4 +128,58 @@ func TestErrorsOfTheFlagsForTheStart(t *testing.T) {
 	if code, _, errs := simrun(t, "wait", "9092"); code != exitUsage || !strings.Contains(errs, "write host:port") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
+}
+
+func TestOnlyAStaleReadyFileIsRemoved(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "ready")
+	first, second := announcer{file: file}, announcer{file: file}
+	if err := first.publish(io.Discard, nil, addresses{ClusterID: "c", PID: os.Getpid()}); err != nil {
+		t.Fatal(err)
+	}
+	own := readText(t, file)
+	if err := second.prepare(); err == nil || !strings.Contains(err.Error(), "running cluster") || readText(t, file) != own {
+		t.Errorf("the file of a running cluster: %v", err)
+	}
+	first.withdraw()
+	for text, stale := range map[string]bool{"": true, own: true, "node.id=1\n": false, "{}": false} { // own has the pid of a running process
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		first.withdraw()
+		err := second.prepare()
+		if _, gone := os.Stat(file); (err == nil) != stale || (gone != nil) != stale {
+			t.Errorf("%q: %v; the file: %v", text, err, gone)
+		}
+	}
+}
+
+func TestAServerPropertiesUsesTheJAASFile(t *testing.T) {
+	dir := t.TempDir()
+	config, jaas := filepath.Join(dir, "server.properties"), filepath.Join(dir, "jaas.conf")
+	for file, text := range map[string]string{
+		jaas: "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required/* users */ username=b password=a/b user_b=a/b; };",
+		config: "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.bootstrap.servers=" + freePorts(t, 1) + `
+listeners=SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0
+listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+controller.listener.names=CONTROLLER
+inter.broker.listener.name=SASL_PLAINTEXT
+sasl.enabled.mechanisms=PLAIN
+sasl.mechanism.inter.broker.protocol=PLAIN`,
+	} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("KAFKA_OPTS", "-Djava.security.auth.login.config='"+jaas+"'")
+	serveFiles(t, func(c *serve.Cluster) {
+		k, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.SASL(plain.Auth{User: "b", Pass: "a/b"}.AsMechanism()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer k.Close()
+		if err := k.Ping(t.Context()); err != nil {
+			t.Error(err)
+		}
+	}, "--config", config, "--data", filepath.Join(dir, "data"))
 }

@@ -21,6 +21,20 @@ var mechanismsOf = map[string][]string{
 	"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule": {"oauthbearer"},
 }
 
+// AddJAAS adds the login modules of the JAAS file that the JVM options name to the configs of a server.properties.
+// overrides has the configs that replace those of the file.
+func AddJAAS(configs, overrides map[string]string, options string, readFile func(string) ([]byte, error)) error {
+	n := Node{Configs: maps.Clone(configs)}
+	maps.Copy(n.Configs, overrides)
+	err := n.readJAAS(options, readFile)
+	for name, value := range n.Configs { // unordered: they go into a map
+		if _, overridden := overrides[name]; !overridden {
+			configs[name] = value
+		}
+	}
+	return err
+}
+
 // readJAAS sets sasl.jaas.config for each SASL listener from the JAAS file in KAFKA_OPTS. A listener uses the
 // section NAME.KafkaServer, or else KafkaServer; its own configs have priority (JaasContext.loadServerContext).
 func (n *Node) readJAAS(options string, readFile func(string) ([]byte, error)) error {
@@ -64,6 +78,9 @@ func (n *Node) readJAAS(options string, readFile func(string) ([]byte, error)) e
 // jaasToken matches space, a comment, a quoted value, a punctuation mark or a word, at the start of a text.
 var jaasToken = regexp.MustCompile(`^(?s:(\s+|//[^\n]*|/\*.*?\*/)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[{};=]|[^\s{};="'/]+)`)
 
+// jaasValue matches the value of an option without quotes. As in sasl.ParseJAAS, it may contain a slash.
+var jaasValue = regexp.MustCompile(`^()/?[^\s{};="'/*][^\s{};="']*`)
+
 // parseJAASFile returns the login modules of each section, in the form of sasl.jaas.config
 // (javax.security.auth.login.Configuration). An error starts with a line number and quotes nothing.
 func parseJAASFile(text string) (map[string][]string, error) {
@@ -71,8 +88,11 @@ func parseJAASFile(text string) (map[string][]string, error) {
 	line := 1
 	for text != "" {
 		m := jaasToken.FindStringSubmatch(text)
+		if value := jaasValue.FindStringSubmatch(text); value != nil && p.inOption {
+			m = value
+		}
 		if m == nil {
-			return nil, fmt.Errorf("%d: a quoted value or a comment has no end, or a value with / has no quotes", line)
+			return nil, fmt.Errorf("%d: a quoted value or a comment has no end, or a / is outside of a value", line)
 		}
 		if m[1] == "" {
 			if err := p.next(m[0]); err != nil {

@@ -162,7 +162,8 @@ func jaasOf(get getter, listener, mechanism string) (sasl.JAAS, error) {
 	name := mechanismPrefix(listener, mechanism) + jaasConfig
 	text := get.ofListener(listener, mechanism, jaasConfig)
 	if text == "" {
-		return sasl.JAAS{}, fmt.Errorf("%s is missing: the listener uses SASL with %s", name, mechanism)
+		return sasl.JAAS{}, fmt.Errorf("%s is missing: the listener uses SASL with %s. Set it to a login module with its options, "+
+			"or name a JAAS file with the section KafkaServer in KAFKA_OPTS=-Djava.security.auth.login.config=FILE", name, mechanism)
 	}
 	j, err := sasl.ParseJAAS(text)
 	if err != nil {
