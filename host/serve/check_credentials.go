@@ -40,7 +40,7 @@ func (p *identity) checkCredentials(set map[string]string, logger *slog.Logger) 
 // The engine checks other principals. This is no error, because a single node may have its
 // permissions from stored ACLs.
 func (p *identity) warnIfNoSuperUser(set map[string]string, logger *slog.Logger) {
-	open := strings.EqualFold(strings.TrimSpace(set["allow.everyone.if.no.acl.found"]), "true") && p.alone()
+	open := strings.EqualFold(strings.TrimSpace(set["allow.everyone.if.no.acl.found"]), "true") && p.onlyVoter()
 	if !p.controller || p.controlPrivate || p.controlProtocol != "SSL" || set[authorizerClass] == "" || open {
 		return
 	}
