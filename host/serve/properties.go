@@ -35,7 +35,7 @@ func ReadProperties(path string) (map[string]string, error) {
 	for _, name := range p.Keys() {
 		set[name], _ = p.Get(name)
 		if strings.Contains(set[name], "${") && p.GetString("config.providers", "") != "" {
-			return nil, fmt.Errorf("%s: %s = %s: config providers are not supported, write the value itself", path, name, set[name])
+			return nil, fmt.Errorf("%s: %s has a placeholder: config providers are not supported, write the value itself", path, name)
 		}
 	}
 	return set, nil

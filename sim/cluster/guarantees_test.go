@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/access"
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/checks/panel"
@@ -120,6 +121,7 @@ func TestEveryCheckedRuleIsInTheTable(t *testing.T) {
 // checkedRules are the rules that a whole run can evaluate.
 func checkedRules() []string {
 	all := panel.New(checks.Config{})
+	all.AddAccess(access.New(access.Config{}))
 	all.OnFact(0, 1, 1, view.TxnCoordinatorState{}) // the rules of coordinators are registered with the first coordinator
 	all.OnFault(&checks.FaultEvent{Kind: checks.HealAll}, nil)
 	all.Observe(&liveness.View{Groups: []liveness.Group{{}}})

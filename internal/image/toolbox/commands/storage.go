@@ -62,7 +62,7 @@ func randomUUID() string {
 }
 
 // scramUser matches a value of --add-scram. The number of iterations is ignored.
-var scramUser = regexp.MustCompile(`^SCRAM-SHA-(?:256|512)=\[(?:iterations=\d+,)?name="?([^":,\n]+)"?(?:,iterations=\d+)?,password=(?:"(.+)"|([^",\n]+))(?:,iterations=\d+)?\]$`)
+var scramUser = regexp.MustCompile(`^SCRAM-SHA-(?:256|512)=\[(?:iterations=\d+,)?name="?([^":,\n]+)"?(?:,iterations=\d+)?,password=(?:"(.+)"|(.+?))(?:,iterations=\d+)?\]$`)
 
 // formatScript returns the content of FormatFile.
 func formatScript(id string, scram []string) (string, error) {
