@@ -137,9 +137,9 @@ func TestConfirmedChanges(t *testing.T) {
 func TestLogins(t *testing.T) {
 	c := newCluster(func(cfg *Config) { cfg.MaxSession = clock.Second })
 	ann, _ := scram.SHA256.NewClient("ann", "secret", "")
-	key := ann.GetStoredCredentials(scram.KeyFactors{Salt: "salt", Iters: 16}).StoredKey
+	stored, _ := ann.GetStoredCredentialsWithError(scram.KeyFactors{Salt: "salt", Iters: 16})
 	c.commit(func(o int64) engine.Fact {
-		return view.CredentialSet{Offset: o, User: "ann", Mechanism: 1, Salt: "salt", StoredKey: string(key)}
+		return view.CredentialSet{Offset: o, User: "ann", Mechanism: 1, Salt: "salt", StoredKey: string(stored.StoredKey)}
 	})
 	logIn := func(password string, accepted bool) *Session {
 		s := &Session{}

@@ -90,7 +90,7 @@ func TestRecords(t *testing.T) {
 	for i, h := range []scram.HashGeneratorFcn{scram.SHA256, scram.SHA512} {
 		got := recs[i].(*image.UserCredential)
 		c, _ := h.NewClient("alice", "se:cret", "")
-		want := c.GetStoredCredentials(scram.KeyFactors{Salt: string(got.Salt), Iters: int(got.Iterations)})
+		want, _ := c.GetStoredCredentialsWithError(scram.KeyFactors{Salt: string(got.Salt), Iters: int(got.Iterations)})
 		if !bytes.Equal(got.StoredKey, want.StoredKey) || !bytes.Equal(got.ServerKey, want.ServerKey) {
 			t.Errorf("mechanism %d: the keys differ from those of the library", got.Mechanism)
 		}
