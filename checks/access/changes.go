@@ -7,8 +7,8 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// The methods of this file check A3: a change that a response confirms is in a state of the request's span. Their
-// arguments have no offset and no id.
+// The methods of this file check A3: a confirmed change must be in the committed metadata at some time between the
+// request and its response. They ignore the offset and the id in their arguments.
 
 func (c *Checker) confirmed(r *Request, now clock.Instant, holds func(*state) bool, what string) {
 	if c.a3.Evaluated++; !slices.ContainsFunc(c.span(r), holds) {

@@ -202,7 +202,7 @@ func nodeCertificate(secret string) (*certificate, error) {
 	}, ed25519.NewKeyFromSeed(seed), nil)
 }
 
-// goodSecret is the length of a secret that is not reported as too short.
+// goodSecret is the recommended minimum length of a secret. A shorter one causes a warning.
 const goodSecret = 16
 
 // sharedSecret returns the secret of nodes in separate processes; "" if there are no such nodes.

@@ -120,7 +120,7 @@ func TestAReleaseIsAddedToAClone(t *testing.T) {
 	}
 }
 
-// The builder of the image is such a module.
+// internal/image is a nested module that requires the main module.
 func TestANestedModuleRequiresTheMajorVersionOfTheRelease(t *testing.T) {
 	r, err := newRenamer([]file{{path: "go.mod", data: []byte("module small\n")}, {path: "sim/sim.go"}}, "example.test/small/v2", "v2.1.0")
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"trial/client/workload"
 	"trial/engine/kafka/setup"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 )
 
 // RunAs makes the clients with these names log in as a user of the plan, when they are started.
@@ -32,10 +33,10 @@ func (s *Stage) CheckUser(name string) error {
 	return fmt.Errorf("client %s has no user: give it the name of one, or call RunAs(USER, %q) first; the super user is %q", name, name, plan.SuperUser)
 }
 
-// AsSuperUser is a change for Admin. With it the admin may do anything, even if a user has its name.
+// AsSuperUser is an option of Stage.Admin. The admin then logs in as the super user, even if a user has its name.
 func (s *Stage) AsSuperUser(cfg *client.AdminConfig) {
 	if s.run.Plan.Secured() {
-		cfg.Login = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
+		cfg.Login = world.SuperLogin
 	}
 }
 

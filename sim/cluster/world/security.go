@@ -25,7 +25,8 @@ const (
 // neverMs is the year 2286, in milliseconds since 1970.
 const neverMs = 9_999_999_999_000
 
-var superLogin = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
+// SuperLogin is the credential of plan.SuperUser.
+var SuperLogin = client.Login{Mechanism: client.Plain, User: plan.SuperUser, Password: plan.SuperUser}
 
 // secure adds the users, ACLs and quotas of the plan to the configuration of a node. It returns the addresses of further listeners.
 func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
@@ -36,9 +37,9 @@ func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
 	if !p.Secured() {
 		return nil
 	}
-	cfg.Login = sasl.Login{Mechanism: sasl.Plain, User: superLogin.User, Password: superLogin.Password}
+	cfg.Login = sasl.Login{Mechanism: sasl.Plain, User: SuperLogin.User, Password: SuperLogin.Password}
 	cfg.ControllerLogin, cfg.ClientName = cfg.Login, "SASL_PLAINTEXT"
-	cfg.ControllerSecurity = security.Listener{Mechanisms: []string{sasl.Plain}, Plain: map[string]string{superLogin.User: superLogin.Password}}
+	cfg.ControllerSecurity = security.Listener{Mechanisms: []string{sasl.Plain}, Plain: map[string]string{SuperLogin.User: SuperLogin.Password}}
 	cfg.ClientSecurity = security.Listener{
 		Mechanisms: []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512, sasl.OAuthBearer}, Plain: w.Passwords(), Bearer: anyIssuer{},
 		MaxReauth: clock.Ms(p.SettingOr(plan.MaxReauth, 0)),
@@ -53,7 +54,7 @@ func (w *Cluster) secure(cfg *kafka.Config) (more []string) {
 
 // Passwords returns the passwords of PLAIN by user. As in a JAAS file, they do not change during a run.
 func (w *Cluster) Passwords() map[string]string {
-	passwords := map[string]string{superLogin.User: superLogin.Password}
+	passwords := map[string]string{SuperLogin.User: SuperLogin.Password}
 	for _, u := range w.Plan.Users {
 		if u.Password != "" {
 			passwords[u.Name] = u.Password
@@ -72,7 +73,7 @@ func (w *Cluster) LogIn(node string, cfg *client.Config) error {
 	}
 	u, ok := w.Plan.FindUser(cmp.Or(l.User, w.RunAs[node], node))
 	if !ok && l.User == "" {
-		*l = superLogin
+		*l = SuperLogin
 		return nil
 	}
 	if !ok {
@@ -97,7 +98,7 @@ func (w *Cluster) logInOfPlan(node engine.NodeID, cfg *client.Config) {
 		cfg.Login.User = w.Plan.Clients[i].User
 	}
 	if cfg.Login.User == "" {
-		cfg.Login = superLogin
+		cfg.Login = SuperLogin
 	}
 	err := w.LogIn(w.NodeName(node), cfg)
 	must.Hold(err == nil, "the plan is not valid: %v", err)

@@ -34,7 +34,7 @@ func (s *Setup) Boot(h engine.Host) {
 	s.h = h
 	cfg := client.DefaultAdminConfig(s.bootstrap...)
 	if s.operator.w.Plan.Secured() {
-		cfg.Login = superLogin
+		cfg.Login = SuperLogin
 	}
 	if s.longest > 0 { // V8 expects that every operation ends within this time
 		cfg.RequestTimeout = min(cfg.RequestTimeout, s.longest/2)
