@@ -40,7 +40,7 @@ func newCtl() *cobra.Command {
 		Long: `ctl controls a cluster that simrun serve --metrics runs. Requests of clients get
 errors or late responses, and brokers fail as in a fault schedule:
 
-  simrun serve --brokers 3 --metrics 127.0.0.1:9404
+  simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404
   simrun ctl fail Produce --error NOT_LEADER_OR_FOLLOWER --times 2
   simrun ctl delay Fetch --by 300ms
   simrun ctl kill leader of orders-0 for 5s
@@ -115,6 +115,11 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !f.Changed(needs) {
 			return usagef("%s needs --%s", cmd.CommandPath(), needs)
+		}
+		for _, name := range []string{"topic", "client", "group"} { // an unset variable of a script would match all requests
+			if f.Changed(name) && f.Lookup(name).Value.String() == "" {
+				return usagef("--%s is empty; without this flag the rule matches every %[1]s", name)
+			}
 		}
 		if err := checkTurns(f, &r.Rule, once); err != nil {
 			return err

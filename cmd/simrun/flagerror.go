@@ -45,6 +45,12 @@ func valueOf(f *pflag.Flag) string {
 			example = "3"
 		}
 		return "a whole number, as in --" + f.Name + " " + example
+	case "int32Slice":
+		return "whole numbers, as in --" + f.Name + " 1,2"
+	case "uint64":
+		return "a whole number from 0, as in --" + f.Name + " 7"
+	case "float64":
+		return "a number, as in --" + f.Name + " 0.5"
 	case "time":
 		return "a number and a unit, as in --" + f.Name + " 30s, 10m, 2h or 3d"
 	case "bool":

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"container/list"
 	"errors"
 	"maps"
 
@@ -24,8 +25,9 @@ import (
 type delayedFetch struct {
 	b         *Broker
 	conn      *conn
-	r         *request // nil: idle
-	follower  int32    // node id of a replica, -1 for a consumer
+	listed    *list.Element // in ruleChanges.fetches
+	r         *request      // nil: idle
+	follower  int32         // node id of a replica, -1 for a consumer
 	slots     []*fetchSlot
 	unused    []*fetchSlot // of requests without a session
 	minBytes  int
@@ -149,6 +151,7 @@ func (c *conn) delayedFetch() *delayedFetch {
 		f.limit, f.byRack = int(c.b.settings.long("fetch.max.bytes")), c.b.settings.str("replica.selector.class") != ""
 		f.onCancel, f.wake = f.cancel, f.onWake
 		f.idle.wake, f.idle.notice = f.onIdleChange, f.idle.note
+		f.listed = c.b.ruleChanges.fetches.PushBack(f)
 		c.fetch = f
 	}
 	return c.fetch
@@ -412,12 +415,13 @@ func (f *delayedFetch) cancel() {
 	f.b.h.StopTimer(&f.timer)
 	f.b.metrics.DelayedFetches--
 	f.b.newPartitions.removeWaiting(f)
+	f.b.ruleChanges.endDelay(&f.timer)
 	f.turn++
 	f.r = nil
 }
 
 func (f *delayedFetch) respond() {
-	if f.r.disturbance.delay > 0 {
+	if f.r.delayed() {
 		f.postpone()
 		return
 	}

@@ -42,6 +42,7 @@ type Broker struct {
 	accessImage  *image.Image     // for credentials; newer than image during a shutdown
 	authorizer   *acl.Authorizer  // nil: every client may do everything
 	disturbances []*ondemand.Rule // errors and delays on demand
+	ruleChanges  ruleChanges
 
 	lifecycle  lifecycle
 	heartbeats *control.Channel // for registration and heartbeats only, so that no other request delays them

@@ -143,6 +143,7 @@ func (c *conn) cleanUp() {
 	}
 	if c.fetch != nil {
 		c.fetch.endIdleSlots()
+		c.b.ruleChanges.fetches.Remove(c.fetch.listed)
 	}
 	if r := c.current; r != nil {
 		r.abandon()

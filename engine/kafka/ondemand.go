@@ -7,25 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/clock"
-	"trial/engine"
 	"trial/engine/kafka/ondemand"
-	"trial/internal/timers"
 )
-
-// Disturb replaces the rules for requests that get an error or a late response on demand. Without
-// rules requests are as fast as before.
-func (b *Broker) Disturb(rules []*ondemand.Rule) {
-	b.disturbances = nil
-	for _, x := range rules {
-		if !x.Over() {
-			b.disturbances = append(b.disturbances, x)
-		}
-	}
-}
-
-// AddDisturbance adds a rule to those of Disturb.
-func (b *Broker) AddDisturbance(x *ondemand.Rule) { b.Disturb(append(b.disturbances, x)) }
 
 // DisturbedAPIs returns the keys of the APIs for which there may be rules: those that are supported, except
 // ApiVersions and those for SASL, without which a client cannot use its connection.
@@ -45,33 +28,38 @@ func unsupported(k kmsg.Key) bool {
 
 // disturbance is what rules have decided about a request.
 type disturbance struct {
-	delay  clock.Duration
+	delay  *ondemand.Rule   // the rule with the longest delay; nil: none
 	errors []*ondemand.Rule // of a produce request
 }
 
 // slowDown sets the delay and the throttle time of a rule.
 func (r *request) slowDown(x *ondemand.Rule) {
-	r.disturbance.delay = max(r.disturbance.delay, x.Delay)
+	if was := r.disturbance.delay; x.Delay > 0 && (was == nil || x.Delay > was.Delay) {
+		r.disturbance.delay = x
+	}
 	r.throttleMs = max(r.throttleMs, int32(x.Throttle.Ms()))
 }
 
-// rules returns the rules that can match a request.
+// rules returns the rules that can match a request. Those with an error come last, because they may end the request.
 func (r *request) rules() (list []*ondemand.Rule) {
-	over := false
-	for _, x := range r.b.disturbances {
-		if x.Over() {
-			over = true
-		} else if !x.Isolate && x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID) {
-			list = append(list, x)
+	r.b.dropEndedRules()
+	for _, fails := range [...]bool{false, true} {
+		for _, x := range r.b.disturbances {
+			if fails == (x.Error != 0) && r.matches(x) {
+				list = append(list, x)
+			}
 		}
-	}
-	if over {
-		r.b.Disturb(r.b.disturbances)
 	}
 	return list
 }
 
-// disturb applies the rules before the handler gets the request. It returns false if it has sent the response.
+// matches reports whether a rule can match the request, by its listener and its header.
+func (r *request) matches(x *ondemand.Rule) bool {
+	return !x.Isolate && x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID)
+}
+
+// disturb applies the rules before the handler gets the request. A part of a request gets the error of only one rule, so
+// the next rule remains for the retry. disturb returns false if it has sent the response.
 func (r *request) disturb() bool {
 	if slices.ContainsFunc(r.b.disturbances, func(x *ondemand.Rule) bool { return x.Isolate }) && r.fromOtherNode() {
 		r.closeConnection("this node is cut off")
@@ -80,14 +68,20 @@ func (r *request) disturb() bool {
 	if kmsg.Key(r.hdr.Key) == kmsg.Fetch && r.conn.listener != controllerListener {
 		return true // see delayedFetch.disturb: a session has partitions that are not in the request
 	}
+	intact := r.body // the parts without an error
 	for _, x := range r.rules() {
-		hit, rest := x.Split(r.body, func(id [16]byte) string { return r.b.topicName("", id, true) })
+		hit, rest := x.Split(intact, func(id [16]byte) string { return r.b.topicName("", id, true) })
 		if hit == nil || !x.Affects() {
 			continue
 		}
-		r.slowDown(x)
-		if x.Error != 0 && !r.fail(x, hit, rest) {
+		if r.slowDown(x); x.Error == 0 {
+			continue
+		}
+		if !r.fail(x, hit, rest) {
 			return false
+		}
+		if intact = rest; intact == nil {
+			break
 		}
 	}
 	return true
@@ -101,32 +95,35 @@ func (r *request) fromOtherNode() bool {
 
 // fail gives an error to the part of a request that a rule matches. The handler gets the rest.
 func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
+	code := ondemand.CodeFor(hit, x.Error)
 	switch req := hit.(type) {
 	case *kmsg.ProduceRequest:
-		if x.Error == kerr.RequestTimedOut.Code || x.Error == kerr.NotEnoughReplicasAfterAppend.Code {
+		r.disturbance.errors = append(r.disturbance.errors, x)
+		if followsAppend(code) {
 			r.whenAnswered(func(resp kmsg.Response) { r.failAppended(resp.(*kmsg.ProduceResponse), x) })
-		} else {
-			r.disturbance.errors = append(r.disturbance.errors, x)
 		}
 		return true
+	case *kmsg.ListPartitionReassignmentsRequest: // only the response has an error
+		r.Respond(errorResponse(req, code))
+		return false
 	case *kmsg.MetadataRequest:
 		r.whenAnswered(func(resp kmsg.Response) { failMetadata(resp.(*kmsg.MetadataResponse), x) })
 		return true
 	case *kmsg.AddPartitionsToTxnRequest: // all partitions or none
 		if req.Version >= 4 {
-			r.Respond(failedTransactions(req, x.Error))
+			r.Respond(failedTransactions(req, code))
 			return false
 		}
-		resp := errorResponse(req, x.Error)
+		resp := errorResponse(req, code)
 		if rest != nil {
 			ondemand.Merge(resp, errorResponse(rest, kerr.OperationNotAttempted.Code))
 		}
 		r.Respond(resp)
 		return false
 	}
-	resp := errorResponse(hit, x.Error)
+	resp := errorResponse(hit, code)
 	if x.Topic != "" || len(x.Partitions) > 0 {
-		resp = ondemand.Errors(hit, x.Error, true)
+		resp = ondemand.Errors(hit, code, true)
 	}
 	if rest == nil {
 		r.Respond(resp)
@@ -154,14 +151,27 @@ func failedTransactions(req *kmsg.AddPartitionsToTxnRequest, code int16) kmsg.Re
 	return resp
 }
 
-// produceError returns the error on demand for a partition of a produce request.
+// followsAppend reports whether a broker returns an error of a produce request after it has appended the records.
+func followsAppend(code int16) bool {
+	return code == kerr.RequestTimedOut.Code || code == kerr.NotEnoughReplicasAfterAppend.Code
+}
+
+// produceError returns the error on demand that prevents the append to a partition.
 func (r *request) produceError(topic string, partition int32) int16 {
-	for _, x := range r.disturbance.errors {
-		if x.Covers(topic, partition) {
-			return x.Error
-		}
+	if x := r.produceRule(topic, partition); x != nil && !followsAppend(x.Error) {
+		return x.Error
 	}
 	return 0
+}
+
+// produceRule returns the rule that gives an error to a partition of a produce request; nil if there is none.
+func (r *request) produceRule(topic string, partition int32) *ondemand.Rule {
+	for _, x := range r.disturbance.errors {
+		if x.Covers(topic, partition) {
+			return x
+		}
+	}
+	return nil
 }
 
 // failAppended gives partitions an error that a broker returns after it has appended the records.
@@ -170,7 +180,7 @@ func (r *request) failAppended(resp *kmsg.ProduceResponse, x *ondemand.Rule) {
 		t := &resp.Topics[i]
 		topic := r.b.topicName(t.Topic, t.TopicID, t.Topic == "")
 		for j := range t.Partitions {
-			if p := &t.Partitions[j]; p.ErrorCode == 0 && x.Covers(topic, p.Partition) {
+			if p := &t.Partitions[j]; p.ErrorCode == 0 && r.produceRule(topic, p.Partition) == x {
 				p.ErrorCode = x.Error
 			}
 		}
@@ -204,14 +214,9 @@ func failMetadata(resp *kmsg.MetadataResponse, x *ondemand.Rule) {
 
 // disturb applies the rules to the partitions of a fetch request, including those of its session.
 func (f *delayedFetch) disturb() {
+	var failed []*ondemand.Rule
 	for _, x := range f.r.rules() {
-		covers := func(s *fetchSlot) bool {
-			topic := s.key.Topic
-			if s.topic != nil {
-				topic = s.topic.Name
-			}
-			return x.Covers(topic, s.key.Partition)
-		}
+		covers := func(s *fetchSlot) bool { return s.coveredBy(x) && !slices.ContainsFunc(failed, s.coveredBy) }
 		if !slices.ContainsFunc(f.slots, covers) || !x.Affects() {
 			continue
 		}
@@ -230,31 +235,13 @@ func (f *delayedFetch) disturb() {
 				s.part, s.code, s.sameArgs = nil, x.Error, false
 			}
 		}
+		failed = append(failed, x)
 	}
 }
 
-// postpone delays a complete response on demand. It reads the logs again when the time has passed.
-func (f *delayedFetch) postpone() {
-	d := f.r.disturbance.delay
-	f.r.disturbance.delay = 0
-	f.unwatch()
-	if f.conn.cancel == nil {
-		f.b.metrics.DelayedFetches++
-		f.conn.cancel = f.onCancel
+func (s *fetchSlot) coveredBy(x *ondemand.Rule) bool {
+	if s.topic != nil {
+		return x.Covers(s.topic.Name, s.key.Partition)
 	}
-	f.b.h.SetTimer(&f.timer, f.b.h.Now().Add(d))
-}
-
-// sendLater sends the response to a finished request after a delay, unless the connection ends before.
-func (c *conn) sendLater(buf *engine.Buf, d clock.Duration) {
-	t := &engine.Timer{Class: timers.DelayedResponse, Fire: func() {
-		c.cancel = nil
-		c.b.idle.use(c)
-		c.b.h.Send(c.id, buf)
-	}}
-	c.cancel = func() {
-		c.b.h.StopTimer(t)
-		c.b.h.Release(buf)
-	}
-	c.b.h.SetTimer(t, c.b.h.Now().Add(d))
+	return x.Covers(s.key.Topic, s.key.Partition)
 }

@@ -183,3 +183,94 @@ func TestPartsOfRequestsFailOnDemand(t *testing.T) {
 		t.Error("a closed connection got a response")
 	}
 }
+
+// Two rules for one partition give their errors to two requests.
+func TestRulesWithErrorsApplyInTurn(t *testing.T) {
+	c := single(t)
+	id := c.createTopic("t", 1, 1)
+	conn := c.conn(1)
+	for key, code := range map[kmsg.Key]func() int16{
+		kmsg.Produce: func() int16 {
+			return conn.call(produceReq("t", id, 0, -1, batch("x")), 13).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode
+		},
+		kmsg.Fetch: func() int16 {
+			return conn.call(fetchReq("t", id, 0, 0, 0, 1), 18).(*kmsg.FetchResponse).Topics[0].Partitions[0].ErrorCode
+		},
+		kmsg.Metadata: func() int16 { return c.metadata(1, "t", false).ErrorCode },
+	} {
+		codes := []int16{kerr.RequestTimedOut.Code, kerr.UnknownTopicOrPartition.Code, kerr.TopicAuthorizationFailed.Code}
+		var rules []*ondemand.Rule
+		for _, code := range codes {
+			rules = append(rules, &ondemand.Rule{API: int16(key), Topic: "t", Error: code, Turns: ondemand.NewTurns(1, 0, 0)})
+		}
+		c.disturb(rules...)
+		if diff := cmp.Diff(append(codes, 0), []int16{code(), code(), code(), code()}); diff != "" {
+			t.Errorf("%s: %s", key.Name(), diff)
+		}
+	}
+}
+
+// nameTopics names the topic t in all lists of a request that its version has.
+func nameTopics(v reflect.Value, id [16]byte) {
+	switch v.Kind() {
+	case reflect.Slice:
+		for i := range v.Len() {
+			nameTopics(v.Index(i), id)
+		}
+	case reflect.Struct:
+		for field, f := range v.Fields() {
+			switch field.Name {
+			case "Topic":
+				if f.Kind() == reflect.Pointer {
+					f.Set(reflect.ValueOf(kmsg.StringPtr("t")))
+				} else {
+					f.SetString("t")
+				}
+			case "TopicID":
+				f.Set(reflect.ValueOf(id))
+			case "TopicNames":
+				f.Set(reflect.ValueOf([]string{"t"}))
+			default:
+				nameTopics(f, id)
+			}
+		}
+	}
+}
+
+// The error of a rule with a topic arrives in each version of each API that has topics.
+func TestRulesWithATopicWorkForAllAPIs(t *testing.T) {
+	const code = 42
+	c := single(t)
+	id := c.createTopic("t", 1, 1)
+	for _, key := range DisturbedAPIs() {
+		rule, a := &ondemand.Rule{API: key, Topic: "t", Error: code}, c.broker(1).lookupAPI(key, clientListener)
+		if rule.Lacks() != "" {
+			continue
+		}
+		c.disturb(rule)
+		for v := a.min; v <= a.max && (kmsg.Key(key) != kmsg.AddPartitionsToTxn || v < 4); v++ { // later versions are for brokers
+			req := kmsg.RequestForKey(key)
+			fillLists(reflect.ValueOf(req).Elem())
+			nameTopics(reflect.ValueOf(req).Elem(), id)
+			switch req := req.(type) {
+			case *kmsg.ProduceRequest:
+				req.Acks = 1
+			case *kmsg.MetadataRequest:
+				req.Topics = nil // all
+			}
+			if resp := c.conn(1).call(req, v); !hasCode(reflect.ValueOf(resp).Elem(), code) {
+				t.Errorf("%s v%d: no error in %+v", ondemand.APIName(key), v, resp)
+			}
+		}
+	}
+}
+
+func TestOldClientsAreFencedWithTheOldCode(t *testing.T) {
+	c := single(t)
+	c.disturb(&ondemand.Rule{API: int16(kmsg.EndTxn), Error: kerr.ProducerFenced.Code})
+	for version, want := range map[int16]*kerr.Error{1: kerr.InvalidProducerEpoch, 2: kerr.ProducerFenced} {
+		if got := c.conn(1).call(kmsg.NewPtrEndTxnRequest(), version).(*kmsg.EndTxnResponse).ErrorCode; got != want.Code {
+			t.Errorf("version %d: code %d, want %v", version, got, want)
+		}
+	}
+}

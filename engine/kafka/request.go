@@ -85,8 +85,8 @@ func (r *request) reply(resp kmsg.Response) {
 	}
 	buf := r.b.h.Buf(replySizeHint)
 	buf.B = wire.AppendResponse(buf.B, r.hdr.CorrelationID, resp)
-	if r.disturbance.delay > 0 {
-		r.conn.sendLater(buf, r.disturbance.delay)
+	if r.delayed() {
+		r.sendLater(buf)
 		return
 	}
 	r.b.h.Send(r.conn.id, buf)

@@ -117,7 +117,7 @@ func (c *Cluster) start(ctx context.Context) (err error) {
 	if err := c.boot(ctx, bound, voters); err != nil {
 		return err
 	}
-	if c.cfg.From != "" {
+	if c.data.nodes[0].used {
 		if err := c.poll(ctx, c.endOldSessions); err != nil {
 			return err
 		}
@@ -261,7 +261,7 @@ func (c *Cluster) StopNode(ctx context.Context, id int32) error {
 	return n.Stop(ctx)
 }
 
-// StartNode starts a broker that has ended, with the same address and data.
+// StartNode starts a broker that has ended, with the same address and data. AwaitFaults waits until it serves.
 func (c *Cluster) StartNode(id int32) error {
 	if _, err := c.node(id); err != nil {
 		return err
@@ -271,11 +271,14 @@ func (c *Cluster) StartNode(id int32) error {
 	if c.control.closed {
 		return errClosed
 	}
-	_, err := c.group.Restart(engine.NodeID(id))
-	if err == nil && (len(c.control.rules) > 0 || len(c.control.faults) > 0) {
+	if _, err := c.group.Restart(engine.NodeID(id)); err != nil {
+		return err
+	}
+	if len(c.control.rules) > 0 || len(c.control.faults) > 0 {
 		c.sync()
 	}
-	return err
+	c.watchStartsSoon(time.Now().Add(startLimit))
+	return nil
 }
 
 // Running reports whether a broker is running.

@@ -25,10 +25,11 @@ const (
 // activeFault is a fault that has begun.
 type activeFault struct {
 	faults.Fault
-	left, right []int32       // left has only brokers of this process
-	begun       chan struct{} // closed when the brokers of kill and stop have ended
-	ending      bool          // its brokers are being started
-	timer       *timer        // ends the fault; nil: there is none
+	left, right []int32        // left has only brokers of this process
+	begun       chan struct{}  // closed when the brokers of kill and stop have ended
+	ending      bool           // its brokers are being started
+	timer       *timer         // ends the fault; nil: there is none
+	delay       *ondemand.Rule // of slow; it is the same in each call of Broker.Disturb
 }
 
 // downs reports whether the fault keeps a broker down.
@@ -99,6 +100,12 @@ func (c *Cluster) apply(f faults.Fault, heals int) (err error) {
 	switch f.Action {
 	case resume, restart:
 		return c.recover(a.left, f.Action == restart, heals)
+	case faults.Slow:
+		side := ""
+		if f.Right != nil {
+			side = f.Right[0].Node
+		}
+		a.delay = &ondemand.Rule{API: ondemand.AnyAPI, Replicas: side != faults.Everyone, NoClients: side == faults.Rest, Delay: f.By}
 	case faults.Cut:
 		if a.right, err = c.targets(f.Right, named); err != nil {
 			return err
@@ -317,11 +324,7 @@ func (c *Cluster) faultRules(id int32) (list []*ondemand.Rule) {
 	}
 	for _, a := range c.control.faults {
 		if a.Action == faults.Slow && slices.Contains(a.left, id) {
-			side := ""
-			if a.Right != nil {
-				side = a.Right[0].Node
-			}
-			list = append(list, &ondemand.Rule{API: ondemand.AnyAPI, Replicas: side != faults.Everyone, NoClients: side == faults.Rest, Delay: a.By})
+			list = append(list, a.delay)
 		}
 	}
 	return list

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"trial/host/monitor"
+	"trial/internal/textfile"
 )
 
 // maxControl is the maximum size of a request to the control API.
@@ -101,15 +102,37 @@ func respond(w http.ResponseWriter, status int, body any) {
 }
 
 func read(r *http.Request, into any) error {
-	d := json.NewDecoder(r.Body)
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
+	}
+	d := json.NewDecoder(strings.NewReader(textfile.Text(string(body)))) // it may be a file
 	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
+	var wrong *json.UnmarshalTypeError
+	if err := d.Decode(into); errors.As(err, &wrong) && wrong.Field != "" {
+		return fmt.Errorf("%s: write %s", wrong.Field[strings.LastIndex(wrong.Field, ".")+1:], jsonValue(wrong.Type.Kind()))
+	} else if err != nil {
 		return fmt.Errorf("the request is not valid JSON of this API: %w", err)
 	}
 	if _, err := d.Token(); err != io.EOF {
 		return errors.New("the request is not valid JSON of this API: there is more after the first object")
 	}
 	return nil
+}
+
+// jsonValue describes the JSON values for a field.
+func jsonValue(kind reflect.Kind) string {
+	switch kind {
+	case reflect.String:
+		return `a string in quotes, as in "orders" or "300ms"`
+	case reflect.Slice:
+		return "a list in brackets"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Float64:
+		return "a number without quotes"
+	}
+	return "a whole number without quotes"
 }
 
 func (c *Cluster) postRule(r *http.Request) (any, error) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"trial/clock"
@@ -86,7 +87,8 @@ func (c *Cluster) absent(r *Rule) string {
 // failure sets the error of a rule.
 func (r *Rule) failure(x *ondemand.Rule) (warning string, err error) {
 	names := ondemand.ErrorNames()
-	i := slices.IndexFunc(names, func(name string) bool { return plain(name) == plain(r.Error) })
+	wanted := plain(kafkaName(r.Error))
+	i := slices.IndexFunc(names, func(name string) bool { return plain(name) == wanted })
 	possible := ondemand.Possible(x.API)
 	if i < 0 {
 		if possible != nil {
@@ -104,6 +106,19 @@ func (r *Rule) failure(x *ondemand.Rule) (warning string, err error) {
 	return "", nil
 }
 
+// kafkaName returns Kafka's name for what some clients print instead: the code of an error, or its earlier name.
+func kafkaName(name string) string {
+	if code, err := strconv.ParseInt(name, 10, 16); err == nil && code != 0 {
+		if known := ondemand.ErrorName(int16(code)); ondemand.ErrorCode(known) == int16(code) {
+			return known
+		}
+	}
+	if plain(name) == plain("NOT_LEADER_FOR_PARTITION") {
+		return "NOT_LEADER_OR_FOLLOWER"
+	}
+	return name
+}
+
 func apiKey(name string) (int16, error) {
 	var names []string
 	for _, key := range kafka.DisturbedAPIs() {
@@ -111,8 +126,11 @@ func apiKey(name string) (int16, error) {
 			return key, nil
 		}
 	}
-	if name == "" {
+	switch plain(name) {
+	case "":
 		return 0, errors.New("the API is missing, as in Produce")
+	case "apiversions", "saslhandshake", "saslauthenticate":
+		return 0, fmt.Errorf("there are no rules for %s; pause a broker to make connections fail", name)
 	}
 	return 0, fmt.Errorf("unknown API %q%s", name, didYouMean(name, names))
 }

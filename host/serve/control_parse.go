@@ -29,8 +29,9 @@ const maxSchedule = 10_000
 func (c *Cluster) parseSchedule(text string) (list faults.Schedule, err error) {
 	lines := strings.Split(strings.TrimRight(textfile.Text(text), " \t\n"), "\n")
 	for i, line := range lines {
+		line, _, _ = strings.Cut(line, "#")
 		words := strings.Fields(line)
-		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
+		if len(words) == 0 {
 			continue
 		}
 		f, err := c.parseFault(words)

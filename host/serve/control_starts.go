@@ -31,7 +31,14 @@ func (c *Cluster) watchStarts(limit time.Time) {
 	}
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
-	if len(waiting) == 0 || time.Now().After(limit) || c.startsBlocked(waiting) || slices.Contains(c.control.timers, c.control.watcher) {
+	if len(waiting) > 0 && time.Now().Before(limit) && !c.startsBlocked(waiting) {
+		c.watchStartsSoon(limit)
+	}
+}
+
+// watchStartsSoon sets the timer for watchStarts, unless it is set. The caller has locked c.control.
+func (c *Cluster) watchStartsSoon(limit time.Time) {
+	if slices.Contains(c.control.timers, c.control.watcher) {
 		return
 	}
 	c.control.watcher = c.control.later(startsPoll, nil, func() {
@@ -70,4 +77,16 @@ func (c *Cluster) endOldSession(id int32) {
 	if ended {
 		_ = c.Do(id, (*kafka.Broker).RegisterNow) // as above
 	}
+}
+
+// endOldSessions tells the active controller that the brokers which last used the data do not run. Otherwise
+// the start after a kill of the process would wait for broker.session.timeout.ms.
+func (c *Cluster) endOldSessions() (missing []string, err error) {
+	for _, id := range c.IDs() {
+		ended := false
+		if err := c.ask(id, func(b *kafka.Broker) { ended = b.EndSilentSessions() }); err != nil || ended {
+			return nil, err
+		}
+	}
+	return []string{"there is no active controller"}, nil
 }

@@ -1,6 +1,7 @@
 package serve_test
 
 import (
+	"errors"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -33,5 +34,19 @@ func TestAKilledBrokerServesAfterItsFault(t *testing.T) {
 	c.Control(true).ServeHTTP(got, httptest.NewRequest("GET", "http://localhost/ctl/brokers", nil))
 	if body := got.Body.String(); strings.Count(body, `"running":true,"starting":true`) != 1 {
 		t.Errorf("broker 3 must be starting: %s", body)
+	}
+}
+
+func TestKilledBrokersStartWithoutWaitingForTheirSessions(t *testing.T) {
+	t.Parallel()
+	cfg := serve.Config{Brokers: 3, Data: t.TempDir(), Settings: map[string]string{"broker.session.timeout.ms": "3600000"}}
+	start(t, cfg).KillAll()
+	c := start(t, cfg)
+	if err := errors.Join(c.Kill(2), c.StartNode(2), c.AwaitFaults(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	state := kafka.NotRunning
+	if err := c.Do(2, func(b *kafka.Broker) { state = b.State() }); err != nil || state != kafka.Running {
+		t.Errorf("broker 2 is %v: %v", state, err)
 	}
 }

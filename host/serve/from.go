@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"trial/engine/kafka"
 )
 
 // transfer is a log directory and the place of its copy.
@@ -95,18 +93,6 @@ func (d *data) copyFrom(cfg *Config, roots []string) (_ []string, err error) {
 		return roots, nil
 	}
 	return roots, copyAll(list, d.temporary == "")
-}
-
-// endOldSessions tells the active controller that the brokers of the source do not run. Otherwise
-// each copy of a killed cluster would wait for broker.session.timeout.ms.
-func (c *Cluster) endOldSessions() (missing []string, err error) {
-	for _, id := range c.IDs() {
-		ended := false
-		if err := c.ask(id, func(b *kafka.Broker) { ended = b.EndSilentSessions() }); err != nil || ended {
-			return nil, err
-		}
-	}
-	return []string{"there is no active controller"}, nil
 }
 
 // transfers finds the log directories that this process needs.

@@ -19,8 +19,12 @@ type splitter struct {
 	topicByID func([16]byte) string
 }
 
-// Split divides a request into the part that the rule matches, and the rest. An empty part is nil.
+// Split divides a request into the part that the rule matches, and the rest. An empty part is nil. A request for the
+// metadata of all topics is in both parts if the rule has a topic or partitions.
 func (x *Rule) Split(req kmsg.Request, topicByID func([16]byte) string) (hit, rest kmsg.Request) {
+	if m, ok := req.(*kmsg.MetadataRequest); ok && x.needsTopic() && (m.Topics == nil || m.Version == 0 && len(m.Topics) == 0) {
+		return req, req
+	}
 	h, r := splitter{x, topicByID}.split(reflect.ValueOf(req).Elem())
 	return request(h), request(r)
 }

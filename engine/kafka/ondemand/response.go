@@ -3,11 +3,14 @@ package ondemand
 import (
 	"reflect"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// answered are the names of the lists that a response has in common with its request.
-var answered = [...]string{"Groups", "Topics", "Partitions", "Resources"}
+// answered are the names of lists in a request, and of the lists in the response that answer them.
+var answered = [...]struct{ request, response string }{
+	{"Groups", "Groups"}, {"Topics", "Topics"}, {"TopicNames", "Topics"}, {"Partitions", "Partitions"}, {"Resources", "Resources"},
+}
 
 // identity are the fields that a part of a response has from its request.
 var identity = [...]string{"Group", "Topic", "TopicID", "Partition", "ResourceType", "ResourceName"}
@@ -23,6 +26,17 @@ func Errors(req kmsg.Request, code int16, inner bool) kmsg.Response {
 	return resp
 }
 
+// fencedSince has the first version of each API that has the error PRODUCER_FENCED (KIP-588).
+var fencedSince = map[kmsg.Key]int16{kmsg.InitProducerID: 4, kmsg.AddPartitionsToTxn: 2, kmsg.AddOffsetsToTxn: 2, kmsg.EndTxn: 2}
+
+// CodeFor returns the code that Kafka sends for an error in the version of a request.
+func CodeFor(req kmsg.Request, code int16) int16 {
+	if code == kerr.ProducerFenced.Code && req.GetVersion() < fencedSince[kmsg.Key(req.Key())] {
+		return kerr.InvalidProducerEpoch.Code
+	}
+	return code
+}
+
 func addErrors(in, out reflect.Value, code int16, inner bool) {
 	own := out.FieldByName("ErrorCode")
 	if own.IsValid() && !inner {
@@ -30,11 +44,12 @@ func addErrors(in, out reflect.Value, code int16, inner bool) {
 		return
 	}
 	parts := false
-	for _, name := range answered {
-		if length(in, name) == 0 || !out.FieldByName(name).IsValid() {
+	for _, names := range answered {
+		name := names.response
+		if length(in, names.request) == 0 || !out.FieldByName(name).IsValid() {
 			continue
 		}
-		from, to := in.FieldByName(name), out.FieldByName(name)
+		from, to := in.FieldByName(names.request), out.FieldByName(name)
 		list := reflect.MakeSlice(to.Type(), 0, from.Len())
 		for i := range from.Len() {
 			part := newPart(to.Type().Elem(), from.Index(i), name)

@@ -16,7 +16,7 @@ type Rule struct {
 	API        int16 // key, or AnyAPI
 	Topic      string
 	Partitions []int32 // empty: all
-	Client     string  // client id
+	Client     string  // client id; it may be that of a broker
 	Group      string
 	Replicas   bool // affects requests of other brokers, too
 	NoClients  bool // with Replicas: affects only requests of other brokers
@@ -64,7 +64,15 @@ func (x *Rule) Matches(api int16, client *string) bool {
 	if client != nil {
 		id = *client
 	}
-	return (x.API == api || x.API == AnyAPI) && (x.Client == "" || x.Client == id) && (x.Replicas || !brokerClient.MatchString(id)) && (!x.NoClients || brokerClient.MatchString(id))
+	switch {
+	case x.API != api && x.API != AnyAPI:
+		return false
+	case x.Client != "":
+		return x.Client == id
+	case FromBroker(id):
+		return x.Replicas
+	}
+	return !x.NoClients
 }
 
 // FromBroker reports whether a client id is that of a broker.
