@@ -7,9 +7,9 @@ import (
 )
 
 // ChangeAccess sends a request of CreateACLs, DeleteACLs, AlterUserSCRAMCredentials or AlterClientQuotas. The call fails
-// with the first error in the response. build is called for each attempt.
-func (a *Admin) ChangeAccess(build func() kmsg.Request, done func(AdminReply)) {
-	a.start(&adminCall{build: build, code: accessResult, done: done})
+// with the first error in the response.
+func (a *Admin) ChangeAccess(req kmsg.Request, done func(AdminReply)) {
+	a.start(&adminCall{build: func() kmsg.Request { return req }, code: accessResult, done: done})
 }
 
 func accessResult(resp kmsg.Response) (code int16) {

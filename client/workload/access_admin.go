@@ -35,7 +35,7 @@ func ChangeAccess(a *client.Admin, c setup.Change, salts *engine.Stream, done fu
 	var next func()
 	next = func() {
 		req := requests[0]
-		a.ChangeAccess(func() kmsg.Request { return req }, func(r client.AdminReply) {
+		a.ChangeAccess(req, func(r client.AdminReply) {
 			if requests = requests[1:]; len(requests) > 0 && (r.Err == nil || r.Code == kerr.ResourceNotFound.Code) {
 				next()
 				return

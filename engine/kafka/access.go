@@ -45,33 +45,30 @@ func checkAuthorizer(settings map[string]string) error {
 	return nil
 }
 
-// checkNodePrincipals checks that the cluster of a controller can start. Before a controller has loaded the access
-// control entries, it accepts super users only, so several voters need one to elect a leader. A broker may get its
-// permissions from entries, or from allow.everyone.if.no.acl.found. The principal of a certificate is not known here.
+// checkNodePrincipals checks that the cluster of a controller can start. Before a controller has loaded the metadata, it
+// has no SCRAM credentials (KAFKA-15513) and accepts super users only, so several voters need one to elect a leader. A broker
+// may get its permissions from entries, or from allow.everyone.if.no.acl.found. The principal of a certificate is not known here.
 func (c *Config) checkNodePrincipals() error {
-	open := isTrue(c.Settings[allowEveryone])
-	if strings.TrimSpace(c.Settings[authorizerClass]) != standardAuthorizer || !c.isVoter() || open && len(c.Voters) == 1 {
+	if !c.isVoter() {
 		return nil
 	}
-	super, _ := acl.SuperUsers(c.Settings[superUsers]) // checkAuthorizer reports errors
-	check := func(l *Listener, login sasl.Login) error {
-		principal := acl.Anonymous
-		if login.Mechanism != "" {
-			principal = "User:" + login.User
-		} else if l.Encrypted {
-			return nil
-		}
-		if !slices.Contains(super, principal) {
-			return fmt.Errorf("%s must contain %s: nodes have this principal at the listener %s of other nodes, and %s lets only super users start a cluster", superUsers, principal, l.Name, authorizerClass)
-		}
+	l, login := &c.listenerList()[controllerListener], c.ControllerLogin
+	if len(c.Voters) > 1 && (login.Mechanism == sasl.ScramSHA256 || login.Mechanism == sasl.ScramSHA512) {
+		return fmt.Errorf("sasl.mechanism.controller.protocol = %s: controllers have no SCRAM credentials before they have elected a leader; use PLAIN, OAUTHBEARER or certificates", login.Mechanism)
+	}
+	if strings.TrimSpace(c.Settings[authorizerClass]) != standardAuthorizer || isTrue(c.Settings[allowEveryone]) && len(c.Voters) == 1 {
 		return nil
 	}
-	list := c.listenerList()
-	if err := check(&list[controllerListener], c.ControllerLogin); err != nil || c.ControllerOnly || open {
-		return err
+	principal := acl.Anonymous
+	if login.Mechanism != "" {
+		principal = "User:" + login.User
+	} else if l.Encrypted {
+		return nil
 	}
-	i := max(slices.IndexFunc(list, func(l Listener) bool { return l.Name == c.interBroker() }), 0)
-	return check(&list[i], c.Login)
+	if super, _ := acl.SuperUsers(c.Settings[superUsers]); !slices.Contains(super, principal) { // checkAuthorizer reports errors
+		return fmt.Errorf("%s must contain %s: nodes have this principal at the listener %s of other nodes, and %s lets only super users start a cluster", superUsers, principal, l.Name, authorizerClass)
+	}
+	return nil
 }
 
 // updateAuthorizer makes the authorizer for the entries of an image.

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine/kafka/sasl"
 )
 
 // withTopics starts a secured broker with topics of one partition, and returns the connections of admin and alice.
@@ -173,5 +174,9 @@ func TestOneNodeStartsWithoutASuperUser(t *testing.T) {
 	cfg.Voters = append(cfg.Voters, Voter{ID: 2, Addr: "n2:9093"})
 	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "super.users must contain User:ANONYMOUS") {
 		t.Errorf("two voters: %v", err)
+	}
+	cfg.ControllerLogin = sasl.Login{Mechanism: sasl.ScramSHA256, User: "node", Password: "p"}
+	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "controllers have no SCRAM credentials") {
+		t.Errorf("two voters with SCRAM: %v", err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -78,6 +79,23 @@ func issue(issuer *certificate, name string, hosts []string, validity time.Durat
 	if err != nil {
 		return nil, err
 	}
+	return issueFor(key, issuer, name, hosts, validity)
+}
+
+// issueForBroker makes the key and the certificate of brokers. The key is an RSA key only if the cipher suites need one,
+// because its generation takes as long as the start of a cluster.
+func issueForBroker(issuer *certificate, hosts []string, needsRSA bool) (*certificate, error) {
+	if !needsRSA {
+		return issue(issuer, "broker", hosts, brokerValidity)
+	}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		return nil, err
+	}
+	return issueFor(key, issuer, "broker", hosts, brokerValidity)
+}
+
+func issueFor(key crypto.Signer, issuer *certificate, name string, hosts []string, validity time.Duration) (*certificate, error) {
 	from := time.Now().Add(-clockSkew)
 	t := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: from, NotAfter: from.Add(validity), BasicConstraintsValid: true}
 	if issuer == nil {
@@ -85,6 +103,9 @@ func issue(issuer *certificate, name string, hosts []string, validity time.Durat
 		return sign(t, key, nil)
 	}
 	t.KeyUsage, t.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	if _, ok := key.(*rsa.PrivateKey); ok {
+		t.KeyUsage |= x509.KeyUsageKeyEncipherment // for the suites TLS_RSA_WITH_*
+	}
 	if len(hosts) > 0 {
 		t.ExtKeyUsage = append(t.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	}

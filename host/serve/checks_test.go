@@ -47,6 +47,22 @@ func TestStartRefusesCredentialsThatCannotWork(t *testing.T) {
 	}
 }
 
+// Kafka starts with these configs, although its brokers cannot replicate yet.
+func TestBrokersThatCannotReplicateSaySo(t *testing.T) {
+	t.Parallel()
+	log, err := startLog(t, serve.Config{Brokers: 1, Settings: map[string]string{
+		"listeners": "SASL_PLAINTEXT://127.0.0.1:0", "security.inter.broker.protocol": "SASL_PLAINTEXT",
+		"sasl.enabled.mechanisms": "SCRAM-SHA-512", "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
+		"listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config": `org.apache.kafka.common.security.scram.ScramLoginModule required username="broker" password="b";`,
+		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+	}})
+	for _, want := range []string{"super.users does not contain User:broker", "this user has no such credential"} {
+		if err != nil || !strings.Contains(log, want) {
+			t.Errorf("%v; want %q in the log:\n%s", err, want, log)
+		}
+	}
+}
+
 func TestANodeThatIsNoSuperUserSaysSo(t *testing.T) {
 	t.Parallel()
 	first := start(t, serve.Config{}) // finds a free port

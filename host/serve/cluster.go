@@ -79,6 +79,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 		return nil, err
 	}
 	c.warnOfUnknownUsers()
+	c.warnIfBrokersLackCredential()
 	c.open(ctx)
 	return c, nil
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"strings"
 
 	"github.com/magiconair/properties"
 )
@@ -16,7 +15,7 @@ func ReadProperties(path string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
+	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) || bytes.IndexByte(data[:min(len(data), 2)], 0) >= 0 {
 		return nil, fmt.Errorf("%s is a file in UTF-16: save it as UTF-8", path)
 	}
 	for _, end := range []string{"\r\n", "\r"} { // after a backslash the library accepts only \n
@@ -34,9 +33,9 @@ func ReadProperties(path string) (map[string]string, error) {
 	set := map[string]string{}
 	for _, name := range p.Keys() {
 		set[name], _ = p.Get(name)
-		if strings.Contains(set[name], "${") && p.GetString("config.providers", "") != "" {
-			return nil, fmt.Errorf("%s: %s has a placeholder: config providers are not supported, write the value itself", path, name)
-		}
+	}
+	if err := (&Config{Own: set}).checkPlaceholders(); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return set, nil
 }

@@ -142,12 +142,12 @@ func (p *listenerPlan) mechanismsOf(l *endpoint) []string {
 
 // addSuperUser adds a principal to super.users, if there is an authorizer.
 func (p *listenerPlan) addSuperUser(principal string) {
-	if p.set[authorizerClass] != "" && !p.isSuperUser(principal) {
+	if p.set[authorizerClass] != "" && !isSuperUser(p.set, principal) {
 		p.set[superUsers] = strings.TrimLeft(strings.TrimRight(p.set[superUsers], "; ")+";"+principal, ";")
 	}
 }
 
-func (p *listenerPlan) isSuperUser(principal string) bool {
-	list, _ := acl.SuperUsers(p.set[superUsers]) // kafka.Validate reports errors
+func isSuperUser(set map[string]string, principal string) bool {
+	list, _ := acl.SuperUsers(set[superUsers]) // kafka.Validate reports errors
 	return slices.Contains(list, principal)
 }

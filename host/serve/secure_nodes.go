@@ -44,7 +44,7 @@ const (
 func (c *Config) privateListeners(p *listenerPlan, nodes endpoint) (names []string) {
 	asked, inProcess := c.asksForSecurity(), c.allInProcess()
 	// With an authorizer, anonymous nodes would have no permission.
-	locked := inProcess && p.set[authorizerClass] != "" && !p.isSuperUser(acl.Anonymous)
+	locked := inProcess && p.set[authorizerClass] != "" && !isSuperUser(p.set, acl.Anonymous)
 	if !asked && !locked && !c.catchesUp && !(inProcess && c.hasListeners()) {
 		return nil
 	}

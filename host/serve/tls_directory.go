@@ -15,6 +15,7 @@ import (
 
 	"trial/engine/kafka/sasl"
 	"trial/host/clientfile"
+	"trial/host/tlsconf"
 	"trial/internal/textfile"
 )
 
@@ -72,15 +73,19 @@ func (c *Config) useAuthority(p *listenerPlan) (*authority, error) {
 	if err := a.open(); err != nil {
 		return nil, err
 	}
-	own, err := issue(a.certificate, "broker", p.hosts(), brokerValidity)
-	if err != nil {
-		return nil, err
-	}
+	keys := map[bool]*certificate{} // by whether the key is an RSA key
 	for _, l := range p.all() {
 		if l.private || !encrypts(l.protocol) {
 			continue
 		}
 		if !p.hasKey(l) {
+			needsRSA := tlsconf.SuitesExclude(sslConfig(p.set, l, "ssl.cipher.suites"), x509.ECDSA)
+			if keys[needsRSA] == nil {
+				if keys[needsRSA], err = issueForBroker(a.certificate, p.hosts(), needsRSA); err != nil {
+					return nil, err
+				}
+			}
+			own := keys[needsRSA]
 			p.useStore(l.name, "ssl.keystore", map[string]string{"key": own.keyPEM, "certificate.chain": own.pem + a.pem})
 		}
 		if sslConfig(p.set, l, "ssl.truststore.location")+sslConfig(p.set, l, "ssl.truststore.certificates") == "" {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"trial/host/serve"
 )
 
@@ -25,5 +27,14 @@ func TestATLSClientGetsOnlyItsOwnPassword(t *testing.T) {
 		if _, got, _ := strings.Cut(set["sasl.jaas.config"], " required "); err != nil || got != want {
 			t.Errorf("%s logs in with %q, want %q: %v", name, got, want, err)
 		}
+	}
+}
+
+// Many Strimzi files allow only this suite.
+func TestBrokersGetAnRSAKeyIfTheSuitesNeedOne(t *testing.T) {
+	t.Parallel()
+	c := start(t, serve.Config{TLS: t.TempDir(), Settings: map[string]string{"ssl.cipher.suites": "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"}})
+	if err := client(t, c, kgo.DialTLSConfig(c.ClientTLS())).Ping(t.Context()); err != nil {
+		t.Error(err)
 	}
 }

@@ -69,6 +69,9 @@ func New(opt Options) (*Conf, error) {
 	if missing := slices.DeleteFunc(words(c.get("ssl.cipher.suites")), func(name string) bool { return cipherSuite(name) != nil }); len(missing) > 0 {
 		c.opt.Logger.Warn("ssl.cipher.suites has suites that this broker does not have; it uses the others", "listener", opt.Listener, "missing", missing)
 	}
+	if id := c.current.identity; id != nil && SuitesExclude(c.get("ssl.cipher.suites"), id.chain[0].PublicKeyAlgorithm) {
+		c.opt.Logger.Warn("ssl.cipher.suites has no suite for the key in ssl.keystore, so connections with TLSv1.2 fail", "listener", opt.Listener, "key", id.chain[0].PublicKeyAlgorithm)
+	}
 	return c, nil
 }
 
@@ -91,7 +94,10 @@ func (c *Conf) load(from source) (*material, error) {
 		return nil, err
 	}
 	trusted, err := get.trusted()
-	if err != nil {
+	if errors.Is(err, errNoPassword) { // Java skips the encrypted certificates
+		c.opt.Logger.Warn("the trust store is a PKCS12 file and ssl.truststore.password is not set, so no certificate is trusted", "listener", c.opt.Listener)
+		trusted = x509.NewCertPool()
+	} else if err != nil {
 		return nil, err
 	}
 	if m.identity != nil {
@@ -100,10 +106,13 @@ func (c *Conf) load(from source) (*material, error) {
 		return nil, refusal{errors.New("ssl.keystore.location is missing: an encrypted listener needs a certificate with its private key"), kafkaNoKeyStore}
 	}
 	m.client, m.server = base.Clone(), base
+	if err := get.limitClient(m.client); err != nil {
+		return nil, err
+	}
 	// VerifyConnection does the same check as Java, see verify.
 	m.client.InsecureSkipVerify = true
 	m.client.RootCAs = trusted
-	m.server.ClientCAs = trusted
+	m.server.ClientCAs, m.server.VerifyConnection = trusted, checkKeyUsage
 	switch c.get("ssl.client.auth") {
 	case "required":
 		m.server.ClientAuth = tls.RequireAndVerifyClientCert
@@ -111,6 +120,15 @@ func (c *Conf) load(from source) (*material, error) {
 		m.server.ClientAuth = tls.VerifyClientCertIfGiven
 	}
 	return m, nil
+}
+
+// checkKeyUsage rejects a client whose certificate does not allow signatures (EndEntityChecker in Java). Go ignores
+// this extension.
+func checkKeyUsage(s tls.ConnectionState) error {
+	if shown := s.PeerCertificates; len(shown) > 0 && shown[0].KeyUsage != 0 && shown[0].KeyUsage&x509.KeyUsageDigitalSignature == 0 {
+		return errors.New("the key usage of the client's certificate lacks digitalSignature")
+	}
+	return nil
 }
 
 // Accept does the handshake with a client. If the client has a certificate, certified is true and name is the name of its

@@ -172,9 +172,11 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=RSA", "openssl pkcs8 -topk8"},
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=doc.go", "keytool -importcert"},
 		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/both.jks truststore.password=hidden", "password is incorrect"},
-		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/truststore.p12", "password incorrect"},
+		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY truststore.location=testdata/truststore.p12 truststore.password=hidden", "password incorrect"},
+		{"keystore.location=testdata/two-keys.p12 keystore.password=secret", "keytool -importkeystore -srcalias"},
 		{"enabled.protocols=SSLv3", "SSLv3"},
-		{"protocol=TLSv1.2 enabled.protocols=TLSv1.3", "only later ones"},
+		{"enabled.protocols=TLSv1,TLSv1.1", "only disabled protocols"},
+		{"keystore.type=PEM keystore.certificate.chain=CERT keystore.key=KEY protocol=TLSv2", "ssl.protocol is TLSv2"},
 		{"cipher.suites=ROT13", "ROT13"},
 		{"cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384", "only suites that this broker does not have"},
 		{"principal.mapping.rules=RULE:x", "a rule is"},
@@ -228,6 +230,9 @@ func TestHandshakesAcceptOnlyWhatTheConfigsAllow(t *testing.T) {
 	}
 	const required, requested, mapped = "ssl.client.auth=required", "ssl.client.auth=requested", "ssl.principal.mapping.rules=RULE:^CN=(.*?),.*$/$1/U"
 	alice := ca.Issue(t, "alice", nil, nil)
+	encrypts := func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }
+	outdated := pemConf(t, nil, ca)
+	outdated.current.client.MinVersion, outdated.current.client.MaxVersion = tls.VersionTLS10, tls.VersionTLS11
 	for _, x := range []struct {
 		what                 string
 		server, client       *Conf
@@ -239,7 +244,12 @@ func TestHandshakesAcceptOnlyWhatTheConfigsAllow(t *testing.T) {
 		{"requested, none", pemConf(t, node, ca, requested), pemConf(t, nil, ca), "localhost", "-", "", ""},
 		{"requested", pemConf(t, node, ca, requested), pemConf(t, alice, ca), "127.0.0.1", "CN=alice,O=Trial", "", ""},
 		{"required", pemConf(t, node, ca, required, mapped), pemConf(t, alice, ca), "localhost", "ALICE", "", ""},
-		{"TLS 1.2", pemConf(t, node, ca, required, "ssl.protocol=TLSv1.2"), pemConf(t, alice, ca), "localhost", "CN=alice,O=Trial", "", ""},
+		{"TLS 1.2", pemConf(t, node, ca, required, "ssl.enabled.protocols=TLSv1.2,TLSv1"), pemConf(t, alice, ca), "localhost", "CN=alice,O=Trial", "", ""},
+		{"ssl.protocol of a server", pemConf(t, node, ca, "ssl.protocol=TLSv1.2"), pemConf(t, nil, ca, "ssl.protocol=SSL", "ssl.enabled.protocols=TLSv1.3"), "localhost", "-", "", ""},
+		{"TLS 1.1", pemConf(t, node, ca, "ssl.enabled.protocols=TLSv1.2,TLSv1.1"), outdated, "localhost", "", "unsupported versions", "protocol version"},
+		{"key usage", pemConf(t, node, ca, required), pemConf(t, ca.Issue(t, "alice", nil, encrypts), ca), "localhost", "", "digitalSignature", "bad certificate"},
+		{"PKCS12 without password", pemConf(t, node, ca, required, "ssl.truststore.type=JKS", "ssl.truststore.certificates=", "ssl.truststore.location=testdata/truststore.p12"),
+			pemConf(t, alice, ca), "localhost", "", "unknown authority", "unknown certificate authority"},
 		{"one suite", pemConf(t, node, ca, "ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"), pemConf(t, alice, ca), "localhost", "-", "", ""},
 		{"required, none", pemConf(t, node, ca, required), pemConf(t, nil, ca), "localhost", "", "didn't provide a certificate", "certificate required"},
 		{"no rule", pemConf(t, node, ca, required, "ssl.principal.mapping.rules=RULE:^CN=bob$/bob/"), pemConf(t, alice, ca), "localhost", "", "no rule", "EOF"},

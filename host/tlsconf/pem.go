@@ -51,10 +51,10 @@ func pemKey(text []byte, password string) (any, error) {
 var errNoCertificate = errors.New("there is no certificate in PEM, as in -----BEGIN CERTIFICATE-----")
 
 func pemCertificates(text []byte) (list []*x509.Certificate, err error) {
-	for _, b := range pemBlocks(text, "CERTIFICATE") {
+	for i, b := range pemBlocks(text, "CERTIFICATE") {
 		c, err := x509.ParseCertificate(b.Bytes)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("certificate %d: %w", i+1, err)
 		}
 		list = append(list, c)
 	}
