@@ -274,3 +274,13 @@ func TestOldClientsAreFencedWithTheOldCode(t *testing.T) {
 		}
 	}
 }
+
+// FuzzRequests found that the broker looked for a topic id, which this API does not have.
+func TestARuleSkipsATopicWithoutAName(t *testing.T) {
+	c := single(t)
+	c.disturb(&ondemand.Rule{API: int16(kmsg.ListOffsets), Topic: "t", Error: kerr.LeaderNotAvailable.Code})
+	req := &kmsg.ListOffsetsRequest{ReplicaID: -1, Topics: []kmsg.ListOffsetsRequestTopic{{Partitions: make([]kmsg.ListOffsetsRequestTopicPartition, 1)}}}
+	if got := c.conn(1).call(req, 7).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]; got.ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		t.Errorf("%+v", got)
+	}
+}

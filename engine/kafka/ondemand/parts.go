@@ -121,8 +121,8 @@ func (s splitter) is(name string, e reflect.Value) bool {
 	}
 	topic := text(e, "Topic")
 	if topic == "" && e.Kind() == reflect.Struct {
-		if id, ok := e.FieldByName("TopicID").Interface().([16]byte); ok {
-			topic = s.topicByID(id)
+		if id := e.FieldByName("TopicID"); id.IsValid() {
+			topic = s.topicByID(id.Interface().([16]byte))
 		}
 	}
 	return s.Topic == "" || topic == s.Topic
