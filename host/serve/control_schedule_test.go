@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -207,7 +208,11 @@ func TestHealCancelsAFaultThatWaitsForARole(t *testing.T) {
 	c := start(t, serve.Config{Brokers: 3, Settings: quick, Topics: []serve.Topic{{Name: "t", Replicas: 2}}})
 	inject(t, c, "stop follower of t-0")
 	inject(t, c, "20ms pause follower of t-0")
-	time.Sleep(100 * time.Millisecond) // the fault now waits for a follower; the test also passes if it does not
+	awaitState(t, "the fault waits for a follower", func() bool {
+		got := httptest.NewRecorder()
+		c.Control(true).ServeHTTP(got, httptest.NewRequest("GET", "http://localhost/ctl/schedule", nil))
+		return strings.Contains(got.Body.String(), `"pending":[]`)
+	})
 	if err := errors.Join(c.Heal(), c.AwaitFaults(t.Context())); err != nil || len(c.Faults()) > 0 {
 		t.Errorf("after Heal: %v, faults %v", err, c.Faults())
 	}
