@@ -119,7 +119,8 @@ func (r *request) allowedTransaction(op kmsg.ACLOperation, id string) bool {
 }
 
 func (r *request) allowedCluster(op kmsg.ACLOperation) bool {
-	return r.allowed(op, kmsg.ACLResourceTypeCluster, acl.Cluster)
+	r.deniedCluster = !r.allowed(op, kmsg.ACLResourceTypeCluster, acl.Cluster)
+	return !r.deniedCluster
 }
 
 // authorizedOperations returns the operations that the client may use on a resource, as responses

@@ -173,11 +173,13 @@ func guardDescribeGroups(r *request) bool {
 				g.AuthorizedOperations = r.authorizedOperations(kmsg.ACLResourceTypeGroup, g.Group)
 			}
 		}
+		var first []kmsg.DescribeGroupsResponseGroup
 		for _, id := range refused {
 			g := kmsg.NewDescribeGroupsResponseGroup()
 			g.Group, g.ErrorCode, g.Members = id, kerr.GroupAuthorizationFailed.Code, []kmsg.DescribeGroupsResponseGroupMember{}
-			out.Groups = append(out.Groups, g)
+			first = append(first, g)
 		}
+		out.Groups = append(first, out.Groups...)
 	})
 	return true
 }

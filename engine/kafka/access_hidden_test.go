@@ -8,7 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/sasl"
+	"trial/engine/kafka/security"
 )
 
 // withTopics starts a secured broker with topics of one partition, and returns the connections of admin and alice.
@@ -178,5 +180,95 @@ func TestOneNodeStartsWithoutASuperUser(t *testing.T) {
 	cfg.ControllerLogin = sasl.Login{Mechanism: sasl.ScramSHA256, User: "node", Password: "p"}
 	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "controllers have no SCRAM credentials") {
 		t.Errorf("two voters with SCRAM: %v", err)
+	}
+}
+
+// fetchSession counts the epochs of a fetch session.
+type fetchSession struct{ id, epoch int32 }
+
+func (s *fetchSession) fetch(conn *rawConn, replica int32) *kmsg.FetchResponse {
+	req := fetchReq("t", [16]byte{}, 0, 0, 0, 0)
+	req.ReplicaID, req.SessionID, req.SessionEpoch = replica, s.id, s.epoch
+	resp := conn.call(req, 12).(*kmsg.FetchResponse)
+	s.id, s.epoch = resp.SessionID, s.epoch+1
+	return resp
+}
+
+// A consumer cannot become a follower, which has no quota, with a second session on its connection.
+func TestEachFetchSessionOfAFollowerNeedsPermission(t *testing.T) {
+	_, admin, alice := withTopics(t, []string{"t"})
+	allow(t, admin, "alice", kmsg.ACLOperationRead, kmsg.ACLResourceTypeTopic, "t")
+	var a, b fetchSession
+	a.fetch(alice, -1)
+	b.fetch(alice, -1)
+	for _, s := range []*fetchSession{&b, &a} {
+		if got := s.fetch(alice, 7).Topics; len(got) == 0 || got[0].Partitions[0].ErrorCode != kerr.TopicAuthorizationFailed.Code {
+			t.Errorf("session %d: %+v", s.id, got)
+		}
+	}
+}
+
+// The controller checks the permission of the client, and not that of the broker.
+func TestAForwardedRequestKeepsItsPrincipal(t *testing.T) {
+	users := security.Listener{Mechanisms: []string{sasl.Plain}, Plain: map[string]string{"broker": "b", "alice": "a"}}
+	for name, change := range map[string]func(*Config){ // unordered: each is tested by itself
+		"a broker without an authorizer": func(cfg *Config) {
+			if cfg.NodeID == 2 {
+				delete(cfg.Settings, authorizerClass)
+			}
+		},
+		"a broker with a certificate": func(cfg *Config) {
+			cfg.ControllerEncrypted, cfg.Certificate = true, func(engine.ConnID) string { return "broker" }
+		},
+	} {
+		c := newCluster(t, 2, 1, func(cfg *Config) {
+			cfg.Voters, cfg.ClientSecurity, cfg.ControllerSecurity = cfg.Voters[:1], users, users
+			cfg.Login = sasl.Login{Mechanism: sasl.Plain, User: "broker", Password: "b"}
+			cfg.ControllerLogin = cfg.Login
+			cfg.Settings[authorizerClass], cfg.Settings[superUsers] = standardAuthorizer, "User:broker"
+			change(cfg)
+		})
+		c.up()
+		req := &kmsg.CreateTopicsRequest{TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{{Topic: "t", NumPartitions: 1, ReplicationFactor: 1}}}
+		if got := c.login(t, "n2:9092", "alice", "a").call(req, 7).(*kmsg.CreateTopicsResponse).Topics[0]; got.ErrorCode != kerr.TopicAuthorizationFailed.Code {
+			t.Errorf("%s: code %d", name, got.ErrorCode)
+		}
+	}
+}
+
+func TestRefusalsHaveKafkasOrder(t *testing.T) {
+	_, admin, alice := withTopics(t, []string{"t"})
+	allow(t, admin, "alice", kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeGroup, "yes")
+	allow(t, admin, "alice", kmsg.ACLOperationDescribe, kmsg.ACLResourceTypeTransactionalId, "yes")
+	allow(t, admin, "alice", kmsg.ACLOperationRead, kmsg.ACLResourceTypeTopic, "yes")
+	if got := alice.call(&kmsg.DescribeGroupsRequest{Groups: []string{"yes", "no"}}, 5).(*kmsg.DescribeGroupsResponse).Groups; got[0].Group != "no" {
+		t.Errorf("refused groups must be first: %+v", got)
+	}
+	txns := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{"no", "yes"}}
+	if got := alice.call(txns, 0).(*kmsg.DescribeTransactionsResponse).TransactionStates; got[0].TransactionalID != "no" || got[1].ErrorCode == got[0].ErrorCode {
+		t.Errorf("transactions must be in the order of the request: %+v", got)
+	}
+	producers := &kmsg.DescribeProducersRequest{Topics: []kmsg.DescribeProducersRequestTopic{{Topic: "no", Partitions: []int32{0}}, {Topic: "yes", Partitions: []int32{0}}}}
+	if got := alice.call(producers, 0).(*kmsg.DescribeProducersResponse).Topics; got[0].Topic != "no" || got[1].Partitions[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		t.Errorf("topics must be in the order of the request: %+v", got)
+	}
+	records := producerBatch(5, 0, 0, "x")
+	records[22] |= 0x10 // transactional
+	if got := alice.call(produceReq("t", [16]byte{}, 0, -1, records), 9).(*kmsg.ProduceResponse).Topics[0].Partitions[0]; got.ErrorCode != kerr.TransactionalIDAuthorizationFailed.Code {
+		t.Errorf("the missing transactional id must count before the topic: code %d", got.ErrorCode)
+	}
+}
+
+func TestRefusedRequestsOfBrokersAreThrottled(t *testing.T) {
+	c, admin, alice := withTopics(t, nil)
+	admin.call(&kmsg.AlterClientQuotasRequest{Entries: []kmsg.AlterClientQuotasRequestEntry{quotaOf("user", new("alice"), "request_percentage", 0.1)}}, 1)
+	c.Run(clock.Second)
+	took := c.took(func() {
+		for range 200 {
+			alice.call(&kmsg.WriteTxnMarkersRequest{}, 1)
+		}
+	})
+	if took < 5*clock.Second {
+		t.Errorf("200 refused requests take %v", took)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 func guardProduce(r *request) bool {
 	req := r.body.(*kmsg.ProduceRequest)
-	if req.TransactionID != nil && hasTransactionalRecords(req) && !r.allowedTransaction(kmsg.ACLOperationWrite, *req.TransactionID) {
+	if hasTransactionalRecords(req) && (req.TransactionID == nil || !r.allowedTransaction(kmsg.ACLOperationWrite, *req.TransactionID)) {
 		return r.refuse(kerr.TransactionalIDAuthorizationFailed)
 	}
 	byID := req.Version >= 13
@@ -126,21 +126,25 @@ func guardDeleteRecords(r *request) bool {
 
 func guardDescribeProducers(r *request) bool {
 	req := r.body.(*kmsg.DescribeProducersRequest)
-	refused := denied(&req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool {
+	asked := req.Topics
+	denied(&req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool {
 		return !validTopicName(t.Topic) || r.allowedTopic(kmsg.ACLOperationRead, t.Topic)
 	})
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.DescribeProducersResponse)
-		for i := range refused {
+		same := func(in *kmsg.DescribeProducersRequestTopic, t *kmsg.DescribeProducersResponseTopic) bool {
+			return in.Topic == t.Topic
+		}
+		out.Topics = inOrder(asked, out.Topics, same, func(in *kmsg.DescribeProducersRequestTopic) kmsg.DescribeProducersResponseTopic {
 			t := kmsg.NewDescribeProducersResponseTopic()
-			t.Topic = refused[i].Topic
-			for _, id := range refused[i].Partitions {
+			t.Topic = in.Topic
+			for _, id := range in.Partitions {
 				p := kmsg.NewDescribeProducersResponseTopicPartition()
 				p.Partition, p.ErrorCode, p.ErrorMessage = id, kerr.TopicAuthorizationFailed.Code, authorizationText(kerr.TopicAuthorizationFailed)
 				t.Partitions = append(t.Partitions, p)
 			}
-			out.Topics = append(out.Topics, t)
-		}
+			return t
+		})
 	})
 	return true
 }

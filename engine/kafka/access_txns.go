@@ -105,7 +105,8 @@ func guardTxnOffsetCommit(r *request) bool {
 
 func guardDescribeTransactions(r *request) bool {
 	req := r.body.(*kmsg.DescribeTransactionsRequest)
-	refused := denied(&req.TransactionalIDs, func(id *string) bool { return r.allowedTransaction(kmsg.ACLOperationDescribe, *id) })
+	asked := req.TransactionalIDs
+	denied(&req.TransactionalIDs, func(id *string) bool { return r.allowedTransaction(kmsg.ACLOperationDescribe, *id) })
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.DescribeTransactionsResponse)
 		for i := range out.TransactionStates {
@@ -114,12 +115,15 @@ func guardDescribeTransactions(r *request) bool {
 				return !r.seesTopic(t.Topic)
 			})
 		}
-		for _, id := range refused {
-			t := kmsg.NewDescribeTransactionsResponseTransactionState()
-			t.TransactionalID, t.ErrorCode = id, kerr.TransactionalIDAuthorizationFailed.Code
-			t.Topics = []kmsg.DescribeTransactionsResponseTransactionStateTopic{}
-			out.TransactionStates = append(out.TransactionStates, t)
+		same := func(id *string, t *kmsg.DescribeTransactionsResponseTransactionState) bool {
+			return *id == t.TransactionalID
 		}
+		out.TransactionStates = inOrder(asked, out.TransactionStates, same, func(id *string) kmsg.DescribeTransactionsResponseTransactionState {
+			t := kmsg.NewDescribeTransactionsResponseTransactionState()
+			t.TransactionalID, t.ErrorCode = *id, kerr.TransactionalIDAuthorizationFailed.Code
+			t.Topics = []kmsg.DescribeTransactionsResponseTransactionStateTopic{}
+			return t
+		})
 	})
 	return true
 }

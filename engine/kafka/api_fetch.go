@@ -46,6 +46,7 @@ type delayedFetch struct {
 	served      map[*hosted]servedAt // what the last response with records of a partition contained
 	servedLimit int                  // when served has this size, deleted partitions are removed from it
 	args        replica.FetchArgs    // of the last request with a session, without those of its partitions
+	argsOf      *session.Session     // the session of that request. The slots of other sessions may have other args and permissions
 
 	session      *session.Session // nil: the request has no session
 	epoch        int32            // epoch of the session when the request arrived
@@ -233,8 +234,8 @@ func (f *delayedFetch) addSlots(req *kmsg.FetchRequest, followerEpoch int64) {
 		return
 	}
 	if f.session != nil {
-		same := f.args == args
-		f.args = args
+		same := f.args == args && f.argsOf == f.session
+		f.args, f.argsOf = args, f.session
 		for p := f.session.First(); p != nil; p = p.Next() {
 			f.slots = append(f.slots, f.sessionSlot(p, &args, same))
 		}
@@ -304,6 +305,9 @@ func (f *delayedFetch) fill(s *fetchSlot, key session.Key, ask session.FetchPara
 		s.topic, s.code = f.b.topicOf(key.Topic, key.ID, f.resp.Version >= 13)
 	}
 	s.topicCode = s.code
+	if s.code == kerr.TopicAuthorizationFailed.Code { // as the slot before, which has logged it
+		return
+	}
 	if s.topic != nil && f.deniesFetch(s.topic.Name) || s.topic == nil && (f.resp.Version < 13 || f.follower >= 0) && f.deniesFetch(key.Topic) {
 		s.topicCode, s.code = kerr.TopicAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code
 		return

@@ -5,6 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
 )
 
@@ -22,7 +23,8 @@ func forward(r *request) {
 // response to the one for the client.
 func forwardAs(r *request, req kmsg.Request, answer func(kmsg.Response) kmsg.Response) {
 	before, sent := r.b.image, req
-	enveloped := r.b.authorizer != nil || r.b.quotas.on || needsPrincipal(req) // the controller must know the client
+	// The controller must know the client. It may have an authorizer, although this broker has none.
+	enveloped := r.b.authorizer != nil || r.b.quotas.on || needsPrincipal(req) || r.subject.Principal != acl.Anonymous || r.b.cfg.knownToControllers()
 	if enveloped {
 		sent = r.envelop(req)
 	}
@@ -46,4 +48,9 @@ func forwardAs(r *request, req kmsg.Request, answer func(kmsg.Response) kmsg.Res
 		r.throttleMs = max(r.throttleMs, throttleTimeOf(resp))
 		r.b.whenApplied(topicChanges(before, r.body, resp), func() { r.Respond(resp) })
 	})
+}
+
+// knownToControllers reports whether this node may have another principal at the controllers than anonymous clients.
+func (c *Config) knownToControllers() bool {
+	return c.ControllerLogin.Mechanism != "" || c.ControllerEncrypted
 }

@@ -118,7 +118,7 @@ func refuseMetadata(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, code
 func (r *request) requestedTopics(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) (create []string) {
 	b := r.b
 	autoCreate := b.settings.bool("auto.create.topics.enable") && (req.Version < 4 || req.AllowAutoTopicCreation)
-	seen := make(map[string]bool, len(req.Topics))
+	seen, unknown := make(map[string]bool, len(req.Topics)), map[[16]byte]bool{}
 	byID := slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return t.TopicID != [16]byte{} })
 	for i := range req.Topics {
 		asked := &req.Topics[i]
@@ -126,10 +126,10 @@ func (r *request) requestedTopics(req *kmsg.MetadataRequest, resp *kmsg.Metadata
 		switch {
 		case asked.TopicID != [16]byte{}:
 			if t = b.image.TopicByID(asked.TopicID); t == nil {
-				if slices.ContainsFunc(resp.Topics, func(o kmsg.MetadataResponseTopic) bool { return o.TopicID == asked.TopicID }) {
-					continue
+				if !unknown[asked.TopicID] {
+					unknown[asked.TopicID] = true
+					resp.Topics = append(resp.Topics, missingTopic(nil, asked.TopicID, kerr.UnknownTopicID.Code))
 				}
-				resp.Topics = append(resp.Topics, missingTopic(nil, asked.TopicID, kerr.UnknownTopicID.Code))
 				continue
 			}
 		case byID:

@@ -214,3 +214,16 @@ func TestALoginCanWaitForANewToken(t *testing.T) {
 		expectCode(t, "an unknown token", c.conn(1).exchangeSASL(byDelegation(token)).ErrorCode, kerr.SaslAuthenticationFailed)
 	}
 }
+
+// Each user may create tokens, and must not fill the metadata log with a single one.
+func TestATokenMustFitIntoABatch(t *testing.T) {
+	c := secured(t, 1, "delegation.token.secret.key", "k")
+	req := kmsg.NewPtrCreateDelegationTokenRequest()
+	for range 400 {
+		req.Renewers = append(req.Renewers, kmsg.CreateDelegationTokenRequestRenewer{PrincipalType: "User", PrincipalName: strings.Repeat("x", 30_000)})
+	}
+	got := c.login(t, "n1:9092", "bob", "c").call(req, 3).(*kmsg.CreateDelegationTokenResponse)
+	if c.Run(clock.Second); got.ErrorCode != kerr.PolicyViolation.Code || len(c.broker(1).image.Tokens()) > 0 {
+		t.Errorf("code %d, %d tokens", got.ErrorCode, len(c.broker(1).image.Tokens()))
+	}
+}

@@ -89,8 +89,8 @@ func (f *delayedFetch) postpone() {
 
 // sendLater sends the response to a finished request after its delay, unless the connection ends before.
 func (r *request) sendLater(buf *engine.Buf) {
-	c, t := r.conn, &engine.Timer{Class: timers.DelayedResponse}
-	t.Fire = func() {
+	c, t := r.conn, &engine.Timer{}
+	t.Class, t.Fire = timers.DelayedResponse, func() {
 		c.cancel = nil
 		c.b.ruleChanges.endDelay(t)
 		c.b.idle.use(c)

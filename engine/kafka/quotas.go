@@ -103,8 +103,12 @@ func (r *request) useThreads() int32 {
 	return r.b.quotas.requests.UseThread(r.quotaClient(), nanos, r.b.h.Now().Ms())
 }
 
-// exempt reports whether request_percentage does not apply to an API (sendResponseExemptThrottle).
+// exempt reports whether request_percentage does not apply to a request (sendResponseExemptThrottle). Only permitted
+// requests are exempt (RequestHandlerHelper.handleError).
 func (r *request) exempt() bool {
+	if r.deniedCluster {
+		return false
+	}
 	switch kmsg.Key(r.hdr.Key) {
 	case kmsg.Envelope, kmsg.WriteTxnMarkers, kmsg.AlterPartition:
 		return true

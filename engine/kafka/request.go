@@ -33,6 +33,7 @@ type request struct {
 	byToken       bool                // the client is authenticated with a delegation token
 	amend         func(kmsg.Response) // see whenAnswered
 	deniedProduce bool                // a produce request without a response contains a topic that the client may not write
+	deniedCluster bool                // the client lacks a permission for the cluster
 	envelope      *request            // the request that contains this one
 	throttleMs    int32               // throttle time that is known before the response, see throttle
 	changes       *quota.Changes      // partitions that the request creates and deletes; nil: not limited
@@ -41,7 +42,7 @@ type request struct {
 
 // start applies the rules on demand, checks the permission for a request and calls its handler.
 func (r *request) start() {
-	if r.b.cfg.Certificate != nil && r.b.listeners[r.conn.listener].Encrypted {
+	if r.b.cfg.Certificate != nil && r.envelope == nil && r.b.listeners[r.conn.listener].Encrypted {
 		if name := r.b.cfg.Certificate(r.conn.id); name != "" {
 			r.subject.Principal = "User:" + name
 		}

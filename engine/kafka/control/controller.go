@@ -222,6 +222,17 @@ func (d *decision) addEncoded(r image.Record, value []byte) {
 // (QuorumController.MAX_RECORDS_PER_USER_OP).
 const maxRecords = 10000
 
+// maxBatchBytes limits the records for one request of a client (KafkaRaftClient.MAX_BATCH_SIZE_BYTES).
+const maxBatchBytes = 8 << 20
+
+// size returns the bytes of the records.
+func (d *decision) size() (n int) {
+	for _, r := range d.records {
+		n += len(r)
+	}
+	return n
+}
+
 // commit appends the records in one batch. It returns false if they do not fit; then nothing
 // has changed.
 func (d *decision) commit() bool {
@@ -247,7 +258,7 @@ func (d *decision) commit() bool {
 // commitAndRespond commits the decision on an administrator's request, unless the request only
 // validates, and responds. If the records do not fit into one batch, the response is an error.
 func (c *controller) commitAndRespond(d *decision, to Responder, req kmsg.Request, resp kmsg.Response, validateOnly bool) {
-	if !validateOnly && !d.commit() {
+	if !validateOnly && (d.size() > maxBatchBytes || !d.commit()) {
 		resp = Refusal(req, kerr.PolicyViolation.Code)
 	}
 	c.respond(to, req, resp)

@@ -115,32 +115,32 @@ func merge(to, from reflect.Value) {
 		}
 		more, list := from.FieldByName(name), to.FieldByName(name)
 		all := list.Slice3(0, list.Len(), list.Len()) // the memory behind the list may have another owner
+		index := map[partName]int{}
+		for i := all.Len() - 1; i >= 0; i-- { // the first one of a name counts
+			index[nameOf(all.Index(i))] = i
+		}
 		for i := range more.Len() {
-			if same := find(all, more.Index(i)); same.IsValid() {
-				merge(same, more.Index(i))
+			e := more.Index(i)
+			if at, ok := index[nameOf(e)]; ok && length(e, "Partitions")+length(e, "Topics") > 0 {
+				merge(all.Index(at), e)
 			} else {
-				all = reflect.Append(all, more.Index(i))
+				index[nameOf(e)], all = all.Len(), reflect.Append(all, e)
 			}
 		}
 		list.Set(all)
 	}
 }
 
-// find returns the element of a list that has the same topic or group as another one, if these have
-// parts of their own.
-func find(list, e reflect.Value) reflect.Value {
-	if length(e, "Partitions")+length(e, "Topics") == 0 {
-		return reflect.Value{}
-	}
-	for i := range list.Len() {
-		if x := list.Index(i); text(x, "Topic") == text(e, "Topic") && text(x, "Group") == text(e, "Group") && sameID(x, e) {
-			return x
-		}
-	}
-	return reflect.Value{}
+// partName identifies a topic or a group in a response.
+type partName struct {
+	topic, group string
+	id           [16]byte
 }
 
-func sameID(a, b reflect.Value) bool {
-	x, y := a.FieldByName("TopicID"), b.FieldByName("TopicID")
-	return !x.IsValid() || x.Equal(y)
+func nameOf(e reflect.Value) partName {
+	name := partName{topic: text(e, "Topic"), group: text(e, "Group")}
+	if id := e.FieldByName("TopicID"); id.IsValid() {
+		name.id = id.Interface().([16]byte)
+	}
+	return name
 }
