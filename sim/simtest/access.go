@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"crypto/tls"
-	"fmt"
 	"strings"
 
 	"trial/sim/cluster"
@@ -30,7 +29,8 @@ func (c *Cluster) RemoveACL(acl string) error {
 	return c.change("RemoveACL", acl, (*cluster.Admin).RemoveACL)
 }
 
-// SetUser creates a user of SCRAM, or changes its password, and waits for the result.
+// SetUser creates a user of SCRAM, or changes its password, and waits for the result. Simulated clients that are created
+// later use this password.
 func (c *Cluster) SetUser(name, password string) error {
 	return c.change("SetUser", name, func(a *cluster.Admin, name string) *cluster.Asked { return a.SetUser(name, password) })
 }
@@ -67,11 +67,16 @@ func (c *LiveCluster) TLSAddrs() []string { return c.live.b.TLSAddrs() }
 func (c *Cluster) restrictions() (text string) {
 	defer c.own()()
 	for _, r := range c.stage.Restricted() {
-		if len(r.Errors) > 0 {
-			text += fmt.Sprintf("; %s got %s", r.Client, strings.Join(r.Errors, " and "))
-		}
-		if r.Throttled > 0 {
-			text += fmt.Sprintf("; %s was throttled for %v", r.Client, r.Throttled)
+		text += "; " + r.String()
+	}
+	return text
+}
+
+// access lists the same clients in the report of a failure, unless its message has them.
+func (o *outcome) access() (text string) {
+	for _, r := range o.result.Restricted {
+		if !strings.Contains(o.fails[0].text, r.String()) {
+			text += "access: " + r.String() + "\n"
 		}
 	}
 	return text

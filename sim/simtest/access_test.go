@@ -132,3 +132,30 @@ func TestARevokedPermission(t *testing.T) {
 		c.Check(sent.Refused(), "the send ends with %v", sent.Err())
 	})
 }
+
+func TestNewClientsUseTheLatestPassword(t *testing.T) {
+	Run(t, secured, func(c *Cluster) {
+		c.Must(errors.Join(c.SetUser("late", "first"), c.AddACL("allow late write topic orders"), c.SetUser("shop", "second")))
+		c.RunFor(2 * time.Second)
+		for _, name := range []string{"late", "shop"} {
+			p := c.Producer(name)
+			s := p.Send("orders", "", "order")
+			c.Await(p.Settled())
+			c.Must(s.Err())
+		}
+	})
+}
+
+func TestAFailureNamesDeniedClients(t *testing.T) {
+	_, _, o := try(t, secured, func(c *Cluster) error {
+		p := c.Producer("shop", func(cfg *client.ProducerConfig) { cfg.Login.Password = "guess" })
+		s := p.Send("orders", "", "order")
+		c.Await(p.Settled())
+		return s.Err()
+	})
+	var fromChild outcome
+	fromChild.finish(o.summary())
+	if got := fromChild.access(); got != "access: shop got SASL_AUTHENTICATION_FAILED\n" {
+		t.Errorf("the report has %q", got)
+	}
+}

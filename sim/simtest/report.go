@@ -51,6 +51,7 @@ func (r *runner) report(t *testing.T, a attempt, was *outcome, used int, replay 
 		fmt.Fprintf(&b, "and %v\n", f)
 	}
 	b.WriteString(o.story)
+	b.WriteString(o.access())
 	b.WriteString(o.faults(len(was.struck()), used))
 	b.WriteString(o.reduced(a.sizes))
 	for _, l := range slices.Concat(o.ends, o.lines) {

@@ -122,7 +122,10 @@ func (c *Cluster) whyLost(r *cluster.Result) string {
 	switch top {
 	case "W":
 		return "the ephemeral volumes of " + list(r.Emptied) + " were empty after their pods were replaced, and no other replica had the records" + single(r.Plan.Topics)
-	case "C1", "C2", "E":
+	case "C1":
+		return "the last in-sync replica failed before it had written the records to disk, and became leader again, so the other replicas removed them " +
+			"(eligible leader replicas prevent this; new clusters have them since Kafka 4.1)"
+	case "C2", "E":
 		return "all nodes with a copy failed before they had written the records to disk (Kafka does not sync each record, except with log.flush.interval.messages=1)"
 	case "C3":
 		return "min.insync.replicas=1 allows an acknowledgement when only one replica has the record, and this replica lost it"

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"fmt"
 	"strings"
 
 	"trial/checks/access"
@@ -61,6 +62,18 @@ type Restriction struct {
 	Client    string
 	Errors    []string       // of authentication and authorization, each once, as in TOPIC_AUTHORIZATION_FAILED
 	Throttled clock.Duration // the sum of the throttle times in its responses
+}
+
+// String describes the restriction, as in "shop got TOPIC_AUTHORIZATION_FAILED".
+func (r Restriction) String() string {
+	var parts []string
+	if len(r.Errors) > 0 {
+		parts = append(parts, "got "+strings.Join(r.Errors, " and "))
+	}
+	if r.Throttled > 0 {
+		parts = append(parts, fmt.Sprintf("was throttled for %v", r.Throttled))
+	}
+	return r.Client + " " + strings.Join(parts, ", and ")
 }
 
 // Restricted returns the clients that were denied or throttled so far.

@@ -11,9 +11,9 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// RunAs makes the clients with these names log in as a user of the plan, when they are started.
+// RunAs makes the clients with these names log in as a user, when they are started.
 func (s *Stage) RunAs(user string, clients ...string) error {
-	if _, ok := s.run.Plan.FindUser(user); !ok && user != plan.SuperUser {
+	if _, ok := s.run.FindUser(user); !ok && user != plan.SuperUser {
 		return s.run.Plan.UnknownUser(user)
 	}
 	for _, name := range clients {
@@ -27,7 +27,7 @@ func (s *Stage) RunAs(user string, clients ...string) error {
 
 // CheckUser returns an error if the cluster has ACLs and a client with this name would be the super user by default.
 func (s *Stage) CheckUser(name string) error {
-	if _, ok := s.run.Plan.FindUser(name); ok || s.run.RunAs[name] != "" || !s.run.Plan.Secured() || !s.run.Plan.Authorizes() {
+	if _, ok := s.run.FindUser(name); ok || s.run.RunAs[name] != "" || !s.run.Plan.Secured() || !s.run.Plan.Authorizes() {
 		return nil
 	}
 	return fmt.Errorf("client %s has no user: give it the name of one, or call RunAs(USER, %q) first; the super user is %q", name, name, plan.SuperUser)
@@ -81,6 +81,11 @@ func (a *Admin) changeAccess(change setup.Change, err error) *Asked {
 		return &Asked{What: "change of access", Outcome: history.Fail, Err: err, Offset: -1, At: a.s.Now()}
 	}
 	return a.ask(change.String(), func(c *client.Admin, done func(client.AdminReply)) {
-		workload.ChangeAccess(c, change, a.s.salts, done)
+		workload.ChangeAccess(c, change, a.s.salts, func(r client.AdminReply) {
+			if change.User != nil && !change.Remove && r.Err == nil {
+				a.s.run.NotePassword(change.User.Name, change.User.Password)
+			}
+			done(r)
+		})
 	})
 }

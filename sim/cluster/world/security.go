@@ -63,6 +63,22 @@ func (w *Cluster) Passwords() map[string]string {
 	return passwords
 }
 
+// NotePassword records a password of SCRAM that an action or a test has set.
+func (w *Cluster) NotePassword(user, password string) {
+	if w.Plan.Secured() {
+		w.newPasswords[user] = password
+	}
+}
+
+// FindUser returns a user of the plan or of NotePassword. A user of SCRAM has its latest password.
+func (w *Cluster) FindUser(name string) (plan.User, bool) {
+	u, ok := w.Plan.FindUser(name)
+	if password, set := w.newPasswords[name]; set && (u.Mechanism == client.ScramSHA256 || u.Mechanism == client.ScramSHA512) {
+		u.Name, u.Password, ok = name, password, true
+	}
+	return u, ok
+}
+
 // LogIn completes the credential in the configuration of a client, if the cluster is secured. A credential without a
 // mechanism names a user of the plan. The default is the user in RunAs, then the one with the name of the client's node, then
 // the super user.
@@ -71,7 +87,7 @@ func (w *Cluster) LogIn(node string, cfg *client.Config) error {
 	if l.Mechanism != "" || l.User == "" && !w.Plan.Secured() {
 		return nil
 	}
-	u, ok := w.Plan.FindUser(cmp.Or(l.User, w.RunAs[node], node))
+	u, ok := w.FindUser(cmp.Or(l.User, w.RunAs[node], node))
 	if !ok && l.User == "" {
 		*l = SuperLogin
 		return nil
@@ -110,7 +126,7 @@ func (w *Cluster) describeUsers() {
 	if !p.Secured() {
 		return
 	}
-	w.RunAs, w.Workload.LogIn = map[string]string{}, w.logInOfPlan
+	w.RunAs, w.newPasswords, w.Workload.LogIn = map[string]string{}, map[string]string{}, w.logInOfPlan
 	for _, u := range p.Users {
 		busy := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.User == u.Name })
 		if busy || u.Password != "" {

@@ -74,6 +74,7 @@ type Cluster struct {
 
 	certificates *certificates     // nil without a listener for certificates
 	RunAs        map[string]string // users by the names of manual clients, see LogIn
+	newPasswords map[string]string // see NotePassword
 	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
 	Refusing bool
 
