@@ -45,7 +45,7 @@ const fewSeeds = 3
 var notRun = map[string]string{
 	"go test ./...":   "it runs this test",
 	"go test ./seeds": "part of go test ./...",
-	"simrun serve --brokers 3 --metrics 127.0.0.1:9404":                               "the port may be in use",
+	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":            "the port may be in use",
 	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2": "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl kill leader of orders-0 for 5s":                                       "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
