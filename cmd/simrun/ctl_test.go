@@ -63,6 +63,7 @@ func TestCtlControlsARunningCluster(t *testing.T) {
 		{"heal", 0, ""},
 		{"run --for 1m", 2, "takes either one file"},
 		{"run " + os.DevNull, 2, "has no fault"},
+		{"kill n2,2", 2, "n2 is named twice"},
 		{"kill", 2, "needs a broker"},
 		{"kill 5", 2, "no broker 5; there are [1 2]"},
 		{"power 2", 2, "power is possible only in a simulated cluster"},

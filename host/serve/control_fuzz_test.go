@@ -19,7 +19,7 @@ func FuzzControl(f *testing.F) {
 		`{"api": "Heartbeat", "group": "g", "client": "c", "delay": "300ms", "throttle": "1s", "probability": 0.5, "seed": "0x7"}`,
 		`{"schedule": "kill leader of t-0 for 3s\n2s restart 2"}`, `{"seed": 7, "duration": "5s", "actions": ["cut"], "topic": "t", "overlap": true}`,
 		"# a comment\r\n1.5s cut n1 | 2 for 1s\nslow follower of t-1 | clients by 20ms\npause 1, controller\n3s resume rest\nstop n2",
-		"topic=t&partition=1&group=g&filter=T&topics=20&limit=1&before=3", "topic=t&offset=0&part=header&header=0",
+		"cut n1 |2\npause 1,2", "topic=t&partition=1&group=g&filter=T&topics=20&limit=1&before=3", "topic=t&offset=0&part=header&header=0",
 	} {
 		f.Add(seed)
 	}

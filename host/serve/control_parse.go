@@ -85,16 +85,18 @@ func (c *Cluster) parseFault(words []string) (f faults.Fault, err error) {
 	if f.Action = action; action == faults.Slow && !sides {
 		f.Right = nil
 	}
+	for _, side := range [][]faults.Target{f.Left, f.Right} {
+		for i := range side {
+			if _, err := strconv.Atoi(side[i].Node); err == nil {
+				side[i].Node = "n" + side[i].Node
+			}
+		}
+	}
 	return f, c.checkFault(f)
 }
 
 // completeFault returns a line as package faults reads it.
 func completeFault(words []string, addSide bool) string {
-	for i := 2; i < len(words); i++ {
-		if _, err := strconv.Atoi(words[i]); err == nil && !slices.Contains([]string{"volume", faults.Service, "for", "by"}, words[i-1]) {
-			words[i] = "n" + words[i]
-		}
-	}
 	if addSide {
 		at := slices.IndexFunc(words, func(w string) bool { return w == "by" || w == "for" })
 		if at < 0 {
