@@ -326,6 +326,9 @@ func (b *bench) kafka(t *testing.T, dir string, c quoted) {
 		if _, err := exec.LookPath("java"); err != nil || libs == "" {
 			t.Skip("there is no Java, or KAFKA_LIBS does not name the directory of Kafka's jars")
 		}
+		if strings.Contains(args, "--bootstrap-server") {
+			t.Skip("it needs a running broker")
+		}
 		if scripts[name] == "" {
 			t.Fatalf("%s:%d: nobody knows the class of %s", c.doc, c.line, name)
 		}
