@@ -255,7 +255,7 @@ func TestRefusalsHaveKafkasOrder(t *testing.T) {
 	records := producerBatch(5, 0, 0, "x")
 	records[22] |= 0x10 // transactional
 	if got := alice.call(produceReq("t", [16]byte{}, 0, -1, records), 9).(*kmsg.ProduceResponse).Topics[0].Partitions[0]; got.ErrorCode != kerr.TransactionalIDAuthorizationFailed.Code {
-		t.Errorf("the missing transactional id must count before the topic: code %d", got.ErrorCode)
+		t.Errorf("the broker must check the transactional id before the topic: code %d", got.ErrorCode)
 	}
 }
 

@@ -1,12 +1,8 @@
 package kafka
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/internal/record"
 )
 
 // The permissions for records and offsets (KafkaApis).
@@ -39,15 +35,6 @@ func guardProduce(r *request) bool {
 		}
 	})
 	return true
-}
-
-func hasTransactionalRecords(req *kmsg.ProduceRequest) bool {
-	return slices.ContainsFunc(req.Topics, func(t kmsg.ProduceRequestTopic) bool {
-		return slices.ContainsFunc(t.Partitions, func(p kmsg.ProduceRequestTopicPartition) bool {
-			b, _, err := record.Next(p.Records)
-			return err == nil && b.Transactional()
-		})
-	})
 }
 
 // deniesFetch reports whether the client of a fetch request must not read a topic. A follower needs

@@ -305,7 +305,7 @@ func (f *delayedFetch) fill(s *fetchSlot, key session.Key, ask session.FetchPara
 		s.topic, s.code = f.b.topicOf(key.Topic, key.ID, f.resp.Version >= 13)
 	}
 	s.topicCode = s.code
-	if s.code == kerr.TopicAuthorizationFailed.Code { // as the slot before, which has logged it
+	if s.code == kerr.TopicAuthorizationFailed.Code { // copied from the previous slot, so the denial is logged once
 		return
 	}
 	if s.topic != nil && f.deniesFetch(s.topic.Name) || s.topic == nil && (f.resp.Version < 13 || f.follower >= 0) && f.deniesFetch(key.Topic) {

@@ -108,9 +108,10 @@ func (op *delayedProduce) begin(r *request, req *kmsg.ProduceRequest) {
 // transactional id. Kafka rejects it as not authorized, even without an authorizer
 // (KafkaApis.handleProduceRequest).
 func lacksTransactionalID(req *kmsg.ProduceRequest) bool {
-	if req.TransactionID != nil {
-		return false
-	}
+	return req.TransactionID == nil && hasTransactionalRecords(req)
+}
+
+func hasTransactionalRecords(req *kmsg.ProduceRequest) bool {
 	for i := range req.Topics {
 		for j := range req.Topics[i].Partitions {
 			if b, _, err := record.Next(req.Topics[i].Partitions[j].Records); err == nil && b.Transactional() {

@@ -204,7 +204,7 @@ func (l *lifecycle) permissionHint() string {
 	return "add " + principal + " to super.users of the controllers, with semicolons between the entries"
 }
 
-// cause returns the end of the error for a registration that took too long.
+// cause explains why the registration has timed out, for the error message.
 func (l *lifecycle) cause() string {
 	switch {
 	case l.lastError == nil:

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/ondemand"
+	"trial/internal/wire"
 )
 
 // DisturbedAPIs returns the keys of the APIs for which there may be rules: those that are supported, except
@@ -95,7 +96,7 @@ func (r *request) fromOtherNode() bool {
 
 // fail gives an error to the part of a request that a rule matches. The handler gets the rest.
 func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
-	code := ondemand.CodeFor(hit, x.Error)
+	code := wire.CodeFor(kmsg.Key(r.hdr.Key), r.hdr.Version, x.Error)
 	switch req := hit.(type) {
 	case *kmsg.ProduceRequest:
 		r.disturbance.errors = append(r.disturbance.errors, x)

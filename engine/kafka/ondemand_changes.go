@@ -23,7 +23,7 @@ type delayedResponse struct {
 }
 
 // Disturb replaces the rules for requests that get an error or a late response on demand. Responses that a removed rule
-// delays are sent now. Without rules requests are as fast as before.
+// delays are sent now. A broker without rules skips their checks.
 func (b *Broker) Disturb(rules []*ondemand.Rule) {
 	q := &b.ruleChanges
 	for _, x := range rules {

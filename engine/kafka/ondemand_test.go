@@ -275,7 +275,7 @@ func TestOldClientsAreFencedWithTheOldCode(t *testing.T) {
 	}
 }
 
-// FuzzRequests found that the broker looked for a topic id, which this API does not have.
+// An empty topic name made the broker panic: it read the topic id, which ListOffsets does not have.
 func TestARuleSkipsATopicWithoutAName(t *testing.T) {
 	c := single(t)
 	c.disturb(&ondemand.Rule{API: int16(kmsg.ListOffsets), Topic: "t", Error: kerr.LeaderNotAvailable.Code})

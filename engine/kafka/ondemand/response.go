@@ -3,7 +3,6 @@ package ondemand
 import (
 	"reflect"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -24,17 +23,6 @@ func Errors(req kmsg.Request, code int16, inner bool) kmsg.Response {
 	resp := req.ResponseKind()
 	addErrors(reflect.ValueOf(req).Elem(), reflect.ValueOf(resp).Elem(), code, inner)
 	return resp
-}
-
-// fencedSince has the first version of each API that has the error PRODUCER_FENCED (KIP-588).
-var fencedSince = map[kmsg.Key]int16{kmsg.InitProducerID: 4, kmsg.AddPartitionsToTxn: 2, kmsg.AddOffsetsToTxn: 2, kmsg.EndTxn: 2}
-
-// CodeFor returns the code that Kafka sends for an error in the version of a request.
-func CodeFor(req kmsg.Request, code int16) int16 {
-	if code == kerr.ProducerFenced.Code && req.GetVersion() < fencedSince[kmsg.Key(req.Key())] {
-		return kerr.InvalidProducerEpoch.Code
-	}
-	return code
 }
 
 func addErrors(in, out reflect.Value, code int16, inner bool) {

@@ -3,6 +3,8 @@ package txn
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 // Transactions returns the transactions of an AddPartitionsToTxn request. Up to version 3 there is one,
@@ -100,7 +102,7 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 		}
 		respond := c.trackRequest(func(r result) {
 			c.emitRejected(req.TransactionalID, sender, r.code)
-			done(transactionError(req, codeForVersion(r.code, version, 2)))
+			done(transactionError(req, wire.CodeFor(kmsg.AddPartitionsToTxn, version, r.code)))
 		})
 		c.addToTransaction(req.TransactionalID, sender, all, clientVersion, respond)
 	}
@@ -112,7 +114,7 @@ func (c *Coordinator) AddOffsets(req *kmsg.AddOffsetsToTxnRequest, offsetsPartit
 	respond := c.trackRequest(func(r result) {
 		c.emitRejected(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, r.code)
 		resp := kmsg.NewPtrAddOffsetsToTxnResponse()
-		resp.Version, resp.ErrorCode = req.Version, codeForVersion(r.code, req.Version, 2)
+		resp.Version, resp.ErrorCode = req.Version, wire.CodeFor(kmsg.AddOffsetsToTxn, req.Version, r.code)
 		done(resp)
 	})
 	c.addToTransaction(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, []partition{{"__consumer_offsets", offsetsPartition}}, 0, respond)

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 // endTxnRequest is an EndTxn request in progress.
@@ -28,7 +30,7 @@ func (c *Coordinator) EndTxn(req *kmsg.EndTxnRequest, done func(*kmsg.EndTxnResp
 	e.respond = c.trackRequest(func(r result) {
 		c.emitRejected(e.name, e.sender, r.code)
 		resp := kmsg.NewPtrEndTxnResponse()
-		resp.Version, resp.ErrorCode = req.Version, codeForVersion(r.code, req.Version, 2)
+		resp.Version, resp.ErrorCode = req.Version, wire.CodeFor(kmsg.EndTxn, req.Version, r.code)
 		resp.ProducerID, resp.ProducerEpoch = r.id, r.epoch
 		done(resp)
 	})

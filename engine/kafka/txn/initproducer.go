@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 // highEpoch is a possible first producer epoch of a transactional id instead of 0. With it the 32766
@@ -27,7 +29,7 @@ func (c *Coordinator) InitProducerID(req *kmsg.InitProducerIDRequest, done func(
 	in.respond = c.trackRequest(func(r result) {
 		resp := kmsg.NewPtrInitProducerIDResponse()
 		resp.Version = req.Version
-		resp.ErrorCode = codeForVersion(r.code, req.Version, 4)
+		resp.ErrorCode = wire.CodeFor(kmsg.InitProducerID, req.Version, r.code)
 		resp.ProducerID, resp.ProducerEpoch = r.id, r.epoch
 		done(resp)
 	})

@@ -65,12 +65,3 @@ func (c *Coordinator) takeProducerID(respond func(r result), use func(id int64))
 		}
 	})
 }
-
-// codeForVersion returns the error code for a client with an older request version: PRODUCER_FENCED exists
-// since version `since` (KIP-588).
-func codeForVersion(code, version, since int16) int16 {
-	if code == kerr.ProducerFenced.Code && version < since {
-		return kerr.InvalidProducerEpoch.Code
-	}
-	return code
-}
