@@ -65,7 +65,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"engine/enginetest", "disk/disktest", "sim/simtest", "sim/testhost", "internal/golden", "internal/page/pagetest", "sim/bubble", "host/tlsconf/tlstest"}
+var suites = []string{"engine/enginetest", "disk/disktest", "sim/simtest", "sim/testhost", "internal/golden", "internal/tier", "internal/page/pagetest", "sim/bubble", "host/tlsconf/tlstest"}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {
