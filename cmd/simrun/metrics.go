@@ -6,16 +6,12 @@ import (
 	"net/http"
 	"net/http/pprof"
 	"os"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-
 	"trial/engine/kafka"
+	"trial/host/metrics"
 	"trial/host/serve"
 	"trial/internal/page"
 )
@@ -65,10 +61,8 @@ func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // attach serves the web page, /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
 func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
-	reg := prometheus.NewRegistry()
-	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &collector{c, descriptions()})
 	mux := http.NewServeMux()
-	mux.Handle("/metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
+	mux.Handle("/metrics", metrics.Handler(c))
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { answerReady(w, c) })
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { // it has no data: they come from /ctl/
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -111,43 +105,4 @@ func answerReady(w http.ResponseWriter, c *serve.Cluster) {
 		return
 	}
 	fmt.Fprintln(w, "ready")
-}
-
-// collector reads the metrics of every running broker at each scrape.
-type collector struct {
-	cluster *serve.Cluster
-	descs   map[string]*prometheus.Desc
-}
-
-// descriptions creates one description for each metric in the broker's list.
-func descriptions() map[string]*prometheus.Desc {
-	d := map[string]*prometheus.Desc{}
-	(&kafka.Metrics{}).Each(func(name string, _ bool, _ int64) {
-		d[name] = prometheus.NewDesc(name, "Kafka's metric of that name, of one broker.", []string{"broker"}, nil)
-	})
-	return d
-}
-
-// Describe sends the description of every metric.
-func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range c.descs {
-		out <- d
-	}
-}
-
-// Collect reads the metrics of each broker, in an event of its event loop.
-func (c *collector) Collect(out chan<- prometheus.Metric) {
-	for _, id := range c.cluster.IDs() {
-		var got kafka.Metrics
-		if c.cluster.Do(id, func(b *kafka.Broker) { got = b.Metrics() }) != nil {
-			continue // this broker has ended; report the others instead of an error
-		}
-		got.Each(func(name string, counter bool, value int64) {
-			kind := prometheus.GaugeValue
-			if counter {
-				kind = prometheus.CounterValue
-			}
-			out <- prometheus.MustNewConstMetric(c.descs[name], kind, float64(value), strconv.Itoa(int(id)))
-		})
-	}
 }

@@ -103,6 +103,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host/kafkaenv"}, May: []string{"engine/kafka/control/configs", "engine/kafka/sasl", "host/clientfile", "internal/textfile"}, Why: "it translates variables to configs, and starts nothing"},
 	{Of: []string{"host/clientfile"}, Why: "it writes text files, and knows nothing of clusters"},
 	{Of: []string{"host/monitor"}, May: []string{"engine/kafka/...", "internal/record"}, Why: "it reads brokers, and knows neither HTTP nor faults"},
+	{Of: []string{"host/metrics"}, May: []string{"host/serve", "engine/kafka/...", "clock"}, Third: []string{"github.com/prometheus"}, Why: "it reads a running cluster, which needs no Prometheus without it"},
 	{Of: []string{"host/serve"}, May: []string{"host/clientfile", "host/oauth", "host/monitor", "internal/textfile", "host", "host/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "github.com/magiconair/properties"},
 		Why: "the one place where Kafka meets the real host"},
 	{Of: []string{"host/interop", "host/interop/secure"}, Why: "tests alone, which run the whole"},

@@ -1,0 +1,8 @@
+// Package metrics (internal) serves the metrics of a running cluster in the format of Prometheus.
+//
+// # Invariants
+//
+//   - a scrape changes nothing in a broker
+//
+// Not here: the counters themselves (engine/kafka); the HTTP server and its other routes (cmd/simrun).
+package metrics
