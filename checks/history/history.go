@@ -5,7 +5,7 @@
 //
 //   - Seq has no gaps. Checkers order events by Seq, because two events may have the same virtual time
 //   - ids are dense integers; topics are identified by topic id, never by name
-//   - packing changes no event (Spill)
+//   - packing changes no event (Pack)
 //   - a history has values only, no references to the simulation
 //
 // Not here: rules (the other packages below checks).
@@ -183,7 +183,7 @@ type Event struct {
 
 // History is the list of events. The zero History is ready to use.
 type History struct {
-	// Events are all events, or after Spill the latest ones.
+	// Events are all events, or after Pack the latest ones.
 	Events []Event
 	// Seen, if not nil, is called with a copy of every added event.
 	Seen func(Event)

@@ -16,17 +16,11 @@ const (
 // oldEvents are the events before History.Events, packed in blocks.
 type oldEvents struct {
 	packer
-	file   *spill.File
-	keep   int // History.Events has at most this many events
-	blocks []block
+	file   *spill.File // for FileOf
+	keep   int         // History.Events has at most this many events
+	blocks [][]byte
 	buf    []byte
 	recent [32]*unpacked // by the number of the block, for At
-}
-
-// block is in the file, or in memory if the file does not work.
-type block struct {
-	stored spill.Ref
-	packed []byte
 }
 
 type unpacked struct {
@@ -34,14 +28,21 @@ type unpacked struct {
 	events [blockEvents]Event
 }
 
-// Spill limits the memory of the history: old events are packed and moved to the file. Events then has only the
-// latest ones, so readers must use All, From and At. Call it before the first event is added.
+// Pack reduces the memory of a long history: old events are packed to about 10 bytes each. Events then has at most
+// keep events, the latest ones, so readers must use All, From and At. Call it before the first event is added.
+func Pack(h *History, keep int) { h.old = &oldEvents{keep: max(keep, 2*blockEvents)} }
+
+// Spill is Pack for three times the limit of the file, in bytes.
+//
+// Deprecated: call Pack.
 func Spill(h *History, f *spill.File) {
-	h.old = &oldEvents{file: f, keep: max(3*f.Limit()/eventBytes, 2*blockEvents)}
-	h.repeats.use(f.NewPool())
+	Pack(h, 3*f.Limit()/eventBytes)
+	h.old.file = f
 }
 
-// FileOf returns the file that Spill got, or nil. Checkers of the history use it for their tables.
+// FileOf returns the file that Spill got, or nil.
+//
+// Deprecated: the file stores nothing.
 func FileOf(h *History) *spill.File {
 	if h == nil || h.old == nil {
 		return nil
@@ -55,11 +56,7 @@ func (h *History) packOld() {
 	n := len(h.Events) * 7 / 8 / blockEvents * blockEvents
 	for events := range slices.Chunk(h.Events[:n], blockEvents) {
 		o.buf = o.pack(o.buf[:0], events)
-		if r, ok := o.file.Put(o.buf); ok {
-			o.blocks = append(o.blocks, block{stored: r})
-		} else {
-			o.blocks = append(o.blocks, block{packed: slices.Clone(o.buf)})
-		}
+		o.blocks = append(o.blocks, slices.Clone(o.buf))
 	}
 	h.Events = h.Events[:copy(h.Events, h.Events[n:])]
 	h.first += int64(n)
@@ -67,14 +64,8 @@ func (h *History) packOld() {
 
 // read unpacks a block.
 func (o *oldEvents) read(i int64, to *unpacked) {
-	b := o.blocks[i].packed
-	if r := o.blocks[i].stored; b == nil {
-		o.buf = slices.Grow(o.buf[:0], r.Len())[:r.Len()]
-		o.file.Read(r, 0, o.buf)
-		b = o.buf
-	}
 	to.block = i
-	o.unpack(to.events[:], b, i*blockEvents)
+	o.unpack(to.events[:], o.blocks[i], i*blockEvents)
 }
 
 // At returns the event with a Seq. The caller must not change it. It is valid until the next event is added.

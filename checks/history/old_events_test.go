@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"testing"
-
-	"trial/disk/spill"
 )
 
 // randomEvent sets any of the fields, so a field that the packer does not know fails the test.
@@ -34,9 +32,7 @@ func randomEvent(t *testing.T, rnd *rand.Rand) (e Event) {
 
 func TestPackedEventsAreUnchanged(t *testing.T) {
 	var h History
-	f := spill.New(0)
-	defer f.Close()
-	Spill(&h, f)
+	Pack(&h, 0)
 	var want []Event
 	rnd := rand.New(rand.NewPCG(1, 2))
 	for range 5000 {

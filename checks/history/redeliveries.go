@@ -1,6 +1,6 @@
 package history
 
-import "trial/disk/spill"
+import "trial/internal/table"
 
 // Redeliveries are the records that one consumer has received from one partition. A consumer that starts
 // from the beginning again and again would fill the history with equal events. A record that it gets again,
@@ -10,7 +10,7 @@ type Redeliveries struct {
 	base int64
 	// seen has for each offset from base on: 1 + Seq of the Delivered event, or -1 - index in repeats.records
 	// after it was repeated, or 0 for none.
-	seen spill.Table[int64, int32]
+	seen table.Table[int64, int32]
 	like int32 // 1 + index in repeats.common of the latest repeated event
 }
 
@@ -18,9 +18,8 @@ type Redeliveries struct {
 // partition are far apart in the history and may be packed.
 type repeats struct {
 	common  []Event // what many events have in common
-	records spill.Table[int32, repeated]
-	order   spill.Table[int64, int32] // indexes in records; a DeliveredAgain event is a range of it
-	pool    *spill.Pool
+	records table.Table[int32, repeated]
+	order   table.Table[int64, int32] // indexes in records; a DeliveredAgain event is a range of it
 }
 
 // repeated is the part of a Delivered event that differs from record to record.
@@ -30,12 +29,6 @@ type repeated struct {
 	label             Label
 	epoch             int32
 	like              int32 // index in repeats.common
-}
-
-func (r *repeats) use(p *spill.Pool) {
-	r.pool = p
-	r.records.Use(p)
-	r.order.Use(p)
 }
 
 // add copies an event and returns its index in records.
@@ -65,14 +58,12 @@ const maxSkip = 1 << 16
 func (h *History) AddDelivered(e *Event, r *Redeliveries) {
 	if r.seen.Len() == 0 {
 		r.base = e.Offset
-		r.seen.Use(h.repeats.pool)
 	}
 	i := e.Offset - r.base
 	if i < 0 || i > r.seen.Len()+maxSkip || h.Len() >= 1<<31-1 {
 		h.AddCopy(e)
 		return
 	}
-	h.repeats.pool.Trim()
 	at := r.seen.Get(i)
 	if at > 0 {
 		at = -1 - h.repeats.add(*h.At(int64(at - 1)), r)
@@ -119,7 +110,6 @@ func (h *History) Expand(e *Event, f func(*Event)) {
 	}
 	var d Event // f moves it to the heap: use one for all records
 	for i := e.Op; i < e.Op+e.Query; i++ {
-		h.repeats.pool.Trim()
 		h.repeats.get(*h.repeats.order.At(i), &d)
 		d.Seq, d.At, d.Session = e.Seq, e.At, e.Session
 		if h.edit != nil {

@@ -37,15 +37,12 @@ import (
 	"trial/checks/internal/latetimers"
 	"trial/checks/removal"
 	"trial/clock"
-	"trial/disk/spill"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
 
 // Checker is the checker. It gets facts and faults in the order in which they happened.
 type Checker struct {
-	pool *spill.Pool // nil: all batches stay in memory
-
 	cfg      checks.Config
 	disk     checks.Disk      // nil: no access, see ReadFrom
 	gone     *removal.Account // nil: deletions from the front of a log are not checked, see Follow
@@ -159,12 +156,6 @@ func New(cfg checks.Config) *Checker {
 	return c
 }
 
-// Spill lets the checker move old batches of its reference logs to a file. Call it before the first fact.
-func (c *Checker) Spill(f *spill.File) {
-	c.pool = f.NewPool()
-	c.meta.use(c.pool)
-}
-
 // Findings returns the results so far.
 func (c *Checker) Findings() *checks.Findings { return &c.f }
 
@@ -197,7 +188,6 @@ func (c *Checker) part(tp *view.TP) *partition {
 		if !p.recreated {
 			c.topicIDs[tp.Topic] = tp.ID
 		}
-		p.use(c.pool)
 		c.index[key] = p
 		c.parts = append(c.parts, p)
 	}
@@ -256,7 +246,6 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 		}
 		return
 	}
-	c.pool.Trim()
 	c.checkDeadlines()
 	c.subject = subject{node: int32(id), fact: f}
 	defer func() { c.subject = subject{} }()

@@ -408,7 +408,6 @@ func (c *Checker) AtEnd(at clock.Instant) {
 			if p.reg.removed || p.reg.known && !has(p.reg.replicas, c.id(n)) {
 				continue // a deletion or a reassignment has removed the replica, and the broker deletes its log
 			}
-			c.pool.Trim()
 			c.subject = subject{node: c.id(n)}
 			c.checkRemaining(n, &p.logModel, r, c.readCompacted(n, p, r.start, "has").log, "has")
 		}

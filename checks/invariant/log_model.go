@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"trial/clock"
-	"trial/disk/spill"
 	"trial/engine/kafka/view"
 	"trial/internal/prefetch"
+	"trial/internal/table"
 )
 
 // never is an offset above every real one.
@@ -26,8 +26,8 @@ type knownBatch struct {
 	content  *content      // nil: it has no content for coordinators, or could not be decoded
 }
 
-// knownBatches is a list of batches by base offset. The old ones of a long run are in its temporary file.
-type knownBatches = spill.Table[int, knownBatch]
+// knownBatches is a list of batches by base offset.
+type knownBatches = table.Table[int, knownBatch]
 
 // epochLog contains all batches that were ever appended in one leader epoch, by base offset.
 type epochLog struct {
@@ -114,22 +114,15 @@ type epochEnd struct {
 // logModel is the reference log of one partition: what is committed, and the logs of all replicas.
 type logModel struct {
 	name            string
-	epochs          []epochLog   // sorted
-	committed       knownBatches // committed batches, by base offset
-	trueHW          int64        // end of committed: the highest high watermark that a leader had
-	era             int32        // leader epoch in which the current era began
-	reached         []epochEnd   // how far the leaders of each epoch committed, in the order of their first commit
-	pool            *spill.Pool
+	epochs          []epochLog     // sorted
+	committed       knownBatches   // committed batches, by base offset
+	trueHW          int64          // end of committed: the highest high watermark that a leader had
+	era             int32          // leader epoch in which the current era began
+	reached         []epochEnd     // how far the leaders of each epoch committed, in the order of their first commit
 	reps            []replica      // by node index
 	cleaned         *cleaned       // nil: the log is not compacted, so no batch is missing in its middle
 	expired         map[int64]bool // producer ids that some replica has removed after producer.id.expiration.ms
 	expiredReturned bool           // a leader has appended a batch of such a producer since
-}
-
-// use sets the pool for the tables of batches, before the first batch.
-func (l *logModel) use(p *spill.Pool) {
-	l.pool = p
-	l.committed.Use(p)
 }
 
 func (l *logModel) rep(node int) *replica {
@@ -152,7 +145,7 @@ func (l *logModel) epochLog(epoch int32) *epochLog {
 	if i > 0 && l.epochs[i-1].epoch == epoch {
 		return &l.epochs[i-1]
 	}
-	l.epochs = slices.Insert(l.epochs, i, epochLog{epoch: epoch, batches: spill.In[int, knownBatch](l.pool)})
+	l.epochs = slices.Insert(l.epochs, i, epochLog{epoch: epoch})
 	return &l.epochs[i]
 }
 

@@ -57,7 +57,6 @@ type positions struct{ appends, lists position }
 func (m *Partitions) sort(p *part, size int64) {
 	m.positions.Truncate(0)
 	for range size {
-		m.pool.Trim()
 		m.positions.Append(positions{position{-1, inf, inf}, position{-1, inf, inf}})
 	}
 	for _, n := range p.sends.All() {
@@ -77,7 +76,6 @@ func (m *Partitions) sort(p *part, size int64) {
 		}
 	}
 	for _, l := range p.lists {
-		m.pool.Trim()
 		a := &m.positions.At(l.value).lists
 		a.inv = max(a.inv, l.inv)
 		a.comp = min(a.comp, l.comp)

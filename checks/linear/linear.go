@@ -25,7 +25,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Input is the input of both checks.
@@ -78,11 +78,11 @@ type entry struct {
 type part struct {
 	key        checks.Part
 	ends       []checks.EraEnd
-	sends      spill.Table[int, int32]
+	sends      table.Table[int, int32]
 	lists      []list
-	deliveries spill.Table[int, delivery]
-	committed  spill.Table[int64, entry] // final read, by offset
-	cur        spill.Table[int64, entry] // final read in progress
+	deliveries table.Table[int, delivery]
+	committed  table.Table[int64, entry] // final read, by offset
+	cur        table.Table[int64, entry] // final read in progress
 	end        int64
 	dumped     bool
 }
@@ -93,15 +93,14 @@ type Partitions struct {
 	index     map[checks.Part]int32
 	last      int32
 	parts     []part
-	pool      *spill.Pool
-	sends     spill.Table[int32, send] // index 0 is unused
-	opOf      spill.Table[int64, int32]
-	byID      []spill.Table[int64, int32]
+	sends     table.Table[int32, send] // index 0 is unused
+	opOf      table.Table[int64, int32]
+	byID      []table.Table[int64, int32]
 	events    *history.History
 	queries   map[int64]list
 	stale     int64 // number of ignored responses to offset queries
 	scratch   scratch
-	positions spill.Table[int64, positions] // of the partition that is being checked
+	positions table.Table[int64, positions] // of the partition that is being checked
 }
 
 // Read reads a history.
@@ -110,19 +109,12 @@ func Read(in Input) *Partitions {
 	if in.Name == nil {
 		m.in.Name = func(p checks.Part) string { return fmt.Sprintf("%x-%d", p.Topic[:4], p.Partition) }
 	}
-	m.pool = history.FileOf(in.History).NewPool()
-	m.sends.Use(m.pool)
-	m.opOf.Use(m.pool)
-	m.positions.Use(m.pool)
-	m.scratch.others.Use(m.pool)
-	m.scratch.merged.Use(m.pool)
 	m.sends.Append(send{})
 	for _, e := range in.Ends {
 		p := &m.parts[m.part(e.Topic, e.Partition)]
 		p.ends = append(p.ends, e)
 	}
 	for e := range m.events.All() {
-		m.pool.Trim()
 		m.on(e)
 	}
 	for i := range m.parts {
@@ -144,9 +136,6 @@ func (m *Partitions) part(topic history.TopicID, partition int32) int32 {
 		i = int32(len(m.parts))
 		m.index[key] = i
 		p := part{key: key}
-		p.sends.Use(m.pool)
-		p.deliveries.Use(m.pool)
-		p.cur.Use(m.pool)
 		m.parts = append(m.parts, p)
 	}
 	m.last = i
@@ -163,7 +152,7 @@ func (m *Partitions) on(e *history.Event) {
 		m.opOf.Put(e.Op, n)
 		in := int(e.Record.Instance())
 		for len(m.byID) <= in {
-			m.byID = append(m.byID, spill.In[int64, int32](m.pool))
+			m.byID = append(m.byID, table.Table[int64, int32]{})
 		}
 		if c := e.Record.Counter(); c <= uint64(m.events.Len()) {
 			m.byID[in].Put(int64(c), n)

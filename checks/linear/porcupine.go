@@ -9,7 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Options limit the porcupine check.
@@ -56,7 +56,6 @@ func (m *Partitions) Search(o Options) *SearchResult {
 				continue
 			}
 			for w := range split(m.operations(p, d, queries), o.MaxOps) {
-				m.pool.Trim()
 				windows++
 				switch {
 				case len(w.ops) >= o.MaxOps: // this single position has too many operations
@@ -194,7 +193,7 @@ func splitAt(ops *timedList, from, limit int) int {
 // The result is valid until the next call.
 func (m *Partitions) operations(p *part, d dense, queries bool) *timedList {
 	others := &m.scratch.others
-	others.Recycle()
+	others.Truncate(0)
 	if queries {
 		lists := slices.Clone(p.lists)
 		slices.SortStableFunc(lists, func(a, b list) int { return cmp.Compare(a.inv, b.inv) })
@@ -214,7 +213,7 @@ func (m *Partitions) operations(p *part, d dense, queries bool) *timedList {
 }
 
 // timedList is a list of operations.
-type timedList = spill.Table[int, timed]
+type timedList = table.Table[int, timed]
 
 // scratch is memory that is used again for each partition.
 type scratch struct{ others, merged timedList }
@@ -237,7 +236,7 @@ func (m *Partitions) merge(d dense, queries bool) {
 	for i := range end {
 		next[i+1] += next[i] + 1
 	}
-	for ops.Recycle(); ops.Len() < next[end]; m.pool.Trim() {
+	for ops.Truncate(0); ops.Len() < next[end]; {
 		ops.Append(timed{})
 	}
 	m.produces(d, func(o timed) {
@@ -277,7 +276,6 @@ func (m *Partitions) produces(d dense, f func(timed)) {
 		bound[at] = min(bound[at], o.ret)
 	}
 	for i := len(d.order) - 1; i >= 0; i-- {
-		m.pool.Trim()
 		s := m.sends.At(d.order[i])
 		comp := s.compByList
 		if comp == inf && bound[i+1] > s.inv {

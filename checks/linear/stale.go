@@ -29,7 +29,6 @@ func (m *Partitions) dropStale() {
 		}
 	}
 	for e := range m.events.All() {
-		m.pool.Trim()
 		m.observeEpochs(e, highest, at, partitions, responses)
 	}
 	for i := range m.parts {

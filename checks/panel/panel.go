@@ -101,7 +101,6 @@ func (p *Panel) OnStored(f *invariant.StoredFile) { p.invariants.OnStored(f) }
 func (p *Panel) Follow(h *history.History) {
 	p.removals = removal.New(h, p.cfg.EpochMs, p.cfg.FirstOffset)
 	p.invariants.Follow(p.removals)
-	p.invariants.Spill(history.FileOf(h))
 }
 
 // AddClient extends the deadlines for a client that is not in the configuration: by its

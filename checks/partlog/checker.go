@@ -22,7 +22,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/removal"
 	"trial/clock"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Input is the input of Check.
@@ -166,12 +166,12 @@ type part struct {
 	name      string
 	topic     checks.Topic
 	replaces  bool // an earlier topic had the same name
-	slots     spill.Table[int64, slot]
+	slots     table.Table[int64, slot]
 	maxAcked  int64 // highest offset known to be committed: by acks=all acknowledgements, deliveries and offset queries
 	ends      []end
-	cur       spill.Table[int64, dumped] // final read in progress
+	cur       table.Table[int64, dumped] // final read in progress
 	curSeq    int64
-	dump      spill.Table[int64, dumped]
+	dump      table.Table[int64, dumped]
 	dumpSeq   int64
 	dumpEnd   int64
 	hasDump   bool
@@ -184,7 +184,7 @@ type part struct {
 	earliest  []epochMax
 	byEpoch   []epochMax // second pass: highest acknowledged offset, by the leader epoch of its batch
 	weakMax   int64      // second pass: highest acks=1 offset that was acknowledged and is in the final log
-	gaps      spill.Table[int, gap]
+	gaps      table.Table[int, gap]
 	mustExist []mustExist        // delivered records at whose offset another record was seen later, or whose era ended
 	keys      map[uint64][]int32 // of a compacted topic: positions in ops by key
 }
@@ -203,14 +203,13 @@ type checker struct {
 	parts    []part
 	index    map[checks.Part]int32
 	last     int32
-	pool     *spill.Pool
-	ops      spill.Table[int32, op]      // index 0 is unused
-	opOf     spill.Table[int64, int32]   // history op -> position in ops
-	byID     []spill.Table[int64, int32] // instance, counter -> position in ops
+	ops      table.Table[int32, op]      // index 0 is unused
+	opOf     table.Table[int64, int32]   // history op -> position in ops
+	byID     []table.Table[int64, int32] // instance, counter -> position in ops
 	sessions []session
 	controls map[int32]control // by session
 	queries  map[int64]*query
-	fetches  spill.Table[int, fetched] // in the order of their requests
+	fetches  table.Table[int, fetched] // in the order of their requests
 	again    map[int32][]int64         // position in ops -> further offsets at which the record was seen
 	started  map[int32]int64           // event of the last start of each client
 	commits  map[int64]int64           // transactions with an acknowledged commit -> event of the acknowledgement
@@ -241,12 +240,8 @@ func Check(in Input) *Result {
 		in: in, res: res, index: map[checks.Part]int32{}, last: -1, controls: map[int32]control{}, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
 		r: rules{f.Rule("L1"), f.Rule("L2"), f.Rule("L3"), f.Rule("L4"), f.Rule("L5"), f.Rule("L6"), f.Rule("L7"),
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
-		pool:  history.FileOf(in.History).NewPool(),
 		limit: in.History.Len()*16 + 1<<20,
 	}
-	c.ops.Use(c.pool)
-	c.opOf.Use(c.pool)
-	c.fetches.Use(c.pool)
 	c.ops.Append(op{})
 	for _, e := range in.Ends {
 		p := &c.parts[c.part(e.Topic, e.Partition)]
@@ -302,9 +297,6 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 			stateExpired: c.in.StateExpired != nil && c.in.StateExpired(key),
 			key:          key, name: fmt.Sprintf("%s-%d", name, partition), topic: c.in.Config.Topic(name), maxAcked: -1, weakMax: -1,
 		})
-		c.parts[i].slots.Use(c.pool)
-		c.parts[i].cur.Use(c.pool)
-		c.parts[i].gaps.Use(c.pool)
 		c.res.Stats.Partitions++
 		for k := range c.parts[:i] {
 			if p, o := &c.parts[i], &c.parts[k]; o.name == p.name {
@@ -321,7 +313,6 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 }
 
 func (c *checker) onEvent(e *history.Event) {
-	c.pool.Trim()
 	c.seq, c.ev = e.Seq, e
 	switch e.Kind {
 	case history.SendInvoked:

@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // keyed stores the position of a send under its key, if the topic is compacted.
@@ -104,7 +104,7 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 // finishSkipped checks L6 on a compacted log: each record that a consumer skipped may have been deleted
 // at that time. Every replica is compacted separately, so the final log may still have the record.
 func (c *checker) finishSkipped(p *part) {
-	first := spill.In[int64, int64](c.pool) // 1 + the event at which the offset was first skipped
+	first := table.Table[int64, int64]{} // 1 + the event at which the offset was first skipped
 	for _, g := range p.gaps.All() {
 		for o := g.from; !p.inEnded(g) && o < min(g.to, p.slots.Len()); o++ {
 			if seq := first.Get(o); seq == 0 || seq > g.seq+1 {

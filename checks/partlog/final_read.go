@@ -6,7 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 func (c *checker) onDumped(e *history.Event) {
@@ -89,7 +89,6 @@ func (c *checker) finish() {
 		}
 	}
 	for pos := int32(1); pos < c.ops.Len(); pos++ {
-		c.pool.Trim()
 		if p := &c.parts[c.ops.At(pos).part]; p.hasDump {
 			c.finishSend(p, pos)
 		}
@@ -261,7 +260,7 @@ func (c *checker) finishGaps(p *part) {
 	if p.gaps.Len() == 0 {
 		return
 	}
-	vis, count := spill.In[int64, int32](c.pool), int32(0) // number of records below each offset
+	vis, count := table.Table[int64, int32]{}, int32(0) // number of records below each offset
 	vis.Append(0)
 	for _, d := range p.dump.All() {
 		if d.op != 0 {
@@ -324,7 +323,7 @@ func (c *checker) finishLogGaps(p *part) {
 			p.name, p.first, o)
 	}
 	for o := p.first; o < p.dumpEnd; o++ {
-		if c.pool.Trim(); p.dump.Get(o).op != 0 {
+		if p.dump.Get(o).op != 0 {
 			continue
 		}
 		c.r.l3.Fail(p.dumpSeq, c.in.History.At(p.dumpSeq).At, p.objects(o),

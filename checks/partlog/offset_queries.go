@@ -225,7 +225,6 @@ func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []ep
 func (c *checker) secondPass() {
 	next, due := 0, int64(0) // the next fetch is not before the event due
 	for e := range c.in.History.All() {
-		c.pool.Trim()
 		for ; due <= e.Seq && next < c.fetches.Len(); next++ {
 			f := c.fetches.At(next)
 			if due = f.seq; due > e.Seq {

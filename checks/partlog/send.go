@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 func (c *checker) onInvoked(e *history.Event) {
@@ -25,7 +25,7 @@ func (c *checker) onInvoked(e *history.Event) {
 	p.keyed(pos, e.Key)
 	in := int(e.Record.Instance())
 	for len(c.byID) <= in {
-		c.byID = append(c.byID, spill.In[int64, int32](c.pool))
+		c.byID = append(c.byID, table.Table[int64, int32]{})
 	}
 	if n := e.Record.Counter(); n < uint64(c.limit) {
 		c.byID[in].Put(int64(n), pos)

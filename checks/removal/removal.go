@@ -24,7 +24,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Account computes allowed deletions from a history. It reads new events only when it is queried, so it
@@ -35,17 +35,15 @@ type Account struct {
 	first   int64 // checks.Config.FirstOffset
 	read    int64 // number of events that were read
 	parts   map[checks.Part]*part
-	list    []*part // parts, in the order of their first event
-	pool    *spill.Pool
-	ops     spill.Table[int64, op]      // by history operation
-	byID    []spill.Table[int64, int64] // by producer instance and counter: the operation that sent the record; 0 none
+	list    []*part                     // parts, in the order of their first event
+	ops     table.Table[int64, op]      // by history operation
+	byID    []table.Table[int64, int64] // by producer instance and counter: the operation that sent the record; 0 none
 }
 
 // New returns the Account of a history, to which events may still be added. epochMs and first are EpochMs
 // and FirstOffset of the configuration.
 func New(h *history.History, epochMs, first int64) *Account {
-	pool := history.FileOf(h).NewPool()
-	return &Account{h: h, epochMs: epochMs, first: first, parts: map[checks.Part]*part{}, pool: pool, ops: spill.In[int64, op](pool)}
+	return &Account{h: h, epochMs: epochMs, first: first, parts: map[checks.Part]*part{}}
 }
 
 // op is a produce or a DeleteRecords operation.
@@ -68,12 +66,12 @@ type Sent struct {
 type part struct {
 	number        int32                   // see op.part
 	first         int64                   // Account.first, or 0 if the partition was created during the run
-	recs          spill.Table[int64, rec] // indexed by offset, from first on
+	recs          table.Table[int64, rec] // indexed by offset, from first on
 	unplacedBytes int64                   // bytes of records that may be in the log at unknown offsets
 	largest       int64                   // bytes of the largest record
 	deletions     []deletion
 	// below has the sum of recs below each offset, as far as it was needed since these recs changed.
-	below        spill.Table[int64, sum]
+	below        table.Table[int64, sum]
 	guess        int64 // bytes of an unknown record: largest at the first query after recs changed; 0: not set yet
 	checkedBelow int64 // the deletion of all records below this offset was checked and is allowed
 }
@@ -113,7 +111,6 @@ func (a *Account) catchUp() {
 	}
 	for e := range a.h.From(a.read) {
 		a.read++
-		a.pool.Trim()
 		switch e.Kind {
 		case history.SendInvoked:
 			p := a.part(e)
@@ -158,7 +155,7 @@ func (a *Account) index(id history.RecordID, op int64) {
 		return
 	}
 	for len(a.byID) <= instance {
-		a.byID = append(a.byID, spill.In[int64, int64](a.pool))
+		a.byID = append(a.byID, table.Table[int64, int64]{})
 	}
 	a.byID[instance].Put(int64(n), op)
 }
@@ -188,7 +185,7 @@ func (a *Account) part(e *history.Event) *part {
 func (a *Account) partOf(key checks.Part) *part {
 	p := a.parts[key]
 	if p == nil {
-		p = &part{number: int32(len(a.list) + 1), recs: spill.In[int64, rec](a.pool), below: spill.In[int64, sum](a.pool)}
+		p = &part{number: int32(len(a.list) + 1)}
 		a.list = append(a.list, p)
 		a.parts[key] = p
 	}
@@ -253,7 +250,6 @@ func (a *Account) onDeleted(e *history.Event) {
 // MayBeGone reports whether the record at an offset may have been deleted at a point in time.
 func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64, sent Sent, at clock.Instant) bool {
 	a.catchUp()
-	a.pool.Trim()
 	// The clocks of leader and producer both have a resolution of one millisecond.
 	expired := keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond
 	p := a.parts[key]
@@ -277,7 +273,6 @@ func (a *Account) bytesAfter(p *part, offset int64) int64 {
 	}
 	p.below.Extend(1, sum{})
 	for i := p.below.Len() - 1; i < n; i++ {
-		a.pool.Trim()
 		s, r := p.below.Get(i), p.recs.Get(i)
 		if r.bytes > 0 {
 			s.bytes += r.bytes

@@ -19,7 +19,6 @@ func (c *checker) finishTransfers() {
 			return
 		}
 		for _, pos := range p.rc.log {
-			c.pool.Trim()
 			r := c.records.At(pos)
 			total += int64(r.amount)
 			of[r.txn] += int64(r.amount)

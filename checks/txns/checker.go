@@ -40,7 +40,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/partlog"
 	"trial/clock"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Input is the input of Check.
@@ -73,10 +73,9 @@ type checker struct {
 	in Input
 	r  rules
 
-	pool     *spill.Pool
-	records  spill.Table[int32, record]  // sends, by position; index 0 is unused
-	opOf     spill.Table[int64, int32]   // history operation -> position of a send
-	byID     []spill.Table[int64, int32] // instance, counter -> position
+	records  table.Table[int32, record]  // sends, by position; index 0 is unused
+	opOf     table.Table[int64, int32]   // history operation -> position of a send
+	byID     []table.Table[int64, int32] // instance, counter -> position
 	txns     []txn                       // by position; index 0 is unused
 	txnOf    []int32                     // Txn -> position
 	parts    []part
@@ -197,17 +196,14 @@ func Check(in Input) *checks.Findings {
 	}
 	c := &checker{
 		in: in, r: rules{f.Rule("T1"), f.Rule("T2"), f.Rule("T3"), f.Rule("T5"), f.Rule("T7"), f.Rule("T8"), f.Rule("P4"), f.Rule("V6")},
-		pool: history.FileOf(in.History).NewPool(), txns: make([]txn, 1), ids: make([]identity, 1),
+		txns: make([]txn, 1), ids: make([]identity, 1),
 		index: map[checks.Part]int32{}, requests: map[int64]request{}, started: map[int32]int64{}, idOf: map[uint64]int32{},
 		taken: map[producer]int32{}, inputOf: map[groupInputKey]int32{}, starts: map[int32]int32{}, plain: map[int64]offsetCommit{},
 	}
-	c.records.Use(c.pool)
-	c.opOf.Use(c.pool)
 	c.records.Append(record{})
 	c.coordinated = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.TxnTopic })
 	c.anyEnd = checks.EndedFrom(in.Ends, func(checks.Part) bool { return true })
 	for e := range in.History.All() {
-		c.pool.Trim()
 		c.onEvent(e)
 	}
 	c.finish()
@@ -253,20 +249,17 @@ func (c *checker) finish() {
 	for i := range c.parts {
 		p := &c.parts[i]
 		for o, pos := range p.ru.log {
-			c.pool.Trim()
 			if r := c.records.At(pos); pos != 0 && r.ru < 0 {
 				r.ru = int64(o)
 			}
 		}
 		for o, pos := range p.rc.log {
-			c.pool.Trim()
 			if r := c.records.At(pos); pos != 0 && r.rc < 0 {
 				r.rc = int64(o)
 			}
 		}
 	}
 	for pos := int32(1); pos < c.records.Len(); pos++ {
-		c.pool.Trim()
 		c.place(pos)
 	}
 	for i := range c.parts {
@@ -274,7 +267,6 @@ func (c *checker) finish() {
 		c.finishOpen(&c.parts[i])
 	}
 	for i := int32(1); i < int32(len(c.txns)); i++ {
-		c.pool.Trim()
 		c.finishTxn(&c.txns[i])
 	}
 	c.finishUnmarked()

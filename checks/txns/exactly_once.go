@@ -87,7 +87,6 @@ func (c *checker) finishExactlyOnce() {
 	}
 	complete := true // the final reads show every output
 	for pos := int32(1); pos < c.records.Len(); pos++ {
-		c.pool.Trim()
 		r := c.records.At(pos)
 		if r.from == 0 || r.txn == 0 {
 			continue
@@ -158,7 +157,6 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		if pos == 0 {
 			continue
 		}
-		c.pool.Trim()
 		for _, by := range c.txns[c.records.At(pos).txn].offsets {
 			if by.input != feed || by.span == 0 {
 				continue

@@ -18,7 +18,6 @@ type gap struct {
 // onDelivered checks T2: a read_committed consumer gets a record only after a client has requested the
 // commit of its transaction.
 func (c *checker) onDelivered(e *history.Event) {
-	c.pool.Trim() // one event may repeat many records
 	pos := c.find(e.Record)
 	pi := c.part(e)
 	if !e.Committed || e.Bad != "" || pos == 0 || c.records.At(pos).part != pi {

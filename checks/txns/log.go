@@ -6,7 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // part is the state of one partition.
@@ -24,7 +24,7 @@ type part struct {
 	replaces bool
 	shared   bool // the partition has transactional records
 	ru, rc   dump
-	gaps     spill.Table[int, gap]
+	gaps     table.Table[int, gap]
 	// unmarked are the transactions of the partition that are affected by omitted markers (case T).
 	unmarked []checks.Unmarked
 }
@@ -63,7 +63,7 @@ func (c *checker) part(e *history.Event) int32 {
 		c.parts = append(c.parts, part{
 			unmarked: slices.DeleteFunc(slices.Clone(c.in.Unmarked), func(u checks.Unmarked) bool { return u.Part != key }), key: key, name: fmt.Sprintf("%s-%d", name, e.Partition),
 			ended:    checks.EndedFrom(c.in.Ends, func(p checks.Part) bool { return p == key }),
-			complete: !t.Compacted && !t.Retention.Any() && !removed, removed: removed, replaces: replaces, gaps: spill.In[int, gap](c.pool),
+			complete: !t.Compacted && !t.Retention.Any() && !removed, removed: removed, replaces: replaces,
 		})
 	}
 	c.latest = i
@@ -87,7 +87,7 @@ func (c *checker) onSend(e *history.Event) {
 	c.opOf.Put(e.Op, pos)
 	in := int(e.Record.Instance())
 	for len(c.byID) <= in {
-		c.byID = append(c.byID, spill.In[int64, int32](c.pool))
+		c.byID = append(c.byID, table.Table[int64, int32]{})
 	}
 	if n := e.Record.Counter(); n <= uint64(c.in.History.Len()) {
 		c.byID[in].Put(int64(n), pos)

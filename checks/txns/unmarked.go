@@ -32,7 +32,6 @@ func (c *checker) finishUnmarked() {
 		}
 	}
 	for pos := int32(1); pos < c.records.Len(); pos++ {
-		c.pool.Trim()
 		r := c.records.At(pos)
 		p := &c.parts[r.part]
 		if len(p.unmarked) == 0 || !p.ru.done || !p.rc.done || r.ru < 0 {

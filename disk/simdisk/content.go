@@ -11,11 +11,9 @@ const chunkBytes = 512 << 10
 
 // content has the bytes of a file in chunks, so that a growing file is never copied completely.
 type content struct {
-	chunks  [][]byte    // nil: the chunk is in the file of cold
-	cold    *coldChunks // nil: all chunks are in memory
-	changed bool        // since the last Volume.Spill
-	size    int64
-	lent    int64 // the first chunk must not change below this position: view has returned it
+	chunks [][]byte
+	size   int64
+	lent   int64 // the first chunk must not change below this position: view has returned it
 	// outgrown are earlier, smaller arrays of the first chunk that view has returned. They wait for Volume.Free.
 	outgrown [][]byte
 }
@@ -24,12 +22,7 @@ type content struct {
 func (c *content) read(pos int64, b []byte) int {
 	n := 0
 	for n < len(b) && pos < c.size {
-		var k int
-		if i, from := int(pos/chunkBytes), int(pos%chunkBytes); c.isCold(i) {
-			k = c.cold.read(i, from, b[n:])
-		} else {
-			k = copy(b[n:], c.chunks[i][from:])
-		}
+		k := copy(b[n:], c.chunks[pos/chunkBytes][pos%chunkBytes:])
 		n += k
 		pos += int64(k)
 	}
@@ -45,7 +38,7 @@ func (c *content) write(pos int64, b []byte) {
 		c.own()
 	}
 	for len(b) > 0 && pos < c.size {
-		k := copy((*c.change(int(pos / chunkBytes)))[int(pos%chunkBytes):], b)
+		k := copy(c.chunks[pos/chunkBytes][pos%chunkBytes:], b)
 		b = b[k:]
 		pos += int64(k)
 	}
@@ -69,7 +62,7 @@ func (c *content) extend(b []byte, n int) {
 		}
 		c.chunks = append(c.chunks, fresh)
 	}
-	last := c.change(len(c.chunks) - 1)
+	last := &c.chunks[len(c.chunks)-1]
 	from := len(*last)
 	if from+n > cap(*last) {
 		old := *last
@@ -109,9 +102,8 @@ func (c *content) resize(size int64) {
 	}
 	if size < c.size {
 		c.chunks = c.chunks[:int((size+chunkBytes-1)/chunkBytes)]
-		c.cold.truncate(len(c.chunks))
 		if rest := int(size % chunkBytes); rest > 0 {
-			last := c.change(len(c.chunks) - 1)
+			last := &c.chunks[len(c.chunks)-1]
 			*last = (*last)[:rest]
 		}
 		c.size = size
@@ -130,9 +122,9 @@ func (c *content) own() {
 }
 
 // view returns the range [from, to), which must exist and must not be changed. It never changes itself. Only
-// the range of a large or old file is a copy.
+// the range of a large file is a copy.
 func (c *content) view(from, to int64) []byte {
-	if to > chunkBytes || to == from || c.isCold(0) {
+	if to > chunkBytes || to == from {
 		return c.bytes(from, to)
 	}
 	c.lent = max(c.lent, to)

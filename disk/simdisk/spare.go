@@ -37,7 +37,6 @@ func spare(b []byte) {
 // retire is called for a file that the volume no longer needs. A checker may still read its content, so the
 // chunks wait for Free.
 func (v *Volume) retire(c *content) {
-	c.cold.truncate(0)
 	for _, chunk := range append(c.outgrown, c.chunks...) {
 		if cap(chunk) >= spareBytes && v.retiredBytes < maxRetired {
 			v.retired, v.retiredBytes = append(v.retired, chunk), v.retiredBytes+cap(chunk)

@@ -65,7 +65,6 @@ type Volume struct {
 	inodes      []*inode // every file and directory that has a name or a handle, or may get its name back
 	nameChanges []nameChange
 	names       queue
-	cold        *coldStore // set by Spill, otherwise nil
 
 	handles   []*inode // by FileID of this incarnation; nil when closed
 	firstFile engine.FileID

@@ -16,7 +16,7 @@ func (t *Tree) WholeHistories() []string {
 			continue
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {
-			if fn, ok := n.(*ast.FuncDecl); ok && fn.Name.Name == "runWithFile" {
+			if fn, ok := n.(*ast.FuncDecl); ok && fn.Name.Name == "Run" {
 				return false // it reuses the memory
 			}
 			if s, ok := n.(*ast.SelectorExpr); ok && s.Sel.Name == "Events" {

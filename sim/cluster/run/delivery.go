@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Handled counts what a consumer group did with its input records. Records below the committed
@@ -33,22 +33,21 @@ type handledRecord struct {
 
 // handledRecords has a handledRecord for each record that was sent, by producer instance and counter.
 type handledRecords struct {
-	pool  *spill.Pool
-	sent  []spill.Table[int64, handledRecord]
+	sent  []table.Table[int64, handledRecord]
 	other map[history.RecordID]*handledRecord // records that no client sent
 }
 
 // add makes room for a record that was sent.
 func (t *handledRecords) add(id history.RecordID, limit int64) {
 	for len(t.sent) <= int(id.Instance()) {
-		t.sent = append(t.sent, spill.In[int64, handledRecord](t.pool))
+		t.sent = append(t.sent, table.Table[int64, handledRecord]{})
 	}
 	if n := int64(id.Counter()); n <= limit {
 		t.sent[id.Instance()].Extend(n+1, handledRecord{})
 	}
 }
 
-// of returns the state of a record. It is valid until the next add or Pool.Trim.
+// of returns the state of a record. It is valid until the next add.
 func (t *handledRecords) of(id history.RecordID) *handledRecord {
 	if in, n := int(id.Instance()), int64(id.Counter()); in < len(t.sent) && n < t.sent[in].Len() {
 		return t.sent[in].At(n)
@@ -61,11 +60,10 @@ func (t *handledRecords) of(id history.RecordID) *handledRecord {
 
 // handled computes the counts for the first group of a plan from the history.
 func handled(h *history.History) Handled {
-	records := handledRecords{pool: history.FileOf(h).NewPool(), other: map[history.RecordID]*handledRecord{}}
+	records := handledRecords{other: map[history.RecordID]*handledRecord{}}
 	done := map[checks.Part]int{} // index in committed
 	var committed []int64         // offsets
 	for e := range h.All() {
-		records.pool.Trim()
 		switch e.Kind {
 		case history.GroupOffset:
 			if key := (checks.Part{Topic: e.Topic, Partition: e.Partition}); e.Group == 1 {
@@ -90,7 +88,6 @@ func handled(h *history.History) Handled {
 		if e.Kind != history.CommittedDump {
 			continue
 		}
-		records.pool.Trim()
 		r := records.of(e.Record)
 		i, read := done[checks.Part{Topic: e.Topic, Partition: e.Partition}]
 		if !read || e.Offset >= committed[i] || r.from != 0 {
@@ -116,7 +113,6 @@ func (t *handledRecords) late(h *history.History, partitions int) (n int64) {
 		if e.Kind != history.SendInvoked || e.From == 0 {
 			continue
 		}
-		t.pool.Trim()
 		in := t.of(e.From)
 		if in.read == 0 || in.ordered || !t.of(e.Record).visible {
 			continue

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/disk/spill"
+	"trial/internal/table"
 )
 
 // Outage contains the longest times in which clients could not use a partition. A span includes the
@@ -100,7 +100,7 @@ type stalls struct {
 	parts   []*partitionStalls
 	index   map[checks.Part]int32        // in parts
 	latest  int32                        // index of the partition of the last event
-	sends   spill.Table[int64, openSend] // by operation
+	sends   table.Table[int64, openSend] // by operation
 	last    clock.Instant                // time of the latest start or result of a send
 	without []int32                      // clients whose sends do not count
 }
@@ -183,11 +183,9 @@ func (p *partitionStalls) done(w *writes, e *history.Event) {
 // outages returns the outages in the history of a completed run, from the first fault on. A send
 // that finally fails does not end an outage. The sends of the clients in without do not count.
 func outages(h *history.History, from, end clock.Instant, name func(history.TopicID) string, without ...int32) []Outage {
-	pool := history.FileOf(h).NewPool()
-	s := stalls{from: from, without: without, index: map[checks.Part]int32{}, sends: spill.In[int64, openSend](pool)}
+	s := stalls{from: from, without: without, index: map[checks.Part]int32{}}
 	on := s.on
 	for e := range h.All() {
-		pool.Trim()
 		h.Expand(e, on)
 	}
 	var out []Outage

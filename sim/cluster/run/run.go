@@ -14,7 +14,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/disk/simdisk"
-	"trial/disk/spill"
 	"trial/engine"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
@@ -60,10 +59,10 @@ type RunOptions struct {
 	createdTopic func(string) (checks.Topic, bool) // configs of the topics that they create
 	onFault      func(f faults.Fault, nodes []string, skipped string, ended bool)
 
-	file    *spill.File   // for old data; nil: everything stays in memory
-	record  bool          // the trigger events
-	guests  []world.Guest // of a Live run
-	epochMs int64         // wall clock at the start of a Live run
+	unpacked int           // the argument of history.Pack; 0: no event is packed
+	record   bool          // the trigger events
+	guests   []world.Guest // of a Live run
+	epochMs  int64         // wall clock at the start of a Live run
 
 	// OnFrame is called before a node receives a request or a response.
 	OnFrame func(sim.Frame)
@@ -100,7 +99,7 @@ type run struct {
 	phase        string
 	lateRequests []checks.LateRequest
 
-	spilledAt, writtenBackAt clock.Instant // see spillVolumes
+	writtenBackAt clock.Instant // see writeBack
 
 	recorded *world.Recording // with RunOptions.record
 
@@ -114,15 +113,9 @@ type run struct {
 	restartUntil []clock.Instant // broker index -> end of the time after the faults in which a failed broker is restarted
 }
 
-// Run executes a plan and returns its result. It panics if the plan is not valid. A long run moves old data to a
-// temporary file, if it can create one.
+// Run executes a plan and returns its result. It panics if the plan is not valid.
 func Run(p plan.Plan, o RunOptions) Result {
-	o.file = spill.New(memoryLimit(p.For))
-	defer o.file.Close()
-	return runWithFile(p, o)
-}
-
-func runWithFile(p plan.Plan, o RunOptions) Result {
+	o.unpacked = cmp.Or(o.unpacked, unpackedEvents(p.For))
 	if len(p.Actions) > 0 {
 		s := Open(p, o)
 		_ = s.RunTo(clock.Instant(p.For))
@@ -175,8 +168,8 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.auditFrames(&p, &hooks)
 	r.Cluster = world.New(&p, hooks)
-	if o.file != nil {
-		history.Spill(r.History, o.file)
+	if o.unpacked > 0 {
+		history.Pack(r.History, o.unpacked)
 	}
 	r.panel.ReadFrom(r.Disks())
 	r.panel.Follow(r.History)
@@ -357,7 +350,7 @@ func (r *run) until(at clock.Instant) bool {
 		if !r.RunUntil(next) || r.panel.Failed() || r.overLimit() {
 			return false
 		}
-		r.spillVolumes()
+		r.writeBack()
 		if r.o.Availability {
 			r.avail.update(r.Cluster)
 		}

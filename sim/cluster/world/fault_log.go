@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"trial/checks"
-	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/sim"
 )
@@ -14,7 +13,7 @@ import (
 type FaultLog struct {
 	w      *Cluster
 	Emit   func(checks.FaultEvent)
-	images map[checks.FileRef]simdisk.Image // content before a power failure, by volume and path
+	images map[checks.FileRef][]byte // content before a power failure, by volume and path
 	order  []checks.FileRef
 	hit    string // the operation on a file with which the current fault began, if any
 
@@ -44,7 +43,7 @@ func (l *FaultLog) restart(node engine.NodeID) { l.Emit(l.event(checks.Restart, 
 
 // before saves the content of the node's disks, to find out later what a power failure removed.
 func (l *FaultLog) before(node engine.NodeID) {
-	l.images, l.order = map[checks.FileRef]simdisk.Image{}, l.order[:0]
+	l.images, l.order = map[checks.FileRef][]byte{}, l.order[:0]
 	for v := range l.w.Volumes(node) {
 		vol := l.w.Volume(node, engine.VolumeID(v))
 		for _, f := range vol.Snapshot() {
@@ -52,7 +51,7 @@ func (l *FaultLog) before(node engine.NodeID) {
 				continue
 			}
 			ref := checks.FileRef{Volume: int32(v), Path: f.Path}
-			l.images[ref] = simdisk.ImageOf(vol, f.Path)
+			l.images[ref], _ = vol.ReadFile(f.Path) // the file exists
 			l.order = append(l.order, ref)
 		}
 	}
@@ -66,7 +65,7 @@ func (l *FaultLog) power(node engine.NodeID, losses []sim.DiskLoss) {
 		for _, f := range d.Files {
 			l.w.Note("%s lost %s: gone %v, revived %v, size %d to %d, bytes %v", l.w.NodeName(node), f.Path, f.Gone, f.Revived, f.Before, f.After, f.Ranges)
 			loss := checks.FileLoss{Volume: int32(d.Volume), Path: f.Path, Gone: f.Gone}
-			loss.Before = l.images[checks.FileRef{Volume: int32(d.Volume), Path: f.Path}].Bytes()
+			loss.Before = l.images[checks.FileRef{Volume: int32(d.Volume), Path: f.Path}]
 			if !f.Gone {
 				if after, err := vol.ReadFile(f.Path); err == nil {
 					loss.After = after
@@ -85,7 +84,7 @@ func (l *FaultLog) wipe(node engine.NodeID, emptied []int) {
 	e := l.event(checks.Wipe, node, 0, "volumes emptied")
 	for _, ref := range l.order {
 		if slices.Contains(emptied, int(ref.Volume)) {
-			e.Lost = append(e.Lost, checks.FileLoss{Volume: ref.Volume, Path: ref.Path, Gone: true, Before: l.images[ref].Bytes()})
+			e.Lost = append(e.Lost, checks.FileLoss{Volume: ref.Volume, Path: ref.Path, Gone: true, Before: l.images[ref]})
 		}
 	}
 	l.w.Note("%s comes back with empty volumes %v: %d files are gone", l.w.NodeName(node), emptied, len(e.Lost))

@@ -1,0 +1,29 @@
+package table
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestRowsBeyondTheEnd(t *testing.T) {
+	var tb Table[int64, string]
+	tb.Put(2, "c")
+	tb.Put(-1, "ignored")
+	tb.Insert(0, "a")
+	tb.Extend(6, "x")
+	tb.Truncate(9)
+	tb.Truncate(5)
+	var got []string
+	for _, row := range tb.All() {
+		got = append(got, *row)
+	}
+	if want := []string{"a", "", "", "c", "x"}; !slices.Equal(got, want) || tb.Get(5) != "" || tb.Get(-1) != "" {
+		t.Errorf("rows %q, want %q", got, want)
+	}
+	copied := tb
+	tb.Reset()
+	tb.Append("new")
+	if copied.Get(0) != "a" || tb.Len() != 1 {
+		t.Errorf("after Reset the copy begins with %q, and the table has %d rows", copied.Get(0), tb.Len())
+	}
+}
