@@ -43,49 +43,48 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 	return all, nil
 }
 
-// readAll reads the files and folders that a flag names.
+// readAll reads the files, folders and standard input that a flag names.
 func readAll(stdin io.Reader, flag string, names []string) (files []strimzi.File, err error) {
+	size := 0
 	for _, name := range names {
-		list, err := readFiles(stdin, name)
+		paths, err := filesOf(name)
 		if err != nil {
 			return nil, usagef("%s: %w", flag, err)
 		}
-		files = append(files, list...)
+		for _, path := range paths {
+			data, err := readInput(stdin, path, "all Strimzi files together", strimzi.MaxBytes)
+			if err != nil {
+				return nil, usagef("%s: %w", flag, err)
+			}
+			files = append(files, strimzi.File{Name: inputName(path), Data: data})
+			if size += len(data); size > strimzi.MaxBytes {
+				return files, nil // LoadAll reports it
+			}
+		}
 	}
 	return files, nil
 }
 
-// readFiles reads a file, standard input, or a folder. Of a folder it reads the files
-// that kubectl apply would read, sorted by name.
-func readFiles(stdin io.Reader, name string) ([]strimzi.File, error) {
-	if name == "-" {
-		data, err := io.ReadAll(stdin)
-		return []strimzi.File{{Name: "standard input", Data: data}}, err
-	}
-	if info, err := os.Stat(name); err != nil || !info.IsDir() {
-		data, err := os.ReadFile(name)
-		return []strimzi.File{{Name: name, Data: data}}, err
+// filesOf returns the files of a folder that kubectl apply would read, sorted by name. Any other
+// name is a file itself.
+func filesOf(name string) (paths []string, err error) {
+	if info, err := os.Stat(name); name == "-" || err != nil || !info.IsDir() {
+		return []string{name}, nil
 	}
 	entries, err := os.ReadDir(name)
 	if err != nil {
 		return nil, err
 	}
-	var out []strimzi.File
 	for _, e := range entries {
-		if e.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(e.Name()))) {
-			continue
+		hidden := strings.HasPrefix(e.Name(), "._") || strings.HasPrefix(e.Name(), ".#") // attributes of macOS, locks of Emacs
+		if !e.IsDir() && !hidden && slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(e.Name()))) {
+			paths = append(paths, filepath.Join(name, e.Name()))
 		}
-		path := filepath.Join(name, e.Name())
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, strimzi.File{Name: path, Data: data})
 	}
-	if out == nil {
+	if paths == nil {
 		return nil, fmt.Errorf("%s: no file there ends with .yaml, .yml or .json", name)
 	}
-	return out, nil
+	return paths, nil
 }
 
 // parseTopic reads name:partitions:replicas.

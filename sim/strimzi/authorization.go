@@ -32,7 +32,7 @@ func (l *loader) readAuthorization(f field) {
 	}
 	a := &Authorization{}
 	l.cluster.Authorization = a
-	supers, ok := find(present(f.open([]string{"type", "superUsers", "authorizerClass", "supportsAdminApi"}, nil)), "superUsers")
+	supers, ok := find(f.open([]string{"type", "superUsers", "authorizerClass", "supportsAdminApi"}, nil), "superUsers")
 	if !ok {
 		return
 	}
@@ -74,7 +74,6 @@ func (l *loader) readQuotas(f field) {
 
 // readLimits reads the values of quotas, in the order of quotaFields. most is the largest byte rate.
 func (l *loader) readLimits(owner string, list []field, most int64) (out []setup.Limit) {
-	list = present(list)
 	for i, name := range quotaFields {
 		f, ok := find(list, name)
 		if !ok {
@@ -88,10 +87,10 @@ func (l *loader) readLimits(owner string, list []field, most int64) (out []setup
 				f.fail("%s is %s; it must be a number from 0, without quotes", f.path, f.kind())
 			}
 		case "requestPercentage":
-			n, ok = f.amount(1<<31 - 1)
+			n, ok = f.number(0, 1<<31-1)
 			x = float64(n)
 		default:
-			n, ok = f.amount(most)
+			n, ok = f.number(0, most)
 			x = float64(n)
 		}
 		switch {
@@ -102,15 +101,6 @@ func (l *loader) readLimits(owner string, list []field, most int64) (out []setup
 		}
 	}
 	return out
-}
-
-// amount returns a whole number from 0. Kubernetes also accepts 1_000_000, and 1e+06, which Helm prints.
-func (v value) amount(most int64) (int64, bool) {
-	var x float64
-	if (v.node.Tag == "!!int" || v.node.Tag == "!!float") && v.node.Decode(&x) == nil && x >= 0 && x <= float64(most) && x == float64(int64(x)) {
-		return int64(x), true
-	}
-	return v.number(0, most)
 }
 
 // settleSecurity checks the users and listeners against the rest of the cluster.

@@ -37,7 +37,7 @@ func knownToKafka(name string) bool {
 }
 
 // configFamilies are the prefixes of configs that belong to plug-ins.
-var configFamilies = []string{"cruise.control.metrics.", "remote.log.", "rlmm.config.", "rsm.config.", "strimzi.", "principal.builder.", "metric.reporters", "oauth."}
+var configFamilies = []string{"config.providers", "cruise.control.metrics.", "remote.log.", "rlmm.config.", "rsm.config.", "strimzi.", "principal.builder.", "metric.reporters", "oauth."}
 
 // kafkaConfigs are broker configs of older versions of Kafka, sorted. Kafka 4.3 ignores them.
 var kafkaConfigs = []string{

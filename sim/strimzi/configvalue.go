@@ -1,6 +1,7 @@
 package strimzi
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,7 @@ func (v value) nodeConfig() (string, bool) {
 	case v.node.Kind == yaml.SequenceNode:
 		v.fail("%s is a list, which Strimzi rejects; write the values separated by commas, as in a,b", v.path)
 		return "", false
-	case v.node.Tag == "!!null":
+	case v.null():
 		v.fail("%s has no value, which Strimzi rejects; write a value or remove the line", v.path)
 		return "", false
 	}
@@ -26,7 +27,7 @@ func (v value) nodeConfig() (string, bool) {
 // commas (TopicOperatorUtil.configValueAsString). The result is false for a config
 // without a value.
 func (v value) topicConfig() (string, bool) {
-	if v.node.Tag == "!!null" {
+	if v.null() {
 		return "", false
 	}
 	if v.node.Kind != yaml.SequenceNode {
@@ -43,22 +44,37 @@ func (v value) topicConfig() (string, bool) {
 	return strings.Join(words, ","), true
 }
 
-// configText returns a scalar as Kubernetes passes it to the operator. Kubernetes reads
-// YAML 1.1: yes without quotes becomes true, and whole numbers are written in decimal
-// without underscores.
+// configText returns a scalar as Kafka gets it. Kubernetes reads YAML 1.1, where yes without quotes
+// is true, and it writes whole numbers in decimal. Kafka removes the spaces around a value.
 func (v value) configText() (string, bool) {
 	s, ok := v.text()
-	if !ok || v.node.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle|yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
-		return s, ok
-	}
-	var n int64
-	switch word := strings.ToLower(s); {
-	case v.node.Tag == "!!int" && v.node.Decode(&n) == nil:
+	if n, whole := v.whole(); whole {
 		return strconv.FormatInt(n, 10), true
-	case slices.Contains([]string{"yes", "on", "true"}, word):
+	}
+	switch word := strings.ToLower(s); {
+	case v.node.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle|yaml.LiteralStyle|yaml.FoldedStyle) != 0:
+	case slices.Contains([]string{"y", "yes", "on", "true"}, word):
 		return "true", true
-	case slices.Contains([]string{"no", "off", "false"}, word):
+	case slices.Contains([]string{"n", "no", "off", "false"}, word):
 		return "false", true
 	}
-	return s, true
+	return strings.TrimSpace(s), ok
+}
+
+// providerReference matches ${provider:key} and ${provider:path:key} (ConfigTransformer), but not
+// the ${NAME:-default} of a shell.
+var providerReference = regexp.MustCompile(`\$\{[^}:]+:[^-=?}][^}]*\}`)
+
+// helmFloat matches a large whole number as Helm prints it.
+var helmFloat = regexp.MustCompile(`^-?\d(\.\d+)?e\+\d+$`)
+
+// wrongConfig reports a value that Kafka rejects, with the cause if a tool has written it.
+func (v value) wrongConfig(text, reason string) {
+	switch {
+	case helmFloat.MatchString(text):
+		reason += "; Helm prints large numbers in this form unless the template converts them with int64"
+	case providerReference.MatchString(text):
+		reason += "; config providers apply only to the configs of nodes"
+	}
+	v.fail("%s", reason)
 }

@@ -1,6 +1,8 @@
 package strimzi
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -49,7 +51,7 @@ func (l *loader) readKafka(res *resource) {
 	if f, ok := find(list, "config"); ok {
 		l.readConfig(f)
 	}
-	for _, f := range present(list) {
+	for _, f := range list {
 		switch f.name {
 		case "listeners":
 			l.readListeners(f)
@@ -98,7 +100,7 @@ func (l *loader) readConfig(f field) {
 			continue
 		}
 		if kv.name == allowEveryone {
-			l.allowEveryone = kv.boolean()
+			l.allowEveryone = !l.fromProvider(kv, v) && kv.boolean()
 			continue
 		}
 		l.config = append(l.config, kv)
@@ -107,8 +109,11 @@ func (l *loader) readConfig(f field) {
 			l.strangeConfig(kv)
 			continue
 		}
+		if l.fromProvider(kv, v) {
+			continue
+		}
 		if want, ok := d.Want(v); !ok {
-			kv.fail("%s = %q: must be %s", kv.name, v, want)
+			kv.wrongConfig(v, fmt.Sprintf("%s = %q: must be %s", kv.name, v, want))
 			continue
 		}
 		settings[kv.name] = v
@@ -127,24 +132,34 @@ func (l *loader) readConfig(f field) {
 	}
 }
 
-// strangeConfig handles names that Trial's brokers do not support. Configs of Kafka are
-// listed as ignored; other names are reported as misspelt.
+// fromProvider reports whether a config provider gives a config its value. Only the pods know that value.
+func (l *loader) fromProvider(kv field, v string) bool {
+	if !providerReference.MatchString(v) {
+		return false
+	}
+	l.warn("%s comes from a config provider (%s), so its value is unknown; the verdicts assume Kafka's default, unless --set gives the value", kv.name, v)
+	l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
+	return true
+}
+
+// strangeConfig handles names that Trial's brokers do not support. Kafka accepts any name, because
+// plug-ins have configs of their own. So only a name that is similar to one of Kafka's is an error.
 func (l *loader) strangeConfig(kv field) {
-	if configs.Broker(kv.name) != nil || knownToKafka(kv.name) {
-		l.ignore(kv.path)
-		v, _ := kv.nodeConfig()
-		l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
-		return
+	note := ""
+	switch t := configs.Topic(kv.name); {
+	case configs.Broker(kv.name) != nil || knownToKafka(kv.name):
+	case t != nil && len(t.Synonyms) > 0:
+		l.warn("%s is a config of topics, which brokers ignore; their default for it is %s", kv.name, t.Synonyms[0].Name)
+	default:
+		if near := nearest(kv.name, brokerConfigs()); near != "" {
+			kv.key.fail("Kafka has no broker config %s; did you mean %s?", kv.name, near)
+			return
+		}
+		note = " (unknown to Kafka, perhaps of a plug-in)"
 	}
-	if t := configs.Topic(kv.name); t != nil && len(t.Synonyms) > 0 {
-		kv.key.fail("%s is a config of topics; the broker's default for it is %s", kv.name, t.Synonyms[0].Name)
-		return
-	}
-	if near := nearest(kv.name, brokerConfigs()); near != "" {
-		kv.key.fail("Kafka has no broker config %s; did you mean %s?", kv.name, near)
-		return
-	}
-	kv.key.fail("Kafka has no broker config %s", kv.name)
+	l.ignore(kv.path + note)
+	v, _ := kv.nodeConfig()
+	l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
 }
 
 func brokerConfigs() []string {
@@ -186,6 +201,9 @@ func legalTopic(name string) bool {
 	return name != "" && name != "." && name != ".." && len(name) <= 249 && strings.IndexFunc(name, illegal) < 0
 }
 
+// olderTopicConfigs are the topic configs that only Kafka 3 has.
+var olderTopicConfigs = []string{"message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms"}
+
 func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 	v, ok := kv.topicConfig()
 	if !ok {
@@ -193,6 +211,10 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		return
 	}
 	d := configs.Topic(kv.name)
+	if d == nil && slices.Contains(olderTopicConfigs, kv.name) {
+		l.ignore(kv.of + kv.path + " (removed in Kafka 4.0)")
+		return
+	}
 	if d == nil {
 		var known []string
 		for _, k := range configs.Topics() {
@@ -206,9 +228,10 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		return
 	}
 	if err := d.Check(v); err != nil {
-		kv.fail("%s", err)
+		kv.wrongConfig(v, err.Error())
 		return
 	}
+	v = strings.Join(configs.List(v), ",") // Kafka accepts spaces after commas, plans do not
 	if strings.ContainsAny(v, " \t\n") {
 		kv.fail("%s = %q: spaces are not allowed", kv.name, v)
 		return

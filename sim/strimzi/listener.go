@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"trial/sim/cluster"
 )
 
@@ -95,21 +97,24 @@ var (
 // readListeners reads spec.kafka.listeners, with the checks of ListenersValidator that do not
 // concern Kubernetes.
 func (l *loader) readListeners(f field) {
+	if f.node.Kind == yaml.MappingNode {
+		l.readOlderListeners(f)
+		return
+	}
 	var lines []int
 	for _, v := range f.list() {
 		x, ok := l.readListener(v)
 		if !ok {
 			continue
 		}
-		for i, o := range l.cluster.Listeners {
-			switch {
-			case o.Name == x.Name:
-				v.fail("%s has the name %s, like the listener in line %d", v.path, x.Name, lines[i])
-			case o.Port == x.Port:
-				v.fail("%s has the port %d, like the listener in line %d", v.path, x.Port, lines[i])
-			}
+		switch i := slices.IndexFunc(l.cluster.Listeners, func(o Listener) bool { return o.Name == x.Name || o.Port == x.Port }); {
+		case i < 0:
+			l.cluster.Listeners, lines = append(l.cluster.Listeners, x), append(lines, v.node.Line)
+		case l.cluster.Listeners[i].Name == x.Name:
+			v.fail("%s has the name %s, like the listener in line %d", v.path, x.Name, lines[i])
+		default:
+			v.fail("%s has the port %d, like the listener in line %d", v.path, x.Port, lines[i])
 		}
-		l.cluster.Listeners, lines = append(l.cluster.Listeners, x), append(lines, v.node.Line)
 	}
 }
 
@@ -117,7 +122,7 @@ func (l *loader) readListeners(f field) {
 func (l *loader) readListener(v value) (Listener, bool) {
 	errs := len(l.errs)
 	x := Listener{Type: "internal"}
-	list := present(v.open([]string{"name", "port", "type", "tls", "authentication"}, []string{"configuration", "networkPolicyPeers"}))
+	list := v.open([]string{"name", "port", "type", "tls", "authentication"}, []string{"configuration", "networkPolicyPeers"})
 	if len(l.errs) > errs || !v.require(list, "name", "port") {
 		return x, false
 	}

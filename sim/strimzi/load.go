@@ -20,7 +20,8 @@ const (
 // Strimzi's resource kinds: those that are simulated, and those that have no effect.
 var (
 	kinds     = []string{"Kafka", "KafkaNodePool", "KafkaTopic", "KafkaUser"}
-	mootKinds = []string{"KafkaRebalance", "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaMirrorMaker", "KafkaBridge"}
+	mootKinds = []string{"KafkaRebalance", "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaMirrorMaker", "KafkaBridge", "KafkaConnectS2I"}
+	versions  = []string{"v1", "v1beta2", "v1beta1", "v1alpha1"}
 )
 
 // resource is one document of a file, or an item of a List.
@@ -132,6 +133,12 @@ func LoadAll(files ...File) ([]*Cluster, error) {
 	if len(r.errs) > 0 {
 		return nil, r.err()
 	}
+	if r.kustomization != "" {
+		r.notes = append(r.notes, r.kustomization+" was not applied: the files were read as they are")
+	}
+	for _, c := range out {
+		c.Notes = append(c.Notes, r.notes...)
+	}
 	return out, nil
 }
 
@@ -147,6 +154,10 @@ func (r *reader) kafkas(all []resource) []*resource {
 		if twin >= 0 {
 			k.fail("Kafka %s is defined twice, first in %s:%d", k.name, out[twin].file, out[twin].node.Line)
 			continue
+		}
+		if len(out) == maxClusters {
+			k.fail("too many Kafka resources: the limit is %d", maxClusters)
+			return nil
 		}
 		out = append(out, k)
 	}
@@ -214,8 +225,8 @@ func (r *reader) head(doc value) (res resource, ok bool) {
 		res.value, res.moot = doc, res.kind+" of "+version
 		return res, true
 	}
-	if v := strings.TrimPrefix(version, group); v != "v1" && v != "v1beta2" {
-		api.fail("apiVersion is %q; known are %sv1 and %sv1beta2", version, group, group)
+	if !slices.Contains(versions, strings.TrimPrefix(version, group)) {
+		api.fail("apiVersion is %q; the version must be %s", version, orList(versions))
 		return res, false
 	}
 	if !slices.Contains(kinds, res.kind) && !slices.Contains(mootKinds, res.kind) {
@@ -232,7 +243,9 @@ func (r *reader) head(doc value) (res resource, ok bool) {
 	}
 	res.value = doc
 	doc.open([]string{"apiVersion", "kind", "metadata", "spec", "status"}, nil)
-	res.spec, res.hasSpec = find(top, "spec")
+	if res.spec, res.hasSpec = find(top, "spec"); !res.hasSpec { // a topic or a user with all defaults
+		res.spec.value = value{r, doc.file, doc.of, "spec", &yaml.Node{Tag: "!!null"}}
+	}
 	if f, ok := find(top, "status"); ok && res.kind == "KafkaNodePool" && f.node.Kind == yaml.MappingNode {
 		res.nodeIDs, _ = find(f.fields(), "nodeIds")
 	}
@@ -244,7 +257,7 @@ func (r *reader) complete(res *resource) bool {
 	switch {
 	case slices.Contains(mootKinds, res.kind):
 		res.moot = res.kind + " " + res.name
-	case !res.hasSpec:
+	case !res.hasSpec && (res.kind == "Kafka" || res.kind == "KafkaNodePool"):
 		res.fail("%s %s has no spec", res.kind, res.name)
 		return false
 	case res.kind != "Kafka" && res.cluster == "":
@@ -260,7 +273,7 @@ func (r *reader) metadata(res *resource, top []field) bool {
 		res.fail("a %s needs metadata with a name", res.kind)
 		return false
 	}
-	list := meta.fields()
+	list := present(meta.fields())
 	name, ok := find(list, "name")
 	if !ok {
 		meta.key.fail("metadata has no name")
@@ -281,7 +294,7 @@ func (r *reader) metadata(res *resource, top []field) bool {
 		}
 	}
 	if notes, ok := find(list, "annotations"); ok {
-		for _, f := range notes.fields() {
+		for _, f := range present(notes.fields()) {
 			if f.name == nextIDs {
 				res.nextIDs = f
 			}
@@ -403,7 +416,7 @@ func (l *loader) checkReplication() {
 	for _, f := range l.config {
 		switch f.name {
 		case "default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr":
-			if n, err := strconv.ParseInt(f.node.Value, 10, 64); err == nil && n > brokers {
+			if n := l.cluster.whole(f.name, 0); n > brokers {
 				f.fail("%s is %d; Strimzi rejects a value above the number of brokers, %d", f.name, n, brokers)
 			}
 		}

@@ -73,3 +73,21 @@ func (l *loader) addOlder(name string, roles cluster.Roles, at value, replicas, 
 	l.pools = append(l.pools, p)
 	return true
 }
+
+// readOlderListeners reads the listeners of v1beta1: a mapping with up to three fixed names.
+func (l *loader) readOlderListeners(f field) {
+	for _, e := range f.open([]string{"plain", "tls", "external"}, nil) {
+		x := Listener{Name: e.name, Type: "internal", TLS: e.name != "plain", Port: map[string]int{"plain": 9092, "tls": 9093, "external": 9094}[e.name]}
+		list := e.open([]string{"type", "tls", "authentication"}, []string{"configuration", "networkPolicyPeers", "overrides", "class"})
+		if typ, ok := find(list, "type"); ok {
+			x.Type, _ = typ.oneOf(listenerTypes...)
+		}
+		if tls, ok := find(list, "tls"); ok {
+			x.TLS = tls.boolean()
+		}
+		if auth, ok := find(list, "authentication"); ok {
+			x.readAuthentication(auth)
+		}
+		l.cluster.Listeners = append(l.cluster.Listeners, x)
+	}
+}

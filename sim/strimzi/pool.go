@@ -94,6 +94,10 @@ func (l *loader) readStorage(v value) []string {
 			v.fail("%s is jbod and has no volumes", v.path)
 			return nil
 		}
+		if n := len(list.node.Content); n > cluster.MaxVolumes {
+			list.fail("%s names %d volumes; at most %d can be simulated", list.path, n, cluster.MaxVolumes)
+			return nil
+		}
 		for _, e := range list.list() {
 			typ, ok := find(e.fields(), "type")
 			if !ok {
@@ -104,11 +108,8 @@ func (l *loader) readStorage(v value) []string {
 				volumes = l.readVolume(volumes, e, kind, true)
 			}
 		}
-		switch {
-		case len(list.node.Content) == 0:
+		if len(list.node.Content) == 0 {
 			list.fail("%s is empty", list.path)
-		case len(volumes) > cluster.MaxVolumes:
-			list.fail("%s names %d volumes; at most %d can be simulated", list.path, len(volumes), cluster.MaxVolumes)
 		}
 	}
 	slices.SortStableFunc(volumes, func(a, b volume) int {

@@ -71,7 +71,11 @@ func (s *secret) entry(key string) (field, bool) {
 
 // decode returns the value of an entry. The result is false after an error.
 func (s *secret) decode(f field) (string, bool) {
-	text, ok := f.word()
+	text, ok := f.text() // word would take {{ in a password for a placeholder
+	if ok && text == "" {
+		f.fail("%s must not be empty", f.path)
+		return "", false
+	}
 	if !ok || strings.HasPrefix(f.path, "stringData.") {
 		return text, ok
 	}

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"regexp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/spell"
-	"trial/internal/textfile"
 )
 
 // File is the content of a file and the name that messages use for it.
@@ -41,6 +39,11 @@ type reader struct {
 	errs    []*Error
 	ignored []string
 	secrets []secret
+	notes   []string // warnings for all clusters
+
+	used          usage
+	advice        *Error // the first sign that the files must be rendered
+	kustomization string // the file with a Kustomization, "" if there is none
 }
 
 func (r *reader) ignore(what string) {
@@ -51,7 +54,10 @@ func (r *reader) ignore(what string) {
 
 // err returns all errors as one, sorted by line within each file.
 func (r *reader) err() error {
-	list := make([]error, 0, len(r.errs))
+	if r.advice != nil {
+		return r.advice
+	}
+	var list []error
 	slices.SortStableFunc(r.errs, func(a, b *Error) int {
 		if a.File != b.File {
 			return 0 // files stay in the given order
@@ -60,9 +66,16 @@ func (r *reader) err() error {
 	})
 	seen := map[Error]bool{} // a value that is read twice has the same error twice
 	for _, e := range r.errs {
-		if !seen[*e] {
-			list, seen[*e] = append(list, e), true
+		if !seen[*e] && len(list) < maxErrors {
+			list = append(list, e)
 		}
+		seen[*e] = true
+	}
+	if more := len(seen) - len(list); more > 0 {
+		list = append(list, fmt.Errorf("and %d more errors", more))
+	}
+	if r.kustomization != "" {
+		list = append(list, &Error{File: r.kustomization, Reason: "the Kustomization was not applied; " + renderKustomize})
 	}
 	return errors.Join(list...)
 }
@@ -76,80 +89,15 @@ type value struct {
 	node *yaml.Node
 }
 
+// fail reports a wrong value. If the value has a placeholder, that is the error.
 func (v value) fail(format string, args ...any) {
-	v.r.errs = append(v.r.errs, &Error{v.file, v.node.Line, fmt.Sprintf(format, args...)})
-}
-
-var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-
-// documents parses a file into YAML documents and returns their resources.
-func (r *reader) documents(f File) []value {
-	var out []value
-	dec := yaml.NewDecoder(strings.NewReader(textfile.Text(string(f.Data))))
-	for {
-		var n yaml.Node
-		err := dec.Decode(&n)
-		if errors.Is(err, io.EOF) {
-			return out
-		}
-		if err != nil {
-			r.errs = append(r.errs, notYAML(f, err))
-			return out
-		}
-		if len(n.Content) == 0 || n.Content[0].Tag == "!!null" {
-			continue // an empty document, as after a last ---
-		}
-		if bad := new(aliases).check(&n, nil); bad != nil {
-			r.errs = append(r.errs, &Error{f.Name, bad.Line, fmt.Sprintf("the alias *%s contains itself or repeats more than %d values", bad.Value, maxRepeated)})
-			continue
-		}
-		out = r.items(out, value{r: r, file: f.Name, node: resolve(n.Content[0])})
+	if !v.r.template(v.file, v.node.Line, v.node.Value) {
+		v.r.errs = append(v.r.errs, &Error{v.file, v.node.Line, fmt.Sprintf("%.1000s", fmt.Sprintf(format, args...))})
 	}
 }
 
-// notYAML returns the error for a file that is not valid YAML. It names the line and
-// explains characters that some editors and web pages insert.
-func notYAML(f File, err error) *Error {
-	e := &Error{File: f.Name, Reason: "this is not valid YAML: " + yamlLine.ReplaceAllString(err.Error(), "")}
-	if m := yamlLine.FindStringSubmatch(err.Error()); m != nil {
-		e.Line, _ = strconv.Atoi(m[1])
-	}
-	for i, line := range strings.Split(textfile.Text(string(f.Data)), "\n") {
-		switch indent := line[:len(line)-len(strings.TrimLeft(line, " \t\u00a0"))]; {
-		case strings.Contains(indent, "\t"):
-			e.Reason = "there is a tab before the first word; YAML requires spaces"
-		case strings.Contains(line, "\u00a0"):
-			e.Reason = "there is a no-break space (U+00A0), probably copied from a web page or a word processor; YAML requires ordinary spaces"
-		case strings.HasPrefix(line, "```"):
-			e.Reason = "``` marks code in Markdown; remove such lines"
-		default:
-			continue
-		}
-		e.Line = i + 1
-		break
-	}
-	return e
-}
-
-// items adds a resource. A List, the output of kubectl get for several resources, is
-// replaced by its items (kind List, or KafkaTopicList and similar).
-func (r *reader) items(out []value, v value) []value {
-	if v.node.Kind != yaml.MappingNode {
-		v.fail("a resource is a mapping with apiVersion, kind, metadata and spec, not %s", v.kind())
-		return out
-	}
-	top := v.fields()
-	kind, _ := find(top, "kind")
-	items, hasItems := find(top, "items")
-	if kind.node == nil || !strings.HasSuffix(kind.node.Value, "List") || !hasItems {
-		return append(out, v)
-	}
-	for _, item := range items.list() {
-		item.path = ""
-		out = r.items(out, item)
-	}
-	return out
-}
+// null reports whether the value is missing, as after a key whose entries a template has left out.
+func (v value) null() bool { return v.node.Tag == "!!null" }
 
 // kind describes the type of the value for messages.
 func (v value) kind() string {
@@ -159,7 +107,7 @@ func (v value) kind() string {
 	case yaml.SequenceNode:
 		return "a list"
 	}
-	if v.node.Tag == "!!null" {
+	if v.null() {
 		return "nothing"
 	}
 	return strconv.Quote(v.node.Value)
@@ -172,17 +120,20 @@ type field struct {
 	key value // the name itself, for error positions
 }
 
-// fields returns the entries of a mapping. It reports an error if the value is not a
-// mapping or if a name occurs twice.
+// fields returns the entries of a mapping; null has none. It reports an error for other values. Of two
+// entries with the same name the last counts, as for kubectl.
 func (v value) fields() []field {
 	if v.node.Kind != yaml.MappingNode {
-		v.fail("%s must be a mapping, not %s", v.path, v.kind())
+		if !v.null() {
+			v.fail("%s must be a mapping, not %s", v.path, v.kind())
+		}
 		return nil
 	}
 	var out []field
 	var merged []*yaml.Node
+	index := map[string]int{}
 	for i := 0; i+1 < len(v.node.Content); i += 2 {
-		k := v.node.Content[i]
+		k := resolve(v.node.Content[i])
 		if k.Tag == "!!merge" {
 			merged = append(merged, resolve(v.node.Content[i+1]))
 			continue
@@ -191,24 +142,35 @@ func (v value) fields() []field {
 			name: k.Value, key: value{v.r, v.file, v.of, v.path, k},
 			value: value{v.r, v.file, v.of, strings.TrimPrefix(v.path+"."+k.Value, "."), resolve(v.node.Content[i+1])},
 		}
-		if slices.ContainsFunc(out, func(o field) bool { return o.name == f.name }) {
-			f.key.fail("%s is set twice", f.path)
-			continue
+		if at, twice := index[f.name]; twice {
+			v.r.setTwice(out[at], f)
+			out[at] = f
+		} else {
+			index[f.name], out = len(out), append(out, f)
 		}
-		out = append(out, f)
+		if len(out) > maxResources {
+			f.key.fail("a mapping has too many entries: the limit is %d", maxResources)
+			return nil
+		}
 	}
-	for _, n := range merged {
-		out = v.merge(out, n)
+	return v.merge(out, index, merged)
+}
+
+// setTwice notes an entry that replaces another value, because that is often a mistake.
+func (r *reader) setTwice(old, f field) {
+	same := f.node.Kind == yaml.ScalarNode && old.node.Kind == yaml.ScalarNode && f.node.Value == old.node.Value
+	note := fmt.Sprintf("%s is set twice; the one in %s:%d counts", f.path, f.file, f.key.node.Line)
+	if !same && len(r.notes) < maxErrors && !slices.Contains(r.notes, note) {
+		r.notes = append(r.notes, note)
 	}
-	return out
 }
 
 // open returns the entries whose names are in used. Names in moot are valid but have no
 // effect here. Of all other names, those similar to a known one are reported as
-// misspelt, and the rest is listed as ignored.
+// misspelt, and the rest is listed as ignored. Entries without a value do not count.
 func (v value) open(used, moot []string) []field {
 	var out []field
-	for _, f := range v.fields() {
+	for _, f := range present(v.fields()) {
 		switch {
 		case slices.Contains(used, f.name):
 			out = append(out, f)
@@ -236,7 +198,7 @@ func find(list []field, name string) (field, bool) {
 
 // present removes the entries without a value, as Kubernetes does.
 func present(list []field) []field {
-	return slices.DeleteFunc(list, func(f field) bool { return f.node.Tag == "!!null" })
+	return slices.DeleteFunc(list, func(f field) bool { return f.null() })
 }
 
 // require reports whether the entries of a mapping have all these names. Each missing one is an error.
@@ -244,7 +206,7 @@ func (v value) require(list []field, names ...string) bool {
 	all := true
 	for _, name := range names {
 		if _, ok := find(list, name); !ok {
-			if v.node.Kind == yaml.MappingNode { // else fields has reported it
+			if v.node.Kind == yaml.MappingNode || v.null() { // else fields has reported it
 				v.fail("%s has no %s", v.path, name)
 			}
 			all = false
@@ -257,7 +219,7 @@ func (v value) require(list []field, names ...string) bool {
 func (v value) typed(words ...string) (string, value) {
 	f, ok := find(v.fields(), "type")
 	if !ok {
-		if v.node.Kind == yaml.MappingNode { // else fields has reported it
+		if v.node.Kind == yaml.MappingNode || v.null() { // else fields has reported it
 			v.fail("%s has no type; it must be %s", v.path, orList(words))
 		}
 		return "", v
@@ -277,18 +239,21 @@ func (v value) boolean() bool {
 
 // text returns a scalar as written in the file.
 func (v value) text() (string, bool) {
-	if v.node.Kind != yaml.ScalarNode || v.node.Tag == "!!null" {
+	if v.node.Kind != yaml.ScalarNode || v.null() {
 		v.fail("%s must be one value, not %s", v.path, v.kind())
 		return "", false
 	}
 	return v.node.Value, true
 }
 
-// word returns a scalar that is not empty.
+// word returns a scalar that is not empty and has no placeholder.
 func (v value) word() (string, bool) {
 	s, ok := v.text()
 	if ok && s == "" {
 		v.fail("%s must not be empty", v.path)
+		return "", false
+	}
+	if v.r.template(v.file, v.node.Line, s) {
 		return "", false
 	}
 	return s, ok
@@ -304,24 +269,43 @@ func (v value) oneOf(words ...string) (string, bool) {
 	return s, ok
 }
 
+// whole returns the value of a number without a fraction. Kubernetes converts YAML to JSON, so it also
+// accepts 0x10, 1_000, 3.0, and 1e+06, which Helm prints.
+func (v value) whole() (n int64, ok bool) {
+	var x float64
+	switch {
+	case v.node.Tag == "!!int":
+		ok = v.node.Decode(&n) == nil
+	case v.node.Tag == "!!float" && v.node.Decode(&x) == nil && x == math.Trunc(x) && math.Abs(x) < 1<<63:
+		n, ok = int64(x), true
+	}
+	return n, ok
+}
+
 // number returns a whole number within a range.
 func (v value) number(least, most int64) (int64, bool) {
-	n, err := strconv.ParseInt(v.node.Value, 10, 64)
-	if v.node.Kind == yaml.ScalarNode && v.node.Tag == "!!str" && err == nil {
+	if n, err := strconv.ParseInt(v.node.Value, 10, 64); v.node.Tag == "!!str" && err == nil {
 		v.fail("%s is the text %q; write the number without quotes: %d", v.path, v.node.Value, n)
 		return 0, false
 	}
-	if v.node.Kind != yaml.ScalarNode || v.node.Tag != "!!int" || err != nil || n < least || n > most {
+	n, ok := v.whole()
+	if !ok || n < least || n > most {
 		v.fail("%s is %s; it must be a whole number from %d to %d", v.path, strings.Trim(v.kind(), `"`), least, most)
 		return 0, false
 	}
 	return n, true
 }
 
-// list returns the elements of a sequence.
+// list returns the elements of a sequence; null has none.
 func (v value) list() []value {
-	if v.node.Kind != yaml.SequenceNode {
+	switch {
+	case v.null():
+		return nil
+	case v.node.Kind != yaml.SequenceNode:
 		v.fail("%s must be a list, not %s", v.path, v.kind())
+		return nil
+	case len(v.node.Content) > maxResources:
+		v.fail("%s has too many entries: the limit is %d", v.path, maxResources)
 		return nil
 	}
 	var out []value
@@ -343,6 +327,9 @@ func orList(words []string) string {
 func nearest(word string, known []string) string {
 	best, least := "", min(3, len(word)/3+1)
 	for _, k := range known {
+		if max(len(word)-len(k), len(k)-len(word)) > least {
+			continue // the distance is at least that
+		}
 		if d := spell.Distance(word, k); d < least || strings.EqualFold(word, k) {
 			best, least = k, d
 		}
