@@ -57,7 +57,7 @@ func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) w
 		topic := t.topics.get(rt.Topic, rt.TopicID)
 		for _, rp := range rt.Partitions {
 			p := topic.partition(rp.Partition)
-			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m})
+			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m, Txn: x})
 		}
 	}
 	return waiting{answered: func(_ time.Duration, resp kmsg.Response) {

@@ -2,6 +2,7 @@ package wiretap
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,7 +12,7 @@ import (
 )
 
 var kinds = map[Kind]string{
-	Received: "received", Began: "begins", Committed: "commits", Assigned: "assigned", Left: "left", Looked: "looked", Earliest: "earliest", Latest: "latest",
+	Received: "received", Began: "begins", Committed: "commits", Assigned: "assigned", Revoked: "revoked", Lost: "lost", Held: "held", Left: "left", Looked: "looked", Earliest: "earliest", Latest: "latest",
 }
 
 func events(tap *Tap, topic string, partition int) (out []string) {
@@ -164,7 +165,7 @@ func TestGroupsAreFollowed(t *testing.T) {
 	leave.Group, leave.Members = "g", append(leave.Members, m)
 	c.send(4, leave)(kmsg.NewPtrLeaveGroupResponse())
 	want(t, events(tap, "t", 2), "4s app assigned -1 for g/m", "5s app commits 5 for g/m (6s, 0)", "7s app commits 6 for g/m (0s, 25)",
-		"10s app looked -1 for g/", "12s app looked 5 for g/", "14s app left -1 for g/m")
+		"10s app looked -1 for g/", "12s app looked 5 for g/", "14s app revoked -1 for g/m", "14s app left -1 for g/m")
 	if tap.GroupTimeout().Seconds() != 60 {
 		t.Errorf("the group waits for %v", tap.GroupTimeout())
 	}
@@ -182,5 +183,93 @@ func TestAssignmentsOfTheNewProtocolNameTopicsByID(t *testing.T) {
 	c.metadata() // the client learns the name after the assignment
 	req.MemberEpoch = -1
 	c.send(1, req)
-	want(t, events(tap, "t", 2), "2s app assigned -1 for g/m", "5s app left -1 for g/m")
+	want(t, events(tap, "t", 2), "2s app assigned -1 for g/m", "5s app revoked -1 for g/m", "5s app left -1 for g/m")
+}
+
+// Producer 5 begins first and aborts last, so a broker lists producer 6 first.
+func TestAbortedTransactionsAreInTheOrderOfTheirMarkers(t *testing.T) {
+	of := func(producer, offset int64, values ...string) []byte {
+		return batch(offset, 0, record.None, func(w *record.Builder) {
+			w.SetProducer(producer, 1, 0)
+			if w.SetTransactional(); len(values) == 0 {
+				w.SetControl()
+				w.AddEndTxn(1, record.EndTxn{})
+			}
+		}, values...)
+	}
+	tap := New()
+	req, resp := fetch(0, -1, 0), fetched(0, slices.Concat(of(5, 0, "a"), of(6, 1, "b"), of(6, 2), of(5, 3), of(5, 4, "valid")))
+	req.IsolationLevel = 1
+	resp.Topics[0].Partitions[0].AbortedTransactions = []abortedTxn{{ProducerID: 6, FirstOffset: 1}, {ProducerID: 5, FirstOffset: 0}}
+	connect(t, tap, "app", 1).send(11, req)(resp)
+	want(t, events(tap, "t", 2), "1s app begins 0", "2s app received 4-5")
+}
+
+func TestCompactedAndCorruptRecordsAreNotReceived(t *testing.T) {
+	whole := record.Batch(batch(0, 0, record.None, nil, "0", "1", "2"))
+	var w record.Rewriter
+	w.Reset(nil, whole, -1)
+	_ = whole.Each(func(r record.Record) error {
+		if r.Offset != 1 {
+			w.Add(&r)
+		}
+		return nil
+	})
+	corrupt := batch(3, 3, record.None, nil, "3")
+	corrupt[len(corrupt)-1]++
+	tap := New()
+	connect(t, tap, "app", 1).send(11, fetch(0, -1, 0))(fetched(0, append(w.Batch(), corrupt...)))
+	want(t, events(tap, "t", 2), "1s app begins 0", "2s app received 0-1", "2s app received 2-3")
+}
+
+// rebalance joins group g with the partitions of t that the member keeps, and gets an assignment.
+func (c *client) rebalance(kept []int32, assigned ...int32) {
+	sub := kmsg.ConsumerMemberMetadata{Version: 1, OwnedPartitions: []kmsg.ConsumerMemberMetadataOwnedPartition{{Topic: "t", Partitions: kept}}}
+	c.send(5, &kmsg.JoinGroupRequest{Group: "g", MemberID: c.machine, Protocols: []kmsg.JoinGroupRequestProtocol{{Metadata: sub.AppendTo(nil)}}})
+	synced := &kmsg.SyncGroupResponse{}
+	if len(assigned) > 0 {
+		a := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: "t", Partitions: assigned}}}
+		synced.MemberAssignment = a.AppendTo(nil)
+	}
+	c.send(3, &kmsg.SyncGroupRequest{Group: "g", MemberID: c.machine})(synced)
+}
+
+func TestAMemberKeepsItsPositionInThePartitionsThatItKeeps(t *testing.T) {
+	tap := New()
+	a, b := connect(t, tap, "a", 1), connect(t, tap, "b", 2)
+	a.rebalance(nil, 2)
+	a.send(11, fetch(0, -1, 7))
+	a.rebalance([]int32{2}, 1, 2) // cooperative
+	a.send(11, fetch(0, -1, 7))
+	a.rebalance(nil, 2) // eager
+	a.send(11, fetch(0, -1, 7))
+	a.rebalance([]int32{2}) // it gives up its last partition
+	b.now = a.now
+	b.rebalance(nil, 2)
+	a.now = b.now
+	a.rebalance(nil, 2) // b has not noticed the rebalance
+	want(t, events(tap, "t", 2), "3s a assigned -1 for g/a", "4s a begins 7", "9s a revoked -1 for g/a", "11s a assigned -1 for g/a", "12s a begins 7",
+		"15s a revoked -1 for g/a", "18s b assigned -1 for g/b", "21s b lost -1 for g/b", "21s a assigned -1 for g/a")
+}
+
+func TestATopicThatWasFirstSeenByItsIDIsOneTopic(t *testing.T) {
+	for _, namedBefore := range []bool{false, true} {
+		tap := New()
+		c := connect(t, tap, "app", 1)
+		assign := func(epoch int32, partitions ...int32) {
+			topics := []kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{{TopicID: topicID, Partitions: partitions}}
+			c.send(1, &kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "m", MemberEpoch: epoch})(
+				&kmsg.ConsumerGroupHeartbeatResponse{Assignment: &kmsg.ConsumerGroupHeartbeatResponseAssignment{Topics: topics}})
+		}
+		if namedBefore {
+			tap.topics.get("t", [16]byte{}).partition(2)
+		}
+		assign(0, 2)
+		c.metadata()
+		c.send(13, fetch(0, -1, 7)) // by id
+		assign(1, 1, 2)
+		c.send(11, fetch(0, -1, 7)) // by name
+		assign(2)
+		want(t, events(tap, "t", 2), "2s app assigned -1 for g/m", "5s app begins 7", "10s app revoked -1 for g/m")
+	}
 }

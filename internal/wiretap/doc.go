@@ -9,7 +9,7 @@
 //   - a record is acknowledged when the success response has arrived at the client's machine; a record of
 //     a transaction when the response to its commit has arrived
 //   - frames that cannot be decoded are counted and have no other effect
-//   - records are copied as encoded batches and decoded only on request, so a frame costs little
+//   - sent records are kept as encoded batches; of a received record only its checksum is kept
 //
 // Not here: simulated clients, whose frames do not pass a client node; what the brokers do with a
 // request (engine/kafka/view); a comparison with what a service did (sim/simtest).

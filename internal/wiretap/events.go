@@ -15,9 +15,12 @@ type Event struct {
 	// there is none.
 	Offset int64
 	End    int64         // after the last offset of Received
+	Sums   []uint32      // of the records of Received; see Sum
+	Stable bool          // of Received: the consumer reads with isolation.level=read_committed
+	Txn    *Txn          // of a commit in a transaction
 	Done   time.Duration // when the success response to a commit arrived; 0 if none did
 	Code   int16         // error code in the response to a commit
-	Member *Member       // of Committed, Assigned, Left and Looked
+	Member *Member       // of the events of groups
 }
 
 // Kind is the kind of an event.
@@ -29,6 +32,9 @@ const (
 	Began                 // the machine requested records from an offset that does not follow the last ones
 	Committed             // a commit of an offset was sent
 	Assigned              // a group assigned the partition to the member
+	Revoked               // the member gave up the partition in the normal way
+	Lost                  // the group assigned the partition to another member, and the member had not given it up
+	Held                  // an open transaction at Offset keeps later records from a read_committed consumer
 	Left                  // the member left its group
 	Looked                // a response contained the committed offset of a group
 	Earliest              // a response contained the first offset of the partition
@@ -39,6 +45,8 @@ const (
 type Member struct {
 	Group, ID string
 	Machine   string
+
+	owned []*Partition
 }
 
 type memberKey struct{ group, id string }
@@ -47,7 +55,7 @@ func (t *Tap) member(c *conn, group, id string) *Member {
 	k := memberKey{group, id}
 	m := t.members[k]
 	if m == nil || m.Machine != c.machine {
-		m = &Member{group, id, c.machine}
+		m = &Member{Group: group, ID: id, Machine: c.machine}
 		t.members[k] = m
 	}
 	return m

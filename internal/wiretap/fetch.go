@@ -1,6 +1,7 @@
 package wiretap
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -68,15 +69,20 @@ func (t *Tap) fetched(c *conn, at time.Duration, s *session, committed bool, res
 			rp := &rt.Partitions[j]
 			p := topic.partition(rp.Partition)
 			next, asked := s.next[p]
+			if k := (readerKey{c.machine, p}); committed && 0 <= rp.LastStableOffset && rp.LastStableOffset < rp.HighWatermark && t.held[k] != rp.LastStableOffset+1 {
+				t.held[k] = rp.LastStableOffset + 1
+				t.event(Event{Kind: Held, At: at, Machine: c.machine, Partition: p, Offset: rp.LastStableOffset})
+			}
 			if !asked || len(rp.RecordBatches) == 0 {
 				continue
 			}
 			r := reading{next: next}
 			if committed {
-				r.aborted = rp.AbortedTransactions
+				// Brokers list the transactions in the order of their markers.
+				r.aborted = slices.SortedFunc(slices.Values(rp.AbortedTransactions), func(a, b abortedTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 			}
 			for _, part := range r.deliver(rp.RecordBatches) {
-				t.event(Event{Kind: Received, At: at, Machine: c.machine, Partition: p, Offset: part.from, End: part.end})
+				t.event(Event{Kind: Received, At: at, Machine: c.machine, Partition: p, Offset: part.from, End: part.end(), Sums: part.sums, Stable: committed})
 				t.lastMove = at
 			}
 			t.readers[readerKey{c.machine, p}] = r.next
@@ -86,21 +92,28 @@ func (t *Tap) fetched(c *conn, at time.Duration, s *session, committed bool, res
 
 // reading follows a consumer through fetched batches.
 type reading struct {
-	next    int64 // offset of the next record that the consumer needs
-	aborted []kmsg.FetchResponseTopicPartitionAbortedTransaction
-	skipped []int64 // producer ids with an aborted transaction at this position
+	next    int64        // offset of the next record that the consumer needs
+	aborted []abortedTxn // by first offset
+	skipped []int64      // producer ids with an aborted transaction at this position
 }
 
 // span is a range of offsets without gaps in what a consumer received.
-type span struct{ from, end int64 }
+type span struct {
+	from int64
+	sums []uint32
+}
+
+func (s span) end() int64 { return s.from + int64(len(s.sums)) }
+
+type abortedTxn = kmsg.FetchResponseTopicPartitionAbortedTransaction
 
 // deliver returns the offsets that a consumer passes to its user. Records below the requested offset,
-// control records and records of aborted transactions are not among them.
+// control records and records of aborted transactions are not among them. It stops at a corrupt batch.
 func (r *reading) deliver(b []byte) []span {
 	var spans []span
 	for {
 		batch, rest, err := record.Next(b)
-		if err != nil || batch.CheckHeader() != nil {
+		if err != nil || batch.Check() != nil {
 			return spans
 		}
 		b = rest
@@ -112,11 +125,17 @@ func (r *reading) deliver(b []byte) []span {
 		if r.skips(batch) {
 			continue
 		}
-		if n := len(spans); n > 0 && spans[n-1].end == from {
-			spans[n-1].end = r.next
-		} else {
-			spans = append(spans, span{from, r.next})
-		}
+		_ = batch.Each(func(x record.Record) error { // compaction leaves gaps in a batch
+			if x.Offset < from {
+				return nil
+			}
+			if n := len(spans); n == 0 || spans[n-1].end() != x.Offset {
+				spans = append(spans, span{from: x.Offset})
+			}
+			last := &spans[len(spans)-1]
+			last.sums = append(last.sums, Sum(x.Key, x.Value, x.Headers()))
+			return nil
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package wiretap
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -46,11 +47,19 @@ func (t *Tap) Coordinator(group string, at time.Duration) (host string) {
 	return host
 }
 
-func (t *Tap) joinGroup(_ *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) waiting {
 	req := request.(*kmsg.JoinGroupRequest)
 	t.waitsFor(req.SessionTimeoutMillis)
 	t.waitsFor(req.RebalanceTimeoutMillis)
 	t.lastMove = at
+	// A member lists the partitions that it keeps during the rebalance (KIP-429). With eager assignors there are none.
+	var kept []*Partition
+	if sub := kmsg.NewConsumerMemberMetadata(); len(req.Protocols) > 0 && sub.ReadFrom(req.Protocols[0].Metadata) == nil {
+		for _, rt := range sub.OwnedPartitions {
+			kept = t.topics.get(rt.Topic, [16]byte{}).appendPartitions(kept, rt.Partitions)
+		}
+	}
+	t.keep(at, t.member(c, req.Group, req.MemberID), kept)
 	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
 		if resp.(*kmsg.JoinGroupResponse).ErrorCode == 0 {
 			t.lastMove = at // a new generation, which may wait for a leader that has died
@@ -63,28 +72,53 @@ func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) waiting 
 	return waiting{answered: func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.SyncGroupResponse)
 		var a kmsg.ConsumerMemberAssignment
-		if resp.ErrorCode != 0 || len(resp.MemberAssignment) == 0 {
+		if resp.ErrorCode != 0 {
 			return
 		}
-		if a.ReadFrom(resp.MemberAssignment) != nil {
+		if len(resp.MemberAssignment) > 0 && a.ReadFrom(resp.MemberAssignment) != nil {
 			t.undecoded++
 			return
 		}
-		m := t.member(c, req.Group, req.MemberID)
-		for _, at2 := range a.Topics {
-			for _, n := range at2.Partitions {
-				t.assigned(at, m, t.topics.get(at2.Topic, [16]byte{}).partition(n))
-			}
+		var all []*Partition
+		for _, rt := range a.Topics {
+			all = t.topics.get(rt.Topic, [16]byte{}).appendPartitions(all, rt.Partitions)
 		}
+		t.assign(at, t.member(c, req.Group, req.MemberID), all)
 	}}
 }
 
-// assigned notes a partition of a member. A consumer that gets a partition again begins again at the
-// committed offset, so the next fetch request counts as a begin.
-func (t *Tap) assigned(at time.Duration, m *Member, p *Partition) {
-	t.event(Event{Kind: Assigned, At: at, Machine: m.Machine, Partition: p, Offset: -1, Member: m})
-	delete(t.readers, readerKey{m.Machine, p})
-	t.lastMove = at
+// keep revokes the partitions of a member that are not in a list.
+func (t *Tap) keep(at time.Duration, m *Member, kept []*Partition) {
+	for _, p := range slices.Clone(m.owned) {
+		if !slices.Contains(kept, p) {
+			t.release(at, Revoked, m, p)
+		}
+	}
+}
+
+func (t *Tap) release(at time.Duration, how Kind, m *Member, p *Partition) {
+	t.event(Event{Kind: how, At: at, Machine: m.Machine, Partition: p, Offset: -1, Member: m})
+	m.owned = slices.DeleteFunc(m.owned, func(x *Partition) bool { return x == p })
+	delete(t.owners, offsetKey{m.Group, p})
+}
+
+// assign notes all partitions of a member. It keeps its position in those that it owned before. In the others it begins
+// at the committed offset, so the next fetch request counts as a begin.
+func (t *Tap) assign(at time.Duration, m *Member, all []*Partition) {
+	t.keep(at, m, all)
+	for _, p := range all {
+		t.lastMove = at
+		before := t.owners[offsetKey{m.Group, p}]
+		if before == m {
+			continue
+		}
+		if before != nil {
+			t.release(at, Lost, before, p)
+		}
+		t.owners[offsetKey{m.Group, p}], m.owned = m, append(m.owned, p)
+		t.event(Event{Kind: Assigned, At: at, Machine: m.Machine, Partition: p, Offset: -1, Member: m})
+		delete(t.readers, readerKey{m.Machine, p})
+	}
 }
 
 // Heartbeat returns when a member sent its last heartbeat; 0 if it has sent none.
@@ -105,6 +139,11 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) wa
 		t.left(c, at, req.Group, req.MemberID)
 		return waiting{}
 	}
+	if m := t.member(c, req.Group, req.MemberID); req.MemberEpoch == 0 { // it joins again after it was fenced
+		for len(m.owned) > 0 {
+			t.release(at, Lost, m, m.owned[0])
+		}
+	}
 	return waiting{answered: func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.ConsumerGroupHeartbeatResponse)
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
@@ -114,12 +153,11 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) wa
 		if id == "" && resp.MemberID != nil {
 			id = *resp.MemberID
 		}
-		m := t.member(c, req.Group, id)
+		var all []*Partition
 		for _, rt := range resp.Assignment.Topics {
-			for _, n := range rt.Partitions {
-				t.assigned(at, m, t.topics.get("", rt.TopicID).partition(n))
-			}
+			all = t.topics.get("", rt.TopicID).appendPartitions(all, rt.Partitions)
 		}
+		t.assign(at, t.member(c, req.Group, id), all)
 	}}
 }
 
@@ -138,6 +176,7 @@ func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) waitin
 }
 
 func (t *Tap) left(c *conn, at time.Duration, group, id string) {
+	t.keep(at, t.member(c, group, id), nil)
 	t.event(Event{Kind: Left, At: at, Machine: c.machine, Offset: -1, Member: t.member(c, group, id)})
 	t.lastMove = at
 }

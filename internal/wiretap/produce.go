@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/record"
@@ -21,8 +22,8 @@ type Batch struct {
 	Code     int16         // error code in the response
 	Offset   int64         // of the first record; -1 if it is not known
 	Acked    time.Duration // when its records were acknowledged; 0 if they were not
+	Txn      *Txn          // nil without a transaction
 
-	txn  *txn
 	data record.Batch
 }
 
@@ -54,10 +55,28 @@ func (b *Batch) Same(a *Batch) bool {
 		b.data.ProducerEpoch() == a.data.ProducerEpoch() && b.data.BaseSequence() == a.data.BaseSequence()
 }
 
-// Uncommitted reports whether the batch belongs to a transaction that its producer has not tried to
-// commit. The records of such a transaction become valid for no read_committed consumer.
-func (b *Batch) Uncommitted() bool {
-	return b.txn != nil && (b.txn.state == txnOpen || b.txn.state == txnAborted)
+// Written reports whether the response says that the records are in the log of the leader.
+func (b *Batch) Written() bool { return b.Answered > 0 && (b.Code == 0 || b.Code == codeDuplicate) }
+
+// Refused reports whether the response says that this attempt has not written the records. After the other errors a
+// leader may have appended them before it failed to replicate them.
+func (b *Batch) Refused() bool {
+	switch kerr.ErrorForCode(b.Code) {
+	case nil, kerr.DuplicateSequenceNumber, kerr.RequestTimedOut, kerr.NotEnoughReplicasAfterAppend, kerr.NotLeaderForPartition,
+		kerr.UnknownTopicOrPartition, kerr.KafkaStorageError, kerr.NetworkException, kerr.UnknownServerError:
+		return false
+	}
+	return true
+}
+
+// Sum returns a checksum of the content of a record. Brokers change neither key, value nor headers.
+func Sum(key, value []byte, headers []record.Header) uint32 {
+	add := func(sum uint32, b []byte) uint32 { return record.CRCUpdate(sum+uint32(len(b))+1, b) }
+	sum := add(add(0, key), value)
+	for _, h := range headers {
+		sum = add(add(sum, []byte(h.Key)), h.Value)
+	}
+	return sum
 }
 
 // SentBatches returns all attempts to send a batch, in order.
@@ -85,7 +104,7 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) waiting {
 				data: slices.Clone(data),
 			}
 			if data.Transactional() && data.ProducerID() >= 0 {
-				b.txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
+				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
 			}
 			batches = append(batches, b)
 		}
@@ -109,15 +128,15 @@ func (t *Tap) produced(at time.Duration, batches []*Batch, resp *kmsg.ProduceRes
 			}
 			b := batches[i]
 			b.Answered, b.Code = at, rp.ErrorCode
-			if b.Code != 0 && b.Code != codeDuplicate {
+			if !b.Written() {
 				continue
 			}
 			if b.Code == 0 {
 				b.Offset = rp.BaseOffset
 			}
 			t.lastMove = at
-			if b.txn != nil {
-				b.txn.batches = append(b.txn.batches, b)
+			if b.Txn != nil {
+				b.Txn.batches = append(b.Txn.batches, b)
 				continue
 			}
 			b.Acked = at

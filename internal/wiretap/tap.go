@@ -18,12 +18,14 @@ type Tap struct {
 	sent      []*Batch
 	acked     []*Batch
 	events    [][]Event
-	txns      map[txnKey]*txn
+	txns      map[txnKey]*Txn
 	members   map[memberKey]*Member
 	beats     map[memberKey]time.Duration // time of the last heartbeat
 	sessions  map[sessionKey]*session
-	readers   map[readerKey]int64      // the offset after the last one that was received
-	offsets   map[offsetKey]int64      // committed offsets plus one
+	readers   map[readerKey]int64 // the offset after the last one that was received
+	offsets   map[offsetKey]int64 // committed offsets plus one
+	owners    map[offsetKey]*Member
+	held      map[readerKey]int64      // the offset of the last Held, plus one
 	coords    map[string][]coordinator // group -> its coordinators, as clients learned them
 	lastMove  time.Duration
 	undecoded int64
@@ -33,8 +35,9 @@ type Tap struct {
 // New returns a tap that has seen no frame.
 func New() *Tap {
 	return &Tap{
-		conns: map[int]*conn{}, topics: newTopics(), txns: map[txnKey]*txn{}, members: map[memberKey]*Member{}, beats: map[memberKey]time.Duration{},
+		conns: map[int]*conn{}, topics: newTopics(), txns: map[txnKey]*Txn{}, members: map[memberKey]*Member{}, beats: map[memberKey]time.Duration{},
 		sessions: map[sessionKey]*session{}, readers: map[readerKey]int64{}, offsets: map[offsetKey]int64{}, coords: map[string][]coordinator{},
+		owners: map[offsetKey]*Member{}, held: map[readerKey]int64{},
 	}
 }
 

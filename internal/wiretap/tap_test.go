@@ -181,8 +181,8 @@ func TestRecordsOfATransactionCountWhenTheCommitIsAcknowledged(t *testing.T) {
 	want(t, acked(tap), "t-2@2 committed 12s")
 	c.send(9, produce(-1, in(2, "open")))(produced(4, 0))
 	for i, b := range tap.SentBatches() {
-		if b.Uncommitted() != (i != 1) {
-			t.Errorf("batch %d: uncommitted is %v", i, b.Uncommitted())
+		if b.Txn.Uncommitted() != (i != 1) {
+			t.Errorf("batch %d: uncommitted is %v", i, b.Txn.Uncommitted())
 		}
 	}
 	want(t, events(tap, "in", 0), "7s app commits 12 for g/m (12s, 0)")

@@ -1,6 +1,7 @@
 package wiretap
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -56,6 +57,13 @@ func (t *topic) partition(n int32) *Partition {
 	return p
 }
 
+func (t *topic) appendPartitions(list []*Partition, numbers []int32) []*Partition {
+	for _, n := range numbers {
+		list = append(list, t.partition(n))
+	}
+	return list
+}
+
 // metadata learns the ids of topics.
 func (t *Tap) metadata(*conn, time.Duration, kmsg.Request) waiting {
 	return waiting{answered: func(_ time.Duration, resp kmsg.Response) {
@@ -63,11 +71,29 @@ func (t *Tap) metadata(*conn, time.Duration, kmsg.Request) waiting {
 			if m.Topic == nil || *m.Topic == "" || m.TopicID == ([16]byte{}) {
 				continue
 			}
-			if x := t.topics.byID[m.TopicID]; x == nil {
-				t.topics.byID[m.TopicID] = t.topics.get(*m.Topic, m.TopicID)
-			} else {
-				x.name = *m.Topic
+			named := t.topics.get(*m.Topic, m.TopicID)
+			if x := t.topics.byID[m.TopicID]; x != nil && x != named {
+				t.merge(x, named)
 			}
+			t.topics.byID[m.TopicID] = named
 		}
 	}}
+}
+
+// merge moves the partitions of a topic that was known only by its id to the topic with its name.
+func (t *Tap) merge(x, named *topic) {
+	for n, p := range x.partitions { // unordered: partitions are independent
+		p.topic = named
+		known := named.partitions[n]
+		if known == nil {
+			named.partitions[n] = p
+			continue
+		}
+		for k, m := range t.owners { // unordered: groups are independent
+			if k.p == p {
+				delete(t.owners, k)
+				t.owners[offsetKey{k.group, known}], m.owned[slices.Index(m.owned, p)] = m, known
+			}
+		}
+	}
 }

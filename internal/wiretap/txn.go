@@ -6,22 +6,30 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// txnState is what the client knows of a transaction.
-type txnState uint8
+// TxnState is what the client knows of a transaction.
+type TxnState uint8
 
+// The states of a transaction.
 const (
-	txnOpen   txnState = iota // if the client never ends it, the coordinator aborts it
-	txnEnding                 // the client requested the commit and has no response yet
-	txnCommitted
-	txnAborted
+	TxnOpen   TxnState = iota // if the client never ends it, the coordinator aborts it
+	TxnEnding                 // the client requested the commit, and does not know that it succeeded
+	TxnCommitted
+	TxnAborted
 )
 
-// txn is a transaction of one producer id.
-type txn struct {
-	state   txnState
+// Txn is a transaction of one producer id.
+type Txn struct {
+	State TxnState
+	Ended time.Duration // when the client learned that it is committed or aborted
+	Code  int16         // error code in the last response to its commit
+
 	batches []*Batch // acknowledged by the leaders of their partitions
 	commits []*Event // offset commits
 }
+
+// Uncommitted reports whether x is a transaction that its producer has aborted or has not tried to commit. Its records
+// are valid for no read_committed consumer. x may be nil.
+func (x *Txn) Uncommitted() bool { return x != nil && (x.State == TxnOpen || x.State == TxnAborted) }
 
 // txnKey identifies the open transaction of a producer. A producer that starts again has a new epoch.
 type txnKey struct {
@@ -30,10 +38,10 @@ type txnKey struct {
 }
 
 // txn returns the open transaction of a producer, and begins one if there is none.
-func (t *Tap) txn(k txnKey) *txn {
+func (t *Tap) txn(k txnKey) *Txn {
 	x := t.txns[k]
 	if x == nil {
-		x = &txn{state: txnOpen}
+		x = &Txn{}
 		t.txns[k] = x
 	}
 	return x
@@ -47,18 +55,23 @@ func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) waiting {
 		return waiting{}
 	}
 	if req.Commit {
-		x.state = txnEnding
+		x.State = TxnEnding
 	}
 	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
-		if resp.(*kmsg.EndTxnResponse).ErrorCode != 0 || t.txns[k] != x {
+		code := resp.(*kmsg.EndTxnResponse).ErrorCode
+		if req.Commit {
+			x.Code = code
+		}
+		if code != 0 || t.txns[k] != x {
 			return // the client tries again, or it never learns the result
 		}
 		delete(t.txns, k)
+		x.Ended = at
 		if !req.Commit {
-			x.state = txnAborted
+			x.State = TxnAborted
 			return
 		}
-		x.state = txnCommitted
+		x.State = TxnCommitted
 		for _, b := range x.batches {
 			b.Acked = at
 		}

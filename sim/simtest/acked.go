@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks/history"
 	"trial/internal/wiretap"
 )
 
@@ -40,6 +41,16 @@ type sending struct {
 	at       time.Duration
 	producer string
 	headers  map[string]string
+	sum      uint32
+	index    int   // in its batch
+	attempts int32 // of a simulated producer; each attempt of another client is a record of its own
+
+	broker   string // "" if it is not known
+	acks     int16
+	outcome  history.Outcome // of the request, whatever becomes of its transaction
+	answered time.Duration   // 0 without a response
+	err      string
+	txn      *wiretap.Txn // nil without a transaction
 }
 
 // Header returns the value of a header; "" if the record has none with this key. Only the records of
@@ -115,6 +126,17 @@ func (c *Cluster) everySent() Records {
 
 // records decodes a batch.
 func records(b *wiretap.Batch) Records {
+	sent := sending{batch: b, at: b.Sent, producer: b.Machine, acks: b.Acks, outcome: history.Info, answered: b.Answered, txn: b.Txn}
+	sent.broker, _, _ = strings.Cut(b.Broker, ":")
+	switch {
+	case b.Written():
+		sent.outcome = history.OK
+	case b.Refused():
+		sent.outcome = history.Fail
+	}
+	if b.Code != 0 {
+		sent.err = wiretap.ErrorName(b.Code)
+	}
 	var out Records
 	for _, r := range b.Records() {
 		headers := map[string]string{}
@@ -125,18 +147,27 @@ func records(b *wiretap.Batch) Records {
 		if offset >= 0 {
 			offset += int64(r.Index)
 		}
+		s := sent
+		s.index, s.headers, s.sum = r.Index, headers, wiretap.Sum(r.Key, r.Value, r.Headers)
 		out = append(out, Record{
 			Topic: b.Topic(), Partition: b.Number, Offset: offset, Key: string(r.Key), Value: string(r.Value), At: b.Acked,
-			sent: &sending{batch: b, at: b.Sent, producer: b.Machine, headers: headers},
+			sent: &s,
 		})
 	}
 	return out
 }
 
 func simulated(p *Producer, s *Sent) Record {
+	sent := &sending{
+		at: s.at, producer: p.p.Name(), attempts: s.s.Attempts, sum: wiretap.Sum([]byte(s.Key), []byte(s.Value), nil),
+		acks: p.required, outcome: cmp.Or(s.s.Outcome, history.Info), answered: time.Duration(s.s.At), txn: s.txn.state(),
+	}
+	if s.s.Err != nil {
+		sent.err = s.s.Err.Error()
+	}
 	return Record{
 		Topic: s.Topic, Partition: int(s.s.Partition), Offset: s.s.Offset, Key: s.Key, Value: s.Value, At: time.Duration(s.s.At),
-		sent: &sending{at: s.at, producer: p.p.Name()},
+		sent: sent,
 	}
 }
 

@@ -20,7 +20,8 @@ type Producer struct {
 	sent []*Sent
 	due  int // records of SendEvery that are not sent yet
 
-	txns *cluster.TransactionalProducer // nil without transactions
+	required int16                          // acks
+	txns     *cluster.TransactionalProducer // nil without transactions
 }
 
 // ackedAt returns when a record was acknowledged, or the commit of its transaction. ok is false if it was not.
@@ -37,6 +38,7 @@ type Sent struct {
 	c                 *Cluster
 	s                 *cluster.Sent
 	at                time.Duration // when it was sent
+	txn               *transaction  // nil without a transaction
 }
 
 // Producer starts a producer on its own node, which faults can name. The optional
@@ -45,9 +47,10 @@ func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) 
 	defer c.own()()
 	c.script.call(c, "Producer %s", name)
 	c.needUser(name)
-	p, err := c.stage.Producer(name, change...)
+	made := &Producer{c: c}
+	p, err := c.stage.Producer(name, append(slices.Clip(change), func(cfg *client.ProducerConfig) { made.required = int16(cfg.Acks) })...)
 	c.must(err)
-	made := &Producer{c: c, p: p}
+	made.p = p
 	c.producers = append(c.producers, made)
 	return made
 }

@@ -291,7 +291,7 @@ func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
 		charges.Once(c.Acked("orders"))
 	})
 	says(t, o, `charges.Once: orders-0@0 \(value "commit false"\) has an effect, but its transaction was not committed .*
- +[\d.]+s  app sent orders-0@0 to n\d, in a transaction that it did not commit
+ +[\d.]+s  app sent orders-0@0 to n\d, in a transaction that it aborted at [\d.]+s
  +[\d.]+s  app received it, so it does not read with isolation.level=read_committed
  +[\d.]+s  its effect in charges$`)
 }

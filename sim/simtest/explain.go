@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/internal/wiretap"
@@ -23,7 +22,7 @@ func (b *broken) explain(c *Cluster) {
 	if b.record.Topic == "" {
 		return
 	}
-	s.about(b.record.Topic, b.record.Partition)
+	s.all = b.sent()
 	switch {
 	case len(b.at) == 1:
 		s.dirty(b)
@@ -32,7 +31,7 @@ func (b *broken) explain(c *Cluster) {
 	case len(b.at) == 0:
 		s.lost(b.record)
 	default:
-		s.repeated(b, b.sent())
+		s.repeated(b)
 	}
 	b.text += s.String()
 	if c.live.found == nil {
@@ -50,27 +49,32 @@ func (b *broken) compared() {
 // lost explains why a record has no effect.
 func (s *recordStory) lost(r Record) {
 	s.sent(r)
-	if s.lostByBrokers(r) {
+	r, stopped := s.follow(r)
+	if s.about(r); !stopped && s.lostByBrokers(r) {
 		return
 	}
 	past := func(e *wiretap.Event) bool { // the group may not read the record again
-		return e.Kind == wiretap.Committed && e.Offset > r.Offset && e.Code == 0
+		return e.Kind == wiretap.Committed && e.Offset > r.Offset && e.Code == 0 && !e.Txn.Uncommitted()
 	}
-	got, commit := s.last(forever, received(r.Offset)), s.next(0, past)
+	got, commit := s.last(forever, received(r)), s.next(0, past)
 	if got == nil {
 		until := forever
 		if commit != nil {
 			until = commit.At
 		}
-		s.skipped(r, until)
+		if !stopped && !s.missing(r) {
+			s.skipped(r, until)
+		}
 		return
 	}
 	commit = cmp.Or(s.next(got.At, past), commit) // an earlier one did not reach the coordinator
-	s.tell(got.At, "%s received it%s", got.Machine, s.asMember())
+	s.tell(got.At, "%s received it%s", got.Machine, s.asMember(got.Machine))
 	if commit == nil {
 		s.hit(got.Machine, got.At, forever)
 		s.thrownOut(got.Machine, got.At, forever)
-		s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
+		if s.group != "" {
+			s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
+		}
 		return
 	}
 	s.act(commit.At, "%s committed offset %d, so the group does not read %s again. At that time %s%s", commit.Machine, commit.Offset, r.place(), s.doneAt(r, commit), s.regular(commit))
@@ -85,36 +89,62 @@ func (s *recordStory) lost(r Record) {
 	s.thrownOut(commit.Machine, got.At, end)
 }
 
-func (s *recordStory) asMember() string {
-	if s.group == "" {
-		return ""
+// firstEffects returns the first effect for each id.
+func (s *recordStory) firstEffects() map[string]effect {
+	first := map[string]effect{}
+	for _, x := range slices.Backward(s.effects) {
+		first[x.id] = x
 	}
-	return " as a member of group " + s.group
+	return first
+}
+
+// missing explains why consumers that were before a record did not get it: the log did not have it anymore, or an open
+// transaction held it back. It returns false if neither is the case.
+func (s *recordStory) missing(r Record) bool {
+	over := s.next(0, func(e *wiretap.Event) bool { return e.Kind == wiretap.Received && e.End > r.Offset })
+	if over == nil {
+		held := s.last(forever, func(e *wiretap.Event) bool { return e.Kind == wiretap.Held })
+		beyond := func(e *wiretap.Event) bool {
+			return e.End > held.Offset || e.Kind == wiretap.Began && e.Offset > r.Offset
+		}
+		if held == nil || held.Offset > r.Offset || s.next(0, beyond) != nil {
+			return false
+		}
+		s.act(max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
+		return true
+	}
+	began := s.last(over.At, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Machine == over.Machine })
+	if began == nil || began.Offset > r.Offset || r.Offset < 0 {
+		return false
+	}
+	why := ""
+	if i := slices.IndexFunc(s.all, func(x Record) bool {
+		return x.Topic == r.Topic && x.Partition == r.Partition && x.Key == r.Key && x.Offset > r.Offset && x.sent.at < over.At
+	}); i >= 0 && r.Key != "" && over.Offset > r.Offset {
+		why = fmt.Sprintf(". Compaction removes it, because %s has the same key", s.all[i].place())
+	}
+	s.act(over.At, "%s read past offset %d, but the log did not have the record anymore%s", over.Machine, r.Offset, why)
+	return true
 }
 
 // doneAt says which records had their effect when the group committed past them. It tells a commit before
 // the work from one that skips unfinished records.
 func (s *recordStory) doneAt(r Record, commit *wiretap.Event) string {
-	first := map[string]time.Duration{}
-	for _, x := range s.effects {
-		if _, known := first[x.id]; !known {
-			first[x.id] = x.at
-		}
-	}
+	first := s.firstEffects()
 	all, done := 0, ""
 	for _, x := range s.records {
 		if x.Topic != r.Topic || x.Partition != r.Partition || x.Offset < r.Offset || x.Offset >= commit.Offset {
 			continue
 		}
 		all++
-		if at, ok := first[x.id()]; ok && at <= commit.At {
+		if did, ok := first[x.id()]; ok && did.at <= commit.At {
 			done = x.place()
 		}
 	}
 	switch {
 	case done != "":
 		return fmt.Sprintf("%s was not finished, but %s was", r.place(), done)
-	case all == 1:
+	case all <= 1:
 		return "it was not finished"
 	}
 	return fmt.Sprintf("none of the %d records from offset %d on was finished", all, r.Offset)
@@ -157,7 +187,11 @@ const fewestGaps = 4
 func (s *recordStory) skipped(r Record, until time.Duration) {
 	began := s.last(until, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Offset > r.Offset })
 	if began == nil {
-		s.tell(r.At, "no consumer received it%s", s.asMember())
+		of := ""
+		if s.group != "" {
+			of = " as a member of group " + s.group
+		}
+		s.tell(r.At, "no consumer received it%s", of)
 		return
 	}
 	own := func(f func(*wiretap.Event) bool) *wiretap.Event {
@@ -201,14 +235,10 @@ func (s *recordStory) created(r Record) time.Duration {
 // lostByBrokers explains why a record is not in the log anymore. It returns false if it is there, or if a
 // consumer had received it before.
 func (s *recordStory) lostByBrokers(r Record) bool {
-	if s.next(0, received(r.Offset)) != nil || r.sent == nil || r.Offset < 0 {
+	if s.next(0, received(r)) != nil || r.sent == nil || r.Offset < 0 {
 		return false
 	}
-	from, leader := r.At, ""
-	if b := r.sent.batch; b != nil {
-		leader, _, _ = strings.Cut(b.Broker, ":")
-		from = b.Sent
-	}
+	leader, from := s.writer(r)
 	gone := false
 	for _, e := range s.w.events {
 		if e.topic != r.Topic || e.partition != r.Partition || e.at < from || e.offset > r.Offset && e.kind != deleted {
@@ -218,12 +248,12 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		case e.kind == becameLeader && e.node != leader && !gone:
 			gone = true
 			s.act(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
-			s.lines[len(s.lines)-1].wrong = !s.early(r.sent.batch)
-			s.hit(leader, from-10*time.Second, e.at)
-		case e.kind == truncated && e.node == leader && gone:
+			s.lines[len(s.lines)-1].wrong = !s.early(r.sent)
+			s.hit(leader, min(r.sent.at, e.at)-10*time.Second, e.at)
+		case e.kind == truncated && e.node == leader && gone && e.at >= r.sent.at:
 			s.tell(e.at, "%s truncated its log to offset %d, which deleted the record", e.node, e.offset)
 			return true
-		case e.kind == deleted && e.offset > r.Offset && !gone:
+		case e.kind == deleted && e.offset > r.Offset && !gone && e.at >= r.sent.at:
 			s.act(e.at, "%s deleted the records below offset %d (retention or DeleteRecords)", e.node, e.offset)
 			return true
 		}
@@ -231,29 +261,41 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 	return gone
 }
 
+// writer returns the broker that appended a record, and when it had become leader. It may not have known that another
+// broker was elected since.
+func (s *recordStory) writer(r Record) (leader string, since time.Duration) {
+	led, last := map[string]time.Duration{}, ""
+	for _, e := range s.w.events {
+		switch {
+		case e.topic != r.Topic || e.partition != r.Partition || e.offset > r.Offset:
+		case e.kind == becameLeader && e.at <= r.sent.answered:
+			led[e.node], last = e.at, e.node
+		case e.kind == truncated && e.at >= r.sent.at && led[e.node] > 0:
+			leader = cmp.Or(leader, e.node)
+		}
+	}
+	leader = cmp.Or(r.sent.broker, leader, last)
+	return leader, cmp.Or(led[leader], r.sent.at)
+}
+
 // early marks the acknowledgement of a lost record as the wrong act, if its producer did not wait for other replicas. It
 // returns false if that was not the reason.
-func (s *recordStory) early(b *wiretap.Batch) bool {
-	if b == nil || b.Acked == 0 || b.Acks != 1 {
-		return false
-	}
-	i := slices.IndexFunc(s.lines, func(l storyLine) bool { return l.at == b.Sent && !l.fault })
-	if i < 0 {
+func (s *recordStory) early(m *sending) bool {
+	i := slices.IndexFunc(s.lines, func(l storyLine) bool { return l.at == m.at && !l.fault })
+	if i < 0 || m.acks != 1 {
 		return false
 	}
 	s.lines[i].wrong = true
-	s.should = fmt.Sprintf("%s should have waited for all in-sync replicas (acks=all)", b.Machine)
+	s.should = fmt.Sprintf("%s should have waited for all in-sync replicas (acks=all)", m.producer)
 	return true
 }
 
 // dirty explains the effect of a record whose transaction was not committed.
 func (s *recordStory) dirty(b *broken) {
 	s.sent(b.record)
+	if got := cause(s.reaching(b.record, b.at[0]), b.at[0], nil); got != nil {
+		s.about(got.record)
+		s.delivered(got, b.record)
+	}
 	s.did(b.at[0], b.name, "its")
-	if b.record.Offset < 0 {
-		return
-	}
-	if got := s.received(b.record, b.at[0]); got != nil {
-		s.tell(got.At, "%s received it, so it does not read with isolation.level=read_committed", got.Machine)
-	}
 }

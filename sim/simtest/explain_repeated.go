@@ -3,78 +3,94 @@ package simtest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/internal/wiretap"
 )
 
 // repeated explains why a record has several effects.
-func (s *recordStory) repeated(b *broken, sent Records) {
+func (s *recordStory) repeated(b *broken) {
 	first, second := b.at[0], b.at[1]
-	stored := 0
-	for i, r := range distinct(sent, b.record) {
-		if i < 3 {
+	all := s.reaching(b.record, second)
+	own := slices.DeleteFunc(s.copies(b.record, false), func(r Record) bool { return r.Topic != b.record.Topic })
+	for i, r := range own {
+		if r = located(r, all); i < 3 || r.place() == b.record.place() {
 			s.sent(r)
 		}
-		if r.stored() {
-			stored++
-		}
 	}
-	defer func() { // after a delivery at the same time
-		s.did(first, b.name, "first")
-		s.did(second, b.name, "second")
-		s.lines[len(s.lines)-1].wrong = true
-		if stored == 1 && b.record.Offset >= 0 {
-			s.should = fmt.Sprintf("%s should have recognised %s, which had its effect already", cmp.Or(second.machine, "The service"), b.record.place())
-		}
-	}()
-	if stored > 1 {
-		return // each copy has its own offset, so a commit of one does not concern the other
+	if !s.twice(b.record, all, first, second) {
+		s.unrelated(b.record, second)
 	}
-	got, again := s.deliveries(b.record, first, second)
+	s.did(first, b.name, "first") // after a delivery at the same time
+	s.did(second, b.name, "second")
+	s.lines[len(s.lines)-1].wrong = !slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.wrong })
+	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
+	if s.should == "" && len(written) == 1 && b.record.Offset >= 0 {
+		s.should = fmt.Sprintf("%s should have recognised %s, which had its effect already", cmp.Or(second.machine, "The service"), b.record.place())
+	}
+}
+
+// twice tells the deliveries that led to two effects of the record r. It returns false if there are none.
+func (s *recordStory) twice(r Record, all []*delivery, first, second effect) bool {
+	again := cause(all, second, nil)
 	if again == nil {
-		return
+		return false
 	}
-	s.tell(got.At, "%s received it%s", got.Machine, s.asMember())
-	if got == again {
+	got := cmp.Or(cause(all, first, again), again)
+	s.about(got.record)
+	member := s.asMember(got.Machine)
+	switch {
+	case got.record.place() != again.record.place(): // each copy has its own offset, so a commit of one does not concern the other
+		s.delivered(got, Record{})
+		s.about(again.record)
+		s.delivered(again, Record{})
+		s.copied(r, all, got.record, again.record)
+	case got == again:
+		s.delivered(got, r)
 		s.hit(got.Machine, got.At, second.at)
 		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
+	case member != s.asMember(again.Machine):
+		s.delivered(got, r)
+		s.tell(again.At, "%s received it%s. The two machines are not in one group, so both get every record", again.Machine, s.asMember(again.Machine))
+	default:
+		s.delivered(got, r)
+		s.tell(again.At, "%s received it again", again.Machine)
+		s.uncommitted(got.record, got.Event, again.Event)
+		s.hit(got.Machine, got.At, again.At)
+		s.thrownOut(got.Machine, got.At, again.At)
+	}
+	return true
+}
+
+// copied explains why a topic has two records, a and b, for the record r.
+func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
+	x, y := a.sent, b.sent
+	switch {
+	case x.txn.Uncommitted() || y.txn.Uncommitted():
+	case x == y:
+		s.tell(x.at, "%s sent it more than once, and the broker did not recognise the retry", x.producer)
+	case x.producer == y.producer && x.sum == y.sum && x.outcome != history.OK && x.batch != nil && x.batch.Producer() < 0:
+		s.hit(x.broker, x.at, y.at)
+		s.should = fmt.Sprintf("%s should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)", x.producer)
+	case a.Topic != r.Topic: // a service has passed the record on twice
+		before := slices.DeleteFunc(slices.Clone(all), func(d *delivery) bool { return d.record.Topic == a.Topic || d.record.Topic == b.Topic })
+		s.twice(r, before, effect{at: x.at, machine: x.producer}, effect{at: y.at, machine: y.producer})
+	}
+}
+
+// unrelated explains an effect on a machine that received no record with its id. The last uncommitted record that the
+// machine received may have caused it.
+func (s *recordStory) unrelated(r Record, x effect) {
+	if x.machine == "" {
 		return
 	}
-	s.tell(again.At, "%s received it again", again.Machine)
-	s.uncommitted(b.record, got, again)
-	s.hit(got.Machine, got.At, again.At)
-	s.thrownOut(got.Machine, got.At, again.At)
-}
-
-// stored reports whether a broker has confirmed that the record is in the log.
-func (r Record) stored() bool {
-	return r.sent.batch == nil && r.Offset >= 0 || r.sent.batch != nil && r.sent.batch.Answered > 0 && r.sent.batch.Code == 0
-}
-
-// distinct returns the records with the same id as r. Retries of an idempotent producer are one record.
-func distinct(sent Records, r Record) Records {
-	if r.by != nil {
-		sent = sent.By(r.by.id)
+	s.detail(x.at, "%s had not received %s", x.machine, r.place())
+	uncommitted := slices.DeleteFunc(slices.Clone(s.all), func(r Record) bool { return !r.sent.txn.Uncommitted() })
+	if got := cause(s.deliveries(uncommitted), x, nil); got != nil {
+		s.delivered(got, r)
 	}
-	id := r.id()
-	var out Records
-next:
-	for _, x := range sent {
-		if x.Topic != r.Topic || x.id() != id {
-			continue
-		}
-		for i, y := range out {
-			if a, b := x.sent.batch, y.sent.batch; a != nil && b != nil && a.Same(b) {
-				if a.Answered > 0 {
-					out[i] = x // the attempt that got a response
-				}
-				continue next
-			}
-		}
-		out = append(out, x)
-	}
-	return out
 }
 
 func (s *recordStory) did(x effect, name, which string) {
@@ -83,24 +99,6 @@ func (s *recordStory) did(x effect, name, which string) {
 		by = x.machine + " processed it: "
 	}
 	s.tell(x.at, "%s%s effect in %s", by, which, name)
-}
-
-// received returns when the machine of an effect received the record last before it.
-func (s *recordStory) received(r Record, x effect) *wiretap.Event {
-	has := received(r.Offset)
-	return s.last(x.at, func(e *wiretap.Event) bool { return has(e) && (x.machine == "" || e.Machine == x.machine) })
-}
-
-// deliveries returns how the record came to the machines of two effects. Both are the same event if a machine
-// received the record only once.
-func (s *recordStory) deliveries(r Record, first, second effect) (got, again *wiretap.Event) {
-	again = s.received(r, second)
-	if again == nil || first.machine != "" {
-		return cmp.Or(s.received(r, first), again), again
-	}
-	has := received(r.Offset)
-	got = s.last(again.At, func(e *wiretap.Event) bool { return has(e) && e != again })
-	return cmp.Or(got, again), again
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
@@ -117,7 +115,12 @@ func (s *recordStory) uncommitted(r Record, got, again *wiretap.Event) {
 	tried := s.last(until, func(e *wiretap.Event) bool {
 		return e.Kind == wiretap.Committed && e.Offset > r.Offset && e.At >= got.At
 	})
+	looked := s.last(until, func(e *wiretap.Event) bool { return e.Kind == wiretap.Looked && e.Machine == again.Machine })
 	switch {
+	case tried != nil && tried.Txn != nil && tried.Code == 0 && tried.Done == 0:
+		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
+	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
+		s.tell(until, "%s went back to offset %d without asking a group for the offset", again.Machine, startOf(began, again))
 	case tried == nil:
 		s.unsaved = fmt.Sprintf(" without committing offset %d", r.Offset+1)
 		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
@@ -142,8 +145,13 @@ func (s *recordStory) misplaced(b *broken) {
 	to := max(b.at[0].at, b.at[1].at)
 	late := ""
 	for i, r := range []Record{b.record, *b.before} {
-		if got := s.received(r, b.at[i]); got != nil {
-			s.tell(got.At, "%s received %s%s", got.Machine, r.place(), s.asMember())
+		s.about(r)
+		if got := cause(s.reaching(r, b.at[i]), b.at[i], nil); got != nil {
+			if s.about(got.record); got.record.place() != r.place() {
+				s.sent(got.record)
+			}
+			r = got.record
+			s.tell(got.At, "%s received %s%s", got.Machine, r.place(), s.asMember(got.Machine))
 			s.thrownOut(got.Machine, got.At, to)
 		}
 		did := "effect of " + r.place()

@@ -71,7 +71,7 @@ func (b *broken) foreign() bool {
 		id, ok := foreignID(r, b.records[0])
 		switch {
 		case !ok || known[id]:
-		case r.sent.batch != nil && r.sent.batch.Uncommitted():
+		case r.sent.txn.Uncommitted():
 			uncommitted[id] = r
 		default:
 			known[id] = true

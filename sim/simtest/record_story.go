@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks/history"
 	"trial/internal/wiretap"
 )
 
@@ -18,6 +19,7 @@ type recordStory struct {
 	faults  []entry
 	effects []effect
 	records Records
+	all     Records          // every attempt to send a record, of all topics
 	events  []*wiretap.Event // of the partition
 	group   string           // the consumer group of the service; "" if there is none
 	lines   []storyLine
@@ -37,7 +39,8 @@ type storyLine struct {
 const longest = 9
 
 func (s *recordStory) tell(at time.Duration, format string, args ...any) {
-	s.lines = append(s.lines, storyLine{at: at, text: fmt.Sprintf(format, args...)})
+	l := storyLine{at: at, text: fmt.Sprintf(format, args...)}
+	s.lines = append(slices.DeleteFunc(s.lines, func(x storyLine) bool { return x.at == l.at && x.text == l.text }), l)
 }
 
 // act tells the wrong act of the story.
@@ -78,23 +81,28 @@ func when(at time.Duration) string {
 	return fmt.Sprintf("%d.%03ds", at/time.Second, at%time.Second/time.Millisecond)
 }
 
-// about selects the events of a partition, and the group that the effects belong to.
-func (s *recordStory) about(topic string, partition int) {
-	s.events = slices.Collect(s.w.tap.Events(topic, partition))
-	votes := map[string]int{}
+// about selects the events of a record's partition, and the group that the effects belong to. If machines with effects
+// read the partition, other readers are left out, except for the members of their group.
+func (s *recordStory) about(r Record) {
+	s.events, s.group = slices.Collect(s.w.tap.Events(r.Topic, r.Partition)), ""
+	working, readers := map[string]bool{}, map[string]bool{}
+	for _, x := range s.effects {
+		working[x.machine] = true
+	}
 	for _, e := range s.events {
-		if e.Member == nil || e.Partition == nil || e.Kind == wiretap.Looked {
-			continue
-		}
-		n := 1
-		if slices.ContainsFunc(s.effects, func(x effect) bool { return x.machine == e.Machine }) {
-			n = 1000 // a machine with effects runs the service, another one may be a different reader
-		}
-		if votes[e.Member.Group] += n; s.group == "" || votes[e.Member.Group] > votes[s.group] {
-			s.group = e.Member.Group
+		if working[e.Machine] && e.Partition != nil {
+			readers[e.Machine] = true
 		}
 	}
-	if s.group == "" {
+	votes := map[string]int{}
+	for _, e := range s.events {
+		if inGroup(e) && (len(readers) == 0 || readers[e.Machine]) {
+			if votes[e.Member.Group]++; votes[e.Member.Group] > votes[s.group] {
+				s.group = e.Member.Group
+			}
+		}
+	}
+	if s.group == "" && len(readers) == 0 {
 		return
 	}
 	members := map[string]bool{}
@@ -104,8 +112,24 @@ func (s *recordStory) about(topic string, partition int) {
 		}
 	}
 	s.events = slices.DeleteFunc(s.events, func(e *wiretap.Event) bool {
-		return !members[e.Machine] || e.Member != nil && e.Member.Group != s.group
+		if members[e.Machine] {
+			return e.Member != nil && e.Member.Group != s.group
+		}
+		return !readers[e.Machine]
 	})
+}
+
+// inGroup reports whether an event shows that its machine reads the partition for a group.
+func inGroup(e *wiretap.Event) bool { return e.Kind == wiretap.Assigned || e.Kind == wiretap.Committed }
+
+// asMember names the group for which a machine reads the partition.
+func (s *recordStory) asMember(machine string) string {
+	for _, e := range s.events {
+		if e.Machine == machine && e.Member != nil && (inGroup(e) || e.Member.Group == s.group) {
+			return " as a member of group " + e.Member.Group
+		}
+	}
+	return ""
 }
 
 // last returns the last event before a time for which f is true, or nil.
@@ -131,46 +155,62 @@ func (s *recordStory) next(from time.Duration, f func(*wiretap.Event) bool) *wir
 // forever is after every event.
 const forever = time.Duration(1<<63 - 1)
 
-func received(offset int64) func(*wiretap.Event) bool {
-	return func(e *wiretap.Event) bool { return e.Kind == wiretap.Received && e.Offset <= offset && offset < e.End }
+// received matches the deliveries of a record. After a loss another record may have its offset.
+func received(r Record) func(*wiretap.Event) bool {
+	return func(e *wiretap.Event) bool {
+		return e.Kind == wiretap.Received && e.Offset <= r.Offset && r.Offset < e.End && (r.sent == nil || e.Sums[r.Offset-e.Offset] == r.sent.sum)
+	}
 }
 
 // sent tells how a record came into the log.
 func (s *recordStory) sent(r Record) {
-	if r.sent == nil {
+	m := r.sent
+	if m == nil {
 		return
 	}
-	b := r.sent.batch
-	if b == nil {
-		what := fmt.Sprintf("%s sent %s", r.sent.producer, r.place())
-		if r.Offset >= 0 {
-			what += ", which was acknowledged at " + when(r.At)
-		}
-		s.tell(r.sent.at, "%s", what)
-		return
+	what, acked, refused := fmt.Sprintf("%s sent %s", m.producer, r.place()), ", which was acknowledged at ", ", which was refused: "
+	if m.broker != "" {
+		what, acked, refused = what+" to "+m.broker, ", which acknowledged it at ", ", which refused it: "
 	}
-	broker, _, _ := strings.Cut(b.Broker, ":")
-	what := fmt.Sprintf("%s sent %s to %s", b.Machine, r.place(), broker)
 	switch {
-	case b.Acked > 0 && b.Acks == 1:
-		what += ", which acknowledged it at " + when(b.Answered) + " without waiting for other replicas (acks=1)"
-	case b.Acked > 0:
-		what += ", which acknowledged it at " + when(b.Answered)
-	case b.Uncommitted():
-		what += ", in a transaction that it did not commit"
-	case b.Answered == 0:
-		what += ", and received no response"
-	case b.Code == 0:
-		what += ", in a transaction whose commit got no response"
+	case m.outcome == history.Fail:
+		what += refused + m.err
+	case m.txn != nil && m.txn.State != wiretap.TxnCommitted:
+		what += ", in " + unfinished(m.txn)
+	case m.acks == 0:
+		what += ", and did not ask for a response (acks=0)"
+	case m.outcome == history.OK && m.acks == 1:
+		what += acked + when(m.answered) + " without waiting for other replicas (acks=1)"
+	case m.outcome == history.OK:
+		what += acked + when(m.answered)
+	case m.err != "":
+		what += ", and did not learn whether it was written: " + m.err
 	default:
-		what += ", which refused it: " + wiretap.ErrorName(b.Code)
+		what += ", and received no response"
 	}
-	s.tell(b.Sent, "%s", what)
+	s.tell(m.at, "%s", what)
+}
+
+// unfinished describes a transaction whose commit was not acknowledged.
+func unfinished(x *wiretap.Txn) string {
+	switch {
+	case x.State == wiretap.TxnAborted:
+		return "a transaction that it aborted at " + when(x.Ended)
+	case x.State == wiretap.TxnOpen:
+		return "a transaction that was not committed"
+	case x.Code != 0:
+		return "a transaction whose commit failed: " + wiretap.ErrorName(x.Code)
+	}
+	return "a transaction whose commit got no response"
+}
+
+func wholeWord(text string) *regexp.Regexp {
+	return regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(strings.ToValidUTF8(text, "\uFFFD")) + `($|[^\w-])`)
 }
 
 // hit tells the faults of a machine between two times. It returns their number.
 func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
-	word := regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(machine) + `($|[^\w-])`)
+	word := wholeWord(machine)
 	for _, f := range s.faults {
 		if at := time.Duration(f.at); f.own >= 0 && from <= at && at <= to && word.MatchString(f.text+" "+f.who) {
 			text, _ := f.shown()

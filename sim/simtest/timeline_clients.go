@@ -22,7 +22,6 @@ type clientHistory struct {
 	groups   map[string]int32
 	ids      map[place]history.RecordID
 	values   map[string]history.RecordID // the first record with a value
-	owners   map[ownedPartition]string   // machine
 	readers  map[history.RecordID][]*wiretap.Event
 	ops      int64
 }
@@ -34,11 +33,6 @@ type place struct {
 	offset    int64
 }
 
-type ownedPartition struct {
-	group string
-	p     *wiretap.Partition
-}
-
 // Numbers of external clients, which are above those of simulated ones.
 const (
 	firstExternalGroup = 5001
@@ -48,7 +42,7 @@ const (
 func newClientHistory(rec *recording.Recording, contents map[history.RecordID]timeline.Content) *clientHistory {
 	h := &clientHistory{
 		rec: rec, contents: contents, nodes: map[string]int32{}, topics: map[string]history.TopicID{}, groups: map[string]int32{},
-		ids: map[place]history.RecordID{}, values: map[string]history.RecordID{}, owners: map[ownedPartition]string{}, readers: map[history.RecordID][]*wiretap.Event{}, ops: firstExternalOp,
+		ids: map[place]history.RecordID{}, values: map[string]history.RecordID{}, readers: map[history.RecordID][]*wiretap.Event{}, ops: firstExternalOp,
 	}
 	for id, name := range rec.Nodes { // unordered: builds a map
 		h.nodes[name] = id
@@ -76,7 +70,6 @@ func (h *clientHistory) add(tap *wiretap.Tap) {
 	for e := range tap.All() {
 		h.event(e)
 	}
-	h.ownership(tap)
 	slices.SortStableFunc(h.rec.History, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 }
 
@@ -163,6 +156,9 @@ func (h *clientHistory) event(e *wiretap.Event) {
 			h.readers[id] = append(h.readers[id], e)
 			h.emit(e.At, e.Machine, e.Partition, history.Event{Kind: history.Delivered, Offset: o, Record: id})
 		}
+	case wiretap.Assigned, wiretap.Revoked, wiretap.Lost:
+		kind := map[wiretap.Kind]history.Kind{wiretap.Assigned: history.Assigned, wiretap.Revoked: history.Revoked, wiretap.Lost: history.Lost}[e.Kind]
+		h.emit(e.At, e.Machine, e.Partition, history.Event{Kind: kind, Group: h.group(e.Member.Group)})
 	case wiretap.Committed:
 		h.ops++
 		h.emit(e.At, e.Machine, e.Partition, history.Event{Kind: history.CommitInvoked, Op: h.ops, Group: h.group(e.Member.Group), Offset: e.Offset})
@@ -172,56 +168,6 @@ func (h *clientHistory) event(e *wiretap.Event) {
 		case e.Code != 0:
 			h.emit(e.At, e.Machine, e.Partition, history.Event{Kind: history.CommitDone, Op: h.ops, Outcome: history.Fail, Err: e.Code})
 		}
-	}
-}
-
-// ownership adds which machine owned which partition. A response lists all partitions of a member, so those that it
-// does not list are revoked.
-func (h *clientHistory) ownership(tap *wiretap.Tap) {
-	var at time.Duration
-	var member *wiretap.Member
-	var list []*wiretap.Partition
-	flush := func() {
-		if member != nil {
-			h.assigned(at, member, list)
-		}
-		member, list = nil, nil
-	}
-	for e := range tap.All() {
-		switch e.Kind {
-		case wiretap.Assigned:
-			if member != e.Member || at != e.At {
-				flush()
-			}
-			at, member, list = e.At, e.Member, append(list, e.Partition)
-		case wiretap.Left:
-			flush()
-			h.assigned(e.At, e.Member, nil)
-		}
-	}
-	flush()
-}
-
-func (h *clientHistory) assigned(at time.Duration, m *wiretap.Member, list []*wiretap.Partition) {
-	group := h.group(m.Group)
-	var gone []*wiretap.Partition
-	for k, machine := range h.owners { // unordered: gone is sorted
-		if k.group == m.Group && machine == m.Machine && !slices.Contains(list, k.p) {
-			gone = append(gone, k.p)
-		}
-	}
-	slices.SortFunc(gone, func(a, b *wiretap.Partition) int { return cmp.Or(cmp.Compare(a.Topic(), b.Topic()), a.Number-b.Number) })
-	for _, p := range gone {
-		h.emit(at, m.Machine, p, history.Event{Kind: history.Revoked, Group: group})
-		delete(h.owners, ownedPartition{m.Group, p})
-	}
-	for _, p := range list {
-		k := ownedPartition{m.Group, p}
-		if before := h.owners[k]; before != m.Machine && before != "" {
-			h.emit(at, before, p, history.Event{Kind: history.Lost, Group: group})
-		}
-		h.owners[k] = m.Machine
-		h.emit(at, m.Machine, p, history.Event{Kind: history.Assigned, Group: group})
 	}
 }
 

@@ -2,9 +2,12 @@ package simtest
 
 import (
 	"hash/crc32"
+	"slices"
+	"time"
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/internal/wiretap"
 	"trial/sim/cluster"
 )
 
@@ -52,6 +55,29 @@ func (o *Operation) Err() error {
 type TransactionalProducer struct {
 	p *Producer // the records of all transactions
 	t *cluster.TransactionalProducer
+
+	latest *transaction
+}
+
+// transaction has the calls that tried to end a transaction.
+type transaction struct {
+	commits []*cluster.Asked
+	abort   *cluster.Asked // the latest one, or nil
+}
+
+// state returns what the producer knows of the transaction, or nil if x is nil.
+func (x *transaction) state() *wiretap.Txn {
+	switch {
+	case x == nil:
+		return nil
+	case slices.ContainsFunc(x.commits, (*cluster.Asked).OK):
+		return &wiretap.Txn{State: wiretap.TxnCommitted}
+	case slices.ContainsFunc(x.commits, func(a *cluster.Asked) bool { return a.Outcome != history.Fail }):
+		return &wiretap.Txn{State: wiretap.TxnEnding}
+	case x.abort != nil && x.abort.OK():
+		return &wiretap.Txn{State: wiretap.TxnAborted, Ended: time.Duration(x.abort.At)}
+	}
+	return &wiretap.Txn{State: wiretap.TxnOpen}
 }
 
 // TransactionalProducer starts a transactional producer on its own node, which faults can
@@ -62,9 +88,9 @@ func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...
 	c.needUser(name)
 	t, err := c.stage.TransactionalProducer(name, transactionalID, change...)
 	c.must(err)
-	p := &Producer{c: c, p: t.Producer(), txns: t}
+	p := &Producer{c: c, p: t.Producer(), txns: t, required: -1}
 	c.producers = append(c.producers, p)
-	return &TransactionalProducer{p, t}
+	return &TransactionalProducer{p: p, t: t}
 }
 
 // Begin begins a transaction. The previous one must have ended. All errors of Kafka, such as
@@ -73,6 +99,7 @@ func (t *TransactionalProducer) Begin() {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s begins a transaction", t.name())
 	t.use("Begin", t.t.Begin())
+	t.latest = &transaction{}
 }
 
 // use ends the function after a call that is not allowed in the state of the producer.
@@ -89,7 +116,9 @@ func (t *TransactionalProducer) Send(topic, key, value string) *Sent {
 	c.script.call(c, "%s sends to %s: key %q, value of %d bytes, sum %08x", t.name(), topic, key, len(value), crc32.ChecksumIEEE([]byte(value)))
 	s, err := t.t.Send(topic, -1, keyBytes(key), []byte(value))
 	t.use("Send", err)
-	return t.p.add(topic, key, value, s)
+	m := t.p.add(topic, key, value, s)
+	m.txn = t.latest
+	return m
 }
 
 // SendOffsets adds the offsets after the records that the consumer has received to the open
@@ -117,6 +146,11 @@ func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	t.p.c.script.call(t.p.c, "%s: %s", t.name(), call)
 	a, err := t.t.End(commit)
 	t.use(call, err)
+	if commit {
+		t.latest.commits = append(t.latest.commits, a)
+	} else {
+		t.latest.abort = a
+	}
 	return &Operation{t.p.c, a}
 }
 

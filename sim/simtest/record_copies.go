@@ -1,0 +1,188 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"trial/checks/history"
+	"trial/internal/wiretap"
+)
+
+// The record that a check names need not be the one that caused an effect. A retry or an aborted transaction leaves a
+// copy in the log, and a service may pass the record on to another topic.
+
+// delivery is a record that a machine received.
+type delivery struct {
+	*wiretap.Event
+	record Record // with the offset at which it was received
+}
+
+// acked reports whether a record was acknowledged, with its transaction if it has one.
+func (r Record) acked() bool {
+	return r.sent.outcome == history.OK && (r.sent.txn == nil || r.sent.txn.State == wiretap.TxnCommitted)
+}
+
+// copies returns the records of all topics with the same id as r, in the order of sending. With mentions, they include the
+// records of other topics that contain the id. Retries of an idempotent producer are one record.
+func (s *recordStory) copies(r Record, mentions bool) (out Records) {
+	id := r.id()
+	word := wholeWord(id)
+	for _, x := range s.all {
+		other, ok := foreignID(x, r)
+		if (!ok || other != id) && !(mentions && id != "" && x.Topic != r.Topic && word.MatchString(x.Key+" "+x.Value)) {
+			continue
+		}
+		i := slices.IndexFunc(out, func(y Record) bool {
+			return x.sent.batch != nil && y.sent.batch != nil && x.sent.batch != y.sent.batch && x.sent.batch.Same(y.sent.batch) && x.sent.index == y.sent.index
+		})
+		if i < 0 {
+			out = append(out, x)
+		} else if x.sent.answered > 0 && out[i].sent.outcome != history.OK {
+			out[i] = x // the attempt that got a response
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Record) int { return cmp.Compare(a.sent.at, b.sent.at) })
+	return out
+}
+
+// reaching returns the deliveries of a record's copies. If none of them can have caused the effect, records that only
+// contain the id count as copies.
+func (s *recordStory) reaching(r Record, x effect) []*delivery {
+	all := s.deliveries(s.copies(r, false))
+	if cause(all, x, nil) == nil {
+		return s.deliveries(s.copies(r, true))
+	}
+	return all
+}
+
+// deliveries returns when the readers of the records received them, in order.
+func (s *recordStory) deliveries(rs Records) (all []*delivery) {
+	byLog := map[lane]map[uint32]Records{} // by checksum
+	var logs Records
+	for _, r := range rs {
+		k := lane{topic: r.Topic, partition: r.Partition}
+		if r.sent == nil || r.sent.outcome == history.Fail {
+			continue
+		}
+		if byLog[k] == nil {
+			byLog[k], logs = map[uint32]Records{}, append(logs, r)
+		}
+		byLog[k][r.sent.sum] = append(byLog[k][r.sent.sum], r)
+	}
+	for _, log := range logs {
+		view, bySum := recordStory{w: s.w, effects: s.effects}, byLog[lane{topic: log.Topic, partition: log.Partition}]
+		view.about(log)
+		for _, e := range view.events {
+			for i, sum := range e.Sums {
+				if r, ok := sentAs(bySum[sum], e, e.Offset+int64(i)); ok {
+					all = append(all, &delivery{e, r})
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *delivery) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// sentAs returns which of several records with equal content a machine received at an offset. A record whose offset the
+// producer has not learned gets it here.
+func sentAs(equal Records, e *wiretap.Event, offset int64) (r Record, ok bool) {
+	for _, at := range []int64{offset, -1} {
+		if i := slices.IndexFunc(equal, func(r Record) bool { return r.Offset == at && r.sent.at <= e.At }); i >= 0 {
+			equal[i].Offset = offset
+			return equal[i], true
+		}
+	}
+	if len(equal) != 1 || equal[0].sent.attempts < 2 {
+		return r, false // a record with another id
+	}
+	r = equal[0]
+	r.Offset = offset
+	return r, true
+}
+
+// located returns a record with the offset at which it was received, if its producer did not learn the offset.
+func located(r Record, all []*delivery) Record {
+	if i := slices.IndexFunc(all, func(d *delivery) bool { return d.record.sent == r.sent }); i >= 0 && r.Offset < 0 {
+		return all[i].record
+	}
+	return r
+}
+
+// cause returns the last delivery to the machine of an effect before the effect, or nil. If later is not nil, it is the
+// cause of a later effect, and the result is another delivery.
+func cause(all []*delivery, x effect, later *delivery) *delivery {
+	for _, d := range slices.Backward(all) {
+		switch {
+		case d.At > x.at || d == later:
+		case x.machine == d.Machine, x.machine == "" && (later == nil || later.record.Topic == d.record.Topic):
+			return d
+		}
+	}
+	return nil
+}
+
+// delivered tells a delivery. If its record is not the subject of the story, it also tells how the record was sent.
+func (s *recordStory) delivered(d *delivery, subject Record) {
+	what := "it"
+	if d.record.place() != subject.place() {
+		what = d.record.place()
+		s.sent(d.record)
+	}
+	if !d.record.sent.txn.Uncommitted() || d.Stable {
+		s.tell(d.At, "%s received %s%s", d.Machine, what, s.asMember(d.Machine))
+		return
+	}
+	s.act(d.At, "%s received %s, so it does not read with isolation.level=read_committed", d.Machine, what)
+	s.should = fmt.Sprintf("%s should have read only committed records (isolation.level=read_committed)", d.Machine)
+}
+
+// follow tells how services passed a record on to the topic from which the effects come. It returns the last record
+// of this chain that was acknowledged. stopped is true if a service sent the next one without success.
+func (s *recordStory) follow(r Record) (last Record, stopped bool) {
+	copies, source := s.copies(r, true), s.source(r.Topic)
+	for seen := map[string]bool{}; r.Topic != source && r.sent != nil; {
+		seen[r.Topic] = true
+		later := slices.DeleteFunc(slices.Clone(copies), func(x Record) bool { return seen[x.Topic] || x.sent.at < r.sent.at || !s.read(x) })
+		if len(later) == 0 {
+			break
+		}
+		i := slices.IndexFunc(later, func(x Record) bool { return x.Topic == later[0].Topic && x.acked() })
+		if i < 0 {
+			s.sent(later[0])
+			return r, true
+		}
+		next := later[i]
+		if got := cause(s.deliveries(Records{r}), effect{at: next.sent.at, machine: next.sent.producer}, nil); got != nil {
+			s.detail(got.At, "%s received %s", got.Machine, r.place())
+		}
+		s.sent(next)
+		r, s.records = next, nil
+	}
+	return r, false
+}
+
+// read reports whether any consumer reads the topic of a record.
+func (s *recordStory) read(r Record) bool {
+	for e := range s.w.tap.All() {
+		if e.Kind == wiretap.Began && e.Partition.Topic() == r.Topic {
+			return true
+		}
+	}
+	return false
+}
+
+// source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.
+func (s *recordStory) source(topic string) string {
+	first := s.firstEffects()
+	for _, r := range s.records {
+		if x, has := first[r.id()]; has && r.Topic == topic {
+			if got := cause(s.reaching(r, x), x, nil); got != nil {
+				return got.record.Topic
+			}
+			break
+		}
+	}
+	return ""
+}

@@ -1,0 +1,193 @@
+package simtest
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// consume reads a topic from its start for two seconds.
+func consume(c *LiveCluster, topic string, each func(value string), opts ...kgo.Opt) {
+	cl := newClient(c, append(opts, kgo.ConsumeTopics(topic), kgo.FetchMaxWait(500*time.Millisecond))...)
+	defer cl.Close()
+	ctx, stop := context.WithTimeout(c.Context(), 2*time.Second)
+	defer stop()
+	for ctx.Err() == nil {
+		cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) { each(string(r.Value)) })
+	}
+}
+
+// bill sends a record to the topic bills in one transaction for each end.
+func bill(c *LiveCluster, value string, ends ...func(*TransactionalProducer) *Operation) {
+	billing := c.TransactionalProducer("billing", "billing-1")
+	for _, end := range ends {
+		billing.Begin()
+		billing.Send("bills", "", value)
+		c.RunFor(2 * time.Second)
+		c.Await(end(billing).Settled())
+	}
+}
+
+func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
+	abort, commit := (*TransactionalProducer).Abort, (*TransactionalProducer).Commit
+	committed := kgo.FetchIsolationLevel(kgo.ReadCommitted())
+	for _, x := range []struct {
+		name  string
+		run   func(c *LiveCluster, e *Effects) // after shop has sent "order 1" to orders
+		story string                           // without times; N is a broker
+	}{
+		{"an aborted transaction in another topic", func(c *LiveCluster, e *Effects) {
+			bill(c, "order 1", abort, commit)
+			consume(c, "bills", e.Add)
+		}, `shop sent orders-0@0, which was acknowledged at T
+			billing sent bills-0@0, in a transaction that it aborted at T
+			billing sent bills-0@2, which was acknowledged at T
+			app received bills-0@0, so it does not read with isolation.level=read_committed
+			app received bills-0@2
+			first effect in parcels
+			second effect in parcels`},
+		{"a record that only contains the id", func(c *LiveCluster, e *Effects) {
+			bill(c, "bill for order 1", abort, commit)
+			consume(c, "bills", func(v string) { e.Add(strings.TrimPrefix(v, "bill for ")) })
+		}, `billing sent bills-0@0, in a transaction that it aborted at T`},
+		{"an aborted transaction of a simulated producer", func(c *LiveCluster, e *Effects) {
+			e.Add("order 1")
+			bill(c, "order 2", abort)
+			consume(c, "bills", e.Add)
+		}, `billing sent bills-0@0, in a transaction that it aborted at T
+			app received it, so it does not read with isolation.level=read_committed
+			its effect in parcels`},
+		{"a record that was passed on twice", func(c *LiveCluster, e *Effects) {
+			billing := newClient(c)
+			defer billing.Close()
+			for range 2 {
+				consume(c, "orders", func(v string) { billing.ProduceSync(c.Context(), &kgo.Record{Topic: "bills", Value: []byte(v)}) })
+			}
+			consume(c, "bills", e.Add)
+		}, `app received it
+			app sent bills-0@0 to N, which acknowledged it at T
+			app went back to offset 0 without asking a group for the offset
+			app received it again
+			app sent bills-0@1 to N, which acknowledged it at T`},
+		{"a record that was passed on only in an aborted transaction", func(c *LiveCluster, e *Effects) {
+			bill(c, "order 1", abort)
+			consume(c, "bills", e.Add, committed)
+		}, `shop sent orders-0@0, which was acknowledged at T
+			billing sent bills-0@0, in a transaction that it aborted at T`},
+		{"a record that the second service skipped", func(c *LiveCluster, e *Effects) {
+			bill(c, "order 1", commit)
+			consume(c, "bills", e.Add, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+		}, `billing sent bills-0@0, which was acknowledged at T
+			app began to read the partition at offset 2`},
+		{"an open transaction", func(c *LiveCluster, e *Effects) {
+			open := c.TransactionalProducer("open", "open-1")
+			open.Begin()
+			open.Send("bills", "", "never committed")
+			c.RunFor(3 * time.Second)
+			bill(c, "order 1", commit)
+			consume(c, "bills", e.Add, committed)
+		}, `app waits for the end of a transaction that is open at offset 0 (isolation.level=read_committed)`},
+		{"offsets in an aborted transaction", func(c *LiveCluster, e *Effects) {
+			s, err := kgo.NewGroupTransactSession(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(c.DialContext), kgo.TransactionalID("x"),
+				kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"))
+			c.Must(err)
+			defer s.Close()
+			s.PollFetches(c.Context())
+			e.Add("order 1")
+			abortOffset(c, s.Client(), "g", "orders", 1)
+			consume(c, "orders", e.Add)
+		}, `app sent offset 1 in a transaction that it aborted at T`},
+		{"a retry without idempotence", func(c *LiveCluster, e *Effects) {
+			e.Add("order 1")
+			shop := newClient(c, kgo.DisableIdempotentWrite(), kgo.ProduceRequestTimeout(time.Second))
+			defer shop.Close()
+			c.Must(shop.ProduceSync(c.Context(), &kgo.Record{Topic: "bills", Value: []byte("connects")}).FirstErr())
+			c.Cut(c.Leader("orders", 0), "rest")
+			time.AfterFunc(1100*time.Millisecond, c.Calm)
+			c.Must(shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders", Value: []byte("order 2")}).FirstErr())
+			consume(c, "orders", func(v string) {
+				if v != "order 1" {
+					e.Add(v)
+				}
+			})
+		}, `app sent orders-0@1 to N, and did not learn whether it was written: REQUEST_TIMED_OUT
+			app sent orders-0@2 to N, which acknowledged it at T
+			app received orders-0@1
+			app received orders-0@2`},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			o := liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}}, func(c *LiveCluster) {
+				shop, parcels := c.Producer("shop"), c.Effects("parcels")
+				shop.Send("orders", "", "order 1")
+				c.Await(shop.Settled())
+				x.run(c, parcels)
+				parcels.Once(c.Acked("orders"))
+			})
+			tells(t, o, x.story)
+		})
+	}
+}
+
+// tells compares a part of the story of a failure with lines in which T is a time and N a broker.
+func tells(t *testing.T, o outcome, story string) {
+	t.Helper()
+	pattern := regexp.MustCompile(`\n\s*`).ReplaceAllLiteralString(regexp.QuoteMeta("\n"+story), `\n +[\d.]+s  `)
+	pattern = regexp.MustCompile(`\bT\b`).ReplaceAllLiteralString(pattern, `[\d.]+s`)
+	says(t, o, regexp.MustCompile(`\bN\b`).ReplaceAllLiteralString(pattern, `n\d`))
+}
+
+// abortOffset sends an offset of a group in a transaction, and aborts it.
+func abortOffset(c *LiveCluster, cl *kgo.Client, group, topic string, offset int64) {
+	id, epoch, err := cl.ProducerID(c.Context())
+	c.Must(err)
+	member, generation := cl.GroupMetadata()
+	for _, req := range []kmsg.Request{
+		&kmsg.AddOffsetsToTxnRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch, Group: group},
+		&kmsg.TxnOffsetCommitRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch, Group: group, MemberID: member, Generation: generation,
+			Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: offset}}}}},
+		&kmsg.EndTxnRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch},
+	} {
+		_, err := cl.Request(c.Context(), req)
+		c.Must(err)
+	}
+}
+
+func TestTheStoryOfACompactedRecord(t *testing.T) {
+	compacted := Topic{Name: "orders", Set: map[string]string{"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0.01"}}
+	o := liveOutcome(t, Config{Topics: []Topic{compacted}}, func(c *LiveCluster) {
+		shop, parcels := c.Producer("shop"), c.Effects("parcels")
+		for _, value := range []string{"old", "new", "newer"} {
+			shop.Send("orders", "k", value)
+			c.RunFor(2 * time.Second)
+		}
+		c.RunFor(30 * time.Second)
+		consume(c, "orders", parcels.Add)
+		parcels.Once(c.Acked("orders"))
+	})
+	tells(t, o, "app read past offset 0, but the log did not have the record anymore. Compaction removes it, because orders-0@1 has the same key")
+}
+
+func TestTheStoryOfALostRecordWhoseOffsetWasUsedAgain(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}
+	o := liveOutcome(t, cfg, func(c *LiveCluster) {
+		shop, parcels, leader := c.Producer("shop", Acks("1")), c.Effects("parcels"), c.Leader("orders", 0)
+		shop.Send("orders", "", "kept")
+		c.RunFor(time.Second)
+		c.Cut(leader, "rest")
+		shop.Send("orders", "", "lost")
+		c.Await(LeaderIsNot(leader, "orders", 0))
+		c.Calm()
+		c.RunFor(10 * time.Second)
+		shop.Send("orders", "", "later")
+		consume(c, "orders", parcels.Add)
+		parcels.Once(c.Acked("orders"))
+	})
+	tells(t, o, `shop sent orders-0@1, which was acknowledged at T without waiting for other replicas (acks=1)
+		N became leader of orders-0. Its log ended at offset 1, so it did not have the record
+		N truncated its log to offset 1, which deleted the record`)
+}
