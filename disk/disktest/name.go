@@ -46,10 +46,10 @@ func testList(t *testing.T, d *disk) {
 		t.Errorf("an empty volume lists %v", got)
 	}
 	d.mkdir("m")
-	for _, name := range []string{"b", "a", "z", "a0", "B", "m/y", "m/x", "10", "9"} {
+	for _, name := range []string{"b", "a", "z", "a0", "C", "m/y", "m/x", "10", "9"} {
 		d.append(d.create(name), name)
 	}
-	if got, want := d.names("."), []string{"10", "9", "B", "a", "a0", "b", "m/", "z"}; !slices.Equal(got, want) {
+	if got, want := d.names("."), []string{"10", "9", "C", "a", "a0", "b", "m/", "z"}; !slices.Equal(got, want) {
 		t.Errorf("root lists %v, want %v", got, want)
 	}
 	if got, want := d.names("m"), []string{"x", "y"}; !slices.Equal(got, want) {

@@ -65,7 +65,7 @@ func (f *file) reopen() error {
 	}
 	fi, err := o.Stat()
 	if err == nil {
-		if key, _ := keyOf(fi); key != f.key {
+		if key, _ := keyOf(o, fi); key != f.key {
 			err = fmt.Errorf("%s was replaced by another file while the broker was running", f.path)
 		}
 	}
@@ -104,7 +104,13 @@ func (d *Disk) closeOldest() bool {
 	if first == nil || d.killed {
 		return false
 	}
-	f := first.Value.(*file)
+	d.closeIdle(first.Value.(*file))
+	return true
+}
+
+// closeIdle closes the descriptor of an unused file, unless the file is used in the meantime. Called with mu held,
+// which it releases temporarily.
+func (d *Disk) closeIdle(f *file) {
 	d.use(f)
 	f.refs++
 	d.mu.Unlock()
@@ -124,7 +130,6 @@ func (d *Disk) closeOldest() bool {
 	d.mu.Unlock()
 	d.closeFile(last)
 	d.mu.Lock()
-	return true
 }
 
 // syncBeforeClose syncs written data before a descriptor is closed. After an error every later sync of the
@@ -193,36 +198,6 @@ func (v *volume) keepUnlinked(name string) error {
 	d.mu.Unlock()
 	v.disk.closeFile(last)
 	return err
-}
-
-// renamed updates the paths of open files after a rename, including files below a renamed
-// directory.
-func (v *volume) renamed(from, to string) {
-	d := v.disk
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	var moved []*file
-	for f := range v.paths[path.Dir(from)] {
-		if f.path == from {
-			moved = append(moved, f)
-		}
-	}
-	for f := range v.paths[from] {
-		moved = append(moved, f)
-	}
-	if v.nested > 0 {
-		for dir, files := range v.paths {
-			if strings.HasPrefix(dir, from+"/") {
-				for f := range files {
-					moved = append(moved, f)
-				}
-			}
-		}
-	}
-	for _, f := range moved {
-		v.dropName(f)
-		v.noteName(f, to+strings.TrimPrefix(f.path, from))
-	}
 }
 
 // retryWithFreeDescriptors repeats an operation that failed because the process or the system has too many open

@@ -59,6 +59,9 @@ func (v *volume) syncDir(op *engine.DiskOp) error {
 		dir.Close()
 		return failure(cmp.Or(err, fmt.Errorf("%s is not a directory", op.Path)))
 	}
+	if windowsRules { // as in Kafka (Utils.flushDir), the journal of the file system has to suffice
+		return failure(dir.Close())
+	}
 	s.list = append(s.list, dirSync{path: op.Path, dir: dir, ops: []*engine.DiskOp{op}})
 	return nil
 }

@@ -26,6 +26,12 @@ func TestSyncsOfOneDirectoryShareOne(t *testing.T) {
 	v := x.d.vols[0]
 	mkdir := func(path string) *engine.DiskOp { return &engine.DiskOp{Kind: engine.OpMkdir, Path: path} }
 	sync := func(path string) *engine.DiskOp { return &engine.DiskOp{Kind: engine.OpSyncDir, Path: path} }
+	if windowsRules {
+		if op := sync("."); v.batch(mkdir("a"), op) != 0 || op.Err != nil {
+			t.Errorf("a directory is synced, which Windows denies; error %v", op.Err)
+		}
+		return
+	}
 	if n := v.batch(mkdir("a"), sync("."), mkdir("b"), sync("."), sync("a"), sync("b"), sync("a")); n != 3 {
 		t.Errorf("%d syncs for three directories", n)
 	}

@@ -309,7 +309,7 @@ func TestUnchangedDirectoriesAreSyncedOnce(t *testing.T) {
 		{Kind: engine.OpRename, Path: "other", NewPath: "third"},
 	} {
 		sync()
-		if !durable() {
+		if !durable() && !windowsRules {
 			t.Fatal("a directory that was synced counts as changed")
 		}
 		x.ok(&engine.DiskOp{Kind: engine.OpStat, Path: "dir"})

@@ -24,5 +24,7 @@
 // Two handles on one file share one queue and one file size, so that appends through either of them
 // are ordered.
 //
+// The build tag portable selects on Linux the code that macOS and Windows share, with the restrictions of Windows.
+//
 // Not here: reactions of a program to an error; retries of a failed operation (there are none).
 package osdisk

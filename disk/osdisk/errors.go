@@ -16,7 +16,7 @@ func failure(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+	case isNoSpace(err):
 		return engine.ErrNoSpace
 	case errors.Is(err, fs.ErrNotExist):
 		return engine.ErrNotExist

@@ -47,7 +47,7 @@ type handle struct {
 
 // register makes a handle for f. If the same file is open already, both handles share it.
 func (d *Disk) register(v *volume, name string, f *os.File, fi os.FileInfo) (engine.FileID, int64) {
-	key, keyed := keyOf(fi)
+	key, keyed := keyOf(f, fi)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	x := v.files[key]

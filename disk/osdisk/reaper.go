@@ -65,7 +65,7 @@ func (d *Disk) reap() {
 		}
 		f, shared := d.reaped[0], false
 		if fi, err := f.Stat(); err == nil {
-			shared = d.isOpen(fi)
+			shared = d.isOpen(f, fi)
 		}
 		d.mu.Unlock()
 		if !shared {
@@ -96,8 +96,8 @@ func (d *Disk) truncate(f *os.File) {
 }
 
 // isOpen reports whether a handle or a pin uses a file. Called with mu held.
-func (d *Disk) isOpen(fi os.FileInfo) bool {
-	key, keyed := keyOf(fi)
+func (d *Disk) isOpen(f *os.File, fi os.FileInfo) bool {
+	key, keyed := keyOf(f, fi)
 	if !keyed {
 		return true
 	}

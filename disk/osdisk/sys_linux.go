@@ -1,3 +1,5 @@
+//go:build !portable
+
 package osdisk
 
 import (
@@ -34,52 +36,6 @@ func openBeneath(dir *os.File, name string, flag int) (f *os.File, unsupported b
 	return nil, false, &fs.PathError{Op: "openat2", Path: name, Err: err}
 }
 
-// fileKey is the identity of a file in the operating system.
-type fileKey struct{ dev, ino uint64 }
-
-func keyOf(fi fs.FileInfo) (fileKey, bool) {
-	st, ok := fi.Sys().(*syscall.Stat_t)
-	if !ok {
-		return fileKey{}, false
-	}
-	return fileKey{uint64(st.Dev), st.Ino}, true //nolint:unconvert // Dev is narrower on some architectures
-}
-
-// Descriptors returns the limit of the process for open descriptors (ulimit -n); 0: no limit.
-func Descriptors() int {
-	var l syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil || l.Cur > 1<<30 {
-		return 0
-	}
-	return int(l.Cur)
-}
-
-// links returns the number of names of a file.
-func links(fi fs.FileInfo) uint64 {
-	if st, ok := fi.Sys().(*syscall.Stat_t); ok {
-		return uint64(st.Nlink) //nolint:unconvert // narrower on some architectures
-	}
-	return 1
-}
-
-// lockDir locks the directory itself, so that it needs no lock file. The kernel releases the lock
-// when the process ends.
-func lockDir(dir string) (*os.File, error) {
-	f, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	err = retry(func() error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) })
-	if err != nil {
-		f.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
-			err = errInUse
-		}
-		return nil, err
-	}
-	return f, nil
-}
-
 // writeVec writes the pieces in order from pos on and returns how many bytes were written, even if
 // there was an error. os.File.WriteAt does not report a write that was cut short because the disk
 // was full.
@@ -91,14 +47,12 @@ func writeVec(f *os.File, pieces [][]byte, pos int64) (int, error) {
 	written := 0
 	for written < total {
 		var n int
-		err := retry(func() (err error) {
-			if len(pieces) == 1 {
-				n, err = syscall.Pwrite(int(f.Fd()), pieces[0], pos+int64(written))
-			} else {
-				n, err = unix.Pwritev(int(f.Fd()), pieces, pos+int64(written))
-			}
-			return err
-		})
+		var err error
+		if at := pos + int64(written); len(pieces) == 1 {
+			n, err = writeOnce(f, pieces[0], at)
+		} else {
+			err = retry(func() (err error) { n, err = unix.Pwritev(int(f.Fd()), pieces, at); return err })
+		}
 		if err != nil {
 			return written, err
 		}
@@ -178,22 +132,4 @@ func preallocate(f *os.File, size int64) error {
 		return nil
 	}
 	return err
-}
-
-// spaceOf returns the free bytes of a file system that a process may use, and its total size.
-func spaceOf(dir string) (free, total int64, err error) {
-	var st syscall.Statfs_t
-	if err := retry(func() error { return syscall.Statfs(dir, &st) }); err != nil {
-		return 0, 0, err
-	}
-	return int64(st.Bavail) * int64(st.Bsize), int64(st.Blocks) * int64(st.Bsize), nil
-}
-
-// retry repeats a call that a signal interrupted.
-func retry(call func() error) error {
-	for {
-		if err := call(); !errors.Is(err, syscall.EINTR) {
-			return err
-		}
-	}
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -19,7 +21,7 @@ type volume struct {
 	disk *Disk
 	dir  string
 	root *os.Root
-	lock *os.File
+	lock io.Closer
 
 	broken error // why it cannot be used; then the fields below are not set
 
@@ -106,6 +108,7 @@ func (v *volume) close() {
 	}
 	if v.lock != nil {
 		v.lock.Close()
+		v.lock = nil // a disk may be closed twice, a handle of Windows must not
 	}
 }
 
@@ -157,8 +160,8 @@ func (v *volume) tryName(op *engine.DiskOp) error {
 
 // openPath opens a file or a directory of the volume.
 func (v *volume) openPath(name string, flag int) (*os.File, error) {
-	if v.lock != nil { // the directory itself, see lockDir
-		if f, unsupported, err := openBeneath(v.lock, name, flag); !unsupported {
+	if dir, ok := v.lock.(*os.File); ok { // the directory itself, see lockDir
+		if f, unsupported, err := openBeneath(dir, name, flag); !unsupported {
 			return f, err
 		}
 	}
@@ -210,31 +213,27 @@ func (v *volume) changed(name string) {
 	}
 }
 
-func (v *volume) rename(from, to string) error {
-	v.changed(from)
-	v.changed(to)
-	if err := v.keepUnlinked(to); err != nil {
+// mkdir creates a directory, or accepts one with exactly this name. macOS and Windows ignore case, so the name may lead
+// to another directory, whose files must not be used.
+func (v *volume) mkdir(name string) error {
+	if !filepath.IsLocal(name) { // Windows reserves names such as aux.log-0 for devices
+		return engine.ErrExist
+	}
+	err := v.root.Mkdir(name, 0o755)
+	if !errors.Is(err, fs.ErrExist) {
 		return failure(err)
 	}
-	v.moving.Lock()
-	err := v.root.Rename(from, to)
-	if err == nil {
-		v.renamed(from, to)
+	if fi, err := v.root.Lstat(name); err != nil || !fi.IsDir() {
+		return cmp.Or(failure(err), engine.ErrExist)
 	}
-	v.moving.Unlock()
-	if fi, statErr := v.root.Stat(to); statErr != nil || fi.IsDir() {
-		clear(v.durable) // directories below have other paths now
-		v.dirs.moved = true
+	parent, err := v.openPath(path.Dir(name), os.O_RDONLY)
+	if err != nil {
+		return failure(err)
 	}
-	return failure(err)
-}
-
-func (v *volume) mkdir(path string) error {
-	err := v.root.Mkdir(path, 0o755)
-	if errors.Is(err, fs.ErrExist) {
-		if fi, statErr := v.root.Stat(path); statErr == nil && fi.IsDir() {
-			return nil
-		}
+	defer parent.Close()
+	names, err := parent.Readdirnames(-1)
+	if err == nil && name != "." && !slices.Contains(names, path.Base(name)) {
+		return engine.ErrExist
 	}
 	return failure(err)
 }

@@ -105,7 +105,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host/clientfile"}, Why: "it writes text files, and knows nothing of clusters"},
 	{Of: []string{"host/monitor"}, May: []string{"engine/kafka/...", "internal/record"}, Why: "it reads brokers, and knows neither HTTP nor faults"},
 	{Of: []string{"host/metrics"}, May: []string{"host/serve", "engine/kafka/...", "clock"}, Third: []string{"github.com/prometheus"}, Why: "it reads a running cluster, which needs no Prometheus without it"},
-	{Of: []string{"host/serve"}, May: []string{"host/clientfile", "host/oauth", "host/monitor", "internal/textfile", "host", "host/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "github.com/magiconair/properties"},
+	{Of: []string{"host/serve"}, May: []string{"host/clientfile", "host/oauth", "host/monitor", "internal/textfile", "host", "host/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "github.com/magiconair/properties", "golang.org/x/sys/windows"},
 		Why: "the one place where Kafka meets the real host"},
 	{Of: []string{"host/interop", "host/interop/secure"}, Why: "tests alone, which run the whole"},
 	{Of: []string{"sim/bubble"}, May: []string{"sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
