@@ -44,7 +44,8 @@ const (
 	OpRename
 	// OpRemove removes the file or the empty directory Path.
 	OpRemove
-	// OpMkdir creates the directory Path; an existing directory is no error.
+	// OpMkdir creates the directory Path; an existing directory is no error. It fails with ErrExist if something else
+	// has the name. If the file system ignores case, that may be a directory whose name differs only in case.
 	OpMkdir
 	// OpSyncFile makes all earlier writes to File durable. After an error the unsynced data may be
 	// lost, even if a second sync succeeds, so the program must treat the volume as offline.

@@ -10,9 +10,8 @@ import (
 // pauseWrites pauses writes to the replica, so that its future log can copy all records.
 func (f *futureLog) pauseWrites() {
 	at := dirAt{f.vol, f.p.dir}
-	if _, leaves := f.b.parts.blocked[at]; leaves { // the directory of an earlier replica is still being removed
-		f.b.whenFree(at, f.next)
-		return
+	if blocked := f.b.parts.blocked; blocked.await(at, at.is, f.next) || blocked.await(at, at.isTwinOf, f.next) {
+		return // the directory of an earlier replica is still being removed
 	}
 	f.stage = movePaused
 	f.p.part.PauseWrites(func() {
@@ -35,7 +34,35 @@ func (f *futureLog) renameDir() {
 		}
 	}
 	f.stage = moveRenaming
-	b.blockDir(dirAt{f.vol, p.dir})
+	at := dirAt{f.vol, p.dir}
+	b.blockDir(at)
+	b.checkName(at, func(taken bool) {
+		if taken {
+			f.onNameTaken()
+		} else {
+			f.syncAndRename()
+		}
+	})
+}
+
+// onNameTaken cancels a move into a log directory in which a twin has the name of the replica.
+func (f *futureLog) onNameTaken() {
+	b, p := f.b, f.p
+	b.h.Logf(engine.Error, "cancelled the move of %s to %s: its name is taken there, by a topic whose name differs only in case", p.dir, b.volumes[f.vol].name)
+	b.freeDir(dirAt{f.vol, p.dir})
+	if f.log.Offline() { // volumeOffline has ended the move
+		return
+	}
+	b.deleteLog(f.log)
+	if f.stage == moveRenaming { // else the partition is being deleted
+		f.stage = movePaused
+		f.end()
+		b.assignments.check(p)
+	}
+}
+
+func (f *futureLog) syncAndRename() {
+	b, p := f.b, f.p
 	f.log.Sync(func(err error) {
 		if err != nil {
 			f.onRenamed(err)

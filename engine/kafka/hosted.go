@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -17,7 +18,7 @@ import (
 type hosted struct {
 	tp           view.TP
 	dir          string
-	vol          engine.VolumeID // nowhere: its volume was offline at the start
+	vol          engine.VolumeID // nowhere: its volume was offline at the start, or its name is taken
 	phase        phase
 	created      bool             // this incarnation created the directory
 	lacksRecords bool             // the log ends below an offset in the checkpoints
@@ -51,7 +52,7 @@ const (
 	opening   phase = iota // directory and log are being created or recovered
 	recovered              // openEarly has opened the log; part is nil until the broker has caught up
 	online                 // part serves requests
-	failed                 // the volume is offline: KAFKA_STORAGE_ERROR
+	failed                 // the volume is offline, or the name is taken: KAFKA_STORAGE_ERROR
 	deleting               // no longer a replica; the directory is being removed
 )
 
@@ -70,10 +71,11 @@ type hostedSet struct {
 	list    []*hosted
 	byKey   map[topicIDPartition]*hosted
 	blocked blockedDirs
+	refused map[dirAt][]*hosted // replicas whose directory has a twin, by folded name
 }
 
 func newHostedSet() hostedSet {
-	return hostedSet{byKey: map[topicIDPartition]*hosted{}, blocked: blockedDirs{}}
+	return hostedSet{byKey: map[topicIDPartition]*hosted{}, blocked: blockedDirs{}, refused: map[dirAt][]*hosted{}}
 }
 
 func (s *hostedSet) get(id image.UUID, partition int32) *hosted {
@@ -128,6 +130,10 @@ func (b *Broker) openHosted(p *hosted) {
 	if b.closing { // its records would not be synced before the clean-shutdown marker is written
 		return
 	}
+	needsName := p.phase == opening && (p.created || p.rename != "")
+	if at := p.at(); needsName && b.parts.blocked.await(at, at.isTwinOf, func() { b.openHosted(p) }) {
+		return
+	}
 	if b.openingNow >= maxOpening {
 		b.openQueue = append(b.openQueue, func() { b.openHosted(p) })
 		return
@@ -142,12 +148,16 @@ func (b *Broker) openHosted(p *hosted) {
 		return
 	}
 	open := func(err error) {
-		if err != nil {
-			b.volumeOffline(p.vol, err)
-			b.onOpened(p)
+		switch {
+		case err == nil:
+			b.openLog(p)
 			return
+		case errors.Is(err, engine.ErrExist):
+			b.refuse(p)
+		default:
+			b.volumeOffline(p.vol, err)
 		}
-		b.openLog(p)
+		b.onOpened(p)
 	}
 	switch {
 	case p.created && b.hasCheckpoints(p.vol, p.dir):
@@ -163,7 +173,8 @@ func (b *Broker) openHosted(p *hosted) {
 	}
 }
 
-// makeDir durably creates a partition directory with its topic id.
+// makeDir durably creates a partition directory with its topic id. It fails with engine.ErrExist, and changes
+// nothing, if the name belongs to a twin.
 func (b *Broker) makeDir(vol engine.VolumeID, dir string, id image.UUID, done func(error)) {
 	b.files.mkdir(vol, dir, func(err error) {
 		if err != nil {

@@ -106,43 +106,6 @@ func (b *Broker) chooseVolume(p *hosted, home *volume) engine.VolumeID {
 	return engine.VolumeID(best)
 }
 
-// dirAt names a directory on a volume.
-type dirAt struct {
-	vol  engine.VolumeID
-	name string
-}
-
-func (p *hosted) at() dirAt { return dirAt{p.vol, p.dir} }
-
-// blockedDirs are the directories that are being removed, with callbacks that wait for
-// their names.
-type blockedDirs map[dirAt][]func()
-
-// whenFree calls then when the name of a directory is free: immediately, or after an old
-// directory with this name was removed.
-func (b *Broker) whenFree(at dirAt, then func()) {
-	if waiting, leaves := b.parts.blocked[at]; leaves {
-		b.parts.blocked[at] = append(waiting, then)
-		return
-	}
-	then()
-}
-
-// blockDir marks a directory as being removed, and freeDir as removed.
-func (b *Broker) blockDir(at dirAt) {
-	if _, leaves := b.parts.blocked[at]; !leaves {
-		b.parts.blocked[at] = nil
-	}
-}
-
-func (b *Broker) freeDir(at dirAt) {
-	waiting := b.parts.blocked[at]
-	delete(b.parts.blocked, at)
-	for _, then := range waiting {
-		then()
-	}
-}
-
 // discardDir renames a directory that existed at boot, and removes it.
 func (b *Broker) discardDir(vol engine.VolumeID, dir string) {
 	b.h.Logf(engine.Warn, "removing partition directory %s from %s: it belongs to no replica of this broker there", dir, b.volumes[vol].name)

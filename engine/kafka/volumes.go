@@ -24,7 +24,7 @@ type volume struct {
 }
 
 // nowhere is the volume of a replica whose directory cannot be seen, because a
-// volume is offline.
+// volume is offline, or cannot be created.
 const nowhere engine.VolumeID = -1
 
 // nameVolumes sets the paths of the volumes and finds the volume of the metadata
