@@ -75,7 +75,7 @@ itself.`,
 	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.Mixed}, "`names` of scenarios, or all (see simrun scenarios)")
 	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` of the fault phase of new plans")
 	f.StringVar(&h.plan.mode, "mode", "", "budget or unbounded (default: half of the seeds each)")
-	f.Int32Var(&h.plan.brokers, "brokers", plan.DefaultBrokers, "brokers in the cluster")
+	h.plan.registerBrokers(f)
 	f.StringArrayVar(&h.plan.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")

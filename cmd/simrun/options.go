@@ -19,11 +19,19 @@ type planFlags struct {
 	set      []string
 	acks     string
 	mutant   string
+
+	brokersFlag *pflag.Flag
+}
+
+// registerBrokers adds --brokers. Without the flag the seed chooses, as in the searches of the Go packages.
+func (p *planFlags) registerBrokers(f *pflag.FlagSet) {
+	f.Int32Var(&p.brokers, "brokers", 0, "brokers in the cluster (default: 3, and up to 6 in some plans that move partitions)")
+	p.brokersFlag = f.Lookup("brokers")
 }
 
 func (p *planFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&p.duration, "for", plan.DefaultFor.String(), "virtual `time` of the fault phase, as in 30s or 2m")
-	f.Int32Var(&p.brokers, "brokers", plan.DefaultBrokers, "brokers in the cluster")
+	p.registerBrokers(f)
 	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that Kafka's guarantees must survive; unbounded: any")
 	f.StringVar(&p.scenario, "scenario", plan.Mixed, "`name` of a scenario (see simrun scenarios)")
 	f.StringArrayVar(&p.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
@@ -44,7 +52,7 @@ func (p *planFlags) options() (scenario.Options, error) {
 	if d <= 0 {
 		return o, usagef("--for %s: the fault phase must last more than 0s", p.duration)
 	}
-	if p.brokers <= 0 {
+	if p.brokersFlag.Changed && p.brokers <= 0 {
 		return o, usagef("--brokers %d: a cluster has at least 1", p.brokers)
 	}
 	if o.Set, err = parseSet(p.set); err != nil {

@@ -124,6 +124,8 @@ type textReport struct {
 	losses     []*lossCause // by loss case
 	duplicates []*lossCause // by the bug of Kafka's client
 	unmarked   []*lossCause // by effect, of transactions without a marker (case T)
+
+	fewest, most int32 // brokers in a plan
 }
 
 func (r *textReport) seed(t timed) {
@@ -158,8 +160,9 @@ func (r *textReport) replay(indent int, verb string, seed uint64) {
 // add adds the result of one seed to the sums.
 func (r *textReport) add(t *run.Result) {
 	if r.seeds++; r.seeds == 1 {
-		r.plan, r.verdicts = t.Plan, map[run.Verdict]int{}
+		r.plan, r.verdicts, r.fewest = t.Plan, map[run.Verdict]int{}, t.Plan.Brokers
 	}
+	r.fewest, r.most = min(r.fewest, t.Plan.Brokers), max(r.most, t.Plan.Brokers)
 	r.verdicts[t.Verdict]++
 	r.total.Events += t.Events
 	r.total.Virtual += t.Virtual
@@ -198,8 +201,12 @@ func (r *textReport) end(wall time.Duration) error {
 		}
 	}
 	p := &r.plan
-	r.out.say(4, fmt.Sprintf("%s of %d seeds: %d brokers, scenario %s, mode %s, %v of faults each",
-		strings.Join(words, ", "), r.seeds, p.Brokers, p.Scenario, p.Mode, p.For))
+	brokers := fmt.Sprint(r.fewest)
+	if r.most > r.fewest {
+		brokers += fmt.Sprintf(" to %d", r.most)
+	}
+	r.out.say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
+		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
 	r.out.say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", (time.Duration(total.Virtual)).Round(time.Second), wall.Seconds(), group(total.Events)))
 	r.out.say(4, fmt.Sprintf("  %s faults injected (%s skipped), %s leader changes, %s ISR changes",
 		group(total.Faults), group(total.Skipped), group(total.Elections), group(total.ISRChanges)))

@@ -17,7 +17,7 @@ type Options struct {
 	Scenario string
 	Mode     plan.Mode
 	For      clock.Duration
-	Brokers  int32
+	Brokers  int32  // 0: three, and more in some plans that move partitions
 	Acks     string // acks of all producers: "", "0", "1" or "all"
 	Set      []plan.Setting
 	Mutant   string

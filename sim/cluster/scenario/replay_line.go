@@ -32,7 +32,7 @@ func ReplayLine(verb string, seed uint64, o Options) string {
 	if o.For != 0 && o.For != plan.DefaultFor {
 		b.WriteString(" --for " + o.For.String())
 	}
-	if o.Brokers != 0 && o.Brokers != plan.DefaultBrokers {
+	if o.Brokers != 0 {
 		fmt.Fprintf(&b, " --brokers %d", o.Brokers)
 	}
 	if o.Acks != "" {
