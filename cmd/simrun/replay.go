@@ -130,6 +130,9 @@ func describe(w io.Writer, r run.Result) error {
 	for _, m := range r.Missed {
 		out.say(8, "    skipped: "+m)
 	}
+	for _, u := range r.Undone {
+		out.say(8, "    not done before the end of the fault phase: "+u)
+	}
 	for _, a := range r.Allowed {
 		out.say(8, fmt.Sprintf("    %d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
 	}

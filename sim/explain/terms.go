@@ -143,5 +143,6 @@ var allTerms = map[string]terms{
 	"A5":  {"A client is throttled as its committed quota says.", "The broker should have used the committed quotas."},
 
 	"ASSERT": {"No program stops by itself.", "The program should have handled this case."},
+	"SETUP":  {"A run has the topics that its plan declares.", "The plan should declare a topic that this cluster can have."},
 	"BUDGET": {"The faults of budget mode lose no record that was acknowledged with acks=all.", "The record should still be there."},
 }

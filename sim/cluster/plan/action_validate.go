@@ -124,9 +124,9 @@ func (c *Cast) admin(a *Action) error {
 		if _, err := c.topic(t.Name); err == nil {
 			return fmt.Errorf("topic %s exists already", t.Name)
 		}
-		p := Plan{Brokers: c.plan.Brokers, Nodes: c.plan.Nodes, Topics: []Topic{t}}
 		c.topics = append(c.topics, t)
-		return errors.Join(p.validateTopics(), checkTopicConfigs(t.Configs))
+		p := Plan{Brokers: c.plan.Brokers, Nodes: c.plan.Nodes, Settings: c.plan.Settings, Topics: []Topic{t}}
+		return p.validateTopics()
 	case "config":
 		return c.config(a)
 	case "elect":
@@ -172,22 +172,6 @@ func (a *Action) Topic() (t Topic, err error) {
 	return t, err
 }
 
-func checkTopicConfigs(list []Setting) error {
-	for _, s := range list {
-		def := configs.Topic(s.Key)
-		if def == nil {
-			return fmt.Errorf("there is no topic config %s", s.Key)
-		}
-		if s.Value == "" {
-			continue // the default again
-		}
-		if err := def.Check(s.Value); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // config checks changes of topic and broker configs.
 func (c *Cast) config(a *Action) error {
 	words, of := len(a.Args), ""
@@ -201,11 +185,11 @@ func (c *Cast) config(a *Action) error {
 		if err != nil {
 			return err
 		}
-		if err := checkTopicConfigs(a.With); err != nil {
-			return err
-		}
 		before := c.plan.CheckerTopic(t)
 		for _, s := range a.With {
+			if err := checkTopicUpdate(s); err != nil {
+				return err
+			}
 			t.update(s)
 		}
 		if after := c.plan.CheckerTopic(t); before.Compacted != after.Compacted || before.AppendTime != after.AppendTime {

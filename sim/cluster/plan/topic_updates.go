@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,7 +8,6 @@ import (
 	"trial/checks"
 	"trial/client"
 	"trial/client/workload"
-	"trial/engine/kafka/control/configs"
 )
 
 // PartitionsKey is the key of an update that adds partitions to a topic.
@@ -86,11 +84,7 @@ func (p *Plan) validateTopicUpdates() error {
 			}
 			continue
 		}
-		def := configs.Topic(u.Key)
-		if def == nil {
-			return fmt.Errorf("update: topic %s: there is no topic config %s", u.Topic, u.Key)
-		}
-		if err := def.Check(cmp.Or(u.Value, def.Default)); err != nil {
+		if err := checkTopicUpdate(u.Setting); err != nil {
 			return fmt.Errorf("update: topic %s: %w", u.Topic, err)
 		}
 	}

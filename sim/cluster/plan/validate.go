@@ -93,11 +93,14 @@ func (p *Plan) Validate() error {
 }
 
 func (p *Plan) validateTopics() error {
-	var names []string
+	names, brokers := map[string]string{}, p.BrokerSettings()
 	for _, t := range p.Topics {
-		switch {
-		case slices.Contains(names, t.Name):
+		key := strings.ReplaceAll(t.Name, ".", "_")
+		switch other, taken := names[key]; {
+		case taken && other == t.Name:
 			return fmt.Errorf("topic %s is defined twice", t.Name)
+		case taken:
+			return fmt.Errorf("topic %s collides with %s: Kafka does not tell . from _ in names; choose another name", t.Name, other)
 		case t.Partitions < 1 || t.Partitions > maxPartitions:
 			return fmt.Errorf("topic %s: partitions=%d; 1 to %d are possible", t.Name, t.Partitions, maxPartitions)
 		case t.Replicas < 1 || int(t.Replicas) > len(p.Hosts()):
@@ -106,7 +109,10 @@ func (p *Plan) validateTopics() error {
 		if err := validTopicName(t.Name); err != nil {
 			return err
 		}
-		names = append(names, t.Name)
+		if err := checkTopicConfigs(t.Configs, brokers); err != nil {
+			return fmt.Errorf("topic %s: %w", t.Name, err)
+		}
+		names[key] = t.Name
 	}
 	return nil
 }

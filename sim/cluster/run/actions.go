@@ -1,6 +1,7 @@
 package run
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -85,6 +86,9 @@ func (s *Stage) act(a *plan.Action) {
 }
 
 func (s *Stage) acted(a *plan.Action, err error) {
+	if err != nil {
+		s.run.missed = append(s.run.missed, fmt.Sprintf("do %v %s: %v", a.At, a.Text(), err))
+	}
 	if on := s.run.o.OnAction; on != nil {
 		on(Acted{s.Now(), *a, err})
 	}

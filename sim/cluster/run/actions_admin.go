@@ -1,11 +1,17 @@
 package run
 
 import (
+	"bytes"
+	"encoding/binary"
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/client"
+	"trial/engine"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 )
 
 // administer executes an action on topics, configs or permissions with an admin client, which the first one starts.
@@ -29,7 +35,9 @@ func (s *Stage) administer(a *plan.Action) (err error) {
 		if err != nil {
 			return err
 		}
-		s.follow(a, c.createTopic(t, s.run.Plan.CreatedTopic(t)))
+		asked := c.createTopic(t, s.run.Plan.CreatedTopic(t))
+		s.follow(a, asked)
+		s.holdLookups(t.Name, asked)
 	case "extend":
 		n, err := strconv.ParseInt(a.Value(plan.PartitionsKey, ""), 10, 32)
 		if err != nil {
@@ -54,6 +62,20 @@ func (s *Stage) administer(a *plan.Action) (err error) {
 		}
 	}
 	return nil
+}
+
+// holdLookups keeps the metadata requests for a topic in flight until its creation has ended. Otherwise a client of
+// the next action could create the topic first, with the broker's defaults.
+func (s *Stage) holdLookups(topic string, creation *Asked) {
+	if creation.Done() {
+		return
+	}
+	release := s.run.HoldRequests(func(from engine.NodeID, frame []byte) bool {
+		return from >= world.FirstSpareID && from != s.admin.node.ID && len(frame) >= 2 &&
+			kmsg.Key(binary.BigEndian.Uint16(frame)) == kmsg.Metadata && bytes.Contains(frame, []byte(topic))
+	})
+	report := creation.then
+	creation.then = func() { release(); report() }
 }
 
 // elect elects the preferred leader of a partition, or any replica (kafka-leader-election.sh).

@@ -49,7 +49,7 @@ type Result struct {
 	Undone  []string // updates that were not applied by the end of the fault phase
 	Forgot  string   // why the quorum has lost committed metadata; "" if it has not
 	Void    string   // why the white-box checks were disabled before the end; "" if they were not
-	Missed  []string // skipped faults that have a trigger, with the reason
+	Missed  []string // skipped faults that have a trigger, and actions without effect, with the reason
 
 	Losses      []LossLine       // descriptions of the allowed losses that occurred
 	Allowed     []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case

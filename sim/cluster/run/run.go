@@ -105,7 +105,7 @@ type run struct {
 
 	stayed []string // nodes that should have left by now
 	undone []string // updates that should have been applied by now
-	missed []string // skipped faults that have a trigger
+	missed []string // see Result.Missed
 
 	manualFaults  int  // number of faults that the caller of a Stage injected by method calls
 	outsideBudget bool // at least one of them was outside the fault budget

@@ -60,6 +60,11 @@ func (r *run) result() Result {
 	if scarce.refused && !slices.ContainsFunc(res.Violations, func(v checks.Violation) bool { return v.Rule != "V5" }) {
 		res.Violations = nil // V5 only repeats that no send succeeds
 	}
+	if v == nil && r.o.Until == 0 && res.Forgot == "" {
+		if v = r.Setup.Refusal(); v == nil && len(res.Violations) == 0 {
+			v = r.Setup.Unfinished()
+		}
+	}
 	switch {
 	case v != nil && (v.Rule == "STUCK" || v.Rule == "LIMIT"):
 		res.Verdict, res.Note = Stuck, v.Reason

@@ -25,6 +25,7 @@ type Operator struct {
 	next     int  // index of the next update
 	busy     bool // a request is pending
 	ended    bool
+	creating map[string]bool // topics whose creation it has requested
 	StopNode func(id int32)
 	Left     []int32 // nodes that have left the cluster
 }
@@ -40,7 +41,7 @@ func (o *Operator) begin(h engine.Host, admin *client.Admin) {
 	if !o.needed() {
 		return
 	}
-	o.h, o.admin = h, admin
+	o.h, o.admin, o.creating = h, admin, map[string]bool{}
 	o.timer.Fire = o.startNext
 	o.startNext()
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/client"
 	"trial/sim/cluster/plan"
 )
@@ -35,7 +37,10 @@ func (o *Operator) changeTopics() bool {
 	for i := range o.w.Plan.Topics {
 		switch t := &o.w.Plan.Topics[i]; {
 		case t.From > 0 && t.From <= o.h.Now() && im.Topic(t.Name) == nil:
-			o.admin.CreateTopic(t.Spec(), o.request("create "+t.Name, func(bool) {}))
+			o.createTopic(t)
+			return true
+		case t.From > 0 && !o.creating[t.Name] && im.Topic(t.Name) != nil:
+			o.failAsCreated(t)
 			return true
 		case t.Until > 0 && t.Until <= o.h.Now() && im.Topic(t.Name) != nil:
 			o.admin.DeleteTopic(t.Name, o.request("delete "+t.Name, func(bool) {}))
@@ -43,6 +48,23 @@ func (o *Operator) changeTopics() bool {
 		}
 	}
 	return false
+}
+
+func (o *Operator) createTopic(t *plan.Topic) {
+	first, done := !o.creating[t.Name], o.request("create "+t.Name, func(bool) {})
+	o.creating[t.Name] = true
+	o.admin.CreateTopic(t.Spec(), func(r client.AdminReply) {
+		done(r)
+		if first && r.Attempts == 1 && r.Code == kerr.TopicAlreadyExists.Code {
+			o.failAsCreated(t)
+		}
+	})
+}
+
+// failAsCreated ends a run in which a topic has the broker's defaults and not the settings of the plan.
+func (o *Operator) failAsCreated(t *plan.Topic) {
+	o.w.Fail(*o.w.setupFailure("a client created topic %s before its time (from=%v); start the client later, or give it %s=false",
+		t.Name, t.From, plan.AutoCreate))
 }
 
 // Undone returns the changes that are due but not done.

@@ -2,16 +2,26 @@ package world
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/checks"
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
+	"trial/net/simnet"
+	"trial/sim"
 	"trial/sim/cluster/plan"
 )
 
+// SetupRule is the rule that a run violates if it cannot create a topic as its plan declares it.
+const SetupRule = "SETUP"
+
 // Setup creates the topics of the plan, one after the other.
 type Setup struct {
+	w         *Cluster
 	topics    []plan.Topic
 	bootstrap []string
 	history   *history.History
@@ -22,12 +32,34 @@ type Setup struct {
 	timer    engine.Timer
 	done     int
 	operator *Operator // makes the planned changes later
+	release  func()    // ends holdClients
+	refused  error     // why the controller refused the last attempt; nil if it did not
+	refusals int       // in a row
 }
 
 const (
-	topicAlreadyExists = 36 // TOPIC_ALREADY_EXISTS: an earlier response was lost
-	setupRetryMs       = 100
+	setupRetryMs = 100
+	// maxRefusals is more than 1, because a fault may have changed a byte of a request.
+	maxRefusals = 3
 )
+
+// holdClients keeps the requests of clients in flight until the topics exist. Otherwise a client could create a
+// topic with the broker's defaults. The clients of the workload only create internal topics in this way.
+func (s *Setup) holdClients() {
+	first := FirstSpareID
+	if slices.ContainsFunc(s.topics, func(t plan.Topic) bool { return t.Name == checks.GroupTopic || t.Name == checks.TxnTopic }) {
+		first = FirstClientID
+	}
+	s.release = s.w.HoldRequests(func(from engine.NodeID, _ []byte) bool { return from >= first && from < SetupID })
+}
+
+// HoldRequests keeps the requests for which match returns true in flight until release is called. It is no fault: it
+// is not part of the trace, and the end of all faults does not end it.
+func (w *Cluster) HoldRequests(match func(from engine.NodeID, frame []byte) bool) (release func()) {
+	return w.Net().Capture(func(e *simnet.End, frame []byte) bool {
+		return e.Dialed() == e && e.PeerID() < FirstClientID && match(e.Machine().ID(), frame)
+	}).Release
+}
 
 // Boot starts to create topics.
 func (s *Setup) Boot(h engine.Host) {
@@ -52,6 +84,7 @@ func (s *Setup) Boot(h engine.Host) {
 
 func (s *Setup) next() {
 	if s.Finished() {
+		s.release()
 		s.operator.begin(s.h, s.admin)
 		return
 	}
@@ -66,14 +99,51 @@ func (s *Setup) next() {
 	s.history.Add(history.Event{At: s.h.Now(), Client: int32(s.h.Node()), Kind: history.AdminInvoked, Op: op, Why: why})
 	s.admin.CreateTopic(t.Spec(), func(r client.AdminReply) {
 		s.history.Add(history.Event{At: s.h.Now(), Client: int32(s.h.Node()), Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: why})
-		if r.Err == nil || r.Code == topicAlreadyExists {
-			s.done++
+		if r.Err == nil || r.Code == kerr.TopicAlreadyExists.Code { // then an earlier response was lost
+			s.done, s.refused, s.refusals = s.done+1, nil, 0
 			s.next()
 			return
 		}
+		s.noteError(&r)
 		s.h.Logf(engine.Warn, "creating topic %s: %v", t.Name, r.Err)
 		s.h.SetTimer(&s.timer, s.h.Now()+setupRetryMs*1_000_000)
 	})
+}
+
+// noteError ends the run if the controller keeps refusing the topic. Too few brokers are no reason for that, because
+// a broker may not have registered yet.
+func (s *Setup) noteError(r *client.AdminReply) {
+	if r.Code == 0 || kerr.IsRetriable(kerr.ErrorForCode(r.Code)) {
+		s.refused, s.refusals = nil, 0
+		return
+	}
+	s.refused = r.Err
+	if r.Code == kerr.InvalidReplicationFactor.Code {
+		return
+	}
+	if s.refusals++; s.refusals == maxRefusals {
+		s.w.Fail(*s.Refusal())
+	}
+}
+
+// Refusal returns the violation of a setup whose last attempt the controller refused, or nil.
+func (s *Setup) Refusal() *sim.Violation {
+	if s.refused == nil {
+		return nil
+	}
+	return s.w.setupFailure("topic %s cannot be created as the plan declares it: %v", s.topics[s.done].Name, s.refused)
+}
+
+// Unfinished returns the violation of a setup that has not created all topics, or nil.
+func (s *Setup) Unfinished() *sim.Violation {
+	if s.Finished() {
+		return nil
+	}
+	return s.w.setupFailure("topic %s was not created before the end of the run", s.topics[s.done].Name)
+}
+
+func (w *Cluster) setupFailure(format string, args ...any) *sim.Violation {
+	return &sim.Violation{Rule: SetupRule, At: w.Now(), Node: SetupID, Reason: fmt.Sprintf(format, args...)}
 }
 
 // Finished reports whether all topics have been created.

@@ -144,6 +144,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.followCertificates(&opt)
 	opt.Nodes = append(w.nodes(bootstrap), w.manualNodes(h.Spare)...)
 	w.World = sim.New(opt)
+	w.Setup.holdClients()
 	w.prepareDisks(cmp.Or(h.EpochMs, sim.DefaultEpochMs))
 	w.devices = inject.New(w.World, w.NodeID, w.onDevice)
 	w.devices.Repaired, w.devices.FileKind = w.reapplyFaults, plan.FileKindOf
@@ -189,7 +190,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 	}
 	specs = append(specs, w.guestSpecs()...)
 	w.Operator = &Operator{w: w}
-	w.Setup = &Setup{longest: p.CheckerConfig().Timeouts.LongestClient, topics: p.Topics, bootstrap: bootstrap, history: w.History, operator: w.Operator}
+	w.Setup = &Setup{w: w, longest: p.CheckerConfig().Timeouts.LongestClient, topics: p.Topics, bootstrap: bootstrap, history: w.History, operator: w.Operator}
 	specs = append(specs, sim.NodeSpec{ID: SetupID, Factory: func() engine.Program { return w.Setup }})
 	dump := workload.Default(workload.Dumper)
 	dump.RequestMs = 5000
