@@ -1,3 +1,5 @@
+//go:build mutants
+
 package client_test
 
 import (
@@ -14,9 +16,6 @@ import (
 
 // With SYN-L6 a consumer skips records when a response is truncated at the size limit.
 func TestMutantSYNL6SkipsRecords(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	w := newWorld(t, 1, 3)
 	top := w.cluster.create("t", 1)
 	top.parts[0].fill(30)
@@ -33,9 +32,6 @@ func TestMutantSYNL6SkipsRecords(t *testing.T) {
 
 // With SYN-V8 a message that expires between two attempts gets no result.
 func TestMutantSYNV8DropsMessages(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	for _, id := range []string{"", mutant.SynV8} {
 		w := newWorld(t, 1, 3)
 		w.cluster.create("t", 1)
@@ -62,9 +58,6 @@ func TestMutantSYNV8DropsMessages(t *testing.T) {
 // With GRP-10 a member never reads partitions whose topic had no name at the time of the
 // assignment.
 func TestMutantGRP10DropsPartitions(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	for _, id := range []string{"", mutant.GRP10} {
 		s := assignedWith(t, id, func(cfg *client.GroupConfig) { cfg.Topics = []string{"t", "u"} }, heartbeatReply{epoch: 1, parts: []int32{0}, topic: 2})
 		s.w.runUntil(clock.Instant(clock.Second), nil)
@@ -78,9 +71,6 @@ func TestMutantGRP10DropsPartitions(t *testing.T) {
 
 // With GRP-13 a partition is assigned to an earlier owner while its current owner reads it.
 func TestMutantGRP13AcceptsOldClaims(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	for id, want := range map[string]string{"": "b", mutant.GRP13: "a"} {
 		s := joined(t, id, func(cfg *client.GroupConfig) { cfg.Assignor = client.CooperativeSticky })
 		for i, name := range []string{"a", "b"} {
@@ -112,9 +102,6 @@ func TestMutantGRP13AcceptsOldClaims(t *testing.T) {
 
 // With GRP-15 the response to a commit of an earlier generation ends the current one.
 func TestMutantGRP15LosesTheCurrentGeneration(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	for _, id := range []string{"", mutant.GRP15} {
 		s := joined(t, id, func(cfg *client.GroupConfig) { cfg.Assignor = client.CooperativeSticky })
 		s.w.runUntil(clock.Instant(clock.Second), nil)

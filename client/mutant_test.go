@@ -1,3 +1,5 @@
+//go:build mutants
+
 package client_test
 
 import (
@@ -14,9 +16,6 @@ import (
 // With CLI-03 a producer with one request in flight, which guarantees the order, sends the second
 // batch while the first one waits for a retry.
 func TestMutantCLI03Reorders(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	reordered, infected := 0, 0
 	for seed := uint64(0); seed < 20; seed++ {
 		w := newWorld(t, seed, 3)
@@ -48,9 +47,6 @@ func TestMutantCLI03Reorders(t *testing.T) {
 // With IDM-08 a careful producer sends its second batch before the first one is acknowledged. A
 // broker without state of the producer accepts the second one, although it rejected the first.
 func TestMutantIDM08Overtakes(t *testing.T) {
-	if !mutant.Enabled {
-		t.Skip("needs the build tag mutants")
-	}
 	for _, id := range []string{"", mutant.IDM08} {
 		w, r := refuseFirstBatch(t, func(cfg *client.ProducerConfig) {
 			cfg.Careful, cfg.FirstBatchAlone, cfg.Mutant = true, true, id

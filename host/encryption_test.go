@@ -15,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/enginetest"
 	"trial/host/tlsconf/tlstest"
+	"trial/internal/tier"
 )
 
 // mutual is a TLS with one certificate for servers and clients.
@@ -60,7 +61,7 @@ func (h encryptingHost) Dial(addr string, handler engine.ConnHandler) engine.Con
 	return h.Host.(engine.Encryption).DialEncrypted(addr, 0, handler)
 }
 
-// quick are the tests of the suite that use connections and take little time. TLS_SUITE=all runs all of them.
+// quick are the tests of the suite that use connections and take little time.
 var quick = []string{"FramesSentBeforeOpenedArriveInOrder", "CloseSendsWhatWasQueued", "CloseBeforeOpenedTellsNothing", "WindowOfOneMutes", "PartsJoinBuffersAndRegions",
 	"RegionThatCannotBeReadEndsTheConnection", "ExitEndsTheIncarnation", "KillIsSeenByPeers"}
 
@@ -68,8 +69,8 @@ var quick = []string{"FramesSentBeforeOpenedArriveInOrder", "CloseSendsWhatWasQu
 func TestPassesTheSuiteOfProgramsWithTLS(t *testing.T) {
 	m := newMutual(t)
 	enginetest.Run(t, func(t *testing.T, spec enginetest.Spec) enginetest.Harness {
-		if _, name, _ := strings.Cut(t.Name(), "/"); !slices.Contains(quick, name) && os.Getenv("TLS_SUITE") != "all" {
-			t.Skip("not a quick test of connections")
+		if _, name, _ := strings.Cut(t.Name(), "/"); !slices.Contains(quick, name) {
+			tier.Need(t, tier.Full, "it is not a quick test of connections")
 		}
 		h := newHarness(t, spec).(*harness)
 		for _, s := range h.specs {

@@ -1,17 +1,28 @@
 package seeds
 
 import (
+	"flag"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"trial/internal/mutant"
+	"trial/internal/tier"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
+// sampled reports whether a plan runs in this tier. The name decides, so a new plan does not change the sample.
+func sampled(name string) bool {
+	return crc32.ChecksumIEEE([]byte(name))%tier.Pick[uint32](30, 5, 1) == 0
+}
+
+// The full tier runs every plan twice. The others run a sample, the plans that a pattern of -run names, and in a binary
+// with mutants all plans that need them.
 func TestCorpus(t *testing.T) {
+	named := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
 	files, err := filepath.Glob("*.plan")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no plan in this folder: %v", err)
@@ -33,8 +44,11 @@ func TestCorpus(t *testing.T) {
 			if err != nil {
 				t.Fatalf("seeds/%s: %v", name, err)
 			}
+			if !needsMutants && !named && !sampled(name) {
+				tier.Need(t, tier.Full, "it is not in the sample")
+			}
 			o := requests.options(t)
-			if testing.Short() && !needsMutants { // with -short, each plan runs once and not twice
+			if !tier.Is(tier.Full) {
 				err = f.compare(cluster.Run(f.Plan, o))
 			} else {
 				err = f.run(o)

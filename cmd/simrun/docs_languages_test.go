@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // languages has, for each directory of testdata/languages, the word after the fence of its examples, and the commands
@@ -23,8 +25,8 @@ var languages = map[string]struct{ fence, install, process, container string }{
 // example matches a code block whose first line is a comment with the name of its file.
 var example = regexp.MustCompile("(?s)```(\\w+)\n(?://|#) ([\\w./-]+)[^\n]*\n(.*?)```")
 
-// The examples need the tools and the packages of their languages. So they run only for the languages in
-// SIM_LANGUAGES, and those with Testcontainers only with SIM_CONTAINERS.
+// The examples need the tools and the packages of their languages. Those with Testcontainers also need a container
+// engine with the image.
 func TestExamplesInOtherLanguages(t *testing.T) {
 	page := documents(t)["docs/LANGUAGES.md"]
 	files := map[string]map[string]string{} // by fence and name
@@ -37,33 +39,22 @@ func TestExamplesInOtherLanguages(t *testing.T) {
 	if blocks := strings.Count(page, "```") / 2; len(files) != len(languages) || len(example.FindAllString(page, -1)) != blocks {
 		t.Fatalf("each of the %d code blocks must begin with the name of its file, and each language needs one", blocks)
 	}
-	chosen := strings.FieldsFunc(os.Getenv("SIM_LANGUAGES"), func(r rune) bool { return r == ',' })
-	if len(chosen) == 0 {
-		t.Skip("SIM_LANGUAGES is not set")
-	}
+	tier.Need(t, tier.Full, "it installs packages of five languages")
 	bin := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Setenv("TMPDIR", t.TempDir()) // for the data of killed brokers
-	for _, name := range chosen {
-		l, ok := languages[name]
-		if !ok {
-			t.Fatalf("SIM_LANGUAGES has %q; the languages are %v", name, sortedKeys(languages))
-		}
-		commands := []string{l.install, l.process}
-		if os.Getenv("SIM_CONTAINERS") != "" {
-			commands = append(commands, l.container)
-		}
-		t.Run(name, func(t *testing.T) {
-			runProject(t, name, files[l.fence], slices.DeleteFunc(commands, func(c string) bool { return c == "" }))
-		})
+	for _, name := range sortedKeys(languages) {
+		l := languages[name]
+		t.Run("process/"+name, func(t *testing.T) { runProject(t, name, files[l.fence], l.install, l.process) })
+		t.Run("container/"+name, func(t *testing.T) { runProject(t, name, files[l.fence], l.install, l.container) })
 	}
 }
 
 // runProject runs commands in a copy of the project of a language, with further files.
-func runProject(t *testing.T, language string, files map[string]string, commands []string) {
+func runProject(t *testing.T, language string, files map[string]string, commands ...string) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "languages", language))); err != nil {
 		t.Fatal(err)
@@ -77,7 +68,7 @@ func runProject(t *testing.T, language string, files map[string]string, commands
 			t.Fatal(err)
 		}
 	}
-	for _, line := range commands {
+	for _, line := range slices.DeleteFunc(commands, func(c string) bool { return c == "" }) {
 		cmd := exec.Command("sh", "-c", line)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"trial/internal/tier"
 )
 
 // freePorts finds n consecutive free ports and returns the address of the first.
@@ -66,9 +68,7 @@ func (b *bench) serve(t *testing.T, dir string, brokers, clients []quoted) {
 	}
 	for _, k := range clients {
 		t.Run(strings.Fields(k.cmd)[0], func(t *testing.T) {
-			if _, err := exec.LookPath("kcat"); err != nil {
-				t.Skip("kcat is not installed")
-			}
+			tier.Tool(t, "kcat")
 			k.cmd = ports.Replace(k.cmd)
 			b.try(t, dir, k)
 		})

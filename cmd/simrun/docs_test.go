@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/tier"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -29,10 +31,10 @@ import (
 //   - simrun serve gets free ports and a temporary directory. The kcat commands after
 //     it use these ports. Then SIGTERM stops the brokers, and later commands can use
 //     their data. Consecutive commands with --node run at the same time;
-//   - scripts of Apache Kafka run if KAFKA_LIBS names the directory of its jars;
+//   - scripts of Apache Kafka and kcat run in the full tier;
 //   - "go test" runs in the repository, everything else in a temporary directory with
 //     its files, so that plans and traces are written there;
-//   - commands in expensive run only if SIM_RUNS is set, commands in notRun never.
+//   - commands in expensive run only in the full tier, commands in notRun never.
 //
 // UPDATE_GOLDEN=1 updates the quoted output in the docs if only numbers differ. Times,
 // counts and offsets change with every change of the engine.
@@ -43,18 +45,17 @@ const fewSeeds = 3
 
 // notRun lists commands that cannot run in this test, with the reason.
 var notRun = map[string]string{
-	"go test ./...":   "it runs this test",
-	"go test ./seeds": "part of go test ./...",
+	"go test ./...": "it runs this test",
 	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":            "the port may be in use",
 	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2": "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl kill leader of orders-0 for 5s":                                       "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
 	"go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",
-	"go test -tags mutants ./seeds":                                                    "a step of .ci/run",
+	"go test -tags full,mutants ./seeds":                                               "a part of .ci/full",
 	"cd examples/raftkv && go test ./...":                                              "package trialrun runs it",
 	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync": "the command has a test of its own",
-	"go run ./internal/site -o site":                                                   "compiles everything for WebAssembly; TestPlayInABrowser does it with SIM_RUNS",
+	"go run ./internal/site -o site":                                                   "compiles everything for WebAssembly; TestPlayInABrowser does it",
 	"simrun matrix":                                                                    "hundreds of runs; docs/SIMRUN.md has a smaller one",
 	"simrun collect part-*.jsonl":                                                      "docs/HUNT.md makes such files and collects them",
 	"simrun play":                                                                      "it ends with Ctrl-C; the page has tests of its own",
@@ -66,7 +67,7 @@ var notRun = map[string]string{
 	"SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster":  "rewrites docs/MUTANTS.md",
 }
 
-// expensive lists commands that take about a minute. They run only if SIM_RUNS is set.
+// expensive lists commands that take about a minute. They run only in the full tier.
 var expensive = map[string]string{
 	"SIM_HUNT=LOG-12,REP-02 SIM_SEED=1,1000 SIM_SECONDS=40 go test -tags mutants -run TestMeasure ./sim/cluster/explore":             "four searches of up to 40 s",
 	"SIM_PLAIN=1 SIM_HUNT=LOG-12,REP-02 SIM_SEED=1,1000 SIM_SECONDS=40 go test -tags mutants -run TestMeasure ./sim/cluster/explore": "four searches of up to 40 s",
@@ -157,9 +158,7 @@ func documents(t *testing.T) map[string]string {
 }
 
 func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command twice and runs all of README.md and docs")
-	}
+	tier.Need(t, tier.Normal, "it builds the command twice and runs all of README.md and docs")
 	docs := documents(t)
 	bench := newBench(t)
 	total := 0
@@ -175,8 +174,8 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 			var moved []string // pairs of documented data directory and real one
 			for i := 0; i < len(list); i++ {
 				c := list[i]
-				if why := expensive[c.cmd]; why != "" && os.Getenv("SIM_RUNS") == "" {
-					t.Logf("%s:%d: %s: not run without SIM_RUNS: %s", c.doc, c.line, c.cmd, why)
+				if why := expensive[c.cmd]; why != "" && !tier.Is(tier.Full) {
+					t.Logf("%s:%d: %s: runs only in the full tier: %s", c.doc, c.line, c.cmd, why)
 					continue
 				}
 				if why := notRun[c.cmd]; why != "" {
@@ -322,17 +321,14 @@ func (b *bench) kafka(t *testing.T, dir string, c quoted) {
 	t.Helper()
 	name, args, _ := strings.Cut(c.cmd, " ")
 	t.Run(name, func(t *testing.T) {
-		libs := os.Getenv("KAFKA_LIBS")
-		if _, err := exec.LookPath("java"); err != nil || libs == "" {
-			t.Skip("there is no Java, or KAFKA_LIBS does not name the directory of Kafka's jars")
-		}
+		java := tier.Java(t).Args
 		if strings.Contains(args, "--bootstrap-server") {
 			t.Skip("it needs a running broker")
 		}
 		if scripts[name] == "" {
 			t.Fatalf("%s:%d: nobody knows the class of %s", c.doc, c.line, name)
 		}
-		c.cmd = fmt.Sprintf("java -cp '%s/*' %s %s", libs, scripts[name], args)
+		c.cmd = fmt.Sprintf("'%s' %s %s", strings.Join(java, "' '"), scripts[name], args)
 		b.try(t, dir, c)
 	})
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"os/exec"
 	"testing"
 
@@ -19,9 +18,6 @@ func TestPlayInABrowser(t *testing.T) {
 		pagetest.Run(t, pages, []string{"LIVE=" + served.url + "/", "CLUSTER=" + openClusterPage(t)}, "test/served.mjs")
 	})
 	t.Run("static", func(t *testing.T) {
-		if os.Getenv("SIM_RUNS") == "" {
-			t.Skip("compiles the standard library and the module for WebAssembly: set SIM_RUNS")
-		}
 		dir := t.TempDir()
 		if out, err := exec.Command("go", "run", "trial/internal/site", "-o", dir).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)

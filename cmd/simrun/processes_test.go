@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/tier"
+
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -50,10 +52,8 @@ func envNumber(t *testing.T, name string, otherwise uint64) uint64 {
 // afterwards must both receive every record once and in order. SIM_KILLS sets the number of
 // kills; SIM_SEED selects brokers and times.
 func TestNothingIsLostWhenProcessesAreKilled(t *testing.T) {
-	if testing.Short() {
-		t.Skip("kills brokers and waits until others have noticed")
-	}
-	kills, seed := int(envNumber(t, "SIM_KILLS", 3)), envNumber(t, "SIM_SEED", rand.Uint64())
+	tier.Need(t, tier.Normal, "it kills brokers and waits until others have noticed")
+	kills, seed := int(envNumber(t, "SIM_KILLS", tier.Pick[uint64](0, 3, 10))), envNumber(t, "SIM_SEED", rand.Uint64())
 	t.Logf("SIM_SEED=%#x SIM_KILLS=%d", seed, kills)
 	f := newFleet(t, 3, fastFailureDetection...)
 	for node := 1; node <= 3; node++ {

@@ -16,6 +16,7 @@ import (
 
 	"trial/client/assignor"
 	serverside "trial/engine/kafka/group/assign"
+	"trial/internal/tier"
 )
 
 // assignments is a table of test cases with the results of Kafka's assignors.
@@ -54,7 +55,7 @@ func TestAssignorsAsInTable(t *testing.T) {
 // Kafka itself assigns partitions to generated groups. UPDATE_GOLDEN=1 stores some of them
 // in the table.
 func TestAssignorsAsKafka(t *testing.T) {
-	cmd := java(t, "testdata/Assignments.java")
+	cmd := tier.Java(t, "testdata/Assignments.java")
 	rng := rand.New(rand.NewPCG(*assignorSeed, 0))
 	var groups []*assignGroup
 	var in, out, complaints bytes.Buffer

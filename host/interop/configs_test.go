@@ -4,17 +4,19 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // The engine must have the same configs as Kafka's jars. The test compares the table of
 // all configs, and whether values around their bounds are accepted. UPDATE_GOLDEN=1
 // writes both files again.
 func TestTheTableOfConfigsIsKafkas(t *testing.T) {
-	withRelease(t)
+	tier.Java(t)
 	const dir = "../../engine/kafka/control/configs"
 	for what, file := range map[string]string{"table": "kafka.txt", "answers": "testdata/answers.txt"} {
 		t.Run(what, func(t *testing.T) {
-			cmd := java(t, "testdata/KafkaConfigs.java", what)
+			cmd := tier.Java(t, "testdata/KafkaConfigs.java", what)
 			cmd.Stderr = os.Stderr
 			got, err := cmd.Output()
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 // security describes two clusters whose listeners need SASL.
@@ -74,7 +75,7 @@ func (s security) startTrial(t *testing.T, clusterID string) string {
 
 // Apache Kafka and Trial must send equal responses to clients that authenticate, and that have some permissions.
 func TestSecureKafkaAnswersAlike(t *testing.T) {
-	withRelease(t)
+	tier.Java(t)
 	var hunts []*hunt
 	for _, s := range securities {
 		t.Run(s.name, func(t *testing.T) {

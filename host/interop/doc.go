@@ -3,11 +3,8 @@
 // Trial, and Trial's brokers on those of Kafka. Kafka Streams must count exactly once while
 // Trial's brokers are killed.
 //
-// The tests need Java. They also need Maven, which downloads Kafka's jars the first time;
-// then they test only clusters with one broker. If the environment variable KAFKA_LIBS
-// names the directory of the jars of Kafka 4.3 (libs of a release), Maven is not needed,
-// and clusters of three brokers are tested, too. If something is missing, the tests name it
-// and are skipped.
+// The tests belong to the full tier, and need Java. Maven downloads Kafka's jars the first time, unless
+// the environment variable KAFKA_LIBS names their directory (libs of a release of Kafka 4.3).
 //
 // TestKafkaAnswersAlike sends generated requests to a Kafka broker and to a Trial broker,
 // and compares the responses. Environment variables configure it:
@@ -24,13 +21,12 @@
 // spaces. Without the steps, as in '2:17::', the whole sequence runs. The test is faster with
 // TMPDIR=/dev/shm. For example:
 //
-//	TMPDIR=/dev/shm KAFKA_LIBS=/opt/kafka/libs INTEROP_REQUESTS=2000 INTEROP_APIS=DescribeConfigs \
-//		go test ./host/interop -run TestKafkaAnswersAlike -v
+//	TMPDIR=/dev/shm INTEROP_REQUESTS=2000 INTEROP_APIS=DescribeConfigs \
+//		go test -tags full ./host/interop -run TestKafkaAnswersAlike -v
 //
 // TestSecureKafkaAnswersAlike does the same with listeners that need SASL: without an authorizer,
 // with one, and with allow.everyone.if.no.acl.found. Most requests come from a user whose access
-// control lists are generated, too. It starts Kafka three times, so it runs only with KAFKA_LIBS.
-// It reads the same variables, except INTEROP_SUM.
+// control lists are generated, too. It reads the same variables, except INTEROP_SUM.
 //
 // The tests fail if a difference has no reason in the table of diffknown_test.go.
 //

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 // open transaction stay hidden from read_committed consumers until its producer restarts,
 // which aborts the transaction. TestOursServesKafkasDirectory has a directory that Kafka made.
 func TestGroupsAndTransactionsChangeHands(t *testing.T) {
-	java(t)
+	tier.Java(t)
 	settings := maps.Clone(busy)
 	settings["offsets.topic.num.partitions"], settings["transaction.state.log.num.partitions"] = "3", "3"
 	cfg := serve.Config{Brokers: 1, Data: t.TempDir(), Settings: settings}

@@ -14,12 +14,13 @@ import (
 
 	"trial/host/serve"
 	encode "trial/internal/record"
+	"trial/internal/tier"
 )
 
 // A transaction that no coordinator has stored blocks read_committed consumers forever.
 // Kafka's tool must find and abort it, as an administrator would do.
 func TestKafkasToolAbortsAHangingTransaction(t *testing.T) {
-	java(t)
+	tier.Java(t)
 	c := ours(t, serve.Config{Brokers: 1, Data: t.TempDir(), Settings: map[string]string{"transaction.partition.verification.enable": "false"}})
 	const topic = "held"
 	cl := client(t, c.Addrs(), kgo.DefaultProduceTopic(topic))

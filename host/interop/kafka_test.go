@@ -13,32 +13,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"trial/internal/tier"
 )
-
-// java returns a command that runs a class of Kafka.
-func java(t *testing.T, args ...string) *exec.Cmd {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("Apache Kafka is not asked with -short")
-	}
-	exe, err := exec.LookPath("java")
-	if err != nil {
-		t.Skip("Apache Kafka is not asked: ", err)
-	}
-	libs, err := jars()
-	if err != nil {
-		t.Skip("Apache Kafka is not asked: ", err)
-	}
-	return exec.Command(exe, append([]string{"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", filepath.Join(libs, "*")}, args...)...)
-}
-
-// withRelease skips a test that needs to run only after a change of configs.
-func withRelease(t *testing.T) {
-	t.Helper()
-	if os.Getenv("KAFKA_LIBS") == "" {
-		t.Skip("it runs with KAFKA_LIBS, the jars of a release")
-	}
-}
 
 // tool runs one of Kafka's tools and returns its output. The arguments are passed in a
 // file, because they may be too long for a command line.
@@ -48,7 +25,7 @@ func tool(t *testing.T, args ...string) (out, complaints string) {
 	if err := os.WriteFile(words, []byte(strings.Join(args, "\n")), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	cmd := java(t, "@"+words)
+	cmd := tier.Java(t, "@"+words)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {
@@ -87,7 +64,7 @@ const (
 // newKafka creates a cluster with one node per directory. It does not start it.
 func newKafka(t *testing.T, clusterID string, props map[string]string, dirs ...string) *kafka {
 	t.Helper()
-	java(t) // skips the test if Java is missing
+	tier.Java(t)
 	k := &kafka{t: t, dirs: dirs, first: 1, props: props, cluster: clusterID, running: make([]*exec.Cmd, len(dirs))}
 	ports := freePorts(t, 2*len(dirs))
 	k.addrs, k.control = ports[:len(dirs)], ports[len(dirs):]
@@ -194,7 +171,7 @@ func (k *kafka) start() {
 // run starts a node. When its process has ended, its number is sent to ended.
 func (k *kafka) run(i int, ended chan<- int) {
 	k.t.Helper()
-	cmd := java(k.t, "-Xmx512m", "kafka.Kafka", k.config(i))
+	cmd := tier.Java(k.t, "-Xmx512m", "kafka.Kafka", k.config(i))
 	log := &bytes.Buffer{}
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Start(); err != nil {

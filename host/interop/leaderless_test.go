@@ -12,13 +12,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 // The transaction coordinators of Kafka and of Trial skip the marker of a partition that has no
 // leader. An aborted record is then delivered to read_committed consumers, together with the next
 // transaction of the producer. The setting trial.transaction.markers.awaited prevents this.
 func TestMarkersOfAPartitionWithoutLeader(t *testing.T) {
-	withRelease(t)
+	tier.Java(t)
 	settings := map[string]string{"broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "400"}
 	k := newKafka(t, clusterID, settings, t.TempDir(), t.TempDir(), t.TempDir())
 	k.format()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 // markersAwaited is a setting of Trial: coordinators wait for the leader of a partition before
@@ -44,12 +45,9 @@ func stop(t *testing.T, c *serve.Cluster) {
 // restart, and after a restart from a copy. The copy is made while brokers write, which resembles
 // the state after a power failure.
 func TestKafkaReadsOurFiles(t *testing.T) {
-	java(t)
+	tier.Java(t)
 	var dirs []string
 	for _, brokers := range []int{1, 3} {
-		if brokers > 1 && !thorough() {
-			break
-		}
 		cfg := serve.Config{Brokers: brokers, Data: t.TempDir(), Settings: busy}
 		c := ours(t, cfg)
 		createTopics(t, c.Addrs(), int16(brokers))
@@ -106,13 +104,12 @@ func copyLive(to, from string) error {
 // Kafka's brokers start on a directory that Trial has written, and then Trial continues with the
 // result.
 func TestKafkaServesOurDirectory(t *testing.T) {
-	java(t)
+	tier.Java(t)
 	for _, x := range []struct {
 		brokers int
 		orderly bool
 	}{{1, true}, {3, false}} {
 		t.Run(fmt.Sprintf("%d-orderly-%v", x.brokers, x.orderly), func(t *testing.T) {
-			ofSeveral(t, x.brokers)
 			cfg := serve.Config{Brokers: x.brokers, Data: t.TempDir(), Settings: busy}
 			c := ours(t, cfg)
 			createTopics(t, c.Addrs(), int16(x.brokers))

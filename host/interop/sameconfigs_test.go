@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 // Resource types of configs, and operations on them.
@@ -53,7 +54,7 @@ var configOps = []configOp{
 // A Trial node and a Kafka node with the same server.properties must respond equally to config
 // changes, and must show the same configs with the same documentation.
 func TestConfigsAreAnsweredAsByKafka(t *testing.T) {
-	withRelease(t)
+	tier.Java(t)
 	k := newKafka(t, clusterID, map[string]string{"log.retention.hours": "2", "compression.type": " gzip ", "num.io.threads": "6"}, t.TempDir())
 	k.format()
 	k.start()
@@ -152,7 +153,7 @@ func text(s *string) string {
 
 // The same server.properties must start a Trial node and then a Kafka node, on the same directory.
 func TestOneServerPropertiesServesBoth(t *testing.T) {
-	withRelease(t)
+	tier.Java(t)
 	k := newKafka(t, clusterID, nil, t.TempDir())
 	k.dynamic = true
 	file, err := serve.ReadProperties(k.config(0))

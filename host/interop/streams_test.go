@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/tier"
+
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -29,10 +31,8 @@ const (
 // a lost count causes a repetition. SIM_KILLS sets the number of kills, and SIM_SEED selects
 // the brokers.
 func TestStreamsCountExactlyOnce(t *testing.T) {
-	java(t)
-	if _, err := exec.LookPath("javac"); err != nil {
-		t.Skip("Kafka Streams does not count: ", err)
-	}
+	tier.Java(t)
+	tier.Tool(t, "javac")
 	kills, seed := 2, rand.Uint64()
 	for name, to := range map[string]func(uint64){"SIM_KILLS": func(n uint64) { kills = int(n) }, "SIM_SEED": func(n uint64) { seed = n }} {
 		if text := os.Getenv(name); text != "" {

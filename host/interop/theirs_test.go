@@ -12,6 +12,7 @@ import (
 
 	engine "trial/engine/kafka"
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 const clusterID = "4L6g3nShT-eMCtK--X86sw"
@@ -95,13 +96,12 @@ func startFormatted(t *testing.T, dir string, nodes int) {
 // Trial must start on the data directories of Kafka's brokers, after a clean shutdown
 // and after a kill.
 func TestOursServesKafkasDirectory(t *testing.T) {
-	java(t)
+	tier.Java(t)
 	for _, x := range []struct {
 		brokers int
 		orderly bool
 	}{{1, true}, {3, false}} {
 		t.Run(fmt.Sprintf("%d-orderly-%v", x.brokers, x.orderly), func(t *testing.T) {
-			ofSeveral(t, x.brokers)
 			var dirs []string
 			for range x.brokers {
 				dirs = append(dirs, t.TempDir())

@@ -12,14 +12,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 const tools = "org.apache.kafka.tools."
 
 // Kafka's own tools must work with a Trial cluster as they do with a Kafka cluster.
 func TestKafkasToolsWork(t *testing.T) {
-	java(t)
-	ofSeveral(t, 3)
+	tier.Java(t)
 	c := ours(t, serve.Config{Brokers: 3, Data: t.TempDir()})
 	ask := func(want, class string, args ...string) string {
 		t.Helper()

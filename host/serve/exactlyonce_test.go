@@ -13,6 +13,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 const (
@@ -45,9 +46,10 @@ func TestClientsCopyExactlyOnce(t *testing.T) {
 		groups["classic"] = func(ctx, polling context.Context, g *copiers, id string) {
 			g.member(ctx, polling, id, kgo.Balancers(kgo.CooperativeStickyBalancer()))
 		}
-		if bin := saramaMember(t); bin != "" {
-			groups["sarama"] = func(_, polling context.Context, g *copiers, id string) { g.process(polling, bin, id) }
-		}
+	}
+	if tier.Is(tier.Full) {
+		bin := saramaMember(t)
+		groups["sarama"] = func(_, polling context.Context, g *copiers, id string) { g.process(polling, bin, id) }
 	}
 	copyExactlyOnce(t, groups)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // saramaMember builds the client in host/interop/sarama. It is a module of its own, because users of
-// this module do not need sarama. Where its modules are not available, it returns "".
+// this module do not need sarama.
 func saramaMember(t *testing.T) string {
 	t.Helper()
 	run := func(args ...string) ([]byte, error) {
@@ -18,10 +18,6 @@ func saramaMember(t *testing.T) string {
 		cmd.Dir = "../interop/sarama"
 		cmd.Env = append(os.Environ(), "GOWORK=off")
 		return cmd.CombinedOutput()
-	}
-	if out, err := run("mod", "download"); err != nil {
-		t.Logf("without sarama, which cannot be downloaded: %v\n%s", err, out)
-		return ""
 	}
 	bin := filepath.Join(t.TempDir(), "sarama.exe")
 	if out, err := run("build", "-mod=readonly", "-o", bin, "."); err != nil {

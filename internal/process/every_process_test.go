@@ -3,7 +3,6 @@
 package process_test
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"testing"
 
 	"trial/internal/detruntime"
+	"trial/internal/tier"
 )
 
 var run = regexp.MustCompile(`(?m)^run: .*$`)
@@ -22,14 +22,9 @@ var run = regexp.MustCompile(`(?m)^run: .*$`)
 // worker again and again. It must do the same in every process, whatever disturbs the scheduler. SIM_RUNS
 // sets the number of processes and gives them random settings.
 func TestEveryProcessDoesTheSame(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a part of the standard library")
-	}
+	tier.Need(t, tier.Normal, "it compiles a part of the standard library")
 	binary := filepath.Join(t.TempDir(), "process.test")
 	cmd, _, err := detruntime.Test([]string{"-vet=off", "-c", "-o", binary, "."})
-	if unsupported := (*detruntime.UnsupportedError)(nil); errors.As(err, &unsupported) {
-		t.Skip(err) // a test of detruntime fails
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

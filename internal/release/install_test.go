@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 const address, tag = "example.test/kafka/trial", "v0.2.0"
@@ -21,15 +23,13 @@ const address, tag = "example.test/kafka/trial", "v0.2.0"
 func TestUsersInstallARelease(t *testing.T) {
 	t.Run("small", func(t *testing.T) { install(t, repository(t, small)) })
 	t.Run("whole", func(t *testing.T) {
-		if os.Getenv("SIM_RUNS") == "" {
-			t.Skip("compiles the whole module three times: set SIM_RUNS")
-		}
+		tier.Need(t, tier.Full, "it compiles the whole module three times")
 		here, err := os.Getwd()
 		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err := git(here, nil, "rev-parse", "HEAD"); err != nil {
-			t.Skipf("not in a repository: %v", err)
+			t.Fatalf("not in a repository: %v", err)
 		}
 		install(t, filepath.Join(here, "../.."))
 	})

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 
+	"trial/internal/tier"
+
 	"golang.org/x/tools/go/packages"
 )
 
@@ -61,9 +63,7 @@ func TestDocumentsNameOnlyWhatIsThere(t *testing.T) {
 }
 
 func TestMapOrderReachesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("type-checks the whole module")
-	}
+	tier.Need(t, tier.Normal, "it type-checks the whole module")
 	bad, err := MapRanges(root0)
 	if err != nil {
 		t.Fatal(err)
@@ -73,9 +73,7 @@ func TestMapOrderReachesNothing(t *testing.T) {
 
 // Other modules must be able to import everything that an engine needs.
 func TestNoInternalTypeIsShownOutside(t *testing.T) {
-	if testing.Short() {
-		t.Skip("type-checks the whole module")
-	}
+	tier.Need(t, tier.Normal, "it type-checks the whole module")
 	bad, err := Exposed(root0)
 	if err != nil {
 		t.Fatal(err)
@@ -139,9 +137,7 @@ func Count() int { return len([]secret.Key{}) }
 // should run in a browser. The types of all packages are checked from source, which takes a
 // fraction of the time of a build.
 func TestAllButTheRealEdgeBuildsForWasm(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads the module and all that it needs")
-	}
+	tier.Need(t, tier.Normal, "it reads the module and all that it needs")
 	tree := ours(t)
 	var pkgs []string
 	seen := map[string]bool{}

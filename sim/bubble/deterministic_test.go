@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"trial/internal/detruntime"
+	"trial/internal/tier"
 )
 
 var twoHashes = regexp.MustCompile(`hashes of two runs: \w+ \w+`)
@@ -16,11 +17,9 @@ var twoHashes = regexp.MustCompile(`hashes of two runs: \w+ \w+`)
 // With the patched runtime, franz-go must do the same in every process while brokers and group members are
 // killed. The number of threads and the garbage collector change the order of goroutines in other programs.
 func TestOneSeedIsOneRunInEveryProcess(t *testing.T) {
-	if testing.Short() || os.Getenv("SIM_RUNS") == "" {
-		t.Skip("compiles the standard library: set SIM_RUNS")
-	}
+	tier.Need(t, tier.Full, "it compiles the standard library")
 	binary := filepath.Join(t.TempDir(), "bubble.test")
-	cmd, _, err := detruntime.Test([]string{"-vet=off", "-c", "-o", binary, "."})
+	cmd, _, err := detruntime.Test([]string{"-vet=off", "-tags", "full", "-c", "-o", binary, "."})
 	if err != nil {
 		t.Fatal(err)
 	}

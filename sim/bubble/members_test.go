@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
@@ -19,9 +19,7 @@ import (
 // Three unmodified members of a group with default settings are killed and paused while records arrive. Each
 // record must be read. TestOneSeedIsOneRunInEveryProcess compares the logged hashes.
 func TestMembersOfAGroupAreKilledAndPaused(t *testing.T) {
-	if os.Getenv("SIM_RUNS") == "" {
-		t.Skip("only for TestOneSeedIsOneRunInEveryProcess")
-	}
+	tier.Need(t, tier.Full, "it is a part of TestOneSeedIsOneRunInEveryProcess")
 	for _, seed := range seeds() {
 		trace := fnv.New64a()
 		p := quick(t, seed)

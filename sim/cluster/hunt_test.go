@@ -5,6 +5,7 @@ package cluster
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/internal/tier"
 )
 
 // Every mutant is detected within the expected number of seeds, starting at its recorded seed. With
@@ -33,7 +35,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 				return
 			}
 			if m.oneIn() > oftenSeeds {
-				t.Skipf("one in %.0f seeds finds it: hunted with SIM_RUNS", m.oneIn())
+				tier.Need(t, tier.Full, fmt.Sprintf("one in %.0f seeds finds it", m.oneIn()))
 			}
 			h, err := Hunt(m.ID, m.Seed, m.window(), HuntOptions{Clean: clean})
 			if err != nil {

@@ -1,18 +1,17 @@
 package simtest
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // With the patched runtime, a failure of a service with its own client is shrunk, and the printed line gives it
 // again in another process.
 func TestAFailureOfAServiceIsShrunkAndReplays(t *testing.T) {
-	if os.Getenv(envRuns) == "" {
-		t.Skip("compiles the standard library: set " + envRuns)
-	}
+	tier.Need(t, tier.Full, "it compiles the standard library")
 	dir := shop(t)
 	out, failed := sh(t, dir, envRuns+"=20 go run trial/cmd/simrun test -run '^TestEarlyCommits$' .")
 	told := find(t, out, story)

@@ -4,8 +4,11 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // mistakes are the services of examples/services, with the part of the failure that names the mistake.
@@ -21,12 +24,10 @@ var mistakes = map[string]string{
 	"alerts":     `because group alerts had no committed offset there \(auto.offset.reset=latest\)`,
 }
 
-// Trial finds the mistakes of the example services, and the corrected services pass. Without SIM_RUNS, this is
+// Trial finds the mistakes of the example services, and the corrected services pass. Below the full tier, this is
 // tested for one service that needs no patched runtime and no other modules.
 func TestExampleServices(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and tests another module")
-	}
+	tier.Need(t, tier.Normal, "it builds and tests another module")
 	run := func(seeds string, names []string, args ...string) {
 		for _, n := range names {
 			args = append(args, "./"+n, "./"+n+"/fixed")
@@ -48,9 +49,9 @@ func TestExampleServices(t *testing.T) {
 			t.Log(out)
 		}
 	}
-	seeds := os.Getenv(envRuns)
-	if seeds == "" {
-		run("4", []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly")
+	seeds := strconv.Itoa(tier.Runs(t, 0, 4, 20))
+	if !tier.Is(tier.Full) {
+		run(seeds, []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly")
 		return
 	}
 	for n := range mistakes { // unordered: each service has its own command

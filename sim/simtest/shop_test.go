@@ -7,14 +7,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // shop creates a module of a user, with the tests of testdata/shop.
 func shop(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it builds a module of its own")
-	}
+	tier.Need(t, tier.Normal, "it builds a module of its own")
 	root, err := filepath.Abs("../..")
 	must(t, err)
 	dir := t.TempDir()

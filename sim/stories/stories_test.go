@@ -2,13 +2,12 @@ package stories
 
 import (
 	"fmt"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 
 	"trial/clock"
 	"trial/internal/lessgc"
+	"trial/internal/tier"
 	"trial/sim/cluster"
 	"trial/sim/play"
 )
@@ -17,12 +16,10 @@ func init() { lessgc.Set() }
 
 // What a story teaches must not depend on the seed or on the latency of the network. SIM_RUNS is the number of seeds.
 func TestEveryStoryHoldsWithOtherSeedsAndLatencies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs every story")
-	}
-	runs, _ := strconv.Atoi(os.Getenv("SIM_RUNS"))
+	tier.Need(t, tier.Normal, "it runs every story")
+	runs := tier.Runs(t, 0, 1, 8)
 	for k, s := range All() {
-		for seed := range uint64(max(runs, 1)) {
+		for seed := range uint64(runs) {
 			t.Run(s.Name, func(t *testing.T) {
 				t.Parallel()
 				p, err := s.PlanWith(uint64(k)+2+seed, nil)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"trial/internal/tier"
 	"trial/sim/cluster"
 )
 
@@ -36,9 +37,7 @@ func ask(t *testing.T, c *Cluster, key string, seeds uint64) Answer {
 
 // The same faults on two clusters that differ only in the type of their volumes.
 func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a dozen clusters")
-	}
+	tier.Need(t, tier.Normal, "it runs a dozen clusters")
 	for _, c := range []struct {
 		question, topic      string
 		persistent, emptied  Word
@@ -118,9 +117,7 @@ func TestAKilledProcessKeepsItsEphemeralVolumes(t *testing.T) {
 // If brokers know their zones, replicas are spread over them. If not, one zone may have
 // two of three replicas.
 func TestRacksDecideWhatAZoneLossBlocks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs six clusters")
-	}
+	tier.Need(t, tier.Normal, "it runs six clusters")
 	six := load(t, "six.yaml")
 	six.Topics = []cluster.Topic{{Name: "orders", Partitions: 12, Replicas: 3}}
 	six.Set("min.insync.replicas", "2")

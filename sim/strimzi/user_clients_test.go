@@ -1,11 +1,11 @@
 package strimzi
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"trial/internal/tier"
 	"trial/sim/cluster"
 )
 
@@ -65,7 +65,7 @@ func TestAnUpdateChangesPermissions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if x.rolls && os.Getenv("SIM_RUNS") == "" {
+		if x.rolls && !tier.Is(tier.Full) {
 			continue // a rolling restart takes two seconds
 		}
 		a := x.from.Judge(ch.Question(), []cluster.Result{cluster.Run(p, ch.Question().RunOptions(&p))})

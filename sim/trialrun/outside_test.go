@@ -6,37 +6,23 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
-// examples are modules with engines of their own, and the modules that they need.
-var examples = []struct {
-	dir   string
-	needs []string
-}{
-	{"../../examples/ownengine", nil},
-	{"../../examples/raftkv", []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}},
-}
+// examples are modules with engines of their own.
+var examples = []string{"../../examples/ownengine", "../../examples/raftkv"}
 
 // Engines of other modules, with their own clients and checkers, build with the exported names of
 // this module. Their tests find their mutants, pass without them, and run on sockets and files.
 func TestOtherModulesPlugIn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and tests other modules")
-	}
-	for _, e := range examples {
-		t.Run(filepath.Base(e.dir), func(t *testing.T) {
-			command := func(args ...string) ([]byte, error) {
-				cmd := exec.Command("go", args...)
-				cmd.Dir = e.dir
-				cmd.Env = append(os.Environ(), "GOWORK=off", "SIM_SEED=", "SIM_RUNS=", "SIM_PLAN=")
-				return cmd.CombinedOutput()
-			}
-			if len(e.needs) > 0 {
-				if out, err := command(append([]string{"mod", "download"}, e.needs...)...); err != nil {
-					t.Skipf("%v is neither here nor to be had: %s", e.needs, out)
-				}
-			}
-			out, err := command("test", "-mod=readonly", "-count=1", "./...")
+	tier.Need(t, tier.Full, "it builds and tests other modules")
+	for _, dir := range examples {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			cmd := exec.Command("go", "test", "-mod=readonly", "-count=1", "./...")
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "GOWORK=off", "SIM_SEED=", "SIM_RUNS=", "SIM_PLAN=")
+			out, err := cmd.CombinedOutput()
 			if err != nil {
 				t.Errorf("%v\n%s", err, out)
 			}
@@ -49,7 +35,7 @@ func TestOtherModulesPlugIn(t *testing.T) {
 
 // docs/ENGINES.md shows the same lines as go.mod of the example.
 func TestDocumentsShowTheExamplesGoMod(t *testing.T) {
-	mod, err := os.ReadFile(filepath.Join(examples[0].dir, "go.mod"))
+	mod, err := os.ReadFile(filepath.Join(examples[0], "go.mod"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/tier"
 )
 
 // recordChecker is a checker for properties that all replicas must have at all times.
@@ -346,16 +346,7 @@ func (j *recordChecker) end(c *cluster) {
 	}
 }
 
-func propertySeeds(t testing.TB) int {
-	if s := os.Getenv("SIM_RUNS"); s != "" {
-		n, err := strconv.Atoi(s)
-		if err != nil {
-			t.Fatalf("SIM_RUNS: %v", err)
-		}
-		return n
-	}
-	return 60
-}
+func propertySeeds(t testing.TB) int { return tier.Runs(t, 60, 60, 600) }
 
 func TestAcknowledgedRecordsSurviveCleanElections(t *testing.T) {
 	acked := 0

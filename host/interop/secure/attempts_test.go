@@ -19,6 +19,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/host/tlsconf/tlstest"
+	"trial/internal/tier"
 )
 
 // Users with the permissions for all operations.
@@ -211,9 +212,9 @@ func number(name string, otherwise int) int {
 // Each attempt is made twice: wrong in one respect, and then right. Only the right ones succeed and have an effect.
 func TestWrongAttemptsFail(t *testing.T) {
 	t.Parallel()
-	g, flaws := newGenerator(t, uint64(number("SECURITY_SEED", 1))), allFlaws()
+	g, flaws := newGenerator(t, uint64(number("SIM_SEED", 1))), allFlaws()
 	want, counts := map[string][]string{}, map[string]int{}
-	for i := range number("SECURITY_ATTEMPTS", 300) {
+	for i := range tier.Runs(t, 300, 300, 10_000) {
 		f, seed := flaws[i%len(flaws)], g.Uint64()
 		for !f.fits(g.right(seed)) {
 			seed = g.Uint64()

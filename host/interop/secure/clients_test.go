@@ -2,13 +2,13 @@ package secure
 
 import (
 	"cmp"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"trial/host/tlsconf/tlstest"
+	"trial/internal/tier"
 )
 
 // trip is what a client program gets. It produces a record with Name as value, and consumes it as a member of the group Name.
@@ -101,19 +101,14 @@ type client struct {
 	run        func(*testing.T, []trip) map[string]string
 }
 
-func requested(t *testing.T, name string) {
-	list := os.Getenv("SECURITY_CLIENTS")
-	if list != "all" && !slices.Contains(strings.Split(list, ","), name) && (list != "" || name != "franz-go") {
-		t.Skip("set SECURITY_CLIENTS=" + name + " or all to test this client")
-	}
-}
-
 func TestClients(t *testing.T) {
 	t.Parallel()
 	users := []string{"alice", "bob", "carol"}
 	for _, cl := range clients {
 		t.Run(cl.name, func(t *testing.T) {
-			requested(t, cl.name)
+			if cl.name != "franz-go" {
+				tier.Need(t, tier.Full, "it installs the client")
+			}
 			c := startCluster(t, users)
 			c.addScram(users...)
 			c.addACLs("allow alice read,write topic trips", "allow ANONYMOUS read,write topic trips", "allow carol read,write topic trips",

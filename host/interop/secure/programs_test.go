@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/tier"
+
 	"github.com/twmb/franz-go/pkg/kgo"
 	saslOAuth "github.com/twmb/franz-go/pkg/sasl/oauth"
 	saslPlain "github.com/twmb/franz-go/pkg/sasl/plain"
@@ -64,19 +66,10 @@ func results(t *testing.T, list []trip, env []string, args ...string) (byName ma
 	return byName
 }
 
-func java(t *testing.T) []string {
-	libs := os.Getenv("KAFKA_LIBS")
-	if libs == "" {
-		t.Fatal("set KAFKA_LIBS to the directory of the jars of Apache Kafka 4.3")
-	}
-	return []string{"java", "-Xmx300m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(libs, "*")}
-}
+func java(t *testing.T) []string { return tier.Java(t, "-Xmx300m").Args }
 
 // packages returns the directory for the packages of a language.
 func packages(language string) string {
-	if dir := os.Getenv("SECURITY_PACKAGES"); dir != "" {
-		return filepath.Join(dir, language)
-	}
 	return filepath.Join(must(os.UserCacheDir()), "trial", "clients", language)
 }
 

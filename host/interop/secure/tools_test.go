@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"trial/host/tlsconf/tlstest"
+	"trial/internal/tier"
 )
 
 // The command line tools of Apache Kafka set up a user, who then uses them.
 func TestJavaTools(t *testing.T) {
-	requested(t, "java-tools")
+	tier.Java(t)
 	c := startCluster(t, []string{"admin"})
 	trust := "ssl.truststore.type=PEM\nssl.truststore.location=" + filepath.ToSlash(filepath.Join(c.dir, "ca.pem")) + "\n"
 	own := c.ca.Issue(t, "admin", nil, nil)

@@ -9,11 +9,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // Run runs browser tests with Node and Chromium. dir is the folder of package page, tests are patterns of files below
-// it. env has environment variables for them, such as LIVE=http://127.0.0.1:4000/. The test is skipped if something that
-// it needs is missing.
+// it. env has environment variables for them, such as LIVE=http://127.0.0.1:4000/.
 func Run(t *testing.T, dir string, env []string, tests ...string) {
 	t.Helper()
 	Need(t, dir)
@@ -38,14 +39,12 @@ func Run(t *testing.T, dir string, env []string, tests ...string) {
 	}
 }
 
-// Need skips the test if something that browser tests need is missing, or with -short.
+// Need skips the test below the full tier. There it fails if something that browser tests need is missing.
 func Need(t *testing.T, dir string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it needs a browser and several seconds")
-	}
+	tier.Need(t, tier.Full, "it needs a browser")
 	if missing := missing(dir); len(missing) > 0 {
-		t.Skip("missing: " + strings.Join(missing, ", "))
+		t.Fatal("missing: " + strings.Join(missing, ", "))
 	}
 }
 

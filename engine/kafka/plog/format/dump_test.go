@@ -3,31 +3,19 @@ package format
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"trial/internal/record"
+	"trial/internal/tier"
 )
-
-// kafkaLibs names the environment variable with the directory of Kafka's jars (libs of a 4.3
-// release). If it is set and java is in the path, Kafka's own tool reads files of this package.
-const kafkaLibs = "KAFKA_LIBS"
 
 // dump runs DumpLogSegments on files of a directory. The tool reports problems on standard
 // error, but its exit code is 0 even then.
 func dump(t *testing.T, dir string, args ...string) string {
 	t.Helper()
-	libs := os.Getenv(kafkaLibs)
-	if libs == "" {
-		t.Skip("Kafka's tool does not read our files: set " + kafkaLibs + " to the directory of Kafka's jars")
-	}
-	java, err := exec.LookPath("java")
-	if err != nil {
-		t.Skip("Kafka's tool does not read our files: ", err)
-	}
-	cmd := exec.Command(java, append([]string{"-Xmx128m", "-cp", filepath.Join(libs, "*"), "org.apache.kafka.tools.DumpLogSegments"}, args...)...)
+	cmd := tier.Java(t, append([]string{"-Xmx128m", "org.apache.kafka.tools.DumpLogSegments"}, args...)...)
 	var out, complaints bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &complaints
 	if err := cmd.Run(); err != nil || complaints.Len() > 0 {

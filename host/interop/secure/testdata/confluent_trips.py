@@ -1,9 +1,8 @@
 """Makes the trips of clients_test.go with confluent-kafka, which uses librdkafka."""
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer
-
 import trips
+from confluent_kafka import Consumer, KafkaException, Producer
 
 NAMES = {"Address": "bootstrap.servers", "Protocol": "security.protocol", "Mechanism": "sasl.mechanism",
          "User": "sasl.username", "Password": "sasl.password", "Authority": "ssl.ca.location"}

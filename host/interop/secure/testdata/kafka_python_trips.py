@@ -1,10 +1,9 @@
 """Makes the trips of clients_test.go with kafka-python."""
 from contextlib import closing
 
+import trips
 from kafka import KafkaConsumer, KafkaProducer
 from kafka.net.sasl.oauth import AbstractTokenProvider
-
-import trips
 
 NAMES = {"Address": "bootstrap_servers", "Protocol": "security_protocol", "Mechanism": "sasl_mechanism", "User": "sasl_plain_username",
          "Password": "sasl_plain_password", "Authority": "ssl_cafile", "Certificate": "ssl_certfile"}

@@ -13,7 +13,7 @@ def result(trip, x):
     try:
         trip(x)
         return x["Name"], "ok"
-    except Exception as e:
+    except Exception as e:  # noqa: BLE001 - every error is a result
         return x["Name"], f"{e!r} {log.getvalue()[:2000]}"
 
 

@@ -1,4 +1,4 @@
-package interop
+package tier
 
 import (
 	"bytes"
@@ -20,16 +20,15 @@ const kafkaLibs = "KAFKA_LIBS"
 // kafkaVersion is the version that Maven downloads if kafkaLibs is not set.
 const kafkaVersion = "4.3.0"
 
-// thorough reports whether all tests are requested. Otherwise only clusters with one
-// broker are tested, which takes a third of the time.
-func thorough() bool { return os.Getenv(kafkaLibs) != "" }
-
-// ofSeveral skips a test with several brokers, unless all tests are requested.
-func ofSeveral(t *testing.T, brokers int) {
+// Java returns a command that runs Java with the jars of Apache Kafka. The test belongs to Full.
+func Java(t testing.TB, args ...string) *exec.Cmd {
 	t.Helper()
-	if brokers > 1 && !thorough() {
-		t.Skip("set " + kafkaLibs + " to the directory of Kafka's jars to test this, too")
+	java := Tool(t, "java")
+	libs, err := jars()
+	if err != nil {
+		t.Fatalf("this test needs Apache Kafka: %v", err)
 	}
+	return exec.Command(java, append([]string{"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", filepath.Join(libs, "*")}, args...)...)
 }
 
 // pom is a Maven project that depends on Kafka's jars.

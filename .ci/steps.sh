@@ -1,0 +1,82 @@
+# shellcheck shell=bash
+# The settings and the steps that .ci/run and .ci/full share. No step is ever left out: a missing tool fails its step.
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+# Simulated runs and static analysis make much garbage from little memory. Collected less
+# often, they take a tenth to a fifth less of the processor.
+export GOGC=${GOGC:-400}
+
+# Most of the time is for compiling. No step needs debug information, and go vet has a step of its own. The flags
+# also hold for the go commands that tests start. Without inlining, the large client libraries that tests use
+# compile in half the time.
+export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w -gcflags=all=-dwarf=false"
+for library in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama; do
+  GOFLAGS+=" '-gcflags=$library=-dwarf=false -l'"
+done
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+summary=
+failed=0
+
+# step runs a command and records its time. It returns the status of the command.
+step() {
+  local begun=$SECONDS status=0 result=ok
+  printf '\n== %s\n' "$*"
+  "$@" || { status=$? result=FAILED failed=1; }
+  summary+=$(printf '%5d s  %-6s  %s' $((SECONDS - begun)) "$result" "$*")$'\n'
+  return $status
+}
+
+# finish prints the time of each step, and exits with 1 if one has failed.
+finish() {
+  printf '\n%s%5d s  in all\n' "$summary" "$SECONDS"
+  exit $failed
+}
+
+# debian installs the Debian package $2 unless the program $1 is there.
+debian() {
+  command -v "$1" >/dev/null && return
+  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
+    echo "$1 is missing: install it (in Debian the package is $2)" >&2
+    return 1
+  fi
+  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "$2" >/dev/null
+}
+
+formatted() {
+  local files
+  files=$(gofmt -l .) || return
+  [ -z "$files" ] || { printf 'gofmt would change:\n%s\n' "$files" >&2; return 1; }
+}
+
+# The types of the pages. This also installs what their browser tests need from npm.
+typed_pages() (
+  cd internal/page && npm ci --no-audit --no-fund && npx tsc --noEmit
+)
+
+# Python is used only by test programs, so there are no types to check.
+linted_python() {
+  python3 -m venv "$scratch/python" && "$scratch/python/bin/pip" install -q --disable-pip-version-check ruff==0.17.8 &&
+    "$scratch/python/bin/ruff" check --no-cache host cmd
+}
+
+# Goroutines exist at the real edge only.
+edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
+
+# same_on_32_bits compares $1 seeds of each mode on 64 and on 32 bits. --json has the trace hash, the verdict and every
+# count, and wallMs, which is the machine's. $2 are flags of the compiler. Go's runtime always needs the optimizer:
+# without inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
+same_on_32_bits() {
+  local arch mode
+  go build -o "$scratch/simrun-64" ./cmd/simrun || return
+  GOARCH=386 go build -gcflags="all=-dwarf=false ${2:-}" -gcflags=runtime=-dwarf=false -gcflags=internal/...=-dwarf=false \
+    -o "$scratch/simrun-32" ./cmd/simrun || return
+  for arch in 64 32; do
+    for mode in budget unbounded; do
+      "$scratch/simrun-$arch" run --mode "$mode" --seeds "$1" --json
+    done | sed 's/"wallMs":[0-9]*,//' >"$scratch/runs-$arch"
+  done
+  [ "$(wc -l <"$scratch/runs-32")" = $((2 * $1)) ] || { echo "the 32-bit command has not run all seeds" >&2; return 1; }
+  diff "$scratch/runs-64" "$scratch/runs-32" && echo "$((2 * $1)) runs, equal"
+}
