@@ -118,7 +118,7 @@ type app struct {
 // count starts the application.
 func (w *words) count() *app {
 	w.t.Helper()
-	cmd := java(w.t, "testdata/WordCount.java", strings.Join(w.n.addrs, ","), w.state, linesTopic, countsTopic)
+	cmd := tier.Java(w.t, "testdata/WordCount.java", strings.Join(w.n.addrs, ","), w.state, linesTopic, countsTopic)
 	cmd.Stderr = w.t.Output()
 	in, err := cmd.StdinPipe()
 	if err != nil {
