@@ -74,7 +74,7 @@ var expensive = map[string]string{
 	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x":                                                                   "10,000 partitions, four times",
 	"go test ./sim/cluster -run xxx -bench Failover":                                                                                 "a benchmark with a thousand partitions",
 	"SIM_KILLS=50 go test -v -run TestNothingIsLostWhenProcessesAreKilled ./cmd/simrun":                                              "takes three minutes",
-	"go run -tags mutants ./cmd/simrun shrink 0x1 --mode unbounded --mutant REP-01 -o rep-01.plan":                                   "docs/FAILURES.md runs the same",
+	"go run -tags mutants ./cmd/simrun shrink 0x1 --mode unbounded --brokers 3 --mutant REP-01 -o rep-01.plan":                       "docs/FAILURES.md runs the same",
 }
 
 // quoted is a command in the docs, with the output that is quoted after it.
