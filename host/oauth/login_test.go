@@ -67,6 +67,8 @@ func TestLogins(t *testing.T) {
 	}
 	for want, o := range map[string]Options{
 		"client_credentials|a b||n1":                       options(nil, tokenURL, url, id, "n1", secret, "s&:t", "scope", "a b"),
+		"client_credentials|a api://x||n1":                 options(nil, tokenURL, url, id, "n1", secret, "s&:t", "scope", "a+api%3A%2F%2Fx"),
+		"client_credentials|a+b|||me|config":               signing("scope", "a+b"),
 		"client_credentials|c||n2":                         options(map[string]string{"clientId": "n2", "clientSecret": "s&:t", "scope": "c"}, tokenURL, url),
 		"client_credentials||n3||me|config":                signing(id, "n3", "assertion.claim.jti.include", "true"),
 		"client_credentials|||t|me|template":               signing(assertionTemplate, template, assertionKey, locked, "assertion.private.key.passphrase", "open"),

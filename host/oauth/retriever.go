@@ -58,6 +58,7 @@ type grant struct {
 	endpoint  *endpoint
 	header    http.Header
 	form      url.Values
+	verbatim  string                 // follows the encoded form
 	field     string                 // of the form, for the assertion
 	assertion func() (string, error) // nil: the client has a secret
 	retrieved bool
@@ -91,6 +92,11 @@ func newGrant(s *settings, u *url.URL, jwtBearer bool) *grant {
 	case id == "" || secret == "":
 		s.fail("the token endpoint needs %sid and %[1]ssecret, or clientId and clientSecret in sasl.jaas.config", credentials)
 	default:
+		// With a secret Kafka sends the scope as written, so users encode it themselves (ClientSecretRequestFormatter).
+		if g.form.Has("scope") {
+			g.verbatim = "&scope=" + g.form.Get("scope")
+			g.form.Del("scope")
+		}
 		g.header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(id+":"+secret)))
 	}
 	return g
@@ -108,7 +114,7 @@ func (g *grant) retrieve(ctx context.Context) (string, error) {
 	if !g.retrieved {
 		g.retrieved, e = true, e.atStart()
 	}
-	data, err := e.call(ctx, http.MethodPost, g.header, form.Encode())
+	data, err := e.call(ctx, http.MethodPost, g.header, form.Encode()+g.verbatim)
 	if err != nil {
 		return "", fmt.Errorf("%s: %s: %w", tokenURL, e, err)
 	}
