@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -108,6 +109,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	web := &http.Server{Handler: server, ReadHeaderTimeout: 10 * time.Second}
 	served := make(chan error, 1)
 	go func() { served <- web.Serve(l) }()
+	warnBeyondLoopback(cmd.ErrOrStderr(), l.Addr().(*net.TCPAddr))
 	address := pageAddress(l.Addr().(*net.TCPAddr))
 	fmt.Fprintf(cmd.OutOrStdout(), "The cluster is at %s\nIts time passes while the page is open. Ctrl-C ends it.\n", address)
 	if open {
@@ -137,6 +139,14 @@ func mayWrite(flag, path, example string) error {
 		return usagef("%s %s: the folder %s does not exist", flag, path, filepath.Dir(path))
 	}
 	return nil
+}
+
+// warnBeyondLoopback prints a warning if other machines can reach the page.
+func warnBeyondLoopback(w io.Writer, a *net.TCPAddr) {
+	if !a.IP.IsLoopback() {
+		fmt.Fprintf(w, "simrun: warning: the page has no login, and %s is not a loopback address: everybody who reaches it can "+
+			"watch and control the session. --listen 127.0.0.1:%d is only for this computer\n", a, a.Port)
+	}
 }
 
 // pageAddress returns the address that a browser on this computer can open.

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -171,6 +172,15 @@ func TestPlayTellsWhatWouldBeRight(t *testing.T) {
 		code := execute(append([]string{"play", "--no-open"}, c.args...), &out, &out)
 		if text := strings.Join(strings.Fields(out.String()), " "); code != exitUsage || !strings.Contains(text, c.want) {
 			t.Errorf("%v: exit status %d, %s", c.args, code, text)
+		}
+	}
+}
+
+func TestPlayWarnsBeyondLoopback(t *testing.T) {
+	for ip, want := range map[string]bool{"127.0.0.1": false, "::1": false, "0.0.0.0": true, "::": true, "192.0.2.1": true} {
+		var out strings.Builder
+		if warnBeyondLoopback(&out, &net.TCPAddr{IP: net.ParseIP(ip), Port: 8080}); strings.Contains(out.String(), "no login") != want {
+			t.Errorf("%s: %q", ip, &out)
 		}
 	}
 }
