@@ -59,6 +59,9 @@ func (c *Config) checkNodePrincipals() error {
 	if strings.TrimSpace(c.Settings[authorizerClass]) != standardAuthorizer || isTrue(c.Settings[allowEveryone]) && len(c.Voters) == 1 {
 		return nil
 	}
+	if l.Security.IsNode(login.Mechanism, login.User) {
+		return nil
+	}
 	principal := acl.Anonymous
 	if login.Mechanism != "" {
 		principal = "User:" + login.User

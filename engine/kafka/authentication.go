@@ -322,6 +322,7 @@ func (a *authentication) complete() error {
 	}
 	a.step, a.completed, a.server = authenticated, true, nil
 	a.c.subject.Principal, a.c.byToken = principal, id.ByToken
+	a.c.subject.Node = !id.ByToken && a.listener.IsNode(a.mechanism, id.Name)
 	a.expires = clock.Never
 	if life := a.listener.MaxSession(a.mechanism); life > 0 {
 		a.expires = a.c.b.h.Now().Add(min(life, maxSession))

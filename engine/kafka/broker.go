@@ -290,7 +290,7 @@ func (b *Broker) Accept(c engine.ConnID, l engine.ListenerID, peer string) engin
 	if b.stopped || int(l) >= len(b.listeners) {
 		return nil
 	}
-	a := &conn{b: b, id: c, listener: l, peer: peer, subject: b.newClient(c, peer)}
+	a := &conn{b: b, id: c, listener: l, peer: peer, subject: b.newClient(c, l, peer)}
 	if s := &b.listeners[l].Security; s.Authenticates() {
 		a.auth = a.newAuthentication(s)
 	}

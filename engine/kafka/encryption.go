@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/security"
 )
 
 // encryptedHost encrypts every connection that the node opens to another node.
@@ -40,11 +41,11 @@ func (b *Broker) interBrokerListener() engine.ListenerID {
 
 // newClient returns the client of an accepted connection before SASL: the principal is the name in its certificate
 // (DefaultKafkaPrincipalBuilder).
-func (b *Broker) newClient(c engine.ConnID, peer string) acl.Client {
+func (b *Broker) newClient(c engine.ConnID, l engine.ListenerID, peer string) acl.Client {
 	client := acl.Client{Principal: acl.Anonymous, Host: hostOf(peer)}
 	if b.encryption != nil {
 		if name, ok := b.encryption.Certified(c); ok {
-			client.Principal = "User:" + name
+			client.Principal, client.Node = "User:"+name, b.listeners[l].Security.IsNode(security.Certificate, name)
 		}
 	}
 	return client

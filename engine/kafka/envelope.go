@@ -20,7 +20,7 @@ import (
 func (r *request) envelop(req kmsg.Request) *kmsg.EnvelopeRequest {
 	env := kmsg.NewPtrEnvelopeRequest()
 	env.RequestData = wire.AppendRequest(nil, req, r.hdr.CorrelationID, r.hdr.ClientID)
-	env.RequestPrincipal = appendPrincipal(nil, r.subject.Principal, r.byToken)
+	env.RequestPrincipal = appendPrincipal(nil, r.subject, r.byToken)
 	if addr, err := netip.ParseAddr(r.subject.Host); err == nil {
 		env.ClientHostAddress = addr.AsSlice()
 	} else {
@@ -49,7 +49,7 @@ func openEnvelope(req kmsg.Request, resp kmsg.Response) kmsg.Response {
 func handleEnvelope(r *request) {
 	env := r.body.(*kmsg.EnvelopeRequest)
 	refuse := func(err *kerr.Error) { r.Respond(errorResponse(env, err.Code)) }
-	principal, byToken, ok := parsePrincipal(env.RequestPrincipal)
+	client, byToken, ok := parsePrincipal(env.RequestPrincipal)
 	if !ok {
 		refuse(kerr.PrincipalDeserializationFailure)
 		return
@@ -74,8 +74,10 @@ func handleEnvelope(r *request) {
 		refuse(kerr.UnsupportedVersion)
 		return
 	}
-	inner := &request{b: r.b, conn: r.conn, hdr: hdr, api: a, body: body, arrived: r.arrived, envelope: r,
-		subject: acl.Client{Principal: principal, Host: acl.Host(host.String())}, byToken: byToken}
+	client.Host = acl.Host(host.String())
+	// ClusterAction is enough to send an envelope, but not to claim the rights of a node.
+	client.Node = client.Node && r.b.authorizer != nil && r.b.authorizer.SuperUser(r.subject)
+	inner := &request{b: r.b, conn: r.conn, hdr: hdr, api: a, body: body, arrived: r.arrived, envelope: r, subject: client, byToken: byToken}
 	r.conn.current = r
 	inner.start()
 }
@@ -108,21 +110,30 @@ func (r *request) replyInEnvelope(resp kmsg.Response) {
 	r.envelope.Respond(env)
 }
 
+// nodeTag is the tag of an empty field of DefaultPrincipalData: the client has the credential of the nodes. Kafka
+// skips unknown tags.
+const nodeTag = 10000
+
 // appendPrincipal encodes a principal as Kafka's DefaultKafkaPrincipalBuilder does: the version and
 // DefaultPrincipalData.
-func appendPrincipal(dst []byte, principal string, byToken bool) []byte {
-	typ, name := splitPrincipal(principal)
+func appendPrincipal(dst []byte, client acl.Client, byToken bool) []byte {
+	typ, name := splitPrincipal(client.Principal)
 	dst = binary.BigEndian.AppendUint16(dst, 0)
 	dst = kbin.AppendCompactString(kbin.AppendCompactString(dst, typ), name)
-	return kbin.AppendUvarint(kbin.AppendBool(dst, byToken), 0)
+	var tags kmsg.Tags
+	if client.Node {
+		tags.Set(nodeTag, nil)
+	}
+	return tags.AppendEach(kbin.AppendUvarint(kbin.AppendBool(dst, byToken), uint32(tags.Len())))
 }
 
-func parsePrincipal(b []byte) (principal string, byToken, ok bool) {
+func parsePrincipal(b []byte) (client acl.Client, byToken, ok bool) {
 	r := kbin.Reader{Src: b}
 	if version := r.Int16(); version != 0 {
-		return "", false, false
+		return client, false, false
 	}
 	typ, name := r.CompactString(), r.CompactString()
 	byToken = r.Bool()
-	return typ + ":" + name, byToken, r.Ok() && typ != ""
+	ok = r.Ok() && typ != ""
+	return acl.Client{Principal: typ + ":" + name, Node: r.Uvarint() == 1 && r.Uvarint() == nodeTag}, byToken, ok
 }

@@ -16,6 +16,7 @@ import (
 type Client struct {
 	Principal string // as in User:alice
 	Host      string // IP address, as the function Host returns it
+	Node      bool   // it has authenticated with the credential of the nodes, and may do anything
 }
 
 // Host returns an IP address in the form that entries must have: that of Java's InetAddress.getHostAddress, which
@@ -100,13 +101,13 @@ func (s *section) add(e *image.AccessControlEntry) {
 }
 
 // SuperUser reports whether the client may do anything.
-func (a *Authorizer) SuperUser(c Client) bool { return a.super[c.Principal] }
+func (a *Authorizer) SuperUser(c Client) bool { return c.Node || a.super[c.Principal] }
 
 // Allows reports whether the client may use an operation on a resource
 // (StandardAuthorizerData.findAclRule): one entry that denies it decides. Without any entry for
 // the resource the default decides, whoever these entries are for.
 func (a *Authorizer) Allows(c Client, op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
-	if a.super[c.Principal] {
+	if a.SuperUser(c) {
 		return true
 	}
 	s, v := &a.types[typ], verdict{}

@@ -6,6 +6,7 @@ package security
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/clock"
 	"trial/engine/kafka/sasl"
@@ -25,6 +26,23 @@ type Listener struct {
 	MaxReauth clock.Duration
 	// MaxReauthOf replaces MaxReauth for some mechanisms.
 	MaxReauthOf map[string]clock.Duration
+	// Nodes are the accounts whose credential is that of the nodes. They have all permissions. An entry in
+	// super.users would also give them to a token or a certificate with the same name.
+	Nodes []Account
+}
+
+// Account is a user of one mechanism.
+type Account struct {
+	Mechanism string // of SASL, or Certificate
+	Name      string
+}
+
+// Certificate is the mechanism of a client that has only a certificate.
+const Certificate = ""
+
+// IsNode reports whether an account is one of Nodes.
+func (l *Listener) IsNode(mechanism, name string) bool {
+	return slices.Contains(l.Nodes, Account{mechanism, name})
 }
 
 // Validator checks the tokens of OAUTHBEARER.
