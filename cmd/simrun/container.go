@@ -39,7 +39,9 @@ Further variables are flags of simrun serve. Semicolons or lines separate items:
   SIMRUN_METRICS      --metrics     :9404
   SIMRUN_REMOTE_CTL   --remote-ctl  true
 
-SIMRUN_DATA is the default of log.dirs. SIMRUN_SECRET is the secret of the nodes.`,
+SIMRUN_DATA is the default of log.dirs. SIMRUN_SECRET is the secret of the nodes.
+SIMRUN_CTL_TOKEN is a token that requests to the port of SIMRUN_METRICS need.
+The variables of bitnami/kafka work too, such as KAFKA_CLIENT_USERS.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := containerNode(config, cmd.Flags().Changed("config"))
@@ -56,6 +58,11 @@ SIMRUN_DATA is the default of log.dirs. SIMRUN_SECRET is the secret of the nodes
 // containerNode reads the environment and the properties file. Without required the file may be missing.
 func containerNode(config string, required bool) (*kafkaenv.Node, error) {
 	mounted, err := serve.ReadProperties(config)
+	for _, other := range kafkaenv.BitnamiProperties {
+		if !required && errors.Is(err, fs.ErrNotExist) {
+			mounted, err = serve.ReadProperties(other)
+		}
+	}
 	if err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
 		return nil, err
 	}
@@ -87,6 +94,10 @@ func serveNode(cmd *cobra.Command, node *kafkaenv.Node) error {
 	}
 	if s.cfg.ClusterID = node.ClusterID; node.ClusterID == "" && s.cfg.From == "" && !formatted(node.Configs) {
 		s.cfg.ClusterID = kafkaenv.DefaultClusterID
+	}
+	s.cfg.Standalone = node.Standalone
+	for _, u := range node.Credentials {
+		s.cfg.Credentials = append(s.cfg.Credentials, serve.User(u))
 	}
 	s.ready = func(*serve.Cluster) { printStarted(cmd.OutOrStdout(), node) }
 	return s.run(inner)

@@ -3,15 +3,28 @@ package main
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 // runContainer runs simrun container until it has started, and returns its output.
 func runContainer(t *testing.T, args ...string) (string, error) {
+	t.Helper()
+	return useContainer(t, func(string) {}, args...)
+}
+
+// useContainer also calls use with the address of the broker.
+func useContainer(t *testing.T, use func(addr string), args ...string) (string, error) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -27,6 +40,9 @@ func runContainer(t *testing.T, args ...string) (string, error) {
 	}()
 	var out strings.Builder
 	for lines := bufio.NewScanner(r); lines.Scan(); {
+		if addr, ok := strings.CutPrefix(lines.Text(), "serving "); ok {
+			use(addr)
+		}
 		if out.WriteString(lines.Text() + "\n"); strings.Contains(lines.Text(), "Kafka Server started") {
 			stop()
 		}
@@ -62,5 +78,40 @@ func TestContainerStartsFromVariablesAndKeepsItsData(t *testing.T) {
 	}
 	if _, err := runContainer(t, "--config", config+".missing"); err == nil {
 		t.Error("a missing file of --config was accepted")
+	}
+}
+
+// The file has no super user for the controller, because it was written for ZooKeeper.
+func TestContainerWithBitnamisUsersAndZooKeepersAuthorizer(t *testing.T) {
+	for name, value := range map[string]string{
+		"SIMRUN_DATA": t.TempDir(), "KAFKA_CFG_ZOOKEEPER_CONNECT": "localhost:2181", "KAFKA_CFG_LISTENERS": "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0",
+		"KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP": "CLIENT:SASL_PLAINTEXT,INTERNAL:PLAINTEXT", "KAFKA_INTER_BROKER_LISTENER_NAME": "INTERNAL",
+		"KAFKA_CFG_AUTHORIZER_CLASS_NAME": "kafka.security.authorizer.AclAuthorizer", "KAFKA_CFG_SUPER_USERS": "User:alice",
+		"KAFKA_CLIENT_USERS": "alice,bob", "KAFKA_CLIENT_PASSWORDS": `a"\,b`,
+	} {
+		t.Setenv(name, value)
+	}
+	out, err := useContainer(t, func(addr string) {
+		for topic, x := range map[string]struct {
+			login sasl.Mechanism
+			want  string
+		}{
+			"plain":   {plain.Auth{User: "alice", Pass: `a"\`}.AsMechanism(), "<nil>"},
+			"scram":   {scram.Auth{User: "alice", Pass: `a"\`}.AsSha512Mechanism(), "<nil>"},
+			"bob":     {scram.Auth{User: "bob", Pass: "b"}.AsSha256Mechanism(), "TOPIC_AUTHORIZATION_FAILED"},
+			"default": {plain.Auth{User: "user", Pass: "bitnami"}.AsMechanism(), "SASL_AUTHENTICATION_FAILED"},
+		} {
+			cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.SASL(x.login), kgo.RequestRetries(0))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, topic); !strings.Contains(fmt.Sprint(err), x.want) {
+				t.Errorf("%s: %v, want %s", topic, err, x.want)
+			}
+			cl.Close()
+		}
+	})
+	if err != nil || !strings.Contains(out, "serving ") {
+		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // ctlCommand controls a cluster that simrun serve runs.
-type ctlCommand struct{ at string }
+type ctlCommand struct{ at, tokenFile string }
 
 // ctlRule is a rule as the control API has it.
 type ctlRule struct {
@@ -59,6 +59,7 @@ errors or late responses, and brokers fail as in a fault schedule:
 		},
 	}
 	cmd.PersistentFlags().StringVar(&c.at, "at", "127.0.0.1:9404", "`address` of --metrics of the cluster")
+	cmd.PersistentFlags().StringVar(&c.tokenFile, "token-file", "", "`file` with the token, if the cluster has --ctl-token-file (default: $"+tokenVariable+")")
 	cmd.AddCommand(c.rule("fail", "Give requests an error"), c.rule("delay", "Send responses later"), c.rule("throttle", "Add a throttle time to responses, as a quota does"))
 	cmd.AddCommand(&cobra.Command{Use: "list", Short: "Show rules, faults and brokers", Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error { return c.list(cmd.OutOrStdout()) }})
 	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.clear(args) }})
@@ -244,6 +245,13 @@ func (c *ctlCommand) call(method, path string, in, out any) error {
 	req, err := http.NewRequest(method, "http://"+strings.TrimSuffix(strings.TrimPrefix(c.at, "http://"), "/")+"/ctl/"+path, bytes.NewReader(body))
 	if err != nil {
 		return usagef("--at %q is no address; write host:port, as in 127.0.0.1:9404", c.at)
+	}
+	token, err := readSecret("--token-file", c.tokenFile, tokenVariable)
+	if err != nil {
+		return err
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
 	}
 	resp, err := (&http.Client{Timeout: ctlTimeout}).Do(req)
 	if err != nil {

@@ -61,22 +61,26 @@ func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // attach serves the web page, /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
 func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
+	profiles := http.NewServeMux()
+	profiles.HandleFunc("/debug/pprof/", pprof.Index)
+	profiles.HandleFunc("/debug/pprof/cmdline", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, os.Args[0]) // the arguments may contain passwords
+	})
+	profiles.HandleFunc("/debug/pprof/profile", pprof.Profile)
+	profiles.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
+	profiles.HandleFunc("/debug/pprof/trace", pprof.Trace)
+
 	mux := http.NewServeMux()
-	mux.Handle("/metrics", metrics.Handler(c))
+	mux.Handle("/metrics", c.RequireToken(metrics.Handler(c)))
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { answerReady(w, c) })
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { // it has no data: they come from /ctl/
+	// The page has no data: they come from /ctl/. Its request makes the browser ask for the token.
+	mux.Handle("GET /{$}", c.RequireToken(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", page.Policy)
 		_, _ = w.Write(page.Cluster())
-	})
+	})))
 	mux.Handle("/ctl/", c.Control(remoteCtl))
-	mux.HandleFunc("/debug/pprof/", pprof.Index)
-	mux.HandleFunc("/debug/pprof/cmdline", func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, os.Args[0]) // the arguments may contain passwords
-	})
-	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
-	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
+	mux.Handle("/debug/pprof/", c.Guard(profiles))
 	m.handler.Store(mux)
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -65,18 +64,6 @@ func TestAControllerBecomesReady(t *testing.T) {
 			return
 		} else if time.Now().After(end) {
 			t.Fatal(w.Body)
-		}
-	}
-}
-
-func TestRemoteCtlWarnsIfRecordsAreProtected(t *testing.T) {
-	t.Parallel()
-	c := serve.StartTest(t, serve.Config{})
-	for want, acls := range map[bool][]string{false: nil, true: {"allow alice read topic t"}} {
-		var log strings.Builder
-		s := serveCommand{remote: true, cfg: serve.Config{ACLs: acls, Logger: slog.New(slog.NewTextHandler(&log, nil))}}
-		if s.warnOfRemoteCtl(c); strings.Contains(log.String(), "can read all records") != want {
-			t.Errorf("ACLs %v: the log has %q", acls, &log)
 		}
 	}
 }

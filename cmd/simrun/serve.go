@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/host/configfile"
 	"trial/host/kafkaenv"
 	"trial/host/serve"
 )
@@ -28,7 +28,8 @@ type serveCommand struct {
 	peers    string
 	logLevel string
 	metrics  string
-	remote   bool // simrun ctl may run on other machines
+	remote   bool   // simrun ctl may run on other machines
+	token    string // file with the token of --metrics
 	config   string
 	contents serveContents
 	announce announcer
@@ -85,7 +86,7 @@ func (s *serveCommand) flags(cmd *cobra.Command) {
 	f.Int32Var(&s.cfg.Node, "node", 0, "which of --peers this process is, from 1")
 	f.StringVar(&s.cfg.ClusterID, "cluster-id", "", "`id` of the cluster (default: that of --data; for new data made from --peers, or random)")
 	f.StringVar(&s.cfg.Listen, "listen", defaultAddress, "`address` of broker 1; with --peers the address to listen on, if it differs from the one in --peers")
-	f.StringVar(&s.cfg.Advertise, "advertise", "", "`host` that clients connect to (default: that of --listen)")
+	f.StringVar(&s.cfg.Advertise, "advertise", "", "`host` that clients connect to, without a port (default: that of --listen)")
 	f.StringSliceVar(&s.data, "data", nil, "data `directory` (default: a temporary one); several, as in d1,d2, are log directories of each broker; log directories of Apache Kafka's brokers are served as they are")
 	f.StringVar(&s.cfg.From, "from", "", "start with a copy of this data `directory`, which stays unchanged")
 	f.IntVar(&s.cfg.PortStep, "port-step", 0, "difference between the ports of one broker and those of the next (default 1)")
@@ -95,6 +96,7 @@ func (s *serveCommand) flags(cmd *cobra.Command) {
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&s.metrics, "metrics", "", "serve a web page, Prometheus metrics, pprof and simrun ctl on `address`")
 	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers and read all records, without login or ACLs")
+	f.StringVar(&s.token, "ctl-token-file", "", "`file` with a token that requests to --metrics need, except /ready; a missing file gets a random one (default: $"+tokenVariable+")")
 	s.contents.register(f, &s.cfg)
 	s.announce.register(f)
 	s.strimzi.register(f)
@@ -128,9 +130,20 @@ func (s *serveCommand) configure(cmd *cobra.Command) error {
 	if err := s.contents.apply(cmd.Flags(), &s.cfg); err != nil {
 		return err
 	}
+	if err := s.readToken(cmd.Flags()); err != nil {
+		return err
+	}
 	if s.config != "" && s.properties == nil {
 		if s.properties, err = serve.ReadProperties(s.config); err != nil {
 			return usagef("--config: %w", err)
+		}
+		// The listeners decide which parts of the file and of the JAAS file count, so their values are needed now.
+		warnings, err := configfile.Resolve(os.LookupEnv, s.properties, s.cfg.Settings)
+		if err != nil {
+			return usageError{err}
+		}
+		for _, w := range warnings {
+			s.cfg.Logger.Warn(w)
 		}
 		if err := kafkaenv.AddJAAS(s.properties, s.cfg.Settings, os.Getenv("KAFKA_OPTS"), os.ReadFile); err != nil {
 			return usageError{err}
@@ -181,7 +194,6 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	addrs := addressesOf(c, s.cfg.TLS)
 	addrs.Secrets = s.strimzi.secrets.dir
 	if metrics != nil {
-		s.warnOfRemoteCtl(c)
 		metrics.attach(c, s.remote)
 		addrs.Metrics = metrics.Addr()
 		s.cfg.Logger.Info("web page, metrics and simrun ctl: http://" + addrs.Metrics + "/")
@@ -195,16 +207,6 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 		s.ready(c)
 	}
 	return s.wait(ctx, cmd, c)
-}
-
-// warnOfRemoteCtl logs a warning if --remote-ctl gives access to records that the cluster protects.
-func (s *serveCommand) warnOfRemoteCtl(c *serve.Cluster) {
-	const authorizer = "authorizer.class.name"
-	protected := len(s.cfg.Users)+len(s.cfg.ACLs)+len(s.cfg.SuperUsers) > 0 || s.cfg.Settings[authorizer]+s.cfg.Own[authorizer] != "" ||
-		slices.ContainsFunc(c.Listeners(), func(l serve.Listener) bool { return l.Protocol != "PLAINTEXT" })
-	if s.remote && protected {
-		s.cfg.Logger.Warn("with --remote-ctl everybody who reaches " + s.metrics + " can read all records and stop the brokers, without login or ACLs")
-	}
 }
 
 // join reads the options of a broker that runs in its own process.

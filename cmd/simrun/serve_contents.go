@@ -1,14 +1,11 @@
 package main
 
 import (
-	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"trial/host/serve"
-	"trial/internal/textfile"
 )
 
 // serveContents has the flags of serve for what a cluster has at its start, and for its security.
@@ -16,12 +13,6 @@ type serveContents struct {
 	topics, users []string
 	secretFile    string
 }
-
-// secretVariable is the environment variable with the secret of the nodes.
-const secretVariable = "SIMRUN_SECRET"
-
-// maxSecret is the size limit of --secret-file.
-const maxSecret = 64 << 10
 
 func (s *serveContents) register(f *pflag.FlagSet, cfg *serve.Config) {
 	f.StringArrayVar(&s.topics, "topic", nil, "create a `topic` with partitions, replicas and configs, as in orders, orders:12:3 or orders:12:3:retention.ms=60000; repeatable")
@@ -36,7 +27,7 @@ func (s *serveContents) register(f *pflag.FlagSet, cfg *serve.Config) {
 
 // apply parses the flags into cfg.
 func (s *serveContents) apply(f *pflag.FlagSet, cfg *serve.Config) (err error) {
-	for _, name := range []string{"tls", "secret-file", "from"} { // an unset variable of a script must not turn them off
+	for _, name := range []string{"tls", "secret-file", "ctl-token-file", "from"} { // an unset variable of a script must not turn them off
 		if f.Changed(name) && strings.TrimSpace(f.Lookup(name).Value.String()) == "" {
 			return usagef("--%s is empty: name a path", name)
 		}
@@ -55,27 +46,6 @@ func (s *serveContents) apply(f *pflag.FlagSet, cfg *serve.Config) (err error) {
 		}
 		cfg.Users = append(cfg.Users, u)
 	}
-	cfg.Secret, err = s.secret()
+	cfg.Secret, err = readSecret("--secret-file", s.secretFile, secretVariable)
 	return err
-}
-
-// secret returns the secret of the nodes, without the white space around it; "" if there is none.
-func (s *serveContents) secret() (string, error) {
-	if s.secretFile == "" {
-		return strings.TrimSpace(os.Getenv(secretVariable)), nil
-	}
-	f, err := os.Open(s.secretFile)
-	if err != nil {
-		return "", usagef("--secret-file: %w", err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
-	if err != nil {
-		return "", usagef("--secret-file: %w", err)
-	}
-	secret := strings.TrimSpace(textfile.Text(string(data)))
-	if secret == "" || len(data) > maxSecret {
-		return "", usagef("--secret-file %s must have 1 to %d bytes, such as the output of: openssl rand -hex 32", s.secretFile, maxSecret)
-	}
-	return secret, nil
 }

@@ -51,6 +51,10 @@ func Property(name, value string) string {
 
 // Login returns the sasl.jaas.config of a user with a password.
 func Login(module, user, password string) string {
-	quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
-	return fmt.Sprintf(`%s required username="%s" password="%s";`, module, quote(user), quote(password))
+	return fmt.Sprintf(`%s required username=%s password=%s;`, module, Quote(user), Quote(password))
+}
+
+// Quote returns a text as a quoted word of a JAAS config.
+func Quote(text string) string {
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace(text) + `"`
 }

@@ -16,7 +16,13 @@ const (
 	protocolMap     = "listener.security.protocol.map"
 	controllerNames = "controller.listener.names"
 	voters          = "controller.quorum.voters"
+	authorizerClass = "authorizer.class.name"
+
+	standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 )
+
+// zooKeeperAuthorizers store their ACLs in ZooKeeper. StandardAuthorizer has the same configs and rules.
+var zooKeeperAuthorizers = []string{"kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer"}
 
 // listener is an entry of listeners or advertised.listeners.
 type listener struct{ name, host, port string }
@@ -87,8 +93,13 @@ func (n *Node) completeSingleNode(port int) {
 	}
 	n.ZooKeeper = len(roles) == 0 && n.get("zookeeper.connect") != ""
 	if n.ZooKeeper {
-		n.Warnings = append(n.Warnings, "zookeeper.connect is not used: this node runs its own controller, and is the only broker of its cluster")
+		n.warn("zookeeper.connect is not used: this node runs its own controller, and is the only broker of its cluster")
 		maps.DeleteFunc(n.Configs, func(name, _ string) bool { return strings.HasPrefix(name, "zookeeper.") })
+	}
+	n.Standalone = n.ZooKeeper
+	if class := n.get(authorizerClass); len(roles) == 0 && slices.Contains(zooKeeperAuthorizers, class) {
+		n.warn("%s needs ZooKeeper: this node uses %s", class, standardAuthorizer)
+		n.Configs[authorizerClass] = standardAuthorizer
 	}
 	n.setDefault("process.roles", "broker,controller")
 	n.setDefault(controllerNames, "CONTROLLER")
@@ -112,6 +123,7 @@ func (n *Node) completeSingleNode(port int) {
 	if find(list, name) < 0 {
 		list = append(list, listener{name, "127.0.0.1", fmt.Sprint(port)})
 		n.setListeners(listeners, list)
+		n.Standalone = true
 	}
 	if !hasQuorum {
 		at := list[find(list, name)]
@@ -134,6 +146,26 @@ func (n *Node) protocols() map[string]string {
 	return protocols
 }
 
+// listenersWith returns the names of the listeners whose protocol contains SASL or SSL. The controllers' listener is
+// among them also if the node only connects to it.
+func (n *Node) listenersWith(security string) []string {
+	names, protocols := configs.List(strings.ToUpper(n.get(controllerNames))), n.protocols()
+	list, _ := n.listeners(listeners)
+	for _, l := range list {
+		if !slices.Contains(names, l.name) {
+			names = append(names, l.name)
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(protocols[name], security) })
+}
+
+func (n *Node) isController(listener string) bool {
+	return slices.Contains(configs.List(strings.ToUpper(n.get(controllerNames))), listener)
+}
+
+// prefixOf returns the prefix of the configs of a listener.
+func prefixOf(listener string) string { return "listener.name." + strings.ToLower(listener) + "." }
+
 // mapToPlaintext adds a listener to the protocol map, unless it is there.
 func (n *Node) mapToPlaintext(name string) {
 	if _, ok := n.protocols()[name]; !ok {
@@ -149,11 +181,10 @@ func (n *Node) advertiseHostname(hostname string) {
 	if !ok1 || !ok2 || hostname == "" {
 		return
 	}
-	ofQuorum := configs.List(strings.ToUpper(n.get(controllerNames)))
 	for _, l := range bound {
 		i := find(told, l.name)
 		switch {
-		case slices.Contains(ofQuorum, l.name) && n.get(voters) != "": // its address is in the list of voters
+		case n.isController(l.name) && n.get(voters) != "": // its address is in the list of voters
 		case i < 0 && l.host == "":
 			told = append(told, listener{l.name, hostname, l.port})
 		case i >= 0 && told[i].host == "":

@@ -86,7 +86,7 @@ func wurstmeisterTopics(text string) []string {
 
 // unknownVariables returns warnings about variables that look like those of this package.
 func unknownVariables(names []string) (warnings []string) {
-	known := []string{"SIMRUN_DATA", "SIMRUN_SECRET"}
+	known := []string{"SIMRUN_DATA", "SIMRUN_SECRET", "SIMRUN_CTL_TOKEN"}
 	for _, v := range flagVariables {
 		known = append(known, v.variable)
 	}

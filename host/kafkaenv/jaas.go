@@ -1,6 +1,7 @@
 package kafkaenv
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -8,7 +9,18 @@ import (
 	"slices"
 	"strings"
 
+	"trial/engine/kafka/control/configs"
 	"trial/internal/textfile"
+)
+
+const (
+	jaasConfig          = "sasl.jaas.config"
+	enabledMechanisms   = "sasl.enabled.mechanisms"
+	brokerMechanism     = "sasl.mechanism.inter.broker.protocol"
+	controllerMechanism = "sasl.mechanism.controller.protocol"
+
+	plainModule = "org.apache.kafka.common.security.plain.PlainLoginModule"
+	scramModule = "org.apache.kafka.common.security.scram.ScramLoginModule"
 )
 
 // jaasOption matches the option of the JVM that names a JAAS file. A second = means "only this file".
@@ -16,41 +28,58 @@ var jaasOption = regexp.MustCompile(`-Djava\.security\.auth\.login\.config==?(?:
 
 // mechanismsOf lists the SASL mechanisms of each login module.
 var mechanismsOf = map[string][]string{
-	"org.apache.kafka.common.security.plain.PlainLoginModule":             {"plain"},
-	"org.apache.kafka.common.security.scram.ScramLoginModule":             {"scram-sha-256", "scram-sha-512"},
+	plainModule: {"plain"},
+	scramModule: {"scram-sha-256", "scram-sha-512"},
 	"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule": {"oauthbearer"},
 }
 
 // AddJAAS adds the login modules of the JAAS file that the JVM options name to the configs of a server.properties.
 // overrides has the configs that replace those of the file.
-func AddJAAS(configs, overrides map[string]string, options string, readFile func(string) ([]byte, error)) error {
-	n := Node{Configs: maps.Clone(configs)}
+func AddJAAS(set, overrides map[string]string, options string, readFile func(string) ([]byte, error)) error {
+	n := Node{Configs: maps.Clone(set)}
 	maps.Copy(n.Configs, overrides)
-	err := n.readJAAS(options, readFile)
+	err := n.readJAAS(jaasFileOf(options), readFile)
 	for name, value := range n.Configs { // unordered: they go into a map
 		if _, overridden := overrides[name]; !overridden {
-			configs[name] = value
+			set[name] = value
 		}
 	}
 	return err
 }
 
-// readJAAS sets sasl.jaas.config for each SASL listener from the JAAS file in KAFKA_OPTS. A listener uses the
-// section NAME.KafkaServer, or else KafkaServer; its own configs have priority (JaasContext.loadServerContext).
-func (n *Node) readJAAS(options string, readFile func(string) ([]byte, error)) error {
+// jaasFileOf returns the JAAS file that options of the JVM name, or "".
+func jaasFileOf(options string) string {
 	found := jaasOption.FindAllStringSubmatch(options, -1)
-	protocols := n.protocols()
-	maps.DeleteFunc(protocols, func(_, protocol string) bool { return !strings.HasPrefix(protocol, "SASL_") })
-	list, _ := n.listeners(listeners)
-	used := strings.Split(strings.ToUpper(strings.ReplaceAll(n.get(controllerNames), " ", "")), ",")
-	for _, l := range list {
-		used = append(used, l.name)
+	if len(found) == 0 {
+		return ""
 	}
-	used = slices.DeleteFunc(used, func(name string) bool { return protocols[name] == "" })
-	if len(found) == 0 || len(used) == 0 {
+	return strings.TrimPrefix(strings.Join(found[len(found)-1][1:], ""), "file:")
+}
+
+// jaasConfigOf returns the name of the config with the login module of a listener and a mechanism.
+func jaasConfigOf(listener, mechanism string) string {
+	return prefixOf(listener) + strings.ToLower(mechanism) + "." + jaasConfig
+}
+
+// mechanisms returns the SASL mechanisms that the node uses at a listener; none if the configs name none.
+func (n *Node) mechanisms(listener string) []string {
+	if list, _ := n.listeners(listeners); find(list, listener) < 0 { // a broker only connects to the controllers
+		return configs.List(n.get(controllerMechanism))
+	}
+	return configs.List(cmp.Or(n.get(prefixOf(listener)+enabledMechanisms), n.get(enabledMechanisms)))
+}
+
+// readJAAS sets sasl.jaas.config for each SASL listener from a JAAS file. A listener uses the section
+// NAME.KafkaServer, or else KafkaServer. Its own configs have priority, and if all listeners have them, the file is
+// not read (JaasContext.loadServerContext).
+func (n *Node) readJAAS(file string, readFile func(string) ([]byte, error)) error {
+	used := slices.DeleteFunc(n.listenersWith("SASL"), func(listener string) bool {
+		list := n.mechanisms(listener)
+		return len(list) > 0 && !slices.ContainsFunc(list, func(m string) bool { return n.get(jaasConfigOf(listener, m)) == "" })
+	})
+	if file == "" || len(used) == 0 {
 		return nil
 	}
-	file := strings.TrimPrefix(strings.Join(found[len(found)-1][1:], ""), "file:")
 	data, err := readFile(file)
 	if err != nil {
 		return fmt.Errorf("KAFKA_OPTS names a JAAS file: %w", err)
@@ -68,7 +97,7 @@ func (n *Node) readJAAS(options string, readFile func(string) ([]byte, error)) e
 		for _, module := range modules {
 			class, _, _ := strings.Cut(module, " ")
 			for _, mechanism := range mechanismsOf[class] {
-				n.setDefault("listener.name."+name+"."+mechanism+".sasl.jaas.config", module)
+				n.setDefault(jaasConfigOf(name, mechanism), module)
 			}
 		}
 	}

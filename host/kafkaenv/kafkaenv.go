@@ -11,9 +11,12 @@ package kafkaenv
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"trial/host/configfile"
 )
 
 // MountedProperties is the server.properties that users mount into a container.
@@ -38,18 +41,30 @@ type Node struct {
 	ClusterID string            // empty if no variable sets it
 	// ZooKeeper reports that the configs were written for ZooKeeper. The node uses its own controller instead.
 	ZooKeeper bool
-	Flags     []Flag
-	Warnings  []string
+	// Standalone reports that the configs have no controller which other nodes could use.
+	Standalone  bool
+	Credentials []User // for SCRAM
+	Flags       []Flag
+	Warnings    []string
 }
+
+// User is a name with a password.
+type User struct{ Name, Password string }
 
 // ID returns the id of the node, as it is configured.
 func (n *Node) ID() string { return cmp.Or(n.get("node.id"), n.get("broker.id")) }
 
 func (n *Node) get(name string) string { return strings.TrimSpace(n.Configs[name]) }
 
-// setDefault sets a config that is missing or empty.
+func (n *Node) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(n.Warnings, text) {
+		n.Warnings = append(n.Warnings, text)
+	}
+}
+
+// setDefault sets a config that is missing or empty. An empty value sets nothing.
 func (n *Node) setDefault(name, value string) {
-	if n.get(name) == "" {
+	if n.get(name) == "" && value != "" {
 		n.Configs[name] = value
 	}
 }
@@ -57,25 +72,34 @@ func (n *Node) setDefault(name, value string) {
 // Translate returns the node that the variables and the files of a container describe.
 func Translate(c Container) (*Node, error) {
 	env := variables(c.Env)
-	n := &Node{Configs: map[string]string{}, ClusterID: strings.TrimSpace(cmp.Or(env["CLUSTER_ID"], env["KAFKA_KRAFT_CLUSTER_ID"], env["KAFKA_CLUSTER_ID"]))}
-	n.Flags, n.Warnings = flags(env), unknownVariables(slices.Sorted(maps.Keys(env)))
+	n := &Node{Configs: map[string]string{}, Warnings: unknownVariables(slices.Sorted(maps.Keys(env)))}
+	b := newBitnami(n, env, c.ReadFile)
+	n.Flags, n.ClusterID = flags(env), strings.TrimSpace(cmp.Or(env["CLUSTER_ID"], env["KAFKA_KRAFT_CLUSTER_ID"], env["KAFKA_CLUSTER_ID"]))
 	maps.Copy(n.Configs, c.Mounted)
 	if err := n.readVariables(env); err != nil {
 		return nil, err
 	}
-	if dir := env["SIMRUN_DATA"]; dir != "" && n.get("log.dir") == "" {
+	warnings, err := configfile.Resolve(func(name string) (string, bool) { v, ok := env[name]; return v, ok }, n.Configs)
+	if err != nil {
+		return nil, err
+	}
+	n.Warnings = append(n.Warnings, warnings...)
+	if dir := b.dataDir(env["SIMRUN_DATA"]); dir != "" && n.get("log.dir") == "" {
 		n.setDefault("log.dirs", dir)
 	}
-	if slices.ContainsFunc(c.Env, func(kv string) bool { return strings.HasPrefix(kv, bitnamiPrefix) }) {
-		n.useOneReplica() // as in the server.properties of Bitnami's image
-	}
+	b.completeCluster()
 	n.completeListeners()
 	n.completeSingleNode(c.ControllerPort)
 	n.advertiseHostname(c.Hostname)
 	if err := n.readSecrets(env, c.ReadFile); err != nil {
 		return nil, err
 	}
-	if err := n.readJAAS(env["KAFKA_OPTS"], c.ReadFile); err != nil {
+	if b.used {
+		err = b.secure()
+	} else {
+		err = n.readJAAS(jaasFileOf(env["KAFKA_OPTS"]), c.ReadFile)
+	}
+	if err != nil {
 		return nil, err
 	}
 	return n, nil

@@ -10,11 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-const (
-	plainModule = "org.apache.kafka.common.security.plain.PlainLoginModule"
-	scramModule = "org.apache.kafka.common.security.scram.ScramLoginModule"
-	absent      = "(absent)"
-)
+const absent = "(absent)"
 
 type table = map[string]string
 
@@ -110,11 +106,50 @@ func TestANodeOfAClusterKeepsKafkasDefaults(t *testing.T) {
 	wantConfigs(t, container(nil, "KAFKA_PROCESS_ROLES=broker"), table{voters: absent})
 }
 
+func TestZooKeepersAuthorizerIsReplaced(t *testing.T) {
+	for _, class := range zooKeeperAuthorizers {
+		n := wantConfigs(t, container(nil, "KAFKA_ZOOKEEPER_CONNECT=z:2181", "KAFKA_AUTHORIZER_CLASS_NAME="+class), table{authorizerClass: standardAuthorizer})
+		if !n.Standalone || len(n.Warnings) != 2 {
+			t.Errorf("standalone: %v, warnings %q", n.Standalone, n.Warnings)
+		}
+	}
+	wantConfigs(t, container(nil, "KAFKA_ZOOKEEPER_CONNECT=z:2181", "KAFKA_AUTHORIZER_CLASS_NAME=my.Own"), table{authorizerClass: "my.Own"})
+}
+
+func TestDefaultsFollowTheValuesOfProviders(t *testing.T) {
+	wantConfigs(t, container(nil, "KAFKA_CONFIG_PROVIDERS=env", "KAFKA_CONFIG_PROVIDERS_ENV_CLASS=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+		"KAFKA_ADVERTISED_LISTENERS=${env:ADDRESSES}", "ADDRESSES=PLAINTEXT://kafka:7"), table{listeners: "PLAINTEXT://0.0.0.0:7,CONTROLLER://127.0.0.1:40000"})
+}
+
+const ssl = "KAFKA_ADVERTISED_LISTENERS=SSL://kafka:9093"
+
+func TestLeftOverVariablesOfStoresDoNoHarm(t *testing.T) {
+	files := table{"/etc/kafka/secrets/creds": "p", "/etc/kafka/secrets/t.jks": ""}
+	const location, password = "ssl.truststore.location", "ssl.truststore.password"
+	const file, credentials = "KAFKA_SSL_TRUSTSTORE_FILENAME=", "KAFKA_SSL_TRUSTSTORE_CREDENTIALS="
+	wantConfigs(t, container(files, "KAFKA_SSL_KEYSTORE_CREDENTIALS=gone", credentials+"gone"), table{"ssl.keystore.password": absent, password: absent})
+	wantConfigs(t, container(files, ssl, file+"gone", credentials+"creds"), table{location: absent, password: absent})
+	wantConfigs(t, container(files, file+"t.jks", credentials+"creds", "KAFKA_SSL_TRUSTSTORE_LOCATION=/own"), table{location: "/own", password: "p"})
+	if _, err := Translate(container(files, ssl, "KAFKA_SSL_CLIENT_AUTH=required", credentials+"gone")); err == nil {
+		t.Error("a missing file that the images need was accepted")
+	}
+}
+
+func TestAJAASFileIsNeededOnlyByMechanismsWithoutAConfig(t *testing.T) {
+	env := []string{jaasEnv[0], "KAFKA_LISTENERS=C://:3", jaasEnv[2], jaasEnv[3]}
+	for _, files := range []table{nil, {"/jaas.conf": "{ invalid"}} {
+		wantConfigs(t, container(files, append(env, "KAFKA_SASL_ENABLED_MECHANISMS=PLAIN")...), table{"listener.name.c.plain.sasl.jaas.config": "own"})
+		if _, err := Translate(container(files, append(env, "KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-256")...)); err == nil {
+			t.Errorf("%v: SCRAM has no login module", files)
+		}
+	}
+}
+
 func TestPasswordsAreReadFromSecrets(t *testing.T) {
 	files := table{"/etc/kafka/secrets/creds": "\ufeffpass word\r\n"}
-	wantConfigs(t, container(files, "KAFKA_SSL_KEYSTORE_FILENAME=k.jks", "KAFKA_SSL_KEY_CREDENTIALS=creds"),
+	wantConfigs(t, container(files, ssl, "KAFKA_SSL_KEYSTORE_FILENAME=k.jks", "KAFKA_SSL_KEY_CREDENTIALS=creds"),
 		table{"ssl.keystore.location": "/etc/kafka/secrets/k.jks", "ssl.key.password": "pass word", "ssl.keystore.filename": absent})
-	_, err := Translate(container(files, "KAFKA_SSL_KEY_CREDENTIALS=hunter2"))
+	_, err := Translate(container(files, ssl, "KAFKA_SSL_KEY_CREDENTIALS=hunter2"))
 	if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "KAFKA_SSL_KEY_CREDENTIALS") {
 		t.Errorf("a missing file: %v", err)
 	}
@@ -184,6 +219,7 @@ func FuzzTranslate(f *testing.F) {
 	f.Add(strings.Join(jaasEnv, "\x00"), jaasFile)
 	f.Add("KAFKA_ZOOKEEPER_CONNECT=z\x00KAFKA_ADVERTISED_LISTENERS=A://[::1]:1,\x00KAFKA_X=\\u0041\\\n b\x00SIMRUN_TOPICS=a,b", "")
 	f.Add("KAFKA_CONTROLLER_LISTENER_NAMES=,c\x00KAFKA_SSL_KEY_CREDENTIALS=f\x00KAFKA_CFG_BROKER_ID=-1\x00KAFKA_CREATE_TOPICS=a:1:1:b", "\xff\xfep")
+	f.Add(strings.Join(bitnamiEnv, "\x00")+"\x00KAFKA_CLIENT_USERS_FILE=f\x00KAFKA_TLS_TYPE=PEM\x00KAFKA_INITIAL_CONTROLLERS=1@a:1:x,2", "a")
 	f.Fuzz(func(t *testing.T, env, file string) {
 		c := container(nil, strings.Split(env, "\x00")...)
 		c.ReadFile = func(string) ([]byte, error) { return []byte(file), nil }

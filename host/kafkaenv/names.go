@@ -16,7 +16,7 @@ const (
 // notConfigs are the variables for the JVM, for other programs of the images, and for this package.
 var notConfigs = []string{
 	"KAFKA_VERSION", "KAFKA_OPTS", "KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_GC_LOG_OPTS", "KAFKA_TOOLS_LOG4J_LOGLEVEL",
-	"KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_ENABLE_KRAFT", "KAFKA_CREATE_TOPICS",
+	"KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CREATE_TOPICS",
 	"KAFKA_SSL_KEYSTORE_FILENAME", "KAFKA_SSL_KEYSTORE_CREDENTIALS", "KAFKA_SSL_KEY_CREDENTIALS",
 	"KAFKA_SSL_TRUSTSTORE_FILENAME", "KAFKA_SSL_TRUSTSTORE_CREDENTIALS",
 }
@@ -30,7 +30,7 @@ func configName(variable, prefix string) (name string, ok bool) {
 	name, ok = strings.CutPrefix(variable, prefix)
 	starts := func(p string) bool { return strings.HasPrefix(variable, p) }
 	if !ok || name == "" || prefix == kafkaPrefix && starts(bitnamiPrefix) ||
-		slices.Contains(notConfigs, variable) || slices.ContainsFunc(notConfigPrefixes, starts) {
+		slices.Contains(notConfigs, variable) || isBitnamiVariable(variable) || slices.ContainsFunc(notConfigPrefixes, starts) {
 		return "", false
 	}
 	name = strings.ReplaceAll(strings.ToLower(name), "_", ".")

@@ -66,7 +66,7 @@ func (p *identity) warnIfBrokersLackPermission(set map[string]string, logger *sl
 	if p.brokers.Mechanism != "" {
 		principal = setup.Principal(p.brokers.User)
 	}
-	if !isSuperUser(set, principal) {
+	if !isSuperUser(set, principal) && !list[i].security.IsNode(p.brokers.Mechanism, p.brokers.User) {
 		logger.Warn(fmt.Sprintf("super.users does not contain %s, the principal of brokers at the listener %s: replication and transactions fail unless an ACL allows it ClusterAction", principal, p.interBroker), "node", p.id)
 	}
 }

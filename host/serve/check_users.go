@@ -17,7 +17,7 @@ func (c *Cluster) warnOfUnknownUsers() {
 	if c.cfg.Logger == nil || !c.nodes[0].broker {
 		return
 	}
-	logged := []string{"", setup.Default, nodeUser, strings.TrimPrefix(acl.Anonymous, "User:")}
+	logged := []string{"", setup.Default, strings.TrimPrefix(acl.Anonymous, "User:")}
 	known := c.usersWithPasswords()
 	check := func(what, name string) {
 		if name = strings.TrimPrefix(name, "User:"); slices.Contains(logged, name) || known[name] {

@@ -8,11 +8,13 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"trial/host/serve"
+	"trial/internal/tier"
 )
 
 // startLog starts and ends a cluster. It returns the log and the error of the start.
@@ -38,7 +40,7 @@ func TestStartRefusesCredentialsThatCannotWork(t *testing.T) {
 	for want, set := range map[string]map[string]string{
 		"add user_admin with the same password":  plain(`user_alice="a"`),
 		"password and user_admin must be equal":  plain(`user_admin="other"`),
-		"ssl.key.password has a placeholder":     {"config.providers": "file", "ssl.key.password": "${file:/s3cret:key}"},
+		"cannot load the Java class":             {"config.providers": "v", "config.providers.v.class": "my.Vault", "ssl.key.password": "s3cret${v:key}"},
 		"ssl.keystore.password is a placeholder": {"listeners": "SSL://127.0.0.1:0", "ssl.keystore.location": "checks_test.go", "ssl.keystore.password": "${file:/s3cret:key}"},
 	} {
 		if _, err := startLog(t, serve.Config{Brokers: 3, Settings: set}); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
@@ -104,5 +106,41 @@ func TestUsersThatDoNotExistAreLogged(t *testing.T) {
 		if log, err := startLog(t, cfg); err != nil || !strings.Contains(log, want) || strings.Count(log, "has no effect") != 1 {
 			t.Errorf("%v; want one warning with %q:\n%s", err, want, log)
 		}
+	}
+}
+
+func TestSecuredDataWithoutSecurityIsLogged(t *testing.T) {
+	tier.Need(t, tier.Normal, "it starts eight clusters on disk")
+	t.Parallel()
+	users, acls := []serve.User{{Name: "alice", Password: "a"}}, []string{"allow alice read topic a"}
+	const noLogin, noACLs, open = "without authentication", "without an authorizer", "the same data without security"
+	for _, x := range []struct {
+		first, then serve.Config
+		want        []string
+	}{
+		{serve.Config{Users: users, ACLs: acls}, serve.Config{}, []string{noLogin, noACLs, open}},
+		{serve.Config{Users: users, ACLs: acls}, serve.Config{Users: users}, []string{noACLs}},
+		{serve.Config{TLS: t.TempDir()}, serve.Config{}, []string{open}},
+		{serve.Config{}, serve.Config{Topics: []serve.Topic{{Name: "a"}}}, nil},
+	} {
+		x.first.Data = t.TempDir()
+		x.then.Data = x.first.Data
+		stop(t, start(t, x.first))
+		log, err := startLog(t, x.then)
+		for _, text := range []string{noLogin, noACLs, open} {
+			if err != nil || strings.Contains(log, text) != slices.Contains(x.want, text) {
+				t.Errorf("%v; want only %q in the log:\n%s", err, x.want, log)
+			}
+		}
+	}
+}
+
+func TestAdvertiseIsAHost(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"127.0.0.1:9093", "kafka:9092", "[::1]:9092", "PLAINTEXT://kafka", "a,b"} {
+		refusesToStart(t, serve.Config{Advertise: text}, "one host without a port")
+	}
+	if addr := start(t, serve.Config{Advertise: "[::1]"}).Addrs()[0]; !strings.HasPrefix(addr, "[::1]:") {
+		t.Errorf("the address is %s", addr)
 	}
 }

@@ -35,6 +35,9 @@ type Cluster struct {
 // port or directory that is not available, or the broker that does not start. After an error nothing
 // is running. ctx limits the time of the start; it does not end the cluster later.
 func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
+	if err := cfg.resolve(); err != nil {
+		return nil, err
+	}
 	if err := cfg.declare(); err != nil {
 		return nil, err
 	}
@@ -80,6 +83,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	}
 	c.warnOfUnknownUsers()
 	c.warnIfBrokersLackCredential()
+	c.warnOfSecuredData()
 	c.open(ctx)
 	return c, nil
 }

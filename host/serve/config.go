@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -48,17 +49,23 @@ type Config struct {
 	ClusterID string
 	// Settings are broker configs with Kafka's names. metadata.log.dir is a directory with a folder
 	// for each node, like Data. It may be one of those in Data. listeners and advertised.listeners
-	// have the addresses of broker 1, or of the first peer.
+	// have the addresses of broker 1, or of the first peer. With config.providers, values here and in
+	// Own may have placeholders, such as ${env:NAME} and ${file:PATH:KEY}.
 	Settings map[string]string
 	// Own has the configs of one node from its server.properties, including its identity and its
 	// addresses. Then Brokers, Peers, Racks and Listen must be empty, and Data has its log.dirs.
 	Own map[string]string
+	// Standalone says that no other node joins the node of Own. With an authorizer it then needs no
+	// entry for itself in super.users, like the brokers of a cluster in one process.
+	Standalone bool
 
 	// Topics are created if they do not exist. It is an error if one exists with other values.
 	Topics []Topic
 	// Users can log in with PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512. If no listener for clients has
 	// SASL, all of them get it. A stored user gets the password from here.
 	Users []User
+	// Credentials are stored for SCRAM-SHA-256 and SCRAM-SHA-512, like Users. They change no listener.
+	Credentials []User
 	// ACLs are permissions, as in "allow alice read,write topic orders". They turn the authorizer on.
 	// Their form is: allow|deny USER OPERATION[,OPERATION...] TYPE [NAME|PREFIX*] [from HOST].
 	ACLs []string
@@ -76,6 +83,9 @@ type Config struct {
 	// Secret is shared by the nodes of a cluster that run in separate processes. They then use
 	// mutual TLS for each other. Empty: nodes with TLS or Users derive a secret from these.
 	Secret string
+	// ControlToken is needed for all requests to the handlers of Control, Guard and RequireToken.
+	// Empty: they need none.
+	ControlToken string
 
 	// Prepare is called when the cluster has its topics, users, ACLs and quotas, before clients get
 	// their first response. It must not connect to the cluster. Its error ends the start.
@@ -116,6 +126,9 @@ func (c *Config) normalize() error {
 	if c.PortStep < 0 || c.PortStep > 65535 || c.PortStep != 0 && !c.allInProcess() {
 		return fmt.Errorf("port step %d: it is a number from 1 to 65535, for brokers in one process", c.PortStep)
 	}
+	if err := c.normalizeAdvertise(); err != nil {
+		return err
+	}
 	if len(c.Peers) > 0 {
 		return errors.Join(c.normalizeNode(), checkShared(c.Settings), c.checkReplicas(len(c.Peers)))
 	}
@@ -144,6 +157,17 @@ func (c *Config) normalize() error {
 		return fmt.Errorf("%d racks for %d brokers: set one rack for each broker, or none", len(c.Racks), c.Brokers)
 	}
 	return errors.Join(checkShared(c.Settings), c.checkReplicas(c.Brokers))
+}
+
+// normalizeAdvertise checks that Advertise is a host, and removes the brackets of an IPv6 address.
+func (c *Config) normalizeAdvertise() error {
+	if ip, err := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(c.Advertise, "["), "]")); err == nil {
+		c.Advertise = ip.String()
+	} else if strings.ContainsAny(c.Advertise, ":/,[] \t\n") {
+		return fmt.Errorf("advertise %q: write one host without a port, as in localhost; for another port than that of the listener, "+
+			"set advertised.listeners, as in PLAINTEXT://localhost:9093", c.Advertise)
+	}
+	return nil
 }
 
 // checkReplicas checks that there are enough brokers for the topics; 0: their number is not known.

@@ -36,9 +36,10 @@ type wireRule struct {
 }
 
 // Control serves the rules and faults of the cluster, and the data of its web page, as JSON below /ctl/. It accepts
-// only requests from this machine, unless anywhere is set. It never accepts those of other web sites. docs/ONDEMAND.md
-// has the paths.
+// only requests from this machine, unless anywhere is set. It never accepts those of other web sites, or those
+// without Config.ControlToken. It logs a warning if it bypasses logins or ACLs. docs/ONDEMAND.md has the paths.
 func (c *Cluster) Control(anywhere bool) http.Handler {
+	c.warnOfOpenControl(anywhere)
 	mux := http.NewServeMux()
 	handle := func(pattern string, f func(*http.Request) (any, error)) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
@@ -81,7 +82,7 @@ func (c *Cluster) Control(anywhere bool) http.Handler {
 	handle("GET "+viewPath+"/records", func(r *http.Request) (any, error) { return m.Records(r.Context(), r.URL.Query()) })
 	handle("GET "+viewPath+"/bytes", func(r *http.Request) (any, error) { return m.Bytes(r.Context(), r.URL.Query()) })
 	handle("GET "+viewPath+"/apis", func(*http.Request) (any, error) { return monitor.APIs(), nil })
-	return c.guard(anywhere, mux)
+	return c.guard(anywhere, viewPath, mux)
 }
 
 // sendDownload sends bytes of a record as a file, which a browser does not display.

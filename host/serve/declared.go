@@ -35,7 +35,7 @@ func (d *declared) empty() bool { return d.Empty() && len(d.topics) == 0 }
 // declare reads and checks what the cluster must have. An entry may be repeated, but not with
 // other values.
 func (c *Config) declare() error {
-	d, errs := declared{}, []error{c.checkTLSClients(), c.checkPlaceholders()}
+	d, errs := declared{}, []error{c.checkTLSClients(), c.checkControlToken()}
 	for _, t := range c.Topics {
 		if i := slices.IndexFunc(d.topics, func(o Topic) bool { return o.Name == t.Name }); i < 0 {
 			d.topics, errs = append(d.topics, t), append(errs, t.check())
@@ -43,7 +43,7 @@ func (c *Config) declare() error {
 			errs = append(errs, fmt.Errorf("topic %s is listed twice, with different values", t.Name))
 		}
 	}
-	for _, u := range c.Users {
+	for _, u := range slices.Concat(c.Users, c.Credentials) {
 		if u.Name == nodeUser {
 			errs = append(errs, fmt.Errorf("user %q: the nodes have this name; choose another one", u.Name))
 		} else if !slices.Contains(d.Users, setup.User(u)) {

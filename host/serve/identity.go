@@ -139,6 +139,7 @@ func (p *identity) use(plan *listenerPlan, logger *slog.Logger) (err error) {
 				l.security.Plain[u.Name] = u.Password
 			}
 		}
+		l.security.Nodes = plan.nodeAccounts(l)
 		if err := p.advertise(l); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
+	"trial/engine/kafka/sasl"
 )
 
 // The configs that describe listeners.
@@ -40,7 +41,8 @@ type listenerPlan struct {
 	clients []endpoint        // of a broker; without security and tls, and advertised may be empty
 	// controller has a name and a protocol. It has an address only if the node listens there.
 	controller endpoint
-	users      []User // for PLAIN
+	users      []User       // for PLAIN
+	trusted    []sasl.Login // passwords of nodes that give all permissions
 }
 
 // configsOf returns a getter for configs.

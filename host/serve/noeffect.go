@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
+	"trial/host/configfile"
 )
 
 // logNoEffect logs the configs that have no effect here, and those that Kafka does not define, in
@@ -34,7 +35,8 @@ func (c *Config) logNoEffect() {
 func withoutIdentity(set map[string]string) map[string]string {
 	out := map[string]string{}
 	for name, v := range set { // unordered: they go into a map
-		if !configs.Place(name) && configs.Broker(name) != nil || slices.Contains(listenerConfigs, name) || kafka.OfAuthorizer(name) || kafka.OfListener(name) != nil {
+		if !configs.Place(name) && configs.Broker(name) != nil || slices.Contains(listenerConfigs, name) || kafka.OfAuthorizer(name) || kafka.OfListener(name) != nil ||
+			configfile.OfProviders(name) {
 			out[name] = v
 		}
 	}

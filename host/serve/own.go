@@ -53,7 +53,7 @@ func (c *Config) normalizeOwn() (err error) {
 	if err := p.use(plan, c.Logger); err != nil {
 		return err
 	}
-	c.Settings = engineSettings(plan.set, all, !c.asksForSecurity())
+	c.Settings = engineSettings(plan.set, all, !c.asksForSecurity() && !slices.ContainsFunc(plan.all(), func(l *endpoint) bool { return l.private }))
 	if c.Data == "" {
 		logDirs := configs.Broker("log.dir").Default
 		for _, name := range []string{"log.dir", "log.dirs"} { // log.dirs overrides log.dir

@@ -1,41 +1,34 @@
 package serve
 
 import (
-	"bytes"
-	"fmt"
+	"maps"
 	"os"
+	"slices"
 
-	"github.com/magiconair/properties"
+	"trial/host/configfile"
 )
 
-// ReadProperties reads a server.properties in Java's syntax, as Kafka does (Utils.loadProps). It
-// skips a byte order mark, which some editors add.
-func ReadProperties(path string) (map[string]string, error) {
-	data, err := os.ReadFile(path)
+// ReadProperties reads a server.properties in Java's syntax, as Kafka does. It skips a byte order
+// mark, which some editors add. Placeholders of config providers stay; Start replaces them.
+func ReadProperties(path string) (map[string]string, error) { return configfile.Read(path) }
+
+// resolve replaces the placeholders in Own and Settings. The maps of the caller stay unchanged.
+func (c *Config) resolve() error {
+	c.Own, c.Settings = maps.Clone(c.Own), maps.Clone(c.Settings)
+	warnings, err := configfile.Resolve(os.LookupEnv, c.Own, c.Settings)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) || bytes.IndexByte(data[:min(len(data), 2)], 0) >= 0 {
-		return nil, fmt.Errorf("%s is a file in UTF-16: save it as UTF-8", path)
+	all := map[string]string{}
+	maps.Copy(all, c.Own)
+	maps.Copy(all, c.Settings)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if configfile.HasPlaceholder(all[name]) {
+			warnings = append(warnings, name+" has a placeholder that no provider in config.providers has replaced: it is used as written")
+		}
 	}
-	for _, end := range []string{"\r\n", "\r"} { // after a backslash the library accepts only \n
-		data = bytes.ReplaceAll(data, []byte(end), []byte("\n"))
+	for _, w := range warnings {
+		c.log().Warn(w)
 	}
-	data = append(data, '\n') // a backslash may be the last character
-	loader := properties.Loader{Encoding: properties.ISO_8859_1, DisableExpansion: true}
-	p, err := loader.LoadBytes(bytes.TrimPrefix(data, []byte("\ufeff")))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if p.Len() == 0 {
-		return nil, fmt.Errorf("%s has no configs", path)
-	}
-	set := map[string]string{}
-	for _, name := range p.Keys() {
-		set[name], _ = p.Get(name)
-	}
-	if err := (&Config{Own: set}).checkPlaceholders(); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return set, nil
+	return nil
 }

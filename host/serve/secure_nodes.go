@@ -17,7 +17,7 @@ import (
 
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/sasl"
-	"trial/engine/kafka/setup"
+	"trial/engine/kafka/security"
 	"trial/host"
 )
 
@@ -28,6 +28,9 @@ import (
 //   - nodes in separate processes use mutual TLS with a key that they derive from a shared secret.
 //     PLAIN would send the secret to whoever listens at the address of a peer. SCRAM needs the
 //     metadata log, which the controllers do not have before their first election.
+//
+// Nodes have all permissions because of their credential. Their name is not in super.users, because
+// the token or the certificate of a client may have any name.
 
 const (
 	// nodesListener is the name of the private listener between brokers.
@@ -44,7 +47,7 @@ const (
 func (c *Config) privateListeners(p *listenerPlan, nodes endpoint) (names []string) {
 	asked, inProcess := c.asksForSecurity(), c.allInProcess()
 	// With an authorizer, anonymous nodes would have no permission.
-	locked := inProcess && p.set[authorizerClass] != "" && !isSuperUser(p.set, acl.Anonymous)
+	locked := (inProcess || c.Standalone) && p.set[authorizerClass] != "" && !isSuperUser(p.set, acl.Anonymous)
 	if !asked && !locked && !c.catchesUp && !(inProcess && c.hasListeners()) {
 		return nil
 	}
@@ -89,7 +92,7 @@ func (p *listenerPlan) authenticatesNodes(l *endpoint, mechanismConfig string) b
 	return sslConfig(p.set, l, "ssl.client.auth") == "required" && p.hasKey(l)
 }
 
-// protectNodes configures the private listeners, and makes the nodes super users.
+// protectNodes configures the private listeners, and gives the nodes all permissions.
 func (c *Config) protectNodes(p *listenerPlan, private []string) error {
 	if len(c.ACLs)+len(c.SuperUsers) > 0 {
 		p.trustLogin(&p.controller, controllerMechanism)
@@ -98,7 +101,6 @@ func (c *Config) protectNodes(p *listenerPlan, private []string) error {
 	if len(private) == 0 {
 		return nil
 	}
-	p.addSuperUser(setup.Principal(nodeUser))
 	protect := p.withPassword(rand.Text())
 	if secret, err := c.sharedSecret(p); err != nil {
 		return err
@@ -115,15 +117,34 @@ func (c *Config) protectNodes(p *listenerPlan, private []string) error {
 	return nil
 }
 
-// trustLogin makes a super user of the name with which nodes log in at a listener.
+// trustLogin gives all permissions to the password with which nodes log in at a listener.
 func (p *listenerPlan) trustLogin(l *endpoint, mechanismConfig string) {
 	if l == nil || l.private {
 		return
 	}
 	get := configsOf(p.set)
 	if login, err := loginFor(get, l.name, l.protocol, get(mechanismConfig)); err == nil && login.User != "" { // identity.use reports the error
-		p.addSuperUser(setup.Principal(login.User))
+		p.trusted = append(p.trusted, login)
 	}
+}
+
+// nodeAccounts returns the accounts of a listener that only the credential of the nodes opens.
+func (p *listenerPlan) nodeAccounts(l *endpoint) (list []security.Account) {
+	switch {
+	case l.private && usesSASL(l.protocol):
+		return []security.Account{{Mechanism: sasl.Plain, Name: nodeUser}}
+	case l.private:
+		return []security.Account{{Mechanism: security.Certificate, Name: nodeUser}}
+	}
+	for _, login := range p.trusted {
+		if login.Mechanism != sasl.Plain { // all listeners have the same credentials for SCRAM
+			list = append(list, security.Account{Mechanism: login.Mechanism, Name: login.User})
+		}
+		if l.security.Plain[login.User] == login.Password {
+			list = append(list, security.Account{Mechanism: sasl.Plain, Name: login.User})
+		}
+	}
+	return list
 }
 
 // withPassword returns a function that makes a listener accept only this password.

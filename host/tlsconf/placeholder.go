@@ -12,7 +12,7 @@ var placeholder = regexp.MustCompile(`^\$\{[^}:]+:[^}]+\}$`)
 func (c *Conf) explainPlaceholder(err error) error {
 	for _, name := range []string{"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password"} {
 		if placeholder.MatchString(c.get(name)) {
-			return fmt.Errorf("%w; %s is a placeholder: config providers are not supported, write the value itself", err, name)
+			return fmt.Errorf("%w; %s is a placeholder that no provider in config.providers has replaced", err, name)
 		}
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 // they can be written with any id that OpenShift assigns.
 const user = 1000
 
+// dataDir is the default of log.dirs. Package kafkaenv knows this path, too.
 const dataDir = "/var/lib/kafka/data"
 
 // entry is a file, a directory or a link. Missing parent directories belong to root.
@@ -41,6 +42,7 @@ func script(path, body string) entry {
 var writable = []string{
 	"/home/appuser", "/etc/kafka", "/etc/kafka/docker", "/etc/kafka/secrets", "/etc/confluent/docker", "/mnt/shared/config",
 	"/opt/kafka", "/opt/kafka/config", "/var/lib/kafka", dataDir,
+	"/bitnami/kafka", "/bitnami/kafka/data", // a new volume gets the owner of its mount point
 }
 
 // startScripts returns the scripts in the directory of apache/kafka or of confluentinc/cp-kafka. Only launch
@@ -69,6 +71,7 @@ func systemFiles(toolbox []byte) []entry {
 		file("/usr/bin/toolbox", 0o755, toolbox),
 		link("/bin", "usr/bin"),
 		link("/sbin", "usr/sbin"),
+		link("/opt/bitnami/kafka/bin", "../../kafka/bin"),
 		{path: "/usr/sbin", kind: tar.TypeDir, mode: 0o755},
 		{path: "/tmp", kind: tar.TypeDir, mode: 0o1777},
 		{path: "/var/tmp", kind: tar.TypeDir, mode: 0o1777},

@@ -62,6 +62,11 @@ func (c *controller) registerIncarnation(d *decision, req *kmsg.BrokerRegistrati
 		}
 	}
 	c.h.Logf(engine.Info, "registered broker %d with epoch %d; clean shutdown before: %v", req.BrokerID, rec.BrokerEpoch, clean)
+	if open := func(e image.Endpoint) bool { return e.Protocol == 0 }; old != nil && !slices.ContainsFunc(old.Endpoints, open) {
+		if i := slices.IndexFunc(rec.Endpoints, open); i >= 0 {
+			c.h.Logf(engine.Warn, "broker %d had TLS or SASL at all listeners; its listener %q now serves the same data without security", req.BrokerID, rec.Endpoints[i].Name)
+		}
+	}
 	return rec.BrokerEpoch
 }
 
