@@ -24,6 +24,7 @@ type Cluster struct {
 	admin     *kadm.Client
 	controls  controls
 	faults    faults
+	layout    layout
 	closing   sync.Once
 	closed    chan struct{}
 }
@@ -47,6 +48,7 @@ func NewCluster(opts ...Opt) (_ *Cluster, err error) {
 		return nil, errors.Join(cfg.refused...)
 	}
 	c := &Cluster{cfg: cfg, closed: make(chan struct{})}
+	c.layout.removed, c.layout.factors = map[int32]voter{}, map[partitionID]factor{}
 	c.controls.init(c.closed)
 	defer func() {
 		if err != nil {
@@ -137,11 +139,13 @@ func (c *Cluster) startCoordinators(ctx context.Context) error {
 	})
 }
 
-// ListenAddrs returns the addresses of the brokers, in the order of their ids.
+// ListenAddrs returns the addresses of the brokers that are not removed, in the order of their ids.
 func (c *Cluster) ListenAddrs() []string {
 	var addrs []string
-	for _, l := range c.listeners {
-		addrs = append(addrs, l.Addr().String())
+	for id, l := range c.listeners {
+		if !c.layout.isRemoved(int32(id) + 1) {
+			addrs = append(addrs, l.Addr().String())
+		}
 	}
 	return addrs
 }

@@ -3,163 +3,147 @@ package kfake
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // The methods of this file change the cluster as an administrator does, and return when all brokers know the
 // result. Ids in this file are those of Trial's brokers, except for arguments and results of exported methods.
 
-// leaders has the id of a broker for partitions of topics.
-type leaders map[string]map[int32]int32
+// move makes a broker the leader of a partition.
+type move struct {
+	partition
+	to int32
+}
 
 // MoveTopicPartition makes a broker the leader of a partition. It becomes the first replica, and an election
-// follows.
+// follows. The leader epoch grows also if the broker is the leader already.
 func (c *Cluster) MoveTopicPartition(topic string, partition, nodeID int32) error {
 	if err := c.known(nodeID); err != nil {
 		return err
 	}
 	ctx, cancel := c.limit()
 	defer cancel()
-	return c.lead(ctx, leaders{topic: {partition: nodeID + 1}})
+	p, err := c.partition(ctx, topic, partition)
+	if err != nil {
+		return err
+	}
+	if p.Leader == nodeID+1 {
+		if err := c.raiseEpoch(ctx, p); err != nil {
+			return err
+		}
+	}
+	return c.lead(ctx, []move{{p, nodeID + 1}})
 }
 
-func (c *Cluster) known(nodeID int32) error {
-	if nodeID < 0 || int(nodeID) >= len(c.listeners) {
-		return fmt.Errorf("kfake: node %d not found; there are 0 to %d", nodeID, len(c.listeners)-1)
+// raiseEpoch starts a new leader epoch with the same leader. Kafka does that when a partition loses a replica. The only
+// broker of a cluster has to restart instead.
+func (c *Cluster) raiseEpoch(ctx context.Context, p partition) error {
+	serving, err := c.serving(ctx)
+	if err != nil {
+		return err
+	}
+	others := without(serving, p.Leader)
+	if len(others) == 0 {
+		return c.restart(ctx, p.Leader, []partition{p})
+	}
+	detour := []int32{p.Leader, others[0]}
+	if followers := without(p.Replicas, p.Leader); len(followers) > 0 {
+		detour = without(p.Replicas, followers[0])
+	}
+	for _, replicas := range [][]int32{detour, p.Replicas} {
+		if err := c.reassign(ctx, kadm.AlterPartitionAssignmentsReq{p.Topic: {p.Partition: replicas}}); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// ShufflePartitionLeaders gives each partition that has several replicas another leader.
-func (c *Cluster) ShufflePartitionLeaders() { c.rotate("ShufflePartitionLeaders", false) }
-
-// RehashCoordinators gives all groups and transactional ids another coordinator: it moves the leaders of the
-// internal topics.
-func (c *Cluster) RehashCoordinators() { c.rotate("RehashCoordinators", true) }
-
-// rotate makes the next replica of each partition its leader.
-func (c *Cluster) rotate(method string, internal bool) {
-	ctx, cancel := c.limit()
-	defer cancel()
-	m, err := c.admin.Metadata(ctx)
-	must(method, err)
-	wanted := leaders{}
-	for _, t := range m.Topics {
-		if t.IsInternal != internal {
-			continue
-		}
-		wanted[t.Topic] = map[int32]int32{}
-		for _, p := range t.Partitions {
-			if len(p.Replicas) > 1 {
-				wanted[t.Topic][p.Partition] = p.Replicas[(slices.Index(p.Replicas, p.Leader)+1)%len(p.Replicas)]
-			}
-		}
-	}
-	must(method, c.lead(ctx, wanted))
-}
-
-// lead makes brokers the leaders of partitions.
-func (c *Cluster) lead(ctx context.Context, wanted leaders) error {
-	var assign kadm.AlterPartitionAssignmentsReq
-	var elect kadm.TopicsSet
-	for topic, partitions := range wanted {
-		for partition, id := range partitions {
-			p, err := c.partition(ctx, topic, partition)
-			if err != nil {
-				return err
-			}
-			replicas := slices.DeleteFunc(slices.Clone(p.Replicas), func(r int32) bool { return r == id })
-			assign.Assign(topic, partition, append([]int32{id}, replicas[:len(p.Replicas)-1]...))
-			elect.Add(topic, partition)
-		}
-	}
-	if len(assign) == 0 {
-		return nil
-	}
-	rs, err := c.admin.AlterPartitionAssignments(ctx, assign)
-	if err := errors.Join(err, rs.Error()); err != nil {
+// restart restarts the only broker, and waits until it leads the partitions in new epochs.
+func (c *Cluster) restart(ctx context.Context, id int32, led []partition) error {
+	if err := c.brokers.stop(ctx, id); err != nil {
 		return err
 	}
-	return c.until(ctx, func() (bool, error) {
-		// Elections fail until the broker is in the ISR.
-		if _, err := c.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, elect); err != nil {
-			return false, err
-		}
-		return c.agree(ctx, wanted)
+	if err := c.startAgain(ctx, id); err != nil {
+		return err
+	}
+	return c.awaitPartitions(ctx, func(topic string, now *kmsg.MetadataResponseTopicPartition) bool {
+		return now.Leader == id && !slices.ContainsFunc(led, func(p partition) bool {
+			return p.Topic == topic && p.Partition == now.Partition && p.LeaderEpoch >= now.LeaderEpoch
+		})
 	})
 }
 
-// partition returns the metadata of a partition.
-func (c *Cluster) partition(ctx context.Context, topic string, partition int32) (kadm.PartitionDetail, error) {
-	m, err := c.admin.Metadata(ctx, topic)
+// ShufflePartitionLeaders gives each partition another leader. A single broker restarts, so that the leader epochs grow.
+func (c *Cluster) ShufflePartitionLeaders() { must("ShufflePartitionLeaders", c.rotate(false)) }
+
+// RehashCoordinators gives all groups and transactional ids another coordinator: it moves the leaders of the
+// internal topics.
+func (c *Cluster) RehashCoordinators() { must("RehashCoordinators", c.rotate(true)) }
+
+// rotate makes the next serving replica of each partition its leader, or else the next broker.
+func (c *Cluster) rotate(internal bool) error {
+	ctx, cancel := c.limit()
+	defer cancel()
+	all, err := c.partitions(ctx)
 	if err != nil {
-		return kadm.PartitionDetail{}, err
+		return err
 	}
-	p, ok := m.Topics[topic].Partitions[partition]
-	if !ok {
-		return p, fmt.Errorf("kfake: topic/partition not found: %s/%d", topic, partition)
+	serving, err := c.serving(ctx)
+	if err != nil {
+		return err
 	}
-	return p, nil
+	all = slices.DeleteFunc(all, func(p partition) bool { return p.internal != internal })
+	if len(serving) == 1 {
+		if internal || len(all) == 0 {
+			return nil
+		}
+		return c.restart(ctx, serving[0], all)
+	}
+	var moves []move
+	for _, p := range all {
+		ring := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return !slices.Contains(serving, id) })
+		if len(ring) < 2 {
+			ring = serving
+		}
+		moves = append(moves, move{p, ring[(slices.Index(ring, p.Leader)+1)%len(ring)]})
+	}
+	return c.lead(ctx, moves)
 }
 
-// agree reports whether all brokers know these leaders.
-func (c *Cluster) agree(ctx context.Context, wanted leaders) (bool, error) {
-	m, err := c.admin.BrokerMetadata(ctx)
-	if err != nil {
-		return false, err
+// lead makes brokers the leaders of partitions.
+func (c *Cluster) lead(ctx context.Context, moves []move) error {
+	if len(moves) == 0 {
+		return nil
 	}
-	for _, b := range m.Brokers {
-		resp, err := c.client.Broker(int(b.NodeID)).RetriableRequest(ctx, kmsg.NewPtrMetadataRequest())
-		if err != nil {
-			return false, err
-		}
-		found := 0
-		for _, t := range resp.(*kmsg.MetadataResponse).Topics {
-			for _, p := range t.Partitions {
-				if id, ok := wanted[*t.Topic][p.Partition]; ok && p.Leader == id {
-					found++
-				}
+	var assign kadm.AlterPartitionAssignmentsReq
+	var elect kadm.TopicsSet
+	for _, m := range moves {
+		assign.Assign(m.Topic, m.Partition, fill([]int32{m.to}, len(m.Replicas), m.Replicas))
+		elect.Add(m.Topic, m.Partition)
+	}
+	if err := c.reassign(ctx, assign); err != nil {
+		return err
+	}
+	err := c.retry(ctx, func() error { // elections fail until the broker is in the ISR
+		rs, err := c.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, elect)
+		for _, m := range moves {
+			if failed := rs[m.Topic][m.Partition].Err; err == nil && !errors.Is(failed, kerr.ElectionNotNeeded) {
+				err = failed
 			}
 		}
-		for _, partitions := range wanted {
-			found -= len(partitions)
-		}
-		if found != 0 {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-// until calls f again and again until it returns true or an error.
-func (c *Cluster) until(ctx context.Context, f func() (bool, error)) error {
-	for {
-		if done, err := f(); done || err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}
-
-// limit returns the context of one method. With authorized operations, kadm does not return cached metadata.
-func (c *Cluster) limit() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(kadm.WithAuthorizedOps(context.Background()), patience)
-}
-
-// must reports an error of a method that has no result for it.
-func must(method string, err error) {
+		return err
+	})
 	if err != nil {
-		panic(fmt.Sprintf("kfake: %s: %v", method, err))
+		return err
 	}
+	return c.awaitPartitions(ctx, func(topic string, p *kmsg.MetadataResponseTopicPartition) bool {
+		replicas, moved := assign[topic][p.Partition]
+		return !moved || p.Leader == replicas[0]
+	})
 }
 
 // LeaderFor returns the id of the leader of a partition, or -1 if there is none.

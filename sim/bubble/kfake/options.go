@@ -40,10 +40,11 @@ type seedTopics struct {
 
 // defaults are the configs that differ from Kafka's defaults, as in the original: groups react quickly, and have no
 // lower limits for their intervals. Records may have any time, because the clock of a bubble begins in the year 2000.
+// Old records stay unless a retention is set; the hours have the lowest priority of these configs.
 var defaults = map[string]string{
 	"auto.create.topics.enable": "false", "trial.await.topic.changes": "true", "group.initial.rebalance.delay.ms": "0",
 	"group.consumer.heartbeat.interval.ms": "100", "group.consumer.min.heartbeat.interval.ms": "1", "group.consumer.min.session.timeout.ms": "1",
-	"log.message.timestamp.after.max.ms": "9223372036854775807",
+	"log.message.timestamp.after.max.ms": "9223372036854775807", "log.retention.hours": "-1",
 }
 
 func newConfig(opts []Opt) *config {

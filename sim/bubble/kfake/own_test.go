@@ -3,7 +3,6 @@ package kfake_test
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -137,10 +136,6 @@ func TestBrokersLeaveAndReturn(t *testing.T) {
 			}
 		}
 		produce()
-		c.SetFollowers("t", 0, nil)
-		if m, err := kadm.NewClient(cl).Metadata(kadm.WithAuthorizedOps(t.Context()), "t"); err != nil || !slices.Equal(m.Topics["t"].Partitions[0].Replicas, []int32{c.LeaderFor("t", 0)}) {
-			t.Errorf("%+v, %v", m, err)
-		}
 		coordinator := c.CoordinatorFor("g")
 		if c.RehashCoordinators(); c.CoordinatorFor("g") == coordinator {
 			t.Errorf("broker %d is still the coordinator", coordinator)
