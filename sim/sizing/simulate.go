@@ -2,159 +2,222 @@ package sizing
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"trial/checks/history"
-	"trial/client/workload"
 	"trial/clock"
-	"trial/faults"
+	"trial/engine"
+	"trial/engine/kafka/view"
 	"trial/sim/cluster"
 )
 
 // Simulated is the result of the simulated cluster.
 type Simulated struct {
-	Brokers, Partitions int
-	Scale               float64        // the load, links and disks are this many times smaller
-	Calm, Failed        clock.Duration // 99th percentile of the time until a record is acknowledged, before and after the loss of a broker
-	Failover            clock.Duration // the longest time without a leader
-	Result              cluster.Result
+	Model Model
+	// Calm and Failed are the 99th percentile of the time until a record is acknowledged: with all brokers, and after the
+	// producers have caught up without one. A record without a result counts with its age.
+	Calm, Failed clock.Duration
+	Failover     clock.Duration // the longest time until a partition had a new leader
+	Offline      int            // partitions that got no new leader
+	// Lag and LagAtEnd are the backlog of the slowest group, as the time in which so many records are written: the largest
+	// one, and the last one.
+	Lag, LagAtEnd clock.Duration
+	// Problem says why the cluster did not carry the load, and what helped; "" if it did.
+	Problem string
 }
 
-// The simulated cluster is smaller than the real one: it has at most mostBrokers brokers and mostPartitions partitions,
-// and gets recordsPerSecond records.
+// Holds reports whether the simulated cluster carries the load, also without the lost broker.
+func (s *Simulated) Holds() bool { return s.Problem == "" }
+
+// The phases of a simulation.
 const (
-	mostBrokers      = 9
-	mostPartitions   = 36
-	recordsPerSecond = 400
-	lossAt           = 12 * clock.Second
-	returnAt         = simulatedFor - clock.Second
-	simulatedFor     = 40 * clock.Second
+	joinAt     = 1 * clock.Second
+	loadAt     = 3 * clock.Second
+	calmAt     = 5 * clock.Second
+	lossAt     = 12 * clock.Second
+	catchUpFor = 45 * clock.Second // the longest wait for the failover, and for the records that have waited for it
+	measureFor = 6 * clock.Second
+	longestRun = lossAt + catchUpFor + clock.Second + measureFor
 )
-
-// Plan returns the plan of the simulation: the cluster with its share of the load, in which a broker fails.
-func (s *Size) Plan(seed uint64) (cluster.Plan, float64, error) {
-	p, err := cluster.Draw(seed, cluster.Options{Scenario: cluster.Failover, For: simulatedFor, Mode: cluster.Unbounded})
-	if err != nil {
-		return p, 0, err
-	}
-	brokers := min(s.Brokers, mostBrokers)
-	part := float64(brokers) / float64(s.Brokers)
-	partitions := min(max(brokers, int(math.Round(float64(s.Partitions)*part))), mostPartitions)
-	scale := max(1, s.Load.Write*part/s.Load.Record/recordsPerSecond)
-	bandwidth := func(perSecond float64) int64 { return max(1, int64(math.Round(perSecond/scale/1000))) }
-	p.Net = cluster.Net{Latency: 500 * clock.Microsecond, Jitter: 200 * clock.Microsecond, BytesPerMs: bandwidth(s.Machine.Link), TCPTimeout: 15 * clock.Second}
-	p.Disk = cluster.Disk{Latency: 50 * clock.Microsecond, Jitter: 50 * clock.Microsecond, Sync: clock.Millisecond, BytesPerMs: bandwidth(s.Machine.DiskSpeed * float64(s.Disks))}
-	p.Brokers, p.Nodes, p.Buggify = int32(brokers+3), nil, false
-	for id := int32(1); id <= p.Brokers; id++ {
-		n := cluster.Node{ID: id, Roles: cluster.BrokerOnly}
-		if id <= 3 {
-			n.Roles = cluster.ControllerOnly
-		}
-		p.Nodes = append(p.Nodes, n)
-	}
-	p.Settings = []cluster.Setting{{Key: "auto.leader.rebalance.enable", Value: "false"}}
-	p.Topics = []cluster.Topic{{Name: "t", Partitions: int32(partitions), Replicas: int32(min(s.Load.Replicas, brokers)),
-		Configs: []cluster.Setting{{Key: "min.insync.replicas", Value: fmt.Sprint(max(1, min(s.Load.Replicas, brokers)-1))}}}}
-	p.Clients = nil
-	for i := range 2 {
-		c := cluster.Client{Name: fmt.Sprintf("c%d", i+1), Config: workload.Default(workload.Producer)}
-		c.Partitions, c.Topics, c.Spread = partitions, 1, workload.SpreadTurns
-		c.Rate, c.RecordBytes = recordsPerSecond/2, int(s.Load.Record)
-		c.BatchBytes, c.MaxOutstanding, c.RequestMs, c.DeliveryMs = int(s.Load.Batch), 100_000, 30_000, 120_000
-		p.Clients = append(p.Clients, c)
-	}
-	for i := range s.Load.Groups {
-		if i == mostReaders {
-			break
-		}
-		c := cluster.Client{Name: fmt.Sprintf("c%d", i+3), Config: workload.Default(workload.Consumer)}
-		c.Partitions, c.Topics = partitions, 1
-		p.Clients = append(p.Clients, c)
-	}
-	f, err := faults.ParseFault(fmt.Sprintf("%v kill leader of t-0 for %v", lossAt, returnAt-lossAt))
-	p.Faults = faults.Schedule{f}
-	if err != nil {
-		return p, scale, err
-	}
-	return p, scale, p.Validate()
-}
-
-// Failover returns the shortest and the longest time without a leader after the failure of a broker, with Kafka's default
-// timeouts.
-func (s *Size) Failover() (least, most clock.Duration, err error) {
-	p, _, err := s.Plan(1)
-	least, most = p.RecoveryBounds()
-	return least, most, err
-}
-
-// mostReaders is the largest number of simulated consumers that read everything.
-const mostReaders = 4
-
-// Simulate runs the cluster and loses a broker.
-func (s *Size) Simulate(seed uint64) (Simulated, error) {
-	p, scale, err := s.Plan(seed)
-	if err != nil {
-		return Simulated{}, err
-	}
-	out := Simulated{Brokers: int(p.Brokers) - 3, Partitions: int(p.Topics[0].Partitions), Scale: scale}
-	sent := map[int64]clock.Instant{}
-	var calm, failed []clock.Duration
-	out.Result = cluster.Run(p, cluster.RunOptions{OnHistory: func(e history.Event) {
-		switch e.Kind {
-		case history.SendInvoked:
-			sent[e.Op] = e.At
-		case history.SendDone:
-			at, took := sent[e.Op], e.At.Sub(sent[e.Op])
-			delete(sent, e.Op)
-			switch {
-			case at < clock.Instant(2*clock.Second) || at > clock.Instant(returnAt-clock.Second):
-				// After its return the broker copies what it lacks. Its fetches are not smaller than in a real cluster, so
-				// they would take too long here.
-			case e.At < clock.Instant(lossAt):
-				calm = append(calm, took)
-			case at > clock.Instant(lossAt+settled):
-				failed = append(failed, took)
-			}
-		}
-	}})
-	out.Calm, out.Failed = percentile(calm), percentile(failed)
-	for i := range out.Result.Recoveries {
-		out.Failover = max(out.Failover, out.Result.Recoveries[i].Length())
-	}
-	return out, nil
-}
-
-// settled is the time after the loss of a broker after which the rest should carry the load: the failover, and the time to
-// send what has waited.
-const settled = 20 * clock.Second
-
-func percentile(list []clock.Duration) clock.Duration {
-	if len(list) == 0 {
-		return 0
-	}
-	slices.Sort(list)
-	return list[len(list)*99/100]
-}
 
 // slow is the time for the 99th percentile of the records above which a cluster does not carry its load.
 const slow = clock.Second
 
-// Holds reports whether the simulated cluster carries the load, also without the lost broker.
-func (s *Simulated) Holds() bool { return s.Problem() == "" }
+// Failover returns the shortest and the longest time without a leader after the failure of a broker, with Kafka's default
+// timeouts.
+func (s *Size) Failover() (least, most clock.Duration, err error) {
+	m := s.Model()
+	p, err := m.plan(1)
+	least, most = p.RecoveryBounds()
+	return least, most, err
+}
 
-// Problem says why the simulated cluster does not carry the load, and what would help; "" if it does.
-func (s *Simulated) Problem() string {
-	const help = "Try larger --batch, or faster machines: --disk-speed, --max-disks, --link."
-	switch {
-	case s.Calm == 0 || s.Failed == 0:
-		return "No record was acknowledged. " + help
-	case s.Calm >= slow:
-		return fmt.Sprintf("Without any failure, 99 %% of the records are acknowledged only after %v. At most %v would be right. %s", clock.Ms(s.Calm.Ms()), slow, help)
-	case s.Failed >= slow:
-		return fmt.Sprintf("While one broker is down, 99 %% of the records are acknowledged only after %v. At most %v would be right. %s", clock.Ms(s.Failed.Ms()), slow, help)
-	case s.Result.Failed():
-		return s.Result.Sentence()
+// Simulate runs the model of the cluster and kills a broker. If the cluster is too slow, further runs with faster parts
+// find the cause.
+func (s *Size) Simulate(seed uint64) (Simulated, error) {
+	const faster = 10
+	m := s.Model()
+	out, err := m.run(seed)
+	if err != nil || out.Holds() {
+		return out, err
 	}
-	return ""
+	for _, try := range []struct {
+		helps  string
+		change func(*Model)
+	}{
+		{"disks that are %d times faster (--disk-speed)", func(m *Model) { m.disk *= faster }},
+		{"links that are %d times faster (--link)", func(m *Model) { m.link *= faster }},
+		{"links and disks that are %d times faster (--link, --disk-speed)", func(m *Model) { m.link, m.disk = m.link*faster, m.disk*faster }},
+		{"consumers that are %d times faster (--consumer)", func(m *Model) { m.work /= faster }},
+	} {
+		other := m
+		try.change(&other)
+		if again, err := other.run(seed); err == nil && again.Holds() {
+			out.Problem += " With " + fmt.Sprintf(try.helps, faster) + " the same run had no problem."
+			return out, nil
+		}
+	}
+	out.Problem += fmt.Sprintf(" Links, disks or consumers that are %d times faster did not help.", faster)
+	return out, nil
+}
+
+// meter measures a run.
+type meter struct {
+	Simulated
+	stage   *cluster.Stage
+	sends   []send
+	open    map[int64]int // index in sends, by operation
+	acked   int
+	offline []bool // by partition: its leader was killed, and no other broker leads it yet
+}
+
+// send is a record of a producer.
+type send struct {
+	at, acked clock.Instant // acked is 0 without an acknowledgement
+}
+
+func (t *meter) onHistory(e history.Event) {
+	switch e.Kind {
+	case history.SendInvoked:
+		t.open[e.Op], t.sends = len(t.sends), append(t.sends, send{at: e.At})
+	case history.SendDone:
+		if e.Outcome == history.OK {
+			t.sends[t.open[e.Op]].acked = e.At
+			t.acked++
+		}
+		delete(t.open, e.Op)
+	}
+}
+
+func (t *meter) onFact(at clock.Instant, _ string, f engine.Fact) {
+	if l, ok := f.(view.BecameLeader); ok && l.Topic == topic && t.offline[l.Partition] {
+		t.offline[l.Partition], t.Failover = false, at.Sub(clock.Instant(lossAt))
+	}
+}
+
+// runTo advances the run and measures the backlog of the groups once a second.
+func (t *meter) runTo(end clock.Instant) {
+	for t.stage.Now() < end && t.stage.RunTo(min(end, t.stage.Now().Add(clock.Second))) == nil {
+		t.LagAtEnd = 0
+		for group := range slices.Chunk(t.stage.Members(), max(1, t.Model.Consumers)) {
+			left := t.acked
+			for _, c := range group {
+				left -= len(c.Worked())
+			}
+			t.LagAtEnd = max(t.LagAtEnd, clock.Duration(left)*clock.Second/clock.Duration(t.Model.Rate))
+		}
+		t.Lag = max(t.Lag, t.LagAtEnd)
+	}
+}
+
+// latency returns a percentile of the times until the records were acknowledged that were sent from an instant on, or that
+// still wait.
+func (t *meter) latency(from clock.Instant, percent int) clock.Duration {
+	var list []clock.Duration
+	for _, s := range t.sends {
+		switch {
+		case s.acked == 0:
+			list = append(list, t.stage.Now().Sub(s.at))
+		case s.at >= from:
+			list = append(list, s.acked.Sub(s.at))
+		}
+	}
+	if len(list) == 0 {
+		return 0
+	}
+	slices.Sort(list)
+	return list[(len(list)-1)*percent/100]
+}
+
+// run runs the model once. It does not wait for the return of the broker, whose replicas would copy more than the
+// limits allow.
+func (m *Model) run(seed uint64) (Simulated, error) {
+	p, err := m.plan(seed)
+	if err != nil {
+		return Simulated{}, err
+	}
+	t := &meter{Simulated: Simulated{Model: *m}, open: map[int64]int{}, offline: make([]bool, m.Partitions)}
+	t.stage = cluster.Open(p, cluster.RunOptions{OnHistory: t.onHistory})
+	t.stage.OnFact(t.onFact)
+	t.runTo(clock.Instant(lossAt))
+	t.Calm = t.latency(clock.Instant(calmAt), 99)
+	victim, led := t.stage.Leader(topic, 0)
+	switch {
+	case t.stage.Err() != nil:
+		return t.Simulated, t.stage.Err()
+	case !led || t.acked == 0:
+		t.Problem = fmt.Sprintf("No record was acknowledged within %v.", lossAt-loadAt)
+	case t.Calm >= slow:
+		t.Problem = tooSlow("Without any failure", t.Calm)
+	default:
+		err = t.fail(victim)
+	}
+	return t.Simulated, err
+}
+
+// fail kills a broker, waits until the producers have caught up, and measures.
+func (t *meter) fail(broker string) error {
+	for i := range t.offline {
+		leader, _ := t.stage.Leader(topic, int32(i))
+		t.offline[i] = leader == broker
+	}
+	if err := t.stage.Kill(broker); err != nil {
+		return err
+	}
+	p := t.stage.Plan()
+	_, failover := p.RecoveryBounds()
+	t.runTo(t.stage.Now().Add(failover))
+	if t.Model.Replicas == 1 { // no broker takes over, so the producers cannot catch up
+		t.Offline = t.leaderless()
+		return t.stage.Err()
+	}
+	for t.stage.Err() == nil && t.stage.Now() < clock.Instant(lossAt+catchUpFor) && t.latency(t.stage.Now(), 100) >= slow/4 {
+		t.runTo(t.stage.Now().Add(clock.Second))
+	}
+	from, lag := t.stage.Now(), t.Lag
+	t.runTo(from.Add(measureFor))
+	t.Failed, t.Offline = t.latency(from, 99), t.leaderless()
+	switch {
+	case t.Offline > 0:
+		t.Problem = fmt.Sprintf("After the failure of a broker, %d of %d partitions got no new leader.", t.Offline, t.Model.Partitions)
+	case t.Failed >= slow:
+		t.Problem = tooSlow("While one broker was down", t.Failed)
+	case t.LagAtEnd > lag+2*slow:
+		t.Problem = fmt.Sprintf("The consumers fell further and further behind, by %v at the end.", clock.Ms(t.LagAtEnd.Ms()))
+	}
+	return t.stage.Err()
+}
+
+// leaderless returns the number of partitions that still wait for a new leader.
+func (t *meter) leaderless() (n int) {
+	for _, offline := range t.offline {
+		if offline {
+			n++
+		}
+	}
+	return n
+}
+
+func tooSlow(when string, took clock.Duration) string {
+	return fmt.Sprintf("%s, records waited %v for their acknowledgement (99th percentile). The limit is %v.", when, clock.Ms(took.Ms()), slow)
 }

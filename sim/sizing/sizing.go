@@ -3,8 +3,9 @@
 //
 // # Invariants
 //
-//   - the load still fits when one broker is down
-//   - every assumption is a field of Load or Machine, or a constant with its source
+//   - the peak of the load still fits when one broker is down, if partitions have more than one replica
+//   - Size.Assumptions lists everything that the answer takes for granted
+//   - the time and the memory of a simulation have limits that no input changes
 //
 // Not here: text output (cmd/simrun).
 package sizing
@@ -13,27 +14,6 @@ import (
 	"fmt"
 	"math"
 )
-
-// Load is what the cluster has to carry. Rates are in bytes per second, as stored: after compression.
-type Load struct {
-	Write     float64 // of all producers
-	Groups    int     // consumer groups that read everything
-	Consumer  float64 // what one consumer can process
-	Producer  float64 // what one partition takes from producers; 0 for no limit of its own
-	Record    float64 // bytes
-	Batch     float64 // bytes of a record batch
-	Retention float64 // seconds
-	Replicas  int
-}
-
-// Machine is a broker with its disks and its network link.
-type Machine struct {
-	Disk      float64 // bytes
-	DiskSpeed float64 // bytes per second
-	MaxDisks  int
-	Link      float64 // bytes per second in each direction
-	Cores     int
-}
 
 // Shares of each resource that may be in use. The rest is for bursts, and for replicas that catch up.
 const (
@@ -49,19 +29,26 @@ const (
 )
 
 // Costs of Trial's brokers in CPU seconds, all brokers together, with acks=all and three replicas. Measured with
-// batches of 16 and 128 KiB on three brokers; they include the work of the followers.
+// batches of 16 and 128 KiB on three brokers. There each batch had five transfers: three brokers received it, and the
+// leader sent it twice. The estimate gives each transfer the same cost, also those to consumers.
 const (
 	coreSecondsPerBatch = 0.00032
 	coreSecondsPerByte  = 3.2e-9
+	measuredTransfers   = 5
 )
 
-// Need is one resource of a broker: how much of it is used while one broker is down.
+// Controllers is the number of controllers of a cluster. They run on machines of their own.
+const Controllers = 3
+
+// Need is one resource of the busiest broker: how much of it is used at the peak, with all brokers or while one is down.
 type Need struct {
 	Name string
 	Used float64 // per broker
 	Of   float64 // what it has
 	Most float64 // the largest share that may be in use
 	Unit string  // B, B/s, or "" for a number
+	// Limit is the value of Size.Limit if this resource determines the number of brokers.
+	Limit string
 }
 
 // Share returns the part of the resource that is used.
@@ -72,130 +59,159 @@ type Size struct {
 	Load       Load
 	Machine    Machine
 	Partitions int
-	Consumers  int // of each group, so that it catches up after an outage
+	Consumers  int // of each group, so that the one with the most partitions is fast enough; 0 without groups
 	Brokers    int
-	Disks      int  // of each broker
-	Crowded    bool // more partitions than the clients need, so that their replicas fill the disks evenly
-	Needs      []Need
-	Limit      string // the resource that determines the number of brokers
+	Disks      int // of each broker
+	// ForConsumers and ForProducers are the partitions that the clients need.
+	ForConsumers, ForProducers int
+	Crowded                    bool // more partitions than the clients need, to spread the load evenly over disks and brokers
+	Needs                      []Need
+	Limit                      string // the resource that determines the number of brokers, or LimitReplicas
 }
+
+// LimitReplicas is the Limit of a cluster that has only as many brokers as a partition has replicas.
+const LimitReplicas = "replicas"
 
 // maxClusterSize ends the search. Larger loads belong on several clusters.
 const maxClusterSize = 1000
 
 // Of returns the smallest cluster for a load.
 func Of(l Load, m Machine) (Size, error) {
-	s := Size{Load: l, Machine: m}
+	s := Size{Load: l, Machine: m, Limit: LimitReplicas}
 	if err := s.check(); err != nil {
 		return s, err
 	}
-	s.Consumers = int(math.Ceil(l.Write * catchUp / l.Consumer))
-	partitions := s.Consumers
-	if l.Producer > 0 {
-		partitions = max(partitions, int(math.Ceil(l.Write/l.Producer)))
+	if err := s.countClients(); err != nil {
+		return s, err
 	}
-	for s.Brokers = max(l.Replicas, 2); s.Brokers <= maxClusterSize; s.Brokers++ {
-		s.Partitions, s.Crowded = (partitions+s.Brokers-1)/s.Brokers*s.Brokers, false // each broker leads equally many
-		if full := s.fit(); full == "" {
-			break
-		} else {
-			s.Limit = full
+	for s.Brokers = l.Replicas; s.Brokers <= maxClusterSize; s.Brokers++ {
+		full := s.fit()
+		if full == "" {
+			if s.ForConsumers > 0 { // partitions are not divided, so the consumer with the most of them counts
+				s.Consumers = divideUp(s.Partitions, s.Partitions/s.ForConsumers)
+			}
+			return s, nil
 		}
+		s.Limit = full
 	}
-	if s.Brokers > maxClusterSize {
-		return s, fmt.Errorf("more than %d brokers would be needed, because of the %s: use several clusters, or larger machines", maxClusterSize, s.Limit)
-	}
-	if s.Limit == "" {
-		s.Limit = "replicas"
-	}
-	return s, nil
+	return s, fmt.Errorf("more than %d brokers would be needed, because of the %s: use several clusters, or larger machines", maxClusterSize, s.Limit)
 }
 
-// fit computes the disks and the use of all resources. It returns the first resource that is not enough.
-func (s *Size) fit() string {
+// countClients computes the partitions that consumers and producers need.
+func (s *Size) countClients() (err error) {
+	l := &s.Load
+	count := func(flag string, all, each float64) (int, error) {
+		n := math.Ceil(all / each / exact)
+		if most := maxClusterSize * maxReplicas / l.Replicas; n > float64(most) {
+			return 0, fmt.Errorf("--%s: at this speed the load needs %.3g partitions, and %d brokers have room for %d: use several clusters, or faster clients", flag, n, maxClusterSize, most)
+		}
+		return max(1, int(n)), nil
+	}
+	if l.Groups > 0 {
+		s.ForConsumers, err = count("consumer", max(l.Write*catchUp, l.Peak), l.Consumer)
+	}
+	if l.Producer > 0 && err == nil {
+		s.ForProducers, err = count("producer", l.Peak, l.Producer)
+	}
+	return err
+}
+
+// fit chooses the partitions for this number of brokers: those with the fewest disks. Each broker leads equally many. If
+// no number fits, it returns the resource that is the least short.
+func (s *Size) fit() (full string) {
+	least := divideUp(max(1, s.ForConsumers, s.ForProducers), s.Brokers)
+	more := min(max(s.Machine.MaxDisks, 16), maxReplicas/s.Load.Replicas) // enough for a replica on each disk
+	var best Size
+	bestOver := math.Inf(1)
+	for each := least; each <= least+more; each++ {
+		try := *s
+		try.Partitions, try.Crowded = each*s.Brokers, each > least
+		try.chooseDisks()
+		over, limit := try.use()
+		if each == least || over < bestOver || limit == "" && try.Disks < best.Disks {
+			best, bestOver, full = try, over, limit
+		}
+	}
+	*s = best
+	return full
+}
+
+// onBroker returns the number of replicas on each broker. It stays the same while a broker is down: Kafka moves only
+// the leaders, and does not create the missing replicas elsewhere.
+func (s *Size) onBroker() int { return s.Partitions / s.Brokers * s.Load.Replicas }
+
+// chooseDisks sets the fewest disks that have the space and the speed for the replicas, at most MaxDisks. Kafka keeps a
+// replica in one log directory, so on one disk.
+func (s *Size) chooseDisks() {
+	m, replicas := &s.Machine, float64(s.onBroker())
+	onDisk := math.Floor(exact * min(m.Disk*spaceShare/s.ReplicaBytes(), m.DiskSpeed*diskShare/s.partitionPeak()))
+	s.Disks = min(m.MaxDisks, int(math.Ceil(replicas/min(max(onDisk, 1), replicas))))
+}
+
+// use computes Needs. If a resource is used above its limit, it returns the worst one and the factor; else 1 and "".
+func (s *Size) use() (over float64, limit string) {
 	l, m := &s.Load, &s.Machine
-	all, left, rf := float64(s.Brokers), float64(s.Brokers-1), float64(l.Replicas)
-	space := l.Write * l.Retention * rf / all
-	writes := l.Write * rf / left
-	s.Disks = max(1, int(math.Ceil(space/(m.Disk*spaceShare))), int(math.Ceil(writes/(m.DiskSpeed*diskShare))))
-	disks := float64(s.Disks)
-	if s.Disks > m.MaxDisks {
-		if space/(m.Disk*spaceShare) > writes/(m.DiskSpeed*diskShare) {
-			return "disk space"
-		}
-		return "disk writes"
-	}
-	for range s.Disks { // with as many replicas as disks, or a multiple, all disks are equally full
-		if s.fullest() <= m.Disk*spaceShare*exact {
-			break
-		}
-		s.Partitions, s.Crowded = s.Partitions+s.Brokers, true
-	}
+	onDisk := float64(divideUp(s.onBroker(), s.Disks))
+	in, out := s.traffic()
 	s.Needs = []Need{
-		{"fullest disk", s.fullest(), m.Disk, spaceShare, "B"},
-		{"disk writes", writes, disks * m.DiskSpeed, diskShare, "B/s"},
-		{"network in", writes, m.Link, linkShare, "B/s"},
-		{"network out", l.Write * (rf - 1 + float64(l.Groups)) / left, m.Link, linkShare, "B/s"},
-		{"processor", l.Write * (coreSecondsPerBatch/l.Batch + coreSecondsPerByte) / left, float64(m.Cores), coreShare, "cores"},
-		{"replicas", float64(s.Partitions) * rf / left, maxReplicas, 1, ""},
+		{"fullest disk", onDisk * s.ReplicaBytes(), m.Disk, spaceShare, "B", "disk space"},
+		{"disk writes", onDisk * s.partitionPeak(), m.DiskSpeed, diskShare, "B/s", "disk writes"},
+		{"network in", in, m.Link, linkShare, "B/s", "network in"},
+		{"network out", out, m.Link, linkShare, "B/s", "network out"},
+		{"processor", (in + out) * (coreSecondsPerBatch/l.Batch + coreSecondsPerByte) / measuredTransfers, float64(m.Cores), coreShare, "cores", "processor"},
+		{"replicas", float64(s.onBroker()), maxReplicas, 1, "", "replicas per broker"},
 	}
-	worst := ""
-	over := exact
+	over = 1
 	for i := range s.Needs {
-		if n := &s.Needs[i]; n.Share()/n.Most > over {
-			over, worst = n.Share()/n.Most, n.Name
+		if n := &s.Needs[i]; n.Share()/n.Most > over*exact {
+			over, limit = n.Share()/n.Most, n.Limit
 		}
 	}
-	return worst
+	return over, limit
+}
+
+// traffic returns what the busiest broker receives and sends at the peak. While a broker is down, the others lead its
+// partitions, and each of these has one follower less.
+func (s *Size) traffic() (in, out float64) {
+	l := &s.Load
+	leads, groups := s.Partitions/s.Brokers, float64(l.Groups)
+	copies := float64(leads) * (float64(l.Replicas-1) + groups)
+	if l.Replicas > 1 {
+		followers := min(l.Replicas-1, s.Brokers-2)
+		taken := divideUp(leads, s.Brokers-1)
+		copies = max(copies, float64(leads)*(float64(followers)+groups)+float64(taken)*(float64(l.Replicas-2)+groups))
+	}
+	return float64(s.onBroker()) * s.partitionPeak(), copies * s.partitionPeak()
 }
 
 // exact allows for rounding errors in a comparison of shares.
 const exact = 1 + 1e-9
 
-// fullest returns the bytes on the disk with the most replicas. Kafka keeps a replica in one log directory, so on one disk.
-func (s *Size) fullest() float64 {
-	onBroker := s.Partitions * s.Load.Replicas / s.Brokers
-	return float64((onBroker+s.Disks-1)/s.Disks) * s.PartitionBytes()
-}
+func divideUp(a, b int) int { return (a + b - 1) / b }
 
-// PartitionBytes returns the size of one replica.
-func (s *Size) PartitionBytes() float64 {
-	return s.Load.Write * s.Load.Retention / float64(s.Partitions)
+// partitionPeak returns the rate of one partition at the peak.
+func (s *Size) partitionPeak() float64 { return s.Load.Peak / float64(s.Partitions) }
+
+// ReplicaBytes returns the largest size of one replica. Its records include those of one peak.
+func (s *Size) ReplicaBytes() float64 {
+	l, n := &s.Load, float64(s.Partitions)
+	r := l.Retention
+	return min(r.PeakBytes(l.Peak/n), r.PeakBytes(l.Write/n)+(l.Peak-l.Write)*l.PeakFor/n)
 }
 
 // Refill returns how many bytes a broker with empty disks has to copy, and the least time for that in seconds: with all that
-// the links and its disks have left beside the load.
+// the links and its disks have left beside the average load. With one replica there is nothing to copy from.
 func (s *Size) Refill() (bytes, seconds float64) {
 	l, m := &s.Load, &s.Machine
-	all, rf := float64(s.Brokers), float64(l.Replicas)
-	in := min(m.Link, float64(s.Disks)*m.DiskSpeed) - l.Write*rf/all
-	out := m.Link*(all-1) - l.Write*(rf-1+float64(l.Groups))
-	bytes = l.Write * l.Retention * rf / all
-	return bytes, bytes / min(in, out)
-}
-
-func (s *Size) check() error {
-	l, m := &s.Load, &s.Machine
-	for _, v := range []struct {
-		name  string
-		value float64
-	}{
-		{"write", l.Write}, {"consumer", l.Consumer}, {"record", l.Record}, {"batch", l.Batch}, {"retention", l.Retention}, {"disk", m.Disk},
-		{"disk-speed", m.DiskSpeed}, {"link", m.Link}, {"replicas", float64(l.Replicas)}, {"cores", float64(m.Cores)}, {"max-disks", float64(m.MaxDisks)},
-	} {
-		if v.value <= 0 || math.IsInf(v.value, 0) || math.IsNaN(v.value) {
-			return fmt.Errorf("--%s: must be above 0", v.name)
-		}
+	if l.Replicas == 1 {
+		return 0, 0
 	}
-	switch {
-	case l.Groups < 0:
-		return fmt.Errorf("--groups %d: must be at least 0", l.Groups)
-	case l.Record > l.Consumer:
-		return fmt.Errorf("--record and --consumer: a consumer processes %s, less than one record of %s in a second", Format(l.Consumer, "B/s"), Format(l.Record, "B"))
-	case l.Batch < l.Record:
-		s.Load.Batch = l.Record // a batch has at least one record
-	}
-	return nil
+	in, out := s.traffic()
+	average := l.Write / l.Peak
+	receive := min(m.Link, float64(s.Disks)*m.DiskSpeed) - in*average
+	send := (m.Link - out*average) * float64(s.Brokers-1)
+	bytes = s.ReplicaBytes() * float64(s.onBroker())
+	return bytes, bytes / min(receive, send)
 }
 
 // Moved returns the share of keys whose partition changes when a topic with n partitions gets more. The default

@@ -2,6 +2,8 @@ package sizing
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -10,84 +12,176 @@ func machine() Machine {
 	return Machine{Disk: 4e12, DiskSpeed: 250e6, MaxDisks: 12, Link: 1.25e9, Cores: 16}
 }
 
+// load returns the default load with a rate and a retention of one hour.
+func load(write float64) Load {
+	l := DefaultLoad()
+	l.Write, l.Retention.Ms = write, 3600_000
+	return l
+}
+
+func of(t *testing.T, l Load, m Machine) *Size {
+	t.Helper()
+	s, err := Of(l, m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &s
+}
+
+func (s *Size) used(name string) float64 {
+	return s.Needs[slices.IndexFunc(s.Needs, func(n Need) bool { return n.Name == name })].Used
+}
+
+func near(a, b float64) bool { return math.Abs(a-b) <= b/1000 }
+
 func TestTheLimitIsNamed(t *testing.T) {
-	base := Load{Write: 100e6, Groups: 1, Consumer: 50e6, Record: 1e3, Batch: 16384, Retention: 3600, Replicas: 3}
 	for name, c := range map[string]struct {
 		change func(*Load, *Machine)
 		want   string // brokers, partitions, disks, limit
 	}{
 		"small":           {func(*Load, *Machine) {}, "3 3 1 replicas"},
-		"long retention":  {func(l *Load, _ *Machine) { l.Retention = 30 * 86400 }, "21 84 12 disk space"},
-		"slow links":      {func(_ *Load, m *Machine) { m.Link = 125e6 }, "5 5 1 network in"},
-		"many readers":    {func(l *Load, _ *Machine) { l.Groups = 40 }, "6 6 1 network out"},
-		"tiny batches":    {func(l *Load, _ *Machine) { l.Batch, l.Record = 100, 100 }, "35 35 1 processor"},
+		"long retention":  {func(l *Load, _ *Machine) { l.Retention.Ms = 30 * 86400_000 }, "21 84 12 disk space"},
+		"slow links":      {func(_ *Load, m *Machine) { m.Link = 125e6 }, "5 10 1 network out"},
+		"many readers":    {func(l *Load, _ *Machine) { l.Groups = 40 }, "6 24 1 network out"},
+		"tiny batches":    {func(l *Load, _ *Machine) { l.Batch, l.Record = 100, 100 }, "41 574 1 processor"},
 		"slow consumers":  {func(l *Load, _ *Machine) { l.Consumer = 1e6 }, "3 150 1 replicas"},
+		"slower ones":     {func(l *Load, _ *Machine) { l.Consumer = 1e4 }, "12 15000 2 replicas per broker"},
 		"slow partitions": {func(l *Load, _ *Machine) { l.Producer = 10e6 }, "3 12 1 replicas"},
+		"a high peak":     {func(l *Load, _ *Machine) { l.Peak, l.PeakFor = 1500e6, 60 }, "6 30 5 network out"},
+		"one replica":     {func(l *Load, _ *Machine) { l.Replicas = 1 }, "1 3 1 replicas"},
 	} {
-		l, m := base, machine()
+		l, m := load(100e6), machine()
 		c.change(&l, &m)
-		s, err := Of(l, m)
-		if got := fmt.Sprint(s.Brokers, s.Partitions, s.Disks, " ", s.Limit); err != nil || got != c.want {
-			t.Errorf("%s: %s, %v, want %s", name, got, err, c.want)
+		s := of(t, l, m)
+		if got := fmt.Sprint(s.Brokers, s.Partitions, s.Disks, " ", s.Limit); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 		for i := range s.Needs {
 			if n := &s.Needs[i]; n.Share() > n.Most*1.000001 {
 				t.Errorf("%s: %s is used to %.0f %%", name, n.Name, 100*n.Share())
 			}
 		}
+		if most := float64(divideUp(s.Partitions, s.Consumers)) / float64(s.Partitions); most*max(1.5*l.Write, l.Peak) > l.Consumer*1.000001 {
+			t.Errorf("%s: with %d partitions one of %d consumers is too slow", name, s.Partitions, s.Consumers)
+		}
 	}
 }
 
-// A replica is on one disk, so the fullest disk counts.
+// A replica is on one disk, and has one segment more than its retention.
 func TestReplicasFitOnDisks(t *testing.T) {
-	for _, days := range []float64{1, 3, 7, 20} {
+	for _, hours := range []float64{1, 24, 7 * 24, 20 * 24} {
 		for _, write := range []float64{5e6, 200e6, 1e9} {
-			s, err := Of(Load{Write: write, Groups: 1, Consumer: 100e6, Record: 1e3, Batch: 16384, Retention: days * 86400, Replicas: 3}, machine())
-			if err != nil {
-				t.Fatal(err)
-			}
-			onDisk := (s.Partitions*3/s.Brokers + s.Disks - 1) / s.Disks
-			if used := float64(onDisk) * write * days * 86400 / float64(s.Partitions); used > 0.8001*4e12 {
-				t.Errorf("%v B/s, %v days: %d partitions on %d brokers with %d disks: %.2g bytes on a disk", write, days, s.Partitions, s.Brokers, s.Disks, used)
+			for _, consumer := range []float64{100e6, 100e3} {
+				l := load(write)
+				l.Retention.Ms, l.Consumer = hours*3600_000, consumer
+				s := of(t, l, machine())
+				onDisk := divideUp(s.Partitions*3/s.Brokers, s.Disks)
+				if used := float64(onDisk) * (write*hours*3600/float64(s.Partitions) + 1<<30); used > 0.8001*4e12 {
+					t.Errorf("%v B/s, %v hours: %d partitions on %d brokers with %d disks: %.2g bytes on a disk", write, hours, s.Partitions, s.Brokers, s.Disks, used)
+				}
 			}
 		}
 	}
 }
 
-// The simulated cluster has the proportions of the real one, and a load that is too large for its disks does not hold.
-func TestTheSimulationNoticesADiskThatIsTooSlow(t *testing.T) {
-	s, err := Of(Load{Write: 100e6, Groups: 1, Consumer: 50e6, Record: 1e3, Batch: 16384, Retention: 3600, Replicas: 3}, machine())
-	if err != nil {
-		t.Fatal(err)
+func TestSegmentsAndPeaksNeedSpace(t *testing.T) {
+	l, m := load(20e6), machine()
+	l.Consumer, m.Disk = 100e3, 100e9
+	if s := of(t, l, m); s.Partitions != 300 || s.Disks != 6 || !near(s.ReplicaBytes(), 20e6*3960/300+1<<30) {
+		t.Errorf("%d partitions, %d disks, replicas of %v", s.Partitions, s.Disks, s.ReplicaBytes())
 	}
-	fits, err := s.Simulate(1)
-	if err != nil || !fits.Holds() || fits.Failover == 0 {
-		t.Errorf("%v: %s, %v before and %v after the failure", err, fits.Result.Sentence(), fits.Calm, fits.Failed)
+	l.Retention.SegmentBytes = 1 << 20
+	if s := of(t, l, m); s.Disks != 1 {
+		t.Errorf("small segments: %d disks", s.Disks)
 	}
-	s.Machine.DiskSpeed /= 6
-	slow, err := s.Simulate(1)
-	if err != nil || slow.Holds() || !strings.Contains(slow.Problem(), "--disk-speed") {
-		t.Errorf("disks with a sixth of the speed: %v, %v before and %v after the failure", err, slow.Calm, slow.Failed)
+	l.Peak, l.PeakFor = 30e6, 600
+	if s := of(t, l, m); !near(s.ReplicaBytes(), (20e6*3960+10e6*600)/float64(s.Partitions)+1<<20) {
+		t.Errorf("a peak: %d replicas of %v", s.Partitions, s.ReplicaBytes())
+	}
+}
+
+// Kafka moves the leaders of a broker that is down, and not its replicas.
+func TestABrokerThatIsDownMovesOnlyLeaders(t *testing.T) {
+	l := load(20e6)
+	l.Consumer, l.Groups = 100e3, 2
+	s := of(t, l, machine())
+	// Each of the other two leads half, and sends it to one follower and two groups.
+	if !near(s.used("disk writes"), 20e6) || !near(s.used("network in"), 20e6) || s.used("replicas") != 300 || !near(s.used("network out"), 30e6) {
+		t.Errorf("%+v", s.Needs)
+	}
+}
+
+func TestProcessorTimeGrowsWithGroupsAndReplicas(t *testing.T) {
+	total := func(groups, replicas int) float64 {
+		l := load(10e6)
+		l.Groups, l.Replicas = groups, replicas
+		s := of(t, l, machine())
+		return s.used("processor") * float64(s.Brokers)
+	}
+	if total(40, 3) < 5*total(0, 3) || total(1, 5) < 3*total(1, 1) {
+		t.Error(total(40, 3), total(0, 3), total(1, 5), total(1, 1))
+	}
+}
+
+func TestNonsenseNamesItsFlag(t *testing.T) {
+	for want, change := range map[string]func(*Load){
+		"--peak: 1 MB/s is below": func(l *Load) { l.Peak = 1e6 },
+		"--consumer: at this":     func(l *Load) { l.Consumer = 1e-300 },
+		"--producer: at this":     func(l *Load) { l.Producer = 1e-300 },
+		"--record: must be at le": func(l *Load) { l.Record = 0.5 },
+		"--record: must be at mo": func(l *Load) { l.Record = 1e12 },
+		"--write: must be at mo":  func(l *Load) { l.Write = 1e300 },
+		"--replicas: must be at":  func(l *Load) { l.Replicas = math.MaxInt },
+		"--segment: must be at":   func(l *Load) { l.Retention.SegmentBytes = 1000 },
+		"more than 1000 brokers":  func(l *Load) { l.Groups = math.MaxInt },
+	} {
+		l := load(10e6)
+		change(&l)
+		if _, err := Of(l, machine()); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
+func TestAssumptionsFollowTheLoad(t *testing.T) {
+	l := load(1e6)
+	usual := fmt.Sprint(l.Assumptions())
+	l.Record, l.Consumer, l.Retention.SegmentBytes = 2e6, 1e6, 1<<20
+	for _, want := range []string{"max.message.bytes", "max.poll.records", "segment.bytes=1048576"} {
+		if !strings.Contains(fmt.Sprint(l.Assumptions()), want) || strings.Contains(usual, want) {
+			t.Errorf("%s: %v", want, l.Assumptions())
+		}
 	}
 }
 
 func TestUnits(t *testing.T) {
-	for text, want := range map[string]float64{"1GB/s": 1e9, "50 MB/s": 50e6, "10Gbit/s": 1.25e9, "10Gbps": 1.25e9, "16KiB": 16384, "500B": 500, "200MBps": 200e6, "1.5k": 1500} {
-		if n, err := ParseBytes(text, true); err != nil || n != want {
+	for text, want := range map[string]float64{
+		"1GB/s": 1e9, "50 MB/s": 50e6, "10Gbit/s": 1.25e9, "10Gbps": 1.25e9, "16KiB": 16384, "500B": 500, "200MBps": 200e6, "1.5k": 1500,
+		"8.64TB/day": 1e8, "864GB/d": 1e7, "3.6GB/h": 1e6, "5000/s": 5e5, "5k records/s": 5e5, "86.4M msg/day": 1e5, "60 records/min": 100,
+	} {
+		if n, err := ParseRate(text, 100); err != nil || !near(n, want) {
 			t.Errorf("%s: %v, %v, want %v", text, n, err, want)
 		}
 	}
-	for _, text := range []string{"", "200", "200Mb/s", "fast", "-1MB", "0", "1e999", "NaN", "1GB/h"} {
-		if n, err := ParseBytes(text, true); err == nil {
+	for _, text := range []string{"", "200", "200Mb/s", "fast", "-1MB", "0", "1e999", "1e308GB/s", "NaN", "NaN/s", "1GB/year", "1GB/", "1GB/0s", "5records"} {
+		if n, err := ParseRate(text, 100); err == nil {
 			t.Errorf("%q is %v", text, n)
 		}
+	}
+	if n, err := ParseRate("5000/s", 0); err == nil {
+		t.Errorf("records on a link: %v", n)
+	}
+	peak, _ := ParsePeak("2.5x", 10, 100)
+	speed, _ := ParseSpeed("200ms", 100)
+	if peak != 25 || speed != 500 {
+		t.Error(peak, speed)
 	}
 	for text, want := range map[string]float64{"7d": 604800, "12h": 43200, "250ms": 0.25, "1w": 604800} {
 		if n, err := ParseSpan(text); err != nil || n != want {
 			t.Errorf("%s: %v, %v, want %v", text, n, err, want)
 		}
 	}
-	if got := strings.Join([]string{Format(1.25e9, "B/s"), Format(48e12, "B"), Format(0.478, "cores"), Format(999, "B")}, ", "); got != "1.25 GB/s, 48 TB, 0.48 cores, 999 B" {
+	if got := strings.Join([]string{Format(1.25e9, "B/s"), Format(48e12, "B"), Format(0.478, "cores"), Format(999, "B"), Span(5400)}, ", "); got != "1.25 GB/s, 48 TB, 0.48 cores, 999 B, 1.5 hours" {
 		t.Error(got)
 	}
 }

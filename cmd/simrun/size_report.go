@@ -1,0 +1,134 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"trial/clock"
+	"trial/sim/sizing"
+)
+
+func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) {
+	out.say(0, sizeHeadline(z, sim)+"\n")
+	table := [][]string{
+		{"partitions", group(int64(z.Partitions)), whyPartitions(z)},
+		{"brokers", group(int64(z.Brokers)), limitedBy(z)},
+		{"disks", group(int64(z.Disks * z.Brokers)), fmt.Sprintf("%d in each broker; a replica grows to %s", z.Disks, sizing.Format(z.ReplicaBytes(), "B"))},
+		{"controllers", group(sizing.Controllers), "further machines, in addition to the brokers"},
+	}
+	if z.Consumers > 0 {
+		table = append(table, []string{"consumers", group(int64(z.Consumers)), fmt.Sprintf("in each group, at %s each; they keep up with the peak, and with 1.5 times the average after an outage", bothRates(&z.Load, z.Load.Consumer))})
+	}
+	out.table(table)
+	if z.Load.Replicas > 1 {
+		out.say(0, "\nThe busiest broker and its busiest disk, also while another broker is down:")
+	} else {
+		out.say(0, "\nThe busiest broker and its busiest disk:")
+	}
+	table = [][]string{{"resource", "used", "of", "share", "limit"}}
+	for i := range z.Needs {
+		n := &z.Needs[i]
+		table = append(table, []string{n.Name, sizing.Format(n.Used, n.Unit), sizing.Format(n.Of, n.Unit), fmt.Sprintf("%.0f %%", 100*n.Share()), fmt.Sprintf("%.0f %%", 100*n.Most)})
+	}
+	out.table(table)
+	out.say(0, "\n"+assumptionsText("Assumptions, and [what depends on them]:", sizeAssumptions(z, sim), out.width))
+	printFailure(out, z, sim)
+	s.printMoved(out, z)
+}
+
+// sizeHeadline returns the answer in a sentence or two.
+func sizeHeadline(z *sizing.Size, sim *sizing.Simulated) string {
+	l := &z.Load
+	cluster := fmt.Sprintf("%s with %s each and a topic with %s", times(z.Brokers, "broker"), times(z.Disks, "disk"), times(z.Partitions, "partition"))
+	load := bothRates(l, l.Write)
+	if l.Peak > l.Write {
+		load += " with peaks of " + bothRates(l, l.Peak)
+	}
+	switch {
+	case sim != nil && !sim.Holds():
+		return fmt.Sprintf("%s were too slow for %s in the simulation. %s", cluster, load, sim.Problem)
+	case l.Replicas == 1:
+		return fmt.Sprintf("%s carry %s, but only while all brokers run: each partition has one replica.", cluster, load)
+	}
+	return fmt.Sprintf("%s carry %s, also while one broker is down.", cluster, load)
+}
+
+// bothRates writes a rate in bytes and in records.
+func bothRates(l *sizing.Load, rate float64) string {
+	return fmt.Sprintf("%s (%s)", sizing.Format(rate, "B/s"), sizing.Format(rate/l.Record, "records/s"))
+}
+
+func whyPartitions(z *sizing.Size) string {
+	need := "the clients need only 1"
+	switch {
+	case z.ForProducers > max(1, z.ForConsumers):
+		need = fmt.Sprintf("the producers need %s", group(int64(z.ForProducers)))
+	case z.ForConsumers > 1:
+		need = fmt.Sprintf("the consumers of a group need %s", group(int64(z.ForConsumers)))
+	}
+	if z.Crowded {
+		return "so many that the load spreads evenly over disks and brokers; " + need
+	}
+	return "a multiple of the brokers; " + need
+}
+
+func limitedBy(z *sizing.Size) string {
+	if z.Limit == sizing.LimitReplicas {
+		return "the least for this number of replicas"
+	}
+	return "with fewer, this is above its limit: " + z.Limit
+}
+
+// printMoved says how many keys get another partition if the topic gets more partitions.
+func (s *sizeCommand) printMoved(out *screen, z *sizing.Size) {
+	from, to := z.Partitions, z.Partitions+1
+	if s.now > 0 {
+		from, to = s.now, s.now+1
+	}
+	if z.Partitions > from {
+		to = z.Partitions
+	}
+	text := fmt.Sprintf("from %d to %d, %.0f %% of the keys move", from, to, 100*sizing.Moved(from, to))
+	if to != 2*from {
+		text += fmt.Sprintf("; from %d to %d, %.0f %%", from, 2*from, 100*sizing.Moved(from, 2*from))
+	}
+	out.say(0, "\nMore partitions later change the partition of keys, and so the order of their records: "+text+". Start with enough.")
+}
+
+// printFailure says what the failure of a broker costs.
+func printFailure(out *screen, z *sizing.Size, sim *sizing.Simulated) {
+	out.say(0, "\nWhen a broker fails:")
+	led := fmt.Sprintf("%d of %s", z.Partitions/z.Brokers, times(z.Partitions, "partition"))
+	if z.Load.Replicas == 1 {
+		out.say(2, "- Its partitions, "+led+", are offline until it returns. If its disks are lost, so are their records. --replicas 3 prevents both.")
+	} else if least, most, err := z.Failover(); err == nil {
+		out.say(2, fmt.Sprintf("- %s have no leader for %.0f to %.0f seconds (broker.session.timeout.ms=9000, Kafka's default). Their producers and consumers wait.",
+			led, float64(least)/float64(clock.Second), float64(most)/float64(clock.Second)))
+		bytes, seconds := z.Refill()
+		out.say(2, fmt.Sprintf("- If its disks are lost, too, a new broker copies up to %s. That takes at least %s.", sizing.Format(bytes, "B"), sizing.Span(seconds)))
+	}
+	if sim == nil {
+		return
+	}
+	if changes := z.Changes(&sim.Model); len(changes) > 0 {
+		out.say(0, "\nIn the simulation, with "+strings.Join(changes, "; ")+":")
+	} else {
+		out.say(0, "\nIn the simulation, at full size:")
+	}
+	if !sim.Holds() {
+		out.say(2, "- "+sim.Problem)
+		return
+	}
+	out.say(2, fmt.Sprintf("- With all brokers, 99 %% of the records were acknowledged within %v.", ms(sim.Calm)))
+	if sim.Offline > 0 {
+		out.say(2, fmt.Sprintf("- After the failure of a broker, %d of %s stayed offline.", sim.Offline, times(sim.Model.Partitions, "partition")))
+		return
+	}
+	out.say(2, fmt.Sprintf("- After the failure of a broker, all partitions had a leader within %v. When the producers had caught up, 99 %% of the records were acknowledged within %v.", ms(sim.Failover), ms(sim.Failed)))
+	if sim.Model.Groups > 0 {
+		out.say(2, fmt.Sprintf("- The consumers were up to %v behind, and %v at the end.", ms(sim.Lag), ms(sim.LagAtEnd)))
+	}
+}
+
+func ms(d clock.Duration) time.Duration { return time.Duration(d.Ms()) * time.Millisecond }

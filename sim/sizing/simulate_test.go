@@ -1,0 +1,85 @@
+package sizing
+
+import (
+	"strings"
+	"testing"
+
+	"trial/engine"
+	"trial/internal/tier"
+)
+
+// anySize returns the answer for a random input. ok is false if no cluster is large enough.
+func anySize(seed uint64) (s Size, ok bool) {
+	r := engine.NewStream(seed, "sizing/test")
+	pick := func(values ...float64) float64 { return values[r.Pick(len(values))] }
+	l, m := load(pick(1, 1e3, 1e5, 1e6, 20e6, 170e6, 1e9, 50e9)), machine()
+	l.Peak, l.Record, l.Batch = l.Write*pick(1, 1, 4), pick(1, 50, 1e3, 1e4, 3e5, 1e6, 2e9), pick(100, 16<<10, 1e6)
+	l.Consumer, l.Groups, l.Replicas = pick(500, 1e5, 50e6), int(pick(0, 1, 3, 40)), int(pick(1, 2, 3, 3, 5, 30))
+	m.Link, m.DiskSpeed, m.MaxDisks = pick(125e6, 1.25e9), pick(50e6, 250e6, 2e9), int(pick(1, 12))
+	s, err := Of(l, m)
+	return s, err == nil
+}
+
+func TestTheModelOfAnyInputIsWithinTheLimits(t *testing.T) {
+	for seed := range uint64(tier.Runs(t, 40, 200, 5000)) {
+		s, ok := anySize(seed)
+		if !ok {
+			continue
+		}
+		m := s.Model()
+		_, err := m.plan(1)
+		if err != nil || m.Rate > mostRecords || m.Partitions*m.Replicas > mostReplicas || float64(m.Rate*m.Record*(m.Replicas+m.Groups)) > 1.01*mostCopied {
+			t.Errorf("seed %d: %v: %+v for %+v", seed, err, m, s)
+		}
+	}
+}
+
+func TestTheModelFollowsTheInput(t *testing.T) {
+	l := load(1e6)
+	l.Record, l.Batch, l.Replicas, l.Groups, l.Consumer = 5000, 20_000, 2, 2, 0.4e6
+	s := of(t, l, machine())
+	m := s.Model()
+	if m.Rate != 200 || m.Record != 5000 || m.Batch != 20_000 || m.Replicas != 2 || m.Groups != 2 || m.Consumers != 4 || m.work.Ms() != 12 || s.Changes(&m) != nil {
+		t.Errorf("%+v, %q", m, s.Changes(&m))
+	}
+	l = load(1e6)
+	l.Record, l.Groups = 2e6, 5
+	s = of(t, l, machine())
+	m = s.Model()
+	if got := strings.Join(s.Changes(&m), "; "); !strings.Contains(got, "4 of 5 groups") || !strings.Contains(got, "records of 571 kB instead of 2 MB") {
+		t.Error(got)
+	}
+}
+
+// The computation leaves reserves, so the simulation must not contradict it.
+func TestTheSimulationCarriesWhatWasComputed(t *testing.T) {
+	tier.Need(t, tier.Normal, "it simulates clusters")
+	for seed := range uint64(tier.Runs(t, 0, 1, 150)) {
+		seed += 25 // from here on the first inputs use their disks up to the limit
+		s, ok := anySize(seed)
+		if !ok {
+			continue
+		}
+		sim, err := s.Simulate(1)
+		if single := s.Load.Replicas == 1; err != nil || !sim.Holds() || single != (sim.Offline > 0) || single != (sim.Failover == 0) {
+			t.Errorf("seed %d: %v: %+v for %+v", seed, err, sim, s)
+		}
+	}
+}
+
+func TestTheReasonOfAProblemComesFromRuns(t *testing.T) {
+	tier.Need(t, tier.Normal, "it simulates clusters")
+	for want, change := range map[string]func(*Size){
+		"(--disk-speed)": func(s *Size) { s.Machine.DiskSpeed = 100e3 },
+		"(--link)":       func(s *Size) { s.Machine.Link = 100e3 },
+		"(--consumer)":   func(s *Size) { s.Load.Consumer = 100e3 },
+	} {
+		l := load(600e3)
+		l.Record = 30e3
+		s := of(t, l, machine())
+		change(s)
+		if sim, err := s.Simulate(1); err != nil || !strings.Contains(sim.Problem, want) {
+			t.Errorf("%v: %q, want %s", err, sim.Problem, want)
+		}
+	}
+}
