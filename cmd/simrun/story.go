@@ -26,7 +26,10 @@ func newStory() *cobra.Command {
 		Use:   "story [NAME]",
 		Short: "Answer a question about Kafka with a short run",
 		Long: `story runs a small cluster and answers a question about Kafka from what happened
-in it. Without a name it lists the stories.`,
+in it. Without a name it lists the stories.
+
+With --set, a story explains only what its run shows. Otherwise it says what
+happened, or refuses the setting.`,
 		Example: "  simrun story\n  simrun story acks\n  simrun story acks --set acks=1\n  simrun story acks --html acks.html",
 		Args:    cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -124,7 +127,11 @@ func (s *storyCommand) line(story *stories.Story, set []plan.Setting) string {
 func printStory(out *screen, r *stories.Run, set []plan.Setting) {
 	out.say(0, out.paint(bold, r.Story.Question))
 	for _, kv := range set {
-		out.say(2, "Changed: "+kv.Key+"="+kv.Value)
+		own := ""
+		if stories.PerClient(kv.Key) {
+			own = "-NAME, with the name of each client"
+		}
+		out.say(2, "Changed: "+kv.Key+"="+kv.Value+own)
 	}
 	out.say(0, "")
 	captions := r.Captions()
@@ -133,10 +140,12 @@ func printStory(out *screen, r *stories.Run, set []plan.Setting) {
 		out.say(column+4, fmt.Sprintf("%*s  %s", column+2, c.At, c.Text))
 	}
 	out.say(0, "")
-	out.table(r.Answer.Table)
-	out.say(0, "")
-	for _, c := range r.Answer.Claims {
-		out.say(2, "- "+c.Text)
+	if len(r.Answer.Table) > 0 {
+		out.table(r.Answer.Table)
+		out.say(0, "")
+	}
+	for _, text := range r.Answer.Sentences() {
+		out.say(2, "- "+text)
 	}
 	if len(set) > 0 {
 		return

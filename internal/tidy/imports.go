@@ -88,7 +88,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/sizing"}, May: []string{"sim/assume", "sim/cluster", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
 	{Of: []string{"sim/assume"}, Why: "plain values that every answer may use"},
 	{Of: []string{"sim/why"}, May: []string{"sim/recording", "sim/explain", "sim/cluster", "clock"}, Why: "it runs plans again and compares results; others print them"},
-	{Of: []string{"sim/stories"}, May: []string{"sim/cluster", "sim/cluster/plan", "sim/play", "sim/recording", "engine/kafka/view", "engine/kafka/control/configs", "checks/history", "clock", "internal/spell"},
+	{Of: []string{"sim/stories"}, May: []string{"sim/cluster", "sim/cluster/plan", "sim/play", "sim/recording", "client", "engine/kafka/view", "engine/kafka/control/configs", "checks/history", "clock", "internal/spell"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it describes runs and counts what happened in them; others print and control them"},
 	{Of: []string{"sim/play"}, May: []string{"sim", "sim/cluster/...", "engine", "engine/kafka/view", "checks", "checks/history", "client/workload", "clock", "internal/record", "internal/wire"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it shows a run and adds lines to its plan; its host drives it"},

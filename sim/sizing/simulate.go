@@ -202,7 +202,7 @@ func (t *meter) fail(broker string) error {
 		t.Problem = fmt.Sprintf("After the failure of a broker, %d of %d partitions got no new leader.", t.Offline, t.Model.Partitions)
 	case t.Failed >= slow:
 		t.Problem = tooSlow("While one broker was down", t.Failed)
-	case t.LagAtEnd > lag+2*slow:
+	case t.LagAtEnd > lag+measureFor/2:
 		t.Problem = fmt.Sprintf("The consumers fell further and further behind, by %v at the end.", clock.Ms(t.LagAtEnd.Ms()))
 	}
 	return t.stage.Err()

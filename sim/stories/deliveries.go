@@ -4,42 +4,68 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"trial/checks/history"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // deliveries counts how often a group has processed the records that were sent.
 type deliveries struct {
-	sent, acked int
-	once, more  int
-	never       int // acknowledged and not processed
+	sent       int
+	once, more int
+	never      int // acknowledged, or sent with acks=0, and not processed
+	passed     int // the part of never that the group will not process, because it is at a later offset
 }
 
-// deliveries compares what producers have sent with what the consumers of a group have processed. The values of the
+// deliveries compares what the producers have sent with what the group of a consumer has processed. The values of the
 // records are unique.
-func (r *Run) deliveries(group string, producers ...string) (d deliveries) {
-	times := map[string]int{}
-	for _, x := range r.worked(group) {
+func (r *Run) deliveries(consumer string) (d deliveries) {
+	times, passed := map[string]int{}, r.passed(consumer)
+	for _, x := range r.worked(consumer) {
 		times[string(x.Value)]++
 	}
-	for _, s := range r.sent(producers...) {
+	for _, s := range r.sent() {
 		d.count(s, times[string(s.Value)])
+		if times[string(s.Value)] == 0 && passed(s) {
+			d.passed++
+		}
 	}
 	return d
 }
 
+// passed returns a function that reports whether the group of a consumer is past a record.
+func (r *Run) passed(consumer string) func(*cluster.Sent) bool {
+	next, stored := map[string]int64{}, r.stored()
+	reach := func(topic string, partition int32, offset int64) {
+		name := plan.PartitionName(topic, partition)
+		next[name] = max(next[name], offset)
+	}
+	for _, m := range r.end().group(consumer) {
+		for _, x := range m.worked {
+			reach(x.Topic, x.Partition, x.Offset)
+		}
+		for _, p := range m.positions {
+			reach(p.Topic, p.Partition, p.Offset)
+		}
+	}
+	return func(s *cluster.Sent) bool {
+		offsets := stored[s.Record]
+		return s.OK() && len(offsets) > 0 && offsets[0] < next[plan.PartitionName(s.Topic, s.Partition)]
+	}
+}
+
 // String describes the counts in a sentence.
 func (d deliveries) String() string {
-	return fmt.Sprintf("Of %d records %d were processed once, %d more than once, and %d had not been processed when the run ended.", d.sent, d.once, d.more, d.never)
+	return fmt.Sprintf("Of %s %d were processed once, %d more than once, and %d had not been processed when the story ended.", count(d.sent, "record"), d.once, d.more, d.sent-d.once-d.more)
 }
+
+// allOnce reports whether there were records, and each one was processed once.
+func (d deliveries) allOnce() bool { return d.sent > 0 && d.once == d.sent }
 
 // count adds a record that was processed n times.
 func (d *deliveries) count(s *cluster.Sent, n int) {
 	d.sent++
-	if s.OK() {
-		d.acked++
-	}
 	switch {
 	case n == 1:
 		d.once++
@@ -50,37 +76,107 @@ func (d *deliveries) count(s *cluster.Sent, n int) {
 	}
 }
 
-// worked returns the records that the members of a group have processed, in the order in which they received them.
-func (r *Run) worked(group string) (list []cluster.Record) {
-	for _, g := range r.stage.Members() {
-		if g.Group() == group {
-			list = append(list, g.Worked()...)
+// stored returns the offsets of each record in the final read of all partitions.
+func (r *Run) stored() map[history.RecordID][]int64 {
+	offsets := map[history.RecordID][]int64{}
+	for i := range r.Recording.History {
+		if e := &r.Recording.History[i]; e.Kind == history.Dumped {
+			offsets[e.Record] = append(offsets[e.Record], e.Offset)
 		}
+	}
+	return offsets
+}
+
+// lost returns the records that a producer sent without an error, and that the final read lacks. So it does not depend on any consumer.
+func (r *Run) lost(producer string) []*cluster.Sent {
+	stored := r.stored()
+	return slices.DeleteFunc(r.sent(producer), func(s *cluster.Sent) bool { return !s.OK() || stored[s.Record] != nil })
+}
+
+// acknowledged returns the records of a producer for which it got a response without an error.
+func (r *Run) acknowledged(producer string) []*cluster.Sent {
+	if r.acks(producer) == "0" {
+		return nil
+	}
+	return slices.DeleteFunc(r.sent(producer), func(s *cluster.Sent) bool { return !s.OK() })
+}
+
+// acked returns the number of acknowledged records of a producer.
+func (r *Run) acked(producer string) int { return len(r.acknowledged(producer)) }
+
+// lossOf describes what became of the records of a producer.
+func (r *Run) lossOf(producer string) string {
+	return fmt.Sprintf("%s sent %s. Acknowledged: %d. Missing at the end without an error: %d.", producer, count(len(r.sent(producer)), "record"), r.acked(producer), len(r.lost(producer)))
+}
+
+// worked returns the records that the group of a consumer has processed, in the order in which its members received them.
+func (r *Run) worked(consumer string) (list []cluster.Record) {
+	for _, m := range r.end().group(consumer) {
+		list = append(list, m.worked...)
 	}
 	slices.SortStableFunc(list, func(a, b cluster.Record) int { return cmp.Compare(a.At, b.At) })
 	return list
 }
 
+// repeatedFrom returns how many records a consumer has processed that another member of its group has processed, too.
+func (r *Run) repeatedFrom(consumer string) int {
+	others := map[string]bool{}
+	for _, m := range r.end().group(consumer) {
+		for _, x := range m.worked {
+			others[string(x.Value)] = others[string(x.Value)] || m.name != consumer
+		}
+	}
+	return countOf(r.end().member(consumer).worked, func(x cluster.Record) bool { return others[string(x.Value)] })
+}
+
+// lag returns the number of records that were sent without an error, and that no consumer had processed in a phase.
+func (r *Run) lag(p phase) int {
+	done := map[string]bool{}
+	for _, m := range p.members {
+		for _, x := range m.worked {
+			done[string(x.Value)] = true
+		}
+	}
+	return countOf(r.sent(), func(s *cluster.Sent) bool { return s.OK() && s.At <= p.at && !done[string(s.Value)] })
+}
+
+// inOrder reports whether the group of a consumer has processed the records of each key in the order in which they were sent.
+func (r *Run) inOrder(consumer string) bool {
+	number := map[string]int{}
+	for i, s := range r.sent() {
+		number[string(s.Value)] = i + 1
+	}
+	last := map[string]int{}
+	for _, x := range r.worked(consumer) {
+		n := number[string(x.Value)]
+		if n < last[string(x.Key)] {
+			return false
+		}
+		last[string(x.Key)] = n
+	}
+	return true
+}
+
 // sent returns the records of some producers, or of all if none is named.
 func (r *Run) sent(producers ...string) (list []*cluster.Sent) {
-	for _, p := range r.stage.Producers() {
-		if len(producers) == 0 || strings.Contains(" "+strings.Join(producers, " ")+" ", " "+p.Name()+" ") {
-			list = append(list, p.Sent()...)
+	for _, p := range r.producers {
+		if len(producers) == 0 || slices.Contains(producers, p.name) {
+			for i := range p.sent {
+				list = append(list, &p.sent[i])
+			}
 		}
 	}
 	return list
 }
 
-// partitions returns the numbers of the partitions that a member owns, as in "0 1 2".
-func (m *member) partitions() string {
-	var list []string
-	for _, p := range m.owns {
-		list = append(list, p[strings.LastIndexByte(p, '-')+1:])
+// countOf returns how many elements of a list have a property.
+func countOf[T any](list []T, has func(T) bool) (n int) {
+	for _, x := range list {
+		if has(x) {
+			n++
+		}
 	}
-	if len(list) == 0 {
-		return "-"
-	}
-	return strings.Join(list, " ")
+	return n
 }
 
 // count returns a number with its noun.

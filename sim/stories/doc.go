@@ -1,6 +1,10 @@
 // Package stories (internal) has short lessons about Kafka. Each story asks a question, runs a cluster, and answers
 // from what happened in this run.
 //
+// A claim has an explanation, the evidence for it, and an observation that is true in any run. The answer has the
+// explanation only if the run has the evidence, and no event that the story does not expect (surprises.go). Otherwise
+// it has these events and the observation.
+//
 // # Invariants
 //
 //   - every number in an answer comes from the run; with other settings or another engine the answer changes

@@ -1,10 +1,13 @@
 package stories
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/spell"
 	"trial/sim/cluster"
@@ -12,7 +15,8 @@ import (
 )
 
 // PlanWith returns the plan of the story with another seed and other settings, by Kafka's names. A setting of producers
-// or consumers counts for all of them, one of topics for all topics.
+// or consumers counts for all of them, one of topics for all topics. It refuses settings with which the story would
+// be another one.
 func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, error) {
 	p := s.Plan()
 	p.Seed = seed
@@ -26,10 +30,13 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 			others = append(others, kv)
 			continue
 		}
+		if err := s.checkRoles(&p, kv.Key); err != nil {
+			return p, err
+		}
 		changed := false
 		for i := range p.Actions {
 			if a := &p.Actions[i]; a.Verb == "producer" && producers || a.Verb == "consumer" && consumers {
-				a.Set(kv.Key, kv.Value)
+				a.Set(kv.Key, kv.Value+when(PerClient(kv.Key) && kv.Value != "", "-"+a.Args[0]))
 				changed = true
 			}
 		}
@@ -37,11 +44,65 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 			return p, fmt.Errorf("%s has no effect: the story has no client with this setting", kv.Key)
 		}
 	}
-	return p, short(cluster.Override(&p, cluster.Options{Set: others}), p.Actions)
+	if err := short(cluster.Override(&p, cluster.Options{Set: others}), p.Actions); err != nil {
+		return p, err
+	}
+	return p, checkSize(&p)
 }
 
-// checkName returns an error if neither clients nor topics nor brokers have a setting. It names the most similar one.
+// PerClient reports whether each client adds its name to the value of a setting. Clients with equal values would fence
+// each other.
+func PerClient(key string) bool { return key == "group.instance.id" || key == "transactional.id" }
+
+// checkRoles returns an error if a setting would change who writes to whom.
+func (s *Story) checkRoles(p *cluster.Plan, key string) error {
+	var groups []string
+	for _, a := range p.Actions {
+		if id := a.Value("group.id", ""); id != "" && !slices.Contains(groups, id) {
+			groups = append(groups, id)
+		}
+	}
+	asks := slices.ContainsFunc(s.Settings, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
+	switch {
+	case key == "topic" || key == "topics":
+		return fmt.Errorf("%s: the story is about its own topics; --plan prints a plan that you can change", key)
+	case key == "group.id" && len(groups) > 1 && !asks:
+		return fmt.Errorf("%s: the story compares the groups %s; the story groups shows what one group.id for all consumers does", key, list(groups))
+	}
+	return nil
+}
+
+// Limits of a story, whose run stays in memory.
+const (
+	mostRecords    = 20_000
+	mostPartitions = 200 // of an internal topic
+)
+
+// checkSize returns an error if the run of a valid plan would be too large.
+func checkSize(p *cluster.Plan) error {
+	records := 0
+	for _, a := range p.Actions {
+		if l := (cluster.Load{}); a.Verb == "producer" && a.SetLoad(&l) == nil && l.Every > 0 {
+			n := int((p.For - clock.Duration(a.At)) / l.Every)
+			records += min(n, cmp.Or(l.Records, n))
+		}
+	}
+	if records > mostRecords {
+		return fmt.Errorf("the producers would send %d records, and a story has at most %d: use a lower rate, or set records", records, mostRecords)
+	}
+	for _, key := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions"} {
+		if p.SettingOr(key, 0) > mostPartitions {
+			return fmt.Errorf("%s: a story has at most %d", key, mostPartitions)
+		}
+	}
+	return nil
+}
+
+// checkName returns an error if a setting has no effect on topics and brokers. For an unknown one it names the most similar one.
 func checkName(key string) error {
+	if d := configs.Broker(key); d != nil && d.Inert {
+		return fmt.Errorf("%s has no effect on the simulated brokers, so the story cannot show it", key)
+	}
 	if key == plan.TxnFeature || configs.Broker(key) != nil || configs.Topic(key) != nil {
 		return nil
 	}

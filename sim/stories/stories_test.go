@@ -66,12 +66,12 @@ func TestCaptionsHaveTheSettingsOfTheRun(t *testing.T) {
 	} {
 		s := Find(c.story)
 		p, err := s.PlanWith(1, []cluster.Setting{{Key: c.key, Value: c.value}})
-		if text := fmt.Sprint(s.captions(p)); err != nil || !strings.Contains(text, c.want) {
+		if text := fmt.Sprint(s.captions(p, nil)); err != nil || !strings.Contains(text, c.want) {
 			t.Errorf("%s with %s=%s: %v, captions %s; want %q", c.story, c.key, c.value, err, text, c.want)
 		}
 	}
 	for _, s := range All() {
-		if strings.ContainsAny(s.Text(), "{}") {
+		if strings.ContainsAny(s.Text(), "{}[]") {
 			t.Errorf("%s has a placeholder without a value:\n%s", s.Name, s.Text())
 		}
 	}

@@ -19,9 +19,10 @@ type Story struct {
 	Settings []string // settings that change the answer, as in "acks=1"
 	Hints    []string // what to try when a person controls the run
 
-	length int64  // s
-	script string // lines of a plan. A comment such as "# 4s A consumer joins." is a caption
-	answer func(*Run, *Answer)
+	expects []string // events that are no surprise in this story; see surprises.go
+	length  int64    // s
+	script  string   // lines of a plan. A comment such as "# 4s A consumer joins." is a caption; see fill
+	answer  func(*Run, *Answer)
 }
 
 // Caption says what happens at an instant of a story.
@@ -61,7 +62,7 @@ disk latency=0.1ms sync=2ms bytes.per.ms=500000
 // Text returns the plan of the story, with the question and the captions as comments.
 func (s *Story) Text() string {
 	p := s.Plan()
-	return fill(s.text(), &p)
+	return fill(s.text(), &p, nil)
 }
 
 // text returns the plan with the placeholders of its captions.
@@ -84,16 +85,16 @@ func (s *Story) Plan() cluster.Plan {
 var caption = regexp.MustCompile(`(?m)^# ([0-9.]+m?s) +(.*)$`)
 
 // Captions returns what happens in the story.
-func (s *Story) Captions() []Caption { return s.captions(s.Plan()) }
+func (s *Story) Captions() []Caption { return s.captions(s.Plan(), nil) }
 
-// captions returns what happens in the story with the settings of a plan.
-func (s *Story) captions(p cluster.Plan) (list []Caption) {
+// captions returns what happens in the story with the settings of a plan. r is its run, or nil before the run.
+func (s *Story) captions(p cluster.Plan, r *Run) (list []Caption) {
 	for _, m := range caption.FindAllStringSubmatch(s.script, -1) {
 		at, err := clock.Parse(m[1])
 		if err != nil {
 			panic("story " + s.Name + ": " + err.Error())
 		}
-		list = append(list, Caption{clock.Instant(at), fill(m[2], &p)})
+		list = append(list, Caption{clock.Instant(at), fill(m[2], &p, r)})
 	}
 	return list
 }

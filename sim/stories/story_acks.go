@@ -1,6 +1,12 @@
 package stories
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/sim/cluster"
+)
 
 var acks = Story{
 	Name:     "acks",
@@ -16,40 +22,50 @@ topic events partitions=1 replicas=3 min.insync.replicas=2
 do 3s producer clicks topic=events rate=100 records=300 acks=0
 do 3s producer logs topic=events rate=100 records=300 acks=1
 do 3s producer orders topic=events rate=100 records=300 acks=all
-# 4.7s The network between the brokers gets slow. The followers fall behind.
+# 4.7s The network between the brokers gets slow.[behind: The followers fall behind.]
 do 4.7s hold replication-answer from leader of events-0 for 1s
-# 5s The leader loses power. After {brokers broker.session.timeout.ms 9000 s} without heartbeats the controller elects another one.
+# 5s The leader loses power.[elected: After {brokers broker.session.timeout.ms 9000 s} without heartbeats the controller elects another one.]
 do 5s power leader of events-0
-# 22s The old leader starts again, as a follower. A consumer reads what is left.
+# 22s The old leader starts again[elected:, as a follower]. A consumer reads what is left.
 do 22s heal
 do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("producer", "acks", "sent", "acknowledged", "lost")
-		lost := map[string]int{}
+		with := map[string][]string{}
 		for _, name := range []string{"clicks", "logs", "orders"} {
-			d, acks, acked := r.deliveries("readers", name), r.setting(name, "acks", "all"), "-"
-			if acks == "-1" {
-				acks = "all"
+			acks, acked := r.acks(name), "-"
+			if acks != "0" {
+				acked = fmt.Sprint(r.acked(name))
 			}
-			n := d.never
-			if acks == "0" {
-				n = d.sent - d.once - d.more
-			} else {
-				acked = fmt.Sprint(d.acked)
+			with[acks] = append(with[acks], name)
+			a.row(name, acks, len(r.sent(name)), acked, len(r.lost(name)))
+		}
+		elections, times := r.elections(), r.sendTimes()
+		elected := len(elections) > 0 && elections[0].at < r.before(3).at
+		a.show("elected", elected)
+		a.show("behind", slices.ContainsFunc(r.sent(), func(s *cluster.Sent) bool {
+			return times[s.Record] > r.before(1).at && times[s.Record] < r.before(2).at
+		}))
+		for _, acks := range []string{"0", "1", "all"} {
+			var lost []*cluster.Sent
+			var counts []string
+			for _, name := range with[acks] {
+				lost, counts = append(lost, r.lost(name)...), append(counts, r.lossOf(name))
 			}
-			lost[acks] += n
-			a.row(name, acks, d.sent, acked, n)
-		}
-		if n, used := lost["0"]; used {
-			a.claim(n > 0, "acks=0: the producer waits for no response. It lost "+count(n, "record")+" and got no error.", "acks=0: nothing was lost in this run, but the producer would not have noticed.")
-		}
-		if n, used := lost["1"]; used {
-			a.claim(n > 0, "acks=1: the leader acknowledges a record before the other replicas have it. "+count(n, "acknowledged record")+" existed only there. The next leader does not have them, and the old one deletes them when it returns.",
-				"acks=1: nothing was lost in this run. The followers had copied all acknowledged records in time.")
-		}
-		if n, used := lost["all"]; used {
-			a.claim(n == 0, "acks=all: a record is acknowledged when all in-sync replicas have it. The producer sent the other ones again, to the new leader. Nothing was lost.", "acks=all: "+count(n, "acknowledged record")+" were lost.")
+			sent, observed := r.sent(with[acks]...), "acks="+acks+": "+strings.Join(counts, " ")
+			switch {
+			case len(counts) == 0:
+			case acks == "0":
+				a.claim(len(lost) > 0, "acks=0: the producer waits for no response. It lost "+count(len(lost), "record")+" and got no error.", observed)
+			case acks == "1":
+				a.claim(len(lost) > 0 && elected && !slices.ContainsFunc(lost, func(s *cluster.Sent) bool { return s.Offset < elections[0].Start }),
+					"acks=1: the leader acknowledges a record before the other replicas have it. "+count(len(lost), "acknowledged record")+" existed only there. The next leader does not have them, so they are lost.", observed)
+			default:
+				again := elected && slices.ContainsFunc(sent, func(s *cluster.Sent) bool { return s.Attempts > 1 && s.At > elections[0].at })
+				a.claim(len(lost) == 0 && countOf(sent, (*cluster.Sent).OK) == len(sent),
+					"acks=all: a record is acknowledged when all in-sync replicas have it."+when(again, " The producer sent the other ones again, to the new leader.")+" Nothing was lost.", observed)
+			}
 		}
 	},
 }

@@ -25,20 +25,29 @@ do 1s producer p4 topic=orders rate=500 records=500 linger.ms=100 batch.size=300
 	answer: func(r *Run, a *Answer) {
 		a.row("producer", "linger.ms", "batch.size", "requests", "records in each", "response after")
 		n, wait, at := map[string]int{}, map[string]clock.Duration{}, r.sendTimes()
-		for _, p := range []string{"p1", "p2", "p3", "p4"} {
-			n[p], wait[p] = r.produceRequests(p), latency(r.sent(p), at)
-			a.row(p, r.setting(p, "linger.ms", "5"), r.setting(p, "batch.size", "16384"), n[p], len(r.sent(p))/max(n[p], 1), seconds(wait[p]))
-		}
 		linger := func(p string) string { return r.setting(p, "linger.ms", "5") }
-		a.claim(n["p3"]*2 < n["p2"] && linger("p2") != linger("p3"), "A batch is sent when it is full (batch.size), or after linger.ms. With linger.ms="+linger("p3")+" the records needed "+count(n["p3"], "request")+", and with linger.ms="+linger("p2")+" "+fmt.Sprint(n["p2"])+".",
-			"All producers have linger.ms="+linger("p3")+", so it made no difference.")
-		switch {
-		case linger("p1") == linger("p2"):
-		case wait["p1"] > wait["p2"]:
-			a.claim(true, "linger.ms=0 was not faster. A broker handles the requests of a connection one after the other, so many small ones wait for each other. The default is 5 since Kafka 4.0.", "")
-		default:
-			a.claim(true, "linger.ms=0 was the fastest, and needed the most requests.", "")
+		size := func(p string) string { return r.setting(p, "batch.size", "16384") }
+		for _, p := range []string{"p1", "p2", "p3", "p4"} {
+			n[p], wait[p] = r.produceRequests(p), latency(r.acknowledged(p), at)
+			response := "-"
+			if wait[p] > 0 {
+				response = seconds(wait[p])
+			}
+			a.row(p, linger(p), size(p), n[p], len(r.sent(p))/max(n[p], 1), response)
 		}
-		a.claim(n["p4"] > n["p3"] && r.setting("p3", "batch.size", "") != r.setting("p4", "batch.size", ""), "With a small batch.size the batches are full long before linger.ms is over.", "batch.size made no difference.")
+		needed := func(p string) string {
+			return fmt.Sprintf("%s needed %s with linger.ms=%s and batch.size=%s.", p, count(n[p], "request"), linger(p), size(p))
+		}
+		a.claim(n["p3"]*2 < n["p2"] && linger("p2") != linger("p3"), "A batch is sent when it is full (batch.size), or after linger.ms. With linger.ms="+linger("p3")+" the records needed "+count(n["p3"], "request")+", and with linger.ms="+linger("p2")+" "+fmt.Sprint(n["p2"])+".",
+			needed("p2")+" "+needed("p3"))
+		switch {
+		case linger("p1") == linger("p2") || wait["p1"] == 0 || wait["p2"] == 0:
+		case wait["p1"] > wait["p2"]:
+			queued := n["p1"] > n["p2"] && r.setting("p1", "max.in.flight.requests.per.connection", "5") != "1"
+			a.claim(true, "linger.ms=0 was not faster."+when(queued, " A broker handles the requests of a connection one after the other, so many small ones wait for each other.")+" The default is 5 since Kafka 4.0.", "")
+		default:
+			a.claim(wait["p1"] < wait["p2"], "linger.ms=0 was faster than the default"+when(n["p1"] > n["p2"], ", and needed more requests")+".", "")
+		}
+		a.claim(n["p4"] > n["p3"] && size("p3") != size("p4") && wait["p4"] > 0 && wait["p4"]*2 <= wait["p3"], "With a small batch.size the batches are full long before linger.ms is over.", needed("p4"))
 	},
 }

@@ -1,6 +1,9 @@
 package stories
 
-import "trial/clock"
+import (
+	"slices"
+	"strings"
+)
 
 var bootstrap = Story{
 	Name:     "bootstrap",
@@ -22,21 +25,24 @@ do 35s start n1
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("producer", "bootstrap.servers", "first acknowledgement", "sent to")
-		first := map[string]clock.Duration{}
+		servers := func(name string) string { return r.setting(name, "bootstrap.servers", "") }
+		early, late, observed := map[string]bool{}, map[string]bool{}, map[string]string{}
 		n3 := false
 		for _, name := range []string{"two", "one"} {
 			after := "none"
+			observed[name] = name + " got no acknowledgement."
 			if at, ok := r.firstAck(name); ok {
-				first[name] = at.Sub(13 * second)
-				after = "after " + seconds(first[name])
+				after = "after " + seconds(at.Sub(13*second))
+				early[name], late[name] = at <= r.before(2).at, at > r.before(2).at
+				observed[name] = name + " got its first acknowledgement " + after + when(early[name], ", while n1 was down") + "."
 			}
 			to := r.leadersOf(name)
-			n3 = n3 || len(to) > 0 && to[len(to)-1] == "n3"
-			a.row(name, r.setting(name, "bootstrap.servers", ""), after, list(to))
+			n3 = n3 || slices.Contains(to, "n3") && !strings.Contains(servers(name), "n3:")
+			a.row(name, servers(name), after, list(to))
 		}
-		a.claim(first["two"] > 0 && first["two"] < 20*clock.Second, "two started while n1 was down. A client tries its addresses in a random order, and waits up to socket.connection.setup.timeout.ms ("+shortTime(r.setting("two", "socket.connection.setup.timeout.ms", "10000"))+") for one that does not respond.",
-			"two could not start while n1 was down.")
-		a.claim(first["one"] > 20*clock.Second, "one had to wait for n1. A call of send fails after max.block.ms ("+shortTime(r.setting("one", "max.block.ms", "60000"))+").", "one did not need n1.")
-		a.claim(n3, "Only the first request needs bootstrap.servers. Its response names all brokers, so the clients also send to n3.", "No client has sent to n3.")
+		a.claim(early["two"] && strings.Contains(servers("two"), "n1:"), "two started while n1 was down. A client tries its addresses in a random order, and waits up to socket.connection.setup.timeout.ms ("+shortTime(r.setting("two", "socket.connection.setup.timeout.ms", "10000"))+") for one that does not respond.",
+			observed["two"])
+		a.claim(late["one"] && servers("one") == "n1:9092", "one had to wait for n1. A call of send fails after max.block.ms ("+shortTime(r.setting("one", "max.block.ms", "60000"))+").", observed["one"])
+		a.claim(n3, "Only the first request needs bootstrap.servers. Its response names all brokers, so the clients also send to n3.", "")
 	},
 }

@@ -33,15 +33,15 @@ do 32s consumer c5 group.id=billing topics=orders auto.offset.reset=earliest
 			}
 			a.row(cells...)
 		}
-		idle := 0
+		var idle []string
 		for _, m := range r.end().members {
 			if len(m.owns) == 0 {
-				idle++
+				idle = append(idle, m.name)
 			}
 		}
-		a.claim(idle == 1, "The table has the partitions of each consumer. A partition has exactly one consumer of a group, so the fifth consumer is idle. It takes over when another one fails.",
-			"At the end "+count(idle, "consumer")+" had no partition.")
-		d := r.deliveries("billing")
-		a.claim(d.once == d.sent, fmt.Sprintf("All %d records were processed once, although partitions moved.", d.sent), d.String())
+		a.claim(len(idle) == 1 && r.end().shared("orders", "c1", "c2", "c3", "c4", "c5"), "The table has the partitions of each consumer. A partition has exactly one consumer of a group, so "+list(idle)+" is idle.",
+			"At the end "+count(len(idle), "consumer")+" had no partition.")
+		d := r.deliveries("c1")
+		a.claim(d.allOnce(), fmt.Sprintf("All %d records were processed once", d.sent)+when(r.revoked(r.end().member("c1").group, 0) > 0, ", although partitions moved")+".", d.String())
 	},
 }

@@ -2,6 +2,8 @@ package stories
 
 import (
 	"slices"
+
+	"trial/client"
 )
 
 var extend = Story{
@@ -20,24 +22,34 @@ do 1s producer shop topic=orders rate=20 keys=anna,ben,eva,mia records=380 metad
 do 10s extend orders partitions=6
 `,
 	answer: func(r *Run, a *Answer) {
-		before, after := map[string]int32{}, map[string]int32{}
-		var keys, moved []string
+		first, last := map[string]int32{}, map[string]int32{}
+		var keys, moved, unmoved []string
 		for _, s := range r.sent("shop") {
-			k := string(s.Key)
-			if _, known := before[k]; !known {
-				keys, before[k] = append(keys, k), s.Partition
+			if k := string(s.Key); s.OK() {
+				if _, known := first[k]; !known {
+					keys, first[k] = append(keys, k), s.Partition
+				}
+				last[k] = s.Partition
 			}
-			after[k] = s.Partition
 		}
 		slices.Sort(keys)
-		a.row("key", "with 4 partitions", "with 6 partitions")
+		a.row("key", "first record in", "last record in")
+		hashed := len(keys) > 0 // as the default partitioner does with four partitions, and at last with four or six
 		for _, k := range keys {
-			a.row(k, before[k], after[k])
-			if before[k] != after[k] {
+			a.row(k, first[k], last[k])
+			four, six := client.KeyPartition([]byte(k), 4), client.KeyPartition([]byte(k), 6)
+			hashed = hashed && k != "" && first[k] == four && (last[k] == four || last[k] == six)
+			if first[k] != last[k] {
 				moved = append(moved, k)
+			} else if four != six {
+				unmoved = append(unmoved, k)
 			}
 		}
-		a.claim(len(moved) > 0, "A key goes to partition murmur2(key) modulo the number of partitions. So the new records of "+list(moved)+" are in another partition than the old ones.", "No key has moved.")
-		a.claim(len(moved) > 0, "Old records stay where they are, and two partitions can have two consumers. So a new record of a key may be processed before an old one. If the order matters, create enough partitions at the start.", "The records of all keys are still in order.")
+		observed := "Keys whose first and last record are in different partitions: " + list(moved) + when(len(moved) == 0, "none") + "."
+		a.claim(hashed && len(moved) > 0, "A key goes to partition murmur2(key) modulo the number of partitions. So the new records of "+list(moved)+" are in another partition than the old ones.", observed)
+		if len(moved) == 0 && len(unmoved) > 0 {
+			a.claim(hashed, "shop placed its last records as with four partitions. With six, "+list(unmoved)+" would move.", "")
+		}
+		a.claim(hashed && len(moved) > 0, "Old records stay where they are, and two partitions can have two consumers. So a new record of a key may be processed before an old one. If the order matters, create enough partitions at the start.", "")
 	},
 }

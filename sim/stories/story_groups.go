@@ -21,19 +21,19 @@ do 2s consumer stock-1 group.id=stock topics=orders auto.offset.reset=earliest
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("consumer", "group.id", "partitions", "processed")
-		var names []string
-		whole := true
-		for _, m := range r.end().members {
-			a.row(m.name, m.group, m.partitions(), m.worked)
-			if len(names) == 0 || names[len(names)-1] != m.group {
-				names = append(names, m.group)
-				d := r.deliveries(m.group)
-				whole = whole && d.once == d.sent
-			}
+		end := r.end()
+		for _, m := range end.members {
+			a.row(m.name, m.group, m.partitions(), len(m.worked))
 		}
-		sent := len(r.sent())
-		a.claim(len(names) > 1 && whole, fmt.Sprintf("Each group processed all %d records once. Reading removes nothing: a group only stores its own offsets.", sent),
-			fmt.Sprintf("With %s the consumers share the %d records.", count(len(names), "group"), sent))
-		a.claim(true, "Within a group the consumers share the partitions.", "")
+		billing, stock := r.deliveries("billing-1"), r.deliveries("stock-1")
+		members := []string{"billing-1", "billing-2"}
+		if end.member("billing-1").group == end.member("stock-1").group {
+			members = append(members, "stock-1")
+			a.claim(billing.allOnce(), "With one group.id the services share the "+count(billing.sent, "record")+": only one consumer gets each of them.", billing.String())
+		} else {
+			a.claim(billing.allOnce() && stock.allOnce(), fmt.Sprintf("Each group processed all %d records once. Reading removes nothing: a group only stores its own offsets.", billing.sent),
+				"billing: "+billing.String()+" stock: "+stock.String())
+		}
+		a.claim(end.shared("orders", members...) && len(end.member("billing-1").owns) > 0 && len(end.member("billing-2").owns) > 0, "Within a group the consumers share the partitions.", "")
 	},
 }

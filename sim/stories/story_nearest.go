@@ -1,5 +1,10 @@
 package stories
 
+import (
+	"cmp"
+	"slices"
+)
+
 var nearest = Story{
 	Name:     "nearest-replica",
 	Title:    "Reading from the nearest replica",
@@ -22,20 +27,31 @@ do 1s consumer c3 group.id=g3 topics=orders auto.offset.reset=earliest client.ra
 do 1s consumer c4 group.id=g4 topics=orders auto.offset.reset=earliest
 `,
 	answer: func(r *Run, a *Answer) {
-		leader, _ := r.stage.Leader("orders", 0)
+		leader, reads := "", r.readsFrom()
+		for _, p := range r.end().partitions("orders") {
+			leader = p.Leader
+		}
 		a.row("consumer", "client.rack", "reads from", "broker.rack", "replica")
-		near, follows := true, false
+		near, without, followers := true, false, 0
 		for _, c := range []string{"c1", "c2", "c3", "c4"} {
-			from, rack, role := r.readsFrom(c), r.setting(c, "client.rack", "-"), "follower"
+			from, rack, role := cmp.Or(reads[c], "-"), r.setting(c, "client.rack", "-"), "-"
 			if from == leader {
 				role = "leader"
+			} else if reads[c] != "" {
+				role = "follower"
+				followers++
 			}
-			follows = follows || from != leader
 			at := r.rackOf(from)
-			near = near && (at == rack || rack == "-" && from == leader)
+			near, without = near && (at == rack || rack == "-" && from == leader), without || rack == "-"
 			a.row(c, rack, from, at, role)
 		}
-		a.claim(near && follows, "A consumer with client.rack reads from the replica in the same rack, which can be a follower. Without client.rack it reads from the leader.", "Not every consumer read from the replica in its rack.")
-		a.claim(near && follows, "The brokers decide that with replica.selector.class=...RackAwareReplicaSelector. By default all consumers read from the leader. Producers always write to the leader.", "The brokers decide that with replica.selector.class.")
+		observed := count(followers, "consumer") + " read from a follower."
+		if r.Plan.Setting("replica.selector.class") == "" {
+			a.claim(followers == 0, "Without replica.selector.class all consumers read from the leader, whatever their client.rack is.", observed)
+			return
+		}
+		a.claim(near && followers > 0, "A consumer with client.rack reads from the replica in the same rack, which can be a follower."+when(without, " Without client.rack it reads from the leader."), observed)
+		a.claim(followers > 0, "The brokers decide that with replica.selector.class=...RackAwareReplicaSelector. By default all consumers read from the leader."+
+			when(slices.Equal(r.leadersOf("shop"), []string{leader}), " Producers always write to the leader."), "")
 	},
 }

@@ -1,6 +1,11 @@
 package stories
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"trial/sim/cluster"
+)
 
 var offsetReset = Story{
 	Name:     "offset-reset",
@@ -9,6 +14,7 @@ var offsetReset = Story{
 	Lesson:   "A group without committed offsets begins where auto.offset.reset says. With the default, latest, it misses everything before that.",
 	Settings: []string{"auto.offset.reset=earliest"},
 	Hints:    []string{"Close a consumer, and start it again: it continues at its committed offset."},
+	expects:  []string{skips},
 	length:   22,
 	script: `
 topic orders partitions=1 replicas=3 min.insync.replicas=2
@@ -20,15 +26,21 @@ do 8s consumer search group.id=search topics=orders
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("service", "auto.offset.reset", "records", "processed", "missed")
+		times, committed := r.sendTimes(), true
 		for _, name := range []string{"audit", "search"} {
 			d, reset := r.deliveries(name), r.setting(name, "auto.offset.reset", "latest")
-			a.row(name, reset, d.sent, d.once, d.never)
-			if reset == "latest" {
-				a.claim(d.never > 0, fmt.Sprintf("A group without committed offsets begins where auto.offset.reset says. %s missed %s, also those that were sent while it joined.", name, count(d.never, "record")), name+" missed nothing.")
-			} else {
-				a.claim(d.never == 0, name+" got all records, from the first one on.", name+" missed "+count(d.never, "record")+".")
+			a.row(name, reset, d.sent, d.once+d.more, d.passed)
+			committed = committed && r.hasCommitted(name, forever)
+			if reset != "latest" {
+				a.claim(d.sent > 0 && d.once+d.more == d.sent, name+" got all records, from the first one on.", name+": "+d.String())
+				continue
 			}
+			missed := r.sent()[:d.passed] // it began after them
+			joining := slices.ContainsFunc(missed, func(s *cluster.Sent) bool { return times[s.Record] > r.before(1).at })
+			a.claim(d.passed > 0 && len(r.end().member(name).skipped) > 0,
+				fmt.Sprintf("A group without committed offsets begins where auto.offset.reset says. %s missed %s%s.", name, count(d.passed, "record"), when(joining, ", also those that were sent while it joined")),
+				name+": "+d.String())
 		}
-		a.claim(true, "The next time, both continue at their committed offsets.", "")
+		a.claim(committed, "Now both groups have committed offsets. auto.offset.reset does not apply to their next start.", "")
 	},
 }

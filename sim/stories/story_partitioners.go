@@ -1,6 +1,12 @@
 package stories
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"trial/client"
+	"trial/sim/cluster"
+)
 
 var partitioners = Story{
 	Name:     "partitions",
@@ -26,12 +32,18 @@ do 2s producer own topic=orders rate=50 records=200 keys=anna,ben,vip,eva,mia pa
 			at[name] = n
 			a.row(name, n[0], n[1], n[2], n[3])
 		}
-		hot := len(r.sent("hot"))
-		a.claim(used(at["plain"]) <= 2 && r.setting("plain", "keys", "") == "", "Without a key a producer chooses a partition at random and stays with it for batch.size bytes ("+r.setting("plain", "batch.size", "16384")+"). These "+count(len(r.sent("plain")), "record")+" went to "+count(used(at["plain"]), "partition")+".",
-			"The records of plain went to "+count(used(at["plain"]), "partition")+".")
-		a.claim(r.keysStay("keyed") && r.keysStay("hot"), "With a key its hash (murmur2) chooses the partition. All records of a key are in one partition, in their order.", "The records of some key were in more than one partition.")
-		a.claim(most(at["hot"])*10 >= hot*7, fmt.Sprintf("A hot key makes a hot partition: %d of %d records. More partitions do not help, more keys do.", most(at["hot"]), hot), fmt.Sprintf("The busiest partition got %d of the %d records of hot.", most(at["hot"]), hot))
-		a.claim(r.keysIn("own", 3) == 1, "partitioner.class can name a class of your own. This one keeps partition 3 for the key "+r.setting("own", "reserved.key", "")+".", "Partition 3 got "+count(r.keysIn("own", 3), "key")+" from own.")
+		plain, hot, own := r.sent("plain"), r.sent("hot"), r.sent("own")
+		went := count(len(plain), "record") + " went to " + count(countOf(at["plain"], func(n int) bool { return n > 0 }), "partition") + "."
+		a.claim(r.setting("plain", "keys", "") == "" && r.setting("plain", "partitioner.class", "") == "" && (1+changes(plain))*4 <= len(plain),
+			"Without a key a producer chooses a partition at random and stays with it for batch.size bytes ("+r.setting("plain", "batch.size", "16384")+"). These "+went, "plain: "+went)
+		hashed := !slices.ContainsFunc(r.sent("keyed", "hot"), func(s *cluster.Sent) bool { return s.Key == nil || s.Partition != client.KeyPartition(s.Key, 4) })
+		a.claim(hashed, "With a key its hash (murmur2) chooses the partition. All records of a key are in one partition.", "")
+		busiest := slices.Max(at["hot"])
+		a.claim(hashed && mostOfOneKey(hot)*2 > len(hot), fmt.Sprintf("A hot key makes a hot partition: %d of %d records. More partitions do not help, more keys do.", busiest, len(hot)),
+			fmt.Sprintf("hot: the busiest partition got %d of %s.", busiest, count(len(hot), "record")))
+		key := r.setting("own", "reserved.key", "")
+		a.claim(at["own"][3] > 0 && !slices.ContainsFunc(own, func(s *cluster.Sent) bool { return (string(s.Key) == key) != (s.Partition == 3) }),
+			"partitioner.class can name a class of your own. This one keeps partition 3 for the key "+key+".", "own: partition 3 got "+count(at["own"][3], "record")+".")
 	},
 }
 
@@ -39,50 +51,29 @@ do 2s producer own topic=orders rate=50 records=200 keys=anna,ben,vip,eva,mia pa
 func (r *Run) byPartition(producer string) []int {
 	n := make([]int, 4)
 	for _, s := range r.sent(producer) {
-		if s.Partition >= 0 {
+		if s.OK() {
 			n[s.Partition]++
 		}
 	}
 	return n
 }
 
-// keysStay reports whether all records of each key of a producer are in one partition.
-func (r *Run) keysStay(producer string) bool {
-	at := map[string]int32{}
-	for _, s := range r.sent(producer) {
-		if p, known := at[string(s.Key)]; known && p != s.Partition {
-			return false
-		}
-		at[string(s.Key)] = s.Partition
-	}
-	return true
-}
-
-// keysIn returns the number of different keys that a producer has sent to a partition.
-func (r *Run) keysIn(producer string, partition int32) int {
-	keys := map[string]bool{}
-	for _, s := range r.sent(producer) {
-		if s.Partition == partition {
-			keys[string(s.Key)] = true
-		}
-	}
-	return len(keys)
-}
-
-// most returns the largest number.
-func most(list []int) (n int) {
-	for _, x := range list {
-		n = max(n, x)
-	}
-	return n
-}
-
-// used returns how many numbers are not 0.
-func used(list []int) (n int) {
-	for _, x := range list {
-		if x > 0 {
+// changes returns how often a record went to another partition than the one before.
+func changes(sent []*cluster.Sent) (n int) {
+	for i := 1; i < len(sent); i++ {
+		if sent[i].Partition != sent[i-1].Partition {
 			n++
 		}
 	}
 	return n
+}
+
+// mostOfOneKey returns the number of records with the most frequent key.
+func mostOfOneKey(sent []*cluster.Sent) (most int) {
+	n := map[string]int{}
+	for _, s := range sent {
+		n[string(s.Key)]++
+		most = max(most, n[string(s.Key)])
+	}
+	return most
 }

@@ -1,10 +1,6 @@
 package stories
 
-import (
-	"fmt"
-
-	"trial/checks/history"
-)
+import "fmt"
 
 var protocols = Story{
 	Name:     "cooperative",
@@ -13,6 +9,7 @@ var protocols = Story{
 	Lesson:   "In an eager rebalance all consumers give back everything. Cooperative ones, and the protocol of KIP-848, move only what must move.",
 	Settings: []string{"group.protocol=classic"},
 	Hints:    []string{"Add a fourth consumer to each group."},
+	expects:  []string{skips},
 	length:   32,
 	script: `
 topic orders partitions=6 replicas=3 min.insync.replicas=2
@@ -30,24 +27,22 @@ do 18s consumer sticky-3 group.id=sticky topics=orders partition.assignment.stra
 do 18s consumer new-3 group.id=new topics=orders group.protocol=consumer
 `,
 	answer: func(r *Run, a *Answer) {
-		back := map[string]int{}
-		for i := range r.Recording.History {
-			if e := &r.Recording.History[i]; e.Kind == history.Revoked && e.At > 18*second {
-				back[r.Recording.GroupName(e.Group)]++
-			}
-		}
 		a.row("group", "given back", "first consumer", "second", "third")
+		back, settled := map[string]int{}, map[string]bool{}
 		for _, name := range []string{"eager", "sticky", "new"} {
+			back[name] = r.revoked(name, r.before(1).at)
+			settled[name] = r.before(1).shared("orders", name+"-1", name+"-2") && r.end().shared("orders", name+"-1", name+"-2", name+"-3")
 			cells := []any{name, back[name]}
-			for _, m := range r.end().members {
-				if m.group == name {
-					cells = append(cells, m.partitions())
-				}
+			for _, m := range r.end().group(name + "-1") {
+				cells = append(cells, m.partitions())
 			}
 			a.row(cells...)
 		}
-		a.claim(back["eager"] == 6, "In an eager rebalance all consumers give back all partitions. No consumer reads until the new assignment arrives.", "eager gave back "+count(back["eager"], "partition")+".")
-		a.claim(back["sticky"] == 2 && back["new"] == 2 && r.setting("sticky-1", "group.protocol", "classic") == "classic" && r.setting("new-1", "group.protocol", "") == "consumer", "With the cooperative assignor, and with the new protocol (KIP-848), they give back only the partitions that move, and keep reading the others.",
+		onlyMoved := func(name string) bool {
+			return settled[name] && back[name] > 0 && back[name] == len(r.end().member(name+"-3").owns)
+		}
+		a.claim(settled["eager"] && back["eager"] == 6, "In an eager rebalance all consumers give back all partitions. No consumer reads until the new assignment arrives.", "eager gave back "+count(back["eager"], "partition")+".")
+		a.claim(onlyMoved("sticky") && onlyMoved("new") && r.classic("sticky-1") && !r.classic("new-1"), "With the cooperative assignor, and with the new protocol (KIP-848), they give back only the partitions that move, and keep reading the others.",
 			fmt.Sprintf("sticky gave back %d, and new %d.", back["sticky"], back["new"]))
 	},
 }

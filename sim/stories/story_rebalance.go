@@ -1,6 +1,10 @@
 package stories
 
-import "trial/clock"
+import (
+	"fmt"
+
+	"trial/clock"
+)
 
 var rebalance = Story{
 	Name:     "rebalance",
@@ -18,35 +22,60 @@ do 1s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest
 do 1s consumer c2 group.id=billing topics=orders auto.offset.reset=earliest
 # 10s A third consumer joins the group.
 do 10s consumer c3 group.id=billing topics=orders auto.offset.reset=earliest
-# 18s c2 is closed, and leaves the group.
+# 18s c2 is closed[left:, and leaves the group].
 do 18s close c2
 # 26s c1 is killed.
 do 26s kill c1
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("what happens", "before", "after", "longest wait")
-		waits := make([]clock.Duration, 4)
+		var waits [4]wait
 		for i := 1; i < 4; i++ {
 			before, after := r.before(i), r.before(i+1)
-			waits[i] = r.longestWait("billing", before.at, after.at-second)
-			a.row([]string{"", "c3 joins", "c2 leaves", "c1 crashes"}[i], before.owners(), after.owners(), seconds(waits[i]))
+			waits[i] = r.longestWait("c1", before.at, after.at-second)
+			a.row([]string{"", "c3 joins", "c2 is closed", "c1 crashes"}[i], before.owners(), after.owners(), waits[i])
 		}
 		heartbeat, interval := r.groupTime("c1", "heartbeat.interval.ms", "3000", "5000")
 		session, timeout := r.groupTime("c1", "session.timeout.ms", "45000", "45000")
-		a.claim(max(waits[1], waits[2]) < 8*clock.Second, "When a consumer joins or leaves, the others must join again. They see this in the response to their next heartbeat ("+heartbeat+", "+interval+").",
-			"The group needed "+seconds(max(waits[1], waits[2]))+" after a consumer had joined or left.")
-		a.claim(waits[3] > 35*clock.Second, "A crashed consumer does not leave the group. Its partitions wait until "+session+" ("+timeout+") is over.",
-			"The records of the crashed consumer waited "+seconds(waits[3])+". "+session+" is "+timeout+".")
-		d := r.deliveries("billing")
-		a.claim(d.more > 0 && d.never == 0, count(d.more, "record")+" were processed twice: c1 had processed them, but not committed its offsets yet (auto.commit.interval.ms, "+shortTime(r.setting("c1", "auto.commit.interval.ms", "5000"))+").", d.String())
+		sessionIs := fmt.Sprintf("%s (%s)", session, shortSpan(timeout))
+		const slack = 3 * clock.Second // for the rebalance itself
+		soon := func(w wait) bool { return !w.open && w.longest <= 2*interval+slack }
+		forSession := func(w wait) bool {
+			return !w.open && w.longest >= timeout-interval-slack && w.longest <= timeout+2*interval+slack
+		}
+		_, left := r.removed("c2", "left")
+		a.show("left", left)
+		joined := r.before(2).shared("orders", "c1", "c2", "c3") && len(r.before(2).member("c3").owns) > 0 && soon(waits[1])
+		change := map[bool]string{true: "the others must join again", false: "the coordinator moves partitions, and the others stay in the group"}[r.classic("c1")]
+		observed := fmt.Sprintf("The longest wait was %v after c3 had started, and %v after c2 was closed.", waits[1], waits[2])
+		a.claim(joined && (!left || r.before(3).shared("orders", "c1", "c3") && soon(waits[2])),
+			fmt.Sprintf("When a consumer joins%s, %s. They see this in the response to their next heartbeat (%s, %s).", when(left, " or leaves"), change, heartbeat, shortSpan(interval)), observed)
+		if r.setting("c2", "group.instance.id", "") != "" {
+			a.claim(!left && waits[2].longest >= timeout-interval-slack, "A static member (group.instance.id) does not leave the group when it is closed. Its partitions wait for its return, at least until "+sessionIs+" is over.", observed)
+		}
+		_, expired := r.removed("c1", "expired")
+		a.claim(expired && forSession(waits[3]), "A crashed consumer does not leave the group. Its partitions wait until "+sessionIs+" is over.",
+			fmt.Sprintf("After the crash of c1 the longest wait was %v. %s is %s.", waits[3], session, shortSpan(timeout)))
+		d, auto := r.deliveries("c1"), r.setting("c1", "enable.auto.commit", "true") == "true"
+		a.claim(d.more > 0 && d.more == r.repeatedFrom("c1"), count(d.more, "record")+" were processed twice: c1 had processed them, but not committed its offsets yet"+
+			when(auto, " (auto.commit.interval.ms, "+shortTime(r.setting("c1", "auto.commit.interval.ms", "5000"))+")")+".", d.String())
 	},
 }
 
-// longestWait returns the longest time between the call of send and the first processing by a group, of the records
-// that were sent in a period.
-func (r *Run) longestWait(group string, from, until clock.Instant) (longest clock.Duration) {
+// wait is the longest time that a record waited for a consumer.
+type wait struct {
+	longest clock.Duration
+	open    bool // the record still waited when the story ended
+}
+
+// String returns the time as in "1.5 s" or "over 54.0 s".
+func (w wait) String() string { return when(w.open, "over ") + seconds(w.longest) }
+
+// longestWait returns the longest time between the call of send and the first processing by the group of a consumer, of
+// the records that were sent in a period.
+func (r *Run) longestWait(consumer string, from, until clock.Instant) (w wait) {
 	got := map[string]clock.Instant{}
-	for _, x := range r.worked(group) {
+	for _, x := range r.worked(consumer) {
 		if _, again := got[string(x.Value)]; !again {
 			got[string(x.Value)] = x.At
 		}
@@ -54,9 +83,12 @@ func (r *Run) longestWait(group string, from, until clock.Instant) (longest cloc
 	times := r.sendTimes()
 	for _, s := range r.sent() {
 		at, known := got[string(s.Value)]
-		if sent := times[s.Record]; known && sent >= from && sent < until {
-			longest = max(longest, at.Sub(sent))
+		if !known {
+			at = r.end().at
+		}
+		if sent := times[s.Record]; s.OK() && sent >= from && sent < until && at.Sub(sent) > w.longest {
+			w = wait{at.Sub(sent), !known}
 		}
 	}
-	return longest
+	return w
 }

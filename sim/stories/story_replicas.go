@@ -1,5 +1,14 @@
 package stories
 
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/sim/cluster"
+)
+
 var replicas = Story{
 	Name:     "min-insync-replicas",
 	Title:    "acks=all with a single replica left",
@@ -7,6 +16,7 @@ var replicas = Story{
 	Lesson:   "acks=all waits for the in-sync replicas, and that can be a single one. min.insync.replicas=2 asks for a second copy.",
 	Settings: []string{"min.insync.replicas=1"},
 	Hints:    []string{"Stop one broker only. Can both producers still write?"},
+	expects:  []string{"NOT_ENOUGH_REPLICAS", "NOT_ENOUGH_REPLICAS_AFTER_APPEND"},
 	length:   42,
 	script: `
 brokers 4
@@ -19,7 +29,7 @@ topic orders partitions=4 replicas=3 min.insync.replicas=2
 # 2s Two producers send with acks={logger acks all}. The topic logs has min.insync.replicas={logs min.insync.replicas}, and orders has {orders min.insync.replicas}.
 do 2s producer logger topic=logs rate=20 records=600 keys=anna,ben,eva,mia
 do 2s producer shop topic=orders rate=20 records=600 keys=anna,ben,eva,mia
-# 5s n2 and n3 are stopped. n1 is the only in-sync replica.
+# 5s n2 and n3 are stopped.[alone: n1 is the only in-sync replica.]
 do 5s stop n2, n3
 # 20s The disk of n1 breaks. n1 gets a new one after 2 s, and then n2 and n3 start again.
 do 20s losedisk n1 for 2s
@@ -28,21 +38,25 @@ do 33s consumer reader group.id=readers topics=logs,orders auto.offset.reset=ear
 `,
 	answer: func(r *Run, a *Answer) {
 		a.row("topic", "min.insync.replicas", "sent", "acknowledged", "lost")
+		alone := true // before its disk broke
 		for i, name := range []string{"logger", "shop"} {
-			d, t := r.deliveries("readers", name), &r.Plan.Topics[i]
-			least := r.Plan.Config(t, "min.insync.replicas")
-			a.row(t.Name, least, d.sent, d.acked, d.never)
-			if acks := r.setting(name, "acks", "all"); acks != "all" && acks != "-1" {
-				a.claim(false, "", t.Name+": min.insync.replicas has no effect with acks="+acks+". Acknowledged and lost: "+count(d.never, "record")+".")
-				continue
+			t := &r.Plan.Topics[i]
+			partitions := r.before(2).partitions(t.Name)
+			alone = alone && len(partitions) > 0 && !slices.ContainsFunc(partitions, func(p cluster.PartitionState) bool { return !slices.Equal(p.ISR, []string{"n1"}) })
+			least, sent, lost := r.Plan.MinISR(t.Name), len(r.sent(name)), len(r.lost(name))
+			a.row(t.Name, least, sent, r.acked(name), lost)
+			rejected, observed := r.got(name, kerr.NotEnoughReplicas), t.Name+": "+r.lossOf(name)
+			switch acks := r.acks(name); {
+			case acks != "all":
+				a.claim(alone && !rejected && lost > 0, t.Name+": with acks="+acks+" a broker accepts records whatever min.insync.replicas is. "+count(lost, "record")+" were lost without an error.", observed)
+			case least == 1:
+				a.claim(alone && lost > 0, t.Name+": acks=all waits for the in-sync replicas, and n1 was the only one. "+count(lost, "acknowledged record")+" were lost with its disk."+
+					when(r.truncated(t.Name), " When n1 led the partitions again, the other replicas truncated their logs to match."), observed)
+			default:
+				a.claim(alone && rejected && lost == 0 && r.acked(name) == sent, fmt.Sprintf("%s: with a single in-sync replica the broker rejects records (NOT_ENOUGH_REPLICAS). The producer repeats them until %d replicas have them. Nothing was lost.",
+					t.Name, min(least, int(t.Replicas))), observed)
 			}
-			if least == "1" {
-				a.claim(d.never > 0, t.Name+": acks=all waits for the in-sync replicas, and n1 was the only one. "+count(d.never, "acknowledged record")+" were lost with its disk. When n1 led the partitions again, the other replicas truncated their logs to match.",
-					t.Name+": nothing was lost in this run.")
-				continue
-			}
-			a.claim(d.never == 0, t.Name+": with a single in-sync replica the broker rejects records (NOT_ENOUGH_REPLICAS). The producer repeats them until "+least+" replicas have them. Nothing was lost.",
-				t.Name+": "+count(d.never, "acknowledged record")+" were lost.")
 		}
+		a.show("alone", alone)
 	},
 }

@@ -1,6 +1,13 @@
 package stories
 
-import "trial/clock"
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/clock"
+	"trial/sim/recording"
+)
 
 var rolling = Story{
 	Name:     "rolling-update",
@@ -19,15 +26,27 @@ do 1s consumer billing group.id=billing topics=orders auto.offset.reset=earliest
 do 8s roll n1, n2, n3 for 2s
 `,
 	answer: func(r *Run, a *Answer) {
-		d, times, slow := r.deliveries("billing"), r.sendTimes(), clock.Duration(0)
-		for _, s := range r.sent("shop") {
-			if s.OK() {
-				slow = max(slow, s.At.Sub(times[s.Record]))
-			}
+		times, slow := r.sendTimes(), clock.Duration(0)
+		for _, s := range r.acknowledged("shop") {
+			slow = max(slow, s.At.Sub(times[s.Record]))
+		}
+		stops := slices.DeleteFunc(slices.Clone(r.Recording.Exits), func(e recording.Exit) bool { return e.At > r.end().at || int32(e.Node) > r.Plan.Brokers })
+		if len(stops) < 3 {
+			a.surprise("Only " + count(len(stops), "broker") + " had stopped when the story ended.")
+		}
+		d, acked, lost := r.deliveries("billing"), r.acked("shop"), len(r.lost("shop"))
+		slowest := "-"
+		if acked > 0 {
+			slowest = seconds(slow)
 		}
 		a.row("records", "acknowledged", "lost", "processed twice", "slowest acknowledgement")
-		a.row(d.sent, d.acked, d.never, d.more, seconds(slow))
-		a.claim(d.sent == d.acked && d.never == 0 && slow < 5*clock.Second, "Nothing was lost, and the slowest acknowledgement took "+seconds(slow)+".", "The slowest acknowledgement took "+seconds(slow)+". "+d.String())
-		a.claim(r.moves() > 0, "A broker that stops first hands its partitions over to other replicas (controlled.shutdown.enable). Partitions got a new leader "+count(r.moves(), "time")+". Clients get NOT_LEADER_OR_FOLLOWER, ask for the new leader, and send again.", "No partition got another leader.")
+		a.row(d.sent, acked, lost, d.more, slowest)
+		a.claim(acked == d.sent && lost == 0 && slow < 5*clock.Second, "Nothing was lost, and the slowest acknowledgement took "+slowest+".", r.lossOf("shop")+when(acked > 0, " The slowest acknowledgement took "+slowest+"."))
+		// Without a handover, the controller elects a leader only after the session of the broker has expired.
+		moves := r.elections()
+		handedOver := len(moves) > 0 && len(stops) > 0 && moves[0].at < stops[0].At+second/4
+		moved := "Partitions got a new leader " + count(len(moves), "time") + "."
+		a.claim(handedOver, "A broker that stops first hands its partitions over to other replicas (controlled.shutdown.enable). "+moved+
+			when(r.got("shop", kerr.NotLeaderForPartition), " Clients get NOT_LEADER_OR_FOLLOWER, ask for the new leader, and send again."), moved)
 	},
 }

@@ -9,6 +9,7 @@ var send = Story{
 	Lesson:   "Waiting for each result costs a round trip for every record. Without a callback an application does not see which records failed.",
 	Settings: []string{"linger.ms=0", "delivery.timeout.ms=120000"},
 	Hints:    []string{"Cut a producer off from all brokers, and see what becomes of its records."},
+	expects:  []string{sendTimeouts},
 	length:   22,
 	script: `
 net latency=5ms jitter=1ms bytes.per.ms=100000 tcp.timeout=10s
@@ -29,7 +30,7 @@ do 16s set sync rate=0
 		for _, name := range []string{"forget", "callback", "sync"} {
 			sent := r.sent(name)
 			for _, s := range sent {
-				if s.Done() && !s.OK() {
+				if s.Err != nil {
 					failed[name]++
 				}
 				if at := times[s.Record]; at >= 3*second && at < 5*second {
@@ -43,11 +44,12 @@ do 16s set sync rate=0
 			}
 			a.row(name, rate[name], len(sent), failed[name], seen)
 		}
-		a.claim(rate["sync"] < rate["callback"], fmt.Sprintf("Waiting for each result (send().get() in Java) costs linger.ms and a round trip for every record: %d records a second instead of %d.", rate["sync"], rate["callback"]),
-			"Waiting for each result cost nothing here, because responses came faster than records.")
+		a.claim(rate["sync"] < rate["callback"] && r.setting("sync", "wait", "") == "true" && r.setting("callback", "wait", "") != "true",
+			fmt.Sprintf("Waiting for each result (send().get() in Java) costs linger.ms%s for every record: %d records a second instead of %d.", when(r.acks("sync") != "0", " and a round trip"), rate["sync"], rate["callback"]),
+			fmt.Sprintf("Before the network failed, sync sent %d records a second, and callback %d.", rate["sync"], rate["callback"]))
 		a.claim(failed["forget"] > 0, "Fire and forget sends the same requests as a callback. But this application does not see that "+count(failed["forget"], "record")+" failed.",
-			"No record of the first application failed, so it has missed no error.")
-		a.claim(failed["callback"] > 0, "The callback gets an error for each record that was not acknowledged within delivery.timeout.ms. The application can store these records or send them again.",
-			"The callback got no error: all records arrived within delivery.timeout.ms.")
+			count(failed["forget"], "record")+" of forget failed.")
+		a.claim(failed["callback"] > 0, "The callback gets an error for each record that was not "+map[bool]string{true: "sent", false: "acknowledged"}[r.acks("callback") == "0"]+" within delivery.timeout.ms. The application can store these records or send them again.",
+			"The callback got "+count(failed["callback"], "error")+".")
 	},
 }

@@ -7,6 +7,7 @@ var slowHandler = Story{
 	Lesson:   "A consumer that does not call poll within max.poll.interval.ms leaves its group. Its commit fails, and the work begins again.",
 	Settings: []string{"max.poll.records=10", "max.poll.interval.ms=300000"},
 	Hints:    []string{"Make the handler quicker: set c1 time=100ms."},
+	expects:  []string{pollTimeouts},
 	length:   100,
 	script: `
 topic orders partitions=1 replicas=3 min.insync.replicas=2
@@ -16,21 +17,24 @@ do 1s producer shop topic=orders rate=30 records=60
 do 5s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest time=1s max.poll.interval.ms=30000
 `,
 	answer: func(r *Run, a *Answer) {
-		d, worked := r.deliveries("billing"), len(r.worked("billing"))
+		d, worked, committed := r.deliveries("c1"), len(r.worked("c1")), r.committed("c1")
 		a.row("records", "processed", "different ones", "committed offset")
-		a.row(d.sent, worked, d.once+d.more, r.committed("billing"))
-		again := count(r.firstRepeat("billing"), "record")
-		a.claim(d.more > 0, "A consumer must call poll within max.poll.interval.ms. c1 was still processing "+again+", so it left the group, and could not commit its offsets. Then it joined again and started with the same records.",
-			"c1 called poll in time, and processed no record twice.")
-		a.claim(d.more > 0, "Get fewer records at a time (max.poll.records), allow more time, or make the handler quicker.", "It has processed "+count(d.once, "record")+" so far.")
+		a.row(d.sent, worked, d.once+d.more, committed)
+		if !r.pollTimedOut("c1") {
+			a.claim(d.more == 0, "c1 called poll in time, and processed no record twice. It has processed "+count(d.once, "record")+" so far.", d.String())
+			return
+		}
+		a.claim(d.more > 0, "A consumer must call poll within max.poll.interval.ms. c1 was still processing "+count(r.firstRepeat("c1"), "record")+", so it left the group, and could not commit its offsets. Then it joined again and started with the same records.",
+			"c1 did not call poll within max.poll.interval.ms, and left the group. "+d.String())
+		a.claim(true, "Get fewer records at a time (max.poll.records), allow more time, or make the handler quicker.", "")
 	},
 }
 
-// firstRepeat returns how many records a group had processed since a record when it processed that record again. It is
+// firstRepeat returns how many records a consumer had processed since a record when it processed that record again. It is
 // 0 if no record was processed twice.
-func (r *Run) firstRepeat(group string) int {
+func (r *Run) firstRepeat(consumer string) int {
 	at := map[string]int{}
-	for i, x := range r.worked(group) {
+	for i, x := range r.worked(consumer) {
 		if first, again := at[string(x.Value)]; again {
 			return i - first
 		}

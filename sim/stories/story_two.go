@@ -27,17 +27,21 @@ do 20s consumer c2 group.id=billing topics=orders auto.offset.reset=earliest tim
 			p := r.before(i)
 			cells := []any{p.when()}
 			for _, m := range p.members {
-				cells = append(cells, strings.Join(m.owns, " "), m.worked)
+				cells = append(cells, strings.Join(m.owns, " "), len(m.worked))
 			}
 			for len(cells) < 5 {
 				cells = append(cells, "")
 			}
-			a.row(append(cells, p.lag())...)
+			a.row(append(cells, r.lag(p))...)
 		}
-		alone, both := r.before(1).lag(), r.before(2).lag()
-		a.claim(both < alone, fmt.Sprintf("Alone, c1 fell behind by %d records. Two consumers share the partitions, and %d are left.", alone, both),
-			fmt.Sprintf("%d records waited with one consumer, and %d with two.", alone, both))
-		a.claim(r.inOrder("billing"), "Each partition still has one consumer, so the records of a key are processed in their order. There is no order between two partitions.",
-			"The records of some key were not processed in their order.")
+		one, two := r.before(1), r.before(2)
+		alone, both := r.lag(one), r.lag(two)
+		shared := two.shared("orders", "c1", "c2") && len(two.member("c1").worked) > len(one.member("c1").worked) && len(two.member("c2").worked) > 0
+		busy := one.member("c1").working > 0 && alone*10 > len(one.member("c1").worked)
+		a.claim(shared && busy && both < alone, fmt.Sprintf("Alone, c1 fell behind by %d records. Two consumers share the partitions, and %d are left.", alone, both),
+			fmt.Sprintf("%s waited with one consumer, and %d with two.", count(alone, "record"), both))
+		ordered := r.inOrder("c1")
+		a.claim(shared && ordered, "Each partition still has one consumer, so the records of a key are processed in their order. There is no order between two partitions.",
+			when(!ordered, "The records of some key were not processed in their order."))
 	},
 }

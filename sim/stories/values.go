@@ -13,19 +13,37 @@ import (
 )
 
 // placeholder is a setting in a caption: its owner, its name, its default, and its form. {c1 max.poll.records 500} is
-// a value, {c1 session.timeout.ms 45000 s} a time such as "45 s", and {shop keys - keys} describes keys.
-var placeholder = regexp.MustCompile(`\{([\w-]+) ([\w.]+)(?: ([^ }]+))?(?: (s|keys))?\}`)
+// a value, {c1 session.timeout.ms 45000 s} a time such as "45 s", {shop keys - keys} describes keys, and
+// {c1 commit after commits} says when a consumer commits.
+var placeholder = regexp.MustCompile(`\{([\w-]+) ([\w.]+)(?: ([^ }]+))?(?: (s|keys|commits))?\}`)
 
-// fill replaces the placeholders in a text by the settings of a plan.
-func fill(text string, p *cluster.Plan) string {
+// outcome is a part of a caption that says what Kafka does, not what the script does: [name: text]. The answer of the
+// story says whether a run has shown it.
+var outcome = regexp.MustCompile(`\[(\w+):([^\]]*)\]`)
+
+// fill replaces the placeholders in a text by the settings of a plan. With a run r, the text has only what happened in it.
+func fill(text string, p *cluster.Plan, r *Run) string {
+	text = outcome.ReplaceAllStringFunc(text, func(s string) string {
+		m := outcome.FindStringSubmatch(s)
+		return when(r == nil || r.Answer.shown[m[1]], m[2])
+	})
 	return placeholder.ReplaceAllStringFunc(text, func(s string) string {
 		m := placeholder.FindStringSubmatch(s)
-		value := settingOf(p, m[1], m[2], m[3])
-		switch m[4] {
-		case "s":
+		owner, key, form := m[1], m[2], m[4]
+		value := settingOf(p, owner, key, m[3])
+		switch {
+		case form == "s":
 			return shortTime(value)
-		case "keys":
+		case form == "keys":
 			return describeKeys(value)
+		case form == "commits" && value == "never":
+			return "never commits its offsets"
+		case form == "commits":
+			return "commits its offsets " + value + " it processes the records of a poll"
+		case key == "records" && r != nil:
+			return strconv.Itoa(len(r.sent(owner)))
+		case key == "rate" && settingOf(p, owner, "wait", "false") == "true":
+			return "up to " + value
 		}
 		return value
 	})
@@ -57,6 +75,9 @@ func shortTime(ms string) string {
 	return ms + " ms"
 }
 
+// shortSpan prints a duration as shortTime does.
+func shortSpan(d clock.Duration) string { return shortTime(fmt.Sprint(d.Ms())) }
+
 // describeKeys describes the keys of a producer, as in "with 4 keys".
 func describeKeys(value string) string {
 	if value == "-" {
@@ -75,12 +96,14 @@ func describeKeys(value string) string {
 	return "with " + count(len(slices.Compact(all)), "key")
 }
 
-// groupTime returns the name and the value of a timeout of a consumer, as in "session.timeout.ms" and "45 s". With
+// groupTime returns the name and the value of a timeout of a consumer, such as session.timeout.ms. With
 // group.protocol=consumer the brokers decide it.
-func (r *Run) groupTime(consumer, key, classic, modern string) (name, value string) {
-	if r.setting(consumer, "group.protocol", "classic") == "consumer" {
+func (r *Run) groupTime(consumer, key, classic, modern string) (name string, value clock.Duration) {
+	text := r.setting(consumer, key, classic)
+	if !r.classic(consumer) {
 		key = "group.consumer." + key
-		return key, shortTime(settingOf(&r.Plan, "", key, modern))
+		text = settingOf(&r.Plan, "", key, modern)
 	}
-	return key, shortTime(r.setting(consumer, key, classic))
+	ms, _ := strconv.ParseInt(text, 10, 64) // the plan is valid
+	return key, clock.Ms(ms)
 }

@@ -1,0 +1,140 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/client"
+	"trial/clock"
+	"trial/engine/kafka/view"
+	"trial/sim/cluster"
+)
+
+// Events that only some stories expect; see Story.expects. Kafka's error codes are such events, too, by their names.
+const (
+	sendTimeouts = "send timeouts"
+	skips        = "skipped records"
+	pollTimeouts = "poll timeouts"
+)
+
+// routineErrors are the error codes that clients get and handle in a healthy cluster, or after each change of a leader.
+var routineErrors = []error{
+	kerr.CoordinatorLoadInProgress, kerr.CoordinatorNotAvailable, kerr.NotCoordinator, kerr.NotLeaderForPartition, kerr.OutOfOrderSequenceNumber,
+	kerr.MemberIDRequired, kerr.RebalanceInProgress, kerr.IllegalGeneration, kerr.StaleMemberEpoch, kerr.ConcurrentTransactions,
+}
+
+// surprises describes the events of the run that its story does not expect. With them, a number in the answer may have
+// another cause than the one that the story teaches.
+func (r *Run) surprises() []string {
+	var all []string
+	for _, a := range r.useless {
+		all = append(all, fmt.Sprintf("At %v, %q had no effect: %v.", a.At, a.Action.Verb+" "+strings.Join(a.Action.Args, " "), a.Err))
+	}
+	for _, e := range r.Recording.Exits {
+		if name := r.Recording.Name(int32(e.Node)); e.Err != nil && e.At <= r.end().at && !r.disturbed(name) {
+			all = append(all, fmt.Sprintf("%s ended with an error: %v.", name, e.Err))
+		}
+	}
+	all = slices.Concat(all, r.refusals(), r.deletions())
+	for _, p := range r.producers {
+		all = append(all, r.producerSurprises(p.name)...)
+	}
+	for _, m := range r.end().members {
+		if text := r.memberSurprise(m); text != "" {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+func (r *Run) expects(event string) bool { return slices.Contains(r.Story.expects, event) }
+
+// refusals describes the error codes that clients got.
+func (r *Run) refusals() (texts []string) {
+	var codes []string
+	clients := map[string][]string{}
+	for _, q := range r.calls {
+		name := r.Recording.Name(q.From)
+		if q.Code == 0 || name == "" || slices.Contains(routineErrors, kerr.ErrorForCode(q.Code)) || r.expects(q.Result) || slices.Contains(clients[q.Result], name) {
+			continue
+		}
+		if clients[q.Result] == nil {
+			codes = append(codes, q.Result)
+		}
+		clients[q.Result] = append(clients[q.Result], name)
+	}
+	for _, code := range codes {
+		texts = append(texts, fmt.Sprintf("%s got the error %s.", list(clients[code]), code))
+	}
+	return texts
+}
+
+// deletions describes what retention and compaction did to the topics of the story, also before the final read.
+func (r *Run) deletions() (texts []string) {
+	for _, f := range r.Recording.Facts {
+		text, topic := "", ""
+		switch f := f.Fact.(type) {
+		case view.LogStartMoved:
+			text, topic = "Retention deleted records of ", f.Topic
+		case view.LogCleaned:
+			text, topic = "The log cleaner compacted ", f.Topic
+		}
+		if text += topic + "."; topic != "" && !internal(topic) && !slices.Contains(texts, text) {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+func (r *Run) producerSurprises(name string) (texts []string) {
+	sent, times, stored := r.sent(name), r.sendTimes(), r.stored()
+	if len(sent) == 0 {
+		return []string{name + " sent no record."}
+	}
+	failed := slices.DeleteFunc(slices.Clone(sent), func(s *cluster.Sent) bool {
+		return s.Err == nil || r.expects(sendTimeouts) && errors.Is(s.Err, client.ErrDeliveryTimeout)
+	})
+	if len(failed) > 0 {
+		texts = append(texts, fmt.Sprintf("%s of %s failed, the first one with: %v.", count(len(failed), "record"), name, failed[0].Err))
+	}
+	const long = 2 * clock.Second
+	if n := countOf(sent, func(s *cluster.Sent) bool { return !s.Done() && r.end().at.Sub(times[s.Record]) > long }); n > 0 {
+		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
+	}
+	if n := countOf(sent, func(s *cluster.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
+		texts = append(texts, fmt.Sprintf("The log has %s of %s more than once.", count(n, "record"), name))
+	}
+	return texts
+}
+
+// memberSurprise describes the first problem of a consumer, or returns "".
+func (r *Run) memberSurprise(m member) string {
+	_, expired := r.removed(m.name, "expired")
+	_, late := r.removed(m.name, "late")
+	switch {
+	case m.err != nil:
+		return fmt.Sprintf("%s left its group permanently: %v.", m.name, m.err)
+	case !r.joined(m.name):
+		return m.name + " had not joined its group when the story ended."
+	case r.pollTimedOut(m.name) && !r.expects(pollTimeouts):
+		return m.name + " did not call poll within max.poll.interval.ms, and left its group."
+	case (expired || late) && !r.disturbed(m.name) && !r.pollTimedOut(m.name):
+		return "The coordinator removed " + m.name + " from its group, because its requests came too late."
+	case len(m.skipped) > 0 && !r.expects(skips):
+		return fmt.Sprintf("%s skipped the first records of %s (auto.offset.reset=latest).", m.name, list(m.skipped))
+	case len(m.skipped) == 0 && len(r.worked(m.name)) == 0 && r.end().group(m.name)[0].name == m.name:
+		return "The group " + m.group + " processed no record." + r.lastLog(m.name)
+	}
+	return ""
+}
+
+// disturbed reports whether the story kills, pauses or closes a node, or breaks its disk.
+func (r *Run) disturbed(name string) bool {
+	return slices.ContainsFunc(r.Plan.Actions, func(a cluster.Action) bool {
+		return slices.Contains([]string{"kill", "pause", "close", "losedisk"}, a.Verb) && (slices.Contains(a.Args, name) || slices.Contains(a.Args, name+","))
+	})
+}
