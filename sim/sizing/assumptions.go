@@ -17,8 +17,8 @@ const (
 // "consumers", "controllers", "processor" and "failure", which is what the failure of a broker costs.
 func (l *Load) Assumptions() []assume.Assumption {
 	var list []assume.Assumption
-	add := func(name, text string, affects ...string) {
-		list = append(list, assume.Assumption{Name: name, Text: text, Affects: affects})
+	add := func(id, text string, affects ...string) {
+		list = append(list, assume.Assumption{ID: id, Text: text, Affects: affects})
 	}
 	r := &l.Retention
 	add("even-load", "The cluster has one topic. Its records are spread evenly over the partitions: no key is hot.")
@@ -49,7 +49,7 @@ func (l *Load) Assumptions() []assume.Assumption {
 
 // SimulationAssumption returns what a simulation takes for granted in addition.
 func SimulationAssumption() assume.Assumption {
-	return assume.Assumption{Name: "simulation", Affects: []string{"simulation"}, Text: "The machines are in one data centre. Each connection gets a whole link, " +
+	return assume.Assumption{ID: "simulation", Affects: []string{"simulation"}, Text: "The machines are in one data centre. Each connection gets a whole link, " +
 		"each replica all disks of its broker, and processor time is free. So the table of resources is computed, not simulated."}
 }
 
