@@ -62,7 +62,7 @@ func (p *Producer) nextSticky(s *stickyPartition, meta *topicMeta) {
 // updateWeights computes the weights of the partitions from the numbers of their waiting batches. It
 // needs a queue for each partition (RecordAccumulator.partitionReady, updatePartitionLoadStats).
 func (p *Producer) updateWeights(t *sendTopic) {
-	s, meta := &t.sticky, p.c.topic(t.name)
+	s, meta := &t.sticky, p.topicMeta(t)
 	s.ids, s.weights = s.ids[:0], s.weights[:0]
 	if meta == nil || len(meta.parts) < 2 || len(t.queues) < len(meta.parts) || slices.Contains(t.queues, nil) {
 		return

@@ -17,6 +17,10 @@ const Both = 2
 // maxReserved limits the records for which a dumper reserves memory: a compacted log has fewer than offsets.
 const maxReserved = 1 << 13
 
+// manyTopics is the number of topics above which a dumper requests the metadata of all of them at once. The request for a
+// further topic also names all earlier ones.
+const manyTopics = 60
+
 // DumperSettings are the settings of a dumper.
 type DumperSettings struct {
 	FetchSettings
@@ -68,8 +72,14 @@ func (w *dumper) consume() (err error) {
 	cfg := w.consumerConfig(&w.cfg.FetchSettings)
 	cfg.ReadCommitted = w.committed
 	cfg.OnRecord, cfg.OnPosition, cfg.OnError = w.onRecord, w.onPosition, w.onError
-	w.k, err = client.NewConsumer(w.h, cfg)
-	return err
+	if w.k, err = client.NewConsumer(w.h, cfg); err != nil || w.numTopics() <= manyTopics {
+		return err
+	}
+	for _, name := range w.topics() {
+		w.a.Cluster().Want(name)
+		w.k.Cluster().Want(name)
+	}
+	return nil
 }
 
 // begin starts the next partition.

@@ -58,6 +58,7 @@ type Program interface {
 func New(run *Run, cfg Config) Program {
 	p := &program{run: run, kind: cfg.Role, common: settings[CommonSettings](&cfg), topicList: run.Topics}
 	p.common.Topics, p.common.Partitions = max(p.common.Topics, 1), max(p.common.Partitions, 1)
+	p.indexTopics()
 	if p.common.Every <= 0 {
 		p.common.Every = 500 * clock.Millisecond
 	}
@@ -192,7 +193,9 @@ type program struct {
 	timer  engine.Timer // first for begin, then for the role
 	ended  bool
 
-	topicList []Topic // Run.Topics when this incarnation started
+	topicList []Topic        // Run.Topics when this incarnation started
+	starts    []int          // of each topic, the index of its first partition; then the number of all partitions
+	startOf   map[string]int // the same by name
 }
 
 // Boot starts the client.

@@ -1,5 +1,7 @@
 package workload
 
+import "slices"
+
 // Topic is a topic that the clients of a run use.
 type Topic struct {
 	Name       string
@@ -31,32 +33,28 @@ func (p *program) partitionsOf(i int) int {
 	return p.common.Partitions
 }
 
-// numParts returns the number of partitions of all topics.
-func (p *program) numParts() int {
-	n := 0
+// indexTopics computes where each topic starts among all partitions. Clients need that for every record.
+func (p *program) indexTopics() {
+	p.starts, p.startOf = make([]int, p.numTopics()+1), map[string]int{}
 	for t := range p.numTopics() {
-		n += p.partitionsOf(t)
+		p.startOf[p.topicName(t)] = p.starts[t]
+		p.starts[t+1] = p.starts[t] + p.partitionsOf(t)
 	}
-	return n
 }
+
+// numParts returns the number of partitions of all topics.
+func (p *program) numParts() int { return p.starts[len(p.starts)-1] }
 
 // part returns partition i of all partitions, ordered by topic.
 func (p *program) part(i int) (topic int, partition int32) {
-	for i >= p.partitionsOf(topic) {
-		i -= p.partitionsOf(topic)
-		topic++
-	}
-	return topic, int32(i)
+	next, _ := slices.BinarySearch(p.starts, i+1)
+	return next - 1, int32(i - p.starts[next-1])
 }
 
 // index is the inverse of part. It returns 0 for a partition that is not part of the run.
 func (p *program) index(topic string, partition int32) int {
-	n := 0
-	for t := range p.numTopics() {
-		if p.topicName(t) == topic {
-			return n + int(partition)
-		}
-		n += p.partitionsOf(t)
+	if start, ok := p.startOf[topic]; ok {
+		return start + int(partition)
 	}
 	return 0
 }

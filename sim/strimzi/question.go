@@ -222,6 +222,13 @@ func (c *Cluster) climate(p *cluster.Plan, s *engine.Stream) {
 // to receive records.
 const keysEach = 20
 
+// A cluster with many topics has more than MaxPartitions partitions, because each topic keeps one. Clients and brokers
+// visit all partitions for each request, so a request for each partition and second would cost their square.
+const (
+	manyTurnSeconds = 5   // a producer writes to each partition at least this often; it is below awayLonger
+	manyLingerMs    = 100 // linger.ms
+)
+
 // clients adds two producers with acks=all and a consumer, for all topics.
 func (c *Cluster) clients(p *cluster.Plan) {
 	total := 0
@@ -238,6 +245,9 @@ func (c *Cluster) clients(p *cluster.Plan) {
 	for _, name := range []string{"c1", "c2"} {
 		k := add(name, workload.Producer)
 		k.Rate, k.Spread, k.MaxOutstanding = max(10, total), workload.SpreadTurns, 20_000
+		if total > MaxPartitions {
+			k.Rate, k.LingerMs = max(MaxPartitions, total/manyTurnSeconds), manyLingerMs
+		}
 		if slices.ContainsFunc(p.Topics, func(t cluster.Topic) bool { return p.Compacts(&t) }) {
 			k.Spread, k.Keys = workload.SpreadKeys, keysEach*total // brokers reject records without a key in compacted topics
 		}

@@ -5,6 +5,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/image"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
 
@@ -35,26 +37,33 @@ type availabilityAt struct {
 
 // availabilityLog contains the successive states of each partition.
 type availabilityLog struct {
-	parts []partitionAvailability
+	parts []*partitionAvailability
+	index map[partitionName]*partitionAvailability
+
+	// The states follow from these two. Both are those of the last update.
+	image   *image.Image
+	running [plan.MaxBrokers + 1]bool // by node id
+}
+
+type partitionName struct {
+	topic     string
+	partition int32
 }
 
 type partitionAvailability struct {
-	topic     string
-	partition int32
-	states    []availabilityAt
+	states []availabilityAt
 }
 
 func (l *availabilityLog) of(topic string, partition int32) *partitionAvailability {
-	i := slices.IndexFunc(l.parts, func(p partitionAvailability) bool { return p.topic == topic && p.partition == partition })
-	if i < 0 {
-		return nil
-	}
-	return &l.parts[i]
+	return l.index[partitionName{topic, partition}]
 }
 
 // update records changes. While no broker is running there are no metadata, so the last known
 // replicas are used.
 func (l *availabilityLog) update(w *world.Cluster) {
+	if !l.changed(w) {
+		return
+	}
 	running := func(ids []int32) (out []int32) {
 		for _, id := range ids {
 			if w.Running(engine.NodeID(id)) {
@@ -65,22 +74,34 @@ func (l *availabilityLog) update(w *world.Cluster) {
 	}
 	voters := w.Plan.Voters()
 	up := len(running(voters))
-	for _, t := range w.NewestImage().Topics() {
+	for _, t := range l.image.Topics() {
 		for i, p := range t.Partitions {
 			part := l.of(t.Name, int32(i))
 			if part == nil {
-				l.parts = append(l.parts, partitionAvailability{topic: t.Name, partition: int32(i)})
-				part = &l.parts[len(l.parts)-1]
+				part = &partitionAvailability{}
+				l.parts, l.index[partitionName{t.Name, int32(i)}] = append(l.parts, part), part
 			}
 			part.add(w.Now(), Availability{p.Replicas, running(p.Replicas), p.ISR, p.Leader, len(voters), up})
 		}
 	}
-	for i := range l.parts {
-		p := &l.parts[i]
+	for _, p := range l.parts {
 		a := p.states[len(p.states)-1].Availability
 		a.Running, a.VotersRunning = running(a.Replicas), up
 		p.add(w.Now(), a)
 	}
+}
+
+// changed stores the metadata and the running nodes, and reports whether they differ from the stored ones.
+func (l *availabilityLog) changed(w *world.Cluster) bool {
+	if l.index == nil {
+		l.index = map[partitionName]*partitionAvailability{}
+	}
+	img, running := l.image, l.running
+	l.image = w.NewestImage()
+	for id := int32(1); id <= w.Plan.Brokers; id++ {
+		l.running[id] = w.Running(engine.NodeID(id))
+	}
+	return l.image != img || l.running != running
 }
 
 func (p *partitionAvailability) add(now clock.Instant, a Availability) {
