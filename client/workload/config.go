@@ -1,7 +1,9 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -77,11 +79,11 @@ type Config struct {
 	MaxMessage    int `plan:"max.message.bytes"`
 
 	// ProducerSettings
-	Rate           int `plan:"rate" default:"10"`
-	Burst          int `plan:"burst"`
+	Rate           int `plan:"rate" default:"10" max:"1000000"`
+	Burst          int `plan:"burst" max:"100000"`
 	EaseMs         int `plan:"ease.ms"`
 	Records        int `plan:"records"`
-	RecordBytes    int `plan:"record.bytes" default:"100"`
+	RecordBytes    int `plan:"record.bytes" default:"100" max:"1048576"`
 	Huge           int `plan:"huge"`
 	Spread         int `plan:"spread"`
 	Keys           int `plan:"keys"`
@@ -97,8 +99,8 @@ type Config struct {
 	Careful        int `plan:"careful"`
 	FirstTogether  int `plan:"first.together"`
 	FirstSequence  int `plan:"first.sequence"`
-	Headers        int `plan:"headers"`
-	EdgeBytes      int `plan:"edge.bytes"`
+	Headers        int `plan:"headers" max:"10000"`
+	EdgeBytes      int `plan:"edge.bytes" max:"16777216"`
 
 	// ConsumerSettings
 	SessionMs      int `plan:"session.ms"`
@@ -143,14 +145,14 @@ type Config struct {
 	MaxPollMs      int `plan:"max.poll.ms"`
 	Assignor       int `plan:"assignor"`
 	Static         int `plan:"static"`
-	Notes          int `plan:"notes"`
+	Notes          int `plan:"notes" max:"1048576"`
 	KeepMs         int `plan:"keep.ms"`
 	Old            int `plan:"old"`
 	TxnID          int `plan:"txn.id"`
 	TxnTimeoutMs   int `plan:"txn.timeout.ms"`
 	Renewal        int `plan:"renewal"`
 	Aborts         int `plan:"aborts"`
-	Accounts       int `plan:"accounts"`
+	Accounts       int `plan:"accounts" max:"100000"`
 
 	// DumperSettings and CommonSettings
 	GiveUpMs      int `plan:"give.up.ms" default:"60000"`
@@ -207,11 +209,12 @@ func (c *Config) Fields() []Field {
 	return list
 }
 
-// field describes an integer of Config: its index, its name in a plan, and its default.
+// field describes an integer of Config: its index, its name in a plan, its default and its limit.
 type field struct {
 	index    int
 	name     string
 	standard int
+	most     int
 }
 
 // of returns a pointer to this integer in c.
@@ -227,7 +230,8 @@ var fields = func() (list []field) {
 		if _, ok := v.Field(i).Interface().(int); ok {
 			tag := v.Type().Field(i).Tag
 			standard, _ := strconv.Atoi(tag.Get("default"))
-			list = append(list, field{i, tag.Get("plan"), standard})
+			most, _ := strconv.Atoi(tag.Get("max"))
+			list = append(list, field{i, tag.Get("plan"), standard, cmp.Or(most, math.MaxInt32)})
 		}
 	}
 	return list
@@ -311,9 +315,12 @@ func (c *Config) set(word string) error {
 
 // Validate reports the first setting that no client of the role can have.
 func (c *Config) Validate() error {
-	for _, f := range c.Fields() {
+	for i, f := range c.Fields() {
 		if *f.Value < 0 && f.Name != "acks" && f.Name != "linger.ms" {
 			return fmt.Errorf("%s=%d must not be negative", f.Name, *f.Value)
+		}
+		if most := fields[i].most; *f.Value > most {
+			return fmt.Errorf("%s=%d: the limit is %d", f.Name, *f.Value, most)
 		}
 	}
 	if c.Protocol != client.ClassicProtocol && c.Role != Worker {

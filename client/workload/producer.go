@@ -60,8 +60,8 @@ func (s *ProducerSettings) validate() error {
 		return fmt.Errorf("idempotent=1 needs acks=-1, as in Kafka")
 	case s.Idempotent && s.MaxInFlight > 5:
 		return fmt.Errorf("max.in.flight=%d: an idempotent producer has at most 5 requests in flight, as in Kafka", s.MaxInFlight)
-	case s.Rate < 1 || s.Rate > 1_000_000 || s.RecordBytes > 1<<20:
-		return fmt.Errorf("rate must be 1 to 1000000 and record.bytes at most 1 MiB")
+	case s.Rate < 1:
+		return fmt.Errorf("rate=%d: a producer sends at least 1 record a second", s.Rate)
 	}
 	return nil
 }

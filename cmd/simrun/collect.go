@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -28,16 +29,16 @@ type collectCommand struct {
 	seeds     int             // passed or failed, without changed plans
 	failed    int             // of seeds
 	cpu       float64
-	shards    map[string]bool // shard -> it has ended
 	failures  []*collected
 	plain     map[string]*collected // rule -> runs that failed by it, from outputs that name no kinds
 	unreached map[string]bool
 	summaries int
+	objects   int // lines of simrun
 	skipped   int // lines that are no objects of simrun
 
-	input  string         // what is being read now
-	counts map[string]int // by shard, or by input without one: the runs since its start
-	absent map[string]int // the same: runs that it has reported, but whose lines are missing
+	input string           // what is being read now
+	parts map[string]*part // by shard, or by input without one
+	empty []string         // files of the command line without a line of simrun
 }
 
 // collected is one kind of failure in all outputs.
@@ -57,16 +58,17 @@ type collected struct {
 }
 
 func newCollect() *cobra.Command {
-	c := &collectCommand{runs: map[string]bool{}, shards: map[string]bool{}, plain: map[string]*collected{}, unreached: map[string]bool{}, counts: map[string]int{}, absent: map[string]int{}}
+	c := &collectCommand{runs: map[string]bool{}, plain: map[string]*collected{}, unreached: map[string]bool{}, parts: map[string]*part{}}
 	cmd := &cobra.Command{
 		Use:   "collect FILE|FOLDER|- ...",
 		Short: "Merge the output of hunts on several machines into one report",
 		Long: `collect reads what "simrun hunt --json" and "simrun run --json" have printed, on any
 number of machines, and prints one report: the failures by rule, the quickest to
 find first, each with its smallest plan. Lines of other programs are skipped, and
-so are the prefixes of kubectl logs --prefix.`,
-		Example: `  kubectl logs -l batch.kubernetes.io/job-name=simrun-hunt-x7b2f --tail=-1 |
-    simrun collect -
+so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
+or if a part is missing or incomplete.`,
+		Example: `  kubectl logs -l batch.kubernetes.io/job-name=simrun-hunt-x7b2f --tail=-1 \
+    --ignore-errors | simrun collect -
   simrun collect shard-*.jsonl -o failures`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -83,19 +85,30 @@ so are the prefixes of kubectl logs --prefix.`,
 
 func (c *collectCommand) run(cmd *cobra.Command, args []string) error {
 	for _, a := range args {
+		before := c.objects
 		if err := c.read(a, cmd.InOrStdin()); err != nil {
-			return err
+			return usagef("collect: %w", err)
+		}
+		if c.objects == before {
+			c.empty = append(c.empty, inputName(a))
 		}
 	}
-	if len(c.runs)+len(c.failures)+c.summaries == 0 {
+	if c.objects == 0 {
 		return usagef("%s: no line comes from simrun hunt --json or simrun run --json", strings.Join(args, ", "))
 	}
+	c.addUnprinted()
 	for _, rule := range sorted(c.plain) {
 		if !slices.ContainsFunc(c.failures, func(f *collected) bool { return f.Rule == rule }) {
 			c.failures = append(c.failures, c.plain[rule])
 		}
 	}
 	for _, f := range c.failures {
+		for _, p := range c.parts { // unordered: sums
+			if n := p.kinds[f.Kind]; n > 0 {
+				f.Shards++
+				f.Runs += n
+			}
+		}
 		f.Runs = max(f.Runs, 1) // a part that was killed has printed no sums
 	}
 	slices.SortStableFunc(c.failures, func(a, b *collected) int {
@@ -109,7 +122,7 @@ func (c *collectCommand) run(cmd *cobra.Command, args []string) error {
 	} else {
 		c.print(newScreen(cmd.OutOrStdout()))
 	}
-	if len(c.failures) > 0 || c.failed > 0 {
+	if len(c.failures) > 0 || c.failed > 0 || !c.gaps().none() {
 		return errVerdict
 	}
 	return nil
@@ -117,10 +130,10 @@ func (c *collectCommand) run(cmd *cobra.Command, args []string) error {
 
 // read reads a file, all files of a folder, or standard input.
 func (c *collectCommand) read(name string, stdin io.Reader) error {
-	if c.input = name; name == "-" {
+	if c.input = inputName(name); name == "-" {
 		return c.lines(stdin)
 	}
-	err := filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
+	return filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
@@ -132,32 +145,33 @@ func (c *collectCommand) read(name string, stdin io.Reader) error {
 		c.input = path
 		return c.lines(f)
 	})
-	if err != nil {
-		return usagef("collect: %w", err)
-	}
-	return nil
 }
+
+// Limits of what collect reads. A line can have two plans.
+const (
+	maxLine  = 4 * plan.MaxBytes
+	maxUTF16 = 128 * textfile.MiB
+)
 
 // lines reads one output. A part that was killed may have ended in the middle of a line.
 func (c *collectCommand) lines(r io.Reader) error {
 	b := bufio.NewReader(r)
-	if start, _ := b.Peek(2); len(start) == 2 && (start[0] >= 0xfe || start[0] == 0 || start[1] == 0) { // UTF-16, as Windows PowerShell writes it
-		all, err := io.ReadAll(b)
+	if start, _ := b.Peek(1); len(start) == 1 && start[0] >= 0xfe { // UTF-16, as Windows PowerShell writes it
+		all, err := textfile.ReadAll(b, "a file in UTF-16", maxUTF16)
 		if err != nil {
-			return err
+			return fmt.Errorf("%s: %w", c.input, err)
 		}
 		b = bufio.NewReader(strings.NewReader(textfile.Text(string(all))))
 	}
-	for {
-		line, err := b.ReadString('\n')
-		c.line(line)
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
+	lines := bufio.NewScanner(b)
+	lines.Buffer(nil, maxLine)
+	for lines.Scan() {
+		c.line(lines.Text())
 	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return fmt.Errorf("%s: %w", c.input, textfile.TooLarge("a line", maxLine))
+	}
+	return lines.Err()
 }
 
 // anyLine has the fields of all objects that hunt and run print.
@@ -165,7 +179,7 @@ type anyLine struct {
 	Type, Shard                    string
 	Seed, Hash, Verdict, Reason    string
 	Rules                          []string
-	Changed                        bool
+	Changed, Interrupted           bool
 	Kind, Rule, Plan, Shrunk, File string
 	Runs                           int
 	CPUSeconds                     float64
@@ -181,22 +195,24 @@ func (c *collectCommand) line(text string) {
 	start := strings.IndexByte(text, '{')
 	if start < 0 || json.Unmarshal([]byte(text[start:]), &l) != nil || l.Type == "" && l.Hash == "" {
 		c.skipped++
+		if p := c.parts[c.input]; p != nil && strings.HasPrefix(text, `{"`) {
+			p.cut = true
+		}
 		return
 	}
-	if _, known := c.shards[l.Shard]; !known && l.Shard != "" {
-		c.shards[l.Shard] = false
-	}
+	c.objects++
 	switch l.Type {
 	case "":
-		c.counts[cmp.Or(l.Shard, c.input)]++
+		c.part(&l).counted++
 		c.result(&l)
 	case "start":
-		c.counts[l.Shard], c.absent[l.Shard] = 0, 0
+		c.part(&l).start()
 	case "progress":
-		c.complete(&l)
+		c.part(&l).progress(&l)
 	case "failure":
 		c.failure(&l)
 	case "summary":
+		c.part(&l).end(&l)
 		c.summary(&l)
 	}
 }
@@ -225,13 +241,6 @@ func (c *collectCommand) result(l *anyLine) {
 		c.plain[rule] = &collected{Kind: rule, Rule: rule, Reason: l.Reason}
 	}
 	c.plain[rule].Runs++
-}
-
-// complete compares the number of runs that a hunt has reported with the lines that were read. The beginning of an output
-// is missing if its log was rotated.
-func (c *collectCommand) complete(l *anyLine) {
-	name := cmp.Or(l.Shard, c.input)
-	c.absent[name] = max(c.absent[name], l.Runs-c.counts[name])
 }
 
 // failure adds the plan of a failure.
@@ -266,21 +275,23 @@ func (f *collected) better(than *collected) bool {
 
 func (c *collectCommand) summary(l *anyLine) {
 	c.cpu += l.CPUSeconds
-	c.complete(l)
-	c.counts[cmp.Or(l.Shard, c.input)] = 0
-	if l.Shard != "" {
-		c.shards[l.Shard] = true
-	}
 	if c.summaries++; c.summaries == 1 {
 		for _, name := range l.Unreached {
 			c.unreached[name] = true
 		}
 	}
 	maps.DeleteFunc(c.unreached, func(name string, _ bool) bool { return !slices.Contains(l.Unreached, name) })
-	for _, f := range c.failures {
-		if n := l.Kinds[f.Kind]; n > 0 {
-			f.Shards++
-			f.Runs += n
+}
+
+// addUnprinted adds the failures that only a summary names, because the lines with their plans are lost.
+func (c *collectCommand) addUnprinted() {
+	for _, name := range sorted(c.parts) {
+		p := c.parts[name]
+		for _, kind := range sorted(p.kinds) {
+			if p.kinds[kind] > 0 && !slices.ContainsFunc(c.failures, func(f *collected) bool { return f.Kind == kind }) {
+				rule, _, _ := strings.Cut(kind, " ")
+				c.failures = append(c.failures, &collected{Kind: kind, Rule: rule, CPUSeconds: p.cpu})
+			}
 		}
 	}
 }
@@ -308,25 +319,4 @@ func (c *collectCommand) keep() error {
 // sorted returns the keys of a map in order.
 func sorted[V any](m map[string]V) []string {
 	return append([]string{}, slices.Sorted(maps.Keys(m))...)
-}
-
-// open returns the shards that have started and printed no summary, and those of which there is no line.
-func (c *collectCommand) open() (unfinished, missing []string) {
-	of := 0
-	for s, ended := range c.shards { // unordered: sorted below
-		if !ended {
-			unfinished = append(unfinished, s)
-		}
-		var i, n int
-		if _, err := fmt.Sscanf(s, "%d/%d", &i, &n); err == nil {
-			of = max(of, n)
-		}
-	}
-	for i := range min(of, maxShards) {
-		if s := fmt.Sprintf("%d/%d", i, of); !slices.Contains(unfinished, s) && !c.shards[s] {
-			missing = append(missing, s)
-		}
-	}
-	slices.Sort(unfinished)
-	return unfinished, missing
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strconv"
 	"strings"
 )
 
@@ -15,11 +16,14 @@ func upperBound(failed, n int) float64 {
 	if n == 0 {
 		return 1
 	}
-	atMost := func(mean float64) float64 { // probability of at most this many failures
-		term, sum := math.Exp(-mean), 0.0
-		for k := 0; k <= failed; k++ {
+	// atMost is the probability of at most this many failures. The sum starts with its largest term, from logarithms,
+	// because exp(-mean) is 0 for a mean above 745.
+	atMost := func(mean float64) float64 {
+		factorial, _ := math.Lgamma(float64(failed) + 1)
+		term, sum := math.Exp(float64(failed)*math.Log(mean)-mean-factorial), 0.0
+		for k := failed; k >= 0 && term > sum*1e-17; k-- {
 			sum += term
-			term *= mean / float64(k+1)
+			term *= float64(k) / mean
 		}
 		return sum
 	}
@@ -35,10 +39,13 @@ func upperBound(failed, n int) float64 {
 }
 
 func (c *collectCommand) print(out *screen) {
-	unfinished, missing := c.open()
+	gaps := c.gaps()
 	where := ""
-	if n := len(c.shards); n > 0 {
+	if n := gaps.shards; n > 0 {
 		where = " in " + times(n, "part")
+	}
+	if !gaps.none() {
+		where += ", but the hunt is incomplete"
 	}
 	out.say(0, fmt.Sprintf("%s in %s%s.", capital(kinds(len(c.failures))), times(len(c.runs), "run"), where))
 	out.say(0, boundText(c.failed, c.seeds))
@@ -58,14 +65,14 @@ func (c *collectCommand) print(out *screen) {
 	if c.summaries > 0 {
 		out.say(0, fmt.Sprintf("\n%.0f CPU seconds", c.cpu))
 	}
-	if n := c.absentRuns(); n > 0 {
+	if n := gaps.absent; n > 0 {
 		out.say(4, fmt.Sprintf("incomplete: the lines of %s are missing, so that failures may be missing, too. Was the beginning of a log deleted?", times(n, "run")))
 	}
-	if len(unfinished) > 0 {
-		out.say(4, "did not end: "+strings.Join(unfinished, ", "))
+	if len(gaps.unfinished) > 0 {
+		out.say(4, "did not end: "+strings.Join(gaps.unfinished, ", "))
 	}
-	if len(missing) > 0 {
-		out.say(4, "no output of: "+strings.Join(missing, ", "))
+	if len(gaps.missing) > 0 {
+		out.say(4, "no output of: "+strings.Join(gaps.missing, ", "))
 	}
 	if n := len(c.unreached); c.summaries > 0 && n > 0 {
 		out.say(4, fmt.Sprintf("%s that no part has reached (--json lists them)", times(n, "rare situation")))
@@ -86,21 +93,11 @@ func boundText(failed, seeds int) string {
 // capital begins a sentence.
 func capital(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
-// absentRuns returns the number of runs whose lines are missing.
-func (c *collectCommand) absentRuns() int {
-	n := 0
-	for _, k := range c.absent { // unordered: a sum
-		n += k
-	}
-	return n
-}
-
-// percent writes a share with two significant digits.
+// percent writes an upper bound with two significant digits. It rounds up, so that the result is still a bound.
 func percent(share float64) string {
-	if share >= 0.1 {
-		return fmt.Sprintf("%.0f", 100*share)
-	}
-	return fmt.Sprintf("%.2g", 100*share)
+	decimals := max(0, 1-int(math.Floor(math.Log10(100*share))))
+	unit := math.Pow10(decimals)
+	return strconv.FormatFloat(math.Ceil(100*share*unit)/unit, 'f', decimals, 64)
 }
 
 // times returns 1 run, 2 runs.
@@ -126,10 +123,10 @@ type collectJSON struct {
 }
 
 func (c *collectCommand) printJSON(w io.Writer) {
-	unfinished, missing := c.open()
+	gaps := c.gaps()
 	b, _ := json.Marshal(collectJSON{ // cannot fail: it has only strings and numbers
 		len(c.runs), c.seeds, c.failed, upperBound(c.failed, c.seeds), c.cpu, append([]*collected{}, c.failures...), sorted(c.unreached),
-		append([]string{}, unfinished...), append([]string{}, missing...), c.absentRuns(),
+		append([]string{}, gaps.unfinished...), append([]string{}, gaps.missing...), gaps.absent,
 	})
 	fmt.Fprintf(w, "%s\n", b)
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"trial/sim/cluster/explore"
 )
 
 // Three parts of five: one ran twice because it was killed in the middle of a line, one has not ended.
@@ -86,7 +88,8 @@ func TestUpperBound(t *testing.T) {
 	for _, c := range []struct {
 		failed, n int
 		want      float64
-	}{{0, 0, 1}, {0, 1000, 0.0029957}, {1, 1000, 0.0047439}, {10, 20_000, 0.00084811}} {
+	}{{0, 0, 1}, {0, 1000, 0.0029957}, {1, 1000, 0.0047439}, {10, 20_000, 0.00084811},
+		{1000, 10_000, 0.105360}, {1_000_000, 100_000_000, 0.01001646}} {
 		if got := upperBound(c.failed, c.n); got < c.want*0.9999 || got > c.want*1.0001 {
 			t.Errorf("%d of %d: %v, want %v", c.failed, c.n, got, c.want)
 		}
@@ -120,5 +123,65 @@ func TestManifest(t *testing.T) {
 	if job.Spec.Completions != 200 || job.Spec.Parallelism != 200 || pod.Containers[0].Image != `a"b: c` || len(pod.Volumes) != 2 ||
 		args != "hunt --json --shard=$(JOB_COMPLETION_INDEX)/200 --for=20m0s --set=num.partitions=3 --jobs=1 --corpus=/corpus" {
 		t.Errorf("%s\n%s", args, text)
+	}
+}
+
+func TestPercentRoundsUp(t *testing.T) {
+	for share, want := range map[float64]string{1: "100", 0.1041: "11", 0.07412: "7.5", 0.0029957: "0.30", 2.9957e-7: "0.000030"} {
+		if got := percent(share); got != want {
+			t.Errorf("%v: %s, want %s", share, got, want)
+		}
+	}
+}
+
+func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
+	const (
+		start   = `{"type":"start","shard":"0/1"}` + "\n"
+		pass    = `{"shard":"0/1","seed":"0x1","hash":"0x1","verdict":"pass"}` + "\n"
+		summary = `{"type":"summary","shard":"0/1","runs":1}` + "\n"
+	)
+	stopped := strings.Replace(summary, "}", `,"interrupted":true}`, 1)
+	alone := func(text string) string { return strings.ReplaceAll(text, `"shard":"0/1",`, "") }
+	for _, c := range []struct {
+		files []string
+		code  int
+		want  string
+	}{
+		{[]string{start + pass + summary}, exitPass, "No failure in 1 run in 1 part."},
+		{[]string{start + pass + stopped, start + pass + summary, start + pass}, exitPass, "No failure in 1 run in 1 part."},
+		{[]string{alone(pass)}, exitPass, "No failure in 1 run."},
+		{[]string{start}, exitFail, "did not end: 0/1"},
+		{[]string{start + pass + stopped}, exitFail, "but the hunt is incomplete"},
+		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, exitFail, "no output of: 1/2"},
+		{[]string{summary}, exitFail, "the lines of 1 run are missing"},
+		{[]string{strings.Replace(summary, "}", `,"kinds":{"W6 one":2}}`, 1)}, exitFail, "fail: W6 one 2 runs failed"},
+		{[]string{alone(pass + stopped)}, exitFail, "did not end:"},
+		{[]string{alone(pass + pass[:40])}, exitFail, "did not end:"},
+		{[]string{alone(pass), ""}, exitFail, "no output of:"},
+	} {
+		args := []string{"collect"}
+		for _, text := range c.files {
+			args = append(args, fileWith(t, text))
+		}
+		if code, out, errs := simrun(t, args...); code != c.code || !strings.Contains(unbroken(out), c.want) {
+			t.Errorf("%q: exit %d, want %d and %q:\n%s%s", c.files, code, c.code, c.want, out, errs)
+		}
+	}
+}
+
+func TestAnInterruptedHuntSaysSo(t *testing.T) {
+	var out strings.Builder
+	h := &huntCommand{search: explore.NewSearch(explore.Options{}), reached: map[string]bool{}}
+	r := huntReport{screen: newScreen(&out), json: true, progress: &progress{}}
+	if r.summary(h, true); !strings.HasSuffix(out.String(), `"interrupted":true}`+"\n") {
+		t.Errorf("%.200s", out.String())
+	}
+}
+
+// The Go runtime exits with status 2 after a panic.
+func TestOnePartDoesNotEndTheJob(t *testing.T) {
+	_, text, _ := simrun(t, "hunt", "--manifest", "--jobs", "8")
+	if strings.Contains(text, "FailJob") || !strings.Contains(text, "values: [1, 2]") || !strings.Contains(text, "memory: 8192Mi") {
+		t.Error(text)
 	}
 }

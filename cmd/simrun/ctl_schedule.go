@@ -4,7 +4,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"strconv"
 	"time"
 
@@ -101,15 +100,10 @@ schedule and prints it. simrun ctl heal ends a schedule early.`,
 	return cmd
 }
 
-func (c *ctlCommand) runFile(stdin io.Reader, name string) (err error) {
-	var text []byte
-	if name == "-" {
-		text, err = io.ReadAll(stdin)
-	} else {
-		text, err = os.ReadFile(name)
-	}
+func (c *ctlCommand) runFile(stdin io.Reader, name string) error {
+	text, err := readPlanText(stdin, name)
 	if err != nil {
 		return usageError{err}
 	}
-	return c.inject(textfile.Text(string(text)) + "\n") // an empty file is a schedule without faults
+	return c.inject(textfile.Text(text) + "\n") // an empty file is a schedule without faults
 }

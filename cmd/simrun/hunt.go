@@ -150,7 +150,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	if err != nil {
 		return o, err
 	}
-	if o.First, err = (&runCommand{seeds: 1, jobs: h.jobs, first: h.first}).firstSeed(); err != nil {
+	if o.First, err = (&runCommand{seeds: max(h.seeds, 1), jobs: h.jobs, first: h.first}).firstSeed(); err != nil {
 		return o, err
 	}
 	both := h.plan.mode == ""
@@ -239,7 +239,7 @@ func (h *huntCommand) loop(ctx context.Context) error {
 	}
 	next := make(chan *attempt, ahead)
 	defer close(next)
-	for range h.jobs {
+	for range workers(h.jobs) {
 		go func() {
 			for a := range next {
 				start := time.Now()

@@ -125,7 +125,7 @@ func (h *huntCommand) shrink(ctx context.Context) {
 	if h.end.IsZero() {
 		budget = max(shrinkMin, min(shrinkOne, shrinkAll/len(list)))
 	}
-	share := time.Until(h.end) * time.Duration(h.jobs) / time.Duration(len(list))
+	share := time.Until(h.end) * time.Duration(workers(h.jobs)) / time.Duration(len(list))
 	inOrder(context.Background(), len(list), h.jobs, func(i int) *failure { // after Ctrl-C each ends with its best plan
 		f, begun := *list[i], time.Now()
 		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }

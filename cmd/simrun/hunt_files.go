@@ -170,11 +170,11 @@ func removeOld(name string, e fs.DirEntry) {
 }
 
 func readPlan(name string, o *explore.Options) (plan.Plan, error) {
-	text, err := os.ReadFile(name)
+	text, err := readPlanText(nil, name) // the name is never "-"
 	if err != nil {
 		return plan.Plan{}, err
 	}
-	p, err := plan.ParsePlan(string(text))
+	p, err := plan.ParsePlan(text)
 	if err != nil {
 		return p, err
 	}

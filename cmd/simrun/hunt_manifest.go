@@ -24,7 +24,7 @@ type manifestValues struct {
 	Image, Corpus, Claim     string
 	Args                     []string
 	Jobs                     int
-	Seconds                  int // limit for a shard; 0 for none
+	RequestMi, LimitMi       int // memory of a part
 }
 
 // notInManifest are flags that a container does not get.
@@ -56,6 +56,8 @@ func (h *huntCommand) printManifest(w io.Writer, flags *pflag.FlagSet) error {
 	} else {
 		v.Args = append(v.Args, "--jobs=1")
 	}
+	v.LimitMi = 1024 * max(2, v.Jobs)
+	v.RequestMi = v.LimitMi / 2
 	if h.corpus != "" {
 		v.Corpus = corpusPath
 		v.Args = append(v.Args, "--corpus="+corpusPath)

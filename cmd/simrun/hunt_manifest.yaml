@@ -1,7 +1,7 @@
 # A hunt in {{.Completions}} parts. Each part has seeds of its own and prints JSON lines.
 #   job=$(kubectl create -f hunt.yaml -o jsonpath='{.metadata.name}')
 #   kubectl wait job/$job --for=jsonpath='{.status.conditions[0].type}' --timeout=-1s
-#   kubectl logs -l batch.kubernetes.io/job-name=$job --tail=-1 | simrun collect -
+#   kubectl logs -l batch.kubernetes.io/job-name=$job --tail=-1 --ignore-errors | simrun collect -
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -19,18 +19,13 @@ spec:
       - action: Ignore
         onPodConditions:
           - type: DisruptionTarget
-      # Exit status 1: the part has found a failure. Its output is complete.
+      # Exit status 1: the part has found a failure. 2: it has crashed, and its log says where.
+      # Another attempt would end in the same way. The other parts continue.
       - action: FailIndex
         onExitCodes:
           containerName: simrun
           operator: In
-          values: [1]
-      # Exit status 2: wrong flags, so all parts would fail.
-      - action: FailJob
-        onExitCodes:
-          containerName: simrun
-          operator: In
-          values: [2]
+          values: [1, 2]
   template:
     metadata:
       labels:
@@ -65,9 +60,9 @@ spec:
           resources:
             requests:
               cpu: "{{.Jobs}}"
-              memory: 1Gi
+              memory: {{.RequestMi}}Mi
             limits:
-              memory: 2Gi
+              memory: {{.LimitMi}}Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -25,7 +25,7 @@ const progressEvery = 100
 // The objects that "hunt --json" prints in addition to one for each run. Their field names must not
 // change, because users parse them.
 type (
-	// passJSON is a passing run of a shard. It is short, because Kubernetes keeps only the last 10 MiB of a log by default.
+	// passJSON is a passing run of a shard. It is short, because Kubernetes starts a new log file after 10 MiB by default.
 	passJSON struct {
 		Shard   string `json:"shard"`
 		Seed    string `json:"seed"`
@@ -61,6 +61,8 @@ type (
 		Kinds     map[string]int `json:"kinds"` // failures with the number of runs that had them
 		Unreached []string       `json:"unreached"`
 		Unchecked []string       `json:"unchecked"`
+		// Interrupted is true if a signal ended the hunt before its time or its runs were used up.
+		Interrupted bool `json:"interrupted,omitempty"`
 	}
 )
 
@@ -150,7 +152,7 @@ func (r *huntReport) shrunk(f *failure) {
 func (r *huntReport) summary(h *huntCommand, interrupted bool) {
 	probes, rules := h.missing()
 	if r.json {
-		s := summaryJSON{progressJSON: h.progressJSON("summary"), Kinds: map[string]int{}, Unreached: []string{}, Unchecked: []string{}}
+		s := summaryJSON{progressJSON: h.progressJSON("summary"), Kinds: map[string]int{}, Unreached: []string{}, Unchecked: []string{}, Interrupted: interrupted}
 		for _, f := range h.failures {
 			s.Kinds[f.kind] = f.times
 		}

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"trial/internal/textfile"
+	"trial/sim/cluster/plan"
 )
 
 // readInput reads a file of at most limit bytes, or standard input for the name "-". what names the kind
@@ -24,6 +25,12 @@ func readInput(stdin io.Reader, name, what string, limit int) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", inputName(name), err)
 	}
 	return data, nil
+}
+
+// readPlanText reads a plan or a schedule of faults.
+func readPlanText(stdin io.Reader, name string) (string, error) {
+	text, err := readInput(stdin, name, "a plan", plan.MaxBytes)
+	return string(text), err
 }
 
 // inputName returns the name of a file for messages.

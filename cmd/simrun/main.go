@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 )
@@ -31,6 +33,7 @@ func main() {
 	info, _ := debug.ReadBuildInfo()
 	executable, _ := os.Executable() // empty if unknown
 	program = startedAs(os.Args, parentArgs(), executable, os.Getenv("GOFLAGS"), info)
+	log.SetOutput(escape.NewWriter(os.Stderr)) // net/http logs there
 	os.Exit(execute(os.Args[1:], os.Stdout, os.Stderr))
 }
 
@@ -47,8 +50,12 @@ func (e usageError) Unwrap() error { return e.err }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
 
-// execute runs the command line and returns the exit code.
-func execute(args []string, stdout, stderr io.Writer) int {
+// execute runs the command line and returns the exit code. All output passes writers that escape control
+// characters, so no command needs to escape the text of files and clients itself.
+func execute(args []string, rawOut, rawErr io.Writer) int {
+	stdout, stderr := escape.NewWriter(rawOut), escape.NewWriter(rawErr)
+	defer stdout.Flush()
+	defer stderr.Flush()
 	root := newRoot()
 	root.SetArgs(args)
 	root.SetOut(stdout)

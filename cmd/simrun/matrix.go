@@ -137,6 +137,7 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 
 // check validates the flags and finds the rows and columns.
 func (m *matrixCommand) check() (err error) {
+	m.keepsResults = true
 	if m.start, err = m.firstSeed(); err != nil {
 		return err
 	}

@@ -74,15 +74,15 @@ func newSession(args []string, seed string) (*play.Session, error) {
 	if i := slices.IndexFunc(menu, func(e play.Entry) bool { return e.Name == args[0] }); i >= 0 {
 		return s, s.Start(play.Command{Story: args[0]})
 	}
-	text, err := os.ReadFile(args[0])
+	text, err := readPlanText(os.Stdin, args[0])
 	if err != nil {
 		names := make([]string, len(menu))
 		for i, e := range menu {
 			names[i] = e.Name
 		}
-		return nil, usagef("%q is neither a story nor a readable plan file; the stories are %s", args[0], strings.Join(names, ", "))
+		return nil, usagef("%q is neither a story nor a readable plan file (%v); the stories are %s", args[0], err, strings.Join(names, ", "))
 	}
-	if err := s.Start(play.Command{Plan: string(text)}); err != nil {
+	if err := s.Start(play.Command{Plan: text}); err != nil {
 		return nil, usagef("%s: %w", args[0], err)
 	}
 	return s, nil

@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"sync"
 	"time"
 
 	"github.com/schollz/progressbar/v3"
-	"golang.org/x/term"
 )
 
 // progress reports on standard error how far a long command is: with a bar on a terminal, else with a
@@ -38,7 +36,7 @@ const (
 // startProgress begins to report. The caller ends it with end.
 func startProgress(out io.Writer, total int, of string) *progress {
 	p := &progress{out: out, total: total, of: of, start: time.Now(), ended: make(chan struct{})}
-	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+	if f := terminalOf(out); f != nil {
 		p.bar = progressbar.NewOptions(cmp.Or(total, -1), progressbar.OptionSetWriter(f), progressbar.OptionSetDescription(of), progressbar.OptionSetWidth(30),
 			progressbar.OptionShowCount(), progressbar.OptionClearOnFinish(), progressbar.OptionSetPredictTime(true))
 		return p

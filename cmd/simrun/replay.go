@@ -31,17 +31,11 @@ func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, erro
 		}
 		return p, nil
 	}
-	var text []byte
-	var err error
-	if arg == "-" {
-		text, err = io.ReadAll(cmd.InOrStdin())
-	} else {
-		text, err = os.ReadFile(arg)
-	}
+	text, err := readPlanText(cmd.InOrStdin(), arg)
 	if err != nil {
 		return plan.Plan{}, usagef("%q is neither a seed nor a readable plan file: %w", arg, err)
 	}
-	p, err := plan.ParsePlan(string(text))
+	p, err := plan.ParsePlan(text)
 	if err != nil {
 		return p, usagef("%s: %w", arg, err)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"math/rand/v2"
@@ -25,6 +26,8 @@ type runCommand struct {
 	jobs   int
 	verify bool
 	json   bool
+
+	keepsResults bool // see maxKeptSeeds
 
 	cluster clusterFlags
 }
@@ -95,8 +98,15 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	return errInterrupted
 }
 
-// firstSeed checks the number of seeds and returns the first seed.
+// firstSeed checks --seeds and --jobs, and returns the first seed.
 func (r *runCommand) firstSeed() (uint64, error) {
+	most := maxSeeds
+	if r.keepsResults || len(r.cluster.files) > 0 {
+		most = maxKeptSeeds
+	}
+	if err := cmp.Or(checkCount("seeds", r.seeds, most), checkCount("jobs", r.jobs, maxJobs)); err != nil {
+		return 0, err
+	}
 	switch {
 	case r.seeds < 1:
 		return 0, usagef("--seeds %d: at least one seed is needed", r.seeds)
@@ -123,7 +133,7 @@ type timed struct {
 // in the order of the seeds. It returns false if the context ended first.
 func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Options, report func(timed)) bool {
 	if opts.For >= longRun {
-		lessgc.ForLongRuns(min(r.seeds, r.jobs))
+		lessgc.ForLongRuns(min(r.seeds, workers(r.jobs)))
 	}
 	return inOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
 }
@@ -143,7 +153,7 @@ func inOrder[T any](ctx context.Context, n, jobs int, work func(i int) T, report
 		i      int
 		result chan T
 	}
-	jobs = min(jobs, n)
+	jobs = min(workers(jobs), n)
 	next, begun := make(chan call), make(chan call, runAhead*jobs) // begun: in order
 	for range jobs {
 		go func() {

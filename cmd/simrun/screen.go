@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/term"
+
+	"trial/internal/escape"
 )
 
 // lineWidth is the greatest width of printed text, in columns.
@@ -19,13 +21,13 @@ type screen struct {
 	w        io.Writer
 	terminal bool
 	width    int
-	colours  bool
+	colours  *escape.Writer // w if colours are used, else nil
 }
 
 func newScreen(w io.Writer) *screen {
 	s := &screen{w: w, width: lineWidth}
-	f, ok := w.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
+	f := terminalOf(w)
+	if f == nil {
 		return s
 	}
 	s.terminal = true
@@ -34,8 +36,20 @@ func newScreen(w io.Writer) *screen {
 	}
 	// The console of older Windows versions prints colour codes as text. Windows Terminal does not.
 	old := runtime.GOOS == "windows" && os.Getenv("WT_SESSION") == ""
-	s.colours = os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && !old
+	if os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && !old {
+		s.colours, _ = w.(*escape.Writer)
+	}
 	return s
+}
+
+// terminalOf returns the terminal that an output of execute writes to, or nil if there is none.
+func terminalOf(w io.Writer) *os.File {
+	if e, ok := w.(*escape.Writer); ok {
+		if f, ok := e.Raw().(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+			return f
+		}
+	}
+	return nil
 }
 
 // colour is the code of a colour or of a font weight in terminals (ECMA-48, SGR).
@@ -49,10 +63,10 @@ const (
 )
 
 func (s *screen) paint(c colour, text string) string {
-	if !s.colours || text == "" {
+	if s.colours == nil || text == "" {
 		return text
 	}
-	return "\x1b[" + string(c) + "m" + text + "\x1b[0m"
+	return s.colours.Paint(string(c), text)
 }
 
 // verdict colours the first word of a result: pass or another verdict.

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/clock"
+	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -93,7 +94,8 @@ func TestTextIsBrokenBetweenWords(t *testing.T) {
 
 func TestTerminalsGetColoursAndCommandsInSeveralLines(t *testing.T) {
 	var out bytes.Buffer
-	s := &screen{w: &out, width: 40, terminal: true, colours: true}
+	w := escape.NewWriter(&out)
+	s := &screen{w: w, width: 40, terminal: true, colours: w}
 	s.say(4, s.verdict("fail: rule C1"))
 	s.command(2, "replay", "simrun replay 0x8 --mode unbounded --mutant REP-01")
 	want := "\x1b[1;31mfail\x1b[0m: rule C1\n  replay:\n    \x1b[36msimrun replay 0x8 --mode unbounded \\\n      --mutant REP-01\x1b[0m\n"

@@ -35,6 +35,9 @@ As there, a run fails in the same way if it violates the same rule first.`,
   simrun why 0x2a --futures 32`,
 		Args: oneArg("a seed or a plan file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkCount("futures", futures, maxKeptSeeds); err != nil {
+				return err
+			}
 			if futures < 2 {
 				return usagef("--futures %d: at least two are needed, one with later faults and one without", futures)
 			}

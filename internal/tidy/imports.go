@@ -17,7 +17,7 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/lessgc", "internal/reuse", "internal/prefetch"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch"}, Why: "words that everybody may use, using nobody"},
 	{Of: []string{"disk/spill"}, Why: "only released names"},
 	{Of: []string{"internal/table"}, May: []string{"internal/prefetch"}, Why: "it stores rows, and knows nothing of their meaning"},
 	{Of: []string{"internal/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads compiled packages and uses none"},
@@ -116,7 +116,7 @@ var ImportRules = []ImportRule{
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/gen"}, May: []string{"sim/cluster", "faults", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
 		Why: "generators make plans; they run nothing"},
-	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/detruntime", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
+	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
 		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "software.sslmate.com/src/go-pkcs12", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
 

@@ -9,7 +9,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/textfile"
 	"trial/sim/climate"
 )
 
@@ -85,7 +84,10 @@ func ParseSeed(s string) (uint64, error) { return climate.ParseSeed(s) }
 // that ends with a backslash continues on the next line. Errors contain the line number.
 func ParsePlan(text string) (Plan, error) {
 	p := Plan{Scenario: Mixed, Mode: Budget}
-	lines := joined(strings.Split(textfile.Text(text), "\n"))
+	lines, err := splitLines(text)
+	if err != nil {
+		return p, err
+	}
 	versioned := false
 	for i, raw := range lines {
 		words := strings.Fields(raw)
@@ -136,13 +138,17 @@ func ParsePlan(text string) (Plan, error) {
 func joined(lines []string) []string {
 	for i := 0; i < len(lines); i++ {
 		first := i
+		var parts []string
 		for {
-			start, more := strings.CutSuffix(strings.TrimRight(lines[first], " \t"), "\\")
-			if !more || strings.HasPrefix(strings.TrimSpace(start), "#") || i+1 == len(lines) {
+			start, more := strings.CutSuffix(strings.TrimRight(lines[i], " \t"), "\\")
+			if !more || i+1 == len(lines) || i == first && strings.HasPrefix(strings.TrimSpace(start), "#") {
 				break
 			}
+			parts, lines[i] = append(parts, start), ""
 			i++
-			lines[first], lines[i] = start+" "+lines[i], ""
+		}
+		if i > first {
+			lines[first], lines[i] = strings.Join(append(parts, lines[i]), " "), ""
 		}
 	}
 	return lines

@@ -29,7 +29,7 @@ func (p *Plan) CheckSize() error {
 	case p.Brokers < 1 || p.Brokers > MaxBrokers:
 		return fmt.Errorf("brokers %d: a cluster has 1 to %d", p.Brokers, MaxBrokers)
 	}
-	return nil
+	return p.checkTotals()
 }
 
 // Validate returns an error for the first invalid value of the plan. The error names valid values.
