@@ -455,6 +455,9 @@ func (f *delayedFetch) fillResponse() {
 		return
 	}
 	for _, s := range f.slots {
+		if s.part != nil {
+			s.hosted.traffic.countFetch(s.res.Code)
+		}
 		if f.hasChanged(s) {
 			f.fillPartition(f.nextPartition(&s.key), s)
 			f.countBytesOut(s)
@@ -524,7 +527,7 @@ func (f *delayedFetch) countBytesOut(s *fetchSlot) {
 	switch {
 	case !s.hasRecords():
 	case f.follower < 0:
-		f.b.metrics.BytesOut += int64(s.res.Bytes)
+		s.hosted.traffic.BytesOut += int64(s.res.Bytes)
 	default:
 		f.b.metrics.ReplicationBytesOut += int64(s.res.Bytes)
 		if s.hosted.leaderThrottled() {

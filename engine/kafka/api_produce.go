@@ -38,6 +38,7 @@ type produceSlot struct {
 	size int
 
 	records int
+	traffic *Traffic
 }
 
 // adminClientID may write to internal topics (AdminUtils.ADMIN_CLIENT_ID).
@@ -147,7 +148,7 @@ func (op *delayedProduce) produce(s *produceSlot, topic *image.Topic, in *kmsg.P
 		op.refuse(s, topic, code)
 		return
 	}
-	s.size = len(in.Records)
+	s.size, s.traffic = len(in.Records), p.traffic
 	if !op.awaitsVerification(s, topic, in, p) {
 		op.submit(s, topic, in, p)
 	}
@@ -194,6 +195,7 @@ func onProduced(w *replica.ProduceWaiter) {
 	s.out.ErrorCode, s.out.BaseOffset = w.Code, w.Base
 	s.out.LogStartOffset, s.out.LogAppendTime = w.LogStart, w.AppendTimeMs
 	b := s.op.r.b
+	s.traffic.countProduce(w.Code, s.size, s.records)
 	if w.Code != 0 {
 		b.metrics.FailedProduceRequests++
 		if omitsLogStart(w.Code) {
@@ -208,9 +210,6 @@ func onProduced(w *replica.ProduceWaiter) {
 			}
 		}
 		s.op.addCurrentLeader(s.out, b.image.TopicByID(s.part.TP().ID))
-	} else {
-		b.metrics.BytesIn += int64(s.size)
-		b.metrics.MessagesIn += int64(s.records)
 	}
 	s.op.slotDone()
 }

@@ -65,6 +65,7 @@ type Broker struct {
 	idle                       idleConns
 	handling                   handling
 	clientAPIs, controllerAPIs []api
+	traffic                    trafficByTopic
 	topicConfs                 map[string]*topicConf
 	siteIdle                   *engine.Site              // a small fetch session has idleSlots, too
 	effectiveValues            map[string]effectiveValue // of broker configs

@@ -31,6 +31,7 @@ type hosted struct {
 	log         *plog.Log // nil until the directory is ready
 	part        *replica.Partition
 	conf        *topicConf // set when part is
+	traffic     *Traffic   // set when part is
 
 	rename      string     // current name of a directory that must be renamed to dir
 	kept        []foundAt  // directories of a replica that is nowhere: they may be outdated, and stay for the next start
@@ -264,7 +265,7 @@ func (b *Broker) onOpened(p *hosted) {
 // registration contains.
 func (b *Broker) startServing(p *hosted) {
 	p.phase = online
-	p.conf = b.topicConfig(p.tp.Topic)
+	p.conf, p.traffic = b.topicConfig(p.tp.Topic), b.traffic.of(p)
 	p.part = replica.New(partitionEnv{env{b}, p}, p.tp, b.cfg.NodeID, p.log, b.cfg.Mutant)
 	p.log.OnStart(p.part.StartMoved)
 	b.emitConfigsUsed(p)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/replica"
@@ -12,7 +13,7 @@ import (
 )
 
 // Inspector reads the state of a broker for its host, without a connection. So neither permissions nor rules on demand
-// apply. All methods except Read change nothing and do not call the host: they also work after the end of the broker.
+// apply. All methods except Read and Quorum do not call the host: they also work after the end of the broker.
 type Inspector struct{ b *Broker }
 
 // Inspect returns the inspector of a broker.
@@ -26,17 +27,36 @@ func (in Inspector) Controller() (id, epoch int32) {
 	return in.b.node.Leader()
 }
 
+// Quorum returns the metrics of the metadata quorum, if the node has started its member. It reads the clock, so the
+// broker must be running.
+func (in Inspector) Quorum() (_ quorum.Metrics, started bool) {
+	if in.b.node == nil {
+		return quorum.Metrics{}, false
+	}
+	return in.b.node.QuorumMetrics(), true
+}
+
+// Connections returns the number of open connections by the name of their listener.
+func (in Inspector) Connections() map[string]int64 {
+	open := map[string]int64{}
+	for l := range in.b.acceptors {
+		open[in.b.listeners[l].Name] += in.b.acceptors[l].open
+	}
+	return open
+}
+
 // ControllerOnly reports whether the node is no broker.
 func (in Inspector) ControllerOnly() bool { return in.b.cfg.ControllerOnly }
 
 // InspectedReplica has the offsets of one replica.
 type InspectedReplica struct {
-	Topic               image.UUID
-	Partition           int32
-	Leads               bool
-	LeaderEpoch         int32
-	Start, LSO, HW, End int64
-	Bytes               int64
+	Topic                 image.UUID
+	Partition             int32
+	Leads                 bool
+	LeaderEpoch           int32
+	Start, LSO, HW, End   int64
+	Bytes                 int64
+	ISR, MinISR, Replicas int // sizes; 0 unless it leads
 }
 
 // Replicas returns the replicas whose logs are open.
@@ -59,10 +79,14 @@ func (in Inspector) Replica(topic image.UUID, partition int32) (_ InspectedRepli
 }
 
 func (p *hosted) inspect() InspectedReplica {
-	return InspectedReplica{
+	r := InspectedReplica{
 		Topic: p.tp.ID, Partition: p.tp.Partition, Leads: p.part.Role() == replica.RoleLeader, LeaderEpoch: p.part.LeaderEpoch(),
 		Start: p.log.Start(), LSO: p.part.LSO(), HW: p.part.HW(), End: p.log.End(), Bytes: p.log.Size(),
 	}
+	if r.Leads {
+		r.ISR, r.MinISR, r.Replicas = p.replication()
+	}
+	return r
 }
 
 // InspectedCoordinator has the groups of one partition of __consumer_offsets.

@@ -42,7 +42,9 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 	b.lifecycle.onImage()
 	for _, t := range delta.TopicsRemoved {
 		delete(b.topicConfs, t.Name)
+		b.traffic.remove(t.ID)
 	}
+	b.countElections(delta.Partitions)
 	if len(delta.Resources) > 0 {
 		b.onConfigs(delta.Resources)
 	}

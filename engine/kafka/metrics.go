@@ -3,12 +3,13 @@ package kafka
 import (
 	"slices"
 
+	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/replica"
 	"trial/engine/kafka/view"
 )
 
-// Metrics are the counters and gauges of a broker. Each lists them under Kafka's
-// names.
+// Metrics are the counters and gauges of a broker. Those of topics, partitions and the
+// metadata quorum come from Inspector.
 type Metrics struct {
 	PartitionCount, LeaderCount                                         int
 	UnderReplicatedPartitions, UnderMinISRPartitionCount, AtMinISRCount int
@@ -33,11 +34,11 @@ type Metrics struct {
 	ActiveControllerCount, GlobalPartitionCount, GlobalTopicCount int
 	OfflinePartitionsCount, PreferredReplicaImbalanceCount        int
 	FencedBrokerCount, ActiveBrokerCount                          int
-	LastAppliedRecordOffset                                       int64
+	LastAppliedRecordOffset, UncleanLeaderElections               int64
 }
 
-// Each calls f with every metric under Kafka's name: kafka, the domain, type and
-// name of the MBean, joined by underscores. Counters only grow.
+// Each calls f with the metrics under their released names, which have the form of Kafka's
+// MBeans. Counters only grow.
 func (m *Metrics) Each(f func(name string, counter bool, value int64)) {
 	gauge := func(name string, v int) { f(name, false, int64(v)) }
 	count := func(name string, v int64) { f(name, true, v) }
@@ -80,7 +81,8 @@ func (m *Metrics) Each(f func(name string, counter bool, value int64)) {
 
 // Metrics returns the counters, and the gauges as they are now.
 func (b *Broker) Metrics() Metrics {
-	m := b.metrics
+	m, all := b.metrics, b.traffic.total()
+	m.BytesIn, m.BytesOut, m.MessagesIn = all.BytesIn, all.BytesOut, all.MessagesIn
 	if c := b.sessions; c != nil {
 		m.FetchSessions, m.FetchSessionPartitions, m.FetchSessionEvictions = c.Len(), c.Partitions(), c.Evictions
 	}
@@ -98,7 +100,7 @@ func (b *Broker) Metrics() Metrics {
 			m.OfflineReplicaCount++
 		}
 		if p.phase == online && p.part.Role() == replica.RoleLeader {
-			b.leaderMetrics(&m, p)
+			leaderMetrics(&m, p)
 		}
 	}
 	for _, f := range b.fetchers {
@@ -108,10 +110,14 @@ func (b *Broker) Metrics() Metrics {
 	return m
 }
 
-func (b *Broker) leaderMetrics(m *Metrics, p *hosted) {
+// replication returns the size of the ISR of a leader, the effective min.insync.replicas and the number of replicas.
+func (p *hosted) replication() (isr, minISR, replicas int) {
+	return len(p.part.ISR()), min(int(p.conf.replica.MinISR), len(p.reg.Replicas)), len(p.reg.Replicas)
+}
+
+func leaderMetrics(m *Metrics, p *hosted) {
 	m.LeaderCount++
-	isr, replicas := len(p.part.ISR()), len(p.reg.Replicas)
-	minISR := min(int(b.topicConfig(p.tp.Topic).replica.MinISR), replicas)
+	isr, minISR, replicas := p.replication()
 	if isr < replicas {
 		m.UnderReplicatedPartitions++
 	}
@@ -120,6 +126,20 @@ func (b *Broker) leaderMetrics(m *Metrics, p *hosted) {
 		m.UnderMinISRPartitionCount++
 	case isr == minISR:
 		m.AtMinISRCount++
+	}
+}
+
+// countElections counts the unclean elections of the active controller. Their leaders begin with a recovery.
+func (b *Broker) countElections(changes []image.PartitionDelta) {
+	if !b.node.Active() {
+		return
+	}
+	for i := range changes {
+		d := &changes[i]
+		if d.Old != nil && d.New != nil && d.New.RecoveryState == image.Recovering && d.New.Leader >= 0 && d.New.Leader != d.Old.Leader &&
+			(d.Old.RecoveryState != image.Recovering || !slices.Contains(d.Old.ISR, d.New.Leader) && !slices.Contains(d.Old.ELR, d.New.Leader)) {
+			b.metrics.UncleanLeaderElections++
+		}
 	}
 }
 

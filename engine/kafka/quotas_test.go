@@ -118,7 +118,7 @@ func TestAThrottledConsumerGetsItsRecordsLater(t *testing.T) {
 		if offset != n || throttled == 0 || throttled != empty || took < 12*clock.Second || took > 40*clock.Second {
 			t.Errorf("session %v: %d records in %s, %d responses were throttled, %d empty", session, offset, took, throttled, empty)
 		}
-		if out := c.broker(1).metrics.BytesOut; out > n*600 {
+		if out := c.broker(1).Metrics().BytesOut; out > n*600 {
 			t.Errorf("%d bytes out", out)
 		}
 	}

@@ -2,7 +2,7 @@ package metrics
 
 import (
 	"net/http"
-	"strconv"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -15,45 +15,69 @@ import (
 // Handler serves the metrics of a cluster and of its process.
 func Handler(c *serve.Cluster) http.Handler {
 	reg := prometheus.NewRegistry()
-	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &collector{c, descriptions()})
-	return promhttp.HandlerFor(reg, promhttp.HandlerOpts{})
+	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collector{c})
+	return promhttp.HandlerFor(reg, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}) // one bad name of a group hides nothing else
 }
 
-// collector reads the metrics of every running broker at each scrape.
-type collector struct {
-	cluster *serve.Cluster
-	descs   map[string]*prometheus.Desc
-}
+// collector reads the metrics of every running node at each scrape.
+type collector struct{ cluster *serve.Cluster }
 
-// descriptions creates one description for each metric in the broker's list.
-func descriptions() map[string]*prometheus.Desc {
-	d := map[string]*prometheus.Desc{}
-	(&kafka.Metrics{}).Each(func(name string, _ bool, _ int64) {
-		d[name] = prometheus.NewDesc(name, "Kafka's metric of that name, of one broker.", []string{"broker"}, nil)
-	})
-	return d
-}
+// Describe sends nothing, which makes the collector unchecked: it creates its descriptions during a scrape.
+func (collector) Describe(chan<- *prometheus.Desc) {}
 
-// Describe sends the description of every metric.
-func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range c.descs {
-		out <- d
-	}
-}
-
-// Collect reads the metrics of each broker, in an event of its event loop.
-func (c *collector) Collect(out chan<- prometheus.Metric) {
-	for _, id := range c.cluster.IDs() {
-		var got kafka.Metrics
-		if c.cluster.Do(id, func(b *kafka.Broker) { got = b.Metrics() }) != nil {
-			continue // this broker has ended; report the others instead of an error
+// Collect copies the state of each node in one event of its event loop, and does everything else outside of it.
+func (c collector) Collect(out chan<- prometheus.Metric) {
+	s := &scrape{out: out, descs: map[string]*prometheus.Desc{}}
+	var nodes []*node
+	ids := c.cluster.IDs()
+	for _, id := range ids {
+		var n *node
+		if c.cluster.Do(id, func(b *kafka.Broker) { n = readNode(id, b) }) == nil { // else it has ended or is paused
+			nodes = append(nodes, n)
+			s.node(n)
 		}
-		got.Each(func(name string, counter bool, value int64) {
-			kind := prometheus.GaugeValue
-			if counter {
-				kind = prometheus.CounterValue
-			}
-			out <- prometheus.MustNewConstMetric(c.descs[name], kind, float64(value), strconv.Itoa(int(id)))
-		})
 	}
+	s.cluster(nodes, ids)
+	s.processIO()
+}
+
+// scrape sends the samples of one scrape.
+type scrape struct {
+	out   chan<- prometheus.Metric
+	descs map[string]*prometheus.Desc
+}
+
+// labels are the labels of a sample.
+type labels struct{ names, values []string }
+
+func label(name, value string) labels { return labels{}.and(name, value) }
+
+// and returns the labels with one more. Clients may send any bytes as a name, and Prometheus needs UTF-8.
+func (l labels) and(name, value string) labels {
+	n := len(l.names)
+	return labels{append(l.names[:n:n], name), append(l.values[:n:n], strings.ToValidUTF8(value, "\uFFFD"))}
+}
+
+// put sends a sample. A name that ends with _total is that of a counter.
+func put[V int | int32 | int64 | float64](s *scrape, name string, l labels, value V, help string) {
+	s.send(name, strings.HasSuffix(name, "_total"), l, float64(value), help)
+}
+
+func (s *scrape) send(name string, counter bool, l labels, value float64, help string) {
+	if s.descs[name] == nil {
+		s.descs[name] = prometheus.NewDesc(name, help, l.names, nil)
+	}
+	kind := prometheus.GaugeValue
+	if counter {
+		kind = prometheus.CounterValue
+	}
+	s.out <- prometheus.MustNewConstMetric(s.descs[name], kind, value, l.values...)
+}
+
+// flag returns 1 for true.
+func flag(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
 }

@@ -1,4 +1,5 @@
-// Package metrics (internal) serves the metrics of a running cluster in the format of Prometheus.
+// Package metrics (internal) serves the metrics of a running cluster in the format of Prometheus, under the names
+// of Strimzi's dashboards and alerts. docs/BROKER.md lists them.
 //
 // # Invariants
 //

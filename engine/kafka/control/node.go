@@ -108,6 +108,9 @@ func (n *Node) Votes() bool { return n.q.IsVoter() }
 // QuorumLevel is the finalized level of kraft.version.
 func (n *Node) QuorumLevel() int16 { return n.q.Level() }
 
+// QuorumMetrics returns the metrics of this member of the quorum.
+func (n *Node) QuorumMetrics() quorum.Metrics { return n.q.Metrics() }
+
 // Role is the node's role in the quorum.
 func (n *Node) Role() quorum.Role { return n.q.Role() }
 

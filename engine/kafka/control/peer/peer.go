@@ -33,6 +33,9 @@ var ErrGarbled = errors.New("peer: malformed response")
 // Conn is a connection to one address. It connects when first needed, and again after each
 // disconnect.
 type Conn struct {
+	// Traffic counts the frames of all its connections. The caller may read it.
+	Traffic Traffic
+
 	h        engine.Host
 	addr     string
 	clientID string
@@ -43,6 +46,9 @@ type Conn struct {
 	timer         engine.Timer
 	fetched       *kmsg.FetchResponse // used again for each fetch; nil before the first
 }
+
+// Traffic counts frames and their bytes.
+type Traffic struct{ Requests, Responses, BytesOut, BytesIn int64 }
 
 type call struct {
 	req           kmsg.Request
@@ -73,6 +79,8 @@ func (c *Conn) Send(req kmsg.Request, timeout clock.Duration, done func(kmsg.Res
 	c.correlationID++
 	b := c.h.Buf(512)
 	b.B = wire.AppendRequest(b.B, req, c.correlationID, &c.clientID)
+	c.Traffic.Requests++
+	c.Traffic.BytesOut += int64(len(b.B))
 	w := call{req: req, correlationID: c.correlationID, deadline: c.h.Now().Add(timeout), done: done}
 	c.waiting = append(c.waiting, w)
 	c.arm()
@@ -138,6 +146,8 @@ func (c *Conn) Frame(id engine.ConnID, b *engine.Buf) {
 	if id != c.id {
 		return
 	}
+	c.Traffic.Responses++
+	c.Traffic.BytesIn += int64(len(b.B))
 	if len(c.waiting) == 0 {
 		c.failMalformed()
 		return

@@ -168,13 +168,14 @@ func (m *Member) onFetched(from string, r *kmsg.FetchResponse) bool {
 // appendFetched appends the complete batches of a response. It drops batches of a higher epoch
 // than that of the fetch (KAFKA-18723).
 func (m *Member) appendFetched(b []byte) bool {
-	end := 0
+	end, records := 0, int64(0)
 	for rest := b; len(rest) > 0; {
 		batch, next, err := record.Next(rest)
 		if err != nil || batch.Check() != nil || batch.LeaderEpoch() > m.epoch {
 			break
 		}
 		end += len(batch)
+		records += int64(batch.NumRecords())
 		rest = next
 	}
 	if end == 0 {
@@ -188,6 +189,7 @@ func (m *Member) appendFetched(b []byte) bool {
 		return false
 	}
 	m.appending++
+	m.meters.fetched.add(m.h.Now(), records)
 	return true
 }
 

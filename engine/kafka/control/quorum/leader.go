@@ -22,6 +22,7 @@ type leadership struct {
 	voters         []*replicaState
 	observers      []*replicaState
 	waitingFetches []*waitingFetch
+	uncommitted    []uncommitted // for the metrics
 
 	reportedVoters   voterSet      // at kraft.version 0: listeners and supported levels that the voters have sent
 	lastVotersOffset int64         // offset of the last voters record that was appended; -1: none
@@ -91,7 +92,7 @@ func (m *Member) becomeLeader() {
 			msg.GrantingVoters = append(msg.GrantingVoters, kmsg.LeaderChangeMessageVoter{VoterID: m.ballot.voters[i].ID})
 		}
 	}
-	m.leading.voters, m.leading.observers, m.leading.waitingFetches = nil, nil, nil
+	m.leading.voters, m.leading.observers, m.leading.waitingFetches, m.leading.uncommitted = nil, nil, nil, nil
 	m.leading.reportedVoters, m.leading.lastVotersOffset = m.staticVoters.with(m.me), -1
 	m.leading.active, m.leading.start = true, m.log.Next()
 	var w record.Builder
@@ -174,6 +175,7 @@ func (m *Member) appendBatch(b record.Batch) error {
 		return kerr.ErrorForCode(code)
 	}
 	m.appending++
+	m.measureAppend(int64(b.NumRecords()))
 	return nil
 }
 
@@ -195,6 +197,7 @@ func (m *Member) updateHW() {
 	minority := m.bugSynW14(len(ends), len(ends)/2) // how many voters may lack a committed record
 	if hw := ends[minority]; (hw > m.leading.start || m.bugCTL03(hw)) && hw > m.hw {
 		m.raiseHW(hw, m.leading.start)
+		m.measureCommits()
 		m.completeFetches()
 		m.onVotersCommitted()
 	}

@@ -88,6 +88,7 @@ type Member struct {
 	following following
 	leading   leadership
 	resigning resigning
+	meters    meters
 }
 
 // waiter is a function that runs once the election state of its term is durable.
