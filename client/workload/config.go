@@ -332,6 +332,9 @@ func (c *Config) Validate() error {
 	if c.Renewal > int(client.RenewAlways) {
 		return fmt.Errorf("renewal=%d: must be 0 (after failed records), 1 (also after a request without response) or 2 (after each transaction)", c.Renewal)
 	}
+	if c.Role == Worker && (c.Input > c.Topics || c.Output >= c.Topics) {
+		return fmt.Errorf("input=%d output=%d: with topics=%d, input is at most %[3]d and output is below that", c.Input, c.Output, c.Topics)
+	}
 	if err := c.checkRelease(); err != nil {
 		return err
 	}

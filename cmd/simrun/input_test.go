@@ -53,6 +53,7 @@ func TestInputAboveTheLimitsIsRefused(t *testing.T) {
 		{[]string{"replay", topics(4, 10_000)}, "replicas of partitions; the limit is 100000"},
 		{[]string{"replay", fileWith(t, smallPlan+"set offsets.topic.num.partitions=2000000000\n")}, "2000000000 partitions; the limit is 10000"},
 		{[]string{"replay", fileWith(t, smallPlan+"client c producer headers=2000000000\n")}, "headers=2000000000: the limit is 10000"},
+		{[]string{"replay", fileWith(t, smallPlan+"client c worker output=7\n")}, "with topics=1, input is at most 1"},
 	} {
 		if code, _, errs := simrun(t, c.args...); code != exitUsage || !strings.Contains(unbroken(errs), c.want) {
 			t.Errorf("%q: exit %d, want %q:\n%.300s", c.args, code, c.want, errs)
