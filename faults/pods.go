@@ -22,9 +22,15 @@ type Pods interface {
 	Spare(node string, queue []string) bool
 }
 
-// Grace is the time for the clean shutdown of a pod, after which it is killed
+// Grace is the default time for the clean shutdown of a pod, after which it is killed
 // (terminationGracePeriodSeconds of Kubernetes and Strimzi).
 const Grace = 30 * clock.Second
+
+// Graces is an optional interface of a World whose pods have grace periods of their own.
+type Graces interface {
+	// GraceOf returns the time for the clean shutdown of a node's pod. With 0 the pod is killed at once.
+	GraceOf(node string) clock.Duration
+}
 
 // rollPoll is the interval at which a rolling update checks whether it can continue.
 const rollPoll = 250 * clock.Millisecond
@@ -35,6 +41,7 @@ type pod struct {
 	node  string
 	life  uint64
 	began clock.Instant
+	grace clock.Duration
 	back  clock.Instant // earliest start of the new pod
 	made  bool          // the new pod exists
 	done  func(at clock.Instant)
@@ -43,8 +50,13 @@ type pod struct {
 // replace deletes the pod of a node and creates it again after the duration away. It calls done, if not
 // nil, when the node starts.
 func (in *Injector) replace(node string, at clock.Instant, away clock.Duration, done func(clock.Instant)) *pod {
-	p := &pod{in: in, node: node, life: in.world.Life(node), began: at, back: at.Add(away), done: done}
-	in.world.Stop(node)
+	p := &pod{in: in, node: node, life: in.world.Life(node), began: at, grace: Grace, back: at.Add(away), done: done}
+	if g, ok := in.world.(Graces); ok {
+		p.grace = g.GraceOf(node)
+	}
+	if p.grace > 0 {
+		in.world.Stop(node)
+	}
 	p.watch(at)
 	return p
 }
@@ -55,7 +67,7 @@ func (p *pod) watch(at clock.Instant) {
 		return
 	}
 	w := p.in.world
-	if w.Up(p.node) && w.Life(p.node) == p.life && at.Sub(p.began) >= Grace {
+	if w.Up(p.node) && w.Life(p.node) == p.life && at.Sub(p.began) >= p.grace {
 		w.Kill(p.node)
 	}
 	if gone := !w.Up(p.node); gone && (at >= p.back || p.in.stopped) {

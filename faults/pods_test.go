@@ -108,3 +108,23 @@ func TestARollShrinksToAStop(t *testing.T) {
 		t.Errorf("it shrinks to %q", got)
 	}
 }
+
+// hastyWorld has pods with grace periods of their own.
+type hastyWorld struct{ *podWorld }
+
+func (hastyWorld) GraceOf(n string) clock.Duration {
+	return map[string]clock.Duration{"n3": 2 * clock.Second}[n]
+}
+
+func TestAPodIsKilledAfterItsOwnGracePeriod(t *testing.T) {
+	s, err := Parse("1s replace n1, n3 for 5s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := hastyWorld{&podWorld{fakeWorld: &fakeWorld{down: map[string]bool{}, froze: map[string]bool{}}, lives: map[string]uint64{}}}
+	Apply(w, s, nil, nil)
+	w.run(clock.Instant(4 * clock.Second))
+	if d := cmp.Diff([]string{"1s kill n1", "1s stop n3", "3s kill n3"}, w.calls); d != "" {
+		t.Errorf("-want +got:\n%s", d)
+	}
+}

@@ -231,6 +231,7 @@ type Entry struct {
 	Name     string // of the partition
 	Cause    string
 	Settings string
+	Copies   int // the smallest number of replicas that had one of the lost batches; 0 if it is not known
 }
 
 // String returns the entry in one line.
@@ -424,13 +425,24 @@ func (l *Tracker) addLedAgain(b *Losses, p *Partition, topic checks.Topic, log [
 			}
 			b.Entries = append(b.Entries, Entry{
 				EraEnd: checks.EraEnd{Part: p.Key, Epoch: c.LeaderEpoch, Offset: from, FromSeq: x.seq, Ranges: ranges, Case: l.caseOf(x, needed)},
-				Name:   p.Name(),
+				Name:   p.Name(), Copies: x.copies(ranges),
 				Cause: fmt.Sprintf("n%d lost offsets [%d,%d) in a %s at %v and became leader again in leader epoch %d (metadata offset %d) as %s",
 					x.node, x.batches[0].Base, x.batches[len(x.batches)-1].Last+1, x.kind(), x.at, c.LeaderEpoch, c.Offset, l.leaderKind()),
 				Settings: fmt.Sprintf("min.insync.replicas=%d, %d replicas, no flush after each message", needed, len(p.Last().Replicas)),
 			})
 		}
 	}
+}
+
+// copies returns the smallest number of replicas that had one of the batches in the ranges.
+func (x *loss) copies(ranges []checks.Range) (least int) {
+	for k := range x.batches {
+		b := &x.batches[k]
+		if n := bits.OnesCount64(b.holders); (least == 0 || n < least) && (&checks.EraEnd{Ranges: ranges}).Covers(b.Last) {
+			least = n
+		}
+	}
+	return least
 }
 
 // ledAgain returns the elections in which the replica became leader without the records that it had

@@ -97,6 +97,7 @@ type (
 	Verdict         = run.Verdict
 	Result          = run.Result
 	LossLine        = run.LossLine
+	PartitionLoss   = run.PartitionLoss
 	Probe           = run.Probe
 	RunOptions      = run.RunOptions
 	Stage           = run.Stage

@@ -25,6 +25,8 @@ type Node struct {
 	// From is the time when the node joins the cluster. At Until, its replicas are moved to other
 	// nodes; then it stops. 0 means the start and the end of the run.
 	From, Until clock.Instant
+	// Grace is the time for the clean shutdown of its pod, after which it is killed; nil for faults.Grace.
+	Grace *clock.Duration
 }
 
 // Roles is process.roles of a node.
@@ -169,6 +171,9 @@ func (n Node) String() string {
 		add("volumes", strconv.Itoa(int(n.Volumes)))
 	}
 	add("storage", strings.Join(n.Storage, ","))
+	if n.Grace != nil {
+		add("grace", n.Grace.String())
+	}
 	return strings.Join(words, " ") + printSpan(n.From, n.Until)
 }
 
@@ -221,6 +226,11 @@ func (p *Plan) parseNode(words []string) error {
 			}
 		case "storage":
 			n.Storage = strings.Split(v, ",")
+		case "grace":
+			n.Grace = new(clock.Duration)
+			if err := (field{k, n.Grace}).set(v); err != nil {
+				return fmt.Errorf("%s: %w", k, err)
+			}
 		case "from", "until":
 			to := &n.From
 			if k == "until" {
@@ -230,7 +240,7 @@ func (p *Plan) parseNode(words []string) error {
 				return fmt.Errorf("%s: %w", k, err)
 			}
 		default:
-			return fmt.Errorf("unknown key %q; known are roles, rack, zone, volumes, storage, from, until", k)
+			return fmt.Errorf("unknown key %q; known are roles, rack, zone, volumes, storage, grace, from, until", k)
 		}
 	}
 	p.Nodes = append(p.Nodes, n)
@@ -253,6 +263,8 @@ func (p *Plan) validateNodes() error {
 			return fmt.Errorf("node %s: volumes=%d; 1 to %d are possible", name, n.Volumes, MaxVolumes)
 		case len(n.Storage) > 1 && len(n.Storage) != n.NumVolumes():
 			return fmt.Errorf("node %s: storage names %d volumes, the node has %d", name, len(n.Storage), n.NumVolumes())
+		case n.Grace != nil && *n.Grace < 0:
+			return fmt.Errorf("node %s: grace=%v; it must not be negative", name, *n.Grace)
 		case strings.ContainsAny(n.Rack+n.Zone, " \t\n,|>=#"):
 			return fmt.Errorf("node %s: the name of a rack or zone is one word without , | > = #", name)
 		}

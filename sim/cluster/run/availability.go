@@ -110,6 +110,16 @@ func (p *partitionAvailability) add(now clock.Instant, a Availability) {
 	}
 }
 
+// addStates sets the State of each outage.
+func (l *availabilityLog) addStates(list []Outage) {
+	for i := range list {
+		o := &list[i]
+		if p := l.of(o.Topic, o.Partition); p != nil {
+			o.State = p.longest(o.longer())
+		}
+	}
+}
+
 // longest returns the state that lasted longest within a span.
 func (p *partitionAvailability) longest(s Span) *Availability {
 	var best *Availability

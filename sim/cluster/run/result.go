@@ -54,6 +54,8 @@ type Result struct {
 	Losses      []LossLine       // descriptions of the allowed losses that occurred
 	Allowed     []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
 	Ledger      []string         // losses that the configuration allows after these faults, with the reason
+	LossesIn    []PartitionLoss  // the same losses, by partition
+	Commits     []Outage         // for each client of RunOptions.Commits, its coordinator and the longest time without a commit (Write)
 	Outages     []Outage         // for each partition, how long it could not be written or read
 	Evaluations []checks.Evaluation
 	Probes      []Probe
@@ -70,6 +72,14 @@ type LossLine struct {
 	Case     string // loss case, such as C3
 	Lost     int64
 	First    history.RecordID // one of them
+}
+
+// PartitionLoss is an allowed loss of committed records in a partition, which may be that of an internal topic.
+type PartitionLoss struct {
+	Topic     string
+	Partition int32
+	Case      string // loss case, such as C3
+	Copies    int    // the smallest number of replicas that had one of the records; 0 if it is not known
 }
 
 // Probe is a rare situation, with the number of times that the run reached it.

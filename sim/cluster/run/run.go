@@ -39,6 +39,8 @@ type RunOptions struct {
 	OutagesFrom clock.Instant
 	// OutagesOfWorkload counts only the sends of Plan.Clients for outages, not those of clients that actions start.
 	OutagesOfWorkload bool
+	// Commits names clients of actions: members of groups, and producers with a transactional id. Result.Commits has their outages.
+	Commits []string
 	// OnFact is called for every fact, after the checkers.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
 	// OnHistory is called for every event that clients observe, as it is added to the history.

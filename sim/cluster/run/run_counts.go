@@ -90,6 +90,8 @@ func (r *Result) addAllowed(report *panel.Report) {
 	}
 	for _, e := range report.Losses.Entries {
 		r.Ledger = append(r.Ledger, e.String())
+		topic, partition := plan.SplitPartition(e.Name)
+		r.LossesIn = append(r.LossesIn, PartitionLoss{topic, partition, e.Case, e.Copies})
 	}
 	r.Allowed = report.Allowed
 	for _, a := range report.Allowed {

@@ -43,12 +43,9 @@ func (r *run) result() Result {
 		res.Handled = handled(r.History)
 	}
 	res.Outages = outages(r.History, max(r.Plan.FirstChange(), r.o.OutagesFrom), r.Now(), report.Losses.Name, r.unmeasured()...)
-	for i := range res.Outages {
-		o := &res.Outages[i]
-		if p := r.avail.of(o.Topic, o.Partition); p != nil {
-			o.State = p.longest(o.longer())
-		}
-	}
+	res.Commits = r.commitOutages()
+	r.avail.addStates(res.Outages)
+	r.avail.addStates(res.Commits)
 	res.addAllowed(report)
 	if !r.outsideBudget {
 		res.checkBudget(r.Now())

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks/bytes"
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
@@ -11,7 +12,18 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-var _ faults.Pods = Target{}
+var (
+	_ faults.Pods   = Target{}
+	_ faults.Graces = Target{}
+)
+
+// GraceOf returns the grace period of a node's pod.
+func (t Target) GraceOf(node string) clock.Duration {
+	if g := t.Plan.Node(int32(t.NodeID(node))).Grace; g != nil {
+		return *g
+	}
+	return faults.Grace
+}
 
 // NewPod empties the ephemeral volumes of a node.
 func (t Target) NewPod(node string) {

@@ -13,7 +13,6 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
-	"trial/internal/javahash"
 	"trial/internal/record"
 	"trial/sim/cluster/plan"
 )
@@ -84,7 +83,7 @@ func (w *Cluster) writeLogs(epochMs int64) {
 			b.Reset(nil)
 			b.SetBase(0, w.Plan.Start.LeaderEpoch)
 			for _, r := range records {
-				if r.topic == t.Name && coordinatorPartition(r.id, t.Partitions) == p {
+				if r.topic == t.Name && plan.CoordinatorPartition(r.id, t.Partitions) == p {
 					b.Add(epochMs-1000, r.key, r.value)
 				}
 			}
@@ -106,14 +105,4 @@ func (w *Cluster) writeLogs(epochMs int64) {
 			}
 		}
 	}
-}
-
-// coordinatorPartition is the partition of a group or a transactional id in its internal topic
-// (GroupCoordinatorService.partitionFor).
-func coordinatorPartition(id string, partitions int32) int32 {
-	h := int64(javahash.String(id))
-	if h == -1<<31 { // Utils.abs
-		h = 0
-	}
-	return int32(max(h, -h) % int64(partitions))
 }
