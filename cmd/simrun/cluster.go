@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/strimzi"
@@ -22,12 +20,16 @@ import (
 
 // clusterFlags are the options for runs of a Strimzi cluster (simrun run --cluster).
 type clusterFlags struct {
-	files  []string
-	update []string
-	topics []string
-	zones  int
-	only   []string
-	output string
+	files     []string
+	update    []string
+	topics    []string
+	zones     int
+	only      []string
+	output    string
+	write     []string
+	elr       bool
+	rates     []strimzi.WriteRate // of write
+	statedELR bool
 }
 
 // Defaults of simrun run --cluster.
@@ -40,7 +42,9 @@ func (c *clusterFlags) register(f *pflag.FlagSet) {
 	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic, KafkaUser), or - for standard input: test which failures the cluster survives; repeatable")
 	f.StringArrayVar(&c.update, "update", nil, "with --cluster: Strimzi `file` that replaces those of the running cluster: test whether the cluster survives the update; repeatable")
 	f.StringSliceVar(&c.topics, "topics", nil, "with --cluster: more `topics`, as name:partitions:replicas")
-	f.IntVar(&c.zones, "zones", clusterZones, "with --cluster: zones that the pods of each pool are spread over; 1 for none")
+	f.IntVar(&c.zones, "zones", clusterZones, "with --cluster: zones that the pods are spread over, unless the files pin them or name more; 1 for none")
+	f.BoolVar(&c.elr, "elr", false, "with --cluster: whether the cluster has eligible leader replicas; use --elr=false if it was created before Kafka 4.1 (default: by its version)")
+	f.StringSliceVar(&c.write, "write", nil, "with --cluster: write `rates` for the question disk-space, as in orders=5MB/s for a topic, or 20MB/s for all others")
 	f.StringSliceVar(&c.only, "only", nil, "with --cluster: only these `questions`, as in rolling-update,zone-loss-a or shop/rolling-update")
 	f.StringVarP(&c.output, "output", "o", "", "with --cluster: write the worst plan of each question into `directory`")
 }
@@ -50,7 +54,7 @@ func (c *clusterFlags) register(f *pflag.FlagSet) {
 var notWithCluster = []string{"for", "brokers", "mode", "scenario", "acks", "mutant", "verify"}
 
 // onlyWithCluster are options that need --cluster.
-var onlyWithCluster = []string{"update", "topics", "zones", "only", "output"}
+var onlyWithCluster = []string{"update", "topics", "zones", "only", "output", "elr", "write"}
 
 // runCluster simulates the questions for each cluster in the files.
 func (r *runCommand) runCluster(cmd *cobra.Command) error {
@@ -69,6 +73,7 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 	if r.cluster.zones < 1 || r.cluster.zones > strimzi.MaxZones {
 		return usagef("--zones %d: must be 1 to %d", r.cluster.zones, strimzi.MaxZones)
 	}
+	r.cluster.statedELR = cmd.Flags().Changed("elr")
 	trials, err := r.trials(cmd, first)
 	if err != nil {
 		return err
@@ -104,6 +109,9 @@ func (r *runCommand) trials(cmd *cobra.Command, first uint64) ([]*clusterTrial, 
 		if changed, err = r.cluster.load(cmd.InOrStdin(), "--update", r.cluster.update, r.plan.set); err != nil {
 			return nil, err
 		}
+	}
+	if r.cluster.rates, err = parseRates(r.cluster.write, slices.Concat(all, changed)); err != nil {
+		return nil, err
 	}
 	var trials []*clusterTrial
 	for _, c := range all {
@@ -158,9 +166,10 @@ func sameName(c *strimzi.Cluster, list []*strimzi.Cluster) *strimzi.Cluster {
 type clusterTrial struct {
 	*runCommand
 	c         *strimzi.Cluster
-	label     string          // prefix of question keys, "" if there is only one cluster
-	change    *strimzi.Change // nil without --update
-	questions []strimzi.Question
+	label     string             // prefix of question keys, "" if there is only one cluster
+	change    *strimzi.Change    // nil without --update
+	questions []strimzi.Question // those that are simulated
+	disks     bool               // the question about disks is asked
 	first     uint64
 	out       *screen
 	errs      io.Writer
@@ -179,6 +188,9 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 			}
 			all = []strimzi.Question{t.change.Question()}
 		}
+		if t.change == nil || len(r.cluster.rates) > 0 {
+			all = append(all, strimzi.DiskQuestion())
+		}
 		for _, q := range all {
 			if !slices.Contains(keys, q.Key) {
 				keys = append(keys, q.Key)
@@ -189,7 +201,9 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 					asked, used[k] = true, true
 				}
 			}
-			if asked {
+			if q.Key == strimzi.DiskQuestion().Key {
+				t.disks = asked
+			} else if asked {
 				t.questions = append(t.questions, q)
 			}
 		}
@@ -226,7 +240,7 @@ func (t *clusterTrial) check() error {
 }
 
 func (t *clusterTrial) run(ctx context.Context) error {
-	if len(t.questions) == 0 {
+	if len(t.questions) == 0 && !t.disks {
 		return nil // --only selects no question of this cluster
 	}
 	if !t.json {
@@ -240,6 +254,11 @@ func (t *clusterTrial) run(ctx context.Context) error {
 	}
 	for i, q := range t.questions {
 		answers = append(answers, t.c.Judge(q, results[i*t.seeds:(i+1)*t.seeds]))
+	}
+	if t.disks && t.change != nil {
+		answers = append(answers, t.change.After().JudgeDisks(t.cluster.rates, t.cluster.zones))
+	} else if t.disks {
+		answers = append(answers, t.c.JudgeDisks(t.cluster.rates, t.cluster.zones))
 	}
 	var replays []string
 	for i := range answers {
@@ -257,7 +276,9 @@ func (t *clusterTrial) run(ctx context.Context) error {
 	if !whole {
 		return errInterrupted
 	}
-	bad := func(a strimzi.Answer) bool { return a.Word == strimzi.Loses || a.Word == strimzi.Broken }
+	bad := func(a strimzi.Answer) bool {
+		return a.Word == strimzi.Loses || a.Word == strimzi.Broken || a.Word == strimzi.Fills && len(t.cluster.rates) > 0
+	}
 	if slices.ContainsFunc(answers, bad) {
 		return errVerdict
 	}
@@ -284,11 +305,14 @@ func (t *clusterTrial) results(ctx context.Context) []run.Result {
 
 // replay returns the command that repeats the worst run of a question.
 func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
-	if t.cluster.output != "" {
+	if t.cluster.output != "" && a.Runs > 0 {
 		path := filepath.Join(t.cluster.output, strings.ReplaceAll(t.label, "/", "-")+a.Question.Key+".plan")
 		story := fmt.Sprintf("# %s: %s\n", a.Question.Name, a.Word)
 		if a.Reason != "" {
 			story += "# " + strings.ReplaceAll(a.Reason, "\n", "\n# ") + "\n"
+		}
+		for _, x := range a.Assumptions {
+			story += "# Assumption: " + strings.ReplaceAll(x.String(), "\n", " ") + "\n"
 		}
 		if err := os.WriteFile(path, []byte(story+a.Plan.String()), 0o644); err != nil {
 			return "", usagef("-o: %w", err)
@@ -311,144 +335,15 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 	if t.cluster.zones != clusterZones {
 		line += fmt.Sprintf(" --zones %d", t.cluster.zones)
 	}
-	return command(line) + fmt.Sprintf(" --only %s --seeds 1 --first-seed %#x", scenario.ShellWord(t.label+a.Question.Key), a.Plan.Seed), nil
-}
-
-// head prints a description of the cluster.
-func (t *clusterTrial) head() {
-	name := t.c.Name
-	if t.label != "" {
-		name = strings.TrimSuffix(t.label, "/")
+	if t.cluster.statedELR {
+		line += fmt.Sprintf(" --elr=%t", t.cluster.elr)
 	}
-	t.out.say(0, "cluster "+name)
-	for _, l := range t.c.Lines(t.cluster.zones) {
-		t.out.say(4, "  "+l)
+	only := " --only " + scenario.ShellWord(t.label+a.Question.Key)
+	if a.Runs > 0 {
+		return command(line) + only + fmt.Sprintf(" --seeds 1 --first-seed %#x", a.Plan.Seed), nil
 	}
-	if s := t.c.Shortened(); s != "" {
-		t.out.say(4, "  simulated with fewer partitions: "+s)
+	for _, s := range t.cluster.write {
+		line += " --write " + scenario.ShellWord(s)
 	}
-	if len(t.c.Topics) == 0 {
-		t.out.say(4, "  no KafkaTopic: a topic test with num.partitions (3 if not set) and default.replication.factor")
-	}
-	if t.c.Secured() {
-		for _, l := range t.c.Listeners {
-			t.out.say(4, fmt.Sprintf("  listener %s: %s", l.Name, l.Describe()))
-		}
-	}
-	sayAccess(t.out, t.c)
-	if len(t.c.Ignored) > 0 {
-		t.out.say(4, "  ignored, no effect in the simulation: "+strings.Join(t.c.Ignored, ", "))
-	}
-	if t.change != nil {
-		t.out.say(0, "update")
-		for _, l := range t.change.Lines() {
-			t.out.say(4, "  "+l)
-		}
-		sayWarnings(t.out, t.change.Warnings(t.c))
-	}
-	t.out.say(0, "")
-}
-
-// sayAccess prints who may do what, and the warnings about it.
-func sayAccess(out *screen, c *strimzi.Cluster) {
-	for _, l := range c.Access() {
-		out.say(4, "  "+l)
-	}
-	sayWarnings(out, c.Warnings())
-}
-
-func sayWarnings(out *screen, list []string) {
-	for _, l := range list {
-		out.say(4, "  "+out.paint(bold, "warning:")+" "+l)
-	}
-}
-
-func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
-	table := [][]string{{"what happens", "verdict", "lost", "no writes", "no reads"}}
-	for i := range answers {
-		a := &answers[i]
-		lost := "0"
-		if a.Lost > 0 {
-			lost = fmt.Sprintf("%s of %s", group(a.Lost), group(a.Acked))
-		}
-		table = append(table, []string{a.Question.Name, t.word(a.Word), lost, strimzi.Seconds(a.Write), strimzi.Seconds(a.Read)})
-	}
-	t.out.table(table)
-	t.out.say(0, "")
-	refilled := 0
-	var restricted []strimzi.Restriction
-	for i := range answers {
-		a := &answers[i]
-		restricted = strimzi.MergeRestrictions(restricted, a.Restricted)
-		switch {
-		case a.Word != strimzi.Survives:
-			t.out.say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
-			t.out.command(2, "replay", replays[i])
-		case a.Reason != "":
-			refilled++
-		}
-	}
-	for _, r := range restricted {
-		t.out.say(4, "User "+r.String()+".")
-	}
-	if refilled > 0 {
-		t.out.say(0, fmt.Sprintf("In %d scenarios that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", refilled))
-	}
-	t.out.say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, in the worst of %d seeds per row. No writes, no reads: the longest time without them. "+
-		"A cluster blocks if a partition waits longer than %v, the maximum time of a failover with its timeouts; nodes are down for longer than that.", t.seeds, t.c.Failover()))
-}
-
-// word colours the verdict of a question.
-func (t *clusterTrial) word(w strimzi.Word) string {
-	if w == strimzi.Survives {
-		return t.out.paint(green, string(w))
-	}
-	return t.out.paint(red, string(w))
-}
-
-// answerJSON is the result of one question. Its field names must not change, because
-// users parse them.
-type answerJSON struct {
-	Cluster    string           `json:"cluster"`
-	Question   string           `json:"question"`
-	Name       string           `json:"name"`
-	Verdict    string           `json:"verdict"`
-	Runs       int              `json:"runs"`
-	Lost       int64            `json:"lost"`
-	Acked      int64            `json:"acked"`
-	NoWriteMs  int64            `json:"noWriteMs"`
-	NoReadMs   int64            `json:"noReadMs"`
-	Reason     string           `json:"reason,omitempty"`
-	Seed       string           `json:"seed"`
-	Replay     string           `json:"replay"`
-	Restricted []restrictedJSON `json:"restricted,omitempty"`
-	Warnings   []string         `json:"warnings,omitempty"`
-}
-
-// restrictedJSON is a client of a user that was denied or throttled.
-type restrictedJSON struct {
-	User        string   `json:"user"`
-	Client      string   `json:"client"`
-	Errors      []string `json:"errors,omitempty"`
-	ThrottledMs int64    `json:"throttledMs"`
-}
-
-func (t *clusterTrial) printJSON(answers []strimzi.Answer, replays []string) {
-	warnings := t.c.Warnings()
-	if t.change != nil {
-		warnings = append(warnings, t.change.Warnings(t.c)...)
-	}
-	for i := range answers {
-		a := &answers[i]
-		var restricted []restrictedJSON
-		for _, r := range a.Restricted {
-			restricted = append(restricted, restrictedJSON{r.User, r.Client, r.Errors, r.Throttled.Ms()})
-		}
-		b, _ := json.Marshal(answerJSON{ // cannot fail: the struct has only strings and integers
-			Cluster: t.c.Name, Question: a.Question.Key, Name: a.Question.Name, Verdict: string(a.Word), Runs: a.Runs, Lost: a.Lost, Acked: a.Acked,
-			NoWriteMs: a.Write.Length().Ms(), NoReadMs: a.Read.Length().Ms(), Reason: a.Reason,
-			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i], Restricted: restricted, Warnings: warnings,
-		})
-		fmt.Fprintf(t.out.w, "%s\n", b)
-	}
+	return command(line) + only, nil
 }

@@ -89,7 +89,7 @@ func (s *strimziServe) useNodes(cfg *serve.Config) {
 		setDefault(cfg, kv.Key, kv.Value)
 	}
 	for _, kv := range s.c.Moot { // these have an effect on real connections only
-		if strings.HasPrefix(kv.Key, "ssl.") || kv.Key == "connections.max.reauth.ms" {
+		if strings.HasPrefix(kv.Key, "ssl.") || strings.HasSuffix(kv.Key, "connections.max.reauth.ms") {
 			setDefault(cfg, kv.Key, kv.Value)
 			s.c.Ignored = slices.DeleteFunc(s.c.Ignored, func(path string) bool { return path == "spec.kafka.config."+kv.Key })
 		}

@@ -42,7 +42,7 @@ func TestClusterVerdictsAndExitCodes(t *testing.T) {
 		t.Errorf("a cluster that only blocks exits %d, want %d\n%s%s", code, exitPass, out, errs)
 	}
 	for _, want := range []string{
-		"n1 is tiny-all-0: broker and controller, 1 volume, persistent", "ignored, no effect in the simulation: spec.entityOperator",
+		"n1 is tiny-all-0: broker and controller, 1 volume, persistent", "ignored, no effect on a verdict: spec.entityOperator",
 		"pod restart, a leader blocks", "has one replica: while its node is down it has no leader",
 	} {
 		if !strings.Contains(unbroken(out), want) {
@@ -173,5 +173,24 @@ func TestAnUpdateIsSimulated(t *testing.T) {
 	_, out, _ = simrun(t, append(strings.Fields(a.Replay)[1:], "--json")...)
 	if err := json.Unmarshal([]byte(out), &again); err != nil || !cmp.Equal(a, again) {
 		t.Errorf("%s\ngives %+v, want %+v (%v)", a.Replay, again, a, err)
+	}
+}
+
+func TestAssumptionsAndDisksAreInTextAndJSON(t *testing.T) {
+	args := []string{"run", "--cluster", tiny(t, persistentClaim), "--only", "node-loss-leader,disk-space", "--seeds", "1"}
+	_, out, errs := simrun(t, args...)
+	for _, want := range []string{"Assumed: All topics have the defaults", "Persistent volumes outlive", "Assumed (1):", "disk space depends: volume 0 of tiny-all-0 (1.07 GB)"} {
+		if !strings.Contains(unbroken(out), want) {
+			t.Errorf("the output lacks %q:\n%s%s", want, out, errs)
+		}
+	}
+	code, out, _ := simrun(t, "run", "--cluster", args[2], "--only", "disk-space", "--write", "1MB/s", "--elr=false", "--json")
+	var a answerJSON
+	if err := json.Unmarshal([]byte(out), &a); err != nil || code != exitFail || a.Verdict != "fills" || len(a.Assumptions) == 0 ||
+		!strings.HasSuffix(a.Replay, "--elr=false --only disk-space --write 1MB/s") {
+		t.Errorf("exit %d, %v\n%s", code, err, out)
+	}
+	if code, _, errs := simrun(t, append(args, "--write", "orders=1MB/s")...); code != exitUsage || !strings.Contains(errs, "no such topic") {
+		t.Errorf("exit %d: %s", code, errs)
 	}
 }

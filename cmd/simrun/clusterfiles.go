@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"trial/sim/cluster/plan"
+	"trial/sim/sizing"
 	"trial/sim/strimzi"
 )
 
@@ -29,6 +30,9 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 		return nil, err
 	}
 	for _, c := range all {
+		if f.statedELR {
+			c.SetELR(f.elr)
+		}
 		for _, s := range settings {
 			c.Set(s.Key, s.Value)
 		}
@@ -85,6 +89,28 @@ func filesOf(name string) (paths []string, err error) {
 		return nil, fmt.Errorf("%s: no file there ends with .yaml, .yml or .json", name)
 	}
 	return paths, nil
+}
+
+// parseRates reads the values of --write: a rate, or topic=rate.
+func parseRates(words []string, clusters []*strimzi.Cluster) (rates []strimzi.WriteRate, err error) {
+	for _, word := range words {
+		topic, rate, named := strings.Cut(word, "=")
+		if !named {
+			topic, rate = "", word
+		}
+		known := slices.ContainsFunc(clusters, func(c *strimzi.Cluster) bool {
+			return slices.ContainsFunc(c.Topics, func(t plan.Topic) bool { return t.Name == topic })
+		})
+		if named && !known {
+			return nil, usagef("--write %q: the files have no such topic; add it with --topics, or give a rate without a topic", word)
+		}
+		r := strimzi.WriteRate{Topic: topic}
+		if r.BytesPerSecond, err = sizing.ParseRate(rate, 0); err != nil {
+			return nil, usagef("--write: %w", err)
+		}
+		rates = append(rates, r)
+	}
+	return rates, nil
 }
 
 // parseTopic reads name:partitions:replicas.

@@ -15,8 +15,8 @@ type Word string
 // The words, from best to worst.
 const (
 	Survives Word = "survives" // no acknowledged record was lost, and the cluster recovered by itself
-	Blocks   Word = "blocks"   // a partition could not be written or read until the node returned
-	Loses    Word = "loses"    // acknowledged records were lost
+	Blocks   Word = "blocks"   // clients could not write, read or commit until the node returned, or an update did not complete
+	Loses    Word = "loses"    // acknowledged records or commits were lost
 	Broken   Word = "broken"   // a rule was violated that no fault explains: a bug of the simulator or its engine
 )
 
@@ -35,6 +35,8 @@ type Answer struct {
 	Plan     cluster.Plan // plan of the worst run
 	// Restricted lists the clients of users that were denied or throttled, in any of the runs.
 	Restricted []Restriction
+	// Assumptions are the statements on which the verdict depends.
+	Assumptions []Assumption
 }
 
 // Judge returns the worst result of the runs of a question.
@@ -48,7 +50,7 @@ func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
 			worst = a
 		}
 	}
-	worst.Runs, worst.Restricted = len(runs), restricted
+	worst.Runs, worst.Restricted, worst.Assumptions = len(runs), restricted, c.Assumptions(q)
 	return worst
 }
 
@@ -72,81 +74,61 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 		if k := topicAt(r.Plan.Topics, o.Topic); k >= 0 && r.Plan.Topics[k].Until > 0 {
 			continue // the plan deletes this topic
 		}
+		if max(o.Write.Length(), o.Read.Length()) > max(a.Write.Length(), a.Read.Length()) {
+			stuck = o
+		}
 		if o.Write.Length() > a.Write.Length() {
 			a.Write = o.Write
-			stuck = o
 		}
 		if o.Read.Length() > a.Read.Length() {
 			a.Read = o.Read
-			if stuck == nil {
-				stuck = o
-			}
 		}
 	}
 	longest := max(a.Write.Length(), a.Read.Length())
+	lost := losses(r)
 	switch {
 	case r.Failed():
 		a.Word, a.Reason = Broken, r.Sentence()
-	case r.Lost > 0:
-		a.Word, a.Reason = Loses, c.whyLost(r)
+		return a
+	case r.Lost > 0 || len(lost) > 0:
+		a.Word, a.Reason = Loses, whyLost(r, lost)
 	case longest >= c.Failover():
 		a.Word, a.Reason = Blocks, c.whyBlocked(q, r, stuck)
 	case len(r.Stayed) > 0:
 		a.Word, a.Reason = Blocks, list(r.Stayed)+" still had replicas that could not be moved: Strimzi removes only empty brokers"
 	case len(r.Undone) > 0:
 		a.Word, a.Reason = Blocks, "not completed in time: "+list(r.Undone)
-	case len(r.Emptied) > 0:
-		a.Reason = fmt.Sprintf("%s restarted with empty ephemeral volumes and copied its data from other replicas", list(r.Emptied))
-		if len(r.Emptied) > 1 {
-			a.Reason = fmt.Sprintf("%s restarted with empty ephemeral volumes and copied their data from other replicas", list(r.Emptied))
+	}
+	also := func(reason string) {
+		if reason != "" {
+			a.Reason = strings.TrimPrefix(a.Reason+"; "+reason, "; ")
 		}
 	}
+	also(c.whyNoCommits(q, r, a.Word != Survives))
+	also(q.change.whyIncomplete(r))
+	switch {
+	case a.Word != Survives:
+	case a.Reason != "":
+		a.Word = Blocks
+	case len(r.Emptied) == 1:
+		also(r.Emptied[0] + " restarted with empty ephemeral volumes and copied its data from other replicas")
+	case len(r.Emptied) > 1:
+		also(list(r.Emptied) + " restarted with empty ephemeral volumes and copied their data from other replicas")
+	}
 	if r.Void != "" && r.Forgot == "" {
-		a.Reason = strings.TrimPrefix(a.Reason+"; controllers that had lost their disks violated Raft's guarantees "+r.Void, "; ")
+		also("controllers that had lost their disks violated Raft's guarantees " + r.Void)
 	}
 	return a
 }
 
-// whyLost names the cause of the largest loss.
-func (c *Cluster) whyLost(r *cluster.Result) string {
-	if r.Forgot != "" {
-		return "the cluster lost the metadata of its topics: the ephemeral volumes of " + list(r.Emptied) + " were empty after their pods were replaced, including those of a majority of the controllers"
-	}
-	top := ""
-	most := int64(0)
-	for _, l := range r.Losses {
-		if l.Lost > most {
-			top, most = l.Case, l.Lost
-		}
-	}
-	switch top {
-	case "W":
-		return "the ephemeral volumes of " + list(r.Emptied) + " were empty after their pods were replaced, and no other replica had the records" + single(r.Plan.Topics)
-	case "C1":
-		return "the last in-sync replica failed before it had written the records to disk, and became leader again, so the other replicas removed them " +
-			"(eligible leader replicas prevent this; new clusters have them since Kafka 4.1)"
-	case "C2", "E":
-		return "all nodes with a copy failed before they had written the records to disk (Kafka does not sync each record, except with log.flush.interval.messages=1)"
-	case "C3":
-		return "min.insync.replicas=1 allows an acknowledgement when only one replica has the record, and this replica lost it"
-	case "D":
-		return "unclean.leader.election.enable=true allowed the election of a leader without the records"
-	}
-	return "allowed by loss case " + top
-}
+// some lists the first of many names.
+func some(names []string) string { return firstOf(names, 4) }
 
-// single names the topics with a replication factor of 1.
-func single(topics []cluster.Topic) string {
-	var names []string
-	for _, t := range topics {
-		if t.Replicas == 1 {
-			names = append(names, t.Name)
-		}
+func firstOf(names []string, n int) string {
+	if len(names) > n+1 {
+		names = append(names[:n:n], fmt.Sprintf("%d more", len(names)-n))
 	}
-	if names == nil {
-		return ""
-	}
-	return " (one replica only: " + list(names) + ")"
+	return list(names)
 }
 
 func list(names []string) string {

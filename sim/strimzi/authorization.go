@@ -27,12 +27,13 @@ func (l *loader) readAuthorization(f field) {
 	}
 	if class, ok := find(f.fields(), "authorizerClass"); typ != "simple" && (!ok || class.node.Value != StandardAuthorizer) {
 		l.otherAuthorizer = true
+		l.assume(&plugIns, f.path)
 		l.warn("spec.kafka.authorization of type %s has no meaning here: every client may do everything", typ)
 		return
 	}
 	a := &Authorization{}
 	l.cluster.Authorization = a
-	supers, ok := find(f.open([]string{"type", "superUsers", "authorizerClass", "supportsAdminApi"}, nil), "superUsers")
+	supers, ok := find(f.open([]string{"type", "superUsers", "authorizerClass", "supportsAdminApi"}), "superUsers")
 	if !ok {
 		return
 	}
@@ -65,9 +66,10 @@ const (
 func (l *loader) readQuotas(f field) {
 	switch typ, _ := f.typed("kafka", "strimzi"); typ {
 	case "kafka":
-		l.cluster.DefaultLimits = l.readLimits("spec.kafka.quotas", f.open(append([]string{"type"}, quotaFields...), nil), 1<<62)
+		l.cluster.DefaultLimits = l.readLimits("spec.kafka.quotas", f.open(append([]string{"type"}, quotaFields...)), 1<<62)
 	case "strimzi":
 		l.otherQuotas = true
+		l.assume(&plugIns, f.path)
 		l.warn("spec.kafka.quotas of type strimzi has no meaning here; this plug-in also turns off the quotas of users")
 	}
 }

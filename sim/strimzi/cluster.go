@@ -28,6 +28,7 @@ type Cluster struct {
 	// may still restart nodes.
 	Moot []cluster.Setting
 	// Ignored lists the parts of the files that have no effect in a simulation.
+	// Each of them cannot change a verdict (Neutral), or is an assumption (Assumptions).
 	Ignored []string
 
 	Listeners []Listener
@@ -38,6 +39,27 @@ type Cluster struct {
 	DefaultLimits []setup.Limit
 	// Notes are the warnings that were found while the files were read; see Warnings.
 	Notes []string
+
+	// The other fields come only from files.
+	assumed     []assumption
+	given       []given
+	pods        map[string]*pods // by the name of the pool
+	zones       []string         // the zones that the files name, sorted
+	rackKey     string           // the label or variable of spec.kafka.rack
+	metadata    version          // the metadata version; zero if the files have no version
+	statedELR   bool             // the user has said whether the cluster has eligible leader replicas
+	coordinated bool             // plans have consumer groups and transactions
+	operator
+}
+
+// operator has the settings that decide what an update does.
+type operator struct {
+	cruiseControl bool
+	autoRebalance []string // the modes
+	skipsCheck    bool     // brokers are removed although they have replicas
+	resizes       bool     // resources change in place
+	paused        bool
+	unmanaged     []string // topics that the Topic Operator leaves alone
 }
 
 // Pool is a KafkaNodePool.
@@ -57,29 +79,25 @@ type Member struct {
 	Zone string
 }
 
-// Members returns the nodes. The pods of each pool are spread evenly over the zones.
-// The scheduler of Kubernetes does the same by default.
+// Members returns the nodes. Pods run in the zones that their node affinity allows, and are spread evenly over them.
+// There are more zones than the given number if the files name more.
 func (c *Cluster) Members(zones int) []Member {
-	type placed struct {
-		id, nth int32
-		pool    *Pool
-	}
-	var all []placed
-	for i := range c.Pools {
-		for k, id := range c.Pools[i].IDs {
-			all = append(all, placed{id, int32(k), &c.Pools[i]})
-		}
-	}
-	slices.SortStableFunc(all, func(a, b placed) int { return int(a.id) - int(b.id) })
 	var out []Member
-	for i, p := range all {
-		m := Member{ID: int32(i + 1), Node: p.id, Pod: fmt.Sprintf("%s-%s-%d", c.Name, p.pool.Name, p.id), Pool: p.pool}
-		if zones > 1 {
-			m.Zone = zoneName(int(p.nth) % zones)
+	for i := range c.Pools {
+		for _, id := range c.Pools[i].IDs {
+			out = append(out, Member{Node: id, Pod: c.podName(&c.Pools[i], id), Pool: &c.Pools[i]})
 		}
-		out = append(out, m)
 	}
+	slices.SortStableFunc(out, func(a, b Member) int { return int(a.Node) - int(b.Node) })
+	for i := range out {
+		out[i].ID = int32(i + 1)
+	}
+	c.place(nil, out, c.zoneNames(zones))
 	return out
+}
+
+func (c *Cluster) podName(p *Pool, id int32) string {
+	return fmt.Sprintf("%s-%s-%d", c.Name, p.Name, id)
 }
 
 // zoneName returns the zone names a, b, c ...
@@ -119,6 +137,14 @@ func (c *Cluster) Set(key, value string) {
 	c.Settings = p.Settings
 }
 
+// SetELR states whether the cluster has eligible leader replicas. The files cannot tell: an upgrade does not enable them.
+func (c *Cluster) SetELR(enabled bool) { c.ELR, c.statedELR = enabled, true }
+
+// has reports whether a broker config is set.
+func (c *Cluster) has(key string) bool {
+	return slices.ContainsFunc(c.Settings, func(s cluster.Setting) bool { return s.Key == key })
+}
+
 // setting returns the value of a broker config, or def if it is not set.
 func (c *Cluster) setting(key, def string) string {
 	for _, s := range c.Settings {
@@ -147,22 +173,27 @@ func (c *Cluster) Lines(zones int) []string {
 		out = append(out, fmt.Sprintf("%s: %s, %s", span(members[i:k]), what, storageWords(m.Pool.Storage)))
 		i = k
 	}
-	if zones > 1 {
+	if len(members) > 0 && members[0].Zone != "" {
 		var list []string
-		for z := range zones {
+		for z, name := range c.zoneNames(zones) {
 			var names []string
 			for _, m := range members {
 				if m.Zone == zoneName(z) {
 					names = append(names, fmt.Sprintf("n%d", m.ID))
 				}
 			}
+			if name != "" {
+				name = " (" + name + ")"
+			}
 			if len(names) > 0 {
-				list = append(list, zoneName(z)+": "+strings.Join(names, " "))
+				list = append(list, zoneName(z)+name+": "+strings.Join(names, " "))
 			}
 		}
 		known := "not configured in the brokers (no spec.kafka.rack)"
 		if c.Rack {
 			known = "configured in the brokers (spec.kafka.rack)"
+		} else if c.rackKey != "" {
+			known = "not configured in the brokers (their rack is " + c.rackKey + ")"
 		}
 		out = append(out, "zones "+strings.Join(list, ", ")+"; "+known)
 	}

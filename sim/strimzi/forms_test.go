@@ -31,7 +31,7 @@ func TestAListIsReadLikeItsItems(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d := cmp.Diff(want, got); d != "" {
+	if d := cmp.Diff(want, got, exported); d != "" {
 		t.Errorf("-want +got:\n%s", d)
 	}
 	text = strings.Replace(text, "partitions: 5", "partitions: five", 1)

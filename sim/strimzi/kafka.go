@@ -11,17 +11,9 @@ import (
 	"trial/sim/cluster"
 )
 
-// Fields of the resources that have no effect in a simulation (CRDs v1 and v1beta2).
-var (
-	mootOfSpec = []string{"entityOperator", "clusterCa", "clientsCa", "cruiseControl", "kafkaExporter", "maintenanceTimeWindows", "jmxTrans"}
-	mootOfNode = []string{"image", "brokerRackInitImage", "livenessProbe", "readinessProbe", "jvmOptions", "jmxOptions",
-		"resources", "metricsConfig", "logging", "template", "tieredStorage"}
-	mootOfRack = []string{"type", "envVarName"}
-)
-
 // readKafka reads a Kafka resource.
 func (l *loader) readKafka(res *resource) {
-	for _, f := range res.spec.open([]string{"kafka", "zookeeper"}, mootOfSpec) {
+	for _, f := range res.spec.open([]string{"kafka", "zookeeper"}) {
 		if f.name == "zookeeper" {
 			l.older.zookeeper = f
 		}
@@ -31,8 +23,9 @@ func (l *loader) readKafka(res *resource) {
 		res.spec.key.fail("spec of Kafka %s has no kafka", res.name)
 		return
 	}
+	l.readOperator(res)
 	l.cluster.ELR = true // default of new clusters since Kafka 4.1
-	list := node.open([]string{"version", "metadataVersion", "config", "rack", "replicas", "storage", "listeners", "authorization", "quotas"}, mootOfNode)
+	list := node.open([]string{"version", "metadataVersion", "config", "rack", "replicas", "storage", "listeners", "authorization", "quotas"})
 	l.older.replicas, _ = find(list, "replicas")
 	l.older.storage, _ = find(list, "storage")
 	if f, ok := find(list, "version"); ok {
@@ -42,15 +35,6 @@ func (l *loader) readKafka(res *resource) {
 	if f, ok := find(list, "metadataVersion"); ok { // has priority over version
 		l.readVersion(f)
 	}
-	if f, ok := find(list, "rack"); ok {
-		if _, ok := find(f.open([]string{"topologyKey"}, mootOfRack), "topologyKey"); !ok {
-			f.key.fail("spec.kafka.rack has no topologyKey")
-		}
-		l.cluster.Rack = true
-	}
-	if f, ok := find(list, "config"); ok {
-		l.readConfig(f)
-	}
 	for _, f := range list {
 		switch f.name {
 		case "listeners":
@@ -59,31 +43,55 @@ func (l *loader) readKafka(res *resource) {
 			l.readAuthorization(f)
 		case "quotas":
 			l.readQuotas(f)
+		case "rack":
+			l.readRack(f)
 		}
+	}
+	if f, ok := find(list, "config"); ok { // after the listeners, which may have configs
+		l.readConfig(f)
 	}
 }
 
-// readVersion reads a version of Kafka or of its metadata, such as "4.3.1" or
-// "4.3-IV0". New clusters have eligible leader replicas since 4.1.
+// readOperator reads the settings that decide what an update does.
+func (l *loader) readOperator(res *resource) {
+	o := &l.cluster.operator
+	o.skipsCheck, o.resizes = res.marked("skip-broker-scaledown-check", true), res.marked("in-place-resizing", true)
+	o.paused, o.cruiseControl = res.marked("pause-reconciliation", true), res.spec.at("cruiseControl").node != nil
+	for _, v := range res.spec.at("cruiseControl", "autoRebalance").elements() {
+		o.autoRebalance = append(o.autoRebalance, v.at("mode").scalar())
+	}
+}
+
+// version is a version of Kafka or of its metadata, without the last part.
+type version struct{ major, minor int }
+
+func (v version) before(o version) bool {
+	return v.major < o.major || v.major == o.major && v.minor < o.minor
+}
+
+// parseVersion reads a version such as "4.3.1" or "4.3-IV0".
+func parseVersion(s string) (v version, ok bool) {
+	number, _, _ := strings.Cut(s, "-")
+	parts := append(strings.Split(number, "."), "")
+	major, err1 := strconv.Atoi(parts[0])
+	minor, err2 := strconv.Atoi(parts[1])
+	return version{major, minor}, err1 == nil && err2 == nil
+}
+
+// readVersion reads a version of Kafka or of its metadata. New clusters have eligible leader replicas since 4.1.
 func (l *loader) readVersion(f field) {
 	s, ok := f.word()
 	if !ok {
 		return
 	}
-	number, _, _ := strings.Cut(s, "-")
-	parts := strings.Split(number, ".")
-	major, err := strconv.Atoi(parts[0])
-	minor := 0
-	if err == nil && len(parts) > 1 {
-		minor, err = strconv.Atoi(parts[1])
-	}
-	if err != nil || len(parts) < 2 {
+	v, ok := parseVersion(s)
+	if !ok {
 		f.fail("%s is %q; write a version, as in 4.3.1 or 4.3-IV0", f.path, s)
 		return
 	}
-	l.cluster.ELR = major > 4 || major == 4 && minor >= 1
-	if major < 4 {
-		l.ignore(f.path + " (" + s + "; brokers behave as those of Kafka 4.3)")
+	l.cluster.metadata, l.cluster.ELR = v, !v.before(version{4, 1})
+	if v != (version{4, 3}) {
+		l.assume(&kafkaVersion, f.path)
 	}
 }
 
@@ -95,7 +103,7 @@ func (l *loader) readConfig(f field) {
 		if !ok {
 			continue
 		}
-		if ownedByOperator(kv.name) {
+		if l.dropped(kv.name) {
 			l.ignore(kv.path + " (set by Strimzi)")
 			continue
 		}
@@ -104,6 +112,10 @@ func (l *loader) readConfig(f field) {
 			continue
 		}
 		l.config = append(l.config, kv)
+		if strings.HasPrefix(kv.name, "listener.name.") { // the simulation has one listener for clients
+			l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
+			continue
+		}
 		d := configs.Setting(kv.name)
 		if d == nil {
 			l.strangeConfig(kv)
@@ -173,7 +185,7 @@ func brokerConfigs() []string {
 // readTopic reads a KafkaTopic.
 func (l *loader) readTopic(res resource) {
 	t := topic{res: res, t: cluster.Topic{Name: res.name}}
-	for _, f := range res.spec.open([]string{"partitions", "replicas", "config", "topicName"}, nil) {
+	for _, f := range res.spec.open([]string{"partitions", "replicas", "config", "topicName"}) {
 		switch f.name {
 		case "partitions":
 			t.partitions, _ = f.number(1, 1<<31-1)
@@ -190,6 +202,9 @@ func (l *loader) readTopic(res resource) {
 	}
 	if !legalTopic(t.t.Name) {
 		res.nameAt.fail("%q is not a valid topic name: use up to 249 of the characters a-z A-Z 0-9 . _ -", t.t.Name)
+	}
+	if res.marked("managed", false) || res.marked("pause-reconciliation", true) {
+		l.cluster.unmanaged = append(l.cluster.unmanaged, t.t.Name)
 	}
 	l.topics = append(l.topics, t)
 }

@@ -122,7 +122,7 @@ func (l *loader) readListeners(f field) {
 func (l *loader) readListener(v value) (Listener, bool) {
 	errs := len(l.errs)
 	x := Listener{Type: "internal"}
-	list := v.open([]string{"name", "port", "type", "tls", "authentication"}, []string{"configuration", "networkPolicyPeers"})
+	list := v.open([]string{"name", "port", "type", "tls", "authentication"})
 	if len(l.errs) > errs || !v.require(list, "name", "port") {
 		return x, false
 	}
@@ -162,13 +162,13 @@ func (l *Listener) readAuthentication(f field) {
 	typ, at := f.typed(string(MutualTLS), string(SCRAM), string(OAuth), string(Custom))
 	switch l.Authentication = Authentication(typ); l.Authentication {
 	case MutualTLS:
-		f.open([]string{"type"}, nil)
+		f.open([]string{"type"})
 		l.set(clientAuth, "required")
 		if !l.TLS {
 			at.fail("the listener %s has authentication of type tls, which needs tls: true", l.Name)
 		}
 	case SCRAM:
-		f.open([]string{"type"}, nil)
+		f.open([]string{"type"})
 		l.SASL = true
 		l.set(enabledMechanisms, scramMechanism)
 	case OAuth:

@@ -75,7 +75,7 @@ var jaasOption = regexp.MustCompile(`([\w.]+)\s*=\s*(?:"([^"]*)"|([^\s";]+))`)
 
 // readCustom reads authentication of type custom, whose listenerConfig has Kafka's own configs.
 func (l *Listener) readCustom(f field) {
-	for _, x := range f.open([]string{"type", "sasl", "listenerConfig"}, []string{"secrets"}) {
+	for _, x := range f.open([]string{"type", "sasl", "listenerConfig"}) {
 		switch x.name {
 		case "sasl":
 			l.SASL = x.boolean()

@@ -1,6 +1,7 @@
 package strimzi
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,7 +15,6 @@ import (
 const (
 	group        = "kafka.strimzi.io/"
 	clusterLabel = "strimzi.io/cluster"
-	nextIDs      = "strimzi.io/next-node-ids"
 )
 
 // Strimzi's resource kinds: those that are simulated, and those that have no effect.
@@ -31,8 +31,7 @@ type resource struct {
 	namespace  string // "" if the file does not name one
 	nameAt     value
 	cluster    string // value of its cluster label
-	nextIDs    field
-	nodeIDs    field // from its status
+	nodeIDs    field  // from its status
 	spec       field
 	hasSpec    bool
 	moot       string // reason why it has no effect here, or "" if it has one
@@ -49,6 +48,9 @@ type loader struct {
 	older     older   // node settings in files without node pools
 	namesakes bool    // another cluster has the same name in another namespace
 
+	unread []string // the fields that note has recorded
+	noted  map[string]bool
+
 	allowEveryone   bool // allow.everyone.if.no.acl.found
 	otherAuthorizer bool // the cluster uses a plug-in instead of Kafka's authorizer
 	otherQuotas     bool // the cluster uses a plug-in instead of Kafka's quotas
@@ -61,12 +63,14 @@ func (l *loader) warn(format string, args ...any) {
 
 // pool is a node pool before its node ids are assigned.
 type pool struct {
-	res      resource
-	replicas int64
-	roles    cluster.Roles
-	storage  []string
-	has      []int32 // node ids of running nodes, from its status
-	wants    []int32 // node ids for new nodes, from its annotation
+	res       resource
+	replicas  int64
+	roles     cluster.Roles
+	volumes   []volume
+	has       []int32 // node ids of running nodes, from its status
+	wants     []int32 // node ids for new nodes, from its annotation
+	removes   []int32 // node ids of the nodes that leave first
+	zookeeper bool    // its nodes are simulated in place of those of ZooKeeper
 }
 
 type topic struct {
@@ -117,7 +121,7 @@ func LoadAll(files ...File) ([]*Cluster, error) {
 	common, whole := r.ignored, len(r.errs) == 0
 	for _, k := range kafkas {
 		r.ignored = slices.Clone(common)
-		l := &loader{reader: r, kafka: k}
+		l := &loader{reader: r, kafka: k, noted: map[string]bool{}}
 		l.namesakes = slices.ContainsFunc(kafkas, func(o *resource) bool { return o != k && o.name == k.name })
 		errs := len(r.errs)
 		for i := range all {
@@ -127,7 +131,7 @@ func LoadAll(files ...File) ([]*Cluster, error) {
 			l.together()
 		}
 		l.ignoreUnusedSecrets()
-		l.cluster.Ignored = r.ignored
+		l.cluster.Ignored = l.ignoredAndNoted()
 		out = append(out, &l.cluster)
 	}
 	if len(r.errs) > 0 {
@@ -169,12 +173,13 @@ func (l *loader) resource(res *resource, kafkas []*resource) {
 	switch {
 	case res.moot != "":
 		if !slices.ContainsFunc(l.secrets, func(s secret) bool { return s.node == res.node }) {
-			l.ignore(res.moot)
+			l.note(cmp.Or(ruleOfName[otherKind+res.kind], &unknownRule), res.moot)
 		}
 		return
 	case res.kind == "Kafka":
 		if res == l.kafka {
 			l.readKafka(res)
+			l.classify(res, res.value)
 		}
 		return
 	case !l.owns(res):
@@ -191,6 +196,7 @@ func (l *loader) resource(res *resource, kafkas []*resource) {
 	case "KafkaUser":
 		l.readUser(*res)
 	}
+	l.classify(res, res.value)
 }
 
 // owns reports whether a resource belongs to the cluster, by its label. The namespace
@@ -242,7 +248,7 @@ func (r *reader) head(doc value) (res resource, ok bool) {
 		top = doc.fields()
 	}
 	res.value = doc
-	doc.open([]string{"apiVersion", "kind", "metadata", "spec", "status"}, nil)
+	doc.open([]string{"apiVersion", "kind", "metadata", "spec", "status"})
 	if res.spec, res.hasSpec = find(top, "spec"); !res.hasSpec { // a topic or a user with all defaults
 		res.spec.value = value{r, doc.file, doc.of, "spec", &yaml.Node{Tag: "!!null"}}
 	}
@@ -293,13 +299,6 @@ func (r *reader) metadata(res *resource, top []field) bool {
 			}
 		}
 	}
-	if notes, ok := find(list, "annotations"); ok {
-		for _, f := range present(notes.fields()) {
-			if f.name == nextIDs {
-				res.nextIDs = f
-			}
-		}
-	}
 	return true
 }
 
@@ -307,8 +306,12 @@ func (r *reader) metadata(res *resource, top []field) bool {
 func (l *loader) together() {
 	c := &l.cluster
 	c.Name, c.Namespace = l.kafka.name, l.kafka.namespace
+	c.coordinated, c.pods = true, map[string]*pods{}
 	l.placePools()
 	l.settleSecurity()
+	if len(l.topics) > 0 && l.kafka.spec.at("entityOperator", "topicOperator").node == nil {
+		l.assume(&noTopicOperator, "")
+	}
 	for i := range l.topics {
 		l.addTopic(&l.topics[i])
 	}
@@ -342,22 +345,14 @@ func (l *loader) placePools() {
 	}
 	for i := range l.pools {
 		p := &l.pools[i]
-		out := Pool{Name: p.res.name, Roles: p.roles, Storage: p.storage, IDs: p.has}
-		for int64(len(out.IDs)) < p.replicas {
-			id := int32(0)
-			for len(p.wants) > 0 && taken[p.wants[0]] {
-				p.wants = p.wants[1:]
-			}
-			if len(p.wants) > 0 {
-				id = p.wants[0]
-			} else {
-				for taken[id] {
-					id++
-				}
-			}
-			taken[id] = true
-			out.IDs = append(out.IDs, id)
+		out := Pool{Name: p.res.name, Roles: p.roles, IDs: p.has}
+		for _, v := range p.volumes {
+			out.Storage = append(out.Storage, v.storage)
 		}
+		for int64(len(out.IDs)) < p.replicas {
+			out.IDs = append(out.IDs, nextID(taken, p.wants))
+		}
+		c.pods[out.Name] = l.readPods(p)
 		c.Pools = append(c.Pools, out)
 	}
 	switch total := c.nodes(); {
@@ -369,7 +364,21 @@ func (l *loader) placePools() {
 		l.kafka.nameAt.fail("no KafkaNodePool of %s has the role broker", c.Name)
 	case total > cluster.MaxBrokers:
 		l.kafka.nameAt.fail("the pools of %s have %d nodes; at most %d can be simulated", c.Name, total, cluster.MaxBrokers)
+	case len(c.zoneNames(1)) > MaxZones:
+		l.kafka.nameAt.fail("the pools of %s name %d zones; at most %d can be simulated", c.Name, len(c.zones), MaxZones)
 	}
+}
+
+// nextID takes the id of a new node: the first free one of an annotation, or else the lowest.
+func nextID(taken map[int32]bool, wants []int32) (id int32) {
+	if i := slices.IndexFunc(wants, func(id int32) bool { return !taken[id] }); i >= 0 {
+		id = wants[i]
+	}
+	for taken[id] {
+		id++
+	}
+	taken[id] = true
+	return id
 }
 
 func (c *Cluster) nodes() (n int) {

@@ -34,7 +34,7 @@ func (l *loader) migrate() bool {
 		return true
 	}
 	if !l.hasRole(cluster.ControllerOnly) {
-		fields := o.zookeeper.open([]string{"replicas", "storage"}, mootOfNode)
+		fields := o.zookeeper.open([]string{"replicas", "storage"})
 		replicas, _ := find(fields, "replicas")
 		storage, _ := find(fields, "storage")
 		if !l.addOlder(olderControllers, cluster.ControllerOnly, o.zookeeper.key, replicas, storage) {
@@ -58,11 +58,14 @@ func (l *loader) addOlder(name string, roles cluster.Roles, at value, replicas, 
 		return false
 	}
 	p := pool{res: resource{name: name, nameAt: at}, roles: roles}
+	if p.zookeeper = roles == cluster.ControllerOnly; p.zookeeper {
+		p.res.spec = l.older.zookeeper
+	}
 	var ok bool
 	if p.replicas, ok = replicas.number(1, cluster.MaxBrokers); !ok {
 		return false
 	}
-	if p.storage = l.readStorage(storage.value); p.storage == nil {
+	if p.volumes = l.readStorage(storage.value); p.volumes == nil {
 		return false
 	}
 	if roles == cluster.BrokerOnly { // the broker ids of such a cluster start at 0
@@ -76,9 +79,9 @@ func (l *loader) addOlder(name string, roles cluster.Roles, at value, replicas, 
 
 // readOlderListeners reads the listeners of v1beta1: a mapping with up to three fixed names.
 func (l *loader) readOlderListeners(f field) {
-	for _, e := range f.open([]string{"plain", "tls", "external"}, nil) {
+	for _, e := range f.open([]string{"plain", "tls", "external"}) {
 		x := Listener{Name: e.name, Type: "internal", TLS: e.name != "plain", Port: map[string]int{"plain": 9092, "tls": 9093, "external": 9094}[e.name]}
-		list := e.open([]string{"type", "tls", "authentication"}, []string{"configuration", "networkPolicyPeers", "overrides", "class"})
+		list := e.open([]string{"type", "tls", "authentication"})
 		if typ, ok := find(list, "type"); ok {
 			x.Type, _ = typ.oneOf(listenerTypes...)
 		}

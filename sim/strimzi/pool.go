@@ -8,12 +8,10 @@ import (
 	"trial/sim/cluster"
 )
 
-var mootOfPool = []string{"resources", "jvmOptions", "template"}
-
 // readPool reads a KafkaNodePool.
 func (l *loader) readPool(res resource) {
 	p := pool{res: res}
-	list := res.spec.open([]string{"replicas", "roles", "storage"}, mootOfPool)
+	list := res.spec.open([]string{"replicas", "roles", "storage"})
 	for _, name := range []string{"replicas", "roles", "storage"} {
 		if _, ok := find(list, name); !ok {
 			res.spec.key.fail("spec of KafkaNodePool %s has no %s", res.name, name)
@@ -26,12 +24,10 @@ func (l *loader) readPool(res resource) {
 		case "roles":
 			p.roles = readRoles(f)
 		case "storage":
-			p.storage = l.readStorage(f.value)
+			p.volumes = l.readStorage(f.value)
 		}
 	}
-	if res.nextIDs.name != "" {
-		p.wants = readIDs(res.nextIDs)
-	}
+	p.wants, p.removes = readIDs(&res, "next-node-ids"), readIDs(&res, "remove-node-ids")
 	if res.nodeIDs.name != "" {
 		for _, v := range res.nodeIDs.list() {
 			if id, ok := v.number(0, 1<<31-1); ok {
@@ -69,13 +65,14 @@ type volume struct {
 	at       value
 	storage  string
 	metadata bool
+	size     float64 // in bytes; 0 if it is not known
+	deleted  bool    // its claim is deleted with its node
 }
 
-// readStorage reads the storage of a pool and returns the type of each volume:
-// persistent, or ephemeral, which is deleted with its pod. The volume with the metadata
+// readStorage reads the storage of a pool and returns its volumes. The volume with the metadata
 // log comes first. If none is marked, that is the one with the lowest id, as in
 // Strimzi.
-func (l *loader) readStorage(v value) []string {
+func (l *loader) readStorage(v value) []volume {
 	typ, ok := find(v.fields(), "type")
 	if !ok {
 		v.fail("%s has no type; it must be ephemeral, persistent-claim or jbod", v.path)
@@ -89,7 +86,7 @@ func (l *loader) readStorage(v value) []string {
 	if kind != "jbod" {
 		volumes = l.readVolume(nil, v, kind, false)
 	} else {
-		list, ok := find(v.open([]string{"type", "volumes"}, nil), "volumes")
+		list, ok := find(v.open([]string{"type", "volumes"}), "volumes")
 		if !ok {
 			v.fail("%s is jbod and has no volumes", v.path)
 			return nil
@@ -121,24 +118,24 @@ func (l *loader) readStorage(v value) []string {
 		}
 		return int(a.id - b.id)
 	})
-	var out []string
-	for _, vol := range volumes {
-		out = append(out, vol.storage)
-	}
-	return out
+	return volumes
 }
 
 // readVolume reads one volume and adds it to the list.
 func (l *loader) readVolume(list []volume, v value, kind string, numbered bool) []volume {
 	used := []string{"type", "id", "kraftMetadata"}
-	moot := []string{"sizeLimit"}
-	vol := volume{at: v, storage: cluster.Ephemeral}
+	vol, size := volume{at: v, storage: cluster.Ephemeral}, v.at("sizeLimit")
 	if kind == "persistent-claim" {
-		vol.storage = cluster.Persistent
+		vol.storage, size = cluster.Persistent, v.at("size")
 		used = append(used, "size")
-		moot = []string{"class", "selector", "deleteClaim", "overrides", "volumeAttributesClass"}
 	}
-	fields := v.open(used, moot)
+	if vol.size = quantity(size.scalar()); vol.size == 0 && size.node != nil {
+		l.warn("%s%s is %q, which is no size for Kubernetes; write it as in 100Gi", size.of, size.path, size.scalar())
+	}
+	fields := v.open(append(used, "deleteClaim"))
+	if f, ok := find(fields, "deleteClaim"); ok {
+		vol.deleted = f.boolean()
+	}
 	id, hasID := find(fields, "id")
 	if hasID {
 		vol.id, _ = id.number(0, 1<<31-1)
@@ -164,10 +161,14 @@ func (l *loader) readVolume(list []volume, v value, kind string, numbered bool) 
 	return append(list, vol)
 }
 
-// readIDs parses the annotation strimzi.io/next-node-ids: "[0, 1, 10-20]".
-func readIDs(f field) []int32 {
+// readIDs parses an annotation with node ids: "[0, 1, 10-20]".
+func readIDs(res *resource, name string) []int32 {
+	f := res.annotated(name)
+	if f.node == nil {
+		return nil
+	}
 	s, ok := f.text()
-	if !ok {
+	if !ok || strings.Trim(s, "[] ") == "" {
 		return nil
 	}
 	inner := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(s), "["), "]")
@@ -180,7 +181,7 @@ func readIDs(f field) []int32 {
 		a, err1 := strconv.ParseInt(strings.TrimSpace(from), 10, 31)
 		b, err2 := strconv.ParseInt(strings.TrimSpace(to), 10, 31)
 		if err1 != nil || err2 != nil {
-			f.fail("the annotation %s is %q; write ids and ranges of ids, as in [0, 1, 10-20]", nextIDs, s)
+			f.fail("the annotation strimzi.io/%s is %q; write ids and ranges of ids, as in [0, 1, 10-20]", name, s)
 			return nil
 		}
 		step := int64(1)

@@ -32,11 +32,13 @@ type Question struct {
 	// cluster. verb is the action of the fault. It is set only together with when.
 	when *condition
 	verb string
+	// zones is the number of zones that the caller has asked for, if the fault is the loss of one; else 0.
+	zones int
 }
 
 // RunOptions returns the options that a run of this question needs.
 func (q Question) RunOptions(p *cluster.Plan) cluster.RunOptions {
-	o := cluster.RunOptions{Availability: true, OutagesOfWorkload: true}
+	o := cluster.RunOptions{Availability: true, OutagesOfWorkload: true, Commits: committers(p)}
 	if q.when != nil { // the faults before the last one only prepare it
 		o.OutagesFrom = p.Faults[len(p.Faults)-1].At
 	}
@@ -50,8 +52,8 @@ type draw struct {
 	all       []string // all nodes, in the order of a rolling update
 }
 
-// Questions returns the scenarios for this cluster. Zone losses are included if there
-// are several zones.
+// Questions returns the scenarios for this cluster. Zone losses are included if the
+// pods are in several zones, or if the files name a zone.
 func (c *Cluster) Questions(zones int) []Question {
 	leader := func(verb string) func(*draw) string { return func(d *draw) string { return verb + " " + d.leader } }
 	fixed := func(s string) func(*draw) string { return func(*draw) string { return s } }
@@ -73,10 +75,10 @@ func (c *Cluster) Questions(zones int) []Question {
 		}
 	}
 	members := c.Members(zones)
-	several := slices.ContainsFunc(members, func(m Member) bool { return m.Zone != members[0].Zone })
-	for z := 0; z < zones && several; z++ {
-		if slices.ContainsFunc(members, func(m Member) bool { return m.Zone == zoneName(z) }) {
-			qs = append(qs, Question{Key: "zone-loss-" + zoneName(z), Name: "loss of zone " + zoneName(z), happens: fixed("lose zone " + zoneName(z)), machines: true})
+	several := len(c.zones) > 0 || slices.ContainsFunc(members, func(m Member) bool { return m.Zone != members[0].Zone })
+	for z := 0; z < MaxZones && several; z++ {
+		if name := zoneName(z); slices.ContainsFunc(members, func(m Member) bool { return m.Zone == name }) {
+			qs = append(qs, Question{Key: "zone-loss-" + name, Name: "loss of zone " + name, happens: fixed("lose zone " + name), machines: true, zones: max(zones, 1)})
 		}
 	}
 	all := func(verb string) func(*draw) string {
@@ -119,7 +121,8 @@ func (c *Cluster) away() clock.Duration { return c.Failover() + awayLonger }
 // Plan returns the plan that simulates a question with a seed.
 func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error) {
 	p := cluster.Plan{Seed: seed, Scenario: cluster.Mixed, Mode: cluster.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
-	for _, m := range c.Members(zones) {
+	members := c.Members(zones)
+	for _, m := range members {
 		p.Brokers++
 		p.Nodes = append(p.Nodes, c.node(&m))
 	}
@@ -136,8 +139,8 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error)
 	d.leader = "leader of " + d.partition
 	at := clock.Ms(s.Between(firstFault*1000, firstFault*1500))
 	if q.change != nil {
-		q.change.put(c, &p, clock.Instant(at))
-		return p, p.Validate()
+		q.change.put(c, &p, clock.Instant(at), members)
+		return c.finish(p)
 	}
 	c.secure(&p)
 	var lines []string
@@ -153,7 +156,26 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error)
 		p.Faults = append(p.Faults, f)
 	}
 	p.For = (at + clock.Duration(1+q.turns)*(c.away()+settleSpan)) / clock.Second * clock.Second
+	return c.finish(p)
+}
+
+// finish adds what depends on the final topics of a plan.
+func (c *Cluster) finish(p cluster.Plan) (cluster.Plan, error) {
+	for i := range p.Topics {
+		t := &p.Topics[i]
+		t.Configs = slices.DeleteFunc(slices.Clone(t.Configs), func(s cluster.Setting) bool { return tiered(s.Key) })
+	}
+	p.Updates = slices.DeleteFunc(p.Updates, func(u cluster.Update) bool { return tiered(u.Key) })
+	c.coordinate(&p)
 	return p, p.Validate()
+}
+
+const remoteStorage = "remote.storage.enable"
+
+// tiered reports whether a topic config belongs to tiered storage, which the brokers do not have.
+func tiered(key string) bool {
+	r := ruleFor("KafkaTopic.spec.config." + key)
+	return r.subject == &tieredStorage
 }
 
 // replicated returns the topics that have followers.
@@ -165,7 +187,7 @@ func (c *Cluster) replicated() bool { return len(replicated(c.topics())) > 0 }
 
 // node converts a member for a plan.
 func (c *Cluster) node(m *Member) cluster.Node {
-	n := cluster.Node{ID: m.ID, Roles: m.Pool.Roles, Zone: m.Zone, Volumes: int32(len(m.Pool.Storage))}
+	n := cluster.Node{ID: m.ID, Roles: m.Pool.Roles, Zone: m.Zone, Volumes: int32(len(m.Pool.Storage)), Grace: c.podsOf(m.Pool).grace}
 	if c.Rack && m.Pool.Roles != cluster.ControllerOnly {
 		n.Rack, n.Zone = m.Zone, ""
 	}

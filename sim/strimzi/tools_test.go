@@ -93,7 +93,7 @@ func TestFilesOfToolsDescribeTheSameCluster(t *testing.T) {
 		{"JSON objects in a row", asJSON(t, edited(t, "604800000", "6.048e+08"))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if d := cmp.Diff(want, loadOne(t, c.text)); d != "" {
+			if d := cmp.Diff(want, loadOne(t, c.text), exported); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 		})

@@ -44,7 +44,7 @@ func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
 		whyBlocked, whyEmpty string
 	}{
 		{"all-pods-restart", "orders", Blocks, Loses, "all 3 controllers were down", "the ephemeral volumes of n1, n2, n3, n4, n5 and n6 were empty after their pods were replaced, including those of a majority of the controllers"},
-		{"pod-restart-leader", "audit", Blocks, Loses, "has one replica: while its node is down it has no leader", "were empty after their pods were replaced, and no other replica had the records (one replica only: audit)"},
+		{"pod-restart-leader", "audit", Blocks, Loses, "has one replica: while its node is down it has no leader", "the topic has one replica, and the ephemeral volumes of n"},
 		{"rolling-update", "orders", Survives, Survives, "", "restarted with empty ephemeral volumes and copied their data from other replicas"},
 		{"zone-loss-b", "orders", Survives, Survives, "", "restarted with empty ephemeral volumes and copied their data from other replicas"},
 	} {

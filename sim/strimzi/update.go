@@ -2,13 +2,13 @@ package strimzi
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/faults"
 	"trial/sim/cluster"
 )
 
@@ -26,6 +26,11 @@ type Change struct {
 	Access []string
 
 	to *Cluster // after the change
+	// deleted are the members of Removed whose replicas are not moved. kept are brokers whose removal Strimzi reverts.
+	deleted, kept []Member
+	restarted     []string // the pools whose pods are replaced; nil for all
+	others        []string // describes the changes of fields that are not compared otherwise
+	assumed       []assumption
 }
 
 // ConfigChange is a changed value in spec.kafka.config.
@@ -47,7 +52,8 @@ type TopicChange struct {
 }
 
 // Update compares a running cluster with the changed files. The error lists everything that
-// the operator would reject or that cannot be simulated.
+// the operator would reject or that cannot be simulated. Eligible leader replicas stay as they are: Strimzi updates only
+// the feature metadata.version.
 func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 	var wrong []string
 	refuse := func(format string, args ...any) { wrong = append(wrong, fmt.Sprintf(format, args...)) }
@@ -57,17 +63,25 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 	if c.Rack != to.Rack {
 		refuse("spec.kafka.rack cannot be added or removed in a simulated cluster")
 	}
-	if c.ELR != to.ELR {
-		refuse("eligible leader replicas cannot be turned on or off in a simulated cluster: use two versions before 4.1, or two versions from 4.1")
+	if to.paused {
+		refuse("the operator applies no change while the Kafka resource has the annotation strimzi.io/pause-reconciliation")
+	}
+	if v, ok := parseVersion(to.Version); ok && v.before(c.metadata) {
+		refuse("the operator does not downgrade to Kafka %s while the metadata version is %d.%d", to.Version, c.metadata.major, c.metadata.minor)
 	}
 	ch := &Change{}
 	if c.Version != to.Version {
 		ch.Version, ch.Rolls = to.Version, true
 	}
 	ch.compareConfigs(c, to)
-	ch.comparePools(c, to, zones, refuse)
+	ch.compareRemoved(c, to, zones, refuse)
+	ch.compareAdded(c, to, zones, refuse)
 	ch.compareTopics(c, to, refuse)
 	ch.compareAccess(c, to)
+	if ch.compareGiven(c, to); ch.Rolls {
+		ch.restarted = nil
+	}
+	ch.Rolls = ch.Rolls || ch.restarted != nil
 	if len(wrong) > 0 {
 		return nil, fmt.Errorf("%s", strings.Join(wrong, "\n"))
 	}
@@ -76,8 +90,11 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 
 // Nothing reports whether the files need no change of the cluster.
 func (ch *Change) Nothing() bool {
-	return len(ch.Configs)+len(ch.Added)+len(ch.Removed)+len(ch.Topics)+len(ch.Access) == 0 && !ch.Rolls
+	return len(ch.Configs)+len(ch.Added)+len(ch.Removed)+len(ch.Topics)+len(ch.Access)+len(ch.kept)+len(ch.others) == 0 && !ch.Rolls
 }
+
+// After returns the cluster that the changed files describe.
+func (ch *Change) After() *Cluster { return ch.to }
 
 // compareConfigs finds changed configs. A config that was removed gets its default.
 func (ch *Change) compareConfigs(c, to *Cluster) {
@@ -114,78 +131,24 @@ func valueOf(list []cluster.Setting, key string) string {
 	return ""
 }
 
-// comparePools finds added and removed brokers. New nodes get the lowest free ids. A smaller
-// pool loses the nodes with the highest ids (NodeIdAssignor).
-func (ch *Change) comparePools(c, to *Cluster, zones int, refuse func(string, ...any)) {
-	members := c.Members(zones)
-	var taken []int32
-	for _, m := range members {
-		taken = append(taken, m.Node)
-	}
-	pool := func(list []Pool, name string) *Pool {
-		if i := slices.IndexFunc(list, func(p Pool) bool { return p.Name == name }); i >= 0 {
-			return &list[i]
-		}
-		return &Pool{Name: name}
-	}
-	for i := range c.Pools {
-		if was := &c.Pools[i]; len(pool(to.Pools, was.Name).IDs) < len(was.IDs) {
-			stay := len(pool(to.Pools, was.Name).IDs)
-			if was.Roles != cluster.BrokerOnly {
-				refuse("KafkaNodePool %s: it has controllers, whose number cannot be changed while the cluster runs", was.Name)
-				continue
-			}
-			ids := slices.Sorted(slices.Values(was.IDs))[stay:]
-			for _, m := range members {
-				if slices.Contains(ids, m.Node) {
-					ch.Removed = append(ch.Removed, m)
-				}
-			}
-		}
-	}
-	for i := range to.Pools {
-		will := &to.Pools[i]
-		was := pool(c.Pools, will.Name)
-		if len(was.IDs) > 0 && was.Roles != will.Roles {
-			refuse("KafkaNodePool %s: roles of nodes cannot be changed in a simulated cluster", will.Name)
-		}
-		if len(was.IDs) > 0 && !slices.Equal(was.Storage, will.Storage) {
-			refuse("KafkaNodePool %s: the operator does not change the type of volumes, and their number cannot be changed in a simulated cluster", will.Name)
-		}
-		if len(will.IDs) > len(was.IDs) && will.Roles != cluster.BrokerOnly {
-			refuse("KafkaNodePool %s: it has controllers, whose number cannot be changed while the cluster runs", will.Name)
-			continue
-		}
-		for nth := len(was.IDs); nth < len(will.IDs); nth++ {
-			id := int32(0)
-			for slices.Contains(taken, id) {
-				id++
-			}
-			taken = append(taken, id)
-			m := Member{ID: int32(len(members) + len(ch.Added) + 1), Node: id, Pod: fmt.Sprintf("%s-%s-%d", c.Name, will.Name, id), Pool: will}
-			if zones > 1 {
-				m.Zone = zoneName(nth % zones)
-			}
-			ch.Added = append(ch.Added, m)
-		}
-	}
-	if total := len(members) + len(ch.Added); total > cluster.MaxBrokers {
-		refuse("the cluster would have %d nodes; at most %d can be simulated", total, cluster.MaxBrokers)
-	}
-}
-
 // compareTopics rejects changes that the Topic Operator rejects, and topics with more
 // replicas than there are brokers left.
 func (ch *Change) compareTopics(c, to *Cluster, refuse func(string, ...any)) {
-	left := int(c.brokers()) + len(ch.Added) - len(ch.Removed)
+	left := int(c.brokers()) + len(ch.Added) - len(ch.Removed) - len(ch.kept)
 	for _, t := range c.topics() {
-		if int(t.Replicas) > left && len(ch.Removed) > 0 {
+		if int(t.Replicas) > left && len(ch.Removed)+len(ch.kept) > len(ch.deleted) {
 			refuse("the topic %s has %d replicas, and only %d brokers would remain: Strimzi removes only empty brokers", t.Name, t.Replicas, left)
 		}
 	}
 	for i := range to.Topics {
 		t := &to.Topics[i]
 		k := topicAt(c.Topics, t.Name)
+		if slices.Contains(to.unmanaged, t.Name) {
+			if k < 0 || !reflect.DeepEqual(*t, c.Topics[k]) || !slices.Contains(c.unmanaged, t.Name) {
+				ch.others = append(ch.others, "topic "+t.Name+" stays as it is: the Topic Operator does not reconcile it")
+			}
+			continue
+		}
 		if k < 0 {
 			ch.Topics = append(ch.Topics, TopicChange{Name: t.Name, Created: t})
 			continue
@@ -202,7 +165,11 @@ func (ch *Change) compareTopics(c, to *Cluster, refuse func(string, ...any)) {
 		}
 	}
 	for _, t := range c.Topics {
-		if to.HasTopics && topicAt(to.Topics, t.Name) < 0 {
+		switch {
+		case !to.HasTopics || topicAt(to.Topics, t.Name) >= 0:
+		case slices.Contains(c.unmanaged, t.Name):
+			ch.others = append(ch.others, "topic "+t.Name+" stays without its KafkaTopic: the Topic Operator does not reconcile it")
+		default:
 			ch.Topics = append(ch.Topics, TopicChange{Name: t.Name, Deleted: true})
 		}
 	}
@@ -251,12 +218,7 @@ func (ch *Change) Lines() []string {
 		}
 		out = append(out, fmt.Sprintf("%s from %s to %s: %s", x.Key, unset(x.From), unset(x.To), how))
 	}
-	for _, m := range ch.Removed {
-		out = append(out, fmt.Sprintf("n%d, %s, is removed after its replicas have been moved to other brokers", m.ID, m.Pod))
-	}
-	for _, m := range ch.Added {
-		out = append(out, fmt.Sprintf("n%d is added, %s; existing partitions do not move to it automatically", m.ID, m.Pod))
-	}
+	out = slices.Concat(out, ch.others, ch.nodeLines())
 	for i := range ch.Topics {
 		out = append(out, ch.Topics[i].lines()...)
 	}
@@ -294,7 +256,7 @@ func (ch *Change) Question() Question {
 }
 
 // put adds the change to a plan, from the given time on.
-func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant) {
+func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant, members []Member) {
 	for _, x := range ch.Configs {
 		if x.Moot {
 			continue
@@ -303,31 +265,7 @@ func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant) {
 	}
 	ch.putTopics(p, at)
 	ch.putAccess(c, p, at)
-	order := p.RollOrder()
-	turns := 1
-	for _, m := range ch.Removed {
-		name := "n" + strconv.Itoa(int(m.ID))
-		order = slices.DeleteFunc(order, func(n string) bool { return n == name })
-		p.Nodes[slices.IndexFunc(p.Nodes, func(n cluster.Node) bool { return n.ID == m.ID })].Until = at
-	}
-	for _, m := range ch.Added {
-		n := c.node(&m)
-		n.From = at
-		p.Nodes = append(p.Nodes, n)
-		p.Brokers++
-	}
-	if ch.Rolls {
-		turns += len(order)
-		if len(ch.Removed) > 0 { // brokers are emptied before they are removed and before the others restart
-			at = at.Add(settleSpan)
-		}
-		f := faults.Fault{At: at, Action: faults.Roll, For: c.away()}
-		for _, n := range order {
-			f.Left = append(f.Left, faults.Target{Node: n})
-		}
-		p.Faults = faults.Schedule{f}
-	}
-	p.For = (clock.Duration(at) + clock.Duration(turns)*(c.away()+settleSpan)) / clock.Second * clock.Second
+	ch.putNodes(c, p, at, members)
 }
 
 // metadataAge is metadata.max.age.ms of clients whose topics change. Kafka's default of five

@@ -69,7 +69,9 @@ func TestUpdateRefusesWhatTheOperatorDoes(t *testing.T) {
 		"6 partitions, and Kafka cannot remove":      func(c *Cluster) { c.Topics[0].Partitions = 5 },
 		"without Cruise Control the operator":        func(c *Cluster) { c.Topics[1].Replicas = 2 },
 		"spec.kafka.rack cannot be added or removed": func(c *Cluster) { c.Rack = true },
-		"eligible leader replicas cannot be turn":    func(c *Cluster) { c.ELR = false },
+		"does not downgrade to Kafka 4.2.0":          func(c *Cluster) { c.Version = "4.2.0" },
+		"the operator applies no change":             func(c *Cluster) { c.paused = true },
+		"does not make persistent volumes smaller":   func(c *Cluster) { c.pods["data"].volumes[1].size /= 2 },
 	} {
 		if _, _, err := change(t, bend); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
@@ -85,6 +87,7 @@ func TestUpdatesAreSurvived(t *testing.T) {
 		from, to := load(t, c.from), load(t, c.to)
 		from.Topics = []cluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3}}
 		from.Set("replica.lag.time.max.ms", "9000") // this config needs a restart of the nodes
+		to.autoRebalance = []string{"remove-brokers"}
 		ch, err := from.Update(to, 3)
 		if err != nil {
 			t.Fatal(err)

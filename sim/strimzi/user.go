@@ -42,7 +42,7 @@ func (l *loader) readUser(res resource) {
 		res.nameAt.fail("%q is not a valid name of a KafkaUser: use up to 249 of the characters a-z 0-9 . -", u.Name)
 		return
 	}
-	list := res.spec.open([]string{"authentication", "authorization", "quotas"}, []string{"template"})
+	list := res.spec.open([]string{"authentication", "authorization", "quotas"})
 	if f, ok := find(list, "authentication"); ok {
 		l.readLogin(&u, &res, f)
 	}
@@ -50,7 +50,7 @@ func (l *loader) readUser(res resource) {
 		l.readACLs(&u, f)
 	}
 	if f, ok := find(list, "quotas"); ok {
-		u.Limits = l.readLimits("KafkaUser "+u.Name, f.open(quotaFields, nil), 1<<31-1)
+		u.Limits = l.readLimits("KafkaUser "+u.Name, f.open(quotaFields), 1<<31-1)
 	}
 	c := &l.cluster
 	i := slices.IndexFunc(c.Users, func(o User) bool { return o.Name == u.Name })
@@ -71,12 +71,12 @@ func (l *loader) readLogin(u *User, res *resource, f field) {
 	typ, _ := f.typed(string(MutualTLS), string(ExternalTLS), string(SCRAM))
 	switch u.Authentication = Authentication(typ); u.Authentication {
 	case MutualTLS, ExternalTLS:
-		f.open([]string{"type"}, []string{"validityDays", "renewalDays"})
+		f.open([]string{"type"})
 		if u.Authentication == MutualTLS && len(u.Name) > maxCommonName {
 			res.nameAt.fail("the name of a KafkaUser with authentication of type tls has at most %d characters, not %d", maxCommonName, len(u.Name))
 		}
 	case SCRAM:
-		if p, ok := find(f.open([]string{"type", "password"}, nil), "password"); ok {
+		if p, ok := find(f.open([]string{"type", "password"}), "password"); ok {
 			l.readPassword(u, res, p.value)
 		} else if s := l.secret(res.namespace, u.Name); s != nil { // the operator keeps the password in the user's own Secret
 			if entry, ok := s.entry("password"); ok {
@@ -102,7 +102,7 @@ func (l *loader) readPassword(u *User, res *resource, v value) {
 		}
 		v = f.value
 	}
-	list := v.open([]string{"name", "key", "optional"}, nil)
+	list := v.open([]string{"name", "key", "optional"})
 	if !v.require(list, "name", "key") {
 		return
 	}
@@ -146,7 +146,7 @@ func (l *loader) readACLs(u *User, f field) {
 	if typ, _ := f.typed("simple"); typ == "" {
 		return
 	}
-	rules, ok := find(f.open([]string{"type", "acls"}, nil), "acls")
+	rules, ok := find(f.open([]string{"type", "acls"}), "acls")
 	if !ok {
 		return
 	}
@@ -161,7 +161,7 @@ func (l *loader) readACLs(u *User, f field) {
 func (l *loader) readACL(u *User, v value) (setup.ACL, bool) {
 	errs := len(l.errs)
 	a := setup.ACL{Principal: "User:" + u.Login()}
-	list := v.open([]string{"type", "resource", "host", "operation", "operations"}, nil)
+	list := v.open([]string{"type", "resource", "host", "operation", "operations"})
 	if len(l.errs) > errs || !v.require(list, "resource") {
 		return a, false
 	}
@@ -223,7 +223,7 @@ func readResource(a *setup.ACL, f field) {
 		return
 	}
 	a.Type, _ = setup.ParseResourceType(typ) // it knows all of Strimzi's
-	list := f.open([]string{"type", "name", "patternType"}, nil)
+	list := f.open([]string{"type", "name", "patternType"})
 	if a.Type == kmsg.ACLResourceTypeCluster {
 		a.Name = setup.ClusterName
 		return

@@ -165,28 +165,6 @@ func (r *reader) setTwice(old, f field) {
 	}
 }
 
-// open returns the entries whose names are in used. Names in moot are valid but have no
-// effect here. Of all other names, those similar to a known one are reported as
-// misspelt, and the rest is listed as ignored. Entries without a value do not count.
-func (v value) open(used, moot []string) []field {
-	var out []field
-	for _, f := range present(v.fields()) {
-		switch {
-		case slices.Contains(used, f.name):
-			out = append(out, f)
-		case slices.Contains(moot, f.name):
-			v.r.ignore(v.of + f.path)
-		default:
-			if near := nearest(f.name, slices.Concat(used, moot)); near != "" {
-				f.key.fail("unknown field %s; did you mean %s?", f.path, near)
-			} else {
-				v.r.ignore(v.of + f.path + " (unknown)")
-			}
-		}
-	}
-	return out
-}
-
 // find returns an entry by its name.
 func find(list []field, name string) (field, bool) {
 	i := slices.IndexFunc(list, func(f field) bool { return f.name == name })

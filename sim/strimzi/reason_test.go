@@ -1,0 +1,81 @@
+package strimzi
+
+import (
+	"strings"
+	"testing"
+
+	"trial/clock"
+	"trial/internal/tier"
+	"trial/sim/cluster"
+)
+
+func TestInternalTopicsShowInTheVerdict(t *testing.T) {
+	tier.Need(t, tier.Normal, "runs five clusters")
+	for _, x := range []struct {
+		config, key string
+		want        Word
+		reason      string
+	}{
+		{"min.insync.replicas: 2, group.max.session.timeout.ms: 9000, transaction.max.timeout.ms: 30000", "pod-restart-leader", Survives, ""},
+		{"offsets.topic.replication.factor: 1", "pod-restart-leader", Blocks, "consumer groups could not commit"},
+		{"offsets.topic.replication.factor: 2, min.insync.replicas: 2", "pod-restart-leader", Blocks, "has 2 replicas and min.insync.replicas=2"},
+		{"transaction.state.log.min.isr: 3", "pod-restart-leader", Blocks, "has 3 replicas and transaction.state.log.min.isr=3"},
+		{"min.insync.replicas: 1", "pod-restart-leader-lagging", Blocks, "had no leader: with min.insync.replicas=1"},
+	} {
+		c := filesOf(t, "    config: {"+x.config+"}\n", threeNodes, topicOf("t", "replicas: 3, config: {min.insync.replicas: 2}"))
+		if a := ask(t, c, x.key, 1); a.Word != x.want || !strings.Contains(a.Reason, x.reason) {
+			t.Errorf("%s: %s (%s), want %s (%s)", x.config, a.Word, a.Reason, x.want, x.reason)
+		}
+	}
+}
+
+func TestAPodWithoutAGracePeriodCostsASessionTimeout(t *testing.T) {
+	tier.Need(t, tier.Normal, "runs two clusters")
+	for grace, killed := range map[string]bool{"0": true, "600": false} { // unordered: separate cases
+		c := filesOf(t, "    config: {min.insync.replicas: 2}\n    template: {pod: {terminationGracePeriodSeconds: "+grace+"}}\n", threeNodes, topicOf("t", "replicas: 3"))
+		if a := ask(t, c, "pod-restart-leader", 1); a.Word != Survives || (a.Write.Length() > 5*clock.Second) != killed {
+			t.Errorf("%s s: %s (%s), no writes for %v", grace, a.Word, a.Reason, a.Write.Length())
+		}
+	}
+}
+
+func TestLostCommitsAreALoss(t *testing.T) {
+	r := cluster.Result{Verdict: cluster.Pass, Commits: []cluster.Outage{{Topic: "__consumer_offsets"}}, LossesIn: []cluster.PartitionLoss{{Topic: "__consumer_offsets", Case: "E"}}}
+	if a := new(Cluster).Judge(Question{}, []cluster.Result{r}); a.Word != Loses {
+		t.Errorf("%s (%s)", a.Word, a.Reason)
+	}
+}
+
+// The loss cases of the checkers say what is allowed. The reason must name what has happened.
+func TestReasonsOfLossesComeFromTheRun(t *testing.T) {
+	p := cluster.Plan{Topics: []cluster.Topic{{Name: "one", Replicas: 1}, {Name: "three", Replicas: 3}}}
+	for _, x := range []struct {
+		loss      cluster.PartitionLoss
+		want, not string
+	}{
+		{cluster.PartitionLoss{Topic: "one", Case: "C3", Copies: 1}, "the topic has one replica", "min.insync.replicas"},
+		{cluster.PartitionLoss{Topic: "one", Case: "D"}, "the topic has one replica", "unclean"},
+		{cluster.PartitionLoss{Topic: "three", Case: "C2", Copies: 1}, "min.insync.replicas=1", "has one replica"},
+		{cluster.PartitionLoss{Topic: "three", Case: "C3", Copies: 3}, "(lost: three)", "min.insync.replicas"},
+		{cluster.PartitionLoss{Topic: "__consumer_offsets", Case: "C2", Copies: 1}, "(lost: the committed offsets in", "has one replica"},
+		{cluster.PartitionLoss{Topic: "three", Case: "W", Copies: 3}, "ephemeral volumes of n2", "one replica"},
+	} {
+		r := cluster.Result{Plan: p, Verdict: cluster.Pass, Lost: 5, Emptied: []string{"n2"}, Losses: []cluster.LossLine{{Case: x.loss.Case, Lost: 5}}, LossesIn: []cluster.PartitionLoss{x.loss}}
+		if a := new(Cluster).Judge(Question{}, []cluster.Result{r}); !strings.Contains(a.Reason, x.want) || strings.Contains(a.Reason, x.not) {
+			t.Errorf("%+v: %s", x.loss, a.Reason)
+		}
+	}
+}
+
+func TestMissingRacksAreBlamedOnlyIfRacksWouldHelp(t *testing.T) {
+	state := &cluster.Availability{Replicas: []int32{1, 2, 3}, Running: []int32{2}, Voters: 1, VotersRunning: 1}
+	for zones, blamed := range map[string]bool{"aba": false, "abac": true} { // unordered: separate cases
+		r := cluster.Result{Plan: cluster.Plan{Brokers: int32(len(zones)), Settings: []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}}}}
+		for i, z := range zones {
+			r.Plan.Nodes = append(r.Plan.Nodes, cluster.Node{ID: int32(i + 1), Zone: string(z)})
+		}
+		if why := new(Cluster).whyBlocked(Question{zones: 3}, &r, &cluster.Outage{Topic: "t", State: state}); strings.Contains(why, "rack") != blamed {
+			t.Errorf("zones %s: %s", zones, why)
+		}
+	}
+}
