@@ -61,6 +61,14 @@ linted_python() {
     "$scratch/python/bin/ruff" check --no-cache host cmd
 }
 
+# The tag portable selects the code for macOS and Windows on Linux, with the rules of Windows for directories.
+other_systems() {
+  go test -tags portable ./disk/osdisk &&
+    go test -tags portable -run TestSeveralLogDirectories ./host/serve &&
+    GOOS=windows go vet ./disk/osdisk && GOOS=windows go vet host/serve/flock_windows.go &&
+    GOOS=darwin go vet ./disk/osdisk
+}
+
 # Goroutines exist at the real edge only.
 edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
 

@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/internal/tier"
 )
 
 // The exported API for users must stay compatible.
 func TestWhatUsersImportStays(t *testing.T) {
+	tier.Need(t, tier.Normal, "it type-checks the whole module")
 	l, err := Exported("../..", Packages)
 	if err != nil {
 		t.Fatal(err)
@@ -41,6 +44,7 @@ func listed(t *testing.T, files map[string]string) *List {
 }
 
 func TestOnlyChangesThatBreakProgramsAreReported(t *testing.T) {
+	tier.Need(t, tier.Normal, "it starts the go command")
 	const bGo = `package b
 
 import "example.com/m/a"

@@ -21,9 +21,9 @@ const address, tag = "example.test/kafka/trial", "v0.2.0"
 // Without a network: the module comes from the release, its dependencies from the module cache of
 // this machine.
 func TestUsersInstallARelease(t *testing.T) {
+	tier.Need(t, tier.Full, "it builds and installs releases")
 	t.Run("small", func(t *testing.T) { install(t, repository(t, small)) })
 	t.Run("whole", func(t *testing.T) {
-		tier.Need(t, tier.Full, "it compiles the whole module three times")
 		here, err := os.Getwd()
 		if err != nil {
 			t.Fatal(err)
@@ -170,6 +170,7 @@ func unpack(t *testing.T, dir, commit string) {
 
 // Users can also require the source by its git address, with its original module path.
 func TestTheSourceIsUsedFromAGitAddress(t *testing.T) {
+	tier.Need(t, tier.Full, "it builds the module from a git address")
 	src := repository(t, small)
 	commit := mustGit(t, src, "rev-parse", "HEAD")
 	u := newUser(t, append(host(t, src), "GOPROXY=direct")...)

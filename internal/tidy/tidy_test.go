@@ -82,6 +82,7 @@ func TestNoInternalTypeIsShownOutside(t *testing.T) {
 }
 
 func TestShownInternalTypesAreNoticed(t *testing.T) {
+	tier.Need(t, tier.Normal, "it starts the go command")
 	dir := t.TempDir()
 	for path, text := range map[string]string{
 		"go.mod":               "module trial\n\ngo 1.26\n",

@@ -9,6 +9,7 @@ import (
 	"trial/checks/linear"
 	"trial/checks/panel"
 	"trial/clock"
+	"trial/sim"
 	"trial/sim/cluster/plan"
 )
 
@@ -57,11 +58,7 @@ func (r *run) result() Result {
 	if scarce.refused && !slices.ContainsFunc(res.Violations, func(v checks.Violation) bool { return v.Rule != "V5" }) {
 		res.Violations = nil // V5 only repeats that no send succeeds
 	}
-	if v == nil && r.o.Until == 0 && res.Forgot == "" {
-		if v = r.Setup.Refusal(); v == nil && len(res.Violations) == 0 {
-			v = r.Setup.Unfinished()
-		}
-	}
+	v = cmp.Or(v, r.setupFailure(&res))
 	switch {
 	case v != nil && (v.Rule == "STUCK" || v.Rule == "LIMIT"):
 		res.Verdict, res.Note = Stuck, v.Reason
@@ -83,6 +80,18 @@ func (r *run) result() Result {
 		res.Verdict = Pass
 	}
 	return res
+}
+
+// setupFailure returns the violation of a run that has ended without a topic of its plan, or nil. A refusal is the cause
+// of other violations. Without one, they are the cause of the missing topic.
+func (r *run) setupFailure(res *Result) *sim.Violation {
+	if r.o.Until > 0 || res.Forgot != "" {
+		return nil
+	}
+	if v := r.Setup.Refusal(); v != nil || len(res.Violations) > 0 {
+		return v
+	}
+	return r.Setup.Unfinished()
 }
 
 // stackLines returns the first lines of a panic's stack.
