@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/ondemand"
 	"trial/internal/spell"
+	"trial/internal/wire"
 )
 
 // compile checks a rule and translates it for the engine. It writes names as Kafka does.
@@ -109,7 +110,7 @@ func (r *Rule) failure(x *ondemand.Rule) (warning string, err error) {
 // kafkaName returns Kafka's name for what some clients print instead: the code of an error, or its earlier name.
 func kafkaName(name string) string {
 	if code, err := strconv.ParseInt(name, 10, 16); err == nil && code != 0 {
-		if known := ondemand.ErrorName(int16(code)); ondemand.ErrorCode(known) == int16(code) {
+		if known := wire.ErrorName(int16(code)); ondemand.ErrorCode(known) == int16(code) {
 			return known
 		}
 	}

@@ -2,6 +2,19 @@ package wire
 
 import "github.com/twmb/franz-go/pkg/kerr"
 
+// ErrorName returns Kafka's name for an error code, such as UNKNOWN_MEMBER_ID, or "" for 0. As in Kafka, an unknown code is
+// UNKNOWN_SERVER_ERROR.
+func ErrorName(code int16) string {
+	switch e := kerr.TypedErrorForCode(code); e {
+	case nil:
+		return ""
+	case kerr.NotLeaderForPartition:
+		return "NOT_LEADER_OR_FOLLOWER" // since Kafka 2.6
+	default:
+		return e.Message
+	}
+}
+
 // ErrorText returns Kafka's message for an error code (org.apache.kafka.common.protocol.Errors),
 // which tools print. kerr has most of them, but some with another text.
 func ErrorText(code int16) string {

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.OffsetCommitRequest)
 	m := t.member(c, req.Group, req.MemberID)
 	sent := map[*Partition]*Event{}
@@ -17,7 +17,7 @@ func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) wait
 			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m})
 		}
 	}
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		for _, rt := range resp.(*kmsg.OffsetCommitResponse).Topics {
 			topic := t.topics.get(rt.Topic, rt.TopicID)
 			for _, rp := range rt.Partitions {
@@ -26,7 +26,7 @@ func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) wait
 				}
 			}
 		}
-	}}
+	}
 }
 
 // committed sets the result of a commit.
@@ -48,7 +48,7 @@ type offsetKey struct {
 }
 
 // txnOffsetCommit notes offsets that the commit of a transaction makes valid.
-func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.TxnOffsetCommitRequest)
 	m := t.member(c, req.Group, req.MemberID)
 	x := t.txn(txnKey{req.ProducerID, req.ProducerEpoch})
@@ -60,7 +60,7 @@ func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) w
 			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m, Txn: x})
 		}
 	}
-	return waiting{answered: func(_ time.Duration, resp kmsg.Response) {
+	return func(_ time.Duration, resp kmsg.Response) {
 		for _, rt := range resp.(*kmsg.TxnOffsetCommitResponse).Topics {
 			topic := t.topics.get(rt.Topic, rt.TopicID)
 			for _, rp := range rt.Partitions {
@@ -73,13 +73,13 @@ func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) w
 				}
 			}
 		}
-	}}
+	}
 }
 
 // offsetFetch notes the committed offsets that a client received.
-func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) waiting {
+func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) answer {
 	group := request.(*kmsg.OffsetFetchRequest).Group
-	return waiting{answered: func(at time.Duration, response kmsg.Response) {
+	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.OffsetFetchResponse)
 		looked := func(group, name string, id [16]byte, partition int32, offset int64, code int16) {
 			if code == 0 {
@@ -98,5 +98,5 @@ func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) waitin
 				}
 			}
 		}
-	}}
+	}
 }

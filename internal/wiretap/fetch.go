@@ -27,7 +27,7 @@ type readerKey struct {
 	p       *Partition
 }
 
-func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.FetchRequest)
 	s := t.sessions[sessionKey{c.broker, req.SessionID}]
 	if s == nil || req.SessionEpoch <= 0 { // a full request
@@ -53,9 +53,9 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) waiting {
 		}
 	}
 	committed := req.IsolationLevel == 1
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		t.fetched(c, at, s, committed, resp.(*kmsg.FetchResponse))
-	}}
+	}
 }
 
 func (t *Tap) fetched(c *conn, at time.Duration, s *session, committed bool, resp *kmsg.FetchResponse) {
@@ -156,7 +156,7 @@ func (r *reading) skips(batch record.Batch) bool {
 }
 
 // listOffsets notes the first and the end offset of partitions.
-func (t *Tap) listOffsets(c *conn, _ time.Duration, request kmsg.Request) waiting {
+func (t *Tap) listOffsets(c *conn, _ time.Duration, request kmsg.Request) answer {
 	kinds := map[*Partition]Kind{}
 	for _, rt := range request.(*kmsg.ListOffsetsRequest).Topics {
 		for _, rp := range rt.Partitions {
@@ -169,9 +169,9 @@ func (t *Tap) listOffsets(c *conn, _ time.Duration, request kmsg.Request) waitin
 		}
 	}
 	if len(kinds) == 0 {
-		return waiting{}
+		return nil
 	}
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		for _, rt := range resp.(*kmsg.ListOffsetsResponse).Topics {
 			for _, rp := range rt.Partitions {
 				p := t.topics.get(rt.Topic, [16]byte{}).partition(rp.Partition)
@@ -180,5 +180,5 @@ func (t *Tap) listOffsets(c *conn, _ time.Duration, request kmsg.Request) waitin
 				}
 			}
 		}
-	}}
+	}
 }

@@ -16,12 +16,12 @@ type coordinator struct {
 }
 
 // findCoordinator notes the coordinators of groups.
-func (t *Tap) findCoordinator(_ *conn, _ time.Duration, request kmsg.Request) waiting {
+func (t *Tap) findCoordinator(_ *conn, _ time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.FindCoordinatorRequest)
 	if req.CoordinatorType != 0 {
-		return waiting{}
+		return nil
 	}
-	return waiting{answered: func(at time.Duration, response kmsg.Response) {
+	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.FindCoordinatorResponse)
 		found := func(group, host string, code int16) {
 			if code == 0 {
@@ -34,7 +34,7 @@ func (t *Tap) findCoordinator(_ *conn, _ time.Duration, request kmsg.Request) wa
 		if resp.Version < 4 { // one group
 			found(req.CoordinatorKey, resp.Host, resp.ErrorCode)
 		}
-	}}
+	}
 }
 
 // Coordinator returns the host of a group's coordinator, as clients knew it at a given time; "" if none did.
@@ -47,7 +47,7 @@ func (t *Tap) Coordinator(group string, at time.Duration) (host string) {
 	return host
 }
 
-func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.JoinGroupRequest)
 	t.waitsFor(req.SessionTimeoutMillis)
 	t.waitsFor(req.RebalanceTimeoutMillis)
@@ -60,16 +60,16 @@ func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) waiting
 		}
 	}
 	t.keep(at, t.member(c, req.Group, req.MemberID), kept)
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		if resp.(*kmsg.JoinGroupResponse).ErrorCode == 0 {
 			t.lastMove = at // a new generation, which may wait for a leader that has died
 		}
-	}}
+	}
 }
 
-func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) waiting {
+func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.SyncGroupRequest)
-	return waiting{answered: func(at time.Duration, response kmsg.Response) {
+	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.SyncGroupResponse)
 		var a kmsg.ConsumerMemberAssignment
 		if resp.ErrorCode != 0 {
@@ -84,7 +84,7 @@ func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) waiting 
 			all = t.topics.get(rt.Topic, [16]byte{}).appendPartitions(all, rt.Partitions)
 		}
 		t.assign(at, t.member(c, req.Group, req.MemberID), all)
-	}}
+	}
 }
 
 // keep revokes the partitions of a member that are not in a list.
@@ -124,27 +124,27 @@ func (t *Tap) assign(at time.Duration, m *Member, all []*Partition) {
 // Heartbeat returns when a member sent its last heartbeat; 0 if it has sent none.
 func (t *Tap) Heartbeat(group, member string) time.Duration { return t.beats[memberKey{group, member}] }
 
-func (t *Tap) heartbeat(_ *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) heartbeat(_ *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.HeartbeatRequest)
 	t.beats[memberKey{req.Group, req.MemberID}] = at
-	return waiting{}
+	return nil
 }
 
 // groupHeartbeat is the only request of a member in the protocol of KIP-848.
-func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ConsumerGroupHeartbeatRequest)
 	t.waitsFor(max(req.RebalanceTimeoutMillis, consumerSession))
 	t.beats[memberKey{req.Group, req.MemberID}] = at
 	if req.MemberEpoch < 0 {
 		t.left(c, at, req.Group, req.MemberID)
-		return waiting{}
+		return nil
 	}
 	if m := t.member(c, req.Group, req.MemberID); req.MemberEpoch == 0 { // it joins again after it was fenced
 		for len(m.owned) > 0 {
 			t.release(at, Lost, m, m.owned[0])
 		}
 	}
-	return waiting{answered: func(at time.Duration, response kmsg.Response) {
+	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.ConsumerGroupHeartbeatResponse)
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
 			return
@@ -158,13 +158,13 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) wa
 			all = t.topics.get("", rt.TopicID).appendPartitions(all, rt.Partitions)
 		}
 		t.assign(at, t.member(c, req.Group, id), all)
-	}}
+	}
 }
 
 // consumerSession is the default of group.consumer.session.timeout.ms, which brokers do not send.
 const consumerSession = 45_000
 
-func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.LeaveGroupRequest)
 	if req.MemberID != "" {
 		t.left(c, at, req.Group, req.MemberID)
@@ -172,7 +172,7 @@ func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) waitin
 	for _, m := range req.Members {
 		t.left(c, at, req.Group, m.MemberID)
 	}
-	return waiting{}
+	return nil
 }
 
 func (t *Tap) left(c *conn, at time.Duration, group, id string) {

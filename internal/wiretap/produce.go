@@ -88,7 +88,7 @@ func (t *Tap) AckedBatches() []*Batch { return t.acked }
 // codeDuplicate is DUPLICATE_SEQUENCE_NUMBER: the records are in the log, but their offsets are not known.
 const codeDuplicate = 46
 
-func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) waiting {
+func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ProduceRequest)
 	var batches []*Batch
 	for _, rt := range req.Topics {
@@ -101,7 +101,7 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) waiting {
 			}
 			b := &Batch{
 				Partition: topic.partition(rp.Partition), Machine: c.machine, Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1,
-				data: slices.Clone(data),
+				data: data,
 			}
 			if data.Transactional() && data.ProducerID() >= 0 {
 				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
@@ -111,10 +111,7 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) waiting {
 	}
 	t.sent = append(t.sent, batches...)
 	t.lastMove = at
-	if req.Acks == 0 {
-		return waiting{silent: true}
-	}
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) { t.produced(at, batches, resp.(*kmsg.ProduceResponse)) }}
+	return func(at time.Duration, resp kmsg.Response) { t.produced(at, batches, resp.(*kmsg.ProduceResponse)) }
 }
 
 func (t *Tap) produced(at time.Duration, batches []*Batch, resp *kmsg.ProduceResponse) {

@@ -1,19 +1,15 @@
 package wiretap
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/internal/wire"
 )
 
 // Tap records what the frames of all connections say. The zero value is not usable; see New.
 type Tap struct {
 	conns     map[int]*conn
+	pairs     Pairs[int, answer]
 	topics    topics
 	sent      []*Batch
 	acked     []*Batch
@@ -41,20 +37,11 @@ func New() *Tap {
 	}
 }
 
-// conn is a connection with its requests that have no response yet.
-type conn struct {
-	machine, broker string
-	parser          wire.Parser
-	waiting         []waiting
-}
+// conn is a connection of a machine to the broker with an address.
+type conn struct{ machine, broker string }
 
-// waiting is a request that waits for its response.
-type waiting struct {
-	correlation int32
-	resp        kmsg.Response // has the version of the request; nil if the response does not matter
-	answered    func(at time.Duration, resp kmsg.Response)
-	silent      bool // the broker sends no response
-}
+// answer handles the response to a request. It is nil if the response does not matter.
+type answer func(at time.Duration, resp kmsg.Response)
 
 // Opened starts a connection to a broker, which is given by its address.
 func (t *Tap) Opened(_ time.Duration, machine string, id int, broker string) {
@@ -62,61 +49,29 @@ func (t *Tap) Opened(_ time.Duration, machine string, id int, broker string) {
 }
 
 // Sent decodes a request.
-func (t *Tap) Sent(at time.Duration, machine string, id int, frame []byte) {
-	c := t.conns[id]
-	if c == nil {
-		c = &conn{machine: machine}
-		t.conns[id] = c
-	}
-	h, body, err := c.parser.Request(frame)
-	if err != nil {
+func (t *Tap) Sent(at time.Duration, _ string, id int, frame []byte) {
+	x, err := t.pairs.Request(id, frame, func(key kmsg.Key) bool { return decoders[key] != nil })
+	if c := t.conns[id]; err != nil || c == nil {
 		t.undecoded++
-		if len(frame) < 8 {
-			return
-		}
-	}
-	var w waiting
-	if decode := decoders[h.Key]; err == nil && decode != nil {
-		req, err := wire.DecodeRequest(h, body)
-		if err != nil {
-			t.undecoded++
-		} else if w = decode(t, c, at, req); w.answered != nil {
-			w.resp = req.ResponseKind()
-		}
-	}
-	if w.correlation = h.CorrelationID; !w.silent {
-		c.waiting = append(c.waiting, w)
+	} else if x != nil {
+		x.Note = decoders[kmsg.Key(x.Header.Key)](t, c, at, x.Request)
 	}
 }
 
-// Received decodes a response. Brokers respond in the order of the requests, so earlier requests without
-// a response get none.
+// Received decodes a response.
 func (t *Tap) Received(at time.Duration, _ string, id int, frame []byte) {
-	c := t.conns[id]
-	correlation, err := wire.ResponseCorrelation(frame)
-	if c == nil || err != nil {
+	if x, err := t.pairs.Response(id, frame); err != nil {
 		t.undecoded++
-		return
+	} else if x != nil && x.Note != nil {
+		x.Note(at, x.Response)
 	}
-	i := slices.IndexFunc(c.waiting, func(w waiting) bool { return w.correlation == correlation })
-	if i < 0 {
-		t.undecoded++
-		return
-	}
-	w := c.waiting[i]
-	c.waiting = append(c.waiting[:0], c.waiting[i+1:]...)
-	if w.answered == nil {
-		return
-	}
-	if _, err := wire.ParseResponse(frame, w.resp); err != nil {
-		t.undecoded++
-		return
-	}
-	w.answered(at, w.resp)
 }
 
 // Closed ends a connection. Its open requests get no response.
-func (t *Tap) Closed(_ time.Duration, _ string, id int) { delete(t.conns, id) }
+func (t *Tap) Closed(_ time.Duration, _ string, id int) {
+	delete(t.conns, id)
+	t.pairs.Close(id)
+}
 
 // Undecoded returns the number of frames that could not be decoded.
 func (t *Tap) Undecoded() int64 { return t.undecoded }
@@ -129,28 +84,20 @@ func (t *Tap) LastMove() time.Duration { return t.lastMove }
 // without progress a group does not wait for a member anymore.
 func (t *Tap) GroupTimeout() time.Duration { return t.timeout }
 
-// ErrorName returns Kafka's name for an error code, such as UNKNOWN_MEMBER_ID.
-func ErrorName(code int16) string {
-	if e := kerr.TypedErrorForCode(code); e != nil {
-		return e.Message
-	}
-	return fmt.Sprintf("error code %d", code)
-}
-
 // decoders handle the requests that matter, by API key.
-var decoders = map[int16]func(t *Tap, c *conn, at time.Duration, req kmsg.Request) waiting{
-	int16(kmsg.Produce):                (*Tap).produce,
-	int16(kmsg.Fetch):                  (*Tap).fetch,
-	int16(kmsg.FindCoordinator):        (*Tap).findCoordinator,
-	int16(kmsg.ListOffsets):            (*Tap).listOffsets,
-	int16(kmsg.Metadata):               (*Tap).metadata,
-	int16(kmsg.OffsetCommit):           (*Tap).offsetCommit,
-	int16(kmsg.OffsetFetch):            (*Tap).offsetFetch,
-	int16(kmsg.JoinGroup):              (*Tap).joinGroup,
-	int16(kmsg.SyncGroup):              (*Tap).syncGroup,
-	int16(kmsg.Heartbeat):              (*Tap).heartbeat,
-	int16(kmsg.LeaveGroup):             (*Tap).leaveGroup,
-	int16(kmsg.EndTxn):                 (*Tap).endTxn,
-	int16(kmsg.TxnOffsetCommit):        (*Tap).txnOffsetCommit,
-	int16(kmsg.ConsumerGroupHeartbeat): (*Tap).groupHeartbeat,
+var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Request) answer{
+	kmsg.Produce:                (*Tap).produce,
+	kmsg.Fetch:                  (*Tap).fetch,
+	kmsg.FindCoordinator:        (*Tap).findCoordinator,
+	kmsg.ListOffsets:            (*Tap).listOffsets,
+	kmsg.Metadata:               (*Tap).metadata,
+	kmsg.OffsetCommit:           (*Tap).offsetCommit,
+	kmsg.OffsetFetch:            (*Tap).offsetFetch,
+	kmsg.JoinGroup:              (*Tap).joinGroup,
+	kmsg.SyncGroup:              (*Tap).syncGroup,
+	kmsg.Heartbeat:              (*Tap).heartbeat,
+	kmsg.LeaveGroup:             (*Tap).leaveGroup,
+	kmsg.EndTxn:                 (*Tap).endTxn,
+	kmsg.TxnOffsetCommit:        (*Tap).txnOffsetCommit,
+	kmsg.ConsumerGroupHeartbeat: (*Tap).groupHeartbeat,
 }

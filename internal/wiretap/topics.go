@@ -65,8 +65,8 @@ func (t *topic) appendPartitions(list []*Partition, numbers []int32) []*Partitio
 }
 
 // metadata learns the ids of topics.
-func (t *Tap) metadata(*conn, time.Duration, kmsg.Request) waiting {
-	return waiting{answered: func(_ time.Duration, resp kmsg.Response) {
+func (t *Tap) metadata(*conn, time.Duration, kmsg.Request) answer {
+	return func(_ time.Duration, resp kmsg.Response) {
 		for _, m := range resp.(*kmsg.MetadataResponse).Topics {
 			if m.Topic == nil || *m.Topic == "" || m.TopicID == ([16]byte{}) {
 				continue
@@ -77,7 +77,7 @@ func (t *Tap) metadata(*conn, time.Duration, kmsg.Request) waiting {
 			}
 			t.topics.byID[m.TopicID] = named
 		}
-	}}
+	}
 }
 
 // merge moves the partitions of a topic that was known only by its id to the topic with its name.

@@ -47,17 +47,17 @@ func (t *Tap) txn(k txnKey) *Txn {
 	return x
 }
 
-func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) waiting {
+func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.EndTxnRequest)
 	k := txnKey{req.ProducerID, req.ProducerEpoch}
 	x := t.txns[k]
 	if x == nil {
-		return waiting{}
+		return nil
 	}
 	if req.Commit {
 		x.State = TxnEnding
 	}
-	return waiting{answered: func(at time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		code := resp.(*kmsg.EndTxnResponse).ErrorCode
 		if req.Commit {
 			x.Code = code
@@ -81,5 +81,5 @@ func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) waiting {
 		t.acked = append(t.acked, x.batches...)
 		x.batches, x.commits = nil, nil
 		t.lastMove = at
-	}}
+	}
 }

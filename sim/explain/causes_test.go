@@ -20,7 +20,7 @@ var t0 = view.TP{Topic: "t"}
 
 // at is a fact n milliseconds after the start of the run.
 func at(ms int, node engine.NodeID, f engine.Fact) recording.Fact {
-	return recording.Fact{At: clock.Instant(ms) * clock.Instant(clock.Millisecond), Node: node, Fact: f}
+	return recording.Fact{At: clock.Instant(ms) * clock.Instant(clock.Millisecond), Node: node, Fact: f, New: true}
 }
 
 // explained explains the violation of a rule by the last fact.

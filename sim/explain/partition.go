@@ -111,18 +111,9 @@ func times(n int) string {
 
 // partitions lists the partitions of a run, internal ones last.
 func partitions(r *recording.Recording) (list []string) {
-	seen := map[view.TopicID]map[int32]bool{}
-	for i := range r.Facts {
-		f, ok := r.Facts[i].Fact.(view.PartitionRegistered)
-		if !ok || seen[f.ID][f.Partition] {
-			continue
-		}
-		if seen[f.ID] == nil {
-			seen[f.ID] = map[int32]bool{}
-		}
-		seen[f.ID][f.Partition] = true
-		if name := nameOf(&f.TP); !slices.Contains(list, name) {
-			list = append(list, name)
+	for _, x := range r.Facts {
+		if f, ok := x.Fact.(view.PartitionRegistered); ok && x.New && !slices.Contains(list, nameOf(&f.TP)) {
+			list = append(list, nameOf(&f.TP))
 		}
 	}
 	slices.SortFunc(list, func(a, b string) int {

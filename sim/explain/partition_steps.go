@@ -102,16 +102,13 @@ type isrChange struct {
 	left, joined []int32
 }
 
-// isrChanges returns the committed states of the partition. Every node reports them; only the first report
-// counts.
+// isrChanges returns the committed states of the partition.
 func (t *teller) isrChanges() (list []isrChange) {
-	offset := int64(-1)
 	for i := range t.upto {
 		f, ok := t.upto[i].Fact.(view.PartitionRegistered)
-		if !ok || f.Offset <= offset || !t.part.is(&f.TP) {
+		if !ok || !t.upto[i].New || !t.part.is(&f.TP) {
 			continue
 		}
-		offset = f.Offset
 		c := isrChange{at: t.upto[i].At, offset: f.Offset, leader: f.Leader, isr: f.ISR, elr: f.ELR, replicas: f.Replicas, epoch: f.LeaderEpoch, unclean: f.Unclean, id: f.ID, deleted: f.Removed}
 		if n := len(list); n > 0 && (f.Removed || list[n-1].deleted || list[n-1].id != f.ID) {
 			c.again = !f.Removed

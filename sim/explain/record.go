@@ -14,6 +14,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/wire"
 	"trial/sim/recording"
 )
 
@@ -144,7 +145,7 @@ func (l *life) produced() {
 	case l.done.Outcome == history.OK:
 		l.tell(9, l.done.At, l.sent.Client, "%s got the answer that it is written%s", who, l.copies())
 	default:
-		l.tell(9, l.done.At, l.sent.Client, "%s reported an error to its application: %s", who, recording.ErrorName(l.done.Err))
+		l.tell(9, l.done.At, l.sent.Client, "%s reported an error to its application: %s", who, cmp.Or(wire.ErrorName(l.done.Err), "no error code"))
 	}
 }
 

@@ -104,7 +104,7 @@ func TestADeletedTopicIsNoOutage(t *testing.T) {
 		{TP: view.TP{ID: view.TopicID{2}}, Leader: -1},
 	} {
 		f.Topic, f.Offset = "t", int64(i)
-		r.Facts = append(r.Facts, recording.Fact{At: clock.Instant(i) * clock.Instant(clock.Second), Node: 1, Fact: f})
+		r.Facts = append(r.Facts, recording.Fact{At: clock.Instant(i) * clock.Instant(clock.Second), Node: 1, Fact: f, New: true})
 	}
 	s, err := Partition(r, "t-0")
 	if err != nil {

@@ -51,30 +51,28 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 			w.add(Event{At: us(at), Text: fmt.Sprintf("%s leads %s, leader epoch %d", name, p, f.LeaderEpoch), Node: name, Partition: p})
 			w.sends.onLeader(at, name, p, f.Start)
 		}
+	case view.QuorumRole:
+		if f.Role == "leader" && f.Epoch > w.quorum {
+			w.quorum, w.elected = f.Epoch, at
+			w.add(Event{At: us(at), Text: name + " is the active controller", Node: name})
+		}
 	default:
-		w.onMetadata(at, name, f)
 		w.onGroup(at, f)
 	}
 }
 
-// onMetadata adds events for changes that the controller has committed. Each broker reports them; the first one counts.
-func (w *watch) onMetadata(at clock.Instant, node string, f engine.Fact) {
-	switch f := f.(type) {
+// onMetadata adds events for changes that the controller has committed.
+func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fact) {
+	if w.stage == nil {
+		return
+	}
+	switch f := now.(type) {
 	case view.PartitionRegistered:
-		p := w.partition(f.TP)
-		was, known := w.seen[p]
-		if f.Removed {
+		before, known := was.(view.PartitionRegistered)
+		switch p := w.partition(f.TP); {
+		case f.Removed:
 			w.forget(p)
-			return
-		}
-		if p == "" || known && f.PartitionEpoch <= was {
-			return
-		}
-		w.seen[p] = f.PartitionEpoch
-		if !known {
-			return
-		}
-		switch {
+		case p == "" || !known || f.PartitionEpoch <= before.PartitionEpoch:
 		case f.Leader < 0:
 			w.add(Event{At: us(at), Text: p + " has no leader", Tone: "bad", Partition: p})
 		case len(f.ISR) < len(f.Replicas):
@@ -83,27 +81,20 @@ func (w *watch) onMetadata(at clock.Instant, node string, f engine.Fact) {
 			w.add(Event{At: us(at), Text: p + ": all replicas are in sync", Partition: p})
 		}
 	case view.BrokerRegistered:
-		if was, known := w.fenced[f.ID]; f.Removed || known && was == f.Fenced {
+		before, known := was.(view.BrokerRegistered)
+		if f.Removed || known && before.Fenced == f.Fenced {
 			return
 		}
-		_, known := w.fenced[f.ID]
-		w.fenced[f.ID] = f.Fenced
 		if b := w.names([]int32{f.ID}); f.Fenced && known {
 			w.add(Event{At: us(at), Text: "the controller fences " + b, Tone: "bad", Node: b})
 		} else if !f.Fenced {
 			w.add(Event{At: us(at), Text: "the controller unfences " + b, Tone: "good", Node: b})
-		}
-	case view.QuorumRole:
-		if f.Role == "leader" && f.Epoch > w.quorum {
-			w.quorum, w.elected = f.Epoch, at
-			w.add(Event{At: us(at), Text: node + " is the active controller", Node: node})
 		}
 	}
 }
 
 // forget removes a deleted partition. A topic that is created again has the same names.
 func (w *watch) forget(partition string) {
-	delete(w.seen, partition)
 	delete(w.sends.acked, partition)
 	p := w.stage.Plan()
 	for _, node := range p.BrokerNames() {

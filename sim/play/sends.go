@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"strings"
 	"unicode/utf8"
 
@@ -8,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/record"
+	"trial/internal/wire"
 	"trial/sim/cluster/plan"
 )
 
@@ -123,10 +125,10 @@ func (s *sends) end(e history.Event) {
 	s.w.changes++
 	if e.Outcome != history.OK {
 		if p.Failed++; e.Err != 0 {
-			s.of[o.client].err = errorName(e.Err)
+			s.of[o.client].err = failure(e.Err)
 		}
 		if p.Failed == 1 || p.Failed%100 == 0 {
-			s.w.add(Event{At: us(e.At), Text: o.client + " has " + count(p.Failed, "record") + " for " + o.partition + " without an acknowledgement: " + errorName(e.Err), Tone: "bad", Node: o.client, Partition: o.partition})
+			s.w.add(Event{At: us(e.At), Text: o.client + " has " + count(p.Failed, "record") + " for " + o.partition + " without an acknowledgement: " + failure(e.Err), Tone: "bad", Node: o.client, Partition: o.partition})
 		}
 		return
 	}
@@ -201,3 +203,6 @@ func text(b []byte) string {
 	}
 	return string(b)
 }
+
+// failure says why a send has no acknowledgement.
+func failure(code int16) string { return cmp.Or(wire.ErrorName(code), "no response in time") }

@@ -1,15 +1,13 @@
 package play
 
 import (
-	"strconv"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/record"
 	"trial/internal/wire"
+	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -21,32 +19,18 @@ type traffic struct {
 	off    bool // while the session replays: nobody sees them
 	next   int64
 	moving []Moving
-	calls  map[call]waiting
+	calls  calls
 	beats  map[engine.NodeID]clock.Instant // when the latest heartbeat of a broker arrived at the controller
 }
 
-// call identifies a request until its response is sent.
-type call struct {
-	from        engine.NodeID
-	conn        engine.ConnID
-	correlation int32
-}
+// calls are the produce and fetch requests without a response, with the partitions of a produce request.
+type calls = wiretap.Pairs[connection, []string]
 
-// waiting is a request without a response.
-type waiting struct {
-	req        kmsg.Request
-	partitions []string // of a produce request
+// connection identifies a connection by the node that has opened it.
+type connection struct {
+	from engine.NodeID
+	id   engine.ConnID
 }
-
-// Keys of the requests that a person should see.
-const (
-	keyProduce         = 0
-	keyFetch           = 1
-	keyOffsetCommit    = 8
-	keyHeartbeat       = 12
-	keyBrokerHeartbeat = 63
-	keyGroupHeartbeat  = 68
-)
 
 // maxCalls limits the requests whose connection may have ended.
 const maxCalls = 4000
@@ -61,36 +45,25 @@ func (t *traffic) onSend(f sim.Frame, arrives clock.Instant) {
 		}
 		return
 	}
-	h, body, err := wire.ParseRequest(f.Data)
+	h, _, err := wire.ParseRequest(f.Data)
 	if err != nil {
 		return
 	}
-	if h.Key == keyBrokerHeartbeat {
+	switch key := kmsg.Key(h.Key); {
+	case key == kmsg.BrokerHeartbeat:
 		t.beats[f.From] = max(arrives, t.beats[f.From])
-	}
-	if t.off {
-		return
-	}
-	switch h.Key {
-	case keyHeartbeat, keyGroupHeartbeat:
+	case t.off:
+	case key == kmsg.Heartbeat, key == kmsg.ConsumerGroupHeartbeat:
 		t.add(f, arrives, Moving{What: "heartbeat"})
-	case keyProduce, keyFetch, keyOffsetCommit:
-		req, err := wire.DecodeRequest(h, body)
-		if err != nil {
-			return
+	case key == kmsg.OffsetCommit:
+		t.add(f, arrives, Moving{What: "commit"})
+	case key == kmsg.Produce, key == kmsg.Fetch:
+		if t.calls.Open() >= maxCalls {
+			t.calls = calls{}
 		}
-		if len(t.calls) >= maxCalls {
-			clear(t.calls)
+		if x, _ := t.calls.Request(connection{f.From, f.Conn}, f.Data, func(kmsg.Key) bool { return true }); x != nil && key == kmsg.Produce {
+			x.Note = t.produce(f, arrives, x.Request.(*kmsg.ProduceRequest))
 		}
-		c := waiting{req: req}
-		switch req := req.(type) {
-		case *kmsg.ProduceRequest:
-			c.partitions = t.produce(f, arrives, req)
-		case *kmsg.OffsetCommitRequest:
-			t.add(f, arrives, Moving{What: "commit"})
-			return
-		}
-		t.calls[call{f.From, f.Conn, h.CorrelationID}] = c
 	}
 }
 
@@ -107,28 +80,21 @@ func (t *traffic) produce(f sim.Frame, arrives clock.Instant, req *kmsg.ProduceR
 }
 
 func (t *traffic) onResponse(f sim.Frame, arrives clock.Instant) {
-	correlation, err := wire.ResponseCorrelation(f.Data)
-	key := call{f.To, f.Conn, correlation}
-	c, known := t.calls[key]
-	if err != nil || !known {
+	x, _ := t.calls.Response(connection{f.To, f.Conn}, f.Data)
+	if x == nil {
 		return
 	}
-	delete(t.calls, key)
-	resp := c.req.ResponseKind()
-	if _, err := wire.ParseResponse(f.Data, resp); err != nil {
-		return
-	}
-	switch resp := resp.(type) {
+	switch resp := x.Response.(type) {
 	case *kmsg.ProduceResponse:
 		i := 0
 		for _, rt := range resp.Topics {
 			for _, rp := range rt.Partitions {
 				m := Moving{What: "ack"}
-				if i < len(c.partitions) {
-					m.Partition = c.partitions[i]
+				if i < len(x.Note) {
+					m.Partition = x.Note[i]
 				}
 				if i++; rp.ErrorCode != 0 {
-					m.What, m.Text = "refuse", errorName(rp.ErrorCode)
+					m.What, m.Text = "refuse", wire.ErrorName(rp.ErrorCode)
 				}
 				t.add(f, arrives, m)
 			}
@@ -204,18 +170,4 @@ func (t *traffic) since(last, now clock.Instant) []Moving {
 	}
 	t.moving = kept
 	return append([]Moving{}, kept[max(0, len(kept)-maxMoving):]...)
-}
-
-// errorName returns the name of a Kafka error code.
-func errorName(code int16) string {
-	if code == kerr.NotLeaderForPartition.Code {
-		return "NOT_LEADER_OR_FOLLOWER" // since Kafka 2.6
-	}
-	if err := kerr.TypedErrorForCode(code); err != nil {
-		return err.Message
-	}
-	if code == 0 {
-		return "no response in time"
-	}
-	return "error " + strconv.Itoa(int(code))
 }

@@ -25,8 +25,6 @@ type watch struct {
 	offsets   map[groupPartition]int64
 	processed map[groupPartition]int64 // next offset after the processed records
 	topics    map[[16]byte]string
-	seen      map[string]int32 // partition -> partition epoch of the latest change in events
-	fenced    map[int32]bool
 	quorum    int32         // epoch of the latest active controller in events
 	elected   clock.Instant // when it was elected
 	traffic   traffic
@@ -51,10 +49,10 @@ type groupPartition struct{ group, partition string }
 func newWatch() *watch {
 	w := &watch{
 		nodes: map[string]*nodeLife{}, logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
-		topics: map[[16]byte]string{}, seen: map[string]int32{}, fenced: map[int32]bool{}, rate: newRate(),
+		topics: map[[16]byte]string{}, rate: newRate(),
 	}
 	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}}
-	w.traffic = traffic{w: w, calls: map[call]waiting{}, beats: map[engine.NodeID]clock.Instant{}}
+	w.traffic = traffic{w: w, beats: map[engine.NodeID]clock.Instant{}}
 	return w
 }
 
@@ -63,7 +61,7 @@ func newWatch() *watch {
 func (w *watch) options() run.RunOptions {
 	return run.RunOptions{
 		BlackBox: true,
-		OnFact:   w.onFact, OnHistory: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
+		OnFact:   w.onFact, OnMetadata: w.onMetadata, OnHistory: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
 	}
 }
 

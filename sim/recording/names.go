@@ -8,7 +8,6 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/wiretap"
 	"trial/sim/cluster"
 )
 
@@ -119,9 +118,6 @@ func (r *Recording) identify() {
 		}
 	}
 }
-
-// ErrorName returns Kafka's name for an error code, such as UNKNOWN_MEMBER_ID.
-func ErrorName(code int16) string { return wiretap.ErrorName(code) }
 
 // TopicID returns the id of a topic in hexadecimal digits, or "".
 func (r *Recording) TopicID(name string) string {

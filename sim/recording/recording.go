@@ -53,6 +53,7 @@ type Fact struct {
 	Node        engine.NodeID
 	Incarnation engine.Incarnation
 	Fact        engine.Fact
+	New         bool // it is the first report of a committed change of a partition or a broker, which every node reports
 }
 
 // Exit is the end of a process that was not killed.
@@ -115,13 +116,14 @@ func (r *Recording) Options() cluster.RunOptions {
 				a.Data = nil // valid during the call only
 				f = a
 			}
-			r.Facts = append(r.Facts, Fact{at, node, inc, f})
+			r.Facts = append(r.Facts, Fact{At: at, Node: node, Incarnation: inc, Fact: f})
 		},
-		OnHistory: func(e history.Event) { r.History = append(r.History, e) },
-		OnChange:  func(e checks.FaultEvent) { r.Changes = append(r.Changes, e) },
-		OnFault:   func(s cluster.Struck) { r.Faults = append(r.Faults, s) },
-		OnExit:    func(at clock.Instant, node engine.NodeID, err error) { r.Exits = append(r.Exits, Exit{at, node, err}) },
-		OnFrame:   r.frames.add,
+		OnMetadata: func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true },
+		OnHistory:  func(e history.Event) { r.History = append(r.History, e) },
+		OnChange:   func(e checks.FaultEvent) { r.Changes = append(r.Changes, e) },
+		OnFault:    func(s cluster.Struck) { r.Faults = append(r.Faults, s) },
+		OnExit:     func(at clock.Instant, node engine.NodeID, err error) { r.Exits = append(r.Exits, Exit{at, node, err}) },
+		OnFrame:    r.frames.add,
 		OnLog: func(at clock.Instant, node engine.NodeID, level engine.Level, line string) {
 			r.Log = append(r.Log, Line{at, node, level, line})
 		},

@@ -9,7 +9,7 @@ import (
 	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/internal/record"
-	"trial/internal/wiretap"
+	"trial/internal/wire"
 )
 
 // described collects the parts of one request.
@@ -56,7 +56,7 @@ func (d *described) answer(topic string, id [16]byte, partition int32, code int1
 
 func result(code int16, format string, args ...any) string {
 	if code != 0 {
-		return wiretap.ErrorName(code)
+		return wire.ErrorName(code)
 	}
 	return fmt.Sprintf(format, args...)
 }

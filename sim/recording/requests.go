@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/wire"
+	"trial/internal/wiretap"
 	"trial/sim"
 )
 
@@ -57,71 +57,44 @@ func (f *frames) add(x sim.Frame) {
 	f.list = slices.Clone(f.list[n:])
 }
 
-// call identifies a request until its response arrives.
-type call struct {
-	from        engine.NodeID
-	conn        engine.ConnID
-	correlation int32
-}
-
-type openCall struct {
-	call
-	req kmsg.Request
-	at  int // index in the result
+// connection identifies a connection by the node that has opened it.
+type connection struct {
+	from engine.NodeID
+	id   engine.ConnID
 }
 
 // Requests returns the requests that brokers read in [from, until], in this order. Without APIs it returns
 // those of all APIs in the table requestKinds.
 func (r *Recording) Requests(from, until clock.Instant, apis ...kmsg.Key) []Request {
 	var out [][]Request
-	var open []openCall
+	var pairs wiretap.Pairs[connection, int] // with the index in out
+	wanted := func(key kmsg.Key) bool {
+		return requestKinds[key] != nil && (len(apis) == 0 || slices.Contains(apis, key))
+	}
 	first, _ := slices.BinarySearchFunc(r.frames.list, from, func(f sim.Frame, at clock.Instant) int { return int(min(max(f.At-at, -1), 1)) })
 	for _, f := range r.frames.list[first:] {
-		if f.At > until && len(open) == 0 {
-			break
-		}
-		if f.Response {
-			correlation, err := wire.ResponseCorrelation(f.Data)
-			i := slices.IndexFunc(open, func(o openCall) bool { return o.call == call{f.To, f.Conn, correlation} })
-			if err != nil || i < 0 {
-				continue
+		switch {
+		case f.At > until && pairs.Open() == 0:
+			return slices.Concat(out...)
+		case f.Response:
+			if x, _ := pairs.Response(connection{f.To, f.Conn}, f.Data); x != nil {
+				base := out[x.Note][0]
+				base.Answered = f.At
+				out[x.Note] = r.describe(base, x.Request, x.Response)
 			}
-			o := open[i]
-			open = slices.Delete(open, i, i+1)
-			if resp := o.req.ResponseKind(); parsed(f.Data, resp) {
-				out[o.at] = r.describe(out[o.at][0], o.req, resp)
-				for k := range out[o.at] {
-					out[o.at][k].Answered = f.At
-				}
+		case f.At <= until:
+			if x, _ := pairs.Request(connection{f.From, f.Conn}, f.Data, wanted); x != nil {
+				x.Note = len(out)
+				out = append(out, r.describe(Request{At: f.At, From: int32(f.From), To: int32(f.To), API: kmsg.NameForKey(x.Header.Key)}, x.Request, nil))
 			}
-			continue
 		}
-		if f.At > until {
-			continue
-		}
-		h, body, err := wire.ParseRequest(f.Data)
-		if _, known := requestKinds[kmsg.Key(h.Key)]; err != nil || !known || len(apis) > 0 && !slices.Contains(apis, kmsg.Key(h.Key)) {
-			continue
-		}
-		req, err := wire.DecodeRequest(h, body)
-		if err != nil {
-			continue // corrupted by a fault
-		}
-		open = append(open, openCall{call{f.From, f.Conn, h.CorrelationID}, req, len(out)})
-		base := Request{At: f.At, From: int32(f.From), To: int32(f.To), API: kmsg.Key(h.Key).Name(), Offset: -1, Producer: -1}
-		out = append(out, r.describe(base, req, nil))
 	}
 	return slices.Concat(out...)
 }
 
-func parsed(frame []byte, resp kmsg.Response) bool {
-	_, err := wire.ParseResponse(frame, resp)
-	return err == nil
-}
-
 // describe returns the request once for each of its partitions. The response is nil if there is none.
 func (r *Recording) describe(base Request, req kmsg.Request, resp kmsg.Response) []Request {
-	base = Request{At: base.At, From: base.From, To: base.To, API: base.API, Offset: -1, Producer: -1}
+	base = Request{At: base.At, Answered: base.Answered, From: base.From, To: base.To, API: base.API, Offset: -1, Producer: -1}
 	d := described{r: r, base: base}
 	requestKinds[kmsg.Key(req.Key())](&d, req, resp)
 	if len(d.out) == 0 {

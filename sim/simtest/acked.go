@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
@@ -135,7 +136,7 @@ func records(b *wiretap.Batch) Records {
 		sent.outcome = history.Fail
 	}
 	if b.Code != 0 {
-		sent.err = wiretap.ErrorName(b.Code)
+		sent.err = wire.ErrorName(b.Code)
 	}
 	var out Records
 	for _, r := range b.Records() {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
@@ -125,7 +126,7 @@ func (s *recordStory) uncommitted(r Record, got, again *wiretap.Event) {
 		s.unsaved = fmt.Sprintf(" without committing offset %d", r.Offset+1)
 		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
 	case tried.Code != 0:
-		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wiretap.ErrorName(tried.Code))
+		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Code))
 	case tried.Done == 0 || tried.Done > until:
 		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.tap.Coordinator(s.group, tried.At))
 	default:

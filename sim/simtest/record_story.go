@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
@@ -199,7 +200,7 @@ func unfinished(x *wiretap.Txn) string {
 	case x.State == wiretap.TxnOpen:
 		return "a transaction that was not committed"
 	case x.Code != 0:
-		return "a transaction whose commit failed: " + wiretap.ErrorName(x.Code)
+		return "a transaction whose commit failed: " + wire.ErrorName(x.Code)
 	}
 	return "a transaction whose commit got no response"
 }

@@ -154,7 +154,7 @@ func (b *builder) nodeStates() {
 			}
 		}
 		for ; len(facts) > 0 && facts[0].At <= at; facts = facts[1:] {
-			if f, ok := facts[0].Fact.(view.BrokerRegistered); ok {
+			if f, ok := facts[0].Fact.(view.BrokerRegistered); ok && facts[0].New {
 				b.registered(reg, us(facts[0].At), &f)
 			}
 		}
@@ -183,18 +183,16 @@ func (b *builder) afterExit(node int, err error) int64 {
 
 // registration is what is known of the registration of a broker.
 type registration struct {
-	offset int64 // of the newest metadata record
-	epoch  int64 // broker epoch
-	fresh  bool  // its process has started and is not registered yet
+	epoch int64 // broker epoch
+	fresh bool  // its process has started and is not registered yet
 }
 
 func (b *builder) registered(reg []registration, at int64, f *view.BrokerRegistered) {
 	n := b.node(f.ID)
-	if n < 0 || int(f.ID) >= len(reg) || f.Offset <= reg[f.ID].offset {
+	if n < 0 || int(f.ID) >= len(reg) {
 		return
 	}
 	r := &reg[f.ID]
-	r.offset = f.Offset
 	if r.fresh && f.Epoch == r.epoch {
 		return // it concerns the process before the restart
 	}

@@ -13,9 +13,8 @@ import (
 // part is a partition while the timeline is made.
 type part struct {
 	Partition
-	id     partID
-	offset int64        // of the newest metadata record about it
-	logs   map[int]*Log // by node, with values instead of differences
+	id   partID
+	logs map[int]*Log // by node, with values instead of differences
 }
 
 func newPart(tp view.TP) *part {
@@ -24,7 +23,7 @@ func newPart(tp view.TP) *part {
 			Name: fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), Topic: tp.Topic, Internal: strings.HasPrefix(tp.Topic, "__"),
 			Replicas: []int{}, Meta: []Meta{}, Leads: [][5]int64{}, Cuts: [][4]int64{}, Starts: [][3]int64{}, Logs: []Log{},
 		},
-		id: idOf(tp), offset: -1, logs: map[int]*Log{},
+		id: idOf(tp), logs: map[int]*Log{},
 	}
 }
 
@@ -78,7 +77,7 @@ func (b *builder) partitions() {
 			continue
 		}
 		if q := b.parts[len(b.parts)-1]; !b.quorumFact(q, at, n, x.Fact) {
-			b.partitionFact(at, n, x.Fact)
+			b.partitionFact(at, n, x.Fact, x.New)
 		}
 	}
 	b.quorumLeaders()
@@ -87,7 +86,7 @@ func (b *builder) partitions() {
 	}
 }
 
-func (b *builder) partitionFact(at int64, n int, f any) {
+func (b *builder) partitionFact(at int64, n int, f any, isNew bool) {
 	of := func(tp view.TP) *part { return b.parts[b.ids[idOf(tp)]] }
 	switch f := f.(type) {
 	case view.Appended:
@@ -125,16 +124,14 @@ func (b *builder) partitionFact(at int64, n int, f any) {
 	case view.BecameFollower:
 		of(f.TP).log(n).setHW(at, f.HW)
 	case view.PartitionRegistered:
-		b.changed(of(f.TP), at, &f)
+		if isNew {
+			b.changed(of(f.TP), at, &f)
+		}
 	}
 }
 
-// changed adds a committed change of a partition. Every node reports it; only the first report counts.
+// changed adds a committed change of a partition.
 func (b *builder) changed(p *part, at int64, f *view.PartitionRegistered) {
-	if f.Offset <= p.offset {
-		return
-	}
-	p.offset = f.Offset
 	m := Meta{
 		At: at, Leader: b.node(f.Leader), Epoch: f.LeaderEpoch, ISR: b.nodeList(f.ISR), ELR: b.nodeList(f.ELR), Adding: b.nodeList(f.Adding),
 		Unclean: f.Unclean, Removed: f.Removed,

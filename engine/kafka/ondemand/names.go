@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 // lastError is the largest error code of Kafka 4.3.
@@ -20,21 +21,10 @@ func APIName(key int16) string {
 	return strings.NewReplacer("ID", "Id", "ACL", "Acl", "SCRAM", "Scram", "SASL", "Sasl").Replace(kmsg.NameForKey(key))
 }
 
-// ErrorName returns Kafka's name of an error code.
-func ErrorName(code int16) string {
-	if code == kerr.NotLeaderForPartition.Code {
-		return "NOT_LEADER_OR_FOLLOWER"
-	}
-	if err := kerr.TypedErrorForCode(code); err != nil {
-		return err.Message
-	}
-	return ""
-}
-
 // ErrorNames returns the names of all errors, by code.
 func ErrorNames() (names []string) {
 	for code := int16(-1); code <= lastError; code++ {
-		if name := ErrorName(code); name != "" {
+		if name := wire.ErrorName(code); name != "" {
 			names = append(names, name)
 		}
 	}
@@ -44,7 +34,7 @@ func ErrorNames() (names []string) {
 // ErrorCode returns the code of an error; 0 if there is none with this name.
 func ErrorCode(name string) int16 {
 	for code := int16(-1); code <= lastError; code++ {
-		if code != 0 && ErrorName(code) == name {
+		if code != 0 && wire.ErrorName(code) == name {
 			return code
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/wire"
+	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/world"
 )
@@ -27,6 +27,7 @@ type Audit struct {
 	w       *world.Cluster
 	checker *access.Checker
 	conns   map[connKey]*conn
+	pairs   wiretap.Pairs[connKey, *exchange]
 	topics  map[[16]byte]string
 	clients []*Client
 }
@@ -41,18 +42,16 @@ type connKey struct {
 type conn struct {
 	certificate string // empty on the listener with SASL
 	session     access.Session
-	open        []*exchange
 }
 
 // exchange is a request, and later its response.
 type exchange struct {
 	a *Audit
 	access.Request
-	client      engine.NodeID
-	correlation int32
-	body        kmsg.Request
-	arrived     clock.Instant
-	now         clock.Instant
+	client  engine.NodeID
+	body    kmsg.Request
+	arrived clock.Instant
+	now     clock.Instant
 }
 
 // New returns an Audit that reports to a checker.
@@ -75,16 +74,9 @@ func (a *Audit) OnFrame(f sim.Frame) {
 	if f.Response || isBroker(f.From) || !isBroker(f.To) {
 		return
 	}
-	hdr, data, err := wire.ParseRequest(f.Data)
-	if err != nil {
-		return
-	}
 	key := connKey{f.To, a.w.Incarnation(f.To), f.Accepted}
-	if hdr.Key == kmsg.ApiVersions.Int16() {
-		return
-	}
-	body, err := wire.DecodeRequest(hdr, append([]byte(nil), data...)) // the request refers to these bytes
-	if p, ok := body.(*kmsg.ProduceRequest); err != nil || ok && p.Acks == 0 {
+	call, _ := a.pairs.Request(key, f.Data, func(api kmsg.Key) bool { return api != kmsg.ApiVersions })
+	if call == nil || call.Silent {
 		return
 	}
 	c := a.conns[key]
@@ -92,12 +84,12 @@ func (a *Audit) OnFrame(f sim.Frame) {
 		c = &conn{certificate: a.w.Certificate(f.To, f.Accepted)}
 		a.conns[key] = c
 	}
-	x := &exchange{a: a, client: f.From, correlation: hdr.CorrelationID, body: body, arrived: f.At}
+	x, hdr := &exchange{a: a, client: f.From, body: call.Request, arrived: f.At}, call.Header
 	if x.API, x.Client = kmsg.NameForKey(hdr.Key), a.w.NodeName(f.From); hdr.ClientID != nil {
 		x.ClientID = *hdr.ClientID
 	}
 	a.checker.Arrived(&x.Request, f.To, forwarded(kmsg.Key(hdr.Key)))
-	c.open = append(c.open, x)
+	call.Note = x
 }
 
 // OnSend processes a frame that a node has sent.
@@ -105,25 +97,11 @@ func (a *Audit) OnSend(f sim.Frame) {
 	if !f.Response || isBroker(f.To) {
 		return
 	}
-	c := a.conns[connKey{f.From, a.w.Incarnation(f.From), f.Accepted}]
-	if c == nil {
-		return
+	key := connKey{f.From, a.w.Incarnation(f.From), f.Accepted}
+	if call, _ := a.pairs.Response(key, f.Data); call != nil {
+		call.Note.now = f.At
+		call.Note.answered(a.conns[key], call.Response)
 	}
-	correlation, _ := wire.ResponseCorrelation(f.Data)
-	for i, x := range c.open {
-		if x.correlation == correlation {
-			c.open, x.now = c.open[i+1:], f.At
-			if resp := x.body.ResponseKind(); parse(f.Data, resp) {
-				x.answered(c, resp)
-			}
-			return
-		}
-	}
-}
-
-func parse(frame []byte, resp kmsg.Response) bool {
-	_, err := wire.ParseResponse(frame, resp)
-	return err == nil
 }
 
 // answered checks a response.

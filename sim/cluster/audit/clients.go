@@ -3,10 +3,9 @@ package audit
 import (
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/wire"
 )
 
 // Client is a client that brokers have denied or throttled.
@@ -43,7 +42,7 @@ func (x *exchange) restrict(until clock.Instant) *Client {
 }
 
 func (x *exchange) deny(code int16) {
-	if c, name := x.restrict(x.now), kerr.TypedErrorForCode(code).Message; !slices.Contains(c.Errors, name) {
+	if c, name := x.restrict(x.now), wire.ErrorName(code); !slices.Contains(c.Errors, name) {
 		c.Errors = append(c.Errors, name)
 	}
 }

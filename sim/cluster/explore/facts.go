@@ -36,10 +36,7 @@ func (o *Observer) onFact(at clock.Instant, on engine.NodeID, _ engine.Incarnati
 		if f.AskedEpoch != f.NowEpoch || f.AskedOffset != f.NowOffset {
 			o.add(at, on, "outdated fetch response", o.of(&f.TP))
 		}
-	case view.PartitionRegistered:
-		o.registered(at, on, &f)
-	case view.BrokerRegistered:
-		o.broker(at, &f)
+	case view.PartitionRegistered, view.BrokerRegistered: // see onMetadata
 	case view.QuorumRole:
 		n := &o.nodes[on]
 		o.add(at, on, o.change("quorum role", n.role, f.Role), nil)
@@ -124,40 +121,21 @@ func (o *Observer) change(what, from, to string) string {
 	return name
 }
 
-// metadata is the newest committed state of partitions and brokers. Every node reports each change, and
-// only the first report counts.
-type metadata struct {
-	partitions map[partition]*partitionState
-	brokers    map[int32]*brokerState
+// onMetadata adds a committed change of a partition or a broker.
+func (o *Observer) onMetadata(at clock.Instant, on engine.NodeID, was, now engine.Fact) {
+	switch f := now.(type) {
+	case view.PartitionRegistered:
+		if before, known := was.(view.PartitionRegistered); known {
+			o.registered(at, on, &f, &before)
+		}
+	case view.BrokerRegistered:
+		before, known := was.(view.BrokerRegistered)
+		before.Fenced = before.Fenced || !known
+		o.broker(at, &f, &before)
+	}
 }
 
-type partitionState struct {
-	offset int64
-	leader int32
-	isr    []int32
-	adding int
-}
-
-type brokerState struct {
-	offset           int64
-	fenced, stopping bool
-}
-
-func (o *Observer) registered(at clock.Instant, on engine.NodeID, f *view.PartitionRegistered) {
-	if o.metadata.partitions == nil {
-		o.metadata.partitions = map[partition]*partitionState{}
-	}
-	k := partition{f.ID, f.Partition}
-	p := o.metadata.partitions[k]
-	if p == nil {
-		o.metadata.partitions[k] = &partitionState{f.Offset, f.Leader, f.ISR, len(f.Adding)}
-		return
-	}
-	if f.Offset <= p.offset {
-		return
-	}
-	before := *p
-	*p = partitionState{f.Offset, f.Leader, f.ISR, len(f.Adding)}
+func (o *Observer) registered(at clock.Instant, on engine.NodeID, f, before *view.PartitionRegistered) {
 	if f.Leader > 0 {
 		on = engine.NodeID(f.Leader)
 	}
@@ -168,43 +146,34 @@ func (o *Observer) registered(at clock.Instant, on engine.NodeID, f *view.Partit
 		return
 	case f.Unclean:
 		o.add(at, on, "unclean election", h)
-	case f.Leader < 0 && before.leader >= 0:
+	case f.Leader < 0 && before.Leader >= 0:
 		o.add(at, on, "partition without a leader", h)
-	case f.Leader != before.leader:
+	case f.Leader != before.Leader:
 		o.add(at, on, "election", h)
 	}
-	if !slices.Equal(f.ISR, before.isr) {
+	if !slices.Equal(f.ISR, before.ISR) {
 		o.add(at, on, isrSizes[min(len(f.ISR), len(isrSizes)-1)], h)
 	}
-	if len(f.Adding) != before.adding {
+	if len(f.Adding) != len(before.Adding) {
 		o.add(at, on, "reassignment", h)
 	}
 }
 
 var isrSizes = [...]string{"empty ISR", "ISR of 1", "ISR of 2", "ISR of 3", "ISR of 4 or more"}
 
-func (o *Observer) broker(at clock.Instant, f *view.BrokerRegistered) {
-	if o.metadata.brokers == nil {
-		o.metadata.brokers = map[int32]*brokerState{}
-	}
-	b := o.metadata.brokers[f.ID]
-	if b == nil {
-		b = &brokerState{offset: -1, fenced: true}
-		o.metadata.brokers[f.ID] = b
-	}
-	if f.Offset <= b.offset || int(f.ID) >= len(o.nodes) {
+func (o *Observer) broker(at clock.Instant, f, before *view.BrokerRegistered) {
+	if int(f.ID) >= len(o.nodes) {
 		return
 	}
 	on := engine.NodeID(f.ID)
 	switch {
 	case f.Removed:
 		o.add(at, on, "broker removed", nil)
-	case f.Fenced && !b.fenced:
+	case f.Fenced && !before.Fenced:
 		o.add(at, on, "broker fenced", nil)
-	case !f.Fenced && b.fenced:
+	case !f.Fenced && before.Fenced:
 		o.add(at, on, "broker unfenced", nil)
-	case f.Stopping && !b.stopping:
+	case f.Stopping && !before.Stopping:
 		o.add(at, on, "controlled shutdown", nil)
 	}
-	*b = brokerState{f.Offset, f.Fenced, f.Stopping}
 }

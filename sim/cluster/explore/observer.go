@@ -31,7 +31,6 @@ type Observer struct {
 	situations []Situation
 	keys       []key // of the situations
 	nodes      []node
-	metadata   metadata
 	partitions map[partition]*history
 	joined     map[[2]string]string
 }
@@ -70,7 +69,7 @@ func NewObserver() *Observer {
 
 // Options returns run options that report to the observer.
 func (o *Observer) Options() run.RunOptions {
-	return run.RunOptions{OnFact: o.onFact, OnProbe: o.onProbe, OnFault: o.onFault, OnFrame: o.onFrame}
+	return run.RunOptions{OnFact: o.onFact, OnMetadata: o.onMetadata, OnProbe: o.onProbe, OnFault: o.onFault, OnFrame: o.onFrame}
 }
 
 // Situations returns what the run reached, in the order of time.

@@ -35,14 +35,14 @@ type failover struct {
 }
 
 // fault adds the partitions whose leader was on a crashed node.
-func (f *failovers) fault(e *checks.FaultEvent, parts []countedPartition) {
+func (f *failovers) fault(e *checks.FaultEvent, parts []view.PartitionRegistered) {
 	if e.Kind != checks.Kill && e.Kind != checks.PowerFail {
 		return
 	}
 	for i := range parts {
 		p := &parts[i]
-		if p.leader == e.Node && !slices.ContainsFunc(f.open, func(x failover) bool { return x.is(p.tp) }) {
-			f.open = append(f.open, failover{p.tp, p.leaderEpoch, e.At})
+		if p.Leader == e.Node && !slices.ContainsFunc(f.open, func(x failover) bool { return x.is(p.TP) }) {
+			f.open = append(f.open, failover{p.TP, p.LeaderEpoch, e.At})
 		}
 	}
 }

@@ -43,6 +43,9 @@ type RunOptions struct {
 	Commits []string
 	// OnFact is called for every fact, after the checkers.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
+	// OnMetadata is called once for each committed change of a partition or a broker, after OnFact of the first node
+	// that reports it. now is the fact of the change, and was that of the change before it, or nil.
+	OnMetadata func(at clock.Instant, node engine.NodeID, was, now engine.Fact)
 	// OnHistory is called for every event that clients observe, as it is added to the history.
 	OnHistory func(history.Event)
 	// OnChange is called for every change that faults and the operator make to nodes, links and disks.
@@ -200,7 +203,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 // onFaultEvent passes an entry of the fault log to the checkers.
 func (r *run) onFaultEvent(e checks.FaultEvent) {
 	r.panel.OnFault(&e, r.Disks())
-	r.failovers.fault(&e, r.counts.parts)
+	r.failovers.fault(&e, r.Committed.Partitions)
 	if r.o.OnChange != nil {
 		r.o.OnChange(e)
 	}
@@ -228,7 +231,6 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	if f, proposed := f.(view.ISRProposed); proposed {
 		r.OnISRProposed(f)
 	}
-	r.counts.fact(f)
 	r.failovers.fact(at, f)
 	r.Triggers.OnFact(node, f)
 	if _, offline := f.(view.VolumeOffline); offline {
@@ -236,6 +238,18 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	}
 	if r.o.OnFact != nil {
 		r.o.OnFact(at, node, inc, f)
+	}
+	if was, isNew := r.Committed.Add(f); isNew {
+		r.onMetadata(at, node, was, f)
+	}
+}
+
+// onMetadata handles the first report of a committed change of a partition or a broker.
+func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.Fact) {
+	r.counts.add(was, now)
+	r.Triggers.OnMetadata(was, now)
+	if r.o.OnMetadata != nil {
+		r.o.OnMetadata(at, node, was, now)
 	}
 }
 

@@ -14,46 +14,20 @@ import (
 )
 
 // changeCounts counts leader and ISR changes in the committed metadata.
-type changeCounts struct {
-	parts                 []countedPartition
-	index                 map[checks.Part]int // in parts
-	elections, isrChanges int64
-}
+type changeCounts struct{ elections, isrChanges int64 }
 
-type countedPartition struct {
-	tp          view.TP
-	offset      int64
-	leader      int32
-	leaderEpoch int32
-	isr         []int32
-}
-
-func (t *changeCounts) fact(f engine.Fact) {
-	p, ok := f.(view.PartitionRegistered)
-	if !ok {
+func (t *changeCounts) add(was, now engine.Fact) {
+	before, known := was.(view.PartitionRegistered)
+	if !known {
 		return
 	}
-	key := checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}
-	i, found := t.index[key]
-	if !found {
-		if t.index == nil {
-			t.index = map[checks.Part]int{}
-		}
-		t.index[key] = len(t.parts)
-		t.parts = append(t.parts, countedPartition{p.TP, p.Offset, p.Leader, p.LeaderEpoch, p.ISR})
-		return
-	}
-	x := &t.parts[i]
-	if p.Offset <= x.offset {
-		return // another node has reported this change before
-	}
-	if p.LeaderEpoch > x.leaderEpoch {
+	p := now.(view.PartitionRegistered)
+	if p.LeaderEpoch > before.LeaderEpoch {
 		t.elections++
 	}
-	if !slices.Equal(p.ISR, x.isr) {
+	if !slices.Equal(p.ISR, before.ISR) {
 		t.isrChanges++
 	}
-	x.offset, x.leader, x.leaderEpoch, x.isr = p.Offset, p.Leader, p.LeaderEpoch, p.ISR
 }
 
 // ackCounts counts successful sends by their acks setting.

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/wire"
 )
 
 // A run shows nothing if fewer than one in writtenShare of its records were written. With fewer
@@ -72,18 +74,11 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 		}
 	}
 	if refused[most] > 0 {
-		s.note += fmt.Sprintf("; %d of them finally failed with %s", refused[most], errorName(most))
+		s.note += fmt.Sprintf("; %d of them finally failed with %s", refused[most], cmp.Or(wire.ErrorName(most), "no error code"))
 	}
 	switch kerr.ErrorForCode(most) {
 	case kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.InvalidTimestamp:
 		s.refused = refused[most]*2 > len(ops)
 	}
 	return s
-}
-
-func errorName(code int16) string {
-	if e := kerr.TypedErrorForCode(code); e != nil {
-		return e.Message
-	}
-	return fmt.Sprintf("error %d", code)
 }

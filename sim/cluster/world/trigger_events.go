@@ -12,15 +12,12 @@ import (
 )
 
 // TriggerEvents converts facts of brokers and events of the client history into trigger events for
-// the fault schedule. Every node reports a fact when it applies committed metadata. Only the first
-// of these facts counts.
+// the fault schedule.
 type TriggerEvents struct {
 	w             *Cluster
 	on            bool // the schedule has triggers, or the run is recorded
 	subscriptions []*subscription
 	pending       []faults.Event // trigger events of the current simulation event
-	parts         []partitionState
-	brokers       []brokerState
 	timers        []*watchedTimer
 	record        *Recording // nil except during shrinking
 }
@@ -30,25 +27,6 @@ type subscription struct {
 	event, unless faults.Event
 	f             func()
 	stopped       bool
-}
-
-// partitionState is a partition in the newest committed metadata.
-type partitionState struct {
-	id          view.TopicID
-	partition   int32
-	name        string
-	offset      int64
-	leader      int32
-	isr         []int32
-	leaderEpoch int32
-}
-
-// brokerState is the registration of a broker in the newest committed metadata.
-type brokerState struct {
-	id     int32
-	offset int64
-	epoch  int64
-	fenced bool
 }
 
 // Holds reports whether the cluster is in the state that a trigger names.
@@ -63,14 +41,14 @@ func (t Target) Holds(e faults.Event) bool {
 	case faults.HWReaches:
 		return t.highWatermark(e.Of) >= e.To
 	}
-	p := t.Triggers.part(e.Of)
+	p := t.Committed.partition(plan.SplitPartition(e.Of))
 	if p == nil {
 		return false
 	}
 	if e.What == faults.NoLeader {
-		return p.leader < 0
+		return p.Leader < 0
 	}
-	return e.What == faults.ISRIs && t.Triggers.members(p.isr) == e.Set
+	return e.What == faults.ISRIs && t.Triggers.members(p.ISR) == e.Set
 }
 
 // highWatermark returns the high watermark of a partition at its newest leader, or -1 without a
@@ -148,15 +126,6 @@ func (h *TriggerEvents) members(ids []int32) string {
 	return faults.Members(names)
 }
 
-func (h *TriggerEvents) part(name string) *partitionState {
-	for i := len(h.parts) - 1; i >= 0; i-- { // the newest topic with this name
-		if h.parts[i].name == name {
-			return &h.parts[i]
-		}
-	}
-	return nil
-}
-
 // OnFact converts a fact of a broker into trigger events.
 func (h *TriggerEvents) OnFact(node engine.NodeID, f engine.Fact) {
 	h.w.onMetadataFact(f)
@@ -208,10 +177,6 @@ func (h *TriggerEvents) OnFact(node engine.NodeID, f engine.Fact) {
 		if f.Granted && !f.PreVote {
 			h.Add(faults.Event{What: faults.Vote, On: on})
 		}
-	case view.PartitionRegistered:
-		h.partition(&f)
-	case view.BrokerRegistered:
-		h.broker(&f)
 	}
 }
 
@@ -225,61 +190,49 @@ func (h *TriggerEvents) OnLentFact(node engine.NodeID, f *engine.LentFact) {
 // wanted reports whether a trigger event would have a receiver now.
 func (h *TriggerEvents) wanted() bool { return h.on && (h.record != nil || len(h.subscriptions) > 0) }
 
-func (h *TriggerEvents) partition(f *view.PartitionRegistered) {
-	i := slices.IndexFunc(h.parts, func(p partitionState) bool { return p.id == f.ID && p.partition == f.Partition })
-	if i < 0 {
-		i = len(h.parts)
-		h.parts = append(h.parts, partitionState{id: f.ID, partition: f.Partition, name: plan.PartitionName(f.Topic, f.Partition), offset: -1, leader: f.Leader})
-	}
-	p := &h.parts[i]
-	if f.Offset <= p.offset {
+// OnMetadata converts a new change of the committed metadata into trigger events; see Committed.Add.
+func (h *TriggerEvents) OnMetadata(was, now engine.Fact) {
+	if !h.on {
 		return
 	}
-	before := *p
-	p.offset, p.leader, p.isr, p.leaderEpoch = f.Offset, f.Leader, f.ISR, f.LeaderEpoch
-	e := faults.Event{Of: p.name}
-	tell := func(what faults.Happening) { e.What = what; h.Add(e) }
-	if before.offset >= 0 {
-		if slices.ContainsFunc(before.isr, func(id int32) bool { return !slices.Contains(p.isr, id) }) {
-			tell(faults.ISRShrink)
+	switch f := now.(type) {
+	case view.PartitionRegistered:
+		before, known := was.(view.PartitionRegistered)
+		h.partition(&f, &before, known)
+	case view.BrokerRegistered:
+		before, known := was.(view.BrokerRegistered)
+		e := faults.Event{Of: h.w.NodeName(engine.NodeID(f.ID))}
+		tell := func(what faults.Happening) { e.What = what; h.Add(e) }
+		fresh := !known || f.Epoch != before.Epoch
+		if fresh && !f.Removed {
+			tell(faults.Registration)
 		}
-		if slices.ContainsFunc(p.isr, func(id int32) bool { return !slices.Contains(before.isr, id) }) {
-			tell(faults.ISRExpansion)
+		switch fenced := fresh || before.Fenced || before.Removed; {
+		case f.Removed:
+		case fenced && !f.Fenced:
+			tell(faults.Unfencing)
+		case !fenced && f.Fenced:
+			tell(faults.Fencing)
 		}
-	}
-	if p.leader < 0 && (before.leader >= 0 || before.offset < 0) {
-		tell(faults.NoLeader)
-	}
-	if set := h.members(p.isr); before.offset < 0 || set != h.members(before.isr) {
-		e.Set = set
-		tell(faults.ISRIs)
 	}
 }
 
-func (h *TriggerEvents) broker(f *view.BrokerRegistered) {
-	i := slices.IndexFunc(h.brokers, func(b brokerState) bool { return b.id == f.ID })
-	if i < 0 {
-		i = len(h.brokers)
-		h.brokers = append(h.brokers, brokerState{id: f.ID, offset: -1, epoch: -1, fenced: true})
-	}
-	b := &h.brokers[i]
-	if f.Offset <= b.offset {
-		return
-	}
-	e := faults.Event{Of: h.w.NodeName(engine.NodeID(f.ID))}
+func (h *TriggerEvents) partition(f, before *view.PartitionRegistered, known bool) {
+	e := faults.Event{Of: plan.PartitionName(f.Topic, f.Partition)}
 	tell := func(what faults.Happening) { e.What = what; h.Add(e) }
-	if !f.Removed && f.Epoch != b.epoch {
-		tell(faults.Registration)
-		b.fenced = true
+	if slices.ContainsFunc(before.ISR, func(id int32) bool { return !slices.Contains(f.ISR, id) }) {
+		tell(faults.ISRShrink)
 	}
-	switch {
-	case f.Removed:
-	case b.fenced && !f.Fenced:
-		tell(faults.Unfencing)
-	case !b.fenced && f.Fenced:
-		tell(faults.Fencing)
+	if known && slices.ContainsFunc(f.ISR, func(id int32) bool { return !slices.Contains(before.ISR, id) }) {
+		tell(faults.ISRExpansion)
 	}
-	b.offset, b.epoch, b.fenced = f.Offset, f.Epoch, f.Fenced || f.Removed
+	if f.Leader < 0 && (!known || before.Leader >= 0) {
+		tell(faults.NoLeader)
+	}
+	if set := h.members(f.ISR); !known || set != h.members(before.ISR) {
+		e.Set = set
+		tell(faults.ISRIs)
+	}
 }
 
 // onClientEvent converts an event of the client history into a trigger event.

@@ -45,6 +45,7 @@ type Cluster struct {
 	faultTimes    []clock.Instant // when the fault schedule changes something; sorted, empty without guests
 	ManualClients []*ManualClient // clients of a Stage, on reserved nodes
 	Triggers      TriggerEvents
+	Committed     Committed // the owner of the run adds the facts
 	FaultLog      *FaultLog
 	delays        holdTracker
 	capturing     int                  // number of late faults that delay messages between brokers now
