@@ -166,6 +166,12 @@ func (l *loader) assume(s *subject, field string) {
 // ignoredAndNoted returns the list for Cluster.Ignored. An entry of the reader has priority, because it may give a reason.
 func (l *loader) ignoredAndNoted() []string {
 	listed := map[string]bool{}
+	seen := map[string]bool{}
+	l.ignored = slices.DeleteFunc(l.ignored, func(what string) bool {
+		again := seen[what]
+		seen[what] = true
+		return again
+	})
 	for _, what := range l.ignored {
 		listed[withoutReason(what)] = true
 	}

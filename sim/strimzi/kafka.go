@@ -149,7 +149,7 @@ func (l *loader) fromProvider(kv field, v string) bool {
 	if !providerReference.MatchString(v) {
 		return false
 	}
-	l.warn("%s comes from a config provider (%s), so its value is unknown; the verdicts assume Kafka's default, unless --set gives the value", kv.name, v)
+	l.warn("%s comes from a config provider (%s), so its value is unknown; Kafka's default applies, unless --set gives the value", kv.name, v)
 	l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
 	return true
 }

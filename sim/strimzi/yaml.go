@@ -37,7 +37,7 @@ func (e *Error) Error() string {
 // reader collects errors and ignored fields while files are read.
 type reader struct {
 	errs    []*Error
-	ignored []string
+	ignored []string // an entry can occur several times
 	secrets []secret
 	notes   []string // warnings for all clusters
 
@@ -47,9 +47,7 @@ type reader struct {
 }
 
 func (r *reader) ignore(what string) {
-	if !slices.Contains(r.ignored, what) {
-		r.ignored = append(r.ignored, what)
-	}
+	r.ignored = append(r.ignored, what)
 }
 
 // err returns all errors as one, sorted by line within each file.
