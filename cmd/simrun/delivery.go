@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -38,7 +39,9 @@ time. It counts the results for the records that the group had processed:
   twice  more than one output record was written for it
   late   it was first processed after a later record of its partition
 
-The seed is that of the worst run. Exit status: 1 if a guarantee was violated.`,
+The seed is that of the worst run. Exit status: 1 if a guarantee was violated.
+
+` + assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(scenario.DeliveryCases()...), lineWidth),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return d.run(cmd) },
 	}
@@ -185,6 +188,7 @@ func (d *deliveryCommand) print(out *screen, rows []deliveryRow) {
 			out.say(4, fmt.Sprintf("%s, seed %#x: %s", r.Key, r.bad.Plan.Seed, out.verdict(r.bad.Sentence())))
 		}
 	}
+	out.say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.width))
 	k := max(slices.IndexFunc(rows, func(r deliveryRow) bool { return r.cost > 0 }), 0)
 	out.say(0, fmt.Sprintf("\n%d seeds per row. To run one seed of a row again and write its plan into plans:", d.seeds))
 	out.command(2, "replay", command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
@@ -201,13 +205,15 @@ type deliveryJSON struct {
 	Late    int64  `json:"late"`
 	Seed    string `json:"seed"`
 	Failed  string `json:"failed,omitempty"`
+
+	Assumptions []assume.Assumption `json:"assumptions"`
 }
 
 func printDeliveryJSON(out io.Writer, rows []deliveryRow) {
 	e := json.NewEncoder(out)
 	for i := range rows {
 		r := &rows[i]
-		o := deliveryJSON{r.Promise, r.Meets, r.Key, r.sum.Records, r.sum.Lost, r.sum.Twice, r.sum.Late, plan.SeedString(r.worst.Plan.Seed), ""}
+		o := deliveryJSON{r.Promise, r.Meets, r.Key, r.sum.Records, r.sum.Lost, r.sum.Twice, r.sum.Late, plan.SeedString(r.worst.Plan.Seed), "", scenario.DeliveryAssumptions(*r.DeliveryCase)}
 		if r.bad != nil {
 			o.Failed = r.bad.Sentence()
 		}

@@ -13,7 +13,7 @@ func TestDeliveryCountsAndKeepsThePlan(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &row); err != nil || code != exitPass {
 		t.Fatalf("exit %d, %v: %s%s", code, err, out, stderr)
 	}
-	if row.Key != "at-least-once/consumer-cut-off" || row.Records < 1000 || row.Lost > 0 || row.Twice == 0 || row.Failed != "" {
+	if row.Key != "at-least-once/consumer-cut-off" || row.Records < 1000 || row.Lost > 0 || row.Twice == 0 || row.Failed != "" || len(row.Assumptions) != 2 {
 		t.Errorf("%+v", row)
 	}
 	if code, out, _ := simrun(t, "replay", filepath.Join(dir, "at-least-once-consumer-cut-off.plan")); code != exitPass {

@@ -67,6 +67,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"matrix", "--faults", "fire"}, "known are restart"},
 		{[]string{"matrix", "--acks", "7"}, "0, 1 or all"},
 		{[]string{"matrix", "--set", "no.such.key=1"}, "no.such.key"},
+		{[]string{"matrix", "--set", "default.replication.factor=1", "--faults", "lag"}, "needs a follower"},
 		{[]string{"size"}, "needs --write"},
 		{[]string{"size", "--write", "fast"}, "as in 50MB/s"},
 		{[]string{"size", "--write", "9PB/s"}, "use several clusters"},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -29,6 +30,7 @@ type matrixCommand struct {
 	start   uint64
 	rows    []matrix.Row
 	columns []matrix.Fault
+	todo    []matrix.Cell // those whose fault can happen
 }
 
 // matrixSeeds is the default number of runs of a cell.
@@ -49,21 +51,20 @@ with one kind of fault at a time. Each cell is the worst of its runs:
   blocks  a partition could not be written or read until the node returned
   loses   acknowledged records were lost; with acks=0, records that were sent
 
-The simulated disks lose everything that was not flushed when the power fails.
-Kafka leaves flushing to the operating system by default. Linux normally writes
-data to disk after 30 to 35 seconds, so a real cluster loses only newer records.
-
 With --set and --acks it shows one row: your settings. Settings that are not given
-have Kafka's defaults, except for three replicas.`,
+have Kafka's defaults, except for three replicas.
+
+` + assumptionsText("Assumptions with these defaults, and [the columns that depend on them]:", matrix.Assumptions([]matrix.Row{matrix.Default()}, matrix.Faults()), lineWidth),
 		Example: `  simrun matrix
   simrun matrix --acks all --set min.insync.replicas=2
+  simrun matrix --set min.insync.replicas=2 --vary eligible.leader.replicas.version
   simrun matrix --vary unclean.leader.election.enable,storage --html matrix.html`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return m.run(cmd) },
 	}
 	f := cmd.Flags()
 	m.common(f, matrixSeeds)
-	f.StringArrayVar(&m.set, "set", nil, "a setting of your row as `config=value`; also default.replication.factor=1 to 3 and storage=ephemeral; repeatable")
+	f.StringArrayVar(&m.set, "set", nil, "a setting of your row as `config=value`; also default.replication.factor=1 to 3, storage=ephemeral and eligible.leader.replicas.version=0; repeatable")
 	f.StringVar(&m.acks, "acks", "", "acks of the producers: 0, 1 or all")
 	f.StringSliceVar(&m.vary, "vary", nil, "`settings` that differ between the rows, or all")
 	f.StringSliceVar(&m.faults, "faults", nil, "only these `columns`, as in restart,power")
@@ -90,14 +91,7 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	}
 	ctx, stop := interruptible(cmd)
 	defer stop()
-	var todo []matrix.Cell
-	for _, r := range m.rows {
-		for i := range m.columns {
-			if f := &m.columns[i]; f.Applies(r) {
-				todo = append(todo, matrix.Cell{Row: r, Fault: f})
-			}
-		}
-	}
+	todo := m.todo
 	watch := startProgress(cmd.ErrOrStderr(), len(todo), "cells")
 	var cells []matrix.Cell
 	whole := inOrder(ctx, len(todo), m.jobs, func(i int) matrix.Cell { return m.cell(todo[i].Row, todo[i].Fault) }, func(c matrix.Cell) {
@@ -178,7 +172,17 @@ func (m *matrixCommand) check() (err error) {
 			return usagef("--faults %s: known are %s", k, strings.Join(keys, ", "))
 		}
 	}
-	if _, err := matrix.Plan(m.rows[0], &m.columns[0], m.start); err != nil {
+	for _, r := range m.rows {
+		for i := range m.columns {
+			if f := &m.columns[i]; f.Applies(r) {
+				m.todo = append(m.todo, matrix.Cell{Row: r, Fault: f})
+			}
+		}
+	}
+	if len(m.todo) == 0 {
+		return usagef("--faults %s needs a follower, and the topic has one replica", strings.Join(m.faults, ","))
+	}
+	if _, err := matrix.Plan(m.todo[0].Row, m.todo[0].Fault, m.start); err != nil {
 		return usagef("--set: %w", err)
 	}
 	if m.shrink > 0 && m.output == "" && m.html == "" && !m.json {
@@ -295,6 +299,7 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 		out.say(9, "-        cannot happen: a partition has no follower")
 	}
 	out.say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
+	out.say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.width))
 	var reasons []string
 	for i := range cells {
 		c := &cells[i]
@@ -350,6 +355,8 @@ type cellJSON struct {
 	BlockMs  int64             `json:"blockMs"`
 	Reason   string            `json:"reason,omitempty"`
 	Plan     string            `json:"plan"`
+
+	Assumptions []assume.Assumption `json:"assumptions"`
 }
 
 func printCells(w io.Writer, cells []matrix.Cell) {
@@ -357,7 +364,7 @@ func printCells(w io.Writer, cells []matrix.Cell) {
 	e.SetEscapeHTML(false)
 	for i := range cells {
 		c := &cells[i]
-		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String()}
+		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String(), c.Assumptions()}
 		for _, s := range c.Row {
 			o.Settings[s.Key] = s.Value
 		}

@@ -13,6 +13,7 @@ type Fault struct {
 	Key, Name string
 	Does      string // what fails, and which data that costs
 	question  strimzi.Question
+	power     bool // nodes lose power; otherwise pods are deleted
 }
 
 // titles are the short names of the questions that are columns, with a description.
@@ -33,7 +34,7 @@ func Faults() []Fault {
 	for _, t := range titles {
 		for _, q := range all {
 			if q.Key == t.key {
-				out = append(out, Fault{t.title, q.Name, t.does, q})
+				out = append(out, Fault{t.title, q.Name, t.does, q, t.title != "pod" && t.title != "roll"})
 			}
 		}
 	}
@@ -84,14 +85,6 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 		}
 		if c.Judge(f.question, runs[i:i+1]).Word != strimzi.Survives {
 			cell.Bad++
-		}
-	}
-	if cell.Verdict == Loses {
-		switch r.Get("acks") {
-		case "0":
-			cell.Reason = "acks=0 does not wait for any answer: records on their way are lost without an error"
-		case "1":
-			cell.Reason = "acks=1 waits only for the leader: records that no follower had are lost with it"
 		}
 	}
 	return cell

@@ -34,6 +34,7 @@ var Settings = []Setting{
 	{"unclean.leader.election.enable", []string{"false", "true"}},
 	{"log.flush.interval.messages", []string{never, "1"}},
 	{"storage", []string{cluster.Persistent, cluster.Ephemeral}},
+	{elr, []string{"1", "0"}},
 }
 
 // ofTopic is the number of Settings that every text names.
@@ -42,11 +43,20 @@ const ofTopic = 3
 const (
 	replicas = "default.replication.factor"
 	minISR   = "min.insync.replicas"
-	never    = "9223372036854775807" // Kafka's default: the operating system decides when to write
+	elr      = "eligible.leader.replicas.version" // a feature of the cluster, not a config
+	never    = "9223372036854775807"              // Kafka's default: the operating system decides when to write
 )
 
 // Row is a combination of settings: name -> value. Other broker and topic configs are allowed, too.
 type Row []cluster.Setting
+
+// Default returns the row with the first value of each setting.
+func Default() (r Row) {
+	for _, s := range Settings {
+		r = append(r, cluster.Setting{Key: s.Name, Value: s.Values[0]})
+	}
+	return r
+}
 
 // Get returns the value of a setting, or "" if the row does not have it.
 func (r Row) Get(name string) string {
@@ -71,7 +81,7 @@ func (r Row) String() string {
 }
 
 // Rows returns all combinations of the settings that vary. given has fixed values, and configs of other names.
-// Combinations in which acks=all could never be acknowledged are left out, except a given one.
+// Combinations with more min.insync.replicas than replicas are left out, unless there are no others.
 func Rows(vary []string, given []cluster.Setting) ([]Row, error) {
 	rows := []Row{nil}
 	for _, s := range Settings {
@@ -89,8 +99,9 @@ func Rows(vary []string, given []cluster.Setting) ([]Row, error) {
 		}
 		rows = next
 	}
-	if len(vary) > 0 {
-		rows = slices.DeleteFunc(rows, func(r Row) bool { return number(r.Get(minISR)) > number(r.Get(replicas)) })
+	possible := slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return number(r.Get(minISR)) > number(r.Get(replicas)) })
+	if len(possible) > 0 {
+		rows = possible
 	}
 	for i := range rows {
 		for _, g := range given {
@@ -120,6 +131,9 @@ func (r Row) check() error {
 	if v := r.Get("storage"); v != cluster.Persistent && v != cluster.Ephemeral {
 		return fmt.Errorf("storage=%s: must be %s or %s", v, cluster.Persistent, cluster.Ephemeral)
 	}
+	if v := r.Get(elr); v != "0" && v != "1" {
+		return fmt.Errorf("%s=%s: must be 1 (on) or 0 (off)", elr, v)
+	}
 	if n := number(r.Get(replicas)); n < 1 || n > brokers {
 		return fmt.Errorf("%s=%s: must be 1 to %d, the number of brokers", replicas, r.Get(replicas), brokers)
 	}
@@ -132,7 +146,7 @@ func (r Row) check() error {
 
 // cluster returns the cluster of a row: three brokers, three controllers on machines of their own, and one topic.
 func (r Row) cluster() *strimzi.Cluster {
-	c := &strimzi.Cluster{Name: "matrix", ELR: true, HasTopics: true}
+	c := &strimzi.Cluster{Name: "matrix", ELR: r.Get(elr) != "0", HasTopics: true}
 	c.Pools = []strimzi.Pool{
 		{Name: "broker", Roles: cluster.BrokerOnly, Storage: []string{r.Get("storage")}, IDs: []int32{0, 1, 2}},
 		{Name: "controller", Roles: cluster.ControllerOnly, Storage: []string{cluster.Persistent}, IDs: []int32{3, 4, 5}},
@@ -151,7 +165,7 @@ func (r Row) configured() (cluster.Plan, error) {
 	p.Settings, p.Topics = nil, []cluster.Topic{{Name: "t", Partitions: 3, Replicas: int32(number(r.Get(replicas)))}}
 	var configs []cluster.Setting
 	for _, s := range r {
-		if s.Key != "acks" && s.Key != "storage" && s.Key != replicas && s.Value != never {
+		if s.Key != "acks" && s.Key != "storage" && s.Key != replicas && s.Key != elr && s.Value != never {
 			configs = append(configs, s)
 		}
 	}

@@ -3,10 +3,12 @@ package matrix
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"trial/internal/tier"
 	"trial/sim/cluster"
 )
 
@@ -19,6 +21,9 @@ func TestRowsCombineWhatVaries(t *testing.T) {
 		{nil, "", "1 rows, first acks=all default.replication.factor=3 min.insync.replicas=1"},
 		{[]string{"acks", replicas, minISR}, "", "18 rows, first acks=all default.replication.factor=3 min.insync.replicas=1"},
 		{[]string{"storage"}, "min.insync.replicas=2 replica.lag.time.max.ms=9000", "2 rows, first acks=all default.replication.factor=3 min.insync.replicas=2 replica.lag.time.max.ms=9000"},
+		{[]string{elr}, "", "2 rows, first acks=all default.replication.factor=3 min.insync.replicas=1"},
+		{[]string{"acks"}, "default.replication.factor=1 min.insync.replicas=3", "3 rows, first acks=all default.replication.factor=1 min.insync.replicas=3"},
+		{nil, elr + "=2", "error eligible.leader.replicas.version=2: must be 1 (on) or 0 (off)"},
 		{nil, "acks=2", "error acks=2: must be 0, 1 or all"},
 		{nil, "default.replication.factor=4", "error default.replication.factor=4: must be 1 to 3, the number of brokers"},
 		{nil, "storage=cloud", "error storage=cloud: must be persistent or ephemeral"},
@@ -56,7 +61,7 @@ func TestPlansOfAllCells(t *testing.T) {
 	for _, r := range rows {
 		for i := range faults {
 			if f := &faults[i]; f.Applies(r) {
-				if _, err := Plan(r, f, 1); err != nil {
+				if p, err := Plan(r, f, 1); err != nil || p.ELR != (r.Get(elr) == "1") {
 					t.Fatalf("%v, %s: %v", r, f.Key, err)
 				}
 			}
@@ -93,6 +98,55 @@ func TestJudge(t *testing.T) {
 	}
 }
 
+// cell runs one cell with one seed.
+func cell(t *testing.T, fault string, given ...cluster.Setting) Cell {
+	t.Helper()
+	rows, err := Rows(nil, given)
+	if err != nil {
+		t.Fatal(err)
+	}
+	faults := Faults()
+	f := &faults[slices.IndexFunc(faults, func(f Fault) bool { return f.Key == fault })]
+	p, err := Plan(rows[0], f, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Judge(rows[0], f, []cluster.Result{cluster.Run(p, Options(f, &p))})
+}
+
+func TestReasonsComeFromTheRun(t *testing.T) {
+	tier.Need(t, tier.Normal, "it runs cells")
+	set := func(key, value string) cluster.Setting { return cluster.Setting{Key: key, Value: value} }
+	for want, c := range map[string]Cell{
+		"one replica":              cell(t, "restart", set("acks", "1"), set(replicas, "1")),
+		"all nodes with a copy":    cell(t, "power", set("acks", "1"), set(minISR, "2")),
+		"acks=1":                   cell(t, "lag", set("acks", "1"), set(minISR, "2")),
+		"eligible leader replicas": cell(t, "lag", set(minISR, "2"), set(elr, "0")),
+	} {
+		if c.Verdict != Loses || !strings.Contains(c.Reason, want) {
+			t.Errorf("%v, %s: %s: %s; want %q", c.Row, c.Fault.Key, c.Verdict, c.Reason, want)
+		}
+	}
+}
+
+func TestAssumptionsNameTheirColumns(t *testing.T) {
+	for _, c := range []struct{ key, value, want string }{
+		{"acks", "all", "are on [restart lag away again power]"},
+		{elr, "0", "are off [restart lag away again power]"},
+		{"storage", cluster.Ephemeral, "are on []"},
+		{replicas, "1", ""},
+	} {
+		rows, _ := Rows(nil, []cluster.Setting{{Key: c.key, Value: c.value}})
+		got := ""
+		if a := Assumptions(rows, Faults())[0]; a.ID == "elr" {
+			got = fmt.Sprint(regexp.MustCompile(`are o(n|ff)`).FindString(a.Text), " ", a.Affects)
+		}
+		if got != c.want {
+			t.Errorf("%s=%s: %q, want %q", c.key, c.value, got, c.want)
+		}
+	}
+}
+
 // Text in a cell stays text, and the page has every plan.
 func TestPage(t *testing.T) {
 	rows, _ := Rows([]string{"acks"}, []cluster.Setting{{Key: "storage", Value: "persistent"}})
@@ -110,7 +164,7 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := b.String()
-	if strings.Contains(page, "<script") || strings.Contains(page, "a <b>") || strings.Count(page, "<section") != 3 || !strings.Contains(page, "1 of 3 runs not safe. 5 of 9 records lost.") {
+	if strings.Contains(page, "<script") || strings.Contains(page, "a <b>") || strings.Count(page, "<section") != 3 || strings.Count(page, "(ELR) are on") != 4 || !strings.Contains(page, "1 of 3 runs not safe. 5 of 9 records lost.") {
 		t.Error(page)
 	}
 }

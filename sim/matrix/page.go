@@ -7,12 +7,15 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"trial/sim/assume"
 )
 
 //go:embed page.html
 var pageText string
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
+	"join":  strings.Join,
 	"times": func(n int) string { return times(n, "run") },
 }).Parse(pageText))
 
@@ -29,11 +32,12 @@ func WritePage(w io.Writer, t *Table) error { return page.Execute(w, t) }
 
 // Table has the cells of all rows. A cell is nil if its fault cannot happen there.
 type Table struct {
-	Columns []Fault
-	Names   []string // the settings that differ between the rows
-	Common  Row      // the settings that all rows have
-	Lines   []Line
-	Partial bool // the matrix was interrupted, so cells are missing
+	Columns     []Fault
+	Names       []string // the settings that differ between the rows
+	Common      Row      // the settings that all rows have
+	Lines       []Line
+	Assumptions []assume.Assumption // of all cells
+	Partial     bool                // the matrix was interrupted, so cells are missing
 }
 
 // Empty reports whether a cell is empty.
@@ -64,6 +68,7 @@ func NewTable(columns []Fault, cells []Cell) *Table {
 			t.Names = append(t.Names, s.Key)
 		}
 	}
+	var rows []Row
 	for i := range cells {
 		c := &cells[i]
 		if i == 0 || c.Row.String() != cells[i-1].Row.String() {
@@ -71,7 +76,7 @@ func NewTable(columns []Fault, cells []Cell) *Table {
 			for _, name := range t.Names {
 				l.Values = append(l.Values, strings.Replace(c.Row.Get(name), never, "default", 1))
 			}
-			t.Lines = append(t.Lines, l)
+			t.Lines, rows = append(t.Lines, l), append(rows, c.Row)
 		}
 		for k := range columns {
 			if columns[k].Key == c.Fault.Key {
@@ -79,5 +84,6 @@ func NewTable(columns []Fault, cells []Cell) *Table {
 			}
 		}
 	}
+	t.Assumptions = Assumptions(rows, columns)
 	return t
 }

@@ -1,0 +1,34 @@
+package scenario
+
+import (
+	"slices"
+
+	"trial/sim/assume"
+)
+
+// DeliveryAssumptions returns what the counts of some cases take for granted. They affect the promises of the cases.
+func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
+	list := []assume.Assumption{
+		{ID: "brokers", Text: "Three brokers fail one at a time. The topics have three replicas and min.insync.replicas=2, and producers use acks=all. " +
+			"So Kafka itself loses no acknowledged record; simrun matrix shows when it does."},
+		{ID: "counts", Text: "The counts are no rates of a real service. A run has 60 records a second for 30 s, and the fault every 6 to 10 s. " +
+			"Each seed has other timeouts, mostly far shorter than Kafka's defaults, and its own group protocol, assignor, batches and eligible leader replicas. -o writes them."},
+	}
+	var promises []string
+	for _, c := range cases {
+		if !slices.Contains(promises, c.Promise) {
+			promises = append(promises, c.Promise)
+		}
+	}
+	for _, a := range []assume.Assumption{
+		{ID: "outputs", Affects: []string{"exactly-once"}, Text: "The outputs are records in Kafka, and their readers have isolation.level=read_committed. " +
+			"An e-mail, a payment or a write to a database can still happen twice."},
+		{ID: "auto-commit", Affects: []string{AutoCommit, AutoCommitAsync}, Text: "The consumers commit every 5 s, and have joined before the first record is sent. " +
+			"So auto.offset.reset=latest skips no older records."},
+	} {
+		if a.Affects = slices.DeleteFunc(a.Affects, func(p string) bool { return !slices.Contains(promises, p) }); len(a.Affects) > 0 {
+			list = append(list, a)
+		}
+	}
+	return list
+}

@@ -1,0 +1,28 @@
+package scenario
+
+import (
+	"testing"
+
+	"trial/clock"
+	"trial/internal/tier"
+)
+
+func TestDeliveryPlansAreAsAssumed(t *testing.T) {
+	cases := DeliveryCases()
+	for seed := range uint64(tier.Runs(t, 70, 200, 2000)) {
+		p, err := cases[int(seed)%len(cases)].Draw(seed)
+		if err != nil || p.Brokers != 3 || p.For != 30*clock.Second {
+			t.Fatalf("%v\n%v", err, &p)
+		}
+		for _, topic := range p.Topics {
+			if topic.Replicas != 3 || p.MinISR(topic.Name) != 2 {
+				t.Errorf("seed %d: %+v", seed, topic)
+			}
+		}
+		for _, c := range p.Clients {
+			if c.Acks != -1 {
+				t.Errorf("seed %d: %s has acks=%d", seed, c.Name, c.Acks)
+			}
+		}
+	}
+}
