@@ -3,6 +3,7 @@ package stories
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Answer is what a run has shown.
@@ -42,7 +43,7 @@ func (a *Answer) claim(evidence bool, explanation, observation string) {
 // surprise adds an event that the story does not expect. It may be the cause of anything, so no later claim explains.
 func (a *Answer) surprise(text string) {
 	a.surprised = true
-	a.Claims = append(a.Claims, Claim{Text: text})
+	a.Claims = append(a.Claims, Claim{Text: strings.TrimRight(text, ".") + "."})
 }
 
 // show says whether the run has shown the part of a caption that has this name.

@@ -58,7 +58,7 @@ func (s *Story) Run(p cluster.Plan) *Run {
 	r := &Run{Story: s, Plan: p, Recording: &recording.Recording{Plan: p}}
 	o := r.Recording.Options()
 	o.OnAction = func(a cluster.Acted) {
-		if a.Err != nil {
+		if a.Err != nil && a.At <= clock.Instant(p.For) {
 			r.useless = append(r.useless, a)
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Story) Run(p cluster.Plan) *Run {
 	r.keepState(stage)
 	r.Recording.Result = stage.Finish()
 	r.Recording.Checked = r.Recording.Result
-	if r.Recording.Result.Failed() {
+	if v := r.Recording.Result.Verdict; v != cluster.Pass && v != cluster.Empty { // a run with acks=0 and no consumer is empty
 		r.Answer.surprise("The run did not end as it should: " + r.Recording.Result.Sentence())
 	}
 	if whole {
@@ -80,6 +80,7 @@ func (s *Story) Run(p cluster.Plan) *Run {
 			r.Answer.surprise(text)
 		}
 		s.answer(r, &r.Answer)
+		r.Answer.show("usual", !r.Answer.surprised)
 	}
 	return r
 }

@@ -54,7 +54,7 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 // each other.
 func PerClient(key string) bool { return key == "group.instance.id" || key == "transactional.id" }
 
-// checkRoles returns an error if a setting would change who writes to whom.
+// checkRoles returns an error if a setting would change who writes to whom, or needs a part that stories lack.
 func (s *Story) checkRoles(p *cluster.Plan, key string) error {
 	var groups []string
 	for _, a := range p.Actions {
@@ -66,6 +66,8 @@ func (s *Story) checkRoles(p *cluster.Plan, key string) error {
 	switch {
 	case key == "topic" || key == "topics":
 		return fmt.Errorf("%s: the story is about its own topics; --plan prints a plan that you can change", key)
+	case key == "user" || key == "password":
+		return fmt.Errorf("%s: the cluster of a story has no users", key)
 	case key == "group.id" && len(groups) > 1 && !asks:
 		return fmt.Errorf("%s: the story compares the groups %s; the story groups shows what one group.id for all consumers does", key, list(groups))
 	}

@@ -79,6 +79,8 @@ func TestAStorySaysWhatASettingDid(t *testing.T) {
 		{"acks", "auto.offset.reset=latest", "reader skipped", "existed only there"},
 		{"acks", "broker.session.timeout.ms=60000", "", "elects another one"},
 		{"consumers", "group.id=one", "All 400 records were processed once", "0 were processed once"},
+		{"batches", "acks=0", "A batch is sent when", "did not end"},
+		{"nearest-replica", "transactional.id=tx", "in the same rack", "no result"},
 		{"groups", "group.max.size=1", "GROUP_MAX_SIZE_REACHED", "share the partitions"},
 		{"offset-reset", "commit=never+enable.auto.commit=false", "", "both groups have committed"},
 		{"offset-reset", "rate=1", "shop sends 21 records", "150"},
@@ -140,13 +142,13 @@ func TestEveryStoryWithEverySetting(t *testing.T) {
 func contradiction(r *Run, text string, set []cluster.Setting) string {
 	result := &r.Recording.Result
 	switch {
-	case result.Failed():
+	case result.Failed() && result.Verdict != cluster.Empty:
 		return result.Sentence()
 	case aboutNothing.MatchString(text):
 		return "it explains nothing"
 	case slices.ContainsFunc(r.end().members, func(m member) bool { return m.err != nil }):
 		return "a consumer has failed"
-	case (strings.Contains(text, "were lost") || strings.Contains(text, "are lost")) && result.Lost == 0:
+	case (strings.Contains(text, "were lost") || strings.Contains(text, "are lost")) && result.Lost == 0 && !r.Plan.Compacts(&r.Plan.Topics[0]): // compaction may remove any record
 		return "the checkers found no loss"
 	case r.Story == &rolling && strings.Contains(text, "Nothing was lost") && result.Lost > 0:
 		return fmt.Sprintf("the checkers found %d lost records", result.Lost)

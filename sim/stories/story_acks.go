@@ -26,7 +26,7 @@ do 3s producer orders topic=events rate=100 records=300 acks=all
 do 4.7s hold replication-answer from leader of events-0 for 1s
 # 5s The leader loses power.[elected: After {brokers broker.session.timeout.ms 9000 s} without heartbeats the controller elects another one.]
 do 5s power leader of events-0
-# 22s The old leader starts again[elected:, as a follower]. A consumer reads what is left.
+# 22s The old leader starts again[elected:, as a follower].[usual: A consumer reads what is left.]
 do 22s heal
 do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 `,

@@ -12,15 +12,15 @@ var consumers = Story{
 	length:   44,
 	script: `
 topic orders partitions=4 replicas=3 min.insync.replicas=2
-# 1s shop sends {shop rate} records a second. One consumer reads them.
+# 1s shop sends {shop rate} records a second. One consumer starts.
 do 1s producer shop topic=orders rate=10 keys=anna,ben,eva,mia records=400
 do 1s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest
-# 10s A second consumer joins the group.
+# 10s A second consumer starts[usual:, and joins the group].
 do 10s consumer c2 group.id=billing topics=orders auto.offset.reset=earliest
-# 18s A third and a fourth one join.
+# 18s A third and a fourth one start.
 do 18s consumer c3 group.id=billing topics=orders auto.offset.reset=earliest
 do 18s consumer c4 group.id=billing topics=orders auto.offset.reset=earliest
-# 32s A fifth one joins.
+# 32s A fifth one starts.
 do 32s consumer c5 group.id=billing topics=orders auto.offset.reset=earliest
 `,
 	answer: func(r *Run, a *Answer) {

@@ -21,7 +21,7 @@ do 1s consumer sticky-1 group.id=sticky topics=orders partition.assignment.strat
 do 1s consumer sticky-2 group.id=sticky topics=orders partition.assignment.strategy=cooperative-sticky
 do 1s consumer new-1 group.id=new topics=orders group.protocol=consumer
 do 1s consumer new-2 group.id=new topics=orders group.protocol=consumer
-# 18s A third consumer joins each group.
+# 18s A third consumer starts for each group.
 do 18s consumer eager-3 group.id=eager topics=orders
 do 18s consumer sticky-3 group.id=sticky topics=orders partition.assignment.strategy=cooperative-sticky
 do 18s consumer new-3 group.id=new topics=orders group.protocol=consumer

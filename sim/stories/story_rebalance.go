@@ -16,11 +16,11 @@ var rebalance = Story{
 	length:   80,
 	script: `
 topic orders partitions=4 replicas=3 min.insync.replicas=2
-# 1s shop sends {shop rate} records a second. Two consumers read them.
+# 1s shop sends {shop rate} records a second. Two consumers start[usual: to read them].
 do 1s producer shop topic=orders rate=10 keys=anna,ben,eva,mia records=700
 do 1s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest
 do 1s consumer c2 group.id=billing topics=orders auto.offset.reset=earliest
-# 10s A third consumer joins the group.
+# 10s A third consumer starts[usual:, and joins the group].
 do 10s consumer c3 group.id=billing topics=orders auto.offset.reset=earliest
 # 18s c2 is closed[left:, and leaves the group].
 do 18s close c2

@@ -19,7 +19,7 @@ var rolling = Story{
 	length:   42,
 	script: `
 topic orders partitions=3 replicas=3 min.insync.replicas=2
-# 1s shop sends {shop rate} records a second, and billing processes them.
+# 1s shop sends {shop rate} records a second[usual:, and billing processes them].
 do 1s producer shop topic=orders rate=20 keys=ben,cleo,eva records=700
 do 1s consumer billing group.id=billing topics=orders auto.offset.reset=earliest
 # 8s n1, n2 and n3 are stopped and started, one after the other. Each one is down for 2 s.

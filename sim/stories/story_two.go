@@ -18,7 +18,7 @@ topic orders partitions=2 replicas=3 min.insync.replicas=2
 # 1s shop sends {shop rate} records a second. c1 needs {c1 time 0ms s} for each.
 do 1s producer shop topic=orders rate=30 keys=anna,ben,eva,mia
 do 1s consumer c1 group.id=billing topics=orders auto.offset.reset=earliest time=50ms max.poll.records=20
-# 20s A second consumer joins the group.
+# 20s A second consumer starts[usual:, and joins the group].
 do 20s consumer c2 group.id=billing topics=orders auto.offset.reset=earliest time=50ms max.poll.records=20
 `,
 	answer: func(r *Run, a *Answer) {

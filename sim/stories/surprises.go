@@ -102,7 +102,13 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 		texts = append(texts, fmt.Sprintf("%s of %s failed, the first one with: %v.", count(len(failed), "record"), name, failed[0].Err))
 	}
 	const long = 2 * clock.Second
-	if n := countOf(sent, func(s *cluster.Sent) bool { return !s.Done() && r.end().at.Sub(times[s.Record]) > long }); n > 0 {
+	recent := func(at clock.Instant) bool { return r.end().at.Sub(at) <= long }
+	active := slices.ContainsFunc(sent, func(s *cluster.Sent) bool { return s.Done() && recent(s.At) })
+	waits := func(s *cluster.Sent) bool { // a record has no time of its own before the client has accepted it
+		at, accepted := times[s.Record]
+		return !s.Done() && (accepted && !recent(at) || !accepted && !active)
+	}
+	if n := countOf(sent, waits); n > 0 {
 		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
 	}
 	if n := countOf(sent, func(s *cluster.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {

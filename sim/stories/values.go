@@ -18,7 +18,7 @@ import (
 var placeholder = regexp.MustCompile(`\{([\w-]+) ([\w.]+)(?: ([^ }]+))?(?: (s|keys|commits))?\}`)
 
 // outcome is a part of a caption that says what Kafka does, not what the script does: [name: text]. The answer of the
-// story says whether a run has shown it.
+// story says whether a run has shown it. The name "usual" stands for a run without surprises.
 var outcome = regexp.MustCompile(`\[(\w+):([^\]]*)\]`)
 
 // fill replaces the placeholders in a text by the settings of a plan. With a run r, the text has only what happened in it.
