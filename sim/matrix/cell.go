@@ -74,6 +74,10 @@ func Options(f *Fault, p *cluster.Plan) cluster.RunOptions { return f.question.R
 // Judge returns the cell for the results of its runs.
 func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 	c := r.cluster()
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].Losses = causes(r, &runs[i])
+	}
 	a := c.Judge(f.question, runs)
 	cell := Cell{
 		Row: r, Fault: f, Verdict: strings.Replace(string(a.Word), string(strimzi.Survives), Safe, 1), Seeds: len(runs), Lost: a.Lost, Sent: a.Acked,
@@ -88,6 +92,22 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 		}
 	}
 	return cell
+}
+
+// causes returns the losses of a run with all their causes. The checkers put every lost record of acks=0 and acks=1 down to
+// acks (cases A and B), also if the partition lost committed records, which acks=all would not have saved.
+func causes(r Row, run *cluster.Result) []cluster.LossLine {
+	if r.Get("acks") == "all" || run.Lost == 0 {
+		return run.Losses
+	}
+	var list []cluster.LossLine
+	for _, l := range run.LossesIn {
+		list = append(list, cluster.LossLine{Case: l.Case, Lost: run.Lost})
+	}
+	if len(list) > 0 && r.Get("acks") == "1" && r.Get(replicas) == "1" { // without followers, acks=1 is the same as acks=all
+		return list
+	}
+	return append(list, run.Losses...)
 }
 
 // Shrink returns the smallest plan with the same verdict. It uses at most the given number of runs.

@@ -9,7 +9,7 @@ import (
 // DeliveryAssumptions returns what the counts of some cases take for granted. They affect the promises of the cases.
 func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
 	list := []assume.Assumption{
-		{ID: "brokers", Text: "Three brokers fail one at a time. The topics have three replicas and min.insync.replicas=2, and producers use acks=all. " +
+		{ID: "brokers", Text: "Brokers fail one at a time. The topics have three replicas and min.insync.replicas=2, and producers use acks=all. " +
 			"So Kafka itself loses no acknowledged record; simrun matrix shows when it does."},
 		{ID: "counts", Text: "The counts are no rates of a real service. A run has 60 records a second for 30 s, and the fault every 6 to 10 s. " +
 			"Each seed has other timeouts, mostly far shorter than Kafka's defaults, and its own group protocol, assignor, batches and eligible leader replicas. -o writes them."},

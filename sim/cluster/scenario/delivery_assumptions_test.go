@@ -11,7 +11,7 @@ func TestDeliveryPlansAreAsAssumed(t *testing.T) {
 	cases := DeliveryCases()
 	for seed := range uint64(tier.Runs(t, 70, 200, 2000)) {
 		p, err := cases[int(seed)%len(cases)].Draw(seed)
-		if err != nil || p.Brokers != 3 || p.For != 30*clock.Second {
+		if err != nil || p.For != 30*clock.Second {
 			t.Fatalf("%v\n%v", err, &p)
 		}
 		for _, topic := range p.Topics {
