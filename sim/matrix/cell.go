@@ -74,10 +74,6 @@ func Options(f *Fault, p *cluster.Plan) cluster.RunOptions { return f.question.R
 // Judge returns the cell for the results of its runs.
 func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 	c := r.cluster()
-	runs = slices.Clone(runs)
-	for i := range runs {
-		runs[i].Losses = causes(r, &runs[i])
-	}
 	a := c.Judge(f.question, runs)
 	cell := Cell{
 		Row: r, Fault: f, Verdict: strings.Replace(string(a.Word), string(strimzi.Survives), Safe, 1), Seeds: len(runs), Lost: a.Lost, Sent: a.Acked,
@@ -87,6 +83,9 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 		if runs[i].Plan.Seed == a.Plan.Seed && r.Get("acks") == "0" {
 			cell.Sent = runs[i].SentZero
 		}
+		if runs[i].Plan.Seed == a.Plan.Seed && cell.Verdict == Loses && r.Get("acks") != "all" {
+			cell.Reason = whyLost(c, f, r, runs[i])
+		}
 		if c.Judge(f.question, runs[i:i+1]).Word != strimzi.Survives {
 			cell.Bad++
 		}
@@ -94,20 +93,28 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 	return cell
 }
 
-// causes returns the losses of a run with all their causes. The checkers put every lost record of acks=0 and acks=1 down to
-// acks (cases A and B), also if the partition lost committed records, which acks=all would not have saved.
-func causes(r Row, run *cluster.Result) []cluster.LossLine {
-	if r.Get("acks") == "all" || run.Lost == 0 {
-		return run.Losses
+// whyLost names the causes of a loss with acks=0 or acks=1. The checkers put all such losses down to acks, also if the
+// partition lost committed records, which acks=all would not have saved. The ledger of the run has these.
+func whyLost(c *strimzi.Cluster, f *Fault, r Row, run cluster.Result) string {
+	var causes []string
+	run.Losses = nil
+	for _, entry := range run.Ledger {
+		name, _, _ := strings.Cut(strings.TrimPrefix(entry, "case "), ":")
+		run.Losses = append(run.Losses, cluster.LossLine{Case: name, Lost: run.Lost})
 	}
-	var list []cluster.LossLine
-	for _, l := range run.LossesIn {
-		list = append(list, cluster.LossLine{Case: l.Case, Lost: run.Lost})
+	if len(run.Losses) > 0 {
+		causes = append(causes, c.Judge(f.question, []cluster.Result{run}).Reason)
 	}
-	if len(list) > 0 && r.Get("acks") == "1" && r.Get(replicas) == "1" { // without followers, acks=1 is the same as acks=all
-		return list
+	switch {
+	case r.Get("acks") == "0":
+		causes = append(causes, "acks=0 waits for no response, so the producer does not notice records that never arrive")
+	case len(causes) > 0:
+	case r.Get(replicas) == "1":
+		causes = append(causes, "the topic has one replica, and it lost the records")
+	default:
+		causes = append(causes, "acks=1 waits only for the leader: records that no follower had were lost with it")
 	}
-	return append(list, run.Losses...)
+	return strings.Join(causes, "; ")
 }
 
 // Shrink returns the smallest plan with the same verdict. It uses at most the given number of runs.

@@ -57,7 +57,7 @@ func (r *Run) passed(consumer string) func(*cluster.Sent) bool {
 
 // String describes the counts in a sentence.
 func (d deliveries) String() string {
-	return fmt.Sprintf("Of %s %d were processed once, %d more than once, and %d had not been processed when the story ended.", count(d.sent, "record"), d.once, d.more, d.sent-d.once-d.more)
+	return fmt.Sprintf("Of %s, processed once: %d; more than once: %d; not processed when the story ended: %d.", count(d.sent, "record"), d.once, d.more, d.sent-d.once-d.more)
 }
 
 // allOnce reports whether there were records, and each one was processed once.
@@ -177,6 +177,14 @@ func countOf[T any](list []T, has func(T) bool) (n int) {
 		}
 	}
 	return n
+}
+
+// were returns a number with its noun and verb, as in "1 record was".
+func were(n int, one string) string {
+	if n == 1 {
+		return count(n, one) + " was"
+	}
+	return count(n, one) + " were"
 }
 
 // count returns a number with its noun.

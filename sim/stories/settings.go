@@ -30,7 +30,7 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 			others = append(others, kv)
 			continue
 		}
-		if err := s.checkRoles(&p, kv.Key); err != nil {
+		if err := s.checkClients(&p, kv); err != nil {
 			return p, err
 		}
 		changed := false
@@ -54,8 +54,9 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 // each other.
 func PerClient(key string) bool { return key == "group.instance.id" || key == "transactional.id" }
 
-// checkRoles returns an error if a setting would change who writes to whom, or needs a part that stories lack.
-func (s *Story) checkRoles(p *cluster.Plan, key string) error {
+// checkClients returns an error if a setting would change who writes to whom, or needs a part that stories lack.
+func (s *Story) checkClients(p *cluster.Plan, kv cluster.Setting) error {
+	key := kv.Key
 	var groups []string
 	for _, a := range p.Actions {
 		if id := a.Value("group.id", ""); id != "" && !slices.Contains(groups, id) {
@@ -68,6 +69,8 @@ func (s *Story) checkRoles(p *cluster.Plan, key string) error {
 		return fmt.Errorf("%s: the story is about its own topics; --plan prints a plan that you can change", key)
 	case key == "user" || key == "password":
 		return fmt.Errorf("%s: the cluster of a story has no users", key)
+	case key == "auto.offset.reset" && kv.Value == "none":
+		return errors.New("auto.offset.reset=none: the groups of a story are new, so Kafka's consumers would fail with NoOffsetForPartitionException; use earliest or latest")
 	case key == "group.id" && len(groups) > 1 && !asks:
 		return fmt.Errorf("%s: the story compares the groups %s; the story groups shows what one group.id for all consumers does", key, list(groups))
 	}

@@ -72,13 +72,14 @@ func TestAStorySaysWhatASettingDid(t *testing.T) {
 		{"offset-reset", "group.id=one", "refused: group.id", ""},
 		{"send", "rate=100000", "refused: the producers would send", ""},
 		{"acks", "num.io.threads=1", "refused: num.io.threads has no effect", ""},
+		{"offset-reset", "auto.offset.reset=none", "refused: auto.offset.reset=none", ""},
 		{"rebalance", "group.instance.id=pod", "A static member (group.instance.id) does not leave", "and leaves the group"},
 		{"rebalance", "session.timeout.ms=90000", "the longest wait was over 5", "Its partitions wait until"},
 		{"rebalance", "session.timeout.ms=4000", "INVALID_SESSION_TIMEOUT", "A crashed consumer"},
 		{"rebalance", "group.protocol=consumer", "the others stay in the group", "must join again"},
 		{"acks", "auto.offset.reset=latest", "reader skipped", "existed only there"},
 		{"acks", "broker.session.timeout.ms=60000", "", "elects another one"},
-		{"consumers", "group.id=one", "All 400 records were processed once", "0 were processed once"},
+		{"consumers", "group.id=one", "All 400 records were processed once", "processed once: 0"},
 		{"batches", "acks=0", "A batch is sent when", "did not end"},
 		{"nearest-replica", "transactional.id=tx", "in the same rack", "no result"},
 		{"groups", "group.max.size=1", "GROUP_MAX_SIZE_REACHED", "share the partitions"},
@@ -90,7 +91,7 @@ func TestAStorySaysWhatASettingDid(t *testing.T) {
 		{"two-consumers", "time=20ms", "waited with one consumer", "fell behind"},
 		{"nearest-replica", "replica.selector.class=", "all consumers read from the leader", "in the same rack"},
 	} {
-		if i > 4 && !tier.Is(tier.Normal) {
+		if i > 5 && !tier.Is(tier.Normal) {
 			break
 		}
 		if _, text := told(c.story, c.set); !strings.Contains(text, c.says) || c.not != "" && strings.Contains(text, c.not) {

@@ -44,7 +44,7 @@ do 72s resume c1
 			a.claim(split && len(resume.member("c2").owns) == 1, fmt.Sprintf("%s (%s) is longer than the pause. So the coordinator kept c1 in the group, and its partition waited.", session, shortSpan(timeout)), observed)
 		}
 		d := r.deliveries("c1")
-		a.claim(d.more > 0 && d.more == r.repeatedFrom("c1") && resume.shared("orders", "c2"), count(d.more, "record")+" were processed twice: c1 had not committed them."+
+		a.claim(d.more > 0 && d.more == r.repeatedFrom("c1") && resume.shared("orders", "c2"), were(d.more, "record")+" processed twice: c1 had not committed them."+
 			when(pause.member("c1").working > 0, " When it continued, it first finished the records that it had received before the pause."), d.String())
 	},
 }

@@ -39,9 +39,9 @@ do 26s kill c1
 		session, timeout := r.groupTime("c1", "session.timeout.ms", "45000", "45000")
 		sessionIs := fmt.Sprintf("%s (%s)", session, shortSpan(timeout))
 		const slack = 3 * clock.Second // for the rebalance itself
-		soon := func(w wait) bool { return !w.open && w.longest <= 2*interval+slack }
+		soon := func(w wait) bool { return !w.open && w.longest > 0 && w.longest <= 2*interval+slack }
 		forSession := func(w wait) bool {
-			return !w.open && w.longest >= timeout-interval-slack && w.longest <= timeout+2*interval+slack
+			return !w.open && w.longest > max(0, timeout-interval-slack) && w.longest <= timeout+2*interval+slack
 		}
 		_, left := r.removed("c2", "left")
 		a.show("left", left)
@@ -51,25 +51,30 @@ do 26s kill c1
 		a.claim(joined && (!left || r.before(3).shared("orders", "c1", "c3") && soon(waits[2])),
 			fmt.Sprintf("When a consumer joins%s, %s. They see this in the response to their next heartbeat (%s, %s).", when(left, " or leaves"), change, heartbeat, shortSpan(interval)), observed)
 		if r.setting("c2", "group.instance.id", "") != "" {
-			a.claim(!left && waits[2].longest >= timeout-interval-slack, "A static member (group.instance.id) does not leave the group when it is closed. Its partitions wait for its return, at least until "+sessionIs+" is over.", observed)
+			a.claim(!left && waits[2].longest > max(0, timeout-interval-slack), "A static member (group.instance.id) does not leave the group when it is closed. Its partitions wait for its return, at least until "+sessionIs+" is over.", observed)
 		}
 		_, expired := r.removed("c1", "expired")
 		a.claim(expired && forSession(waits[3]), "A crashed consumer does not leave the group. Its partitions wait until "+sessionIs+" is over.",
 			fmt.Sprintf("After the crash of c1 the longest wait was %v. %s is %s.", waits[3], session, shortSpan(timeout)))
 		d, auto := r.deliveries("c1"), r.setting("c1", "enable.auto.commit", "true") == "true"
-		a.claim(d.more > 0 && d.more == r.repeatedFrom("c1"), count(d.more, "record")+" were processed twice: c1 had processed them, but not committed its offsets yet"+
+		a.claim(d.more > 0 && d.more == r.repeatedFrom("c1"), were(d.more, "record")+" processed twice: c1 had processed them, but not committed its offsets yet"+
 			when(auto, " (auto.commit.interval.ms, "+shortTime(r.setting("c1", "auto.commit.interval.ms", "5000"))+")")+".", d.String())
 	},
 }
 
 // wait is the longest time that a record waited for a consumer.
 type wait struct {
-	longest clock.Duration
+	longest clock.Duration // 0 if no record was sent
 	open    bool // the record still waited when the story ended
 }
 
 // String returns the time as in "1.5 s" or "over 54.0 s".
-func (w wait) String() string { return when(w.open, "over ") + seconds(w.longest) }
+func (w wait) String() string {
+	if w.longest == 0 {
+		return "unknown (no records)"
+	}
+	return when(w.open, "over ") + seconds(w.longest)
+}
 
 // longestWait returns the longest time between the call of send and the first processing by the group of a consumer, of
 // the records that were sent in a period.

@@ -48,9 +48,9 @@ do 33s consumer reader group.id=readers topics=logs,orders auto.offset.reset=ear
 			rejected, observed := r.got(name, kerr.NotEnoughReplicas), t.Name+": "+r.lossOf(name)
 			switch acks := r.acks(name); {
 			case acks != "all":
-				a.claim(alone && !rejected && lost > 0, t.Name+": with acks="+acks+" a broker accepts records whatever min.insync.replicas is. "+count(lost, "record")+" were lost without an error.", observed)
+				a.claim(alone && !rejected && lost > 0, t.Name+": with acks="+acks+" a broker accepts records whatever min.insync.replicas is. "+were(lost, "record")+" lost without an error.", observed)
 			case least == 1:
-				a.claim(alone && lost > 0, t.Name+": acks=all waits for the in-sync replicas, and n1 was the only one. "+count(lost, "acknowledged record")+" were lost with its disk."+
+				a.claim(alone && lost > 0, t.Name+": acks=all waits for the in-sync replicas, and n1 was the only one. "+were(lost, "acknowledged record")+" lost with its disk."+
 					when(r.truncated(t.Name), " When n1 led the partitions again, the other replicas truncated their logs to match."), observed)
 			default:
 				a.claim(alone && rejected && lost == 0 && r.acked(name) == sent, fmt.Sprintf("%s: with a single in-sync replica the broker rejects records (NOT_ENOUGH_REPLICAS). The producer repeats them until %d replicas have them. Nothing was lost.",
