@@ -57,7 +57,7 @@ have Kafka's defaults, except for three replicas.
 ` + assumptionsText("Assumptions with these defaults, and [the columns that depend on them]:", matrix.Assumptions([]matrix.Row{matrix.Default()}, matrix.Faults()), lineWidth),
 		Example: `  simrun matrix
   simrun matrix --acks all --set min.insync.replicas=2
-  simrun matrix --set min.insync.replicas=2 --vary eligible.leader.replicas.version
+  simrun matrix --vary min.insync.replicas,eligible.leader.replicas.version
   simrun matrix --vary unclean.leader.election.enable,storage --html matrix.html`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return m.run(cmd) },

@@ -102,17 +102,19 @@ func whyLost(c *strimzi.Cluster, f *Fault, r Row, run cluster.Result) string {
 		name, _, _ := strings.Cut(strings.TrimPrefix(entry, "case "), ":")
 		run.Losses = append(run.Losses, cluster.LossLine{Case: name, Lost: run.Lost})
 	}
-	if len(run.Losses) > 0 {
-		causes = append(causes, c.Judge(f.question, []cluster.Result{run}).Reason)
-	}
 	switch {
-	case r.Get("acks") == "0":
-		causes = append(causes, "acks=0 waits for no response, so the producer does not notice records that never arrive")
-	case len(causes) > 0:
-	case r.Get(replicas) == "1":
-		causes = append(causes, "the topic has one replica, and it lost the records")
+	case len(run.Losses) == 0:
+	case r.Get(replicas) != "1":
+		causes = append(causes, c.Judge(f.question, []cluster.Result{run}).Reason)
+	case len(run.Emptied) > 0:
+		causes = append(causes, "the topic has one replica, and its ephemeral volume was empty after the pod was replaced")
 	default:
-		causes = append(causes, "acks=1 waits only for the leader: records that no follower had were lost with it")
+		causes = append(causes, "the topic has one replica, and its node failed before it had written the records to disk")
+	}
+	if r.Get("acks") == "0" {
+		causes = append(causes, "acks=0 waits for no response, so the producer does not notice records that never arrive")
+	} else if causes == nil {
+		causes = append(causes, "acks=1 waits only for the leader, which lost records that no other replica had")
 	}
 	return strings.Join(causes, "; ")
 }

@@ -65,7 +65,7 @@ do 26s kill c1
 // wait is the longest time that a record waited for a consumer.
 type wait struct {
 	longest clock.Duration // 0 if no record was sent
-	open    bool // the record still waited when the story ended
+	open    bool           // the record still waited when the story ended
 }
 
 // String returns the time as in "1.5 s" or "over 54.0 s".

@@ -44,9 +44,9 @@ do 16s set sync rate=0
 			}
 			a.row(name, rate[name], len(sent), failed[name], seen)
 		}
-		a.claim(rate["sync"] < rate["callback"] && r.setting("sync", "wait", "") == "true" && r.setting("callback", "wait", "") != "true",
+		a.claim(rate["sync"] > 0 && rate["sync"] < rate["callback"] && r.setting("sync", "wait", "") == "true" && r.setting("callback", "wait", "") != "true",
 			fmt.Sprintf("Waiting for each result (send().get() in Java) costs linger.ms%s for every record: %d records a second instead of %d.", when(r.acks("sync") != "0", " and a round trip"), rate["sync"], rate["callback"]),
-			fmt.Sprintf("Before the network failed, sync sent %d records a second, and callback %d.", rate["sync"], rate["callback"]))
+			fmt.Sprintf("sync sent %s, and callback %d.", count(len(r.sent("sync")), "record"), len(r.sent("callback"))))
 		a.claim(failed["forget"] > 0, "Fire and forget sends the same requests as a callback. But this application does not see that "+count(failed["forget"], "record")+" failed.",
 			count(failed["forget"], "record")+" of forget failed.")
 		a.claim(failed["callback"] > 0, "The callback gets an error for each record that was not "+map[bool]string{true: "sent", false: "acknowledged"}[r.acks("callback") == "0"]+" within delivery.timeout.ms. The application can store these records or send them again.",
