@@ -94,22 +94,15 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 }
 
 // whyLost names the causes of a loss with acks=0 or acks=1. The checkers put all such losses down to acks, also if the
-// partition lost committed records, which acks=all would not have saved. The ledger of the run has these.
+// partition lost committed records, which acks=all would not have saved. Result.LossesIn has these.
 func whyLost(c *strimzi.Cluster, f *Fault, r Row, run cluster.Result) string {
 	var causes []string
 	run.Losses = nil
-	for _, entry := range run.Ledger {
-		name, _, _ := strings.Cut(strings.TrimPrefix(entry, "case "), ":")
-		run.Losses = append(run.Losses, cluster.LossLine{Case: name, Lost: run.Lost})
+	for _, l := range run.LossesIn {
+		run.Losses = append(run.Losses, cluster.LossLine{Case: l.Case, Lost: run.Lost})
 	}
-	switch {
-	case len(run.Losses) == 0:
-	case r.Get(replicas) != "1":
+	if len(run.Losses) > 0 {
 		causes = append(causes, c.Judge(f.question, []cluster.Result{run}).Reason)
-	case len(run.Emptied) > 0:
-		causes = append(causes, "the topic has one replica, and its ephemeral volume was empty after the pod was replaced")
-	default:
-		causes = append(causes, "the topic has one replica, and its node failed before it had written the records to disk")
 	}
 	if r.Get("acks") == "0" {
 		causes = append(causes, "acks=0 waits for no response, so the producer does not notice records that never arrive")

@@ -61,7 +61,7 @@ func TestPlansOfAllCells(t *testing.T) {
 	for _, r := range rows {
 		for i := range faults {
 			if f := &faults[i]; f.Applies(r) {
-				if p, err := Plan(r, f, 1); err != nil || p.ELR != (r.Get(elr) == "1") {
+				if p, err := Plan(r, f, 1); err != nil || p.ELR != (r.Get(elr) == "1") || len(p.Actions) > 0 { // no groups, as assumed
 					t.Fatalf("%v, %s: %v", r, f.Key, err)
 				}
 			}
@@ -118,10 +118,10 @@ func TestReasonsComeFromTheRun(t *testing.T) {
 	tier.Need(t, tier.Normal, "it runs cells")
 	set := func(key, value string) cluster.Setting { return cluster.Setting{Key: key, Value: value} }
 	for want, c := range map[string]Cell{
-		"one replica":              cell(t, "restart", set("acks", "1"), set(replicas, "1")),
-		"all nodes with a copy":    cell(t, "power", set("acks", "1"), set(minISR, "2")),
-		"acks=1":                   cell(t, "lag", set("acks", "1"), set(minISR, "2")),
-		"eligible leader replicas": cell(t, "lag", set(minISR, "2"), set(elr, "0")),
+		"one replica":               cell(t, "restart", set("acks", "1"), set(replicas, "1")),
+		"does not sync each record": cell(t, "power", set("acks", "1"), set(minISR, "2")),
+		"acks=1":                    cell(t, "lag", set("acks", "1"), set(minISR, "2")),
+		"eligible leader replicas":  cell(t, "lag", set(minISR, "2"), set(elr, "0")),
 	} {
 		if c.Verdict != Loses || !strings.Contains(c.Reason, want) {
 			t.Errorf("%v, %s: %s: %s; want %q", c.Row, c.Fault.Key, c.Verdict, c.Reason, want)
