@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/escape"
 	"trial/sim/cluster"
 )
 
@@ -77,13 +78,13 @@ func Run(t *testing.T, cfg Config, f func(t *testing.T, c *Cluster)) Result {
 		c.endServices(true)
 		res = c.finish()
 		if why := res.Stats.warning(); why != "" {
-			t.Log("bubble: " + why)
+			t.Log(escape.Text("bubble: " + why))
 		}
 		if n := res.Open; n > 0 {
 			t.Errorf("bubble: %d connections are open at the end: close your clients before the function returns", n)
 		}
 		if res.Failed() {
-			t.Errorf("%s\nThe plan of this run (%s, see docs/CLIENTS.md):\n%s", res.Sentence(), replay(), res.Plan.String())
+			t.Errorf("%s\nThe plan of this run (%s, see docs/CLIENTS.md):\n%s", escape.Text(res.Sentence()), replay(), escape.Text(res.Plan.String()))
 		}
 	})
 	return res

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/escape"
 	"trial/internal/process"
 	"trial/sim/cluster"
 )
@@ -137,7 +138,7 @@ func (r *runner) judgeLive(t *testing.T, in input, res *result) {
 	o := &res.first
 	if res.repeated {
 		if why := differ(o, &res.second); why != "" {
-			t.Error(why + "\nreplay: " + r.line(in.replay))
+			t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
 			if o.key() == "" {
 				o = &res.second
 			}
@@ -160,18 +161,18 @@ func (r *runner) judgeLive(t *testing.T, in input, res *result) {
 func (r *runner) result(t *testing.T, in input, o *outcome, used int) {
 	t.Helper()
 	if o.skipped {
-		t.Skip(strings.TrimSpace(strings.Join(o.output, "\n")))
+		t.Skip(escape.Text(strings.TrimSpace(strings.Join(o.output, "\n"))))
 	}
 	if o.key() == "" {
 		for _, l := range slices.Concat(o.lines, o.output) {
-			t.Log(l)
+			t.Log(escape.Text(l))
 		}
 		t.Logf("pass: %d records written, %d faults, %s of virtual time, hash %#016x", o.written, o.result.Faults, ms(clock.Instant(o.result.Virtual)), o.result.Hash)
 		return
 	}
 	if o.key() == clientLock {
 		r.stuck++
-		t.Skipf("%s\nreplay: %s", o.fails[0], r.line(in.replay))
+		t.Skipf("%s\nreplay: %s", escape.Text(o.fails[0].String()), r.line(in.replay))
 	}
 	r.report(t, in.attempt, o, used, in.replay)
 }

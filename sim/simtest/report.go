@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"trial/internal/detruntime"
+	"trial/internal/escape"
 	"trial/sim/cluster"
 )
 
@@ -64,7 +65,7 @@ func (r *runner) report(t *testing.T, a attempt, was *outcome, used int, replay 
 	if r.live && !deterministic {
 		b.WriteString("\n        With go test, a seed gives another run each time. This command gives runs that repeat, and shrinks the failure. If it passes, try more seeds: replace " + envSeed + " by " + envRuns + "=200.")
 	}
-	story := b.String()
+	story := escape.Text(b.String())
 	if err := os.WriteFile(name+".plan", []byte(a.text(story)), 0o666); err != nil {
 		t.Errorf("the plan cannot be written: %v", err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/internal/escape"
 	"trial/sim/cluster"
 )
 
@@ -99,7 +100,7 @@ func (r *runner) inputs(t *testing.T) (all []input) {
 	if file := os.Getenv(envPlan); file != "" {
 		a, err := readPlan(file)
 		if err != nil {
-			t.Fatalf("%s: %v", envPlan, err)
+			t.Fatalf("%s: %s", envPlan, escape.Text(err.Error()))
 		}
 		r.shrunk = true
 		if abs, err := filepath.Abs(file); err == nil {
@@ -157,12 +158,12 @@ func (r *runner) trial(t *testing.T, a attempt, replay string) {
 	o := r.run(a, nil, "")
 	again := r.run(a, nil, "")
 	if why := differ(&o, &again); why != "" {
-		t.Error(why + "\nreplay: " + r.line(replay))
+		t.Error(escape.Text(why + "\nreplay: " + r.line(replay)))
 		return
 	}
 	if o.key() == "" {
 		for _, l := range o.lines {
-			t.Log(l)
+			t.Log(escape.Text(l))
 		}
 		t.Logf("pass: %d records acknowledged, %d delivered, %d faults, %v of virtual time", o.result.Acked, o.result.Delivered, o.result.Faults, o.result.Virtual)
 		return
