@@ -187,7 +187,7 @@ func TestAssumptionsAndDisksAreInTextAndJSON(t *testing.T) {
 	code, out, _ := simrun(t, "run", "--cluster", args[2], "--only", "disk-space", "--write", "1MB/s", "--elr=false", "--json")
 	var a answerJSON
 	if err := json.Unmarshal([]byte(out), &a); err != nil || code != exitFail || a.Verdict != "fills" || len(a.Assumptions) == 0 ||
-		!strings.HasSuffix(a.Replay, "--elr=false --only disk-space --write 1MB/s") {
+		!strings.HasSuffix(a.Replay, "--elr=false --write 1MB/s --only disk-space") {
 		t.Errorf("exit %d, %v\n%s", code, err, out)
 	}
 	if code, _, errs := simrun(t, append(args, "--write", "orders=1MB/s")...); code != exitUsage || !strings.Contains(errs, "no such topic") {

@@ -142,6 +142,7 @@ var rules = []rule{
 	{neutral, nil, compared, in(otherKind, "KafkaConnect KafkaConnectS2I KafkaConnector KafkaMirrorMaker KafkaMirrorMaker2 KafkaBridge KafkaAccess Secret ConfigMap Namespace "+
 		"Service ServiceAccount Ingress Route Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition PodDisruptionBudget "+
 		"PodMonitor ServiceMonitor Prometheus PrometheusRule Alertmanager")},
+	{assumed, &rebalancing, compared, in(otherKind, "KafkaRebalance.template")},
 	{assumed, &noRebalance, compared, in(otherKind, "KafkaRebalance")},
 	{assumed, &network, compared, in(otherKind, "NetworkPolicy")},
 	{assumed, &volumesReturn, compared, in(otherKind, "StorageClass PersistentVolume PersistentVolumeClaim")},

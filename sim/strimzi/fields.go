@@ -41,6 +41,15 @@ func ruleFor(name string) *rule {
 	return r
 }
 
+// ruleOfKind returns the rule for a resource that is not simulated.
+func ruleOfKind(res *resource) *rule {
+	name := otherKind + res.kind
+	if res.marked("rebalance-template", true) {
+		name += ".template"
+	}
+	return cmp.Or(ruleOfName[name], &unknownRule)
+}
+
 var listIndex = regexp.MustCompile(`\[\d+\]`)
 
 // tableName returns the name of a value in the table.

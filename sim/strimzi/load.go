@@ -1,7 +1,6 @@
 package strimzi
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -173,7 +172,7 @@ func (l *loader) resource(res *resource, kafkas []*resource) {
 	switch {
 	case res.moot != "":
 		if !slices.ContainsFunc(l.secrets, func(s secret) bool { return s.node == res.node }) {
-			l.note(cmp.Or(ruleOfName[otherKind+res.kind], &unknownRule), res.moot)
+			l.note(ruleOfKind(res), res.moot)
 		}
 		return
 	case res.kind == "Kafka":

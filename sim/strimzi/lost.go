@@ -1,7 +1,6 @@
 package strimzi
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -125,5 +124,5 @@ func causeOf(p *cluster.Plan, l cluster.PartitionLoss) string {
 	case "D":
 		return "unclean.leader.election.enable=true allowed the election of a leader without the records"
 	}
-	return fmt.Sprintf("allowed by loss case %s", l.Case)
+	return "allowed by loss case " + l.Case
 }

@@ -39,6 +39,19 @@ func TestAPodWithoutAGracePeriodCostsASessionTimeout(t *testing.T) {
 	}
 }
 
+// An unclean election loses records only if the new leader lacks some.
+func TestUncleanElectionsInInternalTopics(t *testing.T) {
+	tier.Need(t, tier.Normal, "runs two clusters")
+	c := filesOf(t, "    config: {unclean.leader.election.enable: true}\n", threeNodes, topicOf("t", "replicas: 3, config: {min.insync.replicas: 2, unclean.leader.election.enable: false}"))
+	if a := ask(t, c, "pod-restart-leader-lagging", 1); a.Word != Loses || !strings.Contains(a.Reason, "without the records (lost: the committed offsets in __consumer_offsets)") {
+		t.Errorf("%s (%s)", a.Word, a.Reason)
+	}
+	c.Set("offsets.topic.replication.factor", "2")
+	if a := ask(t, c, "all-pods-restart", 1); a.Word != Blocks {
+		t.Errorf("%s (%s)", a.Word, a.Reason)
+	}
+}
+
 func TestLostCommitsAreALoss(t *testing.T) {
 	r := cluster.Result{Verdict: cluster.Pass, Commits: []cluster.Outage{{Topic: "__consumer_offsets"}}, LossesIn: []cluster.PartitionLoss{{Topic: "__consumer_offsets", Case: "E"}}}
 	if a := new(Cluster).Judge(Question{}, []cluster.Result{r}); a.Word != Loses {

@@ -54,7 +54,7 @@ type Result struct {
 	Losses      []LossLine       // descriptions of the allowed losses that occurred
 	Allowed     []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
 	Ledger      []string         // losses that the configuration allows after these faults, with the reason
-	LossesIn    []PartitionLoss  // the same losses, by partition
+	LossesIn    []PartitionLoss  // those of them that occurred, by partition; unclean elections only with RunOptions.Availability
 	Commits     []Outage         // for each client of RunOptions.Commits, its coordinator and the longest time without a commit (Write)
 	Outages     []Outage         // for each partition, how long it could not be written or read
 	Evaluations []checks.Evaluation

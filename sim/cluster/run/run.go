@@ -100,6 +100,7 @@ type run struct {
 	failovers    failovers
 	watch        watch
 	avail        availabilityLog
+	rollbacks    rollbacks // with RunOptions.Availability
 	inj          *faults.Injector
 	phase        string
 	lateRequests []checks.LateRequest
@@ -231,6 +232,9 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	if f, proposed := f.(view.ISRProposed); proposed {
 		r.OnISRProposed(f)
 	}
+	if r.o.Availability {
+		r.rollbacks.fact(f)
+	}
 	r.failovers.fact(at, f)
 	r.Triggers.OnFact(node, f)
 	if _, offline := f.(view.VolumeOffline); offline {
@@ -257,6 +261,9 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact) {
 	if !r.o.BlackBox {
 		r.panel.OnFact(at, node, inc, f.Fact)
+	}
+	if r.o.Availability {
+		r.rollbacks.fact(f.Fact)
 	}
 	r.Triggers.OnLentFact(node, f)
 	if r.o.OnFact != nil {
