@@ -16,6 +16,7 @@ type content struct {
 	lent   int64 // the first chunk must not change below this position: view has returned it
 	// outgrown are earlier, smaller arrays of the first chunk that view has returned. They wait for Volume.Free.
 	outgrown [][]byte
+	damage   []damage // ranges that do not overlap
 }
 
 // read copies the available bytes from pos on and returns their number.
@@ -29,8 +30,9 @@ func (c *content) read(pos int64, b []byte) int {
 	return n
 }
 
-// write overwrites or extends the content. A gap is filled with zeros.
+// write overwrites or extends the content, and ends the damage in that range. A gap is filled with zeros.
 func (c *content) write(pos int64, b []byte) {
+	c.forgetDamage(pos, pos+int64(len(b)))
 	if pos > c.size {
 		c.resize(pos)
 	}
@@ -101,6 +103,7 @@ func (c *content) resize(size int64) {
 		c.extend(nil, int(min(size-c.size, chunkBytes-c.size%chunkBytes)))
 	}
 	if size < c.size {
+		c.forgetDamage(size, c.size)
 		c.chunks = c.chunks[:int((size+chunkBytes-1)/chunkBytes)]
 		if rest := int(size % chunkBytes); rest > 0 {
 			last := &c.chunks[len(c.chunks)-1]

@@ -94,3 +94,69 @@ func TestShortReadGetsSomething(t *testing.T) {
 		t.Errorf("a region that is sent is read on after a short read: %v", err)
 	}
 }
+
+func TestDamageFollowsItsFile(t *testing.T) {
+	writeAt := func(f engine.FileID, pos int64, s string) *engine.DiskOp {
+		return &engine.DiskOp{Kind: engine.OpWriteAt, File: f, Pos: pos, Data: []byte(s)}
+	}
+	for _, c := range []struct {
+		name, path, want string // want is "" for a file without damage
+		do               func(b *bench, f engine.FileID)
+	}{
+		{"an append", "f", "0123456789a", func(b *bench, f engine.FileID) { b.Do(appendOp(f, []byte("a"))) }},
+		{"a rename", "g", "0123456789", func(b *bench, _ engine.FileID) {
+			b.Do(&engine.DiskOp{Kind: engine.OpRename, Path: "f", NewPath: "g"})
+		}},
+		{"more damage to the same byte", "f", "0123456789", func(b *bench, _ engine.FileID) { b.v.Rot("f", 4, 2) }},
+		{"a truncation after it", "f", "01234", func(b *bench, f engine.FileID) { b.Do(truncateOp(f, 5)) }},
+		{"the same bytes after a truncation", "f", "", func(b *bench, f engine.FileID) {
+			b.Do(truncateOp(f, 4), appendOp(f, []byte("556789")))
+		}},
+		{"other bytes are written", "f", "", func(b *bench, f engine.FileID) { b.Do(writeAt(f, 3, "abc")) }},
+		{"the damaged bytes are written back", "f", "0123456789", func(b *bench, f engine.FileID) { b.Do(writeAt(f, 3, "355")) }},
+		{"a misdirected write", "f", "0123456789lost", func(b *bench, f engine.FileID) {
+			b.v.Misdirect(func(Write) (Place, bool) { return Place{"f", 0}, true })
+			b.Do(appendOp(f, []byte("lost")))
+		}},
+	} {
+		b := newBench(1)
+		f := b.create(t, "f")
+		b.Do(appendOp(f, []byte("0123456789")))
+		b.v.Rot("f", 4, 1)
+		c.do(b, f)
+		if got := b.v.ReadIntact(c.path); string(got) != c.want {
+			t.Errorf("%s: the intact content is %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// Whatever a power failure keeps of a truncation and of later writes, a file has damage exactly if it has the wrong byte.
+func TestDamageFollowsAPowerFailure(t *testing.T) {
+	outcomes := map[bool]int{}
+	for seed := range uint64(200) {
+		b := newBench(seed)
+		f := b.create(t, "f")
+		b.Do(&engine.DiskOp{Kind: engine.OpSyncDir, Path: "."})
+		b.Do(appendOp(f, bytes.Repeat([]byte("b"), 1500)), syncOp(f))
+		b.v.Rot("f", 700, 'b'^'!')
+		b.Do(truncateOp(f, 100), appendOp(f, bytes.Repeat([]byte("b"), 1400)))
+		b.v.Rot("f", 1200, 'b'^'!')
+		if seed%2 == 0 {
+			b.v.Fail(FailSync, 0, 1)
+			b.Do(syncOp(f), syncOp(f))
+		}
+		b.v.PowerFail()
+		got, _ := b.v.ReadFile("f")
+		var want []byte
+		if bytes.Contains(got, []byte("!")) {
+			want = bytes.ReplaceAll(got, []byte("!"), []byte("b"))
+		}
+		if intact := b.v.ReadIntact("f"); !bytes.Equal(intact, want) {
+			t.Fatalf("seed %d: the file has %q, but its intact content is %q", seed, got, intact)
+		}
+		outcomes[len(got) > 700 && got[700] == '!']++
+	}
+	if len(outcomes) != 2 {
+		t.Errorf("the first damage is back in %d runs, and gone in %d", outcomes[true], outcomes[false])
+	}
+}

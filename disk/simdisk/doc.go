@@ -8,6 +8,9 @@
 // power failure undoes all changes in the list, newest first, which restores the durable image.
 // Then it applies a random subset again: each write is kept, lost or torn by sector.
 //
+// A file also has the ranges that Rot and Misdirect have damaged, with the bytes that belong there. Checkers get
+// them from ReadIntact, and need no list of their own.
+//
 // # A sync that fails
 //
 // As on ext4 and XFS (Rebello et al., "Can Applications Recover from fsync

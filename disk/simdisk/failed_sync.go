@@ -27,28 +27,28 @@ func (f *inode) applySync() {
 // were neither repeated nor truncated since.
 func (f *inode) rebase() {
 	from := min(f.firstUnsynced(), f.data.size)
-	shown := f.data.bytes(from, f.data.size)
+	shown := f.data.piece(from, f.data.size)
 	redo := f.undo()
 	for i := range f.changes {
 		switch c := &f.changes[i]; {
 		case c.truncate:
 			f.data.resize(c.end)
 		case !c.dropped:
-			f.data.write(c.pos, redo[i])
+			f.data.restore(redo[i])
 		}
 	}
 	durable := f.data.bytes(from, f.data.size) // never longer than the visible content
 	clear(f.changes)
 	f.changes = f.changes[:0]
-	for _, r := range differing(from, durable, shown[:len(durable)]) {
+	for _, r := range differing(from, durable, shown.data[:len(durable)]) {
 		f.changes = append(f.changes, change{
-			pos: r.From, end: r.To, oldSize: f.data.size, undo: slices.Clone(durable[int(r.From-from):int(r.To-from)]), dropped: true,
+			pos: r.From, end: r.To, oldSize: f.data.size, undo: f.data.piece(r.From, r.To), dropped: true,
 		})
 	}
-	if end := from + int64(len(shown)); end > f.data.size {
+	if end := shown.end(); end > f.data.size {
 		f.changes = append(f.changes, change{pos: f.data.size, end: end, oldSize: f.data.size, dropped: true})
 	}
-	f.data.write(from, shown)
+	f.data.restore(shown)
 }
 
 // differing lists the sectors in which b differs from a, where a starts at pos of the file. If b is

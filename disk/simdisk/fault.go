@@ -120,7 +120,7 @@ func (v *Volume) Rot(path string, pos int64, mask byte) bool {
 	}
 	var b [1]byte
 	f.data.read(pos, b[:])
-	f.data.write(pos, []byte{b[0] ^ mask})
+	f.data.corrupt(pos, []byte{b[0] ^ mask})
 	return true
 }
 

@@ -1,5 +1,7 @@
 package simdisk
 
+import "slices"
+
 // Write is a write that has not reached the disk yet.
 type Write struct {
 	Path string
@@ -40,12 +42,15 @@ func (v *Volume) misdirected(f *inode, pos int64, b []byte) bool {
 	v.misdirect = nil
 	sectors := Sectors(f.data.view(0, f.data.size), pos, b)
 	if g := v.lookup(at.Path); g != nil && !g.dir && at.Pos < g.data.size {
-		g.data.write(at.Pos, sectors[:min(int64(len(sectors)), g.data.size-at.Pos)])
+		g.data.corrupt(at.Pos, sectors[:min(int64(len(sectors)), g.data.size-at.Pos)])
 	}
-	if end := pos + int64(len(b)); end > f.data.size {
+	end := pos + int64(len(b))
+	if end > f.data.size {
 		f.wrote(f.data.size, int(end-f.data.size))
 		f.data.resize(end)
 	}
+	f.data.forgetDamage(pos, end)
+	f.data.damage = append(f.data.damage, damage{pos, slices.Clone(b)})
 	return true
 }
 

@@ -99,7 +99,7 @@ func (v *Volume) put(f *inode, pos int64, b []byte) {
 		return
 	}
 	f.wrote(pos, len(b))
-	f.data.write(pos, b)
+	f.data.overwrite(pos, b)
 }
 
 func (v *Volume) read(f *inode, pos int64, b []byte) (int, error) {

@@ -18,7 +18,7 @@ type change struct {
 	dropped  bool  // a failed sync has dropped this write: no later sync makes it durable
 	pos, end int64 // written range; for a truncation end is the new size
 	oldSize  int64
-	undo     []byte // the bytes that were overwritten from pos on, or truncated after end
+	undo     *piece // the bytes that were overwritten or truncated; nil for none
 }
 
 // wrote records an unsynced write of n bytes at pos. Call it before the content changes.
@@ -37,7 +37,7 @@ func (f *inode) wrote(pos int64, n int) {
 	}
 	c := change{pos: pos, end: end, oldSize: f.data.size}
 	if pos < f.data.size {
-		c.undo = f.data.bytes(pos, min(end, f.data.size))
+		c.undo = f.data.piece(pos, min(end, f.data.size))
 	}
 	f.changes = append(f.changes, c)
 }
@@ -46,7 +46,7 @@ func (f *inode) wrote(pos int64, n int) {
 func (f *inode) resized(size int64) {
 	c := change{truncate: true, end: size, oldSize: f.data.size}
 	if size < f.data.size {
-		c.undo = f.data.bytes(size, f.data.size)
+		c.undo = f.data.piece(size, f.data.size)
 	}
 	f.changes = append(f.changes, c)
 }
@@ -67,22 +67,18 @@ func (f *inode) firstUnsynced() int64 {
 // undoChange undoes c. All later changes must have been undone before.
 func (f *inode) undoChange(c *change) {
 	f.data.resize(c.oldSize)
-	switch {
-	case len(c.undo) == 0:
-	case c.truncate:
-		f.data.write(c.end, c.undo)
-	default:
-		f.data.write(c.pos, c.undo)
+	if c.undo != nil {
+		f.data.restore(c.undo)
 	}
 }
 
 // undo undoes all changes, newest first. It returns the data of each write.
-func (f *inode) undo() (redo [][]byte) {
-	redo = make([][]byte, len(f.changes))
+func (f *inode) undo() (redo []*piece) {
+	redo = make([]*piece, len(f.changes))
 	for i := len(f.changes) - 1; i >= 0; i-- {
 		c := &f.changes[i]
 		if !c.truncate {
-			redo[i] = f.data.bytes(c.pos, c.end)
+			redo[i] = f.data.piece(c.pos, c.end)
 		}
 		f.undoChange(c)
 	}
@@ -124,9 +120,9 @@ func (f *inode) loseUnsynced(l loss) {
 		case fate == 0 && c.truncate:
 			f.data.resize(c.end)
 		case fate == 0:
-			f.data.write(c.pos, redo[i])
+			f.data.restore(redo[i])
 		case fate == 2 && !c.truncate:
-			f.tear(c.pos, redo[i], l.draw)
+			f.tear(redo[i], l.draw)
 		}
 	}
 	if !truncated && durable < full && l.mood > 1 {
@@ -142,14 +138,13 @@ func (f *inode) loseUnsynced(l loss) {
 	f.changes = nil
 }
 
-// tear writes some of the sectors of b, chosen at random.
-func (f *inode) tear(pos int64, b []byte, draw *engine.Stream) {
-	for len(b) > 0 {
-		n := min(len(b), SectorBytes-int(pos%SectorBytes))
+// tear writes some of the sectors of a piece, chosen at random.
+func (f *inode) tear(p *piece, draw *engine.Stream) {
+	for pos := p.pos; pos < p.end(); {
+		end := min(p.end(), pos+SectorBytes-pos%SectorBytes)
 		if draw.Chance(1, 2) {
-			f.data.write(pos, b[:n])
+			f.data.restore(p.part(pos, end))
 		}
-		b = b[n:]
-		pos += int64(n)
+		pos = end
 	}
 }
