@@ -8,6 +8,7 @@
 //   - a goroutine or timer belongs to the process of the goroutine that starts it, also if another one
 //     cancels the context of a context.AfterFunc
 //   - a kill runs no deferred function, and lets no goroutine of the process run again
+//   - a file belongs to the process that opens it, and a file lock to the process that takes it
 //   - the same seed and the same calls end the same goroutines at the same points
 //
 // Not here: connections and restarts (sim/bubble).

@@ -61,6 +61,8 @@ func Current() uint32 {
 func Kill(id uint32) (locks []string) {
 	exits.Delete(id)
 	detKill(id)
+	fileLocks.release(id)
+	files.release(id)
 	return leftLocks(func(process uint32, global, awaited bool) bool { return process == id && (global || awaited) })
 }
 
@@ -100,6 +102,12 @@ func lockedAt(pcs []uintptr) string {
 
 // Pause pauses a process or lets it continue.
 func Pause(id uint32, paused bool) { detPause(id, paused) }
+
+// Uninterrupted keeps the polls of the caller from taking virtual time.
+func Uninterrupted(on bool) { detExempt(on) }
+
+//go:linkname detExempt runtime.detExempt
+func detExempt(on bool)
 
 //go:linkname detStart runtime.detStart
 func detStart(seed uint64, random int32)

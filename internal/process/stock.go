@@ -26,7 +26,8 @@ func OnExit(id uint32, f func(code int)) {}
 func Current() uint32 { return 0 }
 
 // Kill ends all goroutines and timers of a process at this instant, without their deferred
-// functions. The caller must belong to another process. The result names the locks that stay
+// functions. It closes the files, pipes and sockets that the process has opened, and releases its file locks.
+// The caller must belong to another process. The result names the locks of package sync that stay
 // locked and that others may need: locks in global variables, and those for which a goroutine waits
 // now. See AwaitedLocks for the others.
 func Kill(id uint32) (locks []string) { return nil }
@@ -38,3 +39,7 @@ func AwaitedLocks() []string { return nil }
 // Pause stops the goroutines and timers of a process, or lets them continue, as SIGSTOP and SIGCONT do. Time
 // goes on for the others. When the process continues, its expired timers fire.
 func Pause(id uint32, paused bool) {}
+
+// Uninterrupted sets whether the calling goroutine runs until it waits. Other goroutines sleep for a moment when they
+// have polled the clock, channels or contexts thousands of times at one instant, so that virtual time passes.
+func Uninterrupted(on bool) {}

@@ -13,6 +13,7 @@ type detState struct {
 	mapSeed uint64           // hash seed of all maps that the bubble makes
 	ids     uint64           // object numbers given, see detPtrID
 	kept    []unsafe.Pointer // see detKeep
+	naps    int64            // see detPoll
 
 	mu       mutex    // guards the fields below
 	holder   guintptr // goroutine that has the token

@@ -5,6 +5,7 @@ import _ "unsafe" // for go:linkname
 // detGoroutine is what a goroutine has beside Go's own fields, the field det of a g.
 type detGoroutine struct {
 	locks   detHeld
+	polls   detPolls
 	process uint32     // see detProcess
 	birth   uint32     // order in which the goroutines of the bubble were started
 	sema    uintptr    // address of the semaphore that woke it, until it runs
