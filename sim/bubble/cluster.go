@@ -27,7 +27,8 @@ type Config struct {
 	// Limit is the maximum virtual time that the function may take; one hour if zero.
 	Limit time.Duration
 	// Patience is a limit in real time. If virtual time does not advance for so long,
-	// the process ends and prints all stacks. One minute if zero.
+	// the process ends and prints all stacks. A process that computes gets up to six
+	// times as long on a busy machine. One minute if zero.
 	Patience time.Duration
 	// InOrder makes simrun test run goroutines in the order in which they became ready. Without it,
 	// the seed also determines their order.
@@ -281,7 +282,8 @@ func (c *Cluster) act(err *error, f func()) {
 }
 
 // Draw generates a plan like cluster.Draw, but without clients and without the faults
-// that name them. So only your clients use its topics.
+// that name them. So only your clients use its topics. The seed chooses many broker
+// configs; set Plan.Settings to nil for Kafka's defaults.
 func Draw(seed uint64, o cluster.Options) (cluster.Plan, error) {
 	p, err := cluster.Draw(seed, o)
 	if err != nil {

@@ -83,6 +83,7 @@ func (d *driver) since() time.Duration { return time.Since(d.start) + time.Durat
 // loop is the main loop of the driver's goroutine.
 func (d *driver) loop() {
 	defer close(d.ended)
+	process.Uninterrupted(true)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for !d.quit {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/process"
 	"trial/sim/cluster"
 )
 
@@ -70,6 +71,7 @@ func (c *Cluster) Enter() (leave func(), err error) {
 	if c.d.entered.Load() { // no other goroutine runs now, so the caller itself has entered
 		return func() {}, nil
 	}
+	process.Uninterrupted(true)
 	granted := make(chan struct{})
 	k := &call{done: make(chan struct{})}
 	k.f = func() {
@@ -78,13 +80,13 @@ func (c *Cluster) Enter() (leave func(), err error) {
 		c.d.wait() // this also returns if the caller is killed
 		c.d.entered.Store(false)
 	}
-	if !c.box.send(k) {
-		return nil, errEnded
+	if c.box.send(k) {
+		select {
+		case <-granted:
+			return func() { c.d.entered.Store(false); process.Uninterrupted(false) }, nil
+		case <-k.done: // the driver has ended
+		}
 	}
-	select {
-	case <-granted:
-		return func() { c.d.entered.Store(false) }, nil
-	case <-k.done: // the driver has ended
-		return nil, errEnded
-	}
+	process.Uninterrupted(false)
+	return nil, errEnded
 }

@@ -37,8 +37,9 @@ type Exit struct {
 //
 // The life of a node is the life of its process:
 //
-//   - A kill or a power failure ends all goroutines at that instant, without their deferred functions, and
-//     resets the connections. When the fault ends, a new process calls run again.
+//   - A kill or a power failure ends all goroutines at that instant, without their deferred functions. It
+//     resets the connections, closes the files that the process has opened, and releases its file locks. When the fault
+//     ends, a new process calls run again.
 //   - A pause stops all goroutines and timers until it ends.
 //   - A clean stop cancels ctx. The process has 30 seconds to return; after that it is killed.
 //   - If run returns an error, the process has failed. It starts again after one second. This time doubles

@@ -3,6 +3,7 @@ package bubble
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
@@ -72,9 +73,9 @@ func (w *watchdog) runOutside(patience time.Duration) (end func()) {
 }
 
 func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
-	tick := time.NewTicker(max(patience/20, 50*time.Millisecond))
+	tick := time.NewTicker(min(max(patience/20, 50*time.Millisecond), 500*time.Millisecond))
 	defer tick.Stop()
-	last, since := int64(-1), time.Now()
+	last, since, cpu, calls := int64(-1), time.Now(), cpuTime(), runtime.NumCgoCall()
 	for {
 		select {
 		case <-stop:
@@ -82,14 +83,35 @@ func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
 		case <-tick.C:
 		}
 		if v := w.virtual.Load(); v != last || w.off.Load() {
-			last, since = v, time.Now()
+			last, since, cpu = v, time.Now(), cpuTime()
 			continue
 		}
-		if time.Since(since) < patience {
-			continue
+		if runtime.NumCgoCall() != calls && inLibrdkafka(stacks(true)) {
+			w.fail(time.Duration(last), "a goroutine waits in librdkafka, and a client that uses cgo cannot work in a bubble: C code has threads, sockets and a clock of its own")
 		}
-		w.fail(time.Duration(last), fmt.Sprintf("for %v of real time, a goroutine of the bubble has been running, or waits in a way that synctest does not count as blocked (a sync.Mutex, a real socket, a channel made outside the bubble)", patience))
+		if exhausted(patience, time.Since(since), cpuTime()-cpu) {
+			w.fail(time.Duration(last), fmt.Sprintf("for %v of real time, a goroutine of the bubble has been running, or waits in a way that synctest does not count as blocked (a sync.Mutex, a real socket, a channel made outside the bubble)", patience))
+		}
 	}
+}
+
+// exhausted reports whether virtual time has stood still for too long. A process that computes gets the same processor
+// time on a busy machine as on an idle one, within bounds. A process that hardly uses any is waiting.
+func exhausted(patience, real, cpu time.Duration) bool {
+	return real >= patience && (cpu >= patience || cpu < real/20 || real >= 6*patience)
+}
+
+// librdkafka matches the frame of a call of this library, or of the C functions of confluent-kafka-go.
+var librdkafka = regexp.MustCompile(`\._Cfunc_rd_kafka_|/confluent-kafka-go\S*\._Cfunc_`)
+
+// inLibrdkafka reports whether a goroutine of a bubble is in a call of librdkafka.
+func inLibrdkafka(stacks []byte) bool {
+	for g := range strings.SplitSeq(string(stacks), "\n\n") {
+		if head, _, _ := strings.Cut(g, "\n"); strings.Contains(head, "synctest bubble") && librdkafka.MatchString(g) {
+			return true
+		}
+	}
+	return false
 }
 
 // fail ends the process, because virtual time does not advance.
