@@ -26,7 +26,8 @@ type failure struct {
 	known   bool // from the corpus
 	fixed   bool // known, but its plan passes now
 	shrunk  *plan.Plan
-	attempt int // number of runs for shrinking
+	attempt int  // number of runs for shrinking
+	limited bool // shrinking has used all its runs or its time
 }
 
 // done uses the result of a trial.
@@ -130,6 +131,7 @@ func (h *huntCommand) shrink(ctx context.Context) {
 		f, begun := *list[i], time.Now()
 		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }
 		best, res, used := cluster.ShrinkWith(f.plan, cluster.ShrinkOptions{Budget: budget, Stop: stop})
+		f.limited = used >= budget || stop()
 		if f.attempt = used; res.Failed() {
 			f.shrunk, f.reason = &best, res.Sentence()
 		}

@@ -145,6 +145,9 @@ func (r *huntReport) shrunk(f *failure) {
 	}
 	r.screen.say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.rule, len(f.plan.Faults), len(f.shrunk.Faults), f.attempt))
 	r.screen.plan(f.shrunk.Faults.String())
+	if f.limited {
+		r.screen.say(4, "shrinking has reached its limit: simrun shrink may find a smaller plan")
+	}
 	r.screen.command(2, "replay", f.replay())
 }
 

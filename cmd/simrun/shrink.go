@@ -109,6 +109,7 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 		}
 		w.say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs; the plan still passes and shows %s:\n", len(p.Faults), len(best.Faults), used, show))
 		w.plan(best.Faults.String())
+		printLimit(w, used, o)
 		return keep(w, best, "It shows "+show.String()+": "+sample(&res, show)+"\n", show.directives(), out)
 	}
 	if !res.Failed() {
@@ -119,6 +120,7 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 	printAtOnce(w, &res)
 	w.say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs, with a violation of the same rule (%s):\n", len(p.Faults), len(best.Faults), used, res.First()))
 	w.plan(best.Faults.String())
+	printLimit(w, used, o)
 	story := res.Sentence() + "\n"
 	for _, v := range res.AtOnce() {
 		story += alsoViolated(&v) + "\n"
@@ -130,6 +132,13 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 		w.command(0, "why", command("simrun why "+planArg(out)))
 	}
 	return errVerdict
+}
+
+// printLimit says if the search has used all its runs.
+func printLimit(w *screen, used int, o cluster.ShrinkOptions) {
+	if used >= o.Budget {
+		w.say(4, fmt.Sprintf("shrinking has reached its limit (--budget %d): there may be a smaller plan", o.Budget))
+	}
 }
 
 // printAtOnce prints the other rules that were violated at the same time as the first one.

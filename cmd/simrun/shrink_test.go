@@ -22,7 +22,7 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := filepath.Join(dir, "out.plan")
-	if code, said, errs := simrun(t, "shrink", idle, "-o", out); code != exitFail || !strings.Contains(said, "1 faults shrunk to 0") {
+	if code, said, errs := simrun(t, "shrink", idle, "-o", out); code != exitFail || !strings.Contains(said, "1 faults shrunk to 0") || strings.Contains(said, "its limit") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
 	f := corpusFile(t, out)
@@ -32,7 +32,7 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 
 	canary := "../../seeds/canary-c3-only-holder-lost.plan"
 	code, said, errs := simrun(t, "shrink", canary, "--loses", "C3", "--keep-times", "--budget", "5", "-o", out)
-	if code != exitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") {
+	if code != exitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "has reached its limit (--budget 5)") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
 	if f = corpusFile(t, out); !slices.Equal(f.Loses, []string{"C3"}) || !strings.Contains(f.Story, "committed records were lost") {

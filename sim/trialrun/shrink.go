@@ -13,8 +13,8 @@ const ShrinkBudget = 500
 // Shrink looks for the smallest plan that violates the same rule first as p does. It removes and
 // simplifies faults, then removes clients, shortens the run, sets parameters to their defaults, and
 // tries the faults again. It makes at most budget runs. It returns the smallest plan, its result
-// and the number of runs. If p passes or no smaller plan fails, the plan is p. progress, if not
-// nil, is called after every run.
+// and the number of runs; if that is budget, there may be a smaller plan. If p passes or no smaller
+// plan fails, the plan is p. progress, if not nil, is called after every run.
 func (s *System) Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
 	sh := &shrinker{sys: s, budget: budget, progress: progress, best: p.Clone(), used: 1}
 	sh.result = s.Run(p, RunOptions{})
