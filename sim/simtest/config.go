@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,10 +17,12 @@ import (
 type Config struct {
 	Brokers int // 3; each is also a controller
 	Topics  []Topic
-	// Set holds configs of brokers, or of all topics, by Kafka's names. Timeouts that
-	// are not set here are chosen from the seed. All other configs have Kafka's
+	// Set holds configs of brokers, or of all topics, by Kafka's names. In Live all other configs have Kafka's
 	// defaults, except that the topics of the coordinators have 3 partitions instead of 50.
 	Set map[string]string
+	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, as
+	// it always does in Run. Some values are far from those of real clusters, and a correct service may fail with them.
+	RandomConfigs bool
 
 	// Users, ACLs and Quotas exist when the function starts (docs/ACCESS.md). With a user or an ACL, clients must
 	// authenticate. With an ACL, they may do only what ACLs allow.
@@ -43,13 +46,17 @@ type Config struct {
 
 	Seeds      int           // 10; number of seeds, unless SIM_RUNS is set
 	ShrinkRuns int           // 100; maximum number of runs for shrinking
+	ShrinkTime time.Duration // 4 h; maximum sum of the virtual time of these runs
 	Limit      time.Duration // 5 min, or 15 min for consumer groups; how long Await waits, in virtual time
+	// Patience is how long goroutines of Live may compute, or wait for something outside the simulation, while virtual
+	// time stands still; 10 s of real time. On a busy machine they may compute up to six times as long.
+	Patience time.Duration
 	// Mutant enables a mutant, in a test binary that is built with the tag mutants.
 	Mutant string
 	// Plan, if set, can change the plan of each seed before it runs.
 	Plan func(p *cluster.Plan)
 
-	services bool // the random faults also affect services; set by Live
+	services bool // set by Live
 }
 
 // Topic is a topic that exists when the function starts.
@@ -84,6 +91,7 @@ func (c Config) withDefaults() Config {
 	if c.FaultsFor == 0 {
 		c.FaultsFor = time.Duration(cluster.DefaultFor)
 	}
+	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, 4*time.Hour), cmp.Or(c.Patience, 10*time.Second)
 	if c.Limit == 0 {
 		c.Limit = defaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
 	}
@@ -112,6 +120,9 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 	c.setCoordinators(&p)
 	if err != nil {
 		return p, err
+	}
+	if c.services && !c.RandomConfigs {
+		c.resetRandom(&p)
 	}
 	p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
 	if c.Plan != nil {

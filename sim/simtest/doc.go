@@ -17,6 +17,7 @@
 //
 // Environment variables select the seeds: SIM_SEED=0x2a runs one seed, SIM_RUNS=1000
 // runs 1000 seeds, and SIM_PLAN=FILE runs the plan file that a failure has written.
+// A replay line also has SIM_SHRUNK, which makes the seed repeat the shrunk failure.
 // With -short, only a few seeds run.
 //
 // # Groups and transactions
@@ -65,8 +66,9 @@
 //
 // # Services
 //
-// Live runs services that need no changes, with any Kafka client, in virtual time. Faults kill and restart
-// them as they do with brokers. Effects compares what a service did with the records that brokers
+// Live runs services that need no changes, with any Kafka client that is written in Go, in virtual time. Clients that
+// use cgo, such as confluent-kafka-go, cannot work. Faults kill and restart services as they do with
+// brokers. Effects compares what a service did with the records that brokers
 // acknowledged, and explains the first record for which this is wrong:
 //
 //	func TestPayments(t *testing.T) {
@@ -84,7 +86,8 @@
 //		})
 //	}
 //
-// Live has the config, seeds, faults, conditions and reports of Run. Each run is a process of its own, so a panic or
+// Live has the config, seeds, faults, conditions and reports of Run, but its brokers have Kafka's default configs.
+// Each run is a process of its own, so a panic or
 // os.Exit of a service is a failure like any other. With simrun test, a seed gives the same run in every
 // process, and failures are shrunk and replayed; go test cannot do that. SIM_PROCESS=same runs everything in
 // the process of the test, for debuggers; -cover does so, too.
@@ -95,7 +98,8 @@
 //     derived from its name; for Live this needs simrun test
 //   - the function runs again for every seed, every repetition and every step of
 //     shrinking, so it must create all its state itself
-//   - shrinking keeps only plans that fail with the same verdict
+//   - shrinking keeps only plans that fail with the same verdict; runs and virtual
+//     time limit it, so every machine gives the same result
 //
 // Not here: the run itself (sim/cluster), the rules (checks), generated plans for
 // property tests (sim/simtest/gen).

@@ -36,10 +36,9 @@ type order struct {
 	Test string // t.Name() of the call
 	Call int    // which call of Live in this test, counted from 1
 	artifacts
-	Want     string // key of a failure that ends the run at once
-	Verbose  string // value of -test.v for the test
-	Patience time.Duration
-	Limit    time.Duration // real time
+	Want     string    // key of a failure that ends the run at once
+	Verbose  string    // value of -test.v for the test
+	Deadline time.Time // zero if there is none
 }
 
 // runDir is the folder of the run if this is a process that Live has started.
@@ -115,9 +114,15 @@ func (r *runner) asChild(t *testing.T, call int) {
 			panic(fmt.Sprintf("simtest: %v", err))
 		}
 	}
-	r.sink, r.patience, r.clock = write, o.Patience, sharedClock(filepath.Join(runDir, fileClock))
-	time.AfterFunc(o.Limit, func() { tooSlow(o.Limit) })
+	r.sink, r.clock = write, sharedClock(filepath.Join(runDir, fileClock))
+	if !o.Deadline.IsZero() {
+		time.AfterFunc(time.Until(o.Deadline), tooSlow)
+	}
+	outside := librdkafkaClients()
 	r.inBubble(t, a, opts, o.artifacts, o.Want, func(out outcome) {
+		if librdkafkaClients() > outside {
+			out.fails = []failure{{cClient, unknown, cClientText}}
+		}
 		write(note{Kind: noteEnd, End: out.summary()})
 		os.Exit(exitDone)
 	})
@@ -131,14 +136,14 @@ func (r *runner) create(t *testing.T, name string) *os.File {
 	return f
 }
 
-// tooLong begins the message of tooSlow.
-const tooLong = "the run has not ended after"
+// tooLong is the message of tooSlow.
+const tooLong = "the -timeout of go test has ended this run before it had a result: raise -timeout, or run fewer seeds"
 
 // tooSlow ends the process with the stacks of all goroutines.
-func tooSlow(limit time.Duration) {
+func tooSlow() {
 	stacks := make([]byte, 4<<20)
 	fmt.Fprintf(os.Stderr, "%s\n", stacks[:runtime.Stack(stacks, true)])
-	panic(fmt.Sprintf("%s %v of real time", tooLong, limit))
+	panic("bubble: " + tooLong)
 }
 
 // summary is the part of an outcome that the notes before it do not have.

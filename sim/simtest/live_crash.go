@@ -1,9 +1,11 @@
 package simtest
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"trial/clock"
 )
@@ -13,6 +15,8 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 	what, stacks := message(crash), parseStacks(crash)
 	f := failure{at: at}
 	switch {
+	case frozen(what) && strings.Contains(what, "librdkafka"): // earlier failures are its result
+		o.fails, f = nil, failure{cClient, unknown, cClientText}
 	case len(o.fails) > 0: // it failed before
 		return
 	case crash == "":
@@ -20,21 +24,21 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 		if len(o.script.calls) == 0 && strings.Contains(output, "\nPASS\n") {
 			f.key, f.text = "process", noTests(status)
 		}
+	case what == tooLong:
+		f.key, f.text = timedOut, what
+		_, o.stack = r.shorten(r.hindrance(output).frames)
 	case frozen(what):
-		g := r.blame(parseStacks(output), hinders)
-		f.key, f.text = "frozen", what
-		if !strings.HasPrefix(what, tooLong) {
-			f.text = "virtual time has stopped: " + g.obstacle()
-			if _, held, found := strings.Cut(what, "locks of killed processes: "); found {
-				f.text += ". Killed processes held these locks: " + held
-			}
+		g := r.hindrance(output)
+		f.key, f.text = frozenKey, "virtual time has stopped: "+g.obstacle(r.cfg.Patience)
+		if _, held, found := strings.Cut(what, "locks of killed processes: "); found {
+			f.text += ". Killed processes held these locks: " + held
 		}
 		o.stack = r.place(&f, g)
 		switch {
 		case deterministic:
 		case strings.Contains(output, "go-metrics.(*meterArbiter).tick("): // its ticker is a package variable
 			f.key, f.text = clientLock, "go test cannot continue this run: the metrics of a client, such as sarama, wait for real time. Set metrics.UseNilMetrics = true of go-metrics in an init function, or use simrun test"
-		case f.key == "frozen" && g.waitsForLock():
+		case f.key == frozenKey && g.waitsForLock():
 			f.key, f.text = clientLock, "go test cannot continue this run: goroutines of a client wait for a lock, and its owner waits for a time. simrun test can continue it"
 		}
 	case strings.Contains(what, "has not returned"):
@@ -52,10 +56,23 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 // clientLock is the key of a run that only the patched runtime can continue. It says nothing about the user's code.
 const clientLock = "client lock"
 
+// The keys of runs that real time has ended. The position of a goroutine can follow frozenKey.
+const (
+	frozenKey = "frozen"
+	timedOut  = "timeout"
+)
+
+// endsTest reports whether a run is neither repeated nor shrunk, and no further seed runs. Each of these runs would
+// wait for the same real time again.
+func (o *outcome) endsTest() bool {
+	key := o.key()
+	return key == cClient || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
+}
+
 // frozen reports whether a process ended because a run took too long in real time. Before the crash, it printed
 // the stacks of all goroutines.
 func frozen(what string) bool {
-	return strings.HasPrefix(what, tooLong) || strings.HasPrefix(what, "virtual time has not advanced")
+	return what == tooLong || strings.HasPrefix(what, "virtual time has not advanced")
 }
 
 // unknown is the time of a failure outside virtual time.
@@ -87,6 +104,14 @@ func (r *runner) blame(all []goroutine, guilty func(goroutine) bool) goroutine {
 	return all[0]
 }
 
+// hindrance returns the goroutine that stops virtual time. One that runs comes first, because others may wait for it.
+func (r *runner) hindrance(stacks string) goroutine {
+	if g := r.blame(parseStacks(stacks), func(g goroutine) bool { return hinders(g) && g.runs() }); g.state != "" {
+		return g
+	}
+	return r.blame(parseStacks(stacks), hinders)
+}
+
 // place adds the position of a goroutine to a failure, and returns its relevant frames.
 func (r *runner) place(f *failure, g goroutine) []string {
 	at, stack := r.shorten(g.frames)
@@ -98,22 +123,30 @@ func (r *runner) place(f *failure, g goroutine) []string {
 }
 
 // obstacle says why a goroutine stops virtual time.
-func (g goroutine) obstacle() string {
+func (g goroutine) obstacle(patience time.Duration) string {
 	state, _, _ := strings.Cut(g.state, ",")
+	slow := fmt.Sprintf(" for %v. If it is only slow, raise Config.Patience", patience)
 	switch {
-	case state == "running" || state == "runnable":
-		return "this goroutine runs without waiting"
+	case slices.ContainsFunc(g.frames, func(f frame) bool { return strings.Contains(f.fn, "._Cfunc_") }):
+		return "this goroutine is in C code (cgo), which has threads, sockets and a clock outside the simulation," + slow
+	case g.runs() && !deterministic:
+		return "this goroutine runs without waiting" + slow + ". If it polls the clock, a channel or a context, simrun test lets time pass"
+	case g.runs():
+		return "this goroutine runs without waiting" + slow
 	case g.waitsForLock():
 		return "this goroutine waits for a lock. If its owner waits for a time, simrun test goes on, and go test cannot"
 	}
 	return "this goroutine waits for something outside the simulation (" + state + "), such as a socket, or a channel that was made before the run"
 }
 
+func (g goroutine) runs() bool { return strings.HasPrefix(g.state, "runn") } // running or runnable
+
 func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.state, "sync.") }
 
-// hinders reports whether a goroutine stops virtual time: it runs, or waits for something outside the bubble.
+// hinders reports whether a goroutine stops virtual time: it runs, or waits for something outside the bubble. With
+// the patched runtime, a goroutine that only waits for its turn is queued.
 func hinders(g goroutine) bool {
-	return strings.Contains(g.state, "synctest bubble") && !strings.Contains(g.state, "(durable)") &&
+	return strings.Contains(g.state, "synctest bubble") && !strings.Contains(g.state, "(durable)") && !strings.HasPrefix(g.state, "queued") &&
 		!slices.ContainsFunc(g.frames, func(f frame) bool {
 			return strings.HasSuffix(f.fn, "bubble.(*driver).loop") || strings.Contains(f.fn, "bubble.(*lockDetector)")
 		})

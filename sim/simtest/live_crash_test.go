@@ -18,6 +18,7 @@ func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 	for _, x := range []struct{ state, frames, want string }{
 		{"runnable", "", "b.go:42: virtual time has stopped: this goroutine runs without waiting"},
 		{"sync.Mutex.Lock", locks, "b.go:42: virtual time has stopped: this goroutine waits for a lock"},
+		{"syscall", "example.com/db._Cfunc_step(0x1)\n\t_cgo_gotypes.go:1 +0x1\n", "b.go:42: virtual time has stopped: this goroutine is in C code"},
 		{"IO wait", "", "something outside the simulation (IO wait)"},
 		{"chan receive", "github.com/rcrowley/go-metrics.(*meterArbiter).tick(...)\n\t/m/meter.go:239\n", "metrics.UseNilMetrics"},
 	} {
@@ -35,6 +36,31 @@ func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 		}
 		if out := outputOf(text, crash); !slices.Equal(out, []string{"hello"}) {
 			t.Errorf("%s: output %q", x.state, out)
+		}
+	}
+}
+
+func TestTheGoroutineThatRunsIsNamed(t *testing.T) {
+	const crash = "panic: bubble: virtual time has not advanced from 1s: for 10s of real time\n\ngoroutine 2 [running]:\n"
+	stack := func(state, fn string) string {
+		return "goroutine 5 [" + state + ", synctest bubble 1]:\ntrial/examples/a." + fn + "()\n\t/a/" + fn + ".go:1 +0x1\n\n"
+	}
+	for _, states := range [][2]string{{"queued", "runnable"}, {"queued", "syscall"}, {"sync.Mutex.Lock", "runnable"}} {
+		r, o := &runner{}, &outcome{}
+		r.crashed(o, 5, stack(states[0], "bystander")+stack(states[1], "spin")+crash, crash, "exit status 2")
+		if o.key() != "frozen spin.go:1" || !o.endsTest() {
+			t.Errorf("%q: %+v", states, o.fails)
+		}
+	}
+}
+
+func TestRealTimeAndClientsInCAreNoFaultOfTheService(t *testing.T) {
+	for what, key := range map[string]string{tooLong: timedOut, "virtual time has not advanced from 1s: a goroutine waits in librdkafka, and": cClient} {
+		crash := "panic: bubble: " + what + "\n\ngoroutine 2 [running]:\n"
+		r, o := &runner{}, &outcome{}
+		r.crashed(o, 5, crash, crash, "exit status 2")
+		if o.key() != key || !o.endsTest() {
+			t.Errorf("%s: %+v", what, o.fails)
 		}
 	}
 }

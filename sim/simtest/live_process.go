@@ -37,15 +37,12 @@ type processes struct {
 	dir  string        // for the folders of the runs
 	stop chan struct{} // closed at the end of the test
 	all  sync.WaitGroup
+
+	deadline time.Time // of the -timeout of go test; zero without one
 }
 
-// The limits of a run in real time.
-const (
-	runLimit       = 2 * time.Minute
-	patience       = 20 * time.Second // for virtual time to advance
-	shrinkPatience = 3 * time.Second
-	killWait       = 10 * time.Second // after the limit of the process itself
-)
+// reportTime is how long before the -timeout of go test the runs end, so that the test can report where they were.
+const reportTime = 2 * time.Second
 
 // run runs an attempt in a process of its own.
 func (p *processes) run(a attempt, o order) outcome {
@@ -61,6 +58,9 @@ func (p *processes) run(a attempt, o order) outcome {
 	}
 	defer os.RemoveAll(dir)
 	o.Test, o.Call, o.Verbose = p.test, p.call, flagValue("test.v")
+	if !p.deadline.IsZero() {
+		o.Deadline = p.deadline.Add(-reportTime)
+	}
 	text, err := json.Marshal(o)
 	if err != nil {
 		return notStarted(err)
@@ -73,7 +73,7 @@ func (p *processes) run(a attempt, o order) outcome {
 	if err != nil {
 		return notStarted(err)
 	}
-	status, err := p.start(dir, o.Limit+killWait)
+	status, err := p.start(dir)
 	if err != nil {
 		return notStarted(err)
 	}
@@ -86,7 +86,7 @@ func notStarted(err error) outcome {
 }
 
 // start runs the test binary and returns its exit status, as text.
-func (p *processes) start(dir string, limit time.Duration) (status string, err error) {
+func (p *processes) start(dir string) (status string, err error) {
 	out, err := os.Create(filepath.Join(dir, fileOut))
 	if err != nil {
 		return "", err
@@ -108,12 +108,10 @@ func (p *processes) start(dir string, limit time.Duration) (status string, err e
 	defer close(done)
 	go func() {
 		select {
-		case <-time.After(limit):
 		case <-p.stop:
+			_ = cmd.Process.Kill()
 		case <-done:
-			return
 		}
-		_ = cmd.Process.Kill()
 	}()
 	err = cmd.Wait()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {

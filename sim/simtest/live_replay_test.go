@@ -19,8 +19,8 @@ func TestAFailureOfAServiceIsShrunkAndReplays(t *testing.T) {
 		t.Fatalf("it says:\n%s", out)
 	}
 	line := find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} .* test -run '\^TestEarlyCommits\$' example\.com/shop)\n`)
-	again, failed := sh(t, dir, line) // shrinking has a time limit, so it may leave other faults
-	if got := find(t, again, story); !failed || !strings.Contains(got, "paid.AtLeastOnce: ") || !strings.Contains(got, " shrunk to ") {
+	again, failed := sh(t, dir, line)
+	if got := find(t, again, story); !failed || got != replayed(told) {
 		t.Errorf("%s told\n%s\ninstead of\n%s", line, got, told)
 	}
 }

@@ -38,7 +38,7 @@ func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	case func(*LiveCluster) error:
 		r.fn = func(c *Cluster) error { return f(&LiveCluster{c}) }
 	}
-	r.live, r.patience, r.cfg.services = true, patience, true
+	r.live, r.cfg.services = true, true
 	call := countCall(t)
 	if runDir != "" {
 		r.asChild(t, call)
@@ -50,6 +50,7 @@ func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 		return
 	}
 	r.procs = &processes{r: r, exe: exe, test: t.Name(), call: call, dir: t.TempDir(), stop: make(chan struct{})}
+	r.procs.deadline, _ = t.Deadline()
 	defer r.procs.wait()
 	r.allLive(t)
 }
@@ -61,7 +62,7 @@ func (r *runner) here(t *testing.T) {
 		t.Run(in.name, func(t *testing.T) {
 			t.Helper()
 			in.must(t)
-			r.inBubble(t, in.attempt, cluster.RunOptions{}, r.files(t, in.plan.Seed, in.replay), "", func(o outcome) { t.Helper(); r.result(t, in, &o, -1) })
+			r.inBubble(t, in.attempt, cluster.RunOptions{}, r.files(t, in.plan.Seed, in.replay), "", func(o outcome) { t.Helper(); r.result(t, in, &o) })
 		})
 	}
 }
@@ -100,6 +101,9 @@ func (r *runner) allLive(t *testing.T) {
 			r.judgeLive(t, in, results[i])
 			results[i].first, results[i].second = outcome{}, outcome{}
 		})
+		if r.over {
+			break
+		}
 	}
 	if 2*r.stuck > len(inputs) {
 		t.Errorf("go test could complete only %d of %s: run this test with %s, or see the skipped runs with -v", len(inputs)-r.stuck, count(len(inputs), "run"), deterministicTest())
@@ -116,49 +120,41 @@ func (r *runner) runSeed(in input, res *result, twice bool) {
 		files.Page, files.Title, files.Replay = filepath.Join(r.procs.dir, in.name+".html"), r.name+"/"+in.name, r.line(in.replay)
 	}
 	res.first = r.exec(in.attempt, files, "")
-	if res.repeated = deterministic && (twice || res.first.key() != ""); res.repeated {
+	if res.repeated = deterministic && (twice || res.first.key() != "") && !res.first.endsTest(); res.repeated {
 		res.second = r.exec(in.attempt, artifacts{}, "")
 	}
 }
 
 // exec runs an attempt in a process of its own.
 func (r *runner) exec(a attempt, files artifacts, want string) outcome {
-	wait := r.patience
-	if want != "" { // while shrinking, a run that stops must not use up the time
-		wait = min(wait, shrinkPatience)
-	}
-	o := r.procs.run(a, order{artifacts: files, Want: want, Patience: wait, Limit: runLimit})
+	o := r.procs.run(a, order{artifacts: files, Want: want})
 	o.live, o.files = true, files
 	return o
 }
 
-// judgeLive reports the result of a seed. It shrinks the first failure, if the runs can be repeated.
+// judgeLive reports the result of a seed, and whether its second run differs.
 func (r *runner) judgeLive(t *testing.T, in input, res *result) {
 	t.Helper()
 	o := &res.first
-	if res.repeated {
-		if why := differ(o, &res.second); why != "" {
-			t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
-			if o.key() == "" {
-				o = &res.second
-			}
-			if o.key() == "" {
-				return
-			}
-			r.result(t, in, o, -1)
-			return
-		}
+	r.over = o.endsTest() || res.second.endsTest()
+	why := differ(o, &res.second)
+	if !res.repeated || why == "" {
+		r.result(t, in, o)
+		return
 	}
-	used := -1
-	if o.key() != "" && deterministic && !r.shrunk && r.cfg.ShrinkRuns > 0 {
-		r.shrunk = true
-		in.attempt, used = r.shrink(in.attempt, o)
+	if !r.over {
+		t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
 	}
-	r.result(t, in, o, used)
+	if o.key() == "" {
+		o = &res.second
+	}
+	if o.key() != "" {
+		r.report(t, in.attempt, o, shrinking{runs: -1}, in.replay)
+	}
 }
 
-// result reports the outcome of a seed.
-func (r *runner) result(t *testing.T, in input, o *outcome, used int) {
+// result reports the outcome of a seed. It shrinks the first failure, if the runs can be repeated.
+func (r *runner) result(t *testing.T, in input, o *outcome) {
 	t.Helper()
 	if o.skipped {
 		t.Skip(escape.Text(strings.TrimSpace(strings.Join(o.output, "\n"))))
@@ -174,7 +170,11 @@ func (r *runner) result(t *testing.T, in input, o *outcome, used int) {
 		r.stuck++
 		t.Skipf("%s\nreplay: %s", escape.Text(o.fails[0].String()), r.line(in.replay))
 	}
-	r.report(t, in.attempt, o, used, in.replay)
+	if o.key() == cClient {
+		t.Fatal(o.fails[0].text)
+	}
+	how := r.shrinkFirst(&in, o)
+	r.report(t, in.attempt, o, how, in.replay)
 }
 
 // wait ends the processes that still run.

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -16,6 +17,7 @@ const (
 	withoutKey = "without"       // omitted faults of the function, counted from 1: without 1 3
 	countKey   = "count"         // a smaller result of a call of Count: count 2 10
 	copiesKey  = "replicas"      // fewer machines of a service: replicas payments 1
+	needsKey   = "needs"         // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
 	orderLine  = "order arrival" // goroutines run in the order in which they became ready
 )
 
@@ -26,21 +28,54 @@ func (a attempt) text(story string) string {
 	for l := range strings.Lines(story) {
 		b.WriteString("# " + strings.TrimRight(l, "\n") + "\n")
 	}
-	if len(a.skip) > 0 {
-		b.WriteString(withoutKey)
-		for _, n := range slices.Sorted(slices.Values(a.skip)) {
-			b.WriteString(" " + strconv.Itoa(n))
-		}
-		b.WriteString("\n")
-	}
-	for _, z := range a.sizes {
-		fmt.Fprintf(&b, "%s %d\n", z.what, z.n)
-	}
-	if a.inOrder {
-		b.WriteString(orderLine + "\n")
+	for _, l := range a.choices() {
+		b.WriteString(l + "\n")
 	}
 	b.WriteString(a.plan.String())
 	return b.String()
+}
+
+// choices returns the lines for the parts of the attempt beside its plan.
+func (a attempt) choices() (lines []string) {
+	if len(a.skip) > 0 {
+		l := withoutKey
+		for _, n := range slices.Sorted(slices.Values(a.skip)) {
+			l += " " + strconv.Itoa(n)
+		}
+		lines = append(lines, l)
+	}
+	for _, z := range a.sizes {
+		lines = append(lines, fmt.Sprintf("%s %d", z.what, z.n))
+	}
+	if a.inOrder {
+		lines = append(lines, orderLine)
+	}
+	if a.needs != nil {
+		lines = append(lines, needsKey+" "+cmp.Or(strings.Join(a.needs, " "), noSetting))
+	}
+	return lines
+}
+
+// noSetting stands for an empty list after needsKey.
+const noSetting = "no-setting"
+
+// parseChoice reads a line of choices. It returns false for other lines.
+func (a *attempt) parseChoice(words []string) (is bool, err error) {
+	switch {
+	case words[0] == withoutKey && a.skip == nil:
+		a.skip, err = numbers(words[1:])
+	case words[0] == countKey || words[0] == copiesKey:
+		var z size
+		z, err = parseSize(words)
+		a.sizes = append(a.sizes, z)
+	case strings.Join(words, " ") == orderLine:
+		a.inOrder = true
+	case words[0] == needsKey:
+		a.needs = slices.DeleteFunc(words[1:], func(w string) bool { return w == noSetting })
+	default:
+		return false, nil
+	}
+	return true, err
 }
 
 func readPlan(file string) (attempt, error) {
@@ -64,22 +99,16 @@ func parsePlan(text string) (a attempt, err error) {
 			continue
 		}
 		planned = planned || words[0] == "plan"
-		switch {
-		case words[0] == withoutKey && a.skip == nil:
-			a.skip, err = numbers(words[1:])
-		case !planned && (words[0] == countKey || words[0] == copiesKey):
-			var z size
-			z, err = parseSize(words)
-			a.sizes = append(a.sizes, z)
-		case !planned && strings.Join(words, " ") == orderLine:
-			a.inOrder = true
-		default:
+		if planned && words[0] != withoutKey {
 			continue
 		}
+		is, err := a.parseChoice(words)
 		if err != nil {
 			return a, fmt.Errorf("line %d: %s: %w", i+1, words[0], err)
 		}
-		lines[i] = "" // the line numbers of the plan must not change
+		if is {
+			lines[i] = "" // the line numbers of the plan must not change
+		}
 	}
 	a.plan, err = cluster.ParsePlan(strings.Join(lines, "\n"))
 	return a, err

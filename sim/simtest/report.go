@@ -20,13 +20,12 @@ import (
 )
 
 // report prints a failure: the verdict, the faults that are needed, the command that
-// replays it, and the paths of plan and trace. used is the number of runs for
-// shrinking, or -1 if the plan was not shrunk.
-func (r *runner) report(t *testing.T, a attempt, was *outcome, used int, replay string) {
+// replays it, and the paths of plan and trace.
+func (r *runner) report(t *testing.T, a attempt, was *outcome, how shrinking, replay string) {
 	t.Helper()
 	name := filepath.Join(t.ArtifactDir(), cluster.SeedString(a.plan.Seed))
 	o := was
-	if (kept() || used > 0 || !r.live) && r.repeats() {
+	if (kept() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
 		files := r.files(t, a.plan.Seed, replay)
 		again, err := r.traced(a, files)
 		if err != nil {
@@ -53,8 +52,10 @@ func (r *runner) report(t *testing.T, a attempt, was *outcome, used int, replay 
 	}
 	b.WriteString(o.story)
 	b.WriteString(o.access())
-	b.WriteString(o.faults(len(was.struck()), used))
+	b.WriteString(o.faults(len(was.struck()), how.runs))
 	b.WriteString(o.reduced(a.sizes))
+	b.WriteString(how.note)
+	b.WriteString(r.settings(a))
 	for _, l := range slices.Concat(o.ends, o.lines) {
 		b.WriteString("log:    " + l + "\n")
 	}
@@ -111,7 +112,7 @@ func (r *runner) keepOutput(name string, o *outcome) error {
 		return nil
 	}
 	err := os.WriteFile(name+".log", []byte(strings.Join(o.output, "\n")+"\n"), 0o666)
-	if r.repeats() || o.files.Trace == "" {
+	if r.repeats() && !o.endsTest() || o.files.Trace == "" {
 		return err
 	}
 	page := move(o.files.Page, filepath.Join(filepath.Dir(name), pageName))
@@ -167,13 +168,13 @@ func (o *outcome) struck() []entry {
 	return out
 }
 
-// faults formats the fault schedule of a failure.
+// faults formats the fault schedule of a failure. used is shrinking.runs.
 func (o *outcome) faults(before, used int) string {
 	var b strings.Builder
 	switch n := len(o.struck()); {
 	case n == 0 && before == 0:
 		return "without any fault\n"
-	case used < 0 && n > fewFaults && o.live && !deterministic && !testing.Verbose():
+	case used <= 0 && n > fewFaults && o.live && (!deterministic || o.endsTest()) && !testing.Verbose():
 		return count(n, "fault") + "; go test -v lists them\n"
 	case used < 0 && n > fewFaults && !(o.live && testing.Verbose()):
 		return count(n, "fault") + ", not shrunk: the replay line shrinks them\n"

@@ -60,12 +60,12 @@ type runner struct {
 	shrunk bool     // one failure was shrunk: others are only reported
 
 	// Only for Live.
-	live     bool
-	procs    *processes // nil if the runs happen in this process
-	sink     func(note)
-	patience time.Duration
-	clock    *atomic.Int64 // gets the virtual time; may be nil
-	stuck    int           // runs that go test could not complete
+	live  bool
+	procs *processes // nil if the runs happen in this process
+	sink  func(note)
+	clock *atomic.Int64 // gets the virtual time; may be nil
+	stuck int           // runs that go test could not complete
+	over  bool          // the remaining seeds are left out, see endsTest
 }
 
 func (r *runner) all(t *testing.T) {
@@ -74,7 +74,7 @@ func (r *runner) all(t *testing.T) {
 		t.Run(in.name, func(t *testing.T) {
 			t.Helper()
 			in.must(t)
-			r.trial(t, in.attempt, in.replay)
+			r.trial(t, in)
 		})
 	}
 }
@@ -83,7 +83,8 @@ func (r *runner) all(t *testing.T) {
 type input struct {
 	attempt
 	name   string
-	replay string // the environment variable that selects it
+	replay string // the environment variables that select it
+	final  bool   // it is not shrunk again
 	err    error
 }
 
@@ -102,16 +103,24 @@ func (r *runner) inputs(t *testing.T) (all []input) {
 		if err != nil {
 			t.Fatalf("%s: %s", envPlan, escape.Text(err.Error()))
 		}
-		r.shrunk = true
 		if abs, err := filepath.Abs(file); err == nil {
 			file = abs
 		}
-		return []input{{attempt: a, name: filepath.Base(file), replay: envPlan + "=" + file}}
+		return []input{{attempt: a, name: filepath.Base(file), replay: envPlan + "=" + file, final: true}}
+	}
+	shrunk := os.Getenv(envShrunk)
+	if shrunk != "" && os.Getenv(envSeed) == "" {
+		t.Fatalf("%s needs the %s of the same replay line", envShrunk, envSeed)
 	}
 	for _, seed := range Seeds(t, r.cfg.Seeds) {
 		p, err := r.cfg.plan(seed)
 		name := cluster.SeedString(seed)
-		all = append(all, input{attempt{plan: p}, name, envSeed + "=" + name, err})
+		in := input{attempt: attempt{plan: p}, name: name, replay: envSeed + "=" + name, err: err}
+		if shrunk != "" && err == nil {
+			in.err = in.applyShrunk(shrunk)
+			in.replay, in.final = in.replay+" "+shrunkVariable(shrunk), true
+		}
+		all = append(all, in)
 	}
 	return all
 }
@@ -120,6 +129,8 @@ func (r *runner) inputs(t *testing.T) (all []input) {
 type attempt struct {
 	plan cluster.Plan
 	skip []int // faults of the function that are left out, counted from 1
+	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
+	needs []string
 
 	// Only for Live.
 	sizes   []size // smaller sizes than the function chose
@@ -153,12 +164,12 @@ func (o *outcome) key() string {
 }
 
 // trial runs an attempt twice. It shrinks and reports a failure.
-func (r *runner) trial(t *testing.T, a attempt, replay string) {
+func (r *runner) trial(t *testing.T, in input) {
 	t.Helper()
-	o := r.run(a, nil, "")
-	again := r.run(a, nil, "")
+	o := r.run(in.attempt, nil, "")
+	again := r.run(in.attempt, nil, "")
 	if why := differ(&o, &again); why != "" {
-		t.Error(escape.Text(why + "\nreplay: " + r.line(replay)))
+		t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
 		return
 	}
 	if o.key() == "" {
@@ -168,12 +179,8 @@ func (r *runner) trial(t *testing.T, a attempt, replay string) {
 		t.Logf("pass: %d records acknowledged, %d delivered, %d faults, %v of virtual time", o.result.Acked, o.result.Delivered, o.result.Faults, o.result.Virtual)
 		return
 	}
-	was, used := o, -1
-	if !r.shrunk && r.cfg.ShrinkRuns > 0 {
-		r.shrunk = true
-		a, used = r.shrink(a, &o)
-	}
-	r.report(t, a, &was, used, replay)
+	how := r.shrinkFirst(&in, &o)
+	r.report(t, in.attempt, &o, how, in.replay)
 }
 
 // run runs an attempt. If the function fails with the key want, the run ends at once,

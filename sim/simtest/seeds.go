@@ -11,9 +11,10 @@ import (
 
 // The environment variables that select the runs.
 const (
-	envSeed = "SIM_SEED" // one seed
-	envRuns = "SIM_RUNS" // number of seeds
-	envPlan = "SIM_PLAN" // a plan file
+	envSeed   = "SIM_SEED"   // one seed
+	envShrunk = "SIM_SHRUNK" // what shrinking has left of this seed
+	envRuns   = "SIM_RUNS"   // number of seeds
+	envPlan   = "SIM_PLAN"   // a plan file
 )
 
 // shortSeeds is the number of seeds with -short.

@@ -48,7 +48,7 @@ func sh(t *testing.T, dir, line string) (out string, failed bool) {
 	t.Helper()
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod", "SIM_SEED=", "SIM_RUNS=", "SIM_PLAN=")
+	cmd.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod", "SIM_SEED=", "SIM_SHRUNK=", "SIM_RUNS=", "SIM_PLAN=")
 	b, err := cmd.CombinedOutput()
 	return string(b), err != nil
 }
@@ -78,6 +78,13 @@ func find(t *testing.T, in, pattern string) string {
 
 // story matches a failure report up to its replay line.
 const story = `(?s)\.go:\d+: (\S.*?)\n\s+replay: `
+
+// replayed returns the report of a shrunk failure as its replay line prints it: without the lines about shrinking.
+func replayed(told string) string {
+	told = regexp.MustCompile(`\n\s*shrinking has reached .*`).ReplaceAllString(told, "")
+	told = regexp.MustCompile(`\d+ faults? shrunk to 1 in \d+ runs:`).ReplaceAllString(told, "1 fault:")
+	return regexp.MustCompile(`\d+ faults shrunk to (\d+) in \d+ runs:`).ReplaceAllString(told, "$1 faults:")
+}
 
 // built returns a command line that runs an existing test binary in place of go test. Linking takes
 // most of the time of go test.
@@ -117,9 +124,9 @@ func failureReplays(t *testing.T, dir, out string) {
 	find(t, told, `(records are lost, as the configuration permits: .* record \d+/\d+ \(value "order \d+"\))`)
 	find(t, told, `\n\s+\d+\.\d{3}s  (.* sent record \d+/\d+ to n\d, the leader of orders-\d \(acks=1\))`)
 	find(t, told, `(?m)(shrunk to [1-3] in \d+ runs:)$`)
-	replay := find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} go test -run '\^TestOrders\$' example\.com/shop)\n`)
+	replay := find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='.+' go test -run '\^TestOrders\$' example\.com/shop)\n`)
 	again, failed := sh(t, dir, replay)
-	if got := find(t, again, story); !failed || got != told {
+	if got := find(t, again, story); !failed || got != replayed(told) {
 		t.Errorf("the replay line told\n%s\ninstead of\n%s", got, told)
 	}
 	for _, file := range []string{find(t, out, `SIM_PLAN=(\S+\.plan)`), find(t, out, `trace:\s+(\S+\.trace)`)} {
@@ -138,9 +145,9 @@ func mutantReplays(t *testing.T, dir string) {
 	out := failing(t, dir, "go test -o mutants.test -tags mutants -run '^TestPlantedBug$' .")
 	told := find(t, out, story)
 	rule := find(t, told, `^rule ([A-Z]+\d*) [a-z ]+: `)
-	replay := find(t, out, `replay: (SIM_SEED=\S+ go test -tags mutants -run \S+ example\.com/shop)\n`)
+	replay := find(t, out, `replay: (SIM_SEED=\S+ SIM_SHRUNK='.+' go test -tags mutants -run \S+ example\.com/shop)\n`)
 	again, failed := sh(t, dir, built(t, "mutants.test", replay))
-	if got := find(t, again, story); !failed || got != told {
+	if got := find(t, again, story); !failed || got != replayed(told) {
 		t.Errorf("rule %s: the replay line told\n%s\ninstead of\n%s", rule, got, told)
 	}
 	find(t, told, `(?m)(shrunk to [1-4] in \d+ runs:)$`)

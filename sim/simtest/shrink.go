@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -8,57 +10,102 @@ import (
 	"trial/faults"
 )
 
-// shrink looks for fewer and milder faults with which the run fails in the same way. It
-// changes the faults of the plan and those of the function; for Live also the order of
-// goroutines and the sizes that the function chose. It returns the number of runs used.
-func (r *runner) shrink(a attempt, o *outcome) (attempt, int) {
-	s := &shrinker{r: r, key: o.key(), own: o.script.count, left: r.cfg.ShrinkRuns, known: map[string]bool{}, calm: map[string][]moment{}, until: time.Now().Add(shrinkFor)}
-	for {
-		s.best, s.next = a, nil
-		s.search(o)
-		if len(s.next) == 0 {
-			return s.best, r.cfg.ShrinkRuns - s.left
-		}
-		s.runNext()
-	}
+// shrinking says how a reported attempt was shrunk.
+type shrinking struct {
+	runs int    // -1 if the replay line shrinks it
+	note string // why the search has ended early, as a line of the report
 }
 
-// shrinkFor limits the real time for shrinking a failure of Live, if few faults are left. Otherwise, shrinking continues
-// for at most shrinkLonger.
-const (
-	shrinkFor    = 20 * time.Second
-	shrinkLonger = 40 * time.Second
-)
+// shrinkFirst replaces the input by a shrunk one, if its failure is the first of the test that can be shrunk.
+func (r *runner) shrinkFirst(in *input, o *outcome) shrinking {
+	if in.final || r.cfg.ShrinkRuns <= 0 || o.endsTest() {
+		return shrinking{}
+	}
+	if r.shrunk || !r.repeats() {
+		return shrinking{runs: -1}
+	}
+	r.shrunk = true
+	small, how := r.shrink(in.attempt, o)
+	if how.runs >= 0 {
+		in.attempt, in.replay = small, in.replay+" "+shrunkVariable(small.shrunkFrom(in.plan.Faults))
+	}
+	return how
+}
 
-// late reports whether there is no time left.
-func (s *shrinker) late() bool {
-	over := time.Since(s.until)
-	return over > 0 && (over > shrinkLonger || len(s.best.plan.Faults) <= fewFaults)
+// shrink looks for fewer and milder faults with which the run fails in the same way. It
+// changes the faults of the plan and those of the function; for Live also the order of
+// goroutines and the sizes that the function chose. The result does not depend on the machine.
+func (r *runner) shrink(a attempt, o *outcome) (attempt, shrinking) {
+	s := &shrinker{r: r, key: o.key(), own: o.script.count, known: map[string]tried{}}
+	s.solve(a, cost{r.cfg.ShrinkRuns, r.cfg.ShrinkTime}, func() { s.search(o) })
+	how := shrinking{runs: s.used.runs}
+	if s.reached != "" {
+		how.note = "shrinking has reached its limit of " + s.reached + ": a smaller plan may fail, too\n"
+	}
+	needs := s.needs()
+	if s.late {
+		return a, shrinking{-1, "the -timeout of go test has ended the shrinking\n"}
+	}
+	s.best.needs = needs
+	return s.best, how
 }
 
 // For Live, shrinker repeats its search with the results known so far, until it needs no new one. So it can run several
-// candidates at the same time: those that come next if the ones before them do not fail.
+// candidates at the same time: those that come next if the ones before them do not fail. Only the candidates of the
+// last search count for the limits, so the number of cores does not change the result.
 type shrinker struct {
 	r     *runner
-	best  attempt
 	key   string
-	own   int // number of faults of the function
-	left  int
-	until time.Time
-	known map[string]bool     // whether an attempt fails in the same way, by its text
-	calm  map[string][]moment // of the runs that pass
-	next  []attempt           // candidates without a result
+	own   int              // number of faults of the function
+	known map[string]tried // by the text of the attempt
+	late  bool             // the -timeout of go test has ended a run
+
+	// Of the current search.
+	best        attempt
+	limit, used cost
+	counted     map[string]bool
+	reached     string    // the limit that has kept a candidate from running
+	next        []attempt // candidates without a result
+}
+
+// cost is the work of some runs.
+type cost struct {
+	runs    int
+	virtual time.Duration
+}
+
+// tried is the result of a candidate.
+type tried struct {
+	fails   bool // in the same way
+	virtual time.Duration
+	moments []moment // of a run that passes
 }
 
 // enough ends a search when there are candidates for all cores.
 type enough struct{}
 
-func (s *shrinker) search(o *outcome) {
+// solve calls search, which begins with the attempt a, until the result of every candidate is known.
+func (s *shrinker) solve(a attempt, limit cost, search func()) {
+	for !s.late {
+		s.best, s.limit, s.used, s.counted, s.reached, s.next = a, limit, cost{}, map[string]bool{}, "", nil
+		untilEnough(search)
+		if len(s.next) == 0 {
+			return
+		}
+		s.runNext()
+	}
+}
+
+func untilEnough(search func()) {
 	defer func() {
 		if p := recover(); p != nil && p != any(enough{}) {
 			panic(p)
 		}
 	}()
+	search()
+}
+
+func (s *shrinker) search(o *outcome) {
 	if s.r.live {
 		s.order()
 		s.few(o)
@@ -76,40 +123,39 @@ func (s *shrinker) search(o *outcome) {
 
 // try reports whether an attempt fails in the same way, and keeps it in this case.
 func (s *shrinker) try(a attempt) bool {
-	if a.plan.Validate() != nil {
+	if s.reached != "" || a.plan.Validate() != nil {
 		return false
-	}
-	if !s.r.live {
-		return s.runNow(a)
 	}
 	text := a.text("")
-	fails, known := s.known[text]
-	if known && fails {
-		s.best = a
-	}
-	if known || s.left == 0 || s.late() {
-		return fails
-	}
-	if !slices.ContainsFunc(s.next, func(b attempt) bool { return b.text("") == text }) {
-		s.next = append(s.next, a)
-		s.left--
-	}
-	if len(s.next) == cap(slots) || s.left == 0 {
-		panic(enough{})
-	}
-	return false
-}
-
-// runNow is try for Run, whose runs happen in this process, one after the other.
-func (s *shrinker) runNow(a attempt) bool {
-	if s.left == 0 {
-		return false
-	}
-	s.left--
-	if o := s.r.run(a, nil, s.key); o.key() != s.key {
+	if !s.counted[text] && !s.count(a, text) || !s.known[text].fails {
 		return false
 	}
 	s.best = a
+	return true
+}
+
+// count adds the cost of a new candidate, and runs it or puts it among the next ones. It returns false at a limit.
+func (s *shrinker) count(a attempt, text string) bool {
+	switch {
+	case s.used.runs >= s.limit.runs:
+		s.reached = count(s.limit.runs, "run") + " (Config.ShrinkRuns)"
+		return false
+	case s.used.virtual >= s.limit.virtual:
+		s.reached = fmt.Sprintf("%v of virtual time (Config.ShrinkTime)", s.limit.virtual)
+		return false
+	}
+	switch _, known := s.known[text]; {
+	case known:
+	case !s.r.live:
+		s.learn(a, s.r.run(a, nil, s.key))
+	default:
+		if s.next = append(s.next, a); len(s.next) == cap(slots) {
+			panic(enough{})
+		}
+	}
+	s.counted[text] = true
+	s.used.runs++
+	s.used.virtual += s.known[text].virtual
 	return true
 }
 
@@ -122,9 +168,22 @@ func (s *shrinker) runNext() {
 	}
 	all.Wait()
 	for i, a := range s.next {
-		text := a.text("")
-		s.known[text], s.calm[text] = outcomes[i].key() == s.key, outcomes[i].moments
+		s.learn(a, outcomes[i])
 	}
+}
+
+// learn notes the outcome of a candidate.
+func (s *shrinker) learn(a attempt, o outcome) {
+	t := tried{o.key() == s.key, time.Duration(o.result.Virtual), o.moments}
+	switch {
+	case o.key() == timedOut:
+		s.late = true
+	case o.endsTest(): // it takes much real time in little virtual time
+		t.virtual = s.r.cfg.ShrinkTime / 8
+	case o.key() != "": // the run can end without a result
+		t.virtual = max(t.virtual, time.Duration(o.fails[0].at))
+	}
+	s.known[a.text("")] = t
 }
 
 // called leaves out faults of the function: first all of them, then one by one.
@@ -153,7 +212,8 @@ func (s *shrinker) drawn() {
 	if len(s.best.plan.Faults) == 0 {
 		return
 	}
-	faults.Shrink(s.best.plan.Faults, s.left+len(s.known), func(f faults.Schedule) bool {
+	const repeated = 10 // a candidate that comes again costs no run
+	faults.Shrink(s.best.plan.Faults, repeated*min(s.limit.runs, math.MaxInt/repeated), func(f faults.Schedule) bool {
 		a := s.best
 		a.plan = s.best.plan.Clone()
 		a.plan.Faults = slices.Clone(f)

@@ -54,7 +54,7 @@ func (s *shrinker) aimed(all []choice) (out []choice) {
 			longest[f.Action] = f
 		}
 	}
-	for _, m := range s.calm[s.only().text("")] {
+	for _, m := range s.known[s.only().text("")].moments {
 		for _, action := range []faults.Action{faults.Kill, faults.Pause, faults.Stop} {
 			f, happened := longest[action]
 			if !happened || len(out) == aims {

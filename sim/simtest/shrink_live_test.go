@@ -21,8 +21,8 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 	for _, f := range p.Faults {
 		o.script.tell(f.At, 0, f.String(), nil)
 	}
-	s := &shrinker{best: attempt{plan: p}, calm: map[string][]moment{}}
-	s.calm[s.only().text("")] = []moment{{At: 5, Service: 3}}
+	s := &shrinker{best: attempt{plan: p}, known: map[string]tried{}}
+	s.known[s.only().text("")] = tried{moments: []moment{{At: 5, Service: 3}}}
 	var got []string
 	for _, c := range s.choices(o) {
 		got = append(got, c.fault.String())

@@ -1,0 +1,51 @@
+package simtest
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestServicesGetKafkasDefaults(t *testing.T) {
+	names := func(c Config, seed uint64) (names []string) {
+		p, err := c.withDefaults().plan(seed)
+		must(t, err)
+		for _, s := range c.withDefaults().differences(&p) {
+			names = append(names, s.name())
+		}
+		for _, s := range p.Settings {
+			if !c.RandomConfigs && s.Key == "connections.max.idle.ms" {
+				t.Errorf("seed %d has %v", seed, s)
+			}
+		}
+		return names
+	}
+	for seed := range uint64(30) {
+		for _, faults := range []Faults{NoFaults, Budget, Unbounded} {
+			c := Config{Topics: orders, Faults: faults, Set: map[string]string{"retention.ms": "5000", "num.partitions": "2"}, services: true}
+			if got, want := names(c, seed), []string{"num.partitions", "orders:min.insync.replicas", "orders:retention.ms"}; !slices.Equal(got, want) {
+				t.Fatalf("seed %d, faults %q: %q differ from the defaults, want %q", seed, faults, got, want)
+			}
+			if c.RandomConfigs = true; !slices.Contains(names(c, seed), "replica.lag.time.max.ms") {
+				t.Fatalf("seed %d has no random configs", seed)
+			}
+		}
+	}
+}
+
+func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
+	small := []Topic{{Name: "orders", Set: map[string]string{"max.message.bytes": "100", "retention.ms": "90000"}}}
+	r, a, o := try(t, Config{Topics: small, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true, services: true}, func(c *Cluster) error {
+		p := c.Producer("p")
+		sent := p.Send("orders", "", string(make([]byte, 200)))
+		c.Await(p.Settled())
+		return sent.Err()
+	})
+	shrunk, _ := r.shrink(a, &o)
+	const want = "this run needs 1 setting other than Kafka's default:\n  max.message.bytes=100 of topic orders (default: 1048588)\n"
+	if got := r.settings(shrunk); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	if shrunk.plan.Setting("num.partitions") != "2" {
+		t.Error("the shrunk plan has lost a setting of the test")
+	}
+}
