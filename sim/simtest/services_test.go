@@ -49,7 +49,7 @@ func TestExampleServices(t *testing.T) {
 			t.Log(out)
 		}
 	}
-	seeds := strconv.Itoa(tier.Runs(t, 0, 4, 20))
+	seeds := strconv.Itoa(tier.Runs(t, 0, 4, 30))
 	if !tier.Is(tier.Full) {
 		run(seeds, []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly")
 		return

@@ -10,7 +10,7 @@ import (
 )
 
 func TestNoOldLevelReplacesANewOne(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "levels", Partitions: 6}}, Faults: simtest.Budget}
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "levels", Partitions: 6}}, Faults: simtest.Budget, Seeds: 30}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		updates := c.Effects("updates")
 		run := func(ctx context.Context, m *simtest.Machine) error {

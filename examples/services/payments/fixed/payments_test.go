@@ -10,7 +10,7 @@ import (
 )
 
 func TestEveryOrderIsCharged(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Budget}
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Budget, Seeds: 30}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		charges := c.Effects("charges")
 		c.Service("payments", 3, func(ctx context.Context, m *simtest.Machine) error {
