@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,33 +11,34 @@ import (
 	"trial/internal/tier"
 )
 
-// languages has, for each directory of testdata/languages, the word after the fence of its examples, and the commands
-// that install the packages, run the example with a process, and run the one with Testcontainers.
-var languages = map[string]struct{ fence, install, process, container string }{
-	"java":   {"java", "", "mvn -B -q test -Dtest=ProcessTest", "mvn -B -q test -Dtest=ContainerTest"},
-	"python": {"python", "python3 -m venv venv && venv/bin/pip install -q -r requirements.txt", "venv/bin/pytest test_process.py", "venv/bin/pytest test_container.py"},
-	"node":   {"js", "npm install --no-audit --no-fund --omit=optional", "node --test process.test.mjs", "node --test container.test.mjs"},
-	"dotnet": {"csharp", "", "dotnet test --filter ProcessTest", "dotnet test --filter ContainerTest"},
-	"rust":   {"rust", "", "cargo test process", "cargo test container"},
+// projects is the directory with an example project for each language.
+const projects = root + "/examples/languages"
+
+// languages has, for each project, the commands that install the packages, run the example with a process, and run
+// the one with Testcontainers.
+var languages = map[string]struct{ install, process, container string }{
+	"java":   {"", "mvn -B -q test -Dtest=ProcessTest", "mvn -B -q test -Dtest=ContainerTest"},
+	"python": {"python3 -m venv venv && venv/bin/pip install -q -r requirements.txt", "venv/bin/pytest test_process.py", "venv/bin/pytest test_container.py"},
+	"node":   {"npm install --no-audit --no-fund --omit=optional", "node --test process.test.mjs", "node --test container.test.mjs"},
+	"dotnet": {"", "dotnet test --filter ProcessTest", "dotnet test --filter ContainerTest"},
+	"rust":   {"", "cargo test process", "cargo test container"},
 }
 
-// example matches a code block whose first line is a comment with the name of its file.
-var example = regexp.MustCompile("(?s)```(\\w+)\n(?://|#) ([\\w./-]+)[^\n]*\n(.*?)```")
+func TestTheGuideQuotesTheExampleInPython(t *testing.T) {
+	source, err := os.ReadFile(projects + "/python/test_process.py")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, block, found := strings.Cut(documents(t)["docs/guide/broker.md"], "```python\n")
+	block, _, _ = strings.Cut(block, "```")
+	if !found || !strings.Contains(string(source), block) {
+		t.Errorf("docs/guide/broker.md must quote a part of test_process.py, but has:\n%s", block)
+	}
+}
 
 // The examples need the tools and the packages of their languages. Those with Testcontainers also need a container
 // engine with the image.
 func TestExamplesInOtherLanguages(t *testing.T) {
-	page := documents(t)["docs/LANGUAGES.md"]
-	files := map[string]map[string]string{} // by fence and name
-	for _, m := range example.FindAllStringSubmatch(page, -1) {
-		if files[m[1]] == nil {
-			files[m[1]] = map[string]string{}
-		}
-		files[m[1]][m[2]] += m[3]
-	}
-	if blocks := strings.Count(page, "```") / 2; len(files) != len(languages) || len(example.FindAllString(page, -1)) != blocks {
-		t.Fatalf("each of the %d code blocks must begin with the name of its file, and each language needs one", blocks)
-	}
 	tier.Need(t, tier.Full, "it installs packages of five languages")
 	bin := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
@@ -48,25 +48,16 @@ func TestExamplesInOtherLanguages(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir()) // for the data of killed brokers
 	for _, name := range sortedKeys(languages) {
 		l := languages[name]
-		t.Run("process/"+name, func(t *testing.T) { runProject(t, name, files[l.fence], l.install, l.process) })
-		t.Run("container/"+name, func(t *testing.T) { runProject(t, name, files[l.fence], l.install, l.container) })
+		t.Run("process/"+name, func(t *testing.T) { runProject(t, name, l.install, l.process) })
+		t.Run("container/"+name, func(t *testing.T) { runProject(t, name, l.install, l.container) })
 	}
 }
 
-// runProject runs commands in a copy of the project of a language, with further files.
-func runProject(t *testing.T, language string, files map[string]string, commands ...string) {
+// runProject runs commands in a copy of the project of a language.
+func runProject(t *testing.T, language string, commands ...string) {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "languages", language))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(projects, language))); err != nil {
 		t.Fatal(err)
-	}
-	for name, text := range files {
-		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
 	}
 	for _, line := range slices.DeleteFunc(commands, func(c string) bool { return c == "" }) {
 		cmd := exec.Command("sh", "-c", line)

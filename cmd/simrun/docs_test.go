@@ -140,7 +140,7 @@ const root = "../.."
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, pattern := range []string{"README.md", "docs/*.md"} {
+	for _, pattern := range []string{"README.md", "docs/*.md", "docs/guide/*.md", "docs/reference/*.md", "docs/inside/*.md"} {
 		files, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			t.Fatal(err)
@@ -245,6 +245,7 @@ func TestCommandsInSentencesExist(t *testing.T) {
 				t.Errorf("%s: `simrun %s`: there is no command %s", doc, m[1], words[0])
 				continue
 			}
+			cmd.InitDefaultHelpFlag()
 			for _, w := range words {
 				name, _, _ := strings.Cut(strings.TrimLeft(w, "-"), "=")
 				if strings.HasPrefix(w, "-") && flagOf(cmd, w, name) == nil {

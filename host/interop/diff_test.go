@@ -24,7 +24,7 @@ const (
 	diffLimit    = "INTEROP_LIMIT"    // after this many seconds the test ends with fewer requests; 1500
 	diffSeed     = "INTEROP_SEED"     // seed for the generated requests; 1
 	diffAPIs     = "INTEROP_APIS"     // names of APIs, separated by commas; about half of the requests belong to them
-	diffDocs     = "INTEROP_DOCS"     // if set, the result is written to docs/KAFKA.md
+	diffDocs     = "INTEROP_DOCS"     // if set, the result is written to testdata/answers.md
 	diffSum      = "INTEROP_SUM"      // a file with the counters of earlier runs, to which those of this run are added if it passes
 	diffReplay   = "INTEROP_REPLAY"   // the value that was printed with a difference
 )

@@ -16,7 +16,7 @@ import (
 // The page that contains the comparison of responses, and the lines around the part that
 // the test writes.
 const (
-	answersDoc   = "../../docs/KAFKA.md"
+	answersDoc   = "testdata/answers.md"
 	answersBegin = "<!-- answers: written by TestKafkaAnswersAlike with INTEROP_DOCS=1 -->\n"
 	answersEnd   = "<!-- end of answers -->\n"
 )

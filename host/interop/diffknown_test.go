@@ -12,7 +12,7 @@ import (
 // reason explains expected differences between the responses of some APIs. If apis is empty, it
 // applies to all APIs.
 type reason struct {
-	why  string // text for docs/KAFKA.md
+	why  string // text for testdata/answers.md
 	apis []kmsg.Key
 	fits func(d difference) bool
 	ends func(d difference) bool // after such a difference the two sides have different state, so the sequence ends; nil: never

@@ -14,7 +14,7 @@
 //	INTEROP_APIS=Fetch,Produce   about half of the requests belong to these APIs
 //	INTEROP_SEED=2               other requests
 //	INTEROP_SUM=/tmp/sum.json    counters of several runs: those of this run are added if it passes
-//	INTEROP_DOCS=1               the result, or the sum, is written to docs/KAFKA.md
+//	INTEROP_DOCS=1               the result, or the sum, is written to testdata/answers.md
 //	INTEROP_REPLAY='...'         short sequences of differences, with both responses
 //
 // The value for INTEROP_REPLAY is printed with each difference. Several values are separated by
@@ -29,6 +29,9 @@
 // control lists are generated, too. It reads the same variables, except INTEROP_SUM.
 //
 // The tests fail if a difference has no reason in the table of diffknown_test.go.
+//
+// TestAssignorsAsKafka compares the assignors with Kafka's own on generated groups. The test flags
+// -assignors.cases and -assignors.seed choose more and other groups.
 //
 // Not here: tests of single files, which plog/format compares with samples written by
 // Kafka.

@@ -106,17 +106,12 @@ func TestNearestValueIsEffective(t *testing.T) {
 	want(look(1), "t", "6", kmsg.ConfigSourceDynamicBrokerConfig)
 }
 
-// docs/CONFIGS.md lists the broker configs that have no effect. UPDATE_GOLDEN=1 writes the
-// list.
+// docs/reference/kafka.md links to the list of the broker configs that have no effect. UPDATE_GOLDEN=1 writes it.
 func TestConfigsWithoutEffectAreDocumented(t *testing.T) {
-	const path = "../../../../docs/CONFIGS.md"
-	page, err := os.ReadFile(path)
+	const path = "testdata/without_effect.txt"
+	listed, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
-	}
-	before := string(page)
-	for range 2 { // the list is the last block
-		before = before[:strings.LastIndex(before, "```\n")]
 	}
 	var list strings.Builder
 	for _, d := range Brokers() {
@@ -124,19 +119,19 @@ func TestConfigsWithoutEffectAreDocumented(t *testing.T) {
 			list.WriteString(d.Name + "\n")
 		}
 	}
-	want := before + "```\n" + list.String() + "```\n"
+	want := list.String()
 	if os.Getenv("UPDATE_GOLDEN") != "" {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	} else if string(page) != want {
+	} else if string(listed) != want {
 		t.Errorf("%s has another list of configs without effect; UPDATE_GOLDEN=1 writes it", path)
 	}
 }
 
-// The settings that Kafka does not have are off by default, and docs/KAFKA.md explains each.
+// The settings that Kafka does not have are off by default, and docs/reference/kafka.md explains each.
 func TestOwnSettingsAreOffAndDocumented(t *testing.T) {
-	manual, err := os.ReadFile("../../../../docs/KAFKA.md")
+	manual, err := os.ReadFile("../../../../docs/reference/kafka.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +140,7 @@ func TestOwnSettingsAreOffAndDocumented(t *testing.T) {
 			t.Errorf("%+v: want a setting that begins with %s and is off", d, Prefix)
 		}
 		if !strings.Contains(string(manual), "| `"+d.Name+"` |") {
-			t.Errorf("docs/KAFKA.md has no row for %s", d.Name)
+			t.Errorf("docs/reference/kafka.md has no row for %s", d.Name)
 		}
 	}
 	if !slices.IsSortedFunc(Own(), func(a, b Def) int { return strings.Compare(a.Name, b.Name) }) {

@@ -32,7 +32,7 @@ const (
 )
 
 // trialDefs are the definitions of the settings above. All are off by default, so that a run has
-// the weaknesses of a Kafka cluster. docs/KAFKA.md has the same table for users.
+// the weaknesses of a Kafka cluster. docs/reference/kafka.md has the same table for users.
 var trialDefs = []Def{
 	trialSetting(AwaitTopicChanges),
 	trialSetting(StoredDeletions),
