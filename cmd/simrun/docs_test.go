@@ -52,16 +52,13 @@ var notRun = map[string]string{
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
 	"go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",
-	"go test -tags full,mutants ./seeds":                                               "a part of .ci/full",
-	"cd examples/raftkv && go test ./...":                                              "package trialrun runs it",
-	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync": "the command has a test of its own",
-	"go run ./internal/site -o site":                                                   "compiles everything for WebAssembly; TestPlayInABrowser does it",
-	"simrun matrix":                                                                    "hundreds of runs; docs/SIMRUN.md has a smaller one",
-	"simrun collect part-*.jsonl":                                                      "docs/HUNT.md makes such files and collects them",
-	"simrun play":                                                                      "it ends with Ctrl-C; the page has tests of its own",
-	"simrun test ./sim/bubble":                                                         "compiles the standard library; package sim/bubble has a test for it",
-	"cd examples/services/payments && simrun test":                                     "package simtest has a test for the services of examples",
-	"simrun serve --config /opt/kafka/config/server.properties":                        "it needs an installation of Kafka; package host/serve tests such files",
+	"go test -tags full,mutants ./seeds":                                                     "a part of .ci/full",
+	"cd examples/raftkv && go test ./...":                                                    "package trialrun runs it",
+	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync":       "the command has a test of its own",
+	"go run ./internal/site -o site":                                                         "compiles everything for WebAssembly; TestPlayInABrowser does it",
+	"simrun play":                                                                            "it ends with Ctrl-C; the page has tests of its own",
+	"cd examples/services/payments && simrun test":                                           "package simtest has a test for the services of examples",
+	"simrun serve --config /opt/kafka/config/server.properties":                              "it needs an installation of Kafka; package host/serve tests such files",
 	"SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster": "takes an hour and rewrites docs/MUTANTS.md",
 	"SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster":         "takes hours and rewrites docs/MUTANTS.md",
 	"SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster":  "rewrites docs/MUTANTS.md",
@@ -74,7 +71,7 @@ var expensive = map[string]string{
 	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x":                                                                   "10,000 partitions, four times",
 	"go test ./sim/cluster -run xxx -bench Failover":                                                                                 "a benchmark with a thousand partitions",
 	"SIM_KILLS=50 go test -v -run TestNothingIsLostWhenProcessesAreKilled ./cmd/simrun":                                              "takes three minutes",
-	"go run -tags mutants ./cmd/simrun shrink 0x1 --mode unbounded --brokers 3 --mutant REP-01 -o rep-01.plan":                       "docs/FAILURES.md runs the same",
+	"go run -tags mutants ./cmd/simrun shrink 0x1 --mode unbounded --brokers 3 --mutant REP-01 -o rep-01.plan":                       "about 100 runs",
 }
 
 // quoted is a command in the docs, with the output that is quoted after it.
@@ -402,7 +399,7 @@ func (c quoted) status() int {
 
 var (
 	goRun        = regexp.MustCompile(`^go run .*\./cmd/simrun`)
-	progressLine = regexp.MustCompile(`(?m)^simrun: \d+ of \d+ .* after .*\n`)
+	progressLine = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
 )
 
 // printed returns the output of a command without reports of progress, and with the commands that

@@ -1,8 +1,6 @@
 package bubble_test
 
 import (
-	"bytes"
-	"os"
 	"testing"
 	"time"
 
@@ -13,22 +11,7 @@ import (
 	"trial/sim/cluster"
 )
 
-// docs/BUBBLE.md shows the test below word by word.
-func TestTheDocumentShowsATestThatPasses(t *testing.T) {
-	page, err := os.ReadFile("../../docs/BUBBLE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	source, err := os.ReadFile("example_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	at := bytes.LastIndex(source, []byte("func TestMyProducer"))
-	if !bytes.Contains(page, source[at:]) {
-		t.Error("docs/BUBBLE.md shows another test than the one below")
-	}
-}
-
+// A producer writes while the leader of its partition is killed, and no acknowledged record is lost.
 func TestMyProducerLosesNothing(t *testing.T) {
 	plan, err := bubble.Draw(1, cluster.Options{Scenario: "elections"}) // three brokers, a topic t
 	if err != nil {

@@ -25,7 +25,7 @@ type firstDetection struct {
 
 const firstSeed = 5001
 
-// eventCost is the CPU time of an event, as a share of that in the first release. docs/SIMRUN.md has the
+// eventCost is the CPU time of an event, as a share of that in the first release. docs/guide/hunts.md has the
 // measurement.
 const eventCost = 0.56
 
@@ -74,7 +74,7 @@ func firstDetections(byID map[string]firstDetection) string {
 
 Each mutant was searched once, from seed %d on. %d of %d mutants are found, in the median after %d seeds. The first release found %d of these, too. Today they take
 %.2f of its CPU time in the median, and %.2f in total; %d of them take less. The CPU time is computed: it is the number of events until the detection, and an event costs %.2f of
-one of the first release ([measurement](SIMRUN.md#speed)). The events of the first release are medians of several searches. A single search can take several times the median.
+one of the first release ([measurement](guide/hunts.md)). The events of the first release are medians of several searches. A single search can take several times the median.
 
 | mutant | bug | scenario | seeds | first rule | events | in the first release | CPU time, as a share |
 |---|---|---|---|---|---|---|---|

@@ -113,7 +113,7 @@ func TestAUsersClientLogsIn(t *testing.T) {
 	})
 }
 
-// The example of docs/ACCESS.md.
+// The example of docs/guide/go-tests.md.
 func TestARevokedPermission(t *testing.T) {
 	cfg := Config{
 		Topics: []Topic{{Name: "orders"}},

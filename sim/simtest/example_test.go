@@ -31,7 +31,7 @@ func TestDocumentsShowWhatCompiles(t *testing.T) {
 	code := string(self)
 	code = code[strings.Index(code, "func TestOrders"):]
 	code = code[:strings.Index(code, "\n}\n")+3]
-	for _, doc := range []string{"README.md", "docs/TESTS.md"} {
+	for _, doc := range []string{"README.md", "docs/guide/go-tests.md"} {
 		text, err := os.ReadFile("../../" + doc)
 		if err != nil {
 			t.Fatal(err)

@@ -33,13 +33,13 @@ func TestOtherModulesPlugIn(t *testing.T) {
 	}
 }
 
-// docs/ENGINES.md shows the same lines as go.mod of the example.
+// docs/guide/engines.md shows the same lines as go.mod of the example.
 func TestDocumentsShowTheExamplesGoMod(t *testing.T) {
 	mod, err := os.ReadFile(filepath.Join(examples[0], "go.mod"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile("../../docs/ENGINES.md")
+	text, err := os.ReadFile("../../docs/guide/engines.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestDocumentsShowTheExamplesGoMod(t *testing.T) {
 		if strings.HasPrefix(line, "require trial") || strings.HasPrefix(line, "replace trial") {
 			shown++
 			if !strings.Contains(string(text), "\n"+line+"\n") {
-				t.Errorf("docs/ENGINES.md does not have the line %q", line)
+				t.Errorf("docs/guide/engines.md does not have the line %q", line)
 			}
 		}
 	}

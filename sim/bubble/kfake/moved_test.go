@@ -41,7 +41,7 @@ func newCluster(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 	return c
 }
 
-// docs/KFAKE.md shows this test.
+// docs/guide/services.md links to this test.
 func TestOrdersArriveOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var network kfake.VirtualNetwork
@@ -73,20 +73,19 @@ func TestOrdersArriveOnce(t *testing.T) {
 }
 
 func TestThePageShowsATestThatPasses(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/KFAKE.md")
+	page, err := os.ReadFile("../../../docs/guide/services.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for file, name := range map[string]string{"moved_test.go": "TestOrdersArriveOnce", "own_test.go": "TestALeaderDies"} {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, f, _ := strings.Cut(string(source), "func "+name)
-		f, _, _ = strings.Cut(f, "\n}\n")
-		if !strings.Contains(string(page), "func "+name+f+"\n}\n") {
-			t.Errorf("docs/KFAKE.md shows another %s than %s", name, file)
-		}
+	source, err := os.ReadFile("own_test.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const begin = "func TestALeaderDies"
+	_, f, _ := strings.Cut(string(source), begin)
+	f, _, _ = strings.Cut(f, "\n}\n")
+	if !strings.Contains(string(page), begin+f+"\n}\n") {
+		t.Error("docs/guide/services.md shows another TestALeaderDies than own_test.go")
 	}
 }
 
