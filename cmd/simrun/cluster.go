@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/strimzi"
@@ -290,7 +291,7 @@ func (t *clusterTrial) results(ctx context.Context) []run.Result {
 	out := make([]run.Result, 0, len(t.questions)*t.seeds)
 	watch := startProgress(t.errs, cap(out), "runs")
 	defer watch.end()
-	inOrder(ctx, cap(out), t.jobs, func(i int) run.Result {
+	parallel.InOrder(ctx, cap(out), t.jobs, func(i int) run.Result {
 		p, err := t.c.Plan(t.questions[i/t.seeds], t.first+uint64(i%t.seeds), t.cluster.zones)
 		if err != nil { // choose has checked the plan of the first seed; other seeds only change values that are always valid
 			return run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()}

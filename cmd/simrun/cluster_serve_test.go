@@ -159,14 +159,6 @@ func TestStrimziUsersGetWhatTheirFilesSay(t *testing.T) {
 	}
 }
 
-func TestBrokersGetPortsOfTheirOwn(t *testing.T) {
-	for want, ports := range map[int][]int{1: {9092, 9192}, 2: {9092, 9093}, 3: {9092, 9093, 9094}} {
-		if got := portStep(ports, 3); got != want {
-			t.Errorf("ports %v: step %d, want %d", ports, got, want)
-		}
-	}
-}
-
 func TestServeRejectsWrongClusterOptions(t *testing.T) {
 	for want, args := range map[string][]string{
 		"--brokers cannot be used with --cluster": {"--cluster", secureShop, "--brokers", "1"},

@@ -1,29 +1,27 @@
 package main
 
 import (
-	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"trial/cmd/simrun/internal/input"
+	"trial/internal/amount"
 	"trial/sim/cluster/plan"
-	"trial/sim/sizing"
 	"trial/sim/strimzi"
 )
 
 // load reads the files and applies the options of the command line to each cluster in
 // them.
 func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) ([]*strimzi.Cluster, error) {
-	files, err := readAll(stdin, flag, names)
+	files, err := input.Strimzi(stdin, flag, names)
 	if err != nil {
 		return nil, err
 	}
 	all, err := strimzi.LoadAll(files...)
 	if err != nil {
-		return nil, usageError{err}
+		return nil, input.Wrong(err)
 	}
 	settings, err := parseSet(set)
 	if err != nil {
@@ -47,50 +45,6 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 	return all, nil
 }
 
-// readAll reads the files, folders and standard input that a flag names.
-func readAll(stdin io.Reader, flag string, names []string) (files []strimzi.File, err error) {
-	size := 0
-	for _, name := range names {
-		paths, err := filesOf(name)
-		if err != nil {
-			return nil, usagef("%s: %w", flag, err)
-		}
-		for _, path := range paths {
-			data, err := readInput(stdin, path, "all Strimzi files together", strimzi.MaxBytes)
-			if err != nil {
-				return nil, usagef("%s: %w", flag, err)
-			}
-			files = append(files, strimzi.File{Name: inputName(path), Data: data})
-			if size += len(data); size > strimzi.MaxBytes {
-				return files, nil // LoadAll reports it
-			}
-		}
-	}
-	return files, nil
-}
-
-// filesOf returns the files of a folder that kubectl apply would read, sorted by name. Any other
-// name is a file itself.
-func filesOf(name string) (paths []string, err error) {
-	if info, err := os.Stat(name); name == "-" || err != nil || !info.IsDir() {
-		return []string{name}, nil
-	}
-	entries, err := os.ReadDir(name)
-	if err != nil {
-		return nil, err
-	}
-	for _, e := range entries {
-		hidden := strings.HasPrefix(e.Name(), "._") || strings.HasPrefix(e.Name(), ".#") // attributes of macOS, locks of Emacs
-		if !e.IsDir() && !hidden && slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(e.Name()))) {
-			paths = append(paths, filepath.Join(name, e.Name()))
-		}
-	}
-	if paths == nil {
-		return nil, fmt.Errorf("%s: no file there ends with .yaml, .yml or .json", name)
-	}
-	return paths, nil
-}
-
 // parseRates reads the values of --write: a rate, or topic=rate.
 func parseRates(words []string, clusters []*strimzi.Cluster) (rates []strimzi.WriteRate, err error) {
 	for _, word := range words {
@@ -105,7 +59,7 @@ func parseRates(words []string, clusters []*strimzi.Cluster) (rates []strimzi.Wr
 			return nil, usagef("--write %q: the files have no such topic; add it with --topics, or give a rate without a topic", word)
 		}
 		r := strimzi.WriteRate{Topic: topic}
-		if r.BytesPerSecond, err = sizing.ParseRate(rate, 0); err != nil {
+		if r.BytesPerSecond, err = amount.ParseRate(rate, 0); err != nil {
 			return nil, usagef("--write: %w", err)
 		}
 		rates = append(rates, r)

@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/sim/cluster/explore"
+	"trial/cmd/simrun/internal/hunt"
 )
 
 // Three parts of five: one ran twice because it was killed in the middle of a line, one has not ended.
@@ -42,7 +42,7 @@ func TestCollectMergesParts(t *testing.T) {
 	}
 	out := filepath.Join(t.TempDir(), "plans")
 	code, text, errs := simrun(t, "collect", dir, "--json", "-o", out)
-	var got collectJSON
+	var got hunt.Report
 	if err := json.Unmarshal([]byte(text), &got); err != nil || code != exitFail {
 		t.Fatalf("exit %d, %v\n%s%s", code, err, text, errs)
 	}
@@ -80,19 +80,6 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 	}
 	if files, _ := os.ReadDir(dir); len(files) != 1 {
 		t.Errorf("%d plans", len(files))
-	}
-}
-
-// The rule of three: without a failure in n seeds, at most 3/n of them fail.
-func TestUpperBound(t *testing.T) {
-	for _, c := range []struct {
-		failed, n int
-		want      float64
-	}{{0, 0, 1}, {0, 1000, 0.0029957}, {1, 1000, 0.0047439}, {10, 20_000, 0.00084811},
-		{1000, 10_000, 0.105360}, {1_000_000, 100_000_000, 0.01001646}} {
-		if got := upperBound(c.failed, c.n); got < c.want*0.9999 || got > c.want*1.0001 {
-			t.Errorf("%d of %d: %v, want %v", c.failed, c.n, got, c.want)
-		}
 	}
 }
 
@@ -171,9 +158,12 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 
 func TestAnInterruptedHuntSaysSo(t *testing.T) {
 	var out strings.Builder
-	h := &huntCommand{search: explore.NewSearch(explore.Options{}), reached: map[string]bool{}}
-	r := huntReport{screen: newScreen(&out), json: true, progress: &progress{}}
-	if r.summary(h, true); !strings.HasSuffix(out.String(), `"interrupted":true}`+"\n") {
+	h, err := hunt.Open(hunt.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := huntReport{&huntCommand{json: true}, h, newScreen(&out), &progress{}}
+	if r.summary(true); !strings.HasSuffix(out.String(), `"interrupted":true}`+"\n") {
 		t.Errorf("%.200s", out.String())
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
 	"trial/host/kafkaenv"
 	"trial/host/serve"
 )
@@ -46,7 +47,7 @@ The variables of bitnami/kafka work too, such as KAFKA_CLIENT_USERS.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := containerNode(config, cmd.Flags().Changed("config"))
 			if err != nil {
-				return usageError{err}
+				return input.Wrong(err)
 			}
 			return serveNode(cmd, node)
 		},

@@ -1,36 +1,21 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/control"
 	"trial/faults"
 	"trial/host/serve"
 )
 
 // ctlCommand controls a cluster that simrun serve runs.
-type ctlCommand struct{ at, tokenFile string }
-
-// ctlRule is a rule as the control API has it.
-type ctlRule struct {
-	serve.RuleState
-	Delay    string `json:"delay,omitempty"`
-	Throttle string `json:"throttle,omitempty"`
-}
-
-// ctlTimeout is longer than a clean shutdown of a broker.
-const ctlTimeout = 2 * time.Minute
+type ctlCommand struct{ control.Client }
 
 func newCtl() *cobra.Command {
 	c := &ctlCommand{}
@@ -53,23 +38,21 @@ errors or late responses, and brokers fail as in a fault schedule:
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return c.inject(strings.Join(args, " ")) // a fault of simulated clusters: the error says so
+				return c.Inject(strings.Join(args, " ")) // a fault of simulated clusters: the error says so
 			}
 			return usagef("ctl needs a command; known are %s", strings.Join(subcommands(cmd), ", "))
 		},
 	}
-	cmd.PersistentFlags().StringVar(&c.at, "at", "127.0.0.1:9404", "`address` of --metrics of the cluster")
-	cmd.PersistentFlags().StringVar(&c.tokenFile, "token-file", "", "`file` with the token, if the cluster has --ctl-token-file (default: $"+tokenVariable+")")
+	cmd.PersistentFlags().StringVar(&c.At, "at", "127.0.0.1:9404", "`address` of --metrics of the cluster")
+	cmd.PersistentFlags().StringVar(&c.TokenFile, "token-file", "", "`file` with the token, if the cluster has --ctl-token-file (default: $"+control.TokenVariable+")")
 	cmd.AddCommand(c.rule("fail", "Give requests an error"), c.rule("delay", "Send responses later"), c.rule("throttle", "Add a throttle time to responses, as a quota does"))
 	cmd.AddCommand(&cobra.Command{Use: "list", Short: "Show rules, faults and brokers", Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error { return c.list(cmd.OutOrStdout()) }})
-	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.clear(args) }})
+	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.Clear(args) }})
 	cmd.AddCommand(c.runCommand(), c.scheduleCommand())
 	for _, sub := range cmd.Commands() {
 		refuseRepeatedFlags(sub)
 	}
-	cmd.AddCommand(&cobra.Command{Use: "heal", Short: "End all faults, and cancel those that have not begun", Args: noArgs, RunE: func(*cobra.Command, []string) error {
-		return c.call(http.MethodDelete, "faults", nil, nil)
-	}})
+	cmd.AddCommand(&cobra.Command{Use: "heal", Short: "End all faults, and cancel those that have not begun", Args: noArgs, RunE: func(*cobra.Command, []string) error { return c.Heal() }})
 	for _, x := range [][2]string{
 		{"kill BROKER [for 3s]", "End a broker as kill -9 does"},
 		{"stop BROKER [for 3s]", "Shut a broker down cleanly"},
@@ -84,7 +67,7 @@ errors or late responses, and brokers fail as in a fault schedule:
 			if len(args) == 0 {
 				return usagef("%s needs a broker, as in: simrun ctl %s 2", cmd.CommandPath(), cmd.Name())
 			}
-			return c.inject(cmd.Name() + " " + strings.Join(args, " "))
+			return c.Inject(cmd.Name() + " " + strings.Join(args, " "))
 		}})
 	}
 	return cmd
@@ -92,7 +75,7 @@ errors or late responses, and brokers fail as in a fault schedule:
 
 // rule returns a command that adds a rule.
 func (c *ctlCommand) rule(name, short string) *cobra.Command {
-	var r ctlRule
+	var r control.Rule
 	var by string
 	var once bool
 	cmd := &cobra.Command{Use: name + " API", Short: short, Args: oneArg("the API, as in Produce")}
@@ -130,8 +113,8 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 		} else {
 			r.Delay = by
 		}
-		var state ctlRule
-		if err := c.call(http.MethodPost, "rules", r, &state); err != nil {
+		state, err := c.Add(r)
+		if err != nil {
 			return err
 		}
 		if state.Warning != "" {
@@ -164,39 +147,12 @@ func checkTurns(f *pflag.FlagSet, r *serve.Rule, once bool) error {
 	return nil
 }
 
-// String describes a rule on one line.
-func (r ctlRule) String() string {
-	text := fmt.Sprintf("rule %d: %s", r.ID, r.API)
-	add := func(name string, value any, unset bool) {
-		if !unset {
-			text += fmt.Sprintf(" %s=%v", name, value)
-		}
-	}
-	add("error", r.Error, r.Error == "")
-	add("delay", r.Delay, r.Delay == "")
-	add("throttle", r.Throttle, r.Throttle == "")
-	add("topic", r.Topic, r.Topic == "")
-	add("partitions", r.Partitions, len(r.Partitions) == 0)
-	add("client", r.Client, r.Client == "")
-	add("group", r.Group, r.Group == "")
-	add("brokers", r.Brokers, len(r.Brokers) == 0)
-	add("times", r.Times, r.Times == 0)
-	add("probability", r.Probability, r.Probability == 0)
-	add("seed", r.Seed, r.Seed == 0)
-	return fmt.Sprintf("%s, applied %d times", text, r.Applied)
-}
-
 func (c *ctlCommand) list(out io.Writer) error {
-	var rules []ctlRule
-	var faults []string
-	var brokers []serve.BrokerState
-	var scheduled ctlScheduled
-	for path, into := range map[string]any{"rules": &rules, "faults": &faults, "brokers": &brokers, "schedule": &scheduled} {
-		if err := c.call(http.MethodGet, path, nil, into); err != nil {
-			return err
-		}
+	s, err := c.State()
+	if err != nil {
+		return err
 	}
-	for _, b := range brokers {
+	for _, b := range s.Brokers {
 		state := "running"
 		if !b.Running {
 			state = "down"
@@ -205,70 +161,14 @@ func (c *ctlCommand) list(out io.Writer) error {
 		}
 		fmt.Fprintf(out, "broker %d: %s, %s\n", b.ID, b.Address, state)
 	}
-	for _, f := range faults {
+	for _, f := range s.Faults {
 		fmt.Fprintf(out, "fault: %s\n", f)
 	}
-	for _, f := range scheduled.Pending {
+	for _, f := range s.Schedule.Pending {
 		fmt.Fprintf(out, "scheduled: %s\n", f)
 	}
-	for _, r := range rules {
+	for _, r := range s.Rules {
 		fmt.Fprintln(out, r)
 	}
 	return nil
-}
-
-func (c *ctlCommand) clear(ids []string) error {
-	if len(ids) == 0 {
-		return c.call(http.MethodDelete, "rules", nil, nil)
-	}
-	for _, id := range ids {
-		if _, err := strconv.Atoi(id); err != nil {
-			return usagef("%q is not the number of a rule; simrun ctl list shows them", id)
-		}
-		if err := c.call(http.MethodDelete, "rules/"+id, nil, nil); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (c *ctlCommand) inject(schedule string) error {
-	return c.call(http.MethodPost, "faults", map[string]string{"schedule": schedule}, nil)
-}
-
-// call sends a request to the control API.
-func (c *ctlCommand) call(method, path string, in, out any) error {
-	body, err := json.Marshal(in)
-	if err != nil {
-		return err
-	}
-	req, err := http.NewRequest(method, "http://"+strings.TrimSuffix(strings.TrimPrefix(c.at, "http://"), "/")+"/ctl/"+path, bytes.NewReader(body))
-	if err != nil {
-		return usagef("--at %q is no address; write host:port, as in 127.0.0.1:9404", c.at)
-	}
-	token, err := readSecret("--token-file", c.tokenFile, tokenVariable)
-	if err != nil {
-		return err
-	}
-	if token != "" {
-		req.Header.Set("Authorization", "Bearer "+token)
-	}
-	resp, err := (&http.Client{Timeout: ctlTimeout}).Do(req)
-	if err != nil {
-		return fmt.Errorf("%w; start the cluster with simrun serve --metrics %s, or write its address with --at", err, c.at)
-	}
-	defer resp.Body.Close()
-	var failed struct{ Error string }
-	text, err := io.ReadAll(resp.Body)
-	switch {
-	case err != nil:
-		return err
-	case resp.StatusCode != http.StatusOK && json.Unmarshal(text, &failed) == nil && failed.Error != "":
-		return usageError{errors.New(failed.Error)}
-	case resp.StatusCode != http.StatusOK:
-		return fmt.Errorf("%s is no cluster of simrun serve: %s", c.at, resp.Status)
-	case out == nil:
-		return nil
-	}
-	return json.Unmarshal(text, out)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -74,7 +75,7 @@ func (d *deliveryCommand) run(cmd *cobra.Command) error {
 	done := 0
 	for i := 0; i < len(d.cases) && whole; i++ {
 		row := deliveryRow{DeliveryCase: &d.cases[i], cost: -1}
-		whole = inOrder(ctx, d.seeds, d.jobs, func(k int) run.Result {
+		whole = parallel.InOrder(ctx, d.seeds, d.jobs, func(k int) run.Result {
 			p, err := row.Draw(d.start + uint64(k))
 			if err != nil {
 				return run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/checks/history"
+	"trial/cmd/simrun/internal/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/explain"
 	"trial/sim/recording"
@@ -74,7 +75,7 @@ func (f *explainFlags) story(ctx context.Context, p plan.Plan) (s explain.Story,
 		return verdictStory(ctx, r), nil
 	}
 	if err != nil {
-		return s, usageError{err}
+		return s, input.Wrong(err)
 	}
 	return s, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/input"
 	"trial/internal/spell"
 )
 
@@ -33,7 +34,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		f := wrong.GetFlag()
 		return usagef("--%s %q: write %s", f.Name, wrong.GetValue(), valueOf(f))
 	}
-	return usageError{err}
+	return input.Wrong(err)
 }
 
 // valueOf describes the values that a flag accepts, with a valid example.

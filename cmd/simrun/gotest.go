@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
 	"trial/internal/detruntime"
 )
 
@@ -87,7 +88,7 @@ func wantsHelp(args []string) bool {
 // asUsage marks errors in the arguments of go test.
 func asUsage(err error) error {
 	if wrong := (*detruntime.FlagError)(nil); errors.As(err, &wrong) {
-		return usageError{err}
+		return input.Wrong(err)
 	}
 	return err
 }

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -11,14 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/checks"
+	"trial/cmd/simrun/internal/hunt"
+	"trial/cmd/simrun/internal/input"
 	"trial/sim/cluster/explore"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )
 
-// huntCommand searches for failures, with new seeds or guided by what earlier runs reached.
+// huntCommand has the flags of a hunt.
 type huntCommand struct {
 	time      time.Duration
 	seeds     int
@@ -31,26 +29,12 @@ type huntCommand struct {
 	guided    bool
 	unreached bool
 	shards    shardFlags
-
-	search   *explore.Search
-	files    *corpusFiles
-	out      huntReport
-	start    time.Time
-	end      time.Time // of the search for failures; zero without a time limit
-	runs     int
-	fresh    int // runs of new seeds, without other changes
-	failed   int // of them
-	before   int // plans from earlier hunts
-	failures []*failure
-	rules    map[string]bool // rules that a run has checked
-	reached  map[string]bool // probes that a run has reached, also if it failed
-	wall     time.Duration   // of all runs
 }
 
 const defaultHunt = 10 * time.Minute
 
 func newHunt() *cobra.Command {
-	h := &huntCommand{rules: map[string]bool{}, reached: map[string]bool{}}
+	h := &huntCommand{}
 	cmd := &cobra.Command{
 		Use:   "hunt",
 		Short: "Search for failures for a time, and keep what was found",
@@ -93,45 +77,37 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	if h.shards.manifest {
 		return h.printManifest(cmd.OutOrStdout(), cmd.Flags())
 	}
-	o.First += uint64(h.shards.index) * seedsOfShard
-	h.search = explore.NewSearch(o)
-	if h.files, err = openCorpus(h.corpus, cmd.ErrOrStderr()); err != nil {
-		return err
-	}
-	if err := h.files.load(h.search, &o, h.rules); err != nil {
-		return err
-	}
-	h.before = len(h.search.Kept())
-	ctx, stop := interruptible(cmd)
-	defer stop()
-	h.start = time.Now()
-	total, of := h.seeds, "runs"
-	if h.seeds == 0 {
-		h.end = h.start.Add(h.time)
-		total, of = int(h.time/time.Second), "seconds"
-	}
-	h.out = huntReport{screen: newScreen(cmd.OutOrStdout()), json: h.json, shard: h.shards.shard, progress: startProgress(cmd.ErrOrStderr(), total, of)}
-	h.shards.start(&h.out)
-	err = h.loop(ctx)
-	if err == nil {
-		h.shrink(ctx)
-	}
-	h.out.progress.end()
-	h.files.save(h.search, h.rules)
+	found, err := hunt.Open(hunt.Config{
+		Search: o, Shard: h.shards.index, Runs: h.seeds, Time: h.time, Jobs: h.jobs, Corpus: h.corpus, Warnings: cmd.ErrOrStderr(),
+	})
 	if err != nil {
 		return err
 	}
-	h.out.summary(h, ctx.Err() != nil)
+	ctx, stop := interruptible(cmd)
+	defer stop()
+	total, of := h.seeds, "runs"
+	if h.seeds == 0 {
+		total, of = int(h.time/time.Second), "seconds"
+	}
+	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), startProgress(cmd.ErrOrStderr(), total, of)}
+	out.start()
+	err = found.Run(ctx, out)
+	out.progress.end()
+	lost := found.Save()
+	if err != nil {
+		return err
+	}
+	out.summary(ctx.Err() != nil)
 	if h.corpus != "" && !h.json {
-		h.out.screen.command(0, "continue", command("simrun hunt"+givenFlags(cmd.Flags())))
+		out.screen.command(0, "continue", command("simrun hunt"+givenFlags(cmd.Flags())))
 	}
 	switch {
 	case ctx.Err() != nil:
 		return errInterrupted
-	case slices.ContainsFunc(h.failures, func(f *failure) bool { return !f.fixed }):
+	case slices.ContainsFunc(found.Failures, func(f *hunt.Failure) bool { return !f.Fixed }):
 		return errVerdict
 	}
-	return h.files.lost
+	return lost
 }
 
 // options checks the flags.
@@ -158,7 +134,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 		h.plan.mode = string(plan.Budget)
 	}
 	if o.Draw, err = h.plan.options(); err != nil {
-		return o, usageError{errors.New(strings.Replace(err.Error(), "--for", "--virtual", 1))}
+		return o, input.Wrong(errors.New(strings.Replace(err.Error(), "--for", "--virtual", 1)))
 	}
 	if both {
 		o.Draw.Mode = ""
@@ -170,7 +146,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 		d := o.Draw
 		d.Scenario = name
 		if _, err := scenario.Draw(o.First, d); err != nil {
-			return o, usageError{err}
+			return o, input.Wrong(err)
 		}
 	}
 	return o, nil
@@ -197,97 +173,4 @@ func scenariosOf(names []string) ([]string, error) {
 		return nil, usagef("--scenario needs a name; known are all, %s", strings.Join(all, ", "))
 	}
 	return names, nil
-}
-
-// missing returns the probes that no run has reached, and the rules that none has checked.
-func (h *huntCommand) missing() (probes []explore.Probe, rules []checks.RuleInfo) {
-	for _, k := range h.search.Known() { // also those of earlier hunts
-		h.reached[k.Name] = true
-	}
-	for _, p := range explore.Probes() {
-		if !h.reached[p.Name] {
-			probes = append(probes, p)
-		}
-	}
-	for _, r := range checks.Rules() {
-		if !h.rules[r.Code] && r.Area != checks.AreaRun { // the others have no check: they report any run that ends badly
-			rules = append(rules, r)
-		}
-	}
-	return probes, rules
-}
-
-// outcome is the result of a trial.
-type outcome struct {
-	result run.Result
-	seen   *explore.Observer
-	wall   time.Duration
-}
-
-// attempt is a trial that runs now, or whose result waits for earlier ones.
-type attempt struct {
-	trial  explore.Trial
-	result chan outcome
-}
-
-// loop runs plans until the hunt ends. Results are used in the order in which their plans were chosen. So
-// a hunt depends only on its flags, its corpus and the number of jobs, and not on the speed of runs.
-func (h *huntCommand) loop(ctx context.Context) error {
-	ahead := 1
-	if h.jobs > 1 {
-		ahead = 4 * h.jobs
-	}
-	next := make(chan *attempt, ahead)
-	defer close(next)
-	for range workers(h.jobs) {
-		go func() {
-			for a := range next {
-				start := time.Now()
-				res, seen := explore.Run(a.trial.Plan)
-				a.result <- outcome{res, seen, time.Since(start)}
-			}
-		}()
-	}
-	var pending []*attempt
-	for chosen := 0; ; {
-		for len(pending) < ahead && (h.seeds == 0 || chosen < h.seeds) {
-			t, err := h.search.Next()
-			if err != nil {
-				return fmt.Errorf("the plan generated from seed %s is not valid: %w", shortSeed(t.Plan.Seed), err)
-			}
-			a := &attempt{t, make(chan outcome, 1)}
-			pending = append(pending, a)
-			next <- a
-			chosen++
-		}
-		if len(pending) == 0 {
-			return nil
-		}
-		select {
-		case o := <-pending[0].result:
-			if err := h.done(&pending[0].trial, &o); err != nil {
-				return err
-			}
-			pending = pending[1:]
-		case <-ctx.Done():
-			return nil
-		case <-h.timeUp():
-			return nil
-		}
-	}
-}
-
-// shrinkShare is the part of the time that is left for shrinking if something has failed: one in 5.
-const shrinkShare = 5
-
-// timeUp returns a channel that reports the end of the search, or nil without a time limit.
-func (h *huntCommand) timeUp() <-chan time.Time {
-	if h.end.IsZero() {
-		return nil
-	}
-	left := time.Until(h.end)
-	if h.unshrunk() > 0 {
-		left -= h.time / shrinkShare
-	}
-	return time.After(left)
 }

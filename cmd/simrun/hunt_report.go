@@ -3,19 +3,22 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/checks"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/explore"
+	"trial/sim/cluster/run"
 )
 
 // huntReport prints what a hunt finds, as text or as JSON.
 type huntReport struct {
+	*huntCommand
+	hunt     *hunt.Hunt
 	screen   *screen
-	json     bool
-	shard    string
 	progress *progress
 }
 
@@ -25,6 +28,12 @@ const progressEvery = 100
 // The objects that "hunt --json" prints in addition to one for each run. Their field names must not
 // change, because users parse them.
 type (
+	// startJSON is the first object of a shard.
+	startJSON struct {
+		Type  string `json:"type"` // start
+		Shard string `json:"shard"`
+		Host  string `json:"host,omitempty"`
+	}
 	// passJSON is a passing run of a shard. It is short, because Kubernetes starts a new log file after 10 MiB by default.
 	passJSON struct {
 		Shard   string `json:"shard"`
@@ -72,92 +81,102 @@ func (r *huntReport) object(o any) {
 	_, _ = fmt.Fprintf(r.screen.w, "%s\n", b) // as for other output
 }
 
-// trial prints the object of a run.
-func (r *huntReport) trial(t *explore.Trial, o *outcome, found int) {
+func (r *huntReport) start() {
+	if r.shards.shard != "" && r.json {
+		host, _ := os.Hostname() // without a name the field is missing
+		r.object(startJSON{"start", r.shards.shard, host})
+	}
+}
+
+// Ran prints the object of a run.
+func (r *huntReport) Ran(t *explore.Trial, res *run.Result, wall time.Duration, found int) {
 	if !r.json {
 		return
 	}
-	s := newSeedJSON(&timed{o.result, o.wall})
-	s.Changed, s.New, s.Shard = t.Origin != explore.Seed, found, r.shard
-	if s.Shard != "" && !o.result.Failed() {
+	s := newSeedJSON(&timed{*res, wall})
+	s.Changed, s.New, s.Shard = t.Origin != explore.Seed, found, r.shards.shard
+	if s.Shard != "" && !res.Failed() {
 		r.object(passJSON{s.Shard, s.Seed, s.Hash, s.Verdict, s.Changed, s.New})
 		return
 	}
 	r.object(s)
 }
 
-// state reports progress.
-func (r *huntReport) state(h *huntCommand) {
-	done := h.runs
-	note := fmt.Sprintf("%d situations, %d plans kept", len(h.search.Known()), len(h.search.Kept()))
-	if !h.end.IsZero() {
-		done = int(min(time.Since(h.start), h.time) / time.Second)
-		note = fmt.Sprintf("%d runs, %s", h.runs, note)
+// Progress updates the progress bar, and sometimes prints a progress object.
+func (r *huntReport) Progress() {
+	h := r.hunt
+	done := h.Runs
+	note := fmt.Sprintf("%d situations, %d plans kept", len(h.Search.Known()), len(h.Search.Kept()))
+	if r.seeds == 0 {
+		done = int(min(time.Since(h.Start), r.time) / time.Second)
+		note = fmt.Sprintf("%d runs, %s", h.Runs, note)
 	}
-	if n := len(h.failures); n > 0 {
+	if n := len(h.Failures); n > 0 {
 		note += fmt.Sprintf(", %d failures", n)
 	}
 	r.progress.set(done, note)
-	if r.json && h.runs%progressEvery == 0 {
-		r.object(h.progressJSON("progress"))
+	if r.json && h.Runs%progressEvery == 0 {
+		r.object(r.progressJSON("progress"))
 	}
 }
 
-func (h *huntCommand) progressJSON(kind string) progressJSON {
-	return progressJSON{kind, h.runs, h.search.Seeds(), len(h.search.Kept()), len(h.search.Known()), len(h.failures), h.cpuSeconds(), h.shards.shard}
+func (r *huntReport) progressJSON(kind string) progressJSON {
+	h := r.hunt
+	return progressJSON{kind, h.Runs, h.Search.Seeds(), len(h.Search.Kept()), len(h.Search.Known()), len(h.Failures), h.CPUSeconds(), r.shards.shard}
 }
 
-// failure prints a failure when it occurs for the first time.
-func (r *huntReport) failure(f *failure) {
+// Found prints a failure when it occurs for the first time.
+func (r *huntReport) Found(f *hunt.Failure) {
 	if r.json {
-		r.object(f.json())
+		r.object(newFailureJSON(f))
 		return
 	}
 	r.progress.clear()
-	when := fmt.Sprintf("after %d runs", f.runs)
-	if f.known {
+	when := fmt.Sprintf("after %d runs", f.Runs)
+	if f.Known {
 		when = "again"
 	}
-	r.screen.say(4, when+"  "+r.screen.verdict(f.reason))
-	r.screen.command(2, "replay", f.replay())
+	r.screen.say(4, when+"  "+r.screen.verdict(f.Reason))
+	r.screen.command(2, "replay", replayOf(f))
 }
 
-func (f *failure) replay() string { return command("simrun replay " + planArg(f.file)) }
+func replayOf(f *hunt.Failure) string { return command("simrun replay " + planArg(f.File)) }
 
-func (f *failure) json() failureJSON {
-	o := failureJSON{"failure", f.kind, f.rule, f.reason, f.runs, f.cpu, f.known, f.file, f.plan.String(), ""}
-	if f.shrunk != nil {
-		o.Shrunk = f.shrunk.String()
+func newFailureJSON(f *hunt.Failure) failureJSON {
+	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), ""}
+	if f.Shrunk != nil {
+		o.Shrunk = f.Shrunk.String()
 	}
 	return o
 }
 
-// shrunk prints the smaller plan of a failure.
-func (r *huntReport) shrunk(f *failure) {
+// Shrunk prints the smaller plan of a failure.
+func (r *huntReport) Shrunk(f *hunt.Failure) {
 	if r.json {
-		r.object(f.json())
+		r.object(newFailureJSON(f))
 		return
 	}
 	r.progress.clear()
-	if f.shrunk == nil {
-		r.screen.say(4, fmt.Sprintf("%s: its plan passes when it runs again, so the run is not deterministic", f.rule))
+	if f.Shrunk == nil {
+		r.screen.say(4, fmt.Sprintf("%s: its plan passes when it runs again, so the run is not deterministic", f.Rule))
 		return
 	}
-	r.screen.say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.rule, len(f.plan.Faults), len(f.shrunk.Faults), f.attempt))
-	r.screen.plan(f.shrunk.Faults.String())
-	if f.limited {
+	r.screen.say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.Rule, len(f.Plan.Faults), len(f.Shrunk.Faults), f.Attempts))
+	r.screen.plan(f.Shrunk.Faults.String())
+	if f.Limited {
 		r.screen.say(4, "shrinking has reached its limit: simrun shrink may find a smaller plan")
 	}
-	r.screen.command(2, "replay", f.replay())
+	r.screen.command(2, "replay", replayOf(f))
 }
 
 // summary prints the result of the hunt first, then the failures, and then how much no run has tested.
-func (r *huntReport) summary(h *huntCommand, interrupted bool) {
-	probes, rules := h.missing()
+func (r *huntReport) summary(interrupted bool) {
+	h := r.hunt
+	probes, rules := h.Missing()
 	if r.json {
-		s := summaryJSON{progressJSON: h.progressJSON("summary"), Kinds: map[string]int{}, Unreached: []string{}, Unchecked: []string{}, Interrupted: interrupted}
-		for _, f := range h.failures {
-			s.Kinds[f.kind] = f.times
+		s := summaryJSON{progressJSON: r.progressJSON("summary"), Kinds: map[string]int{}, Unreached: []string{}, Unchecked: []string{}, Interrupted: interrupted}
+		for _, f := range h.Failures {
+			s.Kinds[f.Kind] = f.Times
 		}
 		for _, p := range probes {
 			s.Unreached = append(s.Unreached, p.Name)
@@ -170,8 +189,8 @@ func (r *huntReport) summary(h *huntCommand, interrupted bool) {
 	}
 	w := r.screen
 	failed := 0
-	for _, f := range h.failures {
-		if !f.fixed {
+	for _, f := range h.Failures {
+		if !f.Fixed {
 			failed++
 		}
 	}
@@ -179,32 +198,32 @@ func (r *huntReport) summary(h *huntCommand, interrupted bool) {
 	if interrupted {
 		end = " until the hunt was interrupted"
 	}
-	w.say(0, fmt.Sprintf("\n%s in %s%s.", capital(kinds(failed)), times(h.runs, "run"), end))
-	w.say(0, boundText(h.failed, h.fresh))
-	for _, f := range h.failures {
-		if f.fixed {
-			w.say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.file))
+	w.say(0, fmt.Sprintf("\n%s in %s%s.", capital(kinds(failed)), times(h.Runs, "run"), end))
+	w.say(0, boundText(h.Failed, h.Fresh))
+	for _, f := range h.Failures {
+		if f.Fixed {
+			w.say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.File))
 			continue
 		}
-		w.say(4, fmt.Sprintf("  %s %s: %s", times(f.times, "time"), f.rule, strings.TrimPrefix(f.kind, f.rule+" ")))
-		w.command(4, "replay", f.replay())
+		w.say(4, fmt.Sprintf("  %s %s: %s", times(f.Times, "time"), f.Rule, strings.TrimPrefix(f.Kind, f.Rule+" ")))
+		w.command(4, "replay", replayOf(f))
 	}
 	w.say(0, "")
-	if h.before > 0 {
-		w.say(0, fmt.Sprintf("The hunt continued from %s of earlier hunts.", times(h.before, "plan")))
+	if h.Before > 0 {
+		w.say(0, fmt.Sprintf("The hunt continued from %s of earlier hunts.", times(h.Before, "plan")))
 	}
-	r.untested(h, probes, rules)
+	r.untested(probes, rules)
 }
 
 // untested says how much no run has tested.
-func (r *huntReport) untested(h *huntCommand, probes []explore.Probe, rules []checks.RuleInfo) {
+func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 	w := r.screen
 	text := fmt.Sprintf("Not tested: %d of %s, %d of %s.", len(probes), times(len(explore.Probes()), "rare situation"), len(rules), times(len(checks.Rules()), "rule"))
 	groups := slices.ContainsFunc(rules, func(x checks.RuleInfo) bool { return x.Code[0] == 'T' || x.Code[0] == 'G' })
-	if groups && !slices.Equal(h.scenarios, []string{"all"}) {
+	if groups && !slices.Equal(r.scenarios, []string{"all"}) {
 		text += " With --scenario all the hunt also has transactions and consumer groups (rules T and G)."
 	}
-	if !h.unreached {
+	if !r.unreached {
 		w.say(0, text+" --unreached lists them.")
 		return
 	}

@@ -1,45 +1,37 @@
 package main
 
 import (
-	"os"
-	"strconv"
-	"strings"
+	"io"
+	"slices"
 
 	"github.com/spf13/pflag"
+
+	"trial/cmd/simrun/internal/hunt"
+	"trial/sim/cluster/scenario"
 )
 
 // shardFlags divide a hunt among machines.
 type shardFlags struct {
-	shard     string
-	index, of int // of is 0 if the hunt is not divided
-
-	manifest    bool
-	completions int
-	parallelism int
-	image       string
-	claim       string
+	shard    string
+	index    int
+	manifest bool
+	job      hunt.Job
 }
 
 func (s *shardFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&s.shard, "shard", "", "run one `part` of a hunt on several machines, as in 3/200, counted from 0; each part has seeds of its own")
 	f.BoolVar(&s.manifest, "manifest", false, "print a Kubernetes Job that runs this hunt in --completions parts, and run nothing")
-	f.IntVar(&s.completions, "completions", 10, "with --manifest: number of parts; each uses one core, or as many as --jobs")
-	f.IntVar(&s.parallelism, "parallelism", 0, "with --manifest: parts that run at the same time (default: all)")
-	f.StringVar(&s.image, "image", "simrun:latest", "with --manifest: container `image` that contains simrun")
-	f.StringVar(&s.claim, "claim", "simrun-corpus", "with --manifest and --corpus: PersistentVolumeClaim for the corpus")
+	f.IntVar(&s.job.Completions, "completions", 10, "with --manifest: number of parts; each uses one core, or as many as --jobs")
+	f.IntVar(&s.job.Parallelism, "parallelism", 0, "with --manifest: parts that run at the same time (default: all)")
+	f.StringVar(&s.job.Image, "image", "simrun:latest", "with --manifest: container `image` that contains simrun")
+	f.StringVar(&s.job.Claim, "claim", "simrun-corpus", "with --manifest and --corpus: PersistentVolumeClaim for the corpus")
 }
-
-// seedsOfShard is the distance between the first seeds of two shards. No shard runs as many.
-const seedsOfShard = 1 << 32
-
-// maxShards is the largest number of completions for which Kubernetes can limit the retries of each index.
-const maxShards = 100_000
 
 // onlyInManifest are flags that change nothing but the manifest.
 var onlyInManifest = []string{"completions", "parallelism", "image", "claim"}
 
 // parse reads --shard, and rejects flags that would have no effect.
-func (s *shardFlags) parse(f *pflag.FlagSet) error {
+func (s *shardFlags) parse(f *pflag.FlagSet) (err error) {
 	for _, name := range onlyInManifest {
 		if f.Changed(name) && !s.manifest {
 			return usagef("--%s needs --manifest, which prints a Kubernetes Job and runs nothing", name)
@@ -54,27 +46,45 @@ func (s *shardFlags) parse(f *pflag.FlagSet) error {
 	if s.shard == "" {
 		return nil
 	}
-	index, of, ok := strings.Cut(s.shard, "/")
-	var err1, err2 error
-	s.index, err1 = strconv.Atoi(index)
-	s.of, err2 = strconv.Atoi(of)
-	if !ok || err1 != nil || err2 != nil || s.of < 1 || s.of > maxShards || s.index < 0 || s.index >= s.of {
-		return usagef("--shard %q: write the number of the part and that of all parts, as in 0/20 to 19/20", s.shard)
-	}
-	return nil
+	s.index, err = hunt.ParseShard(s.shard)
+	return err
 }
 
-// startJSON is the first object of a shard.
-type startJSON struct {
-	Type  string `json:"type"` // start
-	Shard string `json:"shard"`
-	Host  string `json:"host,omitempty"`
+// notInManifest are flags that a container does not get.
+var notInManifest = []string{"manifest", "completions", "parallelism", "image", "claim", "json", "corpus", "shard"}
+
+// printManifest prints the Job for a hunt with these flags.
+func (h *huntCommand) printManifest(w io.Writer, flags *pflag.FlagSet) error {
+	job := h.shards.job
+	job.Args, job.Keep = given(flags, notInManifest), h.corpus != ""
+	if flags.Changed("jobs") {
+		job.Jobs = h.jobs
+	}
+	return job.Write(w)
 }
 
-func (s *shardFlags) start(r *huntReport) {
-	if s.of == 0 || !r.json {
-		return
+// given returns the flags of the command line, as arguments, without some of them.
+func given(flags *pflag.FlagSet, without []string) (args []string) {
+	flags.Visit(func(f *pflag.Flag) {
+		if slices.Contains(without, f.Name) {
+			return
+		}
+		values := []string{f.Value.String()}
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			values = list.GetSlice()
+		}
+		for _, x := range values {
+			args = append(args, "--"+f.Name+"="+x)
+		}
+	})
+	return args
+}
+
+// givenFlags returns the flags of the command line for a shell, each after a space.
+func givenFlags(flags *pflag.FlagSet) string {
+	line := ""
+	for _, f := range given(flags, nil) {
+		line += " " + scenario.ShellWord(f)
 	}
-	host, _ := os.Hostname() // without a name the field is missing
-	r.object(startJSON{"start", s.shard, host})
+	return line
 }

@@ -1,7 +1,5 @@
 package main
 
-import "runtime"
-
 // Limits of flags. They are far above what a machine can do in weeks, and catch typing errors.
 const (
 	maxSeeds = 100_000_000
@@ -17,7 +15,3 @@ func checkCount(flag string, n, most int) error {
 	}
 	return nil
 }
-
-// workers returns the number of runs in progress for --jobs. More runs than processors would only need more
-// memory. With two, a long run does not hold up the others.
-func workers(jobs int) int { return min(jobs, max(2, runtime.GOMAXPROCS(0))) }

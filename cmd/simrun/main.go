@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
@@ -41,14 +42,8 @@ func main() {
 // the reason.
 var errVerdict = errors.New("verdict is not pass")
 
-// usageError is an error in the command line or the input. The exit code is 2, and the
-// message says what would be right.
-type usageError struct{ err error }
-
-func (e usageError) Error() string { return e.err.Error() }
-func (e usageError) Unwrap() error { return e.err }
-
-func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
+// usagef returns an error in the command line or the input.
+func usagef(format string, args ...any) error { return input.Errorf(format, args...) }
 
 // execute runs the command line and returns the exit code. All output passes writers that escape control
 // characters, so no command needs to escape the text of files and clients itself.
@@ -61,7 +56,7 @@ func execute(args []string, rawOut, rawErr io.Writer) int {
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	cmd, err := root.ExecuteContextC(context.Background())
-	var usage usageError
+	var usage input.Error
 	var status errExit
 	switch {
 	case err == nil:

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -94,7 +96,7 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	todo := m.todo
 	watch := startProgress(cmd.ErrOrStderr(), len(todo), "cells")
 	var cells []matrix.Cell
-	whole := inOrder(ctx, len(todo), m.jobs, func(i int) matrix.Cell { return m.cell(todo[i].Row, todo[i].Fault) }, func(c matrix.Cell) {
+	whole := parallel.InOrder(ctx, len(todo), m.jobs, func(i int) matrix.Cell { return m.cell(todo[i].Row, todo[i].Fault) }, func(c matrix.Cell) {
 		cells = append(cells, c)
 		watch.set(len(cells), "")
 	})
@@ -222,23 +224,11 @@ func (m *matrixCommand) keep(cells []matrix.Cell) error {
 			continue
 		}
 		text := fmt.Sprintf("# %s: %s. %s\n# %s\n%v", c.Fault.Name, c.Verdict, c.Reason, c.Row, &c.Plan)
-		if err := os.WriteFile(filepath.Join(m.output, planName(c.Fault.Key+"-"+c.Row.String())), []byte(text), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(m.output, input.PlanName(c.Fault.Key+"-"+c.Row.String())), []byte(text), 0o644); err != nil {
 			return usagef("-o: %w", err)
 		}
 	}
 	return nil
-}
-
-// planName returns a file name for a plan, without characters that a file system or a shell does not accept. So a
-// name from another machine stays in its directory.
-func planName(name string) string {
-	name = strings.Map(func(r rune) rune {
-		if strings.ContainsRune(`/\:*?"<>| `, r) || r < ' ' {
-			return '-'
-		}
-		return r
-	}, name)
-	return name[:min(len(name), 200)] + planSuffix
 }
 
 func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell) {

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/cmd/simrun/internal/control"
 	"trial/host/serve"
 )
 
@@ -34,9 +35,9 @@ func openClusterPage(t *testing.T) string {
 	}
 	must(cl.ProduceSync(t.Context(), records...).FirstErr())
 	must(admin.CommitAllOffsets(t.Context(), markup, kadm.OffsetsList{{Topic: "orders", At: 5, LeaderEpoch: -1}}.Offsets()))
-	m, err := listenMetrics("127.0.0.1:0")
+	m, err := control.Listen("127.0.0.1:0")
 	must(err)
 	t.Cleanup(m.Close)
-	m.attach(c, false)
+	m.Attach(c, false)
 	return "http://" + m.Addr() + "/"
 }

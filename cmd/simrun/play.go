@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/playserver"
 	"trial/sim/cluster/plan"
 	"trial/sim/play"
 	"trial/sim/stories"
@@ -74,7 +76,7 @@ func newSession(args []string, seed string) (*play.Session, error) {
 	if i := slices.IndexFunc(menu, func(e play.Entry) bool { return e.Name == args[0] }); i >= 0 {
 		return s, s.Start(play.Command{Story: args[0]})
 	}
-	text, err := readPlanText(os.Stdin, args[0])
+	text, err := input.Plan(os.Stdin, args[0])
 	if err != nil {
 		names := make([]string, len(menu))
 		for i, e := range menu {
@@ -105,7 +107,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	}
 	ctx, stop := interruptible(cmd)
 	defer stop()
-	server := newPlayServer(s)
+	server := playserver.New(s)
 	web := &http.Server{Handler: server, ReadHeaderTimeout: 10 * time.Second}
 	served := make(chan error, 1)
 	go func() { served <- web.Serve(l) }()
@@ -115,7 +117,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	if open {
 		openBrowser(address)
 	}
-	server.run(ctx.Done())
+	server.Run(ctx.Done())
 	err = web.Close()
 	if e := <-served; !errors.Is(e, http.ErrServerClosed) {
 		err = errors.Join(err, e)

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"trial/cmd/simrun/internal/playserver"
 	"trial/internal/page/pagetest"
 )
 
@@ -13,9 +14,16 @@ import (
 // simrun serve is tested in the same browser, which saves its start.
 func TestPlayInABrowser(t *testing.T) {
 	pagetest.Need(t, pages)
-	served := openPlay(t)
+	s, err := newSession(nil, "7")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := playserver.New(s)
+	go server.Run(t.Context().Done())
+	served := httptest.NewServer(server)
+	t.Cleanup(served.Close)
 	t.Run("served", func(t *testing.T) {
-		pagetest.Run(t, pages, []string{"LIVE=" + served.url + "/", "CLUSTER=" + openClusterPage(t)}, "test/served.mjs")
+		pagetest.Run(t, pages, []string{"LIVE=" + served.URL + "/", "CLUSTER=" + openClusterPage(t)}, "test/served.mjs")
 	})
 	t.Run("static", func(t *testing.T) {
 		dir := t.TempDir()

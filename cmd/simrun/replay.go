@@ -10,6 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/cmd/simrun/internal/input"
 	"trial/engine"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
@@ -27,11 +28,11 @@ func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, erro
 		}
 		p, err := scenario.Draw(seed, opts)
 		if err != nil {
-			return p, usageError{err}
+			return p, input.Wrong(err)
 		}
 		return p, nil
 	}
-	text, err := readPlanText(cmd.InOrStdin(), arg)
+	text, err := input.Plan(cmd.InOrStdin(), arg)
 	if err != nil {
 		return plan.Plan{}, usagef("%q is neither a seed nor a readable plan file: %w", arg, err)
 	}

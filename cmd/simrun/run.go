@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/parallel"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -83,7 +85,7 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 		return err
 	}
 	if _, err := scenario.Draw(first, opts); err != nil { // wrong options fail with any seed
-		return usageError{err}
+		return input.Wrong(err)
 	}
 	watch := startProgress(cmd.ErrOrStderr(), r.seeds, "seeds")
 	out := r.reporter(cmd.OutOrStdout(), watch, opts)
@@ -133,68 +135,13 @@ type timed struct {
 // in the order of the seeds. It returns false if the context ended first.
 func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Options, report func(timed)) bool {
 	if opts.For >= longRun {
-		lessgc.ForLongRuns(min(r.seeds, workers(r.jobs)))
+		lessgc.ForLongRuns(min(r.seeds, parallel.Workers(r.jobs)))
 	}
-	return inOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
+	return parallel.InOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i) }, report)
 }
 
 // longRun is the length of the fault phase from which garbage is collected more often, see lessgc.ForLongRuns.
 const longRun = 2 * clock.Minute
-
-// runAhead is how many calls of inOrder, for each job, can begin before the result of the earliest
-// one is there. It bounds the memory for results that wait for an earlier one.
-const runAhead = 16
-
-// inOrder calls work n times, with up to the given number of jobs at the same time, and
-// reports the results in order. When the context ends, it reports the results before the
-// first missing one and returns false.
-func inOrder[T any](ctx context.Context, n, jobs int, work func(i int) T, report func(T)) bool {
-	type call struct {
-		i      int
-		result chan T
-	}
-	jobs = min(workers(jobs), n)
-	next, begun := make(chan call), make(chan call, runAhead*jobs) // begun: in order
-	for range jobs {
-		go func() {
-			for c := range next {
-				c.result <- work(c.i)
-			}
-		}()
-	}
-	go func() {
-		defer close(next)
-		defer close(begun)
-		for i := 0; i < n && ctx.Err() == nil; i++ {
-			c := call{i, make(chan T, 1)}
-			for _, to := range []chan call{begun, next} {
-				select {
-				case to <- c:
-				case <-ctx.Done():
-					return
-				}
-			}
-		}
-	}()
-	reported := 0
-	for c := range begun {
-		select {
-		case r := <-c.result:
-			report(r)
-			reported++
-			continue
-		case <-ctx.Done():
-		}
-		select {
-		case r := <-c.result:
-			report(r)
-			reported++
-		default:
-			return false
-		}
-	}
-	return reported == n
-}
 
 func (r *runCommand) one(seed uint64, opts scenario.Options, i int) timed {
 	start := time.Now()

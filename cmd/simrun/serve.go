@@ -15,6 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/control"
+	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/ready"
 	"trial/host/configfile"
 	"trial/host/kafkaenv"
 	"trial/host/serve"
@@ -96,7 +99,7 @@ func (s *serveCommand) flags(cmd *cobra.Command) {
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&s.metrics, "metrics", "", "serve a web page, Prometheus metrics, pprof and simrun ctl on `address`")
 	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers and read all records, without login or ACLs")
-	f.StringVar(&s.token, "ctl-token-file", "", "`file` with a token that requests to --metrics need, except /ready; a missing file gets a random one (default: $"+tokenVariable+")")
+	f.StringVar(&s.token, "ctl-token-file", "", "`file` with a token that requests to --metrics need, except /ready; a missing file gets a random one (default: $"+control.TokenVariable+")")
 	s.contents.register(f, &s.cfg)
 	s.announce.register(f)
 	s.strimzi.register(f)
@@ -140,13 +143,13 @@ func (s *serveCommand) configure(cmd *cobra.Command) error {
 		// The listeners decide which parts of the file and of the JAAS file count, so their values are needed now.
 		warnings, err := configfile.Resolve(os.LookupEnv, s.properties, s.cfg.Settings)
 		if err != nil {
-			return usageError{err}
+			return input.Wrong(err)
 		}
 		for _, w := range warnings {
 			s.cfg.Logger.Warn(w)
 		}
 		if err := kafkaenv.AddJAAS(s.properties, s.cfg.Settings, os.Getenv("KAFKA_OPTS"), os.ReadFile); err != nil {
-			return usageError{err}
+			return input.Wrong(err)
 		}
 	}
 	if s.properties != nil {
@@ -159,26 +162,28 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	if err := s.configure(cmd); err != nil {
 		return err
 	}
-	defer s.strimzi.close()
 	if err := s.strimzi.apply(cmd, &s.cfg); err != nil {
 		return err
+	}
+	if o := s.strimzi.operator; o != nil {
+		defer o.Close()
 	}
 	if s.cfg.Listen == "" && s.cfg.Own == nil && len(s.cfg.Peers) == 0 && s.cfg.Settings["listeners"] == "" {
 		s.cfg.Listen = defaultAddress
 	}
-	if err := s.announce.prepare(); err != nil {
+	if err := s.announce.file.Prepare(); err != nil {
 		return err
 	}
-	var metrics *metricsServer
+	var metrics *control.Server
 	if s.metrics != "" {
-		if metrics, err = listenMetrics(s.metrics); err != nil {
-			return usageError{err}
+		if metrics, err = control.Listen(s.metrics); err != nil {
+			return input.Wrong(err)
 		}
 		defer metrics.Close()
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if s.strimzi.c != nil { // the files for clients must exist when simrun wait returns
+	if s.strimzi.operator != nil { // the files for clients must exist when simrun wait returns
 		s.cfg.Prepare = func(c *serve.Cluster) error { return s.strimzi.started(ctx, cmd, c) }
 	}
 	c, err := serve.Start(ctx, s.cfg)
@@ -189,16 +194,18 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	if err != nil {
-		return usageError{err}
+		return input.Wrong(err)
 	}
-	addrs := addressesOf(c, s.cfg.TLS)
-	addrs.Secrets = s.strimzi.secrets.dir
+	addrs := ready.AddressesOf(c, s.cfg.TLS)
+	if o := s.strimzi.operator; o != nil {
+		addrs.Secrets = o.Secrets()
+	}
 	if metrics != nil {
-		metrics.attach(c, s.remote)
+		metrics.Attach(c, s.remote)
 		addrs.Metrics = metrics.Addr()
 		s.cfg.Logger.Info("web page, metrics and simrun ctl: http://" + addrs.Metrics + "/")
 	}
-	defer s.announce.withdraw()
+	defer s.announce.file.Withdraw()
 	if err := s.announce.publish(cmd.OutOrStdout(), s.cfg.Logger, addrs); err != nil {
 		c.KillAll()
 		return err
@@ -258,7 +265,7 @@ func (s *serveCommand) wait(ctx context.Context, cmd *cobra.Command, c *serve.Cl
 		c.KillAll()
 		return errors.New("no broker is running any more")
 	}
-	s.announce.withdraw()
+	s.announce.file.Withdraw()
 	grace, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()
 	err := c.Stop(grace)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/input"
 	"trial/host/serve"
 )
 
@@ -46,6 +47,6 @@ func (s *serveContents) apply(f *pflag.FlagSet, cfg *serve.Config) (err error) {
 		}
 		cfg.Users = append(cfg.Users, u)
 	}
-	cfg.Secret, err = readSecret("--secret-file", s.secretFile, secretVariable)
+	cfg.Secret, err = input.Secret("--secret-file", s.secretFile, secretVariable)
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/control"
 	"trial/host/serve"
 )
 
@@ -24,12 +25,12 @@ func controlPort(t *testing.T, flags ...string) (addr, token string, status func
 	if err := s.configure(cmd); err != nil {
 		t.Fatal(err)
 	}
-	m, err := listenMetrics(s.metrics)
+	m, err := control.Listen(s.metrics)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(m.Close)
-	m.attach(serve.StartTest(t, s.cfg), false)
+	m.Attach(serve.StartTest(t, s.cfg), false)
 	return m.Addr(), s.cfg.ControlToken, func(path string, header ...string) int {
 		r, w := httptest.NewRequest("GET", "http://"+m.Addr()+path, nil), httptest.NewRecorder()
 		r.RemoteAddr = "127.0.0.1:1"

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
 )
 
@@ -40,7 +42,7 @@ func TestServeReportsItsAddressesAsJSON(t *testing.T) {
 		ended <- err
 	}()
 	line, err := bufio.NewReader(out).ReadBytes('\n')
-	var got addresses
+	var got ready.Addresses
 	if err != nil || json.Unmarshal(line, &got) != nil || len(got.Brokers) != 2 || len(got.Listeners) != 3 {
 		t.Fatalf("%v: %s", err, line)
 	}
@@ -50,8 +52,8 @@ func TestServeReportsItsAddressesAsJSON(t *testing.T) {
 	if got.BootstrapServers != got.Brokers[0].Address+","+got.Brokers[1].Listeners["A"] || got.ClusterID == "" || got.CA != filepath.Join(dir, "ca.pem") {
 		t.Errorf("%s", line)
 	}
-	if status, _ := fetchText(t, "http://"+got.Metrics+"/ready"); status != 200 {
-		t.Errorf("/ready has the status %d", status)
+	if resp, err := http.Get("http://" + got.Metrics + "/ready"); err != nil || resp.Body.Close() != nil || resp.StatusCode != 200 {
+		t.Errorf("/ready: %v, %v", resp, err)
 	}
 	for _, l := range got.Listeners {
 		if code, _, errs := simrun(t, "wait", l.BootstrapServers); code != exitPass {
@@ -127,30 +129,6 @@ func TestErrorsOfTheFlagsForTheStart(t *testing.T) {
 	}
 	if code, _, errs := simrun(t, "wait", "9092"); code != exitUsage || !strings.Contains(errs, "write host:port") {
 		t.Errorf("exit code %d: %s", code, errs)
-	}
-}
-
-func TestOnlyAStaleReadyFileIsRemoved(t *testing.T) {
-	t.Parallel()
-	file := filepath.Join(t.TempDir(), "ready")
-	first, second := announcer{file: file}, announcer{file: file}
-	if err := first.publish(io.Discard, nil, addresses{ClusterID: "c", PID: os.Getpid()}); err != nil {
-		t.Fatal(err)
-	}
-	own := readText(t, file)
-	if err := second.prepare(); err == nil || !strings.Contains(err.Error(), "running cluster") || readText(t, file) != own {
-		t.Errorf("the file of a running cluster: %v", err)
-	}
-	first.withdraw()
-	for text, stale := range map[string]bool{"": true, own: true, "node.id=1\n": false, "{}": false} { // own has the pid of a running process
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		first.withdraw()
-		err := second.prepare()
-		if _, gone := os.Stat(file); (err == nil) != stale || (gone != nil) != stale {
-			t.Errorf("%q: %v; the file: %v", text, err, gone)
-		}
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/input"
+	"trial/internal/amount"
 	"trial/sim/assume"
 	"trial/sim/sizing"
 )
@@ -70,15 +72,15 @@ const mostPartitionsToday = 10_000_000
 
 // size reads the flags and computes the answer.
 func (s *sizeCommand) size() (sizing.Size, error) {
-	l := sizing.Load{Groups: s.groups, Replicas: s.replicas, Retention: sizing.DefaultRetention()}
+	l := sizing.Load{Groups: s.groups, Replicas: s.replicas, Retention: amount.DefaultRetention()}
 	m := sizing.Machine{MaxDisks: s.maxDisks, Cores: s.cores}
 	if s.write == "" {
 		return sizing.Size{}, usagef("size needs --write: what all producers write, as in --write 50MB/s")
 	}
-	rate := func(text string) (float64, error) { return sizing.ParseRate(text, l.Record) }
-	speed := func(text string) (float64, error) { return sizing.ParseRate(text, 0) }
+	rate := func(text string) (float64, error) { return amount.ParseRate(text, l.Record) }
+	speed := func(text string) (float64, error) { return amount.ParseRate(text, 0) }
 	millis := func(text string) (float64, error) {
-		seconds, err := sizing.ParseSpan(text)
+		seconds, err := amount.ParseSpan(text)
 		return 1000 * seconds, err
 	}
 	for _, v := range []struct {
@@ -86,13 +88,13 @@ func (s *sizeCommand) size() (sizing.Size, error) {
 		to         *float64
 		parse      func(string) (float64, error)
 	}{ // rates need --record, and --peak needs --write
-		{"record", s.record, &l.Record, sizing.ParseBytes}, {"batch", s.batch, &l.Batch, sizing.ParseBytes},
+		{"record", s.record, &l.Record, amount.ParseBytes}, {"batch", s.batch, &l.Batch, amount.ParseBytes},
 		{"write", s.write, &l.Write, rate}, {"producer", s.producer, &l.Producer, rate},
-		{"peak", s.peak, &l.Peak, func(text string) (float64, error) { return sizing.ParsePeak(text, l.Write, l.Record) }},
-		{"consumer", s.consumer, &l.Consumer, func(text string) (float64, error) { return sizing.ParseSpeed(text, l.Record) }},
-		{"peak-for", s.peakFor, &l.PeakFor, sizing.ParseSpan}, {"retention", s.retention, &l.Retention.Ms, millis},
-		{"segment", s.segment, &l.Retention.SegmentBytes, sizing.ParseBytes}, {"segment-time", s.segmentTime, &l.Retention.SegmentMs, millis},
-		{"disk", s.disk, &m.Disk, sizing.ParseBytes}, {"disk-speed", s.diskSpeed, &m.DiskSpeed, speed}, {"link", s.link, &m.Link, speed},
+		{"peak", s.peak, &l.Peak, func(text string) (float64, error) { return amount.ParsePeak(text, l.Write, l.Record) }},
+		{"consumer", s.consumer, &l.Consumer, func(text string) (float64, error) { return amount.ParseSpeed(text, l.Record) }},
+		{"peak-for", s.peakFor, &l.PeakFor, amount.ParseSpan}, {"retention", s.retention, &l.Retention.Ms, millis},
+		{"segment", s.segment, &l.Retention.SegmentBytes, amount.ParseBytes}, {"segment-time", s.segmentTime, &l.Retention.SegmentMs, millis},
+		{"disk", s.disk, &m.Disk, amount.ParseBytes}, {"disk-speed", s.diskSpeed, &m.DiskSpeed, speed}, {"link", s.link, &m.Link, speed},
 	} {
 		if v.text == "" && (v.flag == "peak" || v.flag == "producer") {
 			continue
@@ -107,7 +109,7 @@ func (s *sizeCommand) size() (sizing.Size, error) {
 	}
 	out, err := sizing.Of(l, m)
 	if err != nil {
-		return out, usageError{err}
+		return out, input.Wrong(err)
 	}
 	return out, nil
 }

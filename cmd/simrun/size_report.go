@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/amount"
 	"trial/sim/sizing"
 )
 
@@ -14,7 +15,7 @@ func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) 
 	table := [][]string{
 		{"partitions", group(int64(z.Partitions)), whyPartitions(z)},
 		{"brokers", group(int64(z.Brokers)), limitedBy(z)},
-		{"disks", group(int64(z.Disks * z.Brokers)), fmt.Sprintf("%d in each broker; a replica grows to %s", z.Disks, sizing.Format(z.ReplicaBytes(), "B"))},
+		{"disks", group(int64(z.Disks * z.Brokers)), fmt.Sprintf("%d in each broker; a replica grows to %s", z.Disks, amount.Format(z.ReplicaBytes(), "B"))},
 		{"controllers", group(sizing.Controllers), "further machines, in addition to the brokers"},
 	}
 	if z.Consumers > 0 {
@@ -29,7 +30,7 @@ func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) 
 	table = [][]string{{"resource", "used", "of", "share", "limit"}}
 	for i := range z.Needs {
 		n := &z.Needs[i]
-		table = append(table, []string{n.Name, sizing.Format(n.Used, n.Unit), sizing.Format(n.Of, n.Unit), fmt.Sprintf("%.0f %%", 100*n.Share()), fmt.Sprintf("%.0f %%", 100*n.Most)})
+		table = append(table, []string{n.Name, amount.Format(n.Used, n.Unit), amount.Format(n.Of, n.Unit), fmt.Sprintf("%.0f %%", 100*n.Share()), fmt.Sprintf("%.0f %%", 100*n.Most)})
 	}
 	out.table(table)
 	out.say(0, "\n"+assumptionsText("Assumptions, and [what depends on them]:", sizeAssumptions(z, sim), out.width))
@@ -56,7 +57,7 @@ func sizeHeadline(z *sizing.Size, sim *sizing.Simulated) string {
 
 // bothRates writes a rate in bytes and in records.
 func bothRates(l *sizing.Load, rate float64) string {
-	return fmt.Sprintf("%s (%s)", sizing.Format(rate, "B/s"), sizing.Format(rate/l.Record, "records/s"))
+	return fmt.Sprintf("%s (%s)", amount.Format(rate, "B/s"), amount.Format(rate/l.Record, "records/s"))
 }
 
 func whyPartitions(z *sizing.Size) string {
@@ -106,7 +107,7 @@ func printFailure(out *screen, z *sizing.Size, sim *sizing.Simulated) {
 		out.say(2, fmt.Sprintf("- %s have no leader for %.0f to %.0f seconds (broker.session.timeout.ms=9000, Kafka's default). Their producers and consumers wait.",
 			led, float64(least)/float64(clock.Second), float64(most)/float64(clock.Second)))
 		bytes, seconds := z.Refill()
-		out.say(2, fmt.Sprintf("- If its disks are lost, too, a new broker copies up to %s. That takes at least %s.", sizing.Format(bytes, "B"), sizing.Span(seconds)))
+		out.say(2, fmt.Sprintf("- If its disks are lost, too, a new broker copies up to %s. That takes at least %s.", amount.Format(bytes, "B"), amount.Span(seconds)))
 	}
 	if sim == nil {
 		return

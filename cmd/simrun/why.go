@@ -3,13 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"runtime"
-	"sync"
 
 	"github.com/spf13/cobra"
 
 	"trial/checks"
 	"trial/clock"
+	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/cluster/scenario"
 	"trial/sim/explain"
 	"trial/sim/recording"
@@ -82,22 +81,7 @@ const fewFaults = 3
 
 // whyOptions let a search use all processors and end with the context.
 func whyOptions(ctx context.Context, futures int, progress func(int)) why.Options {
-	return why.Options{Futures: futures, Each: atTheSameTime, Progress: progress, Stop: func() bool { return ctx.Err() != nil }}
-}
-
-// atTheSameTime calls f for 0 to n-1, each in its own goroutine, if there is more than one processor.
-func atTheSameTime(n int, f func(int)) {
-	if runtime.GOMAXPROCS(0) == 1 {
-		for i := range n {
-			f(i)
-		}
-		return
-	}
-	var all sync.WaitGroup
-	for i := range n {
-		all.Go(func() { f(i) })
-	}
-	all.Wait()
+	return why.Options{Futures: futures, Each: parallel.Each, Progress: progress, Stop: func() bool { return ctx.Err() != nil }}
 }
 
 // printTurn prints when a failure became inevitable, and what happened then.

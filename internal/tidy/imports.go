@@ -17,7 +17,7 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch"}, Why: "words that everybody may use, using nobody"},
 	{Of: []string{"disk/spill"}, Why: "only released names"},
 	{Of: []string{"internal/table"}, May: []string{"internal/prefetch"}, Why: "it stores rows, and knows nothing of their meaning"},
 	{Of: []string{"internal/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads compiled packages and uses none"},
@@ -85,7 +85,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/explain"}, May: []string{"internal/wire", "sim/recording", "sim/cluster", "engine", "engine/kafka/view", "checks", "checks/history", "clock"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "it makes sentences from a recording, and knows nothing of who prints them"},
 	{Of: []string{"sim/matrix"}, May: []string{"sim/assume", "sim/strimzi", "sim/cluster", "client/workload"}, Why: "combinations of settings are clusters that it asks others about"},
-	{Of: []string{"sim/sizing"}, May: []string{"sim/assume", "sim/cluster", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
+	{Of: []string{"sim/sizing"}, May: []string{"internal/amount", "sim/assume", "sim/cluster", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
 	{Of: []string{"sim/assume"}, Why: "plain values that every answer may use"},
 	{Of: []string{"sim/why"}, May: []string{"sim/recording", "sim/explain", "sim/cluster", "clock"}, Why: "it runs plans again and compares results; others print them"},
 	{Of: []string{"sim/stories"}, May: []string{"sim/cluster", "sim/cluster/plan", "sim/play", "sim/recording", "client", "engine/kafka/view", "engine/kafka/control/configs", "checks/history", "clock", "internal/spell"},
@@ -95,7 +95,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/timeline"}, May: []string{"sim/recording", "sim/explain", "sim/cluster", "engine", "engine/kafka/view", "client/workload", "checks", "checks/history", "clock", "internal/page"}, Why: "it makes the data of a page from a recording, and knows nothing of who opens it"},
 	{Of: []string{"internal/site"}, May: []string{"internal/page"}, Why: "it writes files, and the Go command builds the simulator"},
 	{Of: []string{"internal/site/worker"}, May: []string{"sim/play", "sim/stories", "sim/recording", "sim/timeline", "clock"}, Why: "a host of the session, as simrun play is"},
-	{Of: []string{"sim/strimzi"}, May: []string{"sim/sizing", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
+	{Of: []string{"sim/strimzi"}, May: []string{"sim/assume", "internal/amount", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
 		Why: "a description of a cluster becomes plans; running them is others' work"},
 	{Of: []string{"host/tlsconf/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
 	{Of: []string{"host/tlsconf"}, May: []string{"internal/textfile"}, Third: []string{"github.com/pavlo-v-chernykh/keystore-go", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}, Why: "it knows certificates and configs, neither brokers nor their host"},
@@ -116,8 +116,10 @@ var ImportRules = []ImportRule{
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/gen"}, May: []string{"sim/cluster", "faults", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
 		Why: "generators make plans; they run nothing"},
-	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
-		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "software.sslmate.com/src/go-pkcs12", "pgregory.net/rapid"}, Why: "faces use the whole"},
+	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"cmd/simrun/internal/input", "cmd/simrun/internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile"},
+		Third: []string{"software.sslmate.com/src/go-pkcs12"}, Why: "the work of the commands, without their flags"},
+	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"cmd/simrun/internal/...", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
+		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
 
 // Imports reports imports that no rule allows.

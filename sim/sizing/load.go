@@ -3,6 +3,8 @@ package sizing
 import (
 	"fmt"
 	"math"
+
+	"trial/internal/amount"
 )
 
 // Load is what the cluster has to carry. Rates are in bytes per second, as stored: after compression.
@@ -15,7 +17,7 @@ type Load struct {
 	Producer  float64 // what one partition takes from producers; 0 for no limit of its own
 	Record    float64 // bytes
 	Batch     float64 // bytes of an average record batch, as the producers send it
-	Retention Retention
+	Retention amount.Retention
 	Replicas  int
 }
 
@@ -30,7 +32,7 @@ type Machine struct {
 
 // DefaultLoad returns the load that size assumes, without a rate.
 func DefaultLoad() Load {
-	return Load{PeakFor: 3600, Groups: 1, Consumer: 50e6, Record: 1e3, Batch: 16 << 10, Retention: DefaultRetention(), Replicas: 3}
+	return Load{PeakFor: 3600, Groups: 1, Consumer: 50e6, Record: 1e3, Batch: 16 << 10, Retention: amount.DefaultRetention(), Replicas: 3}
 }
 
 // check returns an error for the first value that no cluster can have, and completes Peak and Batch. Errors name the
@@ -65,7 +67,7 @@ func (s *Size) check() error {
 	case l.Groups < 0:
 		return fmt.Errorf("--groups %d: must be at least 0", l.Groups)
 	case l.Peak*exact < l.Write:
-		return fmt.Errorf("--peak: %s is below the average of --write, %s", Format(l.Peak, "B/s"), Format(l.Write, "B/s"))
+		return fmt.Errorf("--peak: %s is below the average of --write, %s", amount.Format(l.Peak, "B/s"), amount.Format(l.Write, "B/s"))
 	}
 	l.Batch = max(l.Batch, l.Record) // a batch has at least one record
 	return nil

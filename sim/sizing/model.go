@@ -7,6 +7,7 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
+	"trial/internal/amount"
 	"trial/sim/cluster"
 )
 
@@ -98,11 +99,11 @@ func (s *Size) Changes(m *Model) (list []string) {
 		{"records of %s instead of %s", "B", float64(m.Record), l.Record},
 		{"batches of %s instead of %s", "B", float64(m.Batch), math.Floor(l.Batch/l.Record) * l.Record},
 	} {
-		if simulated, real := Format(c.simulated, c.unit), Format(c.real, c.unit); simulated != real {
+		if simulated, real := amount.Format(c.simulated, c.unit), amount.Format(c.real, c.unit); simulated != real {
 			list = append(list, fmt.Sprintf(c.format, simulated, real))
 		}
 	}
-	if scale := Format(m.Scale, ""); scale != "1" {
+	if scale := amount.Format(m.Scale, ""); scale != "1" {
 		list = append(list, "links and disks that are "+scale+" times slower, to match the load")
 	}
 	return list

@@ -7,23 +7,12 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/sim/assume"
 	"trial/sim/cluster"
 )
 
 // Assumption is a statement on which a verdict depends, and which was not simulated or is not in the files.
-type Assumption struct {
-	ID     string   `json:"id"` // stays the same when the text changes
-	Text   string   `json:"text"`
-	Fields []string `json:"fields,omitempty"` // the parts of the files that it concerns
-}
-
-// String returns the text with the fields.
-func (a Assumption) String() string {
-	if len(a.Fields) == 0 {
-		return a.Text
-	}
-	return a.Text + " See " + firstOf(a.Fields, 12) + "."
-}
+type Assumption = assume.Assumption
 
 // scope is a set of kinds of questions.
 type scope uint

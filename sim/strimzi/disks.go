@@ -10,9 +10,9 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/internal/amount"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/sizing"
 )
 
 // The verdicts on the question about disks.
@@ -54,7 +54,7 @@ func quantity(s string) float64 {
 // stored is a topic as the question about disks needs it.
 type stored struct {
 	cluster.Topic
-	sizing.Retention
+	amount.Retention
 	compacted bool    // no retention applies to it
 	rate      float64 // of one partition; negative if it is not known
 }
@@ -72,7 +72,7 @@ func (c *Cluster) storedTopics(rates []WriteRate) []stored {
 			return cmp.Or(plan.ConfigValue(t.Configs, name), look.Inherited(configs.Topic(name)).Value)
 		}
 		number := func(name string) float64 { return float64(configs.Whole(text(name))) }
-		s := stored{Topic: t, rate: -1, compacted: !slices.Contains(configs.List(text("cleanup.policy")), "delete"), Retention: sizing.Retention{
+		s := stored{Topic: t, rate: -1, compacted: !slices.Contains(configs.List(text("cleanup.policy")), "delete"), Retention: amount.Retention{
 			Ms: number("retention.ms"), Bytes: number("retention.bytes"), SegmentMs: number("segment.ms"), SegmentBytes: number("segment.bytes"),
 			DelayMs: float64(c.whole("log.retention.check.interval.ms", 300_000)) + number("file.delete.delay.ms"),
 		}}
@@ -203,7 +203,7 @@ func fullest(disks []*disk, topics []stored, seconds float64) (worst *disk, full
 }
 
 func (d *disk) String() string {
-	return fmt.Sprintf("volume %d of %s (%s)", d.volume.id, d.pod, sizing.Format(d.volume.size, "B"))
+	return fmt.Sprintf("volume %d of %s (%s)", d.volume.id, d.pod, amount.Format(d.volume.size, "B"))
 }
 
 // threshold returns the value from which full is true. Rates and times are between a trickle and 1e18.
@@ -271,14 +271,14 @@ func judgeDisks(disks []*disk, topics []stored) (Word, string) {
 		peak, t := d.used(topics, forever)
 		reason := fmt.Sprintf("%v is full %s after it was empty", d, roughly(seconds))
 		if peak < forever {
-			reason += ", and would need " + sizing.Format(peak, "B")
+			reason += ", and would need " + amount.Format(peak, "B")
 		}
 		return Fills, reason + ": " + t.keeps()
 	}
 	most := withRest(topics, forever)
 	if d, full := fullest(disks, most, forever); !full {
 		peak, _ := d.used(most, forever)
-		return Fits, fmt.Sprintf("the fullest is %v, with up to %s", d, sizing.Format(peak, "B"))
+		return Fits, fmt.Sprintf("the fullest is %v, with up to %s", d, amount.Format(peak, "B"))
 	}
 	rate := threshold(func(r float64) bool { _, full := fullest(disks, withRest(topics, r), forever); return full })
 	d, _ := fullest(disks, withRest(topics, rate), forever)
@@ -288,28 +288,28 @@ func judgeDisks(disks []*disk, topics []stored) (Word, string) {
 			open = append(open, topics[i].Name)
 		}
 	}
-	return Depends, fmt.Sprintf("%v gets full if producers write more than %s in all to %s; give the rate with --write", d, sizing.Format(rate, "B/s"), some(open))
+	return Depends, fmt.Sprintf("%v gets full if producers write more than %s in all to %s; give the rate with --write", d, amount.Format(rate, "B/s"), some(open))
 }
 
 // keeps describes the retention of a topic.
 func (t *stored) keeps() string {
 	if t.compacted {
-		return fmt.Sprintf("each replica of %s has an active segment of up to %s", t.Name, sizing.Format(t.SegmentBytes, "B"))
+		return fmt.Sprintf("each replica of %s has an active segment of up to %s", t.Name, amount.Format(t.SegmentBytes, "B"))
 	}
 	if t.Ms < 0 && t.Bytes < 0 {
 		return t.Name + " has no limit of time or size"
 	}
 	return fmt.Sprintf("most of it is %s, whose replicas each have retention.ms=%.0f, retention.bytes=%.0f and one more segment of up to %s",
-		t.Name, t.Ms, t.Bytes, sizing.Format(t.SegmentBytes, "B"))
+		t.Name, t.Ms, t.Bytes, amount.Format(t.SegmentBytes, "B"))
 }
 
 // roughly formats a time in a suitable unit.
 func roughly(seconds float64) string {
 	switch {
 	case seconds >= 2*86400:
-		return sizing.Format(seconds/86400, "days")
+		return amount.Format(seconds/86400, "days")
 	case seconds >= 2*3600:
-		return sizing.Format(seconds/3600, "hours")
+		return amount.Format(seconds/3600, "hours")
 	}
-	return sizing.Format(seconds/60, "minutes")
+	return amount.Format(seconds/60, "minutes")
 }

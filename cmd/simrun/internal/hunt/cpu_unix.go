@@ -1,11 +1,11 @@
 //go:build unix
 
-package main
+package hunt
 
 import "syscall"
 
-// cpuSeconds returns the CPU time of this process.
-func (h *huntCommand) cpuSeconds() float64 {
+// CPUSeconds returns the CPU time of this process.
+func (h *Hunt) CPUSeconds() float64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
 		return h.wall.Seconds()

@@ -1,4 +1,4 @@
-package main
+package hunt
 
 import (
 	"crypto/sha256"
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/input"
 	"trial/engine"
 	"trial/sim/cluster/explore"
 	"trial/sim/cluster/plan"
@@ -75,15 +76,15 @@ func openCorpus(dir string, warnings io.Writer) (*corpusFiles, error) {
 		return c, nil
 	}
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-		return nil, usagef("--corpus %s: this is a file; name a directory", dir)
+		return nil, input.Errorf("--corpus %s: this is a file; name a directory", dir)
 	}
 	c.failures = filepath.Join(dir, corpusFailures)
 	if err := os.MkdirAll(c.failures, 0o755); err != nil {
-		return nil, usagef("--corpus: %w", err)
+		return nil, input.Errorf("--corpus: %w", err)
 	}
 	f, err := os.CreateTemp(dir, unfinished+"*")
 	if err != nil {
-		return nil, usagef("--corpus: %w", err)
+		return nil, input.Errorf("--corpus: %w", err)
 	}
 	_ = f.Close()
 	return c, os.Remove(f.Name())
@@ -138,7 +139,7 @@ type planFile struct {
 func (c *corpusFiles) read(dir string, o *explore.Options) ([]planFile, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, usagef("--corpus: %w", err)
+		return nil, input.Errorf("--corpus: %w", err)
 	}
 	var list []planFile
 	for _, e := range entries {
@@ -170,7 +171,7 @@ func removeOld(name string, e fs.DirEntry) {
 }
 
 func readPlan(name string, o *explore.Options) (plan.Plan, error) {
-	text, err := readPlanText(nil, name) // the name is never "-"
+	text, err := input.Plan(nil, name) // the name is never "-"
 	if err != nil {
 		return plan.Plan{}, err
 	}
@@ -285,8 +286,8 @@ func (c *corpusFiles) keep(p *plan.Plan) {
 
 // keepFailure writes the plan of a failure. Without a corpus, or if that cannot be written, it is in a new
 // directory for temporary files.
-func (c *corpusFiles) keepFailure(f *failure) (string, error) {
-	base := f.rule + "-" + hashName(f.kind) + planSuffix
+func (c *corpusFiles) keepFailure(f *Failure) (string, error) {
+	base := f.Rule + "-" + hashName(f.Kind) + planSuffix
 	if c.failures != "" {
 		name := filepath.Join(c.failures, base)
 		err := write(name, []byte(f.text()))
@@ -304,9 +305,9 @@ func (c *corpusFiles) keepFailure(f *failure) (string, error) {
 }
 
 // replaceFailure writes the shrunk plan of a failure.
-func (c *corpusFiles) replaceFailure(f *failure) {
-	if err := write(f.file, []byte(f.text())); err != nil {
-		fmt.Fprintf(c.warnings, "simrun: %s keeps the plan as it was found: %v\n", f.file, err)
+func (c *corpusFiles) replaceFailure(f *Failure) {
+	if err := write(f.File, []byte(f.text())); err != nil {
+		fmt.Fprintf(c.warnings, "simrun: %s keeps the plan as it was found: %v\n", f.File, err)
 	}
 }
 

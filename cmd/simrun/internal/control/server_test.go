@@ -1,7 +1,8 @@
-package main
+package control
 
 import (
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -27,7 +28,7 @@ func fetchText(t *testing.T, url string) (int, string) {
 
 func TestReadyFollowsTheCluster(t *testing.T) {
 	t.Parallel()
-	m, err := listenMetrics("127.0.0.1:0")
+	m, err := Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func TestReadyFollowsTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.KillAll)
-	m.attach(c, false)
+	m.Attach(c, false)
 	expect(200, "ready")
 	if err := c.Inject("pause n1"); err != nil {
 		t.Fatal(err)
@@ -54,8 +55,13 @@ func TestReadyFollowsTheCluster(t *testing.T) {
 
 func TestAControllerBecomesReady(t *testing.T) {
 	t.Parallel()
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = free.Close()
 	c := serve.StartTest(t, serve.Config{Data: t.TempDir(), Own: map[string]string{
-		"process.roles": "controller", "node.id": "1", "controller.quorum.bootstrap.servers": freePorts(t, 1),
+		"process.roles": "controller", "node.id": "1", "controller.quorum.bootstrap.servers": free.Addr().String(),
 		"listeners": "CONTROLLER://127.0.0.1:0", "controller.listener.names": "CONTROLLER",
 	}})
 	for end := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {

@@ -1,4 +1,4 @@
-package main
+package playserver
 
 import (
 	"bytes"
@@ -19,13 +19,13 @@ import (
 	"trial/sim/timeline"
 )
 
-// playServer serves the page of a session. One goroutine, run, owns the session.
-type playServer struct {
+// Server serves the page of a session. One goroutine, Run, owns the session.
+type Server struct {
 	http.ServeMux
 	session *play.Session
 	calls   chan func() // run in the goroutine of the session
 	ended   chan struct{}
-	readers map[chan []byte]bool // those of /api/events; only run uses it
+	readers map[chan []byte]bool // those of /api/events; only Run uses it
 }
 
 const (
@@ -33,8 +33,9 @@ const (
 	maxCommand = 4 << 20 // bytes; a saved plan may have many lines
 )
 
-func newPlayServer(s *play.Session) *playServer {
-	p := &playServer{session: s, calls: make(chan func()), ended: make(chan struct{}), readers: map[chan []byte]bool{}}
+// New returns the server of a session. Its API responds while Run runs.
+func New(s *play.Session) *Server {
+	p := &Server{session: s, calls: make(chan func()), ended: make(chan struct{}), readers: map[chan []byte]bool{}}
 	p.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		_, _ = w.Write(page.Live())
@@ -48,7 +49,7 @@ func newPlayServer(s *play.Session) *playServer {
 
 // ServeHTTP refuses requests of other web sites, which a browser may send to a local server: their Origin or, after DNS
 // rebinding, their Host is foreign.
-func (p *playServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (p *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", page.Policy)
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -75,8 +76,8 @@ func sameOrigin(origin, host string) bool {
 	return err == nil && strings.EqualFold(u.Host, host)
 }
 
-// run lets time pass in the session, as long as somebody watches it.
-func (p *playServer) run(done <-chan struct{}) {
+// Run lets time pass in the session, as long as somebody watches it, until done is closed.
+func (p *Server) Run(done <-chan struct{}) {
 	defer close(p.ended)
 	ticker := time.NewTicker(frame)
 	defer ticker.Stop()
@@ -100,7 +101,7 @@ func (p *playServer) run(done <-chan struct{}) {
 }
 
 // show sends the state to all readers if it has changed.
-func (p *playServer) show() {
+func (p *Server) show() {
 	state := p.session.State()
 	if state == nil {
 		return
@@ -128,7 +129,7 @@ func message(s *play.State) []byte {
 }
 
 // do runs f in the goroutine of the session. It returns false if the session has ended.
-func (p *playServer) do(f func()) bool {
+func (p *Server) do(f func()) bool {
 	done := make(chan struct{})
 	select {
 	case p.calls <- func() { f(); close(done) }:
@@ -140,7 +141,7 @@ func (p *playServer) do(f func()) bool {
 }
 
 // events sends the states, each as a server-sent event.
-func (p *playServer) events(w http.ResponseWriter, r *http.Request) {
+func (p *Server) events(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	states, flush := make(chan []byte, 1), http.NewResponseController(w)
 	// The first state has the menu. It is not in the channel, where a later state could replace it.
@@ -166,7 +167,7 @@ func (p *playServer) events(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (p *playServer) command(w http.ResponseWriter, r *http.Request) {
+func (p *Server) command(w http.ResponseWriter, r *http.Request) {
 	if kind := r.Header.Get("Content-Type"); !strings.HasPrefix(kind, "application/json") {
 		http.Error(w, "a command is JSON: set Content-Type: application/json", http.StatusUnsupportedMediaType)
 		return
@@ -186,12 +187,12 @@ func (p *playServer) command(w http.ResponseWriter, r *http.Request) {
 }
 
 // saved returns the session as a plan.
-func (p *playServer) saved() (saved plan.Plan, ok bool) {
+func (p *Server) saved() (saved plan.Plan, ok bool) {
 	ok = p.do(func() { saved = p.session.Plan() })
 	return saved, ok
 }
 
-func (p *playServer) plan(w http.ResponseWriter, _ *http.Request) {
+func (p *Server) plan(w http.ResponseWriter, _ *http.Request) {
 	saved, ok := p.saved()
 	if !ok {
 		http.Error(w, "the session has ended", http.StatusServiceUnavailable)
@@ -203,7 +204,7 @@ func (p *playServer) plan(w http.ResponseWriter, _ *http.Request) {
 }
 
 // timeline runs the saved plan and returns its timeline page.
-func (p *playServer) timeline(w http.ResponseWriter, _ *http.Request) {
+func (p *Server) timeline(w http.ResponseWriter, _ *http.Request) {
 	saved, ok := p.saved()
 	if !ok {
 		http.Error(w, "the session has ended", http.StatusServiceUnavailable)

@@ -1,4 +1,4 @@
-package main
+package operator
 
 import (
 	"cmp"
@@ -56,12 +56,6 @@ func (f *secretsFolder) open(data, from string, needed bool) (err error) {
 		return err
 	}
 	return os.MkdirAll(f.dir, 0o700)
-}
-
-func (f *secretsFolder) close() {
-	if f.temporary {
-		_ = os.RemoveAll(f.dir) // best effort: it is in the system's temporary directory
-	}
 }
 
 // write replaces a file in one step, because a client may read it at any time. It returns its path.

@@ -1,4 +1,4 @@
-package main
+package hunt
 
 import (
 	"cmp"
@@ -19,7 +19,7 @@ type part struct {
 }
 
 // part returns the part that has printed a line.
-func (c *collectCommand) part(l *anyLine) *part {
+func (c *collector) part(l *anyLine) *part {
 	name := cmp.Or(l.Shard, c.input)
 	if c.parts[name] == nil {
 		c.parts[name] = &part{shard: l.Shard != "", open: l.Shard != "", kinds: map[string]int{}}
@@ -51,17 +51,8 @@ func (p *part) end(l *anyLine) {
 	}
 }
 
-// gaps is what a hunt lacks.
-type gaps struct {
-	shards     int      // that have printed something
-	unfinished []string // parts that were killed or interrupted
-	missing    []string // parts without any output
-	absent     int      // runs whose lines are missing
-}
-
-func (g gaps) none() bool { return len(g.unfinished)+len(g.missing)+g.absent == 0 }
-
-func (c *collectCommand) gaps() (g gaps) {
+// findGaps adds to the report what the hunt lacks.
+func (c *collector) findGaps() {
 	sharded := false            // if so, the shards show what is missing, and files may have failed attempts or other logs
 	for _, p := range c.parts { // unordered: any
 		sharded = sharded || p.shard
@@ -69,26 +60,25 @@ func (c *collectCommand) gaps() (g gaps) {
 	searched := map[int]bool{} // by number of shards, because the inputs may be of several hunts
 	for _, name := range sorted(c.parts) {
 		p := c.parts[name]
-		if g.absent += p.absent; p.open || p.cut && !sharded {
-			g.unfinished = append(g.unfinished, name)
+		if c.AbsentRuns += p.absent; p.open || p.cut && !sharded {
+			c.Unfinished = append(c.Unfinished, name)
 		}
 		if !p.shard {
 			continue
 		}
-		g.shards++
+		c.Shards++
 		var index, of int
 		if _, err := fmt.Sscanf(name, "%d/%d", &index, &of); err != nil || searched[of] {
 			continue
 		}
 		searched[of] = true
-		for i := 0; i < of && len(g.missing) < maxShards; i++ {
+		for i := 0; i < of && len(c.Missing) < maxShards; i++ {
 			if other := fmt.Sprintf("%d/%d", i, of); c.parts[other] == nil {
-				g.missing = append(g.missing, other)
+				c.Missing = append(c.Missing, other)
 			}
 		}
 	}
 	if !sharded {
-		g.missing = c.empty
+		c.Missing = append(c.Missing, c.empty...)
 	}
-	return g
 }

@@ -1,4 +1,4 @@
-package main
+package operator
 
 import (
 	"context"
@@ -69,10 +69,10 @@ func addQuotas(texts []string, more []setup.Quota) []string {
 	return texts
 }
 
-// reconcile removes from the cluster what the previous start or the source of --from has set and this
+// Reconcile removes from the cluster what the previous start or the source of --from has set and this
 // start has not, as the User Operator does. Unlike the operator it keeps what clients have set.
-func (a *applied) reconcile(ctx context.Context, c *serve.Cluster, f *secretsFolder) error {
-	stored := false
+func (o *Operator) Reconcile(ctx context.Context, c *serve.Cluster) error {
+	a, f, stored := &o.applied, &o.secrets, false
 	for _, dir := range []string{f.source, f.dir} {
 		if dir == "" {
 			continue

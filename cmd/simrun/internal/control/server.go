@@ -1,11 +1,15 @@
-package main
+package control
 
 import (
+	"crypto/rand"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/http/pprof"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -16,22 +20,22 @@ import (
 	"trial/internal/page"
 )
 
-// metricsServer is the HTTP server of --metrics. It listens before the cluster has started, so that
+// Server is the HTTP server of --metrics. It listens before the cluster has started, so that
 // callers can wait for the cluster with GET /ready.
-type metricsServer struct {
+type Server struct {
 	srv     *http.Server
 	addr    string
 	done    chan struct{}
 	handler atomic.Pointer[http.ServeMux] // nil until the cluster has started
 }
 
-// listenMetrics binds addr. All requests get the status 503 until attach is called.
-func listenMetrics(addr string) (*metricsServer, error) {
+// Listen binds addr. All requests get the status 503 until Attach is called.
+func Listen(addr string) (*Server, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("--metrics %s: %w", addr, err)
 	}
-	m := &metricsServer{addr: l.Addr().String(), done: make(chan struct{})}
+	m := &Server{addr: l.Addr().String(), done: make(chan struct{})}
 	m.srv = &http.Server{Handler: m, ReadHeaderTimeout: 10 * time.Second}
 	go func() {
 		defer close(m.done)
@@ -41,16 +45,16 @@ func listenMetrics(addr string) (*metricsServer, error) {
 }
 
 // Addr returns the bound address, with the actual port.
-func (m *metricsServer) Addr() string { return m.addr }
+func (m *Server) Addr() string { return m.addr }
 
 // Close ends the server and its connections.
-func (m *metricsServer) Close() {
+func (m *Server) Close() {
 	_ = m.srv.Close()
 	<-m.done
 }
 
 // ServeHTTP implements http.Handler.
-func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (m *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if mux := m.handler.Load(); mux != nil {
 		mux.ServeHTTP(w, r)
 		return
@@ -59,8 +63,8 @@ func (m *metricsServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.Error(w, "the cluster is starting", http.StatusServiceUnavailable)
 }
 
-// attach serves the web page, /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
-func (m *metricsServer) attach(c *serve.Cluster, remoteCtl bool) {
+// Attach serves the web page, /ready, /metrics, /debug/pprof and the control API of a cluster that has started.
+func (m *Server) Attach(c *serve.Cluster, remoteCtl bool) {
 	profiles := http.NewServeMux()
 	profiles.HandleFunc("/debug/pprof/", pprof.Index)
 	profiles.HandleFunc("/debug/pprof/cmdline", func(w http.ResponseWriter, _ *http.Request) {
@@ -109,4 +113,21 @@ func answerReady(w http.ResponseWriter, c *serve.Cluster) {
 		return
 	}
 	fmt.Fprintln(w, "ready")
+}
+
+// CreateToken writes a random token. Nodes that start together with the same path all get the token of the first.
+func CreateToken(path string) error {
+	draft, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(draft.Name())
+	_, err = draft.WriteString(rand.Text() + "\n")
+	if err := errors.Join(err, draft.Close()); err != nil {
+		return err
+	}
+	if err := os.Link(draft.Name(), path); err == nil || errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	return os.Rename(draft.Name(), path) // the file system has no hard links
 }

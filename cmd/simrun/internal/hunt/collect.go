@@ -1,0 +1,245 @@
+package hunt
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"trial/cmd/simrun/internal/input"
+	"trial/internal/textfile"
+	"trial/sim/cluster/plan"
+)
+
+// collector fills a Report from lines.
+type collector struct {
+	Report
+	runs      map[string]bool       // by seed and trace hash: a part that ran again prints the same runs
+	plain     map[string]*Collected // rule -> runs that failed by it, from outputs that name no kinds
+	unreached map[string]bool
+	objects   int // lines of simrun
+
+	input string           // what is being read now
+	parts map[string]*part // by shard, or by input without one
+	empty []string         // files of the command line without a line of simrun
+}
+
+// Collect merges the JSON lines of hunts and runs. args are files, folders, or - for stdin.
+func Collect(args []string, stdin io.Reader) (*Report, error) {
+	c := &collector{runs: map[string]bool{}, plain: map[string]*Collected{}, unreached: map[string]bool{}, parts: map[string]*part{}}
+	c.Failures, c.Unfinished, c.Missing = []*Collected{}, []string{}, []string{} // empty lists in JSON
+	for _, a := range args {
+		before := c.objects
+		if err := c.read(a, stdin); err != nil {
+			return nil, input.Errorf("collect: %w", err)
+		}
+		if c.objects == before {
+			c.empty = append(c.empty, input.Name(a))
+		}
+	}
+	if c.objects == 0 {
+		return nil, input.Errorf("%s: no line comes from simrun hunt --json or simrun run --json", strings.Join(args, ", "))
+	}
+	c.addUnprinted()
+	for _, rule := range sorted(c.plain) {
+		if !slices.ContainsFunc(c.Failures, func(f *Collected) bool { return f.Rule == rule }) {
+			c.Failures = append(c.Failures, c.plain[rule])
+		}
+	}
+	for _, f := range c.Failures {
+		for _, p := range c.parts { // unordered: sums
+			if n := p.kinds[f.Kind]; n > 0 {
+				f.Shards++
+				f.Runs += n
+			}
+		}
+		f.Runs = max(f.Runs, 1) // a part that was killed has printed no sums
+	}
+	slices.SortStableFunc(c.Failures, func(a, b *Collected) int {
+		return cmp.Or(cmp.Compare(a.CPUSeconds, b.CPUSeconds), cmp.Compare(a.Kind, b.Kind))
+	})
+	c.Runs, c.UpperBound, c.Unreached = len(c.runs), UpperBound(c.Failed, c.Seeds), sorted(c.unreached)
+	c.findGaps()
+	return &c.Report, nil
+}
+
+// read reads a file, all files of a folder, or standard input.
+func (c *collector) read(name string, stdin io.Reader) error {
+	if c.input = input.Name(name); name == "-" {
+		return c.lines(stdin)
+	}
+	return filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		c.input = path
+		return c.lines(f)
+	})
+}
+
+// Limits of what collect reads. A line can have two plans.
+const (
+	maxLine  = 4 * plan.MaxBytes
+	maxUTF16 = 128 * textfile.MiB
+)
+
+// lines reads one output. A part that was killed may have ended in the middle of a line.
+func (c *collector) lines(r io.Reader) error {
+	b := bufio.NewReader(r)
+	if start, _ := b.Peek(1); len(start) == 1 && start[0] >= 0xfe { // UTF-16, as Windows PowerShell writes it
+		all, err := textfile.ReadAll(b, "a file in UTF-16", maxUTF16)
+		if err != nil {
+			return fmt.Errorf("%s: %w", c.input, err)
+		}
+		b = bufio.NewReader(strings.NewReader(textfile.Text(string(all))))
+	}
+	lines := bufio.NewScanner(b)
+	lines.Buffer(nil, maxLine)
+	for lines.Scan() {
+		c.line(lines.Text())
+	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return fmt.Errorf("%s: %w", c.input, textfile.TooLarge("a line", maxLine))
+	}
+	return lines.Err()
+}
+
+// anyLine has the fields of all objects that hunt and run print.
+type anyLine struct {
+	Type, Shard                    string
+	Seed, Hash, Verdict, Reason    string
+	Rules                          []string
+	Changed, Interrupted           bool
+	Kind, Rule, Plan, Shrunk, File string
+	Runs                           int
+	CPUSeconds                     float64
+	Unreached                      []string
+	Kinds                          map[string]int
+}
+
+func (c *collector) line(text string) {
+	if strings.TrimSpace(text) == "" {
+		return
+	}
+	var l anyLine
+	start := strings.IndexByte(text, '{')
+	if start < 0 || json.Unmarshal([]byte(text[start:]), &l) != nil || l.Type == "" && l.Hash == "" {
+		c.Skipped++
+		if p := c.parts[c.input]; p != nil && strings.HasPrefix(text, `{"`) {
+			p.cut = true
+		}
+		return
+	}
+	c.objects++
+	switch l.Type {
+	case "":
+		c.part(&l).counted++
+		c.result(&l)
+	case "start":
+		c.part(&l).start()
+	case "progress":
+		c.part(&l).progress(&l)
+	case "failure":
+		c.failure(&l)
+	case "summary":
+		c.part(&l).end(&l)
+		c.summary(&l)
+	}
+}
+
+// result counts one run, and each run once.
+func (c *collector) result(l *anyLine) {
+	key := l.Seed + l.Hash
+	if c.runs[key] {
+		return
+	}
+	c.runs[key] = true
+	if !l.Changed {
+		c.Seeds++
+	}
+	if l.Verdict == "pass" {
+		return
+	}
+	if !l.Changed {
+		c.Failed++
+	}
+	rule := l.Verdict
+	if len(l.Rules) > 0 {
+		rule = l.Rules[0]
+	}
+	if c.plain[rule] == nil {
+		c.plain[rule] = &Collected{Kind: rule, Rule: rule, Reason: l.Reason}
+	}
+	c.plain[rule].Runs++
+}
+
+// failure adds the plan of a failure.
+func (c *collector) failure(l *anyLine) {
+	i := slices.IndexFunc(c.Failures, func(f *Collected) bool { return f.Kind == l.Kind })
+	if i < 0 {
+		i = len(c.Failures)
+		c.Failures = append(c.Failures, &Collected{Kind: l.Kind, Rule: l.Rule, CPUSeconds: l.CPUSeconds})
+	}
+	f := c.Failures[i]
+	f.CPUSeconds = min(f.CPUSeconds, l.CPUSeconds)
+	x := Collected{Plan: cmp.Or(l.Shrunk, l.Plan), shrunk: l.Shrunk != ""}
+	p, err := plan.ParsePlan(x.Plan)
+	if x.size = len(p.Faults); err != nil { // from another version, or with a mutant
+		x.Problem, x.size = err.Error(), strings.Count(x.Plan, "\n")
+	}
+	if f.Plan == "" || x.better(f) {
+		f.Plan, f.Reason, f.Problem, f.shrunk, f.size = x.Plan, l.Reason, x.Problem, x.shrunk, x.size
+	}
+}
+
+// better reports whether the plan is a better example than another one: it can run here, it is shrunk, it is smaller.
+func (f *Collected) better(than *Collected) bool {
+	switch {
+	case (f.Problem == "") != (than.Problem == ""):
+		return f.Problem == ""
+	case f.shrunk != than.shrunk:
+		return f.shrunk
+	}
+	return f.size < than.size
+}
+
+func (c *collector) summary(l *anyLine) {
+	c.CPUSeconds += l.CPUSeconds
+	if c.Summaries++; c.Summaries == 1 {
+		for _, name := range l.Unreached {
+			c.unreached[name] = true
+		}
+	}
+	maps.DeleteFunc(c.unreached, func(name string, _ bool) bool { return !slices.Contains(l.Unreached, name) })
+}
+
+// addUnprinted adds the failures that only a summary names, because the lines with their plans are lost.
+func (c *collector) addUnprinted() {
+	for _, name := range sorted(c.parts) {
+		p := c.parts[name]
+		for _, kind := range sorted(p.kinds) {
+			if p.kinds[kind] > 0 && !slices.ContainsFunc(c.Failures, func(f *Collected) bool { return f.Kind == kind }) {
+				rule, _, _ := strings.Cut(kind, " ")
+				c.Failures = append(c.Failures, &Collected{Kind: kind, Rule: rule, CPUSeconds: p.cpu})
+			}
+		}
+	}
+}
+
+// sorted returns the keys of a map in order.
+func sorted[V any](m map[string]V) []string {
+	return append([]string{}, slices.Sorted(maps.Keys(m))...)
+}

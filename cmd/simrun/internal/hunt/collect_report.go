@@ -1,0 +1,91 @@
+package hunt
+
+import (
+	"math"
+	"os"
+	"path/filepath"
+
+	"trial/cmd/simrun/internal/input"
+)
+
+// Report is the merged output of hunts and runs. Its JSON keys must not change, because users parse them.
+type Report struct {
+	Runs       int          `json:"runs"`
+	Seeds      int          `json:"seeds"`      // passed or failed, without changed plans
+	Failed     int          `json:"failed"`     // of the seeds
+	UpperBound float64      `json:"upperBound"` // largest share of seeds that fail, with a confidence of 95 %
+	CPUSeconds float64      `json:"cpuSeconds"`
+	Failures   []*Collected `json:"failures"` // the quickest to find first
+	Unreached  []string     `json:"unreached"`
+	Unfinished []string     `json:"unfinished"` // parts that were killed or interrupted
+	Missing    []string     `json:"missing"`    // parts without any output
+	AbsentRuns int          `json:"absentRuns"` // runs whose lines are missing, because the beginning of an output is
+
+	Shards    int `json:"-"` // that have printed something
+	Summaries int `json:"-"`
+	Skipped   int `json:"-"` // lines that are no objects of simrun
+}
+
+// Complete reports whether every part has ended, and all its lines were read.
+func (r *Report) Complete() bool { return len(r.Unfinished)+len(r.Missing)+r.AbsentRuns == 0 }
+
+// Collected is one kind of failure in all outputs.
+type Collected struct {
+	Kind       string  `json:"kind"`
+	Rule       string  `json:"rule"`
+	Reason     string  `json:"reason"`
+	Runs       int     `json:"runs"` // that failed in this way
+	Shards     int     `json:"shards"`
+	CPUSeconds float64 `json:"cpuSeconds"`        // until the first shard that found it had it
+	Plan       string  `json:"plan"`              // the smallest one, shrunk if a shard has done that
+	Problem    string  `json:"problem,omitempty"` // why this simrun cannot run the plan
+	File       string  `json:"file,omitempty"`
+
+	shrunk bool
+	size   int
+}
+
+// WritePlans writes the plan of each failure into a directory, and sets its File.
+func (r *Report) WritePlans(dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return input.Errorf("-o: %w", err)
+	}
+	for _, f := range r.Failures {
+		if f.Plan == "" {
+			continue
+		}
+		f.File = filepath.Join(dir, input.PlanName(f.Rule+"-"+hashName(f.Kind)))
+		if err := os.WriteFile(f.File, []byte(failureText(f.Reason, f.Rule, f.Plan)), 0o644); err != nil {
+			return input.Errorf("-o: %w", err)
+		}
+	}
+	return nil
+}
+
+// UpperBound returns the largest share of seeds that fail, with a confidence of 95 %, if failed of n seeds did. For rare
+// events it is the bound of a Poisson distribution (Garwood 1936), found by bisection.
+func UpperBound(failed, n int) float64 {
+	if n == 0 {
+		return 1
+	}
+	// atMost is the probability of at most this many failures. The sum starts with its largest term, from logarithms,
+	// because exp(-mean) is 0 for a mean above 745.
+	atMost := func(mean float64) float64 {
+		factorial, _ := math.Lgamma(float64(failed) + 1)
+		term, sum := math.Exp(float64(failed)*math.Log(mean)-mean-factorial), 0.0
+		for k := failed; k >= 0 && term > sum*1e-17; k-- {
+			sum += term
+			term *= float64(k) / mean
+		}
+		return sum
+	}
+	lo, hi := float64(failed), float64(failed)+4*math.Sqrt(float64(failed)+1)+4
+	for range 60 {
+		if mid := (lo + hi) / 2; atMost(mid) > 0.05 {
+			lo = mid
+		} else {
+			hi = mid
+		}
+	}
+	return min(1, hi/float64(n))
+}

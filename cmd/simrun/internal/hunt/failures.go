@@ -1,0 +1,165 @@
+package hunt
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"trial/cmd/simrun/internal/parallel"
+	"trial/sim/cluster"
+	"trial/sim/cluster/explore"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+// Failure is a kind of failure, with its first example.
+type Failure struct {
+	Kind       string
+	Rule       string
+	Reason     string
+	Plan       plan.Plan
+	File       string
+	Times      int     // number of runs that failed in this way
+	Runs       int     // number of runs until it was found
+	CPUSeconds float64 // CPU seconds until it was found
+
+	Known    bool // from the corpus
+	Fixed    bool // known, but its plan passes now
+	Shrunk   *plan.Plan
+	Attempts int  // number of runs for shrinking
+	Limited  bool // shrinking has used all its runs or its time
+}
+
+// done uses the result of a trial.
+func (h *Hunt) done(t *explore.Trial, o *outcome) error {
+	h.Runs++
+	h.wall += o.wall
+	if t.Origin == explore.Seed {
+		h.Fresh++
+		if o.result.Failed() {
+			h.Failed++
+		}
+	}
+	for _, e := range o.result.Evaluations {
+		h.rules[e.Rule] = h.rules[e.Rule] || e.Evaluated > 0
+	}
+	for _, p := range o.result.Probes {
+		h.reached[p.Name] = true
+	}
+	found, kept := h.Search.Done(t, &o.result, o.seen)
+	h.out.Ran(t, &o.result, o.wall, found)
+	if err := h.judge(t, &o.result); err != nil {
+		return err
+	}
+	if kept {
+		h.files.keep(&t.Plan)
+	}
+	h.files.saveSometimes(h.Search, h.rules)
+	h.out.Progress()
+	return nil
+}
+
+// judge records the failure of a run.
+func (h *Hunt) judge(t *explore.Trial, r *run.Result) error {
+	file, known := "", false
+	if t.Origin == explore.Stored {
+		file, known = h.files.failureOf(&t.Plan)
+	}
+	if !r.Failed() {
+		if known {
+			h.Failures = append(h.Failures, &Failure{Kind: "passes " + file, Plan: t.Plan, File: file, Known: true, Fixed: true})
+		}
+		return nil
+	}
+	if r.Verdict == run.Empty && (t.Origin == explore.Changed || t.Origin == explore.Joined) {
+		return nil // the changes left clients no time to write
+	}
+	kind := explore.FailureKind(r)
+	for _, f := range h.Failures {
+		if f.Kind == kind {
+			f.Times++
+			return nil
+		}
+	}
+	f := &Failure{Kind: kind, Rule: r.First(), Reason: r.Sentence(), Plan: t.Plan, Times: 1, Runs: h.Runs, CPUSeconds: h.CPUSeconds(), File: file, Known: known}
+	h.Failures = append(h.Failures, f)
+	if !known {
+		var err error
+		if f.File, err = h.files.keepFailure(f); err != nil {
+			return err
+		}
+	}
+	h.out.Found(f)
+	return nil
+}
+
+// unshrunk returns the number of failures that are new.
+func (h *Hunt) unshrunk() int {
+	n := 0
+	for _, f := range h.Failures {
+		if !f.Known && f.Shrunk == nil {
+			n++
+		}
+	}
+	return n
+}
+
+// Limits on the runs for shrinking without a time limit: for one failure, and for all.
+const (
+	shrinkOne = 150
+	shrinkAll = 600
+	shrinkMin = 40
+)
+
+// shrink replaces the plans of new failures by smaller ones, several at the same time.
+func (h *Hunt) shrink(ctx context.Context) {
+	var list []*Failure
+	for _, f := range h.Failures {
+		if !f.Known {
+			list = append(list, f)
+		}
+	}
+	if len(list) == 0 {
+		return
+	}
+	budget := cluster.ShrinkBudget
+	if h.end.IsZero() {
+		budget = max(shrinkMin, min(shrinkOne, shrinkAll/len(list)))
+	}
+	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(len(list))
+	parallel.InOrder(context.Background(), len(list), h.cfg.Jobs, func(i int) *Failure { // after Ctrl-C each ends with its best plan
+		f, begun := *list[i], time.Now()
+		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }
+		best, res, used := cluster.ShrinkWith(f.Plan, cluster.ShrinkOptions{Budget: budget, Stop: stop})
+		f.Limited = used >= budget || stop()
+		if f.Attempts = used; res.Failed() {
+			f.Shrunk, f.Reason = &best, res.Sentence()
+		}
+		return &f
+	}, func(f *Failure) {
+		for i := range list {
+			if list[i].Kind == f.Kind {
+				*list[i] = *f
+			}
+		}
+		if f.Shrunk != nil {
+			h.files.replaceFailure(f)
+		}
+		h.out.Shrunk(f)
+	})
+}
+
+// text returns the plan file of a failure, in the form of the files in seeds/.
+func (f *Failure) text() string {
+	p := &f.Plan
+	if f.Shrunk != nil {
+		p = f.Shrunk
+	}
+	return failureText(f.Reason, f.Rule, p.String())
+}
+
+// failureText puts the reason and the expected rule above a plan.
+func failureText(reason, rule, plan string) string {
+	sentence, _, _ := strings.Cut(reason, "\n")
+	return "# " + sentence + "\n# expect " + rule + "\n" + plan
+}

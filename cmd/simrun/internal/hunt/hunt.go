@@ -1,0 +1,180 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"trial/checks"
+	"trial/cmd/simrun/internal/parallel"
+	"trial/sim/cluster/explore"
+	"trial/sim/cluster/run"
+)
+
+// Config describes a hunt.
+type Config struct {
+	Search   explore.Options
+	Shard    int           // index of this part, from 0
+	Runs     int           // number of runs; 0 for a hunt that ends after Time
+	Time     time.Duration // includes the time for shrinking
+	Jobs     int           // parallel runs
+	Corpus   string        // directory; "" for none
+	Warnings io.Writer     // gets a line for each problem with a file of the corpus
+}
+
+// Reporter learns what a hunt finds. The goroutine that calls Run makes all calls.
+type Reporter interface {
+	// Ran reports a run, which has reached found new situations.
+	Ran(t *explore.Trial, r *run.Result, wall time.Duration, found int)
+	// Found reports the first run with a kind of failure.
+	Found(*Failure)
+	// Progress follows each run, when the hunt has counted it.
+	Progress()
+	// Shrunk reports the end of the shrinking of a failure.
+	Shrunk(*Failure)
+}
+
+// Hunt searches for failures, with new seeds or guided by what earlier runs reached. Callers only read its fields.
+type Hunt struct {
+	Search   *explore.Search
+	Start    time.Time
+	Runs     int
+	Fresh    int // runs of new seeds, without other changes
+	Failed   int // of them
+	Before   int // plans from earlier hunts
+	Failures []*Failure
+
+	cfg     Config
+	files   *corpusFiles
+	out     Reporter
+	end     time.Time       // of the search for failures; zero without a time limit
+	rules   map[string]bool // rules that a run has checked
+	reached map[string]bool // probes that a run has reached, also if it failed
+	wall    time.Duration   // of all runs
+}
+
+// Open returns a hunt that continues from its corpus.
+func Open(cfg Config) (h *Hunt, err error) {
+	cfg.Search.First += uint64(cfg.Shard) * seedsOfShard
+	h = &Hunt{cfg: cfg, Search: explore.NewSearch(cfg.Search), rules: map[string]bool{}, reached: map[string]bool{}}
+	if h.files, err = openCorpus(cfg.Corpus, cfg.Warnings); err != nil {
+		return nil, err
+	}
+	if err := h.files.load(h.Search, &cfg.Search, h.rules); err != nil {
+		return nil, err
+	}
+	h.Before = len(h.Search.Kept())
+	return h, nil
+}
+
+// Run searches until the runs or the time are used up, or the context ends. Then it shrinks the new failures.
+func (h *Hunt) Run(ctx context.Context, out Reporter) error {
+	if h.out, h.Start = out, time.Now(); h.cfg.Runs == 0 {
+		h.end = h.Start.Add(h.cfg.Time)
+	}
+	if err := h.loop(ctx); err != nil {
+		return err
+	}
+	h.shrink(ctx)
+	return nil
+}
+
+// Save writes the index of the corpus. It returns the first error because of which the corpus is incomplete.
+func (h *Hunt) Save() error {
+	h.files.save(h.Search, h.rules)
+	return h.files.lost
+}
+
+// Missing returns the probes that no run has reached, and the rules that none has checked.
+func (h *Hunt) Missing() (probes []explore.Probe, rules []checks.RuleInfo) {
+	for _, k := range h.Search.Known() { // also those of earlier hunts
+		h.reached[k.Name] = true
+	}
+	for _, p := range explore.Probes() {
+		if !h.reached[p.Name] {
+			probes = append(probes, p)
+		}
+	}
+	for _, r := range checks.Rules() {
+		if !h.rules[r.Code] && r.Area != checks.AreaRun { // the others have no check: they report any run that ends badly
+			rules = append(rules, r)
+		}
+	}
+	return probes, rules
+}
+
+// outcome is the result of a trial.
+type outcome struct {
+	result run.Result
+	seen   *explore.Observer
+	wall   time.Duration
+}
+
+// attempt is a trial that runs now, or whose result waits for earlier ones.
+type attempt struct {
+	trial  explore.Trial
+	result chan outcome
+}
+
+// loop runs plans until the hunt ends. Results are used in the order in which their plans were chosen. So
+// a hunt depends only on its flags, its corpus and the number of jobs, and not on the speed of runs.
+func (h *Hunt) loop(ctx context.Context) error {
+	ahead := 1
+	if h.cfg.Jobs > 1 {
+		ahead = 4 * h.cfg.Jobs
+	}
+	next := make(chan *attempt, ahead)
+	defer close(next)
+	for range parallel.Workers(h.cfg.Jobs) {
+		go func() {
+			for a := range next {
+				start := time.Now()
+				res, seen := explore.Run(a.trial.Plan)
+				a.result <- outcome{res, seen, time.Since(start)}
+			}
+		}()
+	}
+	var pending []*attempt
+	for chosen := 0; ; {
+		for len(pending) < ahead && (h.cfg.Runs == 0 || chosen < h.cfg.Runs) {
+			t, err := h.Search.Next()
+			if err != nil {
+				return fmt.Errorf("the plan generated from seed %#x is not valid: %w", t.Plan.Seed, err)
+			}
+			a := &attempt{t, make(chan outcome, 1)}
+			pending = append(pending, a)
+			next <- a
+			chosen++
+		}
+		if len(pending) == 0 {
+			return nil
+		}
+		select {
+		case o := <-pending[0].result:
+			if err := h.done(&pending[0].trial, &o); err != nil {
+				return err
+			}
+			pending = pending[1:]
+		case <-ctx.Done():
+			return nil
+		case <-h.timeUp():
+			return nil
+		}
+	}
+}
+
+// shrinkShare is the part of the time that is left for shrinking if something has failed: one in 5.
+const shrinkShare = 5
+
+// timeUp returns a channel that reports the end of the search, or nil without a time limit.
+func (h *Hunt) timeUp() <-chan time.Time {
+	if h.end.IsZero() {
+		return nil
+	}
+	left := time.Until(h.end)
+	if h.unshrunk() > 0 {
+		left -= h.cfg.Time / shrinkShare
+	}
+	return time.After(left)
+}

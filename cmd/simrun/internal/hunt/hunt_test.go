@@ -1,0 +1,65 @@
+package hunt
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"trial/clock"
+	"trial/sim/cluster/explore"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+)
+
+// The rule of three: without a failure in n seeds, at most 3/n of them fail.
+func TestUpperBound(t *testing.T) {
+	for _, c := range []struct {
+		failed, n int
+		want      float64
+	}{{0, 0, 1}, {0, 1000, 0.0029957}, {1, 1000, 0.0047439}, {10, 20_000, 0.00084811},
+		{1000, 10_000, 0.105360}, {1_000_000, 100_000_000, 0.01001646}} {
+		if got := UpperBound(c.failed, c.n); got < c.want*0.9999 || got > c.want*1.0001 {
+			t.Errorf("%d of %d: %v, want %v", c.failed, c.n, got, c.want)
+		}
+	}
+}
+
+// calls records what a hunt reports.
+type calls struct {
+	seeds    []uint64
+	progress int
+}
+
+func (c *calls) Ran(t *explore.Trial, _ *run.Result, _ time.Duration, _ int) {
+	c.seeds = append(c.seeds, t.Plan.Seed)
+}
+func (c *calls) Progress()       { c.progress++ }
+func (c *calls) Found(*Failure)  {}
+func (c *calls) Shrunk(*Failure) {}
+
+func TestAShardContinuesWithItsOwnSeeds(t *testing.T) {
+	search := explore.Options{First: 1, Plain: true, Scenarios: []string{"calm"}, Draw: scenario.Options{For: clock.Second}}
+	cfg := Config{Search: search, Shard: 2, Runs: 1, Jobs: 1, Corpus: t.TempDir(), Warnings: t.Output()}
+	var got calls
+	for before := range 2 {
+		h, err := Open(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(h.Run(t.Context(), &got), h.Save()); err != nil || h.Before != before || h.Runs != 1 {
+			t.Fatalf("%v; %d runs after %d plans", err, h.Runs, h.Before)
+		}
+	}
+	if want := []uint64{2*seedsOfShard + 1, 2*seedsOfShard + 2}; !slices.Equal(got.seeds, want) || got.progress != 2 {
+		t.Errorf("%+v, want the seeds %v", got, want)
+	}
+}
+
+func TestParseShard(t *testing.T) {
+	for text, want := range map[string]int{"0/1": 0, "19/20": 19, "20/20": -1, "-1/2": -1, "0/0": -1, "3": -1, "a/b": -1, "0/100001": -1} {
+		if got, err := ParseShard(text); (err != nil) != (want < 0) || err == nil && got != want {
+			t.Errorf("%s: %d, %v", text, got, err)
+		}
+	}
+}
