@@ -148,6 +148,10 @@ func (l Label) Header(key string, value []byte) Label {
 	return add(l, 'v', value)
 }
 
+// ContentLabel is the label of a record of an external client, which has no payload that identifies it: a checksum of its
+// key and its value.
+func ContentLabel(key, value []byte) Label { return Label(0).Key(key).Header("", value) }
+
 // add continues the checksum, which is FNV-1a, with a tag and the length of b in one step, and with b.
 func add[T string | []byte](l Label, tag byte, b T) Label {
 	const prime = 16777619

@@ -4,24 +4,53 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
 )
+
+// offsetKey identifies the committed offset of a group.
+type offsetKey struct {
+	group int32
+	p     Partition
+}
+
+// commit is the commit of one offset.
+type commit struct {
+	history.Event
+	p Partition
+}
+
+// commit adds the commit of an offset to the history. txn is the number of its transaction, or 0.
+func (t *Tap) commit(at time.Duration, m *member, txn int64, p Partition, offset int64) commit {
+	e := history.Event{Kind: history.CommitInvoked, Op: t.newOp(), Client: m.client, Group: m.group, Why: m.id, Offset: offset, Txn: txn}
+	t.add(at, m.client, p, e)
+	return commit{e, p}
+}
+
+// committed adds the result of a commit.
+func (t *Tap) committed(c commit, at time.Duration, code int16) {
+	c.Kind, c.Outcome, c.Err = history.CommitDone, history.OK, code
+	if k := (offsetKey{c.Group, c.p}); code != 0 {
+		c.Outcome = history.Fail
+	} else if t.offsets[k] != c.Offset+1 {
+		t.offsets[k], t.lastMove = c.Offset+1, at
+	}
+	t.add(at, c.Client, c.p, c.Event)
+}
 
 func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.OffsetCommitRequest)
-	m := t.member(c, req.Group, req.MemberID)
-	sent := map[*Partition]*Event{}
+	m, sent := t.member(c, req.Group, req.MemberID), map[Partition]commit{}
 	for _, rt := range req.Topics {
-		topic := t.topics.get(rt.Topic, rt.TopicID)
 		for _, rp := range rt.Partitions {
-			p := topic.partition(rp.Partition)
-			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m})
+			p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
+			sent[p] = t.commit(at, m, 0, p, rp.Offset)
 		}
 	}
 	return func(at time.Duration, resp kmsg.Response) {
 		for _, rt := range resp.(*kmsg.OffsetCommitResponse).Topics {
-			topic := t.topics.get(rt.Topic, rt.TopicID)
 			for _, rp := range rt.Partitions {
-				if e := sent[topic.partition(rp.Partition)]; e != nil {
+				if e, ok := sent[t.partition(rt.Topic, rt.TopicID, rp.Partition)]; ok {
 					t.committed(e, at, rp.ErrorCode)
 				}
 			}
@@ -29,47 +58,23 @@ func (t *Tap) offsetCommit(c *conn, at time.Duration, request kmsg.Request) answ
 	}
 }
 
-// committed sets the result of a commit.
-func (t *Tap) committed(e *Event, at time.Duration, code int16) {
-	if e.Code = code; code != 0 {
-		return
-	}
-	e.Done = at
-	if k := (offsetKey{e.Member.Group, e.Partition}); t.offsets[k] != e.Offset+1 {
-		t.offsets[k] = e.Offset + 1
-		t.lastMove = at
-	}
-}
-
-// offsetKey identifies the committed offset of a group.
-type offsetKey struct {
-	group string
-	p     *Partition
-}
-
 // txnOffsetCommit notes offsets that the commit of a transaction makes valid.
 func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.TxnOffsetCommitRequest)
-	m := t.member(c, req.Group, req.MemberID)
-	x := t.txn(txnKey{req.ProducerID, req.ProducerEpoch})
-	sent := map[*Partition]*Event{}
+	m, x, sent := t.member(c, req.Group, req.MemberID), t.txn(txnKey{req.ProducerID, req.ProducerEpoch}), map[Partition]commit{}
 	for _, rt := range req.Topics {
-		topic := t.topics.get(rt.Topic, rt.TopicID)
 		for _, rp := range rt.Partitions {
-			p := topic.partition(rp.Partition)
-			sent[p] = t.event(Event{Kind: Committed, At: at, Machine: c.machine, Partition: p, Offset: rp.Offset, Member: m, Txn: x})
+			p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
+			sent[p] = t.commit(at, m, x.number, p, rp.Offset)
 		}
 	}
-	return func(_ time.Duration, resp kmsg.Response) {
+	return func(at time.Duration, resp kmsg.Response) {
 		for _, rt := range resp.(*kmsg.TxnOffsetCommitResponse).Topics {
-			topic := t.topics.get(rt.Topic, rt.TopicID)
 			for _, rp := range rt.Partitions {
-				e := sent[topic.partition(rp.Partition)]
-				if e == nil {
-					continue
-				}
-				if e.Code = rp.ErrorCode; e.Code == 0 {
+				if e, ok := sent[t.partition(rt.Topic, rt.TopicID, rp.Partition)]; ok && rp.ErrorCode == 0 {
 					x.commits = append(x.commits, e)
+				} else if ok {
+					t.committed(e, at, rp.ErrorCode)
 				}
 			}
 		}
@@ -78,23 +83,22 @@ func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) a
 
 // offsetFetch notes the committed offsets that a client received.
 func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) answer {
-	group := request.(*kmsg.OffsetFetchRequest).Group
 	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.OffsetFetchResponse)
-		looked := func(group, name string, id [16]byte, partition int32, offset int64, code int16) {
+		looked := func(group string, p Partition, offset int64, code int16) {
 			if code == 0 {
-				t.event(Event{Kind: Looked, At: at, Machine: c.machine, Partition: t.topics.get(name, id).partition(partition), Offset: offset, Member: &Member{Group: group, Machine: c.machine}})
+				t.add(at, c.client, p, history.Event{Kind: history.GroupOffset, Group: t.group(group), Offset: offset})
 			}
 		}
 		for _, rt := range resp.Topics {
 			for _, rp := range rt.Partitions {
-				looked(group, rt.Topic, [16]byte{}, rp.Partition, rp.Offset, rp.ErrorCode)
+				looked(request.(*kmsg.OffsetFetchRequest).Group, Partition{rt.Topic, int(rp.Partition)}, rp.Offset, rp.ErrorCode)
 			}
 		}
 		for _, rg := range resp.Groups {
 			for _, rt := range rg.Topics {
 				for _, rp := range rt.Partitions {
-					looked(rg.Group, rt.Topic, rt.TopicID, rp.Partition, rp.Offset, rp.ErrorCode)
+					looked(rg.Group, t.partition(rt.Topic, rt.TopicID, rp.Partition), rp.Offset, rp.ErrorCode)
 				}
 			}
 		}

@@ -3,31 +3,44 @@ package wiretap
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
 	"trial/internal/record"
 	"trial/internal/wire"
 )
 
-var kinds = map[Kind]string{
-	Received: "received", Began: "begins", Committed: "commits", Assigned: "assigned", Revoked: "revoked", Lost: "lost", Held: "held", Left: "left", Looked: "looked", Earliest: "earliest", Latest: "latest",
+var kinds = map[history.Kind]string{
+	history.Delivered: "received", history.Positioned: "begins", history.CommitInvoked: "commits", history.CommitDone: "committed", history.Assigned: "assigned",
+	history.Revoked: "revoked", history.Lost: "lost", history.GroupOffset: "looked", history.FetchDone: "held", history.ListDone: "listed",
 }
 
+// events lists what consumers did in a partition. The records of one response are one line, up to a gap.
 func events(tap *Tap, topic string, partition int) (out []string) {
-	for e := range tap.Events(topic, partition) {
-		s := fmt.Sprintf("%v %s %s %d", e.At, e.Machine, kinds[e.Kind], e.Offset)
-		if e.Kind == Received {
-			s += fmt.Sprint("-", e.End)
+	var last history.Event
+	for e := range tap.History.All() {
+		if kinds[e.Kind] == "" || tap.Partition(e) != (Partition{topic, partition}) {
+			continue
 		}
-		if e.Member != nil {
-			s += " for " + e.Member.Group + "/" + e.Member.ID
+		s := fmt.Sprintf("%v %s %s %d", time.Duration(e.At), tap.Machine(e), kinds[e.Kind], e.Offset)
+		if e.Kind == history.Delivered {
+			if n := len(out) - 1; last.Kind == e.Kind && last.At == e.At && last.Offset+1 == e.Offset {
+				s, _, _ = strings.Cut(out[n], "-")
+				out = out[:n]
+			}
+			s += fmt.Sprint("-", e.Offset+1)
 		}
-		if e.Kind == Committed {
-			s += fmt.Sprintf(" (%v, %d)", e.Done, e.Code)
+		if e.Group != 0 {
+			s += " for " + tap.Group(e) + "/" + e.Why
 		}
-		out = append(out, s)
+		if e.Err != 0 {
+			s += ": " + wire.ErrorName(e.Err)
+		}
+		out, last = append(out, s), *e
 	}
 	return out
 }
@@ -58,11 +71,10 @@ func TestEveryVersionOfFetchIsDecoded(t *testing.T) {
 	for v := int16(4); v <= newest; v++ {
 		tap := New()
 		c := connect(t, tap, "app", 1)
-		c.metadata()
 		// The consumer begins in the middle of a batch, and the last batch is not complete.
 		b := append(batch(5, 0, record.LZ4, nil, "5", "6", "7"), batch(8, 3, record.None, nil, "8")...)
 		c.send(v, fetch(0, 0, 6))(fetched(0, append(b, b[:70]...)))
-		want(t, events(tap, "t", 2), "3s app begins 6", "4s app received 6-9")
+		want(t, events(tap, "t", 2), "1s app begins 6", "2s app received 6-9")
 	}
 }
 
@@ -164,8 +176,9 @@ func TestGroupsAreFollowed(t *testing.T) {
 	m.MemberID = "m"
 	leave.Group, leave.Members = "g", append(leave.Members, m)
 	c.send(4, leave)(kmsg.NewPtrLeaveGroupResponse())
-	want(t, events(tap, "t", 2), "4s app assigned -1 for g/m", "5s app commits 5 for g/m (6s, 0)", "7s app commits 6 for g/m (0s, 25)",
-		"10s app looked -1 for g/", "12s app looked 5 for g/", "14s app revoked -1 for g/m", "14s app left -1 for g/m")
+	want(t, events(tap, "t", 2), "4s app assigned 0 for g/m", "5s app commits 5 for g/m", "6s app committed 5 for g/m",
+		"7s app commits 6 for g/m", "8s app committed 6 for g/m: UNKNOWN_MEMBER_ID",
+		"10s app looked -1 for g/", "12s app looked 5 for g/", "14s app revoked 0 for g/m")
 	if tap.GroupTimeout().Seconds() != 60 {
 		t.Errorf("the group waits for %v", tap.GroupTimeout())
 	}
@@ -180,10 +193,9 @@ func TestAssignmentsOfTheNewProtocolNameTopicsByID(t *testing.T) {
 	at.TopicID, at.Partitions = topicID, []int32{2}
 	resp.Assignment = &kmsg.ConsumerGroupHeartbeatResponseAssignment{Topics: []kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{at}}
 	c.send(1, req)(resp)
-	c.metadata() // the client learns the name after the assignment
 	req.MemberEpoch = -1
 	c.send(1, req)
-	want(t, events(tap, "t", 2), "2s app assigned -1 for g/m", "5s app revoked -1 for g/m", "5s app left -1 for g/m")
+	want(t, events(tap, "t", 2), "2s app assigned 0 for g/m", "3s app revoked 0 for g/m")
 }
 
 // Producer 5 begins first and aborts last, so a broker lists producer 6 first.
@@ -248,28 +260,31 @@ func TestAMemberKeepsItsPositionInThePartitionsThatItKeeps(t *testing.T) {
 	b.rebalance(nil, 2)
 	a.now = b.now
 	a.rebalance(nil, 2) // b has not noticed the rebalance
-	want(t, events(tap, "t", 2), "3s a assigned -1 for g/a", "4s a begins 7", "9s a revoked -1 for g/a", "11s a assigned -1 for g/a", "12s a begins 7",
-		"15s a revoked -1 for g/a", "18s b assigned -1 for g/b", "21s b lost -1 for g/b", "21s a assigned -1 for g/a")
+	want(t, events(tap, "t", 2), "3s a assigned 0 for g/a", "4s a begins 7", "9s a revoked 0 for g/a", "11s a assigned 0 for g/a", "12s a begins 7",
+		"15s a revoked 0 for g/a", "18s b assigned 0 for g/b", "21s b lost 0 for g/b", "21s a assigned 0 for g/a")
 }
 
-func TestATopicThatWasFirstSeenByItsIDIsOneTopic(t *testing.T) {
-	for _, namedBefore := range []bool{false, true} {
-		tap := New()
-		c := connect(t, tap, "app", 1)
-		assign := func(epoch int32, partitions ...int32) {
-			topics := []kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{{TopicID: topicID, Partitions: partitions}}
-			c.send(1, &kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "m", MemberEpoch: epoch})(
-				&kmsg.ConsumerGroupHeartbeatResponse{Assignment: &kmsg.ConsumerGroupHeartbeatResponseAssignment{Topics: topics}})
-		}
-		if namedBefore {
-			tap.topics.get("t", [16]byte{}).partition(2)
-		}
-		assign(0, 2)
-		c.metadata()
-		c.send(13, fetch(0, -1, 7)) // by id
-		assign(1, 1, 2)
-		c.send(11, fetch(0, -1, 7)) // by name
-		assign(2)
-		want(t, events(tap, "t", 2), "2s app assigned -1 for g/m", "5s app begins 7", "10s app revoked -1 for g/m")
+func TestATopicIsTheSameByNameAndByID(t *testing.T) {
+	tap := New()
+	c := connect(t, tap, "app", 1)
+	assign := func(epoch int32, partitions ...int32) {
+		topics := []kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{{TopicID: topicID, Partitions: partitions}}
+		c.send(1, &kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "m", MemberEpoch: epoch})(
+			&kmsg.ConsumerGroupHeartbeatResponse{Assignment: &kmsg.ConsumerGroupHeartbeatResponseAssignment{Topics: topics}})
+	}
+	assign(0, 2)
+	c.send(13, fetch(0, -1, 7)) // by id
+	assign(1, 1, 2)
+	c.send(11, fetch(0, -1, 7)) // by name
+	assign(2)
+	want(t, events(tap, "t", 2), "2s app assigned 0 for g/m", "3s app begins 7", "8s app revoked 0 for g/m")
+}
+
+func TestTheFetchOfAReplicaIsNoDelivery(t *testing.T) {
+	for _, version := range []int16{11, 15} {
+		tap, req := New(), fetch(0, -1, 0)
+		req.ReplicaID, req.ReplicaState.ID = 2, 2
+		connect(t, tap, "app", 1).send(version, req)(fetched(0, batch(0, 0, record.None, nil, "above the high watermark")))
+		want(t, events(tap, "t", 2))
 	}
 }

@@ -5,7 +5,29 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
 )
+
+// member is a member of a consumer group.
+type member struct {
+	id            string
+	client, group int32
+	owned         []Partition
+	beat          time.Duration // time of its last heartbeat
+}
+
+type memberKey struct{ group, id string }
+
+func (t *Tap) member(c *conn, group, id string) *member {
+	k := memberKey{group, id}
+	m := t.members[k]
+	if m == nil || m.client != c.client {
+		m = &member{id: id, client: c.client, group: t.group(group)}
+		t.members[k] = m
+	}
+	return m
+}
 
 func (t *Tap) waitsFor(ms int32) { t.timeout = max(t.timeout, time.Duration(ms)*time.Millisecond) }
 
@@ -53,10 +75,10 @@ func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer 
 	t.waitsFor(req.RebalanceTimeoutMillis)
 	t.lastMove = at
 	// A member lists the partitions that it keeps during the rebalance (KIP-429). With eager assignors there are none.
-	var kept []*Partition
+	var kept []Partition
 	if sub := kmsg.NewConsumerMemberMetadata(); len(req.Protocols) > 0 && sub.ReadFrom(req.Protocols[0].Metadata) == nil {
 		for _, rt := range sub.OwnedPartitions {
-			kept = t.topics.get(rt.Topic, [16]byte{}).appendPartitions(kept, rt.Partitions)
+			kept = t.appendPartitions(kept, rt.Topic, [16]byte{}, rt.Partitions)
 		}
 	}
 	t.keep(at, t.member(c, req.Group, req.MemberID), kept)
@@ -79,54 +101,59 @@ func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) answer {
 			t.undecoded++
 			return
 		}
-		var all []*Partition
+		var all []Partition
 		for _, rt := range a.Topics {
-			all = t.topics.get(rt.Topic, [16]byte{}).appendPartitions(all, rt.Partitions)
+			all = t.appendPartitions(all, rt.Topic, [16]byte{}, rt.Partitions)
 		}
 		t.assign(at, t.member(c, req.Group, req.MemberID), all)
 	}
 }
 
 // keep revokes the partitions of a member that are not in a list.
-func (t *Tap) keep(at time.Duration, m *Member, kept []*Partition) {
+func (t *Tap) keep(at time.Duration, m *member, kept []Partition) {
 	for _, p := range slices.Clone(m.owned) {
 		if !slices.Contains(kept, p) {
-			t.release(at, Revoked, m, p)
+			t.release(at, history.Revoked, m, p)
 		}
 	}
 }
 
-func (t *Tap) release(at time.Duration, how Kind, m *Member, p *Partition) {
-	t.event(Event{Kind: how, At: at, Machine: m.Machine, Partition: p, Offset: -1, Member: m})
-	m.owned = slices.DeleteFunc(m.owned, func(x *Partition) bool { return x == p })
-	delete(t.owners, offsetKey{m.Group, p})
+func (t *Tap) release(at time.Duration, how history.Kind, m *member, p Partition) {
+	t.add(at, m.client, p, history.Event{Kind: how, Group: m.group, Why: m.id})
+	m.owned = slices.DeleteFunc(m.owned, func(x Partition) bool { return x == p })
+	delete(t.owners, offsetKey{m.group, p})
 }
 
 // assign notes all partitions of a member. It keeps its position in those that it owned before. In the others it begins
 // at the committed offset, so the next fetch request counts as a begin.
-func (t *Tap) assign(at time.Duration, m *Member, all []*Partition) {
+func (t *Tap) assign(at time.Duration, m *member, all []Partition) {
 	t.keep(at, m, all)
 	for _, p := range all {
 		t.lastMove = at
-		before := t.owners[offsetKey{m.Group, p}]
+		before := t.owners[offsetKey{m.group, p}]
 		if before == m {
 			continue
 		}
 		if before != nil {
-			t.release(at, Lost, before, p)
+			t.release(at, history.Lost, before, p)
 		}
-		t.owners[offsetKey{m.Group, p}], m.owned = m, append(m.owned, p)
-		t.event(Event{Kind: Assigned, At: at, Machine: m.Machine, Partition: p, Offset: -1, Member: m})
-		delete(t.readers, readerKey{m.Machine, p})
+		t.owners[offsetKey{m.group, p}], m.owned = m, append(m.owned, p)
+		t.add(at, m.client, p, history.Event{Kind: history.Assigned, Group: m.group, Why: m.id})
+		delete(t.readers, readerKey{m.client, p})
 	}
 }
 
 // Heartbeat returns when a member sent its last heartbeat; 0 if it has sent none.
-func (t *Tap) Heartbeat(group, member string) time.Duration { return t.beats[memberKey{group, member}] }
+func (t *Tap) Heartbeat(group, member string) time.Duration {
+	if m := t.members[memberKey{group, member}]; m != nil {
+		return m.beat
+	}
+	return 0
+}
 
-func (t *Tap) heartbeat(_ *conn, at time.Duration, request kmsg.Request) answer {
+func (t *Tap) heartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.HeartbeatRequest)
-	t.beats[memberKey{req.Group, req.MemberID}] = at
+	t.member(c, req.Group, req.MemberID).beat = at
 	return nil
 }
 
@@ -134,14 +161,14 @@ func (t *Tap) heartbeat(_ *conn, at time.Duration, request kmsg.Request) answer 
 func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ConsumerGroupHeartbeatRequest)
 	t.waitsFor(max(req.RebalanceTimeoutMillis, consumerSession))
-	t.beats[memberKey{req.Group, req.MemberID}] = at
+	t.member(c, req.Group, req.MemberID).beat = at
 	if req.MemberEpoch < 0 {
 		t.left(c, at, req.Group, req.MemberID)
 		return nil
 	}
 	if m := t.member(c, req.Group, req.MemberID); req.MemberEpoch == 0 { // it joins again after it was fenced
 		for len(m.owned) > 0 {
-			t.release(at, Lost, m, m.owned[0])
+			t.release(at, history.Lost, m, m.owned[0])
 		}
 	}
 	return func(at time.Duration, response kmsg.Response) {
@@ -153,9 +180,9 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) an
 		if id == "" && resp.MemberID != nil {
 			id = *resp.MemberID
 		}
-		var all []*Partition
+		var all []Partition
 		for _, rt := range resp.Assignment.Topics {
-			all = t.topics.get("", rt.TopicID).appendPartitions(all, rt.Partitions)
+			all = t.appendPartitions(all, "", rt.TopicID, rt.Partitions)
 		}
 		t.assign(at, t.member(c, req.Group, id), all)
 	}
@@ -177,6 +204,5 @@ func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) answer
 
 func (t *Tap) left(c *conn, at time.Duration, group, id string) {
 	t.keep(at, t.member(c, group, id), nil)
-	t.event(Event{Kind: Left, At: at, Machine: c.machine, Offset: -1, Member: t.member(c, group, id)})
 	t.lastMove = at
 }

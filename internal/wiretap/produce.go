@@ -7,12 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
 	"trial/internal/record"
 )
 
 // Batch is one attempt to send a batch of records.
 type Batch struct {
-	*Partition
+	Partition
 	Machine string
 	Broker  string // address to which it was sent
 	Acks    int16
@@ -24,12 +25,32 @@ type Batch struct {
 	Acked    time.Duration // when its records were acknowledged; 0 if they were not
 	Txn      *Txn          // nil without a transaction
 
-	data record.Batch
+	*send
+	data record.Batch // nil without Tap.KeepBatches
+}
+
+// send is what the attempts of an idempotent producer to send a batch have in common. Other producers cannot tell a retry
+// from a new batch, and neither can the tap.
+type send struct {
+	client int32
+	op     int64            // of the first record; those of the others follow it
+	first  history.RecordID // likewise
+	labels []history.Label
+	// reused means that other records had the same sequence number. A broker acknowledges both and stores one, as it should.
+	reused bool
+}
+
+// sequenceKey identifies the batch of an idempotent producer.
+type sequenceKey struct {
+	Partition
+	txnKey
+	sequence int32
 }
 
 // Record is one record of a batch.
 type Record struct {
-	Index     int // position in the batch
+	ID        history.RecordID // equal in all attempts of an idempotent producer
+	Index     int              // position in the batch
 	Timestamp int64
 	Key       []byte // nil: null
 	Value     []byte // nil: null
@@ -40,7 +61,7 @@ type Record struct {
 func (b *Batch) Records() []Record {
 	out := make([]Record, 0, min(int(b.data.NumRecords()), len(b.data)))
 	_ = b.data.Each(func(r record.Record) error {
-		out = append(out, Record{len(out), r.Timestamp, slices.Clone(r.Key), slices.Clone(r.Value), r.Headers()})
+		out = append(out, Record{b.first + history.RecordID(len(out)), len(out), r.Timestamp, slices.Clone(r.Key), slices.Clone(r.Value), r.Headers()})
 		return nil
 	})
 	return out
@@ -48,12 +69,6 @@ func (b *Batch) Records() []Record {
 
 // Producer returns the producer id; -1 for a producer without idempotence.
 func (b *Batch) Producer() int64 { return b.data.ProducerID() }
-
-// Same reports whether b is a retry of a, or a a retry of b, by an idempotent producer.
-func (b *Batch) Same(a *Batch) bool {
-	return b.Partition == a.Partition && b.Producer() >= 0 && b.Producer() == a.Producer() &&
-		b.data.ProducerEpoch() == a.data.ProducerEpoch() && b.data.BaseSequence() == a.data.BaseSequence()
-}
 
 // Written reports whether the response says that the records are in the log of the leader.
 func (b *Batch) Written() bool { return b.Answered > 0 && (b.Code == 0 || b.Code == codeDuplicate) }
@@ -69,16 +84,6 @@ func (b *Batch) Refused() bool {
 	return true
 }
 
-// Sum returns a checksum of the content of a record. Brokers change neither key, value nor headers.
-func Sum(key, value []byte, headers []record.Header) uint32 {
-	add := func(sum uint32, b []byte) uint32 { return record.CRCUpdate(sum+uint32(len(b))+1, b) }
-	sum := add(add(0, key), value)
-	for _, h := range headers {
-		sum = add(add(sum, []byte(h.Key)), h.Value)
-	}
-	return sum
-}
-
 // SentBatches returns all attempts to send a batch, in order.
 func (t *Tap) SentBatches() []*Batch { return t.sent }
 
@@ -92,52 +97,97 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ProduceRequest)
 	var batches []*Batch
 	for _, rt := range req.Topics {
-		topic := t.topics.get(rt.Topic, rt.TopicID)
 		for _, rp := range rt.Partitions {
 			data, rest, err := record.Next(rp.Records)
 			if err != nil || len(rest) > 0 || data.CheckHeader() != nil {
 				t.undecoded++
 				continue
 			}
-			b := &Batch{
-				Partition: topic.partition(rp.Partition), Machine: c.machine, Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1,
-				data: data,
-			}
+			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1}
 			if data.Transactional() && data.ProducerID() >= 0 {
 				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
+			}
+			if t.invoke(c, b, data); t.KeepBatches {
+				b.data, t.sent = data, append(t.sent, b)
 			}
 			batches = append(batches, b)
 		}
 	}
-	t.sent = append(t.sent, batches...)
 	t.lastMove = at
 	return func(at time.Duration, resp kmsg.Response) { t.produced(at, batches, resp.(*kmsg.ProduceResponse)) }
 }
 
+// invoke finds the send that a batch repeats, or adds a new one to the history.
+func (t *Tap) invoke(c *conn, b *Batch, data record.Batch) {
+	b.send = &send{client: c.client, first: history.MakeID(FirstInstance+uint32(c.client), t.counters[c.client]+1)}
+	_ = data.Each(func(r record.Record) error { // a broker refuses a batch that cannot be decoded
+		b.labels = append(b.labels, history.ContentLabel(r.Key, r.Value))
+		return nil
+	})
+	if data.ProducerID() >= 0 {
+		k := sequenceKey{b.Partition, txnKey{data.ProducerID(), data.ProducerEpoch()}, data.BaseSequence()}
+		if before := t.sequences[k]; before != nil && slices.Equal(before.labels, b.labels) {
+			b.send = before
+			return
+		} else if before != nil {
+			before.reused, b.reused = true, true
+		}
+		t.sequences[k] = b.send
+	}
+	t.counters[c.client] += uint64(len(b.labels))
+	for i := range b.labels {
+		if op := t.newOp(); i == 0 {
+			b.op = op
+		}
+		t.add(b.Sent, b.client, b.Partition, b.event(history.SendInvoked, i))
+	}
+}
+
+// event returns an event for a record of the batch.
+func (b *Batch) event(kind history.Kind, i int) history.Event {
+	return history.Event{Kind: kind, Op: b.op + int64(i), Record: b.first + history.RecordID(i), Label: b.labels[i], Acks: int8(b.Acks)}
+}
+
 func (t *Tap) produced(at time.Duration, batches []*Batch, resp *kmsg.ProduceResponse) {
 	for _, rt := range resp.Topics {
-		topic := t.topics.get(rt.Topic, rt.TopicID)
 		for _, rp := range rt.Partitions {
-			p := topic.partition(rp.Partition)
+			p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
 			i := slices.IndexFunc(batches, func(b *Batch) bool { return b.Partition == p })
 			if i < 0 {
 				continue
 			}
 			b := batches[i]
-			b.Answered, b.Code = at, rp.ErrorCode
-			if !b.Written() {
-				continue
-			}
-			if b.Code == 0 {
+			twice := slices.ContainsFunc(batches[i+1:], func(b *Batch) bool { return b.Partition == p }) // the offset may be that of either batch
+			if b.Answered, b.Code = at, rp.ErrorCode; b.Code == 0 && !twice {
 				b.Offset = rp.BaseOffset
 			}
-			t.lastMove = at
-			if b.Txn != nil {
-				b.Txn.batches = append(b.Txn.batches, b)
-				continue
+			switch {
+			case b.Refused():
+				t.done(at, b, history.Fail)
+			case !b.Written():
+				t.done(at, b, history.Info)
+			case b.Txn != nil:
+				t.done(at, b, history.Info)
+				b.Txn.batches, t.lastMove = append(b.Txn.batches, b), at
+			default:
+				t.done(at, b, history.OK)
 			}
-			b.Acked = at
+		}
+	}
+}
+
+// done adds the result of a batch to the history.
+func (t *Tap) done(at time.Duration, b *Batch, outcome history.Outcome) {
+	if outcome == history.OK {
+		if b.Acked, t.lastMove = at, at; t.KeepBatches {
 			t.acked = append(t.acked, b)
 		}
+	}
+	for i := range b.labels {
+		e := b.event(history.SendDone, i)
+		if e.Outcome, e.Err, e.Offset = outcome, b.Code, -1; b.Offset >= 0 && !b.reused {
+			e.Offset = b.Offset + int64(i)
+		}
+		t.add(at, b.client, b.Partition, e)
 	}
 }

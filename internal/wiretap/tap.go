@@ -4,52 +4,80 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/clock"
 )
 
 // Tap records what the frames of all connections say. The zero value is not usable; see New.
 type Tap struct {
+	// History has what the clients observed, with one event for each record or partition:
+	//
+	//   - SendInvoked and SendDone, with Record, Acks and Label (history.ContentLabel). The client may retry after any
+	//     result, so a later SendDone replaces an earlier one
+	//   - Delivered, with Label, LeaderEpoch and Committed, but without Record
+	//   - Positioned, if a machine requests records from an offset that does not follow the last ones
+	//   - FetchDone, if an open transaction at Offset keeps later records from a read_committed consumer
+	//   - ListDone for the earliest and latest offset, and GroupOffset for a response with a committed offset
+	//   - CommitInvoked and CommitDone; in a transaction they have its Txn, and the result is that of the transaction
+	//   - Assigned, Revoked and Lost. These and the commits have the member id in Why
+	History history.History
+	// KeepBatches keeps the batches for SentBatches and AckedBatches.
+	KeepBatches bool
+	// OnResponse, if not nil, is called after each frame that a client receives.
+	OnResponse func(at clock.Instant)
+
+	names
 	conns     map[int]*conn
 	pairs     Pairs[int, answer]
-	topics    topics
 	sent      []*Batch
 	acked     []*Batch
-	events    [][]Event
-	txns      map[txnKey]*Txn
-	members   map[memberKey]*Member
-	beats     map[memberKey]time.Duration // time of the last heartbeat
-	sessions  map[sessionKey]*session
-	readers   map[readerKey]int64 // the offset after the last one that was received
+	sequences map[sequenceKey]*send
+	counters  map[int32]uint64 // records by client
+	open      map[txnKey]*Txn
+	txns      []*Txn // by number, from 1
+	members   map[memberKey]*member
+	owners    map[offsetKey]*member
 	offsets   map[offsetKey]int64 // committed offsets plus one
-	owners    map[offsetKey]*Member
-	held      map[readerKey]int64      // the offset of the last Held, plus one
+	sessions  map[sessionKey]session
+	readers   map[readerKey]int64      // the offset after the last one that was received
+	held      map[readerKey]int64      // the offset of the last FetchDone, plus one
 	coords    map[string][]coordinator // group -> its coordinators, as clients learned them
 	lastMove  time.Duration
 	undecoded int64
 	timeout   time.Duration
 }
 
+// unpackedEvents is the number of the latest events of the history that are not packed.
+const unpackedEvents = 1 << 14
+
 // New returns a tap that has seen no frame.
 func New() *Tap {
-	return &Tap{
-		conns: map[int]*conn{}, topics: newTopics(), txns: map[txnKey]*Txn{}, members: map[memberKey]*Member{}, beats: map[memberKey]time.Duration{},
-		sessions: map[sessionKey]*session{}, readers: map[readerKey]int64{}, offsets: map[offsetKey]int64{}, coords: map[string][]coordinator{},
-		owners: map[offsetKey]*Member{}, held: map[readerKey]int64{},
+	t := &Tap{
+		names: newNames(), conns: map[int]*conn{}, sequences: map[sequenceKey]*send{}, counters: map[int32]uint64{}, open: map[txnKey]*Txn{},
+		members: map[memberKey]*member{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
+		readers: map[readerKey]int64{}, held: map[readerKey]int64{}, coords: map[string][]coordinator{},
 	}
+	history.Pack(&t.History, unpackedEvents)
+	return t
 }
 
-// conn is a connection of a machine to the broker with an address.
-type conn struct{ machine, broker string }
+// conn is a connection of a client node to the broker with an address.
+type conn struct {
+	client int32
+	broker string
+}
 
 // answer handles the response to a request. It is nil if the response does not matter.
 type answer func(at time.Duration, resp kmsg.Response)
 
-// Opened starts a connection to a broker, which is given by its address.
-func (t *Tap) Opened(_ time.Duration, machine string, id int, broker string) {
-	t.conns[id] = &conn{machine: machine, broker: broker}
+// Opened starts a connection from a client node, which is the machine with this name, to the address of a broker.
+func (t *Tap) Opened(id int, client int32, machine, broker string) {
+	t.conns[id], t.machines[client] = &conn{client, broker}, machine
 }
 
 // Sent decodes a request.
-func (t *Tap) Sent(at time.Duration, _ string, id int, frame []byte) {
+func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
 	x, err := t.pairs.Request(id, frame, func(key kmsg.Key) bool { return decoders[key] != nil })
 	if c := t.conns[id]; err != nil || c == nil {
 		t.undecoded++
@@ -59,19 +87,31 @@ func (t *Tap) Sent(at time.Duration, _ string, id int, frame []byte) {
 }
 
 // Received decodes a response.
-func (t *Tap) Received(at time.Duration, _ string, id int, frame []byte) {
+func (t *Tap) Received(at time.Duration, id int, frame []byte) {
 	if x, err := t.pairs.Response(id, frame); err != nil {
 		t.undecoded++
 	} else if x != nil && x.Note != nil {
 		x.Note(at, x.Response)
 	}
+	if t.OnResponse != nil {
+		t.OnResponse(clock.Instant(at))
+	}
 }
 
 // Closed ends a connection. Its open requests get no response.
-func (t *Tap) Closed(_ time.Duration, _ string, id int) {
+func (t *Tap) Closed(id int) {
 	delete(t.conns, id)
 	t.pairs.Close(id)
 }
+
+// add adds an event of a client to the history.
+func (t *Tap) add(at time.Duration, client int32, p Partition, e history.Event) {
+	e.At, e.Client, e.Topic, e.Partition = clock.Instant(at), client, t.ids[p.Topic], int32(p.Number)
+	t.History.AddCopy(&e)
+}
+
+// newOp returns the id of a new operation.
+func (t *Tap) newOp() int64 { return firstOp + t.History.NewOp() }
 
 // Undecoded returns the number of frames that could not be decoded.
 func (t *Tap) Undecoded() int64 { return t.undecoded }
@@ -90,7 +130,6 @@ var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Req
 	kmsg.Fetch:                  (*Tap).fetch,
 	kmsg.FindCoordinator:        (*Tap).findCoordinator,
 	kmsg.ListOffsets:            (*Tap).listOffsets,
-	kmsg.Metadata:               (*Tap).metadata,
 	kmsg.OffsetCommit:           (*Tap).offsetCommit,
 	kmsg.OffsetFetch:            (*Tap).offsetFetch,
 	kmsg.JoinGroup:              (*Tap).joinGroup,

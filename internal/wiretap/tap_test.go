@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
 	"trial/internal/record"
 	"trial/internal/wire"
 )
@@ -26,7 +27,10 @@ type client struct {
 var topicID = [16]byte{15: 7}
 
 func connect(t *testing.T, tap *Tap, machine string, conn int) *client {
-	tap.Opened(0, machine, conn, "n1:9092")
+	tap.KeepBatches = true
+	tap.AddTopic("t", topicID)
+	tap.AddTopic("in", [16]byte{1})
+	tap.Opened(conn, int32(machine[0]), machine, "n1:9092")
 	return &client{t: t, tap: tap, machine: machine, conn: conn}
 }
 
@@ -37,21 +41,12 @@ func (c *client) send(version int16, req kmsg.Request) func(kmsg.Response) {
 	c.last++
 	id, correlation := "app", c.last
 	c.now += time.Second
-	c.tap.Sent(c.now, c.machine, c.conn, wire.AppendRequest(nil, req, correlation, &id))
+	c.tap.Sent(c.now, c.conn, wire.AppendRequest(nil, req, correlation, &id))
 	return func(resp kmsg.Response) {
 		resp.SetVersion(version)
 		c.now += time.Second
-		c.tap.Received(c.now, c.machine, c.conn, wire.AppendResponse(nil, correlation, resp))
+		c.tap.Received(c.now, c.conn, wire.AppendResponse(nil, correlation, resp))
 	}
-}
-
-// metadata makes the topic id known.
-func (c *client) metadata() {
-	m := kmsg.NewMetadataResponseTopic()
-	m.Topic, m.TopicID = kmsg.StringPtr("t"), topicID
-	resp := kmsg.NewPtrMetadataResponse()
-	resp.Topics = append(resp.Topics, m)
-	c.send(12, kmsg.NewPtrMetadataRequest())(resp)
 }
 
 // batch encodes records of an idempotent producer.
@@ -96,7 +91,7 @@ func produced(offset int64, code int16) *kmsg.ProduceResponse {
 func acked(tap *Tap) (out []string) {
 	for _, b := range tap.AckedBatches() {
 		for _, r := range b.Records() {
-			out = append(out, fmt.Sprintf("%s-%d@%d %s %v", b.Topic(), b.Number, b.Offset+int64(r.Index), r.Value, b.Acked))
+			out = append(out, fmt.Sprintf("%s-%d@%d %s %v", b.Topic, b.Number, b.Offset+int64(r.Index), r.Value, b.Acked))
 		}
 	}
 	return out
@@ -115,11 +110,10 @@ func TestEveryVersionOfProduceIsDecoded(t *testing.T) {
 	for v := int16(3); v <= newest; v++ {
 		tap := New()
 		c := connect(t, tap, "app", 1)
-		c.metadata()
 		c.send(v, produce(-1, batch(0, 0, codecs[int(v)%len(codecs)], nil, "a", "b")))(produced(40, 0))
-		want(t, acked(tap), "t-2@40 a 4s", "t-2@41 b 4s")
+		want(t, acked(tap), "t-2@40 a 2s", "t-2@41 b 2s")
 		b := tap.AckedBatches()[0]
-		if r := b.Records()[1]; string(r.Key) != "k" || r.Headers[0].Key != "h" || r.Timestamp != 100 || b.Machine != "app" || b.Broker != "n1:9092" || b.Sent != 3*time.Second {
+		if r := b.Records()[1]; string(r.Key) != "k" || r.Headers[0].Key != "h" || r.Timestamp != 100 || b.Machine != "app" || b.Broker != "n1:9092" || b.Sent != time.Second {
 			t.Errorf("version %d: %+v, %+v", v, b, r)
 		}
 	}
@@ -130,7 +124,7 @@ func TestWhatCountsAsAcknowledged(t *testing.T) {
 	c := connect(t, tap, "app", 1)
 	first := batch(0, 0, record.None, nil, "retried")
 	c.send(9, produce(-1, first)) // the response is lost
-	tap.Closed(c.now, "app", 1)
+	tap.Closed(1)
 	c = connect(t, tap, "app", 2)
 	c.send(9, produce(-1, first))(produced(0, 0))
 	c.send(9, produce(0, batch(0, 1, record.None, nil, "acks=0"))) // brokers do not respond
@@ -141,7 +135,7 @@ func TestWhatCountsAsAcknowledged(t *testing.T) {
 	early(produced(8, 0))
 	late(produced(9, 0))
 	want(t, acked(tap), "t-2@0 retried 2s", "t-2@-1 duplicate 7s", "t-2@8 two in flight 10s", "t-2@9 at the same time 11s")
-	if sent := tap.SentBatches(); len(sent) != 7 || !sent[0].Same(sent[1]) || sent[1].Same(sent[2]) || sent[0].Answered != 0 || sent[3].Code != 19 {
+	if sent := tap.SentBatches(); len(sent) != 7 || sent[0].send != sent[1].send || sent[1].send == sent[2].send || sent[0].Answered != 0 || sent[3].Code != 19 {
 		t.Errorf("%d batches sent", len(sent))
 	}
 }
@@ -185,22 +179,45 @@ func TestRecordsOfATransactionCountWhenTheCommitIsAcknowledged(t *testing.T) {
 			t.Errorf("batch %d: uncommitted is %v", i, b.Txn.Uncommitted())
 		}
 	}
-	want(t, events(tap, "in", 0), "7s app commits 12 for g/m (12s, 0)")
+	want(t, events(tap, "in", 0), "7s app commits 12 for g/m", "12s app committed 12 for g/m")
+}
+
+// results lists the results of sends in the history.
+func results(tap *Tap) (out []string) {
+	for e := range tap.History.All() {
+		if e.Kind == history.SendDone {
+			out = append(out, fmt.Sprintf("%d %s %d", e.Record.Counter(), []string{history.OK: "ok", history.Fail: "refused", history.Info: "unknown"}[e.Outcome], e.Offset))
+		}
+	}
+	return out
+}
+
+func TestTheHistoryHasTheResultOfEachAttempt(t *testing.T) {
+	tap := New()
+	c := connect(t, tap, "app", 1)
+	plain := func(w *record.Builder) { w.SetProducer(-1, -1, -1) }
+	for _, attempt := range [][]byte{batch(0, 0, record.None, nil, "idempotent"), batch(0, 0, record.None, plain, "not idempotent")} {
+		c.send(9, produce(-1, attempt))(produced(-1, 19))
+		c.send(9, produce(-1, attempt))(produced(-1, 7))
+		c.send(9, produce(-1, attempt))(produced(5, 0))
+	}
+	c.send(9, produce(-1, batch(0, 0, record.None, nil, "with the same sequence number")))(produced(5, 0))
+	want(t, results(tap), "1 refused -1", "1 unknown -1", "1 ok 5", "2 refused -1", "3 unknown -1", "4 ok 5", "5 ok -1")
 }
 
 func TestFramesThatCannotBeDecodedAreOnlyCounted(t *testing.T) {
 	tap := New()
-	tap.Sent(1, "app", 3, nil)
-	tap.Received(1, "app", 4, []byte{1, 2, 3, 4, 5})
+	tap.Sent(1, 3, nil)
+	tap.Received(1, 4, []byte{1, 2, 3, 4, 5})
 	c := connect(t, tap, "app", 1)
 	req := produce(-1, []byte("no batch"))
 	req.SetVersion(9)
 	frame := wire.AppendRequest(nil, req, 9, nil)
 	for n := range frame {
-		tap.Sent(1, "app", 1, frame[:n])
-		tap.Received(1, "app", 1, frame[:n])
+		tap.Sent(1, 1, frame[:n])
+		tap.Received(1, 1, frame[:n])
 	}
-	tap.Sent(1, "app", 1, frame)
+	tap.Sent(1, 1, frame)
 	before := tap.Undecoded()
 	c.last = 20
 	c.send(9, produce(-1, batch(0, 0, record.None, nil, "fine")))(produced(0, 0))
@@ -211,6 +228,7 @@ func TestFramesThatCannotBeDecodedAreOnlyCounted(t *testing.T) {
 
 func BenchmarkProduceAndFetch(b *testing.B) {
 	tap := New()
+	tap.Opened(1, 1, "app", "n1:9092")
 	id := "app"
 	p := produce(-1, batch(0, 0, record.None, nil, strings.Repeat("x", 100)))
 	p.SetVersion(9)
@@ -223,9 +241,9 @@ func BenchmarkProduceAndFetch(b *testing.B) {
 	frames := [][]byte{wire.AppendRequest(nil, p, 1, &id), wire.AppendResponse(nil, 1, pr), wire.AppendRequest(nil, f, 2, &id), wire.AppendResponse(nil, 2, fr)}
 	b.ReportAllocs()
 	for b.Loop() {
-		tap.Sent(1, "app", 1, frames[0])
-		tap.Received(2, "app", 1, frames[1])
-		tap.Sent(3, "app", 1, frames[2])
-		tap.Received(4, "app", 1, frames[3])
+		tap.Sent(1, 1, frames[0])
+		tap.Received(2, 1, frames[1])
+		tap.Sent(3, 1, frames[2])
+		tap.Received(4, 1, frames[3])
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
 )
 
 // TxnState is what the client knows of a transaction.
@@ -23,8 +25,9 @@ type Txn struct {
 	Ended time.Duration // when the client learned that it is committed or aborted
 	Code  int16         // error code in the last response to its commit
 
+	number  int64    // in the history
 	batches []*Batch // acknowledged by the leaders of their partitions
-	commits []*Event // offset commits
+	commits []commit // accepted by the coordinators of their groups
 }
 
 // Uncommitted reports whether x is a transaction that its producer has aborted or has not tried to commit. Its records
@@ -39,18 +42,26 @@ type txnKey struct {
 
 // txn returns the open transaction of a producer, and begins one if there is none.
 func (t *Tap) txn(k txnKey) *Txn {
-	x := t.txns[k]
+	x := t.open[k]
 	if x == nil {
-		x = &Txn{}
-		t.txns[k] = x
+		x = &Txn{number: int64(len(t.txns)) + 1}
+		t.open[k], t.txns = x, append(t.txns, x)
 	}
 	return x
+}
+
+// Txn returns the transaction of an event, or nil.
+func (t *Tap) Txn(e *history.Event) *Txn {
+	if e.Txn == 0 {
+		return nil
+	}
+	return t.txns[e.Txn-1]
 }
 
 func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.EndTxnRequest)
 	k := txnKey{req.ProducerID, req.ProducerEpoch}
-	x := t.txns[k]
+	x := t.open[k]
 	if x == nil {
 		return nil
 	}
@@ -62,23 +73,22 @@ func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) answer {
 		if req.Commit {
 			x.Code = code
 		}
-		if code != 0 || t.txns[k] != x {
+		if code != 0 || t.open[k] != x {
 			return // the client tries again, or it never learns the result
 		}
-		delete(t.txns, k)
+		delete(t.open, k)
 		x.Ended = at
 		if !req.Commit {
-			x.State = TxnAborted
+			x.State, x.batches, x.commits = TxnAborted, nil, nil
 			return
 		}
 		x.State = TxnCommitted
 		for _, b := range x.batches {
-			b.Acked = at
+			t.done(at, b, history.OK)
 		}
 		for _, e := range x.commits {
 			t.committed(e, at, 0)
 		}
-		t.acked = append(t.acked, x.batches...)
 		x.batches, x.commits = nil, nil
 		t.lastMove = at
 	}

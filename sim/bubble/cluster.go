@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Config configures Run.
@@ -119,7 +120,7 @@ func start(ctx context.Context, cfg Config, w *watchdog) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.d.live = live
+	c.d.live, c.d.tap = live, run.TapOf(live.Stage())
 	c.d.idle = newIdleWait(w.locks)
 	go c.d.loop()
 	return c, nil

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/process"
+	"trial/internal/wiretap"
 	"trial/sim/cluster"
 )
 
@@ -23,6 +24,7 @@ type driver struct {
 	limit    time.Duration
 	every    bool // wake for every event of the world
 	observe  Observer
+	tap      *wiretap.Tap
 	watch    *watchdog
 	ended    chan struct{}
 	onBroken func(error) // called when the run has ended early

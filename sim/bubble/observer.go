@@ -1,6 +1,10 @@
 package bubble
 
-import "time"
+import (
+	"time"
+
+	"trial/sim/cluster/world"
+)
 
 // Observer sees the Kafka frames between client nodes and brokers, as the clients see them. So it
 // knows which requests a client sent and which responses it received, for every client library. The
@@ -23,27 +27,39 @@ type Observer interface {
 	Closed(at time.Duration, machine string, conn int)
 }
 
+// The tap of the run sees the same frames as an Observer.
+
 func (d *driver) sawSent(c *Conn, frame []byte) {
-	if d.observe != nil && c.seen {
+	if !c.seen {
+		return
+	}
+	if d.tap.Sent(time.Duration(d.now()), c.num, frame); d.observe != nil {
 		d.observe.Sent(time.Duration(d.now()), c.n.name, c.num, frame)
 	}
 }
 
 // sawArrival reports an event that a client is about to receive. frame still has its length prefix.
 func (d *driver) sawArrival(a arrival) {
-	switch {
-	case d.observe == nil, a.c.stream:
+	switch c := a.c; {
+	case c.stream:
 	case a.open:
-		a.c.seen = true
-		d.observe.Opened(time.Duration(d.now()), a.c.n.name, a.c.num, a.c.to)
-	case a.frame != nil && a.c.seen && !a.c.closed():
-		d.observe.Received(time.Duration(d.now()), a.c.n.name, a.c.num, a.frame[4:])
+		c.seen = true
+		if d.tap.Opened(c.num, int32(world.GuestID(c.n.index)), c.n.name, c.to); d.observe != nil {
+			d.observe.Opened(time.Duration(d.now()), c.n.name, c.num, c.to)
+		}
+	case a.frame != nil && c.seen && !c.closed():
+		if d.tap.Received(time.Duration(d.now()), c.num, a.frame[4:]); d.observe != nil {
+			d.observe.Received(time.Duration(d.now()), c.n.name, c.num, a.frame[4:])
+		}
 	}
 }
 
 func (d *driver) sawEnd(c *Conn) {
-	if c.seen {
-		c.seen = false
+	if !c.seen {
+		return
+	}
+	c.seen = false
+	if d.tap.Closed(c.num); d.observe != nil {
 		d.observe.Closed(time.Duration(d.now()), c.n.name, c.num)
 	}
 }

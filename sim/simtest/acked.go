@@ -42,9 +42,9 @@ type sending struct {
 	at       time.Duration
 	producer string
 	headers  map[string]string
-	sum      uint32
-	index    int   // in its batch
-	attempts int32 // of a simulated producer; each attempt of another client is a record of its own
+	sum      history.Label    // of its key and value
+	id       history.RecordID // 0 until a simulated producer has got it
+	attempts int32            // of a simulated producer; each attempt of another client is a record of its own
 
 	broker   string // "" if it is not known
 	acks     int16
@@ -89,7 +89,7 @@ func (c *LiveCluster) Acked(topics ...string) Records {
 	wanted := func(topic string) bool { return len(topics) == 0 || slices.Contains(topics, topic) }
 	var out Records
 	for _, b := range c.live.saw.tap.AckedBatches() {
-		if wanted(b.Topic()) {
+		if wanted(b.Topic) {
 			out = append(out, records(b)...)
 		}
 	}
@@ -114,8 +114,10 @@ func (c *LiveCluster) Acked(topics ...string) Records {
 // everySent returns all records that any client has tried to send, with each attempt.
 func (c *Cluster) everySent() Records {
 	var out Records
-	for _, b := range c.live.saw.tap.SentBatches() {
-		out = append(out, records(b)...)
+	if c.live != nil {
+		for _, b := range c.live.saw.tap.SentBatches() {
+			out = append(out, records(b)...)
+		}
 	}
 	for _, p := range c.producers {
 		for _, s := range p.sent {
@@ -149,9 +151,9 @@ func records(b *wiretap.Batch) Records {
 			offset += int64(r.Index)
 		}
 		s := sent
-		s.index, s.headers, s.sum = r.Index, headers, wiretap.Sum(r.Key, r.Value, r.Headers)
+		s.id, s.headers, s.sum = r.ID, headers, history.ContentLabel(r.Key, r.Value)
 		out = append(out, Record{
-			Topic: b.Topic(), Partition: b.Number, Offset: offset, Key: string(r.Key), Value: string(r.Value), At: b.Acked,
+			Topic: b.Topic, Partition: b.Number, Offset: offset, Key: string(r.Key), Value: string(r.Value), At: b.Acked,
 			sent: &s,
 		})
 	}
@@ -160,7 +162,7 @@ func records(b *wiretap.Batch) Records {
 
 func simulated(p *Producer, s *Sent) Record {
 	sent := &sending{
-		at: s.at, producer: p.p.Name(), attempts: s.s.Attempts, sum: wiretap.Sum([]byte(s.Key), []byte(s.Value), nil),
+		at: s.at, producer: p.p.Name(), attempts: s.s.Attempts, id: s.s.Record, sum: history.ContentLabel(s.s.Key, s.s.Value),
 		acks: p.required, outcome: cmp.Or(s.s.Outcome, history.Info), answered: time.Duration(s.s.At), txn: s.txn.state(),
 	}
 	if s.s.Err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/internal/wiretap"
 )
 
@@ -53,8 +54,8 @@ func (s *recordStory) lost(r Record) {
 	if s.about(r); !stopped && s.lostByBrokers(r) {
 		return
 	}
-	past := func(e *wiretap.Event) bool { // the group may not read the record again
-		return e.Kind == wiretap.Committed && e.Offset > r.Offset && e.Code == 0 && !e.Txn.Uncommitted()
+	past := func(e *clientEvent) bool { // the group may not read the record again
+		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.Err == 0 && !e.Txn.Uncommitted()
 	}
 	got, commit := s.last(forever, received(r)), s.next(0, past)
 	if got == nil {
@@ -79,7 +80,7 @@ func (s *recordStory) lost(r Record) {
 	}
 	s.act(commit.At, "%s committed offset %d, so the group does not read %s again. At that time %s%s", commit.Machine, commit.Offset, r.place(), s.doneAt(r, commit), s.regular(commit))
 	s.should = fmt.Sprintf("%s should have committed at most offset %d, because %s was not finished", commit.Machine, r.Offset, r.place())
-	next := s.next(commit.At+1, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Offset > r.Offset })
+	next := s.next(commit.At+1, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
 	end := forever
 	if next != nil {
 		end = next.At
@@ -101,11 +102,11 @@ func (s *recordStory) firstEffects() map[string]effect {
 // missing explains why consumers that were before a record did not get it: the log did not have it anymore, or an open
 // transaction held it back. It returns false if neither is the case.
 func (s *recordStory) missing(r Record) bool {
-	over := s.next(0, func(e *wiretap.Event) bool { return e.Kind == wiretap.Received && e.End > r.Offset })
+	over := s.next(0, func(e *clientEvent) bool { return e.Kind == history.Delivered && e.Offset >= r.Offset })
 	if over == nil {
-		held := s.last(forever, func(e *wiretap.Event) bool { return e.Kind == wiretap.Held })
-		beyond := func(e *wiretap.Event) bool {
-			return e.End > held.Offset || e.Kind == wiretap.Began && e.Offset > r.Offset
+		held := s.last(forever, func(e *clientEvent) bool { return e.Kind == history.FetchDone })
+		beyond := func(e *clientEvent) bool {
+			return e.Kind == history.Delivered && e.Offset >= held.Offset || e.Kind == history.Positioned && e.Offset > r.Offset
 		}
 		if held == nil || held.Offset > r.Offset || s.next(0, beyond) != nil {
 			return false
@@ -113,7 +114,7 @@ func (s *recordStory) missing(r Record) bool {
 		s.act(max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
 		return true
 	}
-	began := s.last(over.At, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Machine == over.Machine })
+	began := s.last(over.At, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Machine == over.Machine })
 	if began == nil || began.Offset > r.Offset || r.Offset < 0 {
 		return false
 	}
@@ -129,7 +130,7 @@ func (s *recordStory) missing(r Record) bool {
 
 // doneAt says which records had their effect when the group committed past them. It tells a commit before
 // the work from one that skips unfinished records.
-func (s *recordStory) doneAt(r Record, commit *wiretap.Event) string {
+func (s *recordStory) doneAt(r Record, commit *clientEvent) string {
 	first := s.firstEffects()
 	all, done := 0, ""
 	for _, x := range s.records {
@@ -152,11 +153,11 @@ func (s *recordStory) doneAt(r Record, commit *wiretap.Event) string {
 
 // regular says how often a machine commits, if it does so at regular times: the client library commits then, not the
 // code after its work.
-func (s *recordStory) regular(commit *wiretap.Event) string {
+func (s *recordStory) regular(commit *clientEvent) string {
 	var gaps []time.Duration
 	last := time.Duration(-1)
-	for e := range s.w.tap.All() {
-		if e.Kind != wiretap.Committed || e.Machine != commit.Machine || e.At == last {
+	for _, e := range s.w.clientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
+		if e.Machine != commit.Machine || e.At == last {
 			continue
 		}
 		if last >= 0 {
@@ -185,7 +186,7 @@ const fewestGaps = 4
 
 // skipped explains why no member received a record.
 func (s *recordStory) skipped(r Record, until time.Duration) {
-	began := s.last(until, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Offset > r.Offset })
+	began := s.last(until, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
 	if began == nil {
 		of := ""
 		if s.group != "" {
@@ -194,17 +195,19 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 		s.tell(r.At, "no consumer received it%s", of)
 		return
 	}
-	own := func(f func(*wiretap.Event) bool) *wiretap.Event {
-		return s.last(began.At, func(e *wiretap.Event) bool { return e.Machine == began.Machine && f(e) })
+	own := func(f func(*clientEvent) bool) *clientEvent {
+		return s.last(began.At, func(e *clientEvent) bool { return e.Machine == began.Machine && f(e) })
 	}
 	if first := s.created(r); first > 0 {
 		s.detail(first, "partition %s-%d was created", r.Topic, r.Partition)
-		if got := s.next(first, func(e *wiretap.Event) bool { return e.Kind == wiretap.Assigned }); got != nil && got.At <= began.At {
+		if got := s.next(first, func(e *clientEvent) bool { return e.Kind == history.Assigned }); got != nil && got.At <= began.At {
 			s.detail(got.At, "group %s assigned the new partition to %s", s.group, got.Machine)
 		}
 	}
-	looked := own(func(e *wiretap.Event) bool { return e.Kind == wiretap.Looked })
-	latest := own(func(e *wiretap.Event) bool { return e.Kind == wiretap.Latest && e.Offset == began.Offset })
+	looked := own(func(e *clientEvent) bool { return e.Kind == history.GroupOffset })
+	latest := own(func(e *clientEvent) bool {
+		return e.Kind == history.ListDone && e.Query == -1 && e.Offset == began.Offset
+	})
 	switch {
 	case looked != nil && looked.Offset < 0 && latest != nil:
 		s.act(began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)

@@ -8,7 +8,6 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wire"
-	"trial/internal/wiretap"
 )
 
 // repeated explains why a record has several effects.
@@ -58,7 +57,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second effect) boo
 	default:
 		s.delivered(got, r)
 		s.tell(again.At, "%s received it again", again.Machine)
-		s.uncommitted(got.record, got.Event, again.Event)
+		s.uncommitted(got.record, got.clientEvent, again.clientEvent)
 		s.hit(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
@@ -103,8 +102,8 @@ func (s *recordStory) did(x effect, name, which string) {
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
-func (s *recordStory) uncommitted(r Record, got, again *wiretap.Event) {
-	began := s.last(again.At, func(e *wiretap.Event) bool { return e.Kind == wiretap.Began && e.Machine == again.Machine })
+func (s *recordStory) uncommitted(r Record, got, again *clientEvent) {
+	began := s.last(again.At, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
 	until := again.At
 	if began != nil {
 		until = began.At
@@ -113,20 +112,20 @@ func (s *recordStory) uncommitted(r Record, got, again *wiretap.Event) {
 	if c := s.w.tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
 		why = ". " + c + " was the coordinator of the group"
 	}
-	tried := s.last(until, func(e *wiretap.Event) bool {
-		return e.Kind == wiretap.Committed && e.Offset > r.Offset && e.At >= got.At
+	tried := s.last(until, func(e *clientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.At >= got.At
 	})
-	looked := s.last(until, func(e *wiretap.Event) bool { return e.Kind == wiretap.Looked && e.Machine == again.Machine })
+	looked := s.last(until, func(e *clientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
 	switch {
-	case tried != nil && tried.Txn != nil && tried.Code == 0 && tried.Done == 0:
+	case tried != nil && tried.Txn != nil && tried.Err == 0 && tried.Done == 0:
 		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
 	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
 		s.tell(until, "%s went back to offset %d without asking a group for the offset", again.Machine, startOf(began, again))
 	case tried == nil:
 		s.unsaved = fmt.Sprintf(" without committing offset %d", r.Offset+1)
 		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
-	case tried.Code != 0:
-		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Code))
+	case tried.Err != 0:
+		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
 	case tried.Done == 0 || tried.Done > until:
 		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.tap.Coordinator(s.group, tried.At))
 	default:
@@ -134,7 +133,7 @@ func (s *recordStory) uncommitted(r Record, got, again *wiretap.Event) {
 	}
 }
 
-func startOf(began, received *wiretap.Event) int64 {
+func startOf(began, received *clientEvent) int64 {
 	if began != nil {
 		return began.Offset
 	}
@@ -176,8 +175,8 @@ func (s *recordStory) misplaced(b *broken) {
 }
 
 // owner returns the last assignment of the partition before a time, or nil.
-func (s *recordStory) owner(at time.Duration) *wiretap.Event {
-	return s.last(at, func(e *wiretap.Event) bool { return e.Kind == wiretap.Assigned })
+func (s *recordStory) owner(at time.Duration) *clientEvent {
+	return s.last(at, func(e *clientEvent) bool { return e.Kind == history.Assigned })
 }
 
 // owners tells which machines got the partition between two times, and the faults that hit them. If a machine worked on
@@ -185,11 +184,11 @@ func (s *recordStory) owner(at time.Duration) *wiretap.Event {
 func (s *recordStory) owners(from, to time.Duration, late string) {
 	var before string
 	for _, e := range s.events {
-		if e.Kind != wiretap.Assigned || e.At > to || e.Machine == before {
+		if e.Kind != history.Assigned || e.At > to || e.Machine == before {
 			continue
 		}
 		if before = e.Machine; e.At >= from {
-			s.detail(e.At, "group %s assigned %s-%d to %s", s.group, e.Partition.Topic(), e.Partition.Number, e.Machine)
+			s.detail(e.At, "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
 			if late == "" || late == e.Machine {
 				s.hit(e.Machine, from, to)
 			}

@@ -139,8 +139,8 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
-	saw, rec := newWitness(), files.record(&opts)
-	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, Observe: rec.observer(saw.tap)}
+	saw, rec := &witness{groups: map[string]groupState{}}, files.record(&opts)
+	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})
@@ -152,9 +152,9 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 		_ = b.Do(func(s *cluster.Stage) {
 			c.stage = s
 			s.OnFault(c.struck)
-			s.OnFact(saw.fact)
+			saw.watch(s)
+			rec.beforeCrash(c, a.plan)
 		})
-		rec.beforeCrash(c, a.plan)
 		o := r.play(t, c, want)
 		rec.write(c, a.plan, &o)
 		done(o)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/wiretap"
@@ -41,13 +42,12 @@ func (c *Cluster) moments() []moment {
 		return [2]moment{{clock.Instant(sent - near), k}, {clock.Instant(answered + near), k}}
 	}
 	var commits, sends [][2]moment
-	for _, t := range c.cfg.Topics {
-		for p := range max(t.Partitions, 1) {
-			for e := range c.live.saw.tap.Events(t.Name, p) {
-				if e.Kind == wiretap.Committed && machines[e.Machine] > 0 && e.Done > 0 {
-					commits = append(commits, around(e.Machine, e.At, e.Done))
-				}
-			}
+	declared := func(k history.Kind, p wiretap.Partition) bool {
+		return k == history.CommitInvoked && slices.ContainsFunc(c.cfg.Topics, func(t Topic) bool { return t.Name == p.Topic && p.Number < max(t.Partitions, 1) })
+	}
+	for _, e := range c.live.saw.clientEvents(declared) {
+		if machines[e.Machine] > 0 && e.Done > 0 {
+			commits = append(commits, around(e.Machine, e.At, e.Done))
 		}
 	}
 	for _, b := range c.live.saw.tap.AckedBatches() {

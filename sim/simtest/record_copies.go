@@ -14,7 +14,7 @@ import (
 
 // delivery is a record that a machine received.
 type delivery struct {
-	*wiretap.Event
+	*clientEvent
 	record Record // with the offset at which it was received
 }
 
@@ -33,9 +33,7 @@ func (s *recordStory) copies(r Record, mentions bool) (out Records) {
 		if (!ok || other != id) && !(mentions && id != "" && x.Topic != r.Topic && word.MatchString(x.Key+" "+x.Value)) {
 			continue
 		}
-		i := slices.IndexFunc(out, func(y Record) bool {
-			return x.sent.batch != nil && y.sent.batch != nil && x.sent.batch != y.sent.batch && x.sent.batch.Same(y.sent.batch) && x.sent.index == y.sent.index
-		})
+		i := slices.IndexFunc(out, func(y Record) bool { return x.sent.id != 0 && x.sent.id == y.sent.id })
 		if i < 0 {
 			out = append(out, x)
 		} else if x.sent.answered > 0 && out[i].sent.outcome != history.OK {
@@ -58,7 +56,7 @@ func (s *recordStory) reaching(r Record, x effect) []*delivery {
 
 // deliveries returns when the readers of the records received them, in order.
 func (s *recordStory) deliveries(rs Records) (all []*delivery) {
-	byLog := map[lane]map[uint32]Records{} // by checksum
+	byLog := map[lane]map[history.Label]Records{} // by checksum
 	var logs Records
 	for _, r := range rs {
 		k := lane{topic: r.Topic, partition: r.Partition}
@@ -66,7 +64,7 @@ func (s *recordStory) deliveries(rs Records) (all []*delivery) {
 			continue
 		}
 		if byLog[k] == nil {
-			byLog[k], logs = map[uint32]Records{}, append(logs, r)
+			byLog[k], logs = map[history.Label]Records{}, append(logs, r)
 		}
 		byLog[k][r.sent.sum] = append(byLog[k][r.sent.sum], r)
 	}
@@ -74,10 +72,11 @@ func (s *recordStory) deliveries(rs Records) (all []*delivery) {
 		view, bySum := recordStory{w: s.w, effects: s.effects}, byLog[lane{topic: log.Topic, partition: log.Partition}]
 		view.about(log)
 		for _, e := range view.events {
-			for i, sum := range e.Sums {
-				if r, ok := sentAs(bySum[sum], e, e.Offset+int64(i)); ok {
-					all = append(all, &delivery{e, r})
-				}
+			if e.Kind != history.Delivered {
+				continue
+			}
+			if r, ok := sentAs(bySum[e.Label], e); ok {
+				all = append(all, &delivery{e, r})
 			}
 		}
 	}
@@ -85,12 +84,12 @@ func (s *recordStory) deliveries(rs Records) (all []*delivery) {
 	return all
 }
 
-// sentAs returns which of several records with equal content a machine received at an offset. A record whose offset the
+// sentAs returns which of several records with equal content a machine received. A record whose offset the
 // producer has not learned gets it here.
-func sentAs(equal Records, e *wiretap.Event, offset int64) (r Record, ok bool) {
-	for _, at := range []int64{offset, -1} {
+func sentAs(equal Records, e *clientEvent) (r Record, ok bool) {
+	for _, at := range []int64{e.Offset, -1} {
 		if i := slices.IndexFunc(equal, func(r Record) bool { return r.Offset == at && r.sent.at <= e.At }); i >= 0 {
-			equal[i].Offset = offset
+			equal[i].Offset = e.Offset
 			return equal[i], true
 		}
 	}
@@ -98,7 +97,7 @@ func sentAs(equal Records, e *wiretap.Event, offset int64) (r Record, ok bool) {
 		return r, false // a record with another id
 	}
 	r = equal[0]
-	r.Offset = offset
+	r.Offset = e.Offset
 	return r, true
 }
 
@@ -130,7 +129,7 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 		what = d.record.place()
 		s.sent(d.record)
 	}
-	if !d.record.sent.txn.Uncommitted() || d.Stable {
+	if !d.record.sent.txn.Uncommitted() || d.Committed {
 		s.tell(d.At, "%s received %s%s", d.Machine, what, s.asMember(d.Machine))
 		return
 	}
@@ -142,9 +141,13 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 // of this chain that was acknowledged. stopped is true if a service sent the next one without success.
 func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 	copies, source := s.copies(r, true), s.source(r.Topic)
+	read := map[string]bool{} // topics with a consumer
+	for _, e := range s.w.clientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Positioned }) {
+		read[e.in.Topic] = true
+	}
 	for seen := map[string]bool{}; r.Topic != source && r.sent != nil; {
 		seen[r.Topic] = true
-		later := slices.DeleteFunc(slices.Clone(copies), func(x Record) bool { return seen[x.Topic] || x.sent.at < r.sent.at || !s.read(x) })
+		later := slices.DeleteFunc(slices.Clone(copies), func(x Record) bool { return seen[x.Topic] || x.sent.at < r.sent.at || !read[x.Topic] })
 		if len(later) == 0 {
 			break
 		}
@@ -161,16 +164,6 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		r, s.records = next, nil
 	}
 	return r, false
-}
-
-// read reports whether any consumer reads the topic of a record.
-func (s *recordStory) read(r Record) bool {
-	for e := range s.w.tap.All() {
-		if e.Kind == wiretap.Began && e.Partition.Topic() == r.Topic {
-			return true
-		}
-	}
-	return false
 }
 
 // source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.

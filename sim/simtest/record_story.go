@@ -20,9 +20,9 @@ type recordStory struct {
 	faults  []entry
 	effects []effect
 	records Records
-	all     Records          // every attempt to send a record, of all topics
-	events  []*wiretap.Event // of the partition
-	group   string           // the consumer group of the service; "" if there is none
+	all     Records        // every attempt to send a record, of all topics
+	events  []*clientEvent // of the partition
+	group   string         // the consumer group of the service; "" if there is none
 	lines   []storyLine
 	should  string // what the service should have done instead of the wrong act
 	unsaved string // what a machine had not committed when it left the group
@@ -85,21 +85,22 @@ func when(at time.Duration) string {
 // about selects the events of a record's partition, and the group that the effects belong to. If machines with effects
 // read the partition, other readers are left out, except for the members of their group.
 func (s *recordStory) about(r Record) {
-	s.events, s.group = slices.Collect(s.w.tap.Events(r.Topic, r.Partition)), ""
+	s.group = ""
+	s.events = s.w.clientEvents(func(_ history.Kind, p wiretap.Partition) bool { return p.Topic == r.Topic && p.Number == r.Partition })
 	working, readers := map[string]bool{}, map[string]bool{}
 	for _, x := range s.effects {
 		working[x.machine] = true
 	}
 	for _, e := range s.events {
-		if working[e.Machine] && e.Partition != nil {
+		if working[e.Machine] {
 			readers[e.Machine] = true
 		}
 	}
 	votes := map[string]int{}
 	for _, e := range s.events {
 		if inGroup(e) && (len(readers) == 0 || readers[e.Machine]) {
-			if votes[e.Member.Group]++; votes[e.Member.Group] > votes[s.group] {
-				s.group = e.Member.Group
+			if votes[e.Group]++; votes[e.Group] > votes[s.group] {
+				s.group = e.Group
 			}
 		}
 	}
@@ -108,33 +109,35 @@ func (s *recordStory) about(r Record) {
 	}
 	members := map[string]bool{}
 	for _, e := range s.events {
-		if e.Member != nil && e.Member.Group == s.group {
+		if e.Group != "" && e.Group == s.group {
 			members[e.Machine] = true
 		}
 	}
-	s.events = slices.DeleteFunc(s.events, func(e *wiretap.Event) bool {
+	s.events = slices.DeleteFunc(s.events, func(e *clientEvent) bool {
 		if members[e.Machine] {
-			return e.Member != nil && e.Member.Group != s.group
+			return e.Group != "" && e.Group != s.group
 		}
 		return !readers[e.Machine]
 	})
 }
 
 // inGroup reports whether an event shows that its machine reads the partition for a group.
-func inGroup(e *wiretap.Event) bool { return e.Kind == wiretap.Assigned || e.Kind == wiretap.Committed }
+func inGroup(e *clientEvent) bool {
+	return e.Kind == history.Assigned || e.Kind == history.CommitInvoked
+}
 
 // asMember names the group for which a machine reads the partition.
 func (s *recordStory) asMember(machine string) string {
 	for _, e := range s.events {
-		if e.Machine == machine && e.Member != nil && (inGroup(e) || e.Member.Group == s.group) {
-			return " as a member of group " + e.Member.Group
+		if e.Machine == machine && e.Group != "" && (inGroup(e) || e.Group == s.group) {
+			return " as a member of group " + e.Group
 		}
 	}
 	return ""
 }
 
 // last returns the last event before a time for which f is true, or nil.
-func (s *recordStory) last(before time.Duration, f func(*wiretap.Event) bool) *wiretap.Event {
+func (s *recordStory) last(before time.Duration, f func(*clientEvent) bool) *clientEvent {
 	for _, e := range slices.Backward(s.events) {
 		if e.At <= before && f(e) {
 			return e
@@ -144,7 +147,7 @@ func (s *recordStory) last(before time.Duration, f func(*wiretap.Event) bool) *w
 }
 
 // next returns the first event from a time on for which f is true, or nil.
-func (s *recordStory) next(from time.Duration, f func(*wiretap.Event) bool) *wiretap.Event {
+func (s *recordStory) next(from time.Duration, f func(*clientEvent) bool) *clientEvent {
 	for _, e := range s.events {
 		if e.At >= from && f(e) {
 			return e
@@ -157,9 +160,9 @@ func (s *recordStory) next(from time.Duration, f func(*wiretap.Event) bool) *wir
 const forever = time.Duration(1<<63 - 1)
 
 // received matches the deliveries of a record. After a loss another record may have its offset.
-func received(r Record) func(*wiretap.Event) bool {
-	return func(e *wiretap.Event) bool {
-		return e.Kind == wiretap.Received && e.Offset <= r.Offset && r.Offset < e.End && (r.sent == nil || e.Sums[r.Offset-e.Offset] == r.sent.sum)
+func received(r Record) func(*clientEvent) bool {
+	return func(e *clientEvent) bool {
+		return e.Kind == history.Delivered && e.Offset == r.Offset && (r.sent == nil || e.Label == r.sent.sum)
 	}
 }
 
@@ -233,7 +236,7 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 		if b.kind != removed || b.group != s.group || b.at < from || b.at > to {
 			continue
 		}
-		if s.next(0, func(e *wiretap.Event) bool { return e.Member != nil && e.Member.ID == b.member && e.Machine == machine }) == nil {
+		if s.next(0, func(e *clientEvent) bool { return e.Group != "" && e.Why == b.member && e.Machine == machine }) == nil {
 			continue
 		}
 		switch b.why {

@@ -7,13 +7,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wiretap"
-	"trial/sim/bubble"
 	"trial/sim/cluster"
 	"trial/sim/explain"
 	"trial/sim/recording"
@@ -35,25 +33,6 @@ type recorder struct {
 	artifacts
 	rec   *recording.Recording
 	event func(at clock.Instant) // is called for every fact of the brokers, and for frames that the user's clients receive
-}
-
-// observer returns what sees the frames of the user's clients.
-func (r *recorder) observer(tap *wiretap.Tap) bubble.Observer {
-	if r == nil || r.Crash == nil {
-		return tap
-	}
-	return &tapOfCrash{tap, r}
-}
-
-// tapOfCrash calls event after each frame, because a client may crash when it has received one.
-type tapOfCrash struct {
-	*wiretap.Tap
-	r *recorder
-}
-
-func (t *tapOfCrash) Received(at time.Duration, machine string, conn int, frame []byte) {
-	t.Tap.Received(at, machine, conn, frame)
-	t.r.event(clock.Instant(at))
 }
 
 // record makes a run fill a recording. It returns nil if neither a timeline nor a story is wanted.
@@ -127,6 +106,9 @@ func (r *recorder) beforeCrash(c *Cluster, p cluster.Plan) {
 		o.result = cluster.Result{Verdict: cluster.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
 	}
+	if c.live != nil {
+		c.live.saw.tap.OnResponse = r.event // a client may crash when it has received a frame
+	}
 }
 
 // lastNode is above all node ids.
@@ -153,35 +135,79 @@ const firstClient = 101
 // extra collects what only the test knows.
 func (r *recorder) extra(c *Cluster, o *outcome) timeline.Extra {
 	x := timeline.Extra{Services: map[string]string{}, Records: map[history.RecordID]timeline.Content{}}
-	for _, p := range c.producers {
-		for _, s := range p.sent {
-			if s.s.Record != 0 {
-				x.Records[s.s.Record] = timeline.Content{Key: s.Key, Value: s.Value}
-			}
-		}
+	sent := c.everySent()
+	for _, m := range sent {
+		x.Records[m.sent.id] = timeline.Content{Key: m.Key, Value: m.Value}
 	}
-	if c.live != nil {
-		for _, s := range c.live.services {
-			for _, m := range s.Machines() {
-				x.Services[m] = s.Name()
-			}
-		}
-		h, found := newClientHistory(r.rec, x.Records), c.live.found
-		for _, p := range c.producers {
-			for _, s := range p.sent {
-				h.known(place{s.Topic, int(s.s.Partition), s.s.Offset}, s.Value, s.s.Record)
-			}
-		}
-		h.add(c.live.saw.tap)
-		x.Effects = h.effects(c.live.effects, found)
-		x.Story = explainFailure(o, found, r.rec)
-		if found != nil {
-			x.Story.Record = h.ids[place{found.record.Topic, found.record.Partition, found.record.Offset}]
-		}
+	delete(x.Records, 0)
+	if c.live == nil {
+		x.Story = explainFailure(o, nil, r.rec)
 		return x
 	}
-	x.Story = explainFailure(o, nil, r.rec)
+	for _, s := range c.live.services {
+		for _, m := range s.Machines() {
+			x.Services[m] = s.Name()
+		}
+	}
+	r.addClients(c.live.saw.tap)
+	x.Effects, x.Story = c.live.shownEffects(sent), explainFailure(o, c.live.found, r.rec)
+	if f := c.live.found; f != nil && f.record.sent != nil {
+		x.Story.Record = f.record.sent.id
+	}
 	return x
+}
+
+// addClients adds the history of the user's clients to the recording.
+func (r *recorder) addClients(tap *wiretap.Tap) {
+	for e := range tap.History.All() {
+		switch e.Kind {
+		case history.Positioned, history.FetchDone, history.ListDone, history.GroupOffset:
+			continue // the page does not show them
+		}
+		if e.Group != 0 {
+			r.rec.Groups[e.Group] = tap.Group(e)
+		}
+		r.rec.History = append(r.rec.History, *e)
+	}
+	slices.SortStableFunc(r.rec.History, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+}
+
+// shownEffects returns the effects of all services, with the records that caused them.
+func (l *live) shownEffects(sent Records) (out []timeline.TestEffect) {
+	byValue, readers := map[string]Record{}, map[string][]*clientEvent{}
+	for _, r := range slices.Backward(sent) {
+		if first, known := byValue[r.Value]; !known || first.sent.id != r.sent.id || r.Offset >= 0 {
+			byValue[r.Value] = r
+		}
+	}
+	for _, e := range l.saw.clientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
+		place := Record{Topic: e.in.Topic, Partition: e.in.Number, Offset: e.Offset}.place()
+		readers[place] = append(readers[place], e)
+	}
+	for _, e := range l.effects {
+		causes, wrong := byValue, []effect(nil)
+		if f := l.found; f != nil && f.name == e.name { // this check has said which effect belongs to which record
+			causes, wrong = map[string]Record{}, f.wrong()
+			for _, r := range f.records {
+				causes[r.id()] = r
+			}
+		}
+		for _, x := range e.all() {
+			shown := timeline.TestEffect{At: clock.Instant(x.at), Machine: x.machine, Text: e.name + ` "` + x.id + `"`, Wrong: slices.Contains(wrong, x)}
+			r := causes[x.id]
+			if r.sent != nil {
+				shown.Record = r.sent.id
+			}
+			for _, got := range readers[r.place()] { // with plain go test, effects do not name their machine
+				if x.machine == "" && got.At <= x.at {
+					shown.Machine = got.Machine
+				}
+			}
+			out = append(out, shown)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b timeline.TestEffect) int { return cmp.Compare(a.At, b.At) })
+	return out
 }
 
 // finding is the first wrong effect of a run, with the events of its record.

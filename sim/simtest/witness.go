@@ -4,13 +4,16 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/internal/wiretap"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
-// witness collects what explains a lost, repeated or misplaced effect: the frames of the user's clients, and
+// witness collects what explains a lost, repeated or misplaced effect: the history of the user's clients, and
 // events of the brokers that concern whole partitions or group members.
 type witness struct {
 	tap      *wiretap.Tap
@@ -19,7 +22,42 @@ type witness struct {
 	lastMove time.Duration // when a group changed last
 }
 
-func newWitness() *witness { return &witness{tap: wiretap.New(), groups: map[string]groupState{}} }
+// watch starts to follow a run.
+func (w *witness) watch(s *cluster.Stage) {
+	w.tap = run.TapOf(s)
+	w.tap.KeepBatches = true
+	s.OnFact(w.fact)
+}
+
+// clientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.
+type clientEvent struct {
+	history.Event
+	in             wiretap.Partition
+	At             time.Duration
+	Machine, Group string
+	Txn            *wiretap.Txn
+	Done           time.Duration // when the success response to a commit arrived; 0 if none did
+}
+
+// clientEvents returns the events of consumers that f selects. A commit is one event, with its result.
+func (w *witness) clientEvents(f func(history.Kind, wiretap.Partition) bool) (list []*clientEvent) {
+	commits := map[int64]*clientEvent{}
+	for e := range w.tap.History.All() {
+		switch p := w.tap.Partition(e); {
+		case e.Kind == history.SendInvoked || e.Kind == history.SendDone:
+		case e.Kind == history.CommitDone:
+			if c := commits[e.Op]; c != nil && e.Outcome == history.OK {
+				c.Done = time.Duration(e.At)
+			} else if c != nil {
+				c.Err = e.Err
+			}
+		case f(e.Kind, p):
+			list = append(list, &clientEvent{Event: *e, in: p, At: time.Duration(e.At), Machine: w.tap.Machine(e), Group: w.tap.Group(e), Txn: w.tap.Txn(e)})
+			commits[e.Op] = list[len(list)-1]
+		}
+	}
+	return list
+}
 
 // brokerEvent is an event of a broker.
 type brokerEvent struct {

@@ -6,12 +6,9 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/internal/wiretap"
 	"trial/sim/cluster"
 )
-
-// ExternalProducer is the first producer instance in the ids of records that clients from outside the simulator
-// sent. The final read knows such records only by their offsets.
-const ExternalProducer = 1 << 20
 
 // The fates of a record.
 const (
@@ -133,8 +130,7 @@ func (o *observations) event(e *history.Event) {
 	case history.SendDone:
 		if i, ok := o.sending[e.Op]; ok {
 			s := &o.sends[i]
-			s.done, s.outcome, s.offset = at, e.Outcome, e.Offset
-			delete(o.sending, e.Op)
+			s.done, s.outcome, s.offset = at, e.Outcome, e.Offset // an external client may retry, and get another result
 		}
 	case history.Delivered:
 		if n >= 0 {
@@ -175,7 +171,7 @@ func (o *observations) fate(s *send) int {
 		return removed // even if a leader had lost it before
 	case s.offset >= 0 && o.b.parts[s.partition].loses(s):
 		return lost
-	case !o.complete[s.partition] || s.id.Instance() >= ExternalProducer:
+	case !o.complete[s.partition] || s.id.Instance() >= wiretap.FirstInstance:
 		return kept // the final read does not know it
 	}
 	return lost

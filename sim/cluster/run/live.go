@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/wiretap"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -42,11 +43,15 @@ func OpenLive(p plan.Plan, o RunOptions, epochMs int64, guests ...world.Guest) (
 	}
 	o.guests, o.epochMs = guests, epochMs
 	l := &Live{s: Open(p, o)}
+	l.s.run.tap = wiretap.New()
 	for i := range guests {
 		l.s.run.World.Start(world.GuestID(i))
 	}
 	return l, nil
 }
+
+// TapOf returns the tap of a Live run. The caller of the guests passes their frames to it.
+func TapOf(s *Stage) *wiretap.Tap { return s.run.tap }
 
 func badGuestName(name string) error {
 	return fmt.Errorf("client node %q: the name is in use or not valid; use a name such as app", name)

@@ -19,6 +19,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/faults"
 	"trial/internal/reuse"
+	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/audit"
 	"trial/sim/cluster/plan"
@@ -95,6 +96,7 @@ type run struct {
 	o            RunOptions
 	panel        *panel.Panel
 	audit        *audit.Audit // nil: the rules of access are not checked
+	tap          *wiretap.Tap // nil unless the run is a Live
 	counts       changeCounts
 	acks         ackCounts
 	failovers    failovers
@@ -250,6 +252,9 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 
 // onMetadata handles the first report of a committed change of a partition or a broker.
 func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.Fact) {
+	if p, ok := now.(view.PartitionRegistered); ok && was == nil && r.tap != nil {
+		r.tap.AddTopic(p.Topic, history.TopicID(p.ID))
+	}
 	r.counts.add(was, now)
 	r.Triggers.OnMetadata(was, now)
 	if r.o.OnMetadata != nil {
