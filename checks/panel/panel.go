@@ -195,6 +195,9 @@ type End struct {
 	Disk    checks.Disk
 	Late    []checks.LateRequest
 	Images  []converge.Image
+	// External is the history of external clients, or nil. Unchecked are era ends that apply to it alone.
+	External  *history.History
+	Unchecked []checks.EraEnd
 	// Quiescent says that the cluster is healed and idle, so that replicas must be equal.
 	Quiescent bool
 	Search    linear.Options
@@ -255,7 +258,7 @@ func (p *Panel) End(e End) *Report {
 	})
 	order := linear.Read(linear.Input{History: seen.History, Name: func(k checks.Part) string { return name(losses, k) }, Ends: ends,
 		Compacted: func(k checks.Part) bool { return p.cfg.Topic(losses.Name(k.Topic)).Compacted }})
-	found := append(p.immediate(), &log.Findings, order.Check(), p.quorum.Findings())
+	found := append(p.immediate(), &log.Findings, p.external(&e, losses), order.Check(), p.quorum.Findings())
 	found = append(found, p.txnsAndGroups(&seen, losses, ends, unmarked, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
@@ -285,6 +288,14 @@ func (p *Panel) End(e End) *Report {
 	first.explain(r.Violations)
 	r.Evaluations = checks.MergeEvaluations(counts...)
 	return r
+}
+
+// external checks the history of external clients. Without reliable metadata, their allowed losses are unknown.
+func (p *Panel) external(e *End, losses *allowedloss.Losses) *checks.Findings {
+	if e.External == nil || losses.QuorumDataLoss != nil || !p.KnowsMetadata() {
+		return &checks.Findings{}
+	}
+	return partlog.CheckExternal(e.External, losses.Name, slices.Concat(losses.Ends(), p.invariants.DivergentLeaders(), e.Unchecked))
 }
 
 // observer adds to a violation the client, the record and the group of the event that showed it.

@@ -58,7 +58,7 @@ func TestAnUnmodifiedClientProducesAndReads(t *testing.T) {
 	if res.Verdict != cluster.Pass || res.Open != 0 {
 		t.Errorf("%v, %d connections open", res.Sentence(), res.Open)
 	}
-	for _, rule := range []string{"W1", "V1", "V4", "C1"} { // the checkers have run
+	for _, rule := range []string{"W1", "V1", "V4", "C1", "L1", "L3", "L7"} { // the checkers have run
 		if !slices.ContainsFunc(res.Evaluations, func(e checks.Evaluation) bool { return e.Rule == rule && e.Evaluated > 0 }) {
 			t.Errorf("rule %s was never evaluated", rule)
 		}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/tier"
 )
 
 // consume reads a topic from its start for two seconds.
@@ -34,6 +36,7 @@ func bill(c *LiveCluster, value string, ends ...func(*TransactionalProducer) *Op
 }
 
 func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
+	tier.Need(t, tier.Normal, "it has nine runs")
 	abort, commit := (*TransactionalProducer).Abort, (*TransactionalProducer).Commit
 	committed := kgo.FetchIsolationLevel(kgo.ReadCommitted())
 	for _, x := range []struct {

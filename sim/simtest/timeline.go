@@ -161,7 +161,7 @@ func (r *recorder) extra(c *Cluster, o *outcome) timeline.Extra {
 func (r *recorder) addClients(tap *wiretap.Tap) {
 	for e := range tap.History.All() {
 		switch e.Kind {
-		case history.Positioned, history.FetchDone, history.ListDone, history.GroupOffset:
+		case history.Positioned, history.FetchDone, history.ListDone, history.GroupOffset, history.Dumped, history.DumpEnd:
 			continue // the page does not show them
 		}
 		if e.Group != 0 {

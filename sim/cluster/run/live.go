@@ -14,8 +14,8 @@ import (
 )
 
 // Live is a Stage with guests: nodes for external clients. Its caller advances virtual time in step
-// with another clock and calls the guests. The history does not contain what guests do, so the
-// checkers of histories only check the clients of the plan. All other checkers work as in any run.
+// with another clock and calls the guests. A tap writes their history, which is checked against the rules
+// that hold for any client. All other checkers work as in any run.
 // If the plan has no clients, its topics are for the guests.
 type Live struct {
 	s       *Stage
@@ -49,9 +49,6 @@ func OpenLive(p plan.Plan, o RunOptions, epochMs int64, guests ...world.Guest) (
 	}
 	return l, nil
 }
-
-// TapOf returns the tap of a Live run. The caller of the guests passes their frames to it.
-func TapOf(s *Stage) *wiretap.Tap { return s.run.tap }
 
 func badGuestName(name string) error {
 	return fmt.Errorf("client node %q: the name is in use or not valid; use a name such as app", name)

@@ -97,6 +97,7 @@ type run struct {
 	panel        *panel.Panel
 	audit        *audit.Audit // nil: the rules of access are not checked
 	tap          *wiretap.Tap // nil unless the run is a Live
+	corrupted    []string     // with a tap: the files that faults have corrupted
 	counts       changeCounts
 	acks         ackCounts
 	failovers    failovers
@@ -206,6 +207,11 @@ func newRun(p plan.Plan, o RunOptions) *run {
 // onFaultEvent passes an entry of the fault log to the checkers.
 func (r *run) onFaultEvent(e checks.FaultEvent) {
 	r.panel.OnFault(&e, r.Disks())
+	if e.Kind == checks.Corrupt && r.tap != nil {
+		for _, f := range e.Lost {
+			r.corrupted = append(r.corrupted, f.Path)
+		}
+	}
 	r.failovers.fault(&e, r.Committed.Partitions)
 	if r.o.OnChange != nil {
 		r.o.OnChange(e)
@@ -450,7 +456,7 @@ func (r *run) converged() bool {
 func (r *run) finalRead() bool {
 	r.phase = "final dump"
 	if len(r.Guests) > 0 && len(r.Plan.Clients) == 0 {
-		return true // the checkers know nothing about the records of guests
+		return true // see addFinalLog
 	}
 	switch {
 	case len(r.ManualClients) > 0: // an Admin may have created, extended and deleted topics

@@ -27,9 +27,10 @@ func (r *run) result() Result {
 	res.Faults += int64(r.manualFaults)
 	v := r.Violation()
 	whole := v == nil && !r.panel.Failed() && r.o.Until == 0
+	external, unchecked := r.external(whole)
 	report := r.panel.End(panel.End{
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
-		Search: linear.Options{Every: 4}, NoSearch: !whole,
+		Search: linear.Options{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
 	})
 	res.Violations, res.Evaluations = report.Violations, report.Evaluations
 	res.Delivered = report.Stats.Delivered
