@@ -53,9 +53,10 @@
 // # What is checked
 //
 // The checkers of every run watch the engine, progress after the faults, and the equality
-// of replicas. Duplicates and the order of your records are left to your test, as in
-// storm_test.go. Package acked reads acknowledged records back. It does not know the allowed
-// losses, so it also shows what acks=1 or unbounded mode has cost.
+// of replicas. The rules L1, L3 and L7 find lost and replaced records of your clients.
+// Duplicates and order are left to your test, as in storm_test.go. Package acked reads
+// acknowledged records back. It does not know the allowed losses, so it also shows what
+// acks=1 or unbounded mode has cost.
 //
 // # Invariants
 //
