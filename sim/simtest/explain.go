@@ -151,8 +151,8 @@ func (s *recordStory) doneAt(r Record, commit *clientEvent) string {
 	return fmt.Sprintf("none of the %d records from offset %d on was finished", all, r.Offset)
 }
 
-// regular says how often a machine commits, if it does so at regular times: the client library commits then, not the
-// code after its work.
+// regular says how often a machine commits, if it does so at regular times. The frames do not show whether
+// automatic commits or the service's own code cause them.
 func (s *recordStory) regular(commit *clientEvent) string {
 	var gaps []time.Duration
 	last := time.Duration(-1)
@@ -165,8 +165,16 @@ func (s *recordStory) regular(commit *clientEvent) string {
 		}
 		last = e.At
 	}
+	if every := rhythm(gaps); every > 0 {
+		return fmt.Sprintf(". It commits every %v", every)
+	}
+	return ""
+}
+
+// rhythm returns the interval of which most gaps are a multiple, or 0 if there is none of at least a second.
+func rhythm(gaps []time.Duration) time.Duration {
 	if len(gaps) < fewestGaps {
-		return ""
+		return 0
 	}
 	sorted := slices.Sorted(slices.Values(gaps))
 	usual, same := sorted[len(sorted)/2], 0
@@ -176,9 +184,9 @@ func (s *recordStory) regular(commit *clientEvent) string {
 		}
 	}
 	if usual < time.Second || same*4 < len(gaps)*3 {
-		return ""
+		return 0
 	}
-	return fmt.Sprintf(". It commits every %v, as automatic commits do", usual.Round(100*time.Millisecond))
+	return usual.Round(100 * time.Millisecond)
 }
 
 // fewestGaps is the number of times between commits that show a rhythm.
