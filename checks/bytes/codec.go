@@ -30,6 +30,9 @@ type decoders struct {
 	zstd   *zstd.Decoder
 }
 
+// DropChannels implements reuse.ChannelHolder.
+func (d *decoders) DropChannels() { d.zstd = nil }
+
 var spareDecoders reuse.Values[decoders]
 
 // open returns a reader for data that is compressed with gzip (1), lz4 (3) or zstd.

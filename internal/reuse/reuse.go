@@ -7,6 +7,7 @@ package reuse
 import (
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 )
 
@@ -84,8 +85,23 @@ func (v *Values[T]) Get() *T {
 	return new(T)
 }
 
+// ChannelHolder is a value with parts that contain channels, such as the encoders of zstd.
+type ChannelHolder interface {
+	// DropChannels removes these parts.
+	DropChannels()
+}
+
+var inBubbles atomic.Bool
+
+// UseBubbles says that this process has bubbles of testing/synctest. A channel that was made in a bubble ends the
+// process if it is used outside of it, so Values keeps no channels from now on.
+func UseBubbles() { inBubbles.Store(true) }
+
 // Put takes a value.
 func (v *Values[T]) Put(p *T) {
+	if h, ok := any(p).(ChannelHolder); ok && inBubbles.Load() {
+		h.DropChannels()
+	}
 	if !v.stack.push(p, 1, processors) {
 		v.more.Put(p)
 	}

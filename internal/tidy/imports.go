@@ -110,7 +110,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host/serve"}, May: []string{"host/clientfile", "host/configfile", "host/oauth", "host/monitor", "internal/textfile", "host", "host/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "golang.org/x/sys/windows"},
 		Why: "the one place where Kafka meets the real host"},
 	{Of: []string{"host/interop", "host/interop/secure"}, Why: "tests alone, which run the whole"},
-	{Of: []string{"sim/bubble"}, May: []string{"internal/escape", "internal/wiretap", "sim/cluster/run", "sim/cluster/world", "sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
+	{Of: []string{"sim/bubble"}, May: []string{"internal/reuse", "internal/escape", "internal/wiretap", "sim/cluster/run", "sim/cluster/world", "sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
 	{Of: []string{"sim/bubble/acked"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a hook of one client, which knows nothing of where it runs"},
 	{Of: []string{"sim/bubble/kfake"}, May: []string{"sim/bubble", "sim/cluster", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},

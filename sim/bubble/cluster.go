@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/reuse"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -106,6 +107,7 @@ func start(ctx context.Context, cfg Config, w *watchdog) (*Cluster, error) {
 	if cfg.Limit == 0 {
 		cfg.Limit = time.Hour
 	}
+	reuse.UseBubbles()
 	c := &Cluster{plan: cfg.Plan, box: newBox()}
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
 	c.d = &driver{box: c.box, limit: cfg.Limit, every: cfg.every, observe: cfg.Observe, watch: w, ended: make(chan struct{}), start: time.Now()}

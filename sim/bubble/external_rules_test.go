@@ -40,9 +40,6 @@ func TestRulesForExternalClientsAcceptCorrectRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for i := range p.Topics { // the codecs keep zstd's encoders for later runs, and their channels belong to one bubble
-				p.Topics[i].Configs = slices.DeleteFunc(p.Topics[i].Configs, func(s cluster.Setting) bool { return s.Value == "zstd" })
-			}
 			res := bubble.Run(t, bubble.Config{Plan: p}, func(t *testing.T, c *bubble.Cluster) {
 				ctx, stop := context.WithTimeout(c.Context(), 25*time.Second)
 				defer stop()

@@ -12,6 +12,7 @@ import (
 	"trial/checks"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 func newClient(t *testing.T, c *bubble.Cluster, opts ...kgo.Opt) *kgo.Client {
@@ -64,4 +65,22 @@ func TestAnUnmodifiedClientProducesAndReads(t *testing.T) {
 		}
 	}
 	t.Logf("%d events, %+v, %v of virtual time in %v", res.Events, res.Stats, res.Virtual, time.Since(wall))
+}
+
+// The library of zstd has channels, and those of one bubble must not reach the next one.
+func TestZstdWorksInSeveralBubbles(t *testing.T) {
+	for range 2 {
+		p := quick(t, 1)
+		p.Topics[0].Configs = plan.SetConfig(p.Topics[0].Configs, "compression.type", "zstd")
+		res := bubble.Run(t, bubble.Config{Plan: p}, func(t *testing.T, c *bubble.Cluster) {
+			cl := newClient(t, c, kgo.DefaultProduceTopic("t"), kgo.ProducerBatchCompression(kgo.NoCompression()))
+			defer cl.Close()
+			if err := cl.ProduceSync(c.Context(), &kgo.Record{Value: make([]byte, 1000)}).FirstErr(); err != nil {
+				t.Fatal(err)
+			}
+		})
+		if res.Verdict != cluster.Pass {
+			t.Error(res.Sentence())
+		}
+	}
 }

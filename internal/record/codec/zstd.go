@@ -55,3 +55,9 @@ func (s *state) unzstd(dst, src []byte, limit int) ([]byte, error) {
 	}
 	return dst, err
 }
+
+// DropChannels implements reuse.ChannelHolder.
+func (s *state) DropChannels() {
+	clear(s.zstdEncoders[:])
+	s.zstdQuick, s.zstdDecoder = nil, nil
+}
