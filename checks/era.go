@@ -21,7 +21,7 @@ type EraEnd struct {
 	FromSeq int64
 	// Ranges are the offsets whose loss is allowed, sorted; nil allows every loss at and above Offset.
 	Ranges []Range
-	// Case is the loss case in docs/GUARANTEES.md: "C1", "D" ...
+	// Case is the loss case in docs/reference/losses.md: "C1", "D" ...
 	Case string
 }
 

@@ -1,6 +1,6 @@
 package checks
 
-// ruleTable is in the order of docs/GUARANTEES.md, whose tables are generated from it.
+// ruleTable is in the order of docs/reference/rules.md, whose tables are generated from it.
 //
 // Long because it is the table of all rules.
 var ruleTable = []RuleInfo{
@@ -64,7 +64,7 @@ var ruleTable = []RuleInfo{
 		Promise: "When a producer has initialized its `transactional.id`, requests of earlier producers with this id have no effect",
 		Source:  "KIP-98, KIP-360, KIP-890", Packages: []string{"txns"}},
 	{Code: "T6", Name: "wrong or missing transaction marker", Area: AreaTransactions,
-		Promise: "A transaction marker contains the decision of the coordinator. No older decision is written after a newer one. A transaction is completed when all its partitions have the marker, except partitions without a leader ([case T](#allowed-losses)). Fetch responses list every aborted transaction",
+		Promise: "A transaction marker contains the decision of the coordinator. No older decision is written after a newer one. A transaction is completed when all its partitions have the marker, except partitions without a leader ([case T](losses.md#cases)). Fetch responses list every aborted transaction",
 		Source:  "KIP-98, `TransactionMarkerChannelManager`", Packages: []string{"invariant"}},
 	{Code: "T7", Name: "transactions read records of each other", Area: AreaTransactions,
 		Promise: "No two committed transactions have read records of each other",
@@ -105,7 +105,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A partition has one owner in a generation. It gets a new owner only after the old one has revoked it or is no longer a member. In a consumer group, a member that subscribes by name gets only partitions of these topics",
 		Source:  "KIP-429, KIP-848", Packages: []string{"groups", "invariant"}},
 	{Code: "G3", Name: "partition without an owner", Area: AreaGroups,
-		Promise: "In an idle group every partition of the subscribed topics has an owner, unless the owner has [missed its assignment](reference/kafka.md#the-simulated-consumer). The leader of a classic group joins again if its metadata has such a partition without an owner",
+		Promise: "In an idle group every partition of the subscribed topics has an owner, unless the owner has [missed its assignment](kafka.md#the-simulated-consumer). The leader of a classic group joins again if its metadata has such a partition without an owner",
 		Source:  "`ConsumerPartitionAssignor`, `ConsumerCoordinator.rejoinNeededOrPending`", Packages: []string{"groups", "invariant"}},
 	{Code: "G4", Name: "older generation after joining again", Area: AreaGroups,
 		Promise: "A member that joins again does not get an older generation",
@@ -233,7 +233,7 @@ var ruleTable = []RuleInfo{
 		Promise: "Every replica is in the ISR, or gets closer to the end of the log. No replica outside the ISR is in the ELR, and idle logs are committed up to their end",
 		Source:  "KIP-966", Packages: []string{"liveness"}},
 	{Code: "V5", Name: "produce or fetch requests fail", Area: AreaProgress,
-		Promise: "Produce and fetch requests succeed. A response counts also if its batch has expired in flight, as in an overloaded cluster. If a send of an idempotent producer has failed, the limit is twice `delivery.timeout.ms` ([reason](reference/kafka.md#the-simulated-producer)). A send to a deleted topic may block its producer for `max.block.ms`",
+		Promise: "Produce and fetch requests succeed. A response counts also if its batch has expired in flight, as in an overloaded cluster. If a send of an idempotent producer has failed, the limit is twice `delivery.timeout.ms` ([reason](kafka.md#the-simulated-producer)). A send to a deleted topic may block its producer for `max.block.ms`",
 		Source:  "", Packages: []string{"liveness"}},
 	{Code: "V7", Name: "consumer group does not read all records", Area: AreaProgress,
 		Promise: "All members of a consumer group are in one generation, and each partition is read by one of them. The group reads all records that existed when the faults ended",

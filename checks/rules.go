@@ -16,7 +16,7 @@ type RuleInfo struct {
 	Packages []string
 }
 
-// Area is a group of rules: a table in docs/GUARANTEES.md.
+// Area is a group of rules: a table in docs/reference/rules.md.
 type Area string
 
 // The areas.
@@ -32,7 +32,7 @@ const (
 	AreaRun             Area = "run"         // failures of the run itself, which refer to no guarantee of Kafka
 )
 
-// Rules returns all rules of Trial, in the order of docs/GUARANTEES.md.
+// Rules returns all rules of Trial, in the order of docs/reference/rules.md.
 func Rules() []RuleInfo { return slices.Clone(ruleTable) }
 
 // RuleTitle returns the code of a rule and its name, as failures print them: "W13 committed records truncated".

@@ -6,26 +6,26 @@ import (
 	"testing"
 )
 
-// docs/FAULTS.md describes every action and every role, and its example can be parsed.
+// docs/reference/faults.md describes every action and every role, and its example can be parsed.
 func TestTheDocumentDescribesEveryActionAndRole(t *testing.T) {
-	page, err := os.ReadFile("../docs/FAULTS.md")
+	page, err := os.ReadFile("../docs/reference/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := string(page)
 	for _, a := range Actions() {
 		if !strings.Contains(text, "`"+string(a)) {
-			t.Errorf("docs/FAULTS.md does not say what %s does", a)
+			t.Errorf("docs/reference/faults.md does not say what %s does", a)
 		}
 	}
 	for _, role := range []string{Leader, Follower, Controller, Rest, Everyone, Zone, Service} {
 		if !strings.Contains(text, "`"+role) {
-			t.Errorf("docs/FAULTS.md does not say who %s is", role)
+			t.Errorf("docs/reference/faults.md does not say who %s is", role)
 		}
 	}
 	for _, op := range Operations() {
 		if !strings.Contains(text, "`"+string(op)+"`") {
-			t.Errorf("docs/FAULTS.md does not name the operation %s", op)
+			t.Errorf("docs/reference/faults.md does not name the operation %s", op)
 		}
 	}
 	for range 2 { // the examples at the start and for kinds of files
@@ -33,7 +33,7 @@ func TestTheDocumentDescribesEveryActionAndRole(t *testing.T) {
 		var example string
 		example, text, _ = strings.Cut(text, "```")
 		if s, err := Parse(example); err != nil || len(s) == 0 {
-			t.Errorf("an example in docs/FAULTS.md has %d faults: %v", len(s), err)
+			t.Errorf("an example in docs/reference/faults.md has %d faults: %v", len(s), err)
 		}
 	}
 }

@@ -78,7 +78,7 @@ func Parse(text string) (File, error) {
 	return f, err
 }
 
-// rows are the loss cases of docs/GUARANTEES.md.
+// rows are the loss cases of docs/reference/losses.md.
 var rows = []string{"A", "B", "C1", "C2", "C3", "D", "E", "F", "G", "H", "I", "M", "N", "R", "S", "T", "U", "W"}
 
 // Run runs the plan twice and returns an error if the result is not as expected. A plan

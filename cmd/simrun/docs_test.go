@@ -59,9 +59,9 @@ var notRun = map[string]string{
 	"simrun play":                                                                            "it ends with Ctrl-C; the page has tests of its own",
 	"cd examples/services/payments && simrun test":                                           "package simtest has a test for the services of examples",
 	"simrun serve --config /opt/kafka/config/server.properties":                              "it needs an installation of Kafka; package host/serve tests such files",
-	"SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster": "takes an hour and rewrites docs/MUTANTS.md",
-	"SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster":         "takes hours and rewrites docs/MUTANTS.md",
-	"SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster":  "rewrites docs/MUTANTS.md",
+	"SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster": "takes an hour and rewrites the measurements",
+	"SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster":         "takes hours and rewrites the measurements",
+	"SIM_PUBLISH=1 go test -tags mutants -timeout 1h -run TestPublish/REP-07 ./sim/cluster":  "rewrites the measurements",
 }
 
 // expensive lists commands that take about a minute. They run only in the full tier.

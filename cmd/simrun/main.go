@@ -102,12 +102,26 @@ summary.`,
 	r.flags(root)
 	root.SetFlagErrorFunc(flagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
-	root.AddCommand(newRun(), newReplay(), newExplain(), newWhy(), newMatrix(), newSize(), newShow(), newPlay(), newShrink(), newScenarios(), newStory(), newDelivery(), newServe(), newTest(), newOverlay(), newVersion())
-	root.AddCommand(newHunt(), newCollect(), newCtl(), newWait(), newContainer())
+	addGroup(root, "Test your service", newTest(), newOverlay())
+	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newMatrix(), newSize(), newDelivery())
+	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
+	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy())
+	addGroup(root, "Run real brokers", newServe(), newCtl(), newWait(), newContainer())
+	addGroup(root, "Learn Kafka", newStory(), newPlay())
+	root.AddCommand(newVersion())
 	for _, c := range root.Commands() {
 		c.Long = paragraphs(c.Long)
 	}
 	return root
+}
+
+// addGroup adds the commands for one task, which the help lists under this title.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+	for _, c := range commands {
+		c.GroupID = title
+		root.AddCommand(c)
+	}
 }
 
 // subcommands returns the names of the commands that users type.

@@ -1,4 +1,4 @@
-// Makes the pictures of the README: npm run pictures
+// Makes the pictures of the manual: npm run pictures
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ try {
   execFileSync('go', ['build', '-tags', 'mutants', '-o', join(dir, 'simrun'), './cmd/simrun'], { cwd: root, stdio: 'inherit' });
   browser = await launch();
 
-  // The failure that the README follows to its cause. The command ends with status 1, as the run fails.
+  // The failure that the guide to failures follows to its cause. The command ends with status 1, as the run fails.
   try {
     execFileSync('simrun', ['replay', 'seeds/rep-01-truncates-to-its-high-watermark.plan', '--html', run], { cwd: root, env, stdio: 'pipe' });
   } catch (e) {

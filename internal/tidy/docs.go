@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// mapOfPackages is the document that lists every package.
-const mapOfPackages = "docs/ARCHITECTURE.md"
+// mapOfPackages is the document that lists the packages, alone or in groups such as `checks/...`.
+const mapOfPackages = "docs/inside/architecture.md"
 
 var (
 	mdLink   = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -70,7 +70,7 @@ func (t *Tree) unknown(doc, line string, exported map[string][]string) []string 
 		}
 	}
 	for _, m := range codeSpan.FindAllStringSubmatch(line, -1) {
-		span := m[1]
+		span := strings.TrimSuffix(m[1], "...")
 		if top, _, deep := strings.Cut(span, "/"); deep && pathLike.MatchString(span) && t.has(top) && !t.has(span) {
 			bad = append(bad, "`"+span+"`: no such path")
 		}
@@ -88,7 +88,7 @@ func (t *Tree) has(rel string) bool {
 	return err == nil
 }
 
-// unlisted reports the packages that the map of packages does not have in backticks.
+// unlisted reports the packages that the map of packages does not have in backticks, alone or in a group.
 func (t *Tree) unlisted(text string) []string {
 	var bad, seen []string
 	for _, f := range t.Files {
@@ -96,7 +96,11 @@ func (t *Tree) unlisted(text string) []string {
 			continue
 		}
 		seen = append(seen, f.Pkg)
-		if !strings.Contains(text, "`"+f.Pkg+"`") {
+		listed := strings.Contains(text, "`"+f.Pkg+"`")
+		for group := f.Pkg; group != "." && !listed; group = path.Dir(group) {
+			listed = strings.Contains(text, "`"+group+"/...`")
+		}
+		if !listed {
 			bad = append(bad, mapOfPackages+": package `"+f.Pkg+"` is not listed")
 		}
 	}

@@ -230,7 +230,7 @@ func Now() int64 {
 	write("sim/sim.go", "package sim\n\nimport (\n\t\"runtime\"\n\t_ \"testing\"\n)\n\nvar N = runtime.NumCPU()\n")
 	write("CONTRIBUTING.md", "")
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
-	write("docs/ARCHITECTURE.md", "`faults`, `engine/kafka`, `sim`, `net`, `clock`\n")
+	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`\n")
 	tree := load(t, dir)
 	maps, err := MapRanges(dir)
 	if err != nil {

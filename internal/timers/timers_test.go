@@ -7,13 +7,13 @@ import (
 )
 
 func TestTheDocumentHasTheTable(t *testing.T) {
-	page, err := os.ReadFile("../../docs/FAULTS.md")
+	page, err := os.ReadFile("../../docs/reference/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range Classes {
 		if row := "| `" + c.Name + "` | " + c.Does + " |"; c.On != 0 && !strings.Contains(string(page), row) {
-			t.Errorf("docs/FAULTS.md has no row %s", row)
+			t.Errorf("docs/reference/faults.md has no row %s", row)
 		}
 	}
 }

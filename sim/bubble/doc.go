@@ -1,7 +1,8 @@
 // Package bubble runs a simulated cluster inside a testing/synctest bubble. A user's
 // own Kafka client connects to the simulated brokers through a net.Conn, in virtual
 // time, while faults kill brokers and break links. The client (franz-go, sarama or
-// kafka-go, for example) needs no changes and may use goroutines.
+// kafka-go, for example) needs no changes and may use goroutines. It may use TLS
+// (see [Cluster.TLSConfig]), which ends in this package: the simulated network carries plain frames.
 //
 // One goroutine, the driver, owns the world. It repeats these steps: sleep in bubble
 // time until an event can reach a client; advance the world to that instant; deliver
@@ -70,7 +71,7 @@
 //   - a killed process has no further effect: none on the network, and with the patched runtime none at all
 //
 // Not here: the runtime that makes the client's own goroutines deterministic
-// (internal/detruntime; this package switches it on if it is there), TLS, real sockets, how a
+// (internal/detruntime; this package switches it on if it is there), real sockets, how a
 // cluster is built and checked (sim/cluster), code for a particular client
 // (sim/bubble/acked).
 package bubble

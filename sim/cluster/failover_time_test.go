@@ -9,7 +9,7 @@ import (
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the
-// timeouts (docs/GUARANTEES.md).
+// timeouts (docs/reference/rules.md).
 func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 	t.Parallel()
 	for _, timeouts := range [][2]int64{{0, 0}, {9000, 2000}, {6000, 500}, {2000, 1000}, {2000, 50}, {12_000, 6000}} {
@@ -43,7 +43,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 	}
 }
 
-// RecoveryBounds computes the formula in docs/GUARANTEES.md.
+// RecoveryBounds computes the formula in docs/reference/rules.md.
 func TestRecoveryBoundsAreTheFormula(t *testing.T) {
 	p := Plan{Net: Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: Disk{Sync: clock.Ms(5)}}
 	p.Set("broker.session.timeout.ms", "8000")

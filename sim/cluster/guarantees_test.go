@@ -15,9 +15,9 @@ import (
 	"trial/engine/kafka/view"
 )
 
-const guarantees = "../../docs/GUARANTEES.md"
+const guarantees = "../../docs/reference/rules.md"
 
-// The tables of docs/GUARANTEES.md are generated from checks.Rules and from the mutants that each
+// The tables of docs/reference/rules.md are generated from checks.Rules and from the mutants that each
 // rule should detect.
 // UPDATE_GOLDEN=1 writes them.
 func TestGuaranteesAreGenerated(t *testing.T) {

@@ -134,7 +134,7 @@ func hitsOf(list []checks.Evaluation) []hits {
 	return out
 }
 
-// TestFirstDetections searches each mutant until its first detection, and writes docs/MUTANTS.md. SIM_RUNS
+// TestFirstDetections searches each mutant until its first detection, and writes tableFile. SIM_RUNS
 // limits the seeds of a search.
 func TestFirstDetections(t *testing.T) {
 	if os.Getenv("SIM_PUBLISH") == "" {
@@ -173,7 +173,6 @@ func (d *firstDetection) seed() uint64 { return firstSeed + uint64(d.Seeds) - 1 
 func saveFirstDetection(t *testing.T, d firstDetection) {
 	t.Helper()
 	byID := loadFirstDetections(t)
-	d.Released = byID[d.ID].Released
 	byID[d.ID] = d
 	var out []byte
 	for _, q := range Quarries {
@@ -196,7 +195,7 @@ const (
 	publishBlack  = 60
 )
 
-// TestPublish measures every mutant and writes the table in docs/MUTANTS.md. It takes long, so it
+// TestPublish measures every mutant and writes tableFile. It takes long, so it
 // runs only if SIM_PUBLISH is set.
 func TestPublish(t *testing.T) {
 	if os.Getenv("SIM_PUBLISH") == "" {

@@ -31,13 +31,7 @@ func TestDocumentsShowWhatCompiles(t *testing.T) {
 	code := string(self)
 	code = code[strings.Index(code, "func TestOrders"):]
 	code = code[:strings.Index(code, "\n}\n")+3]
-	for _, doc := range []string{"README.md", "docs/guide/go-tests.md"} {
-		text, err := os.ReadFile("../../" + doc)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.Contains(string(text), code) {
-			t.Errorf("%s does not show\n%s", doc, code)
-		}
+	if !strings.Contains(file(t, "../../docs/guide/go-tests.md"), code) {
+		t.Errorf("docs/guide/go-tests.md does not show\n%s", code)
 	}
 }

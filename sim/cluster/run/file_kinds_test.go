@@ -131,13 +131,13 @@ func TestFaultsAffectTheKindOfFileThatTheyName(t *testing.T) {
 }
 
 func TestTheDocumentListsEveryKindOfFile(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/FAULTS.md")
+	page, err := os.ReadFile("../../../docs/reference/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, k := range plan.FileKinds {
 		if !strings.Contains(string(page), "`"+k.Name+"`") {
-			t.Errorf("docs/FAULTS.md does not list the kind %s", k.Name)
+			t.Errorf("docs/reference/faults.md does not list the kind %s", k.Name)
 		}
 	}
 }

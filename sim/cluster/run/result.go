@@ -88,7 +88,7 @@ type Probe struct {
 	Hits int64
 }
 
-// Shows reports whether a loss case occurred (docs/GUARANTEES.md). Either a record was lost,
+// Shows reports whether a loss case occurred (docs/reference/losses.md). Either a record was lost,
 // duplicated or reordered in this way, or the faults of the run would have allowed it.
 func (r *Result) Shows(row string) bool {
 	return slices.ContainsFunc(r.Allowed, func(a checks.Allowed) bool { return a.Case == row && a.Count > 0 }) ||
