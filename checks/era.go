@@ -7,8 +7,7 @@ import (
 )
 
 // EraEnd is an allowed loss, which ends an era of a partition. From leader epoch Epoch on, committed
-// records at and above Offset may be missing. If a later unclean election may have restored them,
-// Offset is the lowest offset at which any two logs diverged.
+// records at and above Offset may be missing.
 type EraEnd struct {
 	Part
 	Epoch  int32

@@ -64,6 +64,9 @@ type FaultEvent struct {
 	Lost []FileLoss
 }
 
+// Disturbs reports whether the event belongs to a fault. Every run starts its nodes and ends its fault phase.
+func (e *FaultEvent) Disturbs() bool { return e.Kind != HealAll && e.Kind != Restart }
+
 // LateRequest is a produce request that reached a broker late: the broker's process was suspended, and
 // the client had already closed the connection.
 type LateRequest struct {

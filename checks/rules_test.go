@@ -25,7 +25,7 @@ func TestRulesAreCheckedWhereTheTableSays(t *testing.T) {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
 	for _, f := range files {
-		if strings.HasSuffix(f, "_test.go") || filepath.Dir(f) == "allowedloss" { // its C1 and C3 are loss cases
+		if strings.HasSuffix(f, "_test.go") || filepath.ToSlash(f) == "invariant/losses.go" { // its C1 and C3 are loss cases
 			continue
 		}
 		text, err := os.ReadFile(f)

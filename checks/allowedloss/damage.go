@@ -1,7 +1,6 @@
 package allowedloss
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -145,63 +144,6 @@ func (h *damage) present(b []byte) bool {
 	// A lost write leaves zeros. But the file may have been truncated and rewritten since, and a valid batch may contain
 	// zeros at the same position.
 	return !slices.ContainsFunc(bytes.DecodeLog([]bytes.Segment{{Data: b}}).Batches, func(o bytes.Batch) bool { return o.Pos < h.headPos && h.headPos < o.Pos+o.Len })
-}
-
-// growLosses extends the losses by corruption. A broker may append records after damage that it has not
-// noticed. It removes these, too, when it notices the damage and truncates the log there, perhaps in
-// its next incarnation.
-func (l *Tracker) growLosses(d checks.Disk) {
-	for i := range l.losses {
-		l.growLoss(&l.losses[i], d, "")
-	}
-}
-
-// BeforeFileChange must be called before a node truncates, removes or renames a file, because the
-// change can remove information in three cases. A node that repairs damage loses all later records, and
-// perhaps the whole segment, which a follower fetches again. Controllers that had lost committed
-// metadata remove their new records when a controller with that metadata becomes leader. A follower
-// removes records that its new leader does not have, and these records showed where the two logs
-// diverge.
-func (l *Tracker) BeforeFileChange(node int32, path string, d checks.Disk) {
-	switch dir, _, ok := bytes.SplitPath(path); {
-	case ok && dir == bytes.MetadataDir:
-		l.checkNewRecords(d)
-	case ok && strings.HasSuffix(path, ".log") && l.mayElectUncleanly(dir):
-		l.readEpochStartsOf(d, dir)
-	}
-	for i := range l.losses {
-		if x := &l.losses[i]; x.growing && x.node == node && strings.HasPrefix(path, x.dir+"/") {
-			l.growLoss(x, d, path)
-		}
-	}
-}
-
-// growLoss is growLosses for one loss. cut is the file that the node is about to change; "" if there is none.
-func (l *Tracker) growLoss(x *loss, d checks.Disk, cut string) {
-	if !x.growing {
-		return
-	}
-	intact := bytes.DecodeLog(bytes.Segments(l.Undamaged(d), x.node, x.dir)).Batches
-	left := len(bytes.DecodeLog(bytes.Segments(d, x.node, x.dir)).Batches)
-	if x.growing = left < len(intact); !x.growing {
-		return
-	}
-	if s, found := bytes.SegmentAt(d, x.node, x.dir, intact[left].Base, false); found && s.Path == cut {
-		for left > 0 && intact[left-1].Base >= s.Base {
-			left--
-		}
-	}
-	for _, b := range intact[left:] {
-		if slices.ContainsFunc(x.batches, func(o lostBatch) bool { return o.Same(&b) }) {
-			continue
-		}
-		b.RecordsEncoded = nil // the buffer belongs to the simulator
-		x.batches = append(x.batches, lostBatch{Batch: b})
-	}
-	slices.SortStableFunc(x.batches, func(a, b lostBatch) int {
-		return cmp.Or(cmp.Compare(a.Base, b.Base), cmp.Compare(a.LeaderEpoch, b.LeaderEpoch))
-	})
-	l.holders(x, d)
 }
 
 // Undamaged returns the disks as they would be without the damage that is still on them. Brokers

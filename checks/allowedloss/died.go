@@ -1,18 +1,9 @@
 package allowedloss
 
-import (
-	"math"
+import "trial/checks"
 
-	"trial/checks"
-)
-
-// endedUncleanly reports whether a broker ever ended without the marker of a clean shutdown: it crashed, or
-// its disk failed in an incarnation that was to end with a clean shutdown.
-func (l *Tracker) endedUncleanly(broker int32) bool {
-	return l.endedUncleanlyBetween(broker, 0, math.MaxInt64)
-}
-
-// endedUncleanlyBetween is like endedUncleanly, for the faults between two history events.
+// endedUncleanlyBetween reports whether a broker ended without the marker of a clean shutdown between two history
+// events: it crashed, or its disk failed in an incarnation that was to end with a clean shutdown.
 func (l *Tracker) endedUncleanlyBetween(broker int32, since, until int64) bool {
 	stopped, failed := false, false
 	for i := range l.faults {

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"trial/checks"
-	"trial/checks/internal/bytestest"
 )
 
 var t0 = checks.Part{Topic: id}
@@ -66,22 +65,5 @@ func TestAFollowerThatCrashedBeforeADeletionMayRestoreRecords(t *testing.T) {
 		if got := l.Restored(w.settle().Metadata, t0, 0, 2, 11, 20); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
-	}
-}
-
-// A power failure may restore a segment that retention had deleted. The records of the next segment are
-// then no longer the first ones in the log, but they are not lost.
-func TestARestoredOldSegmentIsNoLoss(t *testing.T) {
-	first, second, third := bytestest.Batch(0, 0, []byte("a")), bytestest.Batch(1, 0, []byte("b")), bytestest.Batch(2, 0, []byte("c"))
-	d := bytestest.Disk{}
-	d.Put(1, "t-0", first)
-	const next = "t-0/00000000000000000001.log"
-	d[1][next] = second
-	e := &checks.FaultEvent{Kind: checks.PowerFail, Node: 1, Lost: []checks.FileLoss{
-		{Path: bytestest.Path("t-0"), After: first},
-		{Path: next, Before: append(append([]byte(nil), second...), third...), After: second},
-	}}
-	if lost := New(checks.Config{}).lostBatches(e, d, "t-0"); len(lost) != 1 || lost[0].Base != 2 {
-		t.Errorf("lost %+v", lost)
 	}
 }

@@ -252,7 +252,7 @@ func (b *Losses) addQuorumLoss(f *QuorumDataLoss, past []Partition) {
 				epoch = max(epoch, lives[k].Last().LeaderEpoch)
 			}
 		}
-		b.Entries = append(b.Entries, Entry{
+		b.Entries = append(b.Entries, checks.Loss{
 			EraEnd: checks.EraEnd{Part: p.Key, Epoch: epoch + 1, FromSeq: f.Seq, Case: "M"},
 			Name:   p.Name(), Cause: f.String(), Settings: "disks of controllers were emptied or corrupted",
 		})
@@ -262,7 +262,7 @@ func (b *Losses) addQuorumLoss(f *QuorumDataLoss, past []Partition) {
 // mayBeUnreadable reports whether one of the cases of Unreadable applies to any partition.
 func (l *Tracker) mayBeUnreadable(b *Losses) bool {
 	for i := range b.Metadata.Partitions {
-		if p := &b.Metadata.Partitions[i]; p.Last().stranded() || l.emptied(p.Name()) {
+		if p := &b.Metadata.Partitions[i]; p.Last().stranded() || l.emptied[p.Name()] {
 			return true
 		}
 	}
@@ -320,7 +320,7 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 			gone.Count += int64(len(t.acks))
 		case p != nil && p.Last().stranded():
 			stranded.Count += int64(len(t.acks))
-		case p != nil && l.emptied(p.Name()):
+		case p != nil && l.emptied[p.Name()]:
 			longest := int64(0)
 			for _, n := range p.Last().Replicas {
 				longest = max(longest, end(bytes.DecodeLog(bytes.Segments(d, n, p.Name())).Batches))
@@ -351,8 +351,3 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 
 // stranded reports whether a partition has no leader, and can get one only by an unclean election.
 func (c *Change) stranded() bool { return c.Leader < 0 && len(c.ISR)+len(c.ELR)+len(c.lastKnown) == 0 }
-
-// emptied reports whether a replica of the partition was lost with its volume.
-func (l *Tracker) emptied(dir string) bool {
-	return slices.ContainsFunc(l.losses, func(x loss) bool { return x.dir == dir && x.wiped })
-}

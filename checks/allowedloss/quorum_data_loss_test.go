@@ -1,6 +1,7 @@
 package allowedloss
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -19,63 +20,6 @@ func (w *simulation) wipe(n int32) {
 	w.disk[n] = map[string][]byte{}
 	w.disk.Put(n, "t-0")
 	w.fault(checks.FaultEvent{Kind: checks.Wipe, Node: n, Lost: lost})
-}
-
-func TestEmptiedVolumes(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		topic checks.Topic
-		live  func(w *simulation)
-		want  []string
-	}{
-		{name: "W the last in-sync replica restarted empty", topic: checks.Topic{MinISR: 2}, want: []string{"W from 1 in 2: [1,2)"}, live: func(w *simulation) {
-			w.append(0, 0, 1, 2, 3)
-			w.append(1, 0, 1, 2)
-			w.leads(-2, 1)
-			w.wipe(1)
-			w.leads(-1, 1)
-			w.leads(1, 1)
-			w.append(0, 0, 1)
-			w.append(1, 2, 1)
-		}},
-		{name: "W flushing each message does not prevent it", topic: checks.Topic{MinISR: 1, FlushEach: true}, want: []string{"W from 0 in 2: [0,1)"}, live: func(w *simulation) {
-			w.append(0, 0, 1)
-			w.leads(-2, 1)
-			w.wipe(1)
-			w.leads(-1, 1)
-			w.leads(1, 1)
-		}},
-		{name: "W deleted offsets are used again", topic: checks.Topic{MinISR: 1}, want: []string{"W from 0 in 2: [0,6)"}, live: func(w *simulation) {
-			w.append(5, 0, 1) // retention had deleted the records before it
-			w.leads(-2, 1)
-			w.wipe(1)
-			w.leads(-1, 1)
-			w.leads(1, 1)
-			w.append(0, 2, 1)
-		}},
-		{name: "not W: another in-sync replica led", topic: checks.Topic{MinISR: 2}, live: func(w *simulation) {
-			w.append(0, 0, 1, 2, 3)
-			w.wipe(1)
-			w.leads(2, 2, 3)
-		}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := newSimulation(c.topic)
-			w.decide()
-			c.live(w)
-			b := w.settle()
-			var got []string
-			for _, e := range b.Entries {
-				got = append(got, brief(&e.EraEnd))
-			}
-			if len(got) != len(c.want) || len(got) > 0 && got[0] != c.want[0] {
-				t.Errorf("%v, want %v", got, c.want)
-			}
-			if b.QuorumDataLoss != nil {
-				t.Errorf("one voter of three was emptied, and this counts as quorum data loss: %v", b.QuorumDataLoss)
-			}
-		})
-	}
 }
 
 // A quorum has lost committed metadata when a majority of its voters lacks it, and only if their
@@ -105,7 +49,7 @@ func TestQuorumDataLoss(t *testing.T) {
 				w.disk.Put(1, bytes.MetadataDir, w.meta...)
 				w.disk.Put(3, bytes.MetadataDir, w.meta...)
 			}
-			b := w.log.Losses(w.disk)
+			b := w.log.Losses(nil, w.disk)
 			if (b.QuorumDataLoss != nil) != c.forgot || (w.log.QuorumDataLoss(w.disk) != nil) != c.forgot {
 				t.Fatalf("forgot: %v, want %v", b.QuorumDataLoss, c.forgot)
 			}
@@ -128,8 +72,7 @@ func TestQuorumDataLoss(t *testing.T) {
 	}
 }
 
-// Losses from before the quorum lost its metadata are computed by the history that the partition
-// had then, even if it has another one now.
+// Case M follows the losses from before the quorum lost its metadata, with an epoch above all that the partition had.
 func TestLossesBeforeQuorumDataLoss(t *testing.T) {
 	w := newSimulation(checks.Topic{MinISR: 1})
 	w.append(0, 0, 1)
@@ -147,10 +90,10 @@ func TestLossesBeforeQuorumDataLoss(t *testing.T) {
 	w.disk.Put(1, bytes.MetadataDir, w.meta...)
 	w.disk.Put(3, bytes.MetadataDir, w.meta...)
 	var got []string
-	for _, e := range w.log.Losses(w.disk).Entries {
-		got = append(got, brief(&e.EraEnd))
+	for _, e := range w.log.Losses([]checks.Loss{{EraEnd: checks.EraEnd{Part: t0, Epoch: 2, Case: "W"}, Name: "t-0"}}, w.disk).Entries {
+		got = append(got, fmt.Sprint(e.Case, " in ", e.Epoch))
 	}
-	if want := []string{"W from 0 in 2: [0,1)", "M from 0 in 3: all"}; !slices.Equal(got, want) {
+	if want := []string{"W in 2", "M in 3"}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
@@ -194,10 +137,10 @@ func TestTemporaryQuorumDataLoss(t *testing.T) {
 		}
 		w.disk.Put(1, bytes.MetadataDir, w.meta...)
 		w.disk.Put(3, bytes.MetadataDir, w.meta...)
-		w.log.BeforeFileChange(1, bytestest.Path(bytes.MetadataDir), w.disk)
+		w.log.BeforeFileChange(bytestest.Path(bytes.MetadataDir), w.disk)
 		w.meta = whole
 		w.decide()
-		if got := w.log.Losses(w.disk).QuorumDataLoss != nil; got != led {
+		if got := w.log.Losses(nil, w.disk).QuorumDataLoss != nil; got != led {
 			t.Errorf("empty voters have led: %v, forgot: %v", led, got)
 		}
 	}

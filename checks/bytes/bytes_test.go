@@ -96,7 +96,6 @@ func TestMetadataRecordsReadBack(t *testing.T) {
 		{bytestest.PartitionChange(id, 2, []int32{3}, 3), PartitionChange{Topic: id, ID: 2, ISR: []int32{3}, Leader: 3, Recovery: 1}},
 		{bytestest.PartitionChange(id, 2, nil, -2), PartitionChange{Topic: id, ID: 2, Leader: -2, Recovery: -1}},
 		{bytestest.RegisterBroker(3, 12, true), RegisterBroker{ID: 3, Epoch: 12, Fenced: true}},
-		{bytestest.FenceBroker(3, 12, -1), BrokerChange{ID: 3, Epoch: 12, Fenced: -1}},
 		{[]byte{1, 20, 0, 0}, Other{20}},
 	} {
 		got, err := DecodeMetadata(c.raw)
@@ -131,40 +130,8 @@ func TestPathsAndDirectories(t *testing.T) {
 	d.Put(1, "t-0", bytestest.Batch(0, 0, []byte("a")))
 	d[1]["t-0/00000000000000000001.log"] = bytestest.Batch(1, 0, []byte("b"))
 	d[1]["meta.properties"] = nil
-	if got := Dirs(d, 1); !slices.Equal(got, []string{"t-0"}) {
-		t.Error(got)
-	}
 	if l := DecodeLog(Segments(d, 1, "t-0")); l.End(0) != 2 {
 		t.Error(l)
-	}
-}
-
-func TestDivergenceOfOutlines(t *testing.T) {
-	outline := func(end int64, epochs ...EpochStart) Outline { return Outline{Epochs: epochs, End: end} }
-	for _, c := range []struct {
-		name   string
-		a, b   Outline
-		at     int64
-		differ bool
-	}{
-		{"equal", outline(5, EpochStart{0, 0}), outline(5, EpochStart{0, 0}), 0, false},
-		{"one log is shorter", outline(5, EpochStart{0, 0}), outline(9, EpochStart{0, 0}), 0, false},
-		{"one log lacks the last epoch", outline(5, EpochStart{0, 0}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 0, false},
-		{"one log has more records of the old epoch", outline(7, EpochStart{0, 0}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 5, true},
-		{"two epochs with different start offsets", outline(7, EpochStart{0, 0}, EpochStart{2, 6}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 5, true},
-		{"the start of one log was deleted", outline(9, EpochStart{0, 3}, EpochStart{1, 5}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 0, false},
-		{"the start of one log was deleted, with an epoch", outline(9, EpochStart{1, 6}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 0, false},
-		{"they diverge above a deleted start", outline(9, EpochStart{0, 3}, EpochStart{2, 7}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 5, true},
-		{"they diverged in a deleted start", outline(9, EpochStart{2, 6}), outline(9, EpochStart{0, 0}, EpochStart{1, 5}), 6, true},
-		{"they have no record in common", outline(4, EpochStart{3, 0}), outline(9, EpochStart{0, 0}), 0, true},
-		{"one is empty", outline(0), outline(9, EpochStart{0, 0}), 0, false},
-	} {
-		for range 2 {
-			if at, differ := c.a.Divergence(&c.b); at != c.at && differ || differ != c.differ {
-				t.Errorf("%s: they diverge at %d (%v), want %d (%v)", c.name, at, differ, c.at, c.differ)
-			}
-			c.a, c.b = c.b, c.a
-		}
 	}
 }
 

@@ -111,19 +111,6 @@ func SegmentAt(d checks.Disk, node int32, dir string, offset int64, swapped bool
 	return best, true
 }
 
-// Dirs returns the names of the log directories of a node, sorted. It omits a directory without a
-// segment file.
-func Dirs(d checks.Disk, node int32) []string {
-	var dirs []string
-	for _, f := range d.Files(node) {
-		if dir, _, ok := SplitPath(strings.TrimSuffix(f.Path, swapping)); ok {
-			dirs = append(dirs, dir)
-		}
-	}
-	slices.Sort(dirs)
-	return slices.Compact(dirs)
-}
-
 // Snapshot returns the content of the earliest metadata snapshot of a node whose end offset is at least
 // `offset`, and that end offset. It returns false if there is none.
 func Snapshot(d checks.Disk, node int32, offset int64) (log Log, end int64, found bool) {

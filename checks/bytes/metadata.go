@@ -48,22 +48,6 @@ type RegisterBroker struct {
 	Dirs        [][16]byte // log directories that are online
 }
 
-// UnregisterBroker is UnregisterBrokerRecord (1).
-type UnregisterBroker struct {
-	ID    int32
-	Epoch int64
-}
-
-// BrokerChange is BrokerRegistrationChangeRecord (17). FenceBrokerRecord (7) and UnfenceBrokerRecord
-// (8) are converted to it.
-type BrokerChange struct {
-	ID       int32
-	Epoch    int64
-	Fenced   int8 // -1 unfenced, 0 unchanged, 1 fenced
-	Stopping bool
-	Dirs     [][16]byte // nil unchanged
-}
-
 // Setting is ConfigRecord (4). ValueIsNull means that the config was removed.
 type Setting struct {
 	Type        int8
@@ -96,8 +80,6 @@ func decodeKind(r *reader, kind, version uint64) any {
 	switch kind {
 	case 0:
 		return decodeRegister(r, version)
-	case 1:
-		return UnregisterBroker{r.i32(), r.i64()}
 	case 2:
 		name, _ := r.str()
 		return Topic{name, r.uuid()}
@@ -111,28 +93,11 @@ func decodeKind(r *reader, kind, version uint64) any {
 		return s
 	case 5:
 		return decodeChange(r)
-	case 7:
-		return BrokerChange{ID: r.i32(), Epoch: r.i64(), Fenced: 1}
-	case 8:
-		return BrokerChange{ID: r.i32(), Epoch: r.i64(), Fenced: -1}
 	case 9:
 		return RemoveTopic{r.uuid()}
 	case 28:
 		name, _ := r.str()
 		return ClearELR{name}
-	case 17:
-		c := BrokerChange{ID: r.i32(), Epoch: r.i64()}
-		r.tags(func(tag uint64, v *reader) {
-			switch tag {
-			case 0:
-				c.Fenced = v.i8()
-			case 1:
-				c.Stopping = v.i8() == 1
-			case 2:
-				c.Dirs = v.uuids()
-			}
-		})
-		return c
 	}
 	return Other{kind}
 }

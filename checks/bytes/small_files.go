@@ -44,18 +44,3 @@ func OffsetCheckpoint(data []byte) []StoredOffset {
 	}
 	return list
 }
-
-// LastLeaderEpoch returns the last epoch in the leader epoch file of a log directory. ok is false for another file, or one without entries.
-func LastLeaderEpoch(dir, path string, data []byte) (epoch int32, ok bool) {
-	if path != dir+"/"+leaderEpochs {
-		return 0, false
-	}
-	for line := range strings.Lines(string(data)) {
-		if w := strings.Fields(line); len(w) == 2 {
-			if e, err := strconv.ParseInt(w[0], 10, 32); err == nil {
-				epoch, ok = int32(e), true
-			}
-		}
-	}
-	return epoch, ok
-}

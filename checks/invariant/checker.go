@@ -19,12 +19,12 @@
 //   - the reference state (who appended which batch, the true high watermark, what is
 //     committed, which replicas had a copy, what a crash removed) is built from facts and
 //     from the fault events of the simulation, never from the state of an engine
+//   - the loss of committed records is decided once, when a leader takes over (Losses)
 //   - neither the facts nor the checks change a run
 //   - after a violation the reference state follows the engine, so that one bug is
 //     reported once
 //
-// Not here: what clients saw (partlog, linear), the allowed losses (allowedloss, which never
-// uses facts).
+// Not here: what clients saw (partlog, linear), the loss of committed metadata (allowedloss).
 package invariant
 
 import (
@@ -60,6 +60,10 @@ type Checker struct {
 	txns     txnStates
 	groups   []groupState
 	disabled string // why the checks are disabled, see Disabled
+	muted    bool   // see Mute
+
+	losses     []checks.Loss
+	firstFault fault
 
 	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
@@ -140,17 +144,24 @@ type rules struct {
 // list them.
 type coordinatorRules struct{ t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule }
 
+func newRules(f *checks.Findings) rules {
+	return rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
+		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
+		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V11"), f.Rule("V12"), f.Rule("V13"), coordinatorRules{}}
+}
+
+func newCoordinatorRules(f *checks.Findings) coordinatorRules {
+	return coordinatorRules{f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
+}
+
 // New returns a checker for a run with this configuration.
 func New(cfg checks.Config) *Checker {
 	c := &Checker{
 		cfg: cfg, index: map[partKey]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, snapshots: map[int64]bool{}, configs: dynamicConfigs{},
 		deadlines: newDeadlines(cfg.Timeouts), active: activeController{epoch: -1},
 	}
-	f := &c.f
-	f.Complete = c.complete
-	c.r = rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
-		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
-		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V11"), f.Rule("V12"), f.Rule("V13"), coordinatorRules{}}
+	c.f.Complete = c.complete
+	c.r = newRules(&c.f)
 	c.meta = newQuorum()
 	c.txns = txnStates{ids: map[string]*txnID{}, byProducer: map[int64]*txnID{}}
 	return c
@@ -158,6 +169,14 @@ func New(cfg checks.Config) *Checker {
 
 // Findings returns the results so far.
 func (c *Checker) Findings() *checks.Findings { return &c.f }
+
+// Mute ends all checks. The checker still follows the logs and the metadata, to decide which losses are allowed. It
+// no longer follows coordinators.
+func (c *Checker) Mute() {
+	unread := new(checks.Findings)
+	c.muted, c.r = true, newRules(unread)
+	c.r.coordinatorRules = newCoordinatorRules(unread)
+}
 
 // node returns the index of a node. Sets of nodes have 64 bits, so indexes end at 63.
 func (c *Checker) node(id int32) int {
@@ -240,13 +259,9 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 	if len(c.assignments.late)+len(c.assignments.missed) > 0 {
 		c.assignments.onFact(now, id, f)
 	}
-	if c.disabled != "" {
-		if f, left := f.(view.TxnMarkerLeftOut); left {
-			c.unplaced = append(c.unplaced, f)
-		}
-		return
+	if !c.muted {
+		c.checkDeadlines()
 	}
-	c.checkDeadlines()
 	c.subject = subject{node: int32(id), fact: f}
 	defer func() { c.subject = subject{} }()
 	n := c.node(int32(id))
@@ -340,12 +355,18 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 
 // coordinated registers the rules for coordinators.
 func (c *Checker) coordinated() {
-	if f := &c.f; c.r.t4 == nil {
-		c.r.coordinatorRules = coordinatorRules{f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
+	if c.r.t4 == nil {
+		c.r.coordinatorRules = newCoordinatorRules(&c.f)
 	}
 }
 
 func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
+	if c.muted {
+		if f, left := f.(view.TxnMarkerLeftOut); left {
+			c.unplaced = append(c.unplaced, f)
+		}
+		return
+	}
 	c.overdue()
 	switch f := f.(type) {
 	case view.TxnCoordinatorState:

@@ -14,6 +14,7 @@ type testCase struct {
 	name     string
 	cfg      checks.Config
 	want     []string
+	loses    string // the allowed losses, see briefly
 	events   func(w *world)
 	wholeELR bool // its partition records have the whole ELR; most cases list only the members that they are about
 }
@@ -26,6 +27,9 @@ func run(t *testing.T, stories []testCase) {
 			got := slices.DeleteFunc(w.broken(t), func(rule string) bool { return rule == "W29" && !s.wholeELR })
 			if !slices.Equal(got, s.want) {
 				t.Errorf("broken rules %v, want %v", got, s.want)
+			}
+			if got := briefly(w.Losses()); got != s.loses {
+				t.Errorf("allowed losses %q, want %q", got, s.loses)
 			}
 		})
 	}
@@ -92,7 +96,7 @@ func TestReplicationRules(t *testing.T) {
 			w.isr(3, 1, 1, 2)
 			w.lead(3, 1)
 		}},
-		{name: "a log without records begins at offset 0 again, because the disk of its leader was replaced", cfg: highOffsets, events: func(w *world) {
+		{name: "a log without records begins at offset 0 again, because the disk of its leader was replaced", loses: "W in 2 from 0 to 1099511627776", cfg: highOffsets, events: func(w *world) {
 			w.restartAt(1<<40, 1, 2, 3)
 			w.isr(1, 1, 1)
 			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Wipe, Node: 1, Lost: []checks.FileLoss{{Path: bytestest.Path("t-0")}}})

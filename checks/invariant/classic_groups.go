@@ -119,7 +119,7 @@ func (c *Checker) onGroupAssigned(n int, f *view.GroupAssigned) {
 // OnLeaderSettled checks G3: a group leader stays in a generation only if that has an owner for each partition in
 // the leader's metadata to which a member subscribes (ConsumerCoordinator.rejoinNeededOrPending).
 func (c *Checker) OnLeaderSettled(now clock.Instant, f *history.LeaderSettled) {
-	if c.now = now; c.disabled != "" {
+	if c.now = now; c.muted {
 		return
 	}
 	for _, p := range c.parts {

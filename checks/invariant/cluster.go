@@ -60,7 +60,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		c.checkEligible(p, &was, f)
 		if f.Leader >= 0 && f.LeaderEpoch != was.leaderEpoch && (f.Unclean || !has(was.isr, f.Leader) && !has(was.elr, f.Leader) && !joins) {
 			p.before, p.unresolved, p.alive = slices.Concat(was.isr, was.elr), true, -1
-			p.uncleanEpochs = append(slices.DeleteFunc(p.uncleanEpochs, func(e int32) bool { return e <= p.led }), f.LeaderEpoch)
+			p.uncleanEpochs = append(p.uncleanEpochs, f.LeaderEpoch)
 			p.electable = slices.DeleteFunc(slices.Clone(p.before), func(m int32) bool { return !c.mayLead(p, m) })
 			p.lastKnown = c.cfg.ELR && f.Leader == p.lastLeader
 		}

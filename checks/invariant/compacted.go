@@ -402,7 +402,7 @@ func (c *Checker) AtEnd(at clock.Instant) {
 	for _, p := range c.parts {
 		for n := range p.reps {
 			r := &p.reps[n]
-			if p.cleaned == nil || c.disk == nil || c.disabled != "" || !r.open || !c.nodes[n].up {
+			if p.cleaned == nil || c.disk == nil || c.muted || !r.open || !c.nodes[n].up {
 				continue
 			}
 			if p.reg.removed || p.reg.known && !has(p.reg.replicas, c.id(n)) {

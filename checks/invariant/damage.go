@@ -25,6 +25,7 @@ func (c *Checker) onCorrupt(n int, e *checks.FaultEvent) {
 			c.meta.rep(n).addDamage(from, base)
 		} else if p := c.nodes[n].dirOf[dir]; p != nil {
 			p.rep(n).addDamage(from, base)
+			p.rep(n).corruptedBy = faultOf(e)
 		}
 	}
 }
@@ -105,11 +106,8 @@ func (h damage) isIn(list []bytes.Segment) bool {
 // removeDamaged notes that a replica has removed its records from an offset on because of damage, synced
 // or not. It must fetch them from other replicas.
 func (r *replica) removeDamaged(from int64) {
-	if !r.lossy {
-		r.lossy, r.lost, r.lostEnd = true, never, 0
-	}
+	r.lose(from, r.corruptedBy)
 	r.wiped = true
-	r.lost, r.lostEnd = min(r.lost, from), max(r.lostEnd, r.end)
 }
 
 // repairs reports whether a truncation removes damage. Intact records of the damaged segment may go

@@ -153,7 +153,7 @@ func (c *Checker) checkSession(p *partition, group, id string, from clock.Instan
 
 // OnMemberLeft checks G11: a coordinator has removed a member that its client has closed without an error.
 func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
-	if c.now = now; c.disabled != "" || now.Sub(f.Since) > membersKept {
+	if c.now = now; c.muted || now.Sub(f.Since) > membersKept {
 		return
 	}
 	c.coordinated()
@@ -168,7 +168,7 @@ func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
 // OnMemberExpelled checks G11: a member drops its partitions only if a coordinator can have rejected its generation. That
 // is impossible if the group has been stable in this generation on the only coordinator that the member has used.
 func (c *Checker) OnMemberExpelled(now clock.Instant, f *history.MemberExpelled) {
-	if c.now = now; c.disabled != "" {
+	if c.now = now; c.muted {
 		return
 	}
 	c.coordinated()

@@ -76,7 +76,9 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 	}
 	from := p.trueHW
 	p.commit(r, f.LeaderEpoch, f.To)
-	c.onCommitted(p, from)
+	if !c.muted {
+		c.onCommitted(p, from)
+	}
 	for _, m := range f.MaximalISR {
 		// A leader with old metadata may count a replica that the controller has removed because of its crash.
 		if o := p.rep(c.node(m)); o.open && (!p.reg.known || has(p.reg.isr, m)) {

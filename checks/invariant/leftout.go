@@ -114,7 +114,7 @@ func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bo
 		}
 	}
 	unplaced := c.unplaced
-	if c.disabled != "" || c.txns.disabled {
+	if c.muted || c.txns.disabled {
 		unplaced = slices.Concat(unplaced, c.txns.leftOut)
 	}
 	for i := range unplaced {

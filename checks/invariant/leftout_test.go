@@ -150,7 +150,7 @@ func TestTransactionsThatShareAMarker(t *testing.T) {
 	w.goes(ongoing, 2, soloA)
 	w.writes(soloA, 2, 0)
 	want("another transaction", checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
-	w.Checker.disabled = "for a test"
+	w.disable("for a test")
 	w.fact(1, leavesOut(3, 3))
 	want("the checks are disabled", checks.Unmarked{Part: checks.Part{Partition: 9}, Open: true}, checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
 }

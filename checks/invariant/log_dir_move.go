@@ -87,6 +87,6 @@ func (c *Checker) wipedAfterMove(n int, p *partition, e *checks.FaultEvent) bool
 // only the target had from the reference log. A power failure may have removed them from the source before.
 func (c *Checker) removeOnlyInCopy(n int, p *partition, e *checks.FaultEvent) {
 	if e.Kind == checks.Wipe && c.disk != nil {
-		p.removeLost(p.rep(n), bytes.ReadableEnd(c.segments(n, p)))
+		p.removeLost(p.rep(n), bytes.ReadableEnd(c.segments(n, p)), e)
 	}
 }

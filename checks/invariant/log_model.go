@@ -56,6 +56,8 @@ type replica struct {
 	pending        int64
 	lost, lostEnd  int64
 	lossy          bool     // lost and lostEnd are set
+	lostBy         fault    // the fault that removed the record at lost
+	corruptedBy    fault    // the latest fault that added to damages
 	endUnsure      bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
 	wiped          bool     // it lost synced records, too: the disk was emptied or damaged
 	damages        []damage // damage on the disk that the process may not have noticed

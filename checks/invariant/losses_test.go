@@ -1,12 +1,27 @@
 package invariant
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
+
+// briefly lists losses with their case, leader epoch and offsets.
+func briefly(list []checks.Loss) string {
+	var all []string
+	for _, l := range list {
+		s := fmt.Sprintf("%s in %d from %d", l.Case, l.Epoch, l.Offset)
+		for _, r := range l.Ranges {
+			s += fmt.Sprintf(" to %d", r.To)
+		}
+		all = append(all, s)
+	}
+	return strings.Join(all, ", ")
+}
 
 // registered is a committed change of a broker, without its offset.
 func registered(id int32, epoch int64, fenced bool) view.BrokerRegistered {
@@ -31,6 +46,12 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 	clean := checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1}}}
 	elr := checks.Config{ELR: true, Topics: clean.Topics}
 	two := checks.Config{ELR: true, Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 2}}}
+	flushing := checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1, FlushEach: true}}}
+	onTwo := func(w *world) { // n1 and n2 have a record that n3 lacks
+		w.replicated(1, 0, 2, 3)
+		w.isr(1, 0, 1, 2)
+		w.replicated(1, 0, 2)
+	}
 	alone := func(w *world) { // n1 is the only member of the ISR, and has a record that no other replica has
 		w.replicated(1, 0, 2, 3)
 		w.isr(1, 0, 1)
@@ -63,11 +84,12 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		w.broker(1, 50, false, false)
 		w.isr(1, 2, 1)
 		w.lead(1, 2)
-		w.append(2, 1)
-		w.advance(1, 2, 2, 1)
+		if w.append(2, 1); w.part().needed() == 1 {
+			w.advance(1, 2, 2, 1)
+		}
 	}
 	run(t, []testCase{
-		{name: "D unclean election without a live replica", cfg: unclean, events: func(w *world) {
+		{name: "D unclean election without a live replica", loses: "D in 2 from 1", cfg: unclean, events: func(w *world) {
 			alone(w)
 			w.OnKill(w.at, 1)
 			w.isr(-1, 1, 1)
@@ -100,9 +122,10 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			atOnce(w, registered(3, 3, false), registered(1, 1, true), registered(1, 1, false))
 			w.lead(2, 2)
 		}},
-		{name: "D the previous leader continues to write", cfg: unclean, events: func(w *world) {
+		{name: "D the previous leader continues to write", loses: "D in 2 from 1", cfg: unclean, events: func(w *world) {
 			w.replicated(1, 0, 2, 3)
 			w.isr(1, 0, 1)
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Cut, Node: 1})
 			w.isr(-1, 1, 1)
 			w.broker(1, 1, true, true)
 			elected(w, 2)
@@ -110,7 +133,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.advance(1, 0, 2, 1)
 			w.ack(1, 0, b, 1)
 		}},
-		{name: "D the elected broker applies only its next, clean election", cfg: unclean, events: func(w *world) {
+		{name: "D the elected broker applies only its next, clean election", loses: "D in 4 from 1", cfg: unclean, events: func(w *world) {
 			alone(w)
 			w.OnKill(w.at, 1)
 			w.isr(-1, 1, 1)
@@ -159,11 +182,87 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			alone(w)
 			elected(w, 1)
 		}},
-		{name: "C3 the last in-sync replica loses power and leads again", cfg: clean, events: func(w *world) {
+		{name: "C3 the last in-sync replica loses power and leads again", loses: "C3 in 2 from 1 to 2", cfg: clean, events: func(w *world) {
 			alone(w)
 			standing(w)
 		}},
-		{name: "C3 the same, but each message was flushed", want: []string{"W2"},
+		{name: "C1 another replica still has the records", loses: "C1 in 2 from 1 to 2", events: func(w *world) {
+			onTwo(w)
+			w.isr(1, 0, 1)
+			standing(w)
+		}},
+		{name: "E every replica has lost the records", loses: "E in 2 from 1 to 2", events: func(w *world) {
+			onTwo(w)
+			w.OnPower(w.at, 2, loss(w, 2, 1))
+			w.isr(1, 0, 1)
+			standing(w)
+		}},
+		{name: "F the last in-sync replica truncates its log at damage, although it has flushed", cfg: flushing, loses: "F in 2 from 1 to 2", events: func(w *world) {
+			alone(w)
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: 1, Lost: loss(w, 1, 1)})
+			w.OnKill(w.at, 1)
+			w.OnRestart(w.at, 1)
+			w.inc[1]++
+			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{}}})
+			w.isr(1, 2, 1)
+			w.lead(1, 2)
+		}},
+		{name: "W the last in-sync replica restarts empty, although it has flushed", cfg: flushing, loses: "W in 2 from 0 to 2", events: func(w *world) {
+			alone(w)
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Wipe, Node: 1, Lost: loss(w, 1, 0)})
+			w.reopen(1, false)
+			w.isr(1, 2, 1)
+			w.lead(1, 2)
+		}},
+		{name: "not C3: the topic was created with min.insync.replicas=2", cfg: clean, want: []string{"W2"}, events: func(w *world) {
+			w.fact(1, view.ConfigSet{Topic: true, Resource: "t", Name: "min.insync.replicas", Value: "2"})
+			alone(w)
+			standing(w)
+		}},
+		{name: "C3 the topic got min.insync.replicas=2 after the commit", cfg: clean, loses: "C3 in 2 from 1 to 2", events: func(w *world) {
+			alone(w)
+			w.commit(func(o int64) engine.Fact {
+				return view.ConfigSet{Offset: o, Topic: true, Resource: "t", Name: "min.insync.replicas", Value: "2"}
+			})
+			standing(w)
+		}},
+		{name: "no loss: the last in-sync replica loses only uncommitted records", cfg: clean, events: func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			w.isr(1, 0, 1)
+			w.append(0, 1)
+			standing(w)
+		}},
+		{name: "D a late leader lowers the offset of the loss after it", cfg: unclean, loses: "D in 4 from 1, D in 2 from 1", events: func(w *world) {
+			behind(w) // n2 has two records, n3 has one
+			w.OnKill(w.at, 1)
+			w.broker(1, 1, true, true)
+			w.isr(3, 2, 3)
+			w.isr(-1, 3, 3)
+			w.broker(3, 3, true, true)
+			elected(w, 4)
+			w.lead(3, 2)
+		}},
+		{name: "not C2: each message was flushed", cfg: checks.Config{ELR: true, Topics: flushing.Topics}, want: []string{"W2"}, events: func(w *world) {
+			alone(w)
+			w.OnPower(w.at, 1, loss(w, 1, 1))
+			w.isr(-1, 1)
+			w.reopen(1, false)
+			w.broker(1, 50, true, false)
+			w.broker(1, 50, false, false)
+			w.isr(1, 2, 1)
+			w.lead(1, 2)
+		}},
+		{name: "a muted checker allows the same losses", cfg: clean, loses: "C3 in 2 from 1 to 2", events: func(w *world) {
+			w.Mute()
+			alone(w)
+			standing(w)
+		}},
+		{name: "a muted checker allows no loss that violates W2", cfg: flushing, events: func(w *world) {
+			w.Mute()
+			alone(w)
+			standing(w)
+		}},
+		{name: "not C3: each message was flushed", want: []string{"W2"},
 			cfg: checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1, FlushEach: true}}}, events: func(w *world) {
 				alone(w)
 				standing(w)
@@ -185,9 +284,9 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(1, 1, 1, 2, 3)
 			w.lead(1, 1)
 		}},
-		{name: "N eligible by a min.insync.replicas that the leader did not have", cfg: changing(false), events: tooEarly},
+		{name: "N eligible by a min.insync.replicas that the leader did not have", loses: "N in 2 from 1", cfg: changing(false), events: tooEarly},
 		{name: "not N: the controller waits for the leader", cfg: changing(true), want: []string{"W2", "W3", "W4"}, events: tooEarly},
-		{name: "N still eligible by a min.insync.replicas that the leader did not have", cfg: changing(false), events: tooLong},
+		{name: "N still eligible by a min.insync.replicas that the leader did not have", loses: "N in 2 from 1", cfg: changing(false), events: tooLong},
 		{name: "not N: still eligible, and the controller waits for the leader", cfg: changing(true), want: []string{"W2", "W3", "W4"}, events: tooLong},
 		{name: "not N: the leader has the new min.insync.replicas", cfg: changing(false), want: []string{"W12"}, events: func(w *world) {
 			w.isr(2, 1, 1, 2, 3)
@@ -198,7 +297,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.fetched(2, 1, 1)
 			w.fact(2, view.HWMoved{TP: tp, LeaderEpoch: 1, To: 1, End: 1, Leader: true, MaximalISR: []int32{1, 2}, MinISR: 3})
 		}},
-		{name: "C2 the last known leader leads again", cfg: elr, events: func(w *world) {
+		{name: "C2 the last known leader leads again", loses: "C2 in 2 from 1 to 2", cfg: elr, events: func(w *world) {
 			w.replicated(1, 0, 2, 3)
 			w.isr(1, 0, 1)
 			b := w.append(0, 1)
@@ -212,7 +311,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(1, 2, 1)
 			w.lead(1, 2)
 		}},
-		{name: "C2 a replica that got the records after their commit counts as crashed", cfg: two, events: func(w *world) {
+		{name: "C2 a replica that got the records after their commit counts as crashed", loses: "C2 in 2 from 0 to 1", cfg: two, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
 			b := w.append(0, 1, 2)
 			w.fetched(1, 0, 2)
@@ -228,7 +327,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(1, 2, 1)
 			w.lead(1, 2)
 		}},
-		{name: "C2 a replica with corrupt records counts as crashed", cfg: two, events: func(w *world) {
+		{name: "C2 a replica with corrupt records counts as crashed", loses: "C2 in 3 from 0 to 1", cfg: two, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
 			w.append(0, 1, 2)
 			w.fetched(1, 0, 2)
@@ -317,6 +416,7 @@ func tooEarly(w *world) {
 	w.replicated(2, 1, 1, 3)
 	w.eligible(2, 1, []int32{1, 2}, []int32{3})
 	w.replicated(2, 1, 1)
+	w.OnKill(w.at, 2)
 	w.eligible(3, 2, []int32{3}, nil)
 	w.lead(3, 2)
 }
@@ -329,6 +429,7 @@ func tooLong(w *world) {
 	w.eligible(2, 1, []int32{2}, []int32{1, 3})
 	w.eligible(2, 1, []int32{1, 2}, []int32{3})
 	w.replicated(2, 1, 1)
+	w.OnKill(w.at, 2)
 	w.eligible(3, 2, []int32{3}, nil)
 	w.lead(3, 2)
 }

@@ -94,5 +94,6 @@ func (c *Checker) Disabled() string { return c.disabled }
 func (c *Checker) disable(format string, args ...any) {
 	if c.disabled == "" {
 		c.disabled = fmt.Sprintf("at %v ", c.now) + fmt.Sprintf(format, args...)
+		c.Mute()
 	}
 }

@@ -82,8 +82,8 @@ type partition struct {
 	// The ISR of the controller may already be one of them.
 	accepted []acceptedISR
 
-	// uncleanEpochs are the leader epochs of recent unclean elections, in order: the latest one, and all above led. There
-	// can be several, because the controller can elect the next leader before a broker has applied its own election.
+	// uncleanEpochs are the leader epochs of the unclean elections, in order. Several can be above led, because the
+	// controller can elect the next leader before a broker has applied its own election.
 	uncleanEpochs []int32
 
 	lastLeader int32   // latest leader; -1 if there was none yet

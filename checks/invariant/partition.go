@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"fmt"
-	"math/bits"
 	"slices"
 
 	"trial/checks"
@@ -138,9 +137,7 @@ func (p *partition) leaderStart(epoch int32) int64 {
 	return 0
 }
 
-// onLeader checks W2: a new leader has everything that leaders of earlier epochs have committed. If
-// it does not, and allowedLoss permits that, a new era begins. It also checks W6 for the high watermark
-// and W19 for the leader epoch cache.
+// onLeader checks a new leader: W2 for its records, W6 for its high watermark and W19 for its leader epoch cache.
 func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
@@ -153,24 +150,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",
 			c.id(n), p.name, f.LeaderEpoch, f.HW, f.Start)
 	}
-	c.r.w2.Evaluated++
-	if need := p.committedBefore(f.LeaderEpoch); !p.current(f.LeaderEpoch) {
-		// The broker applies this election only now, after the era has ended. No rule says which
-		// records it must have.
-	} else if need == 0 && f.LeaderEpoch < p.led {
-		// The broker applies the first election only now. Later leaders have committed records since.
-	} else if need == 0 && r.match < p.trueHW {
-		p.endEra(r.match, f.LeaderEpoch) // its disk was replaced, so the log begins at offset 0 again; no record was lost
-	} else if r.match < need {
-		if why, allowed := c.allowedLoss(n, p, r, f, need); !allowed {
-			c.r.w2.Fail(-1, c.now, p.where(r.match),
-				"n%d became leader of %s in leader epoch %d with log end offset %d, but its log equals the committed log only below offset %d, not up to %d, and this loss is not allowed: %s",
-				c.id(n), p.name, f.LeaderEpoch, f.Start, r.match, need, why)
-		}
-		p.endEra(r.match, f.LeaderEpoch)
-	} else if p.unclean(f.LeaderEpoch) {
-		p.endEra(p.trueHW, f.LeaderEpoch) // what the previous leader commits from now on belongs to the ended era
-	}
+	c.checkElected(n, p, r, f)
 	if p.unclean(f.LeaderEpoch) && f.HW > p.trueHW {
 		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier unclean election had removed
 		p.rematch(r)                     // from its log start on
@@ -185,142 +165,6 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	r.eligibleEarly = false
 	p.led = max(p.led, f.LeaderEpoch)
 	c.epochCache(n, p, r, &epochView{f.Epochs, f.LogStart, "when it became leader"}, f.LeaderEpoch)
-}
-
-// unclean reports whether there was an unclean election after the latest leader that took over, and up
-// to this epoch. The broker that was elected uncleanly may never have applied its election.
-func (p *partition) unclean(epoch int32) bool {
-	return slices.ContainsFunc(p.uncleanEpochs, func(e int32) bool { return e > p.led && e <= epoch })
-}
-
-// lastUncleanEpoch returns the leader epoch of the latest unclean election; -1 if there was none.
-func (p *partition) lastUncleanEpoch() int32 {
-	if n := len(p.uncleanEpochs); n > 0 {
-		return p.uncleanEpochs[n-1]
-	}
-	return -1
-}
-
-// allowedLoss decides whether a new leader may lack committed records, by the metadata log and the
-// power failures of the simulation. After an unclean election these are the loss cases D, and C2
-// for the last known leader. After a clean one it is case N with ELR, and C1, C3 or E without.
-func (c *Checker) allowedLoss(n int, p *partition, r *replica, f *view.BecameLeader, need int64) (why string, allowed bool) {
-	if p.unclean(f.LeaderEpoch) {
-		c.resolve(p)
-		switch {
-		case p.lastKnown && !p.topic.Unclean:
-			return c.lastKnownLoss(p, r, need)
-		case !p.topic.Unclean:
-			return "the election was unclean, but the topic does not permit unclean elections", false
-		case p.alive >= 0:
-			return fmt.Sprintf("the election was unclean, but n%d was alive and in the ISR or ELR", p.alive), false
-		}
-		return "", true
-	}
-	switch {
-	case c.cfg.ELR:
-		return "the election was clean", r.eligibleEarly
-	case !r.lossy:
-		return "the election was clean, and the broker has lost no records in a power failure", false
-	case r.lost > r.match || r.lostEnd < need:
-		return "the broker lacks more records than it has lost in power failures", false
-	case p.topic.FlushEach && !r.wiped:
-		return "every record was flushed before it was acknowledged (flush.messages=1)", false
-	case len(f.ISR) != 1 || f.ISR[0] != c.id(n):
-		return "the broker has lost records in a power failure, but it was not the last in-sync replica", false
-	case p.fewestCopies(r.match) < p.needed():
-		return "fewer replicas than min.insync.replicas had the records when they were committed", false
-	}
-	return "", true
-}
-
-// noteEligible notes the replicas that are eligible too early (case N). They are in the ELR by a
-// new min.insync.replicas, although the ISR is large enough for the lowest value. The leader has
-// not applied all metadata before this change, so it may still commit by the old value, without
-// them. They joined the ELR with this change, or stayed in it while the ISR grew
-// (PartitionChangeBuilder.maybePopulateTargetElr). A replica in the ISR has all committed records.
-func (c *Checker) noteEligible(p *partition, was *registration, offset int64) {
-	if !p.topic.MinISRChanges || c.cfg.AwaitedMinISR {
-		return
-	}
-	leader := c.broker(p.reg.leader)
-	early := leader != nil && leader.applied < offset && len(p.reg.isr) >= p.needed()
-	for _, m := range p.reg.elr {
-		if early || !has(was.elr, m) {
-			p.rep(c.node(m)).eligibleEarly = early
-		}
-	}
-	for _, m := range p.reg.isr {
-		if has(was.isr, m) || m != p.reg.leader { // else it was elected, and W2 checks it when it begins to lead
-			p.rep(c.node(m)).eligibleEarly = false
-		}
-	}
-}
-
-// lastKnownLoss is loss case C2: ISR and ELR are empty, and the last known leader leads again.
-// The controller cannot distinguish a kill from a power failure, so both remove a replica from the
-// ELR, as does damage that the replica has found. The loss is allowed if at least
-// min.insync.replicas of the replicas with the records left the ELR in this way, and the leader
-// itself has lost the records.
-func (c *Checker) lastKnownLoss(p *partition, r *replica, need int64) (why string, allowed bool) {
-	if !r.lossy || r.lost > r.match || r.lostEnd < need {
-		return "the broker is the last known leader, but it has not lost the missing records in a power failure", false
-	}
-	crashed := uint64(0)
-	for i := range p.reps {
-		if o := &p.reps[i]; o.crashed || o.lossy && o.wiped {
-			crashed |= 1 << i
-		}
-	}
-	for i := p.committedAt(r.match); i < p.committed.Len(); i++ {
-		copies := p.committed.At(i).copies
-		if o := p.origin(p.committed.At(i).Batch); o != nil {
-			copies = o.copies // also replicas that got the batch after it was committed
-		}
-		if n := bits.OnesCount64(copies & crashed); n < p.needed() {
-			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have crashed, and at least %d must", n, p.needed()), false
-		}
-	}
-	return "", true
-}
-
-// resolve determines two things after the metadata batch of an unclean election was applied: whether a
-// member of the previous ISR or ELR was alive, and whether any member was left. A broker that
-// registered in this batch after an unclean shutdown was removed from both.
-func (c *Checker) resolve(p *partition) {
-	if !p.unresolved {
-		return
-	}
-	p.unresolved, p.alive = false, -1
-	for _, m := range p.before {
-		if has(p.electable, m) && c.mayLead(p, m) {
-			p.alive = m
-		}
-		n := c.node(m)
-		if b := &c.nodes[n]; !b.doubtful || p.rep(n).admitted == b.epoch {
-			p.lastKnown = false
-		}
-	}
-}
-
-// mayLead reports whether the controller can elect a broker as leader.
-func (c *Checker) mayLead(p *partition, id int32) bool {
-	b := c.broker(id)
-	return b != nil && has(p.reg.replicas, id) && b.registered && !b.fenced && !b.stopping && !b.lacks(&p.reg)
-}
-
-// lacks reports whether the log directory with the broker's replica has failed. Then it cannot lead
-// (KIP-858).
-func (b *node) lacks(reg *registration) bool {
-	i := slices.Index(reg.replicas, b.id)
-	if i < 0 || i >= len(reg.dirs) || len(b.dirs) == 0 {
-		return false
-	}
-	dir := reg.dirs[i]
-	if unassigned := dir == [16]byte{}; unassigned {
-		return false
-	}
-	return !slices.Contains(b.dirs, dir)
 }
 
 func (c *Checker) broker(id int32) *node {

@@ -15,8 +15,9 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	if c.followed.p != nil {
 		c.endFollowed()
 	}
-	if c.now = e.At; c.disabled != "" {
-		return // the checker has not followed the logs since it was disabled
+	c.now = e.At
+	if c.firstFault.kind == 0 && e.Disturbs() {
+		c.firstFault = faultOf(e)
 	}
 	c.subject = subject{node: e.Node}
 	defer func() { c.subject = subject{} }()
@@ -93,7 +94,7 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 			continue
 		}
 		if dir == bytes.MetadataDir {
-			c.meta.removeLost(c.meta.rep(n), from)
+			c.meta.removeLost(c.meta.rep(n), from, e)
 		} else if p != nil {
 			switch e.Kind {
 			case checks.PowerFail:
@@ -103,7 +104,7 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 			case checks.Wipe:
 				p.rep(n).clearDamage()
 			}
-			p.removeLost(p.rep(n), from)
+			p.removeLost(p.rep(n), from, e)
 		}
 	}
 }
@@ -149,15 +150,12 @@ func hitsMetadata(e *checks.FaultEvent) bool {
 }
 
 // removeLost removes from a replica's reference log what a power failure has removed.
-func (l *logModel) removeLost(r *replica, from int64) {
+func (l *logModel) removeLost(r *replica, from int64, e *checks.FaultEvent) {
 	r.pending = min(r.pending, from)
 	if from >= r.end {
 		return // the bytes were written, but the broker had not reported the append
 	}
-	if !r.lossy {
-		r.lossy, r.lost, r.lostEnd = true, never, 0
-	}
-	r.lost, r.lostEnd = min(r.lost, from), max(r.lostEnd, r.end)
+	r.lose(from, faultOf(e))
 	l.truncateLog(r, from)
 }
 
@@ -201,6 +199,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 			if old.lossy && old.wiped {
 				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
 				r.crashed, r.lossy, r.wiped, r.lost, r.lostEnd = true, true, true, old.lost, old.lostEnd
+				r.lostBy = old.lostBy
 			}
 		}
 		r.begun = c.nodes[n].applied
@@ -272,6 +271,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	*r = replica{
 		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		damages: r.damages, droppedDamages: r.droppedDamages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
+		lostBy: r.lostBy, corruptedBy: r.corruptedBy,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}
 	for _, b := range found {

@@ -13,7 +13,7 @@ import (
 // checkProducerSnapshots checks W27 for the newest producer snapshot of each replica. W16 checks only the snapshots
 // that a broker loads.
 func (c *Checker) checkProducerSnapshots() {
-	if c.disk == nil || c.disabled != "" {
+	if c.disk == nil || c.muted {
 		return
 	}
 	for _, p := range c.parts {

@@ -20,7 +20,7 @@ type StoredFile struct {
 
 // OnStored checks W23: what the file promises is true now. It checks only the entries that have changed.
 func (c *Checker) OnStored(f *StoredFile) {
-	if c.now = f.At; c.disabled != "" {
+	if c.now = f.At; c.muted {
 		return
 	}
 	c.subject = subject{node: f.Node}

@@ -65,7 +65,7 @@ func (c *Checker) checkTxnProgress() {
 // or its deadline has passed.
 func (c *Checker) Waits() bool {
 	t, _, since := c.oldestTxnStep()
-	return c.disabled == "" && (c.requestWaits() || t != nil && (c.now > since.Add(deadlineSlack) || t.touched < c.healed))
+	return !c.muted && (c.requestWaits() || t != nil && (c.now > since.Add(deadlineSlack) || t.touched < c.healed))
 }
 
 // oldestTxnStep returns the transactional id whose coordinator has had a step to do for the longest time; nil if there is none.

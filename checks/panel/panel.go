@@ -51,6 +51,9 @@ func New(cfg checks.Config) *Panel {
 // of a log that the engine has not read.
 func (p *Panel) ReadFrom(d checks.Disk) { p.invariants.ReadFrom(d) }
 
+// Mute ends the checks of facts. The panel still needs the facts, to decide which losses are allowed.
+func (p *Panel) Mute() { p.invariants.Mute() }
+
 // AddAccess adds the checker of access. The caller gives it the facts and the responses.
 func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
 
@@ -89,9 +92,7 @@ func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
 }
 
 // BeforeFileChange must be called before a node truncates, removes or renames a file.
-func (p *Panel) BeforeFileChange(node int32, path string, d checks.Disk) {
-	p.losses.BeforeFileChange(node, path, d)
-}
+func (p *Panel) BeforeFileChange(path string, d checks.Disk) { p.losses.BeforeFileChange(path, d) }
 
 // OnStored must be called before a small file beside the logs gets its final name.
 func (p *Panel) OnStored(f *invariant.StoredFile) { p.invariants.OnStored(f) }
@@ -222,7 +223,7 @@ func (p *Panel) End(e End) *Report {
 	if !e.NoSearch {
 		p.invariants.AtEnd(e.At)
 	}
-	losses := p.losses.Losses(e.Disk)
+	losses := p.losses.Losses(p.invariants.Losses(), e.Disk)
 	losses.Names = p.invariants.Topics()
 	ends, unmarked := append(losses.Ends(), p.invariants.DivergentLeaders()...), p.unmarked(losses)
 	e.History = txns.WithoutUnreliableAcks(e.History, losses.Name, ends)

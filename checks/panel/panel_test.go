@@ -12,6 +12,7 @@ import (
 	"trial/checks/internal/histest"
 	"trial/checks/liveness"
 	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/view"
 )
 
@@ -108,39 +109,29 @@ func TestAllCheckersReport(t *testing.T) {
 	}
 }
 
+// The last in-sync replica loses a committed record and leads again. The checkers of histories accept that only if W2 does.
 func TestHistoryCheckersGetTheAllowedLosses(t *testing.T) {
-	for _, both := range []bool{true, false} {
+	for _, copies := range []int32{2, 1} {
 		s := newScene()
-		if !both { // only n1 has the second record
-			for n := int32(2); n <= 3; n++ {
-				s.disk.Put(n, "t-0", bytestest.Batch(0, 0, []byte("a")))
-			}
+		s.p.Mute()
+		batches := []view.Batch{{}, {Base: 1, Last: 1}}
+		for n := engine.NodeID(1); n <= engine.NodeID(copies); n++ {
+			s.p.OnFact(1, n, 1, view.LogOpened{TP: tp, End: 2, Batches: batches})
 		}
-		before := s.disk[1][bytestest.Path("t-0")]
-		s.disk.Put(1, "t-0", bytestest.Batch(0, 0, []byte("a")))
-		s.p.OnFault(&checks.FaultEvent{Kind: checks.PowerFail, Node: 1, Seq: 3, Lost: []checks.FileLoss{
-			{Path: bytestest.Path("t-0"), Before: before, After: s.disk[1][bytestest.Path("t-0")]},
-		}}, s.disk)
-		for n := int32(1); n <= 3; n++ {
-			meta := slices.Concat(s.disk[n][bytestest.Path(bytes.MetadataDir)],
-				bytestest.Batch(5, 1, bytestest.PartitionChange(histest.Topic, 0, []int32{1}, -1)),
-				bytestest.Batch(6, 1, bytestest.PartitionChange(histest.Topic, 0, []int32{1}, 1)),
-				bytestest.Batch(7, 1, bytestest.PartitionChange(histest.Topic, 0, []int32{1, 2, 3}, -2)))
-			s.disk.Put(n, bytes.MetadataDir, meta)
-			s.disk.Put(n, "t-0", bytestest.Batch(0, 0, []byte("a")), bytestest.Batch(1, 2, []byte("c")))
-		}
+		s.p.OnFact(2, 1, 1, view.HWMoved{TP: tp, To: 2, End: 2, Leader: true})
+		path, first := bytestest.Path("t-0"), bytestest.Batch(0, 0, []byte("a"))
+		s.p.OnFault(&checks.FaultEvent{At: 3, Kind: checks.PowerFail, Node: 1, Seq: 3, Lost: []checks.FileLoss{{Path: path, Before: s.disk[1][path], After: first}}}, s.disk)
+		s.p.OnFact(4, 1, 2, view.LogOpened{TP: tp, End: 1, Batches: batches[:1]})
+		s.p.OnFact(5, 1, 2, view.BecameLeader{TP: tp, LeaderEpoch: 2, Start: 1, ISR: []int32{1}})
 		s.h.Sent(histest.ID(2, 1), histest.All, 1)
 		s.h.Dump(histest.At(histest.ID(1, 1), 0), histest.At(histest.ID(2, 1), 2))
 		r := s.end()
 		got := rules(t, r)
-		for _, e := range r.Losses.Entries {
-			t.Log(e)
-		}
-		if both && (got != nil || len(r.Losses.Entries) != 1 || len(r.Allowed) != 1 || r.Allowed[0].Case != "C1") {
+		if copies == 2 && (got != nil || len(r.Losses.Entries) != 1 || len(r.Allowed) != 1 || r.Allowed[0].Case != "C1") {
 			t.Errorf("broken rules %v, allowed %+v", got, r.Allowed)
 		}
-		if !both && !slices.Contains(got, "L3") {
-			t.Errorf("broken rules %v although the record never had enough copies", got)
+		if copies == 1 && (!slices.Contains(got, "L3") || slices.Contains(got, "W2")) {
+			t.Errorf("broken rules %v, although the record never had enough copies and W2 is muted", got)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (p *Panel) txnsAndGroups(e *End, losses *allowedloss.Losses, ends []checks.
 // MayLackMarkers reports whether an allowed loss may have removed markers or decisions of coordinators.
 // Then a transaction may stay open forever, and block its producer and read_committed consumers.
 func (p *Panel) MayLackMarkers(d checks.Disk) bool {
-	losses := p.losses.Losses(d)
+	losses := p.losses.Losses(p.invariants.Losses(), d)
 	return len(losses.Entries) > 0 || losses.QuorumDataLoss != nil || !p.coordinated(&End{Disk: d}, losses)
 }
 

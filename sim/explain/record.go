@@ -37,11 +37,12 @@ type life struct {
 	done   *history.Event // the result that the producer got; nil without one
 	offset int64          // -1 if it is in no log
 	leader int32          // that appended it
+	epoch  int32          // in which leader epoch
 	added  clock.Instant  // when
 	gone   clock.Instant  // when a log without it replaced that of its leader; 0 if it stayed
+	next   int32          // the first later leader without it; 0 if there is none
 
 	deleted bool // by retention or DeleteRecords
-	loss    loss // of an acknowledged record
 }
 
 // Record tells the story of a record, from its producer to its consumers.
@@ -54,10 +55,8 @@ func Record(r *recording.Recording, id history.RecordID) (Story, error) {
 	l.replicated()
 	l.read()
 	l.copied()
-	if l.lost() {
-		l.loss = l.findLoss()
-	}
-	s := Story{Tone: Kept, Headline: l.fate(), Partition: l.part.name, Offset: l.offset, Record: id, Steps: l.chosen(mostLines - 2)}
+	s := Story{Tone: Kept, Headline: l.fate(), Partition: l.part.name, Offset: l.offset, Record: id}
+	s.Steps = l.chosen(mostLines - 2) // after fate, which adds steps
 	if l.lost() {
 		s.Tone = Allowed
 		if slices.ContainsFunc(r.Result.Violations, func(v checks.Violation) bool { return v.Record == id }) {
@@ -93,7 +92,7 @@ func follow(r *recording.Recording, id history.RecordID) *life {
 		for i := range r.Facts {
 			a, ok := r.Facts[i].Fact.(view.Appended)
 			if ok && a.AsLeader && r.Facts[i].At >= since && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP) {
-				l.leader, l.added = int32(r.Facts[i].Node), r.Facts[i].At
+				l.leader, l.epoch, l.added = int32(r.Facts[i].Node), a.LeaderEpoch, r.Facts[i].At
 				break
 			}
 		}
@@ -178,10 +177,19 @@ func (l *life) copies() string {
 	if l.leader == 0 {
 		return ""
 	}
+	has := l.holders(l.done.At)
+	if len(has) == 1 {
+		return fmt.Sprintf(". At that time only n%d had it", l.leader)
+	}
+	return fmt.Sprintf(". At that time %s had it", brokers(has))
+}
+
+// holders returns the replicas that have appended the record until a time, sorted.
+func (l *life) holders(until clock.Instant) []int32 {
 	has := []int32{l.leader}
 	for i := range l.r.Facts {
 		f := &l.r.Facts[i]
-		if f.At > l.done.At {
+		if f.At > until {
 			break
 		}
 		if a, ok := f.Fact.(view.Appended); ok && !a.AsLeader && f.At >= l.added && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP) && !slices.Contains(has, int32(f.Node)) {
@@ -189,10 +197,7 @@ func (l *life) copies() string {
 		}
 	}
 	slices.Sort(has)
-	if len(has) == 1 {
-		return fmt.Sprintf(". At that time only n%d had it", l.leader)
-	}
-	return fmt.Sprintf(". At that time %s had it", brokers(has))
+	return has
 }
 
 func acksName(acks int8) string {

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -23,6 +24,7 @@ func (l *life) replicated() {
 		switch f := x.Fact.(type) {
 		case view.BecameLeader:
 			if l.part.is(&f.TP) && f.Start <= l.offset {
+				l.next = cmp.Or(l.next, int32(x.Node))
 				if l.gone == 0 {
 					l.gone = x.At
 				}

@@ -35,11 +35,6 @@ func Timed(base int64, epoch int32, ms ...int64) []byte {
 	return build(base, epoch, 0, ms, make([][]byte, len(ms)))
 }
 
-// At is Batch with the same timestamp for all records.
-func At(ms, base int64, epoch int32, values ...[]byte) []byte {
-	return build(base, epoch, 0, slices.Repeat([]int64{ms}, len(values)), values)
-}
-
 func build(base int64, epoch int32, attributes int16, ms []int64, values [][]byte) []byte {
 	if len(ms) == 0 {
 		ms = []int64{0}
@@ -180,12 +175,6 @@ func RegisterBroker(id int32, epoch int64, fenced bool) []byte {
 		f = 1
 	}
 	return append(b, f, 0, 0)
-}
-
-// FenceBroker returns a BrokerRegistrationChangeRecord: 1 fences, -1 unfences.
-func FenceBroker(id int32, epoch int64, fence int8) []byte {
-	b := binary.BigEndian.AppendUint64(i32(frame(17, 1), id), uint64(epoch))
-	return append(b, 1, 0, 1, byte(fence))
 }
 
 // EligibleChange returns a PartitionChangeRecord that sets ISR, leader and ELR, but not the leader

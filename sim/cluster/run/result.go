@@ -51,19 +51,20 @@ type Result struct {
 	Void    string   // why the white-box checks were disabled before the end; "" if they were not
 	Missed  []string // skipped faults that have a trigger, and actions without effect, with the reason
 
-	Losses      []LossLine       // descriptions of the allowed losses that occurred
-	Allowed     []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
-	Ledger      []string         // losses that the configuration allows after these faults, with the reason
-	LossesIn    []PartitionLoss  // those of them that occurred, by partition; unclean elections only with RunOptions.Availability
-	Commits     []Outage         // for each client of RunOptions.Commits, its coordinator and the longest time without a commit (Write)
-	Outages     []Outage         // for each partition, how long it could not be written or read
-	Evaluations []checks.Evaluation
-	Probes      []Probe
-	Elections   int64 // leader changes of partitions
-	ISRChanges  int64
-	Handled     Handled       // counts of the first consumer group, if there is one
-	Restricted  []Restriction // clients that were denied or throttled
-	Recoveries  []Recovery    // times without a leader after crashes of leaders, in the order of their end
+	Losses        []LossLine       // descriptions of the allowed losses that occurred
+	Allowed       []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
+	Ledger        []string         // losses that the configuration allows after these faults, with the reason
+	AllowedLosses []checks.Loss    // the same losses, as values
+	LossesIn      []PartitionLoss  // those of them that occurred, by partition
+	Commits       []Outage         // for each client of RunOptions.Commits, its coordinator and the longest time without a commit (Write)
+	Outages       []Outage         // for each partition, how long it could not be written or read
+	Evaluations   []checks.Evaluation
+	Probes        []Probe
+	Elections     int64 // leader changes of partitions
+	ISRChanges    int64
+	Handled       Handled       // counts of the first consumer group, if there is one
+	Restricted    []Restriction // clients that were denied or throttled
+	Recoveries    []Recovery    // times without a leader after crashes of leaders, in the order of their end
 }
 
 // LossLine describes an allowed loss, with the number of lost records.

@@ -30,7 +30,8 @@ import (
 // that BlackBox and Until change when it ends.
 type RunOptions struct {
 	// BlackBox disables the checkers that read the state of brokers and disks (W and C rules). So
-	// the run continues where a violation of such a rule would have ended it.
+	// the run continues where a violation of such a rule would have ended it. Facts still decide which losses
+	// are allowed.
 	BlackBox bool
 	Trace    io.Writer // one line for each event and fact
 	Until    int64     // stop after this number of events; 0 for no limit
@@ -103,7 +104,6 @@ type run struct {
 	failovers    failovers
 	watch        watch
 	avail        availabilityLog
-	rollbacks    rollbacks // with RunOptions.Availability
 	inj          *faults.Injector
 	phase        string
 	lateRequests []checks.LateRequest
@@ -190,13 +190,15 @@ func newRun(p plan.Plan, o RunOptions) *run {
 			o.OnHistory(*e)
 		}
 	}
-	r.EachVolume(func(node engine.NodeID, vol *simdisk.Volume) {
+	r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) {
 		vol.OnCut(func(path string) {
 			r.KeepMetadata(vol, path)
-			r.panel.BeforeFileChange(int32(node), path, r.Disks())
+			r.panel.BeforeFileChange(path, r.Disks())
 		})
 	})
-	if !o.BlackBox {
+	if o.BlackBox {
+		r.panel.Mute()
+	} else {
 		r.BeforeRename = r.beforeRename
 	}
 	r.watch = newWatch(r.Cluster, r.panel)
@@ -223,14 +225,10 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 		if f, late := f.(history.AckedLate); late {
 			r.watch.ackedLate(at, int32(node), f)
 		}
-		if !r.o.BlackBox {
-			r.panel.OnClientFact(at, f)
-		}
+		r.panel.OnClientFact(at, f)
 		return
 	}
-	if _, leftOut := f.(view.TxnMarkerLeftOut); leftOut || !r.o.BlackBox { // black-box checks need this fact, too: histories do not show why a marker is missing
-		r.panel.OnFact(at, node, inc, f)
-	}
+	r.panel.OnFact(at, node, inc, f)
 	if r.audit != nil {
 		r.audit.OnFact(node, inc, f)
 	}
@@ -239,9 +237,6 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	}
 	if f, proposed := f.(view.ISRProposed); proposed {
 		r.OnISRProposed(f)
-	}
-	if r.o.Availability {
-		r.rollbacks.fact(f)
 	}
 	r.failovers.fact(at, f)
 	r.Triggers.OnFact(node, f)
@@ -270,12 +265,7 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 
 // onLentFact handles the facts that each batch causes. Most runs need no copy of them.
 func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact) {
-	if !r.o.BlackBox {
-		r.panel.OnFact(at, node, inc, f.Fact)
-	}
-	if r.o.Availability {
-		r.rollbacks.fact(f.Fact)
-	}
+	r.panel.OnFact(at, node, inc, f.Fact)
 	r.Triggers.OnLentFact(node, f)
 	if r.o.OnFact != nil {
 		r.o.OnFact(at, node, inc, f.Copy())

@@ -62,10 +62,14 @@ func (r *Result) addAllowed(report *panel.Report) {
 	if f := report.Losses.QuorumDataLoss; f != nil {
 		r.Forgot = f.String()
 	}
-	for _, e := range report.Losses.Entries {
+	r.AllowedLosses = report.Losses.Entries
+	for _, e := range r.AllowedLosses {
 		r.Ledger = append(r.Ledger, e.String())
+		if e.Case == "D" && e.Offset >= e.Committed {
+			continue // the winner of the unclean election had all committed records
+		}
 		topic, partition := plan.SplitPartition(e.Name)
-		r.LossesIn = append(r.LossesIn, PartitionLoss{topic, partition, e.Case, e.Copies})
+		r.LossesIn = append(r.LossesIn, PartitionLoss{topic, partition, e.Case, e.Holders})
 	}
 	r.Allowed = report.Allowed
 	for _, a := range report.Allowed {

@@ -49,7 +49,6 @@ func (r *run) result() Result {
 	r.avail.addStates(res.Outages)
 	r.avail.addStates(res.Commits)
 	res.addAllowed(report)
-	res.LossesIn = r.rollbacks.confirm(res.LossesIn)
 	if !r.outsideBudget {
 		res.checkBudget(r.Now())
 	}

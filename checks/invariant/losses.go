@@ -1,0 +1,138 @@
+package invariant
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"trial/checks"
+	"trial/clock"
+)
+
+// fault is an event of the fault log.
+type fault struct {
+	kind checks.FaultKind // 0: none
+	at   clock.Instant
+	seq  int64
+}
+
+func faultOf(e *checks.FaultEvent) fault { return fault{e.Kind, e.At, e.Seq} }
+
+// lose notes that a fault has cost the replica its records from an offset on.
+func (r *replica) lose(from int64, by fault) {
+	if !r.lossy {
+		r.lossy, r.lost, r.lostEnd = true, never, 0
+	}
+	if from < r.lost {
+		r.lost, r.lostBy = from, by
+	}
+	r.lostEnd = max(r.lostEnd, r.end)
+}
+
+// Losses returns the allowed losses so far, in the order of their elections. The caller must not change them.
+func (c *Checker) Losses() []checks.Loss {
+	if c.firstFault.kind == 0 {
+		return nil // a run without faults must lose nothing, whatever the facts report
+	}
+	return c.losses
+}
+
+// allow records the loss of the committed records that a new leader lacks, and names its case. Call it before the
+// era ends.
+func (c *Checker) allow(n int, p *partition, epoch int32) {
+	r := p.rep(n)
+	l := c.newLoss(n, p, epoch)
+	switch unclean := p.unclean(epoch); {
+	case unclean && p.topic.Unclean:
+		byUncleanElection(&l)
+		l.Unclean = !p.lastKnown
+		l.Cause += fmt.Sprintf(" when no member of the ISR %v was alive", p.before)
+	case !unclean && c.cfg.ELR && r.eligibleEarly:
+		l.Case, l.Settings = "N", "min.insync.replicas was raised"
+		l.Cause = fmt.Sprintf("n%d was elected from the ELR in leader epoch %d. When it joined the ELR, min.insync.replicas had been raised, and the leader did not have the new value yet",
+			l.Leader, epoch)
+	default:
+		as := "the last in-sync replica"
+		if c.cfg.ELR {
+			as = "the last known leader, because ISR and ELR were empty"
+		}
+		l.Case, l.FromSeq, l.Ranges = c.caseOf(p, r), r.lostBy.seq, []checks.Range{{From: r.match, To: p.trueHW}}
+		for i := p.committedAt(r.match); i < p.committed.Len(); i++ {
+			had := bits.OnesCount64(p.holders(i))
+			l.Holders = min(cmp.Or(l.Holders, had), had)
+		}
+		l.Cause = fmt.Sprintf("n%d lost offsets [%d,%d) in a %s at %v and became leader again in leader epoch %d as %s",
+			l.Leader, r.lost, r.lostEnd, lossWords[r.lostBy.kind], r.lostBy.at, epoch, as)
+		l.Settings = fmt.Sprintf("min.insync.replicas=%d, %d replicas, no flush after each message", c.lowestMinISR(p), len(p.reg.replicas))
+	}
+	c.losses = append(c.losses, l)
+}
+
+var lossWords = map[checks.FaultKind]string{
+	checks.PowerFail: "power failure", checks.Corrupt: "corruption", checks.Wipe: "replaced volume (a new pod or disk, empty)",
+}
+
+// newLoss returns a loss without a case.
+func (c *Checker) newLoss(n int, p *partition, epoch int32) checks.Loss {
+	l := checks.Loss{
+		EraEnd: checks.EraEnd{Part: p.part(), Epoch: epoch, Offset: p.rep(n).match, FromSeq: c.firstFault.seq},
+		Name:   p.name, At: c.now, Leader: c.id(n), Committed: p.trueHW,
+	}
+	for i := range p.reps {
+		switch r := &p.reps[i]; {
+		case r.lossy:
+			l.Copies = append(l.Copies, checks.Copy{Node: c.id(i), End: r.match, Lost: checks.Range{From: r.lost, To: r.lostEnd}, By: r.lostBy.kind})
+		case r.seen:
+			l.Copies = append(l.Copies, checks.Copy{Node: c.id(i), End: r.match})
+		}
+	}
+	slices.SortStableFunc(l.Copies, func(a, b checks.Copy) int { return cmp.Compare(a.Node, b.Node) })
+	return l
+}
+
+func byUncleanElection(l *checks.Loss) {
+	l.Case, l.Unclean, l.Settings = "D", true, "unclean.leader.election.enable=true"
+	l.Cause = fmt.Sprintf("n%d was elected uncleanly in leader epoch %d", l.Leader, l.Epoch)
+}
+
+// caseOf returns the case of a leader that has lost records. It is E if every replica has lost them, and C1 if one
+// still has any.
+func (c *Checker) caseOf(p *partition, r *replica) string {
+	switch {
+	case r.lostBy.kind == checks.Corrupt:
+		return "F"
+	case r.lostBy.kind == checks.Wipe:
+		return "W"
+	case c.cfg.ELR:
+		return "C2"
+	case c.lowestMinISR(p) == 1:
+		return "C3"
+	case slices.ContainsFunc(p.reps, func(o replica) bool { return o.match > r.match }):
+		return "C1"
+	}
+	return "E"
+}
+
+// allowLateLeader handles a broker that applies its unclean election after a later leader has ended the era. The broker
+// may be the only member of its ISR, and commit records at the end of its own log. These are lost, too.
+func (c *Checker) allowLateLeader(n int, p *partition, epoch int32) {
+	var next *checks.Loss // the loss that has ended its era
+	decided := int32(-1)  // the elections up to this epoch have their losses
+	for i := range c.losses {
+		switch l := &c.losses[i]; {
+		case l.Part != p.part():
+		case l.Epoch <= epoch:
+			decided = max(decided, l.Epoch)
+		case next == nil || l.Epoch < next.Epoch:
+			next = l
+		}
+	}
+	if next == nil || next.Case != "D" || !slices.ContainsFunc(p.uncleanEpochs, func(e int32) bool { return decided < e && e <= epoch }) {
+		return
+	}
+	l := c.newLoss(n, p, epoch)
+	byUncleanElection(&l)
+	next.Offset = min(next.Offset, l.Offset)
+	c.losses = append(c.losses, l)
+}
