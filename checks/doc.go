@@ -4,7 +4,7 @@
 // The checkers are in the packages below: partlog (L rules), linear (linearizability), txns (T rules),
 // groups (G rules), invariant (W rules), converge (C rules) and liveness (V rules). Package invariant
 // also decides which losses are allowed, and allowedloss adds those that only the disks show. Package bytes decodes files
-// independently of the engine, and panel runs all checkers.
+// independently of the engine, blackbox runs the checkers of histories, and panel runs all checkers.
 //
 // # Invariants
 //

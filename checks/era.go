@@ -2,6 +2,7 @@ package checks
 
 import (
 	"math"
+	"slices"
 
 	"trial/checks/history"
 )
@@ -27,6 +28,8 @@ type EraEnd struct {
 // Range is the offsets from From up to, but without, To.
 type Range struct{ From, To int64 }
 
+func (r Range) has(offset int64) bool { return r.From <= offset && offset < r.To }
+
 // Interim reports whether an epoch lies between Epoch and Until.
 //
 // Deprecated: see Until.
@@ -34,18 +37,12 @@ func (c *EraEnd) Interim(epoch int32) bool { return c.Epoch <= epoch && epoch < 
 
 // Covers reports whether the loss of offset o is allowed.
 func (c *EraEnd) Covers(o int64) bool {
-	if o < c.Offset {
-		return false
-	}
-	if c.Ranges == nil {
-		return true
-	}
-	for _, r := range c.Ranges {
-		if r.From <= o && o < r.To {
-			return true
-		}
-	}
-	return false
+	return o >= c.Offset && covers(c.Ranges, o)
+}
+
+// covers reports whether an offset is in one of the ranges. nil stands for all offsets.
+func covers(list []Range, offset int64) bool {
+	return list == nil || slices.ContainsFunc(list, func(r Range) bool { return r.has(offset) })
 }
 
 // Allowed counts outcomes that the configuration permits, for the summary of the run.

@@ -16,14 +16,4 @@ type Unmarked struct {
 }
 
 // Covers reports whether the record at offset belongs to one of the transactions.
-func (u *Unmarked) Covers(offset int64) bool {
-	if u.Ranges == nil {
-		return true
-	}
-	for _, r := range u.Ranges {
-		if r.From <= offset && offset < r.To {
-			return true
-		}
-	}
-	return false
-}
+func (u *Unmarked) Covers(offset int64) bool { return covers(u.Ranges, offset) }

@@ -70,25 +70,6 @@ func (l *Tracker) damaged(e *checks.FaultEvent) {
 	}
 }
 
-// DamagedBatch reports whether a fault had damaged the batch at an offset of a partition, on any disk,
-// before the history event seq.
-func (l *Tracker) DamagedBatch(dir string, offset, seq int64) bool {
-	return slices.ContainsFunc(l.damages, func(h damage) bool {
-		return h.dir == dir && h.seq <= seq && h.hit.From <= offset && offset < h.hit.To
-	})
-}
-
-// MisplacedBatch reports whether a fault had moved a batch to this offset of a partition before the
-// history event seq. The checksum of such a batch is still valid.
-func (l *Tracker) MisplacedBatch(dir string, offset, seq int64) bool {
-	return slices.ContainsFunc(l.damages, func(h damage) bool {
-		return h.dir == dir && h.seq <= seq && h.misplaced.From <= offset && offset < h.misplaced.To
-	})
-}
-
-// AnyDamage reports whether a fault has corrupted a file.
-func (l *Tracker) AnyDamage() bool { return len(l.damages) > 0 }
-
 // Stuck reports whether damage in the log of a partition's leader stops replication: no other replica
 // has the records after it, and followers cannot fetch them (case F). Only the last damage counts,
 // because a follower that has passed earlier damage stops there.

@@ -38,7 +38,7 @@ func TestDamageAfterOtherDamage(t *testing.T) {
 		w.fault(checks.FaultEvent{Kind: checks.Corrupt, Node: 1, Lost: []checks.FileLoss{{Path: path, Before: before, After: after}}})
 	}
 	for o := range int64(4) {
-		if got, want := w.log.DamagedBatch("t-0", o, 100), o%2 == 1; got != want {
+		if got, want := w.allowances().Damaged("t-0", o, 100), o%2 == 1; got != want {
 			t.Errorf("offset %d was hit: %v, want %v", o, got, want)
 		}
 	}

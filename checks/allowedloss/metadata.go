@@ -50,11 +50,6 @@ func (p *Partition) Name() string { return p.name }
 // Last returns the partition's final state.
 func (p *Partition) Last() *Change { return &p.Changes[len(p.Changes)-1] }
 
-// LeaderChanges counts the leader epochs after the first.
-func (p *Partition) LeaderChanges() int {
-	return int(p.Last().LeaderEpoch - p.Changes[0].LeaderEpoch)
-}
-
 // restore loads a snapshot, as if its last record contained everything.
 func (m *Metadata) restore(log bytes.Log, end int64) {
 	for i := range log.Batches {
@@ -167,6 +162,16 @@ func (m *Metadata) Partition(key checks.Part) *Partition {
 	return nil
 }
 
+// Named returns the partition that has a name at the end of the log.
+func (m *Metadata) Named(name bytes.NamedPartition) (checks.Part, bool) {
+	for i := range m.Partitions {
+		if p := &m.Partitions[i]; p.TopicName == name.Topic && p.Key.Partition == name.Partition && !m.Removed(p.Key.Topic) {
+			return p.Key, true
+		}
+	}
+	return checks.Part{}, false
+}
+
 // Name returns the name of a topic, or the first bytes of its id if it is unknown.
 func (m *Metadata) Name(id history.TopicID) string {
 	for i := range m.Topics {
@@ -185,12 +190,4 @@ func (m *Metadata) Removed(id history.TopicID) bool {
 		}
 	}
 	return false
-}
-
-// LeaderChanges counts the leader epochs of a partition after its first.
-func (m *Metadata) LeaderChanges(key checks.Part) int {
-	if p := m.Partition(key); p != nil {
-		return p.LeaderChanges()
-	}
-	return 0
 }

@@ -16,7 +16,6 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/history"
 )
 
 // Tracker follows the faults of a run.
@@ -35,9 +34,6 @@ type Tracker struct {
 
 // New returns a tracker for a run with this configuration.
 func New(cfg checks.Config) *Tracker { return &Tracker{cfg: cfg, emptied: map[string]bool{}} }
-
-// Faults returns the fault log so far, without the bytes.
-func (l *Tracker) Faults() []checks.FaultEvent { return l.faults }
 
 // OnFault handles one event of the fault log, in order. d shows the disks after it.
 func (l *Tracker) OnFault(e *checks.FaultEvent, d checks.Disk) {
@@ -75,33 +71,8 @@ type Losses struct {
 	Entries        []checks.Loss // by partition name and leader epoch
 	Metadata       *Metadata
 	QuorumDataLoss *QuorumDataLoss // set if committed metadata was lost
-	// Names are the topic names that brokers used, also of topics that are missing in the metadata.
-	Names map[history.TopicID]string
 
 	past []Partition // partitions that were lost with the metadata
-}
-
-// Partition returns the name of a partition, also of one that was lost with the metadata; "" if it
-// never existed.
-func (b *Losses) Partition(key checks.Part) string {
-	if p := b.Metadata.Partition(key); p != nil {
-		return p.Name()
-	}
-	for i := range b.past {
-		if b.past[i].Key == key {
-			return b.past[i].Name()
-		}
-	}
-	return ""
-}
-
-// Ends returns the ends of eras, for the checkers of histories.
-func (b *Losses) Ends() []checks.EraEnd {
-	ends := make([]checks.EraEnd, 0, len(b.Entries))
-	for i := range b.Entries {
-		ends = append(ends, b.Entries[i].EraEnd)
-	}
-	return ends
 }
 
 // Losses returns the allowed losses of a run: those of its elections, and case M if the disks show it.
@@ -128,18 +99,4 @@ func end(log []bytes.Batch) int64 {
 		return log[n-1].Last + 1
 	}
 	return 0
-}
-
-// Name returns the name of a topic, also of one that was lost with the metadata: its configuration
-// still applies to its records.
-func (b *Losses) Name(id history.TopicID) string {
-	if name, known := b.Names[id]; known {
-		return name
-	}
-	for i := range b.past {
-		if b.past[i].Key.Topic == id {
-			return b.past[i].TopicName
-		}
-	}
-	return b.Metadata.Name(id)
 }

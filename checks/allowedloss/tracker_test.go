@@ -6,11 +6,15 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
+	"trial/checks/history"
 	"trial/checks/internal/bytestest"
 	"trial/clock"
 )
 
-var id = [16]byte{1}
+var (
+	id = [16]byte{1}
+	t0 = checks.Part{Topic: id}
+)
 
 // simulation is the simulation of one test: brokers 1 to 3, and topic t with one partition on all
 // of them.
@@ -67,6 +71,13 @@ func (w *simulation) settle() *Losses {
 	return w.log.Losses(nil, w.disk)
 }
 
+// allowances returns what the tracker adds to empty allowances.
+func (w *simulation) allowances() *checks.Allowances {
+	a := &checks.Allowances{Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{}}
+	w.log.AddTo(a, w.settle(), w.disk)
+	return a
+}
+
 // leads changes the partition's leader and ISR.
 func (w *simulation) leads(leader int32, isr ...int32) {
 	w.records(bytestest.PartitionChange(id, 0, isr, leader))
@@ -84,11 +95,27 @@ func TestMetadataIsReplayedFromTheLongestLog(t *testing.T) {
 	if c := p.Last(); c.Leader != 2 || c.LeaderEpoch != 1 || c.PartitionEpoch != 2 || !slices.Equal(c.ISR, []int32{2, 3, 1}) {
 		t.Errorf("%+v", c)
 	}
-	if p.Name() != "t-0" || b.Metadata.LeaderChanges(p.Key) != 1 || b.Metadata.Removed(id) {
-		t.Errorf("%s, %d leader changes", p.Name(), b.Metadata.LeaderChanges(p.Key))
+	if p.Name() != "t-0" || len(p.epochs()) != 2 || b.Metadata.Removed(id) {
+		t.Errorf("%s, leader epochs %v", p.Name(), p.epochs())
 	}
 	w.records(bytestest.RemoveTopic(id))
 	if b = w.settle(); !b.Metadata.Removed(id) {
 		t.Error("the deletion of the topic is missing")
+	}
+}
+
+func TestAllowancesHaveTheLeadersOfEachPartition(t *testing.T) {
+	w := newSimulation(checks.Topic{Partitions: 2}) // the metadata has only the first one, and n1 leads it
+	w.leads(2, 2, 3)
+	w.leads(-2, 2)
+	w.leads(1, 1)
+	w.leads(-1, 1)
+	a := w.allowances()
+	want := []checks.LeaderEpoch{{Leader: 1}, {Epoch: 1, Leader: 2}, {Epoch: 2, Leader: 1, NonISR: true}, {Epoch: 3, Leader: -1}}
+	if k := a.Partitions[t0]; k.Missing || !slices.Equal(k.Epochs, want) || a.Name(t0) != "t-0" {
+		t.Errorf("%s: %+v, want the epochs %+v", a.Name(t0), k, want)
+	}
+	if !a.Partitions[checks.Part{Topic: id, Partition: 1}].Missing {
+		t.Error("the second partition is not marked as missing")
 	}
 }

@@ -36,6 +36,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -46,45 +47,20 @@ import (
 	"trial/clock"
 )
 
-// Input is the input of Check.
-type Input struct {
-	History *history.History
-	Config  checks.Config
-	// Names returns the name of a topic. Internal topics are recognised by their name.
-	Names func(history.TopicID) string
-	// Ends are the era ends from package allowedloss.
-	Ends []checks.EraEnd
-	// Removed reports whether the topic was deleted, according to the metadata log (case R).
-	Removed func(history.TopicID) bool
-	// Exists reports whether the metadata log has the partition. A topic that was deleted and created again may have
-	// fewer partitions than its configuration; nil: all exist.
-	Exists func(checks.Part) bool
-	// Faulty means that there was any fault. Calm is then the time at which all faults had ended, or 0
-	// if they never ended. It is not used without faults.
-	Faulty bool
-	Calm   clock.Instant
-	// Settle is how long a group may need to detect a missing member and to assign its partitions to
-	// other members: session timeout plus rebalance timeout. 0: G3 is not checked.
-	Settle clock.Duration
-	// Missed may be nil. It reports whether the partition was assigned to a member that had not received the assignment,
-	// at any time between from and to. This happens if the coordinator responds on a connection that the client has
-	// closed.
-	Missed func(group int32, k checks.Part, from, to clock.Instant) bool
-	// GenerationLost, if not 0, is when a coordinator first lacked an uncommitted generation that a member had received.
-	GenerationLost clock.Instant
-	// Kept, if not nil, returns the shortest time for which a group without members keeps its offsets.
-	// 0 means Kafka's default, one week.
-	Kept func(group int32) clock.Duration
-}
-
 const (
 	never = int64(-1)
 	open  = int64(math.MaxInt64) // comp of a commit that may still take effect
 )
 
 type checker struct {
-	in Input
-	r  rules
+	h      *history.History
+	a      *checks.Allowances
+	faulty bool
+	// settle is how long a group may need to detect a missing member and to assign its partitions to other members.
+	// 0: G3 is not checked.
+	settle clock.Duration
+
+	r rules
 
 	groups      []group
 	groupOf     map[int32]int32
@@ -182,25 +158,20 @@ type session struct {
 
 // Check checks the history and returns the findings. A history without groups has no findings and no
 // rules.
-func Check(in Input) *checks.Findings {
+func Check(h *history.History, a *checks.Allowances) *checks.Findings {
 	f := &checks.Findings{}
-	if !in.History.Has(history.Assigned) {
+	if !h.Has(history.Assigned) {
 		return f
 	}
-	if in.Names == nil {
-		in.Names = func(id history.TopicID) string { return fmt.Sprintf("%x", id[:4]) }
-	}
 	c := &checker{
-		in: in, r: rules{f.Rule("G2"), f.Rule("G3"), f.Rule("G4"), f.Rule("G5"), f.Rule("G6"), f.Rule("G7"), f.Rule("G10")},
+		h: h, a: a, faulty: a.Faulty(), settle: settleTime(a),
+		r:       rules{f.Rule("G2"), f.Rule("G3"), f.Rule("G4"), f.Rule("G5"), f.Rule("G6"), f.Rule("G7"), f.Rule("G10")},
 		groupOf: map[int32]int32{}, partitionOf: map[groupPartitionKey]int32{}, named: map[groupPartitionName][]int32{}, parts: map[checks.Part]*part{}, deleting: map[int64]checks.Part{}, members: map[memberKey]*member{},
 		owned: map[int32][]int32{}, started: map[int32]int64{}, requests: map[int64]commitRequest{}, txns: map[int64]*pending{},
 	}
-	c.lossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.GroupTopic })
-	c.txnLossAt = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.TxnTopic })
-	c.markersLost = slices.ContainsFunc(in.Ends, func(e checks.EraEnd) bool {
-		return in.Names(e.Topic) == checks.GroupTopic || in.Names(e.Topic) == checks.TxnTopic
-	})
-	for e := range in.History.All() {
+	c.lossAt, c.txnLossAt = a.TopicEndedFrom(checks.GroupTopic), a.TopicEndedFrom(checks.TxnTopic)
+	c.markersLost = min(c.lossAt, c.txnLossAt) < math.MaxInt64
+	for e := range h.All() {
 		c.onEvent(e)
 	}
 	for i := range c.partitions {
@@ -213,7 +184,7 @@ func Check(in Input) *checks.Findings {
 
 func (c *checker) onEvent(e *history.Event) {
 	c.at = e.At
-	if c.in.GenerationLost > 0 && e.At >= c.in.GenerationLost {
+	if c.a.GenerationLost > 0 && e.At >= c.a.GenerationLost {
 		c.lossAt = min(c.lossAt, e.Seq)
 	}
 	switch e.Kind {
@@ -255,7 +226,7 @@ func (c *checker) group(id int32) *group {
 	if !found {
 		i = int32(len(c.groups))
 		c.groupOf[id] = i
-		c.groups = append(c.groups, group{id: id, seq: never, renews: slices.Contains(c.in.Config.Migrating, id), statics: map[uint64]int32{}})
+		c.groups = append(c.groups, group{id: id, seq: never, renews: slices.Contains(c.a.Migrating, id), statics: map[uint64]int32{}})
 	}
 	return &c.groups[i]
 }
@@ -269,7 +240,7 @@ func (c *checker) partition(e *history.Event) int32 {
 		c.partitions = append(c.partitions, groupPartition{groupPartitionKey: key, seq: never, processing: processing{start: -1, again: never, noRepeats: true}})
 		g := c.group(e.Group)
 		g.partitions = append(g.partitions, i)
-		name := groupPartitionName{e.Group, c.in.Names(e.Topic), e.Partition}
+		name := groupPartitionName{e.Group, c.a.Topic(e.Topic).Name, e.Partition}
 		c.named[name] = append(c.named[name], i)
 	}
 	return i
@@ -279,8 +250,8 @@ func (c *checker) part(key checks.Part) *part {
 	p := c.parts[key]
 	if p == nil {
 		p = &part{
-			name:  fmt.Sprintf("%s-%d", c.in.Names(key.Topic), key.Partition),
-			ended: checks.EndedFrom(c.in.Ends, func(k checks.Part) bool { return k == key }),
+			name:  c.a.Name(key),
+			ended: checks.EndedFrom(c.a.Ends, func(k checks.Part) bool { return k == key }),
 		}
 		c.parts[key] = p
 	}
@@ -297,7 +268,7 @@ func (c *checker) session(id int32) *session {
 
 // onDump stores the final reads.
 func (c *checker) onDump(e *history.Event) {
-	if e.Committed || e.Bad != "" || e.Offset < 0 || e.Offset > 16*c.in.History.Len()+1<<20 {
+	if e.Committed || e.Bad != "" || e.Offset < 0 || e.Offset > 16*c.h.Len()+1<<20 {
 		return
 	}
 	d := &c.part(checks.Part{Topic: e.Topic, Partition: e.Partition}).logs[0]
@@ -318,17 +289,10 @@ func (c *checker) onDump(e *history.Event) {
 }
 
 func (c *checker) kept(group int32) clock.Duration {
-	if c.in.Kept != nil {
-		if d := c.in.Kept(group); d > 0 {
-			return d
-		}
-	}
-	return 7 * 24 * clock.Hour
+	return cmp.Or(c.a.OffsetsKept[group], 7*24*clock.Hour)
 }
 
-func (c *checker) removed(topic history.TopicID) bool {
-	return c.in.Removed != nil && c.in.Removed(topic)
-}
+func (c *checker) removed(topic history.TopicID) bool { return c.a.Topics[topic].Removed }
 
 // objects returns the names of an offset of a partition and of the group, for a violation.
 func (c *checker) objects(s *groupPartition, offset int64) []string {
@@ -336,8 +300,8 @@ func (c *checker) objects(s *groupPartition, offset int64) []string {
 }
 
 func (c *checker) event(seq int64) string {
-	if seq < 0 || seq >= c.in.History.Len() {
+	if seq < 0 || seq >= c.h.Len() {
 		return "never"
 	}
-	return partlog.Describe(c.in.History.At(seq))
+	return partlog.Describe(c.h.At(seq))
 }

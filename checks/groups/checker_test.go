@@ -19,6 +19,8 @@ var (
 	r2        = ID(1, 3)
 )
 
+var settlesInAMinute = checks.Timeouts{Group: clock.Minute - 1, Slack: 1}
+
 type testCase struct {
 	name    string
 	events  func(h *H)
@@ -29,7 +31,7 @@ type testCase struct {
 	kept    clock.Duration
 	topic   checks.Topic
 	deleted history.TopicID
-	missed  func(group int32, k checks.Part, from, to clock.Instant) bool
+	missed  []checks.MissedAssignment
 }
 
 func run(t *testing.T, s testCase) {
@@ -37,20 +39,20 @@ func run(t *testing.T, s testCase) {
 		h := New()
 		h.Group = 3
 		s.events(h)
-		in := Input{History: &h.History, Ends: s.ends, Faulty: s.faulty, Missed: s.missed, Settle: clock.Minute, Names: func(id history.TopicID) string {
-			if id == offsets.Topic {
-				return "__consumer_offsets"
-			}
-			if id == txnStates.Topic {
-				return checks.TxnTopic
-			}
-			return "t"
-		}}
-		in.Config.Default, in.Kept = s.topic, func(int32) clock.Duration { return s.kept }
-		if s.deleted != (history.TopicID{}) {
-			in.Removed = func(id history.TopicID) bool { return id == s.deleted }
+		s.topic.Name = "t"
+		in := &checks.Allowances{
+			Ends: s.ends, Missed: s.missed, Timeouts: settlesInAMinute, Default: s.topic, OffsetsKept: map[int32]clock.Duration{h.Group: s.kept},
+			Topics: map[history.TopicID]checks.KnownTopic{
+				offsets.Topic: {Topic: checks.Topic{Name: checks.GroupTopic}}, txnStates.Topic: {Topic: checks.Topic{Name: checks.TxnTopic}},
+			},
 		}
-		f := Check(in)
+		if s.faulty {
+			in.Faults = []checks.FaultEvent{{Kind: checks.Kill}}
+		}
+		if s.deleted != (history.TopicID{}) {
+			in.Topics[s.deleted] = checks.KnownTopic{Topic: s.topic, Removed: true}
+		}
+		f := Check(&h.History, in)
 		var rules []string
 		said := s.message == ""
 		for _, v := range f.Violations() {
@@ -149,8 +151,8 @@ func TestPartitionsWithoutAnOwner(t *testing.T) {
 	run(t, testCase{name: "the group is not idle", topic: two, events: work(clock.Second, 0)})
 	run(t, testCase{name: "there are faults", topic: two, faulty: true, events: work(2*clock.Minute, 0)})
 
-	missed := func(partition int32) func(int32, checks.Part, clock.Instant, clock.Instant) bool {
-		return func(_ int32, k checks.Part, _, _ clock.Instant) bool { return k.Partition == partition }
+	missed := func(partition int32) []checks.MissedAssignment {
+		return []checks.MissedAssignment{{Group: 3, Part: checks.Part{Topic: Topic, Partition: partition}, To: clock.Never}}
 	}
 	run(t, testCase{name: "its owner has missed the assignment", topic: two, missed: missed(1), events: work(2*clock.Minute, 0)})
 	run(t, testCase{name: "another assignment was missed", want: "G3", topic: two, missed: missed(0), events: work(2*clock.Minute, 0)})

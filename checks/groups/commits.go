@@ -117,7 +117,7 @@ func (c *checker) onCommitted(e *history.Event) {
 	case a.newer >= 0:
 		c.r.g5.FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
 			"group %d accepted offset %d of %s from client %d in generation %d, but the partition already had an owner in generation %d",
-			s.group, a.offset, c.part(s.part).name, e.Client, c.in.History.At(a.seq).Generation, c.in.History.At(a.newer).Generation)
+			s.group, a.offset, c.part(s.part).name, e.Client, c.h.At(a.seq).Generation, c.h.At(a.newer).Generation)
 	case a.fenced >= 0:
 		events[0] = c.event(a.fenced)
 		c.r.g5.FailWith(e.Seq, e.At, c.objects(s, a.offset), events,
@@ -136,7 +136,7 @@ func (c *checker) store(s *groupPartition, seq int64) {
 		if !c.mustKeep(g) {
 			g.keptSince = c.at
 		}
-		g.stored, g.latest = true, max(g.latest, c.in.History.At(seq).At)
+		g.stored, g.latest = true, max(g.latest, c.h.At(seq).At)
 	}
 }
 
@@ -192,7 +192,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	// a position that is truncated from the old topic to the new one can look like a move forward.
 	kept = kept || x.ready && e.Why == history.WhyTruncation && e.Offset > x.next && len(c.sameName(s)) > 1
 	// Retention deleted the records at the position; checks/partlog checks that. They may be back in the final log (case S).
-	expired := x.ready && e.Why == history.WhyReset && c.in.Config.Topic(c.in.Names(s.part.Topic)).Retention.Any()
+	expired := x.ready && e.Why == history.WhyReset && c.a.Topic(s.part.Topic).Retention.Any()
 	if kept || expired || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
 		s.skips = append(s.skips, skip{e.Seq, e.Offset})
 	}
@@ -260,7 +260,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	}
 	if last < 0 {
 		if r.final && r.offset >= 0 && !c.explainedByUnknown(s, r) {
-			e := c.in.History.At(r.to)
+			e := c.h.At(r.to)
 			c.r.g6.FailWith(e.Seq, e.At, c.objects(s, r.offset), []string{c.event(e.Seq)},
 				"group %d has committed offset %d of %s at the end, but no client committed it", s.group, r.offset, c.part(s.part).name)
 		}
@@ -273,9 +273,9 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	if r.none && done.unsettled {
 		return
 	}
-	e := c.in.History.At(r.to)
+	e := c.h.At(r.to)
 	events := []string{c.event(done.inv), c.event(done.comp), c.event(r.from), c.event(r.to)}
-	age := e.At.Sub(c.in.History.At(done.sent).At) // the retention time starts with the record
+	age := e.At.Sub(c.h.At(done.sent).At) // the retention time starts with the record
 	if !r.none && !r.final && age >= c.kept(s.group) {
 		return // the offset may have expired, so auto.offset.reset applies
 	}
@@ -320,7 +320,7 @@ func (c *checker) explainedByUnknown(s *groupPartition, r *read) bool {
 
 // sameName returns the partitions of all topics that had the name of this one.
 func (c *checker) sameName(s *groupPartition) []int32 {
-	return c.named[groupPartitionName{s.group, c.in.Names(s.part.Topic), s.part.Partition}]
+	return c.named[groupPartitionName{s.group, c.a.Topic(s.part.Topic).Name, s.part.Partition}]
 }
 
 // ownedDeleted reports whether a deleted topic with the same name was still assigned in this generation. The consumer

@@ -105,7 +105,7 @@ func (c *checker) onAssigned(e *history.Event) {
 
 // firstEventAt returns the first event at or after an instant, or else last.
 func (c *checker) firstEventAt(at clock.Instant, last int64) int64 {
-	return int64(sort.Search(int(last), func(i int) bool { return c.in.History.At(int64(i)).At >= at }))
+	return int64(sort.Search(int(last), func(i int) bool { return c.h.At(int64(i)).At >= at }))
 }
 
 // queriedAfter returns an event after which the member queried its committed offsets. Normally this is
@@ -145,7 +145,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 // knownAt returns the newest generation that a member had received at the given time.
 func (c *checker) knownAt(g *group, at clock.Instant) int32 {
 	for i := len(g.generations) - 1; i >= 0; i-- {
-		if c.in.History.At(g.generations[i].seq).At <= at {
+		if c.h.At(g.generations[i].seq).At <= at {
 			return g.generations[i].generation
 		}
 	}
@@ -203,7 +203,7 @@ func (c *checker) keptPartitions(e *history.Event) {
 func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *history.Event) {
 	// The group may have been deleted and created again between the two joins. Equal generation ids then belong to
 	// different generations.
-	first, second := min(e.Timestamp, c.in.History.At(o.seq).Timestamp), max(e.Timestamp, c.in.History.At(o.seq).Timestamp)
+	first, second := min(e.Timestamp, c.h.At(o.seq).Timestamp), max(e.Timestamp, c.h.At(o.seq).Timestamp)
 	if clock.Instant(first) < c.group(s.group).keptSince && clock.Duration(second-first) > shortestSession {
 		return
 	}
@@ -246,10 +246,10 @@ func (c *checker) checkComplete(g *group) {
 		}
 	}
 	since := g.changed
-	if c.in.Faulty {
-		since = max(since, c.in.Calm)
+	if c.faulty {
+		since = max(since, c.a.Recovered)
 	}
-	if g.reader == 0 || c.in.Settle == 0 || c.in.Faulty && c.in.Calm == 0 || c.at <= since.Add(c.in.Settle) {
+	if g.reader == 0 || c.settle == 0 || c.faulty && c.a.Recovered == 0 || c.at <= since.Add(c.settle) {
 		return
 	}
 	if g.transacts && c.markersLost {
@@ -278,9 +278,9 @@ func (c *checker) findUnassigned(g *group) int {
 			continue
 		}
 		topics = append(topics, s.part.Topic)
-		for n := range c.in.Config.Topic(c.in.Names(s.part.Topic)).Partitions {
+		for n := range c.a.Topic(s.part.Topic).Partitions {
 			key := groupPartitionKey{g.id, checks.Part{Topic: s.part.Topic, Partition: n}}
-			if c.in.Exists != nil && !c.in.Exists(key.part) || c.in.Missed != nil && c.in.Missed(g.id, key.part, c.at.Add(-c.in.Settle), c.at) {
+			if c.a.Partitions[key.part].Missing || c.missed(g.id, key.part) {
 				continue
 			}
 			if k, found := c.partitionOf[key]; !found || len(c.partitions[k].owners) == 0 {
@@ -290,6 +290,23 @@ func (c *checker) findUnassigned(g *group) int {
 		}
 	}
 	return len(topics)
+}
+
+// missed reports whether the owner of a partition has missed its assignment within the time that the group may need.
+func (c *checker) missed(group int32, k checks.Part) bool {
+	return slices.ContainsFunc(c.a.Missed, func(m checks.MissedAssignment) bool {
+		return m.Group == group && m.Part == k && m.From <= c.at && c.at.Add(-c.settle) <= m.To
+	})
+}
+
+// settleTime returns checker.settle. If __consumer_offsets lacks a marker (case T), a new owner may wait for its offset
+// without end.
+func settleTime(a *checks.Allowances) clock.Duration {
+	if slices.ContainsFunc(a.Unmarked, func(u checks.Unmarked) bool { return a.Topic(u.Topic).Name == checks.GroupTopic }) {
+		return 0
+	}
+	t := a.Timeouts.WithDefaults()
+	return t.Group + t.Slack
 }
 
 // shortestSession is the lowest group.min.session.timeout.ms in generated plans. A group is deleted only after its members have expired.

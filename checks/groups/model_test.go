@@ -9,7 +9,6 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	. "trial/checks/internal/histest"
-	"trial/clock"
 )
 
 func play(t *rapid.T) *Model {
@@ -17,9 +16,7 @@ func play(t *rapid.T) *Model {
 }
 
 func findings(h *history.History) *checks.Findings {
-	in := Input{History: h, Names: func(history.TopicID) string { return "t" }, Settle: clock.Minute}
-	in.Config.Default.Partitions = Inputs
-	return Check(in)
+	return Check(h, &checks.Allowances{Default: checks.Topic{Name: "t", Partitions: Inputs}, Timeouts: settlesInAMinute})
 }
 
 // No rule is violated on a correct history, and every rule is evaluated on some history.

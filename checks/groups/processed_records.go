@@ -26,7 +26,7 @@ type skip struct{ seq, to int64 }
 // it was delivered.
 func (c *checker) onProcessed(e *history.Event) {
 	x := c.session(e.Session)
-	if !x.ready || e.Offset < 0 || e.Offset > 16*c.in.History.Len()+1<<20 {
+	if !x.ready || e.Offset < 0 || e.Offset > 16*c.h.Len()+1<<20 {
 		return
 	}
 	s := &c.partitions[x.partition-1]
@@ -58,11 +58,11 @@ func (c *checker) onProcessed(e *history.Event) {
 // below it. Without faults and with noRepeats, no record was processed twice.
 func (c *checker) finishProcessing(s *groupPartition) {
 	p := c.part(s.part)
-	if !s.any || s.otherCommits || s.txnal || p.ended < c.in.History.Len() || s.start < 0 {
+	if !s.any || s.otherCommits || s.txnal || p.ended < c.h.Len() || s.start < 0 {
 		return
 	}
-	if s.again >= 0 && s.noRepeats && !c.in.Faulty {
-		e := c.in.History.At(s.again)
+	if s.again >= 0 && s.noRepeats && !c.faulty {
+		e := c.h.At(s.again)
 		c.r.g7.FailWith(e.Seq, e.At, c.objects(s, e.Offset), []string{c.event(s.done[e.Offset] - 1), c.event(e.Seq)},
 			"group %d processed the record in %s at offset %d twice, but there was no fault, and each owner had committed its offsets before it revoked the partition",
 			s.group, p.name, e.Offset)
@@ -83,7 +83,7 @@ func (c *checker) finishProcessing(s *groupPartition) {
 			if log.log[o] == 0 || p.mayBeDeleted(o, done.inv) || o < int64(len(s.done)) && s.done[o] != 0 && s.done[o] <= done.inv {
 				continue
 			}
-			e := c.in.History.At(done.inv)
+			e := c.h.At(done.inv)
 			c.r.g7.FailWith(e.Seq, e.At, c.objects(s, o), []string{c.event(e.Seq), c.event(c.done(s, o))},
 				"client %d committed offset %d of %s for group %d, but no member had processed %s at offset %d",
 				e.Client, done.offset, p.name, s.group, log.log[o].Name(), o)

@@ -30,10 +30,8 @@ package invariant
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/checks"
-	"trial/checks/history"
 	"trial/checks/internal/latetimers"
 	"trial/checks/removal"
 	"trial/clock"
@@ -69,8 +67,8 @@ type Checker struct {
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
 	assignments    missedAssignments
-	generationLost clock.Instant   // see GenerationLost
-	divergent      []checks.EraEnd // see DivergentLeaders
+	generationLost clock.Instant   // see noteLostGenerations
+	divergent      []checks.EraEnd // see noteDivergentLeader
 
 	followed followedHW
 	newISRs  []newISR
@@ -238,13 +236,15 @@ func (p *partition) member(id int32) bool {
 	return true
 }
 
-// Topics returns the names of all topics that brokers have had.
-func (c *Checker) Topics() map[history.TopicID]string {
-	names := map[history.TopicID]string{}
-	for key, p := range c.index { // unordered: it becomes a map
-		names[history.TopicID(key.id)] = strings.TrimSuffix(p.name, fmt.Sprintf("-%d", key.partition))
+// AddTo adds to the allowances what only facts show: the topics and partitions that brokers have had, and the
+// weaknesses of Kafka that the run has reached.
+func (c *Checker) AddTo(a *checks.Allowances) {
+	for _, p := range c.parts {
+		key := p.part()
+		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
+		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned}
 	}
-	return names
+	a.Ends, a.Missed, a.GenerationLost = append(a.Ends, c.divergent...), c.assignments.list(), c.generationLost
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.

@@ -88,6 +88,7 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 }
 
 // noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
+// It returns other records than the committed ones in that range (case S).
 func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
 	if r.differed > f.LogStart {
 		c.divergent = append(c.divergent, checks.EraEnd{
@@ -95,6 +96,3 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 		})
 	}
 }
-
-// DivergentLeaders returns the ranges of deleted records in which a leader has returned other records than the committed ones (case S).
-func (c *Checker) DivergentLeaders() []checks.EraEnd { return c.divergent }

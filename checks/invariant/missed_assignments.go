@@ -79,13 +79,14 @@ func (a *missedAssignments) end(at clock.Instant, group, member string) {
 	}
 }
 
-// MissedDuring reports whether a member of the group had missed the assignment of the partition at any time between from
-// and to.
-func (c *Checker) MissedDuring(group int32, k checks.Part, from, to clock.Instant) bool {
-	return slices.ContainsFunc(c.assignments.missed, func(m missedAssignment) bool {
-		return m.Group == group && m.from <= to && from <= m.to &&
-			slices.ContainsFunc(m.partitions, func(p view.TP) bool { return history.TopicID(p.ID) == k.Topic && p.Partition == k.Partition })
-	})
+// list returns an entry for each missed partition.
+func (a *missedAssignments) list() (all []checks.MissedAssignment) {
+	for _, m := range a.missed {
+		for _, p := range m.partitions {
+			all = append(all, checks.MissedAssignment{Group: m.Group, Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}, From: m.from, To: m.to})
+		}
+	}
+	return all
 }
 
 // MissedAssignment returns the partitions of a client that its coordinator has last listed in the response to a

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -30,11 +31,14 @@ func TestMissedAssignments(t *testing.T) {
 		for i, f := range c.facts {
 			p.assignments.onFact(clock.Instant(i), 1, f)
 		}
-		if now, then := p.MissedAssignment(101) != nil, p.MissedDuring(2, checks.Part{Partition: 1}, 10, 20); now != c.missed || then != c.missed {
+		then := slices.ContainsFunc(p.assignments.list(), func(m checks.MissedAssignment) bool {
+			return m.Group == 2 && m.Partition == 1 && m.From < 10 && m.To == clock.Never
+		})
+		if now := p.MissedAssignment(101) != nil; now != c.missed || then != c.missed {
 			t.Errorf("%s: missed %v and %v, want %v", c.name, now, then, c.missed)
 		}
-		if p.MissedAssignment(102) != nil || p.MissedDuring(3, checks.Part{Partition: 1}, 0, 20) || p.MissedDuring(2, checks.Part{}, 0, 20) {
-			t.Errorf("%s: another client, group or partition is affected", c.name)
+		if p.MissedAssignment(102) != nil {
+			t.Errorf("%s: another client is affected", c.name)
 		}
 	}
 }

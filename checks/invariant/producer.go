@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 )
@@ -247,12 +246,6 @@ func (c *Checker) onExpired(n int, f *view.ProducersExpired) {
 		}
 		p.expired[id] = true // recovery may restore the producer from the batches after a restart
 	}
-}
-
-// ExpiredProducerReturned reports whether a leader of a partition has appended a batch of a producer whose state had expired.
-func (c *Checker) ExpiredProducerReturned(key checks.Part) bool {
-	p := c.index[partKey{view.TopicID(key.Topic), key.Partition}]
-	return p != nil && p.expiredReturned
 }
 
 // checkSequence checks W16 for a batch that a leader appends. Sequence numbers continue modulo 2^31

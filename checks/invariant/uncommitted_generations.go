@@ -3,7 +3,6 @@ package invariant
 import (
 	"slices"
 
-	"trial/clock"
 	"trial/engine/kafka/view"
 )
 
@@ -16,7 +15,8 @@ func (c *Checker) noteUncommitted(p *partition, n int, recordAt int64) {
 	}
 }
 
-// noteLostGenerations notes the time if a new leader lacks such a batch.
+// noteLostGenerations notes the first time at which a new leader lacks such a batch. After that time a group can use
+// a generation number twice.
 func (c *Checker) noteLostGenerations(p *partition, r *replica) {
 	p.uncommittedGenerations = slices.DeleteFunc(p.uncommittedGenerations, func(b view.Batch) bool {
 		i := p.committedAt(b.Base)
@@ -29,7 +29,3 @@ func (c *Checker) noteLostGenerations(p *partition, r *replica) {
 		return false
 	})
 }
-
-// GenerationLost returns the first time at which a failover lost an uncommitted generation that a member had already received;
-// 0 if none did. After that time a group can use a generation number twice.
-func (c *Checker) GenerationLost() clock.Instant { return c.generationLost }

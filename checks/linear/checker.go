@@ -38,7 +38,7 @@ func (m *Partitions) check(p *part, rule *checks.Rule) {
 		rule.Evaluated++
 		if s := m.sends.At(d.send); d.seq < s.inv {
 			rule.FailWith(d.seq, m.events.At(d.seq).At, m.object(p, d.pos), []string{m.event(d.seq), m.event(s.inv)},
-				"the record in %s at offset %d was delivered before it was sent", m.in.Name(p.key), d.pos)
+				"the record in %s at offset %d was delivered before it was sent", m.a.Name(p.key), d.pos)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func (m *Partitions) scan(p *part, rule *checks.Rule) {
 	fail := func(comp, inv, pos int64) {
 		rule.FailWith(comp, m.events.At(comp).At, m.object(p, pos), []string{m.event(comp), m.event(inv)},
 			"an operation at offset %d of %s completed (event %d) before an operation at a lower offset was invoked (event %d)",
-			pos, m.in.Name(p.key), comp, inv)
+			pos, m.a.Name(p.key), comp, inv)
 	}
 	for o, x := range m.positions.All() {
 		l, a := &x.lists, &x.appends
@@ -121,7 +121,7 @@ func (m *Partitions) scan(p *part, rule *checks.Rule) {
 }
 
 func (m *Partitions) object(p *part, o int64) []string {
-	return []string{fmt.Sprintf("%s@%d", m.in.Name(p.key), o)}
+	return []string{fmt.Sprintf("%s@%d", m.a.Name(p.key), o)}
 }
 
 func (m *Partitions) event(seq int64) string { return partlog.Describe(m.events.At(seq)) }

@@ -19,7 +19,6 @@
 package linear
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -27,16 +26,6 @@ import (
 	"trial/checks/history"
 	"trial/internal/table"
 )
-
-// Input is the input of both checks.
-type Input struct {
-	History *history.History
-	// Name returns the name of a partition for messages.
-	Name func(checks.Part) string
-	Ends []checks.EraEnd
-	// Compacted reports whether records may be missing anywhere in a partition; nil: in no partition.
-	Compacted func(checks.Part) bool
-}
 
 // inf is stored as the completion of an operation whose completion does not limit the order.
 const inf = math.MaxInt64
@@ -89,7 +78,7 @@ type part struct {
 
 // Partitions is a history, grouped by partition. Both checks use it.
 type Partitions struct {
-	in        Input
+	a         *checks.Allowances
 	index     map[checks.Part]int32
 	last      int32
 	parts     []part
@@ -104,13 +93,10 @@ type Partitions struct {
 }
 
 // Read reads a history.
-func Read(in Input) *Partitions {
-	m := &Partitions{in: in, index: map[checks.Part]int32{}, last: -1, events: in.History, queries: map[int64]list{}}
-	if in.Name == nil {
-		m.in.Name = func(p checks.Part) string { return fmt.Sprintf("%x-%d", p.Topic[:4], p.Partition) }
-	}
+func Read(h *history.History, a *checks.Allowances) *Partitions {
+	m := &Partitions{a: a, index: map[checks.Part]int32{}, last: -1, events: h, queries: map[int64]list{}}
 	m.sends.Append(send{})
-	for _, e := range in.Ends {
+	for _, e := range a.Ends {
 		p := &m.parts[m.part(e.Topic, e.Partition)]
 		p.ends = append(p.ends, e)
 	}
@@ -274,7 +260,7 @@ func (m *Partitions) addDeleted(p *part) {
 			break
 		}
 	}
-	if m.in.Compacted != nil && m.in.Compacted(p.key) {
+	if m.a.Topic(p.key.Topic).Compacted {
 		first = p.end
 	}
 	p.committed.Extend(min(p.end, m.events.Len()*16+1<<20), entry{0, -1}) // the last records may be missing, too

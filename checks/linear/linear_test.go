@@ -176,15 +176,15 @@ func TestBothChecksReportAViolationButNotTheNearestAllowedCase(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			h := New()
 			s.tell(h)
-			in := Input{History: &h.History, Ends: s.ends}
-			f := Read(in).Check()
+			in := &checks.Allowances{Ends: s.ends}
+			f := Read(&h.History, in).Check()
 			for _, v := range f.Violations() {
 				t.Log(v)
 			}
 			if f.Failed() != s.bad {
 				t.Errorf("linear-time check says %v", f.Failed())
 			}
-			o := Read(in).Search(Options{})
+			o := Read(&h.History, in).Search(Options{})
 			for _, v := range o.Findings.Violations() {
 				t.Log(v)
 			}
@@ -200,7 +200,7 @@ func TestSearchOverBudgetIsExhaustedNeverAPass(t *testing.T) {
 	h.Sent(a, All, 0)
 	h.Latest(0, 0)
 	h.Dump(At(a, 0))
-	o := Read(Input{History: &h.History}).Search(Options{Budget: 1})
+	o := Read(&h.History, &checks.Allowances{}).Search(Options{Budget: 1})
 	if o.Exhausted == 0 || o.Findings.Failed() {
 		t.Errorf("%v", o)
 	}
@@ -233,14 +233,14 @@ func TestSlicesOfTheLogCarryTheState(t *testing.T) {
 		h.Dump(log...)
 		return h
 	}
-	o := Read(Input{History: &tell(false).History}).Search(Options{MaxOps: 20})
+	o := Read(&tell(false).History, &checks.Allowances{}).Search(Options{MaxOps: 20})
 	if o.Findings.Failed() || o.Exhausted > 0 || o.Slices < 10 || o.Steps > 0 { // the order of the offsets is an example
 		t.Errorf("%v %v", o, o.Findings.Violations())
 	}
-	if o := Read(Input{History: &tell(true).History}).Search(Options{MaxOps: 20}); !o.Findings.Failed() {
+	if o := Read(&tell(true).History, &checks.Allowances{}).Search(Options{MaxOps: 20}); !o.Findings.Failed() {
 		t.Errorf("a contradiction between two slices was not reported: %v", o)
 	}
-	if o := Read(Input{History: &tell(false).History}).Search(Options{MaxOps: 20, Every: 4}); o.Skipped == 0 || o.Slices == 0 {
+	if o := Read(&tell(false).History, &checks.Allowances{}).Search(Options{MaxOps: 20, Every: 4}); o.Skipped == 0 || o.Slices == 0 {
 		t.Errorf("sampling: %v", o)
 	}
 	g := New() // one position with more operations than a slice may have
@@ -248,7 +248,7 @@ func TestSlicesOfTheLogCarryTheState(t *testing.T) {
 		g.Latest(0, 0)
 	}
 	g.Dump()
-	if o := Read(Input{History: &g.History}).Search(Options{MaxOps: 20}); o.Exhausted != 1 || o.Findings.Failed() {
+	if o := Read(&g.History, &checks.Allowances{}).Search(Options{MaxOps: 20}); o.Exhausted != 1 || o.Findings.Failed() {
 		t.Errorf("too many operations at one place: %v", o)
 	}
 }
@@ -404,14 +404,14 @@ func TestAllChecksAgreeWithAFullEnumeration(t *testing.T) {
 		edit(t, ops)
 		want := naive(ops)
 		h := tell(ops)
-		in := Input{History: &h.History}
-		if got := !Read(in).Check().Failed(); got != want {
+		in := &checks.Allowances{}
+		if got := !Read(&h.History, in).Check().Failed(); got != want {
 			t.Errorf("linear-time check: %v, naive enumeration: %v\n%+v", got, want, ops)
 		}
-		if o := Read(in).Search(Options{MaxOps: rapid.SampledFrom([]int{9, 10, 1000}).Draw(t, "window")}); !o.Findings.Failed() != want || o.Exhausted > 0 {
+		if o := Read(&h.History, in).Search(Options{MaxOps: rapid.SampledFrom([]int{9, 10, 1000}).Draw(t, "window")}); !o.Findings.Failed() != want || o.Exhausted > 0 {
 			t.Errorf("search: %v (%v), naive enumeration: %v\n%+v", !o.Findings.Failed(), o, want, ops)
 		}
-		l := partlog.Check(partlog.Input{History: &h.History, LeaderChanges: func(checks.Part) int { return 0 }})
+		l := partlog.Check(&h.History, &checks.Allowances{})
 		if got := !l.Findings.Failed(); got != want {
 			t.Errorf("L rules: %v, naive enumeration: %v\n%+v\n%v", got, want, ops, l.Findings.Violations())
 		}
@@ -472,14 +472,14 @@ func TestAllChecksAgreeOnDeliveries(t *testing.T) {
 		}
 		h := tellReads(ops, reads)
 		want := naiveReads(slices.Clone(ops), reads)
-		in := Input{History: &h.History}
-		if got := !Read(in).Check().Failed(); got != want {
+		in := &checks.Allowances{}
+		if got := !Read(&h.History, in).Check().Failed(); got != want {
 			t.Errorf("linear-time check: %v, naive enumeration: %v\n%+v %+v", got, want, ops, reads)
 		}
-		if o := Read(in).Search(Options{MaxOps: 9}); !o.Findings.Failed() != want || o.Exhausted > 0 {
+		if o := Read(&h.History, in).Search(Options{MaxOps: 9}); !o.Findings.Failed() != want || o.Exhausted > 0 {
 			t.Errorf("search: %v (%v), naive enumeration: %v\n%+v %+v", !o.Findings.Failed(), o, want, ops, reads)
 		}
-		l := partlog.Check(partlog.Input{History: &h.History, LeaderChanges: func(checks.Part) int { return 0 }})
+		l := partlog.Check(&h.History, &checks.Allowances{})
 		if got := !l.Findings.Failed(); got != want {
 			t.Errorf("L rules: %v, naive enumeration: %v\n%+v %+v\n%v", got, want, ops, reads, l.Findings.Violations())
 		}
@@ -527,7 +527,7 @@ func TestDroppedAndDuplicatedRecordsAreReported(t *testing.T) {
 			}
 			h.Add(e)
 		}
-		l := partlog.Check(partlog.Input{History: &h.History})
+		l := partlog.Check(&h.History, &checks.Allowances{})
 		if !l.Findings.Failed() {
 			t.Errorf("duplicate=%v of operation %d was not reported: %+v", duplicate, victim, ops)
 		}
@@ -568,8 +568,8 @@ func BenchmarkPartlogAndLinear(b *testing.B) {
 	h := bigHistory(n)
 	b.ResetTimer()
 	for b.Loop() {
-		l := partlog.Check(partlog.Input{History: h})
-		f := Read(Input{History: h}).Check()
+		l := partlog.Check(h, &checks.Allowances{})
+		f := Read(h, &checks.Allowances{}).Check()
 		if l.Findings.Failed() || f.Failed() {
 			b.Fatal(l.Findings.Violations(), f.Violations())
 		}
@@ -581,7 +581,7 @@ func BenchmarkSearch(b *testing.B) {
 	h := bigHistory(20_000)
 	b.ResetTimer()
 	for b.Loop() {
-		if o := Read(Input{History: h}).Search(Options{}); o.Findings.Failed() || o.Exhausted > 0 {
+		if o := Read(h, &checks.Allowances{}).Search(Options{}); o.Findings.Failed() || o.Exhausted > 0 {
 			b.Fatal(o, o.Findings.Violations())
 		}
 	}

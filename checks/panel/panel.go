@@ -12,12 +12,12 @@ package panel
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"trial/checks"
 	"trial/checks/access"
 	"trial/checks/allowedloss"
+	"trial/checks/blackbox"
 	"trial/checks/bytes"
 	"trial/checks/converge"
 	"trial/checks/history"
@@ -26,7 +26,6 @@ import (
 	"trial/checks/liveness"
 	"trial/checks/partlog"
 	"trial/checks/removal"
-	"trial/checks/txns"
 	"trial/clock"
 	"trial/engine"
 )
@@ -38,8 +37,7 @@ type Panel struct {
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
 	quorum     *liveness.Quorum
-	access     *access.Checker  // nil unless AddAccess was called
-	removals   *removal.Account // nil unless Follow was called
+	access     *access.Checker // nil unless AddAccess was called
 }
 
 // New returns the checkers for a run with this configuration.
@@ -100,8 +98,7 @@ func (p *Panel) OnStored(f *invariant.StoredFile) { p.invariants.OnStored(f) }
 // Follow gives the checkers the history during the run. Without it they do not know which records
 // may be deleted from the front of a log. Call it before the first fact.
 func (p *Panel) Follow(h *history.History) {
-	p.removals = removal.New(h, p.cfg.EpochMs, p.cfg.FirstOffset)
-	p.invariants.Follow(p.removals)
+	p.invariants.Follow(removal.New(h, p.cfg.EpochMs, p.cfg.FirstOffset))
 }
 
 // AddClient extends the deadlines for a client that is not in the configuration: by its
@@ -212,6 +209,7 @@ type Report struct {
 	Violations  []checks.Violation
 	Evaluations []checks.Evaluation
 	Losses      *allowedloss.Losses
+	Allowances  checks.Allowances // the input of the checkers of histories
 	Allowed     []checks.Allowed
 	Stats       partlog.Stats
 	Search      *linear.SearchResult
@@ -224,43 +222,9 @@ func (p *Panel) End(e End) *Report {
 		p.invariants.AtEnd(e.At)
 	}
 	losses := p.losses.Losses(p.invariants.Losses(), e.Disk)
-	losses.Names = p.invariants.Topics()
-	ends, unmarked := append(losses.Ends(), p.invariants.DivergentLeaders()...), p.unmarked(losses)
-	e.History = txns.WithoutUnreliableAcks(e.History, losses.Name, ends)
-	seen, first, removals := e, fromFirst{p.cfg.FirstOffset, e.History}, p.removals
-	if first.first > 0 {
-		removals = nil // computed from the offsets that count from the first one
-	}
-	seen.History, ends = first.history(e.History), first.ends(ends)
-	log := partlog.Check(partlog.Input{
-		History: seen.History, Config: p.cfg, Names: losses.Name, Ends: ends, LeaderChanges: losses.Metadata.LeaderChanges,
-		Removed: losses.Metadata.Removed, Faults: p.losses.Faults(), Late: e.Late, Unmarked: unmarked, StateExpired: p.invariants.ExpiredProducerReturned,
-		LastEpochLed: losses.Metadata.LastEpochLed, NonISRLeader: losses.Metadata.NonISRLeader, Removals: removals,
-		Restored: func(k checks.Part, after, upTo int32, since, until int64) bool {
-			return p.losses.Restored(losses.Metadata, k, after, upTo, since, until)
-		},
-		Damaged: func(k checks.Part, offset, seq int64) bool {
-			return p.losses.DamagedBatch(name(losses, k), first.back(offset, seq), seq)
-		},
-		MisplacedBatch: func(k checks.Part, offset, seq int64) bool {
-			return p.losses.AnyDamage() && p.losses.MisplacedBatch(name(losses, k), first.back(offset, seq), seq)
-		},
-		Stuck: func(k checks.Part) bool {
-			part := losses.Metadata.Partition(k)
-			if part == nil {
-				return true
-			}
-			leaders := []int32{part.Last().Leader}
-			if losses.QuorumDataLoss != nil { // the brokers may follow other metadata than the checker
-				leaders = part.Last().Replicas
-			}
-			return slices.ContainsFunc(leaders, func(n int32) bool { return p.losses.Stuck(part.Name(), n, part.Last().Replicas, e.Disk) })
-		},
-	})
-	order := linear.Read(linear.Input{History: seen.History, Name: func(k checks.Part) string { return name(losses, k) }, Ends: ends,
-		Compacted: func(k checks.Part) bool { return p.cfg.Topic(losses.Name(k.Topic)).Compacted }})
-	found := append(p.immediate(), &log.Findings, p.external(&e, losses), order.Check(), p.quorum.Findings())
-	found = append(found, p.txnsAndGroups(&seen, losses, ends, unmarked, first, func(a checks.Allowed) { log.Allowed = append(log.Allowed, a) })...)
+	a := p.allowances(&e, losses)
+	seen := blackbox.Check(e.History, a)
+	found := []*checks.Findings{p.external(&e, losses, a), p.quorum.Findings()}
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings())
@@ -269,58 +233,33 @@ func (p *Panel) End(e End) *Report {
 		stuck := func(name string, leader int32, replicas []int32) bool {
 			return p.losses.Stuck(name, leader, replicas, e.Disk)
 		}
-		found = append(found, converge.Check(e.At, p.losses.Undamaged(e.Disk), p.replicas(losses, e.History, stuck), e.Images))
+		found = append(found, converge.Check(e.At, p.losses.Undamaged(e.Disk), p.replicas(losses, seen.History, stuck), e.Images))
 	}
-	r := &Report{Losses: losses, Allowed: log.Allowed, Stats: log.Stats, Disabled: p.invariants.Disabled()}
+	r := &Report{Losses: losses, Allowances: a, Allowed: seen.Allowed, Stats: seen.Stats, Disabled: p.invariants.Disabled()}
 	if !e.NoSearch {
-		r.Allowed = append(r.Allowed, p.losses.Unreadable(losses, e.History, e.Disk)...)
-		r.Search = order.Search(e.Search)
-		found = append(found, &r.Search.Findings)
+		r.Allowed = append(r.Allowed, p.losses.Unreadable(losses, seen.History, e.Disk)...)
+		r.Search = seen.Search(e.Search)
 	}
-	var counts [][]checks.Evaluation
+	r.Violations = append(p.Violations(), seen.Violations...)
 	for _, f := range found {
 		r.Violations = append(r.Violations, f.Violations()...)
+	}
+	slices.SortStableFunc(r.Violations, func(a, b checks.Violation) int { return cmp.Compare(a.At, b.At) })
+	counts := [][]checks.Evaluation{seen.Evaluations}
+	for _, f := range append(found, p.immediate()...) {
 		counts = append(counts, f.Evaluations())
 	}
-	slices.SortStableFunc(r.Violations, func(a, b checks.Violation) int { return int(min(max(a.At-b.At, -1), 1)) })
-	for i := range r.Violations {
-		observer(&r.Violations[i], e.History)
-	}
-	first.explain(r.Violations)
 	r.Evaluations = checks.MergeEvaluations(counts...)
 	return r
 }
 
 // external checks the history of external clients. Without reliable metadata, their allowed losses are unknown.
-func (p *Panel) external(e *End, losses *allowedloss.Losses) *checks.Findings {
+func (p *Panel) external(e *End, losses *allowedloss.Losses, a checks.Allowances) *checks.Findings {
 	if e.External == nil || losses.QuorumDataLoss != nil || !p.KnowsMetadata() {
 		return &checks.Findings{}
 	}
-	return partlog.CheckExternal(e.External, losses.Name, slices.Concat(losses.Ends(), p.invariants.DivergentLeaders(), e.Unchecked))
-}
-
-// observer adds to a violation the client, the record and the group of the event that showed it.
-func observer(v *checks.Violation, h *history.History) {
-	if v.Seq < 0 || v.Seq >= h.Len() {
-		return
-	}
-	e := h.At(v.Seq)
-	v.Client, v.Record = e.Client, e.Record
-	if e.Group > 0 {
-		v.Group = fmt.Sprintf("g%d", e.Group)
-	}
-	if e.Kind == history.Fetched || e.Kind == history.DeliveredAgain {
-		return // their Op is no operation
-	}
-	for i := v.Seq; i >= 0 && e.Op > 0 && v.Record == 0; i-- { // the completion of a send does not have the record
-		if s := h.At(i); s.Op == e.Op {
-			v.Record = s.Record
-		}
-	}
-}
-
-func name(b *allowedloss.Losses, k checks.Part) string {
-	return cmp.Or(b.Partition(k), b.Name(k.Topic))
+	a.Ends = slices.Concat(a.Ends, e.Unchecked)
+	return partlog.CheckExternal(e.External, &a)
 }
 
 // replicas returns the logs that must be equal: every partition on its replicas, and the metadata

@@ -4,7 +4,7 @@
 //
 // # Invariants
 //
-//   - the input is what clients observed, plus the era ends from package allowedloss
+//   - the input is what clients observed, and the allowances
 //   - an acks=1 acknowledgement guarantees nothing until the record was delivered or is in the final
 //     read
 //   - an operation with unknown outcome guarantees nothing, and may take effect at any time after its
@@ -12,7 +12,7 @@
 //   - a response from a deposed leader is old, not wrong. Two responses are compared only if, by the
 //     leader epochs, the later one is from the same or a newer leader
 //
-// Not here: the real-time order of all operations (linear), which losses are allowed (allowedloss).
+// Not here: the real-time order of all operations (linear), which losses are allowed (invariant).
 package partlog
 
 import (
@@ -24,46 +24,6 @@ import (
 	"trial/clock"
 	"trial/internal/table"
 )
-
-// Input is the input of Check.
-type Input struct {
-	History *history.History
-	Config  checks.Config
-	// Names returns the name of a topic; a topic without a name is printed as its id.
-	Names func(history.TopicID) string
-	// Ends are the era ends from package allowedloss, ordered by epoch.
-	Ends []checks.EraEnd
-	// LeaderChanges returns the number of leader epochs of a partition in the metadata log, without the
-	// first one.
-	LeaderChanges func(checks.Part) int
-	// Removed reports whether the topic was deleted, according to the metadata log (case R).
-	Removed func(history.TopicID) bool
-	Faults  []checks.FaultEvent
-	// LastEpochLed and NonISRLeader read the metadata log. LastEpochLed takes a leader epoch and returns
-	// the last leader epoch that the same broker led. NonISRLeader reports whether a leader of the epochs
-	// after `after`, up to `upTo`, was elected from outside the ISR. Such a leader may have missed deletions.
-	LastEpochLed func(checks.Part, int32) int32
-	NonISRLeader func(key checks.Part, after, upTo int32) bool
-	// Restored reports whether a leader of the epochs after `after`, up to `upTo`, crashed between two
-	// history events. Deleted records may then be readable again (case S). nil means never.
-	Restored func(key checks.Part, after, upTo int32, since, until int64) bool
-	// Removals computes which records the policy permits to delete; nil: computed from the history.
-	Removals *removal.Account
-	// Damaged reports whether a fault had corrupted the batch at an offset on a disk before event seq
-	// (case F); nil means never.
-	Damaged func(p checks.Part, offset, seq int64) bool
-	// MisplacedBatch reports the same for a misplaced batch at that offset. Its checksum is valid, because the
-	// checksum covers neither base offset nor leader epoch.
-	MisplacedBatch func(p checks.Part, offset, seq int64) bool
-	// Stuck reports whether no replica has an intact copy of a corrupt batch of the partition.
-	Stuck func(p checks.Part) bool
-	// StateExpired reports whether a producer wrote to the partition after its state had expired (cases H and I); nil means never.
-	StateExpired func(p checks.Part) bool
-	// Unmarked are the transactions that are affected by omitted markers (case T).
-	Unmarked []checks.Unmarked
-	// Late are the requests that reached a broker after the client had closed the connection, in order.
-	Late []checks.LateRequest
-}
 
 // Result is the result of Check.
 type Result struct {
@@ -159,12 +119,13 @@ type mustExist struct {
 }
 
 type part struct {
-	stateExpired bool                   // see Input.StateExpired
-	numbered     map[uint32]givenNumber // by producer instance
+	checks.KnownPartition
+	numbered map[uint32]givenNumber // by producer instance
 
 	key       checks.Part
 	name      string
 	topic     checks.Topic
+	removed   bool // its topic was deleted (case R)
 	replaces  bool // an earlier topic had the same name
 	slots     table.Table[int64, slot]
 	maxAcked  int64 // highest offset known to be committed: by acks=all acknowledgements, deliveries and offset queries
@@ -197,7 +158,9 @@ type end struct {
 }
 
 type checker struct {
-	in       Input
+	h        *history.History
+	a        *checks.Allowances
+	removals *removal.Account
 	res      *Result
 	r        rules
 	parts    []part
@@ -227,33 +190,23 @@ type rules struct {
 }
 
 // Check checks the history and returns the result.
-func Check(in Input) *Result {
-	if in.Names == nil {
-		in.Names = func(id history.TopicID) string { return fmt.Sprintf("%x", id[:4]) }
-	}
-	if in.Removals == nil {
-		in.Removals = removal.New(in.History, in.Config.EpochMs, 0)
-	}
+func Check(h *history.History, a *checks.Allowances) *Result {
 	res := &Result{}
 	f := &res.Findings
 	c := &checker{
-		in: in, res: res, index: map[checks.Part]int32{}, last: -1, controls: map[int32]control{}, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
+		h: h, a: a, removals: removal.New(h, a.EpochMs, 0), faulty: a.Faulty(),
+		res: res, index: map[checks.Part]int32{}, last: -1, controls: map[int32]control{}, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
 		r: rules{f.Rule("L1"), f.Rule("L2"), f.Rule("L3"), f.Rule("L4"), f.Rule("L5"), f.Rule("L6"), f.Rule("L7"),
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
-		limit: in.History.Len()*16 + 1<<20,
+		limit: h.Len()*16 + 1<<20,
 	}
 	c.ops.Append(op{})
-	for _, e := range in.Ends {
+	for _, e := range a.Ends {
 		p := &c.parts[c.part(e.Topic, e.Partition)]
-		p.ends = append(p.ends, end{EraEnd: e, seen: in.History.Len() + 1})
-	}
-	for i := range in.Faults {
-		if k := in.Faults[i].Kind; k != checks.HealAll && k != checks.Restart {
-			c.faulty = true
-		}
+		p.ends = append(p.ends, end{EraEnd: e, seen: h.Len() + 1})
 	}
 	c.findEnds()
-	for e := range in.History.All() {
+	for e := range h.All() {
 		c.onEvent(e)
 	}
 	c.finish()
@@ -262,10 +215,10 @@ func Check(in Input) *Result {
 
 // findEnds finds, for every era end, the first event with a leader epoch of the new era.
 func (c *checker) findEnds() {
-	if len(c.in.Ends) == 0 {
+	if len(c.a.Ends) == 0 {
 		return
 	}
-	for e := range c.in.History.All() {
+	for e := range c.h.All() {
 		if e.Kind != history.Delivered && e.Kind != history.Dumped && e.Kind != history.DumpEnd {
 			continue
 		}
@@ -292,10 +245,9 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 	if !found {
 		i = int32(len(c.parts))
 		c.index[key] = i
-		name := c.in.Names(topic)
+		t := c.a.Topic(topic)
 		c.parts = append(c.parts, part{
-			stateExpired: c.in.StateExpired != nil && c.in.StateExpired(key),
-			key:          key, name: fmt.Sprintf("%s-%d", name, partition), topic: c.in.Config.Topic(name), maxAcked: -1, weakMax: -1,
+			KnownPartition: c.a.Partitions[key], key: key, name: c.a.Name(key), topic: t.Topic, removed: t.Removed, maxAcked: -1, weakMax: -1,
 		})
 		c.res.Stats.Partitions++
 		for k := range c.parts[:i] {
@@ -333,7 +285,7 @@ func (c *checker) onEvent(e *history.Event) {
 	case history.Delivered:
 		c.onDelivered(e)
 	case history.DeliveredAgain:
-		c.in.History.Expand(e, c.onEvent)
+		c.h.Expand(e, c.onEvent)
 	case history.Positioned:
 		c.onPositioned(e)
 	case history.Sought, history.Paused, history.Resumed:
@@ -382,8 +334,8 @@ func (c *checker) name(op int32) string { return c.ops.At(op).id.Name() }
 
 // event describes one event of the history for a violation.
 func (c *checker) event(seq int64) string {
-	if seq < 0 || seq >= c.in.History.Len() {
+	if seq < 0 || seq >= c.h.Len() {
 		return "never"
 	}
-	return Describe(c.in.History.At(seq))
+	return Describe(c.h.At(seq))
 }

@@ -16,10 +16,10 @@ var (
 )
 
 // broken returns the rules that a history violates.
-func broken(t *testing.T, in Input) []string {
+func broken(t *testing.T, h *history.History, in *checks.Allowances) []string {
 	t.Helper()
 	var list []string
-	for _, v := range Check(in).Findings.Violations() {
+	for _, v := range Check(h, in).Findings.Violations() {
 		t.Log(v)
 		list = append(list, v.Rule)
 	}
@@ -42,12 +42,12 @@ func run(t *testing.T, s testCase) {
 	t.Run(s.name, func(t *testing.T) {
 		h := New()
 		s.events(h)
-		in := Input{History: &h.History, Ends: s.ends, LeaderChanges: func(checks.Part) int { return s.chg }, Late: s.late}
-		in.Config.Default = s.topic
+		in := with(ledBy(slices.Repeat([]int32{-1}, 1+s.chg)...))
+		in.Ends, in.Late, in.Default = s.ends, s.late, s.topic
 		if s.fault != 0 {
 			in.Faults = []checks.FaultEvent{{Kind: s.fault, Node: 1}}
 		}
-		if got := broken(t, in); !slices.Equal(got, s.want) {
+		if got := broken(t, &h.History, in); !slices.Equal(got, s.want) {
 			t.Errorf("broken rules %v, want %v", got, s.want)
 		}
 	})
@@ -487,7 +487,7 @@ func TestAllowedOutcomesAreCounted(t *testing.T) {
 	h.Sent(a, One, 0)
 	h.Sent(x, All, 0)
 	h.Dump(At(x, 1))
-	r := Check(Input{History: &h.History, LeaderChanges: func(checks.Part) int { return 1 }})
+	r := Check(&h.History, with(ledBy(1, 2)))
 	if r.Findings.Failed() || len(r.Allowed) != 1 || r.Allowed[0].Case != "B" || r.Allowed[0].Count != 1 {
 		t.Errorf("%v %+v", r.Findings.Violations(), r.Allowed)
 	}
@@ -503,7 +503,7 @@ func TestEveryRuleReportsItsEvaluations(t *testing.T) {
 	h.Deliver(1, 0, a, 0)
 	h.Delete(0, 0, 0)
 	h.Dump(At(a, 0), At(b, 0))
-	for _, e := range Check(Input{History: &h.History}).Findings.Evaluations() {
+	for _, e := range Check(&h.History, &checks.Allowances{}).Findings.Evaluations() {
 		if e.Evaluated == 0 {
 			t.Errorf("%s was never evaluated", e.Rule)
 		}

@@ -31,7 +31,7 @@ func (c *checker) aborted(p *part, pos int32) bool {
 // transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
 // its records then, although they had already replaced older records.
 func (c *checker) mayReopen(p *part, txn int64) bool {
-	return txn != 0 && (len(p.ends) > 0 || slices.ContainsFunc(c.in.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
+	return txn != 0 && (len(p.ends) > 0 || slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
 }
 
 // old reports whether min.compaction.lag.ms of a record had passed at the given time. Kafka compares
@@ -75,7 +75,7 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 	if c.ops.At(pos).key == 0 || c.aborted(p, pos) {
 		return true // without a key: written before the topic was compacted, because a compacted topic rejects such records
 	}
-	at := c.in.History.At(c.in.History.Len() - 1).At
+	at := c.h.At(c.h.Len() - 1).At
 	later := func(k int32) func(int64) bool {
 		return func(o int64) bool {
 			_, survived := p.survived(o, k)
@@ -118,7 +118,7 @@ func (c *checker) finishSkipped(p *part) {
 			continue
 		}
 		c.r.l6.Evaluated++
-		e := c.in.History.At(*seq - 1)
+		e := c.h.At(*seq - 1)
 		if c.goneBy(p, s.op, o, e) || c.mayBeDeleted(p, o, c.ops.At(s.op), e.At) {
 			continue
 		}

@@ -35,11 +35,11 @@ func TestCorruptBatchesMustBeRepaired(t *testing.T) {
 			} else {
 				h.History.Add(history.Event{Kind: history.DumpEnd, Topic: Topic, Why: "no progress", Bad: c.final})
 			}
-			r := Check(Input{
-				History: &h.History,
-				Damaged: func(_ checks.Part, offset, seq int64) bool { return c.damaged && offset == 0 && seq >= 2 },
-				Stuck:   func(checks.Part) bool { return c.stuck },
-			})
+			in := with(checks.KnownPartition{Stuck: c.stuck})
+			if c.damaged {
+				in.Damage = []checks.Damage{{Partition: in.Name(checks.Part{Topic: Topic}), Seq: 2, Offsets: checks.Range{To: 1}}}
+			}
+			r := Check(&h.History, in)
 			if v := r.Findings.Violations(); len(v) != c.want || c.want > 0 && v[0].Rule != "L9" {
 				t.Errorf("%d violations, want %d of L9: %v", len(v), c.want, v)
 			}

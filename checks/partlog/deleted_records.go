@@ -29,7 +29,7 @@ func (p *part) firstOffset() int64 {
 // mayBeDeleted reports whether retention or DeleteRecords may have deleted the record at an offset by the given
 // time (case G).
 func (c *checker) mayBeDeleted(p *part, offset int64, o *op, at clock.Instant) bool {
-	return p.mayDelete() && c.in.Removals.MayBeGone(p.key, p.topic.Retention, offset,
+	return p.mayDelete() && c.removals.MayBeGone(p.key, p.topic.Retention, offset,
 		removal.Sent{At: o.since, Seq: o.inv}, at)
 }
 
@@ -38,13 +38,13 @@ func (c *checker) firstRequired(p *part, from, to int64, e *history.Event) (offs
 	if !p.mayDelete() {
 		return 0, false // other rules check that all records exist
 	}
-	for offset, found = c.in.Removals.FirstRequired(p.key, p.topic.Retention, from, to, e.Seq, e.At); found && (p.topic.Compacted || len(p.ends) > 0); {
+	for offset, found = c.removals.FirstRequired(p.key, p.topic.Retention, from, to, e.Seq, e.At); found && (p.topic.Compacted || len(p.ends) > 0); {
 		// After an era end, the marker of a transaction may be at the offset of a lost record.
 		s := p.slot(offset)
 		if s.op != 0 && !s.weak && p.allowedBy(offset, c.ops.At(s.op)) == nil && !(p.topic.Compacted && c.goneBy(p, s.op, offset, e)) {
 			break
 		}
-		offset, found = c.in.Removals.FirstRequired(p.key, p.topic.Retention, offset+1, to, e.Seq, e.At)
+		offset, found = c.removals.FirstRequired(p.key, p.topic.Retention, offset+1, to, e.Seq, e.At)
 	}
 	return offset, found
 }
@@ -53,7 +53,7 @@ func (c *checker) firstRequired(p *part, from, to int64, e *history.Event) (offs
 // from the log. A replica that then started with an empty log has no state of the producer and accepts
 // the retry (case H).
 func (c *checker) copyDeleted(p *part, o *op) bool {
-	return p.mayDelete() && o.attempts > 1 && c.changes(p) > 0 && c.mayBeDeleted(p, o.first, o, c.ev.At)
+	return p.mayDelete() && o.attempts > 1 && p.changes() > 0 && c.mayBeDeleted(p, o.first, o, c.ev.At)
 }
 
 // deletion is an acknowledged DeleteRecords request.
@@ -78,11 +78,7 @@ func (c *checker) onDeleted(e *history.Event) {
 		c.r.l11.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(q.seq), Describe(e)},
 			"DeleteRecords for %s up to offset %d succeeded, but the response has low watermark %d", p.name, q.offset, e.Offset)
 	}
-	epoch := e.LeaderEpoch
-	if c.in.LastEpochLed != nil {
-		epoch = c.in.LastEpochLed(p.key, epoch)
-	}
-	p.deleted = append(p.deleted, deletion{q.seq, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, epoch})
+	p.deleted = append(p.deleted, deletion{q.seq, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, p.lastEpochLed(e.LeaderEpoch)})
 }
 
 // checkDeleted checks L11 on a response that shows that records from offset `from` on are readable.
@@ -91,7 +87,7 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 		return // an older log may have been restored
 	}
 	for _, d := range p.deleted {
-		if from < d.to && d.seq < q.seq && c.in.Restored != nil && c.in.Restored(p.key, d.clientEpoch, q.epoch, d.requested, e.Seq) {
+		if from < d.to && d.seq < q.seq && c.mayRestore(p, d.clientEpoch, q.epoch, d.requested, e.Seq) {
 			c.countRestored(p, checks.Range{From: from, To: d.to})
 			continue
 		}
@@ -99,7 +95,7 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 			continue // the query was sent before the deletion was acknowledged, or a deposed leader responded
 		}
 		c.r.l11.Evaluated++
-		if from >= d.to || c.in.NonISRLeader != nil && c.in.NonISRLeader(p.key, d.epoch, q.epoch) {
+		if from >= d.to || p.nonISRLeader(d.epoch, q.epoch) {
 			continue
 		}
 		c.r.l11.FailWith(e.Seq, e.At, p.objects(from), append([]string{c.event(d.seq)}, c.queryEvents(q)...),

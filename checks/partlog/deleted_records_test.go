@@ -163,8 +163,9 @@ func TestDeletedRecordsMustNotReturn(t *testing.T) {
 	// have responded in its later epoch.
 	h := New()
 	filled(func(h *H) { h.Delete(1, 1, 3); h.Read(0, 2, 4); h.Read(0, 2, 7) })(h)
-	in := Input{History: &h.History, LastEpochLed: func(checks.Part, int32) int32 { return 5 }, NonISRLeader: func(_ checks.Part, behind, upTo int32) bool { return behind == 5 && upTo == 7 }}
-	if got := broken(t, in); len(got) > 0 {
+	known := ledBy(1, 1, 1, 2, 3, 2, -1, 1)
+	known.Epochs[7].NonISR = true
+	if got := broken(t, &h.History, with(known)); len(got) > 0 {
 		t.Errorf("broken rules %v", got)
 	}
 }
@@ -179,10 +180,9 @@ func TestDeletedRecordsMayReturnAfterACrash(t *testing.T) {
 	h.Read(0, 2, 4)
 	h.Read(0, 2, 4)
 	h.Dump(Hole, At(b, 0))
-	in := Input{History: &h.History, Restored: func(_ checks.Part, after, upTo int32, since, until int64) bool {
-		return after == 3 && upTo == 4 && since < crash && crash < until
-	}}
-	res := Check(in)
+	in := with(ledBy(1, 1, 1, 1, 2))
+	in.Faults = []checks.FaultEvent{{Kind: checks.Kill, Node: 2, Seq: crash}}
+	res := Check(&h.History, in)
 	if v := res.Findings.Violations(); len(v) > 0 {
 		t.Errorf("broken rules %v", v)
 	}

@@ -7,11 +7,11 @@ import (
 
 func (c *checker) onDelivered(e *history.Event) {
 	p := &c.parts[c.part(e.Topic, e.Partition)]
-	if e.Bad != "" && c.in.Damaged != nil && c.in.Damaged(p.key, e.Offset, e.Seq) {
+	if e.Bad != "" && c.a.Damaged(p.name, e.Offset, e.Seq) {
 		c.r.l9.Evaluated++
 		return // brokers send batches without checking them; the client detected the corruption and fetches again
 	}
-	if e.Bad == "" && c.in.MisplacedBatch != nil && c.in.MisplacedBatch(p.key, e.Offset, e.Seq) {
+	if e.Bad == "" && c.a.Misplaced(p.name, e.Offset, e.Seq) {
 		c.r.l9.Evaluated++
 		*c.session(e.Session) = session{part: -1, next: -1, epoch: -1} // the next offset of the session is unknown
 		return
@@ -112,10 +112,10 @@ func (c *checker) intact(p *part, e *history.Event, o *op) {
 	sent := o.at
 	passed := clock.Duration(e.At).Ms() - clock.Duration(sent).Ms()
 	from := o.ms // the time of the send
-	if epoch := c.in.Config.EpochMs; epoch != 0 {
+	if epoch := c.a.EpochMs; epoch != 0 {
 		from = epoch + sent.Ms()
 	}
-	skew := c.in.Config.ClockSkew.Ms()
+	skew := c.a.ClockSkew.Ms()
 	appended := e.Timestamp >= from-skew && e.Timestamp <= from+passed+1+skew
 	switch {
 	case p.topic.TimeTypeChanges:
@@ -203,7 +203,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	c.r.l6.Evaluated++
 	switch {
 	case e.Offset == was || len(p.ends) > 0 || e.Offset < was && p.unknownTo(e.LeaderEpoch, was):
-	case e.Offset < was && c.in.Removed != nil && c.in.Removed(p.key.Topic): // offset queries use names, so a new topic may have answered
+	case e.Offset < was && p.removed: // offset queries use names, so a new topic may have answered
 	case e.Why == history.WhyReset && p.mayDelete():
 		c.checkReset(p, e, was)
 	case e.Offset < was:

@@ -14,9 +14,9 @@ import (
 // acknowledgements with acks=all count. The history does not show all records and config changes, so retention,
 // DeleteRecords and compaction may explain any record that is missing below the end of the final log. Offsets at and above
 // an era end are not checked.
-func CheckExternal(h *history.History, names func(history.TopicID) string, ends []checks.EraEnd) *checks.Findings {
-	c := external{h: h, names: names, limit: map[checks.Part]int64{}, first: map[place]content{}, final: map[place]content{}, end: map[checks.Part]int64{}}
-	for _, e := range ends {
+func CheckExternal(h *history.History, a *checks.Allowances) *checks.Findings {
+	c := external{h: h, a: a, limit: map[checks.Part]int64{}, first: map[place]content{}, final: map[place]content{}, end: map[checks.Part]int64{}}
+	for _, e := range a.Ends {
 		if limit, known := c.limit[e.Part]; !known || e.Offset < limit {
 			c.limit[e.Part] = e.Offset
 		}
@@ -49,7 +49,7 @@ func CheckExternal(h *history.History, names func(history.TopicID) string, ends 
 
 type external struct {
 	h            *history.History
-	names        func(history.TopicID) string
+	a            *checks.Allowances
 	limit        map[checks.Part]int64 // the first offset that is not checked
 	first, final map[place]content     // as clients saw it first, and as the final log has it
 	end          map[checks.Part]int64 // of the final log, if it was read
@@ -113,9 +113,7 @@ func (c *external) fail(rule *checks.Rule, e *history.Event, format string, args
 	rule.Fail(-1, e.At, []string{fmt.Sprintf("%s@%d", c.name(e), e.Offset)}, format, args...)
 }
 
-func (c *external) name(e *history.Event) string {
-	return fmt.Sprintf("%s-%d", c.names(e.Topic), e.Partition)
-}
+func (c *external) name(e *history.Event) string { return c.a.Name(placeOf(e).Part) }
 
 // how says how a client learned of a record.
 func how(e *history.Event) string {

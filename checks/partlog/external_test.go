@@ -46,7 +46,7 @@ func TestRulesForExternalClients(t *testing.T) {
 			h.Add(e)
 		}
 		var rules []string
-		for _, v := range CheckExternal(&h, func(history.TopicID) string { return "t" }, []checks.EraEnd{{Part: p, Offset: x.eraEnd}}).Violations() {
+		for _, v := range CheckExternal(&h, &checks.Allowances{Default: checks.Topic{Name: "t"}, Ends: []checks.EraEnd{{Part: p, Offset: x.eraEnd}}}).Violations() {
 			if rules = append(rules, v.Rule); v.Client != 7 || v.Partition != "t-0" {
 				t.Errorf("%s: %+v", x.name, v)
 			}

@@ -66,7 +66,7 @@ func (c *checker) onDumpEnd(e *history.Event) {
 		}
 	} else if e.Bad != "" {
 		c.r.l9.Evaluated++
-		if c.in.Stuck == nil || !c.in.Stuck(p.key) {
+		if !p.stuck() {
 			c.r.l9.Fail(e.Seq, e.At, []string{p.name}, "the final read of %s stopped at a corrupt record, but a replica has an intact copy: %s", p.name, e.Bad)
 		}
 	}
@@ -123,7 +123,7 @@ func (c *checker) finishSend(p *part, pos int32) {
 		c.add(tallyCompacted, p, at, o)
 		return
 	}
-	if c.in.Removed != nil && c.in.Removed(p.key.Topic) {
+	if p.removed {
 		c.add(tallyRemoved, p, at, o)
 		return
 	}
@@ -143,7 +143,7 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 		c.addEra(ended.Case, p, o)
 		return
 	}
-	done := c.in.History.At(o.comp)
+	done := c.h.At(o.comp)
 	events := []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
 	if o.acked < 0 {
 		c.r.l3.FailWith(done.Seq, done.At, []string{p.name}, events,
@@ -159,12 +159,12 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 // that was delivered must not be missing (finishDelivered).
 func (c *checker) lostAcks1(p *part, pos int32) {
 	o := c.ops.At(pos)
-	uncommitted := o.acked >= p.dumpEnd && c.in.Stuck != nil && c.in.Stuck(p.key) // damage has stopped the high watermark
+	uncommitted := o.acked >= p.dumpEnd && p.stuck() // damage has stopped the high watermark
 	if uncommitted || c.disturbed(p, o) {
 		c.add(tallyWeak, p, o.acked, o)
 		return
 	}
-	done := c.in.History.At(o.comp)
+	done := c.h.At(o.comp)
 	c.r.l10.FailWith(done.Seq, done.At, p.objects(o.acked), []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)},
 		"%s was acknowledged with acks=1 in %s at offset %d, but there the final log has %s, and no leader change or crash explains the loss",
 		o.id.Name(), p.name, o.acked, c.content(p, o.acked))
@@ -173,11 +173,11 @@ func (c *checker) lostAcks1(p *part, pos int32) {
 // disturbed reports whether the partition changed its leader, or a broker crashed or was stopped, after
 // the record was sent.
 func (c *checker) disturbed(p *part, o *op) bool {
-	if c.changes(p) > 0 && c.in.LeaderChanges != nil {
+	if p.changes() > 0 {
 		return true
 	}
-	for i := range c.in.Faults {
-		f := &c.in.Faults[i]
+	for i := range c.a.Faults {
+		f := &c.a.Faults[i]
 		if f.Seq >= o.inv && (f.Kind.Crash() || f.Kind == checks.Operate || f.Kind == checks.Stop) {
 			return true
 		}
@@ -189,9 +189,9 @@ func (c *checker) disturbed(p *part, o *op) bool {
 // earlier request: the same producer has just lost a record for a partition whose leader may not have been ready.
 // The broker does not read the requests after that one (KafkaApis.handleProduceRequest).
 func (c *checker) followsEarlyRecord(o *op) bool {
-	since := o.at.Add(-c.in.Config.Timeouts.WithDefaults().Slack)
+	since := o.at.Add(-c.a.Timeouts.WithDefaults().Slack)
 	for _, e := range c.ops.All() {
-		if e.acks == 0 && e.floor < 0 && e.first < 0 && e.id.Instance() == o.id.Instance() && e.inv < o.comp && e.comp >= 0 && c.in.History.At(e.comp).At >= since {
+		if e.acks == 0 && e.floor < 0 && e.first < 0 && e.id.Instance() == o.id.Instance() && e.inv < o.comp && e.comp >= 0 && c.h.At(e.comp).At >= since {
 			return true
 		}
 	}
@@ -203,11 +203,11 @@ func (c *checker) followsEarlyRecord(o *op) bool {
 // broker may not know yet that it is the leader, and closes the connection of an acks=0 request.
 func (c *checker) lostAcks0(p *part, pos int32) {
 	o := c.ops.At(pos)
-	if c.faulty || c.changes(p) > 0 || o.floor < 0 || c.followsEarlyRecord(o) {
+	if c.faulty || p.changes() > 0 || o.floor < 0 || c.followsEarlyRecord(o) {
 		c.add(tallyZero, p, o.acked, o)
 		return
 	}
-	done := c.in.History.At(o.comp)
+	done := c.h.At(o.comp)
 	c.r.l10.FailWith(done.Seq, done.At, []string{p.name}, []string{c.event(o.inv), Describe(done)},
 		"%s was sent with acks=0 to %s, but it is not in the final log, although there was no fault and no leader change",
 		o.id.Name(), p.name)
@@ -220,7 +220,7 @@ func (c *checker) orderOfUnknown(p *part, o *op) {
 		return
 	}
 	c.r.l4.Evaluated++
-	if floor := p.clamp(o.floor, c.in.History.Len()); o.first <= floor {
+	if floor := p.clamp(o.floor, c.h.Len()); o.first <= floor {
 		c.r.l4.FailWith(c.seq, c.ev.At, p.objects(o.first), []string{c.event(o.inv), c.firstObservation(p, o.first, 0)},
 			"%s is in %s at offset %d, but offset %d had been committed before it was sent",
 			o.id.Name(), p.name, o.first, floor)
@@ -238,10 +238,10 @@ func (c *checker) finishDelivered(p *part) {
 			return
 		}
 		if _, survived := p.survived(o, pos); survived || c.compacted(p, pos, o) || p.allowedBy(o, c.ops.At(pos)) != nil ||
-			c.in.Removed != nil && c.in.Removed(p.key.Topic) {
+			p.removed {
 			return
 		}
-		seen := c.in.History.At(int64(delivered) - 1)
+		seen := c.h.At(int64(delivered) - 1)
 		c.r.l7.FailWith(seen.Seq, seen.At, p.objects(o), []string{c.event(c.ops.At(pos).inv), Describe(seen), c.inFinalLog(p, o)},
 			"%s was delivered from %s at offset %d, but there the final log has %s", c.name(pos), p.name, o, c.content(p, o))
 	}
@@ -274,7 +274,7 @@ func (c *checker) finishGaps(p *part) {
 		if p.inEnded(g) {
 			continue
 		}
-		e := c.in.History.At(g.seq)
+		e := c.h.At(g.seq)
 		// At that time the log may have started after the gap. The final reader may have started
 		// earlier and still read the records in the gap.
 		begins := e.Kind == history.Positioned && e.Why == history.WhyReset && p.mayDelete()
@@ -316,9 +316,9 @@ func (c *checker) finishLogGaps(p *part) {
 		return
 	}
 	c.r.l3.Evaluated++
-	end := c.in.History.At(p.dumpSeq)
-	if o, found := c.in.Removals.FirstRequired(p.key, p.topic.Retention, 0, p.first, p.dumpSeq, p.dumpedAt); found && len(p.ends) == 0 &&
-		(c.in.Removed == nil || !c.in.Removed(p.key.Topic)) {
+	end := c.h.At(p.dumpSeq)
+	if o, found := c.removals.FirstRequired(p.key, p.topic.Retention, 0, p.first, p.dumpSeq, p.dumpedAt); found && len(p.ends) == 0 &&
+		!p.removed {
 		c.r.l3.Fail(p.dumpSeq, end.At, p.objects(o), "the final log of %s starts at offset %d, but neither retention nor DeleteRecords permits the deletion of the record at offset %d",
 			p.name, p.first, o)
 	}
@@ -326,7 +326,7 @@ func (c *checker) finishLogGaps(p *part) {
 		if p.dump.Get(o).op != 0 {
 			continue
 		}
-		c.r.l3.Fail(p.dumpSeq, c.in.History.At(p.dumpSeq).At, p.objects(o),
+		c.r.l3.Fail(p.dumpSeq, c.h.At(p.dumpSeq).At, p.objects(o),
 			"the final log of %s has no record at offset %d, but it ends at offset %d", p.name, o, p.dumpEnd)
 		return
 	}
@@ -361,7 +361,7 @@ func (c *checker) finishOrder(p *part) {
 		}
 		// An era end may have removed all records of the producer. A broker without producer state accepts
 		// any sequence number (KAFKA-14359), so a resent batch may be after later ones.
-		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && (p.endsBelow(o) || p.stateExpired) {
+		if resent := c.resentAfterLater(pos, h.pos, n < h.first); resent || s.attempts > 1 && (p.endsBelow(o) || p.StateExpired) {
 			kind := tallyReorder
 			if resent {
 				kind = tallyResentLater
@@ -379,7 +379,7 @@ func (c *checker) finishOrder(p *part) {
 			c.add(tallyReorder, p, o, s)
 			continue
 		}
-		e := c.in.History.At(s.comp)
+		e := c.h.At(s.comp)
 		c.r.l4.FailWith(e.Seq, e.At, p.objects(o), []string{c.event(s.inv), c.event(first.inv), c.event(first.comp), Describe(e)},
 			"%s was sent before %s, but is after it in %s (offsets %d and %d), although the producer %s",
 			s.id.Name(), first.id.Name(), p.name, o, first.acked, whyOrdered(s))

@@ -34,7 +34,7 @@ func TestKeyHeadersAndTimestamp(t *testing.T) {
 		at := func(ms int64) clock.Instant { return clock.Instant(clock.Ms(ms)) }
 		h.Add(history.Event{Kind: history.SendInvoked, At: at(500), Op: h.NewOp(), Record: a, Acks: -1, Timestamp: 1000, Label: label})
 		h.Add(history.Event{Kind: history.Delivered, At: at(520), Record: a, Session: 1, Timestamp: s.ms, Label: s.label})
-		got := broken(t, Input{History: h, Config: checks.Config{Default: s.topic}})
+		got := broken(t, h, &checks.Allowances{Default: s.topic})
 		if (got == nil) != s.ok || got != nil && (len(got) != 1 || got[0] != "L9") {
 			t.Errorf("%s: broken rules %v", name, got)
 		}

@@ -29,10 +29,11 @@ func TestMisplacedBatches(t *testing.T) {
 			h.Deliver(1, 0, a, 0)
 			h.Deliver(1, 1, b, 0)
 			h.Dump(At(a, 0), At(b, 0))
-			r := Check(Input{
-				History:        &h.History,
-				MisplacedBatch: func(_ checks.Part, offset, _ int64) bool { return c.posed && offset == far },
-			})
+			in := &checks.Allowances{Default: checks.Topic{Name: "t"}}
+			if c.posed {
+				in.Damage = []checks.Damage{{Partition: "t-0", Misplaced: checks.Range{From: far, To: far + 1}}}
+			}
+			r := Check(&h.History, in)
 			v := r.Findings.Violations()
 			if len(c.want) == 0 && len(v) > 0 || len(c.want) > 0 && len(v) == 0 {
 				t.Errorf("%v, want %v", v, c.want)

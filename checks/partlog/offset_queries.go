@@ -143,7 +143,7 @@ func (c *checker) mayBeLogStart(p *part, stable int64, e *history.Event) bool {
 
 // comparable reports whether the leader epochs show which responses are from the same or an older leader.
 func (c *checker) comparable(p *part, q *query) bool {
-	if q.epoch < 0 && c.changes(p) == 0 {
+	if q.epoch < 0 && p.changes() == 0 {
 		q.epoch = 0 // the partition had one leader epoch only, so all responses can be compared
 	}
 	if q.epoch < 0 || p.quorumLostData(q.responseSeq) {
@@ -204,13 +204,6 @@ func isolation(committed bool) int {
 	return 0
 }
 
-func (c *checker) changes(p *part) int {
-	if c.in.LeaderChanges == nil {
-		return 1 // unknown: assume at least one
-	}
-	return c.in.LeaderChanges(p.key)
-}
-
 func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []epochMax, what, to string) {
 	if floor, by := p.upTo(before, q.epoch); q.value < floor {
 		c.r.l8.FailWith(e.Seq, e.At, p.objects(q.value), []string{c.event(q.seq), Describe(e)},
@@ -224,7 +217,7 @@ func (c *checker) notDecreasing(p *part, e *history.Event, q *query, before []ep
 // (L4).
 func (c *checker) secondPass() {
 	next, due := 0, int64(0) // the next fetch is not before the event due
-	for e := range c.in.History.All() {
+	for e := range c.h.All() {
 		for ; due <= e.Seq && next < c.fetches.Len(); next++ {
 			f := c.fetches.At(next)
 			if due = f.seq; due > e.Seq {
@@ -295,7 +288,7 @@ func (c *checker) secondQuery(q *query) {
 	if !p.hasDump || q.kind == -2 && !q.fetch {
 		return
 	}
-	at := func() clock.Instant { return c.in.History.At(q.responseSeq).At }
+	at := func() clock.Instant { return c.h.At(q.responseSeq).At }
 	events := func() []string { return c.queryEvents(q) }
 	c.r.l8.Evaluated++
 	if q.value > p.dumpEnd && q.responseSeq < p.dumpSeq && len(p.ends) == 0 {
@@ -324,7 +317,7 @@ func (c *checker) secondQuery(q *query) {
 
 // queryEvents describes a query. The event of a fetch contains both request and response.
 func (c *checker) queryEvents(q *query) []string {
-	if c.in.History.At(q.responseSeq).Kind == history.Fetched {
+	if c.h.At(q.responseSeq).Kind == history.Fetched {
 		return []string{c.event(q.responseSeq)}
 	}
 	return []string{c.event(q.seq), c.event(q.responseSeq)}

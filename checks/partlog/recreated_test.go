@@ -3,6 +3,7 @@ package partlog
 import (
 	"testing"
 
+	"trial/checks"
 	"trial/checks/history"
 	. "trial/checks/internal/histest"
 )
@@ -31,7 +32,7 @@ func TestPositionsInARecreatedTopic(t *testing.T) {
 			}
 			h.Position(1, 2, c.why)
 			h.Position(1, 0, history.WhyTruncation)
-			r := Check(Input{History: &h.History, Names: func(history.TopicID) string { return "t" }})
+			r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
 			if r.Findings.Failed() != c.fails {
 				t.Errorf("violations %v", r.Findings.Violations())
 			}
@@ -49,7 +50,7 @@ func TestValidatedPositionsInARecreatedTopic(t *testing.T) {
 		h.Position(1, 9, history.WhyRecreated)
 		h.Position(1, validated, history.WhyTruncation)
 		h.Position(1, 0, history.WhyTruncation)
-		r := Check(Input{History: &h.History, Names: func(history.TopicID) string { return "t" }})
+		r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}})
 		if r.Findings.Failed() != fails {
 			t.Errorf("from offset %d: violations %v", validated, r.Findings.Violations())
 		}
@@ -66,7 +67,7 @@ func TestARecordMayBeInADeletedTopicAndInTheNewOne(t *testing.T) {
 	h.At(h.Len() - 1).Bad = history.Misplaced
 	h.Topic = old
 	h.Deliver(2, 0, a, 0)
-	if r := Check(Input{History: &h.History, Names: func(history.TopicID) string { return "t" }}); r.Findings.Failed() {
+	if r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() {
 		t.Errorf("violations %v", r.Findings.Violations())
 	}
 }

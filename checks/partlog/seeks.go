@@ -57,7 +57,7 @@ func (c *checker) endSeek(p *part, e *history.Event) {
 	if x.seek == 0 {
 		return
 	}
-	seek := *c.in.History.At(x.seek - 1)
+	seek := *c.h.At(x.seek - 1)
 	x.seek = 0
 	c.setControl(e.Session, x)
 	if e.Why == history.WhyRecreated || seek.Topic != e.Topic {

@@ -19,7 +19,7 @@ func (c *checker) onInvoked(e *history.Event) {
 	c.ops.Append(op{
 		id: e.Record, ms: e.Timestamp, label: e.Label, inv: e.Seq, comp: -1, floor: p.maxAcked, floor1: -1, acked: -1, first: -1, epoch: -1, part: pi,
 		acks: e.Acks, idem: e.Idempotent, serial: e.MaxInFlight == 1,
-		at: e.At, since: checks.SentAt(e, c.in.Config.EpochMs), key: e.Key, txn: e.Txn, tombstone: e.Tombstone,
+		at: e.At, since: checks.SentAt(e, c.a.EpochMs), key: e.Key, txn: e.Txn, tombstone: e.Tombstone,
 	})
 	c.opOf.Put(e.Op, pos)
 	p.keyed(pos, e.Key)
@@ -183,7 +183,7 @@ func (c *checker) count(p *part, pos int32, offset int64) {
 // stateLost reports whether an era end or producer.id.expiration.ms may have removed the producer state with which a broker
 // detects a retry of the record (case H).
 func (p *part) stateLost(o *op) bool {
-	if p.stateExpired {
+	if p.StateExpired {
 		return true
 	}
 	for i := range p.ends {
@@ -198,7 +198,7 @@ func (p *part) stateLost(o *op) bool {
 // connection and sent the record again. A broker that was suspended may have appended the record after
 // it had rejected the retry (case H).
 func (c *checker) arrivedLate(o *op) bool {
-	for _, l := range c.in.Late {
+	for _, l := range c.a.Late {
 		if o.attempts > 1 && l.Seq > o.retried && slices.Contains(l.Records, o.id) {
 			return true
 		}
@@ -227,7 +227,7 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
 	if c.searches++; c.searches > maxSearches {
 		return ""
 	}
-	for e := range c.in.History.All() {
+	for e := range c.h.All() {
 		if e.Seq > c.seq {
 			break
 		}
@@ -250,7 +250,7 @@ func (c *checker) firstObservation(p *part, offset int64, pos int32) string {
 
 func (c *checker) failedRead(o *op, seq int64) {
 	p := &c.parts[o.part]
-	c.r.l5.FailWith(seq, c.in.History.At(seq).At, p.objects(o.first), []string{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
+	c.r.l5.FailWith(seq, c.h.At(seq).At, p.objects(o.first), []string{c.event(o.inv), c.event(o.comp), c.firstObservation(p, o.first, 0)},
 		"%s was rejected, but it was read from %s at offset %d", o.id.Name(), p.name, o.first)
 }
 

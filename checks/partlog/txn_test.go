@@ -13,7 +13,7 @@ import (
 func TestMarkersAndAbortedRecordsAreNoLosses(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := histest.Play(rapid.IntRange(20, 120).Draw(t, "steps"), func(n int) int { return rapid.IntRange(0, n-1).Draw(t, "k") })
-		r := Check(Input{History: &m.History, LeaderChanges: func(checks.Part) int { return 0 }})
+		r := Check(&m.History, &checks.Allowances{})
 		for _, v := range r.Findings.Violations() {
 			t.Errorf("%v", v)
 		}

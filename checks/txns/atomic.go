@@ -8,7 +8,7 @@ import (
 
 // finishTxn checks T1, and T2 for transactions whose result is known only at the end.
 func (c *checker) finishTxn(t *txn) {
-	if c.coordinated < c.in.History.Len() {
+	if c.coordinated < c.h.Len() {
 		return // the coordinator may have lost the result
 	}
 	response := t.response()
@@ -29,7 +29,7 @@ func (c *checker) finishTxn(t *txn) {
 		c.partial(t, "transaction %d was committed only in part: read_committed consumers get %s, but not %s", t.name, c.where(c.records.At(t.shown)), c.where(c.records.At(t.hidden)))
 	}
 	if t.read >= 0 && t.result() == aborted {
-		e := c.in.History.At(t.read)
+		e := c.h.At(t.read)
 		c.r.t2.FailWith(t.read, e.At, c.parts[c.part(e)].objects(e.Offset), []string{c.event(t.begun), c.event(t.commit), c.event(t.read)},
 			"a read_committed consumer got %s of transaction %d, but the transaction was aborted", e.Record.Name(), t.name)
 	}
@@ -54,7 +54,7 @@ func (c *checker) partial(t *txn, format string, args ...any) {
 	if t.commit >= 0 {
 		events = append(events, c.event(t.commit))
 	}
-	last := c.in.History.At(t.last)
+	last := c.h.At(t.last)
 	c.r.t1.FailWith(t.last, last.At, objects, append(events, c.event(t.last)), format, args...)
 }
 
@@ -73,7 +73,7 @@ func (c *checker) where(r *record) string {
 // finishOpen checks V6: no transaction delays the last stable offset for longer than the coordinator
 // may take to abort it.
 func (c *checker) finishOpen(p *part) {
-	if !p.shared || !p.ru.done || !p.rc.done || c.in.Stable == 0 || min(p.ended, c.coordinated) < c.in.History.Len() {
+	if !p.shared || !p.ru.done || !p.rc.done || c.a.Recovered == 0 || min(p.ended, c.coordinated) < c.h.Len() {
 		return
 	}
 	o := p.rc.end
@@ -82,16 +82,16 @@ func (c *checker) finishOpen(p *part) {
 	}
 	r := c.records.At(p.ru.at(o))
 	t := &c.txns[r.txn]
-	started := c.in.History.At(p.rc.since).At
-	if open := o < p.ru.end && r.txn != 0; open && started <= max(c.in.Stable, c.in.History.At(t.last).At.Add(c.in.OpenAtMost)) {
+	started := c.h.At(p.rc.since).At
+	if open := o < p.ru.end && r.txn != 0; open && started <= max(c.a.Recovered, c.h.At(t.last).At).Add(c.openAtMost) {
 		return // the transaction may still be open
 	} else if c.r.v6.Evaluated++; !open || p.unmarkedAt(o) {
 		return
 	}
-	e := c.in.History.At(p.rc.seq)
+	e := c.h.At(p.rc.seq)
 	c.r.v6.FailWith(e.Seq, e.At, p.objects(p.rc.end), []string{c.event(t.begun), c.event(t.last), c.event(e.Seq)},
 		"transaction %d is still open: the last stable offset of %s is %d, but the log ends at offset %d and the client sent the last request of the transaction at %v",
-		t.name, p.name, p.rc.end, p.ru.end, c.in.History.At(t.last).At)
+		t.name, p.name, p.rc.end, p.ru.end, c.h.At(t.last).At)
 }
 
 func (c *checker) onRequest(e *history.Event) {

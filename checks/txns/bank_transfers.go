@@ -5,7 +5,7 @@ import "trial/checks/history"
 // finishTransfers checks T8 for records that are transfers. The sum of all accounts is 0 at the start,
 // so it must be 0 in the final read_committed read.
 func (c *checker) finishTransfers() {
-	if !c.transfers || c.anyEnd < c.in.History.Len() || len(c.in.Unmarked) > 0 {
+	if !c.transfers || c.anyEnd < c.h.Len() || len(c.a.Unmarked) > 0 {
 		return
 	}
 	total := int64(0)
@@ -30,7 +30,7 @@ func (c *checker) finishTransfers() {
 	}
 	for i := range of {
 		if t := &c.txns[i]; i > 0 && of[i] != 0 {
-			e := c.in.History.At(t.last)
+			e := c.h.At(t.last)
 			c.r.t8.FailWith(e.Seq, e.At, nil, []string{c.event(t.begun), c.event(t.last)},
 				"the sum of all accounts is %d, but it must be 0: read_committed consumers see only a part of transaction %d, whose visible transfers have the sum %d", total, t.name, of[i])
 			return

@@ -31,7 +31,7 @@ func BenchmarkCheck(b *testing.B) {
 	h.Dump(log...)
 	h.DumpCommitted(rc...)
 	for b.Loop() {
-		if f := Check(input(h)); f.Failed() {
+		if f, _ := Check(&h.History, allowing()); f.Failed() {
 			b.Fatal(f.Violations())
 		}
 	}

@@ -34,8 +34,6 @@
 package txns
 
 import (
-	"fmt"
-
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/partlog"
@@ -43,35 +41,16 @@ import (
 	"trial/internal/table"
 )
 
-// Input is the input of Check.
-type Input struct {
-	History *history.History
-	Config  checks.Config
-	// Names returns the name of a topic. Internal topics are recognised by their name.
-	Names func(history.TopicID) string
-	// Ends are the era ends from package allowedloss.
-	Ends []checks.EraEnd
-	// Removed reports whether the topic was deleted, according to the metadata log (case R).
-	Removed func(history.TopicID) bool
-	// MisplacedBatch reports whether the batch at an offset is a misplaced batch (case F); nil means never.
-	MisplacedBatch func(p checks.Part, offset, seq int64) bool
-	// Unmarked are the transactions that are affected by omitted markers (case T).
-	Unmarked []checks.Unmarked
-	// Allow, if not nil, is called with the results for the records of Unmarked.
-	Allow func(checks.Allowed)
-	// Stable is the deadline of V6. After it, a transaction may be open only if it was active in the
-	// last OpenAtMost. 0: V6 is not checked.
-	Stable clock.Instant
-	// OpenAtMost is the longest transaction.timeout.ms plus the interval at which the coordinator
-	// checks for expired transactions.
-	OpenAtMost clock.Duration
-}
-
 const never = int64(-1)
 
 type checker struct {
-	in Input
-	r  rules
+	h *history.History
+	a *checks.Allowances
+	// openAtMost is the longest transaction.timeout.ms plus the interval at which the coordinator checks for expired
+	// transactions.
+	openAtMost clock.Duration
+
+	r rules
 
 	records  table.Table[int32, record]  // sends, by position; index 0 is unused
 	opOf     table.Table[int64, int32]   // history operation -> position of a send
@@ -184,30 +163,29 @@ type request struct {
 	offset bool // true: an offset commit; false: the end of the transaction
 }
 
-// Check checks the history and returns the findings. A history without transactions has no findings and
-// no rules.
-func Check(in Input) *checks.Findings {
+// Check checks the history. It returns the findings, and the records that omitted markers affect (case T). A history
+// without transactions has no findings and no rules.
+func Check(h *history.History, a *checks.Allowances) (*checks.Findings, []checks.Allowed) {
 	f := &checks.Findings{}
-	if !in.History.Has(history.TxnBegun) {
-		return f
+	if !h.Has(history.TxnBegun) {
+		return f, nil
 	}
-	if in.Names == nil {
-		in.Names = func(id history.TopicID) string { return fmt.Sprintf("%x", id[:4]) }
-	}
+	t := a.Timeouts.WithDefaults()
 	c := &checker{
-		in: in, r: rules{f.Rule("T1"), f.Rule("T2"), f.Rule("T3"), f.Rule("T5"), f.Rule("T7"), f.Rule("T8"), f.Rule("P4"), f.Rule("V6")},
+		h: h, a: a, openAtMost: t.Transaction + t.Slack,
+		r:    rules{f.Rule("T1"), f.Rule("T2"), f.Rule("T3"), f.Rule("T5"), f.Rule("T7"), f.Rule("T8"), f.Rule("P4"), f.Rule("V6")},
 		txns: make([]txn, 1), ids: make([]identity, 1),
 		index: map[checks.Part]int32{}, requests: map[int64]request{}, started: map[int32]int64{}, idOf: map[uint64]int32{},
 		taken: map[producer]int32{}, inputOf: map[groupInputKey]int32{}, starts: map[int32]int32{}, plain: map[int64]offsetCommit{},
 	}
 	c.records.Append(record{})
-	c.coordinated = checks.EndedFrom(in.Ends, func(p checks.Part) bool { return in.Names(p.Topic) == checks.TxnTopic })
-	c.anyEnd = checks.EndedFrom(in.Ends, func(checks.Part) bool { return true })
-	for e := range in.History.All() {
+	c.coordinated = a.TopicEndedFrom(checks.TxnTopic)
+	c.anyEnd = checks.EndedFrom(a.Ends, func(checks.Part) bool { return true })
+	for e := range h.All() {
 		c.onEvent(e)
 	}
 	c.finish()
-	return f
+	return f, c.countUnmarked()
 }
 
 func (c *checker) onEvent(e *history.Event) {
@@ -230,7 +208,7 @@ func (c *checker) onEvent(e *history.Event) {
 	case history.Delivered:
 		c.onDelivered(e)
 	case history.DeliveredAgain:
-		c.in.History.Expand(e, c.onDelivered)
+		c.h.Expand(e, c.onDelivered)
 	case history.Positioned:
 		c.onPositioned(e)
 	case history.Dumped, history.CommittedDump:
@@ -269,7 +247,6 @@ func (c *checker) finish() {
 	for i := int32(1); i < int32(len(c.txns)); i++ {
 		c.finishTxn(&c.txns[i])
 	}
-	c.finishUnmarked()
 	c.finishCycles()
 	c.finishExactlyOnce()
 	c.finishTransfers()
@@ -287,7 +264,7 @@ func (c *checker) event(seq int64) string {
 	if seq < 0 {
 		return "never"
 	}
-	return partlog.Describe(c.in.History.At(seq))
+	return partlog.Describe(c.h.At(seq))
 }
 
 // put stores v at index i. It appends zeros if s is too short.

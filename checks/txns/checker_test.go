@@ -18,16 +18,14 @@ var (
 	state   = checks.Part{Topic: history.TopicID{9}}
 )
 
-func input(h *H, ends ...checks.EraEnd) Input {
-	return Input{History: &h.History, Ends: ends, Names: func(id history.TopicID) string {
-		switch id {
-		case offsets.Topic:
-			return "__consumer_offsets"
-		case state.Topic:
-			return "__transaction_state"
-		}
-		return "t"
-	}}
+// allowing returns allowances in which transactions must have ended after a minute.
+func allowing(ends ...checks.EraEnd) *checks.Allowances {
+	return &checks.Allowances{
+		Ends: ends, Default: checks.Topic{Name: "t"}, Recovered: 1, Timeouts: checks.Timeouts{Transaction: clock.Minute - 1, Slack: 1},
+		Topics: map[history.TopicID]checks.KnownTopic{
+			offsets.Topic: {Topic: checks.Topic{Name: checks.GroupTopic}}, state.Topic: {Topic: checks.Topic{Name: checks.TxnTopic}},
+		},
+	}
 }
 
 type testCase struct {
@@ -44,11 +42,12 @@ func run(t *testing.T, s testCase) {
 	t.Run(s.name, func(t *testing.T) {
 		h := New()
 		s.events(h)
-		in := input(h, s.ends...)
-		in.Stable, in.OpenAtMost = clock.Instant(clock.Minute), clock.Minute
-		in.Config.Default = s.topic
-		in.MisplacedBatch = func(checks.Part, int64, int64) bool { return s.posed }
-		f := Check(in)
+		in := allowing(s.ends...)
+		in.Default, in.Default.Name = s.topic, "t"
+		if s.posed {
+			in.Damage = []checks.Damage{{Partition: "t-0", Misplaced: checks.Range{To: 1 << 62}}}
+		}
+		f, _ := Check(&h.History, in)
 		var rules []string
 		said := s.message == ""
 		for _, v := range f.Violations() {

@@ -14,8 +14,8 @@ import (
 // the old offsets (KIP-98, ProducerStateEntry). So after the loss, acknowledgements within a
 // transaction do not count if the producer id was in use before the loss. Without such a loss the
 // result is h.
-func WithoutUnreliableAcks(h *history.History, names func(history.TopicID) string, ends []checks.EraEnd) *history.History {
-	lossAt := checks.EndedFrom(ends, func(p checks.Part) bool { return names(p.Topic) == checks.TxnTopic })
+func WithoutUnreliableAcks(h *history.History, a *checks.Allowances) *history.History {
+	lossAt := a.TopicEndedFrom(checks.TxnTopic)
 	if lossAt == math.MaxInt64 || !h.Has(history.TxnReady) {
 		return h
 	}

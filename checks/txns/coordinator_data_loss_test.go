@@ -39,17 +39,16 @@ func TestAcknowledgementsAfterCoordinatorDataLoss(t *testing.T) {
 			loss = e.Seq
 		}
 	}
-	names := func(id history.TopicID) string { return map[history.TopicID]string{{1}: checks.TxnTopic}[id] }
 	ok, info := history.OK, history.Info
 	for name, c := range map[string]struct {
 		lost history.TopicID
 		want []history.Outcome
 	}{
-		"the transaction log": {history.TopicID{1}, []history.Outcome{ok, ok, info, info, ok, ok}},
+		"the transaction log": {state.Topic, []history.Outcome{ok, ok, info, info, ok, ok}},
 		"another topic":       {history.TopicID{2}, []history.Outcome{ok, ok, ok, ok, ok, ok}},
 	} {
 		ends := []checks.EraEnd{{Part: checks.Part{Topic: c.lost}, FromSeq: loss}}
-		if got := outcomes(WithoutUnreliableAcks(&h.History, names, ends)); !slices.Equal(got, c.want) {
+		if got := outcomes(WithoutUnreliableAcks(&h.History, allowing(ends...))); !slices.Equal(got, c.want) {
 			t.Errorf("%s is lost: outcomes %v, want %v", name, got, c.want)
 		}
 	}

@@ -34,7 +34,7 @@ type walk struct {
 // finishCycles checks T7: no committed transactions have read each other's records. This is G1c in
 // Adya's terms for reads only. Interleaved writes, which Kafka permits, are no edges.
 func (c *checker) finishCycles() {
-	if len(c.edges) == 0 || c.anyEnd < c.in.History.Len() {
+	if len(c.edges) == 0 || c.anyEnd < c.h.Len() {
 		return
 	}
 	// Sort the edges by writer: those of t are at first[t] to first[t+1].
@@ -115,6 +115,6 @@ func (c *checker) cyclic(members []int32) {
 		names = append(names, fmt.Sprint(c.txns[i].name))
 		events = append(events, c.event(c.txns[i].commit))
 	}
-	last := c.in.History.At(c.txns[members[0]].last)
+	last := c.h.At(c.txns[members[0]].last)
 	c.r.t7.FailWith(last.Seq, last.At, nil, events, "the committed transactions %s have read records of each other", strings.Join(names, ", "))
 }

@@ -79,7 +79,7 @@ func (c *checker) onFirstPosition(e *history.Event) {
 
 // finishExactlyOnce checks T8: each record was read, processed and written exactly once.
 func (c *checker) finishExactlyOnce() {
-	if c.anyEnd < c.in.History.Len() || len(c.in.Unmarked) > 0 {
+	if c.anyEnd < c.h.Len() || len(c.a.Unmarked) > 0 {
 		return // offsets, inputs or outputs may be lost, or are uncertain
 	}
 	for _, by := range c.plain { // unordered: each one lowers a minimum
@@ -134,12 +134,12 @@ func (c *checker) output(pos int32) {
 	for _, by := range c.txns[r.txn].offsets {
 		f := &c.inputs[by.input]
 		at := r.at
-		if f.part != from.part || at < 0 || at > 16*c.in.History.Len()+1<<20 {
+		if f.part != from.part || at < 0 || at > 16*c.h.Len()+1<<20 {
 			continue
 		}
 		if int64(len(f.outputs)) > at && f.outputs[at] != 0 && at < f.back && !c.parts[f.part].replaces {
 			first := c.records.At(f.outputs[at])
-			e := c.in.History.At(r.inv)
+			e := c.h.At(r.inv)
 			c.r.t8.FailWith(e.Seq, e.At, c.parts[f.part].objects(at), []string{c.event(first.inv), c.event(r.inv), c.event(c.txns[r.txn].commit)},
 				"group %d processed %s in %s at offset %d twice: transaction %d wrote %s for it, and transaction %d wrote %s",
 				f.group, from.id.Name(), c.parts[f.part].name, at, c.txns[first.txn].name, c.where(first), c.txns[r.txn].name, c.where(r))
@@ -177,7 +177,7 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 		s := &f.spans[i]
 		c.r.t8.Evaluated++
 		t := &c.txns[s.txn]
-		e := c.in.History.At(t.last)
+		e := c.h.At(t.last)
 		switch {
 		case s.hi >= s.offset:
 			c.r.t8.FailWith(e.Seq, e.At, c.parts[f.part].objects(s.hi), []string{c.event(t.commit)},
@@ -194,7 +194,7 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 // committed transactions, T8 with their outputs.
 func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 	p := &c.parts[f.part]
-	e := c.in.History.At(f.seq)
+	e := c.h.At(f.seq)
 	last, by := int64(0), int32(0)
 	for _, s := range f.spans {
 		if s.offset >= last {

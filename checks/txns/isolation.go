@@ -24,7 +24,7 @@ func (c *checker) onDelivered(e *history.Event) {
 		return
 	}
 	p, r := &c.parts[pi], c.records.At(pos)
-	if c.in.MisplacedBatch != nil && c.in.MisplacedBatch(p.key, e.Offset, e.Seq) {
+	if c.a.Misplaced(p.name, e.Offset, e.Seq) {
 		*c.cursor(e.Session) = cursor{} // the next offset of the session is unknown
 		return
 	}
@@ -74,7 +74,7 @@ func (c *checker) cursor(session int32) *cursor {
 // finishStream checks T3: read_committed consumers get the same records as other consumers, except
 // aborted ones.
 func (c *checker) finishStream(p *part) {
-	if !p.rc.done || p.ended < c.in.History.Len() {
+	if !p.rc.done || p.ended < c.h.Len() {
 		return
 	}
 	seen := make([]int32, len(p.rc.log)+1)
@@ -85,7 +85,7 @@ func (c *checker) finishStream(p *part) {
 		}
 		seen[o+1]++
 		if other := p.ru.at(int64(o)); p.ru.done && other != pos && (other != 0 || p.complete && int64(o) < p.ru.end) {
-			e := c.in.History.At(p.rc.seq)
+			e := c.h.At(p.rc.seq)
 			c.r.t3.FailWith(e.Seq, e.At, p.objects(int64(o)), []string{c.event(c.records.At(pos).inv)},
 				"%s has at offset %d %s for read_committed consumers, but %s for read_uncommitted consumers", p.name, o, c.records.At(pos).id.Name(), c.content(other))
 		}
@@ -100,7 +100,7 @@ func (c *checker) finishStream(p *part) {
 		for p.rc.log[from] == 0 {
 			from++
 		}
-		e := c.in.History.At(g.seq)
+		e := c.h.At(g.seq)
 		c.r.t3.FailWith(e.Seq, e.At, p.objects(from), []string{c.event(c.records.At(p.rc.log[from]).inv), c.event(g.seq)},
 			"consumer session %d moved in %s from offset %d to %d and skipped %d committed records; the first one is %s at offset %d",
 			g.session, p.name, g.from, g.to, skipped, c.records.At(p.rc.log[from]).id.Name(), from)

@@ -56,14 +56,12 @@ func (c *checker) part(e *history.Event) int32 {
 	if !found {
 		i = int32(len(c.parts))
 		c.index[key] = i
-		name := c.in.Names(e.Topic)
-		t := c.in.Config.Topic(name)
-		replaces := slices.ContainsFunc(c.parts, func(p part) bool { return p.key.Topic != e.Topic && c.in.Names(p.key.Topic) == name })
-		removed := c.in.Removed != nil && c.in.Removed(e.Topic)
+		t := c.a.Topic(e.Topic)
+		replaces := slices.ContainsFunc(c.parts, func(p part) bool { return p.key.Topic != e.Topic && c.a.Topic(p.key.Topic).Name == t.Name })
 		c.parts = append(c.parts, part{
-			unmarked: slices.DeleteFunc(slices.Clone(c.in.Unmarked), func(u checks.Unmarked) bool { return u.Part != key }), key: key, name: fmt.Sprintf("%s-%d", name, e.Partition),
-			ended:    checks.EndedFrom(c.in.Ends, func(p checks.Part) bool { return p == key }),
-			complete: !t.Compacted && !t.Retention.Any() && !removed, removed: removed, replaces: replaces,
+			unmarked: slices.DeleteFunc(slices.Clone(c.a.Unmarked), func(u checks.Unmarked) bool { return u.Part != key }), key: key, name: c.a.Name(key),
+			ended:    checks.EndedFrom(c.a.Ends, func(p checks.Part) bool { return p == key }),
+			complete: !t.Compacted && !t.Retention.Any() && !t.Removed, removed: t.Removed, replaces: replaces,
 		})
 	}
 	c.latest = i
@@ -89,7 +87,7 @@ func (c *checker) onSend(e *history.Event) {
 	for len(c.byID) <= in {
 		c.byID = append(c.byID, table.Table[int64, int32]{})
 	}
-	if n := e.Record.Counter(); n <= uint64(c.in.History.Len()) {
+	if n := e.Record.Counter(); n <= uint64(c.h.Len()) {
 		c.byID[in].Put(int64(n), pos)
 	}
 }
@@ -132,7 +130,7 @@ func (p *part) objects(offset int64) []string { return []string{fmt.Sprintf("%s@
 func (c *checker) onDumped(e *history.Event) {
 	p := &c.parts[c.part(e)]
 	pos := c.find(e.Record)
-	if e.Committed || e.Bad != "" || pos == 0 || &c.parts[c.records.At(pos).part] != p || e.Offset < 0 || e.Offset > 16*c.in.History.Len()+1<<20 {
+	if e.Committed || e.Bad != "" || pos == 0 || &c.parts[c.records.At(pos).part] != p || e.Offset < 0 || e.Offset > 16*c.h.Len()+1<<20 {
 		return // partlog reports what is wrong with the record
 	}
 	if e.Kind == history.Dumped {
@@ -174,7 +172,7 @@ func (c *checker) place(pos int32) {
 	if r.txn != 0 && r.outcome != history.OK {
 		c.txns[r.txn].undelivered = pos
 	}
-	if !p.ru.done || !p.rc.done || p.ended < c.in.History.Len() {
+	if !p.ru.done || !p.rc.done || p.ended < c.h.Len() {
 		return
 	}
 	if r.txn != 0 && p.unmarkedAt(r.offset()) {
@@ -199,7 +197,7 @@ func (c *checker) place(pos int32) {
 		}
 		return
 	}
-	e := c.in.History.At(p.rc.seq)
+	e := c.h.At(p.rc.seq)
 	c.r.t3.FailWith(e.Seq, e.At, p.objects(r.ru), []string{c.event(r.inv), c.event(e.Seq)},
 		"%s in %s at offset %d belongs to no transaction, but read_committed consumers do not get it", r.id.Name(), p.name, r.ru)
 }

@@ -17,7 +17,10 @@ func play(t *rapid.T) *Model {
 }
 
 func findings(h *history.History) *checks.Findings {
-	return Check(Input{History: h, Names: func(history.TopicID) string { return "t" }, Stable: 1, OpenAtMost: clock.Millisecond})
+	in := allowing()
+	in.Timeouts.Transaction = clock.Millisecond
+	f, _ := Check(h, in)
+	return f
 }
 
 // No rule is violated on a correct history, and every rule is evaluated on some history.

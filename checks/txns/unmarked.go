@@ -13,14 +13,14 @@ func (p *part) unmarkedAt(offset int64) bool {
 	return slices.ContainsFunc(p.unmarked, func(u checks.Unmarked) bool { return u.Covers(offset) })
 }
 
-// finishUnmarked counts the records that are affected by omitted markers (case T). It compares the
+// countUnmarked counts the records that are affected by omitted markers (case T). It compares the
 // final reads with the responses that the clients received.
-func (c *checker) finishUnmarked() {
-	if len(c.in.Unmarked) == 0 || c.in.Allow == nil {
-		return
+func (c *checker) countUnmarked() []checks.Allowed {
+	if len(c.a.Unmarked) == 0 {
+		return nil
 	}
 	why := "a transaction coordinator omitted the marker for a partition without a leader (trial.transaction.markers.awaited=false)"
-	if !slices.ContainsFunc(c.in.Unmarked, func(u checks.Unmarked) bool { return !u.Compacted }) {
+	if !slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return !u.Compacted }) {
 		why = "compaction removed a transaction marker before a follower had fetched it (delete.retention.ms)"
 	}
 	shown := checks.Allowed{Case: "T", What: "delivered although aborted", Sentence: why + ", and the next transaction of the producer was committed"}
@@ -47,9 +47,5 @@ func (c *checker) finishUnmarked() {
 			count(&waiting, p, r.ru)
 		}
 	}
-	for _, a := range []checks.Allowed{shown, hidden, waiting} {
-		if a.Count > 0 {
-			c.in.Allow(a)
-		}
-	}
+	return slices.DeleteFunc([]checks.Allowed{shown, hidden, waiting}, func(a checks.Allowed) bool { return a.Count == 0 })
 }

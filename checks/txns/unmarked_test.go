@@ -75,12 +75,15 @@ func TestTransactionsWithoutAMarker(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := New()
 			c.tell(h)
-			in := input(h)
-			in.Stable, in.OpenAtMost, in.Unmarked = clock.Instant(clock.Minute), clock.Minute, c.unmarked
+			in := allowing()
+			in.Unmarked = c.unmarked
+			f, allowed := Check(&h.History, in)
 			got := map[string]int64{}
-			in.Allow = func(a checks.Allowed) { got[a.What] = a.Count }
+			for _, a := range allowed {
+				got[a.What] = a.Count
+			}
 			var rules []string
-			for _, v := range Check(in).Violations() {
+			for _, v := range f.Violations() {
 				t.Log(v)
 				rules = append(rules, v.Rule)
 			}

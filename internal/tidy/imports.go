@@ -47,10 +47,12 @@ var ImportRules = []ImportRule{
 	{Of: []string{"client/..."}, May: []string{"engine", "clock", "checks/history", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/mutant", "internal/javahash", "internal/timers", "client/..."},
 		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "clients talk to any broker by wire, never to our engine's insides"},
 	{Of: []string{"checks/history"}, May: []string{"internal/prefetch", "clock", "disk/spill", "internal/table"}, Why: "what was observed is independent of who observed it"},
+	{Of: blackBox, May: append([]string{"checks", "checks/history", "clock", "internal/table"}, blackBox...), Third: []string{"github.com/anishathalye/porcupine"},
+		Why: "black-box checkers get a history and checks.Allowances, and know no engine, fact or disk"},
 	{Of: []string{"checks/invariant"}, May: []string{"internal/prefetch", "engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/javahash", "internal/table", "internal/timers"},
 		Why: "white-box judges see facts and views, not the engine"},
 	{Of: []string{"checks/access"}, May: []string{"engine", "engine/kafka/view", "clock", "checks"}, Why: "it decides from metadata records, without the authorizer of the engine"},
-	{Of: []string{"checks", "checks/..."}, May: []string{"internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers"}, Third: []string{"github.com/anishathalye/porcupine", "github.com/klauspost/compress", "github.com/pierrec/lz4"},
+	{Of: []string{"checks", "checks/..."}, May: []string{"internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"},
 		Why: "judges know histories and bytes, with decoders of their own, so that a codec bug shows"},
 	{Of: []string{"faults"}, May: []string{"clock", "engine"}, Why: "faults find the leader through a small interface, never through a Kafka type"},
 	{Of: []string{"clock/virtual"}, May: []string{"clock", "internal/must"}, Why: "the timeline knows instants and tasks, not who set them"},
@@ -121,6 +123,8 @@ var ImportRules = []ImportRule{
 	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"cmd/simrun/internal/...", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap"},
 		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
+
+var blackBox = []string{"checks/blackbox", "checks/partlog", "checks/linear", "checks/txns", "checks/groups", "checks/removal"}
 
 // Imports reports imports that no rule allows.
 func (t *Tree) Imports() []string {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/checks/history"
 	"trial/checks/linear"
 	"trial/checks/panel"
 	"trial/clock"
@@ -44,7 +45,8 @@ func (r *run) result() Result {
 	if r.Plan.Transacts() {
 		res.Handled = handled(r.History)
 	}
-	res.Outages = outages(r.History, max(r.Plan.FirstChange(), r.o.OutagesFrom), r.Now(), report.Losses.Name, r.unmeasured()...)
+	name := func(id history.TopicID) string { return report.Allowances.Topic(id).Name }
+	res.Outages = outages(r.History, max(r.Plan.FirstChange(), r.o.OutagesFrom), r.Now(), name, r.unmeasured()...)
 	res.Commits = r.commitOutages()
 	r.avail.addStates(res.Outages)
 	r.avail.addStates(res.Commits)

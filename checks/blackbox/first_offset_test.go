@@ -1,9 +1,10 @@
-package panel
+package blackbox
 
 import (
 	"slices"
 	"testing"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/histest"
 )
@@ -21,19 +22,22 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 		{"high watermark below an acknowledged offset", first + 1, []string{"L8"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newScene()
-			s.p.cfg.FirstOffset = first
-			s.h.Partition = 1
-			s.h.Sent(histest.ID(2, 1), histest.All, 0)
-			s.h.Sent(histest.ID(2, 2), histest.All, 1)
-			s.h.Delete(1, 1, 0)
-			s.h.Latest(2, 0)
-			s.h.Partition = 0
-			s.h.Delete(-5, 0, 0) // below the first offset
-			s.h.Fetch(c.hw-first, 0)
-			s.h.Dump(histest.At(histest.ID(1, 1), 0), histest.At(histest.ID(1, 2), 0))
-			for i := range s.h.Events {
-				e := &s.h.Events[i]
+			h := histest.New()
+			h.Sent(histest.ID(1, 1), histest.All, 0)
+			h.Sent(histest.ID(1, 2), histest.All, 1)
+			h.Deliver(1, 0, histest.ID(1, 1), 0)
+			h.Latest(2, 0)
+			h.Partition = 1
+			h.Sent(histest.ID(2, 1), histest.All, 0)
+			h.Sent(histest.ID(2, 2), histest.All, 1)
+			h.Delete(1, 1, 0)
+			h.Latest(2, 0)
+			h.Partition = 0
+			h.Delete(-5, 0, 0) // below the first offset
+			h.Fetch(c.hw-first, 0)
+			h.Dump(histest.At(histest.ID(1, 1), 0), histest.At(histest.ID(1, 2), 0))
+			for i := range h.Events {
+				e := &h.Events[i]
 				if e.Partition == 1 || e.Kind == history.SendInvoked || e.Kind == history.SendAttempt {
 					continue
 				}
@@ -42,8 +46,8 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 					e.Query += first
 				}
 			}
-			r := s.end()
-			if got := rules(t, r); !slices.Equal(got, c.want) {
+			r := Check(&h.History, checks.Allowances{FirstOffset: first})
+			if got := rules(r); !slices.Equal(got, c.want) {
 				t.Errorf("violated rules %v, want %v", got, c.want)
 			}
 			for _, v := range r.Violations {
@@ -51,7 +55,7 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 					t.Errorf("the violation is at offset %d, which t-0 does not have", v.Offset)
 				}
 			}
-			converted := fromFirst{first, &s.h.History}.history(&s.h.History)
+			converted := fromFirst{first, &h.History}.history(&h.History)
 			var deleted []int64
 			for _, e := range converted.Events {
 				if e.Kind == history.DeleteInvoked {

@@ -1,4 +1,4 @@
-package panel
+package blackbox
 
 import (
 	"fmt"
@@ -27,14 +27,6 @@ func (f fromFirst) offset(o int64) int64 {
 	return o
 }
 
-// back is the inverse of offset, for an offset that the event seq shows.
-func (f fromFirst) back(o, seq int64) int64 {
-	if f.first > 0 && f.high(f.events.At(seq).Offset) {
-		return o + f.first
-	}
-	return o
-}
-
 func (f fromFirst) history(h *history.History) *history.History {
 	if f.first == 0 {
 		return h
@@ -50,23 +42,30 @@ func (f fromFirst) history(h *history.History) *history.History {
 	})
 }
 
+func (f fromFirst) span(r checks.Range) checks.Range {
+	return checks.Range{From: f.offset(r.From), To: f.offset(r.To)}
+}
+
 func (f fromFirst) ranges(list []checks.Range) []checks.Range {
 	list = slices.Clone(list)
 	for i := range list {
-		list[i] = checks.Range{From: f.offset(list[i].From), To: f.offset(list[i].To)}
+		list[i] = f.span(list[i])
 	}
 	return list
 }
 
-func (f fromFirst) ends(list []checks.EraEnd) []checks.EraEnd {
-	if f.first == 0 {
-		return list
+func (f fromFirst) allowances(a checks.Allowances) checks.Allowances {
+	a.Ends, a.Unmarked, a.Damage = slices.Clone(a.Ends), slices.Clone(a.Unmarked), slices.Clone(a.Damage)
+	for i, e := range a.Ends {
+		a.Ends[i].Offset, a.Ends[i].Ranges = f.offset(e.Offset), f.ranges(e.Ranges)
 	}
-	list = slices.Clone(list)
-	for i := range list {
-		list[i].Offset, list[i].Ranges = f.offset(list[i].Offset), f.ranges(list[i].Ranges)
+	for i, u := range a.Unmarked {
+		a.Unmarked[i].Ranges = f.ranges(u.Ranges)
 	}
-	return list
+	for i, d := range a.Damage {
+		a.Damage[i].Offsets, a.Damage[i].Misplaced = f.span(d.Offsets), f.span(d.Misplaced)
+	}
+	return a
 }
 
 // explain says in the violations of checkers of histories how their offsets count.

@@ -1,0 +1,120 @@
+package checks
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/checks/history"
+	"trial/clock"
+)
+
+// Allowances is all that the checkers of histories know besides the history. It is plain data, so the runner of any
+// broker can fill it: from its configs, its fault log and the metadata on the wire. The zero value describes a run
+// with Kafka's defaults and without faults, in which nothing may be lost.
+type Allowances struct {
+	// These fields are those of Config.
+	EpochMs, FirstOffset int64
+	ClockSkew            clock.Duration
+	StoredDeletions      bool
+	Migrating            []int32
+	OffsetsKept          map[int32]clock.Duration // by group
+	Timeouts             Timeouts
+
+	Topics map[history.TopicID]KnownTopic
+	// Default is the configuration of the topics that are missing in Topics. Without a name, their ids are printed.
+	Default    Topic
+	Partitions map[Part]KnownPartition
+
+	Faults []FaultEvent // without their files
+	// Recovered is the time from which all faults had ended and all partitions had to have leaders (V3); 0 if there is
+	// no such time.
+	Recovered clock.Instant
+
+	Ends     []EraEnd // ordered by leader epoch within a partition
+	Damage   []Damage
+	Unmarked []Unmarked
+	Late     []LateRequest // in order
+	Missed   []MissedAssignment
+	// GenerationLost, if not 0, is when a coordinator first lacked an uncommitted generation that a member had received.
+	GenerationLost clock.Instant
+}
+
+// KnownTopic is a topic that existed during a run.
+type KnownTopic struct {
+	Topic
+	Removed bool // it was deleted (case R)
+}
+
+// KnownPartition is what happened to a partition during a run.
+type KnownPartition struct {
+	Epochs []LeaderEpoch // in order
+	// Missing means that the final metadata lacks the partition, so its leaders are unknown. A topic that was created
+	// again may also have fewer partitions than its configuration.
+	Missing bool
+	// Stuck means that no replica has an intact copy of a corrupt batch (case F).
+	Stuck bool
+	// StateExpired means that a producer wrote to the partition after its state had expired (cases H and I).
+	StateExpired bool
+}
+
+// LeaderEpoch is one leader epoch of a partition.
+type LeaderEpoch struct {
+	Epoch  int32
+	Leader int32 // -1: none
+	NonISR bool  // the leader was elected from outside the ISR: from the ELR, or uncleanly
+}
+
+// Damage is a corruption of batches on the disk of a replica (case F).
+type Damage struct {
+	Partition string // its name
+	Seq       int64  // number of history events before the fault
+	Offsets   Range  // of the corrupt batches
+	// Misplaced are the offsets at which a corrupt batch now appears to be intact. Its checksum covers neither its
+	// base offset nor its leader epoch.
+	Misplaced Range
+}
+
+// MissedAssignment is a time in which a member of a group owned a partition without knowing it. The coordinator had
+// responded on a connection that the client had closed.
+type MissedAssignment struct {
+	Group int32
+	Part
+	From, To clock.Instant
+}
+
+// Topic returns the topic with an id.
+func (a *Allowances) Topic(id history.TopicID) KnownTopic {
+	t, found := a.Topics[id]
+	if !found {
+		t.Topic = a.Default
+	}
+	if t.Name == "" {
+		t.Name = fmt.Sprintf("%x", id[:4])
+	}
+	return t
+}
+
+// Name returns the name of a partition, as in "orders-0".
+func (a *Allowances) Name(k Part) string {
+	return fmt.Sprintf("%s-%d", a.Topic(k.Topic).Name, k.Partition)
+}
+
+// Faulty reports whether the run had any fault.
+func (a *Allowances) Faulty() bool {
+	return slices.ContainsFunc(a.Faults, func(e FaultEvent) bool { return e.Disturbs() })
+}
+
+// TopicEndedFrom is EndedFrom for the partitions of the topics with a name.
+func (a *Allowances) TopicEndedFrom(name string) int64 {
+	return EndedFrom(a.Ends, func(k Part) bool { return a.Topic(k.Topic).Name == name })
+}
+
+// Damaged reports whether a fault had corrupted the batch at an offset of a partition before the history event seq.
+func (a *Allowances) Damaged(partition string, offset, seq int64) bool {
+	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.Partition == partition && d.Seq <= seq && d.Offsets.has(offset) })
+}
+
+// Misplaced reports whether a fault had moved a batch to an offset of a partition before the history event seq.
+func (a *Allowances) Misplaced(partition string, offset, seq int64) bool {
+	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.Partition == partition && d.Seq <= seq && d.Misplaced.has(offset) })
+}
