@@ -76,7 +76,7 @@ var lossWords = map[checks.FaultKind]string{
 // newLoss returns a loss without a case.
 func (c *Checker) newLoss(n int, p *partition, epoch int32) checks.Loss {
 	l := checks.Loss{
-		EraEnd: checks.EraEnd{Part: p.part(), Epoch: epoch, Offset: p.rep(n).match, FromSeq: c.firstFault.seq},
+		EraEnd: checks.EraEnd{Part: p.part(), Epoch: epoch, Offset: c.firstLacking(n, p), FromSeq: c.firstFault.seq},
 		Name:   p.name, At: c.now, Leader: c.id(n), Committed: p.trueHW,
 	}
 	for i := range p.reps {
@@ -89,6 +89,24 @@ func (c *Checker) newLoss(n int, p *partition, epoch int32) checks.Loss {
 	}
 	slices.SortStableFunc(l.Copies, func(a, b checks.Copy) int { return cmp.Compare(a.Node, b.Node) })
 	return l
+}
+
+// firstLacking returns the first committed offset that a new leader lacks. match is not enough after an earlier loss:
+// it passes over deleted and compacted records, but those of an unclean leader may be from an ended era.
+func (c *Checker) firstLacking(n int, p *partition) int64 {
+	match := p.rep(n).match
+	from := match
+	for i := range c.losses {
+		if l := &c.losses[i]; l.Part == p.part() && p.topic.Unclean {
+			from = min(from, l.Offset)
+		}
+	}
+	for i := p.committedAt(from); i < p.committedAt(match); i++ {
+		if p.holders(i)&(1<<n) == 0 {
+			return p.committed.At(i).Base
+		}
+	}
+	return match
 }
 
 func byUncleanElection(l *checks.Loss) {

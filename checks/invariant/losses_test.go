@@ -242,6 +242,21 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			elected(w, 4)
 			w.lead(3, 2)
 		}},
+		{name: "D the log of the second leader begins above the records of the first", cfg: unclean, loses: "D in 2 from 1, D in 4 from 1", events: func(w *world) {
+			alone(w)
+			w.OnKill(w.at, 1)
+			w.isr(-1, 1, 1)
+			w.broker(1, 1, true, true)
+			elected(w, 2) // n2 commits another record at offset 1
+			w.Mute() // the next events leave out what the other rules need
+			w.reopen(1, false)
+			w.fact(1, view.LogStartMoved{TP: tp, To: 2})
+			w.part().rematch(w.part().rep(w.node(1)))
+			w.isr(-1, 3, 2)
+			w.broker(2, 2, true, true)
+			w.isr(1, 4, 1)
+			w.lead(1, 4)
+		}},
 		{name: "not C2: each message was flushed", cfg: checks.Config{ELR: true, Topics: flushing.Topics}, want: []string{"W2"}, events: func(w *world) {
 			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))

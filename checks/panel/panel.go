@@ -178,6 +178,9 @@ func (p *Panel) Stuck(name string, leader int32, replicas []int32, d checks.Disk
 // HasDamage reports whether a partition has damage that no process has noticed yet.
 func (p *Panel) HasDamage(name string, d checks.Disk) bool { return p.losses.HasDamage(name, d) }
 
+// Losses returns the losses that elections have allowed so far. The caller must not change them.
+func (p *Panel) Losses() []checks.Loss { return p.invariants.Losses() }
+
 // Violations returns the violations of white-box rules so far.
 func (p *Panel) Violations() (all []checks.Violation) {
 	for _, f := range p.immediate() {

@@ -209,6 +209,26 @@ func TestAnEffectThatTakesTimeNeedsItsContext(t *testing.T) {
 	}
 }
 
+// The only replica loses a committed record and leads again. The story has the decision that allows this.
+func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1, Set: map[string]string{"min.insync.replicas": "1"}}}, Plan: func(p *cluster.Plan) {
+		for id := int32(1); id <= p.Brokers; id++ {
+			p.Nodes = append(p.Nodes, cluster.Node{ID: id, Roles: cluster.BothRoles, Volumes: 1, Storage: []string{cluster.Ephemeral}})
+		}
+	}}
+	o := liveOutcome(t, cfg, func(c *LiveCluster) {
+		shop := newClient(c)
+		defer shop.Close()
+		c.Must(shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders", Value: []byte("lost")}).FirstErr())
+		c.Fault("replace leader of orders-0 for 2s")
+		c.RunFor(4 * time.Second)
+		c.Calm()
+		c.Effects("charges").Once(c.Acked("orders"))
+	})
+	says(t, o, `n\d became leader of orders-0. .* so it did not have the record
+ +[\d.]+s  Kafka allows this loss \(case W\): n\d lost offsets \[0,1\) in a replaced volume`)
+}
+
 // A record that only an isolated leader acknowledged is lost, and no consumer is to blame.
 func TestAnEffectThatBrokersLost(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}

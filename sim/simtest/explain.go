@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/wiretap"
 )
@@ -15,7 +16,7 @@ func (b *broken) explain(c *Cluster) {
 	c.mu.Lock()
 	faults := c.script.story
 	c.mu.Unlock()
-	s := &recordStory{w: c.live.saw, faults: faults, effects: b.effects, records: b.records}
+	s := &recordStory{w: c.live.saw, losses: c.stage.AllowedLosses(), faults: faults, effects: b.effects, records: b.records}
 	if b.key == noMatch {
 		b.compared()
 		return
@@ -255,12 +256,15 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		if e.topic != r.Topic || e.partition != r.Partition || e.at < from || e.offset > r.Offset && e.kind != deleted {
 			continue
 		}
-		switch {
-		case e.kind == becameLeader && e.node != leader && !gone:
+		switch allowed := s.allowedAt(e.at, r); {
+		case e.kind == becameLeader && (e.node != leader || allowed != nil && e.at > from) && !gone:
 			gone = true
 			s.act(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
 			s.lines[len(s.lines)-1].wrong = !s.early(r.sent)
 			s.hit(leader, min(r.sent.at, e.at)-10*time.Second, e.at)
+			if allowed != nil {
+				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
+			}
 		case e.kind == truncated && e.node == leader && gone && e.at >= r.sent.at:
 			s.tell(e.at, "%s truncated its log to offset %d, which deleted the record", e.node, e.offset)
 			return true
@@ -270,6 +274,16 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		}
 	}
 	return gone
+}
+
+// allowedAt returns the decision of an election at this time to allow the loss of a committed record, or nil.
+func (s *recordStory) allowedAt(at time.Duration, r Record) *checks.Loss {
+	for i := range s.losses {
+		if l := &s.losses[i]; time.Duration(l.At) == at && l.Offset <= r.Offset && r.Offset < l.Committed && l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) {
+			return l
+		}
+	}
+	return nil
 }
 
 // writer returns the broker that appended a record, and when it had become leader. It may not have known that another

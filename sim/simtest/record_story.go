@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
@@ -17,6 +18,7 @@ import (
 // and faults show.
 type recordStory struct {
 	w       *witness
+	losses  []checks.Loss
 	faults  []entry
 	effects []effect
 	records Records

@@ -159,6 +159,9 @@ func (s *Stage) why() error {
 	return errors.New("the run was stopped at its limit of events")
 }
 
+// AllowedLosses returns the losses of committed records that elections have allowed so far.
+func (s *Stage) AllowedLosses() []checks.Loss { return slices.Clone(s.run.panel.Losses()) }
+
 // At calls f at a given time, between two events. f may send records and inject faults, but not
 // wait.
 func (s *Stage) At(at clock.Instant, f func()) { s.run.At(max(at, s.Now()), f) }
