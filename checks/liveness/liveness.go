@@ -10,7 +10,7 @@
 //   - a violation names its possible causes: the earlier rules that do not hold either
 //   - a rule is reported once
 //
-// Not here: what may be unavailable (allowedloss, case Q; the runner sets it in the View).
+// Not here: what may be unavailable (case Q; the runner sets it in the View).
 package liveness
 
 import (

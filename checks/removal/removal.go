@@ -14,7 +14,7 @@
 //     unknown outcome may have happened
 //   - a record that may be missing at one time may be missing at all later times
 //
-// Not here: rules; losses by faults (allowedloss); compaction.
+// Not here: rules; losses by faults (invariant); compaction.
 package removal
 
 import (

@@ -9,8 +9,8 @@
 //
 //   - a run depends on its plan alone: equal plans give equal trace hashes
 //   - the text of a plan is complete, and reads back as the same plan
-//   - the allowed losses are computed from the fault log, the bytes on the simulated disks and
-//     the metadata log; never from the state that an engine reports
+//   - a loss of committed records is allowed only if the plan, the fault log and the bytes that the
+//     simulated disks lost explain it; the facts of the engine show which records a new leader lacks
 //
 // Not here: plans, scenarios, clusters and runs (the packages below), the simulator (sim), the
 // engine (engine/kafka), the rules (checks), flags and reports (cmd/simrun).

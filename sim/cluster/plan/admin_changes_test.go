@@ -6,7 +6,7 @@ import (
 	"trial/client/workload"
 )
 
-// The losses that mode unbounded allows are computed from the logs on the disks, which a deleted topic does not have.
+// The checkers find damage and emptied volumes by the name of a partition, which a new topic shares with a deleted one.
 func TestTopicsAreRecreatedInBudgetModeOnly(t *testing.T) {
 	c := Client{Config: workload.Default(workload.Operator)}
 	c.Recreate = 1

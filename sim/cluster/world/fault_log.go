@@ -9,7 +9,7 @@ import (
 )
 
 // FaultLog reports all injected faults to the checkers, with the data that they removed or changed.
-// The allowed losses are computed from it.
+// A loss is allowed only if this log explains it.
 type FaultLog struct {
 	w      *Cluster
 	Emit   func(checks.FaultEvent)
