@@ -80,7 +80,7 @@ type FileLoss struct {
 	Path   string // relative to the volume, with slashes
 	// Before is the content that a reader would have got just before the fault, with all data that the
 	// operating system had accepted. After is the remaining content. Gone means that the directory
-	// entry itself was lost.
+	// entry itself was lost. For PowerFail and Wipe both are without the damage of earlier corruptions.
 	Before, After []byte
 	Gone          bool
 }

@@ -184,7 +184,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A compacted log has the same last value of every key as the complete log. A record is removed only when a later one with its key is committed and old enough. A tombstone is removed only after its retention time and after the records that it deletes, a transaction marker only after the records of its transaction, and the last batch of the log never",
 		Source:  "KIP-58, KIP-354, KIP-534, KAFKA-17076", Packages: []string{"invariant"}},
 	{Code: "W18", Name: "wrong log after recovery", Area: AreaReplication,
-		Promise: "After a restart a log is a prefix of what was written, without a gap. It has all synced records, except those that were deleted as configured or requested. Everything that recovery keeps is durable",
+		Promise: "After a restart a log is a prefix of what was written, without a gap. It has all synced records, except those that were deleted as configured or requested. Everything that recovery keeps is durable, and the files contain exactly this log",
 		Source:  "`LogLoader`", Packages: []string{"invariant"}},
 	{Code: "W19", Name: "wrong leader epoch cache", Area: AreaReplication,
 		Promise: "The leader epoch cache matches the log after recovery, after a truncation, and when a replica becomes leader",

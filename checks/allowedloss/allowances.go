@@ -9,11 +9,7 @@ import (
 // AddTo adds the faults, the damage, and the topics and leaders of the metadata log to the allowances. Call it last: it
 // marks the partitions that the metadata log lacks.
 func (l *Tracker) AddTo(a *checks.Allowances, b *Losses, d checks.Disk) {
-	a.Faults = l.faults
-	for i := range l.damages {
-		h := &l.damages[i]
-		a.Damage = append(a.Damage, checks.Damage{Partition: h.dir, Seq: h.seq, Offsets: h.hit, Misplaced: h.misplaced})
-	}
+	a.Faults, a.Damage = l.faults, l.damages
 	for i := range b.past { // the configuration of a lost topic still applies to its records
 		p := &b.past[i]
 		a.Topics[p.Key.Topic] = checks.KnownTopic{Topic: l.cfg.Topic(p.TopicName)}

@@ -1,7 +1,6 @@
 package allowedloss
 
 import (
-	"slices"
 	"testing"
 
 	"trial/checks"
@@ -12,15 +11,11 @@ import (
 // rot flips bits in the records of a batch on the disk of a node.
 func (w *simulation) rot(n int32, dir string, base int64) {
 	path := bytestest.Path(dir)
-	before := w.disk[n][path]
-	after := slices.Clone(before)
-	for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: before}}).Batches {
+	for _, b := range bytes.DecodeLog(bytes.Segments(bytes.Intact(w.disk), n, dir)).Batches {
 		if b.Base == base {
-			after[b.Pos+b.Len-1] ^= 0x10
+			w.fault(*w.disk.Corrupt(n, path, b.Pos+b.Len-1))
 		}
 	}
-	w.disk[n][path] = after
-	w.fault(checks.FaultEvent{Kind: checks.Corrupt, Node: n, Lost: []checks.FileLoss{{Path: path, Before: before, After: after}}})
 }
 
 // Damage after other damage is also known by the offsets that it hits.
@@ -29,46 +24,12 @@ func TestDamageAfterOtherDamage(t *testing.T) {
 	for o := range int64(4) {
 		w.append(o, 0, 1)
 	}
-	path := bytestest.Path("t-0")
-	for _, pos := range []int{1, 3} { // batches, each a quarter of the file
-		before := w.disk[1][path]
-		after := slices.Clone(before)
-		after[len(after)/4*(pos+1)-1] ^= 0x10
-		w.disk[1][path] = after
-		w.fault(checks.FaultEvent{Kind: checks.Corrupt, Node: 1, Lost: []checks.FileLoss{{Path: path, Before: before, After: after}}})
-	}
+	w.rot(1, "t-0", 1)
+	w.rot(1, "t-0", 3)
 	for o := range int64(4) {
 		if got, want := w.allowances().Damaged("t-0", o, 100), o%2 == 1; got != want {
 			t.Errorf("offset %d was hit: %v, want %v", o, got, want)
 		}
-	}
-}
-
-func TestUndamagedHidesUnnoticedDamage(t *testing.T) {
-	w := newSimulation(checks.Topic{MinISR: 1})
-	w.append(0, 0, 1)
-	w.append(1, 0, 1)
-	path := bytestest.Path("t-0")
-	whole := slices.Clone(w.disk[1][path])
-	w.rot(1, "t-0", 1)
-	w.rot(1, "t-0", 1) // the same bit again: the bytes are right, but the checker has noted two damages
-	w.rot(1, "t-0", 0)
-	read := func(node int32) []byte { return w.log.Undamaged(w.disk).Read(node, checks.FileRef{Path: path}) }
-	if got := read(1); !slices.Equal(got, whole) {
-		t.Error("the damage is visible")
-	}
-	if slices.Equal(w.disk[1][path], whole) {
-		t.Error("the disk itself was repaired")
-	}
-	repaired := slices.Clone(w.disk[1][path])
-	repaired[len(repaired)-1] ^= 0xff // the broker has written there
-	w.disk[1][path] = repaired
-	w.disk[2][path] = repaired
-	if got := read(1); got[len(got)-1] != repaired[len(repaired)-1] {
-		t.Error("data that was written over the damage is hidden")
-	}
-	if got := read(2); !slices.Equal(got, repaired) {
-		t.Error("another node's disk was changed")
 	}
 }
 
@@ -97,7 +58,7 @@ func TestNoReplicaPassesTheDamage(t *testing.T) {
 				}
 			}
 			w.rot(c.rots, "t-0", 2)
-			w.disk[1]["t-0/00000000000000000000.index"] = c.index
+			w.disk.Disk[1]["t-0/00000000000000000000.index"] = c.index
 			if got := w.log.Stuck("t-0", 1, []int32{1, 2, 3}, w.disk); got != c.want {
 				t.Errorf("stuck: %v, want %v", got, c.want)
 			}
@@ -154,19 +115,5 @@ func TestDifferentLogsWithOneEpochAfterQuorumDataLoss(t *testing.T) {
 	}
 	if w.log.QuorumDataLoss(w.disk) == nil {
 		t.Error("all voters have other batches before the last committed one, but this is no quorum data loss")
-	}
-}
-
-// A later batch at the position of a damaged one may have the damaged byte by chance.
-func TestALaterBatchIsNotTakenForDamage(t *testing.T) {
-	w := newSimulation(checks.Topic{MinISR: 1})
-	w.append(0, 0, 1)
-	w.rot(1, "t-0", 0)
-	path := bytestest.Path("t-0")
-	later := slices.Clone(w.disk[1][path])
-	later[headBytes-1]++ // another checksum
-	w.disk[1][path] = later
-	if got := w.log.Undamaged(w.disk).Read(1, checks.FileRef{Path: path}); !slices.Equal(got, later) {
-		t.Error("the later batch was changed")
 	}
 }

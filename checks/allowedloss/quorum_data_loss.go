@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/checks"
 	"trial/checks/bytes"
@@ -47,7 +46,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	// Store the partitions in time. When a volume is emptied, it is too late. And voters with the
 	// metadata may continue for a long time before a majority without it elects a leader.
 	if d != nil && (len(l.quorumLosses) > 0 || e.Kind.Crash() && slices.Contains(l.voters(d), e.Node)) {
-		l.storePartitions(l.replay.read(l.Undamaged(d), l.cfg.Brokers))
+		l.storePartitions(l.replay.read(bytes.Intact(d), l.cfg.Brokers))
 	}
 	var was []bytes.Segment
 	for i := range e.Lost {
@@ -55,7 +54,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 			was = append(was, bytes.Segment{Base: base, Path: e.Lost[i].Path, Data: e.Lost[i].Before})
 		}
 	}
-	damaged := slices.ContainsFunc(l.damages, func(h damage) bool { return strings.HasPrefix(h.file.Path, bytes.MetadataDir+"/") })
+	damaged := l.everDamaged(bytes.MetadataDir)
 	if d == nil || !damaged && (len(was) == 0 || !slices.Contains(l.voters(d), e.Node)) {
 		return
 	}
@@ -66,7 +65,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	for i, n := range voters {
 		log := bytes.DecodeLog(was)
 		if n != e.Node || len(was) == 0 {
-			log = bytes.DecodeLog(bytes.Segments(l.Undamaged(d), n, bytes.MetadataDir))
+			log = bytes.DecodeLog(bytes.Segments(bytes.Intact(d), n, bytes.MetadataDir))
 		}
 		whole[i], ends[i] = log.Batches, log.End(0)
 	}
@@ -83,7 +82,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	if f.Lacks <= len(voters)/2 {
 		return
 	}
-	l.storePartitions(l.replay.read(l.Undamaged(d), l.cfg.Brokers))
+	l.storePartitions(l.replay.read(bytes.Intact(d), l.cfg.Brokers))
 	if k := len(l.quorumLosses); k == 0 || !l.quorumLosses[k-1].last.Same(&f.last) {
 		l.quorumLosses = append(l.quorumLosses, f)
 	}
@@ -192,7 +191,7 @@ func (f *QuorumDataLoss) in(log []bytes.Batch) bool {
 // QuorumDataLoss returns the committed metadata that the quorum has lost: it is missing in the logs on a
 // majority of the voters' disks. nil if nothing was lost.
 func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
-	d = l.Undamaged(d)
+	d = bytes.Intact(d)
 	voters := l.voters(d)
 	for i := range l.quorumLosses {
 		f := &l.quorumLosses[i]

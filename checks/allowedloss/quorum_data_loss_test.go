@@ -17,7 +17,7 @@ func (w *simulation) wipe(n int32) {
 	for _, f := range w.disk.Files(n) {
 		lost = append(lost, checks.FileLoss{Path: f.Path, Gone: true, Before: w.disk.Read(n, f)})
 	}
-	w.disk[n] = map[string][]byte{}
+	w.disk.Disk[n] = map[string][]byte{}
 	w.disk.Put(n, "t-0")
 	w.fault(checks.FaultEvent{Kind: checks.Wipe, Node: n, Lost: lost})
 }

@@ -25,7 +25,7 @@ type Tracker struct {
 	emptied      map[string]bool  // directories of logs that had records on a volume that was emptied
 	quorumLosses []QuorumDataLoss // committed metadata that the quorum may have lost
 	past         []Partition      // partitions in that metadata, as far as any disk ever had them
-	damages      []damage         // corrupted parts of files
+	damages      []checks.Damage  // all corruptions so far; only the disks show which ones are still there
 	latestVoters []int32          // voters by the latest disks, see voters
 
 	pastOf map[checks.Part][]int // indexes in past
@@ -42,7 +42,7 @@ func (l *Tracker) OnFault(e *checks.FaultEvent, d checks.Disk) {
 	l.faults = append(l.faults, kept)
 	switch e.Kind {
 	case checks.Corrupt:
-		l.damaged(e)
+		l.damaged(e, d)
 	case checks.Wipe:
 		for _, f := range e.Lost {
 			if dir, base, ok := bytes.SplitPath(f.Path); ok && (base > 0 || len(f.Before) > 0) {
@@ -77,7 +77,7 @@ type Losses struct {
 
 // Losses returns the allowed losses of a run: those of its elections, and case M if the disks show it.
 func (l *Tracker) Losses(elections []checks.Loss, d checks.Disk) *Losses {
-	d = l.Undamaged(d)
+	d = bytes.Intact(d)
 	nodes := l.cfg.Brokers
 	f := l.QuorumDataLoss(d)
 	if f != nil {

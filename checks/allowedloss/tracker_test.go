@@ -20,7 +20,7 @@ var (
 // of them.
 type simulation struct {
 	cfg  checks.Config
-	disk bytestest.Disk
+	disk *bytestest.DamagedDisk
 	meta [][]byte // batches
 	next int64
 	log  *Tracker
@@ -28,7 +28,7 @@ type simulation struct {
 
 func newSimulation(topic checks.Topic) *simulation {
 	topic.Name, topic.Replication = "t", 3
-	w := &simulation{cfg: checks.Config{Brokers: []int32{1, 2, 3}, Voters: []int32{1, 2, 3}, Topics: []checks.Topic{topic}}, disk: bytestest.Disk{}}
+	w := &simulation{cfg: checks.Config{Brokers: []int32{1, 2, 3}, Voters: []int32{1, 2, 3}, Topics: []checks.Topic{topic}}, disk: &bytestest.DamagedDisk{Disk: bytestest.Disk{}}}
 	w.log = New(w.cfg)
 	w.records(bytestest.RegisterBroker(1, 1, false), bytestest.RegisterBroker(2, 2, false), bytestest.RegisterBroker(3, 3, false))
 	w.records(bytestest.Topic("t", id), bytestest.Partition(id, 0, []int32{1, 2, 3}, []int32{1, 2, 3}, 1, 0))
@@ -47,7 +47,7 @@ func (w *simulation) records(r ...[]byte) {
 // append writes a batch at the end of the logs of the nodes.
 func (w *simulation) append(offset int64, epoch int32, nodes ...int32) {
 	for _, n := range nodes {
-		w.disk[n][bytestest.Path("t-0")] = slices.Concat(w.disk[n][bytestest.Path("t-0")], bytestest.Batch(offset, epoch, []byte{byte(offset), byte(epoch)}))
+		w.disk.Disk[n][bytestest.Path("t-0")] = slices.Concat(w.disk.Disk[n][bytestest.Path("t-0")], bytestest.Batch(offset, epoch, []byte{byte(offset), byte(epoch)}))
 	}
 }
 

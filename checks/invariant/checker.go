@@ -42,7 +42,8 @@ import (
 // Checker is the checker. It gets facts and faults in the order in which they happened.
 type Checker struct {
 	cfg      checks.Config
-	disk     checks.Disk      // nil: no access, see ReadFrom
+	disk     checks.Disk      // the disks without their damage; nil: no access, see ReadFrom
+	rawDisk  checks.Disk      // the disks as the brokers read them
 	gone     *removal.Account // nil: deletions from the front of a log are not checked, see Follow
 	f        checks.Findings
 	r        rules
@@ -510,6 +511,9 @@ func (c *Checker) down(n int) {
 }
 
 func (r *replica) close() {
+	if r.open {
+		r.damage = noDamage // the next incarnation finds only the damage in the files
+	}
 	r.open, r.leading, r.hwGiven = false, false, false
 	r.crashed = r.crashed || r.seen
 	r.fetched, r.due = r.fetched[:0], due{}

@@ -492,7 +492,7 @@ func TestStorageRules(t *testing.T) {
 				w.pe++
 				return view.PartitionRegistered{TP: tp, Offset: o, Leader: 1, PartitionEpoch: w.pe, Replicas: []int32{1, 3}, ISR: []int32{1, 3}}
 			})
-			w.ReadFrom(noFiles{})
+			w.ReadFrom(bytestest.Disk{})
 			w.OnPower(w.at, 2, []checks.FileLoss{{Path: "t-0/00000000000000000000.log"}})
 		}},
 		{name: "W18 a power failure removes records that recovery had synced", want: []string{"W18"}, events: func(w *world) {
@@ -573,6 +573,7 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	w.fact(1, view.ISRProposed{TP: tp, HW: 1, Added: []view.AddedReplica{{Broker: 2, End: 1}}})
 	w.fact(1, view.VolumeOffline{Volume: 1, Reason: "input/output error"})
 	w.OnKill(w.at, 1)
+	w.ReadFrom(nil) // the batches of this test are in no file
 	w.reopen(1, false)
 	for _, e := range w.Findings().Evaluations() {
 		switch e.Rule {
@@ -591,10 +592,3 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 		t.Errorf("broken rules %v", got)
 	}
 }
-
-// noFiles is a disk without files.
-type noFiles struct{}
-
-func (noFiles) Files(int32) []checks.FileRef           { return nil }
-func (noFiles) FilesIn(int32, string) []checks.FileRef { return nil }
-func (noFiles) Read(int32, checks.FileRef) []byte      { return nil }

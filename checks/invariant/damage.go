@@ -1,106 +1,62 @@
 package invariant
 
 import (
-	"slices"
-
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/engine/kafka/view"
 )
 
-// onCorrupt notes corrupted files of a running node. The process has not noticed the damage and
-// continues. When this incarnation or the next one finds it, all records from the damaged batch on may
-// be removed.
+// damage is the first damage of a log that its broker may have noticed. It is read from the disk at a corruption, at a
+// start, and when the log is opened. It outlasts the damaged bytes in two cases. Recovery removes them before it reports
+// anything, and may be interrupted. And a running broker repairs its log even if retention has deleted them since.
+type damage struct {
+	from    int64 // offset of the damaged batch
+	segment int64 // base offset of its segment
+}
+
+var noDamage = damage{never, never}
+
+// onCorrupt notes the logs whose files a fault has corrupted. The process has not noticed the damage and continues.
+// When this incarnation or a later one finds it, all records from the damaged batch on may be removed.
 func (c *Checker) onCorrupt(n int, e *checks.FaultEvent) {
 	for i := range e.Lost {
-		dir, base, ok := bytes.SplitPath(e.Lost[i].Path)
-		if !ok {
+		dir, _, _ := bytes.SplitPath(e.Lost[i].Path)
+		l := &c.meta.logModel
+		if p := c.nodes[n].dirOf[dir]; p != nil {
+			l = &p.logModel
+		} else if dir != bytes.MetadataDir {
 			continue
 		}
-		from, any := FirstLost(base, &e.Lost[i])
-		if !any {
-			continue
-		}
-		if dir == bytes.MetadataDir {
-			c.meta.rep(n).addDamage(from, base)
-		} else if p := c.nodes[n].dirOf[dir]; p != nil {
-			p.rep(n).addDamage(from, base)
-			p.rep(n).corruptedBy = faultOf(e)
-		}
+		l.rep(n).corruptedBy = faultOf(e)
+		c.readDamage(n, l)
 	}
 }
 
-// damage is damage to one segment.
-type damage struct {
-	from int64 // the first offset that cannot be read any more
-	file int64 // base offset of the segment
-}
-
-func (r *replica) addDamage(from, base int64) {
-	r.damages = append(r.damages, damage{from, base})
-	r.recovering = r.recovering || !r.open // the running recovery may find it
-}
-
-// damaged returns the lowest damaged offset; never if there is none.
-func (r *replica) damaged() int64 {
-	first := int64(never)
-	for _, h := range r.damages {
-		first = min(first, h.from)
+// storedDamage returns the damage that the files of a replica have now.
+func (c *Checker) storedDamage(n int, l *logModel) []bytes.Damage {
+	switch {
+	case n >= len(l.reps) || l.reps[n].corruptedBy.kind == 0:
+		return nil
+	case l == &c.meta.logModel:
+		return bytes.Damaged(c.rawDisk, c.id(n), bytes.MetadataDir)
 	}
-	return first
+	return bytes.Damaged(c.rawDisk, c.id(n), l.name)
 }
 
-// dropDamage moves notes on damage to droppedDamages, because the broker removes the damaged bytes.
-func (r *replica) dropDamage(removed func(damage) bool) {
-	r.damages = slices.DeleteFunc(r.damages, func(h damage) bool {
-		if !removed(h) {
-			return false
-		}
-		r.droppedDamages = append(r.droppedDamages, h)
-		return true
-	})
+// readDamage lowers the first damage of a replica to that in its files.
+func (c *Checker) readDamage(n int, l *logModel) {
+	for _, h := range c.storedDamage(n, l) {
+		r := l.rep(n)
+		r.damage = damage{min(r.damage.from, h.Offsets.From), min(r.damage.segment, h.Segment)}
+	}
 }
 
-// clearDamage drops all notes on damage: the log has restarted empty, or is on another disk.
-func (r *replica) clearDamage() { r.dropDamage(func(damage) bool { return true }) }
+func (r *replica) damaged() bool { return r.damage != noDamage }
 
-// truncateDamage drops the notes on damage at and above the offset to which a log was truncated. Damage
-// below it may be found later, or be deleted unnoticed from the front of the log.
+// truncateDamage ends the damage at and above the offset to which the broker truncates its log.
 func (r *replica) truncateDamage(to int64) {
-	r.dropDamage(func(h damage) bool { return h.from >= to })
-}
-
-// updateDamage compares the notes on damage with the files of a node that starts. Its new incarnation cannot
-// find damage in segments that were deleted from the front of a log. It can find damage whose removal
-// was not durable yet.
-func (c *Checker) updateDamage(n int) {
-	for _, p := range c.parts {
-		if c.disk == nil || n >= len(p.reps) || len(p.reps[n].damages)+len(p.reps[n].droppedDamages) == 0 {
-			continue
-		}
-		r, list := &p.reps[n], bytes.Segments(c.disk, c.id(n), p.name)
-		r.droppedDamages = slices.DeleteFunc(r.droppedDamages, func(h damage) bool {
-			restored := h.isIn(list)
-			if restored {
-				r.damages = append(r.damages, h)
-			}
-			return restored
-		})
-		if !r.recovering { // else an interrupted recovery may have removed the segment because of the damage
-			r.recovering = len(r.damages) > 0
-			r.dropDamage(func(h damage) bool { return len(list) == 0 || h.file < list[0].Base })
-		}
+	if to <= r.damage.from {
+		r.damage = noDamage
 	}
-}
-
-// isIn reports whether the segment of the damage exists and cannot be read from the damaged offset on.
-func (h damage) isIn(list []bytes.Segment) bool {
-	i := slices.IndexFunc(list, func(s bytes.Segment) bool { return s.Base == h.file })
-	if i < 0 {
-		return false
-	}
-	log := bytes.DecodeLog(list[i : i+1])
-	return log.Tail != nil && log.End(h.file) <= h.from
 }
 
 // removeDamaged notes that a replica has removed its records from an offset on because of damage, synced
@@ -112,27 +68,4 @@ func (r *replica) removeDamaged(from int64) {
 
 // repairs reports whether a truncation removes damage. Intact records of the damaged segment may go
 // with it, but none of an earlier segment.
-func (r *replica) repairs(to int64) bool {
-	return to < r.end && slices.ContainsFunc(r.damages, func(h damage) bool { return to >= h.file })
-}
-
-// repair holds the damage notes and the batches that the truncation of a damaged log took from the reference log.
-type repair struct {
-	damages []damage
-	batches []view.Batch
-}
-
-// undoRepair restores the damage and the batches below the end of a recovered log: the process ended before
-// the truncation had removed all their files.
-func (r *replica) undoRepair(end int64, found []view.Batch) {
-	if r.repair == nil || end <= r.end || len(r.repair.batches) == 0 || r.repair.batches[0].Base != r.end {
-		return
-	}
-	if b, there := batchAt(found, r.end); there && b != r.repair.batches[0] {
-		return // the truncation was complete, and the process ended before it reported the next append
-	}
-	r.damages = append(r.damages, r.repair.damages...)
-	for _, b := range r.repair.batches[:at(r.repair.batches, end)] {
-		r.log, r.end = append(r.log, b), b.Last+1
-	}
-}
+func (r *replica) repairs(to int64) bool { return to < r.end && to >= r.damage.segment }

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -11,21 +12,22 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// rot damages the log of a node at an offset of its second segment, which begins at 1.
-func (w *world) rot(n int32, at int64) {
-	var before, after []byte
-	for o := int64(1); o < 4; o++ {
-		b := bytestest.Batch(o, 0, []byte{byte(o)})
-		before = append(before, b...)
-		if o == at {
-			b = slices.Clone(b)
-			b[len(b)-1] ^= 1
-		}
-		after = append(after, b...)
+// corrupt gives a node a segment with the bytes, and damages one of them. The checker sees the damage, but does not
+// compare the file with the made-up batches of facts.
+func (w *world) corrupt(n int32, path string, data []byte, pos int) {
+	w.files.Disk[n], w.rawDisk = map[string][]byte{path: data}, w.files
+	e := w.files.Corrupt(n, path, pos)
+	e.At = w.at
+	w.OnFault(e)
+}
+
+// rot damages the log of a node at an offset of the segment that begins at base.
+func (w *world) rot(n int32, base, at int64) {
+	var data []byte
+	for o := base; o <= at; o++ {
+		data = append(data, bytestest.Batch(o, 0, []byte{byte(o)})...)
 	}
-	w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: n, Lost: []checks.FileLoss{
-		{Path: "t-0/00000000000000000001.log", Before: before, After: after},
-	}})
+	w.corrupt(n, fmt.Sprintf("t-0/%020d.log", base), data, len(data)-1)
 }
 
 func TestDamageToARunningReplica(t *testing.T) {
@@ -52,40 +54,70 @@ func TestDamageToARunningReplica(t *testing.T) {
 	}{
 		{name: "the next incarnation truncates the log there", tell: func(w *world) {
 			three(w)
-			w.rot(2, 1)
+			w.rot(2, 1, 1)
 			reopen(w, 2, 1)
 		}},
 		{name: "the next incarnation does not check it", tell: func(w *world) {
 			three(w)
-			w.rot(2, 1)
+			w.rot(2, 1, 1)
 			reopen(w, 2, 3)
 			reopen(w, 2, 1)
 		}},
 		{name: "violation: it truncates more", want: []string{"W18"}, tell: func(w *world) {
 			three(w)
-			w.rot(2, 1)
+			w.rot(2, 1, 1)
 			reopen(w, 2, 0)
 		}},
 		{name: "violation: the damage was repaired before", want: []string{"W18"}, tell: func(w *world) {
 			three(w)
-			w.rot(2, 1)
+			w.rot(2, 1, 1)
 			w.truncate(2, view.Truncated{To: 1})
+			clear(w.files.Disk)
 			w.fact(2, view.Appended{TP: tp, Batch: batch(1, 0)})
 			w.fact(2, view.Appended{TP: tp, Batch: batch(2, 0)})
+			reopen(w, 2, 1)
+		}},
+		{name: "a crash restores the damage that a truncation had removed", tell: func(w *world) {
+			three(w)
+			w.rot(2, 1, 1)
+			w.truncate(2, view.Truncated{To: 1})
+			reopen(w, 2, 3)
+			reopen(w, 2, 1)
+		}},
+		{name: "a recovery removes the damage, and is killed before it reports the log", tell: func(w *world) {
+			three(w)
+			w.rot(2, 1, 1)
+			w.OnKill(w.at, 2)
+			w.OnRestart(w.at, 2)
+			clear(w.files.Disk)
 			reopen(w, 2, 1)
 		}},
 		{name: "a follower removes the damaged segment to fetch it again", tell: func(w *world) {
 			three(w)
 			w.fetched(1, 0, 2, 3)
 			w.advance(1, 0, 3, 1, 2, 3)
-			w.rot(2, 2)
+			w.rot(2, 1, 2)
 			w.truncate(2, view.Truncated{To: 1})
+		}},
+		{name: "it repairs its log although retention has deleted the damage", tell: func(w *world) {
+			three(w)
+			w.fetched(1, 0, 2, 3)
+			w.advance(1, 0, 3, 1, 2, 3)
+			w.rot(2, 1, 1)
+			clear(w.files.Disk)
+			w.truncate(2, view.Truncated{To: 2})
+		}},
+		{name: "violation: the damage was deleted before the restart", want: []string{"W18"}, tell: func(w *world) {
+			three(w)
+			w.rot(2, 1, 1)
+			clear(w.files.Disk)
+			reopen(w, 2, 1)
 		}},
 		{name: "violation: it removes more", want: []string{"W13", "W3"}, tell: func(w *world) {
 			three(w)
 			w.fetched(1, 0, 2, 3)
 			w.advance(1, 0, 3, 1, 2, 3)
-			w.rot(2, 1)
+			w.rot(2, 1, 1)
 			w.truncate(2, view.Truncated{To: 0})
 		}},
 	} {
@@ -137,8 +169,7 @@ func TestDamageThatRecoveryDoesNotRead(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(checks.Config{})
-			d := disk{}
-			w.ReadFrom(d)
+			w.ReadFrom(w.files)
 			var before []byte
 			for o := range int64(4) {
 				f := view.Appended{TP: tp, AsLeader: true, Producer: view.ProducerBatch{ID: 7, First: int32(o), Last: int32(o)}}
@@ -151,20 +182,16 @@ func TestDamageThatRecoveryDoesNotRead(t *testing.T) {
 				w.fact(1, f)
 				before = append(before, raw...)
 			}
-			after := slices.Clone(before)
+			pos := len(before)/4 + 70
 			if c.first {
-				after[61] ^= 1
-			} else {
-				after[len(after)/4+70] ^= 1
+				pos = 61
 			}
-			const path = "t-0/00000000000000000000.log"
-			d[path] = after
-			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: 1, Lost: []checks.FileLoss{{Path: path, Before: before, After: after}}})
+			w.corrupt(1, bytestest.Path("t-0"), before, pos)
 			w.OnKill(w.at, 1)
 			w.OnRestart(w.at, 1)
 			w.inc[1]++
 			if c.opened.TP = tp; c.opened.Start > 0 {
-				d[path] = nil
+				clear(w.files.Disk)
 			}
 			w.fact(1, c.opened)
 			known := view.ProducerStates{TP: tp, End: 4}
@@ -184,49 +211,4 @@ func spansOf(offsets ...int64) (list []view.ProducerSpan) {
 		list = append(list, view.ProducerSpan{FirstSeq: int32(o), LastSeq: int32(o), Base: o, Last: o})
 	}
 	return list
-}
-
-// Each damage is removed alone: one by a truncation, another when its segment is deleted from the
-// front of the log.
-func TestEachDamageIsRemovedSeparately(t *testing.T) {
-	w := newWorld(checks.Config{})
-	d := disk{}
-	w.ReadFrom(d)
-	for range 3 {
-		w.append(0, 1, 2, 3)
-	}
-	r := w.part().rep(w.node(2))
-	r.addDamage(0, 0)
-	r.addDamage(2, 1)
-	w.truncate(2, view.Truncated{To: 1})
-	if r.damaged() != 0 || len(r.damages) != 1 {
-		t.Errorf("damage %v after the log was cut at 1, want that at 0", r.damages)
-	}
-	d["t-0/00000000000000000001.log"] = nil
-	w.OnKill(w.at, 2)
-	w.OnRestart(w.at, 2)
-	if r.damaged() != never {
-		t.Errorf("damage %v although its segment has left the front of the log", r.damages)
-	}
-}
-
-// The removal of damage may not be durable. The files show whether a crash has restored it.
-func TestACrashRestoresRemovedDamage(t *testing.T) {
-	intact := slices.Concat(bytestest.Batch(0, 0, []byte{0}), bytestest.Batch(1, 0, []byte{1}))
-	broken := slices.Clone(intact)
-	broken[len(broken)-1] ^= 1
-	for want, file := range map[int64][]byte{1: broken, never: intact} {
-		w := newWorld(checks.Config{})
-		w.ReadFrom(disk{"t-0/00000000000000000000.log": file})
-		w.append(0, 1, 2, 3)
-		w.append(0, 1, 2, 3)
-		r := w.part().rep(w.node(2))
-		r.addDamage(1, 0)
-		w.truncate(2, view.Truncated{To: 5, End: 2, Full: true})
-		w.OnKill(w.at, 2)
-		w.OnRestart(w.at, 2)
-		if got := r.damaged(); got != want {
-			t.Errorf("the log is damaged from offset %d on, want %d", got, want)
-		}
-	}
 }

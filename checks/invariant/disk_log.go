@@ -8,49 +8,62 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// ReadFrom gives the checker access to the disks. After a clean shutdown, or if recovery begins in
-// the middle of a log, the engine reports only the batches that it has read. The checker then reads
-// the other batches from the files, so that W1, W18 and W19 cover the whole log. Without disks it
-// checks only the reported batches.
-func (c *Checker) ReadFrom(d checks.Disk) { c.disk = d }
+// ReadFrom gives the checker access to the disks. It then reads each log that a broker has opened from the files, so
+// that W1, W18 and W19 cover the whole log. Without disks it checks only the batches that the broker reports.
+func (c *Checker) ReadFrom(d checks.Disk) { c.disk, c.rawDisk = bytes.Intact(d), d }
 
 // seen converts a batch on a disk to the form in which the engine reports it.
 func seen(b *bytes.Batch) view.Batch {
 	return view.Batch{Base: b.Base, Last: b.Last, LeaderEpoch: b.LeaderEpoch, CRC: b.CRC, Control: b.Control()}
 }
 
-// allBatches returns all batches of a log that was opened: first those that the engine has not read,
-// from the disk, then the reported ones. Batches that damage hides are taken from the reference
-// log, because the engine has not noticed the damage either.
-func (c *Checker) allBatches(n int, f *view.LogOpened) []view.Batch {
-	known := f.End
-	if len(f.Batches) > 0 {
-		known = f.Batches[0].Base
-	}
-	if c.disk == nil || known <= f.Start {
+// readLog returns the batches of a log that was opened, from its files. It checks W18: the log that the broker reports
+// is the one in the files. The broker reports only the last batches, which its recovery has read.
+func (c *Checker) readLog(n int, p *partition, f *view.LogOpened) []view.Batch {
+	if c.disk == nil {
 		return f.Batches
 	}
-	p := c.part(&f.TP)
-	var all []view.Batch
-	read, damaged := f.Start, p.rep(n).damaged()
-	all = slices.Grow(all, len(p.rep(n).log)) // about as many
-	bytes.EachBatch(c.segments(n, p), func(b *bytes.Batch) {
-		// A lost write at the end of a segment leaves zeros, which look like preallocated space, and then a gap.
-		if afterGap := b.Base > read && read >= damaged; b.Last < known && b.Last >= f.Start && !afterGap {
-			all, read = append(all, seen(b)), b.Last+1
+	segments := c.segments(n, p)
+	for len(segments) > 1 && segments[1].Base <= f.Start { // they wait for their deletion
+		segments = segments[1:]
+	}
+	stored := make([]view.Batch, 0, len(p.rep(n).log)) // about as many
+	bytes.EachBatch(segments, func(b *bytes.Batch) {
+		if b.Last >= f.Start {
+			stored = append(stored, seen(b))
 		}
 	})
-	if r := p.rep(n); damaged < known {
-		hidden := r.log
-		if f.Start < r.start && (len(hidden) == 0 || hidden[0].Base > read) { // a crash has undone a full truncation
-			hidden = r.beforeDeletion
-		}
-		for _, b := range hidden[at(hidden, read):] {
-			if b.Last < known {
-				all, read = append(all, b), b.Last+1
-			}
-		}
-		r.partial = r.partial || read < known // a crash has undone a truncation, so the reference log lacks the hidden batches
+	reported, from := f.Batches[at(f.Batches, f.Start):], f.End
+	if len(reported) > 0 {
+		from = reported[0].Base
 	}
-	return append(all, f.Batches...)
+	end, unread := f.Start, at(stored, from)
+	if len(stored) > 0 {
+		end = stored[len(stored)-1].Last + 1
+	}
+	c.r.w18.Evaluated++
+	if end != f.End {
+		c.r.w18.Fail(-1, c.now, p.where(min(end, f.End)), "n%d recovered %s with log end offset %d, but the valid batches in its files end at offset %d", c.id(n), p.name, f.End, end)
+	} else if !slices.Equal(stored[unread:], reported) {
+		c.r.w18.Fail(-1, c.now, p.where(from), "n%d recovered %s from offset %d on with other batches than its files contain", c.id(n), p.name, from)
+	}
+	return append(stored[:unread], f.Batches...)
+}
+
+// restored reports whether a broker has opened the log that it had begun to delete, or a part of it.
+func (c *Checker) restored(n int, p *partition, f *view.LogOpened) bool {
+	r := p.rep(n)
+	if !r.mayHaveOldFiles() {
+		return false
+	}
+	if len(f.Batches) > 0 {
+		first := p.origin(f.Batches[0]) // the new log has at most an append that the broker could not report
+		return f.Start != r.start || first != nil && first.copies&(1<<n) != 0
+	}
+	hasProducers := func(file checks.FileRef) bool {
+		_, _, segment := bytes.SplitPath(file.Path)
+		_, snapshot := bytes.ProducerSnapshotAt(file.Path)
+		return (segment || snapshot) && file.Size > 0
+	}
+	return f.Start != r.start && (c.disk == nil || slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), hasProducers))
 }

@@ -32,7 +32,7 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 func (c *Checker) mayHaveLost(p *partition, id int32) bool {
 	n := c.node(id)
 	b := &c.nodes[n]
-	return b.incarnation > 1 || b.diskFailed || p.rep(n).wiped || len(p.rep(n).damages)+len(p.rep(n).droppedDamages) > 0
+	return b.incarnation > 1 || b.diskFailed || p.rep(n).wiped || p.rep(n).corruptedBy.kind != 0
 }
 
 // minISRChanged reports whether min.insync.replicas of the topic or of a broker has changed since the partition was

@@ -50,7 +50,7 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 			c.id(n), p.name, begun, showEpochs(v.epochs))
 		return
 	}
-	k, gap, readable := -1, false, c.readable(n, p, r)
+	k, gap, readable := -1, false, c.readable(n, p)
 	for _, b := range r.log[at(r.log, v.start):] {
 		base, before := max(b.Base, v.start), k
 		for k+1 < len(v.epochs) && v.epochs[k+1].Start <= base {
@@ -90,15 +90,16 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 
 // readable returns a function that reports whether an offset of a replica can be read. Damage hides
 // the rest of its segment.
-func (c *Checker) readable(n int, p *partition, r *replica) func(offset int64) bool {
-	if len(r.damages) == 0 || c.disk == nil {
+func (c *Checker) readable(n int, p *partition) func(offset int64) bool {
+	damage := c.storedDamage(n, &p.logModel)
+	if len(damage) == 0 || c.disk == nil {
 		return func(int64) bool { return true }
 	}
 	segments := c.segments(n, p)
 	return func(offset int64) bool {
-		return !slices.ContainsFunc(r.damages, func(h damage) bool {
-			i := slices.IndexFunc(segments, func(s bytes.Segment) bool { return s.Base > h.file })
-			return h.from <= offset && (i < 0 || offset < segments[i].Base)
+		return !slices.ContainsFunc(damage, func(h bytes.Damage) bool {
+			i := slices.IndexFunc(segments, func(s bytes.Segment) bool { return s.Base > h.Segment })
+			return h.Offsets.From <= offset && (i < 0 || offset < segments[i].Base)
 		})
 	}
 }

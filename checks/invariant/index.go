@@ -16,7 +16,7 @@ const checkEvery = 64
 // that a scan of the segment from its first byte finds. While a compacted segment replaces others, the
 // engine may have read the new segment or an old one.
 func (c *Checker) checkPosition(n int, p *partition, f *view.FetchServed) {
-	if c.served++; c.disk == nil || c.served%checkEvery != 0 || len(p.rep(n).damages) > 0 {
+	if c.served++; c.disk == nil || c.served%checkEvery != 0 || p.rep(n).damaged() {
 		return
 	}
 	if v := p.rep(n).volume; v > 0 && slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 != v }) {
@@ -65,7 +65,7 @@ func whyWrong(s *bytes.Segment, f *view.FetchServed) string {
 func (c *Checker) onOffsetFound(n int, f *view.OffsetFound) {
 	p := c.part(&f.TP)
 	c.checkVisible(n, p, f)
-	if c.disk == nil || p.cleaned != nil || len(p.rep(n).damages) > 0 { // else the files may have changed since the query
+	if c.disk == nil || p.cleaned != nil || p.rep(n).damaged() { // else the files may have changed since the query
 		return
 	}
 	c.r.w20.Evaluated++

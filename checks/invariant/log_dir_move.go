@@ -75,18 +75,3 @@ type oneVolume struct {
 func (d oneVolume) FilesIn(node int32, dir string) []checks.FileRef {
 	return slices.DeleteFunc(d.Disk.FilesIn(node, dir), func(f checks.FileRef) bool { return f.Volume != d.volume })
 }
-
-// wipedAfterMove reports whether a fault empties a volume while the known volume of a replica has no such log.
-// The process then ended during a move, right after the copy had replaced the log.
-func (c *Checker) wipedAfterMove(n int, p *partition, e *checks.FaultEvent) bool {
-	return e.Kind == checks.Wipe && c.disk != nil &&
-		!slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 == p.rep(n).volume })
-}
-
-// removeOnlyInCopy is called when a volume with the target of an unfinished move is wiped. It removes the records that
-// only the target had from the reference log. A power failure may have removed them from the source before.
-func (c *Checker) removeOnlyInCopy(n int, p *partition, e *checks.FaultEvent) {
-	if e.Kind == checks.Wipe && c.disk != nil {
-		p.removeLost(p.rep(n), bytes.ReadableEnd(c.segments(n, p)), e)
-	}
-}

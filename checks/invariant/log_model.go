@@ -53,20 +53,15 @@ type replica struct {
 	// pending is the lowest offset that power failures may have removed since the last recovery.
 	// lost and lostEnd are the range of the records that the replica has lost since it last had all
 	// committed records.
-	pending        int64
-	lost, lostEnd  int64
-	lossy          bool     // lost and lostEnd are set
-	lostBy         fault    // the fault that removed the record at lost
-	corruptedBy    fault    // the latest fault that added to damages
-	endUnsure      bool     // a restart may find a lower log end offset: the log was truncated fully, or a volume was emptied
-	wiped          bool     // it lost synced records, too: the disk was emptied or damaged
-	damages        []damage // damage on the disk that the process may not have noticed
-	droppedDamages []damage // damage that the broker has removed; a crash may restore it
-	repair         *repair  // the last truncation of the damaged log may not have reached the files
-	recovering     bool     // with damages: its node has restarted, and no recovery has ended since
-	crashed        bool     // its process ended since a leader last counted it for the high watermark
-	checkPoint     bool     // the next append compares its offset with the stored recovery point
-	touched        bool     // since recovery the node may have appended batches that it has not reported
+	pending       int64
+	lost, lostEnd int64
+	lossy         bool   // lost and lostEnd are set
+	lostBy        fault  // the fault that removed the record at lost
+	wiped         bool   // it lost synced records, too: the disk was emptied or damaged
+	damage        damage // noDamage if there is none
+	corruptedBy   fault  // the latest fault that damaged its files
+	crashed       bool   // its process ended since a leader last counted it for the high watermark
+	checkPoint    bool   // the next append compares its offset with the stored recovery point
 
 	// begun is the end offset of the metadata that the node had applied when it created the log.
 	// dismissed is the offset after the last partition record without this node among the replicas.
@@ -93,10 +88,9 @@ type replica struct {
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
 	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
-	// partial: a crash interrupted the deletion of the whole log, and perhaps restored only a part of
-	// it. The producer snapshots may be missing until the whole log is deleted again.
-	partial        bool
-	beforeDeletion []view.Batch // the log before it was deleted as a whole; a crash may restore it
+	// partial: a crash has restored a log that the broker had begun to delete, perhaps without its producer snapshots.
+	// The producer state below its start is unknown until the whole log is deleted again.
+	partial bool
 }
 
 type fetchNote struct {
@@ -136,7 +130,7 @@ func (l *logModel) rep(node int) *replica {
 
 // noReplica is the state of a node that has no replica.
 func noReplica() replica {
-	return replica{pending: never, lost: never, epoch: -1, admitted: -1}
+	return replica{pending: never, damage: noDamage, lost: never, epoch: -1, admitted: -1}
 }
 
 func (l *logModel) epochLog(epoch int32) *epochLog {
@@ -261,7 +255,7 @@ func (l *logModel) committedAt(offset int64) int { return search(&l.committed, o
 func (l *logModel) push(r *replica, b view.Batch) {
 	r.log = append(r.log, b)
 	prefetch.After(r.log)
-	r.end, r.repair = b.Last+1, nil
+	r.end = b.Last + 1
 	if l.cleaned != nil {
 		l.follow(r)
 	} else if r.match == b.Base && b.Base < l.trueHW {
@@ -416,6 +410,10 @@ func (l *logModel) fewestCopies(from int64) int {
 	}
 	return few
 }
+
+// mayHaveOldFiles reports whether the files may still be those from before a deletion of the whole log. The broker
+// reports the deletion when it begins, and appends and syncs only after it has ended.
+func (r *replica) mayHaveOldFiles() bool { return r.seen && len(r.log) == 0 && r.synced == 0 }
 
 // fits reports whether a batch can follow the end of a replica's log.
 func (r *replica) fits(b view.Batch) bool { return b.Base >= r.end && b.Last >= b.Base }

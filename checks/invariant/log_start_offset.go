@@ -1,8 +1,6 @@
 package invariant
 
 import (
-	"slices"
-
 	"trial/checks"
 	"trial/checks/removal"
 	"trial/engine/kafka/view"
@@ -16,7 +14,6 @@ func (c *Checker) Follow(a *removal.Account) { c.gone = a }
 func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.touched = true
 	c.r.w6.Evaluated++
 	if f.To > r.hw {
 		c.r.w6.Fail(-1, c.now, p.where(f.To), "n%d moved the log start offset of %s to %d, but its high watermark is %d", c.id(n), p.name, f.To, r.hw)
@@ -62,16 +59,8 @@ func (c *Checker) checkDeletions(n int, p *partition, start int64, rule *checks.
 // whole log. The same holds for damage: recovery removes all later records, and if the log then ends
 // below its start offset, it restarts there, empty.
 func (r *replica) older(start int64, found []view.Batch) []view.Batch {
-	if r.pending < start || r.damaged() < start && len(found) == 0 {
+	if r.pending < start || r.damage.from < start && len(found) == 0 {
 		return nil
-	}
-	kept := found[at(found, start):]
-	back := start < r.start // the old log was restored; an empty log shows that only by its lower start offset
-	if len(kept) > 0 {
-		back = !slices.Contains(r.log, kept[0]) && slices.Contains(r.beforeDeletion, kept[0])
-	}
-	if len(r.beforeDeletion) > 0 && back {
-		return r.beforeDeletion[:at(r.beforeDeletion, start)]
 	}
 	return r.log[:at(r.log, start)]
 }

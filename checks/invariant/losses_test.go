@@ -199,7 +199,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		}},
 		{name: "F the last in-sync replica truncates its log at damage, although it has flushed", cfg: flushing, loses: "F in 2 from 1 to 2", events: func(w *world) {
 			alone(w)
-			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: 1, Lost: loss(w, 1, 1)})
+			w.rot(1, 0, 1)
 			w.OnKill(w.at, 1)
 			w.OnRestart(w.at, 1)
 			w.inc[1]++
@@ -248,7 +248,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(-1, 1, 1)
 			w.broker(1, 1, true, true)
 			elected(w, 2) // n2 commits another record at offset 1
-			w.Mute() // the next events leave out what the other rules need
+			w.Mute()      // the next events leave out what the other rules need
 			w.reopen(1, false)
 			w.fact(1, view.LogStartMoved{TP: tp, To: 2})
 			w.part().rematch(w.part().rep(w.node(1)))
@@ -347,7 +347,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.append(0, 1, 2)
 			w.fetched(1, 0, 2)
 			w.advance(1, 0, 1, 1, 2)
-			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: 1, Lost: loss(w, 1, 0)})
+			w.rot(1, 0, 0)
 			w.isr(2, 1, 2)
 			w.lead(2, 1)
 			w.follow(1, 2, 1)

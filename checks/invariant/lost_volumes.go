@@ -20,7 +20,10 @@ func (c *Checker) onWipe(n int, e *checks.FaultEvent) {
 	for _, p := range c.parts {
 		if n < len(p.reps) {
 			r := &p.reps[n]
-			r.wiped, r.endUnsure = r.wiped || r.lossy, true
+			r.wiped = r.wiped || r.lossy
+			if r.seen && c.disk != nil && len(c.segments(n, p)) == 0 {
+				r.pending = 0 // the log start offset may be lost even if the log had no segment
+			}
 		}
 	}
 	if hitsMetadata(e) {
@@ -38,8 +41,7 @@ func (q *quorum) loseDisk(n int) {
 		q.lostVotesUpTo = max(q.lostVotesUpTo, v.epoch, v.voteEpoch)
 	}
 	*v = voter{epoch: -1, voteEpoch: -1, vote: -1, hadDurably: v.hadDurably}
-	r.synced, r.endUnsure = 0, true
-	r.clearDamage()
+	r.synced, r.pending, r.damage = 0, 0, noDamage
 	for k := range q.votes { // unordered: each entry is checked alone
 		if k.node == n {
 			delete(q.votes, k)

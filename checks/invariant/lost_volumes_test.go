@@ -97,9 +97,7 @@ func TestADamagedMajorityDisablesTheChecks(t *testing.T) {
 			w.put([]int32{1, 2, 3}, view.Voter{ID: 1, Dir: [16]byte{1}}, view.Voter{ID: 2, Dir: [16]byte{2}}, view.Voter{ID: 3, Dir: [16]byte{3}})
 		}
 		for _, n := range []int32{2, 3} {
-			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Corrupt, Node: n, Lost: []checks.FileLoss{
-				{Path: bytestest.Path(bytes.MetadataDir), Before: bytestest.Batch(0, 1, []byte("x")), After: []byte{0}},
-			}})
+			w.corrupt(n, bytestest.Path(bytes.MetadataDir), bytestest.Batch(0, 1, []byte("x")), 61)
 			w.inc[n]++
 			w.OnRestart(w.at, n)
 			w.fact(n, view.QuorumOpened{Vote: -1, Dir: [16]byte{byte(n)}})

@@ -2,7 +2,6 @@ package invariant
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/checks"
 	"trial/checks/bytes"
@@ -15,7 +14,6 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	c.r.w1.Evaluated++
-	r.touched = true
 	if p.cleaned != nil && !f.AsLeader {
 		c.checkCopied(n, p, r, f)
 	}
@@ -77,7 +75,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.touched, r.checkPoint, r.hwGiven = true, true, false
+	r.checkPoint, r.hwGiven = true, false
 	c.r.w13.Evaluated++
 	if f.Leader {
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s to offset %d, but it is the leader in leader epoch %d", c.id(n), p.name, f.To, f.LeaderEpoch)
@@ -103,19 +101,15 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
 			c.id(n), p.name, r.end, f.To, f.To, f.LeaderEpoch)
 	}
-	if !f.Full && f.To < r.end && len(r.damages) > 0 {
-		r.repair = &repair{slices.Clone(r.damages), slices.Clone(r.log[at(r.log, f.To):])}
-	}
-	r.truncateDamage(f.To)
 	if f.Full {
-		r.clearDamage()
-		r.beforeDeletion, r.partial, r.endUnsure = r.log, false, true
+		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
 		r.match, r.differed = min(f.To, p.trueHW), 0
 		p.follow(r)
 	} else {
 		p.truncateLog(r, f.To)
+		r.truncateDamage(f.To)
 		r.start = min(r.start, f.To)
 	}
 	r.hw = min(r.hw, max(f.To, r.start))
@@ -141,7 +135,7 @@ func (p *partition) leaderStart(epoch int32) int64 {
 func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.touched, r.seen, r.open, r.leading, r.hwGiven = true, true, true, true, false
+	r.seen, r.open, r.leading, r.hwGiven = true, true, true, false
 	r.epoch, r.epochStart, r.hw, r.ledSince = f.LeaderEpoch, f.Start, f.HW, c.now
 	r.tookRole(f.PartitionEpoch)
 	r.fetched, r.due, r.partitionEpoch = r.fetched[:0], due{}, f.PartitionEpoch
@@ -179,7 +173,7 @@ func (c *Checker) broker(id int32) *node {
 func (c *Checker) onFollower(n int, f *view.BecameFollower) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.touched, r.seen, r.open, r.leading, r.hwGiven = true, true, true, false, false
+	r.seen, r.open, r.leading, r.hwGiven = true, true, false, false
 	r.epoch, r.hw = f.LeaderEpoch, f.HW
 	r.tookRole(f.PartitionEpoch)
 	r.fetched, r.due = r.fetched[:0], due{}

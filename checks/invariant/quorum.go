@@ -101,7 +101,7 @@ func (c *Checker) onRole(n int, f *view.QuorumRole) {
 		c.r.w14.Fail(-1, c.now, nil, "the quorum epoch of n%d decreased from %d to %d", c.id(n), v.epoch, f.Epoch)
 	}
 	v.role, v.epoch = f.Role, f.Epoch
-	c.meta.rep(n).touched = true // appends may be in progress from now on
+	c.meta.rep(n).epoch = f.Epoch // appends may be in progress from now on
 	if f.Role == "candidate" {
 		c.checkVote(n, f.Epoch, c.id(n))
 	}
@@ -149,7 +149,6 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 func (c *Checker) onQuorumAppended(n int, f *view.QuorumAppended) {
 	q := &c.meta
 	r := q.rep(n)
-	r.touched = true
 	c.r.w14.Evaluated++
 	if _, other := q.register(n, f.Batch); other != nil {
 		c.r.w14.Fail(-1, c.now, q.where(f.Base), "n%d appended to the metadata log the batch %s, but another batch has the same epoch and offset: %s",
@@ -187,7 +186,6 @@ func (c *Checker) onSynced(n int, f *view.QuorumSynced) {
 func (c *Checker) onQuorumTruncated(n int, f *view.QuorumTruncated) {
 	q := &c.meta
 	r, v := q.rep(n), q.voter(n)
-	r.touched = true
 	c.r.w13.Evaluated++
 	hw := max(f.HW, v.hw)
 	if f.To < hw && !r.repairs(f.To) {
@@ -211,12 +209,12 @@ func (c *Checker) onQuorumTruncated(n int, f *view.QuorumTruncated) {
 func (c *Checker) onQuorumOpened(n int, f *view.QuorumOpened) {
 	q := &c.meta
 	r, v := q.rep(n), q.voter(n)
-	synced := min(r.synced, r.damaged()) // damaged records may be missing, synced or not
 	if node := &c.nodes[n]; (node.diskFailed || node.metadataDamaged) && len(r.log) == 0 && len(f.Batches) > 0 && f.End < r.start {
 		// It could not read the snapshot that was replacing its log, and continues with the old log. The snapshot has
 		// only records that were committed without this node.
-		r.endUnsure, synced = true, 0
+		r.synced = 0 // see mayHaveOldFiles
 	}
+	synced := min(r.synced, r.damage.from) // damaged records may be missing, synced or not
 	c.recovered(n, &q.logModel, r, min(f.Start, r.start), f.End, f.Batches, false, c.r.w14)
 	if b, there := batchAt(r.log, f.VotersAt); there && f.Voters != nil { // the process may have ended before it reported the append
 		q.addVoterSet(&view.QuorumAppended{Batch: b, Voters: f.Voters})

@@ -12,7 +12,6 @@ func (c *Checker) onQuorumCleaned(n int, f *view.QuorumCleaned) {
 		c.r.w13.Fail(-1, c.now, q.where(f.Start), "n%d deleted its metadata log below offset %d, but its log equals the committed log only below offset %d, not up to %d",
 			c.id(n), f.Start, r.match, q.trueHW)
 	}
-	r.touched = true
 	r.start = max(r.start, f.Start)
 }
 
@@ -29,15 +28,15 @@ func (c *Checker) onQuorumRestored(n int, f *view.QuorumRestored) {
 	case there && last.LeaderEpoch != f.Epoch:
 		c.r.w14.Fail(-1, c.now, q.where(f.End), "n%d loaded a metadata snapshot with end offset %d and last epoch %d, but the committed record there has quorum epoch %d",
 			c.id(n), f.End, f.Epoch, last.LeaderEpoch)
-	case r.match > f.End && r.damaged() <= f.End: // recovery truncated the log at the damage, and the snapshot reaches at least as far
+	case r.match > f.End && r.damage.from <= f.End: // recovery truncated the log at the damage, and the snapshot reaches at least as far
 		r.removeDamaged(f.End)
 	case r.match > f.End:
 		c.r.w14.Fail(-1, c.now, q.where(f.End), "n%d restarted its metadata log at offset %d after a snapshot, but its log had committed records up to offset %d", c.id(n), f.End, r.match)
 	}
-	r.touched, r.seen, r.open = true, true, true
+	r.seen, r.open = true, true
 	r.log, r.start, r.end, r.synced = r.log[:0], f.End, f.End, f.End
 	r.match = min(f.End, q.trueHW)
-	r.clearDamage()
+	r.damage = noDamage
 	q.follow(r)
 }
 

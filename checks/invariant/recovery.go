@@ -1,7 +1,6 @@
 package invariant
 
 import (
-	"slices"
 	"strings"
 
 	"trial/checks"
@@ -48,12 +47,21 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	case checks.Corrupt:
 		c.onCorrupt(c.node(e.Node), e)
 	case checks.Restart:
-		c.updateDamage(c.node(e.Node))
-		n := &c.nodes[c.node(e.Node)]
-		n.up = true
-		if n.stopped || n.unopened { // its last incarnation may have ended cleanly, even if it was killed at the end
-			n.stopped, n.crashed, n.unopened = false, false, true
-		}
+		c.onRestart(c.node(e.Node))
+	}
+}
+
+// onRestart reads the damage that the recovery of a new incarnation may find.
+func (c *Checker) onRestart(n int) {
+	c.down(n) // no fault event reports the end of a clean shutdown
+	c.readDamage(n, &c.meta.logModel)
+	for _, p := range c.parts {
+		c.readDamage(n, &p.logModel)
+	}
+	node := &c.nodes[n]
+	node.up = true
+	if node.stopped || node.unopened { // its last incarnation may have ended cleanly, even if it was killed at the end
+		node.stopped, node.crashed, node.unopened = false, false, true
 	}
 }
 
@@ -79,33 +87,32 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 		if !ok {
 			continue
 		}
-		p := c.nodes[n].dirOf[dir]
-		if p != nil && p.rep(n).volume > 0 && p.rep(n).volume != e.Lost[i].Volume+1 && !c.wipedAfterMove(n, p, e) {
-			c.removeOnlyInCopy(n, p, e)
-			continue // it belongs to a copy on another volume, which the replica does not use yet or no longer
-		}
-		from, any := FirstLost(base, &e.Lost[i])
-		if e.Kind == checks.Wipe { // all is gone, also what damage had hidden, and the log start offset
+		p, l := c.nodes[n].dirOf[dir], &e.Lost[i]
+		from, any := firstLost(base, l)
+		if e.Kind == checks.Wipe { // all is gone, also the log start offset
 			from, any = 0, true
-		} else if p != nil && (p.cleaned != nil || p.rep(n).undeleted(&e.Lost[i])) && c.disk != nil {
-			from, any = bytes.ReadableEnd(bytes.Segments(c.disk, c.id(n), dir)), true
 		}
-		if !any {
+		if dir == bytes.MetadataDir && any {
+			c.meta.removeLost(c.meta.rep(n), from, e)
+		}
+		if p == nil {
 			continue
 		}
-		if dir == bytes.MetadataDir {
-			c.meta.removeLost(c.meta.rep(n), from, e)
-		} else if p != nil {
-			switch e.Kind {
-			case checks.PowerFail:
-				if !p.rep(n).undeleted(&e.Lost[i]) { // else the synced records were deleted with the replica
-					c.checkDurable(n, p, from)
-				}
-			case checks.Wipe:
-				p.rep(n).clearDamage()
-			}
-			p.removeLost(p.rep(n), from, e)
+		r := p.rep(n)
+		switch ofCopy := r.volume > 0 && r.volume != l.Volume+1; {
+		case ofCopy && e.Kind == checks.Wipe && c.disk != nil: // the copy may have replaced the log, or had records that the log has lost
+			from = bytes.ReadableEnd(bytes.Segments(oneVolume{c.disk, r.volume - 1}, c.id(n), dir))
+		case ofCopy:
+			continue // the replica does not use it yet, or no longer
+		case e.Kind == checks.PowerFail && c.disk != nil && (p.cleaned != nil || r.undeleted(l)):
+			from = bytes.ReadableEnd(bytes.Segments(c.disk, c.id(n), dir))
+		case !any:
+			continue
 		}
+		if e.Kind == checks.PowerFail && !r.undeleted(l) { // else the synced records were deleted with the replica
+			c.checkDurable(n, p, from)
+		}
+		p.removeLost(r, from, e)
 	}
 }
 
@@ -159,9 +166,9 @@ func (l *logModel) removeLost(r *replica, from int64, e *checks.FaultEvent) {
 	l.truncateLog(r, from)
 }
 
-// FirstLost returns the first offset of a segment that could be read before a loss, and cannot be
+// firstLost returns the first offset of a segment that could be read before a loss, and cannot be
 // read after it. any is false if nothing readable was lost.
-func FirstLost(base int64, l *checks.FileLoss) (from int64, any bool) {
+func firstLost(base int64, l *checks.FileLoss) (from int64, any bool) {
 	before := bytes.DecodeLog([]bytes.Segment{{Base: base, Data: l.Before}}).Batches
 	var after []bytes.Batch
 	if !l.Gone {
@@ -204,18 +211,15 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		}
 		r.begun = c.nodes[n].applied
 	}
-	r.undoRepair(f.End, f.Batches)
 	var cut []cleanedBatch
 	c.placed(n, p, f)
 	if p.cleaned != nil && c.disk != nil {
 		found := c.readCompacted(n, p, f.Start, "recovered")
 		f.Batches, cut = found.log, found.cleanedBatches
 	} else {
-		f.Batches = c.allBatches(n, f)
+		f.Batches = c.readLog(n, p, f)
 	}
-	if r.endUnsure && len(r.log) == 0 && len(r.beforeDeletion) > 0 && len(f.Batches) > 0 {
-		r.copied = max(r.copied, f.Start) // an interrupted full truncation has left records, but perhaps no producer snapshot
-	}
+	r.partial = f.Start > 0 && (r.partial || c.restored(n, p, f))
 	c.checkGaps(n, p, f.Batches)
 	c.recovered(n, &p.logModel, r, f.Start, f.End, f.Batches, f.Clean, c.r.w1)
 	c.readProducers(n, p, f.Batches)
@@ -237,7 +241,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 func (c *Checker) checkGaps(n int, p *partition, found []view.Batch) {
 	c.r.w18.Evaluated++
 	for i := 1; i < len(found) && !p.topic.Compacted; i++ {
-		if end := found[i-1].Last + 1; found[i].Base != end && end < p.rep(n).damaged() {
+		if end := found[i-1].Last + 1; found[i].Base != end && end < p.rep(n).damage.from {
 			c.r.w18.Fail(-1, c.now, p.where(end), "n%d recovered %s with a gap: the offset after %d is %d", c.id(n), p.name, end-1, found[i].Base)
 			return
 		}
@@ -250,28 +254,18 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	if r.seen {
 		c.r.w18.Evaluated++
 		c.compareRecovered(n, l, r, start, found, clean)
-		if least := min(r.end, r.pending, r.damaged()); end < least && !r.endUnsure {
+		if least := min(r.end, r.pending, r.damage.from); end < least && !r.mayHaveOldFiles() {
 			c.r.w18.Fail(-1, c.now, l.where(end), "n%d recovered %s with log end offset %d, but no record below offset %d was lost", c.id(n), l.name, end, least)
 		}
 	}
-	if r.damaged() < r.end && end < r.end {
+	if r.damage.from < r.end && end < r.end {
 		r.removeDamaged(end)
 	}
 	older := r.older(start, found)
-	back := len(r.log) == 0 && len(found) > 0 && slices.Contains(r.beforeDeletion, found[len(found)-1])
-	if n := len(r.beforeDeletion); n > 0 && (back || start < r.start && (end <= r.beforeDeletion[n-1].Last+1 || start == end) || start > r.end) {
-		// The old log was restored, perhaps without a part of it or of its producer snapshots. An
-		// empty log has only these snapshots.
-		r.partial = true
-	}
-	r.truncateDamage(end)
-	if len(found) == 0 {
-		r.clearDamage()
-	}
 	*r = replica{
 		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
-		damages: r.damages, droppedDamages: r.droppedDamages, seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
-		lostBy: r.lostBy, corruptedBy: r.corruptedBy,
+		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
+		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}
 	for _, b := range found {
@@ -281,6 +275,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 				c.id(n), l.name, show(b), show(other.Batch))
 		}
 	}
+	c.readDamage(n, l) // the damage that recovery has not noticed
 	l.rematch(r)
 }
 
@@ -307,7 +302,7 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 		if b.Base < r.start && (k >= len(found) || found[k].Base > b.Base) {
 			continue // it was deleted from the front of the log, but the log start offset was lost with the disk
 		}
-		if b.Last >= min(pending, r.damaged()) {
+		if b.Last >= min(pending, r.damage.from) {
 			break
 		}
 		if o := l.origin(b); l.cleaned != nil && k < len(found) && found[k].Base > b.Last && o != nil {
@@ -326,7 +321,7 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 	for ; k < len(found); k++ {
 		b := found[k]
 		switch {
-		case b.Base >= r.end && (clean || !r.touched && r.pending == never):
+		case b.Base >= r.end && (clean || r.epoch < 0 && r.pending == never): // a replica writes only in a role
 			fail(b.Base, "with the batch %s above its log end offset %d, but nothing was written since the last recovery or shutdown", show(b), r.end)
 			return
 		case b.Base < r.end && l.origin(b) == nil:

@@ -100,7 +100,7 @@ func (c *Checker) recoveryPoints(n int, volume int32) map[string]int64 {
 // restart does not look for such losses. A recovery point above the log end is allowed until the next
 // append: the log may have been truncated since the file was begun (LogManager.truncateTo).
 func (c *Checker) checkRecoveryPoint(n int, p *partition, f *StoredFile, point int64) {
-	if c.disk == nil || len(p.rep(n).damages) > 0 {
+	if c.disk == nil {
 		return
 	}
 	p.rep(n).checkPoint = true
@@ -135,7 +135,7 @@ func (c *Checker) checkRecoveryPoint(n int, p *partition, f *StoredFile, point i
 // After a truncation it must be lowered first (LogManager.truncateTo). Otherwise the new records count as
 // durable before they are synced. The same holds for the offset of the log cleaner (LogCleanerManager.maybeTruncateCheckpoint).
 func (c *Checker) checkAppendPoint(n int, p *partition, r *replica, base int64) {
-	if c.disk == nil || r.volume == 0 || len(r.damages) > 0 {
+	if c.disk == nil || r.volume == 0 {
 		return
 	}
 	c.r.w23.Evaluated++

@@ -13,7 +13,7 @@ import (
 
 // A stored recovery point may cover only durable records, and an append must be above it.
 func TestStoredRecoveryPoint(t *testing.T) {
-	first, second := bytestest.Batch(0, 0, []byte("a")), bytestest.Batch(1, 0, []byte("b"))
+	first, second := bytestest.Batch(0, 0, []byte("a")), bytestest.Batch(1, 0, []byte("a"))
 	for _, c := range []struct {
 		name          string
 		point, append int64
@@ -32,8 +32,9 @@ func TestStoredRecoveryPoint(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(checks.Config{})
-			w.ReadFrom(disk{bytestest.Path("t-0"): slices.Concat(first, second)})
-			w.fact(2, view.LogOpened{TP: tp, End: 2, Epochs: []view.EpochStart{{}}, Batches: []view.Batch{{Base: 0, Last: 0}, {Base: 1, Last: 1}}})
+			file, log := stored(0, 2, "a")
+			w.ReadFrom(disk{bytestest.Path("t-0"): file})
+			w.fact(2, view.LogOpened{TP: tp, End: 2, Epochs: []view.EpochStart{{}}, Batches: log})
 			data := fmt.Appendf(nil, "0\n1\nt 0 %d\n", c.point)
 			w.OnStored(&StoredFile{
 				At: w.at, Node: 2, Path: bytes.RecoveryPoints, Data: data, Synced: int64(len(data)) - c.unsynced,

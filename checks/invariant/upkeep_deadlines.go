@@ -156,7 +156,7 @@ func (c *Checker) checkLogUpkeep() {
 		return
 	}
 	w := u.log(p, n)
-	if w.start != r.start || !r.open || b == nil || b.incarnation != node.incarnation || node.halted() || node.writesSlowly(c.now) || len(r.damages) > 0 || r.wiped || !p.lossless() {
+	if w.start != r.start || !r.open || b == nil || b.incarnation != node.incarnation || node.halted() || node.writesSlowly(c.now) || r.damaged() || r.wiped || !p.lossless() {
 		w.start, w.expired, w.dirty = r.start, 0, 0
 		return
 	}

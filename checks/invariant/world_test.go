@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/internal/bytestest"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -15,10 +16,11 @@ var tp = view.TP{Topic: "t", ID: view.TopicID{1}, Partition: 0}
 // world simulates three brokers by their facts, and passes these to the checker.
 type world struct {
 	*Checker
-	at   clock.Instant
-	inc  map[int32]engine.Incarnation
-	meta int64 // next metadata record offset
-	pe   int32 // partition epoch
+	files *bytestest.DamagedDisk
+	at    clock.Instant
+	inc   map[int32]engine.Incarnation
+	meta  int64 // next metadata record offset
+	pe    int32 // partition epoch
 
 	version            int16 // transaction.version of transactions
 	markerMs           int64 // added to the usual timestamp of markers
@@ -32,7 +34,7 @@ func newWorld(cfg checks.Config) *world {
 	if cfg.Topics == nil {
 		cfg.Topics = []checks.Topic{{Name: "t", Replication: 3, MinISR: 2}}
 	}
-	w := &world{Checker: New(cfg), inc: map[int32]engine.Incarnation{1: 1, 2: 1, 3: 1}}
+	w := &world{Checker: New(cfg), files: &bytestest.DamagedDisk{Disk: bytestest.Disk{}}, inc: map[int32]engine.Incarnation{1: 1, 2: 1, 3: 1}}
 	for _, n := range []int32{1, 2, 3} {
 		w.fact(n, view.QuorumOpened{Vote: -1})
 		w.fact(n, view.LogOpened{TP: tp})

@@ -236,7 +236,7 @@ func (p *Panel) End(e End) *Report {
 		stuck := func(name string, leader int32, replicas []int32) bool {
 			return p.losses.Stuck(name, leader, replicas, e.Disk)
 		}
-		found = append(found, converge.Check(e.At, p.losses.Undamaged(e.Disk), p.replicas(losses, seen.History, stuck), e.Images))
+		found = append(found, converge.Check(e.At, bytes.Intact(e.Disk), p.replicas(losses, seen.History, stuck), e.Images))
 	}
 	r := &Report{Losses: losses, Allowances: a, Allowed: seen.Allowed, Stats: seen.Stats, Disabled: p.invariants.Disabled()}
 	if !e.NoSearch {

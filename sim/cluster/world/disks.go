@@ -72,3 +72,8 @@ func (d disks) Read(node int32, f checks.FileRef) []byte {
 	}
 	return b
 }
+
+// ReadIntact implements bytes.DamagedDisk.
+func (d disks) ReadIntact(node int32, f checks.FileRef) []byte {
+	return d.w.Volume(engine.NodeID(node), engine.VolumeID(f.Volume)).ReadIntact(f.Path)
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/engine"
 	"trial/sim"
 )
@@ -41,17 +42,21 @@ func (l *FaultLog) Kill(node engine.NodeID) { l.Emit(l.event(checks.Kill, node, 
 
 func (l *FaultLog) restart(node engine.NodeID) { l.Emit(l.event(checks.Restart, node, 0, "restart")) }
 
+// read returns a file without its damage. Damage would hide what a power failure removes after it, or with it.
+func (l *FaultLog) read(node engine.NodeID, f checks.FileRef) []byte {
+	return bytes.Intact(disks{l.w}).Read(int32(node), f)
+}
+
 // before saves the content of the node's disks, to find out later what a power failure removed.
 func (l *FaultLog) before(node engine.NodeID) {
 	l.images, l.order = map[checks.FileRef][]byte{}, l.order[:0]
 	for v := range l.w.Volumes(node) {
-		vol := l.w.Volume(node, engine.VolumeID(v))
-		for _, f := range vol.Snapshot() {
+		for _, f := range l.w.Volume(node, engine.VolumeID(v)).Snapshot() {
 			if f.Dir {
 				continue
 			}
 			ref := checks.FileRef{Volume: int32(v), Path: f.Path}
-			l.images[ref], _ = vol.ReadFile(f.Path) // the file exists
+			l.images[ref] = l.read(node, ref)
 			l.order = append(l.order, ref)
 		}
 	}
@@ -61,15 +66,13 @@ func (l *FaultLog) before(node engine.NodeID) {
 func (l *FaultLog) power(node engine.NodeID, losses []sim.DiskLoss) {
 	e := l.event(checks.PowerFail, node, 0, "power failure")
 	for _, d := range losses {
-		vol := l.w.Volume(node, d.Volume)
 		for _, f := range d.Files {
 			l.w.Note("%s lost %s: gone %v, revived %v, size %d to %d, bytes %v", l.w.NodeName(node), f.Path, f.Gone, f.Revived, f.Before, f.After, f.Ranges)
 			loss := checks.FileLoss{Volume: int32(d.Volume), Path: f.Path, Gone: f.Gone}
-			loss.Before = l.images[checks.FileRef{Volume: int32(d.Volume), Path: f.Path}]
+			ref := checks.FileRef{Volume: int32(d.Volume), Path: f.Path}
+			loss.Before = l.images[ref]
 			if !f.Gone {
-				if after, err := vol.ReadFile(f.Path); err == nil {
-					loss.After = after
-				}
+				loss.After = l.read(node, ref)
 			}
 			e.Lost = append(e.Lost, loss)
 		}
