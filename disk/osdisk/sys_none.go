@@ -22,7 +22,6 @@ func links(fs.FileInfo) uint64                                  { return 1 }
 func lockDir(string) (io.Closer, error)                         { return nil, errors.ErrUnsupported }
 func writeOnce(f *os.File, data []byte, pos int64) (int, error) { return f.WriteAt(data, pos) }
 func isNoSpace(error) bool                                      { return false }
-func spaceOf(string) (free, total int64, err error)             { return 0, 0, errors.ErrUnsupported }
 
 // Descriptors returns the limit of the process for open descriptors; 0: no limit.
 func Descriptors() int { return 0 }
