@@ -62,5 +62,5 @@
 //     its role at that time, or if its trigger does not occur
 //
 // Not here: finding the node of a role and killing nodes (World), corrupting disks (Disks), detecting
-// trigger events (Watcher), which losses are allowed (checks/invariant).
+// trigger events (Watcher), which losses are allowed (checks/internal/whitebox/invariant).
 package faults

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/engine/enginetest"
-	"trial/host/tlsconf/tlstest"
+	"trial/host/internal/tlsconf/tlstest"
+	"trial/internal/enginetest"
 	"trial/internal/tier"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/echo"
-	"trial/engine/enginetest"
+	"trial/internal/echo"
+	"trial/internal/enginetest"
 	"trial/internal/must"
 )
 

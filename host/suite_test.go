@@ -12,7 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"trial/engine"
-	"trial/engine/enginetest"
+	"trial/internal/enginetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/echo"
+	"trial/internal/echo"
 	"trial/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/engine/echo"
+	"trial/internal/echo"
 	"trial/sim"
 )
 

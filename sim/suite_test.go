@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/enginetest"
+	"trial/internal/enginetest"
 	"trial/sim"
 )
 

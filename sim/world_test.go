@@ -12,8 +12,8 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/engine/echo"
-	"trial/engine/enginetest"
+	"trial/internal/echo"
+	"trial/internal/enginetest"
 	"trial/internal/must"
 	"trial/sim"
 )

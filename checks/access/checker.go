@@ -13,7 +13,7 @@
 //   - states are built from metadata records, and decisions are computed here, without code of the engine
 //   - a node that has not applied a change yet may decide without it, as in Kafka
 //
-// Not here: the frames, and the permissions that each API needs (sim/cluster/audit).
+// Not here: the frames, and the permissions that each API needs (sim/cluster/internal/audit).
 package access
 
 import (

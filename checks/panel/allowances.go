@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/checks/allowedloss"
 	"trial/checks/bytes"
 	"trial/checks/history"
-	"trial/checks/invariant"
+	"trial/checks/internal/whitebox/allowedloss"
+	"trial/checks/internal/whitebox/invariant"
 	"trial/clock"
 	"trial/engine"
 )

@@ -6,10 +6,10 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/converge"
 	"trial/checks/history"
 	"trial/checks/internal/bytestest"
 	"trial/checks/internal/histest"
+	"trial/checks/internal/whitebox/converge"
 	"trial/checks/liveness"
 	"trial/clock"
 	"trial/engine"

@@ -2,8 +2,8 @@ package panel
 
 import (
 	"trial/checks"
-	"trial/checks/allowedloss"
 	"trial/checks/history"
+	"trial/checks/internal/whitebox/allowedloss"
 )
 
 // replaced returns converge.Compacted.Replaced for a partition; nil if none of its eras has ended.

@@ -19,8 +19,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"trial/host/oauth/oauthtest"
 	"trial/host/serve"
+	"trial/internal/oauthtest"
 )
 
 const secureShop = "../../sim/strimzi/testdata/shop-secure.yaml"

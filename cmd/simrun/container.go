@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/input"
-	"trial/host/kafkaenv"
+	"trial/cmd/simrun/internal/kafkaenv"
 	"trial/host/serve"
 )
 

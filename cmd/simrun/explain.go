@@ -9,9 +9,9 @@ import (
 	"trial/checks/history"
 	"trial/cmd/simrun/internal/input"
 	"trial/sim/cluster/plan"
-	"trial/sim/explain"
-	"trial/sim/recording"
-	"trial/sim/why"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/report/why"
 )
 
 // explainFlags select what simrun explain tells. Without them it explains the verdict.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/cmd/simrun/internal/input"
-	"trial/sim/cluster/explore"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

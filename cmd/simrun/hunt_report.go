@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
-	"trial/sim/cluster/explore"
 	"trial/sim/cluster/run"
 )
 

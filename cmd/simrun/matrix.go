@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/matrix"
 )
 
 // matrixCommand shows what combinations of settings do under each kind of fault.

@@ -17,8 +17,8 @@ import (
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/playserver"
 	"trial/sim/cluster/plan"
-	"trial/sim/play"
-	"trial/sim/stories"
+	"trial/sim/learn/play"
+	"trial/sim/learn/stories"
 )
 
 func newPlay() *cobra.Command {

@@ -17,10 +17,10 @@ import (
 
 	"trial/cmd/simrun/internal/control"
 	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/kafkaenv"
 	"trial/cmd/simrun/internal/ready"
-	"trial/host/configfile"
-	"trial/host/kafkaenv"
 	"trial/host/serve"
+	"trial/internal/configfile"
 )
 
 // serveCommand runs a real cluster.

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/amount"
 	"trial/sim/assume"
-	"trial/sim/sizing"
 )
 
 // sizeCommand computes how large a cluster has to be.

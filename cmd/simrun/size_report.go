@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/amount"
-	"trial/sim/sizing"
 )
 
 func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) {

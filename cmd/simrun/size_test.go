@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/sizing"
+	"trial/cmd/simrun/internal/sizing"
 )
 
 func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
-	"trial/sim/stories"
-	"trial/sim/timeline"
+	"trial/sim/learn/stories"
+	"trial/sim/report/timeline"
 )
 
 // storyCommand runs a story.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/stories"
+	"trial/sim/learn/stories"
 )
 
 // The output of each story is in testdata/stories. UPDATE_GOLDEN=1 writes it.

@@ -13,8 +13,8 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/recording"
-	"trial/sim/timeline"
+	"trial/sim/report/recording"
+	"trial/sim/report/timeline"
 )
 
 func newShow() *cobra.Command {

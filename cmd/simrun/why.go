@@ -10,9 +10,9 @@ import (
 	"trial/clock"
 	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/cluster/scenario"
-	"trial/sim/explain"
-	"trial/sim/recording"
-	"trial/sim/why"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/report/why"
 )
 
 func newWhy() *cobra.Command {

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
-	"trial/disk/disktest"
 	"trial/engine"
+	"trial/internal/disktest"
 )
 
 // driver runs operations on a Disk and waits for them.

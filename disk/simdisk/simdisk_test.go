@@ -11,8 +11,8 @@ import (
 
 	"trial/clock"
 	"trial/clock/virtual"
-	"trial/disk/disktest"
 	"trial/engine"
+	"trial/internal/disktest"
 )
 
 // bench is a volume with its own timeline.

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/quota"
+	"trial/engine/kafka/internal/quota"
 	"trial/internal/timers"
 )
 

@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/internal/timers"
 )
 

@@ -11,10 +11,10 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/frame"
+	"trial/engine/kafka/internal/frame"
+	"trial/engine/kafka/internal/replica"
+	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/replica"
-	"trial/engine/kafka/session"
 	"trial/internal/record"
 	"trial/internal/timers"
 )

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/internal/record"
 	"trial/internal/timers"
 )

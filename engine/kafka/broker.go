@@ -7,9 +7,9 @@ import (
 	"trial/engine/kafka/control"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/session"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )

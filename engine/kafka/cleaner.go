@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"trial/engine"
+	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/plog/clean"
 	"trial/engine/kafka/view"
 )
 

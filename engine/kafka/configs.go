@@ -7,9 +7,9 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/internal/clean"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/plog/clean"
-	"trial/engine/kafka/replica"
 	"trial/internal/record"
 	"trial/internal/record/codec"
 )

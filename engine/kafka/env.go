@@ -2,7 +2,7 @@ package kafka
 
 import (
 	"trial/engine"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
 )
 

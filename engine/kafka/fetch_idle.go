@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/engine/kafka/replica"
-	"trial/engine/kafka/session"
+	"trial/engine/kafka/internal/replica"
+	"trial/engine/kafka/internal/session"
 	"trial/internal/wire"
 )
 

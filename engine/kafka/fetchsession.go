@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/engine/kafka/session"
+	"trial/engine/kafka/internal/session"
 )
 
 // findSession finds the session of a request (FetchManager.newContext). A full request ends

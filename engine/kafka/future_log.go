@@ -7,9 +7,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/plog/format"
-	"trial/engine/kafka/replica"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )

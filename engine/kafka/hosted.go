@@ -8,8 +8,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/replica"
 	"trial/engine/kafka/view"
 )
 

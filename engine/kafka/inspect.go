@@ -7,8 +7,8 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/group"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/replica"
 	"trial/internal/record"
 )
 

@@ -8,7 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control"
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
 )
 

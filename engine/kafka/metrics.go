@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
 )
 

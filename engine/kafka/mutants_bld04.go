@@ -1,7 +1,7 @@
 package kafka
 
 import (
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/internal/mutant"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/image"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 )
 
 // leaderFetcher is the fetcher for all partitions that one leader has and this broker

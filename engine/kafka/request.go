@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/acl"
-	"trial/engine/kafka/quota"
+	"trial/engine/kafka/internal/quota"
 	"trial/internal/must"
 	"trial/internal/wire"
 )

@@ -9,8 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
-	"trial/engine/kafka/control/peer"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/internal/peer"
 	"trial/engine/kafka/txn"
 	"trial/internal/timers"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/host/monitor"
+	"trial/host/internal/monitor"
 	"trial/internal/textfile"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host"
-	"trial/host/monitor"
+	"trial/host/internal/monitor"
 )
 
 // monitored is a cluster as its web page needs it.

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/host/monitor"
+	"trial/host/internal/monitor"
 	"trial/host/serve"
 )
 

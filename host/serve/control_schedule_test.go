@@ -16,7 +16,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka"
 	"trial/faults"
-	"trial/host/monitor"
+	"trial/host/internal/monitor"
 	"trial/host/serve"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/host"
-	"trial/host/tlsconf"
+	"trial/host/internal/tlsconf"
 )
 
 // encrypts reports whether a security protocol uses TLS.

@@ -14,7 +14,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
-	"trial/host/tlsconf"
+	"trial/host/internal/tlsconf"
 )
 
 // identity has the id, the roles and the listeners of a node.

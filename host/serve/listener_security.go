@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
-	"trial/host/oauth"
+	"trial/host/internal/oauth"
 )
 
 // getter returns the value of a config, or its default.

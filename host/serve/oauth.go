@@ -10,8 +10,8 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/sasl"
 	"trial/engine/kafka/security"
-	"trial/host/oauth"
-	"trial/host/tlsconf"
+	"trial/host/internal/oauth"
+	"trial/host/internal/tlsconf"
 )
 
 // oauthOptions returns the configs of a listener for OAUTHBEARER. As in Kafka, the ssl.* options of the login module apply to

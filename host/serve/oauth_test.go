@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"trial/host/oauth/oauthtest"
 	"trial/host/serve"
+	"trial/internal/oauthtest"
 )
 
 // withProvider is a server.properties in which clients and nodes have signed tokens. The provider has a certificate of its own.

@@ -9,13 +9,13 @@ import (
 	"testing"
 )
 
-// saramaMember builds the client in host/interop/sarama. It is a module of its own, because users of
+// saramaMember builds the client in host/internal/interop/sarama. It is a module of its own, because users of
 // this module do not need sarama.
 func saramaMember(t *testing.T) string {
 	t.Helper()
 	run := func(args ...string) ([]byte, error) {
 		cmd := exec.Command("go", args...)
-		cmd.Dir = "../interop/sarama"
+		cmd.Dir = "../internal/interop/sarama"
 		cmd.Env = append(os.Environ(), "GOWORK=off")
 		return cmd.CombinedOutput()
 	}

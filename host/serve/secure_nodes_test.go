@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"trial/host/oauth/oauthtest"
 	"trial/host/serve"
+	"trial/internal/oauthtest"
 )
 
 // wantRights checks a permission that the broker decides, and one that the controller decides from an envelope.

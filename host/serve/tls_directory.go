@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"trial/engine/kafka/sasl"
-	"trial/host/clientfile"
-	"trial/host/tlsconf"
+	"trial/host/internal/tlsconf"
+	"trial/internal/clientfile"
 	"trial/internal/textfile"
 )
 

@@ -13,5 +13,5 @@
 //   - a Batch made by Builder passes Check, and Each returns the records that were added
 //
 // Not here: the rules by which a broker accepts a batch (plog), the choice of records that a log
-// cleaner removes (plog/clean), partitioners.
+// cleaner removes (engine/kafka/internal/clean), partitioners.
 package record

@@ -3,7 +3,7 @@
 //
 //	go run ./internal/site -o DIR
 //
-// Not here: the page (internal/page) and the session (sim/play).
+// Not here: the page (internal/page) and the session (sim/learn/play).
 package main
 
 import (

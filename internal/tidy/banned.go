@@ -11,14 +11,14 @@ import (
 // Deterministic are the packages whose code runs in simulations. A goroutine, a clock or an
 // unordered map there would make seeds impossible to replay.
 var Deterministic = []string{
-	"clock", "clock/virtual", "engine", "engine/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/simdisk", "faults",
-	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/trialrun", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant",
+	"clock", "clock/virtual", "engine", "internal/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/simdisk", "faults",
+	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/trialrun", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
 
 // floats are the packages that may use floating-point numbers: their results must be equal to those of
 // Kafka, which uses them, too. A product that is added to something must be converted to float64 first,
 // because a conversion forbids a fused multiply-add.
-var floats = []string{"engine/kafka/quota", "engine/kafka/setup"}
+var floats = []string{"engine/kafka/internal/quota", "engine/kafka/setup"}
 
 // bannedImports must not be used in these packages.
 var bannedImports = map[string]string{
@@ -65,7 +65,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"engine/enginetest", "disk/disktest", "sim/simtest", "sim/testhost", "internal/golden", "internal/tier", "internal/page/pagetest", "sim/bubble", "host/tlsconf/tlstest"}
+var suites = []string{"internal/enginetest", "internal/disktest", "sim/simtest", "sim/testhost", "internal/golden", "internal/tier", "internal/page/pagetest", "sim/bubble", "host/internal/tlsconf/tlstest"}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {

@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// insides are internal parts of the Kafka engine. They may use each other's types. Users of the
-// engine need only package engine, the exported API of the engine and its facts, never these
-// packages.
-var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/replica"}
+// insides are parts of the Kafka engine and of the checkers that Go lets other modules import, but that only this
+// module needs. They may show internal types.
+var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/panel"}
 
 // Exposed reports exported functions, methods, fields and types of public packages whose signatures
 // contain a type of an internal package. Another module could call them, but not name the types of

@@ -10,5 +10,5 @@
 //     the input
 //   - a response to ApiVersions always has header version 0 (KIP-511)
 //
-// Not here: fetch responses whose record data stays in files (engine/kafka/frame), connections, the versions that a broker supports, the handling of requests.
+// Not here: fetch responses whose record data stays in files (engine/kafka/internal/frame), connections, the versions that a broker supports, the handling of requests.
 package wire

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/explain"
-	"trial/sim/recording"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
 )
 
 // mostStoryLines is the number of lines with which a failure of Run tells what happened.

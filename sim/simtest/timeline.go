@@ -13,9 +13,9 @@ import (
 	"trial/engine"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
-	"trial/sim/explain"
-	"trial/sim/recording"
-	"trial/sim/timeline"
+	"trial/sim/report/explain"
+	"trial/sim/report/recording"
+	"trial/sim/report/timeline"
 )
 
 // artifacts are the files that a run writes, "" for none.

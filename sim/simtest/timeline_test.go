@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/sim/cluster"
-	"trial/sim/timeline"
+	"trial/sim/report/timeline"
 )
 
 // readPage returns the data of a timeline page.

@@ -6,8 +6,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/echo"
 	"trial/faults"
+	"trial/internal/echo"
 	"trial/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/control/peer"
+	"trial/engine/kafka/internal/peer"
 	"trial/internal/timers"
 )
 

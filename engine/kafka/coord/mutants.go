@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/replica"
+	"trial/engine/kafka/internal/replica"
 	"trial/internal/mutant"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/replica"
 	"trial/internal/timers"
 )
 

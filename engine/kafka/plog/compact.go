@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/plog/clean"
+	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog/format"
 	"trial/internal/record"
 	"trial/internal/timers"

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"trial/engine/kafka/plog/clean"
+	"trial/engine/kafka/internal/clean"
 	"trial/engine/kafka/plog/format"
 	"trial/internal/record"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/engine/kafka/plog/clean"
+	"trial/engine/kafka/internal/clean"
 	"trial/internal/record"
 )
 

@@ -9,5 +9,5 @@
 //   - no exchange blocks or panics, whatever the client sends
 //
 // Not here: Kafka's requests that carry the messages (package kafka), the storage of credentials, the content of a token
-// of OAUTHBEARER (host/oauth).
+// of OAUTHBEARER (host/internal/oauth).
 package sasl

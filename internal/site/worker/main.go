@@ -3,7 +3,7 @@
 // Command worker is a session of the live page that runs in a worker of the browser: the simulator as
 // WebAssembly. It speaks the protocol of simrun play with messages instead of HTTP.
 //
-// Not here: the session (sim/play), and the script that starts this program (internal/site).
+// Not here: the session (sim/learn/play), and the script that starts this program (internal/site).
 package main
 
 import (
@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/sim/play"
-	"trial/sim/recording"
-	"trial/sim/stories"
-	"trial/sim/timeline"
+	"trial/sim/learn/play"
+	"trial/sim/learn/stories"
+	"trial/sim/report/recording"
+	"trial/sim/report/timeline"
 )
 
 const frame = time.Second / 30

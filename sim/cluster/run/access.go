@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/sim"
-	"trial/sim/cluster/audit"
+	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )

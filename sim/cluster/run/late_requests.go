@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
-	"trial/checks/invariant"
+	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
@@ -33,7 +33,7 @@ func (r *run) onLate(_ clock.Instant, node, from engine.NodeID, frame []byte) {
 		r.onLateProduce(req)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if i := int(from - world.FirstClientID); i < len(r.Plan.Clients) {
-			r.panel.OnLateHeartbeat(invariant.LateHeartbeat{Node: node, Client: from, Group: int32(r.Plan.Clients[i].Group), GroupID: req.Group, MemberID: req.MemberID})
+			r.panel.OnLateHeartbeat(panel.LateHeartbeat{Node: node, Client: from, Group: int32(r.Plan.Clients[i].Group), GroupID: req.Group, MemberID: req.MemberID})
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/sim/cluster/audit"
+	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )

@@ -7,7 +7,6 @@ import (
 	"io"
 
 	"trial/checks"
-	"trial/checks/converge"
 	"trial/checks/history"
 	"trial/checks/panel"
 	"trial/client"
@@ -21,7 +20,7 @@ import (
 	"trial/internal/reuse"
 	"trial/internal/wiretap"
 	"trial/sim"
-	"trial/sim/cluster/audit"
+	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -468,11 +467,11 @@ func (r *run) finalRead() bool {
 	return true
 }
 
-func (r *run) images() []converge.Image {
-	var out []converge.Image
+func (r *run) images() []panel.Image {
+	var out []panel.Image
 	for k := int32(1); k <= r.Plan.Brokers; k++ {
 		if b := r.Broker(k); b != nil {
-			out = append(out, converge.Image{Node: k, Offset: b.Image().Offset(), Hash: b.Image().Hash()})
+			out = append(out, panel.Image{Node: k, Offset: b.Image().Offset(), Hash: b.Image().Hash()})
 		}
 	}
 	return out

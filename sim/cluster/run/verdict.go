@@ -7,7 +7,6 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/checks/linear"
 	"trial/checks/panel"
 	"trial/clock"
 	"trial/sim"
@@ -31,7 +30,7 @@ func (r *run) result() Result {
 	external, unchecked := r.external(whole)
 	report := r.panel.End(panel.End{
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
-		Search: linear.Options{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
+		Search: panel.SearchOptions{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
 	})
 	res.Violations, res.Evaluations = report.Violations, report.Evaluations
 	res.Delivered = report.Stats.Delivered

@@ -6,5 +6,5 @@
 //   - if the cluster has a token, every path except /ready requires it
 //   - no response has the arguments of the process, which may contain passwords
 //
-// Not here: the control API itself (host/serve), and the metrics (host/metrics).
+// Not here: the control API itself (host/serve), and the metrics (cmd/simrun/internal/metrics).
 package control

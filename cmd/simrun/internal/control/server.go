@@ -14,8 +14,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"trial/cmd/simrun/internal/metrics"
 	"trial/engine/kafka"
-	"trial/host/metrics"
 	"trial/host/serve"
 	"trial/internal/page"
 )

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/input"
 	"trial/engine"
-	"trial/sim/cluster/explore"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/parallel"
 	"trial/sim/cluster"
-	"trial/sim/cluster/explore"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

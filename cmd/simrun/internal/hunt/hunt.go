@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/parallel"
-	"trial/sim/cluster/explore"
 	"trial/sim/cluster/run"
 )
 

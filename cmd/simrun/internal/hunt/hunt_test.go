@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/sim/cluster/explore"
+	"trial/cmd/simrun/internal/explore"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )

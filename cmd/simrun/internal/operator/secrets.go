@@ -13,7 +13,7 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
-	"trial/host/clientfile"
+	"trial/internal/clientfile"
 	"trial/internal/textfile"
 	"trial/sim/strimzi"
 )

@@ -14,9 +14,9 @@ import (
 	"trial/clock"
 	"trial/internal/page"
 	"trial/sim/cluster/plan"
-	"trial/sim/play"
-	"trial/sim/recording"
-	"trial/sim/timeline"
+	"trial/sim/learn/play"
+	"trial/sim/report/recording"
+	"trial/sim/report/timeline"
 )
 
 // Server serves the page of a session. One goroutine, Run, owns the session.

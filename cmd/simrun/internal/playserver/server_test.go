@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"trial/sim/cluster/plan"
-	"trial/sim/play"
-	"trial/sim/stories"
+	"trial/sim/learn/play"
+	"trial/sim/learn/stories"
 )
 
 // playing is the page of a session as a browser sees it.

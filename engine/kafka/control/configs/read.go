@@ -12,7 +12,7 @@ import (
 
 // kafkaTable contains Kafka 4.3.0's configs, one per line. Its columns are separated by tabs:
 // kind, name, type, default, validator, update mode of a broker config, whether it is internal,
-// synonyms, documentation. host/interop generates it from Kafka's jars.
+// synonyms, documentation. host/internal/interop generates it from Kafka's jars.
 //
 //go:embed kafka.txt
 var kafkaTable string

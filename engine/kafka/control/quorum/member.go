@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/control/peer"
+	"trial/engine/kafka/internal/peer"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"

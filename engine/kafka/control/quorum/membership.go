@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine"
-	"trial/engine/kafka/control/peer"
+	"trial/engine/kafka/internal/peer"
 	"trial/internal/record"
 )
 

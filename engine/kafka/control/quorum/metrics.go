@@ -2,7 +2,7 @@ package quorum
 
 import (
 	"trial/clock"
-	"trial/engine/kafka/control/peer"
+	"trial/engine/kafka/internal/peer"
 )
 
 // Metrics are the values of KafkaRaftMetrics, and the traffic of the requests that a member has sent.

@@ -1,4 +1,4 @@
-// Written from host/monitor/model.go by a test: see CONTRIBUTING.md.
+// Written from host/internal/monitor/model.go by a test: see CONTRIBUTING.md.
 
 /** State is what the page shows of a cluster. Its lists are pages of longer ones. */
 export interface State {

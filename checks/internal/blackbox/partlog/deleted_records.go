@@ -1,0 +1,149 @@
+package partlog
+
+import (
+	"fmt"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/checks/internal/blackbox/removal"
+	"trial/clock"
+)
+
+// mayDelete reports whether records at the start of the log may be deleted: by retention, or by a
+// DeleteRecords request.
+func (p *part) mayDelete() bool { return p.topic.Retention.Any() || p.deletes }
+
+// firstOffset returns the first offset of the final log.
+func (p *part) firstOffset() int64 {
+	if !p.mayDelete() {
+		return 0
+	}
+	for o, d := range p.dump.All() {
+		if d.op != 0 {
+			return o
+		}
+	}
+	return p.dumpEnd
+}
+
+// mayBeDeleted reports whether retention or DeleteRecords may have deleted the record at an offset by the given
+// time (case G).
+func (c *checker) mayBeDeleted(p *part, offset int64, o *op, at clock.Instant) bool {
+	return p.mayDelete() && c.removals.MayBeGone(p.key, p.topic.Retention, offset,
+		removal.Sent{At: o.since, Seq: o.inv}, at)
+}
+
+// firstRequired returns a record in [from, to) that must still have existed at event e.
+func (c *checker) firstRequired(p *part, from, to int64, e *history.Event) (offset int64, found bool) {
+	if !p.mayDelete() {
+		return 0, false // other rules check that all records exist
+	}
+	for offset, found = c.removals.FirstRequired(p.key, p.topic.Retention, from, to, e.Seq, e.At); found && (p.topic.Compacted || len(p.ends) > 0); {
+		// After an era end, the marker of a transaction may be at the offset of a lost record.
+		s := p.slot(offset)
+		if s.op != 0 && !s.weak && p.allowedBy(offset, c.ops.At(s.op)) == nil && !(p.topic.Compacted && c.goneBy(p, s.op, offset, e)) {
+			break
+		}
+		offset, found = c.removals.FirstRequired(p.key, p.topic.Retention, offset+1, to, e.Seq, e.At)
+	}
+	return offset, found
+}
+
+// copyDeleted reports whether a second copy of a record is allowed because its first copy was deleted
+// from the log. A replica that then started with an empty log has no state of the producer and accepts
+// the retry (case H).
+func (c *checker) copyDeleted(p *part, o *op) bool {
+	return p.mayDelete() && o.attempts > 1 && p.changes() > 0 && c.mayBeDeleted(p, o.first, o, c.ev.At)
+}
+
+// deletion is an acknowledged DeleteRecords request.
+type deletion struct {
+	requested   int64 // event of the request
+	seq         int64 // event of the response
+	to          int64
+	clientEpoch int32 // leader epoch that the client had in its metadata
+	epoch       int32 // last leader epoch that the responding leader led
+}
+
+// onDeleted stores an acknowledged deletion.
+func (c *checker) onDeleted(e *history.Event) {
+	q := c.queries[e.Op]
+	delete(c.queries, e.Op)
+	if q == nil || e.Outcome != history.OK || e.LeaderEpoch < 0 {
+		return
+	}
+	p := &c.parts[q.part]
+	c.r.l11.Evaluated++
+	if e.Offset < q.offset {
+		c.r.l11.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(q.seq), Describe(e)},
+			"DeleteRecords for %s up to offset %d succeeded, but the response has low watermark %d", p.name, q.offset, e.Offset)
+	}
+	p.deleted = append(p.deleted, deletion{q.seq, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, p.lastEpochLed(e.LeaderEpoch)})
+}
+
+// checkDeleted checks L11 on a response that shows that records from offset `from` on are readable.
+func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) {
+	if len(p.ends) > 0 {
+		return // an older log may have been restored
+	}
+	for _, d := range p.deleted {
+		if from < d.to && d.seq < q.seq && c.mayRestore(p, d.clientEpoch, q.epoch, d.requested, e.Seq) {
+			c.countRestored(p, checks.Range{From: from, To: d.to})
+			continue
+		}
+		if d.seq >= q.seq || q.epoch < d.epoch {
+			continue // the query was sent before the deletion was acknowledged, or a deposed leader responded
+		}
+		c.r.l11.Evaluated++
+		if from >= d.to || p.nonISRLeader(d.epoch, q.epoch) {
+			continue
+		}
+		c.r.l11.FailWith(e.Seq, e.At, p.objects(from), append([]string{c.event(d.seq)}, c.queryEvents(q)...),
+			"the leader in leader epoch %d returns records of %s from offset %d on, but DeleteRecords had deleted all records below offset %d before",
+			q.epoch, p.name, from, d.to)
+		return
+	}
+}
+
+// countRestored counts deleted offsets that a leader serves again after a crash (case S).
+func (c *checker) countRestored(p *part, r checks.Range) {
+	n, was := r.To-r.From, p.restored
+	if both := min(r.To, was.To) - max(r.From, was.From); both > 0 {
+		n -= both
+		r = checks.Range{From: min(r.From, was.From), To: max(r.To, was.To)}
+	}
+	p.restored = r
+	if n > 0 {
+		t := &c.tally[tallyRestored]
+		t.count += n
+		if t.example == "" {
+			t.example = fmt.Sprintf("%s at offset %d", p.name, r.From)
+		}
+	}
+}
+
+// checkEarliest checks an earliest offset on a topic whose log start may advance. It must not go back
+// within a leader epoch, and all records below it must be deleted by policy or request.
+func (c *checker) checkEarliest(p *part, e *history.Event, q *query) {
+	for _, m := range q.earliest {
+		if m.epoch == q.epoch && m.value > q.value {
+			c.r.l8.FailWith(e.Seq, e.At, p.objects(q.value), []string{c.event(q.seq), Describe(e)},
+				"the earliest offset of %s decreased within leader epoch %d: a query returned %d, but an earlier one had returned %d", p.name, q.epoch, q.value, m.value)
+		}
+	}
+	if o, found := c.firstRequired(p, 0, q.value, e); found {
+		c.r.l8.FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+			"the log of %s starts at offset %d, but neither retention nor DeleteRecords permits the deletion of the record at offset %d", p.name, q.value, o)
+	}
+}
+
+// checkReset checks an offset reset of a consumer when the log start may have advanced past its position.
+func (c *checker) checkReset(p *part, e *history.Event, was int64) {
+	if o, found := c.firstRequired(p, was, was+1, e); found {
+		c.r.l6.FailWith(e.Seq, e.At, p.objects(o), []string{Describe(e)},
+			"consumer session %d got an out-of-range error for %s at offset %d, but neither retention nor DeleteRecords permits the deletion of that record",
+			e.Session, p.name, was)
+	} else if e.Offset > was {
+		p.skip(was, e)
+	}
+}

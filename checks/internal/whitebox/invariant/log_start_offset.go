@@ -1,0 +1,87 @@
+package invariant
+
+import (
+	"trial/checks"
+	"trial/checks/internal/blackbox/removal"
+	"trial/engine/kafka/view"
+)
+
+// Follow tells the checker which records may be deleted from the front of a log.
+func (c *Checker) Follow(a *removal.Account) { c.gone = a }
+
+// onStart checks a log start offset that increases: it is not above the high watermark (W6), and
+// the records below it may be deleted (W3).
+func (c *Checker) onStart(n int, f *view.LogStartMoved) {
+	p := c.part(&f.TP)
+	r := p.rep(n)
+	c.r.w6.Evaluated++
+	if f.To > r.hw {
+		c.r.w6.Fail(-1, c.now, p.where(f.To), "n%d moved the log start offset of %s to %d, but its high watermark is %d", c.id(n), p.name, f.To, r.hw)
+	}
+	c.checkDeletions(n, p, f.To, c.r.w3)
+	if !r.leading && r.match < f.To {
+		if r.differed == 0 {
+			r.differsFrom = r.match
+		}
+		r.differed = f.To
+	}
+	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
+	if c.justCopied(r) {
+		r.copied = r.start
+	}
+	p.follow(r)
+	if c.followed.p != nil {
+		c.endFollowed()
+	}
+}
+
+// checkDeletions checks that retention or DeleteRecords permits the deletion of every record below a
+// log start offset. Otherwise the replica lacks committed records. After an allowed loss there is no
+// check, because other records may have the same offsets.
+func (c *Checker) checkDeletions(n int, p *partition, start int64, rule *checks.Rule) {
+	if c.gone == nil || start == 0 || !p.lossless() {
+		return
+	}
+	rule.Evaluated++
+	key := p.part()
+	if p.cleaned != nil {
+		c.checkCompactedDeletions(n, p, key, start, rule)
+		return
+	}
+	if o, found := c.gone.RequiredBelow(key, p.topic.Retention, start, c.now); found {
+		rule.Fail(-1, c.now, p.where(o), "n%d has %s only from offset %d on, but neither retention nor DeleteRecords permits the deletion of the record at offset %d",
+			c.id(n), p.name, start, o)
+	}
+}
+
+// older returns the batches below the start offset with which a log was opened. The reference log keeps
+// them, because the producer state still covers them. It returns nil if a power failure has removed the
+// whole log. The same holds for damage: recovery removes all later records, and if the log then ends
+// below its start offset, it restarts there, empty.
+func (r *replica) older(start int64, found []view.Batch) []view.Batch {
+	if r.pending < start || r.damage.from < start && len(found) == 0 {
+		return nil
+	}
+	return r.log[:at(r.log, start)]
+}
+
+// DivergedBelow returns the offset below which the replicas of a partition may differ permanently, or 0. A follower
+// does not truncate divergent records that are below the log start offset of its leader.
+func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
+	if p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]; p != nil {
+		for i := range p.reps {
+			offset = max(offset, p.reps[i].differed)
+		}
+	}
+	return offset
+}
+
+// noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
+// It returns other records than the committed ones in that range (case S).
+func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
+	if r.differed > f.LogStart {
+		c.divergent = append(c.divergent, checks.EraEnd{
+			Part: p.part(), Epoch: f.LeaderEpoch, Offset: r.differsFrom, Ranges: []checks.Range{{From: r.differsFrom, To: r.differed}}, Case: "S",
+		})
+	}
+}

@@ -1,0 +1,38 @@
+// Package interop contains the tests with Apache Kafka itself. Kafka's tools
+// read files that simrun serve has written. Kafka's brokers start on data directories of
+// Trial, and Trial's brokers on those of Kafka. Kafka Streams must count exactly once while
+// Trial's brokers are killed.
+//
+// The tests belong to the full tier, and need Java. Maven downloads Kafka's jars the first time, unless
+// the environment variable KAFKA_LIBS names their directory (libs of a release of Kafka 4.3).
+//
+// TestKafkaAnswersAlike sends generated requests to a Kafka broker and to a Trial broker,
+// and compares the responses. Environment variables configure it:
+//
+//	INTEROP_REQUESTS=5000        number of requests to compare (1000)
+//	INTEROP_LIMIT=200            after this many seconds the test ends with fewer (1500)
+//	INTEROP_APIS=Fetch,Produce   about half of the requests belong to these APIs
+//	INTEROP_SEED=2               other requests
+//	INTEROP_SUM=/tmp/sum.json    counters of several runs: those of this run are added if it passes
+//	INTEROP_DOCS=1               the result, or the sum, is written to testdata/answers.md
+//	INTEROP_REPLAY='...'         short sequences of differences, with both responses
+//
+// The value for INTEROP_REPLAY is printed with each difference. Several values are separated by
+// spaces. Without the steps, as in '2:17::', the whole sequence runs. The test is faster with
+// TMPDIR=/dev/shm. For example:
+//
+//	TMPDIR=/dev/shm INTEROP_REQUESTS=2000 INTEROP_APIS=DescribeConfigs \
+//		go test -tags full ./host/internal/interop -run TestKafkaAnswersAlike -v
+//
+// TestSecureKafkaAnswersAlike does the same with listeners that need SASL: without an authorizer,
+// with one, and with allow.everyone.if.no.acl.found. Most requests come from a user whose access
+// control lists are generated, too. It reads the same variables, except INTEROP_SUM.
+//
+// The tests fail if a difference has no reason in the table of diffknown_test.go.
+//
+// TestAssignorsAsKafka compares the assignors with Kafka's own on generated groups. The test flags
+// -assignors.cases and -assignors.seed choose more and other groups.
+//
+// Not here: tests of single files, which plog/format compares with samples written by
+// Kafka.
+package interop

@@ -1,0 +1,60 @@
+// Package clientfile writes the files with which clients connect to a cluster.
+//
+// # Invariants
+//
+//   - a reader sees the old content of a file or the new one, never a part
+//   - Java reads each value as it was given
+//
+// Not here: which files and configs a client gets (host/serve, cmd/simrun).
+package clientfile
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"unicode/utf16"
+)
+
+// Write replaces a file in one step, because a client may read it at any time.
+func Write(path, text string, mode os.FileMode) error {
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(text)
+	if err = errors.Join(err, f.Chmod(mode), f.Close()); err == nil {
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(f.Name())
+	}
+	return err
+}
+
+// Property returns a line for java.util.Properties.
+func Property(name, value string) string {
+	var out strings.Builder
+	for _, unit := range utf16.Encode([]rune(value)) {
+		switch {
+		case unit == '\\':
+			out.WriteString(`\\`)
+		case unit < ' ' || unit > '~':
+			fmt.Fprintf(&out, `\u%04x`, unit)
+		default:
+			out.WriteByte(byte(unit))
+		}
+	}
+	return name + "=" + out.String() + "\n"
+}
+
+// Login returns the sasl.jaas.config of a user with a password.
+func Login(module, user, password string) string {
+	return fmt.Sprintf(`%s required username=%s password=%s;`, module, Quote(user), Quote(password))
+}
+
+// Quote returns a text as a quoted word of a JAAS config.
+func Quote(text string) string {
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace(text) + `"`
+}

@@ -1,0 +1,91 @@
+package explain
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/view"
+	"trial/sim/report/recording"
+)
+
+// asker names the client whose fetch from an offset the broker of the violation answers.
+func (t *teller) asker(offset int64) string {
+	name := "a consumer"
+	for _, q := range t.r.Requests(t.at-requestTime, t.at, kmsg.Fetch) {
+		if q.To == t.v.Node && q.Partition == t.part.name && q.Offset == offset && t.isClient(q.From) && (q.Answered == 0 || q.Answered >= t.at) {
+			name = t.client(q.From)
+		}
+	}
+	return name
+}
+
+// requestTime is the longest time for which a request of interest waits on a broker.
+const requestTime = 30_000_000_000
+
+// refused explains a batch that a leader rejected because of its sequence number.
+func refused(t *teller) {
+	f := t.trigger.Fact.(view.AppendRefused)
+	who := t.producer(f.Producer.ID, f.Producer.Epoch)
+	if t.next(&f.Producer, who) {
+		return
+	}
+	first, at, leader := latest(t.past, func(_ int32, a *view.Appended) bool {
+		return t.part.is(&a.TP) && a.AsLeader && a.Producer.ID == f.Producer.ID && a.Producer.Epoch == f.Producer.Epoch && a.Producer.First == f.Producer.First
+	})
+	if at < 0 {
+		return
+	}
+	later := 0
+	for i := range t.past {
+		if a, ok := t.past[i].Fact.(view.Appended); ok && a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control && t.part.is(&a.TP) {
+			later++
+		}
+	}
+	t.tell(9, at, leader, "n%d appended %s's batch with sequence %d to %s at offset %d, and later %s of %s", leader, who, f.Producer.First, t.part.name, first.Base, count(later, "more batch"), who)
+	t.attempts(f.Producer)
+	t.did = fmt.Sprintf("n%d refused %s's retry of sequence %d, although its log of %s has the batch at offset %d.", t.v.Node, who, f.Producer.First, t.part.name, first.Base)
+	t.should = fmt.Sprintf("It should have answered with offset %d: a leader remembers the last five batches of each producer.", first.Base)
+	t.promise = "A leader answers a repeated batch with its first offset."
+}
+
+// next explains a rejected batch that continues the sequence numbers in the log. It returns false for another one.
+func (t *teller) next(b *view.ProducerBatch, who string) bool {
+	last, at, node := latest(t.past, func(node int32, a *view.Appended) bool {
+		return node == t.v.Node && t.part.is(&a.TP) && a.Producer.ID == b.ID && !a.Control
+	})
+	wraps := last.Producer.Last == math.MaxInt32
+	if at < 0 || last.Producer.Epoch != b.Epoch || b.First != last.Producer.Last+1 && !(wraps && b.First == 0) {
+		return false
+	}
+	why := ""
+	if wraps {
+		why = " (the numbers wrap around)"
+	}
+	t.tell(9, at, node, "n%d appended %s's batch with sequence number %d to %s at offset %d", node, who, last.Producer.Last, t.part.name, last.Last)
+	t.did = fmt.Sprintf("n%d rejected sequence number %d of %s for %s, but it is the next one after %d%s.", t.v.Node, b.First, who, t.part.name, last.Producer.Last, why)
+	t.should = fmt.Sprintf("It should have accepted %d after %d.", b.First, last.Producer.Last)
+	t.promise = "A leader accepts the next batch of a producer."
+	return true
+}
+
+// attempts adds the produce requests for a batch that got no response or an error.
+func (t *teller) attempts(b view.ProducerBatch) {
+	var failed *recording.Request
+	list := t.r.Requests(t.at-requestTime, t.at, kmsg.Produce)
+	for i := range list {
+		q := &list[i]
+		if q.Partition == t.part.name && q.Producer == b.ID && q.Epoch == b.Epoch && q.First == b.First && (q.Answered == 0 || q.Code != 0) && q.At < t.at {
+			failed = q
+		}
+	}
+	if failed == nil {
+		return
+	}
+	why := "got no response"
+	if failed.Result != "" {
+		why = "got the error " + failed.Result
+	}
+	t.tell(8, failed.At, failed.From, "%s's request to n%d for sequence %d %s", t.client(failed.From), failed.To, b.First, why)
+}

@@ -1,0 +1,142 @@
+// Package recording (internal) keeps in memory what happened in a run: facts of the brokers, what clients
+// observed, faults and log lines. Explanations (sim/report/explain) and timelines (sim/report/timeline) are made from it.
+//
+// # Invariants
+//
+//   - a recording changes nothing in the run: the trace hash is that of the run without it
+//   - the events of each list are in the order in which they happened
+//
+// Not here: what the events mean.
+package recording
+
+import (
+	"slices"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/sim/cluster"
+)
+
+// Recording is one run with all its events.
+type Recording struct {
+	Plan    cluster.Plan
+	Result  cluster.Result
+	Checked cluster.Result // the result of the run itself: without the time after Ended
+	Facts   []Fact
+	History []history.Event
+	Changes []checks.FaultEvent // what faults and the operator did to nodes, links and disks
+	Faults  []cluster.Struck    // the faults of the schedule
+	Exits   []Exit              // the processes that ended by themselves
+	Log     []Line
+
+	// Ended is the time at which a checker of the brokers' state ended the run, or 0. Everything after it comes
+	// from a second run without these checkers, so that the consequences are visible.
+	Ended clock.Instant
+
+	// Nodes and Groups have the names that the plan does not contain: those of clients of a Stage and of a user's
+	// services, by node id, and those of consumer groups, by their number in the history.
+	Nodes  map[int32]string
+	Groups map[int32]string
+
+	frames  frames
+	clients []cluster.Client // started by actions
+	names   names
+}
+
+// Fact is a fact of a broker.
+type Fact struct {
+	At          clock.Instant
+	Node        engine.NodeID
+	Incarnation engine.Incarnation
+	Fact        engine.Fact
+	New         bool // it is the first report of a committed change of a partition or a broker, which every node reports
+}
+
+// Exit is the end of a process that was not killed.
+type Exit struct {
+	At   clock.Instant
+	Node engine.NodeID
+	Err  error // nil after a clean shutdown
+}
+
+// Line is a line that a program logged.
+type Line struct {
+	At    clock.Instant
+	Node  engine.NodeID
+	Level engine.Level
+	Text  string
+}
+
+// Run runs a plan and records it.
+func Run(p cluster.Plan) *Recording {
+	r := &Recording{}
+	r.Result, r.Plan = cluster.Run(p, r.Options()), p
+	r.Checked = r.Result
+	if v := r.Result.Violations; len(v) == 0 || !readsFacts(v[0].Rule) {
+		return r
+	}
+	long := &Recording{Plan: p, Ended: r.Result.Violations[0].At, Checked: r.Result}
+	o := long.Options()
+	o.BlackBox = true
+	long.Result = cluster.Run(p, o)
+	if long.Result.Virtual <= r.Result.Virtual {
+		return r
+	}
+	long.Result.Violations = append(r.Result.Violations, long.Result.Violations...)
+	long.Result.Verdict, long.Result.Note, long.Result.Hash = r.Result.Verdict, r.Result.Note, r.Result.Hash
+	return long
+}
+
+// RunWith runs a plan with the trace and the limit of o, and records it. The recording ends where the run ends.
+func RunWith(p cluster.Plan, o cluster.RunOptions) *Recording {
+	r := &Recording{Plan: p}
+	all := r.Options()
+	all.Trace, all.Until = o.Trace, o.Until
+	r.Result = cluster.Run(p, all)
+	r.Checked = r.Result
+	return r
+}
+
+// readsFacts reports whether a rule is checked during the run, so that a violation ends it.
+func readsFacts(rule string) bool {
+	return slices.ContainsFunc(checks.Rules(), func(r checks.RuleInfo) bool {
+		return r.Code == rule && slices.Contains(r.Packages, "invariant")
+	})
+}
+
+// Options returns the options that make a run fill the recording.
+func (r *Recording) Options() cluster.RunOptions {
+	return cluster.RunOptions{
+		OnFact: func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+			if a, ok := f.(view.Appended); ok {
+				a.Data = nil // valid during the call only
+				f = a
+			}
+			r.Facts = append(r.Facts, Fact{At: at, Node: node, Incarnation: inc, Fact: f})
+		},
+		OnMetadata: func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true },
+		OnHistory:  func(e history.Event) { r.History = append(r.History, e) },
+		OnChange:   func(e checks.FaultEvent) { r.Changes = append(r.Changes, e) },
+		OnFault:    func(s cluster.Struck) { r.Faults = append(r.Faults, s) },
+		OnExit:     func(at clock.Instant, node engine.NodeID, err error) { r.Exits = append(r.Exits, Exit{at, node, err}) },
+		OnFrame:    r.frames.add,
+		OnLog: func(at clock.Instant, node engine.NodeID, level engine.Level, line string) {
+			r.Log = append(r.Log, Line{at, node, level, line})
+		},
+	}
+}
+
+// Client returns the settings of a client of the plan, or nil if the node is none.
+func (r *Recording) Client(node int32) *workload.Config {
+	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
+		return &r.Plan.Clients[i].Config
+	}
+	if c := r.started(node); c != nil {
+		return &c.Config
+	}
+	return nil
+}
