@@ -11,6 +11,9 @@ import (
 // module needs. They may show internal types.
 var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/panel"}
 
+// tapOf gives the tap of a run to sim/bubble and sim/simtest. It is a function so that no type for users shows the tap.
+const tapOf = Module + "/sim/cluster/run.TapOf"
+
 // Exposed reports exported functions, methods, fields and types of public packages whose signatures
 // contain a type of an internal package. Another module could call them, but not name the types of
 // their arguments and results.
@@ -30,7 +33,7 @@ func Exposed(root string) ([]string, error) {
 		x := exposure{fset: p.Fset, root: root}
 		scope := p.Types.Scope()
 		for _, name := range scope.Names() { // sorted
-			if token.IsExported(name) {
+			if token.IsExported(name) && p.PkgPath+"."+name != tapOf {
 				x.object(scope.Lookup(name), p.PkgPath+"."+name)
 			}
 		}
