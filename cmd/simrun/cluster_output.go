@@ -92,12 +92,12 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		t.out.say(4, "User "+r.String()+".")
 	}
 	if refilled > 0 {
-		t.out.say(0, fmt.Sprintf("In %d scenarios that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", refilled))
+		t.out.say(0, fmt.Sprintf("In %s that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", times(refilled, "scenario")))
 	}
 	if len(t.questions) > 0 {
-		t.out.say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %d seeds per row. "+
+		t.out.say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
 			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
-			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", t.seeds, t.c.Failover()))
+			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover()))
 	}
 }
 

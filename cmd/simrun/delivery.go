@@ -191,7 +191,7 @@ func (d *deliveryCommand) print(out *screen, rows []deliveryRow) {
 	}
 	out.say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.width))
 	k := max(slices.IndexFunc(rows, func(r deliveryRow) bool { return r.cost > 0 }), 0)
-	out.say(0, fmt.Sprintf("\n%d seeds per row. To run one seed of a row again and write its plan into plans:", d.seeds))
+	out.say(0, fmt.Sprintf("\n%s per row. To run one seed of a row again and write its plan into plans:", times(d.seeds, "seed")))
 	out.command(2, "replay", command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
 }
 

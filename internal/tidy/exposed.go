@@ -12,7 +12,7 @@ import (
 var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/panel"}
 
 // tapOf gives the tap of a run to sim/bubble and sim/simtest. It is a function so that no type for users shows the tap.
-const tapOf = Module + "/sim/cluster/run.TapOf"
+var tapOf = Module + "/sim/cluster/run.TapOf"
 
 // Exposed reports exported functions, methods, fields and types of public packages whose signatures
 // contain a type of an internal package. Another module could call them, but not name the types of
