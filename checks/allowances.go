@@ -68,10 +68,15 @@ type LeaderEpoch struct {
 type Damage struct {
 	Partition string // its name
 	Seq       int64  // number of history events before the fault
+	Until     int64  // if not 0, the first history event that the damage no longer explains
 	Offsets   Range  // of the corrupt batches
 	// Misplaced are the offsets at which a corrupt batch now appears to be intact. Its checksum covers neither its
 	// base offset nor its leader epoch.
 	Misplaced Range
+}
+
+func (d *Damage) explains(partition string, seq int64) bool {
+	return d.Partition == partition && d.Seq <= seq && (d.Until == 0 || seq < d.Until)
 }
 
 // MissedAssignment is a time in which a member of a group owned a partition without knowing it. The coordinator had
@@ -111,10 +116,10 @@ func (a *Allowances) TopicEndedFrom(name string) int64 {
 
 // Damaged reports whether a fault had corrupted the batch at an offset of a partition before the history event seq.
 func (a *Allowances) Damaged(partition string, offset, seq int64) bool {
-	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.Partition == partition && d.Seq <= seq && d.Offsets.has(offset) })
+	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.explains(partition, seq) && d.Offsets.has(offset) })
 }
 
 // Misplaced reports whether a fault had moved a batch to an offset of a partition before the history event seq.
 func (a *Allowances) Misplaced(partition string, offset, seq int64) bool {
-	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.Partition == partition && d.Seq <= seq && d.Misplaced.has(offset) })
+	return slices.ContainsFunc(a.Damage, func(d Damage) bool { return d.explains(partition, seq) && d.Misplaced.has(offset) })
 }

@@ -42,30 +42,48 @@ func (f fromFirst) history(h *history.History) *history.History {
 	})
 }
 
-func (f fromFirst) span(r checks.Range) checks.Range {
-	return checks.Range{From: f.offset(r.From), To: f.offset(r.To)}
-}
-
 func (f fromFirst) ranges(list []checks.Range) []checks.Range {
 	list = slices.Clone(list)
 	for i := range list {
-		list[i] = f.span(list[i])
+		list[i] = checks.Range{From: f.offset(list[i].From), To: f.offset(list[i].To)}
 	}
 	return list
 }
 
 func (f fromFirst) allowances(a checks.Allowances) checks.Allowances {
-	a.Ends, a.Unmarked, a.Damage = slices.Clone(a.Ends), slices.Clone(a.Unmarked), slices.Clone(a.Damage)
+	a.Ends, a.Unmarked, a.Damage = slices.Clone(a.Ends), slices.Clone(a.Unmarked), f.damage(&a)
 	for i, e := range a.Ends {
 		a.Ends[i].Offset, a.Ends[i].Ranges = f.offset(e.Offset), f.ranges(e.Ranges)
 	}
 	for i, u := range a.Unmarked {
 		a.Unmarked[i].Ranges = f.ranges(u.Ranges)
 	}
-	for i, d := range a.Damage {
-		a.Damage[i].Offsets, a.Damage[i].Misplaced = f.span(d.Offsets), f.span(d.Misplaced)
-	}
 	return a
+}
+
+// damage returns one entry for each delivery that a damage explains. A converted range would also explain the same
+// offsets of a log that has restarted at 0.
+func (f fromFirst) damage(a *checks.Allowances) (list []checks.Damage) {
+	if f.first == 0 || len(a.Damage) == 0 {
+		return a.Damage
+	}
+	for e := range f.events.All() {
+		if e.Kind != history.Delivered {
+			continue
+		}
+		d := checks.Damage{Partition: a.Name(checks.Part{Topic: e.Topic, Partition: e.Partition}), Seq: e.Seq, Until: e.Seq + 1}
+		at := checks.Range{From: f.offset(e.Offset), To: f.offset(e.Offset) + 1}
+		if a.Damaged(d.Partition, e.Offset, e.Seq) {
+			d.Offsets = at
+		}
+		if a.Misplaced(d.Partition, e.Offset, e.Seq) {
+			d.Misplaced = at
+		}
+		if d.Offsets == at || d.Misplaced == at {
+			list = append(list, d)
+		}
+	}
+	return list
 }
 
 // explain says in the violations of checkers of histories how their offsets count.

@@ -68,3 +68,18 @@ func TestOffsetsOfLogsThatBeginHigh(t *testing.T) {
 		})
 	}
 }
+
+func TestDamageOfAHighLogExplainsNothingInALogFromZero(t *testing.T) {
+	const first = 1 << 40
+	for offset, want := range map[int64]bool{first + 5: false, 5: true} {
+		h := histest.New()
+		h.Deliver(1, 0, histest.ID(1, 1), 0)
+		e := &h.Events[len(h.Events)-1]
+		e.Offset, e.Bad = offset, "wrong checksum"
+		a := checks.Allowances{FirstOffset: first}
+		a.Damage = []checks.Damage{{Partition: a.Name(checks.Part{Topic: e.Topic, Partition: e.Partition}), Offsets: checks.Range{From: first, To: first + 10}}}
+		if got := rules(Check(&h.History, a)); slices.Contains(got, "L9") != want {
+			t.Errorf("a corrupt batch at offset %d: rules %v", offset, got)
+		}
+	}
+}
