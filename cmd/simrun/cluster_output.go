@@ -98,6 +98,7 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		t.out.say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
 			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
 			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover()))
+		t.out.say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
 	}
 }
 
