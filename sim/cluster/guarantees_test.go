@@ -76,8 +76,8 @@ func tableOf(a checks.Area) []string {
 		case a == checks.AreaRun:
 			rows = append(rows, fmt.Sprintf("| **%s** %s | %s |", r.Code, r.Name, r.Promise))
 		default:
-			rows = append(rows, fmt.Sprintf("| **%s** %s | %s | %s | `checks/%s` | %s |",
-				r.Code, r.Name, r.Promise, orDash(r.Source), strings.Join(r.Packages, "`, `checks/"), orDash(strings.Join(mutantsOf(r.Code), ", "))))
+			rows = append(rows, fmt.Sprintf("| **%s** %s | %s | %s | `%s` | %s |",
+				r.Code, r.Name, r.Promise, orDash(r.Source), strings.Join(r.Packages, "`, `"), orDash(strings.Join(mutantsOf(r.Code), ", "))))
 		}
 	}
 	return rows

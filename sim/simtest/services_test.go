@@ -24,10 +24,9 @@ var mistakes = map[string]string{
 	"alerts":     `because group alerts had no committed offset there \(auto.offset.reset=latest\)`,
 }
 
-// Trial finds the mistakes of the example services, and the corrected services pass. Below the full tier, this is
-// tested for one service that needs no patched runtime and no other modules.
+// Trial finds the mistakes of the example services, and the corrected services pass.
 func TestExampleServices(t *testing.T) {
-	tier.Need(t, tier.Normal, "it builds and tests another module")
+	tier.Need(t, tier.Full, "it builds and tests another module")
 	run := func(seeds string, names []string, args ...string) {
 		for _, n := range names {
 			args = append(args, "./"+n, "./"+n+"/fixed")
@@ -49,11 +48,8 @@ func TestExampleServices(t *testing.T) {
 			t.Log(out)
 		}
 	}
-	seeds := strconv.Itoa(tier.Runs(t, 0, 4, 30))
-	if !tier.Is(tier.Full) {
-		run(seeds, []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly")
-		return
-	}
+	t.Run("without the patched runtime", func(t *testing.T) { run("4", []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly") })
+	seeds := strconv.Itoa(tier.Runs(t, 0, 0, 30))
 	for n := range mistakes { // unordered: each service has its own command
 		t.Run(n, func(t *testing.T) { run(seeds, []string{n}, "tool", "simrun", "test", "-vet=off", "-count=1") })
 	}
