@@ -24,6 +24,9 @@ type Cluster struct {
 	// HasTopics is true if the files contain KafkaTopics. Then the cluster has no other
 	// topics.
 	HasTopics bool
+
+	defaultPartitions, defaultReplicas []string // topics that take these numbers from the broker configs
+
 	// Moot lists configs that have no effect in a simulation. A change of such a config
 	// may still restart nodes.
 	Moot []cluster.Setting
@@ -135,6 +138,14 @@ func (c *Cluster) Set(key, value string) {
 	p := cluster.Plan{Settings: c.Settings}
 	p.Set(key, value)
 	c.Settings = p.Settings
+	for i := range c.Topics {
+		switch t := &c.Topics[i]; {
+		case key == "num.partitions" && slices.Contains(c.defaultPartitions, t.Name):
+			t.Partitions = int32(c.whole(key, int64(t.Partitions)))
+		case key == "default.replication.factor" && slices.Contains(c.defaultReplicas, t.Name):
+			t.Replicas = int32(c.whole(key, int64(t.Replicas)))
+		}
+	}
 }
 
 // SetELR states whether the cluster has eligible leader replicas. The files cannot tell: an upgrade does not enable them.

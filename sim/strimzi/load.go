@@ -395,10 +395,11 @@ func (l *loader) addTopic(t *topic) {
 		return
 	}
 	if t.partitions == 0 {
-		t.partitions = c.whole("num.partitions", 1)
+		t.partitions, c.defaultPartitions = c.whole("num.partitions", 1), append(c.defaultPartitions, t.t.Name)
 	}
 	if t.replicas == 0 {
 		t.replicas, t.replicasAt = c.whole("default.replication.factor", 1), t.res.nameAt
+		c.defaultReplicas = append(c.defaultReplicas, t.t.Name)
 	}
 	if brokers := int64(c.brokers()); t.replicas > brokers {
 		t.replicasAt.fail("the topic %s needs %d replicas, but the cluster has %d brokers", t.t.Name, t.replicas, brokers)

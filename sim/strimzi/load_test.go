@@ -177,3 +177,12 @@ func TestWrongFilesSayWhereAndWhy(t *testing.T) {
 		})
 	}
 }
+
+func TestSetReachesTopicsThatUseTheDefaults(t *testing.T) {
+	c := loadOne(t, kafkaYAML+poolYAML+topicYAML+"  partitions: 2\n")
+	c.Set("default.replication.factor", "3")
+	c.Set("num.partitions", "9")
+	if got := c.Topics[0]; got.Replicas != 3 || got.Partitions != 2 {
+		t.Errorf("%+v; want the 3 replicas of the default and its own 2 partitions", got)
+	}
+}
