@@ -49,7 +49,7 @@ type edit struct {
 // all is the count of an anchor that may occur any number of times, but at least once.
 const all = -1
 
-var edits = slices.Concat(randomEdits, timerEdits, scheduleEdits, lockEdits, processEdits, pointerEdits, poolEdits, collectorEdits, machineEdits, fileEdits, pollEdits)
+var edits = slices.Concat(randomEdits, timerEdits, scheduleEdits, lockEdits, processEdits, pointerEdits, poolEdits, collectorEdits, machineEdits, fileEdits, pollEdits, networkEdits)
 
 //go:embed _src
 var added embed.FS

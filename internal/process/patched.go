@@ -27,6 +27,9 @@ func Follow(seed uint64) { detStart(seed, shuffle) }
 // FollowInOrder lets the bubble follow the seed, except for the order of goroutines.
 func FollowInOrder(seed uint64) { detStart(seed, 0) }
 
+// UseNetwork gives the bubble a network.
+func UseNetwork(n Network) { detUseNetwork(n) }
+
 // Start runs f as a process.
 func Start(id uint32, f func()) {
 	former := detProcess(id)
@@ -111,6 +114,9 @@ func detExempt(on bool)
 
 //go:linkname detStart runtime.detStart
 func detStart(seed uint64, random int32)
+
+//go:linkname detUseNetwork runtime.detUseNetwork
+func detUseNetwork(network any)
 
 //go:linkname detProcess runtime.detProcess
 func detProcess(id uint32) (former uint32)

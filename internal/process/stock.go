@@ -13,6 +13,10 @@ func Follow(seed uint64) {}
 // FollowInOrder is Follow, but goroutines always run in the order in which they became ready.
 func FollowInOrder(seed uint64) {}
 
+// UseNetwork makes the packages net and net/http use n for the goroutines of the caller's bubble, which must follow a
+// seed. With Go's own runtime they use real sockets.
+func UseNetwork(n Network) {}
+
 // Start runs f in a new goroutine. This goroutine and all that it starts are the process with the
 // given id. An id is used only once. Zero is the id of the bubble's first goroutine.
 func Start(id uint32, f func()) { go f() }

@@ -14,6 +14,7 @@ type detState struct {
 	ids     uint64           // object numbers given, see detPtrID
 	kept    []unsafe.Pointer // see detKeep
 	naps    int64            // see detPoll
+	network any              // see detUseNetwork
 
 	mu       mutex    // guards the fields below
 	holder   guintptr // goroutine that has the token
