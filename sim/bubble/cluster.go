@@ -54,7 +54,7 @@ type Cluster struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	dialled atomic.Int64
-	callers sync.Map // from the id of a process to the name of its machine
+	callers sync.Map // from the id of a process to its *incarnation
 
 	authority atomic.Pointer[authority] // nil before TLSConfig
 

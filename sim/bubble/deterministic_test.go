@@ -2,6 +2,8 @@ package bubble_test
 
 import (
 	"bytes"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,17 +28,19 @@ func TestOneSeedIsOneRunInEveryProcess(t *testing.T) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+	proxy := httptest.NewServer(http.NotFoundHandler()) // for the tests of plain_net_test.go, which must not use it
+	defer proxy.Close()
 	first := ""
 	for _, procs := range []string{"1", "2", "3", "4", "8"} {
-		cmd := exec.Command(binary, "-test.v", "-test.run", "^(TestNothingIsLostOrDoubledWhileBrokersAreKilled|TestMembersOfAGroupAreKilledAndPaused)$")
-		cmd.Env = append(os.Environ(), "SIM_RUNS=1", "GOGC=5", "GOMAXPROCS="+procs)
+		cmd := exec.Command(binary, "-test.v", "-test.run", "^(TestNothingIsLostOrDoubledWhileBrokersAreKilled|TestMembersOfAGroupAreKilledAndPaused|TestPlain.*)$")
+		cmd.Env = append(os.Environ(), "SIM_RUNS=1", "GOGC=5", "GOMAXPROCS="+procs, "HTTP_PROXY="+proxy.URL, "NO_PROXY=", "no_proxy=")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		hashes := twoHashes.FindAll(out, -1)
-		if len(hashes) != 2 {
-			t.Fatalf("not two tests with hashes in\n%s", out)
+		if len(hashes) != 3 {
+			t.Fatalf("not three tests with hashes in\n%s", out)
 		}
 		got := string(bytes.Join(hashes, []byte("; ")))
 		if first == "" {

@@ -34,6 +34,10 @@
 // and a client that does not read blocks the broker's sends. Data that is not a Kafka frame
 // breaks the connection. CloseWrite works between client nodes, but not towards brokers.
 //
+// With simrun test, clients in Run and Open need no dialler. net.Dial, net.Listen and the
+// lookups of package net use the machine of the calling goroutine: that of its service, or
+// the first client node. Hosts that the simulation does not have stay real.
+//
 // # The end of a run
 //
 // Close all clients before the function returns, and create channels and tickers inside

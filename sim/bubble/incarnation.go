@@ -82,7 +82,7 @@ func (r *replica) boot() {
 	r.stopping = false
 	r.proc = &incarnation{id: lastProcess.Add(1), r: r, begun: time.Now()}
 	r.proc.ctx, r.proc.cancel = context.WithCancelCause(context.Background())
-	r.s.c.callers.Store(r.proc.id, r.n.name)
+	r.s.c.callers.Store(r.proc.id, r.proc)
 	r.n.d.arrived(arrival{start: r.proc})
 }
 

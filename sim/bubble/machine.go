@@ -31,7 +31,7 @@ func (m *Machine) DialContext(ctx context.Context, network, to string) (net.Conn
 	if err := ctx.Err(); err != nil {
 		return nil, dialError(network, to, cancelled(err))
 	}
-	c := newConn(m, to, m.n.c.dials())
+	c := newConn(m, m.n.c.withHostName(to), m.n.c.dials())
 	if !m.n.d.box.ring(c) {
 		return nil, dialError(network, to, refused(to, engine.ErrRefused))
 	}

@@ -47,8 +47,9 @@ type Exit struct {
 //   - os.Exit and log.Fatal end the process as a return of run does. With plain go test they end the test.
 //   - If run returns nil although no fault has stopped it, the work of this machine is done.
 //
-// State that must survive a crash belongs outside of run, in variables of the test. run must connect through m,
-// and must not use m after it has returned. A panic ends the test as usual.
+// State that must survive a crash belongs outside of run, in variables of the test. run connects through m,
+// and must not use m after it has returned. With simrun test, net.Dial and net.Listen use m by themselves. A panic ends
+// the test as usual.
 //
 // Go itself cannot end or pause goroutines; simrun test can. With plain go test a kill cancels ctx and
 // takes away the network of the process for good. The new process starts beside the old goroutines.
@@ -123,7 +124,15 @@ func (s *Service) Warnings() (lines []string) {
 // Caller returns the machine whose service has started the calling goroutine. It is empty for other goroutines,
 // and always with plain go test.
 func (c *Cluster) Caller() string {
-	name, _ := c.callers.Load(process.Current())
-	s, _ := name.(string)
-	return s
+	if p := c.callingProcess(); p != nil {
+		return p.r.n.name
+	}
+	return ""
+}
+
+// callingProcess returns the process of the calling goroutine, or nil.
+func (c *Cluster) callingProcess() *incarnation {
+	v, _ := c.callers.Load(process.Current())
+	p, _ := v.(*incarnation)
+	return p
 }

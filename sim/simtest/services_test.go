@@ -54,3 +54,14 @@ func TestExampleServices(t *testing.T) {
 		t.Run(n, func(t *testing.T) { run(seeds, []string{n}, "tool", "simrun", "test", "-vet=off", "-count=1") })
 	}
 }
+
+// With simrun test, franz-go, kafka-go and sarama work with their default diallers.
+func TestExampleClientsNeedNoDialler(t *testing.T) {
+	tier.Need(t, tier.Full, "it builds and tests another module")
+	cmd := exec.Command("go", "tool", "simrun", "test", "-vet=off", "-count=1", "./diallers")
+	cmd.Dir = "../../examples/services"
+	cmd.Env = append(os.Environ(), "GOWORK=off", "SIM_SEED=", "SIM_SHRUNK=", "SIM_PLAN=", "SIM_RUNS=")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
