@@ -1,0 +1,69 @@
+// Package xslices has the loops over slices that the standard package slices lacks.
+//
+// # Invariants
+//
+//   - the order of elements is kept, and an empty result is nil
+//
+// Not here: anything that package slices has.
+package xslices
+
+import "slices"
+
+// Map returns the result of f for each element.
+func Map[T, R any](s []T, f func(T) R) []R {
+	if len(s) == 0 {
+		return nil
+	}
+	out := make([]R, len(s))
+	for i := range s {
+		out[i] = f(s[i])
+	}
+	return out
+}
+
+// Filter returns a new slice with the elements for which keep returns true.
+func Filter[T any](s []T, keep func(T) bool) (out []T) {
+	for i := range s {
+		if keep(s[i]) {
+			out = append(out, s[i])
+		}
+	}
+	return out
+}
+
+// Count returns the number of elements for which is returns true.
+func Count[T any](s []T, is func(T) bool) (n int) {
+	for i := range s {
+		if is(s[i]) {
+			n++
+		}
+	}
+	return n
+}
+
+// Find returns the first element for which is returns true, or nil. It points into s.
+func Find[T any](s []T, is func(*T) bool) *T {
+	for i := range s {
+		if is(&s[i]) {
+			return &s[i]
+		}
+	}
+	return nil
+}
+
+// FindOrAdd is Find, but appends fresh if there is no such element. The result is valid until s grows again.
+func FindOrAdd[T any](s *[]T, fresh T, is func(*T) bool) *T {
+	if found := Find(*s, is); found != nil {
+		return found
+	}
+	*s = append(*s, fresh)
+	return &(*s)[len(*s)-1]
+}
+
+// AppendNew appends v unless s has it already.
+func AppendNew[T comparable](s []T, v T) []T {
+	if slices.Contains(s, v) {
+		return s
+	}
+	return append(s, v)
+}

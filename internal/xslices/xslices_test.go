@@ -1,0 +1,33 @@
+package xslices
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+)
+
+func odd(n int) bool { return n%2 == 1 }
+
+func TestOrderIsKeptAndEmptyResultsAreNil(t *testing.T) {
+	if got := Map(Filter([]int{3, 2, 1}, odd), strconv.Itoa); !slices.Equal(got, []string{"3", "1"}) {
+		t.Errorf("got %q", got)
+	}
+	if n := Count([]int{3, 2, 1}, odd); n != 2 {
+		t.Errorf("counted %d", n)
+	}
+	if Map([]int{}, strconv.Itoa) != nil || Filter([]int{2}, odd) != nil {
+		t.Error("an empty result is not nil")
+	}
+}
+
+func TestNothingIsAddedTwice(t *testing.T) {
+	s, isOdd := []int{2}, func(n *int) bool { return odd(*n) }
+	if Find(s, isOdd) != nil {
+		t.Error("found an odd number")
+	}
+	*FindOrAdd(&s, 1, isOdd) += 2
+	*FindOrAdd(&s, 1, isOdd) += 2
+	if s = AppendNew(AppendNew(s, 5), 7); !slices.Equal(s, []int{2, 5, 7}) {
+		t.Errorf("got %v", s)
+	}
+}
