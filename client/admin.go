@@ -73,7 +73,7 @@ type adminCall struct {
 	a        *Admin
 	build    func() kmsg.Request
 	node     func() (id int32, ok bool)     // nil: any broker
-	code     func(resp kmsg.Response) int16 // the error code of a response
+	code     func(resp kmsg.Response) int16 // the error code of a response; nil: adminResult
 	done     func(r AdminReply)
 	final    int16 // a retriable code that this call does not retry; 0: it retries all, anyCode: it retries none
 	deadline clock.Instant
@@ -87,6 +87,9 @@ const anyCode = -100
 
 func (a *Admin) start(call *adminCall) {
 	call.a = a
+	if call.code == nil {
+		call.code = adminResult
+	}
 	call.deadline = a.h.Now().Add(a.cfg.APITimeout)
 	call.timer.Class, call.timer.Fire = timers.AdminRetry, call.attempt
 	a.calls = append(a.calls, call)

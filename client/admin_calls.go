@@ -48,13 +48,6 @@ func (a *Admin) CreateTopic(spec TopicSpec, done func(AdminReply)) {
 			req.Topics = append(req.Topics, rt)
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.CreateTopicsResponse)
-			if !ok || len(r.Topics) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Topics[0].ErrorCode
-		},
 		done: done,
 	})
 }
@@ -70,13 +63,6 @@ func (a *Admin) DeleteTopic(name string, done func(AdminReply)) {
 			rt.Topic = kmsg.StringPtr(name)
 			req.Topics = append(req.Topics, rt)
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.DeleteTopicsResponse)
-			if !ok || len(r.Topics) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Topics[0].ErrorCode
 		},
 		final: codeUnknownTopic, // the controller has every topic in its metadata: a retry cannot help
 		done:  done,
@@ -94,13 +80,6 @@ func (a *Admin) CreatePartitions(topic string, count int32, done func(AdminReply
 			req.Topics = append(req.Topics, rt)
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.CreatePartitionsResponse)
-			if !ok || len(r.Topics) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Topics[0].ErrorCode
-		},
 		final: codeUnknownTopic,
 		done:  done,
 	})
@@ -108,7 +87,7 @@ func (a *Admin) CreatePartitions(topic string, count int32, done func(AdminReply
 
 // AlterConfigs changes configs of a resource (IncrementalAlterConfigs, KIP-339).
 func (a *Admin) AlterConfigs(kind kmsg.ConfigResourceType, name string, changes []ConfigChange, done func(AdminReply)) {
-	call := &adminCall{
+	a.start(&adminCall{
 		build: func() kmsg.Request {
 			req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 			rr := kmsg.NewIncrementalAlterConfigsRequestResource()
@@ -124,17 +103,9 @@ func (a *Admin) AlterConfigs(kind kmsg.ConfigResourceType, name string, changes 
 			req.Resources = append(req.Resources, rr)
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.IncrementalAlterConfigsResponse)
-			if !ok || len(r.Resources) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Resources[0].ErrorCode
-		},
 		final: codeUnknownTopic,
 		done:  done,
-	}
-	a.start(call)
+	})
 }
 
 // DescribeConfigs queries the configs of a resource.
@@ -146,13 +117,6 @@ func (a *Admin) DescribeConfigs(kind kmsg.ConfigResourceType, name string, done 
 			rr.ResourceType, rr.ResourceName = kind, name
 			req.Resources = append(req.Resources, rr)
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.DescribeConfigsResponse)
-			if !ok || len(r.Resources) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Resources[0].ErrorCode
 		},
 		done: func(r AdminReply) { done(r, configEntries(r)) },
 	})
@@ -217,13 +181,6 @@ func (a *Admin) ListOffsets(topic string, partition int32, query int64, committe
 func (a *Admin) DescribeCluster(done func(AdminReply, *kmsg.DescribeClusterResponse)) {
 	a.start(&adminCall{
 		build: func() kmsg.Request { return kmsg.NewPtrDescribeClusterRequest() },
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.DescribeClusterResponse)
-			if !ok {
-				return codeUnknownServerError
-			}
-			return r.ErrorCode
-		},
 		done: func(r AdminReply) {
 			resp, _ := r.Resp.(*kmsg.DescribeClusterResponse)
 			done(r, resp)
@@ -243,13 +200,6 @@ func (a *Admin) Metadata(topics []string, done func(AdminReply, *kmsg.MetadataRe
 				req.Topics = append(req.Topics, rt)
 			}
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.MetadataResponse)
-			if !ok {
-				return codeUnknownServerError
-			}
-			return r.ErrorCode
 		},
 		done: func(r AdminReply) {
 			resp, _ := r.Resp.(*kmsg.MetadataResponse)

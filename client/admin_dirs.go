@@ -26,14 +26,7 @@ func (a *Admin) DescribeLogDirs(broker int32, done func(AdminReply, []LogDir)) {
 	a.start(&adminCall{
 		node:  to(broker),
 		build: func() kmsg.Request { return kmsg.NewPtrDescribeLogDirsRequest() },
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.DescribeLogDirsResponse)
-			if !ok {
-				return codeUnknownServerError
-			}
-			return r.ErrorCode
-		},
-		done: func(r AdminReply) { done(r, logDirs(r)) },
+		done:  func(r AdminReply) { done(r, logDirs(r)) },
 	})
 }
 
@@ -64,13 +57,6 @@ func (a *Admin) MoveReplica(broker int32, topic string, partition int32, dir str
 			req.Dirs = []kmsg.AlterReplicaLogDirsRequestDir{{Dir: dir,
 				Topics: []kmsg.AlterReplicaLogDirsRequestDirTopic{{Topic: topic, Partitions: []int32{partition}}}}}
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.AlterReplicaLogDirsResponse)
-			if !ok || len(r.Topics) != 1 || len(r.Topics[0].Partitions) != 1 {
-				return codeUnknownServerError
-			}
-			return r.Topics[0].Partitions[0].ErrorCode
 		},
 		final: anyCode,
 		done:  done,

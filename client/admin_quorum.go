@@ -21,16 +21,6 @@ func (a *Admin) DescribeQuorum(done func(AdminReply, QuorumInfo)) {
 			req.Topics = append(req.Topics, t)
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.DescribeQuorumResponse)
-			switch {
-			case !ok:
-				return codeUnknownServerError
-			case r.ErrorCode != 0 || len(r.Topics) != 1 || len(r.Topics[0].Partitions) != 1:
-				return r.ErrorCode
-			}
-			return r.Topics[0].Partitions[0].ErrorCode
-		},
 		done: func(r AdminReply) { done(r, quorumInfo(r)) },
 	})
 }
@@ -58,12 +48,6 @@ func (a *Admin) AddVoter(v QuorumReplica, host string, port uint16, done func(Ad
 			req.Listeners = []kmsg.AddRaftVoterRequestListener{{Name: "CONTROLLER", Host: host, Port: port}}
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			if r, ok := resp.(*kmsg.AddRaftVoterResponse); ok {
-				return r.ErrorCode
-			}
-			return codeUnknownServerError
-		},
 		done: done,
 	})
 }
@@ -75,12 +59,6 @@ func (a *Admin) RemoveVoter(v QuorumReplica, done func(AdminReply)) {
 			req := kmsg.NewPtrRemoveRaftVoterRequest()
 			req.VoterID, req.VoterDirectoryID = v.ID, v.Dir
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			if r, ok := resp.(*kmsg.RemoveRaftVoterResponse); ok {
-				return r.ErrorCode
-			}
-			return codeUnknownServerError
 		},
 		done: done,
 	})
@@ -95,12 +73,6 @@ func (a *Admin) RaiseFeature(name string, level int16, done func(AdminReply)) {
 			u.Feature, u.MaxVersionLevel, u.UpgradeType = name, level, 1
 			req.FeatureUpdates = append(req.FeatureUpdates, u)
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			if r, ok := resp.(*kmsg.UpdateFeaturesResponse); ok {
-				return r.ErrorCode
-			}
-			return codeUnknownServerError
 		},
 		done: done,
 	})

@@ -16,16 +16,6 @@ func (a *Admin) Reassign(topic string, partition int32, replicas []int32, done f
 			req.Topics = append(req.Topics, t)
 			return req
 		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.AlterPartitionAssignmentsResponse)
-			switch {
-			case !ok:
-				return codeUnknownServerError
-			case r.ErrorCode != 0 || len(r.Topics) != 1 || len(r.Topics[0].Partitions) != 1:
-				return r.ErrorCode
-			}
-			return r.Topics[0].Partitions[0].ErrorCode
-		},
 		done: done,
 	})
 }
@@ -51,16 +41,6 @@ func (a *Admin) elect(topic string, partition int32, kind int8, done func(AdminR
 			t.Topic, t.Partitions = topic, []int32{partition}
 			req.Topics = append(req.Topics, t)
 			return req
-		},
-		code: func(resp kmsg.Response) int16 {
-			r, ok := resp.(*kmsg.ElectLeadersResponse)
-			switch {
-			case !ok:
-				return codeUnknownServerError
-			case r.ErrorCode != 0 || len(r.Topics) != 1 || len(r.Topics[0].Partitions) != 1:
-				return r.ErrorCode
-			}
-			return r.Topics[0].Partitions[0].ErrorCode
 		},
 		final: anyCode,
 		done:  done,

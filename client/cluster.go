@@ -27,8 +27,7 @@ type Cluster struct {
 	versions   kmsg.ApiVersionsResponse // memory for the responses of all connections
 	unanswered int                      // requests whose connection ended before their response
 	txnVersion int16                    // finalized level of transaction.version
-	controller int32
-	topics     []*topicMeta // by name
+	topics     []*topicMeta             // by name
 	meta       metadataUpdater
 	version    uint64 // changes with brokers and topics; from 1 on
 
@@ -46,7 +45,7 @@ func NewCluster(h engine.Host, cfg Config) (*Cluster, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	c := &Cluster{h: h, cfg: cfg, rng: h.Stream(cfg.Stream + ".cluster"), bootstrapping: true, controller: -1, version: 1}
+	c := &Cluster{h: h, cfg: cfg, rng: h.Stream(cfg.Stream + ".cluster"), bootstrapping: true, version: 1}
 	for i, addr := range cfg.BootstrapServers {
 		c.seeds = append(c.seeds, c.newNode(int32(-1-i), addr))
 	}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -162,12 +163,7 @@ func (c *completedFetch) skips(b record.Batch) bool {
 	if !b.Transactional() {
 		return false
 	}
-	for _, id := range c.inTxn {
-		if id == b.ProducerID() {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(c.inTxn, b.ProducerID())
 }
 
 func (c *completedFetch) endTxn(producer int64) {

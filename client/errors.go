@@ -55,8 +55,6 @@ const (
 	codeClusterAuthorization = 31
 	codeInvalidTimestamp     = 32
 	codeUnsupportedVersion   = 35
-	codeTopicExists          = 36
-	codeNotController        = 41
 	codeUnsupportedFormat    = 43
 	codeOutOfOrderSequence   = 45
 	codeDuplicateSequence    = 46

@@ -244,7 +244,7 @@ func (f *fetchCall) onReply(r *Reply) {
 		fr.buf = r.Take()
 		for i := range resp.Brokers {
 			b := &resp.Brokers[i]
-			k.c.addBroker(b.NodeID, address(b.Host, b.Port), "")
+			k.c.addBroker(b.NodeID, address(b.Host, b.Port))
 		}
 	}
 	visited := f.active[:0]

@@ -198,7 +198,7 @@ func findCoordinator(c *Cluster, kind int8, key string, done func(node int32, co
 			id, host, port, code = one.NodeID, one.Host, one.Port, one.ErrorCode
 		}
 		if code == codeNone {
-			c.addBroker(id, address(host, port), "")
+			c.addBroker(id, address(host, port))
 		}
 		done(id, code)
 	})

@@ -123,7 +123,6 @@ func (c *Cluster) apply(resp *kmsg.MetadataResponse) (news bool) {
 	if resp.ClusterID != nil {
 		c.clusterID = *resp.ClusterID
 	}
-	c.controller = resp.ControllerID
 	for i := range resp.Topics {
 		rt := &resp.Topics[i]
 		if rt.Topic == nil {
@@ -142,18 +141,14 @@ func (c *Cluster) applyBrokers(list []kmsg.MetadataResponseBroker) (news bool) {
 	}
 	for i := range list {
 		b := &list[i]
-		rack := ""
-		if b.Rack != nil {
-			rack = *b.Rack
-		}
-		if c.addBroker(b.NodeID, address(b.Host, b.Port), rack) {
+		if c.addBroker(b.NodeID, address(b.Host, b.Port)) {
 			news = true
 		}
 	}
 	return news
 }
 
-func (c *Cluster) addBroker(id int32, addr, rack string) (news bool) {
+func (c *Cluster) addBroker(id int32, addr string) (news bool) {
 	c.version++
 	i := sort.Search(len(c.brokers), func(i int) bool { return c.brokers[i].id >= id })
 	if i < len(c.brokers) && c.brokers[i].id == id {
@@ -162,14 +157,10 @@ func (c *Cluster) addBroker(id int32, addr, rack string) (news bool) {
 		if news { // back-offs for the old address do not apply to the new one
 			n.failures, n.retryAt = 0, 0
 		}
-		n.addr, n.rack, n.removed = addr, rack, false
+		n.addr, n.removed = addr, false
 		return news
 	}
-	n := c.newNode(id, addr)
-	n.rack = rack
-	c.brokers = append(c.brokers, nil)
-	copy(c.brokers[i+1:], c.brokers[i:])
-	c.brokers[i] = n
+	c.brokers = slices.Insert(c.brokers, i, c.newNode(id, addr))
 	return true
 }
 

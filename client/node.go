@@ -11,7 +11,6 @@ import (
 type node struct {
 	id       int32
 	addr     string
-	rack     string
 	conn     *conn // nil while there is none
 	failures int
 	triedAt  clock.Instant // start of the last connection attempt, or end of the last connection

@@ -213,7 +213,7 @@ func (pc *produceCall) onReply(r *Reply) {
 	if resp != nil {
 		for i := range resp.Brokers {
 			b := &resp.Brokers[i]
-			p.c.addBroker(b.NodeID, address(b.Host, b.Port), "")
+			p.c.addBroker(b.NodeID, address(b.Host, b.Port))
 		}
 	}
 	for i, b := range pc.batches {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // World is the simulation to which a schedule is applied. Nodes have the names of the text: n1 for
@@ -409,9 +410,7 @@ func (in *Injector) resolve(f Fault) (left, right []string, ok bool) {
 func (in *Injector) group(ts []Target, other []string) ([]string, bool) {
 	var out []string
 	add := func(n string) {
-		if !slices.Contains(out, n) {
-			out = append(out, n)
-		}
+		out = xslices.AppendNew(out, n)
 	}
 	for _, t := range ts {
 		switch t.Node {

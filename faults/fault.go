@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // Action is the kind of a fault.
@@ -111,11 +112,7 @@ func syntaxOf(a Action) (actionSyntax, bool) {
 
 // Actions returns every action, in a fixed order.
 func Actions() []Action {
-	out := make([]Action, 0, len(actionSyntaxes))
-	for _, s := range actionSyntaxes {
-		out = append(out, s.action)
-	}
-	return out
+	return xslices.Map(actionSyntaxes[:], func(s actionSyntax) Action { return s.action })
 }
 
 // Loses reports whether the action may lose unsynced bytes.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"trial/internal/xslices"
 )
 
 // FileFault limits a fault to operations on files. The fault begins with the next such operation.
@@ -146,11 +148,7 @@ func isSeparator(w string) bool { return w == "," || w == "|" || w == ">" }
 func (o Operation) changes() bool { return o != ToRead && o != ToSync && o != ToDirSync }
 
 func joinWords[T ~string](words []T) string {
-	out := make([]string, len(words))
-	for i, w := range words {
-		out[i] = string(w)
-	}
-	return strings.Join(out, ", ")
+	return strings.Join(xslices.Map(words, func(w T) string { return string(w) }), ", ")
 }
 
 // CheckFiles returns an error for the first fault that names an unknown kind of file.

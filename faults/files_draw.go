@@ -1,6 +1,9 @@
 package faults
 
-import "trial/clock"
+import (
+	"trial/clock"
+	"trial/engine"
+)
 
 // AnyFile is an entry of a fault mix. It stands for all faults that begin with an operation on a kind of file. No
 // schedule contains it.
@@ -9,23 +12,28 @@ const AnyFile Action = "anyfile"
 // drawFiles generates the faults of AnyFile. It chooses the kind of file first, then the operation and the way in
 // which it fails. So a file that is rarely used is affected as often as a log.
 func (c Climate) drawFiles(sc Scope) Schedule {
-	var files, others int64
+	if len(sc.Files) == 0 {
+		return nil
+	}
+	return c.drawApart(AnyFile, sc, sc.FileDraw, c.drawFile)
+}
+
+// drawApart generates the faults of AnyFile or AnyTimer from a stream of their own, as often as their share says.
+func (c Climate) drawApart(kind Action, sc Scope, s *engine.Stream, draw func(Scope, clock.Instant) Fault) (out Schedule) {
+	var own, others int64
 	for _, w := range c.Weights {
-		switch w.Action {
-		case AnyFile:
-			files += w.Share
-		case AnyTimer:
-		default:
+		if w.Action == kind {
+			own += w.Share
+		} else if w.Action != AnyFile && w.Action != AnyTimer {
 			others += w.Share
 		}
 	}
-	if files == 0 || len(sc.Files) == 0 {
+	if own == 0 {
 		return nil
 	}
-	var out Schedule
-	s, mean := sc.FileDraw, max(clock.Millisecond, c.Gap*clock.Duration(max(1, others))/clock.Duration(files))
+	mean := max(clock.Millisecond, c.Gap*clock.Duration(max(1, others))/clock.Duration(own))
 	for at := sc.From.Add(clock.Duration(s.N(int64(mean) + 1))); at < sc.Until; at = at.Add(gap(s, mean)) {
-		out = append(out, c.drawFile(sc, clock.Instant(clock.Ms(at.Ms()))))
+		out = append(out, draw(sc, clock.Instant(clock.Ms(at.Ms()))))
 	}
 	return out
 }

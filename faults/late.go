@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // Change is what happens before a late message arrives. Most are changes of a node's role or incarnation: "kill of
@@ -293,10 +294,7 @@ func (p *parser) change(f *Fault) error {
 		return nil
 	}
 	if !slices.Contains(changeKinds[:], f.After.Kind) && f.After.Kind != DirLost {
-		var known []string
-		for _, k := range slices.Concat(changeKinds[:], []ChangeKind{DirLost}, otherKinds[:]) {
-			known = append(known, string(k))
-		}
+		known := xslices.Map(slices.Concat(changeKinds[:], []ChangeKind{DirLost}, otherKinds[:]), func(k ChangeKind) string { return string(k) })
 		return fmt.Errorf("unknown change %q; known are %s", f.After.Kind, strings.Join(known, ", "))
 	}
 	if p.next() != "of" {

@@ -17,25 +17,10 @@ type TimerClass struct {
 // drawTimers generates the faults of AnyTimer. It chooses the class of timers first, and the fault then waits for a
 // timer of this class. So rare timers are affected as often as frequent ones.
 func (c Climate) drawTimers(sc Scope) Schedule {
-	var timers, others int64
-	for _, w := range c.Weights {
-		switch w.Action {
-		case AnyTimer:
-			timers += w.Share
-		case AnyFile:
-		default:
-			others += w.Share
-		}
-	}
-	if timers == 0 || len(sc.Timers) == 0 {
+	if len(sc.Timers) == 0 {
 		return nil
 	}
-	var out Schedule
-	s, mean := sc.TimerDraw, max(clock.Millisecond, c.Gap*clock.Duration(max(1, others))/clock.Duration(timers))
-	for at := sc.From.Add(clock.Duration(s.N(int64(mean) + 1))); at < sc.Until; at = at.Add(gap(s, mean)) {
-		out = append(out, c.drawTimer(sc, clock.Instant(clock.Ms(at.Ms()))))
-	}
-	return out
+	return c.drawApart(AnyTimer, sc, sc.TimerDraw, c.drawTimer)
 }
 
 // maxTimerDelay is the longest delay of a timer in milliseconds.

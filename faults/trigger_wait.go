@@ -2,6 +2,7 @@ package faults
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/clock"
 )
@@ -86,12 +87,7 @@ func (a *triggerWait) unless() Event {
 
 // last reports whether the current condition is the last one with an event.
 func (a *triggerWait) last() bool {
-	for _, s := range a.f.Steps[a.step+1:] {
-		if s.Later == 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(a.f.Steps[a.step+1:], func(s Step) bool { return s.Later == 0 })
 }
 
 // happened is called by the watch of the current condition.

@@ -7,6 +7,7 @@ import (
 	"trial/client"
 	"trial/engine"
 	"trial/engine/kafka/setup"
+	"trial/internal/xslices"
 )
 
 // User is a user of the cluster.
@@ -19,13 +20,8 @@ type User struct {
 func (u *User) otherPassword() string { return u.Password + "-2" }
 
 // users returns the users that are busy, or the others.
-func (r *Run) users(busy bool) (list []User) {
-	for _, u := range r.Users {
-		if u.Busy == busy {
-			list = append(list, u)
-		}
-	}
-	return list
+func (r *Run) users(busy bool) []User {
+	return xslices.Filter(r.Users, func(u User) bool { return u.Busy == busy })
 }
 
 // ChangeAccess makes a change with an admin client. It ends at the first error. The removal of a credential that does

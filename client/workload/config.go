@@ -11,6 +11,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // Role is the kind of a client.
@@ -202,11 +203,7 @@ type Field struct {
 
 // Fields lists all integers in the order of a plan.
 func (c *Config) Fields() []Field {
-	list := make([]Field, len(fields))
-	for i, f := range fields {
-		list[i] = Field{f.name, f.of(c)}
-	}
-	return list
+	return xslices.Map(fields, func(f field) Field { return Field{f.name, f.of(c)} })
 }
 
 // field describes an integer of Config: its index, its name in a plan, its default and its limit.

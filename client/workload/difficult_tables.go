@@ -7,6 +7,7 @@ import (
 
 	"trial/internal/must"
 	"trial/internal/record"
+	"trial/internal/xslices"
 )
 
 // shortKeys is the number of difficultKeys with at most 30 bytes, which come first.
@@ -55,12 +56,7 @@ func DifficultKeyList() [][]byte { return copies(difficultKeys) }
 // DifficultValueList returns the values of DifficultValues.
 func DifficultValueList() [][]byte { return copies(difficultValues) }
 
-func copies(list [][]byte) (out [][]byte) {
-	for _, b := range list {
-		out = append(out, slices.Clone(b))
-	}
-	return out
-}
+func copies(list [][]byte) [][]byte { return xslices.Map(list, slices.Clone) }
 
 // difficultValues are values that look like something else. nil is null: a tombstone if the record has a
 // key.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -32,11 +33,10 @@ type DumperSettings struct {
 // the other. It adds the records of a partition to the history when it has all of them.
 type dumper struct {
 	*program
-	cfg   DumperSettings
-	a     *client.Admin
-	k     *client.Consumer
-	next  int // index of the partition, over all topics
-	begun bool
+	cfg  DumperSettings
+	a    *client.Admin
+	k    *client.Consumer
+	next int // index of the partition, over all topics
 
 	committed bool // this is the second read, as read_committed
 	again     bool // a second read as read_committed follows
@@ -84,7 +84,6 @@ func (w *dumper) consume() (err error) {
 
 // begin starts the next partition.
 func (w *dumper) begin() {
-	w.begun = true
 	if w.again && w.next >= w.numParts() {
 		w.again, w.committed, w.next = false, true, 0
 		w.k.Close()
@@ -246,9 +245,7 @@ func (w *dumper) onError(topic string, partition int32, offset int64, err error)
 
 func (w *dumper) onTimeout() {
 	why := w.why
-	if why == "" {
-		why = "no progress"
-	}
+	why = cmp.Or(why, "no progress")
 	w.finish(why)
 }
 

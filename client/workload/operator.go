@@ -60,36 +60,30 @@ func (w *operator) boot() error {
 }
 
 func (w *operator) begin() {
-	if w.throttled && (w.over() || w.rng.Chance(1, 3)) {
+	switch {
+	case w.throttled && (w.over() || w.rng.Chance(1, 3)):
 		w.removeThrottles()
-		return
-	}
-	if len(w.missing) > 0 {
+	case len(w.missing) > 0:
 		w.createMissing()
-		return
-	}
-	if w.over() {
+	case w.over():
 		if w.cfg.Recreate { // a late request may still delete a topic
 			w.after(recheckEvery, func() { w.missAll(); w.begin() })
 		}
-		return
-	}
-	if w.cfg.Recreate {
+	case w.cfg.Recreate:
 		w.replaceTopic()
-		return
-	}
-	if w.cfg.Voters {
+	case w.cfg.Voters:
 		w.changeVoters()
-		return
-	}
-	if w.cfg.Upkeep {
+	case w.cfg.Upkeep:
 		w.maintain()
-		return
-	}
-	if w.cfg.Configs {
+	case w.cfg.Configs:
 		w.changeConfig()
-		return
+	default:
+		w.changeReplicas()
 	}
+}
+
+// changeReplicas reassigns a partition, cancels its reassignment, or elects its preferred leader.
+func (w *operator) changeReplicas() {
 	topic, partition, known := w.choosePartition()
 	brokers := w.a.Cluster().Brokers()
 	switch kind := w.rng.Pick(5); {

@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 )
 
 // Guarantees of a worker for each record that it reads: the order of reading, writing and
@@ -259,20 +260,12 @@ func (w *worker) closeClients() {
 	w.p.Abandon()
 }
 
-func (w *worker) names() (list []client.TopicPartition) {
-	for i := range w.parts {
-		list = append(list, w.parts[i].TopicPartition)
-	}
-	return list
+func (w *worker) names() []client.TopicPartition {
+	return xslices.Map(w.parts, func(p workPart) client.TopicPartition { return p.TopicPartition })
 }
 
 func (w *worker) find(p client.TopicPartition) *workPart {
-	for i := range w.parts {
-		if w.parts[i].TopicPartition == p {
-			return &w.parts[i]
-		}
-	}
-	return nil
+	return xslices.Find(w.parts, func(x *workPart) bool { return x.TopicPartition == p })
 }
 
 // instanceHash returns the hash of group.instance.id, 0 if there is none.

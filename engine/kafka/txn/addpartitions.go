@@ -7,46 +7,6 @@ import (
 	"trial/internal/wire"
 )
 
-// Transactions returns the transactions of an AddPartitionsToTxn request. Up to version 3 there is one,
-// in separate fields (AddPartitionsToTxnRequest.normalizeRequest).
-func Transactions(req *kmsg.AddPartitionsToTxnRequest) []kmsg.AddPartitionsToTxnRequestTransaction {
-	if req.Version >= 4 {
-		return req.Transactions
-	}
-	one := kmsg.NewAddPartitionsToTxnRequestTransaction()
-	one.TransactionalID, one.ProducerID, one.ProducerEpoch = req.TransactionalID, req.ProducerID, req.ProducerEpoch
-	for i := range req.Topics {
-		t := kmsg.NewAddPartitionsToTxnRequestTransactionTopic()
-		t.Topic, t.Partitions = req.Topics[i].Topic, req.Topics[i].Partitions
-		one.Topics = append(one.Topics, t)
-	}
-	return []kmsg.AddPartitionsToTxnRequestTransaction{one}
-}
-
-// AddPartitionsResponse combines the results of all transactions of a request.
-func AddPartitionsResponse(version int16, all []kmsg.AddPartitionsToTxnResponseTransaction) *kmsg.AddPartitionsToTxnResponse {
-	resp := kmsg.NewPtrAddPartitionsToTxnResponse()
-	resp.Version = version
-	if version >= 4 {
-		resp.Transactions = all
-		return resp
-	}
-	for i := range all {
-		for j := range all[i].Topics {
-			from := &all[i].Topics[j]
-			t := kmsg.NewAddPartitionsToTxnResponseTopic()
-			t.Topic = from.Topic
-			for _, p := range from.Partitions {
-				q := kmsg.NewAddPartitionsToTxnResponseTopicPartition()
-				q.Partition, q.ErrorCode = p.Partition, p.ErrorCode
-				t.Partitions = append(t.Partitions, q)
-			}
-			resp.Topics = append(resp.Topics, t)
-		}
-	}
-	return resp
-}
-
 // transactionError returns the result for a transaction with the same code for all partitions.
 func transactionError(req *kmsg.AddPartitionsToTxnRequestTransaction, code int16) kmsg.AddPartitionsToTxnResponseTransaction {
 	return transactionResult(req, func(partition) int16 { return code })

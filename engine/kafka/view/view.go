@@ -21,6 +21,12 @@ type TP struct {
 	Partition int32
 }
 
+// PartitionFact is a fact about one partition. It embeds TP.
+type PartitionFact interface{ About() TP }
+
+// About implements PartitionFact.
+func (tp TP) About() TP { return tp }
+
 // Batch is one record batch in a log. CRC is the CRC-32C of the batch, which covers everything
 // except the base offset and the partition leader epoch.
 type Batch struct {

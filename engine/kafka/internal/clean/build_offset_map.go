@@ -19,7 +19,7 @@ type Fill struct {
 // Start empties the map and begins with the dirty range [start, end).
 func (f *Fill) Start(keys *OffsetMap, start, end int64) {
 	keys.Reset(end - start)
-	f.keys, f.start, f.stats = keys, start, Stats{}
+	f.keys, f.start = keys, start
 	f.txns.reset()
 	f.trim()
 }
@@ -28,9 +28,6 @@ func (f *Fill) Start(keys *OffsetMap, start, end int64) {
 // transactions that begin below the end of the segment and whose marker is not before the first
 // batch fed. Other transactions and repeated ones have no effect.
 func (f *Fill) Aborted(list []format.Aborted) { f.txns.add(list) }
-
-// Stats returns counts since Start.
-func (f *Fill) Stats() Stats { return f.stats }
 
 // Feed reads complete batches at the start of src, about StepBytes per call. The first batch
 // may be before the dirty range, because an offset index points there. An error means that the
@@ -42,7 +39,6 @@ func (f *Fill) Feed(src []byte) (s Step, err error) { return f.feed(src, f.batch
 func (f *Fill) EndSegment(next int64) { f.keys.end = next }
 
 func (f *Fill) batch(b record.Batch, records []byte) (full bool, err error) {
-	f.stats.RecordsRead += int64(b.NumRecords())
 	if b.Control() {
 		_, err = f.txns.marker(b, records)
 	} else if !f.txns.data(b) {

@@ -44,7 +44,7 @@ type Round struct {
 // Start begins a round at the first segment of the log.
 func (f *Filter) Start(r Round) {
 	f.keys, f.now, f.deleteRetention, f.end = r.Keys, r.NowMs, r.DeleteRetentionMs, r.End
-	f.producers, f.stats, f.epochs = nil, Stats{}, r.Epochs
+	f.producers, f.epochs = nil, r.Epochs
 	f.mutant, f.mutantCounts = r.Mutant, Planted{}
 	f.txns.reset()
 	f.trim()
@@ -70,9 +70,6 @@ func (f *Filter) Aborted(list []format.Aborted) { f.txns.add(list) }
 // Kept returns the transaction index of the new segment that Group began.
 func (f *Filter) Kept() []format.Aborted { return f.txns.kept }
 
-// Stats returns counts since Start.
-func (f *Filter) Stats() Stats { return f.stats }
-
 // Feed reads complete batches at the start of src, about StepBytes per call, and appends the
 // batches that stay to dst. An error means that the log cannot be cleaned (Kafka marks the
 // partition uncleanable).
@@ -83,7 +80,6 @@ func (f *Filter) Feed(dst, src []byte) (out []byte, s Step, err error) {
 			dst = dst[:before]
 			return false, err
 		}
-		f.stats.BytesKept += int64(len(dst) - before)
 		return false, nil
 	})
 	return dst, s, err
@@ -99,8 +95,6 @@ func (f *Filter) batch(dst []byte, b record.Batch, records []byte) ([]byte, erro
 	if err != nil {
 		return dst, err
 	}
-	f.stats.RecordsRead += int64(b.NumRecords())
-	f.stats.RecordsKept += int64(n)
 	if n == 0 {
 		if v.retention == retainEmpty {
 			dst = b.AppendEmpty(dst)

@@ -12,11 +12,8 @@ type Ratio uint64
 // One is the ratio 1.
 const One Ratio = 1_000_000_000
 
-// The defaults of log.cleaner.io.buffer.load.factor and min.cleanable.dirty.ratio.
-const (
-	DefaultLoadFactor = One * 9 / 10
-	DefaultDirtyRatio = One / 2
-)
+// DefaultLoadFactor is the default of log.cleaner.io.buffer.load.factor.
+const DefaultLoadFactor = One * 9 / 10
 
 // ParseRatio reads a decimal from 0 to 1 as Java prints it, such as 0.5 or 1.0E-4. Digits
 // after the ninth are dropped.

@@ -102,7 +102,6 @@ func (f *Filter) shouldRetainRecord(b record.Batch, r *record.Record) bool {
 	case b.Control(), r.Offset >= f.keys.End():
 		return true
 	case r.Key == nil:
-		f.stats.NoKey++
 		return false
 	}
 	return f.isLatest(r) && (r.Value != nil || !f.horizonPassed(b))

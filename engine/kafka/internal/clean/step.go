@@ -25,17 +25,9 @@ type Step struct {
 	Full bool
 }
 
-// Stats contains counts of a Fill or a Filter since its start.
-type Stats struct {
-	BytesRead, RecordsRead int64
-	BytesKept, RecordsKept int64 // by a Filter
-	NoKey                  int64 // records removed because they had no key; clients should not send any
-}
-
 // reader decodes batches and reuses its buffers.
 type reader struct {
 	plain []byte // the records of a compressed batch
-	stats Stats
 }
 
 // next returns the first batch of src and its decoded records. It verifies the CRC, because a
@@ -91,7 +83,6 @@ func (r *reader) feed(src []byte, take func(b record.Batch, records []byte) (ful
 		if s.Full {
 			return s, nil
 		}
-		r.stats.BytesRead += int64(len(b))
 		work += max(len(b), len(records))
 		s.Read += len(b)
 	}

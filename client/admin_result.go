@@ -1,0 +1,62 @@
+package client
+
+import "github.com/twmb/franz-go/pkg/kmsg"
+
+// adminResult returns the error code of the response to a request about one topic, partition or resource, or about the
+// cluster. A response without the expected entry is an error of the broker.
+func adminResult(resp kmsg.Response) int16 {
+	switch r := resp.(type) {
+	case *kmsg.CreateTopicsResponse:
+		if len(r.Topics) == 1 {
+			return r.Topics[0].ErrorCode
+		}
+	case *kmsg.DeleteTopicsResponse:
+		if len(r.Topics) == 1 {
+			return r.Topics[0].ErrorCode
+		}
+	case *kmsg.CreatePartitionsResponse:
+		if len(r.Topics) == 1 {
+			return r.Topics[0].ErrorCode
+		}
+	case *kmsg.IncrementalAlterConfigsResponse:
+		if len(r.Resources) == 1 {
+			return r.Resources[0].ErrorCode
+		}
+	case *kmsg.DescribeConfigsResponse:
+		if len(r.Resources) == 1 {
+			return r.Resources[0].ErrorCode
+		}
+	case *kmsg.AlterReplicaLogDirsResponse:
+		if len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
+			return r.Topics[0].Partitions[0].ErrorCode
+		}
+	case *kmsg.DescribeQuorumResponse:
+		if r.ErrorCode == 0 && len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
+			return r.Topics[0].Partitions[0].ErrorCode
+		}
+		return r.ErrorCode
+	case *kmsg.AlterPartitionAssignmentsResponse:
+		if r.ErrorCode == 0 && len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
+			return r.Topics[0].Partitions[0].ErrorCode
+		}
+		return r.ErrorCode
+	case *kmsg.ElectLeadersResponse:
+		if r.ErrorCode == 0 && len(r.Topics) == 1 && len(r.Topics[0].Partitions) == 1 {
+			return r.Topics[0].Partitions[0].ErrorCode
+		}
+		return r.ErrorCode
+	case *kmsg.DescribeClusterResponse:
+		return r.ErrorCode
+	case *kmsg.MetadataResponse:
+		return r.ErrorCode
+	case *kmsg.DescribeLogDirsResponse:
+		return r.ErrorCode
+	case *kmsg.AddRaftVoterResponse:
+		return r.ErrorCode
+	case *kmsg.RemoveRaftVoterResponse:
+		return r.ErrorCode
+	case *kmsg.UpdateFeaturesResponse:
+		return r.ErrorCode
+	}
+	return codeUnknownServerError
+}
