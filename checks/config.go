@@ -1,6 +1,8 @@
 package checks
 
 import (
+	"cmp"
+
 	"trial/checks/history"
 	"trial/clock"
 )
@@ -208,9 +210,7 @@ func (t Timeouts) WithDefaults() Timeouts {
 	def(&t.TransactionCheck, 10*clock.Second)
 	def(&t.Group, 45*clock.Second+5*clock.Minute+6*clock.Second)
 	def(&t.Slack, 2*clock.Second)
-	if t.Elections == 0 {
-		t.Elections = 10
-	}
+	t.Elections = cmp.Or(t.Elections, 10)
 	return t
 }
 

@@ -142,12 +142,7 @@ func (f *Findings) Rule(name string) *Rule {
 
 // Failed reports whether any rule was violated.
 func (f *Findings) Failed() bool {
-	for _, r := range f.rules {
-		if r.Failed > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.rules, func(r *Rule) bool { return r.Failed > 0 })
 }
 
 // Violations returns the kept violations, ordered by time and then by rule.

@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // The operations, by their numbers in Kafka's protocol.
@@ -71,11 +72,7 @@ func (p Permission) String() string {
 type Need []Permission
 
 func (n Need) String() string {
-	var texts []string
-	for _, p := range n {
-		texts = append(texts, p.String())
-	}
-	return strings.Join(texts, " or ")
+	return strings.Join(xslices.Map(n, Permission.String), " or ")
 }
 
 // Allowed checks A1: a response shows that the request has passed the check of a need.

@@ -65,3 +65,15 @@ func (r *reader) varBytes() []byte {
 	}
 	return r.take(int(n))
 }
+
+// RecordIDs returns the ids of the records of workloads in the batches of a produce request.
+func RecordIDs(batches []byte) (ids []history.RecordID) {
+	for _, b := range DecodeLog([]Segment{{Data: batches}}).Batches {
+		_ = b.Each(func(r Record) { // a broker refuses a batch that cannot be decoded
+			if id, _, _, err := history.ParsePayload(r.Payload()); err == nil {
+				ids = append(ids, id)
+			}
+		})
+	}
+	return ids
+}

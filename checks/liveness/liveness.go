@@ -42,8 +42,7 @@ type Node struct {
 	ControllerEpoch int32
 	Registered      bool // in the committed metadata
 	Unfenced        bool
-	NoBroker        bool  // a controller without a broker: nothing is registered
-	MetadataOffset  int64 // applied
+	NoBroker        bool // a controller without a broker: nothing is registered
 }
 
 // Partition is one partition, by the committed metadata and by the state of its replicas.
@@ -415,12 +414,7 @@ func (c *Checker) catchesUp(p *Partition, at clock.Instant) bool {
 
 // idleCommitted reports whether idle partitions are committed to the end of each replica.
 func idleCommitted(v *View) bool {
-	for i := range v.Partitions {
-		if p := &v.Partitions[i]; p.Idle && !p.MayBeOffline && (p.HW != p.LEO || p.Ahead) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(v.Partitions, func(p Partition) bool { return p.Idle && !p.MayBeOffline && (p.HW != p.LEO || p.Ahead) })
 }
 
 // markerRetry is the default of a broker's request.timeout.ms. A coordinator sends a lost marker again after this time.

@@ -1,6 +1,8 @@
 package panel
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/whitebox/allowedloss"
@@ -10,11 +12,7 @@ import (
 // It uses the offsets that clients saw. The history does not have the records of coordinators, so
 // any of these may have been replaced.
 func replaced(h *history.History, b *allowedloss.Losses, key checks.Part, internal bool) func([]byte, int64) bool {
-	ended := false
-	for i := range b.Entries {
-		ended = ended || b.Entries[i].Part == key
-	}
-	if !ended {
+	if !slices.ContainsFunc(b.Entries, func(l checks.Loss) bool { return l.Part == key }) {
 		return nil
 	}
 	var last map[uint64]int64 // highest offset of a record, by key

@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
@@ -236,13 +237,7 @@ func stepOf(past []world.RecordedEvent) faults.Step {
 
 // times returns how often an event has occurred.
 func times(past []world.RecordedEvent, e faults.Event) int64 {
-	n := int64(0)
-	for i := range past {
-		if e.Is(past[i].Event) {
-			n++
-		}
-	}
-	return n
+	return int64(xslices.Count(past, func(x world.RecordedEvent) bool { return e.Is(x.Event) }))
 }
 
 // mostCounted is the number of frequent events that the search for a trigger tries.
@@ -267,12 +262,8 @@ func counted(past []world.RecordedEvent, f faults.Fault, nodes []string) []fault
 
 // concerns reports whether an event is about the partition or the nodes of a fault.
 func concerns(e faults.Event, f faults.Fault, nodes []string) bool {
-	for _, t := range slices.Concat(f.Left, f.Right) {
-		if t.Of != "" && t.Of == e.Of {
-			return true
-		}
-	}
-	return slices.Contains(nodes, e.Of) || slices.Contains(nodes, e.On)
+	named := slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Of != "" && t.Of == e.Of })
+	return named || slices.Contains(nodes, e.Of) || slices.Contains(nodes, e.On)
 }
 
 // extend extends the fault phase of a plan with triggers, since their events may occur later with

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/internal/mutant"
+	"trial/internal/xslices"
 )
 
 // Within is the largest number of seeds that a seed search may need to detect a mutant.
@@ -128,46 +130,24 @@ func (c CleanSeeds) verdict(p Plan, blackBox bool) Verdict {
 
 // Found returns the trials that detected the mutant.
 func (h *Hunted) Found() []Trial {
-	var out []Trial
-	for _, t := range h.Trials {
-		if t.Found {
-			out = append(out, t)
-		}
-	}
-	return out
+	return xslices.Filter(h.Trials, func(t Trial) bool { return t.Found })
 }
 
 // Judged returns the number of trials whose seeds pass without the mutant.
 func (h *Hunted) Judged() int {
-	n := 0
-	for _, t := range h.Trials {
-		if !t.Dirty {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(h.Trials, func(t Trial) bool { return !t.Dirty })
 }
 
 // FirstRules counts the rules that were violated first in the selected trials, most frequent first.
 func (h *Hunted) FirstRules(pick func(*Trial) bool) []checks.Evaluation {
 	var out []checks.Evaluation
 	for i := range h.Trials {
-		t := &h.Trials[i]
-		if !pick(t) {
-			continue
+		if t := &h.Trials[i]; pick(t) {
+			xslices.FindOrAdd(&out, checks.Evaluation{Rule: t.First}, func(e *checks.Evaluation) bool { return e.Rule == t.First }).Failed++
 		}
-		k := slices.IndexFunc(out, func(e checks.Evaluation) bool { return e.Rule == t.First })
-		if k < 0 {
-			k = len(out)
-			out = append(out, checks.Evaluation{Rule: t.First})
-		}
-		out[k].Failed++
 	}
 	slices.SortStableFunc(out, func(a, b checks.Evaluation) int {
-		if a.Failed != b.Failed {
-			return int(b.Failed - a.Failed)
-		}
-		return checks.CompareRules(a.Rule, b.Rule)
+		return cmp.Or(cmp.Compare(b.Failed, a.Failed), checks.CompareRules(a.Rule, b.Rule))
 	})
 	return out
 }

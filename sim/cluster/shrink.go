@@ -107,9 +107,7 @@ func (s *shrinker) faults() {
 // clients removes clients that no fault names, one by one.
 func (s *shrinker) clients() {
 	for i := len(s.best.Clients) - 1; i >= 0; i-- {
-		p := s.best.Clone()
-		p.Clients = slices.Delete(p.Clients, i, i+1)
-		s.try(p)
+		s.edit(func(p *Plan) { p.Clients = slices.Delete(p.Clients, i, i+1) })
 	}
 }
 
@@ -139,9 +137,7 @@ func (s *shrinker) access() {
 func (s *shrinker) actions() {
 	for n := len(s.best.Actions); n > 0; n /= 2 {
 		for end := len(s.best.Actions); end > 0; end -= n {
-			p := s.best.Clone()
-			p.Actions = slices.Delete(p.Actions, max(0, end-n), end)
-			s.try(p)
+			s.edit(func(p *Plan) { p.Actions = slices.Delete(p.Actions, max(0, end-n), end) })
 		}
 	}
 }
@@ -149,16 +145,10 @@ func (s *shrinker) actions() {
 // changes removes the planned changes of the cluster, one by one.
 func (s *shrinker) changes() {
 	for i := len(s.best.Updates) - 1; i >= 0; i-- {
-		p := s.best.Clone()
-		p.Updates = slices.Delete(p.Updates, i, i+1)
-		s.try(p)
+		s.edit(func(p *Plan) { p.Updates = slices.Delete(p.Updates, i, i+1) })
 	}
 	for i := range s.best.Nodes {
-		if n := &s.best.Nodes[i]; n.From != 0 || n.Until != 0 {
-			p := s.best.Clone()
-			p.Nodes[i].From, p.Nodes[i].Until = 0, 0
-			s.try(p)
-		}
+		s.edit(func(p *Plan) { p.Nodes[i].From, p.Nodes[i].Until = 0, 0 })
 	}
 }
 

@@ -1,9 +1,12 @@
 package trialrun
 
 import (
+	"cmp"
+
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/climate"
 )
 
@@ -50,9 +53,7 @@ func (s *System) Draw(seed uint64, o Options) (Plan, error) {
 // blank returns a plan with default values, which the text of a plan may omit.
 func (s *System) blank() Plan {
 	p := Plan{System: s.Name, For: s.For, Liveness: s.Liveness, Servers: s.Servers, Clients: s.Clients}
-	if p.Liveness == 0 {
-		p.Liveness = defaultLiveness
-	}
+	p.Liveness = cmp.Or(p.Liveness, defaultLiveness)
 	for _, k := range s.Knobs {
 		p.SetKnob(k.Name, k.Default)
 	}
@@ -81,12 +82,7 @@ func (s *System) drawFaults(p *Plan, draw *engine.Stream) {
 	}
 	c := faults.DrawClimate(draw, scope)
 	for {
-		var keep []faults.Weight
-		for _, w := range c.Weights {
-			if s.generates(w.Action) {
-				keep = append(keep, w)
-			}
-		}
+		keep := xslices.Filter(c.Weights, func(w faults.Weight) bool { return s.generates(w.Action) })
 		if len(keep) > 0 {
 			c.Weights = keep
 			break

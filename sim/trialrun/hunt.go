@@ -1,9 +1,8 @@
 package trialrun
 
 import (
-	"slices"
-
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // HuntOptions are the options of a seed search.
@@ -66,12 +65,8 @@ func (h *Hunted) add(r *Result) {
 		h.Failed = append(h.Failed, *r)
 	}
 	for _, e := range r.Evaluations {
-		i := slices.IndexFunc(h.Evaluations, func(x Evaluation) bool { return x.Rule == e.Rule })
-		if i < 0 {
-			h.Evaluations = append(h.Evaluations, e)
-			continue
-		}
-		h.Evaluations[i].Evaluated += e.Evaluated
-		h.Evaluations[i].Failed += e.Failed
+		sum := xslices.FindOrAdd(&h.Evaluations, Evaluation{Rule: e.Rule}, func(x *Evaluation) bool { return x.Rule == e.Rule })
+		sum.Evaluated += e.Evaluated
+		sum.Failed += e.Failed
 	}
 }

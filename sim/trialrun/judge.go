@@ -2,11 +2,11 @@ package trialrun
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim"
 )
 
@@ -130,12 +130,7 @@ func (f *Findings) fail(e *Evaluation, at clock.Instant, format string, args ...
 }
 
 func (f *Findings) evaluation(rule string) *Evaluation {
-	i := slices.IndexFunc(f.evaluations, func(e Evaluation) bool { return e.Rule == rule })
-	if i < 0 {
-		i = len(f.evaluations)
-		f.evaluations = append(f.evaluations, Evaluation{Rule: rule})
-	}
-	return &f.evaluations[i]
+	return xslices.FindOrAdd(&f.evaluations, Evaluation{Rule: rule}, func(e *Evaluation) bool { return e.Rule == rule })
 }
 
 // Violations returns the violations in the order in which they were found.

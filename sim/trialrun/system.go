@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim"
 )
 
@@ -156,10 +157,5 @@ func (s *System) generates(a faults.Action) bool {
 }
 
 func (s *System) knob(name string) *Knob {
-	for i := range s.Knobs {
-		if s.Knobs[i].Name == name {
-			return &s.Knobs[i]
-		}
-	}
-	return nil
+	return xslices.Find(s.Knobs, func(k *Knob) bool { return k.Name == name })
 }

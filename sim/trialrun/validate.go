@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/climate"
 )
 
@@ -57,10 +58,7 @@ func known(what string, names []string) string {
 func (s *System) checkKnob(k Setting) error {
 	knob := s.knob(k.Name)
 	if knob == nil {
-		var names []string
-		for _, k := range s.Knobs {
-			names = append(names, k.Name)
-		}
+		names := xslices.Map(s.Knobs, func(k Knob) string { return k.Name })
 		return fmt.Errorf("knob %s: %s", k.Name, known("there is no such knob", names))
 	}
 	if k.Value < knob.Min || k.Value > knob.Max {

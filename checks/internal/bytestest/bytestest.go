@@ -177,17 +177,6 @@ func RegisterBroker(id int32, epoch int64, fenced bool) []byte {
 	return append(b, f, 0, 0)
 }
 
-// EligibleChange returns a PartitionChangeRecord that sets ISR, leader and ELR, but not the leader
-// recovery state.
-func EligibleChange(topic [16]byte, id int32, isr, elr []int32, leader int32) []byte {
-	b := append(i32(frame(5, 1), id), topic[:]...)
-	b = append(b, 3)
-	in, eligible := i32s(nil, isr), i32s(nil, elr)
-	b = append(append(b, 0, byte(len(in))), in...)
-	b = append(append(b, 1, 4), i32(nil, leader)...)
-	return append(append(b, 6, byte(len(eligible))), eligible...)
-}
-
 // TopicConfig returns a ConfigRecord of a topic.
 func TopicConfig(topic, key, value string) []byte {
 	return append(str(str(str(append(frame(4, 0), 2), topic), key), value), 0)

@@ -32,11 +32,10 @@ type H struct {
 	Static    string // group.instance.id of the client
 	dumper    int32
 	later     clock.Duration
-	sent      map[history.RecordID]int64
 }
 
 // New returns an empty history.
-func New() *H { return &H{sent: map[history.RecordID]int64{}} }
+func New() *H { return &H{} }
 
 func (h *H) add(e history.Event) int64 {
 	e.At = clock.Instant(len(h.Events))*clock.Instant(clock.Millisecond) + clock.Instant(h.later)
@@ -94,7 +93,6 @@ var Zero = How{InFlight: 1, Attempts: 1}
 // Send writes the invocation and the attempts of a send, and returns the operation.
 func (h *H) Send(id history.RecordID, o How) int64 {
 	op := h.NewOp()
-	h.sent[id] = op
 	e := history.Event{Kind: history.SendInvoked, Op: op, Record: id, Acks: o.Acks, Idempotent: o.Idempotent, MaxInFlight: o.InFlight, Tombstone: o.Delete, Txn: o.Txn, From: o.From, Offset: o.FromOffset, Amount: o.Amount}
 	if o.Key != "" {
 		e.Key = history.HashKey([]byte(o.Key))

@@ -9,6 +9,7 @@ import (
 
 	"trial/client"
 	"trial/engine/kafka/setup"
+	"trial/internal/xslices"
 )
 
 // User is a user of the cluster. Its line in a plan is: user alice password=secret mechanism=SCRAM-SHA-512
@@ -94,10 +95,7 @@ func RemoveUser(p *Plan, name string) {
 
 // UnknownUser returns the error for a name that FindUser does not find.
 func (p *Plan) UnknownUser(name string) error {
-	var names []string
-	for _, u := range p.Users {
-		names = append(names, u.Name)
-	}
+	names := xslices.Map(p.Users, func(u User) string { return u.Name })
 	if len(names) == 0 {
 		return fmt.Errorf("there is no user %q; add a line such as: user %s password=secret", name, encodeName(name))
 	}

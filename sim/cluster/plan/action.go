@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // Action is a "do" line: something that a person does at a given time, such as sending a record, starting a consumer
@@ -95,11 +96,7 @@ func (a Action) Value(key, def string) string {
 // Set sets a value of the action.
 func (a *Action) Set(key, value string) {
 	a.With = slices.Clone(a.With)
-	if i := slices.IndexFunc(a.With, func(s Setting) bool { return s.Key == key }); i >= 0 {
-		a.With[i].Value = value
-		return
-	}
-	a.With = append(a.With, Setting{key, value})
+	xslices.FindOrAdd(&a.With, Setting{Key: key}, func(s *Setting) bool { return s.Key == key }).Value = value
 }
 
 // parseAction parses the text of a "do" line.

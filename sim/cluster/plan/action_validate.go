@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // Cast has the topics and clients that exist at an instant of a plan, as far as its actions determine them.
@@ -96,10 +97,7 @@ func (c *Cast) targets(a *Action) error {
 }
 
 func (c *Cast) check(f faults.Fault) error {
-	var names []string
-	for i := range c.clients {
-		names = append(names, c.clients[i].Name)
-	}
+	names := xslices.Map(c.clients, func(x Client) string { return x.Name })
 	return faults.Check(faults.Schedule{f}, c.plan.BrokerNames(), names)
 }
 
@@ -107,10 +105,7 @@ func (c *Cast) topic(name string) (*Topic, error) {
 	if i := slices.IndexFunc(c.topics, func(t Topic) bool { return t.Name == name }); i >= 0 {
 		return &c.topics[i], nil
 	}
-	var names []string
-	for _, t := range c.topics {
-		names = append(names, t.Name)
-	}
+	names := xslices.Map(c.topics, func(t Topic) string { return t.Name })
 	return nil, fmt.Errorf("there is no topic %s; the topics are %s", name, strings.Join(names, ", "))
 }
 

@@ -1,9 +1,12 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+
+	"trial/internal/xslices"
 )
 
 // actionVerb is the syntax of an action.
@@ -45,18 +48,11 @@ var actionVerbs = []actionVerb{
 
 // Verbs returns the actions that a "do" line can have besides faults.
 func Verbs() []string {
-	names := make([]string, len(actionVerbs))
-	for i, v := range actionVerbs {
-		names[i] = v.name
-	}
-	return names
+	return xslices.Map(actionVerbs, func(v actionVerb) string { return v.name })
 }
 
 func verb(name string) *actionVerb {
-	if i := slices.IndexFunc(actionVerbs, func(v actionVerb) bool { return v.name == name }); i >= 0 {
-		return &actionVerbs[i]
-	}
-	return nil
+	return xslices.Find(actionVerbs, func(v *actionVerb) bool { return v.name == name })
 }
 
 // check checks the shape of an action.
@@ -66,10 +62,7 @@ func (v *actionVerb) check(a *Action) error {
 	}
 	for _, s := range a.With {
 		if !v.any && !slices.Contains(v.keys, s.Key) {
-			known := "no settings"
-			if len(v.keys) > 0 {
-				known = strings.Join(v.keys, ", ")
-			}
+			known := cmp.Or(strings.Join(v.keys, ", "), "no settings")
 			return fmt.Errorf("unknown setting %s; %s takes %s", s.Key, v.name, known)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // setCompaction sets which records compaction may delete from a topic.
@@ -114,12 +115,7 @@ func (p *Plan) groupSettleTime(c *Client) clock.Duration {
 
 // Transacts reports whether clients of the plan use transactions or groups.
 func (p *Plan) Transacts() bool {
-	for i := range p.Clients {
-		if r := p.Clients[i].Role; r == workload.Worker || r == workload.Transactor {
-			return true
-		}
-	}
-	return false
+	return xslices.Find(p.Clients, func(c *Client) bool { return c.Role == workload.Worker || c.Role == workload.Transactor }) != nil
 }
 
 // InternalTopics returns the internal topics of the coordinators for the checkers. They may be
@@ -146,9 +142,7 @@ func (p *Plan) CheckerConfig() checks.Config {
 		q := p.with(all)
 		c.Timeouts = c.Timeouts.Longer(q.timeouts())
 	}
-	for id := int32(1); id <= p.Brokers; id++ {
-		c.Brokers = append(c.Brokers, id)
-	}
+	c.Brokers = p.NodesWhere(func(int32) bool { return true })
 	c.FirstOffset, c.ClockSkew = p.Start.Offset, p.clockSkew()
 	c.Voters, c.VotersChange = p.Voters(), p.VotersChange()
 	c.FirstAlone = p.firstAlone()

@@ -8,6 +8,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // clientConfig is a config of a client with Kafka's name.
@@ -25,10 +26,7 @@ func setClientConfigs(settings []Setting, known []clientConfig, own []string) er
 		}
 		i := slices.IndexFunc(known, func(c clientConfig) bool { return c.name == s.Key })
 		if i < 0 {
-			names := slices.Clone(own)
-			for _, c := range known {
-				names = append(names, c.name)
-			}
+			names := slices.Concat(own, configNames(known))
 			return fmt.Errorf("unknown setting %s; known are %s", s.Key, strings.Join(names, ", "))
 		}
 		if c := &known[i]; !c.set(s.Value) {
@@ -36,6 +34,10 @@ func setClientConfigs(settings []Setting, known []clientConfig, own []string) er
 		}
 	}
 	return nil
+}
+
+func configNames(list []clientConfig) []string {
+	return xslices.Map(list, func(c clientConfig) string { return c.name })
 }
 
 func msConfig(name string, to *clock.Duration) clientConfig {
@@ -123,10 +125,7 @@ func producerConfigs(c *client.ProducerConfig) []clientConfig {
 
 func consumerConfigs(c *ConsumerConfig) []clientConfig {
 	assignors := []client.Assignor{client.Range, client.RoundRobin, client.CooperativeSticky, client.Sticky}
-	var names []string
-	for _, a := range assignors {
-		names = append(names, a.String())
-	}
+	names := xslices.Map(assignors, func(a client.Assignor) string { return a.String() })
 	k := &c.Consumer
 	return append(commonConfigs(&k.Config),
 		textConfig("group.id", &c.Group.GroupID),

@@ -16,9 +16,6 @@ func ClientSetting(key string) (producer, consumer bool) {
 
 // ClientSettings returns the names of all settings of "producer" and "consumer" actions.
 func ClientSettings() []string {
-	names := slices.Concat(loadSettings, workSettings)
-	for _, c := range slices.Concat(producerConfigs(&client.ProducerConfig{}), consumerConfigs(&ConsumerConfig{})) {
-		names = append(names, c.name)
-	}
-	return names
+	all := slices.Concat(producerConfigs(&client.ProducerConfig{}), consumerConfigs(&ConsumerConfig{}))
+	return slices.Concat(loadSettings, workSettings, configNames(all))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/climate"
 )
 
@@ -30,14 +31,7 @@ func timingFields(fs []climate.Field) []field {
 
 // printFields prints all fields, also those with default values.
 func printFields(fs []field) string {
-	var b strings.Builder
-	for i, f := range fs {
-		if i > 0 {
-			b.WriteByte(' ')
-		}
-		b.WriteString(f.name + "=" + f.value())
-	}
-	return b.String()
+	return strings.Join(xslices.Map(fs, func(f field) string { return f.name + "=" + f.value() }), " ")
 }
 
 func (f field) value() string {
@@ -63,8 +57,8 @@ func parseFields(words []string, fs []field) error {
 		if !ok {
 			return fmt.Errorf("%q is not of the form key=value", w)
 		}
-		f, ok := findField(fs, k)
-		if !ok {
+		f := xslices.Find(fs, func(f *field) bool { return f.name == k })
+		if f == nil {
 			return fmt.Errorf("unknown key %q; known are %s", k, fieldNames(fs))
 		}
 		if err := f.set(v); err != nil {
@@ -74,21 +68,8 @@ func parseFields(words []string, fs []field) error {
 	return nil
 }
 
-func findField(fs []field, name string) (field, bool) {
-	for _, f := range fs {
-		if f.name == name {
-			return f, true
-		}
-	}
-	return field{}, false
-}
-
 func fieldNames(fs []field) string {
-	names := make([]string, len(fs))
-	for i, f := range fs {
-		names[i] = f.name
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(xslices.Map(fs, func(f field) string { return f.name }), ", ")
 }
 
 func (f field) set(v string) error {

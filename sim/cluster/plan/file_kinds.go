@@ -7,6 +7,7 @@ import (
 
 	"trial/engine/kafka/plog/format"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // FileKinds are the kinds of files and directories that a disk fault can name, with the operations that brokers
@@ -38,11 +39,7 @@ func fileKinds() []faults.FileKind {
 
 // FileKindNames returns the names of FileKinds.
 func FileKindNames() []string {
-	names := make([]string, len(FileKinds))
-	for i, k := range FileKinds {
-		names[i] = k.Name
-	}
-	return names
+	return xslices.Map(FileKinds, func(k faults.FileKind) string { return k.Name })
 }
 
 // Kinds of files whose names have no suffix of their own in Kafka's formats.

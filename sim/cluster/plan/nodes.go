@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // Node describes a node that differs from the default. By default the nodes are brokers, and the
@@ -126,12 +128,7 @@ func (n *Node) Ephemeral(volume int) bool {
 	return n.Storage[volume] == Ephemeral
 }
 
-func (n *Node) zone() string {
-	if n.Zone != "" {
-		return n.Zone
-	}
-	return n.Rack
-}
+func (n *Node) zone() string { return cmp.Or(n.Zone, n.Rack) }
 
 // Zones returns the sorted names of all zones.
 func (p *Plan) Zones() []string {
@@ -308,11 +305,7 @@ func (p *Plan) BrokerNames() []string {
 
 // ClientNames returns the names of the client nodes.
 func (p *Plan) ClientNames() []string {
-	out := make([]string, len(p.Clients))
-	for i := range out {
-		out[i] = p.Clients[i].Name
-	}
-	return out
+	return xslices.Map(p.Clients, func(c Client) string { return c.Name })
 }
 
 // PartitionNames returns the partitions that triggers of the plan may name.

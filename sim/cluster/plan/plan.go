@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"trial/client/workload"
@@ -104,10 +105,7 @@ func (p *Plan) Set(key, value string) { p.Settings = SetConfig(p.Settings, key, 
 // Config returns the value of a topic config. If the topic has none, it returns the broker config
 // of the same name, or "".
 func (p *Plan) Config(t *Topic, key string) string {
-	if v := ConfigValue(t.Configs, key); v != "" {
-		return v
-	}
-	return p.Setting(key)
+	return cmp.Or(ConfigValue(t.Configs, key), p.Setting(key))
 }
 
 // ConfigValue returns the value of a config, or "" if it is not set.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // The errors that several classes of requests have.
@@ -68,10 +69,7 @@ func RefusedClasses() []HoldClass {
 // CheckRefusal returns an error if a refuse fault cannot have this class and error.
 func CheckRefusal(class, errorName string) error {
 	if retriableErrors[class] == "" {
-		var names []string
-		for _, c := range RefusedClasses() {
-			names = append(names, c.Name)
-		}
+		names := xslices.Map(RefusedClasses(), func(c HoldClass) string { return c.Name })
 		return fmt.Errorf("requests of class %s cannot be refused; possible are %s", class, strings.Join(names, ", "))
 	}
 	if list := RetriableErrors(class); errorName != faults.AnyError && !slices.Contains(list, errorName) {

@@ -2,6 +2,8 @@ package plan
 
 import (
 	"slices"
+
+	"trial/internal/xslices"
 )
 
 // RollOrder returns the order in which Strimzi's KafkaRoller restarts the nodes: first nodes that
@@ -19,9 +21,5 @@ func (p *Plan) RollOrder() []string {
 	}
 	ids := p.NodesWhere(func(int32) bool { return true })
 	slices.SortStableFunc(ids, func(a, b int32) int { return rank(a) - rank(b) })
-	out := make([]string, len(ids))
-	for i, id := range ids {
-		out[i] = NodeName(id)
-	}
-	return out
+	return xslices.Map(ids, NodeName)
 }

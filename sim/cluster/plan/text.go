@@ -155,12 +155,6 @@ func joined(lines []string) []string {
 }
 
 func (p *Plan) parseLine(key string, rest []string) (err error) {
-	one := func() (string, error) {
-		if len(rest) != 1 {
-			return "", fmt.Errorf("one value expected, not %d", len(rest))
-		}
-		return rest[0], nil
-	}
 	switch key {
 	case "net":
 		return parseFields(rest, timingFields(p.Net.Fields()))
@@ -179,10 +173,10 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "client":
 		return p.parseClient(rest)
 	}
-	v, err := one()
-	if err != nil {
-		return err
+	if len(rest) != 1 {
+		return fmt.Errorf("one value expected, not %d", len(rest))
 	}
+	v := rest[0]
 	switch key {
 	case "plan":
 		if v != strconv.Itoa(PlanVersion) {

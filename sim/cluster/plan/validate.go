@@ -47,47 +47,21 @@ func (p *Plan) Validate() error {
 	case p.Mutant != "" && !mutant.Enabled:
 		return fmt.Errorf("mutant %s: this binary contains no mutants; build it with: go build -tags mutants ./cmd/simrun", p.Mutant)
 	}
-	if err := p.Start.validate(); err != nil {
-		return err
+	checks := []func() error{ // each may rely on those before it
+		p.Start.validate, p.validateNodes, p.validateTopics, p.validateNames, p.validateClients, p.validateAccess,
+		func() error { return climate.Check(&p.Net, &p.Disk) },
+		p.validateSettings, p.validateUpdates, p.CheckActions,
+		func() error {
+			return faults.CheckAnchors(p.Faults, p.BrokerNames(), p.ClientNames(), p.PartitionNames())
+		},
+		func() error { return faults.CheckFiles(p.Faults, FileKindNames()) },
+		func() error { return faults.CheckTimers(p.Faults, TimerClassNames()) },
+		p.validateRefusals,
 	}
-	if err := p.validateNodes(); err != nil {
-		return err
-	}
-	if err := p.validateTopics(); err != nil {
-		return err
-	}
-	if err := p.validateNames(); err != nil {
-		return err
-	}
-	if err := p.validateClients(); err != nil {
-		return err
-	}
-	if err := p.validateAccess(); err != nil {
-		return err
-	}
-	if err := climate.Check(&p.Net, &p.Disk); err != nil {
-		return err
-	}
-	if err := p.validateSettings(); err != nil {
-		return err
-	}
-	if err := p.validateUpdates(); err != nil {
-		return err
-	}
-	if err := p.CheckActions(); err != nil {
-		return err
-	}
-	if err := faults.CheckAnchors(p.Faults, p.BrokerNames(), p.ClientNames(), p.PartitionNames()); err != nil {
-		return err
-	}
-	if err := faults.CheckFiles(p.Faults, FileKindNames()); err != nil {
-		return err
-	}
-	if err := faults.CheckTimers(p.Faults, TimerClassNames()); err != nil {
-		return err
-	}
-	if err := p.validateRefusals(); err != nil {
-		return err
+	for _, check := range checks {
+		if err := check(); err != nil {
+			return err
+		}
 	}
 	return faults.Check(p.Faults, p.BrokerNames(), p.ClientNames())
 }

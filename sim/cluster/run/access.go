@@ -7,6 +7,7 @@ import (
 	"trial/checks/access"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
@@ -79,14 +80,11 @@ func (r Restriction) String() string {
 // Restricted returns the clients that were denied or throttled so far.
 func (s *Stage) Restricted() []Restriction { return s.run.restrictions() }
 
-func (r *run) restrictions() (list []Restriction) {
+func (r *run) restrictions() []Restriction {
 	if r.audit == nil {
 		return nil
 	}
-	for _, c := range r.audit.Restricted() {
-		list = append(list, Restriction{c.Name, c.Errors, c.Throttled})
-	}
-	return list
+	return xslices.Map(r.audit.Restricted(), func(c audit.Client) Restriction { return Restriction{c.Name, c.Errors, c.Throttled} })
 }
 
 // restricted reports whether a client was denied or throttled after the fault phase. The rules of progress expect

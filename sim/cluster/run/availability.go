@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -64,13 +65,8 @@ func (l *availabilityLog) update(w *world.Cluster) {
 	if !l.changed(w) {
 		return
 	}
-	running := func(ids []int32) (out []int32) {
-		for _, id := range ids {
-			if w.Running(engine.NodeID(id)) {
-				out = append(out, id)
-			}
-		}
-		return out
+	running := func(ids []int32) []int32 {
+		return xslices.Filter(ids, func(id int32) bool { return w.Running(engine.NodeID(id)) })
 	}
 	voters := w.Plan.Voters()
 	up := len(running(voters))

@@ -5,9 +5,11 @@ import (
 	"strconv"
 
 	"trial/checks/liveness"
+	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -48,22 +50,15 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),
 			})
 		}
-		for _, p := range is.Skipped {
-			m.Skipped = append(m.Skipped, plan.PartitionName(p.Topic, p.Partition))
-		}
-		for _, p := range is.Omitted {
-			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
-		}
+		m.Skipped, m.Missed = xslices.Map(is.Skipped, nameOf), xslices.Map(is.Omitted, nameOf)
 		for _, p := range t.checkers.MissedAssignment(id) {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
 		name := "g" + strconv.Itoa(c.Group)
-		k := slices.IndexFunc(list, func(g liveness.Group) bool { return g.Name == name })
-		if k < 0 {
-			k = len(list)
-			list = append(list, liveness.Group{Name: name, Topics: is.Topics})
-		}
-		list[k].Members = append(list[k].Members, m)
+		g := xslices.FindOrAdd(&list, liveness.Group{Name: name, Topics: is.Topics}, func(g *liveness.Group) bool { return g.Name == name })
+		g.Members = append(g.Members, m)
 	}
 	return list
 }
+
+func nameOf(p client.TopicPartition) string { return plan.PartitionName(p.Topic, p.Partition) }

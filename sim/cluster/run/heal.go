@@ -18,12 +18,8 @@ const (
 
 // awaitRecovery ends all faults and continues the workload until all liveness rules hold.
 func (r *run) awaitRecovery() bool {
-	r.phase = "liveness phase"
 	r.heal()
-	if !r.awaitRestarts() {
-		return false
-	}
-	if r.metadataLost() {
+	if !r.awaitRestarts() || r.metadataLost() {
 		return false
 	}
 	r.FaultLog.Note(0, 0, "heal")

@@ -5,7 +5,6 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/history"
 	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
@@ -44,13 +43,7 @@ func (r *run) onLateProduce(req *kmsg.ProduceRequest) {
 	late := checks.LateRequest{Seq: r.History.Len()}
 	for _, t := range req.Topics {
 		for _, p := range t.Partitions {
-			for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: p.Records}}).Batches {
-				_ = b.Each(func(x bytes.Record) { // a truncated batch is rejected as a whole
-					if id, _, _, err := history.ParsePayload(x.Payload()); err == nil {
-						late.Records = append(late.Records, id)
-					}
-				})
-			}
+			late.Records = append(late.Records, bytes.RecordIDs(p.Records)...)
 		}
 	}
 	if late.Records != nil {

@@ -15,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -30,14 +31,10 @@ type watch struct {
 	txnsChecked bool // txnsMayHang has been computed; see groups
 	txnsMayHang bool
 	withheld    bool // groups may have waited for offsets of a transaction without a marker
-	// stuck reports whether corruption in a partition's log permanently blocks its replication.
-	stuck func(name string, leader int32, replicas []int32) bool
-	// corrupt reports whether a partition has corruption on a disk that no broker has detected yet.
-	corrupt func(name string) bool
-	open    openOperations
-	parts   []partitionWatch
-	index   map[checks.Part]int // in parts
-	last    int                 // index of the latest result of part
+	open        openOperations
+	parts       []partitionWatch
+	index       map[checks.Part]int // in parts
+	last        int                 // index of the latest result of part
 	// blocked is the latest time at which a client waited for the metadata of a deleted topic; see noteBlocked.
 	blocked map[int32]clock.Instant
 	audit   *audit.Audit   // nil if the plan has no users, ACLs or quotas
@@ -59,13 +56,9 @@ type partitionWatch struct {
 
 // sent records a send after the fault phase.
 func (p *partitionWatch) sent(client int32, at clock.Instant) {
-	i := slices.IndexFunc(p.producers, func(c liveness.Producer) bool { return c.Client == client })
-	if i < 0 {
-		i = len(p.producers)
-		p.producers = append(p.producers, liveness.Producer{Client: client, Since: at})
-	}
-	p.producers[i].LastSend = at
-	p.producers[i].Open++
+	c := xslices.FindOrAdd(&p.producers, liveness.Producer{Client: client, Since: at}, func(c *liveness.Producer) bool { return c.Client == client })
+	c.LastSend = at
+	c.Open++
 }
 
 // answered records the result of a send. A send that began in the fault phase counts only if it
@@ -81,12 +74,6 @@ func (p *partitionWatch) answered(client int32, at clock.Instant, sinceHealing, 
 	if ok {
 		p.producers[i].LastProduce = at
 	}
-}
-
-func newWatch(w *world.Cluster, checkers *panel.Panel) watch {
-	return watch{w: w, index: map[checks.Part]int{}, checkers: checkers, failed: map[int32]bool{}, stuck: func(name string, leader int32, replicas []int32) bool {
-		return checkers.Stuck(name, leader, replicas, w.Disks())
-	}, corrupt: func(name string) bool { return checkers.HasDamage(name, w.Disks()) }}
 }
 
 func (t *watch) part(id history.TopicID, partition int32) *partitionWatch {
@@ -191,7 +178,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		epoch := int64(-1)
 		if b := t.w.Broker(k); b != nil {
 			bv := b.View()
-			n.Controller, n.ControllerEpoch, n.MetadataOffset = bv.ControllerID, bv.ControllerEpoch, bv.MetadataOffset
+			n.Controller, n.ControllerEpoch = bv.ControllerID, bv.ControllerEpoch
 			n.Active = bv.ControllerID == k
 			epoch, replicas[k] = bv.Epoch, bv.Partitions
 		}
@@ -218,14 +205,14 @@ func (t *watch) view(idle bool) *liveness.View {
 			}
 			unwell := e.hw != e.leo || len(p.ISR) < len(p.Replicas)
 			// The first view after the detection also sets corruptAt: the final read may detect corruption, and there are no views during it.
-			latent := !unwell && t.corrupt(name)
+			latent := !unwell && t.checkers.HasDamage(name, t.w.Disks())
 			if latent || c.latent {
 				c.corruptAt = v.At
 			}
 			c.latent = latent
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
-				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.stuck(name, p.Leader, p.Replicas), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
+				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.checkers.Stuck(name, p.Leader, p.Replicas, t.w.Disks()), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:    slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})

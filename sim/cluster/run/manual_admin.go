@@ -79,10 +79,7 @@ func (a *Admin) CreateTopic(t plan.Topic) *Asked {
 }
 
 func (a *Admin) createTopic(t plan.Topic, c checks.Topic) *Asked {
-	spec := client.TopicSpec{Name: t.Name, Partitions: t.Partitions, Replicas: int16(t.Replicas)}
-	for _, c := range t.Configs {
-		spec.Configs = append(spec.Configs, client.ConfigChange{Name: c.Key, Value: c.Value})
-	}
+	spec := t.Spec()
 	a.s.createdTopics = append(a.s.createdTopics, c)
 	return a.ask("create "+t.Name, func(c *client.Admin, done func(client.AdminReply)) { c.CreateTopic(spec, done) })
 }

@@ -9,6 +9,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -234,18 +235,11 @@ func (l *groupProgram) replace() {
 func (l *groupProgram) add(e history.Event) { l.g.node.Record(l.h.Now(), e) }
 
 func (l *groupProgram) find(topic string, partition int32) *groupPart {
-	i := slices.IndexFunc(l.parts, func(p groupPart) bool { return p.Topic == topic && p.Partition == partition })
-	if i < 0 {
-		return nil
-	}
-	return &l.parts[i]
+	return xslices.Find(l.parts, func(p *groupPart) bool { return p.Topic == topic && p.Partition == partition })
 }
 
-func (l *groupProgram) names() (list []client.TopicPartition) {
-	for i := range l.parts {
-		list = append(list, l.parts[i].TopicPartition)
-	}
-	return list
+func (l *groupProgram) names() []client.TopicPartition {
+	return xslices.Map(l.parts, func(p groupPart) client.TopicPartition { return p.TopicPartition })
 }
 
 // onGroupError ends the membership after an error that the client cannot handle, such as FENCED_INSTANCE_ID.

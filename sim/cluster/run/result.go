@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -98,7 +99,7 @@ func (r *Result) Shows(row string) bool {
 
 // Reached reports whether the run reached a probe.
 func (r *Result) Reached(probe string) bool {
-	return slices.ContainsFunc(r.Probes, func(p Probe) bool { return p.Name == probe && p.Hits > 0 })
+	return r.Probe(probe) > 0
 }
 
 // Failed reports whether the verdict is anything but pass.
@@ -108,9 +109,7 @@ func (r *Result) Failed() bool { return r.Verdict != Pass }
 func (r *Result) Rules() []string {
 	rules := []string{}
 	for _, v := range r.Violations {
-		if !slices.Contains(rules, v.Rule) {
-			rules = append(rules, v.Rule)
-		}
+		rules = xslices.AppendNew(rules, v.Rule)
 	}
 	return rules
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -104,7 +105,6 @@ type run struct {
 	watch        watch
 	avail        availabilityLog
 	inj          *faults.Injector
-	phase        string
 	lateRequests []checks.LateRequest
 
 	writtenBackAt clock.Instant // see writeBack
@@ -169,7 +169,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	cfg := p.CheckerConfig()
 	cfg.FirstAlone = cfg.FirstAlone && len(o.guests) == 0 // external clients do not wait for the first response
 	cfg.Later, cfg.EpochMs = o.createdTopic, cmp.Or(o.epochMs, sim.DefaultEpochMs)
-	r := &run{o: o, panel: panel.New(cfg), phase: "safety phase"}
+	r := &run{o: o, panel: panel.New(cfg)}
 	hooks := world.Hooks{
 		OnFact: r.onFact, OnLent: r.onLentFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
@@ -200,7 +200,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	} else {
 		r.BeforeRename = r.beforeRename
 	}
-	r.watch = newWatch(r.Cluster, r.panel)
+	r.watch = watch{w: r.Cluster, checkers: r.panel, index: map[checks.Part]int{}, failed: map[int32]bool{}}
 	r.startAudit()
 	return r
 }
@@ -397,7 +397,7 @@ func (r *run) overLimit() bool {
 
 // drain stops the producers and waits until the cluster is idle.
 func (r *run) drain() bool {
-	r.phase, r.Draining = "convergence phase", true
+	r.Draining = true
 	for i, c := range r.Plan.Clients {
 		if c.Role != workload.Consumer {
 			r.World.Stop(world.FirstClientID + engine.NodeID(i))
@@ -433,17 +433,11 @@ func (r *run) observeUntilSettled(idle bool) bool {
 // records.
 func (r *run) converged() bool {
 	images := r.images()
-	for _, im := range images {
-		if im.Offset+2 < images[0].Offset || images[0].Offset+2 < im.Offset {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(images, func(im panel.Image) bool { return im.Offset+2 < images[0].Offset || images[0].Offset+2 < im.Offset })
 }
 
 // finalRead reads all partitions from start to end.
 func (r *run) finalRead() bool {
-	r.phase = "final dump"
 	if len(r.Guests) > 0 && len(r.Plan.Clients) == 0 {
 		return true // see addFinalLog
 	}

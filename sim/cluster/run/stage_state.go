@@ -8,6 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -37,7 +38,7 @@ func (s *Stage) Topics() []TopicState {
 			state.Configs = append(state.Configs, plan.Setting{Key: c.Name, Value: c.Value})
 		}
 		for _, p := range t.Partitions {
-			ps := PartitionState{LeaderEpoch: p.LeaderEpoch, Replicas: s.names(p.Replicas), ISR: s.names(p.ISR)}
+			ps := PartitionState{LeaderEpoch: p.LeaderEpoch, Replicas: xslices.Map(p.Replicas, plan.NodeName), ISR: xslices.Map(p.ISR, plan.NodeName)}
 			if p.Leader >= 0 {
 				ps.Leader = s.run.NodeName(engine.NodeID(p.Leader))
 			}
@@ -77,12 +78,7 @@ func (s *Stage) Paused(node string) bool { return s.targets().Paused(node) }
 
 // Closed reports whether a client has ended because of a "close" action.
 func (s *Stage) Closed(client string) bool {
-	for _, c := range s.run.ManualClients {
-		if c.Name == client {
-			return c.Closed
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.run.ManualClients, func(c *world.ManualClient) bool { return c.Name == client && c.Closed })
 }
 
 // NodeName returns the name of a node.

@@ -1,26 +1,21 @@
 package run
 
 import (
+	"slices"
 	"strings"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // Leader returns the leader of a partition. If running brokers disagree, the newest leader epoch
 // counts. ok is false if there is no leader.
 func (s *Stage) Leader(topic string, partition int32) (node string, ok bool) {
-	id, epoch := int32(-1), int32(-1)
-	s.eachReplica(topic, partition, func(broker int32, r *view.Replica) {
-		if r.Leading && r.LeaderEpoch > epoch {
-			id, epoch = broker, r.LeaderEpoch
-		}
-	})
-	if id < 0 {
-		return "", false
-	}
-	return s.run.NodeName(engine.NodeID(id)), true
+	return s.targets().Resolve(faults.Leader, plan.PartitionName(topic, partition))
 }
 
 // ISR returns the in-sync replicas of a partition in the newest committed metadata, or nil if the
@@ -30,7 +25,7 @@ func (s *Stage) ISR(topic string, partition int32) []string {
 	if p == nil {
 		return nil
 	}
-	return s.names(p.ISR)
+	return xslices.Map(p.ISR, plan.NodeName)
 }
 
 // Replicas returns the replicas of a partition, or nil if it does not exist.
@@ -39,7 +34,7 @@ func (s *Stage) Replicas(topic string, partition int32) []string {
 	if p == nil {
 		return nil
 	}
-	return s.names(p.Replicas)
+	return xslices.Map(p.Replicas, plan.NodeName)
 }
 
 // Partitions returns the number of partitions of a topic, or 0 if it does not exist.
@@ -51,18 +46,10 @@ func (s *Stage) Partitions(topic string) int32 {
 	return int32(len(t.Partitions))
 }
 
-func (s *Stage) names(ids []int32) []string {
-	var out []string
-	for _, id := range ids {
-		out = append(out, s.run.NodeName(engine.NodeID(id)))
-	}
-	return out
-}
-
 // Ends returns the high watermark and the log end offset of a broker's replica.
 func (s *Stage) Ends(node, topic string, partition int32) (hw, leo int64, ok bool) {
-	s.eachReplica(topic, partition, func(broker int32, r *view.Replica) {
-		if s.run.NodeName(engine.NodeID(broker)) == node && r.Phase == "online" {
+	s.run.Replicas(func(broker int32, r *view.Replica) {
+		if r.Topic == topic && r.Partition == partition && s.run.NodeName(engine.NodeID(broker)) == node && r.Phase == "online" {
 			hw, leo, ok = r.HW, r.LEO, true
 		}
 	})
@@ -72,26 +59,14 @@ func (s *Stage) Ends(node, topic string, partition int32) (hw, leo int64, ok boo
 // Written returns the number of records in the topics that are not internal: the sum of the log end
 // offsets of all partitions.
 func (s *Stage) Written() (sum int64) {
-	type partition struct {
-		topic string
-		index int32
-	}
-	ends := map[partition]int64{}
+	ends := map[partitionName]int64{}
 	s.run.Replicas(func(_ int32, r *view.Replica) {
-		if p := (partition{r.Topic, r.Partition}); !strings.HasPrefix(r.Topic, "__") && r.LEO > ends[p] {
+		if p := (partitionName{r.Topic, r.Partition}); !strings.HasPrefix(r.Topic, "__") && r.LEO > ends[p] {
 			sum += r.LEO - ends[p]
 			ends[p] = r.LEO
 		}
 	})
 	return sum
-}
-
-func (s *Stage) eachReplica(topic string, partition int32, f func(broker int32, r *view.Replica)) {
-	s.run.Replicas(func(node int32, r *view.Replica) {
-		if r.Topic == topic && r.Partition == partition {
-			f(node, r)
-		}
-	})
 }
 
 // Controller returns the active controller. If running brokers disagree, the newest quorum epoch
@@ -129,10 +104,8 @@ func (s *Stage) Ready() bool {
 		return false
 	}
 	im := r.NewestImage()
-	for _, k := range r.Plan.Hosts() {
-		if !r.Serves(im, k) {
-			return false
-		}
+	if slices.ContainsFunc(r.Plan.Hosts(), func(k int32) bool { return !r.Serves(im, k) }) {
+		return false
 	}
 	for _, t := range im.Topics() {
 		for i, p := range t.Partitions {

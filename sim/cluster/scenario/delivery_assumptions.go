@@ -3,6 +3,7 @@ package scenario
 import (
 	"slices"
 
+	"trial/internal/xslices"
 	"trial/sim/assume"
 )
 
@@ -16,9 +17,7 @@ func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
 	}
 	var promises []string
 	for _, c := range cases {
-		if !slices.Contains(promises, c.Promise) {
-			promises = append(promises, c.Promise)
-		}
+		promises = xslices.AppendNew(promises, c.Promise)
 	}
 	for _, a := range []assume.Assumption{
 		{ID: "outputs", Affects: []string{"exactly-once"}, Text: "The outputs are records in Kafka, and their readers have isolation.level=read_committed. " +

@@ -2,13 +2,13 @@ package scenario
 
 import (
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -82,12 +82,8 @@ func roomForNames(p *plan.Plan) int {
 	room := math.MaxInt32
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Worker && c.Protocol == client.ConsumerProtocol {
-			records := recordsOfGroup
-			for k := range p.Clients {
-				if o := &p.Clients[k]; o.Role == workload.Worker && o.Group == c.Group {
-					records += recordsOfMember
-				}
-			}
+			members := xslices.Count(p.Clients, func(o plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group })
+			records := recordsOfGroup + members*recordsOfMember
 			room = min(room, int(min(p.SettingOr("internal.segment.bytes", 1<<20), 1<<20))/records-otherBytes)
 		}
 	}
@@ -134,11 +130,7 @@ func longNames(n, size int) (names []string) {
 // namedParts returns the keys of plan.Names that the clients of a plan have: groups (g), transactional ids
 // (x), group instance ids (i) or roles ("").
 func namedParts(p *plan.Plan, kind string) (keys []string) {
-	add := func(key string) {
-		if !slices.Contains(keys, key) {
-			keys = append(keys, key)
-		}
-	}
+	add := func(key string) { keys = xslices.AppendNew(keys, key) }
 	for i := range p.Clients {
 		switch c := &p.Clients[i]; {
 		case kind == "g" && c.Group > 0:

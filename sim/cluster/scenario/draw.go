@@ -45,9 +45,7 @@ func clientClasses() []string {
 // Draw generates a plan from a seed. Each part of the plan has a named random stream of its own, so
 // a new choice in one part does not change the others.
 func Draw(seed uint64, o Options) (plan.Plan, error) {
-	if o.Scenario == "" {
-		o.Scenario = plan.Mixed
-	}
+	o.Scenario = cmp.Or(o.Scenario, plan.Mixed)
 	sc, ok := FindScenario(o.Scenario)
 	if !ok {
 		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())

@@ -1,8 +1,11 @@
 package scenario
 
 import (
+	"slices"
+
 	"trial/engine/kafka/control/configs"
 	"trial/internal/mutant"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -39,27 +42,13 @@ func (q *Quarry) Counts(rule string) bool {
 	if len(q.Rules)+len(q.Added) == 0 {
 		return true
 	}
-	for _, r := range q.Rules {
-		if r == rule {
-			return true
-		}
-	}
-	for _, a := range q.Added {
-		if a.Rule == rule {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(q.Rules, rule) || slices.ContainsFunc(q.Added, func(a AddedRule) bool { return a.Rule == rule })
 }
 
 // FindQuarry returns the mutant with an id.
 func FindQuarry(id string) (*Quarry, bool) {
-	for i := range Quarries {
-		if Quarries[i].ID == id {
-			return &Quarries[i], true
-		}
-	}
-	return nil, false
+	q := xslices.Find(Quarries, func(q *Quarry) bool { return q.ID == id })
+	return q, q != nil
 }
 
 // Quarries lists the mutants in the order of the catalogue.

@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -74,20 +75,12 @@ var Scenarios = []Scenario{
 
 // FindScenario finds a scenario by name.
 func FindScenario(name string) (*Scenario, bool) {
-	for i := range Scenarios {
-		if Scenarios[i].Name == name {
-			return &Scenarios[i], true
-		}
-	}
-	return nil, false
+	s := xslices.Find(Scenarios, func(s *Scenario) bool { return s.Name == name })
+	return s, s != nil
 }
 
 func scenarioNames() string {
-	names := make([]string, len(Scenarios))
-	for i, s := range Scenarios {
-		names[i] = s.Name
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(xslices.Map(Scenarios, func(s Scenario) string { return s.Name }), ", ")
 }
 
 func producers(p *plan.Plan, f func(*plan.Client)) {

@@ -37,18 +37,16 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 		}
 	}
 	b.w.refreshCorruptLogs()
-	damaged := false
 	for _, h := range b.w.corruptLogs {
 		if h.node != id {
 			return false, b.w.NodeName(h.node) + " has corrupt data in " + h.dir + " that is not repaired yet"
 		}
-		damaged = true
 	}
 	loses := a.Loses()
 	if a == faults.Replace { // the process stops cleanly or is killed, so only ephemeral volumes are lost
 		loses = slices.Contains(b.w.Plan.Node(int32(id)).Storage, plan.Ephemeral)
 	}
-	if loses || a.Damages() || damaged && a.Downs() {
+	if loses || a.Damages() || len(b.w.corruptLogs) > 0 && a.Downs() {
 		if ok, why := b.mayLose(id); !ok {
 			return false, why
 		}

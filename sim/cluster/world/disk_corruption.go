@@ -9,6 +9,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // filePosition is a byte position in a log file of a broker.
@@ -104,9 +105,7 @@ func (t Target) reportCorruption(id engine.NodeID, files []checks.FileLoss) {
 		f := &files[i]
 		f.After, _ = t.Volume(id, engine.VolumeID(f.Volume)).ReadFile(f.Path)
 		dir, _, _ := bytes.SplitPath(f.Path)
-		if h := (corruptLog{id, dir}); !slices.Contains(t.corruptLogs, h) {
-			t.corruptLogs = append(t.corruptLogs, h)
-		}
+		t.corruptLogs = xslices.AppendNew(t.corruptLogs, corruptLog{id, dir})
 		t.MetadataCorrupted = t.MetadataCorrupted || dir == bytes.MetadataDir
 	}
 	e := t.FaultLog.event(checks.Corrupt, id, 0, "corruption")

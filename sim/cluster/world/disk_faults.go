@@ -1,6 +1,8 @@
 package world
 
 import (
+	"slices"
+
 	"trial/engine"
 	"trial/faults"
 )
@@ -27,12 +29,7 @@ func (w *Cluster) disk(id engine.NodeID, v engine.VolumeID) *diskState {
 
 // broken reports whether a broker has a broken disk that is not replaced yet.
 func (w *Cluster) broken(id engine.NodeID) bool {
-	for i := range w.disks[id-1] {
-		if w.disks[id-1][i].broken {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.disks[id-1], func(d diskState) bool { return d.broken })
 }
 
 // NumVolumes returns the number of disks of a node.

@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim"
 )
 
@@ -38,14 +39,6 @@ func (w *Cluster) AddGuest(g Guest) engine.NodeID {
 // round. Then records have no payload by which checkers identify them.
 func (w *Cluster) SharesTopics() bool { return len(w.Guests) > 0 }
 
-func (w *Cluster) guestSpecs() []sim.NodeSpec {
-	var specs []sim.NodeSpec
-	for i := range w.Guests {
-		specs = append(specs, w.guestSpec(i))
-	}
-	return specs
-}
-
 func (w *Cluster) guestSpec(i int) sim.NodeSpec {
 	program := w.Guests[i].Program
 	return sim.NodeSpec{ID: GuestID(i), Factory: func() engine.Program { return program }}
@@ -53,15 +46,6 @@ func (w *Cluster) guestSpec(i int) sim.NodeSpec {
 
 // GuestID returns the node of the i-th guest.
 func GuestID(i int) engine.NodeID { return firstGuestID + engine.NodeID(i) }
-
-func (w *Cluster) guest(name string) (engine.NodeID, bool) {
-	for i := range w.Guests {
-		if w.Guests[i].Name == name {
-			return GuestID(i), true
-		}
-	}
-	return 0, false
-}
 
 var _ faults.Services = Target{}
 
@@ -86,11 +70,7 @@ func (w *Cluster) guestProcess(id engine.NodeID) GuestProcess {
 }
 
 func (w *Cluster) guestNames() []string {
-	var names []string
-	for i := range w.Guests {
-		names = append(names, w.Guests[i].Name)
-	}
-	return names
+	return xslices.Map(w.Guests, func(g Guest) string { return g.Name })
 }
 
 // At calls f at a given time, between two events. It also stores the time for NextFault.

@@ -7,6 +7,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 // corruptLog is a log of a broker with corrupted bytes that are not repaired yet.
@@ -22,12 +23,9 @@ func (w *Cluster) mayCorrupt(s *filePosition, size int64) (why string) {
 	if err != nil {
 		return err.Error()
 	}
-	var hit []bytes.Batch
-	for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: file}}).Batches {
-		if int64(b.Pos) < s.pos+size && s.pos < int64(b.Pos+b.Len) {
-			hit = append(hit, b)
-		}
-	}
+	hit := xslices.Filter(bytes.DecodeLog([]bytes.Segment{{Data: file}}).Batches, func(b bytes.Batch) bool {
+		return int64(b.Pos) < s.pos+size && s.pos < int64(b.Pos+b.Len)
+	})
 	if len(hit) == 0 {
 		return s.String() + " is not part of a complete batch"
 	}

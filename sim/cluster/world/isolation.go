@@ -6,6 +6,7 @@ import (
 	"trial/checks/liveness"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 )
 
 // isolation records the voters that link faults separate from a majority of the voters, and the start
@@ -24,10 +25,7 @@ func newIsolation(w *Cluster) isolation {
 		i.nodes = w.Plan.NodesWhere(func(int32) bool { return true })
 		i.votersOf = make([][]int32, len(i.nodes))
 	}
-	i.since, i.partly = make([]clock.Instant, len(i.nodes)), make([]bool, len(i.nodes))
-	for k := range i.since {
-		i.since[k] = clock.Never
-	}
+	i.since, i.partly = slices.Repeat([]clock.Instant{clock.Never}, len(i.nodes)), make([]bool, len(i.nodes))
 	return i
 }
 
@@ -50,12 +48,10 @@ func (i *isolation) voters(k int) []int32 {
 // refresh checks all links again. It is called after a change of a link.
 func (i *isolation) refresh() {
 	for k, id := range i.nodes {
-		voters, heard := i.voters(k), 0
-		for _, from := range voters {
-			if from == id || !i.w.devices.Blocked(engine.NodeID(from), engine.NodeID(id)) {
-				heard++
-			}
-		}
+		voters := i.voters(k)
+		heard := xslices.Count(voters, func(from int32) bool {
+			return from == id || !i.w.devices.Blocked(engine.NodeID(from), engine.NodeID(id))
+		})
 		i.partly[k] = heard > 1
 		if isolated := len(voters) > 0 && 2*heard <= len(voters); !isolated {
 			i.since[k] = clock.Never

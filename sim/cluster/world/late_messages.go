@@ -9,6 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 )
@@ -93,10 +94,7 @@ func (t Target) Capture(nodes []string, class string, first func(from, to string
 	if !ok {
 		return nil, false
 	}
-	ids := make([]engine.NodeID, len(nodes))
-	for i, n := range nodes {
-		ids[i] = t.NodeID(n)
-	}
+	ids := xslices.Map(nodes, t.NodeID)
 	m := &capturedMessages{t: t, class: class}
 	m.capture = t.CaptureFrames(func(f sim.Frame) bool {
 		if !c.has(&f) || !slices.Contains(ids, f.From) || f.To == SetupID || f.To == DumpID { // those nodes work for the run itself

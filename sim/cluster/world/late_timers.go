@@ -4,6 +4,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 	"trial/sim/inject"
 )
 
@@ -52,14 +53,7 @@ func (h *TriggerEvents) watchTimer(e faults.Event) (stop func()) {
 	if e.What != faults.TimerFiring {
 		return func() {}
 	}
-	i := 0
-	for i < len(h.timers) && h.timers[i].event != e {
-		i++
-	}
-	if i == len(h.timers) {
-		h.timers = append(h.timers, &watchedTimer{event: e})
-	}
-	x := h.timers[i]
+	x := *xslices.FindOrAdd(&h.timers, &watchedTimer{event: e}, func(x **watchedTimer) bool { return (*x).event == e })
 	if x.users++; x.users == 1 {
 		x.stop = h.w.devices.OnTimer(e.Of, e.Timer, func(bool) clock.Duration { return 0 }, func() { h.Add(e) })
 	}

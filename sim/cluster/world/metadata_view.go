@@ -11,7 +11,6 @@ import (
 // registeredPartition is a partition in the newest committed metadata.
 type registeredPartition struct {
 	name     string
-	leader   int32
 	replicas []int32
 	isr      []int32
 	mayLead  []int32 // ISR and ELR: replicas with all committed records
@@ -42,7 +41,7 @@ func (w *Cluster) registered() []registeredPartition {
 				mayLead = p.LastKnownELR // the controller can elect the last known leader
 			}
 			out = append(out, registeredPartition{
-				name: t.Name + "-" + strconv.Itoa(i), leader: p.Leader, replicas: p.Replicas, isr: p.ISR, mayLead: mayLead,
+				name: t.Name + "-" + strconv.Itoa(i), replicas: p.Replicas, isr: p.ISR, mayLead: mayLead,
 			})
 		}
 	}
@@ -66,11 +65,9 @@ func (w *Cluster) refreshLossy() {
 		if w.Plan.IsBroker(id) && !w.Serves(im, id) {
 			continue
 		}
-		back := true
-		for _, p := range parts {
-			back = back && (!slices.Contains(p.replicas, id) || slices.Contains(p.isr, id))
-		}
-		w.lossy[i] = !back
+		w.lossy[i] = slices.ContainsFunc(parts, func(p registeredPartition) bool {
+			return slices.Contains(p.replicas, id) && !slices.Contains(p.isr, id)
+		})
 	}
 }
 

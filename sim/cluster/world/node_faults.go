@@ -41,14 +41,14 @@ func (t Target) Resolve(role, of string) (string, bool) {
 	if role == faults.Controller {
 		return t.ActiveController()
 	}
-	leader, isr := t.leader(of)
+	leader, replica := t.leader(of)
 	if leader < 0 {
 		return "", false
 	}
 	if role == faults.Leader {
 		return t.NodeName(engine.NodeID(leader)), true
 	}
-	for _, id := range isr {
+	for _, id := range replica.ISR {
 		if id != leader {
 			return t.NodeName(engine.NodeID(id)), true
 		}
@@ -69,17 +69,17 @@ func (t Target) ActiveController() (string, bool) {
 	return t.NodeName(engine.NodeID(id)), id >= 0
 }
 
-// leader returns the leader and the ISR of a partition such as t-0. The leader is -1 if there is
-// none.
-func (w *Cluster) leader(of string) (int32, []int32) {
+// leader returns the newest leader of a partition such as t-0, and its replica. Without a leader, the id and the high
+// watermark are -1.
+func (w *Cluster) leader(of string) (int32, view.Replica) {
 	topic, partition := plan.SplitPartition(of)
-	id, epoch, isr := int32(-1), int32(-1), []int32(nil)
+	id, newest := int32(-1), view.Replica{LeaderEpoch: -1, HW: -1}
 	w.Replicas(func(node int32, r *view.Replica) {
-		if r.Topic == topic && r.Partition == partition && r.Leading && r.LeaderEpoch > epoch {
-			id, epoch, isr = node, r.LeaderEpoch, r.ISR
+		if r.Topic == topic && r.Partition == partition && r.Leading && r.LeaderEpoch > newest.LeaderEpoch {
+			id, newest = node, *r
 		}
 	})
-	return id, isr
+	return id, newest
 }
 
 // Replicas calls f for every replica of every running broker.

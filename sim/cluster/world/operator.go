@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -171,12 +172,7 @@ func (o *Operator) replaceLeaving(im *image.Image, p *image.Partition) []int32 {
 			}
 			return 0
 		}
-		var free []int32
-		for _, id := range o.w.Plan.Hosts() {
-			if stays(id) && !slices.Contains(to, id) && im.Broker(id).Active() {
-				free = append(free, id)
-			}
-		}
+		free := xslices.Filter(o.w.Plan.Hosts(), func(id int32) bool { return stays(id) && !slices.Contains(to, id) && im.Broker(id).Active() })
 		if len(free) == 0 {
 			return nil
 		}

@@ -94,12 +94,10 @@ func (t Target) Spare(node string, queue []string) bool {
 
 func (t Target) mayRestartVoter(id int32, queue []string) bool {
 	voters := t.Plan.Voters()
-	if active, ok := t.ActiveController(); ok && active == t.NodeName(engine.NodeID(id)) {
-		for _, n := range queue {
-			if n != active && t.Plan.IsVoter(int32(t.NodeID(n))) {
-				return false
-			}
-		}
+	active, ok := t.ActiveController()
+	otherVoter := func(n string) bool { return n != active && t.Plan.IsVoter(int32(t.NodeID(n))) }
+	if ok && active == t.NodeName(engine.NodeID(id)) && slices.ContainsFunc(queue, otherVoter) {
+		return false
 	}
 	if len(voters) == 1 {
 		return true
@@ -141,12 +139,7 @@ func (w *Cluster) MayBeOffline(p *image.Partition) bool {
 	if p.Leader >= 0 || !slices.ContainsFunc(p.Replicas, w.wasEmptied) {
 		return false
 	}
-	for _, id := range slices.Concat(p.ISR, p.ELR) {
-		if !w.wasEmptied(id) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(slices.Concat(p.ISR, p.ELR), func(id int32) bool { return !w.wasEmptied(id) })
 }
 
 func (w *Cluster) wasEmptied(id int32) bool { return int(id) <= len(w.Emptied) && w.Emptied[id-1] }

@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks"
-	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
@@ -24,7 +23,6 @@ type Setup struct {
 	w         *Cluster
 	topics    []plan.Topic
 	bootstrap []string
-	history   *history.History
 	longest   clock.Duration // the longest timeout of the clients in the plan, or 0
 
 	h        engine.Host
@@ -94,11 +92,9 @@ func (s *Setup) next() {
 		s.next()
 		return
 	}
-	op := s.history.NewOp()
-	why := "create " + t.Name
-	s.history.Add(history.Event{At: s.h.Now(), Client: int32(s.h.Node()), Kind: history.AdminInvoked, Op: op, Why: why})
+	record := s.w.recorded(s.h, "create "+t.Name, func(bool) {})
 	s.admin.CreateTopic(t.Spec(), func(r client.AdminReply) {
-		s.history.Add(history.Event{At: s.h.Now(), Client: int32(s.h.Node()), Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: why})
+		record(r)
 		if r.Err == nil || r.Code == kerr.TopicAlreadyExists.Code { // then an earlier response was lost
 			s.done, s.refused, s.refusals = s.done+1, nil, 0
 			s.next()

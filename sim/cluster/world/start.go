@@ -7,6 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/internal/record"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -68,12 +69,8 @@ func (w *Cluster) bootstrapRecords(epochMs int64) []byte {
 }
 
 // startTopics are the topics that exist when the cluster starts.
-func (w *Cluster) startTopics() (list []plan.Topic) {
-	for _, t := range w.Plan.Topics {
-		if t.From == 0 {
-			list = append(list, t)
-		}
-	}
+func (w *Cluster) startTopics() []plan.Topic {
+	list := xslices.Filter(w.Plan.Topics, func(t plan.Topic) bool { return t.From == 0 })
 	if w.Plan.Transacts() {
 		list = append(list, w.Plan.InternalTopics()...)
 	}

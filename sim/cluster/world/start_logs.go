@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -27,12 +28,7 @@ type startRecord struct {
 // with a high generation or epoch, and producers with a high epoch.
 func (w *Cluster) startRecords(epochMs int64) (list []startRecord) {
 	names := w.Plan.NameMap()
-	name := func(s string) string {
-		if n := names[s]; n != "" {
-			return n
-		}
-		return s
-	}
+	name := func(s string) string { return cmp.Or(names[s], s) }
 	seen := map[string]bool{}
 	for i := range w.Plan.Clients {
 		c := &w.Plan.Clients[i]

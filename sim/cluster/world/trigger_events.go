@@ -8,6 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -39,7 +40,8 @@ func (t Target) Holds(e faults.Event) bool {
 		n, ok := t.ActiveController()
 		return ok && n == e.On
 	case faults.HWReaches:
-		return t.highWatermark(e.Of) >= e.To
+		_, replica := t.leader(e.Of)
+		return replica.HW >= e.To
 	}
 	p := t.Committed.partition(plan.SplitPartition(e.Of))
 	if p == nil {
@@ -49,19 +51,6 @@ func (t Target) Holds(e faults.Event) bool {
 		return p.Leader < 0
 	}
 	return e.What == faults.ISRIs && t.Triggers.members(p.ISR) == e.Set
-}
-
-// highWatermark returns the high watermark of a partition at its newest leader, or -1 without a
-// leader.
-func (w *Cluster) highWatermark(of string) int64 {
-	topic, partition := plan.SplitPartition(of)
-	hw, epoch := int64(-1), int32(-1)
-	w.Replicas(func(_ int32, r *view.Replica) {
-		if r.Topic == topic && r.Partition == partition && r.Leading && r.LeaderEpoch > epoch {
-			hw, epoch = r.HW, r.LeaderEpoch
-		}
-	})
-	return hw
 }
 
 // Watch calls f for each event e; see faults.Watcher.
@@ -119,11 +108,7 @@ func (h *TriggerEvents) notify() {
 }
 
 func (h *TriggerEvents) members(ids []int32) string {
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		names[i] = h.w.NodeName(engine.NodeID(id))
-	}
-	return faults.Members(names)
+	return faults.Members(xslices.Map(ids, plan.NodeName))
 }
 
 // OnFact converts a fact of a broker into trigger events.

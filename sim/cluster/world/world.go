@@ -17,6 +17,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/inject"
@@ -118,10 +119,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.isolation = newIsolation(w)
 	w.flipChoices = engine.NewStream(p.Seed, "world/flips")
 	w.corruptionChoices = engine.NewStream(p.Seed, "world/disks")
-	var bootstrap []string
-	for _, id := range p.Hosts() {
-		bootstrap = append(bootstrap, brokerAddr(id))
-	}
+	bootstrap := xslices.Map(p.Hosts(), brokerAddr)
 	w.Workload = &workload.Run{History: w.History, Bootstrap: bootstrap, Mutant: p.Mutant, Controller: func(id int32) (string, uint16) { return plan.NodeName(id), 9093 }}
 	w.Workload.Names = p.NameMap()
 	w.describeUsers()
@@ -189,9 +187,11 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			ID: FirstClientID + engine.NodeID(i), Factory: func() engine.Program { return workload.New(w.Workload, cfg) },
 		})
 	}
-	specs = append(specs, w.guestSpecs()...)
+	for i := range w.Guests {
+		specs = append(specs, w.guestSpec(i))
+	}
 	w.Operator = &Operator{w: w}
-	w.Setup = &Setup{w: w, longest: p.CheckerConfig().Timeouts.LongestClient, topics: p.Topics, bootstrap: bootstrap, history: w.History, operator: w.Operator}
+	w.Setup = &Setup{w: w, longest: p.CheckerConfig().Timeouts.LongestClient, topics: p.Topics, bootstrap: bootstrap, operator: w.Operator}
 	specs = append(specs, sim.NodeSpec{ID: SetupID, Factory: func() engine.Program { return w.Setup }})
 	dump := workload.Default(workload.Dumper)
 	dump.RequestMs = 5000
@@ -229,11 +229,7 @@ func (w *Cluster) withFormattedDisk(cfg kafka.Config) kafka.Config {
 			return cfg
 		}
 	}
-	cfg.BootstrapServers = nil
-	for _, v := range cfg.Voters {
-		cfg.BootstrapServers = append(cfg.BootstrapServers, v.Addr)
-	}
-	cfg.Voters = nil
+	cfg.BootstrapServers, cfg.Voters = xslices.Map(cfg.Voters, func(v kafka.Voter) string { return v.Addr }), nil
 	return cfg
 }
 
@@ -273,8 +269,8 @@ func (w *Cluster) NodeID(name string) engine.NodeID {
 			return h.ID
 		}
 	}
-	if id, ok := w.guest(name); ok {
-		return id
+	if i := slices.IndexFunc(w.Guests, func(g Guest) bool { return g.Name == name }); i >= 0 {
+		return GuestID(i)
 	}
 	panic("cluster: no node is called " + name) // Validate has checked the names
 }

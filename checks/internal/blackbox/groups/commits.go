@@ -14,7 +14,6 @@ type commit struct {
 	inv, comp int64 // comp is the event of the acknowledgement, open if there was none, -1 if the commit had no effect
 	sent      int64 // event at which the client sent the offset; before inv in a transaction
 	offset    int64
-	plain     bool
 	unsettled bool // see history.WhyUnsettled
 	again     bool // a repeated attempt may take effect at any later time
 }
@@ -70,7 +69,7 @@ func (c *checker) onCommit(e *history.Event) {
 	}
 	if e.Kind == history.CommitInvoked {
 		a.at = int32(len(s.commits))
-		s.commits = append(s.commits, commit{inv: e.Seq, comp: open, sent: e.Seq, offset: e.Offset, plain: true, unsettled: e.Why == history.WhyUnsettled})
+		s.commits = append(s.commits, commit{inv: e.Seq, comp: open, sent: e.Seq, offset: e.Offset, unsettled: e.Why == history.WhyUnsettled})
 		s.otherCommits = s.otherCommits || !a.member
 	} else {
 		s.txnal = true

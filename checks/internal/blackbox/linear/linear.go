@@ -87,7 +87,6 @@ type Partitions struct {
 	byID      []table.Table[int64, int32]
 	events    *history.History
 	queries   map[int64]list
-	stale     int64 // number of ignored responses to offset queries
 	scratch   scratch
 	positions table.Table[int64, positions] // of the partition that is being checked
 }
@@ -290,12 +289,7 @@ func (m *Partitions) addDeleted(p *part) {
 }
 
 func (m *Partitions) removed(p *part, offset int64) bool {
-	for i := range p.ends {
-		if offset >= p.ends[i].Offset {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(e checks.EraEnd) bool { return offset >= e.Offset })
 }
 
 // restores reports whether a record of the final log may have been lost and then restored: its leader epoch is older than

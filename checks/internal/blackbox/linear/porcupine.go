@@ -35,9 +35,7 @@ type SearchResult struct {
 // trace hash is complete, because porcupine starts goroutines. It has no timeout; the number of model
 // steps limits its work.
 func (m *Partitions) Search(o Options) *SearchResult {
-	if o.MaxOps == 0 {
-		o.MaxOps = 1000
-	}
+	o.MaxOps = cmp.Or(o.MaxOps, 1000)
 	op := &SearchResult{}
 	rule := op.Findings.Rule("P1")
 	windows := 0
@@ -263,10 +261,7 @@ func (m *Partitions) merge(d dense, queries bool) {
 // completes at the latest when an operation at a later position completed. This follows from the order, and it keeps
 // the number of open operations in the search small.
 func (m *Partitions) produces(d dense, f func(timed)) {
-	bound := make([]int64, len(d.order)+1) // earliest completion of an operation that needs this many records
-	for i := range bound {
-		bound[i] = inf
-	}
+	bound := slices.Repeat([]int64{inf}, len(d.order)+1) // earliest completion of an operation that needs this many records
 	for _, o := range m.scratch.others.All() {
 		at := o.index
 		if o.kind == deliver {

@@ -1,6 +1,11 @@
 package linear
 
-import "trial/checks/history"
+import (
+	"slices"
+
+	"trial/checks"
+	"trial/checks/history"
+)
 
 // dropStale removes responses to offset queries that cannot be compared: responses from a deposed
 // leader, with an unknown leader epoch, or from an ended era.
@@ -8,17 +13,10 @@ import "trial/checks/history"
 // A response with epoch e is from a deposed leader if a later epoch was observed before the query was
 // sent: in an acknowledgement, a delivery or another response.
 func (m *Partitions) dropStale() {
-	any := false
-	for i := range m.parts {
-		any = any || len(m.parts[i].lists) > 0
-	}
-	if !any {
+	if !slices.ContainsFunc(m.parts, func(p part) bool { return len(p.lists) > 0 }) {
 		return
 	}
-	highest := make([]int32, len(m.parts))
-	for i := range highest {
-		highest[i] = -1
-	}
+	highest := slices.Repeat([]int32{-1}, len(m.parts))
 	at := map[int64]int32{}         // event of the invocation -> highest epoch observed before it
 	partitions := map[int64]int32{} // event of the invocation or of the response -> partition
 	responses := map[int64]int32{}  // event of the response -> its epoch
@@ -34,15 +32,9 @@ func (m *Partitions) dropStale() {
 	for i := range m.parts {
 		p := &m.parts[i]
 		single := p.singleEpoch()
-		kept := p.lists[:0]
-		for _, l := range p.lists {
-			if l.epoch < 0 && !single || l.epoch >= 0 && l.epoch < at[l.inv] || p.endedBy(l) {
-				m.stale++
-				continue
-			}
-			kept = append(kept, l)
-		}
-		p.lists = kept
+		p.lists = slices.DeleteFunc(p.lists, func(l list) bool {
+			return l.epoch < 0 && !single || l.epoch >= 0 && l.epoch < at[l.inv] || p.endedBy(l)
+		})
 	}
 }
 
@@ -101,10 +93,7 @@ func (p *part) singleEpoch() bool {
 // endedBy reports whether a response belongs to an era that has ended, and may differ from the final log.
 // After the first era end, an unclean election may restore an older log.
 func (p *part) endedBy(l list) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; l.epoch < c.Epoch && (l.value > c.Offset || l.epoch >= p.ends[0].Epoch) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c checks.EraEnd) bool {
+		return l.epoch < c.Epoch && (l.value > c.Offset || l.epoch >= p.ends[0].Epoch)
+	})
 }

@@ -34,10 +34,7 @@ type Result struct {
 
 // Stats counts the operations and records that were checked.
 type Stats struct {
-	Sends, Acked, Refused, Unknown int64
-	Delivered, Dumped              int64
-	Partitions, DumpedPartitions   int64
-	Stale                          int64 // responses of deposed leaders, which are not compared
+	Sends, Acked, Delivered int64
 }
 
 type class uint8
@@ -249,7 +246,6 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 		c.parts = append(c.parts, part{
 			KnownPartition: c.a.Partitions[key], key: key, name: c.a.Name(key), topic: t.Topic, removed: t.Removed, maxAcked: -1, weakMax: -1,
 		})
-		c.res.Stats.Partitions++
 		for k := range c.parts[:i] {
 			if p, o := &c.parts[i], &c.parts[k]; o.name == p.name {
 				if p.keys = o.keys; p.keys == nil { // a record that was sent to the old topic may be in the new one (case R)

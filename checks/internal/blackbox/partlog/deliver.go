@@ -1,6 +1,8 @@
 package partlog
 
 import (
+	"slices"
+
 	"trial/checks/history"
 	"trial/clock"
 )
@@ -239,12 +241,9 @@ func resetName(why string) string {
 
 // fromEndedEra reports whether an event shows a record of an era that has ended.
 func (p *part) fromEndedEra(e *history.Event) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; e.Offset >= c.Offset && e.LeaderEpoch >= 0 && e.LeaderEpoch < c.Epoch && e.Seq >= c.seen {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c end) bool {
+		return e.Offset >= c.Offset && e.LeaderEpoch >= 0 && e.LeaderEpoch < c.Epoch && e.Seq >= c.seen
+	})
 }
 
 // detectEnd detects an era end by a record that contradicts an earlier observation at its offset. The

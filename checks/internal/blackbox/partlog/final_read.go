@@ -54,8 +54,6 @@ func (c *checker) onDumpEnd(e *history.Event) {
 	}
 	p := &c.parts[c.part(e.Topic, e.Partition)]
 	if e.Why == "" {
-		c.res.Stats.DumpedPartitions++
-		c.res.Stats.Dumped += p.cur.Len()
 		p.dump, p.dumpEnd, p.hasDump, p.dumpSeq = p.cur, e.Offset, true, p.curSeq
 		if p.cur.Len() == 0 {
 			p.dumpSeq = e.Seq
@@ -301,12 +299,7 @@ func (c *checker) finishGaps(p *part) {
 // inEnded reports whether an era ended after a gap was seen, and the loss may have changed offsets in
 // the gap.
 func (p *part) inEnded(g *gap) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; g.to > c.Offset && g.seq <= c.seen {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c end) bool { return g.to > c.Offset && g.seq <= c.seen })
 }
 
 // finishLogGaps checks that the final log has no gap, unless the topic is compacted or transactional.

@@ -146,11 +146,7 @@ func (c *checker) comparable(p *part, q *query) bool {
 	if q.epoch < 0 && p.changes() == 0 {
 		q.epoch = 0 // the partition had one leader epoch only, so all responses can be compared
 	}
-	if q.epoch < 0 || p.quorumLostData(q.responseSeq) {
-		c.res.Stats.Stale++
-		return false
-	}
-	return true
+	return q.epoch >= 0 && !p.quorumLostData(q.responseSeq)
 }
 
 // onFetched checks L11 on a fetch response. The second pass checks the high watermark.
@@ -189,12 +185,7 @@ func (p *part) quorumLostData(seq int64) bool {
 
 // endedBy reports whether a response may belong to an era that has ended.
 func (p *part) endedBy(q *query) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; q.value > c.Offset && (q.epoch < c.Epoch || q.responseSeq < c.seen) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c end) bool { return q.value > c.Offset && (q.epoch < c.Epoch || q.responseSeq < c.seen) })
 }
 
 func isolation(committed bool) int {

@@ -55,14 +55,12 @@ func (c *checker) onDone(e *history.Event) {
 		c.onAck(e, o)
 	case history.Fail:
 		o.class = failed
-		c.res.Stats.Refused++
 		c.r.l5.Evaluated++
 		if o.first >= 0 {
 			c.failedRead(o, e.Seq)
 		}
 	default:
 		o.class = info
-		c.res.Stats.Unknown++
 	}
 }
 
@@ -99,12 +97,7 @@ func (c *checker) onAck(e *history.Event, o *op) {
 // deposed reports whether a leader of that epoch had a log whose records at the offset were removed by
 // an era end.
 func (p *part) deposed(offset int64, epoch int32) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; epoch >= 0 && epoch < c.Epoch && c.Covers(offset) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c end) bool { return epoch >= 0 && epoch < c.Epoch && c.Covers(offset) })
 }
 
 // observeWeak stores the offset of an acknowledgement that does not guarantee it.
@@ -186,24 +179,16 @@ func (p *part) stateLost(o *op) bool {
 	if p.StateExpired {
 		return true
 	}
-	for i := range p.ends {
-		if o.inv < p.ends[i].seen {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(e end) bool { return o.inv < e.seen })
 }
 
 // arrivedLate reports whether a request with the record reached a broker after the client had closed the
 // connection and sent the record again. A broker that was suspended may have appended the record after
 // it had rejected the retry (case H).
 func (c *checker) arrivedLate(o *op) bool {
-	for _, l := range c.a.Late {
-		if o.attempts > 1 && l.Seq > o.retried && slices.Contains(l.Records, o.id) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.a.Late, func(l checks.LateRequest) bool {
+		return o.attempts > 1 && l.Seq > o.retried && slices.Contains(l.Records, o.id)
+	})
 }
 
 // evicted reports whether the broker had removed the first copy from its recent batches when it
@@ -263,12 +248,7 @@ func (p *part) slot(offset int64) *slot {
 
 // ambiguous reports whether an acknowledgement at the offset may be from before or after an era end.
 func (p *part) ambiguous(offset, inv, seq int64) bool {
-	for i := range p.ends {
-		if c := &p.ends[i]; offset >= c.Offset && seq >= c.FromSeq && inv < c.seen {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.ends, func(c end) bool { return offset >= c.Offset && seq >= c.FromSeq && inv < c.seen })
 }
 
 // clamp lowers floor to the last offset that is certain to have survived all era ends up to event seq.

@@ -58,7 +58,7 @@ func (l *Tracker) Stuck(dir string, leader int32, replicas []int32, d checks.Dis
 		last = max(last, lastHidden(&h, d, leader, dir))
 	}
 	return last >= 0 && !slices.ContainsFunc(replicas, func(n int32) bool {
-		return n != leader && end(bytes.DecodeLog(bytes.Segments(d, n, dir)).Batches) > last
+		return n != leader && end(batches(d, n, dir)) > last
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // QuorumDataLoss describes committed metadata that the quorum may have lost (case M). A majority of the
@@ -74,11 +75,7 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	if !f.findLast(whole) {
 		return
 	}
-	for _, n := range voters {
-		if !find(bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir)).Batches, &f.last) {
-			f.Lacks++
-		}
-	}
+	f.Lacks = xslices.Count(voters, func(n int32) bool { return !find(batches(d, n, bytes.MetadataDir), &f.last) })
 	if f.Lacks <= len(voters)/2 {
 		return
 	}
@@ -148,12 +145,7 @@ func (f *QuorumDataLoss) majorityReplaced(logs [][]bytes.Batch) bool {
 				break
 			}
 			has := func(o []bytes.Batch) bool { return find(o, b) }
-			copies := 1
-			for _, o := range logs[i+1:] {
-				if has(o) {
-					copies++
-				}
-			}
+			copies := 1 + xslices.Count(logs[i+1:], has)
 			if copies > len(logs)/2 && !slices.ContainsFunc(f.logs, has) {
 				return true
 			}
@@ -168,10 +160,7 @@ func (l *Tracker) checkNewRecords(d checks.Disk) {
 	if len(l.quorumLosses) == 0 || l.quorumLosses[len(l.quorumLosses)-1].replaced {
 		return
 	}
-	var logs [][]bytes.Batch
-	for _, n := range l.voters(d) {
-		logs = append(logs, bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir)).Batches)
-	}
+	logs := xslices.Map(l.voters(d), func(n int32) []bytes.Batch { return batches(d, n, bytes.MetadataDir) })
 	for i := range l.quorumLosses {
 		f := &l.quorumLosses[i]
 		f.replaced = f.replaced || f.majorityReplaced(logs)
@@ -195,12 +184,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 	voters := l.voters(d)
 	for i := range l.quorumLosses {
 		f := &l.quorumLosses[i]
-		f.without = nil
-		for _, n := range voters {
-			if !f.in(bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir)).Batches) {
-				f.without = append(f.without, n)
-			}
-		}
+		f.without = xslices.Filter(voters, func(n int32) bool { return !f.in(batches(d, n, bytes.MetadataDir)) })
 		if f.replaced || len(f.without) > len(voters)/2 {
 			return f
 		}
@@ -219,7 +203,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 func clash(d checks.Disk, voters []int32) bool {
 	var logs [][]bytes.Batch
 	for _, n := range voters {
-		log := bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir)).Batches
+		log := batches(d, n, bytes.MetadataDir)
 		for _, other := range logs {
 			for i := range log {
 				b := &log[i]
@@ -258,16 +242,6 @@ func (b *Losses) addQuorumLoss(f *QuorumDataLoss, past []Partition) {
 	}
 }
 
-// mayBeUnreadable reports whether one of the cases of Unreadable applies to any partition.
-func (l *Tracker) mayBeUnreadable(b *Losses) bool {
-	for i := range b.Metadata.Partitions {
-		if p := &b.Metadata.Partitions[i]; p.Last().stranded() || l.emptied[p.Name()] {
-			return true
-		}
-	}
-	return b.QuorumDataLoss != nil
-}
-
 // readAtEnd returns the partitions with a complete final read.
 func readAtEnd(h *history.History) map[checks.Part]bool {
 	read := map[checks.Part]bool{}
@@ -284,68 +258,42 @@ func readAtEnd(h *history.History) map[checks.Part]bool {
 // beyond the end of every replica's log after a volume was emptied (case W). Others still exist, in
 // partitions that have no replica that may lead (case U).
 func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []checks.Allowed {
-	if !l.mayBeUnreadable(b) {
+	unreadable := func(p Partition) bool { return p.Last().stranded() || l.emptied[p.Name()] }
+	if b.QuorumDataLoss == nil && !slices.ContainsFunc(b.Metadata.Partitions, unreadable) {
 		return nil
 	}
-	sent, read := map[int64]int32{}, readAtEnd(h)
-	type tally struct {
-		key  checks.Part
-		acks []int64
-	}
-	var parts []tally
-	index := map[checks.Part]int{}
+	read, sent := readAtEnd(h), map[int64]checks.Part{}
+	acks := map[checks.Part][]int64{} // offsets
 	for e := range h.All() {
-		key := checks.Part{Topic: e.Topic, Partition: e.Partition}
-		switch {
+		switch key := (checks.Part{Topic: e.Topic, Partition: e.Partition}); {
 		case e.Kind == history.SendInvoked && e.Acks == -1 && !read[key]:
-			if _, found := index[key]; !found {
-				index[key] = len(parts)
-				parts = append(parts, tally{key: key})
-			}
-			sent[e.Op] = int32(index[key])
+			sent[e.Op] = key
 		case e.Kind == history.SendDone && e.Outcome == history.OK:
-			if k, ours := sent[e.Op]; ours {
-				parts[k].acks = append(parts[k].acks, e.Offset)
+			if key, ours := sent[e.Op]; ours {
+				acks[key] = append(acks[key], e.Offset)
 			}
 		}
 	}
-	var gone, empty, stranded checks.Allowed
-	for i := range parts {
-		t := &parts[i]
-		p := b.Metadata.Partition(t.key)
-		switch {
-		case len(t.acks) == 0:
+	gone := checks.Allowed{What: "lost", Case: "M"}
+	empty := checks.Allowed{What: "lost", Case: "W", Sentence: "partitions without a leader lost their last copies when volumes were emptied"}
+	stranded := checks.Allowed{What: "unavailable", Case: "U"}
+	stranded.Sentence = "the partition gets a leader only by an unclean election: min.insync.replicas changed while it had no leader, and this removed its eligible leader replicas and its last known leader"
+	for key, offsets := range acks { // unordered: it only counts
+		switch p := b.Metadata.Partition(key); {
 		case p == nil && b.QuorumDataLoss != nil:
-			gone.Count += int64(len(t.acks))
+			gone.Count += int64(len(offsets))
+			gone.Sentence = "the cluster has lost the metadata of its topics: " + b.QuorumDataLoss.String()
 		case p != nil && p.Last().stranded():
-			stranded.Count += int64(len(t.acks))
+			stranded.Count += int64(len(offsets))
 		case p != nil && l.emptied[p.Name()]:
 			longest := int64(0)
 			for _, n := range p.Last().Replicas {
-				longest = max(longest, end(bytes.DecodeLog(bytes.Segments(d, n, p.Name())).Batches))
+				longest = max(longest, end(batches(d, n, p.Name())))
 			}
-			for _, o := range t.acks {
-				if o >= longest {
-					empty.Count++
-				}
-			}
+			empty.Count += int64(len(xslices.Filter(offsets, func(o int64) bool { return o >= longest })))
 		}
 	}
-	var out []checks.Allowed
-	if gone.Count > 0 {
-		gone.What, gone.Case, gone.Sentence = "lost", "M", "the cluster has lost the metadata of its topics: "+b.QuorumDataLoss.String()
-		out = append(out, gone)
-	}
-	if empty.Count > 0 {
-		empty.What, empty.Case, empty.Sentence = "lost", "W", "partitions without a leader lost their last copies when volumes were emptied"
-		out = append(out, empty)
-	}
-	if stranded.Count > 0 {
-		stranded.What, stranded.Case = "unavailable", "U"
-		stranded.Sentence = "the partition gets a leader only by an unclean election: min.insync.replicas changed while it had no leader, and this removed its eligible leader replicas and its last known leader"
-		out = append(out, stranded)
-	}
-	return out
+	return xslices.Filter([]checks.Allowed{gone, empty, stranded}, func(a checks.Allowed) bool { return a.Count > 0 })
 }
 
 // stranded reports whether a partition has no leader, and can get one only by an unclean election.

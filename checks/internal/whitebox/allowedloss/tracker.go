@@ -100,3 +100,8 @@ func end(log []bytes.Batch) int64 {
 	}
 	return 0
 }
+
+// batches returns the batches of a log on the disks of a node.
+func batches(d checks.Disk, node int32, dir string) []bytes.Batch {
+	return bytes.DecodeLog(bytes.Segments(d, node, dir)).Batches
+}

@@ -14,7 +14,7 @@ func (l *Tracker) voters(d checks.Disk) []int32 {
 	epoch, end := int32(-1), int64(-1)
 	var said []int32
 	for _, n := range l.cfg.Brokers {
-		log := bytes.DecodeLog(bytes.Segments(d, n, bytes.MetadataDir)).Batches
+		log := batches(d, n, bytes.MetadataDir)
 		if len(log) == 0 {
 			continue
 		}

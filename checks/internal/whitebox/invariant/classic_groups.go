@@ -101,10 +101,8 @@ func (c *Checker) onGroupAssigned(n int, f *view.GroupAssigned) {
 	g := c.groupOn(n, f.Group)
 	g.kip848 = g.kip848 || f.Assigns // a member with the KIP-848 protocol has joined an empty group
 	known := g.epoch == f.LeaderEpoch && g.generation == f.Generation && !g.kip848
-	g.reads = nil
 	for i := range f.Members {
 		m := &f.Members[i]
-		g.reads = append(g.reads, m.Assigned...)
 		if !known {
 			continue
 		}

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -93,7 +94,7 @@ func (p *partition) joins(broker, partitionEpoch int32) bool {
 // the record is new to the checker.
 func (c *Checker) sameRecord(n int, p *partition, f *view.PartitionRegistered) bool {
 	h := hashRegistration(f)
-	i, found := slices.BinarySearchFunc(p.regs, f.Offset, func(a applied, o int64) int { return cmp64(a.offset, o) })
+	i, found := slices.BinarySearchFunc(p.regs, f.Offset, func(a applied, o int64) int { return cmp.Compare(a.offset, o) })
 	c.r.w15.Evaluated++
 	if found {
 		if a := p.regs[i]; a.hash != h {

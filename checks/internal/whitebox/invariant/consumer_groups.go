@@ -7,6 +7,7 @@ import (
 	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // consumerGroup is the state of a consumer group (KIP-848) after all committed records.
@@ -38,9 +39,7 @@ func (c *Checker) onGroupRecords(p *partition, s *content) {
 	for i := range s.assign {
 		r := &s.assign[i]
 		c.applyConsumerGroup(p, r)
-		if !slices.Contains(changed, r.Group) {
-			changed = append(changed, r.Group)
-		}
+		changed = xslices.AppendNew(changed, r.Group)
 	}
 	for _, id := range changed {
 		if g := p.consumerGroups[id]; g != nil {

@@ -7,6 +7,7 @@ import (
 
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // epochView is the leader epoch cache of a replica, as its broker reported it, for a log that
@@ -19,10 +20,7 @@ type epochView struct {
 
 // showEpochs prints the entries of a leader epoch cache.
 func showEpochs(list []view.EpochStart) string {
-	s := make([]string, 0, len(list))
-	for _, e := range list {
-		s = append(s, fmt.Sprintf("epoch %d from offset %d", e.Epoch, e.Start))
-	}
+	s := xslices.Map(list, func(e view.EpochStart) string { return fmt.Sprintf("epoch %d from offset %d", e.Epoch, e.Start) })
 	return "[" + strings.Join(s, ", ") + "]"
 }
 

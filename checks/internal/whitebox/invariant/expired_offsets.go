@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"trial/checks"
@@ -117,7 +118,7 @@ func (c *Checker) subscriber(n int, log *groupsOf, r *bytes.GroupRecord, k offse
 	if members == nil {
 		return ""
 	}
-	for _, id := range names(members.members) { // a member that owns partitions of the topic subscribes to it
+	for _, id := range slices.Sorted(maps.Keys(members.members)) { // a member that owns partitions of the topic subscribes to it
 		if has := members.current[id]; has != nil && slices.ContainsFunc(has.Has, func(o bytes.OwnedPartition) bool { return o.Topic == r.TopicID }) {
 			return id
 		}

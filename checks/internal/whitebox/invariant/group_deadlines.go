@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 )
 
 // groupTimes are the times from which the timeouts of groups count.
@@ -72,12 +73,9 @@ func (c *Checker) onMemberSeen(n int, f *view.GroupMemberSeen) {
 
 // phaseOn returns the state of a classic group in the running process of a node; nil if it is unknown.
 func (c *Checker) phaseOn(n int, group string) *groupPhase {
-	for i := range c.groupTimes.phases {
-		if p := &c.groupTimes.phases[i]; p.node == n && p.group == group && p.incarnation == c.nodes[n].incarnation {
-			return p
-		}
-	}
-	return nil
+	return xslices.Find(c.groupTimes.phases, func(p *groupPhase) bool {
+		return p.node == n && p.group == group && p.incarnation == c.nodes[n].incarnation
+	})
 }
 
 func (c *Checker) onPhase(n int, f *view.GroupPhaseChanged) {
@@ -112,7 +110,7 @@ func (c *Checker) checkGroupDeadlines() {
 // may wait for a response, and then sends no heartbeats.
 func (c *Checker) checkSessions(p *partition) {
 	by := &p.coordinator
-	for _, group := range names(p.generations) {
+	for _, group := range slices.Sorted(maps.Keys(p.generations)) {
 		r, g := p.generations[group], c.groupOn(by.node, group)
 		if phase := c.phaseOn(by.node, group); phase == nil || phase.name != phaseStable || g.epoch != by.epoch || g.generation != r.Generation {
 			continue
@@ -126,8 +124,8 @@ func (c *Checker) checkSessions(p *partition) {
 	if p.reps[by.node].end != p.trueHW || c.nodes[by.node].writesSlowly(c.now) {
 		return // the removal of a member may be in progress
 	}
-	for _, group := range names(p.consumerGroups) {
-		for _, id := range names(p.consumerGroups[group].sessions) {
+	for _, group := range slices.Sorted(maps.Keys(p.consumerGroups)) {
+		for _, id := range slices.Sorted(maps.Keys(p.consumerGroups[group].sessions)) {
 			c.checkSession(p, group, id, 0)
 		}
 	}

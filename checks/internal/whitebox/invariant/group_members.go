@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // groupState is a group as its coordinator on one node reports it.
@@ -14,8 +15,7 @@ type groupState struct {
 	epoch      int32 // leader epoch of the coordinator's partition
 	generation int32
 	members    []string
-	kip848     bool      // consumer group (KIP-848): each member has its own epoch
-	reads      []view.TP // partitions assigned in the current generation; nil before the assignment
+	kip848     bool // consumer group (KIP-848): each member has its own epoch
 	membership
 
 	since  clock.Instant // since: when the coordinator loaded the group; loaded: its members at that time
@@ -23,12 +23,7 @@ type groupState struct {
 }
 
 func (c *Checker) groupOn(n int, id string) *groupState {
-	i := slices.IndexFunc(c.groups, func(g groupState) bool { return g.node == n && g.id == id })
-	if i < 0 {
-		i = len(c.groups)
-		c.groups = append(c.groups, groupState{node: n, id: id, epoch: -1})
-	}
-	return &c.groups[i]
+	return xslices.FindOrAdd(&c.groups, groupState{node: n, id: id, epoch: -1}, func(g *groupState) bool { return g.node == n && g.id == id })
 }
 
 // onFormed stores a new generation, and checks G8 if the group is a classic one.
@@ -42,10 +37,7 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 	if !f.Assigns {
 		c.joined(n, g, f)
 	}
-	for i := range f.Members {
-		g.members = append(g.members, f.Members[i].ID)
-		g.reads = append(g.reads, f.Members[i].Assigned...)
-	}
+	g.members = xslices.Map(f.Members, func(m view.GroupMember) string { return m.ID })
 	if f.Loaded && (f.Assigns || !assigned) { // otherwise the group was converted from a consumer group, and later facts may still refer to that
 		g.since, g.loaded = c.now, slices.Clone(g.members)
 	}

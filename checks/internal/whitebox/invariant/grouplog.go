@@ -281,10 +281,10 @@ func groupsDiffer(want *groupsOf, got []view.GroupState) (group, why string) {
 		}
 		delete(want.groups, g.ID)
 	}
-	for _, id := range names(want.groups) {
+	for _, id := range slices.Sorted(maps.Keys(want.groups)) {
 		return id, fmt.Sprintf("does not have group %q, whose generation %d is in its log at offset %d", id, want.groups[id].Generation, want.groups[id].RecordAt)
 	}
-	for _, id := range names(want.consumerGroups) {
+	for _, id := range slices.Sorted(maps.Keys(want.consumerGroups)) {
 		return id, fmt.Sprintf("does not have group %q, whose epoch %d is in its log", id, want.consumerGroups[id].group)
 	}
 	return "", ""
@@ -306,7 +306,7 @@ func epochsDiffer(want *epochs, got *view.GroupState) string {
 	if want == nil {
 		return fmt.Sprintf("has loaded epoch %d of group %q, but its log does not have the group", got.Generation, got.ID)
 	}
-	ids := names(want.members)
+	ids := slices.Sorted(maps.Keys(want.members))
 	same := want.group == got.Generation && slices.Equal(ids, got.Members)
 	for i := 0; same && i < len(ids); i++ {
 		same = want.members[ids[i]] == got.Epochs[i]

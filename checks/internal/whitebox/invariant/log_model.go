@@ -201,15 +201,6 @@ func search(batches *knownBatches, offset int64) int {
 	return low
 }
 
-func cmp64(a, b int64) int {
-	if a < b {
-		return -1
-	} else if a > b {
-		return 1
-	}
-	return 0
-}
-
 // origin returns the origin of a batch; nil if it is unknown.
 func (l *logModel) origin(b view.Batch) *knownBatch {
 	e := l.epochLog(b.LeaderEpoch)

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"trial/checks"
@@ -42,11 +43,7 @@ func (q *quorum) loseDisk(n int) {
 	}
 	*v = voter{epoch: -1, voteEpoch: -1, vote: -1, hadDurably: v.hadDurably}
 	r.synced, r.pending, r.damage = 0, 0, noDamage
-	for k := range q.votes { // unordered: each entry is checked alone
-		if k.node == n {
-			delete(q.votes, k)
-		}
-	}
+	maps.DeleteFunc(q.votes, func(k ballot, _ vote) bool { return k.node == n })
 }
 
 // durableEnd is the synced end of a metadata log on a disk that is lost.

@@ -6,6 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // onAppended checks an appended batch: W1 (a leader epoch and an offset identify one batch), W7
@@ -162,12 +163,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 }
 
 func (c *Checker) broker(id int32) *node {
-	for i := range c.nodes {
-		if c.nodes[i].id == id {
-			return &c.nodes[i]
-		}
-	}
-	return nil
+	return xslices.Find(c.nodes, func(n *node) bool { return n.id == id })
 }
 
 func (c *Checker) onFollower(n int, f *view.BecameFollower) {

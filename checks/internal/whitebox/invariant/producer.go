@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"trial/checks/bytes"
@@ -156,7 +157,7 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	}
 	var unseen []int64
 	if seen < len(m.byID) {
-		unseen = sorted(m.byID)
+		unseen = slices.Sorted(maps.Keys(m.byID))
 	}
 	for _, id := range unseen {
 		if !p.expired[id] && !slices.ContainsFunc(f.Producers, func(g view.Producer) bool { return g.ID == id }) {
@@ -177,15 +178,6 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 func (r *replica) copyLacks(known, left []view.ProducerSpan) bool {
 	gone := len(known) - len(left)
 	return gone > 0 && known[gone-1].Base < r.copied && slices.Equal(known[gone:], left)
-}
-
-func sorted(m map[int64]*producer) []int64 {
-	ids := make([]int64, 0, len(m))
-	for id := range m { // unordered: sorted below
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids
 }
 
 // reportedState returns the producer state that the engine has reported.

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"slices"
 	"strings"
 
 	"trial/checks"
@@ -148,12 +149,7 @@ func (c *Checker) checkDurable(n int, p *partition, from int64) {
 
 // hitsMetadata reports whether a fault removed or changed files of the metadata log.
 func hitsMetadata(e *checks.FaultEvent) bool {
-	for i := range e.Lost {
-		if strings.HasPrefix(e.Lost[i].Path, bytes.MetadataDir+"/") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(e.Lost, func(f checks.FileLoss) bool { return strings.HasPrefix(f.Path, bytes.MetadataDir+"/") })
 }
 
 // removeLost removes from a replica's reference log what a power failure has removed.

@@ -3,6 +3,7 @@ package invariant
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"trial/checks"
@@ -77,7 +78,7 @@ func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []b
 		m.note(b, &o.producer, o.content)
 	}
 	c.r.w27.Evaluated++
-	for _, id := range sorted(m.byID) {
+	for _, id := range slices.Sorted(maps.Keys(m.byID)) {
 		want := m.byID[id]
 		last := view.ProducerSpan{LastSeq: -1, Base: -1, Last: -1}
 		if want.n > 0 {

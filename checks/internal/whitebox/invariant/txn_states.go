@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -310,19 +311,10 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 		}
 		delete(want, got.ID)
 	}
-	for _, id := range names(want) {
+	for _, id := range slices.Sorted(maps.Keys(want)) {
 		fail(id, "no state, but its log has (%s)", showTxn(want[id]))
 		return
 	}
-}
-
-func names[V any](m map[string]V) []string {
-	ids := make([]string, 0, len(m))
-	for id := range m { // unordered: sorted below
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids
 }
 
 func txnOf(v *view.Txn) bytes.TxnState {

@@ -12,6 +12,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 )
 
 // upkeep is the state for the deadlines of periodic work: preferred leaders, retention and compaction.
@@ -299,12 +300,8 @@ func (c *Checker) checkCompaction(n int, p *partition, w *logWork, from clock.In
 	if !c.overdueSince(&w.dirty, percent > int64(100*least)+10, n, timers.LogCleaner, from, limit) {
 		return
 	}
-	all, segments := c.disk.Files(c.id(n)), clock.Duration(0)
-	for _, f := range all {
-		if strings.HasSuffix(f.Path, ".log") {
-			segments++
-		}
-	}
+	all := c.disk.Files(c.id(n))
+	segments := clock.Duration(xslices.Count(all, func(f checks.FileRef) bool { return strings.HasSuffix(f.Path, ".log") }))
 	if c.now.Sub(w.dirty) <= segments*segmentTime {
 		return
 	}

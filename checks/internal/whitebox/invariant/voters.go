@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // voterSet is a batch of the metadata log that sets the voters (KIP-853).
@@ -74,13 +75,10 @@ func (c *Checker) checkVoterChange(n int, r *replica, f *view.QuorumAppended) {
 	if was == nil {
 		return
 	}
-	missing := func(from, in []view.Voter) (count int) {
-		for _, v := range from {
-			if !slices.ContainsFunc(in, func(o view.Voter) bool { return o.ID == v.ID }) {
-				count++
-			}
-		}
-		return count
+	missing := func(from, in []view.Voter) int {
+		return xslices.Count(from, func(v view.Voter) bool {
+			return !slices.ContainsFunc(in, func(o view.Voter) bool { return o.ID == v.ID })
+		})
 	}
 	c.r.w14.Evaluated++
 	changes, why := missing(was.voters, f.Voters)+missing(f.Voters, was.voters), ""

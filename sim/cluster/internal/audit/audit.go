@@ -29,7 +29,7 @@ type Audit struct {
 	conns   map[connKey]*conn
 	pairs   wiretap.Pairs[connKey, *exchange]
 	topics  map[[16]byte]string
-	clients []*Client
+	clients []Client
 }
 
 type connKey struct {

@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
+	"trial/internal/xslices"
 )
 
 // Client is a client that brokers have denied or throttled.
@@ -19,32 +20,22 @@ type Client struct {
 }
 
 // Restricted returns the clients that were denied or throttled, in the order in which that first happened.
-func (a *Audit) Restricted() (list []Client) {
-	for _, c := range a.clients {
-		list = append(list, *c)
-	}
-	return list
-}
+func (a *Audit) Restricted() []Client { return slices.Clone(a.clients) }
 
 // RestrictedAfter reports whether a client was denied after an instant, or throttled beyond it.
 func (a *Audit) RestrictedAfter(node engine.NodeID, at clock.Instant) bool {
-	return slices.ContainsFunc(a.clients, func(c *Client) bool { return c.node == node && c.until >= at })
+	return slices.ContainsFunc(a.clients, func(c Client) bool { return c.node == node && c.until >= at })
 }
 
 func (x *exchange) restrict(until clock.Instant) *Client {
-	i := slices.IndexFunc(x.a.clients, func(c *Client) bool { return c.node == x.client })
-	if i < 0 {
-		i, x.a.clients = len(x.a.clients), append(x.a.clients, &Client{Name: x.Client, node: x.client})
-	}
-	c := x.a.clients[i]
+	c := xslices.FindOrAdd(&x.a.clients, Client{Name: x.Client, node: x.client}, func(c *Client) bool { return c.node == x.client })
 	c.until = max(c.until, until)
 	return c
 }
 
 func (x *exchange) deny(code int16) {
-	if c, name := x.restrict(x.now), wire.ErrorName(code); !slices.Contains(c.Errors, name) {
-		c.Errors = append(c.Errors, name)
-	}
+	c := x.restrict(x.now)
+	c.Errors = xslices.AppendNew(c.Errors, wire.ErrorName(code))
 }
 
 func (x *exchange) throttle(d clock.Duration) { x.restrict(x.now.Add(d)).Throttled += d }
