@@ -7,6 +7,7 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -81,12 +82,8 @@ func (x *snapshot) addGroups() {
 	x.Groups = []Group{}
 	p := x.w.stage.Plan()
 	for _, m := range x.w.stage.MemberStates() {
-		i := slices.IndexFunc(x.Groups, func(g Group) bool { return g.Name == m.Group })
-		if i < 0 {
-			i = len(x.Groups)
-			x.Groups = append(x.Groups, Group{Name: m.Group, Protocol: m.Protocol.String(), Members: []Member{}, Positions: []Position{}})
-		}
-		x.addMember(&x.Groups[i], &m, &p)
+		fresh := Group{Name: m.Group, Protocol: m.Protocol.String(), Members: []Member{}, Positions: []Position{}}
+		x.addMember(xslices.FindOrAdd(&x.Groups, fresh, func(g *Group) bool { return g.Name == m.Group }), &m, &p)
 	}
 	for i := range x.Groups {
 		x.settle(&x.Groups[i])
@@ -94,7 +91,7 @@ func (x *snapshot) addGroups() {
 }
 
 func (x *snapshot) addMember(g *Group, m *run.MemberState, p *plan.Plan) {
-	r := x.w.reader(m.Name)
+	r := entry(x.w.reads, m.Name)
 	out := Member{
 		Name: m.Name, State: x.w.condition(m.Name), Generation: m.Generation, Partitions: []string{}, Received: r.received, Again: r.again, Working: int64(m.Working),
 	}
@@ -144,16 +141,13 @@ func (x *snapshot) settle(g *Group) {
 		if o, ok := x.w.offsets[groupPartition{g.Name, p.Partition}]; ok {
 			p.Committed = o
 		}
-		part := &x.Partitions[x.index(p.Partition)]
-		if next := max(p.Offset, p.Committed); next >= 0 && p.Owner == "" {
-			p.Lag = max(0, part.HW-p.Committed)
-		} else if next >= 0 {
-			p.Lag = max(0, part.HW-max(p.Offset, 0))
-			if p.Offset < 0 {
-				p.Lag = max(0, part.HW-p.Committed)
-			}
-		} else {
+		switch part := &x.Partitions[x.index(p.Partition)]; {
+		case max(p.Offset, p.Committed) < 0:
 			p.Lag = part.HW - part.Start
+		case p.Owner == "" || p.Offset < 0:
+			p.Lag = max(0, part.HW-p.Committed)
+		default:
+			p.Lag = max(0, part.HW-p.Offset)
 		}
 	}
 }

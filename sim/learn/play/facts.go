@@ -9,7 +9,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 	"trial/internal/record"
+	"trial/internal/xslices"
 )
 
 // onFact follows the logs, and adds events for what people should notice.
@@ -36,7 +38,7 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 		if p := w.partition(f.TP); p != "" {
 			w.tail(name, p).cut(f.To)
 			if f.End > f.To {
-				w.add(Event{At: us(at), Text: fmt.Sprintf("%s removes %s from %s, because its leader does not have them", name, count(f.End-f.To, "record"), p), Tone: "bad", Node: name, Partition: p})
+				w.add(Event{At: us(at), Text: fmt.Sprintf("%s removes %s from %s, because its leader does not have them", name, phrase.Count(f.End-f.To, "record"), p), Tone: "bad", Node: name, Partition: p})
 			}
 		}
 	case view.LogOpened:
@@ -111,7 +113,7 @@ func (w *watch) onGroup(at clock.Instant, f engine.Fact) {
 		say(f.Group, "", " rebalances: %s", shortReason(f.Why))
 	case view.GroupFormed:
 		if !f.Loaded {
-			say(f.Group, "", ": generation %d with %s", f.Generation, count(int64(len(f.Members)), "member"))
+			say(f.Group, "", ": generation %d with %s", f.Generation, phrase.Count(len(f.Members), "member"))
 		}
 	case view.GroupMemberRemoved:
 		why := map[string]string{"left": "has left", "expired": "sent no heartbeat in time", "late": "did not join again in time", "replaced": "was replaced"}[f.Why]
@@ -147,20 +149,9 @@ func memberName(id string) string {
 }
 
 func (w *watch) names(ids []int32) string {
-	list := make([]string, len(ids))
-	for i, id := range ids {
-		list[i] = w.stage.NodeName(engine.NodeID(id))
-	}
+	list := xslices.Map(ids, func(id int32) string { return w.stage.NodeName(engine.NodeID(id)) })
 	slices.Sort(list)
 	return strings.Join(list, ", ")
-}
-
-// count returns a number with its noun.
-func count(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // tail is the end of a replica's log.
@@ -172,15 +163,7 @@ type tail struct {
 // maxRecords is the number of records of a partition in a state.
 const maxRecords = 40
 
-func (w *watch) tail(node, partition string) *tail {
-	key := replica{node, partition}
-	t := w.logs[key]
-	if t == nil {
-		t = &tail{}
-		w.logs[key] = t
-	}
-	return t
-}
+func (w *watch) tail(node, partition string) *tail { return entry(w.logs, replica{node, partition}) }
 
 func (t *tail) add(data []byte, end int64) {
 	t.end = end

@@ -1,6 +1,8 @@
 package play
 
 import (
+	"maps"
+
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
@@ -11,35 +13,22 @@ type reading struct {
 	received, again int64
 }
 
-func (w *watch) reader(client string) *reading {
-	r := w.reads[client]
-	if r == nil {
-		r = &reading{}
-		w.reads[client] = r
-	}
-	return r
-}
-
 func (w *watch) onRead(e history.Event) {
 	client := w.stage.NodeName(engine.NodeID(e.Client))
 	switch e.Kind {
 	case history.Delivered:
-		w.reader(client).received++
+		entry(w.reads, client).received++
 		w.rate.add(e.At, 0, 1)
 		w.changes++
 	case history.Processed:
 		key := groupPartition{w.stage.GroupName(e.Group), w.nameOf(e.Topic, e.Partition)}
 		if next, known := w.processed[key]; known && e.Offset < next {
-			w.reader(client).again++
+			entry(w.reads, client).again++
 		} else {
 			w.processed[key] = e.Offset + 1
 		}
 	case history.ClientCrashed: // its open sends have no result
-		for op, o := range w.sends.open {
-			if o.client == client {
-				delete(w.sends.open, op)
-			}
-		}
+		maps.DeleteFunc(w.sends.open, func(_ int64, o *sending) bool { return o.client == client })
 		if c := w.sends.of[client]; c != nil {
 			for _, p := range c.parts {
 				p.Failed += int64(len(p.open))

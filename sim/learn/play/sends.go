@@ -2,12 +2,14 @@ package play
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/phrase"
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/sim/cluster/plan"
@@ -28,13 +30,11 @@ type sending struct {
 	client, partition string
 	at                clock.Instant
 	acks              int8
-	id                history.RecordID
 }
 
 // acked is an acknowledged record.
 type acked struct {
 	offset int64
-	client string
 	acks   int8
 }
 
@@ -43,7 +43,6 @@ type loss struct {
 	at        clock.Instant
 	partition string
 	leader    string
-	clients   string
 	acks      int8
 	count     int64
 }
@@ -61,16 +60,11 @@ type sent struct {
 }
 
 func (s *sends) part(client, partition string) *sent {
-	c := s.of[client]
-	if c == nil {
-		c = &sender{parts: map[string]*sent{}}
-		s.of[client] = c
+	if s.of[client] == nil {
+		s.of[client] = &sender{parts: map[string]*sent{}}
 	}
-	p := c.parts[partition]
-	if p == nil {
-		p = &sent{Sends: Sends{Partition: partition}}
-		c.parts[partition] = p
-	}
+	p := entry(s.of[client].parts, partition)
+	p.Partition = partition
 	return p
 }
 
@@ -100,7 +94,7 @@ func (w *watch) nameOf(topic history.TopicID, partition int32) string {
 }
 
 func (s *sends) begin(e history.Event) {
-	o := &sending{client: s.w.stage.NodeName(engine.NodeID(e.Client)), partition: s.w.nameOf(e.Topic, e.Partition), at: e.At, acks: e.Acks, id: e.Record}
+	o := &sending{client: s.w.stage.NodeName(engine.NodeID(e.Client)), partition: s.w.nameOf(e.Topic, e.Partition), at: e.At, acks: e.Acks}
 	s.open[e.Op] = o
 	p := s.part(o.client, o.partition)
 	p.Sent++
@@ -116,11 +110,8 @@ func (s *sends) end(e history.Event) {
 	}
 	delete(s.open, e.Op)
 	p := s.part(o.client, o.partition)
-	for i, at := range p.open {
-		if at == o.at {
-			p.open = append(p.open[:i:i], p.open[i+1:]...)
-			break
-		}
+	if i := slices.Index(p.open, o.at); i >= 0 {
+		p.open = slices.Delete(p.open, i, i+1)
 	}
 	s.w.changes++
 	if e.Outcome != history.OK {
@@ -128,17 +119,14 @@ func (s *sends) end(e history.Event) {
 			s.of[o.client].err = failure(e.Err)
 		}
 		if p.Failed == 1 || p.Failed%100 == 0 {
-			s.w.add(Event{At: us(e.At), Text: o.client + " has " + count(p.Failed, "record") + " for " + o.partition + " without an acknowledgement: " + failure(e.Err), Tone: "bad", Node: o.client, Partition: o.partition})
+			s.w.add(Event{At: us(e.At), Text: o.client + " has " + phrase.Count(p.Failed, "record") + " for " + o.partition + " without an acknowledgement: " + failure(e.Err), Tone: "bad", Node: o.client, Partition: o.partition})
 		}
 		return
 	}
 	p.Acked++
 	s.w.rate.add(e.At, 1, 0)
 	if e.Offset >= 0 {
-		if s.acked == nil {
-			s.acked = map[string][]acked{}
-		}
-		list := append(s.acked[o.partition], acked{e.Offset, o.client, o.acks})
+		list := append(s.acked[o.partition], acked{e.Offset, o.acks})
 		if len(list) > 4000 {
 			list = append([]acked{}, list[len(list)-2000:]...)
 		}
@@ -150,7 +138,6 @@ func (s *sends) end(e history.Event) {
 func (s *sends) onLeader(at clock.Instant, leader, partition string, end int64) {
 	l := loss{at: at, partition: partition, leader: leader, acks: -1}
 	var kept []acked
-	var clients []string
 	for _, a := range s.acked[partition] {
 		if a.offset < end {
 			kept = append(kept, a)
@@ -158,17 +145,13 @@ func (s *sends) onLeader(at clock.Instant, leader, partition string, end int64) 
 		}
 		l.count++
 		l.acks = max(l.acks, a.acks)
-		if len(clients) == 0 || clients[len(clients)-1] != a.client {
-			clients = append(clients, a.client)
-		}
 	}
 	if l.count == 0 {
 		return
 	}
 	s.acked[partition] = kept
-	l.clients = clients[0]
 	s.lost = append(s.lost, l)
-	s.w.add(Event{At: us(at), Text: count(l.count, "acknowledged record") + " of " + partition + " " + isAre(l.count) + " lost: " + leader + " leads now, and does not have " + map[bool]string{true: "it", false: "them"}[l.count == 1], Tone: "bad", Node: leader, Partition: partition})
+	s.w.add(Event{At: us(at), Text: phrase.Count(l.count, "acknowledged record") + " of " + partition + " " + isAre(l.count) + " lost: " + leader + " leads now, and does not have " + map[bool]string{true: "it", false: "them"}[l.count == 1], Tone: "bad", Node: leader, Partition: partition})
 }
 
 func isAre(n int64) string {

@@ -1,11 +1,13 @@
 package play
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -80,7 +82,7 @@ func (s *Session) open() {
 // actions returns the actions of the story and those of the person, by time.
 func (s *Session) actions(own []plan.Action) []plan.Action {
 	all := slices.Concat(s.entry.Plan.Actions, own)
-	slices.SortStableFunc(all, func(a, b plan.Action) int { return int(min(1, max(-1, a.At-b.At))) })
+	slices.SortStableFunc(all, func(a, b plan.Action) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
@@ -153,7 +155,6 @@ func (s *Session) act(text string) error {
 	p := s.stage.Plan()
 	p.Actions = slices.Clip(p.Actions[:s.stage.Executed()])
 	a.At = now
-	var later []plan.Action
 	for _, next := range append([]plan.Action{a}, s.entry.Plan.Actions...) {
 		if len(p.Actions) > s.stage.Executed() && next.At <= now {
 			continue
@@ -166,7 +167,7 @@ func (s *Session) act(text string) error {
 			return err
 		}
 	}
-	later = p.Actions[s.stage.Executed()+1:]
+	later := p.Actions[s.stage.Executed()+1:]
 	if err := s.stage.Do(a, later...); err != nil {
 		return err
 	}
@@ -355,11 +356,7 @@ func (s *Session) State() *State {
 
 // Stories returns the menu, for the first state of a connection.
 func (s *Session) Stories() []Story {
-	list := make([]Story, len(s.entries))
-	for i := range s.entries {
-		list[i] = s.entries[i].Story
-	}
-	return list
+	return xslices.Map(s.entries, func(e Entry) Story { return e.Story })
 }
 
 func (s *Session) lines() []Line {
@@ -371,6 +368,6 @@ func (s *Session) lines() []Line {
 	for _, f := range p.Faults {
 		lines = append(lines, Line{At: us(f.At), Text: f.When() + " " + f.String(), Past: f.At <= s.stage.Now()})
 	}
-	slices.SortStableFunc(lines, func(a, b Line) int { return int(min(1, max(-1, a.At-b.At))) })
+	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
 	return lines
 }

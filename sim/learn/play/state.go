@@ -18,7 +18,7 @@ type snapshot struct {
 }
 
 // fill fills the parts of a state that describe the cluster.
-func (w *watch) fill(s *State, now, last clock.Instant) *snapshot {
+func (w *watch) fill(s *State, now, last clock.Instant) {
 	x := &snapshot{State: s, w: w, now: now, topics: slices.DeleteFunc(w.stage.Topics(), func(t run.TopicState) bool { return strings.HasPrefix(t.Name, "__") })}
 	x.addNodes()
 	x.addPartitions()
@@ -27,7 +27,6 @@ func (w *watch) fill(s *State, now, last clock.Instant) *snapshot {
 	s.Moving = w.traffic.since(last, now)
 	s.Events = append([]Event{}, w.events[max(0, len(w.events)-maxEvents):]...)
 	s.Verdict = x.verdict()
-	return x
 }
 
 // condition returns the state of a node as Node.State has it.
@@ -46,14 +45,12 @@ func (w *watch) condition(name string) string {
 }
 
 func (x *snapshot) addNodes() {
-	p, controller := x.w.stage.Plan(), ""
-	if c, ok := x.w.stage.Controller(); ok {
-		controller = c
-	}
+	p := x.w.stage.Plan()
+	controller, _ := x.w.stage.Controller()
 	var controllers []Node
 	for id := int32(1); id <= p.Brokers; id++ {
 		name, described := plan.NodeName(id), p.Node(id)
-		l := x.w.life(name)
+		l := entry(x.w.nodes, name)
 		n := Node{Name: name, State: x.w.condition(name), Since: us(l.since), Controller: name == controller, Rack: described.Rack}
 		if l.until > x.now {
 			n.Until = us(l.until)

@@ -1,6 +1,8 @@
 package play
 
 import (
+	"strings"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
@@ -8,6 +10,7 @@ import (
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -145,7 +148,7 @@ func contents(data []byte) (n int, first string) {
 }
 
 func (t *traffic) add(f sim.Frame, arrives clock.Instant, m Moving) {
-	if len(m.Partition) > 1 && m.Partition[:2] == "__" {
+	if strings.HasPrefix(m.Partition, "__") {
 		return
 	}
 	t.next++
@@ -162,12 +165,8 @@ const heldFor = 2 * clock.Second
 
 // since returns the requests and responses that were on their way at a time after the given one.
 func (t *traffic) since(last, now clock.Instant) []Moving {
-	kept := t.moving[:0]
-	for _, m := range t.moving {
-		if m.Arrives > us(last) || m.Arrives == 0 && m.Sent > us(now.Add(-heldFor)) {
-			kept = append(kept, m)
-		}
-	}
-	t.moving = kept
-	return append([]Moving{}, kept[max(0, len(kept)-maxMoving):]...)
+	t.moving = xslices.Filter(t.moving, func(m Moving) bool {
+		return m.Arrives > us(last) || m.Arrives == 0 && m.Sent > us(now.Add(-heldFor))
+	})
+	return append([]Moving{}, t.moving[max(0, len(t.moving)-maxMoving):]...)
 }

@@ -2,10 +2,13 @@ package play
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"trial/clock"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 )
 
 // lossShown is the time for which the headline shows a loss.
@@ -19,10 +22,7 @@ func (x *snapshot) verdict() Verdict {
 	}
 	v := Verdict{Tone: "kept", Rule: "All acknowledged records are still there."}
 	if lost > 0 {
-		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s lost so far, as the configuration allows.", strings.Replace(count(lost, "acknowledged record")+" "+isAre(lost), " is", " was", 1))
-		if lost > 1 {
-			v.Rule = fmt.Sprintf("%s were lost so far, as the configuration allows.", count(lost, "acknowledged record"))
-		}
+		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far, as the configuration allows.", phrase.Count(lost, "acknowledged record"), wasWere(lost))
 		if l := x.w.sends.lost[len(x.w.sends.lost)-1]; x.now < l.at.Add(lossShown) {
 			v.Headline = l.sentence()
 			return v
@@ -46,46 +46,28 @@ func (l *loss) sentence() string {
 	if l.acks == 1 {
 		reason = "with acks=1 only the leader had them"
 	}
-	return fmt.Sprintf("%s of %s lost when %s took over: %s.", count(l.count, "acknowledged record"), l.partition+map[bool]string{true: " was", false: " were"}[l.count == 1], l.leader, reason)
+	return fmt.Sprintf("%s of %s %s lost when %s took over: %s.", phrase.Count(l.count, "acknowledged record"), l.partition, wasWere(l.count), l.leader, reason)
 }
+
+func wasWere(n int64) string { return map[bool]string{true: "was", false: "were"}[n == 1] }
 
 // words returns a small number as a word.
 func words(n int, noun string) string {
 	names := []string{"No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten"}
 	if n < len(names) {
-		noun = strings.TrimPrefix(strings.TrimPrefix(count(int64(n), noun), strconv.Itoa(n)), " ")
+		noun = strings.TrimPrefix(strings.TrimPrefix(phrase.Count(n, noun), strconv.Itoa(n)), " ")
 		return names[n] + " " + noun
 	}
-	return count(int64(n), noun)
+	return phrase.Count(n, noun)
 }
 
 func (x *snapshot) node(name string) *Node {
-	for i := range x.Nodes {
-		if x.Nodes[i].Name == name {
-			return &x.Nodes[i]
-		}
-	}
-	return nil
-}
-
-// controller returns the active controller if it works, or "".
-func (x *snapshot) controller() string {
-	for i := range x.Nodes {
-		if n := &x.Nodes[i]; n.Controller && x.trouble(n) == "" {
-			return n.Name
-		}
-	}
-	return ""
+	return xslices.Find(x.Nodes, func(n *Node) bool { return n.Name == name })
 }
 
 // trouble says what is wrong with a node, or "".
 func (x *snapshot) trouble(n *Node) string {
-	brokers := 0
-	for _, o := range n.CutFrom {
-		if x.node(o) != nil {
-			brokers++
-		}
-	}
+	brokers := xslices.Count(n.CutFrom, func(name string) bool { return x.node(name) != nil })
 	switch {
 	case n.State == "paused":
 		return n.Name + " is paused"
@@ -115,7 +97,7 @@ func (x *snapshot) withoutLeader() string {
 		if leader.Fencing > us(x.now) {
 			return fmt.Sprintf("%s, in %.1f s.", text, float64(leader.Fencing-us(x.now))/1e6)
 		}
-		if x.controller() == "" {
+		if !slices.ContainsFunc(x.Nodes, func(n Node) bool { return n.Controller && x.trouble(&n) == "" }) {
 			return text + ". First the controllers elect an active one."
 		}
 		return text + " and elects another leader."
@@ -130,12 +112,7 @@ func (x *snapshot) withoutLeader() string {
 func (x *snapshot) withoutReplicas() string {
 	for i := range x.Partitions {
 		p := &x.Partitions[i]
-		in := 0
-		for _, r := range p.Replicas {
-			if r.InSync {
-				in++
-			}
-		}
+		in := xslices.Count(p.Replicas, func(r Replica) bool { return r.InSync })
 		if need := x.minISR(p.Topic); in < need {
 			return fmt.Sprintf("%s rejects records with acks=all: %d of %d needed replicas %s in sync.", p.Name, in, need, isAre(int64(in)))
 		}
@@ -182,7 +159,7 @@ func (x *snapshot) healthy() string {
 	}
 	text := words(len(x.Nodes), "node") + " " + isAre(int64(len(x.Nodes))) + " up. "
 	if sent > 0 {
-		return text + "Producers send " + count(int64(sent), "record") + " a second."
+		return text + "Producers send " + phrase.Count(int64(sent), "record") + " a second."
 	}
 	return text + "No producer sends records."
 }

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"slices"
 	"strings"
 
 	"trial/checks"
@@ -51,7 +52,7 @@ func newWatch() *watch {
 		nodes: map[string]*nodeLife{}, logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
 		topics: map[[16]byte]string{}, rate: newRate(),
 	}
-	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}}
+	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}, acked: map[string][]acked{}}
 	w.traffic = traffic{w: w, beats: map[engine.NodeID]clock.Instant{}}
 	return w
 }
@@ -65,13 +66,12 @@ func (w *watch) options() run.RunOptions {
 	}
 }
 
-func (w *watch) life(node string) *nodeLife {
-	l := w.nodes[node]
-	if l == nil {
-		l = &nodeLife{}
-		w.nodes[node] = l
+// entry returns the value of a key, after adding an empty one if there is none.
+func entry[K comparable, V any](m map[K]*V, key K) *V {
+	if m[key] == nil {
+		m[key] = new(V)
 	}
-	return l
+	return m[key]
 }
 
 // onChange notes when the state of a node has changed.
@@ -82,7 +82,7 @@ func (w *watch) onChange(e checks.FaultEvent) {
 	switch e.Kind {
 	case checks.Kill, checks.PowerFail, checks.Stop, checks.Restart, checks.Pause, checks.Resume:
 		name := w.stage.NodeName(engine.NodeID(e.Node))
-		l := w.life(name)
+		l := entry(w.nodes, name)
 		if l.since = e.At; l.until <= e.At {
 			l.until = 0
 		}
@@ -104,19 +104,16 @@ func (w *watch) onFault(s run.Struck) {
 		w.add(Event{At: us(s.At), Text: text + " had no effect: " + s.Skipped})
 	case s.Ended:
 		for _, n := range s.Nodes {
-			l := w.life(n)
-			for i := range l.faults {
-				if l.faults[i].text == text {
-					l.faults = append(l.faults[:i:i], l.faults[i+1:]...)
-					break
-				}
+			l := entry(w.nodes, n)
+			if i := slices.IndexFunc(l.faults, func(f lasting) bool { return f.text == text }); i >= 0 {
+				l.faults = slices.Delete(l.faults, i, i+1)
 			}
 		}
 	default:
 		until := s.At.Add(s.Fault.For)
 		w.marks = append(w.marks, Mark{At: us(s.At), Until: us(until), Text: text, Kind: "fault"})
 		for _, n := range s.Nodes {
-			l := w.life(n)
+			l := entry(w.nodes, n)
 			if s.Fault.Action.Downs() || s.Fault.Action == "pause" {
 				l.until = until
 			} else if s.Fault.For > 0 {
@@ -189,7 +186,7 @@ func (w *watch) add(e Event) {
 
 // partition returns the name of a partition, or "" for internal topics.
 func (w *watch) partition(tp view.TP) string {
-	if len(tp.Topic) > 1 && tp.Topic[:2] == "__" {
+	if strings.HasPrefix(tp.Topic, "__") {
 		return ""
 	}
 	w.topics[tp.ID] = tp.Topic

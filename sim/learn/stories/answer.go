@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"trial/internal/xslices"
 )
 
 // Answer is what a run has shown.
@@ -23,11 +25,7 @@ type Claim struct {
 
 // row adds a row to the table.
 func (a *Answer) row(cells ...any) {
-	row := make([]string, len(cells))
-	for i, c := range cells {
-		row[i] = fmt.Sprint(c)
-	}
-	a.Table = append(a.Table, row)
+	a.Table = append(a.Table, xslices.Map(cells, func(c any) string { return fmt.Sprint(c) }))
 }
 
 // claim adds an explanation if the run has the evidence for it and no surprise. Otherwise it adds the observation, which

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"trial/checks/history"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -126,7 +128,7 @@ func (r *Run) repeatedFrom(consumer string) int {
 			others[string(x.Value)] = others[string(x.Value)] || m.name != consumer
 		}
 	}
-	return countOf(r.end().member(consumer).worked, func(x cluster.Record) bool { return others[string(x.Value)] })
+	return xslices.Count(r.end().member(consumer).worked, func(x cluster.Record) bool { return others[string(x.Value)] })
 }
 
 // lag returns the number of records that were sent without an error, and that no consumer had processed in a phase.
@@ -137,7 +139,7 @@ func (r *Run) lag(p phase) int {
 			done[string(x.Value)] = true
 		}
 	}
-	return countOf(r.sent(), func(s *cluster.Sent) bool { return s.OK() && s.At <= p.at && !done[string(s.Value)] })
+	return xslices.Count(r.sent(), func(s *cluster.Sent) bool { return s.OK() && s.At <= p.at && !done[string(s.Value)] })
 }
 
 // inOrder reports whether the group of a consumer has processed the records of each key in the order in which they were sent.
@@ -169,16 +171,6 @@ func (r *Run) sent(producers ...string) (list []*cluster.Sent) {
 	return list
 }
 
-// countOf returns how many elements of a list have a property.
-func countOf[T any](list []T, has func(T) bool) (n int) {
-	for _, x := range list {
-		if has(x) {
-			n++
-		}
-	}
-	return n
-}
-
 // were returns a number with its noun and verb, as in "1 record was".
 func were(n int, one string) string {
 	if n == 1 {
@@ -188,9 +180,4 @@ func were(n int, one string) string {
 }
 
 // count returns a number with its noun.
-func count(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
-}
+func count(n int, noun string) string { return phrase.Count(n, noun) }

@@ -7,6 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/report/recording"
 )
 
@@ -54,7 +55,7 @@ func (r *Run) removed(consumer, why string) (at clock.Instant, ok bool) {
 
 // revoked returns how many partitions the members of a group have given back after an instant.
 func (r *Run) revoked(group string, after clock.Instant) int {
-	return countOf(r.history, func(e history.Event) bool {
+	return xslices.Count(r.history, func(e history.Event) bool {
 		return e.Kind == history.Revoked && e.At > after && r.Recording.GroupName(e.Group) == group
 	})
 }

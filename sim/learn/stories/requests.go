@@ -3,13 +3,14 @@ package stories
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/report/recording"
 )
@@ -26,13 +27,8 @@ var clientAPIs = []kmsg.Key{
 }
 
 // requests returns the requests of a client with one of clientAPIs.
-func (r *Run) requests(client string, api kmsg.Key) (list []recording.Request) {
-	for _, q := range r.calls {
-		if q.API == api.Name() && r.Recording.Name(q.From) == client {
-			list = append(list, q)
-		}
-	}
-	return list
+func (r *Run) requests(client string, api kmsg.Key) []recording.Request {
+	return xslices.Filter(r.calls, func(q recording.Request) bool { return q.API == api.Name() && r.Recording.Name(q.From) == client })
 }
 
 func succeeded(q recording.Request) bool { return q.Answered > 0 && q.Code == 0 }
@@ -109,10 +105,7 @@ func (r *Run) sendTimes() map[history.RecordID]clock.Instant {
 
 // latency returns the median time between send and acknowledgement of records, or 0 without any.
 func latency(sent []*cluster.Sent, at map[history.RecordID]clock.Instant) clock.Duration {
-	var times []clock.Duration
-	for _, s := range sent {
-		times = append(times, s.At.Sub(at[s.Record]))
-	}
+	times := xslices.Map(sent, func(s *cluster.Sent) clock.Duration { return s.At.Sub(at[s.Record]) })
 	if len(times) == 0 {
 		return 0
 	}
@@ -128,10 +121,5 @@ func seconds(d clock.Duration) string {
 	return fmt.Sprintf("%d.%d s", d/clock.Second, d%clock.Second/(100*clock.Millisecond))
 }
 
-// list joins names for a sentence.
-func list(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
-}
+// list returns "a, b and c".
+func list(names []string) string { return phrase.List(names, "and") }

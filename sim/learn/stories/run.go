@@ -1,14 +1,15 @@
 package stories
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/cluster/plan"
 	"trial/sim/report/recording"
 )
 
@@ -126,12 +127,7 @@ func (r *Run) classic(consumer string) bool {
 
 // rackOf returns broker.rack of a broker.
 func (r *Run) rackOf(broker string) string {
-	for _, n := range r.Plan.Nodes {
-		if plan.NodeName(n.ID) == broker {
-			return n.Rack
-		}
-	}
-	return ""
+	return r.Plan.Node(int32(slices.Index(r.Plan.BrokerNames(), broker)) + 1).Rack
 }
 
 // end returns the state at the end of the story.
@@ -189,12 +185,6 @@ func (p phase) owners() string {
 
 // partitions returns the numbers of the partitions that a member owns, as in "0 1 2".
 func (m member) partitions() string {
-	var list []string
-	for _, p := range m.owns {
-		list = append(list, p[strings.LastIndexByte(p, '-')+1:])
-	}
-	if len(list) == 0 {
-		return "-"
-	}
-	return strings.Join(list, " ")
+	list := xslices.Map(m.owns, func(p string) string { return p[strings.LastIndexByte(p, '-')+1:] })
+	return cmp.Or(strings.Join(list, " "), "-")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -63,7 +64,7 @@ do 22s consumer reader group.id=readers topics=events auto.offset.reset=earliest
 					"acks=1: the leader acknowledges a record before the other replicas have it. "+count(len(lost), "acknowledged record")+" existed only there. The next leader does not have them, so they are lost.", observed)
 			default:
 				again := elected && slices.ContainsFunc(sent, func(s *cluster.Sent) bool { return s.Attempts > 1 && s.At > elections[0].at })
-				a.claim(len(lost) == 0 && countOf(sent, (*cluster.Sent).OK) == len(sent),
+				a.claim(len(lost) == 0 && xslices.Count(sent, (*cluster.Sent).OK) == len(sent),
 					"acks=all: a record is acknowledged when all in-sync replicas have it."+when(again, " The producer sent the other ones again, to the new leader.")+" Nothing was lost.", observed)
 			}
 		}

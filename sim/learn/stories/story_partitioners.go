@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/client"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -33,7 +34,7 @@ do 2s producer own topic=orders rate=50 records=200 keys=anna,ben,vip,eva,mia pa
 			a.row(name, n[0], n[1], n[2], n[3])
 		}
 		plain, hot, own := r.sent("plain"), r.sent("hot"), r.sent("own")
-		went := count(len(plain), "record") + " went to " + count(countOf(at["plain"], func(n int) bool { return n > 0 }), "partition") + "."
+		went := count(len(plain), "record") + " went to " + count(xslices.Count(at["plain"], func(n int) bool { return n > 0 }), "partition") + "."
 		a.claim(r.setting("plain", "keys", "") == "" && r.setting("plain", "partitioner.class", "") == "" && (1+changes(plain))*4 <= len(plain),
 			"Without a key a producer chooses a partition at random and stays with it for batch.size bytes ("+r.setting("plain", "batch.size", "16384")+"). These "+went, "plain: "+went)
 		hashed := !slices.ContainsFunc(r.sent("keyed", "hot"), func(s *cluster.Sent) bool { return s.Key == nil || s.Partition != client.KeyPartition(s.Key, 4) })

@@ -11,6 +11,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -108,10 +109,10 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 		at, accepted := times[s.Record]
 		return !s.Done() && (accepted && !recent(at) || !accepted && !active)
 	}
-	if n := countOf(sent, waits); n > 0 {
+	if n := xslices.Count(sent, waits); n > 0 {
 		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
 	}
-	if n := countOf(sent, func(s *cluster.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
+	if n := xslices.Count(sent, func(s *cluster.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
 		texts = append(texts, fmt.Sprintf("The log has %s of %s more than once.", count(n, "record"), name))
 	}
 	return texts

@@ -3,12 +3,12 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
 	"trial/engine/kafka/view"
+	"trial/sim/report/recording"
 )
 
 // writer returns the client that wrote the batch at the offset of the violation, or the client that saw it.
@@ -31,13 +31,11 @@ func (t *teller) writer() int32 {
 
 // skipped adds the last fetches of a consumer that missed records.
 func skipped(t *teller) {
-	told := 0
-	list := t.r.Requests(since(t.at), t.at, kmsg.Fetch)
-	for i := len(list) - 1; i >= 0 && told < 2; i-- {
-		if q := &list[i]; q.From == t.v.Client && q.Partition == t.part.name && q.Result != "" && q.Answered <= t.at {
-			told++
-			t.tell(12, q.At, q.From, "%s fetched %s %s. n%d answered: %s", t.client(q.From), t.part.name, cmp.Or(q.Fields, "again, in a fetch session"), q.To, q.Result)
-		}
+	answered := func(q recording.Request) bool {
+		return q.From == t.v.Client && q.Partition == t.part.name && q.Result != "" && q.Answered <= t.at
+	}
+	for _, q := range t.lastRequests(2, since(t.at), answered, kmsg.Fetch) {
+		t.tell(12, q.At, q.From, "%s fetched %s %s. n%d answered: %s", t.client(q.From), t.part.name, cmp.Or(q.Fields, "again, in a fetch session"), q.To, q.Result)
 	}
 }
 
@@ -65,13 +63,11 @@ func unanswered(t *teller) {
 	t.part = partOf(fmt.Sprintf("%s-%d", t.r.Topic(first.Topic), first.Partition))
 	t.v.Partition, t.v.Record = t.part.name, first.Record
 	t.did = fmt.Sprintf("%s sent %s to %s at %s, and still had neither success nor an error.", t.client(t.v.Client), first.Record.Name(), t.part.name, instant(first.At))
-	told := 0
-	list := t.r.Requests(first.At, t.at, kmsg.Produce)
-	for i := len(list) - 1; i >= 0 && told < 2; i-- {
-		if q := &list[i]; q.From == t.v.Client && q.Partition == t.part.name && q.Code != 0 {
-			told++
-			t.tell(9, q.At, q.From, "%s's request to n%d got the error %s", t.client(q.From), q.To, q.Result)
-		}
+	failed := func(q recording.Request) bool {
+		return q.From == t.v.Client && q.Partition == t.part.name && q.Code != 0
+	}
+	for _, q := range t.lastRequests(2, first.At, failed, kmsg.Produce) {
+		t.tell(9, q.At, q.From, "%s's request to n%d got the error %s", t.client(q.From), q.To, q.Result)
 	}
 }
 
@@ -116,11 +112,8 @@ func neverJoined(t *teller) {
 // failing adds the last requests of clients that brokers refused, one for each kind of request and error.
 // Without a client in the violation, those of its partition or group count.
 func failing(t *teller) {
-	for _, q := range slices.Backward(t.r.Requests(since(t.at), t.at, kmsg.WriteTxnMarkers)) {
-		if q.Code != 0 {
-			t.tell(13, q.At, q.From, "%s sent a transaction marker for %s to n%d (%s), which answered: %s", t.node(q.From), q.Partition, q.To, q.Fields, q.Result)
-			break
-		}
+	for _, q := range t.lastRequests(1, since(t.at), func(q recording.Request) bool { return q.Code != 0 }, kmsg.WriteTxnMarkers) {
+		t.tell(13, q.At, q.From, "%s sent a transaction marker for %s to n%d (%s), which answered: %s", t.node(q.From), q.Partition, q.To, q.Fields, q.Result)
 	}
 	seen := map[string]bool{}
 	list := t.r.Requests(since(t.at), t.at)

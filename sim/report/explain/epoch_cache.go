@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/report/recording"
 )
 
@@ -57,35 +58,29 @@ func epochsOf(facts []recording.Fact, node int32, p part) (list []view.EpochStar
 		}
 	}
 	for i := range facts {
-		if int32(facts[i].Node) != node {
+		if f, ok := facts[i].Fact.(view.PartitionFact); !ok || int32(facts[i].Node) != node || !p.is(new(f.About())) {
 			continue
 		}
 		switch f := facts[i].Fact.(type) {
 		case view.Appended:
-			if p.is(&f.TP) {
-				add(&f.Batch)
-			}
+			add(&f.Batch)
 		case view.Truncated:
-			if p.is(&f.TP) {
-				cut(f.To)
-			}
+			cut(f.To)
 		case view.LogOpened:
-			if p.is(&f.TP) && len(f.Batches) > 0 {
+			if len(f.Batches) > 0 {
 				cut(f.Batches[0].Base)
 				for k := range f.Batches {
 					add(&f.Batches[k])
 				}
-			} else if p.is(&f.TP) {
+			} else {
 				cut(f.End)
 			}
 		case view.LogStartMoved:
-			if p.is(&f.TP) {
-				for len(list) > 1 && list[1].Start <= f.To {
-					list = list[1:]
-				}
-				if len(list) > 0 {
-					list[0].Start = max(list[0].Start, f.To)
-				}
+			for len(list) > 1 && list[1].Start <= f.To {
+				list = list[1:]
+			}
+			if len(list) > 0 {
+				list[0].Start = max(list[0].Start, f.To)
 			}
 		}
 	}
@@ -96,10 +91,7 @@ func showEpochs(list []view.EpochStart) string {
 	if len(list) == 0 {
 		return "no leader epoch"
 	}
-	var parts []string
-	for _, e := range list[max(0, len(list)-4):] {
-		parts = append(parts, fmt.Sprintf("%d from offset %d", e.Epoch, e.Start))
-	}
+	parts := xslices.Map(list[max(0, len(list)-4):], func(e view.EpochStart) string { return fmt.Sprintf("%d from offset %d", e.Epoch, e.Start) })
 	if len(parts) == 1 {
 		return "leader epoch " + parts[0]
 	}

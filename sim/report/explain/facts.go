@@ -12,61 +12,6 @@ import (
 
 type fact = recording.Fact
 
-// partitionOf returns the partition that a fact names, or nil.
-func partitionOf(f engine.Fact) *view.TP {
-	switch f := f.(type) {
-	case view.Appended:
-		return &f.TP
-	case view.AppendDuplicate:
-		return &f.TP
-	case view.AppendRefused:
-		return &f.TP
-	case view.LogOpened:
-		return &f.TP
-	case view.LogSynced:
-		return &f.TP
-	case view.LogStartMoved:
-		return &f.TP
-	case view.Truncated:
-		return &f.TP
-	case view.BecameLeader:
-		return &f.TP
-	case view.BecameFollower:
-		return &f.TP
-	case view.HWMoved:
-		return &f.TP
-	case view.FollowerFetched:
-		return &f.TP
-	case view.ISRProposed:
-		return &f.TP
-	case view.ISRRefused:
-		return &f.TP
-	case view.ProduceAcked:
-		return &f.TP
-	case view.FetchServed:
-		return &f.TP
-	case view.FetchApplied:
-		return &f.TP
-	case view.ProducerStates:
-		return &f.TP
-	case view.ProducersExpired:
-		return &f.TP
-	case view.TxnEnded:
-		return &f.TP
-	case view.LastStableOffsetMoved:
-		return &f.TP
-	case view.LogOpening:
-		return &f.TP
-	case view.OffsetFound:
-		return &f.TP
-	case view.PartitionRegistered:
-		return &f.TP
-	case view.AlterPartitionAccepted:
-		return &f.TP
-	}
-	return nil
-}
-
 // factsUntil returns the facts up to an instant, with those of the instant itself.
 func factsUntil(facts []recording.Fact, at clock.Instant) []recording.Fact {
 	end, _ := slices.BinarySearchFunc(facts, at+1, func(f recording.Fact, at clock.Instant) int { return cmp.Compare(f.At, at) })

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // fault adds the last fault that hit a node in [since, until], with its duration if it has ended by then. It
@@ -102,12 +103,7 @@ func (t *teller) words(e *checks.FaultEvent, node int32) string {
 }
 
 // moment returns the operation on a file at which a process ended, if a fault has chosen it.
-func moment(e *checks.FaultEvent) string {
-	if e.Hit == "" {
-		return ""
-	}
-	return " " + e.Hit
-}
+func moment(e *checks.FaultEvent) string { return chosen(e.Hit == "", "", " "+e.Hit) }
 
 // until returns how long a fault lasted, if it ended before the violation.
 func (t *teller) until(e *checks.FaultEvent, node int32, end checks.FaultKind, format string) string {
@@ -132,9 +128,7 @@ func (t *teller) others(e *checks.FaultEvent, node int32) string {
 		if other == 0 {
 			return "all other nodes"
 		}
-		if name := t.client(other); !slices.Contains(list, name) {
-			list = append(list, name)
-		}
+		list = xslices.AppendNew(list, t.client(other))
 	}
 	return enumerate(list)
 }

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 	"trial/sim/report/recording"
 )
 
@@ -83,7 +84,7 @@ func (t *teller) processed(reached int32) string {
 	}
 	s := fmt.Sprintf("%s reached generation %d", t.v.Group, reached)
 	if len(records) > 0 {
-		s += fmt.Sprintf(" and processed %s", count(len(records), "record"))
+		s += fmt.Sprintf(" and processed %s", phrase.Count(len(records), "record"))
 		if again > 0 {
 			s += fmt.Sprintf(", %d of them again", again)
 		}

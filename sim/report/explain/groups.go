@@ -9,6 +9,9 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/report/recording"
 )
 
 // offsetsAccepted explains an offset commit that the coordinator should have refused.
@@ -18,10 +21,8 @@ func offsetsAccepted(t *teller) {
 		return
 	}
 	t.memberID = f.Member
-	o, who, kind := &f.Offsets[0], t.member(f.Member), "offset commit"
-	if f.Transactional {
-		kind = "offset commit in a transaction (TxnOffsetCommit)"
-	}
+	o, who := &f.Offsets[0], t.member(f.Member)
+	kind := chosen(f.Transactional, "offset commit in a transaction (TxnOffsetCommit)", "offset commit")
 	what := fmt.Sprintf("n%d accepted %s's %s, offset %d of %s", t.v.Node, who, kind, o.Offset, nameOf(&o.TP))
 	removed, at, _ := latest(t.past, func(_ int32, x *view.GroupMemberRemoved) bool { return x.Group == f.Group && x.ID == f.Member })
 	formed, _, _ := latest(t.past, func(_ int32, x *view.GroupFormed) bool { return x.Group == f.Group })
@@ -95,10 +96,7 @@ func confirmed(t *teller) {
 	t.promise = "A coordinator confirms only what is committed to its log."
 	for _, x := range slices.Backward(t.past) {
 		if o, ok := x.Fact.(view.GroupOffsetsCommitted); ok && o.Group == f.Group && len(o.Offsets) > 0 && f.What == "offsets" {
-			kind := "committed"
-			if o.Transactional {
-				kind = "committed, in a transaction,"
-			}
+			kind := chosen(o.Transactional, "committed, in a transaction,", "committed")
 			t.tell(9, x.At, t.r.Member(o.Member), "%s %s offset %d of %s; n%d appended it to its log", t.member(o.Member), kind, o.Offsets[0].Offset, nameOf(&o.Offsets[0].TP), x.Node)
 			return
 		}
@@ -125,12 +123,8 @@ func (t *teller) commit(o *view.FetchedOffset, ok func(int64) bool) {
 			return x.Topic == o.Topic && x.Partition == o.Partition && ok(offset)
 		})
 	})
-	in := ""
-	if f.Transactional {
-		in = " in a transaction"
-	}
 	if at >= 0 {
-		t.tell(12, at, t.r.Member(f.Member), "%s committed offset %d of %s-%d%s", t.member(f.Member), offset, o.Topic, o.Partition, in)
+		t.tell(12, at, t.r.Member(f.Member), "%s committed offset %d of %s-%d%s", t.member(f.Member), offset, o.Topic, o.Partition, inTransaction(&f))
 	}
 }
 
@@ -162,38 +156,28 @@ func (t *teller) groupSteps() {
 	generations, commits, epochs := 0, 0, 0
 	first := len(t.found)
 	defer func() { slices.Reverse(t.found[first:]) }() // into the order in which they happened
-	for _, q := range slices.Backward(t.r.Requests(since(t.at), t.at, kmsg.DeleteGroups)) {
-		if q.Group == t.v.Group {
-			t.tell(9, q.At, q.From, "%s asked n%d to delete %s, which answered: %s", t.client(q.From), q.To, q.Group, orNothing(q.Result))
-			break
-		}
+	for _, q := range t.lastRequests(1, since(t.at), func(q recording.Request) bool { return q.Group == t.v.Group }, kmsg.DeleteGroups) {
+		t.tell(9, q.At, q.From, "%s asked n%d to delete %s, which answered: %s", t.client(q.From), q.To, q.Group, orNothing(q.Result))
 	}
 	for _, x := range slices.Backward(t.past) {
 		switch f := x.Fact.(type) {
 		case view.GroupOffsetsRemoved:
 			if f.Group == t.v.Group {
-				t.tell(8, x.At, int32(x.Node), "n%d deleted %s of %s (%s)", x.Node, count(len(f.Partitions), "committed offset"), f.Group, f.Why)
+				t.tell(8, x.At, int32(x.Node), "n%d deleted %s of %s (%s)", x.Node, phrase.Count(len(f.Partitions), "committed offset"), f.Group, f.Why)
 			}
 		case view.GroupMemberChanged:
 			if f.Group != t.v.Group || epochs == 3 || t.v.Rule != "G2" || len(f.Assigned)+len(f.Revoking) == 0 {
 				continue
 			}
 			epochs++
-			revoking := ""
-			if len(f.Revoking) > 0 {
-				revoking = ", and had to revoke " + partitionNames(f.Revoking)
-			}
+			revoking := chosen(len(f.Revoking) > 0, ", and had to revoke "+partitionNames(f.Revoking), "")
 			t.tell(9, x.At, t.r.Member(f.ID), "%s had %s in epoch %d%s", t.member(f.ID), partitionNames(f.Assigned), f.MemberEpoch, revoking)
 		case view.GroupOffsetsCommitted:
 			if f.Group != t.v.Group || t.v.Rule != "G9" || t.v.Fact == "group-promised" || commits == 3 || len(f.Offsets) == 0 {
 				continue
 			}
 			commits++
-			in := ""
-			if f.Transactional {
-				in = " in a transaction"
-			}
-			t.tell(7, x.At, t.r.Member(f.Member), "%s committed offset %d of %s%s", t.member(f.Member), f.Offsets[0].Offset, nameOf(&f.Offsets[0].TP), in)
+			t.tell(7, x.At, t.r.Member(f.Member), "%s committed offset %d of %s%s", t.member(f.Member), f.Offsets[0].Offset, nameOf(&f.Offsets[0].TP), inTransaction(&f))
 		case view.GroupMemberRemoved:
 			if f.Group != t.v.Group || f.Why == "replaced" && f.By == f.ID {
 				continue
@@ -225,11 +209,7 @@ func (t *teller) groupSteps() {
 }
 
 func partitionNames(list []view.TP) string {
-	var names []string
-	for i := range list {
-		names = append(names, nameOf(&list[i]))
-	}
-	return enumerate(names)
+	return enumerate(xslices.Map(list, func(tp view.TP) string { return nameOf(&tp) }))
 }
 
 // removal says why a member is gone.
@@ -249,13 +229,14 @@ func removal(f *view.GroupMemberRemoved) string {
 
 // members lists the clients of a generation.
 func (t *teller) members(list []view.GroupMember) string {
-	var names []string
-	for _, m := range list {
-		names = append(names, t.member(m.ID))
-	}
+	names := xslices.Map(list, func(m view.GroupMember) string { return t.member(m.ID) })
 	slices.Sort(names)
 	return enumerate(names)
 }
 
 // since is the start of the interval in which the steps of a group may be.
 func since(at clock.Instant) clock.Instant { return max(0, at-60*clock.Instant(clock.Second)) }
+
+func inTransaction(f *view.GroupOffsetsCommitted) string {
+	return chosen(f.Transactional, " in a transaction", "")
+}

@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 	"trial/sim/report/recording"
 )
 
@@ -30,7 +31,7 @@ func Happened(r *recording.Recording, v checks.Violation, at clock.Instant) []St
 			continue
 		}
 		weight := 1
-		if t.part.name != "" && partitionOf(f.Fact) != nil && t.about(f) {
+		if _, names := f.Fact.(view.PartitionFact); names && t.part.name != "" && t.about(f) {
 			weight = 3
 		}
 		if text := t.fact(f.Fact); text != "" {
@@ -57,16 +58,7 @@ func parenthesis(partition, fields string) string {
 
 // fact describes a fact as the end of a sentence that begins with the node. It returns "" for facts that change nothing.
 func (t *teller) fact(f engine.Fact) string {
-	if s := logFact(f); s != "" {
-		return s
-	}
-	if s := replicaFact(f); s != "" {
-		return s
-	}
-	if s := quorumFact(f); s != "" {
-		return s
-	}
-	return t.coordinatorFact(f)
+	return cmp.Or(logFact(f), replicaFact(f), quorumFact(f), t.coordinatorFact(f))
 }
 
 // logFact describes a change of a log.
@@ -154,7 +146,7 @@ var quorumRoles = map[string]string{
 func (t *teller) coordinatorFact(f engine.Fact) string {
 	switch f := f.(type) {
 	case view.GroupFormed:
-		return fmt.Sprintf("formed generation %d of group %s with %s", f.Generation, f.Group, count(len(f.Members), "member"))
+		return fmt.Sprintf("formed generation %d of group %s with %s", f.Generation, f.Group, phrase.Count(len(f.Members), "member"))
 	case view.GroupRebalanceStarted:
 		return fmt.Sprintf("began a rebalance of group %s", f.Group)
 	case view.GroupMemberRemoved:
@@ -184,8 +176,5 @@ func chosen(first bool, a, b string) string {
 
 // span names one offset or a range of offsets.
 func span(first, last int64) string {
-	if first == last {
-		return fmt.Sprintf("offset %d", first)
-	}
-	return fmt.Sprintf("offsets %d to %d", first, last)
+	return chosen(first == last, "offset ", "offsets ") + phrase.Range(first, last)
 }

@@ -16,18 +16,15 @@ import (
 
 // divergence adds the fetch whose response told a follower to truncate its log. It returns nil if there is none.
 func (t *teller) divergence() *recording.Request {
-	var found *recording.Request
-	list := t.r.Requests(t.at-requestTime, t.at, kmsg.Fetch)
-	for i := range list {
-		q := &list[i]
-		if q.From == t.v.Node && q.Partition == t.part.name && strings.Contains(q.Result, "the logs differ") && q.Answered <= t.at {
-			found = q
-		}
+	list := t.lastRequests(1, t.at-requestTime, func(q recording.Request) bool {
+		return q.From == t.v.Node && q.Partition == t.part.name && strings.Contains(q.Result, "the logs differ") && q.Answered <= t.at
+	}, kmsg.Fetch)
+	if len(list) == 0 {
+		return nil
 	}
-	if found != nil {
-		t.tell(9, found.At, found.From, "n%d fetched from n%d (%s). n%d answered: %s", found.From, found.To, found.Fields, found.To, found.Result)
-	}
-	return found
+	q := &list[0]
+	t.tell(9, q.At, q.From, "n%d fetched from n%d (%s). n%d answered: %s", q.From, q.To, q.Fields, q.To, q.Result)
+	return q
 }
 
 // unsynced explains records that a power failure removed although they had been synced.

@@ -69,10 +69,7 @@ func (t *teller) lastEqual(a, b int32) (offset int64) {
 func metadataRecord(x *fact) (int64, string) {
 	switch f := x.Fact.(type) {
 	case view.PartitionRegistered:
-		leader := "no leader"
-		if f.Leader > 0 {
-			leader = fmt.Sprintf("leader n%d", f.Leader)
-		}
+		leader := chosen(f.Leader > 0, fmt.Sprintf("leader n%d", f.Leader), "no leader")
 		return f.Offset, fmt.Sprintf("%s, %s, ISR %s", nameOf(&f.TP), leader, orEmpty(f.ISR))
 	case view.BrokerRegistered:
 		return f.Offset, fmt.Sprintf("the registration of broker n%d", f.ID)

@@ -34,10 +34,7 @@ func epochKept(t *teller) {
 	}
 	_, changed, _ := latest(t.past, func(_ int32, f *view.TxnChanged) bool { return f.Txn.ID == txn })
 	_, late, _ := latest(t.past, func(_ int32, f *view.TxnTimedOut) bool { return f.ID == txn })
-	what := "ended the transaction"
-	if late > changed {
-		what = "aborted the timed-out transaction"
-	}
+	what := chosen(late > changed, "aborted the timed-out transaction", "ended the transaction")
 	t.did = fmt.Sprintf("n%d %s of %s, but wrote %s with the old producer epoch %d.", t.v.Node, what, txn, v.Of, v.Had)
 	t.should = fmt.Sprintf("It should have written %s with producer epoch %d, so that late requests of the old transaction are refused.", v.Of, v.Want)
 	t.promise = "Late requests of a transaction that has ended are refused, because its producer epoch is too old."
@@ -63,19 +60,12 @@ func (t *teller) quorumSteps() {
 // observed adds what happened to the record that a client saw, or to its partition. If the record was lost later,
 // that is the time of the wrong act.
 func (t *teller) observed() {
-	if t.v.Record == 0 || t.v.Rule == "LIN" || t.v.Rule == "P1" || t.v.Rule == "L6" {
-		t.partitionSteps()
-		return
-	}
 	l := follow(t.r, t.v.Record)
-	if l.sent == nil {
+	if t.v.Record == 0 || t.v.Rule == "LIN" || t.v.Rule == "P1" || t.v.Rule == "L6" || l.sent == nil {
 		t.partitionSteps()
 		return
 	}
-	l.produced()
-	l.replicated()
-	l.read()
-	l.copied()
+	l.steps()
 	if l.gone > t.at && !l.deleted {
 		t.move(l.gone)
 	}
@@ -107,10 +97,6 @@ func (t *teller) txnRequests(client int32) {
 			continue
 		}
 		told++
-		on := ""
-		if q.Partition != "" {
-			on = " for " + q.Partition
-		}
-		t.tell(8, q.At, q.From, "%s sent %s%s to n%d (%s), which answered: %s", t.client(q.From), q.API, on, q.To, q.Fields, orNothing(q.Result))
+		t.tell(8, q.At, q.From, "%s sent %s%s to n%d (%s), which answered: %s", t.client(q.From), q.API, parenthesis(q.Partition, ""), q.To, q.Fields, orNothing(q.Result))
 	}
 }

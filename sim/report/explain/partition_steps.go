@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // partitionSteps adds the last changes of the leader and of the ISR, and the faults behind them.
@@ -52,21 +53,12 @@ func (c *isrChange) created(name string) string {
 }
 
 // how says that an election was unclean.
-func (c *isrChange) how() string {
-	if c.unclean {
-		return ", in an unclean election"
-	}
-	return ""
-}
+func (c *isrChange) how() string { return chosen(c.unclean, ", in an unclean election", "") }
 
 // logEnd says where the log of a new leader ended.
 func (t *teller) logEnd(c *isrChange) string {
-	for i := range t.r.Facts {
-		if f, ok := t.r.Facts[i].Fact.(view.BecameLeader); ok && f.LeaderEpoch == c.epoch && t.part.is(&f.TP) {
-			return fmt.Sprintf("; its log ended at offset %d", f.Start)
-		}
-	}
-	return ""
+	f, at, _ := earliest(t.r.Facts, func(_ int32, f *view.BecameLeader) bool { return f.LeaderEpoch == c.epoch && t.part.is(&f.TP) }, 0)
+	return chosen(at >= 0, fmt.Sprintf("; its log ended at offset %d", f.Start), "")
 }
 
 // isrSteps adds when the node of the violation last left or joined the ISR.
@@ -122,7 +114,7 @@ func (t *teller) isrChanges() (list []isrChange) {
 }
 
 func without(a, b []int32) []int32 {
-	return slices.DeleteFunc(slices.Clone(a), func(x int32) bool { return slices.Contains(b, x) })
+	return xslices.Filter(a, func(x int32) bool { return !slices.Contains(b, x) })
 }
 
 // leftBehind adds what happened to a replica that does not get back into the ISR.

@@ -7,6 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/report/recording"
 )
 
@@ -37,13 +39,11 @@ func refused(t *teller) {
 	if at < 0 {
 		return
 	}
-	later := 0
-	for i := range t.past {
-		if a, ok := t.past[i].Fact.(view.Appended); ok && a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control && t.part.is(&a.TP) {
-			later++
-		}
-	}
-	t.tell(9, at, leader, "n%d appended %s's batch with sequence %d to %s at offset %d, and later %s of %s", leader, who, f.Producer.First, t.part.name, first.Base, count(later, "more batch"), who)
+	later := xslices.Count(t.past, func(x fact) bool {
+		a, ok := x.Fact.(view.Appended)
+		return ok && a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control && t.part.is(&a.TP)
+	})
+	t.tell(9, at, leader, "n%d appended %s's batch with sequence %d to %s at offset %d, and later %s of %s", leader, who, f.Producer.First, t.part.name, first.Base, phrase.Count(later, "more batch"), who)
 	t.attempts(f.Producer)
 	t.did = fmt.Sprintf("n%d refused %s's retry of sequence %d, although its log of %s has the batch at offset %d.", t.v.Node, who, f.Producer.First, t.part.name, first.Base)
 	t.should = fmt.Sprintf("It should have answered with offset %d: a leader remembers the last five batches of each producer.", first.Base)
@@ -59,10 +59,7 @@ func (t *teller) next(b *view.ProducerBatch, who string) bool {
 	if at < 0 || last.Producer.Epoch != b.Epoch || b.First != last.Producer.Last+1 && !(wraps && b.First == 0) {
 		return false
 	}
-	why := ""
-	if wraps {
-		why = " (the numbers wrap around)"
-	}
+	why := chosen(wraps, " (the numbers wrap around)", "")
 	t.tell(9, at, node, "n%d appended %s's batch with sequence number %d to %s at offset %d", node, who, last.Producer.Last, t.part.name, last.Last)
 	t.did = fmt.Sprintf("n%d rejected sequence number %d of %s for %s, but it is the next one after %d%s.", t.v.Node, b.First, who, t.part.name, last.Producer.Last, why)
 	t.should = fmt.Sprintf("It should have accepted %d after %d.", b.First, last.Producer.Last)
@@ -72,20 +69,11 @@ func (t *teller) next(b *view.ProducerBatch, who string) bool {
 
 // attempts adds the produce requests for a batch that got no response or an error.
 func (t *teller) attempts(b view.ProducerBatch) {
-	var failed *recording.Request
-	list := t.r.Requests(t.at-requestTime, t.at, kmsg.Produce)
-	for i := range list {
-		q := &list[i]
-		if q.Partition == t.part.name && q.Producer == b.ID && q.Epoch == b.Epoch && q.First == b.First && (q.Answered == 0 || q.Code != 0) && q.At < t.at {
-			failed = q
-		}
+	failed := func(q recording.Request) bool {
+		return q.Partition == t.part.name && q.Producer == b.ID && q.Epoch == b.Epoch && q.First == b.First && (q.Answered == 0 || q.Code != 0) && q.At < t.at
 	}
-	if failed == nil {
-		return
+	for _, q := range t.lastRequests(1, t.at-requestTime, failed, kmsg.Produce) {
+		why := chosen(q.Result == "", "got no response", "got the error "+q.Result)
+		t.tell(8, q.At, q.From, "%s's request to n%d for sequence %d %s", t.client(q.From), q.To, b.First, why)
 	}
-	why := "got no response"
-	if failed.Result != "" {
-		why = "got the error " + failed.Result
-	}
-	t.tell(8, failed.At, failed.From, "%s's request to n%d for sequence %d %s", t.client(failed.From), failed.To, b.First, why)
 }

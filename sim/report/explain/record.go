@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -51,10 +52,7 @@ func Record(r *recording.Recording, id history.RecordID) (Story, error) {
 	if l.sent == nil {
 		return Story{}, fmt.Errorf("no client has sent %s; there are %s", id.Name(), sentRecords(r))
 	}
-	l.produced()
-	l.replicated()
-	l.read()
-	l.copied()
+	l.steps()
 	s := Story{Tone: Kept, Headline: l.fate(), Partition: l.part.name, Offset: l.offset, Record: id}
 	s.Steps = l.chosen(mostLines - 2) // after fate, which adds steps
 	if l.lost() {
@@ -64,6 +62,14 @@ func Record(r *recording.Recording, id history.RecordID) (Story, error) {
 		}
 	}
 	return s, nil
+}
+
+// steps adds all that happened to the record.
+func (l *life) steps() {
+	l.produced()
+	l.replicated()
+	l.read()
+	l.copied()
 }
 
 // follow finds where a record was sent, and where it was appended.
@@ -88,16 +94,18 @@ func follow(r *recording.Recording, id history.RecordID) *life {
 		l.unanswered()
 	}
 	if l.offset >= 0 {
-		since := l.sent.At
-		for i := range r.Facts {
-			a, ok := r.Facts[i].Fact.(view.Appended)
-			if ok && a.AsLeader && r.Facts[i].At >= since && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP) {
-				l.leader, l.epoch, l.added = int32(r.Facts[i].Node), a.LeaderEpoch, r.Facts[i].At
-				break
-			}
+		if a, at, node := l.appended(l.offset); at >= 0 {
+			l.leader, l.epoch, l.added = node, a.LeaderEpoch, at
 		}
 	}
 	return l
+}
+
+// appended returns the first batch with an offset that a leader appended after the record was sent.
+func (l *life) appended(offset int64) (view.Appended, clock.Instant, int32) {
+	return earliest(l.r.Facts, func(_ int32, a *view.Appended) bool {
+		return a.AsLeader && a.Base <= offset && offset <= a.Last && l.part.is(&a.TP)
+	}, l.sent.At)
 }
 
 // unanswered finds where a record with acks=0 was appended: by the broker that got its request, at that time.
@@ -200,12 +208,7 @@ func (l *life) holders(until clock.Instant) []int32 {
 	return has
 }
 
-func acksName(acks int8) string {
-	if acks < 0 {
-		return "acks=all"
-	}
-	return fmt.Sprintf("acks=%d", acks)
-}
+func acksName(acks int8) string { return chosen(acks < 0, "acks=all", fmt.Sprintf("acks=%d", acks)) }
 
 // sentRecords lists the records of a run by producer.
 func sentRecords(r *recording.Recording) string {
@@ -214,7 +217,6 @@ func sentRecords(r *recording.Recording) string {
 		first, last uint64
 	}
 	by := map[uint32]*producer{}
-	var order []uint32
 	for i := range r.History {
 		e := &r.History[i]
 		if e.Kind != history.SendInvoked {
@@ -223,11 +225,10 @@ func sentRecords(r *recording.Recording) string {
 		n := e.Record.Instance()
 		if by[n] == nil {
 			by[n] = &producer{e.Client, e.Record.Counter(), 0}
-			order = append(order, n)
 		}
 		by[n].last = e.Record.Counter()
 	}
-	slices.Sort(order)
+	order := slices.Sorted(maps.Keys(by))
 	var list []string
 	for _, n := range order[:min(len(order), 12)] {
 		p := by[n]

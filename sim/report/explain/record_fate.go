@@ -9,6 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // replicated tells when the record was committed, and how it was lost.
@@ -25,9 +26,7 @@ func (l *life) replicated() {
 		case view.BecameLeader:
 			if l.part.is(&f.TP) && f.Start <= l.offset {
 				l.next = cmp.Or(l.next, int32(x.Node))
-				if l.gone == 0 {
-					l.gone = x.At
-				}
+				l.gone = cmp.Or(l.gone, x.At)
 				if !l.fault(9, l.leader, l.added, l.ledUntil(x.At), ". It was the leader of %s", l.part.name) {
 					l.fault(9, l.leader, since(l.added), l.added, ". It was the leader of %s", l.part.name) // a cut that still lasted
 				}
@@ -44,9 +43,7 @@ func (l *life) replicated() {
 			}
 		case view.LogOpened:
 			if l.part.is(&f.TP) && f.End <= l.offset && int32(x.Node) == l.leader {
-				if l.gone == 0 {
-					l.gone = x.At
-				}
+				l.gone = cmp.Or(l.gone, x.At)
 				if !l.unsynced(l.leader, x.At) {
 					l.fault(9, l.leader, l.added, x.At, "")
 				}
@@ -78,14 +75,8 @@ func (l *life) copied() {
 		if e.Kind != history.Dumped || e.Record != l.id || e.Offset == l.offset {
 			continue
 		}
-		a, at, node := earliest(l.r.Facts, func(_ int32, a *view.Appended) bool {
-			return a.AsLeader && a.Base <= e.Offset && e.Offset <= a.Last && l.part.is(&a.TP)
-		}, l.sent.At)
-		again := ""
-		if at > l.added {
-			again = " again"
-		}
-		if at >= 0 {
+		if a, at, node := l.appended(e.Offset); at >= 0 {
+			again := chosen(at > l.added, " again", "")
 			l.tell(10, at, node, "n%d appended %s%s at offset %d, with sequence %d and producer epoch %d", node, l.id.Name(), again, e.Offset, a.Producer.First, a.Producer.Epoch)
 		}
 	}
@@ -124,12 +115,7 @@ func (l *life) read() {
 		e := &l.r.History[i]
 		switch {
 		case e.Kind == history.Delivered && e.Record == l.id:
-			if name := l.client(e.Client); !slices.Contains(got, name) {
-				got = append(got, name)
-			}
-			if first == 0 {
-				first = e.At
-			}
+			got, first = xslices.AppendNew(got, l.client(e.Client)), cmp.Or(first, e.At)
 		case e.Kind == history.Processed && e.Record == l.id:
 			l.tell(7, e.At, e.Client, "%s processed it, as a member of %s", l.client(e.Client), l.r.GroupName(e.Group))
 		case e.Kind == history.Dumped && e.Offset == l.offset && e.Record != l.id && l.holds(e):

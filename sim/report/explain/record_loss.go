@@ -44,10 +44,7 @@ func (l *life) why() string {
 	case l.sent.Acks < 0 && small != "":
 		return small
 	case len(failed) > 0 && onlyPower:
-		then := ""
-		if len(kept) > 0 {
-			then = fmt.Sprintf(". Then n%d became the leader without the record", x.Leader)
-		}
+		then := chosen(len(kept) > 0, fmt.Sprintf(". Then n%d became the leader without the record", x.Leader), "")
 		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s", brokers(failed), then)
 	}
 	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Cause)

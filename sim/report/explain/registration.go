@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/clock"
 	"trial/engine/kafka/view"
@@ -57,10 +58,7 @@ func trusted(t *teller) {
 		t.should = fmt.Sprintf("n%d should have registered without the broker epoch of a clean shutdown. Then the controller removes it from the %s.", n, in)
 		return
 	}
-	report := "after an unclean shutdown"
-	if known >= 0 {
-		report = "and reported an unclean shutdown"
-	}
+	report := chosen(known >= 0, "and reported an unclean shutdown", "after an unclean shutdown")
 	t.tell(10, at, controller, "n%d registered again %s. The controller n%d left it in the %s of %s", n, report, controller, in, t.part.name)
 	t.did = fmt.Sprintf("n%d %s after its unclean shutdown, because the controller had left it in the %s when it registered again.", n, what, in)
 	t.should = fmt.Sprintf("The controller should have removed n%d from the %s when it registered (%s): after an unclean shutdown its log may lack committed records.", n, in, instant(at))
@@ -74,17 +72,12 @@ func (c *isrChange) members() string {
 // where names the list that has a replica: ISR, ELR or "".
 func (c *isrChange) where(id int32) string {
 	switch {
-	case contains(c.isr, id):
+	case slices.Contains(c.isr, id):
 		return "ISR"
-	case contains(c.elr, id):
+	case slices.Contains(c.elr, id):
 		return "ELR"
 	}
 	return ""
 }
 
-func orEmpty(ids []int32) string {
-	if len(ids) == 0 {
-		return "empty"
-	}
-	return brokers(ids)
-}
+func orEmpty(ids []int32) string { return chosen(len(ids) == 0, "empty", brokers(ids)) }

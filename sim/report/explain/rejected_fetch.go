@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 )
 
 // rejectedFetch explains a high watermark that counts a follower whose fetch was answered with a diverging epoch:
@@ -29,10 +30,7 @@ func rejectedFetch(t *teller) {
 			if own, at, _ := latest(t.past, func(node int32, x *view.Appended) bool {
 				return node == m && x.Last == counted.Offset-1 && t.part.is(&x.TP)
 			}); at >= 0 {
-				role := "from another leader"
-				if own.AsLeader {
-					role = "as the leader"
-				}
+				role := chosen(own.AsLeader, "as the leader", "from another leader")
 				t.tell(7, at, m, "n%d appended offset %d in leader epoch %d, %s. n%d does not have this record", m, own.Last, own.LeaderEpoch, role, t.v.Node)
 			}
 			t.tell(10, q.At, m, "n%d fetched from offset %d. n%d answered \"%s\", but counted n%d as if it had all records below %d", m, q.Offset, t.v.Node, q.Result, m, counted.Offset)
@@ -41,7 +39,7 @@ func rejectedFetch(t *teller) {
 			}
 			t.did = fmt.Sprintf("n%d, leader of %s, moved its high watermark from %d to %d because it counted n%d's fetch from offset %d, which it had answered with \"the logs differ\".",
 				t.v.Node, t.part.name, f.From, f.To, m, counted.Offset)
-			t.should = fmt.Sprintf("n%d should have ignored the offset of that fetch, and left the high watermark at %d until n%d had copied the records %s.", t.v.Node, f.From, m, between(f.From, f.To-1))
+			t.should = fmt.Sprintf("n%d should have ignored the offset of that fetch, and left the high watermark at %d until n%d had copied the records %s.", t.v.Node, f.From, m, phrase.Range(f.From, f.To-1))
 			return
 		}
 	}
@@ -54,12 +52,4 @@ func (t *teller) election(weight int) {
 	if at >= 0 {
 		t.tell(weight, at, node, "n%d became the leader of %s in leader epoch %d; its log ended at offset %d", node, t.part.name, f.LeaderEpoch, f.Start)
 	}
-}
-
-// between names a range of offsets with both ends.
-func between(first, last int64) string {
-	if first == last {
-		return fmt.Sprint(first)
-	}
-	return fmt.Sprintf("%d to %d", first, last)
 }

@@ -65,7 +65,7 @@ func highWatermark(t *teller) {
 			continue
 		}
 		role := "which it had proposed for the ISR"
-		if list := t.isrChanges(); len(list) > 0 && contains(list[len(list)-1].isr, m) {
+		if list := t.isrChanges(); len(list) > 0 && slices.Contains(list[len(list)-1].isr, m) {
 			role = "which is in the ISR"
 		} else {
 			t.proposal(m)
@@ -126,7 +126,7 @@ func led(t *teller) {
 		if changes[i].leader != t.v.Node || was.leader == t.v.Node {
 			continue
 		}
-		if !contains(was.isr, t.v.Node) && !contains(was.elr, t.v.Node) {
+		if !slices.Contains(was.isr, t.v.Node) && !slices.Contains(was.elr, t.v.Node) {
 			t.should = fmt.Sprintf("The controller should have waited for %s: n%d was not in the ISR.", brokers(append(append([]int32{}, was.isr...), was.elr...)), t.v.Node)
 			for _, id := range was.isr {
 				t.fault(7, id, 0, t.at, ". It was in the ISR of %s", t.part.name)
@@ -195,5 +195,3 @@ func fencedMember(t *teller) {
 		return
 	}
 }
-
-func contains(list []int32, id int32) bool { return len(without([]int32{id}, list)) == 0 }

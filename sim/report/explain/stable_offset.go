@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 )
 
 // openTransaction explains a response with records of an open transaction, which begins at the offset of the
@@ -27,16 +28,11 @@ func openTransaction(t *teller) {
 		t.fault(5, t.leaderBefore(lead.LeaderEpoch), 0, at, "")
 		t.tell(9, at, t.v.Node, "n%d became the leader of %s in leader epoch %d, with log end %d and high watermark %d%s", t.v.Node, t.part.name, lead.LeaderEpoch, lead.Start, lead.HW, since)
 	}
-	limit := ""
-	if f.End == f.HW {
-		limit = fmt.Sprintf(": it used its high watermark, %d, as the limit", f.HW)
-	}
+	limit := chosen(f.End == f.HW, fmt.Sprintf(": it used its high watermark, %d, as the limit", f.HW), "")
 	t.did = fmt.Sprintf("n%d, %s of %s, returned the records %s to %s, a read_committed consumer, although %s's transaction from offset %d on is open%s.",
-		t.v.Node, t.role(), t.part.name, between(max(stable, f.From), f.End-1), reader, who, stable, limit)
-	t.should = fmt.Sprintf("The last stable offset was %d, where the open transaction begins. n%d should have returned only the records below it.", stable, t.v.Node)
-	if f.Asked >= stable {
-		t.should = fmt.Sprintf("The last stable offset was %d, where the open transaction begins. n%d should have returned no records from there on.", stable, t.v.Node)
-	}
+		t.v.Node, t.role(), t.part.name, phrase.Range(max(stable, f.From), f.End-1), reader, who, stable, limit)
+	rest := chosen(f.Asked >= stable, "no records from there on", "only the records below it")
+	t.should = fmt.Sprintf("The last stable offset was %d, where the open transaction begins. n%d should have returned %s.", stable, t.v.Node, rest)
 	t.name = "fetch beyond the last stable offset"
 	t.promise = "A read_committed consumer gets nothing of an open transaction."
 }

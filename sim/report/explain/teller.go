@@ -8,11 +8,15 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/report/recording"
 )
@@ -94,14 +98,13 @@ func (t *teller) move(at clock.Instant) {
 
 // about reports whether a fact names the partition of the violation, if it names one at all.
 func (t *teller) about(f *recording.Fact) bool {
-	tp := partitionOf(f.Fact)
-	return tp == nil || t.part.name == "" || t.part.is(tp)
+	p, names := f.Fact.(view.PartitionFact)
+	return !names || t.part.name == "" || t.part.is(new(p.About()))
 }
 
 // tell adds a possible step.
 func (t *teller) tell(weight int, at clock.Instant, node int32, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	text = t.sentence(text)
+	text := t.sentence(fmt.Sprintf(format, args...))
 	if slices.ContainsFunc(t.found, func(c Step) bool {
 		return c.Text == text && at.Sub(c.At) < 100*clock.Millisecond && c.At.Sub(at) < 100*clock.Millisecond
 	}) {
@@ -127,6 +130,13 @@ func (t *teller) sentence(s string) string {
 // chosen returns the n most important steps, in the order in which they happened.
 func (t *teller) chosen(n int) []Step {
 	return strongest(t.found, n)
+}
+
+// lastRequests returns the last n requests since a time that match, the latest one first.
+func (t *teller) lastRequests(n int, from clock.Instant, match func(recording.Request) bool, apis ...kmsg.Key) []recording.Request {
+	list := xslices.Filter(t.r.Requests(from, t.at, apis...), match)
+	slices.Reverse(list)
+	return list[:min(n, len(list))]
 }
 
 // isClient reports whether a node is a client, and none that belongs to the run itself.
@@ -241,33 +251,9 @@ func sentence(s string) string {
 	return strings.TrimSuffix(s, ".") + "."
 }
 
-// count returns 1 record, 2 records.
-func count[T int | int32 | int64](n T, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	if strings.HasSuffix(what, "ch") {
-		what += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
-
 // brokers lists brokers: n1, n2 and n3.
 func brokers(ids []int32) string {
-	var list []string
-	for _, id := range ids {
-		list = append(list, fmt.Sprintf("n%d", id))
-	}
-	return enumerate(list)
+	return enumerate(xslices.Map(ids, func(id int32) string { return fmt.Sprintf("n%d", id) }))
 }
 
-func enumerate(list []string) string {
-	switch n := len(list); n {
-	case 0:
-		return "nobody"
-	case 1:
-		return list[0]
-	default:
-		return strings.Join(list[:n-1], ", ") + " and " + list[n-1]
-	}
-}
+func enumerate(list []string) string { return cmp.Or(phrase.List(list, "and"), "nobody") }

@@ -1,9 +1,11 @@
 package explain
 
 import (
+	"cmp"
 	"strings"
 
 	"trial/checks"
+	"trial/internal/xslices"
 )
 
 // terms are a guarantee in one short sentence, and what would have been right.
@@ -24,13 +26,13 @@ func Promise(rule string) string {
 	if x, ok := allTerms[rule]; ok {
 		return x.promise
 	}
-	for _, r := range checks.Rules() {
-		if r.Code == rule {
-			first, _, _ := strings.Cut(r.Promise, ". ")
-			return sentence(strings.ReplaceAll(first, "`", ""))
-		}
-	}
-	return ""
+	first, _, _ := strings.Cut(ruleInfo(rule).Promise, ". ")
+	return sentence(strings.ReplaceAll(first, "`", ""))
+}
+
+// ruleInfo returns the description of a rule; it is empty for a rule of a user's checker.
+func ruleInfo(rule string) *checks.RuleInfo {
+	return cmp.Or(xslices.Find(checks.Rules(), func(r *checks.RuleInfo) bool { return r.Code == rule }), &checks.RuleInfo{})
 }
 
 // allTerms is long because it is a table.

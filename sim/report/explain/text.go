@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
 // width is the number of columns of a terminal.
@@ -78,9 +79,5 @@ func strongest(steps []Step, n int) []Step {
 	})
 	best = best[:min(n, len(best))]
 	slices.SortFunc(best, func(a, b int) int { return cmp.Or(cmp.Compare(steps[a].At, steps[b].At), cmp.Compare(a, b)) })
-	var list []Step
-	for _, i := range best {
-		list = append(list, steps[i])
-	}
-	return list
+	return xslices.Map(best, func(i int) Step { return steps[i] })
 }

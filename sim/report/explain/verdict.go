@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/view"
+	"trial/internal/phrase"
 	"trial/sim/report/recording"
 )
 
@@ -56,7 +57,7 @@ func kept(r *recording.Recording) Story {
 			s = partitionStory(r, name, mostSteps)
 		}
 	}
-	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees were kept: %s, %s, none lost. %s", count(r.Result.Faults, "fault"), count(r.Result.Acked, "acknowledged record"), s.Headline))
+	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees were kept: %s, %s, none lost. %s", phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), s.Headline))
 	return s
 }
 
@@ -90,7 +91,7 @@ func (t *teller) account() {
 		}
 	case t.v.Txn != "":
 		t.txnSteps()
-	case area(t.v.Rule) == checks.AreaTransactions && t.v.Fact != "serve":
+	case ruleInfo(t.v.Rule).Area == checks.AreaTransactions && t.v.Fact != "serve":
 		t.txnRequests(t.writer())
 	case t.v.Partition != "" && (t.v.Seq >= 0 || t.v.Record != 0):
 		t.observed()
@@ -99,13 +100,4 @@ func (t *teller) account() {
 	default:
 		t.quorumSteps()
 	}
-}
-
-func area(rule string) checks.Area {
-	for _, r := range checks.Rules() {
-		if r.Code == rule {
-			return r.Area
-		}
-	}
-	return ""
 }

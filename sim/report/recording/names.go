@@ -16,13 +16,11 @@ const firstClient = 101
 
 // Name returns the name of a node as plans write it, or "" for the nodes that belong to the run itself.
 func (r *Recording) Name(node int32) string {
-	switch i := int(node) - firstClient; {
-	case node >= 1 && node <= r.Plan.Brokers:
+	if node >= 1 && node <= r.Plan.Brokers {
 		return "n" + strconv.Itoa(int(node))
-	case i >= 0 && i < len(r.Plan.Clients):
-		return r.Plan.Clients[i].Name
-	case r.started(node) != nil:
-		return r.started(node).Name
+	}
+	if c := r.client(node); c != nil {
+		return c.Name
 	}
 	return r.Nodes[node]
 }
@@ -38,8 +36,11 @@ func (r *Recording) GroupName(number int32) string {
 // firstStarted is the node id of the first client that an action of the plan has started.
 const firstStarted = 501
 
-// started returns the client on a node that an action has started, or nil.
-func (r *Recording) started(node int32) *cluster.Client {
+// client returns the client of the plan on a node, also one that an action has started, or nil.
+func (r *Recording) client(node int32) *cluster.Client {
+	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
+		return &r.Plan.Clients[i]
+	}
 	if node < firstStarted {
 		return nil
 	}

@@ -49,11 +49,10 @@ type Recording struct {
 
 // Fact is a fact of a broker.
 type Fact struct {
-	At          clock.Instant
-	Node        engine.NodeID
-	Incarnation engine.Incarnation
-	Fact        engine.Fact
-	New         bool // it is the first report of a committed change of a partition or a broker, which every node reports
+	At   clock.Instant
+	Node engine.NodeID
+	Fact engine.Fact
+	New  bool // it is the first report of a committed change of a partition or a broker, which every node reports
 }
 
 // Exit is the end of a process that was not killed.
@@ -111,12 +110,12 @@ func readsFacts(rule string) bool {
 // Options returns the options that make a run fill the recording.
 func (r *Recording) Options() cluster.RunOptions {
 	return cluster.RunOptions{
-		OnFact: func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+		OnFact: func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 			if a, ok := f.(view.Appended); ok {
 				a.Data = nil // valid during the call only
 				f = a
 			}
-			r.Facts = append(r.Facts, Fact{At: at, Node: node, Incarnation: inc, Fact: f})
+			r.Facts = append(r.Facts, Fact{At: at, Node: node, Fact: f})
 		},
 		OnMetadata: func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true },
 		OnHistory:  func(e history.Event) { r.History = append(r.History, e) },
@@ -132,10 +131,7 @@ func (r *Recording) Options() cluster.RunOptions {
 
 // Client returns the settings of a client of the plan, or nil if the node is none.
 func (r *Recording) Client(node int32) *workload.Config {
-	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
-		return &r.Plan.Clients[i].Config
-	}
-	if c := r.started(node); c != nil {
+	if c := r.client(node); c != nil {
 		return &c.Config
 	}
 	return nil

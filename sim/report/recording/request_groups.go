@@ -1,13 +1,17 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // member sets the group and the member of all following parts.
-func (d *described) member(group, id string) { d.base.Group, d.base.Member = group, id }
+func (d *described) member(group, id string, instance *string) {
+	d.base.Group, d.base.Member, d.base.Instance = group, id, value(instance)
+}
 
 func value(s *string) string {
 	if s == nil {
@@ -23,39 +27,29 @@ func instance(s *string) string {
 	return ", group.instance.id " + *s
 }
 
-func (d *described) offsetCommit(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.OffsetCommitRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
+func (d *described) offsetCommit(q *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse) {
+	d.member(q.Group, q.MemberID, q.InstanceID)
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			d.about(t.Topic, t.TopicID, p.Partition, p.Offset, "offset %d, generation %d", p.Offset, q.Generation)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.OffsetCommitResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "stored")
 		}
 	}
 }
 
-func (d *described) txnOffsetCommit(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.TxnOffsetCommitRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
+func (d *described) txnOffsetCommit(q *kmsg.TxnOffsetCommitRequest, resp *kmsg.TxnOffsetCommitResponse) {
+	d.member(q.Group, q.MemberID, q.InstanceID)
 	d.base.Txn, d.base.Producer, d.base.Epoch = q.TransactionalID, q.ProducerID, q.ProducerEpoch
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			d.about(t.Topic, [16]byte{}, p.Partition, p.Offset, "offset %d, generation %d, producer epoch %d", p.Offset, q.Generation, q.ProducerEpoch)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.TxnOffsetCommitResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "stored in the transaction")
 		}
@@ -69,25 +63,19 @@ func committedOffset(offset int64) string {
 	return fmt.Sprintf("offset %d", offset)
 }
 
-func (d *described) offsetFetch(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.OffsetFetchRequest)
+func (d *described) offsetFetch(q *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchResponse) {
 	d.base.Group = q.Group
 	for _, g := range q.Groups {
-		d.member(g.Group, value(g.MemberID))
+		d.member(g.Group, value(g.MemberID), nil)
 	}
-	if resp == nil {
-		d.plain(nil, "committed offsets")
-		return
-	}
-	x := resp.(*kmsg.OffsetFetchResponse)
-	for _, t := range x.Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.about(t.Topic, [16]byte{}, p.Partition, -1, "committed offset")
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "%s", committedOffset(p.Offset))
 		}
 	}
-	code := x.ErrorCode
-	for _, g := range x.Groups {
+	code := resp.ErrorCode
+	for _, g := range resp.Groups {
 		code = max(code, g.ErrorCode)
 		for _, t := range g.Topics {
 			for _, p := range t.Partitions {
@@ -97,78 +85,45 @@ func (d *described) offsetFetch(req kmsg.Request, resp kmsg.Response) {
 		}
 	}
 	if code != 0 || len(d.out) == 0 {
-		d.plain(func() (int16, string) { return code, "none" }, "committed offsets")
+		d.plain(code, "none", "committed offsets")
 	}
 }
 
-func (d *described) joinGroup(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.JoinGroupRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
+func (d *described) joinGroup(q *kmsg.JoinGroupRequest, resp *kmsg.JoinGroupResponse) {
+	d.member(q.Group, cmp.Or(q.MemberID, resp.MemberID), q.InstanceID)
 	what := "without a member id"
 	if q.MemberID != "" {
 		what = "with its member id"
 	}
-	if resp == nil {
-		d.plain(nil, "%s%s", what, instance(q.InstanceID))
-		return
-	}
-	x := resp.(*kmsg.JoinGroupResponse)
-	if q.MemberID == "" {
-		d.base.Member = x.MemberID
-	}
-	d.plain(func() (int16, string) { return x.ErrorCode, fmt.Sprintf("generation %d", x.Generation) }, "%s%s", what, instance(q.InstanceID))
+	d.plain(resp.ErrorCode, fmt.Sprintf("generation %d", resp.Generation), "%s%s", what, instance(q.InstanceID))
 }
 
-func (d *described) syncGroup(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.SyncGroupRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
-	var code func() (int16, string)
-	if resp != nil {
-		code = func() (int16, string) { return resp.(*kmsg.SyncGroupResponse).ErrorCode, "assignment" }
-	}
-	d.plain(code, "generation %d%s", q.Generation, instance(q.InstanceID))
+func (d *described) syncGroup(q *kmsg.SyncGroupRequest, resp *kmsg.SyncGroupResponse) {
+	d.member(q.Group, q.MemberID, q.InstanceID)
+	d.plain(resp.ErrorCode, "assignment", "generation %d%s", q.Generation, instance(q.InstanceID))
 }
 
-func (d *described) heartbeat(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.HeartbeatRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
-	var code func() (int16, string)
-	if resp != nil {
-		code = func() (int16, string) { return resp.(*kmsg.HeartbeatResponse).ErrorCode, "ok" }
-	}
-	d.plain(code, "generation %d%s", q.Generation, instance(q.InstanceID))
+func (d *described) heartbeat(q *kmsg.HeartbeatRequest, resp *kmsg.HeartbeatResponse) {
+	d.member(q.Group, q.MemberID, q.InstanceID)
+	d.plain(resp.ErrorCode, "ok", "generation %d%s", q.Generation, instance(q.InstanceID))
 }
 
-func (d *described) leaveGroup(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.LeaveGroupRequest)
-	d.member(q.Group, q.MemberID)
+func (d *described) leaveGroup(q *kmsg.LeaveGroupRequest, resp *kmsg.LeaveGroupResponse) {
+	d.member(q.Group, q.MemberID, nil)
 	what := ""
 	for _, m := range q.Members {
 		d.base.Member = m.MemberID
 		what = instance(m.InstanceID)
 	}
-	if what != "" {
-		what = what[2:]
-	}
-	var code func() (int16, string)
-	if resp != nil {
-		code = func() (int16, string) { return resp.(*kmsg.LeaveGroupResponse).ErrorCode, "ok" }
-	}
-	d.plain(code, "%s", what)
+	d.plain(resp.ErrorCode, "ok", "%s", strings.TrimPrefix(what, ", "))
 }
 
-func (d *described) deleteGroups(req kmsg.Request, resp kmsg.Response) {
-	for _, g := range req.(*kmsg.DeleteGroupsRequest).Groups {
+func (d *described) deleteGroups(q *kmsg.DeleteGroupsRequest, resp *kmsg.DeleteGroupsResponse) {
+	for _, g := range q.Groups {
 		d.base.Group = g
 		d.about("", [16]byte{}, 0, -1, "group %s", g)
 	}
-	if resp == nil {
-		return
-	}
-	for _, g := range resp.(*kmsg.DeleteGroupsResponse).Groups {
+	for _, g := range resp.Groups {
 		for i := range d.out {
 			if d.out[i].Group == g.Group {
 				d.out[i].Code, d.out[i].Result = g.ErrorCode, result(g.ErrorCode, "deleted")
@@ -177,17 +132,7 @@ func (d *described) deleteGroups(req kmsg.Request, resp kmsg.Response) {
 	}
 }
 
-func (d *described) groupHeartbeat(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.ConsumerGroupHeartbeatRequest)
-	d.member(q.Group, q.MemberID)
-	d.base.Instance = value(q.InstanceID)
-	if resp == nil {
-		d.plain(nil, "member epoch %d%s", q.MemberEpoch, instance(q.InstanceID))
-		return
-	}
-	x := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
-	if q.MemberID == "" {
-		d.base.Member = value(x.MemberID)
-	}
-	d.plain(func() (int16, string) { return x.ErrorCode, fmt.Sprintf("member epoch %d", x.MemberEpoch) }, "member epoch %d%s", q.MemberEpoch, instance(q.InstanceID))
+func (d *described) groupHeartbeat(q *kmsg.ConsumerGroupHeartbeatRequest, resp *kmsg.ConsumerGroupHeartbeatResponse) {
+	d.member(q.Group, cmp.Or(q.MemberID, value(resp.MemberID)), q.InstanceID)
+	d.plain(resp.ErrorCode, fmt.Sprintf("member epoch %d", resp.MemberEpoch), "member epoch %d%s", q.MemberEpoch, instance(q.InstanceID))
 }

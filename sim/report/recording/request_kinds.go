@@ -1,47 +1,49 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/bytes"
-	"trial/checks/history"
+	"trial/internal/phrase"
 	"trial/internal/record"
 	"trial/internal/wire"
+	"trial/internal/xslices"
 )
 
 // described collects the parts of one request.
 type described struct {
-	r    *Recording
-	base Request
-	out  []Request
+	r        *Recording
+	base     Request
+	out      []Request
+	answered bool
+}
+
+// partition returns the name of a partition, or "" if its topic has neither a name nor a known id.
+func (d *described) partition(topic string, id [16]byte, partition int32) string {
+	if topic == "" && id != [16]byte{} {
+		topic = d.r.Topic(id)
+	}
+	if topic == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s-%d", topic, partition)
 }
 
 // about adds a part of the request, for a partition if the topic has a name or an id.
 func (d *described) about(topic string, id [16]byte, partition int32, offset int64, format string, args ...any) {
 	x := d.base
-	if topic == "" && id != [16]byte{} {
-		topic = d.r.Topic(id)
-	}
-	if topic != "" {
-		x.Partition = fmt.Sprintf("%s-%d", topic, partition)
-	}
-	x.Offset, x.Fields = offset, fmt.Sprintf(format, args...)
+	x.Partition, x.Offset, x.Fields = d.partition(topic, id, partition), offset, fmt.Sprintf(format, args...)
 	d.out = append(d.out, x)
 }
 
 // answer sets the result of the part for a partition, or of all parts if the topic is "" and has no id.
 func (d *described) answer(topic string, id [16]byte, partition int32, code int16, format string, args ...any) {
-	if topic == "" && id != [16]byte{} {
-		topic = d.r.Topic(id)
-	}
-	name := ""
-	if topic != "" {
-		name = fmt.Sprintf("%s-%d", topic, partition)
-	}
-	found := false
+	name, found := d.partition(topic, id, partition), false
 	for i := range d.out {
 		if x := &d.out[i]; name == "" || x.Partition == name {
 			found, x.Code, x.Result = true, code, result(code, format, args...)
@@ -62,40 +64,48 @@ func result(code int16, format string, args ...any) string {
 }
 
 // plain describes a request without partitions.
-func (d *described) plain(code func() (int16, string), format string, args ...any) {
+func (d *described) plain(code int16, result, format string, args ...any) {
 	d.about("", [16]byte{}, 0, -1, format, args...)
-	if code != nil {
-		c, text := code()
-		d.answer("", [16]byte{}, 0, c, "%s", text)
+	if d.answered {
+		d.answer("", [16]byte{}, 0, code, "%s", result)
+	}
+}
+
+// typed makes an entry of requestKinds. Without a response, describe gets an empty one.
+func typed[Q kmsg.Request, R kmsg.Response](describe func(*described, Q, R)) func(*described, kmsg.Request, kmsg.Response) {
+	return func(d *described, req kmsg.Request, resp kmsg.Response) {
+		if d.answered = resp != nil; !d.answered {
+			resp = req.ResponseKind()
+		}
+		describe(d, req.(Q), resp.(R))
 	}
 }
 
 // requestKinds describe the requests that explanations can use.
 var requestKinds = map[kmsg.Key]func(d *described, req kmsg.Request, resp kmsg.Response){
-	kmsg.Produce:                (*described).produce,
-	kmsg.Fetch:                  (*described).fetch,
-	kmsg.ListOffsets:            (*described).listOffsets,
-	kmsg.OffsetForLeaderEpoch:   (*described).epochEnds,
-	kmsg.DeleteRecords:          (*described).deleteRecords,
-	kmsg.AlterPartition:         (*described).alterPartition,
-	kmsg.OffsetCommit:           (*described).offsetCommit,
-	kmsg.TxnOffsetCommit:        (*described).txnOffsetCommit,
-	kmsg.OffsetFetch:            (*described).offsetFetch,
-	kmsg.JoinGroup:              (*described).joinGroup,
-	kmsg.SyncGroup:              (*described).syncGroup,
-	kmsg.Heartbeat:              (*described).heartbeat,
-	kmsg.LeaveGroup:             (*described).leaveGroup,
-	kmsg.DeleteGroups:           (*described).deleteGroups,
-	kmsg.ConsumerGroupHeartbeat: (*described).groupHeartbeat,
-	kmsg.InitProducerID:         (*described).initProducer,
-	kmsg.AddPartitionsToTxn:     (*described).addPartitions,
-	kmsg.EndTxn:                 (*described).endTxn,
-	kmsg.WriteTxnMarkers:        (*described).markers,
-	kmsg.Vote:                   (*described).vote,
+	kmsg.Produce:                typed((*described).produce),
+	kmsg.Fetch:                  typed((*described).fetch),
+	kmsg.ListOffsets:            typed((*described).listOffsets),
+	kmsg.OffsetForLeaderEpoch:   typed((*described).epochEnds),
+	kmsg.DeleteRecords:          typed((*described).deleteRecords),
+	kmsg.AlterPartition:         typed((*described).alterPartition),
+	kmsg.OffsetCommit:           typed((*described).offsetCommit),
+	kmsg.TxnOffsetCommit:        typed((*described).txnOffsetCommit),
+	kmsg.OffsetFetch:            typed((*described).offsetFetch),
+	kmsg.JoinGroup:              typed((*described).joinGroup),
+	kmsg.SyncGroup:              typed((*described).syncGroup),
+	kmsg.Heartbeat:              typed((*described).heartbeat),
+	kmsg.LeaveGroup:             typed((*described).leaveGroup),
+	kmsg.DeleteGroups:           typed((*described).deleteGroups),
+	kmsg.ConsumerGroupHeartbeat: typed((*described).groupHeartbeat),
+	kmsg.InitProducerID:         typed((*described).initProducer),
+	kmsg.AddPartitionsToTxn:     typed((*described).addPartitions),
+	kmsg.EndTxn:                 typed((*described).endTxn),
+	kmsg.WriteTxnMarkers:        typed((*described).markers),
+	kmsg.Vote:                   typed((*described).vote),
 }
 
-func (d *described) produce(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.ProduceRequest)
+func (d *described) produce(q *kmsg.ProduceRequest, resp *kmsg.ProduceResponse) {
 	acks := map[int16]string{0: "acks=0", 1: "acks=1", -1: "acks=all"}[q.Acks]
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
@@ -104,20 +114,17 @@ func (d *described) produce(req kmsg.Request, resp kmsg.Response) {
 				d.about(t.Topic, t.TopicID, p.Partition, -1, "a corrupt batch, %s", acks)
 				continue
 			}
-			what := many(int64(b.NumRecords()), "record") + ", " + acks
+			what := phrase.Count(b.NumRecords(), "record") + ", " + acks
 			if b.ProducerID() >= 0 {
-				what += fmt.Sprintf(", sequence %s, producer epoch %d", between(int64(b.BaseSequence()), int64(b.LastSequence())), b.ProducerEpoch())
+				what += fmt.Sprintf(", sequence %s, producer epoch %d", phrase.Range(int64(b.BaseSequence()), int64(b.LastSequence())), b.ProducerEpoch())
 			}
 			d.about(t.Topic, t.TopicID, p.Partition, -1, "%s", what)
 			x := &d.out[len(d.out)-1]
 			x.Producer, x.Epoch, x.First = b.ProducerID(), b.ProducerEpoch(), b.BaseSequence()
-			x.Records = recordsOf(p.Records)
+			x.Records = bytes.RecordIDs(p.Records)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.ProduceResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "offset %d", p.BaseOffset)
 			d.out[d.last(t.Topic, t.TopicID, p.Partition)].Offset = p.BaseOffset
@@ -125,34 +132,16 @@ func (d *described) produce(req kmsg.Request, resp kmsg.Response) {
 	}
 }
 
-// recordsOf returns the ids of the records in a produce request.
-func recordsOf(b []byte) (ids []history.RecordID) {
-	for _, batch := range bytes.DecodeLog([]bytes.Segment{{Data: b}}).Batches {
-		_ = batch.Each(func(x bytes.Record) { // the broker refuses a batch that cannot be decoded
-			if id, _, _, err := history.ParsePayload(x.Payload()); err == nil {
-				ids = append(ids, id)
-			}
-		})
-	}
-	return ids
-}
-
 // last returns the index of the part for a partition.
 func (d *described) last(topic string, id [16]byte, partition int32) int {
-	if topic == "" {
-		topic = d.r.Topic(id)
-	}
-	name := fmt.Sprintf("%s-%d", topic, partition)
-	for i := range d.out {
-		if d.out[i].Partition == name {
-			return i
-		}
+	name := d.partition(topic, id, partition)
+	if i := slices.IndexFunc(d.out, func(x Request) bool { return x.Partition == name }); i >= 0 && name != "" {
+		return i
 	}
 	return len(d.out) - 1
 }
 
-func (d *described) fetch(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.FetchRequest)
+func (d *described) fetch(q *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			what := ""
@@ -166,14 +155,11 @@ func (d *described) fetch(req kmsg.Request, resp kmsg.Response) {
 			d.out[len(d.out)-1].LastEpoch = p.LastFetchedEpoch
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.FetchResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			got := "no records"
 			if first, last, ok := span(p.RecordBatches); ok {
-				got = "records " + between(first, last)
+				got = "records " + phrase.Range(first, last)
 				if first == last {
 					got = fmt.Sprintf("record %d", first)
 				}
@@ -202,65 +188,50 @@ func span(b []byte) (first, last int64, ok bool) {
 	return first, last, ok
 }
 
-func (d *described) listOffsets(req kmsg.Request, resp kmsg.Response) {
-	for _, t := range req.(*kmsg.ListOffsetsRequest).Topics {
+// offsetQueries are the timestamps with a special meaning in ListOffsets.
+var offsetQueries = map[int64]string{-1: "latest offset", -2: "earliest offset", -3: "offset with the largest timestamp"}
+
+func (d *described) listOffsets(q *kmsg.ListOffsetsRequest, resp *kmsg.ListOffsetsResponse) {
+	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
-			what := fmt.Sprintf("timestamp %d", p.Timestamp)
-			switch p.Timestamp {
-			case -1:
-				what = "latest offset"
-			case -2:
-				what = "earliest offset"
-			case -3:
-				what = "offset with the largest timestamp"
-			}
-			d.about(t.Topic, [16]byte{}, p.Partition, -1, "%s", what)
+			d.about(t.Topic, [16]byte{}, p.Partition, -1, "%s", cmp.Or(offsetQueries[p.Timestamp], fmt.Sprintf("timestamp %d", p.Timestamp)))
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "offset %d, leader epoch %d", p.Offset, p.LeaderEpoch)
 		}
 	}
 }
 
-func (d *described) epochEnds(req kmsg.Request, resp kmsg.Response) {
-	for _, t := range req.(*kmsg.OffsetForLeaderEpochRequest).Topics {
+func (d *described) epochEnds(q *kmsg.OffsetForLeaderEpochRequest, resp *kmsg.OffsetForLeaderEpochResponse) {
+	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			d.about(t.Topic, [16]byte{}, p.Partition, -1, "end of leader epoch %d", p.LeaderEpoch)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.OffsetForLeaderEpochResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "leader epoch %d ends at offset %d", p.LeaderEpoch, p.EndOffset)
 		}
 	}
 }
 
-func (d *described) deleteRecords(req kmsg.Request, resp kmsg.Response) {
-	for _, t := range req.(*kmsg.DeleteRecordsRequest).Topics {
+func (d *described) deleteRecords(q *kmsg.DeleteRecordsRequest, resp *kmsg.DeleteRecordsResponse) {
+	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			d.about(t.Topic, [16]byte{}, p.Partition, p.Offset, "below offset %d", p.Offset)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.DeleteRecordsResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "low watermark %d", p.LowWatermark)
 		}
 	}
 }
 
-func (d *described) alterPartition(req kmsg.Request, resp kmsg.Response) {
-	for _, t := range req.(*kmsg.AlterPartitionRequest).Topics {
+func (d *described) alterPartition(q *kmsg.AlterPartitionRequest, resp *kmsg.AlterPartitionResponse) {
+	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			isr := p.NewISR
 			for _, m := range p.NewEpochISR {
@@ -269,14 +240,10 @@ func (d *described) alterPartition(req kmsg.Request, resp kmsg.Response) {
 			d.about("", t.TopicID, p.Partition, -1, "ISR %s, leader epoch %d, partition epoch %d", brokers(isr), p.LeaderEpoch, p.PartitionEpoch)
 		}
 	}
-	if resp == nil {
-		return
+	if resp.ErrorCode != 0 {
+		d.answer("", [16]byte{}, 0, resp.ErrorCode, "")
 	}
-	x := resp.(*kmsg.AlterPartitionResponse)
-	if x.ErrorCode != 0 {
-		d.answer("", [16]byte{}, 0, x.ErrorCode, "")
-	}
-	for _, t := range x.Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer("", t.TopidID, p.Partition, p.ErrorCode, "ISR %s, partition epoch %d", brokers(p.ISR), p.PartitionEpoch)
 		}
@@ -284,23 +251,5 @@ func (d *described) alterPartition(req kmsg.Request, resp kmsg.Response) {
 }
 
 func brokers(ids []int32) string {
-	var names []string
-	for _, id := range ids {
-		names = append(names, fmt.Sprintf("n%d", id))
-	}
-	return strings.Join(names, " ")
-}
-
-func many(n int64, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
-
-func between(a, b int64) string {
-	if a == b {
-		return fmt.Sprint(a)
-	}
-	return fmt.Sprintf("%d to %d", a, b)
+	return strings.Join(xslices.Map(ids, func(id int32) string { return fmt.Sprintf("n%d", id) }), " ")
 }

@@ -6,28 +6,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func (d *described) initProducer(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.InitProducerIDRequest)
+func (d *described) initProducer(q *kmsg.InitProducerIDRequest, resp *kmsg.InitProducerIDResponse) {
 	d.base.Txn = value(q.TransactionalID)
 	what := "without a transactional id"
 	if d.base.Txn != "" {
 		what = "transactional id " + d.base.Txn
 	}
-	if resp == nil {
-		d.plain(nil, "%s", what)
-		return
+	if d.answered && resp.ErrorCode == 0 {
+		d.base.Producer, d.base.Epoch = resp.ProducerID, resp.ProducerEpoch
 	}
-	x := resp.(*kmsg.InitProducerIDResponse)
-	if x.ErrorCode == 0 {
-		d.base.Producer, d.base.Epoch = x.ProducerID, x.ProducerEpoch
-	}
-	d.plain(func() (int16, string) {
-		return x.ErrorCode, fmt.Sprintf("producer id %d, producer epoch %d", x.ProducerID, x.ProducerEpoch)
-	}, "%s", what)
+	d.plain(resp.ErrorCode, fmt.Sprintf("producer id %d, producer epoch %d", resp.ProducerID, resp.ProducerEpoch), "%s", what)
 }
 
-func (d *described) addPartitions(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.AddPartitionsToTxnRequest)
+func (d *described) addPartitions(q *kmsg.AddPartitionsToTxnRequest, resp *kmsg.AddPartitionsToTxnResponse) {
 	add := func(txn string, producer int64, epoch int16, topic string, partitions []int32, what string) {
 		d.base.Txn, d.base.Producer, d.base.Epoch = txn, producer, epoch
 		for _, p := range partitions {
@@ -46,19 +37,15 @@ func (d *described) addPartitions(req kmsg.Request, resp kmsg.Response) {
 			add(x.TransactionalID, x.ProducerID, x.ProducerEpoch, t.Topic, t.Partitions, what)
 		}
 	}
-	if resp == nil {
-		return
+	if resp.ErrorCode != 0 {
+		d.answer("", [16]byte{}, 0, resp.ErrorCode, "")
 	}
-	x := resp.(*kmsg.AddPartitionsToTxnResponse)
-	if x.ErrorCode != 0 {
-		d.answer("", [16]byte{}, 0, x.ErrorCode, "")
-	}
-	for _, t := range x.Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "ok")
 		}
 	}
-	for _, tx := range x.Transactions {
+	for _, tx := range resp.Transactions {
 		for _, t := range tx.Topics {
 			for _, p := range t.Partitions {
 				d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "ok")
@@ -67,14 +54,9 @@ func (d *described) addPartitions(req kmsg.Request, resp kmsg.Response) {
 	}
 }
 
-func (d *described) endTxn(req kmsg.Request, resp kmsg.Response) {
-	q := req.(*kmsg.EndTxnRequest)
+func (d *described) endTxn(q *kmsg.EndTxnRequest, resp *kmsg.EndTxnResponse) {
 	d.base.Txn, d.base.Producer, d.base.Epoch = q.TransactionalID, q.ProducerID, q.ProducerEpoch
-	var code func() (int16, string)
-	if x, ok := resp.(*kmsg.EndTxnResponse); ok {
-		code = func() (int16, string) { return x.ErrorCode, "ok" }
-	}
-	d.plain(code, "%s, producer epoch %d", outcome(q.Commit), q.ProducerEpoch)
+	d.plain(resp.ErrorCode, "ok", "%s, producer epoch %d", outcome(q.Commit), q.ProducerEpoch)
 }
 
 func outcome(commit bool) string {
@@ -84,8 +66,8 @@ func outcome(commit bool) string {
 	return "abort"
 }
 
-func (d *described) markers(req kmsg.Request, resp kmsg.Response) {
-	for _, m := range req.(*kmsg.WriteTxnMarkersRequest).Markers {
+func (d *described) markers(q *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse) {
+	for _, m := range q.Markers {
 		d.base.Producer, d.base.Epoch = m.ProducerID, m.ProducerEpoch
 		for _, t := range m.Topics {
 			for _, p := range t.Partitions {
@@ -93,10 +75,7 @@ func (d *described) markers(req kmsg.Request, resp kmsg.Response) {
 			}
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, m := range resp.(*kmsg.WriteTxnMarkersResponse).Markers {
+	for _, m := range resp.Markers {
 		for _, t := range m.Topics {
 			for _, p := range t.Partitions {
 				d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "written")
@@ -105,8 +84,8 @@ func (d *described) markers(req kmsg.Request, resp kmsg.Response) {
 	}
 }
 
-func (d *described) vote(req kmsg.Request, resp kmsg.Response) {
-	for _, t := range req.(*kmsg.VoteRequest).Topics {
+func (d *described) vote(q *kmsg.VoteRequest, resp *kmsg.VoteResponse) {
+	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
 			what := ""
 			if p.PreVote {
@@ -115,10 +94,7 @@ func (d *described) vote(req kmsg.Request, resp kmsg.Response) {
 			d.about(t.Topic, [16]byte{}, p.Partition, p.LastOffset, "%squorum epoch %d, log end offset %d", what, p.CandidateEpoch, p.LastOffset)
 		}
 	}
-	if resp == nil {
-		return
-	}
-	for _, t := range resp.(*kmsg.VoteResponse).Topics {
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "%s", map[bool]string{true: "granted", false: "denied"}[p.VoteGranted])
 		}

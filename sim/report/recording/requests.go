@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -71,7 +72,7 @@ func (r *Recording) Requests(from, until clock.Instant, apis ...kmsg.Key) []Requ
 	wanted := func(key kmsg.Key) bool {
 		return requestKinds[key] != nil && (len(apis) == 0 || slices.Contains(apis, key))
 	}
-	first, _ := slices.BinarySearchFunc(r.frames.list, from, func(f sim.Frame, at clock.Instant) int { return int(min(max(f.At-at, -1), 1)) })
+	first, _ := slices.BinarySearchFunc(r.frames.list, from, func(f sim.Frame, at clock.Instant) int { return cmp.Compare(f.At, at) })
 	for _, f := range r.frames.list[first:] {
 		switch {
 		case f.At > until && pairs.Open() == 0:

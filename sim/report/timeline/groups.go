@@ -6,18 +6,15 @@ import (
 
 	"trial/checks/history"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // groups collects the generations, members and owned partitions of consumer groups.
 func (b *builder) groups() {
 	b.doc.Groups = []Group{}
 	of := func(name string) *Group {
-		i := b.groupNamed(name)
-		if i < 0 {
-			i = len(b.doc.Groups)
-			b.doc.Groups = append(b.doc.Groups, Group{Name: name, Generations: []Generation{}, Unsettled: []Line{}, Gone: []Line{}, Owned: [][4]int64{}})
-		}
-		return &b.doc.Groups[i]
+		fresh := Group{Name: name, Generations: []Generation{}, Unsettled: []Line{}, Gone: []Line{}, Owned: [][4]int64{}}
+		return xslices.FindOrAdd(&b.doc.Groups, fresh, func(g *Group) bool { return g.Name == name })
 	}
 	assigns := map[string]bool{}     // groups with the protocol of KIP-848
 	removed := map[string][]string{} // group -> member ids, in the order of Gone

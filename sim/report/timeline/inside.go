@@ -28,33 +28,29 @@ type inside struct {
 }
 
 func (in *inside) fact(at int64, n int, f any) {
-	of := func(tp view.TP) bool { return idOf(tp) == in.p.id }
+	if x, ok := f.(view.PartitionFact); !ok || idOf(x.About()) != in.p.id {
+		return
+	}
 	switch f := f.(type) {
 	case view.LogOpened:
-		if of(f.TP) {
-			in.p.Opened = append(in.p.Opened, [2]int64{at, int64(n)})
-			in.cache(at, n, f.Epochs)
-		}
+		in.p.Opened = append(in.p.Opened, [2]int64{at, int64(n)})
+		in.cache(at, n, f.Epochs)
 	case view.Truncated:
-		if of(f.TP) {
-			in.cache(at, n, f.Epochs)
-		}
+		in.cache(at, n, f.Epochs)
 	case view.BecameLeader:
-		if of(f.TP) && f.LeaderEpoch >= in.epoch {
+		if f.LeaderEpoch >= in.epoch {
 			in.epoch = f.LeaderEpoch
 			in.cache(at, n, f.Epochs)
 			in.leads(at, f.Start)
 		}
 	case view.FollowerFetched:
-		if of(f.TP) && f.LeaderEpoch == in.epoch {
+		if f.LeaderEpoch == in.epoch {
 			in.knows(at, in.b.node(f.Follower), f.Offset)
 		}
 	case view.Appended:
-		if of(f.TP) {
-			in.appended(at, n, &f)
-		}
+		in.appended(at, n, &f)
 	case view.TxnEnded:
-		if of(f.TP) && f.AsLeader {
+		if f.AsLeader {
 			in.ended(at, &f)
 		}
 	}

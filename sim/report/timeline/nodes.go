@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -73,9 +74,7 @@ func (b *builder) startOf(id int32) int64 {
 func (b *builder) role(n *Node, e *history.Event) {
 	switch e.Kind {
 	case history.SendInvoked:
-		if n.Acks == "" {
-			n.Acks = acksName[int(e.Acks)]
-		}
+		n.Acks = cmp.Or(n.Acks, acksName[int(e.Acks)])
 		if n.Kind == "client" {
 			n.Kind = "producer"
 		}

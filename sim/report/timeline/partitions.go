@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -31,9 +32,7 @@ func newPart(tp view.TP) *part {
 func (p *part) log(node int) *Log {
 	if p.logs[node] == nil {
 		p.logs[node] = &Log{}
-		if !slices.Contains(p.Replicas, node) {
-			p.Replicas = append(p.Replicas, node)
-		}
+		p.Replicas = xslices.AppendNew(p.Replicas, node)
 	}
 	return p.logs[node]
 }

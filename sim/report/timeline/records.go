@@ -39,20 +39,11 @@ type read struct {
 	again     bool
 }
 
-type commit struct {
-	at        int64
-	client    int
-	partition int
-	offset    int64
-	outcome   history.Outcome
-}
-
 // observations are the events of clients, as the records of the page.
 type observations struct {
-	b       *builder
-	sends   []send
-	reads   []read
-	commits []commit
+	b     *builder
+	sends []send
+	reads []read
 
 	sending, committing map[int64]int // open operation -> index
 	lastRead            map[readKey]int
@@ -77,6 +68,8 @@ func (b *builder) records() {
 		b: b, sending: map[int64]int{}, committing: map[int64]int{}, lastRead: map[readKey]int{}, done: map[groupRecord]bool{},
 		kept: map[history.RecordID]bool{}, complete: map[int]bool{},
 	}
+	c := &b.doc.Commits
+	*c = Commits{Client: []int{}, Partition: []int{}, Outcome: []int{}}
 	for i := range b.r.History {
 		o.event(&b.r.History[i])
 	}
@@ -84,7 +77,8 @@ func (b *builder) records() {
 		o.sends[i].fate = o.fate(&o.sends[i])
 	}
 	b.sends = o.sends
-	b.doc.Sends, b.doc.Reads, b.doc.Commits = sendColumns(o.sends), readColumns(o.reads), commitColumns(o.commits)
+	b.doc.Sends, b.doc.Reads = sendColumns(o.sends), readColumns(o.reads)
+	c.T, c.Offset = differences(c.T), differences(c.Offset)
 	b.contents()
 }
 
@@ -121,6 +115,7 @@ func (b *builder) contents() {
 
 func (o *observations) event(e *history.Event) {
 	at, n, p := us(e.At), o.b.node(e.Client), o.b.partition(observed(e))
+	c := &o.b.doc.Commits // with values instead of differences
 	switch e.Kind {
 	case history.SendInvoked:
 		if n >= 0 {
@@ -145,12 +140,13 @@ func (o *observations) event(e *history.Event) {
 		o.done[r] = true
 	case history.CommitInvoked, history.TxnOffsets:
 		if n >= 0 {
-			o.committing[e.Op] = len(o.commits)
-			o.commits = append(o.commits, commit{at: at, client: n, partition: p, offset: e.Offset})
+			o.committing[e.Op] = len(c.T)
+			c.T, c.Client, c.Partition = append(c.T, at), append(c.Client, n), append(c.Partition, p)
+			c.Offset, c.Outcome = append(c.Offset, e.Offset), append(c.Outcome, 0)
 		}
 	case history.CommitDone, history.TxnOffsetsDone:
 		if i, ok := o.committing[e.Op]; ok {
-			o.commits[i].outcome = e.Outcome
+			c.Outcome[i] = int(e.Outcome)
 		}
 	case history.Dumped:
 		o.kept[e.Record] = true
@@ -253,16 +249,6 @@ func readColumns(all []read) Reads {
 		if r.again {
 			c.Again = append(c.Again, i)
 		}
-	}
-	c.T, c.Offset = differences(c.T), differences(c.Offset)
-	return c
-}
-
-func commitColumns(all []commit) Commits {
-	c := Commits{Client: []int{}, Partition: []int{}, Outcome: []int{}}
-	for _, x := range all {
-		c.T, c.Client, c.Partition = append(c.T, x.at), append(c.Client, x.client), append(c.Partition, x.partition)
-		c.Offset, c.Outcome = append(c.Offset, x.offset), append(c.Outcome, int(x.outcome))
 	}
 	c.T, c.Offset = differences(c.T), differences(c.Offset)
 	return c

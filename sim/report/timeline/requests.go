@@ -2,9 +2,11 @@ package timeline
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 )
@@ -144,11 +146,7 @@ func around(list []recording.Request, n int) []recording.Request {
 }
 
 func countBefore(list []recording.Request, at clock.Instant) int {
-	n := slices.IndexFunc(list, func(q recording.Request) bool { return q.At > at })
-	if n < 0 {
-		return len(list)
-	}
-	return n
+	return sort.Search(len(list), func(i int) bool { return list[i].At > at })
 }
 
 // outside reports whether a user's service did something wrong that is no request: it caused an effect, or it read from the
@@ -177,12 +175,7 @@ func (s *subject) markWrong(list []Request) {
 		if q.At > at+underway || end < at {
 			continue
 		}
-		n, d := 0, min(max(at-q.At, q.At-at), end-at)
-		for _, node := range []int{q.From, q.To} {
-			if s.names(node) {
-				n++
-			}
-		}
+		n, d := xslices.Count([]int{q.From, q.To}, s.names), min(max(at-q.At, q.At-at), end-at)
 		if n > score || n == score && n > 0 && d < distance {
 			best, score, distance = k, n, d
 		}

@@ -65,10 +65,7 @@ func (b *builder) violations(rule string) {
 		b.doc.Violations = append(b.doc.Violations, x)
 	}
 	all := b.doc.Violations
-	first := slices.IndexFunc(all, func(v Violation) bool { return v.Rule == rule })
-	if first < 0 {
-		first = 0
-	}
+	first := max(0, slices.IndexFunc(all, func(v Violation) bool { return v.Rule == rule }))
 	if len(all) > 0 {
 		main := all[first]
 		all = slices.Delete(all, first, first+1)

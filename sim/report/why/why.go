@@ -11,10 +11,12 @@
 package why
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
@@ -82,9 +84,7 @@ func Mark(s *explain.Story, r *recording.Recording, o Options) {
 	if s.Tone != explain.Broken || len(s.Steps) < 2 {
 		return
 	}
-	if o.Futures == 0 {
-		o.Futures = 4
-	}
+	o.Futures = cmp.Or(o.Futures, 4)
 	x := newSearch(r, o)
 	if x.inevitable(0) {
 		return
@@ -98,9 +98,7 @@ func Mark(s *explain.Story, r *recording.Recording, o Options) {
 
 func newSearch(r *recording.Recording, o Options) *search {
 	s := &search{Options: o, tried: map[clock.Instant]Tally{}, turn: Turn{Rule: r.Checked.First()}}
-	if s.Futures == 0 {
-		s.Futures = Futures
-	}
+	s.Futures = cmp.Or(s.Futures, Futures)
 	if s.Each == nil {
 		s.Each = func(n int, f func(int)) {
 			for i := range n {
@@ -119,10 +117,7 @@ func newSearch(r *recording.Recording, o Options) *search {
 
 // instants returns the times at which something happened, without repetitions.
 func instants(r *recording.Recording) []clock.Instant {
-	var list []clock.Instant
-	for i := range r.Facts {
-		list = append(list, r.Facts[i].At)
-	}
+	list := xslices.Map(r.Facts, func(f recording.Fact) clock.Instant { return f.At })
 	for i := range r.History {
 		list = append(list, r.History[i].At)
 	}
