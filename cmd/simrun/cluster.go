@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/strimzi"
@@ -137,12 +137,7 @@ func (r *runCommand) trials(cmd *cobra.Command, first uint64) ([]*clusterTrial, 
 // label returns a prefix that identifies a cluster, such as shop/ or staging/shop/. It
 // is empty if the files contain only one cluster.
 func label(c *strimzi.Cluster, all []*strimzi.Cluster) string {
-	twins := 0
-	for _, o := range all {
-		if o.Name == c.Name {
-			twins++
-		}
-	}
+	twins := xslices.Count(all, func(o *strimzi.Cluster) bool { return o.Name == c.Name })
 	switch {
 	case len(all) == 1:
 		return ""
@@ -193,9 +188,7 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 			all = append(all, strimzi.DiskQuestion())
 		}
 		for _, q := range all {
-			if !slices.Contains(keys, q.Key) {
-				keys = append(keys, q.Key)
-			}
+			keys = xslices.AppendNew(keys, q.Key)
 			asked := len(r.cluster.only) == 0
 			for _, k := range r.cluster.only {
 				if k == q.Key || k == t.label+q.Key {
@@ -219,12 +212,7 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 			return err
 		}
 	}
-	if r.cluster.output != "" {
-		if err := os.MkdirAll(r.cluster.output, 0o755); err != nil {
-			return usagef("-o: %w", err)
-		}
-	}
-	return nil
+	return makeOutput(r.cluster.output)
 }
 
 // check generates the first plan of each question, to find invalid ones.
@@ -315,24 +303,10 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 		for _, x := range a.Assumptions {
 			story += "# Assumption: " + strings.ReplaceAll(x.String(), "\n", " ") + "\n"
 		}
-		if err := os.WriteFile(path, []byte(story+a.Plan.String()), 0o644); err != nil {
-			return "", usagef("-o: %w", err)
-		}
-		return command("simrun replay " + planArg(path)), nil
+		return command("simrun replay " + planArg(path)), writeOutput(path, story+a.Plan.String())
 	}
-	line := "simrun run"
-	for _, f := range t.cluster.files {
-		line += " --cluster " + scenario.ShellWord(f)
-	}
-	for _, f := range t.cluster.update {
-		line += " --update " + scenario.ShellWord(f)
-	}
-	for _, s := range t.cluster.topics {
-		line += " --topics " + scenario.ShellWord(s)
-	}
-	for _, s := range t.plan.set {
-		line += " --set " + scenario.ShellWord(s)
-	}
+	line := "simrun run" + repeated("--cluster", t.cluster.files) + repeated("--update", t.cluster.update)
+	line += repeated("--topics", t.cluster.topics) + repeated("--set", t.plan.set)
 	if t.cluster.zones != clusterZones {
 		line += fmt.Sprintf(" --zones %d", t.cluster.zones)
 	}
@@ -343,8 +317,10 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 	if a.Runs > 0 {
 		return command(line) + only + fmt.Sprintf(" --seeds 1 --first-seed %#x", a.Plan.Seed), nil
 	}
-	for _, s := range t.cluster.write {
-		line += " --write " + scenario.ShellWord(s)
-	}
-	return command(line) + only, nil
+	return command(line+repeated("--write", t.cluster.write)) + only, nil
+}
+
+// repeated returns a flag with each of its values, for a shell.
+func repeated(flag string, values []string) string {
+	return strings.Join(xslices.Map(values, func(v string) string { return " " + flag + " " + scenario.ShellWord(v) }), "")
 }

@@ -11,6 +11,7 @@ import (
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/operator"
 	"trial/host/serve"
+	"trial/internal/xslices"
 	"trial/sim/strimzi"
 )
 
@@ -61,10 +62,7 @@ func (s *strimziServe) started(ctx context.Context, cmd *cobra.Command, c *serve
 		return fmt.Errorf("--cluster: %w", err)
 	}
 	out := newScreen(cmd.ErrOrStderr())
-	var pods []string
-	for _, m := range o.Brokers {
-		pods = append(pods, m.Pod)
-	}
+	pods := xslices.Map(o.Brokers, func(m strimzi.Member) string { return m.Pod })
 	out.say(4, fmt.Sprintf("cluster %s: the brokers %s have the ids from 1", o.Cluster.Name, strings.Join(pods, ", ")))
 	for i := range o.Listeners {
 		l := &o.Listeners[i]

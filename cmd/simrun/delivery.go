@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -119,25 +118,10 @@ func (d *deliveryCommand) check() (err error) {
 	if d.start, err = d.firstSeed(); err != nil {
 		return err
 	}
-	all := scenario.DeliveryCases()
-	var keys []string
-	for _, c := range all {
-		if keys = append(keys, c.Key); len(d.only) == 0 || slices.Contains(d.only, c.Key) {
-			d.cases = append(d.cases, c)
-		}
+	if d.cases, err = pick("--only", d.only, scenario.DeliveryCases(), func(c scenario.DeliveryCase) string { return c.Key }); err != nil {
+		return err
 	}
-	for _, k := range d.only {
-		if !slices.Contains(keys, k) {
-			return usagef("--only %s: known are %s", k, strings.Join(keys, ", "))
-		}
-	}
-	if d.output == "" {
-		return nil
-	}
-	if err := os.MkdirAll(d.output, 0o755); err != nil {
-		return usagef("-o: %w", err)
-	}
-	return nil
+	return makeOutput(d.output)
 }
 
 // add adds the result of a run to the row.
@@ -167,10 +151,7 @@ func (d *deliveryCommand) keep(r *deliveryRow) error {
 		return nil
 	}
 	text := fmt.Sprintf("# %s, %s: %v\n%v", r.Promise, r.Meets, r.worst.Handled, &r.worst.Plan)
-	if err := os.WriteFile(filepath.Join(d.output, strings.ReplaceAll(r.Key, "/", "-")+".plan"), []byte(text), 0o644); err != nil {
-		return usagef("-o: %w", err)
-	}
-	return nil
+	return writeOutput(filepath.Join(d.output, strings.ReplaceAll(r.Key, "/", "-")+".plan"), text)
 }
 
 func (d *deliveryCommand) print(out *screen, rows []deliveryRow) {

@@ -12,6 +12,7 @@ import (
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
 	"trial/cmd/simrun/internal/input"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -157,10 +158,7 @@ const flawedScenario = "kip-890"
 
 // scenariosOf returns the scenarios that --scenario names.
 func scenariosOf(names []string) ([]string, error) {
-	var all []string
-	for i := range scenario.Scenarios {
-		all = append(all, scenario.Scenarios[i].Name)
-	}
+	all := xslices.Map(scenario.Scenarios, func(s scenario.Scenario) string { return s.Name })
 	if slices.Equal(names, []string{"all"}) {
 		return slices.DeleteFunc(all, func(name string) bool { return name == flawedScenario }), nil
 	}

@@ -11,6 +11,7 @@ import (
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
@@ -188,12 +189,7 @@ func (r *huntReport) summary(interrupted bool) {
 		return
 	}
 	w := r.screen
-	failed := 0
-	for _, f := range h.Failures {
-		if !f.Fixed {
-			failed++
-		}
-	}
+	failed := xslices.Count(h.Failures, func(f *hunt.Failure) bool { return !f.Fixed })
 	end := ""
 	if interrupted {
 		end = " until the hunt was interrupted"
@@ -254,10 +250,7 @@ func (r *huntReport) list(probes []explore.Probe, rules []checks.RuleInfo) {
 		w.say(6, "  "+area+": "+strings.Join(names, ", "))
 	}
 	if len(rules) > 0 {
-		var codes []string
-		for _, x := range rules {
-			codes = append(codes, x.Code)
-		}
+		codes := xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code })
 		w.say(2, "\nrules that no run has checked: "+strings.Join(codes, ", "))
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/xslices"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -144,10 +144,7 @@ func (m *matrixCommand) check() (err error) {
 	if m.acks != "" {
 		given = append(given, plan.Setting{Key: "acks", Value: m.acks})
 	}
-	var names []string
-	for _, s := range matrix.Settings {
-		names = append(names, s.Name)
-	}
+	names := xslices.Map(matrix.Settings, func(s matrix.Setting) string { return s.Name })
 	vary := m.vary
 	switch {
 	case slices.Equal(vary, []string{"all"}):
@@ -163,16 +160,8 @@ func (m *matrixCommand) check() (err error) {
 	if m.rows, err = matrix.Rows(vary, given); err != nil {
 		return usagef("--set: %w", err)
 	}
-	var keys []string
-	for _, f := range matrix.Faults() {
-		if keys = append(keys, f.Key); len(m.faults) == 0 || slices.Contains(m.faults, f.Key) {
-			m.columns = append(m.columns, f)
-		}
-	}
-	for _, k := range m.faults {
-		if !slices.Contains(keys, k) {
-			return usagef("--faults %s: known are %s", k, strings.Join(keys, ", "))
-		}
+	if m.columns, err = pick("--faults", m.faults, matrix.Faults(), func(f matrix.Fault) string { return f.Key }); err != nil {
+		return err
 	}
 	for _, r := range m.rows {
 		for i := range m.columns {
@@ -190,12 +179,7 @@ func (m *matrixCommand) check() (err error) {
 	if m.shrink > 0 && m.output == "" && m.html == "" && !m.json {
 		return usagef("--shrink needs -o, --html or --json: otherwise no plan is kept")
 	}
-	if m.output != "" {
-		if err := os.MkdirAll(m.output, 0o755); err != nil {
-			return usagef("-o: %w", err)
-		}
-	}
-	return nil
+	return makeOutput(m.output)
 }
 
 // cell runs all seeds of a cell.
@@ -224,8 +208,8 @@ func (m *matrixCommand) keep(cells []matrix.Cell) error {
 			continue
 		}
 		text := fmt.Sprintf("# %s: %s. %s\n# %s\n%v", c.Fault.Name, c.Verdict, c.Reason, c.Row, &c.Plan)
-		if err := os.WriteFile(filepath.Join(m.output, input.PlanName(c.Fault.Key+"-"+c.Row.String())), []byte(text), 0o644); err != nil {
-			return usagef("-o: %w", err)
+		if err := writeOutput(filepath.Join(m.output, input.PlanName(c.Fault.Key+"-"+c.Row.String())), text); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -239,10 +223,7 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 	for narrow < len(t.Names) && slices.Contains(alwaysVary, t.Names[narrow]) {
 		narrow++
 	}
-	var head []string
-	for _, n := range t.Names[:narrow] {
-		head = append(head, shortNames[n])
-	}
+	head := xslices.Map(t.Names[:narrow], func(n string) string { return shortNames[n] })
 	for _, f := range t.Columns {
 		head = append(head, f.Key)
 	}

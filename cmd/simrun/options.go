@@ -1,11 +1,14 @@
 package main
 
 import (
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -97,4 +100,35 @@ func parseSet(flags []string) ([]plan.Setting, error) {
 		out = append(out, plan.Setting{Key: k, Value: v})
 	}
 	return out, nil
+}
+
+// pick returns the items whose key a flag names, or all of them without the flag. An unknown key is a usage error.
+func pick[T any](flag string, named []string, all []T, key func(T) string) ([]T, error) {
+	keys := xslices.Map(all, key)
+	for _, k := range named {
+		if !slices.Contains(keys, k) {
+			return nil, usagef("%s %s: known are %s", flag, k, strings.Join(keys, ", "))
+		}
+	}
+	return xslices.Filter(all, func(x T) bool { return len(named) == 0 || slices.Contains(named, key(x)) }), nil
+}
+
+// makeOutput creates the directory of -o, if the flag is given.
+func makeOutput(dir string) error {
+	if dir == "" {
+		return nil
+	}
+	return outputError(os.MkdirAll(dir, 0o755))
+}
+
+// writeOutput writes a file of -o.
+func writeOutput(path, text string) error {
+	return outputError(os.WriteFile(path, []byte(text), 0o644))
+}
+
+func outputError(err error) error {
+	if err != nil {
+		return usagef("-o: %w", err)
+	}
+	return nil
 }

@@ -16,6 +16,7 @@ import (
 
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/playserver"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/learn/play"
 	"trial/sim/learn/stories"
@@ -78,10 +79,7 @@ func newSession(args []string, seed string) (*play.Session, error) {
 	}
 	text, err := input.Plan(os.Stdin, args[0])
 	if err != nil {
-		names := make([]string, len(menu))
-		for i, e := range menu {
-			names[i] = e.Name
-		}
+		names := xslices.Map(menu, func(e play.Entry) string { return e.Name })
 		return nil, usagef("%q is neither a story nor a readable plan file (%v); the stories are %s", args[0], err, strings.Join(names, ", "))
 	}
 	if err := s.Start(play.Command{Plan: text}); err != nil {

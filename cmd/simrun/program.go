@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -70,11 +71,7 @@ func parentArgs() []string {
 }
 
 func shellLine(words []string) string {
-	quoted := make([]string, len(words))
-	for i, w := range words {
-		quoted[i] = scenario.ShellWord(w)
-	}
-	return strings.Join(quoted, " ")
+	return strings.Join(xslices.Map(words, scenario.ShellWord), " ")
 }
 
 // argument returns the argument of replay, shrink or show, a seed or the name of a plan file, for a

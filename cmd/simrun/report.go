@@ -1,13 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -121,9 +122,9 @@ type textReport struct {
 	failed     int
 	total      run.Result
 	verdicts   map[run.Verdict]int
-	losses     []*lossCause // by loss case
-	duplicates []*lossCause // by the bug of Kafka's client
-	unmarked   []*lossCause // by effect, of transactions without a marker (case T)
+	losses     []lossCause // by loss case
+	duplicates []lossCause // by the bug of Kafka's client
+	unmarked   []lossCause // by effect, of transactions without a marker (case T)
 
 	fewest, most int32 // brokers in a plan
 }
@@ -228,14 +229,10 @@ type lossCause struct {
 }
 
 // addCause adds the losses of one kind in one seed.
-func addCause(causes []*lossCause, of string, lost int64, seed uint64) []*lossCause {
-	k := slices.IndexFunc(causes, func(c *lossCause) bool { return c.of == of })
-	if k < 0 {
-		k = len(causes)
-		causes = append(causes, &lossCause{of: of, example: seed})
-	}
-	causes[k].lost += lost
-	causes[k].seeds++
+func addCause(causes []lossCause, of string, lost int64, seed uint64) []lossCause {
+	c := xslices.FindOrAdd(&causes, lossCause{of: of, example: seed}, func(c *lossCause) bool { return c.of == of })
+	c.lost += lost
+	c.seeds++
 	return causes
 }
 
@@ -245,7 +242,8 @@ func (r *textReport) printLosses() {
 		r.out.say(4, "  none of them was lost")
 	}
 	for _, c := range r.losses {
-		r.out.say(4, fmt.Sprintf("  %s in %d of %d seeds, %s", c.words(&r.total), c.seeds, r.seeds, allowedBy(c.of)))
+		why := cmp.Or(allowedBy[c.of], "allowed by loss case "+c.of)
+		r.out.say(4, fmt.Sprintf("  %s in %d of %d seeds, %s", c.words(&r.total), c.seeds, r.seeds, why))
 		for _, verb := range []string{"replay", "explain"} {
 			r.replay(4, verb, c.example)
 		}
@@ -281,33 +279,19 @@ func (c *lossCause) words(total *run.Result) string {
 	return fmt.Sprintf("%s of %s acknowledged records were lost", group(c.lost), group(total.Acked))
 }
 
-// allowedBy returns the setting or the fault that allows a loss case.
-func allowedBy(row string) string {
-	switch row {
-	case "A":
-		return "allowed by acks=0"
-	case "B":
-		return "allowed by acks=1"
-	case "C1":
-		return "allowed because eligible leader replicas are off: the last in-sync replica lost its unsynced bytes and became the leader again"
-	case "C2":
-		return "allowed because at least min.insync.replicas replicas lost their unsynced bytes"
-	case "C3":
-		return "allowed by min.insync.replicas=1"
-	case "D":
-		return "allowed by unclean.leader.election.enable=true"
-	case "E":
-		return "allowed because every replica lost its unsynced bytes"
-	case "F":
-		return "allowed because disk faults corrupted the copies of all possible leaders"
-	case "R":
-		return "allowed because the topic was deleted"
-	case "W":
-		return "allowed because volumes were empty after their pods or disks were replaced"
-	case "M":
-		return "allowed because a majority of the controllers lost their logs, and with them the metadata of the topics"
-	}
-	return "allowed by loss case " + row
+// allowedBy has the setting or the fault that allows each loss case.
+var allowedBy = map[string]string{
+	"A":  "allowed by acks=0",
+	"B":  "allowed by acks=1",
+	"C1": "allowed because eligible leader replicas are off: the last in-sync replica lost its unsynced bytes and became the leader again",
+	"C2": "allowed because at least min.insync.replicas replicas lost their unsynced bytes",
+	"C3": "allowed by min.insync.replicas=1",
+	"D":  "allowed by unclean.leader.election.enable=true",
+	"E":  "allowed because every replica lost its unsynced bytes",
+	"F":  "allowed because disk faults corrupted the copies of all possible leaders",
+	"R":  "allowed because the topic was deleted",
+	"W":  "allowed because volumes were empty after their pods or disks were replaced",
+	"M":  "allowed because a majority of the controllers lost their logs, and with them the metadata of the topics",
 }
 
 // group formats 81204 as 81,204.

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -117,15 +116,11 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 		return nil
 	}
 	w.say(4, w.verdict(res.Sentence()))
-	printAtOnce(w, &res)
+	also := printAtOnce(w, &res)
 	w.say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs, with a violation of the same rule (%s):\n", len(p.Faults), len(best.Faults), used, res.First()))
 	w.plan(best.Faults.String())
 	printLimit(w, used, o)
-	story := res.Sentence() + "\n"
-	for _, v := range res.AtOnce() {
-		story += alsoViolated(&v) + "\n"
-	}
-	if err := keep(w, best, story, "# expect "+res.First()+"\n", out); err != nil {
+	if err := keep(w, best, strings.Join(append([]string{res.Sentence()}, also...), "\n"), "# expect "+res.First()+"\n", out); err != nil {
 		return err
 	}
 	if out != "" {
@@ -141,15 +136,13 @@ func printLimit(w *screen, used int, o cluster.ShrinkOptions) {
 	}
 }
 
-// printAtOnce prints the other rules that were violated at the same time as the first one.
-func printAtOnce(w *screen, r *run.Result) {
+// printAtOnce prints the other rules that were violated at the same time as the first one, and returns the lines.
+func printAtOnce(w *screen, r *run.Result) (lines []string) {
 	for _, v := range r.AtOnce() {
-		w.say(4, alsoViolated(&v))
+		lines = append(lines, fmt.Sprintf("at the same time: rule %s: %s", checks.RuleTitle(v.Rule), v.Reason))
+		w.say(4, lines[len(lines)-1])
 	}
-}
-
-func alsoViolated(v *checks.Violation) string {
-	return fmt.Sprintf("at the same time: rule %s: %s", checks.RuleTitle(v.Rule), v.Reason)
+	return lines
 }
 
 // sample returns the result of the run for the loss case.
@@ -177,8 +170,8 @@ func keep(w *screen, p plan.Plan, sentence, expect, out string) error {
 	}
 	story := "# " + strings.ReplaceAll(strings.TrimSpace(sentence), "\n", "\n# ") + "\n" +
 		"# (Describe here each step, the cause - engine, client, checker or plan - and the fix.)\n"
-	if err := os.WriteFile(out, []byte(story+expect+p.String()), 0o644); err != nil {
-		return usagef("-o: %w", err)
+	if err := writeOutput(out, story+expect+p.String()); err != nil {
+		return err
 	}
 	w.command(0, "replay", command("simrun replay "+planArg(out)))
 	return nil

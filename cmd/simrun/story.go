@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/learn/stories"
@@ -56,11 +57,8 @@ happened, or refuses the setting.`,
 	return cmd
 }
 
-func storyNames() (names []string) {
-	for _, s := range stories.All() {
-		names = append(names, s.Name)
-	}
-	return names
+func storyNames() []string {
+	return xslices.Map(stories.All(), func(s *stories.Story) string { return s.Name })
 }
 
 func listStories(out *screen) {

@@ -10,6 +10,8 @@ package assume
 import (
 	"fmt"
 	"strings"
+
+	"trial/internal/phrase"
 )
 
 // Assumption is something that an answer depends on, and that may be different in a real cluster. Its JSON keys must not
@@ -30,10 +32,8 @@ func (a Assumption) String() string {
 	switch {
 	case n < 0:
 		return a.Text
-	case n == 0:
-		return a.Text + " See " + a.Fields[0] + "."
 	case n > mostFields:
 		return fmt.Sprintf("%s See %s and %d more.", a.Text, strings.Join(a.Fields[:mostFields], ", "), n+1-mostFields)
 	}
-	return a.Text + " See " + strings.Join(a.Fields[:n], ", ") + " and " + a.Fields[n] + "."
+	return a.Text + " See " + phrase.List(a.Fields, "and") + "."
 }

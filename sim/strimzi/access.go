@@ -12,6 +12,8 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/setup"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
 )
 
 // anonymous is Kafka's name for clients without authentication.
@@ -81,9 +83,7 @@ func (c *Cluster) rights(topics []string) (out []rights) {
 func rightsOf(auth *acl.Authorizer, u *User, topics []string) (best rights) {
 	hosts, groups := []string{""}, []string{}
 	for _, a := range u.ACLs {
-		if !slices.Contains(hosts, a.Host) {
-			hosts = append(hosts, a.Host)
-		}
+		hosts = xslices.AppendNew(hosts, a.Host)
 		if a.Type == kmsg.ACLResourceTypeGroup && a.Name != "*" {
 			groups = append(groups, a.Name)
 		}
@@ -123,11 +123,8 @@ func (c *Cluster) Secured() bool {
 		slices.ContainsFunc(c.Listeners, func(l Listener) bool { return l.Authentication != NoAuthentication })
 }
 
-func (c *Cluster) topicNames() (out []string) {
-	for _, t := range c.Topics {
-		out = append(out, t.Name)
-	}
-	return out
+func (c *Cluster) topicNames() []string {
+	return xslices.Map(c.Topics, func(t cluster.Topic) string { return t.Name })
 }
 
 // Describe returns the encryption and the authentication of a listener in words.
@@ -184,11 +181,7 @@ func who(all []rights, may func(*rights) bool) string {
 }
 
 func limitWords(limits []setup.Limit) string {
-	var words []string
-	for _, l := range limits {
-		words = append(words, l.Name+"="+strconv.FormatFloat(l.Value, 'f', -1, 64))
-	}
-	return strings.Join(words, " ")
+	return strings.Join(xslices.Map(limits, func(l setup.Limit) string { return l.Name + "=" + strconv.FormatFloat(l.Value, 'f', -1, 64) }), " ")
 }
 
 // Warnings lists what Kubernetes accepts in the files, but is probably not meant: a user that cannot

@@ -1,11 +1,13 @@
 package strimzi
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"trial/clock"
+	"trial/internal/phrase"
 	"trial/sim/cluster"
 )
 
@@ -56,14 +58,11 @@ func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
 
 func (a *Answer) worse(b *Answer) bool {
 	x, y := slices.Index(words, a.Word), slices.Index(words, b.Word)
-	if x != y {
-		return x > y
-	}
-	if a.Lost != b.Lost {
-		return a.Lost > b.Lost
-	}
-	return max(a.Write.Length(), a.Read.Length()) > max(b.Write.Length(), b.Read.Length())
+	return cmp.Or(cmp.Compare(x, y), cmp.Compare(a.Lost, b.Lost), cmp.Compare(a.outage(), b.outage())) > 0
 }
+
+// outage returns the longest time in which a partition could not be written or read.
+func (a *Answer) outage() clock.Duration { return max(a.Write.Length(), a.Read.Length()) }
 
 // one returns the result of one run.
 func (c *Cluster) one(q Question, r *cluster.Result) Answer {
@@ -74,7 +73,7 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 		if k := topicAt(r.Plan.Topics, o.Topic); k >= 0 && r.Plan.Topics[k].Until > 0 {
 			continue // the plan deletes this topic
 		}
-		if max(o.Write.Length(), o.Read.Length()) > max(a.Write.Length(), a.Read.Length()) {
+		if max(o.Write.Length(), o.Read.Length()) > a.outage() {
 			stuck = o
 		}
 		if o.Write.Length() > a.Write.Length() {
@@ -84,7 +83,6 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 			a.Read = o.Read
 		}
 	}
-	longest := max(a.Write.Length(), a.Read.Length())
 	lost := losses(r)
 	switch {
 	case r.Failed():
@@ -92,7 +90,7 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 		return a
 	case r.Lost > 0 || len(lost) > 0:
 		a.Word, a.Reason = Loses, whyLost(r, lost)
-	case longest >= c.Failover():
+	case a.outage() >= c.Failover():
 		a.Word, a.Reason = Blocks, c.whyBlocked(q, r, stuck)
 	case len(r.Stayed) > 0:
 		a.Word, a.Reason = Blocks, list(r.Stayed)+" still had replicas that could not be moved: Strimzi removes only empty brokers"
@@ -121,6 +119,9 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 	return a
 }
 
+// list returns "a, b and c".
+func list(names []string) string { return phrase.List(names, "and") }
+
 // some lists the first of many names.
 func some(names []string) string { return firstOf(names, 4) }
 
@@ -129,13 +130,6 @@ func firstOf(names []string, n int) string {
 		names = append(names[:n:n], fmt.Sprintf("%d more", len(names)-n))
 	}
 	return list(names)
-}
-
-func list(names []string) string {
-	if n := len(names) - 1; n > 0 {
-		return strings.Join(names[:n], ", ") + " and " + names[n]
-	}
-	return strings.Join(names, "")
 }
 
 // Seconds formats the length of a span in seconds.

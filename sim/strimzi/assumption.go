@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/assume"
 	"trial/sim/cluster"
 )
@@ -109,12 +110,9 @@ func merge(all []assumption, s scope) (out []Assumption) {
 			continue
 		}
 		seen[a] = true
-		i := slices.IndexFunc(out, func(o Assumption) bool { return o.ID == a.id })
-		if i < 0 {
-			i, out = len(out), append(out, Assumption{ID: a.id, Text: a.text})
-		}
+		x := xslices.FindOrAdd(&out, Assumption{ID: a.id, Text: a.text}, func(o *Assumption) bool { return o.ID == a.id })
 		if a.field != "" {
-			out[i].Fields = append(out[i].Fields, a.field)
+			x.Fields = append(x.Fields, a.field)
 		}
 	}
 	return out

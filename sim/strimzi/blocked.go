@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -106,10 +107,7 @@ func tooFew(name string, s *cluster.Availability, config string, minISR int) str
 
 // zoneHint names the missing racks if the lost zone had more replicas of a partition than racks would have put there.
 func (c *Cluster) zoneHint(q Question, p *cluster.Plan, s *cluster.Availability) string {
-	var zones []string
-	for _, id := range p.Hosts() {
-		zones = append(zones, p.Node(id).Zone)
-	}
+	zones := xslices.Map(p.Hosts(), func(id int32) string { return p.Node(id).Zone })
 	n, spread := len(s.Replicas), len(slices.Compact(slices.Sorted(slices.Values(zones))))
 	if q.zones == 0 || c.Rack || n-len(s.Running) <= (n+spread-1)/spread {
 		return ""
@@ -130,12 +128,7 @@ func noQuorum(s *cluster.Availability) string {
 
 // waitsFor explains an outage of a partition that had enough replicas and controllers.
 func waitsFor(name string, s *cluster.Availability, minISR int) string {
-	inSync := 0
-	for _, id := range s.InSync {
-		if slices.Contains(s.Running, id) {
-			inSync++
-		}
-	}
+	inSync := xslices.Count(s.InSync, func(id int32) bool { return slices.Contains(s.Running, id) })
 	switch {
 	case available(s, minISR):
 		return fmt.Sprintf("%s had a leader and enough replicas in sync for most of that time, but clients made no progress", name)
@@ -150,9 +143,6 @@ func waitsFor(name string, s *cluster.Availability, minISR int) string {
 }
 
 func nodes(ids []int32) string {
-	var names []string
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		names = append(names, fmt.Sprintf("n%d", id))
-	}
+	names := xslices.Map(slices.Sorted(slices.Values(ids)), func(id int32) string { return fmt.Sprintf("n%d", id) })
 	return list(names)
 }

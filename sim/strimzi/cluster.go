@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/setup"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -109,18 +110,13 @@ func zoneName(i int) string { return string(rune('a' + i)) }
 // MaxZones is the maximum number of zones.
 const MaxZones = 26
 
-func (c *Cluster) brokers() (n int32) {
-	for i := range c.Pools {
-		if c.Pools[i].Roles != cluster.ControllerOnly {
-			n += int32(len(c.Pools[i].IDs))
-		}
-	}
-	return n
-}
+func (c *Cluster) brokers() int32 { return c.nodesExcept(cluster.ControllerOnly) }
 
-func (c *Cluster) controllers() (n int32) {
+func (c *Cluster) controllers() int32 { return c.nodesExcept(cluster.BrokerOnly) }
+
+func (c *Cluster) nodesExcept(roles cluster.Roles) (n int32) {
 	for i := range c.Pools {
-		if c.Pools[i].Roles != cluster.BrokerOnly {
+		if c.Pools[i].Roles != roles {
 			n += int32(len(c.Pools[i].IDs))
 		}
 	}
@@ -220,12 +216,7 @@ func span(ms []Member) string {
 }
 
 func storageWords(storage []string) string {
-	ephemeral := 0
-	for _, s := range storage {
-		if s == cluster.Ephemeral {
-			ephemeral++
-		}
-	}
+	ephemeral := xslices.Count(storage, func(s string) bool { return s == cluster.Ephemeral })
 	volumes := "1 volume"
 	if n := len(storage); n > 1 {
 		volumes = fmt.Sprintf("%d volumes", n)

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"trial/internal/xslices"
 )
 
 // ruleOfName has the rules by the names in the table. children has the known names below each path of the table.
@@ -108,10 +110,7 @@ func (v value) scalar() string {
 
 // canonical returns a text that is equal for equal values, in any layout and order of keys.
 func (v value) canonical() string {
-	var parts []string
-	for _, f := range v.entries() {
-		parts = append(parts, strconv.Quote(f.name)+":"+f.canonical())
-	}
+	parts := xslices.Map(v.entries(), func(f field) string { return strconv.Quote(f.name) + ":" + f.canonical() })
 	slices.Sort(parts)
 	for _, e := range v.elements() {
 		parts = append(parts, e.canonical())

@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -175,10 +176,7 @@ func (l *loader) strangeConfig(kv field) {
 }
 
 func brokerConfigs() []string {
-	var out []string
-	for _, d := range configs.Brokers() {
-		out = append(out, d.Name)
-	}
+	out := xslices.Map(configs.Brokers(), func(d configs.Def) string { return d.Name })
 	return append(out, kafkaConfigs...)
 }
 
@@ -231,10 +229,7 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		return
 	}
 	if d == nil {
-		var known []string
-		for _, k := range configs.Topics() {
-			known = append(known, k.Name)
-		}
+		known := xslices.Map(configs.Topics(), func(k configs.Def) string { return k.Name })
 		if near := nearest(kv.name, known); near != "" {
 			kv.key.fail("Kafka has no topic config %s; did you mean %s?", kv.name, near)
 		} else {

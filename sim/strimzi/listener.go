@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Authentication is the type of authentication of a listener or a user.
@@ -52,12 +53,7 @@ func (l *Listener) Protocol() string {
 
 // Config returns one of Configs, or "" if it is not set.
 func (l *Listener) Config(name string) string {
-	for _, s := range l.Configs {
-		if s.Key == name {
-			return s.Value
-		}
-	}
-	return ""
+	return plan.ConfigValue(l.Configs, name)
 }
 
 // Accepts reports whether a user with this type of authentication can log in at the listener.

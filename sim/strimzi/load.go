@@ -8,6 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -87,10 +89,7 @@ func Load(files ...File) (*Cluster, error) {
 		return nil, err
 	}
 	if len(all) > 1 {
-		var names []string
-		for _, c := range all {
-			names = append(names, c.Name)
-		}
+		names := xslices.Map(all, func(c *Cluster) string { return c.Name })
 		return nil, fmt.Errorf("the files describe %d clusters, %s; one is expected", len(all), list(names))
 	}
 	return all[0], nil
@@ -110,10 +109,7 @@ func LoadAll(files ...File) ([]*Cluster, error) {
 	}
 	kafkas := r.kafkas(all)
 	if len(kafkas) == 0 && len(r.errs) == 0 {
-		var names []string
-		for _, f := range files {
-			names = append(names, f.Name)
-		}
+		names := xslices.Map(files, func(f File) string { return f.Name })
 		r.errs = append(r.errs, &Error{File: strings.Join(names, ", "), Reason: "there is no Kafka resource"})
 	}
 	var out []*Cluster
@@ -231,7 +227,7 @@ func (r *reader) head(doc value) (res resource, ok bool) {
 		return res, true
 	}
 	if !slices.Contains(versions, strings.TrimPrefix(version, group)) {
-		api.fail("apiVersion is %q; the version must be %s", version, orList(versions))
+		api.fail("apiVersion is %q; the version must be %s", version, phrase.List(versions, "or"))
 		return res, false
 	}
 	if !slices.Contains(kinds, res.kind) && !slices.Contains(mootKinds, res.kind) {

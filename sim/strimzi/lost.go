@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -59,9 +60,7 @@ func whyLost(r *cluster.Result, all []cluster.PartitionLoss) string {
 		if k := coordinatorOf(name); k != nil {
 			name = "the " + k.records + " in " + name
 		}
-		if !slices.Contains(causes, cause) {
-			causes = append(causes, cause)
-		}
+		causes = xslices.AppendNew(causes, cause)
 		if name != "" && !slices.Contains(topics[cause], name) {
 			topics[cause] = append(topics[cause], name)
 		}

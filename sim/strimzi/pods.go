@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -181,11 +182,8 @@ type requirement struct {
 }
 
 // readLabels reads a mapping of labels to the values that they must have.
-func readLabels(v value) (s selector) {
-	for _, f := range v.entries() {
-		s = append(s, requirement{f.name, "In", []string{f.scalar()}})
-	}
-	return s
+func readLabels(v value) selector {
+	return xslices.Map(v.entries(), func(f field) requirement { return requirement{f.name, "In", []string{f.scalar()}} })
 }
 
 // readSelector reads matchLabels and matchExpressions.

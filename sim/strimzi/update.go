@@ -9,7 +9,9 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Change is the difference between a running cluster and changed files, as the operator
@@ -103,10 +105,7 @@ func (ch *Change) compareConfigs(c, to *Cluster) {
 		if moot {
 			was, will = c.Moot, to.Moot
 		}
-		var keys []string
-		for _, s := range slices.Concat(was, will) {
-			keys = append(keys, s.Key)
-		}
+		keys := xslices.Map(slices.Concat(was, will), func(s cluster.Setting) string { return s.Key })
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
 			x := ConfigChange{Key: key, From: valueOf(was, key), To: valueOf(will, key), AtRunTime: configs.Dynamic(key) != nil, Moot: moot}
@@ -185,20 +184,10 @@ func compareTopic(was, will *cluster.Topic) TopicChange {
 	if will.Partitions > was.Partitions {
 		x.To = will.Partitions
 	}
-	var keys []string
-	for _, s := range slices.Concat(was.Configs, will.Configs) {
-		keys = append(keys, s.Key)
-	}
+	keys := xslices.Map(slices.Concat(was.Configs, will.Configs), func(s plan.Setting) string { return s.Key })
 	slices.Sort(keys)
-	value := func(t *cluster.Topic, key string) string {
-		i := slices.IndexFunc(t.Configs, func(s cluster.Setting) bool { return s.Key == key })
-		if i < 0 {
-			return ""
-		}
-		return t.Configs[i].Value
-	}
 	for _, key := range slices.Compact(keys) {
-		if from, to := value(was, key), value(will, key); from != to {
+		if from, to := plan.ConfigValue(was.Configs, key), plan.ConfigValue(will.Configs, key); from != to {
 			x.Configs = append(x.Configs, ConfigChange{Key: key, From: from, To: to, AtRunTime: true})
 		}
 	}

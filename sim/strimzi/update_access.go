@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/setup"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -84,12 +85,7 @@ func newPassword(was, now *User) bool {
 	return was != nil && was.Authentication == SCRAM && now.Password != "" && now.Password != was.Password
 }
 
-func textsOf[T fmt.Stringer](list []T) (out []string) {
-	for _, x := range list {
-		out = append(out, x.String())
-	}
-	return out
-}
+func textsOf[T fmt.Stringer](list []T) []string { return xslices.Map(list, T.String) }
 
 // without returns the elements of a that b does not have.
 func without[T comparable](a, b []T) []T {

@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"trial/internal/phrase"
 	"trial/internal/spell"
 )
 
@@ -196,7 +197,7 @@ func (v value) typed(words ...string) (string, value) {
 	f, ok := find(v.fields(), "type")
 	if !ok {
 		if v.node.Kind == yaml.MappingNode || v.null() { // else fields has reported it
-			v.fail("%s has no type; it must be %s", v.path, orList(words))
+			v.fail("%s has no type; it must be %s", v.path, phrase.List(words, "or"))
 		}
 		return "", v
 	}
@@ -239,7 +240,7 @@ func (v value) word() (string, bool) {
 func (v value) oneOf(words ...string) (string, bool) {
 	s, ok := v.text()
 	if ok && !slices.Contains(words, s) {
-		v.fail("%s is %q; it must be %s", v.path, s, orList(words))
+		v.fail("%s is %q; it must be %s", v.path, s, phrase.List(words, "or"))
 		return "", false
 	}
 	return s, ok
@@ -289,13 +290,6 @@ func (v value) list() []value {
 		out = append(out, value{v.r, v.file, v.of, fmt.Sprintf("%s[%d]", v.path, i), resolve(n)})
 	}
 	return out
-}
-
-func orList(words []string) string {
-	if n := len(words) - 1; n > 0 {
-		return strings.Join(words[:n], ", ") + " or " + words[n]
-	}
-	return words[0]
 }
 
 // nearest returns the known word that is most similar to a misspelt one, or "" if none

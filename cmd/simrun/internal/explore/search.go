@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"slices"
 
 	"trial/clock"
@@ -131,9 +132,7 @@ func (s *Search) denser(p *plan.Plan) (plan.Plan, bool) {
 
 // draw generates a plan from a seed.
 func (s *Search) draw(seed uint64, o scenario.Options) (plan.Plan, error) {
-	if o.Mode == "" {
-		o.Mode = scenario.GenericMode(seed)
-	}
+	o.Mode = cmp.Or(o.Mode, scenario.GenericMode(seed))
 	return scenario.Draw(seed, o)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -95,13 +96,7 @@ func (h *Hunt) judge(t *explore.Trial, r *run.Result) error {
 
 // unshrunk returns the number of failures that are new.
 func (h *Hunt) unshrunk() int {
-	n := 0
-	for _, f := range h.Failures {
-		if !f.Known && f.Shrunk == nil {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(h.Failures, func(f *Failure) bool { return !f.Known && f.Shrunk == nil })
 }
 
 // Limits on the runs for shrinking without a time limit: for one failure, and for all.
@@ -113,12 +108,7 @@ const (
 
 // shrink replaces the plans of new failures by smaller ones, several at the same time.
 func (h *Hunt) shrink(ctx context.Context) {
-	var list []*Failure
-	for _, f := range h.Failures {
-		if !f.Known {
-			list = append(list, f)
-		}
-	}
+	list := xslices.Filter(h.Failures, func(f *Failure) bool { return !f.Known })
 	if len(list) == 0 {
 		return
 	}

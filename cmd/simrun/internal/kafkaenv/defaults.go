@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
+	"trial/internal/xslices"
 )
 
 const (
@@ -43,10 +44,7 @@ func (n *Node) listeners(config string) (list []listener, ok bool) {
 }
 
 func (n *Node) setListeners(config string, list []listener) {
-	var entries []string
-	for _, l := range list {
-		entries = append(entries, l.String())
-	}
+	entries := xslices.Map(list, func(l listener) string { return l.String() })
 	n.Configs[config] = strings.Join(entries, ",")
 }
 
@@ -152,9 +150,7 @@ func (n *Node) listenersWith(security string) []string {
 	names, protocols := configs.List(strings.ToUpper(n.get(controllerNames))), n.protocols()
 	list, _ := n.listeners(listeners)
 	for _, l := range list {
-		if !slices.Contains(names, l.name) {
-			names = append(names, l.name)
-		}
+		names = xslices.AppendNew(names, l.name)
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(protocols[name], security) })
 }

@@ -16,7 +16,9 @@ import (
 	"strings"
 
 	"trial/client/workload"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )
 
@@ -51,22 +53,12 @@ const (
 type Row []cluster.Setting
 
 // Default returns the row with the first value of each setting.
-func Default() (r Row) {
-	for _, s := range Settings {
-		r = append(r, cluster.Setting{Key: s.Name, Value: s.Values[0]})
-	}
-	return r
+func Default() Row {
+	return xslices.Map(Settings, func(s Setting) cluster.Setting { return cluster.Setting{Key: s.Name, Value: s.Values[0]} })
 }
 
 // Get returns the value of a setting, or "" if the row does not have it.
-func (r Row) Get(name string) string {
-	for _, s := range r {
-		if s.Key == name {
-			return s.Value
-		}
-	}
-	return ""
-}
+func (r Row) Get(name string) string { return plan.ConfigValue(r, name) }
 
 // String lists the settings, without those that have Kafka's defaults and seldom matter.
 func (r Row) String() string {
@@ -163,12 +155,9 @@ func (r Row) configured() (cluster.Plan, error) {
 		return p, err
 	}
 	p.Settings, p.Topics = nil, []cluster.Topic{{Name: "t", Partitions: 3, Replicas: int32(number(r.Get(replicas)))}}
-	var configs []cluster.Setting
-	for _, s := range r {
-		if s.Key != "acks" && s.Key != "storage" && s.Key != replicas && s.Key != elr && s.Value != never {
-			configs = append(configs, s)
-		}
-	}
+	configs := xslices.Filter(r, func(s cluster.Setting) bool {
+		return s.Key != "acks" && s.Key != "storage" && s.Key != replicas && s.Key != elr && s.Value != never
+	})
 	return p, cluster.Override(&p, cluster.Options{Set: configs})
 }
 

@@ -2,12 +2,12 @@ package matrix
 
 import (
 	_ "embed"
-	"fmt"
 	"html/template"
 	"io"
 	"slices"
 	"strings"
 
+	"trial/internal/phrase"
 	"trial/sim/assume"
 )
 
@@ -16,16 +16,8 @@ var pageText string
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"join":  strings.Join,
-	"times": func(n int) string { return times(n, "run") },
+	"times": func(n int) string { return phrase.Count(n, "run") },
 }).Parse(pageText))
-
-// times returns 1 run, 2 runs.
-func times(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
 
 // WritePage writes the cells as a page for a browser. It needs no other file. The cells are those of Table.
 func WritePage(w io.Writer, t *Table) error { return page.Execute(w, t) }
@@ -58,10 +50,7 @@ func NewTable(columns []Fault, cells []Cell) *Table {
 		return t
 	}
 	for i, s := range cells[0].Row {
-		same := true
-		for k := range cells {
-			same = same && cells[k].Row[i].Value == s.Value
-		}
+		same := !slices.ContainsFunc(cells, func(c Cell) bool { return c.Row[i].Value != s.Value })
 		if same {
 			t.Common = append(t.Common, s)
 		} else {

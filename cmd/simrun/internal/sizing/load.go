@@ -1,6 +1,7 @@
 package sizing
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -40,9 +41,7 @@ func DefaultLoad() Load {
 func (s *Size) check() error {
 	l, m := &s.Load, &s.Machine
 	const huge = 1e21 // above every real size, rate and time, and far from an overflow
-	if l.Peak == 0 {
-		l.Peak = l.Write
-	}
+	l.Peak = cmp.Or(l.Peak, l.Write)
 	for _, v := range []struct {
 		flag, unit         string
 		value, least, most float64
