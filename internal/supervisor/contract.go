@@ -1,0 +1,95 @@
+package supervisor
+
+import (
+	"fmt"
+	"net/netip"
+	"syscall"
+	"time"
+)
+
+// Command is a program with its arguments.
+type Command struct {
+	Args []string // Args[0] is looked up in the PATH of Env
+	Env  []string
+	Dir  string // absolute
+	// Output gets each line of the standard output (1) and the standard error (2), without its line feed.
+	Output func(fd int, line string)
+	// Exited is called when the process has ended, unless its machine was killed.
+	Exited func(Status)
+}
+
+// Status says how a process has ended.
+type Status struct {
+	Code   int
+	Signal syscall.Signal // 0 if it has exited by itself
+}
+
+// OK reports whether the process has exited with status 0.
+func (s Status) OK() bool { return s == Status{} }
+
+func (s Status) String() string {
+	if s.Signal != 0 {
+		return fmt.Sprintf("signal %d (%v)", int(s.Signal), s.Signal)
+	}
+	return fmt.Sprintf("exit status %d", s.Code)
+}
+
+// Network connects a machine to others. It calls no Peer before its method has returned.
+type Network interface {
+	// Dial starts a connection. It returns nil if there is no route. It also gets the addresses of loopback at which the
+	// machine itself does not listen.
+	Dial(from, to netip.AddrPort, p Peer) Conn
+	// Listen opens a port, or closes it if accept is nil. accept may return nil to refuse the connection.
+	Listen(port uint16, accept func(c Conn, from netip.AddrPort) Peer)
+}
+
+// Conn is the sending side of a TCP connection.
+type Conn interface {
+	// Write takes all bytes. The caller limits them with Unsent.
+	Write(b []byte)
+	// Unsent returns the number of bytes that the other side has not read yet.
+	Unsent() int
+	// SetReading stops or continues the calls of Peer.Data.
+	SetReading(on bool)
+	CloseWrite()
+	// Close ends the connection. With reset the other side gets ECONNRESET in place of the end of the data.
+	Close(reset bool)
+}
+
+// Peer is the receiving side of a TCP connection.
+type Peer interface {
+	// Opened is called when a Dial has succeeded.
+	Opened()
+	Data(b []byte)
+	// Drained is called when Conn.Unsent has become smaller.
+	Drained()
+	// EOF is called when the other side writes no more.
+	EOF()
+	// Ended is the last call. The error is 0 if the other side has closed the connection.
+	Ended(err syscall.Errno)
+}
+
+// Event is a system call that the run depends on.
+type Event struct {
+	At      time.Duration
+	Machine string
+	Thread  int
+	Name    string // of the thread
+	Call    string
+	Result  int64
+	Data    []byte // that the call has written; valid only during the callback
+}
+
+// StuckError reports that a program cannot continue in virtual time.
+type StuckError struct {
+	At      time.Duration
+	Machine string
+	Program string
+	Thread  string // id and name
+	What    string
+	WayOut  string
+}
+
+func (e *StuckError) Error() string {
+	return fmt.Sprintf("%s: thread %s of %s %s (at %.3fs). %s", e.Machine, e.Thread, e.Program, e.What, e.At.Seconds(), e.WayOut)
+}

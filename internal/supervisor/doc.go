@@ -1,0 +1,21 @@
+// Package supervisor runs unmodified Linux programs in virtual time. It needs amd64, ptrace of its own children and
+// seccomp filters, but no root, no namespaces and no preloaded library. It is no sandbox for hostile code.
+//
+// A seccomp filter stops a thread at each system call whose result could differ between runs. One thread of all machines
+// runs at a time, and the seed chooses the next one. A waiting thread stays stopped, and the handler of its call runs again
+// after a change. When all threads wait, the caller lets the time jump.
+//
+// Sockets, pipes, epoll, futexes, timers and directories exist only here. The kernel has an unused file in the place of each,
+// so it still chooses the numbers of descriptors. The files of a machine are a copy-on-write view of the host's files.
+// What a machine writes is kept in memory, so nothing has to be removed after a crash of the caller.
+//
+// # Invariants
+//
+//   - a run depends only on the seed, the calls of this package, the host's files and the model of the processor
+//   - no system call reaches the kernel by default: a call without a handler ends the run
+//   - no byte reaches a real network, and no file of the host changes
+//   - calls that only use files take no time and choose no thread, so a cache such as __pycache__ does not change a run
+//   - the kernel kills all programs when the thread that called New ends
+//
+// Not here: the network between machines, restarts and faults (sim/program).
+package supervisor

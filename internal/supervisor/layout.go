@@ -1,0 +1,160 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// Addresses must be equal in all runs, because programs hash and sort them. Docker's default profile forbids the personality
+// that turns off their randomization. So the supervisor undoes it. This is possible before the first instruction, when only
+// the stack contains addresses.
+const (
+	programAt = 0x5000_0000_0000
+	heapAt    = 0x5080_0000_0000
+	loaderAt  = 0x5100_0000_0000
+	stackSize = 8 << 20
+	stackTop  = sharedAt - 1<<20
+	memoryEnd = 0x7fff_ffff_f000
+
+	anonymous = unix.MAP_PRIVATE | unix.MAP_ANONYMOUS | unix.MAP_FIXED | unix.MAP_NORESERVE
+)
+
+// Keys of the auxiliary vector.
+const (
+	atPhdr, atBase, atEntry                = 3, 7, 9
+	atUID, atEUID, atGID, atEGID           = 11, 12, 13, 14
+	atPlatform, atRandom, atExecFn, atVDSO = 15, 25, 31, 33
+)
+
+// poke writes to memory that may be read-only.
+func (t *thread) poke(at uint64, b []byte) {
+	_, err := unix.PtracePokeText(t.real, uintptr(at), b)
+	check(err)
+}
+
+// loaded prepares a program before its first instruction.
+func (t *thread) loaded() {
+	t.getRegs(&t.regs)
+	t.regs.finish(0)
+	t.changed, t.replaced = true, true
+	t.p.heapEnd = heapAt
+
+	entry, name := t.regs.pc(), t.regs.sp()-64
+	code := t.load(entry, len(syscallCode))
+	t.poke(entry, []byte(syscallCode))
+	t.store(name, []byte(pathOf(t.s.shared.file)+"\x00"))
+	fd := t.must("open of the clock", t.syscallAt(entry, unix.SYS_OPENAT, [6]uint64{cwdFD, name, unix.O_RDWR}))
+	const all = unix.PROT_READ | unix.PROT_WRITE | unix.PROT_EXEC
+	t.must("mmap of the clock", t.syscallAt(entry, unix.SYS_MMAP, [6]uint64{sharedAt, sharedSize, all, unix.MAP_SHARED | unix.MAP_FIXED, fd}))
+	t.syscall(unix.SYS_CLOSE, fd)
+	t.poke(entry, code)
+
+	moved := t.moveProgram()
+	t.must("mmap of the stack", t.syscall(unix.SYS_MMAP, stackTop-stackSize-1<<20, stackSize+2<<20, unix.PROT_NONE, anonymous))
+	t.must("mprotect of the stack", t.syscall(unix.SYS_MPROTECT, stackTop-stackSize, stackSize, unix.PROT_READ|unix.PROT_WRITE))
+	t.regs.jump(moved(entry), t.moveStack(moved))
+	// The kernel looks for free addresses downwards from a random one, so everything above the shared pages is taken.
+	t.must("mmap of unused addresses (is ulimit -v set?)",
+		t.syscall(unix.SYS_MMAP, sharedAt+sharedSize, memoryEnd-sharedAt-sharedSize, unix.PROT_NONE, anonymous))
+}
+
+// moveProgram moves the program and its loader. It returns the function that translates their addresses.
+func (t *thread) moveProgram() (moved func(uint64) uint64) {
+	maps, err := os.ReadFile(t.proc("maps"))
+	check(err)
+	var shift [2]uint64 // of the program and of the loader
+	moved = func(at uint64) uint64 {
+		if at < programAt { // it is not position-independent
+			return at
+		}
+		i := when(at > sharedAt, 1)
+		if shift[i] == 0 {
+			shift[i] = [2]uint64{programAt, loaderAt}[i] - at
+		}
+		return at + shift[i]
+	}
+	for line := range strings.Lines(string(maps)) {
+		var from, to uint64
+		_, _ = fmt.Sscanf(line, "%x-%x", &from, &to)
+		if _, file, ok := strings.Cut(line, " /"); ok && !strings.HasPrefix(file, "memfd:") {
+			t.s.read["/"+strings.TrimSpace(file)] = true
+		}
+		if from >= programAt && from != sharedAt && (!strings.HasSuffix(line, "]\n") || strings.HasSuffix(line, "[heap]\n")) {
+			t.must("mremap", t.syscall(unix.SYS_MREMAP, from, to-from, to-from, unix.MREMAP_MAYMOVE|unix.MREMAP_FIXED, moved(from)))
+		}
+	}
+	return moved
+}
+
+// moveStack copies the arguments, the environment and the auxiliary vector to the new stack. It returns the stack pointer.
+func (t *thread) moveStack(moved func(uint64) uint64) uint64 {
+	at := t.regs.sp() + 8
+	args := t.loadPointers(at)
+	env := t.loadPointers(at + 8*uint64(len(args)+1))
+	at += 8 * uint64(len(args)+len(env)+2)
+
+	// The strings stay in one piece and in their order, because programs overwrite them to change their title.
+	var text []byte
+	var pointers []int // the elements of vector that are offsets in text
+	vector := []uint64{uint64(len(args))}
+	add := func(s string) {
+		pointers, vector, text = append(pointers, len(vector)), append(vector, uint64(len(text))), append(text, s+"\x00"...)
+	}
+	for i, list := range [][]uint64{args, env} {
+		begin := len(text)
+		for _, s := range list {
+			add(t.loadString(s))
+		}
+		vector, t.p.strings[i] = append(vector, 0), string(text[begin:])
+	}
+	for ; t.load64(at) != 0; at += 16 {
+		key, value := t.load64(at), t.load64(at+8)
+		switch vector = append(vector, key); key {
+		case atPhdr, atBase, atEntry:
+			vector = append(vector, moved(value))
+		case atUID, atEUID, atGID, atEGID:
+			vector = append(vector, userID)
+		case atPlatform:
+			add(t.loadString(value))
+		case atExecFn:
+			add(t.p.exe)
+		case atRandom:
+			add(string(t.p.m.randomBytes(16)))
+		case atVDSO:
+			vector = append(vector, sharedAt)
+		default:
+			vector = append(vector, value)
+		}
+	}
+	// Whole pages for the strings keep the addresses in the stack when the environment changes a little.
+	textAt := (stackTop - uint64(len(text))) &^ 0xffff
+	for _, i := range pointers {
+		vector[i] += textAt
+	}
+	b := words(append(vector, 0, 0)...)
+	sp := (textAt - uint64(len(b))) &^ (pageSize - 1)
+	t.store(textAt, text)
+	t.store(sp, b)
+	return sp
+}
+
+// brk replaces the kernel's heap, whose address is random.
+func (t *thread) brk() int64 {
+	p, pages := t.p, func(at uint64) uint64 { return (at + pageSize - 1) &^ (pageSize - 1) }
+	end, now := pages(t.arg[0]), pages(p.heapEnd)
+	switch {
+	case t.arg[0] < heapAt || end > loaderAt:
+		return int64(p.heapEnd)
+	case end > now && t.syscall(unix.SYS_MMAP, now, end-now, unix.PROT_READ|unix.PROT_WRITE, anonymous) < 0:
+		return int64(p.heapEnd)
+	case end < now:
+		t.syscall(unix.SYS_MUNMAP, end, now-end)
+	}
+	p.heapEnd = t.arg[0]
+	return int64(p.heapEnd)
+}

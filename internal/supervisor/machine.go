@@ -1,0 +1,208 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"os"
+	"path"
+	"slices"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// MachineConfig describes a machine.
+type MachineConfig struct {
+	Name string
+	IP   netip.Addr
+	Net  Network
+	// Hosts returns the lines of /etc/hosts for the other machines.
+	Hosts func() string
+	// Home is the home directory of the user that runs the programs.
+	Home string
+	// Volumes are directories whose files outlast Kill and PowerFail. They are made if they do not exist.
+	Volumes []string
+	// Files are further files, by their absolute paths.
+	Files map[string][]byte
+}
+
+// Machine is a simulated computer with processes, files and sockets.
+type Machine struct {
+	s      *Supervisor
+	cfg    MachineConfig
+	name   string
+	index  int
+	random *rand.ChaCha8
+	files
+
+	processes []*Process
+	lastID    int
+	futexes   map[futexKey][]*thread
+	segments  []*segment
+	ports     map[uint16]*socket // that listen
+	abstract  map[string]*socket // Unix sockets with a name outside the files
+	lastPort  uint16
+
+	paused bool
+	held   []*thread // ready, but paused
+	stall  stall
+	busy   struct{ calls, at int64 }
+}
+
+// NewMachine adds a machine on which nothing runs.
+func (s *Supervisor) NewMachine(cfg MachineConfig) *Machine {
+	m := &Machine{s: s, cfg: cfg, name: cfg.Name, index: len(s.machines), futexes: map[futexKey][]*thread{}, ports: map[uint16]*socket{},
+		abstract: map[string]*socket{}, random: rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, s.cfg.Seed, " ", cfg.Name)))}
+	s.machines = append(s.machines, m)
+	_ = s.guard(m.mount) // Start and Step report a failure
+	return m
+}
+
+func (m *Machine) randomBytes(n int) []byte {
+	b := make([]byte, n)
+	_, _ = m.random.Read(b)
+	return b
+}
+
+// mostFiles is the limit of open files of a process. Some programs close all descriptors below it.
+const mostFiles = 4096
+
+// Start starts a process. Its program must be a file of the host.
+func (m *Machine) Start(c Command) (p *Process, err error) {
+	program, err := LookPath(c)
+	if err != nil {
+		return nil, err
+	}
+	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer null.Close()
+	real, err := syscall.ForkExec(program, c.Args, &syscall.ProcAttr{Dir: c.Dir, Env: c.Env, Files: []uintptr{null.Fd(), null.Fd(), null.Fd()},
+		Sys: &syscall.SysProcAttr{Ptrace: true, Setsid: true, Pdeathsig: syscall.SIGKILL}})
+	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
+		return nil, &forbidden{"ptrace", err}
+	} else if err != nil {
+		return nil, fmt.Errorf("%s: %w", program, err)
+	}
+	wait(real)
+	t := m.newProcess(real, nil)
+	p, t.name = t.p, path.Base(program)
+	p.exited, m.s.read[program] = c.Exited, true
+	return p, m.s.guard(func() {
+		check(unix.PtraceSetOptions(real, traceOptions))
+		_ = unix.Prlimit(real, unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: mostFiles, Max: mostFiles}, nil) // else the host allows fewer
+		_ = unix.Prlimit(real, unix.RLIMIT_CORE, &unix.Rlimit{}, nil)
+		p.exe, p.cwd = t.executable(program), m.directory(c.Dir)
+		t.loaded()
+		for _, fd := range t.descriptors() {
+			if fd > 2 { // the caller has inherited it
+				t.syscall(unix.SYS_CLOSE, uint64(fd))
+			}
+		}
+		t.installFilter()
+		for fd := 1; fd <= 2; fd++ {
+			p.install(fd, &file{object: &console{fd: fd, output: c.Output}})
+		}
+	})
+}
+
+// Kill ends all processes at this instant. Only the files in volumes stay. It returns the paths of the other files that
+// programs had written.
+func (m *Machine) Kill() (lost []string) {
+	m.endProcesses()
+	lost = m.root.written("")
+	_ = m.s.guard(m.mount)
+	return lost
+}
+
+// PowerFail is Kill, and also loses a part of what was not synced. It returns the number of files and directory entries that
+// have changed by that.
+func (m *Machine) PowerFail() (changes int) {
+	m.Kill()
+	_ = m.s.guard(func() { changes = m.losePower() })
+	return changes
+}
+
+func (m *Machine) endProcesses() {
+	all := m.processes
+	m.processes, m.segments, m.paused, m.held, m.stall, m.lastID = nil, nil, false, nil, stall{}, 0
+	for _, p := range all {
+		p.exited, p.parent = nil, nil
+	}
+	for _, p := range all {
+		p.end(unix.WaitStatus(unix.SIGKILL))
+	}
+}
+
+// Pause freezes all processes, or lets them continue.
+func (m *Machine) Pause(on bool) {
+	if m.paused = on; !on {
+		for _, t := range m.held {
+			t.wake()
+		}
+		m.held = nil
+	}
+}
+
+// stall is a long delay of one thread that has not begun yet.
+type stall struct {
+	after int // calls of the machine
+	d     int64
+	began func(thread string)
+}
+
+// Stall delays one thread, as a collector or a busy host does, while the others continue. It is the thread that makes the
+// n-th system call of the machine from now on. began gets its name.
+func (m *Machine) Stall(n int, d time.Duration, began func(thread string)) {
+	m.stall = stall{n, int64(d), began}
+}
+
+// A machine may make so many calls in a burst, and one more each busyGap. After that each call takes busyGap, as on an
+// overloaded host. Else threads that wake each other all the time would make virtual time ten times slower than real time.
+const busyCalls, busyGap = 200_000, 200 * micro
+
+// worked is called after each system call that takes time.
+func (m *Machine) worked(t *thread) {
+	now := m.s.now
+	leaked := (now - m.busy.at) / busyGap
+	m.busy.calls, m.busy.at = min(max(m.busy.calls-leaked, 0)+1, busyCalls+100), m.busy.at+leaked*busyGap
+	if m.busy.calls > busyCalls {
+		t.stalled = max(t.stalled, now+busyGap)
+	}
+	if m.stall.after > 0 && !t.urgent && !t.gone {
+		if m.stall.after--; m.stall.after == 0 {
+			t.stalled = now + m.stall.d
+			m.stall.began(t.name)
+		}
+	}
+}
+
+// thread returns the running thread with an id, or nil.
+func (m *Machine) thread(id int) *thread {
+	for _, p := range m.processes {
+		if i := slices.IndexFunc(p.threads, func(t *thread) bool { return t.id == id }); i >= 0 && !p.ended {
+			return p.threads[i]
+		}
+	}
+	return nil
+}
+
+// Waiting describes what the threads of the machine wait for, such as "python3 in read".
+func (m *Machine) Waiting() (list []string) {
+	for _, p := range m.processes {
+		for _, t := range p.threads {
+			if t.inCall && !p.ended && t.deadline == never {
+				list = append(list, cmp.Or(t.name, p.exe)+" in "+callName(t.nr))
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,117 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"fmt"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+const traceOptions = unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_TRACESYSGOOD | unix.PTRACE_O_EXITKILL |
+	unix.PTRACE_O_TRACECLONE | unix.PTRACE_O_TRACEFORK | unix.PTRACE_O_TRACEVFORK | unix.PTRACE_O_TRACEEXEC
+
+// syscallStop is the signal of a stop at the beginning or the end of a system call.
+const syscallStop = unix.SIGTRAP | 0x80
+
+func (t *thread) ptrace(request int, addr uintptr, data unsafe.Pointer) {
+	_, _, no := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(t.real), addr, uintptr(data), 0, 0)
+	if no == unix.ESRCH {
+		t.lost()
+	} else if no != 0 {
+		check(fmt.Errorf("ptrace request %#x: %w", request, no))
+	}
+}
+
+// lost ends the run, because the kernel has ended a thread that was stopped.
+func (t *thread) lost() {
+	t.stuck("The host may be out of memory: try fewer --jobs", "was killed from outside the simulation")
+}
+
+func (t *thread) getRegs(r *registers) { t.ptrace(unix.PTRACE_GETREGS, 0, unsafe.Pointer(r)) }
+func (t *thread) setRegs(r *registers) { t.ptrace(unix.PTRACE_SETREGS, 0, unsafe.Pointer(r)) }
+
+func (t *thread) resume(request int, sig unix.Signal) {
+	_, _, _ = unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(t.real), 0, uintptr(sig), 0, 0) // wait reports an end
+}
+
+// advance lets the thread run until its next stop.
+func (t *thread) advance(request int, sig unix.Signal) unix.WaitStatus {
+	t.resume(request, sig)
+	which := t.real
+	if sig != 0 { // it may end all threads, and the kernel reports the first thread only after the others
+		which = -1
+	}
+	for {
+		if id, status := wait(which); id == t.real || id < 0 {
+			return status
+		}
+	}
+}
+
+// wait returns the next stop or the end of a thread, with -1 of any thread. It returns -1 if there is no such thread.
+func wait(id int) (int, unix.WaitStatus) {
+	for {
+		status := unix.WaitStatus(unix.SIGKILL)
+		got, _, no := unix.Syscall6(unix.SYS_WAIT4, uintptr(id), uintptr(unsafe.Pointer(&status)), unix.WALL|unix.WNOTHREAD, 0, 0, 0)
+		if no != unix.EINTR {
+			return int(got), status
+		}
+	}
+}
+
+// syscall lets the kernel execute a system call in the thread. The first one takes the place of the call at which the
+// thread has stopped. The program gets its own registers back when the thread continues.
+func (t *thread) syscall(nr uint64, args ...uint64) int64 {
+	var a [6]uint64
+	copy(a[:], args)
+	if t.replaced {
+		return t.syscallAt(sharedAt+syscallOff, nr, a)
+	}
+	t.replace(nr, a)
+	return t.result(1)
+}
+
+// same lets the kernel execute the call as it is, and returns the result.
+func (t *thread) same() int64 { return t.syscall(t.nr, t.arg[:]...) }
+
+// replace changes the call at which the thread has stopped.
+func (t *thread) replace(nr uint64, a [6]uint64) {
+	if t.replaced = true; nr != t.nr || a != t.arg {
+		r := t.regs
+		r.setCall(nr, a)
+		t.setRegs(&r)
+	}
+}
+
+// syscallAt executes the instruction for a system call at an address.
+func (t *thread) syscallAt(code, nr uint64, a [6]uint64) int64 {
+	r := t.regs
+	r.startCall(code, nr, a)
+	t.setRegs(&r)
+	return t.result(2)
+}
+
+// result runs the thread to the end of a system call, which is the n-th stop of this kind.
+func (t *thread) result(n int) int64 {
+	for n > 0 {
+		switch status := t.advance(unix.PTRACE_SYSCALL, 0); {
+		case !status.Stopped():
+			t.lost()
+		case status.StopSignal() == syscallStop:
+			n--
+		}
+	}
+	var r registers
+	t.getRegs(&r)
+	return r.result()
+}
+
+// must returns the result of a system call that the supervisor needs.
+func (t *thread) must(what string, ret int64) uint64 {
+	if ret < 0 && ret > -4096 {
+		check(fmt.Errorf("%s for %s: %w", what, t.p.exe, unix.Errno(-ret)))
+	}
+	return uint64(ret)
+}

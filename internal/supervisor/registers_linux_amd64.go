@@ -1,0 +1,85 @@
+package supervisor
+
+import (
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// registers are those of a stopped thread.
+type registers unix.PtraceRegs
+
+const (
+	auditArch   = unix.AUDIT_ARCH_X86_64
+	machineName = "x86_64"
+	syscallCode = "\x0f\x05"
+	noCall      = ^uint64(0) // the kernel skips a call with this number
+	// epollEventSize is the size of struct epoll_event, which is packed on this processor.
+	epollEventSize = 12
+)
+
+func (r *registers) pc() uint64         { return r.Rip }
+func (r *registers) sp() uint64         { return r.Rsp }
+func (r *registers) result() int64      { return int64(r.Rax) }
+func (r *registers) inCall() bool       { return int64(r.Orig_rax) >= 0 }
+func (r *registers) jump(pc, sp uint64) { r.Rip, r.Rsp = pc, sp }
+
+func (r *registers) call() (nr uint64, args [6]uint64) {
+	return r.Orig_rax, [6]uint64{r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9}
+}
+
+func (r *registers) setCall(nr uint64, a [6]uint64) {
+	r.Orig_rax, r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9 = nr, a[0], a[1], a[2], a[3], a[4], a[5]
+}
+
+// startCall makes the thread execute the instruction for a system call at an address.
+func (r *registers) startCall(code, nr uint64, a [6]uint64) {
+	r.setCall(noCall, a)
+	r.Rip, r.Rax = code, nr
+}
+
+// finish ends the current call with a result.
+func (r *registers) finish(ret int64) { r.Rax, r.Orig_rax = uint64(ret), noCall }
+
+// rewind makes the thread repeat the current call.
+func (r *registers) rewind() {
+	r.Rax, r.Orig_rax, r.Rip = r.Orig_rax, noCall, r.Rip-uint64(len(syscallCode))
+}
+
+// state returns all that the next instructions of a stopped thread depend on, except its memory. ok is false if the thread
+// must not execute a single instruction: at a system call, or at pushf, which would show the trap flag.
+func (t *thread) state() (state string, ok bool) {
+	var r registers
+	t.getRegs(&r)
+	if code := t.load(r.Rip, 2); r.inCall() || string(code) == syscallCode || code[0] == 0x9c {
+		return "", false
+	}
+	var floats [512]byte
+	t.ptrace(unix.PTRACE_GETFPREGS, 0, unsafe.Pointer(&floats))
+	r.Eflags &= 0xcd5 // the arithmetic flags and the direction
+	return string(bytesOf(&r)) + string(floats[32:416]), true
+}
+
+// trapCounter makes the instructions that read the processor's time stamp counter fault.
+func (t *thread) trapCounter() {
+	t.must("prctl", t.syscall(unix.SYS_PRCTL, unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV))
+}
+
+// readCounter emulates rdtsc and rdtscp. It returns false if another instruction has faulted.
+func (t *thread) readCounter() bool {
+	r := &t.regs
+	t.getRegs(r)
+	switch code := string(t.load(r.Rip, 3)); {
+	case code[:2] == "\x0f\x31":
+		r.Rip += 2
+	case code == "\x0f\x01\xf9":
+		r.Rip, r.Rcx = r.Rip+3, 0
+	default:
+		return false
+	}
+	c := t.s.shared.clock
+	c.now += clockTakes
+	r.Rax, r.Rdx = uint64(uint32(c.now)), uint64(c.now>>32)
+	t.setRegs(r)
+	return true
+}

@@ -1,0 +1,228 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"hash/crc32"
+	"slices"
+
+	"golang.org/x/sys/unix"
+)
+
+// Computing takes no virtual time, but these things do.
+const (
+	callTakes = 2 * micro
+	syncTakes = 2 * milli
+	// clockTakes is the time of a reading of the clock. .NET makes a loop longer until it takes a microsecond.
+	clockTakes = 1100
+	// slice is the time after which a thread that only reads the clock lets others run.
+	slice = 200 * micro
+)
+
+// Results of handlers that are not for the program.
+const (
+	blocked int64 = -10000 - iota // the thread waits; the handler is called again when something has changed
+	native                        // the kernel executes the call, and the supervisor does not need the result
+	handled                       // the handler has set the registers, or has ended the thread
+)
+
+func fail(no unix.Errno) int64 { return -int64(no) }
+
+type thread struct {
+	s        *Supervisor
+	p        *Process
+	id, real int // the program sees only id
+	name     string
+	regs     registers
+	changed  bool // regs must be written before the thread continues
+	isReady  bool
+	gone     bool
+	urgent   bool  // a compiler of the JVM; without it a loop without system calls would stay in the interpreter
+	stalled  int64 // it does not run before this time
+	timer    timer
+
+	call
+	idle     int // polls and yields in a row that had no result
+	timeouts int // short waits for files in a row that had no result
+	free     int // calls in a row that took no time
+	spin     spin
+	clearTID uint64 // see set_tid_address
+	pending  sigset // signals that the thread has not received yet
+	unsent   sigset // those of them that the kernel does not know yet
+}
+
+// call is the system call at which a thread has stopped.
+type call struct {
+	inCall   bool
+	first    bool // its handler is called for the first time
+	isFree   bool // it takes no time and is no event
+	replaced bool // the kernel has executed a call in its place
+	nr       uint64
+	arg      [6]uint64
+	deadline int64
+	done     int    // bytes that it has moved so far
+	data     []byte // that it has written
+	waitMask *sigset
+	futex    futexWait
+	child    *thread // of clone
+}
+
+func (t *thread) wake() {
+	if !t.isReady && !t.gone {
+		t.isReady = true
+		t.s.timers.stop(&t.timer)
+		t.s.ready = append(t.s.ready, t)
+	}
+}
+
+// park takes the thread off the processor until a time, or until wake.
+func (t *thread) park(until int64) {
+	if t.isReady {
+		t.isReady, t.s.ready = false, without(t.s.ready, t)
+	}
+	t.s.timers.set(&t.timer, until)
+}
+
+// rest lets a thread that polls or yields again and again sleep for longer and longer, up to two milliseconds. Else such
+// a loop would need 500 calls for each millisecond.
+func (t *thread) rest() {
+	if t.idle++; t.idle > 4 {
+		t.park(t.s.now + micro<<min(t.idle-2, 11))
+	}
+}
+
+// pick returns the thread that runs next, or nil if all wait.
+func (s *Supervisor) pick() *thread {
+	for len(s.ready) > 0 {
+		t := s.last
+		if i := slices.IndexFunc(s.ready, func(t *thread) bool { return t.urgent }); i >= 0 {
+			t = s.ready[i]
+		} else if t == nil || !t.isReady || s.rand.IntN(s.odds) == 0 {
+			t = s.ready[s.rand.IntN(len(s.ready))]
+			s.last = t
+		}
+		switch m := t.p.m; {
+		case m.paused:
+			t.park(never)
+			m.held = append(m.held, t)
+		case t.stalled > s.now:
+			t.park(t.stalled)
+		default:
+			return t
+		}
+	}
+	return nil
+}
+
+// A thread that makes so many calls without time in a row may wait for a file. From then on it rests often.
+const mostFree, freeBetweenRests = 50_000, 100
+
+// step runs a thread until a system call that takes time, and handles that call.
+func (s *Supervisor) step(t *thread) {
+	if t.inCall {
+		if s.serve(t); t.inCall || !t.isReady {
+			return
+		}
+	}
+	s.shared.clock.limit = uptime + s.now + slice
+	for s.run(t) {
+		t.getRegs(&t.regs)
+		t.call = call{inCall: true, first: true, deadline: never}
+		t.nr, t.arg = t.regs.call()
+		if s.serve(t); !t.isFree || t.inCall || !t.isReady {
+			return
+		}
+		t.idle = 0
+		if t.free++; t.free > mostFree && t.free%freeBetweenRests == 0 {
+			t.park(s.now + 10*milli)
+			return
+		}
+	}
+}
+
+// run lets a thread execute. It returns true if the thread has stopped at a system call.
+func (s *Supervisor) run(t *thread) bool {
+	if t.changed {
+		t.setRegs(&t.regs)
+		t.changed = false
+	}
+	t.sendSignals()
+	c := s.shared.clock
+	c.now, c.tid = uptime+s.now, int64(t.id)
+	turn := turn{t: t}
+	for sig := unix.Signal(0); ; {
+		status, spins := turn.run(sig)
+		s.now = c.now - uptime
+		switch {
+		case spins:
+			t.spun()
+			return false
+		case !status.Stopped():
+			t.p.end(status)
+			return false
+		case status.TrapCause() == unix.PTRACE_EVENT_SECCOMP:
+			return true
+		}
+		if sig = t.received(status.StopSignal()); t.gone {
+			return false
+		}
+	}
+}
+
+// serve calls the handler of a thread's system call.
+func (s *Supervisor) serve(t *thread) {
+	h := s.calls.lookup(t.nr)
+	t.isFree = h.free
+	ret, first := h.handle(t), t.first
+	if t.first = false; first && (!t.isFree || ret == blocked) {
+		s.now += callTakes
+	}
+	if ret == blocked {
+		if ret = t.interrupt(); ret == blocked {
+			t.idle, t.free = 0, 0
+			t.park(t.deadline)
+			return
+		}
+	}
+	t.inCall = false
+	if ret != native && ret != handled {
+		t.regs.finish(ret)
+		t.changed = true
+	}
+	if !t.isFree {
+		s.record(t, ret)
+		t.p.m.worked(t)
+	}
+}
+
+// record adds a call to the hash. Addresses are left out, since they depend on the size of the environment.
+func (s *Supervisor) record(t *thread, ret int64) {
+	for _, v := range [...]uint64{uint64(s.now), uint64(t.p.m.index), uint64(t.id), t.nr, uint64(ret), uint64(crc32.ChecksumIEEE(t.data))} {
+		s.hash = (s.hash ^ v) * 0x9e3779b97f4a7c15
+		s.hash ^= s.hash >> 29
+	}
+	if s.cfg.Trace != nil {
+		if ret == native || ret == handled {
+			ret = 0
+		}
+		s.cfg.Trace(Event{s.Now(), t.p.m.name, t.id, t.name, callName(t.nr), ret, t.data})
+	}
+}
+
+func (t *thread) yield() int64 {
+	t.s.last = nil
+	t.rest()
+	return 0
+}
+
+func without[T comparable](list []T, x T) []T {
+	return slices.DeleteFunc(list, func(y T) bool { return x == y })
+}
+
+// when returns v if the condition holds, else zero.
+func when[T any](yes bool, v T) (zero T) {
+	if yes {
+		return v
+	}
+	return zero
+}

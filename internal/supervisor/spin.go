@@ -1,0 +1,215 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// A loop that waits for another thread without a system call and without reading the clock would never end. So a thread
+// that runs for long is stopped at an arbitrary instruction. If it only repeats itself, the time of this stop makes no
+// difference, and it counts as a yield. Any other thread continues as if nothing had happened, up to Config.Patience.
+const (
+	watchEvery  = 50 * time.Millisecond
+	longestLoop = 200 // instructions
+	// mostSpins limits a spin to about ten virtual seconds.
+	mostSpins = 1000
+)
+
+// watch is shared with the goroutine that stops long turns.
+type watch struct {
+	running atomic.Int64 // number of the turn and id of the thread; 0 between turns, -1 while it is being stopped
+	turns   int64
+	stopped atomic.Bool
+	closed  atomic.Bool
+}
+
+const idBits = 24
+
+func (w *watch) begin(t *thread) {
+	w.turns++
+	w.running.Store(w.turns<<idBits | int64(t.real))
+}
+
+// end reports whether SIGSTOP was sent during the turn.
+func (w *watch) end() bool {
+	for turn := w.running.Load(); turn == -1 || !w.running.CompareAndSwap(turn, 0); turn = w.running.Load() {
+		_, _, _ = unix.Syscall(unix.SYS_SCHED_YIELD, 0, 0, 0)
+	}
+	return w.stopped.Swap(false)
+}
+
+// Watch interrupts threads that run for long, and returns soon after Close. It needs a goroutine of its own, in real time.
+func (s *Supervisor) Watch() {
+	w := &s.watch
+	for before := int64(0); !w.closed.Load(); before = w.running.Load() {
+		time.Sleep(watchEvery)
+		if before != 0 && w.running.CompareAndSwap(before, -1) {
+			id := int(before & (1<<idBits - 1))
+			_, _, _ = unix.RawSyscall(unix.SYS_TKILL, uintptr(id), uintptr(unix.SIGSTOP), 0)
+			if w.stopped.Swap(true) {
+				reapOthers(id)
+			}
+			w.running.Store(before)
+		}
+	}
+}
+
+// reapOthers collects the other threads of a process that was killed from outside. The kernel reports the end of its first
+// thread only after that.
+func reapOthers(id int) {
+	if stat := threadStat(id); len(stat) == 0 || stat[0] != "Z" {
+		return
+	}
+	tasks, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", id))
+	for _, task := range tasks {
+		if other, _ := strconv.Atoi(task.Name()); other != id {
+			_, _ = unix.Wait4(other, nil, unix.WALL|unix.WNOHANG, nil)
+		}
+	}
+}
+
+// threadStat returns the fields of a thread's stat file, from its state on.
+func threadStat(id int) []string {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/stat", id))
+	return strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
+}
+
+// cpuTime returns the processor time that a thread has used.
+func cpuTime(id int) (sum time.Duration) {
+	if stat := threadStat(id); len(stat) > 12 {
+		for _, field := range stat[11:13] {
+			ticks, _ := strconv.Atoi(field)
+			sum += time.Duration(ticks) * 10 * time.Millisecond
+		}
+	}
+	return sum
+}
+
+// spin describes the loop in which a thread waits.
+type spin struct {
+	state  string // at which the thread was left; "" if it does not spin
+	period int    // instructions
+	times  int    // that it was found in this loop
+}
+
+// turn is the time from the continuation of a thread to its next system call.
+type turn struct {
+	t     *thread
+	stops int
+	cpu   time.Duration // of the thread at the first stop
+}
+
+// run continues the thread, and returns its next stop unless it spins.
+func (u *turn) run(sig unix.Signal) (status unix.WaitStatus, spins bool) {
+	t := u.t
+	if was := t.spin; was.state != "" {
+		t.spin = spin{}
+		seen, other := t.trace(was.period + 1)
+		if len(seen) > was.period && seen[was.period] == was.state {
+			t.spin = was
+			return 0, true
+		} else if other != nil {
+			return *other, false
+		}
+	}
+	t.s.watch.begin(t)
+	status = t.advance(unix.PTRACE_CONT, sig)
+	switch stopped := t.s.watch.end(); {
+	case stopped && status.TrapCause() == unix.PTRACE_EVENT_SECCOMP: // the pending signal would cut the call short
+		var r registers
+		t.getRegs(&r)
+		r.rewind()
+		t.setRegs(&r)
+		return t.advance(unix.PTRACE_CONT, 0), false
+	case status.StopSignal() != unix.SIGSTOP:
+		return status, false
+	}
+	if u.measure(); u.stops&(u.stops-1) != 0 && u.stops%16 != 0 { // an inspection takes some milliseconds
+		return status, false
+	}
+	return t.inspect(status)
+}
+
+// measure ends the run if the turn takes too long.
+func (u *turn) measure() {
+	t, patience := u.t, u.t.s.cfg.Patience
+	if u.stops++; u.stops == 1 {
+		u.cpu = cpuTime(t.real)
+	}
+	var r registers
+	t.getRegs(&r)
+	switch used := cpuTime(t.real) - u.cpu; {
+	case used >= patience:
+		t.stuck("If it waits for another thread, let its loop sleep or read the clock. If it needs this time, raise --patience. "+inRealTime,
+			"has computed for %v without a system call, %s, so virtual time stands still", patience, t.place(r.pc()))
+	case r.inCall() && used < patience/20 && time.Duration(u.stops)*watchEvery >= patience:
+		nr, _ := r.call()
+		t.stuck(inRealTime, "has waited for %v in the system call %s of the host, so virtual time stands still", patience, callName(nr))
+	}
+}
+
+// trace executes single instructions, and returns up to n states of the thread, beginning with the current one. If something
+// else has stopped the thread, it also returns that stop.
+func (t *thread) trace(n int) (seen []string, other *unix.WaitStatus) {
+	for {
+		state, ok := t.state()
+		if seen = append(seen, state); !ok || len(seen) == n {
+			return seen[:len(seen)-when(!ok, 1)], nil
+		}
+		if status := t.advance(unix.PTRACE_SINGLESTEP, 0); status.StopSignal() != unix.SIGTRAP {
+			return seen, &status
+		}
+	}
+}
+
+// inspect finds out whether the registers of a stopped thread come back to the same values. In this case it leaves the
+// thread at a place that does not depend on where it was stopped. Otherwise it returns the stop to handle.
+func (t *thread) inspect(status unix.WaitStatus) (_ unix.WaitStatus, spins bool) {
+	seen, other := t.trace(longestLoop + 1)
+	if len(seen) > longestLoop && slices.Contains(seen[1:], seen[0]) {
+		// All states must repeat. One of them also repeats in a loop whose counter is in a register only for a moment.
+		period := 1 + slices.Index(seen[1:], seen[0])
+		if seen, other = t.trace(2 * longestLoop); len(seen) == 2*longestLoop && slices.Equal(seen[period:], seen[:len(seen)-period]) {
+			loop := seen[len(seen)-1-period : len(seen)-1] // the thread is at its beginning again
+			t.spin = spin{state: slices.Min(loop), period: period}
+			t.trace(1 + slices.Index(loop, t.spin.state))
+			return status, true
+		}
+	}
+	if other != nil {
+		return *other, false
+	}
+	return status, false
+}
+
+// spun lets a thread sleep that waits in a loop.
+func (t *thread) spun() {
+	if t.spin.times++; t.spin.times > mostSpins {
+		t.getRegs(&t.regs)
+		t.stuck("Let the loop sleep, or wait with a lock. "+inRealTime, "has spun for 10 s in a loop without a system call, %s", t.place(t.regs.pc()))
+	}
+	t.park(t.s.now + min(50*micro<<min(t.spin.times, 10), 10*milli))
+}
+
+// place describes an address of code.
+func (t *thread) place(pc uint64) string {
+	maps, _ := os.ReadFile(t.proc("maps"))
+	for line := range strings.Lines(string(maps)) {
+		var from, to, offset uint64
+		var access string
+		_, _ = fmt.Sscanf(line, "%x-%x %s %x", &from, &to, &access, &offset)
+		if _, file, ok := strings.Cut(line, " /"); ok && from <= pc && pc < to {
+			return fmt.Sprintf("in /%s at %#x", strings.TrimSpace(file), pc-from+offset)
+		}
+	}
+	return "in code that was compiled at run time"
+}

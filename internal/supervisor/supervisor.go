@@ -1,0 +1,190 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Times are nanoseconds since the start of the run.
+const (
+	micro  int64 = 1000
+	milli        = 1000 * micro
+	second       = 1000 * milli
+	never  int64 = 1 << 62
+)
+
+// Config is the configuration of a Supervisor.
+type Config struct {
+	Seed  uint64
+	Epoch time.Time // the wall clock at the start
+	// Patience is the processor time that a thread may use without a system call; 10 seconds if it is zero.
+	Patience time.Duration
+	// Hidden are paths of the host that programs do not see.
+	Hidden []string
+	// Trace, if it is not nil, gets all events of the hash.
+	Trace func(Event)
+}
+
+// Supervisor runs the threads of all machines, one at a time. Only the goroutine that has called New may use it, except
+// for Watch.
+type Supervisor struct {
+	cfg      Config
+	epoch    int64
+	now      int64
+	rand     *rand.Rand
+	odds     int // a thread that could continue is replaced at one of so many system calls
+	shared   shared
+	calls    *callTable
+	machines []*Machine
+	ready    []*thread
+	last     *thread
+	timers   timers
+	watch    watch
+	unpin    func()
+	err      error
+
+	hash    uint64
+	read    map[string]bool // regular files of the host that programs have opened
+	refused map[string]bool
+}
+
+// New returns a supervisor without machines. It locks the goroutine to its thread for good, because the kernel knows a
+// tracer as a thread. The caller runs Watch in another goroutine, and ends with Close.
+func New(cfg Config) (*Supervisor, error) {
+	runtime.LockOSThread()
+	cfg.Patience = cmp.Or(cfg.Patience, 10*time.Second)
+	s := &Supervisor{cfg: cfg, epoch: cfg.Epoch.UnixNano(), rand: rand.New(rand.NewPCG(cfg.Seed, 1)), calls: newCallTable(),
+		read: map[string]bool{}, refused: map[string]bool{}}
+	s.odds = 4 << (2 * s.rand.IntN(3))
+	var err error
+	if s.shared, err = newShared(); err != nil {
+		return nil, err
+	}
+	s.shared.clock.wall = s.epoch - uptime
+	s.unpin = pin()
+	return s, limitStack()
+}
+
+// Available returns nil if programs can run here, else the reason why they cannot.
+func Available() error {
+	result := make(chan error)
+	go func() {
+		s, err := New(Config{})
+		if err == nil {
+			// The process never runs: its start needs all permissions.
+			_, err = s.NewMachine(MachineConfig{}).Start(Command{Args: []string{"/proc/self/exe"}, Dir: "/"})
+			s.Close()
+		}
+		result <- err
+	}()
+	return <-result
+}
+
+// Close kills all programs and releases their files.
+func (s *Supervisor) Close() {
+	for _, m := range s.machines {
+		m.endProcesses()
+		m.root.release()
+	}
+	s.machines = nil
+	s.watch.closed.Store(true)
+	s.shared.close()
+	s.unpin()
+}
+
+// Now returns the virtual time since the start.
+func (s *Supervisor) Now() time.Duration { return time.Duration(s.now) }
+
+// Next returns the time at which Step has something to do. It is very late if all threads wait without a timeout.
+func (s *Supervisor) Next() time.Duration {
+	if len(s.ready) > 0 {
+		return s.Now()
+	}
+	return time.Duration(max(s.now, s.timers.next()))
+}
+
+// AdvanceTo lets the time jump. It never goes back.
+func (s *Supervisor) AdvanceTo(at time.Duration) { s.now = max(s.now, int64(at)) }
+
+// Step fires the timers that are due, and runs one thread up to its next system call that takes time. After an error, which
+// is a *StuckError unless the host has failed, no thread runs any more.
+func (s *Supervisor) Step() error {
+	return s.guard(func() {
+		s.timers.fire(s.now)
+		if t := s.pick(); t != nil {
+			s.step(t)
+		}
+	})
+}
+
+// Hash returns a hash of all events so far.
+func (s *Supervisor) Hash() uint64 { return s.hash }
+
+// HostFiles returns the regular files of the host that programs have opened or executed.
+func (s *Supervisor) HostFiles() []string { return slices.Sorted(maps.Keys(s.read)) }
+
+// Refused returns what programs have tried and did not get, although a real machine may offer it.
+func (s *Supervisor) Refused() []string { return slices.Sorted(maps.Keys(s.refused)) }
+
+// failure unwinds the stack of a handler when the run cannot continue.
+type failure struct{ err error }
+
+// guard calls f unless the run has failed, and returns the failure.
+func (s *Supervisor) guard(f func()) (err error) {
+	if s.err != nil {
+		return s.err
+	}
+	defer func() {
+		p := recover()
+		if failed, ok := p.(failure); ok {
+			s.err, err = failed.err, failed.err
+		} else if p != nil {
+			panic(p)
+		}
+	}()
+	f()
+	return nil
+}
+
+// check ends the run after an error of the host.
+func check(err error) {
+	if errors.Is(err, unix.EMFILE) {
+		err = fmt.Errorf("%w: each file of a machine needs a descriptor, so raise the limit (ulimit -n)", err)
+	}
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+// inRealTime is the way out of most problems.
+const inRealTime = "With --real-time the program runs without the supervisor"
+
+// stuck ends the run because of this thread.
+func (t *thread) stuck(wayOut, format string, args ...any) {
+	panic(failure{&StuckError{
+		At: t.s.Now(), Machine: t.p.m.name, Program: t.p.exe, Thread: fmt.Sprintf("%d (%s)", t.id, t.name),
+		What: fmt.Sprintf(format, args...), WayOut: wayOut,
+	}})
+}
+
+// unsupported ends the run because of a system call.
+func (t *thread) unsupported() int64 {
+	t.stuck(inRealTime, "has made the system call %s, which is not supported in virtual time", callName(t.nr))
+	return handled
+}
+
+// refuse fails a call that programs can do without, and notes it.
+func (t *thread) refuse(what string, no unix.Errno) int64 {
+	t.s.refused[what] = true
+	return fail(no)
+}

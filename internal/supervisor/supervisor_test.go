@@ -1,0 +1,233 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"bufio"
+	"errors"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"go.uber.org/goleak"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+type noNetwork struct{}
+
+func (noNetwork) Dial(_, _ netip.AddrPort, _ Peer) Conn          { return nil }
+func (noNetwork) Listen(uint16, func(Conn, netip.AddrPort) Peer) {}
+
+// lab is a supervisor with one machine, whose working directory has the files old/a and old/b.
+type lab struct {
+	*Supervisor
+	t   *testing.T
+	m   *Machine
+	dir string
+}
+
+func newDir(t *testing.T) string {
+	dir := ok(os.MkdirTemp("", "lab")) // the path of a Unix socket must be short
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	if err := errors.Join(os.Mkdir(dir+"/old", 0o755), os.WriteFile(dir+"/old/a", []byte("aaa"), 0o644), os.WriteFile(dir+"/old/b", []byte("b"), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func newLab(t *testing.T, cfg Config, dir string) *lab {
+	cfg.Epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	s := ok(New(cfg))
+	go s.Watch()
+	m := s.NewMachine(MachineConfig{Name: "m", IP: netip.MustParseAddr("10.0.0.1"), Net: noNetwork{}, Hosts: func() string { return "" }, Volumes: []string{dir + "/data"}})
+	return &lab{s, t, m, dir}
+}
+
+// try runs a guest to its end, and returns its output.
+func (l *lab) try(args ...string) (output string, err error) {
+	var status *Status
+	_, err = l.m.Start(Command{Args: self(args...).Args, Env: []string{"PATH=/usr/bin:/bin"}, Dir: l.dir,
+		Output: func(_ int, line string) { output += line + "\n" }, Exited: func(s Status) { status = &s }})
+	for err == nil && status == nil {
+		if l.AdvanceTo(l.Next()); l.Now() > 2*time.Hour {
+			return output, errors.New("the guest waits: " + strings.Join(l.m.Waiting(), ", "))
+		}
+		err = l.Step()
+	}
+	if err == nil && !status.OK() {
+		err = errors.New(status.String())
+	}
+	return output, err
+}
+
+func (l *lab) run(args ...string) string {
+	l.t.Helper()
+	output, err := l.try(args...)
+	if err != nil {
+		l.t.Fatalf("%v\n%s", err, output)
+	}
+	return output
+}
+
+func TestProgramsSeeWhatLinuxShowsThem(t *testing.T) {
+	for _, guest := range []string{"files", "tcp", "unix", "processes", "signals", "shared"} {
+		t.Run(guest, func(t *testing.T) {
+			native := self(guest)
+			native.Dir = newDir(t)
+			_ = os.Mkdir(native.Dir+"/data", 0o755) // the volume of the machine
+			want, err := native.CombinedOutput()
+			if err != nil || len(want) == 0 {
+				t.Fatalf("%v\n%s", err, want)
+			}
+			l := newLab(t, Config{Seed: 1}, newDir(t))
+			defer l.Close()
+			if diff := cmp.Diff(string(want), l.run(guest)); diff != "" {
+				t.Errorf("-Linux +supervisor\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestTimeIsVirtual(t *testing.T) {
+	l := newLab(t, Config{}, newDir(t))
+	defer l.Close()
+	if got, want := l.run("clock"), "2026-01-01 1h0m1s 1 1000 m\n"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestASeedGivesOneRun(t *testing.T) {
+	dir, outputs := newDir(t), map[string]bool{}
+	for seed := range uint64(3) {
+		run := func() (string, uint64) {
+			l := newLab(t, Config{Seed: seed}, dir)
+			defer l.Close()
+			return l.run("threads") + l.run("spin"), l.Hash()
+		}
+		first, hash := run()
+		if second, other := run(); first != second || hash != other {
+			t.Errorf("seed %d: %x %s, and then %x %s", seed, hash, first, other, second)
+		}
+		outputs[first[:80]] = true
+	}
+	if len(outputs) < 2 {
+		t.Errorf("all seeds have the same order of threads: %v", outputs)
+	}
+}
+
+func TestTheHostIsNotChangedOrReached(t *testing.T) {
+	dir := newDir(t)
+	tcp, unix := ok(net.Listen("tcp", "127.0.0.1:0")), ok(net.Listen("unix", dir+"/socket"))
+	defer tcp.Close()
+	defer unix.Close()
+	other := filepath.Join(newDir(t), "old", "a")
+	l := newLab(t, Config{}, dir)
+	defer l.Close()
+	want := "write: <nil>\nchmod: <nil>\ndial: connection refused\ndial: network is unreachable\ndial: no such file or directory\nlookup fails: true\n"
+	if got := l.run("escape", tcp.Addr().String(), other); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	list := self("list", ".", "old")
+	list.Dir = dir
+	want = "./old d--------- \"\"\n./socket S--------- \"\"\nold/a ---------- \"aaa\"\nold/b ---------- \"b\"\n"
+	if got := string(ok(list.Output())); got != want || ok(os.Stat(other)).Mode() != 0o644 {
+		t.Errorf("the host has %q, want %q", got, want)
+	}
+	if refused := l.Refused(); len(refused) != 1 || !strings.Contains(refused[0], "192.0.2.1:80") {
+		t.Errorf("refused: %q", refused)
+	}
+}
+
+func TestOnlyVolumesSurviveAKill(t *testing.T) {
+	l := newLab(t, Config{}, newDir(t))
+	defer l.Close()
+	l.run("write", "0s")
+	if lost := l.m.Kill(); !slices.Equal(lost, []string{l.dir + "/scratch"}) {
+		t.Errorf("lost: %q", lost)
+	}
+	got := l.run("list", ".", "data")
+	if strings.Contains(got, "scratch") || !strings.Contains(got, `"old+more"`) || strings.Count(got, `"new"`) != 2 {
+		t.Errorf("after a kill:\n%s", got)
+	}
+}
+
+func TestAPowerFailureLosesOnlyWhatWasNotSynced(t *testing.T) {
+	dir := newDir(t)
+	after := func(seed uint64, wait string) string {
+		l := newLab(t, Config{Seed: seed}, dir)
+		defer l.Close()
+		l.run("write", wait)
+		l.m.PowerFail()
+		return l.run("list", "data")
+	}
+	all, withoutEntry := "", 0
+	for seed := range uint64(12) {
+		got := after(seed, "0s")
+		if all += got; !strings.Contains(got, "created") {
+			withoutEntry++
+		}
+		if !strings.Contains(got, `synced ---------- "old`) || strings.Count(got, "\n") < 3 {
+			t.Errorf("seed %d has lost what was synced:\n%s", seed, got)
+		}
+	}
+	for _, want := range []string{`synced ---------- "old"`, `synced ---------- "old+`, `overwritten ---------- "old"`, `overwritten ---------- "new"`,
+		`mapped ---------- "old"`, `mapped ---------- "new"`, "created"} {
+		if !strings.Contains(all, want) || withoutEntry == 0 {
+			t.Errorf("no seed has %s, or none lacks the new file:\n%s", want, all)
+		}
+	}
+	for seed := range uint64(3) {
+		if got := after(seed, "31s"); !strings.Contains(got, `"old+more"`) || strings.Count(got, `"new"`) != 2 || !strings.Contains(got, "created") {
+			t.Errorf("data that Linux has written back is lost:\n%s", got)
+		}
+	}
+}
+
+func TestAStuckProgramIsNamed(t *testing.T) {
+	for guest, want := range map[string]string{
+		"unsupported": "has made the system call msgget, which is not supported",
+		"count":       "has computed for 200ms without a system call, in " + ok(os.Executable()),
+	} {
+		l := newLab(t, Config{Patience: 200 * time.Millisecond}, newDir(t))
+		_, err := l.try(guest)
+		if stuck := new(*StuckError); !errors.As(err, stuck) || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "m: thread 100 ") {
+			t.Errorf("%s: %v, want %q", guest, err, want)
+		}
+		l.Close()
+	}
+}
+
+func TestAStallDelaysOneThread(t *testing.T) {
+	l := newLab(t, Config{}, newDir(t))
+	defer l.Close()
+	stalled := ""
+	l.m.Stall(1, time.Minute, func(thread string) { stalled = thread })
+	if l.run("list"); stalled == "" || l.Now() < time.Minute {
+		t.Errorf("thread %q, end at %v", stalled, l.Now())
+	}
+}
+
+func TestNoProgramOutlivesAKilledSupervisor(t *testing.T) {
+	cmd := self("supervise")
+	out := ok(cmd.StdoutPipe())
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	id := ok(strconv.Atoi(strings.TrimSpace(ok(bufio.NewReader(out).ReadString('\n')))))
+	_, _ = cmd.Process.Kill(), cmd.Wait()
+	for range 500 {
+		if stat := threadStat(id); len(stat) == 0 || stat[0] == "Z" {
+			return
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	t.Errorf("process %d still runs", id)
+}

@@ -1,0 +1,104 @@
+package supervisor
+
+import (
+	"debug/elf"
+
+	"golang.org/x/sys/unix"
+)
+
+// The parts of the library.
+const (
+	dynamicOff, hashOff, versionOff, versymOff = 0x100, 0x1a0, 0x1c0, 0x1e0
+	symbolsOff, namesOff, codeOff, gettidOff   = 0x200, 0x300, 0x400, 0x800
+)
+
+// assembler builds a shared library.
+type assembler struct{ image, names, symbols []byte }
+
+func (a *assembler) op(b ...byte) { a.image = append(a.image, b...) }
+
+// rel adds an instruction that ends with the distance to an offset.
+func (a *assembler) rel(to int, b ...byte) {
+	a.op(b...)
+	a.image = le.AppendUint32(a.image, uint32(to-len(a.image)-4))
+}
+
+func (a *assembler) export(name string) {
+	symbol := elf.Sym64{Name: uint32(len(a.names)), Info: elf.ST_INFO(elf.STB_GLOBAL, elf.STT_FUNC), Shndx: 1, Value: uint64(len(a.image))}
+	a.symbols, a.names = append(a.symbols, bytesOf(&symbol)...), append(a.names, name+"\x00"...)
+}
+
+// vdso returns the library that replaces the kernel's. Its clock_gettime, gettimeofday and time read the clockPage.
+func vdso() []byte {
+	const now, limit, wall, tid = clockOff, clockOff + 8, clockOff + 16, clockOff + 24
+	a := &assembler{make([]byte, codeOff), []byte("\x00linux-vdso.so.1\x00LINUX_2.6\x00"), make([]byte, elf.Sym64Size)}
+	split := func() { a.op(0x31, 0xd2, 0xb9, 0x00, 0xca, 0x9a, 0x3b, 0x48, 0xf7, 0xf1) } // rax, rdx = rax / 1e9, rax % 1e9
+
+	const read = codeOff
+	a.rel(now, 0x48, 0x8b, 0x05)                                   // mov rax, [now]
+	a.rel(limit, 0x48, 0x3b, 0x05)                                 // cmp rax, [limit]
+	a.op(0x7c, 7, 0xb8, unix.SYS_SCHED_YIELD, 0, 0, 0, 0x0f, 0x05) // if not less: sched_yield()
+	a.rel(now, 0x48, 0x8b, 0x05)                                   // mov rax, [now]
+	a.op(le.AppendUint32([]byte{0x48, 0x05}, clockTakes)...)       // add rax, clockTakes
+	a.rel(now, 0x48, 0x89, 0x05)                                   // mov [now], rax
+	a.op(0xc3)                                                     // ret
+
+	a.export("__vdso_clock_gettime")
+	a.rel(read, 0xe8)                                 // call read
+	a.op(0x85, 0xff, 0x74, 5, 0x83, 0xff, 5, 0x75, 7) // if edi is CLOCK_REALTIME or CLOCK_REALTIME_COARSE:
+	a.rel(wall, 0x48, 0x03, 0x05)                     //   add rax, [wall]
+	split()
+	a.op(0x48, 0x89, 0x06, 0x48, 0x89, 0x56, 8, 0x31, 0xc0, 0xc3) // [rsi], [rsi+8] = rax, rdx; return 0
+
+	a.export("__vdso_gettimeofday")
+	a.op(0x31, 0xc0, 0x48, 0x85, 0xff, 0x75, 1, 0xc3) // if rdi is null: return 0
+	a.rel(read, 0xe8)
+	a.rel(wall, 0x48, 0x03, 0x05)
+	split()
+	a.op(0x48, 0x89, 0x07, 0x89, 0xd0, 0x31, 0xd2, 0xb9, 0xe8, 3, 0, 0, 0xf7, 0xf1) // [rdi] = rax; eax = edx / 1000
+	a.op(0x48, 0x89, 0x47, 8, 0x31, 0xc0, 0xc3)                                     // [rdi+8] = rax; return 0
+
+	a.export("__vdso_time")
+	a.rel(read, 0xe8)
+	a.rel(wall, 0x48, 0x03, 0x05)
+	split()
+	a.op(0x48, 0x85, 0xff, 0x74, 3, 0x48, 0x89, 0x07, 0xc3) // if rdi is not null: [rdi] = rax; return rax
+
+	a.op(make([]byte, gettidOff-len(a.image))...)
+	a.op(0x81, 0xff, unix.SYS_GETTID, 0, 0, 0, 0x75, 9, 0x41, 0x5b) // if edi is gettid: drop the return address
+	a.rel(tid, 0x8b, 0x05)                                          //   mov eax, [tid]
+	a.op(0xc3)                                                      //   ret
+	a.op([]byte(syscallMoves + "\x10\xc3")...)                      // what shortenGettid has replaced; ret
+	return a.link()
+}
+
+// link adds the headers and tables.
+func (a *assembler) link() []byte {
+	header := elf.Header64{Type: uint16(elf.ET_DYN), Machine: uint16(elf.EM_X86_64), Version: 1, Phoff: 64, Ehsize: 64, Phentsize: 56, Phnum: 2}
+	copy(header.Ident[:], "\x7fELF\x02\x01\x01")
+	b := a.image
+	copy(b, bytesOf(&header))
+	copy(b[64:], bytesOf(&elf.Prog64{Type: uint32(elf.PT_LOAD), Flags: 5, Filesz: clockOff, Memsz: clockOff, Align: pageSize}))
+	copy(b[120:], bytesOf(&elf.Prog64{Type: uint32(elf.PT_DYNAMIC), Flags: 4, Off: dynamicOff, Vaddr: dynamicOff, Filesz: 160, Memsz: 160, Align: 8}))
+	copy(b[dynamicOff:], words(uint64(elf.DT_SONAME), 1, uint64(elf.DT_HASH), hashOff, uint64(elf.DT_SYMTAB), symbolsOff,
+		uint64(elf.DT_STRTAB), namesOff, uint64(elf.DT_STRSZ), uint64(len(a.names)), uint64(elf.DT_SYMENT), elf.Sym64Size,
+		uint64(elf.DT_VERDEF), versionOff, uint64(elf.DT_VERDEFNUM), 1, uint64(elf.DT_VERSYM), versymOff))
+	copy(b[versionOff:], bytesOf(&[...]uint32{1, 2 | 1<<16, 0x3ae75f6, 20, 0, 17, 0})) // version 2 is LINUX_2.6; Go needs it
+	copy(b[versymOff:], bytesOf(&[...]uint16{0, 2, 2, 2}))
+	copy(b[hashOff:], bytesOf(&[...]uint32{1, 4, 1, 0, 2, 3, 0})) // one bucket, whose chain has all symbols
+	copy(b[symbolsOff:], a.symbols)
+	copy(b[namesOff:], a.names)
+	return b
+}
+
+// syscallMoves is the beginning of glibc's function syscall, without the last byte, which is an offset in the stack.
+const syscallMoves = "\x48\x89\xf8\x48\x89\xf7\x48\x89\xd6\x48\x89\xca\x4d\x89\xc2\x4d\x89\xc8\x4c\x8b\x4c\x24"
+
+// shortenGettid makes glibc's syscall(SYS_gettid) read the clockPage. Half of the calls of a starting JVM are these.
+func (t *thread) shortenGettid() {
+	const code = syscallMoves + "\x08" + syscallCode
+	if at := t.regs.Rip - uint64(len(code)); string(t.load(at, len(code))) == code {
+		jump := append([]byte{0x49, 0xbb}, words(sharedAt+gettidOff)...) // mov r11, address; call r11; nop ...
+		t.poke(at, append(jump, "\x41\xff\xd3\x90\x90\x90\x90\x90\x90\x90\x90\x90\x90"...))
+	}
+}
