@@ -179,8 +179,8 @@ func TestGroupsAreFollowed(t *testing.T) {
 	want(t, events(tap, "t", 2), "4s app assigned 0 for g/m", "5s app commits 5 for g/m", "6s app committed 5 for g/m",
 		"7s app commits 6 for g/m", "8s app committed 6 for g/m: UNKNOWN_MEMBER_ID",
 		"10s app looked -1 for g/", "12s app looked 5 for g/", "14s app revoked 0 for g/m")
-	if tap.GroupTimeout().Seconds() != 60 {
-		t.Errorf("the group waits for %v", tap.GroupTimeout())
+	if tap.Timeout().Seconds() != 60 {
+		t.Errorf("the group waits for %v", tap.Timeout())
 	}
 }
 

@@ -44,7 +44,7 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 	for _, rt := range req.Topics {
 		for _, rp := range rt.Partitions {
 			p := t.partition(rt.Topic, rt.TopicID, rp.Partition)
-			s[p] = rp.FetchOffset
+			s[p], t.read[p] = rp.FetchOffset, true
 			k := readerKey{c.client, p}
 			if before, reads := t.readers[k]; !reads || before != rp.FetchOffset {
 				t.readers[k] = rp.FetchOffset

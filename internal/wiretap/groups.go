@@ -29,7 +29,12 @@ func (t *Tap) member(c *conn, group, id string) *member {
 	return m
 }
 
-func (t *Tap) waitsFor(ms int32) { t.timeout = max(t.timeout, time.Duration(ms)*time.Millisecond) }
+// longestTimeout limits the timeouts of clients. Some announce days.
+const longestTimeout = time.Hour
+
+func (t *Tap) waitsFor(ms int64) {
+	t.timeout = max(t.timeout, min(time.Duration(ms)*time.Millisecond, longestTimeout))
+}
 
 // coordinator is a response to FindCoordinator for a group.
 type coordinator struct {
@@ -71,8 +76,8 @@ func (t *Tap) Coordinator(group string, at time.Duration) (host string) {
 
 func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.JoinGroupRequest)
-	t.waitsFor(req.SessionTimeoutMillis)
-	t.waitsFor(req.RebalanceTimeoutMillis)
+	t.waitsFor(int64(max(req.SessionTimeoutMillis, req.RebalanceTimeoutMillis)))
+	t.claim(at, c, "group.instance.id", req.InstanceID, req.Group)
 	t.lastMove = at
 	// A member lists the partitions that it keeps during the rebalance (KIP-429). With eager assignors there are none.
 	var kept []Partition
@@ -83,7 +88,8 @@ func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer 
 	}
 	t.keep(at, t.member(c, req.Group, req.MemberID), kept)
 	return func(at time.Duration, resp kmsg.Response) {
-		if resp.(*kmsg.JoinGroupResponse).ErrorCode == 0 {
+		if joined := resp.(*kmsg.JoinGroupResponse); joined.ErrorCode == 0 {
+			t.rebalanced(at, c, req.Group, joined.Generation)
 			t.lastMove = at // a new generation, which may wait for a leader that has died
 		}
 	}
@@ -160,7 +166,7 @@ func (t *Tap) heartbeat(c *conn, at time.Duration, request kmsg.Request) answer 
 // groupHeartbeat is the only request of a member in the protocol of KIP-848.
 func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ConsumerGroupHeartbeatRequest)
-	t.waitsFor(max(req.RebalanceTimeoutMillis, consumerSession))
+	t.waitsFor(int64(max(req.RebalanceTimeoutMillis, consumerSession)))
 	t.member(c, req.Group, req.MemberID).beat = at
 	if req.MemberEpoch < 0 {
 		t.left(c, at, req.Group, req.MemberID)
@@ -176,6 +182,7 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) an
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
 			return
 		}
+		t.rebalanced(at, c, req.Group, resp.MemberEpoch)
 		id := req.MemberID
 		if id == "" && resp.MemberID != nil {
 			id = *resp.MemberID

@@ -95,6 +95,7 @@ const codeDuplicate = 46
 
 func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ProduceRequest)
+	t.waitsFor(3 * int64(req.TimeoutMillis)) // a client gives up a connection after up to twice this time, and then tries again
 	var batches []*Batch
 	for _, rt := range req.Topics {
 		for _, rp := range rt.Partitions {

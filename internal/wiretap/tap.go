@@ -43,6 +43,8 @@ type Tap struct {
 	readers   map[readerKey]int64      // the offset after the last one that was received
 	held      map[readerKey]int64      // the offset of the last FetchDone, plus one
 	coords    map[string][]coordinator // group -> its coordinators, as clients learned them
+	read      map[Partition]bool
+	churn
 	lastMove  time.Duration
 	undecoded int64
 	timeout   time.Duration
@@ -57,6 +59,7 @@ func New() *Tap {
 		names: newNames(), conns: map[int]*conn{}, sequences: map[sequenceKey]*send{}, counters: map[int32]uint64{}, open: map[txnKey]*Txn{},
 		members: map[memberKey]*member{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
 		readers: map[readerKey]int64{}, held: map[readerKey]int64{}, coords: map[string][]coordinator{},
+		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
 	}
 	history.Pack(&t.History, unpackedEvents)
 	return t
@@ -120,9 +123,15 @@ func (t *Tap) Undecoded() int64 { return t.undecoded }
 // member that joined, an assignment, or a new committed offset. Heartbeats and empty responses do not count.
 func (t *Tap) LastMove() time.Duration { return t.lastMove }
 
-// GroupTimeout returns the longest session or rebalance timeout of a group member. After this time
-// without progress a group does not wait for a member anymore.
-func (t *Tap) GroupTimeout() time.Duration { return t.timeout }
+// Connected reports whether a client has ever connected to a broker.
+func (t *Tap) Connected() bool { return len(t.machines) > 0 }
+
+// Reads reports whether a client has requested records of a partition.
+func (t *Tap) Reads(p Partition) bool { return t.read[p] }
+
+// Timeout returns the longest time for which the clients have announced that they or their brokers wait: for a member of a
+// group, for the end of a transaction, or for the response to a Produce request.
+func (t *Tap) Timeout() time.Duration { return t.timeout }
 
 // decoders handle the requests that matter, by API key.
 var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Request) answer{
@@ -136,6 +145,7 @@ var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Req
 	kmsg.SyncGroup:              (*Tap).syncGroup,
 	kmsg.Heartbeat:              (*Tap).heartbeat,
 	kmsg.LeaveGroup:             (*Tap).leaveGroup,
+	kmsg.InitProducerID:         (*Tap).initProducerID,
 	kmsg.EndTxn:                 (*Tap).endTxn,
 	kmsg.TxnOffsetCommit:        (*Tap).txnOffsetCommit,
 	kmsg.ConsumerGroupHeartbeat: (*Tap).groupHeartbeat,

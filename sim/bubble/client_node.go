@@ -111,7 +111,7 @@ func (l line) Frame(id engine.ConnID, b *engine.Buf) {
 
 // Closed reports the end of the connection and the reason.
 func (l line) Closed(_ engine.ConnID, err error) {
-	if errors.Is(err, engine.ErrBadAddress) && l.n.d.isBroker(l.c.to) {
+	if errors.Is(err, engine.ErrBadAddress) && (l.c.stream || l.n.d.isBroker(l.c.to)) {
 		err = engine.ErrRefused // the host exists, but nothing listens on this port
 	}
 	l.n.d.arrived(arrival{c: l.c, end: true, err: err})

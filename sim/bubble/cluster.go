@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/reuse"
+	"trial/internal/tlsend"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -46,17 +47,18 @@ type Config struct {
 // Cluster is a simulated cluster inside a synctest bubble. Its methods may be called
 // from any goroutine of the bubble.
 type Cluster struct {
-	d       *driver
-	box     *box
-	plan    cluster.Plan
-	nodes   []*node // guarded by mu, since services add some
-	mu      sync.RWMutex
-	ctx     context.Context
-	cancel  context.CancelCauseFunc
-	dialled atomic.Int64
-	callers sync.Map // from the id of a process to its *incarnation
+	d            *driver
+	box          *box
+	plan         cluster.Plan
+	nodes        []*node  // guarded by mu, since services add some
+	programHosts []string // guarded by mu
+	mu           sync.RWMutex
+	ctx          context.Context
+	cancel       context.CancelCauseFunc
+	dialled      atomic.Int64
+	callers      sync.Map // from the id of a process to its *incarnation
 
-	authority atomic.Pointer[authority] // nil before TLSConfig
+	authority atomic.Pointer[tlsend.Authority] // nil before TLSConfig
 
 	endWatch func() // ends the watchdog of Join
 }

@@ -12,6 +12,7 @@ import (
 	"trial/internal/process"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
+	"trial/sim/program"
 )
 
 // driver owns the world and keeps its time equal to the bubble's clock.
@@ -20,6 +21,9 @@ type driver struct {
 	box      *box
 	nodes    []*node
 	services []*Service
+	programs []*Program
+	world    *program.World // runs the programs; nil without any
+	tracer   *tracer
 	start    time.Time
 	limit    time.Duration
 	every    bool // wake for every event of the world
@@ -178,6 +182,9 @@ func (d *driver) quiet() time.Duration {
 	if d.every {
 		until = d.live.NextAt()
 	}
+	if d.world != nil {
+		until = min(until, clock.Instant(max(d.world.Next(), d.since()+programStep)))
+	}
 	return max(1, time.Duration(until.Sub(d.now())))
 }
 
@@ -218,7 +225,13 @@ func (d *driver) advance() {
 	}
 	now := d.now()
 	d.watch.at(d.since())
-	if err := d.live.Advance(now); err != nil {
+	var err error
+	if d.world != nil {
+		d.tracer.do(func() { err = d.world.Run(time.Duration(now)) })
+	} else {
+		err = d.live.Advance(now)
+	}
+	if err != nil {
 		d.breakOff(err)
 	}
 	d.drained()
@@ -391,6 +404,7 @@ func (d *driver) breakOff(why error) {
 
 // close ends the remaining calls and connections when the driver ends.
 func (d *driver) close() {
+	d.closePrograms()
 	conns, calls := d.box.close()
 	for _, k := range calls {
 		close(k.done)

@@ -12,6 +12,7 @@ import (
 var (
 	brokerSubnet  = [3]byte{203, 0, 113}
 	machineSubnet = [3]byte{198, 51, 100}
+	programSubnet = [3]byte{192, 0, 2}
 )
 
 func loopbackIP() net.IP { return net.IPv4(127, 0, 0, 1) }
@@ -21,6 +22,10 @@ func (c *Cluster) hosts(subnet [3]byte) (names []string) {
 	switch subnet {
 	case brokerSubnet:
 		return c.plan.BrokerNames()
+	case programSubnet:
+		c.mu.RLock()
+		defer c.mu.RUnlock()
+		return c.programHosts
 	case machineSubnet:
 		c.mu.RLock()
 		defer c.mu.RUnlock()
@@ -33,7 +38,7 @@ func (c *Cluster) hosts(subnet [3]byte) (names []string) {
 
 // ipOf returns the IP address of a broker or a client node, and nil for other names.
 func (c *Cluster) ipOf(host string) net.IP {
-	for _, s := range [][3]byte{brokerSubnet, machineSubnet} {
+	for _, s := range [][3]byte{brokerSubnet, machineSubnet, programSubnet} {
 		if i := slices.Index(c.hosts(s), strings.TrimSuffix(host, ".")); i >= 0 {
 			return net.IPv4(s[0], s[1], s[2], byte(i+1))
 		}

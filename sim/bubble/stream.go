@@ -6,14 +6,7 @@ import (
 	"strings"
 
 	"trial/engine"
-)
-
-// Connections between client nodes carry bytes, not Kafka frames. The simulated network transports them in
-// segments: frames whose first byte is the kind.
-const (
-	segmentData  byte = iota // bytes
-	segmentHello             // the first one: the address of the client that has dialled
-	segmentEnd               // the sender writes no more (CloseWrite)
+	"trial/sim/program"
 )
 
 // maxSegment is the largest number of bytes in a segment.
@@ -33,7 +26,7 @@ func (s streamConn) CloseWrite() error {
 	}
 	if !c.writeEnded && c.gone == nil {
 		c.writeEnded = true
-		c.frames = append(c.frames, []byte{segmentEnd})
+		c.frames = append(c.frames, []byte{program.SegmentEnd})
 		c.n.d.box.ring(c)
 	}
 	return nil
@@ -53,8 +46,8 @@ func (c *Conn) user() net.Conn {
 // segment adds bytes to the current segment, up to its end, and returns their number.
 func (c *Conn) segment(p []byte) int {
 	last := len(c.frames) - 1
-	if last < 0 || c.frames[last][0] != segmentData || len(c.frames[last]) > maxSegment {
-		c.frames = append(c.frames, []byte{segmentData})
+	if last < 0 || c.frames[last][0] != program.SegmentData || len(c.frames[last]) > maxSegment {
+		c.frames = append(c.frames, []byte{program.SegmentData})
 		last++
 	}
 	n := min(len(p), maxSegment+1-len(c.frames[last]))
@@ -70,11 +63,11 @@ func (l line) segment(id engine.ConnID, b *engine.Buf) {
 	l.n.h.Release(b)
 	l.n.h.Unmute(id) // there are no requests and responses here
 	switch kind {
-	case segmentData:
+	case program.SegmentData:
 		l.n.d.arrived(arrival{c: l.c, frame: data})
-	case segmentEnd:
+	case program.SegmentEnd:
 		l.n.d.arrived(arrival{c: l.c, lastRead: true})
-	case segmentHello:
+	case program.SegmentHello:
 		l.c.remote = addr(data)
 		l.n.d.arrived(arrival{c: l.c, l: l.c.listener})
 	}
@@ -83,16 +76,18 @@ func (l line) segment(id engine.ConnID, b *engine.Buf) {
 // dial connects to a broker or to another client node.
 func (n *node) dial(c *Conn) {
 	to, peer := n.d.resolve(n, c.to)
-	if peer == nil {
+	if host, _, _ := net.SplitHostPort(to); peer == nil && !slices.Contains(n.c.hosts(programSubnet), host) {
 		c.id = n.h.Dial(to, line{n, c})
 		return
 	}
 	c.mu.Lock()
 	c.stream = true
 	c.mu.Unlock()
-	peer.port(to) // an address that no program has opened yet refuses connections
+	if peer != nil {
+		peer.port(to) // an address that no program has opened yet refuses connections
+	}
 	c.id = n.h.Dial(to, line{n, c})
-	n.send(c, append([]byte{segmentHello}, c.local...))
+	n.send(c, append([]byte{program.SegmentHello}, c.local...))
 }
 
 // loopback is the host name of a node's own listeners that other nodes cannot reach.

@@ -1,32 +1,22 @@
 package bubble
 
 import (
-	"bytes"
 	"crypto/tls"
-	"errors"
-	"iter"
-	"net"
 	"sync"
-	"time"
+
+	"trial/internal/tlsend"
 )
 
 // tlsConn is a connection to a broker on which the client may speak TLS. The broker's side of TLS ends here, on the
 // client's machine, and the simulated network carries the frames in plain text. So the handshake takes no virtual time.
 type tlsConn struct {
 	*Conn
-	authority *authority
+	authority *tlsend.Authority
 
-	lock      sync.Mutex // guards the fields below; it is not held while Conn blocks
-	decided   bool       // the client has written its first bytes
-	server    *tls.Conn  // nil: the client does not speak TLS
-	wire      tlsWire
-	handshake func() (struct{}, bool) // continues the handshake; nil after its end
-	stop      func()
-	failed    error
+	lock    sync.Mutex     // guards the fields below; it is not held while Conn blocks
+	decided bool           // the client has written its first bytes
+	server  *tlsend.Server // nil: the client does not speak TLS
 }
-
-// tlsRecord is the first byte of a handshake. As the first byte of a Kafka frame it would mean more than 350 MB.
-const tlsRecord = 0x16
 
 // Write passes the client's bytes to the broker. With TLS it decrypts them first.
 func (c *tlsConn) Write(p []byte) (int, error) {
@@ -47,44 +37,21 @@ func (c *tlsConn) decrypt(p []byte) (plain []byte, encrypted bool, err error) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	if !c.decided && len(p) > 0 {
-		if c.decided = true; p[0] == tlsRecord {
-			c.accept()
+		if c.decided = true; tlsend.Begins(p) {
+			c.server = c.authority.Accept(uint64(c.order))
 		}
 	}
 	if c.server == nil {
 		return nil, false, nil
 	}
-	if c.failed != nil {
-		return nil, true, c.fail("write", c.failed)
+	if err := c.server.Err(); err != nil {
+		return nil, true, c.fail("write", err)
 	}
-	c.wire.in.Write(p)
-	if c.handshake != nil {
-		if _, waits := c.handshake(); waits {
-			return nil, true, nil
-		}
-		c.handshake, c.wire.wait = nil, nil
-	}
-	var out bytes.Buffer
-	if c.failed == nil {
-		_, _ = out.ReadFrom(c.server) // it ends when the bytes are used up, or with the client's close_notify
-	}
-	return out.Bytes(), true, nil
-}
-
-// accept prepares the handshake. It is a coroutine, because crypto/tls can only wait for bytes by blocking.
-func (c *tlsConn) accept() {
-	c.server = tls.Server(&c.wire, c.authority.server())
-	c.handshake, c.stop = iter.Pull(func(yield func(struct{}) bool) {
-		c.wire.wait = func() bool { return yield(struct{}{}) }
-		if c.failed = c.server.Handshake(); c.failed != nil {
-			return
-		}
-		if peer := c.server.ConnectionState().PeerCertificates; len(peer) > 0 {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.certificate = peer[0].Subject.CommonName
-		}
-	})
+	plain = c.server.Decrypt(p)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.certificate = c.server.Client()
+	return plain, true, nil
 }
 
 // Read returns the broker's bytes. With TLS it encrypts them first.
@@ -106,54 +73,32 @@ func (c *tlsConn) encrypt(plain, p []byte) (int, error) {
 	if c.server == nil {
 		return len(plain), nil
 	}
-	if len(plain) > 0 && c.failed == nil {
-		_, c.failed = c.server.Write(plain)
-	}
-	if n, _ := c.wire.out.Read(p); n > 0 || c.failed == nil {
+	if n, _ := c.server.Encrypt(plain).Read(p); n > 0 || c.server.Err() == nil {
 		return n, nil
 	}
-	return 0, c.fail("read", c.failed)
+	return 0, c.fail("read", c.server.Err())
 }
 
 // Close ends the connection, and a handshake that is not complete.
 func (c *tlsConn) Close() error {
 	c.lock.Lock()
-	if c.stop != nil {
-		c.stop()
+	if c.server != nil {
+		c.server.Close()
 	}
 	c.lock.Unlock()
 	return c.Conn.Close()
 }
 
-// tlsWire has the encrypted bytes from the client and for it.
-type tlsWire struct {
-	in, out bytes.Buffer
-	wait    func() bool // for more bytes, during the handshake; false if none will come
-}
-
-func (w *tlsWire) Read(p []byte) (int, error) {
-	for w.in.Len() == 0 {
-		if w.wait == nil {
-			return 0, usedUp{}
-		}
-		if !w.wait() {
-			return 0, errors.New("the client has closed the connection")
-		}
+// TLSConfig returns the configuration of a client that speaks TLS to the brokers. Every address of a broker accepts TLS
+// on connections that are made after the first call. If user is not empty, the client has a certificate with this
+// name, which authenticates it at the addresses of TLSAddrs.
+func (c *Cluster) TLSConfig(user string) *tls.Config {
+	if c.authority.Load() == nil {
+		c.authority.CompareAndSwap(nil, tlsend.NewAuthority(c.plan.Seed, append(c.plan.BrokerNames(), loopback)))
 	}
-	return w.in.Read(p)
+	return c.authority.Load().Client(user)
 }
 
-func (w *tlsWire) Write(p []byte) (int, error)    { return w.out.Write(p) }
-func (*tlsWire) Close() error                     { return nil }
-func (*tlsWire) LocalAddr() net.Addr              { return addr("broker") }
-func (*tlsWire) RemoteAddr() net.Addr             { return addr("client") }
-func (*tlsWire) SetDeadline(time.Time) error      { return nil }
-func (*tlsWire) SetReadDeadline(time.Time) error  { return nil }
-func (*tlsWire) SetWriteDeadline(time.Time) error { return nil }
-
-// usedUp says that there are no bytes now. crypto/tls continues to read after a temporary error.
-type usedUp struct{}
-
-func (usedUp) Error() string   { return "no bytes" }
-func (usedUp) Timeout() bool   { return true }
-func (usedUp) Temporary() bool { return true }
+// TLSAddrs returns the addresses at which brokers authenticate clients by their certificates instead of SASL. They exist
+// if the plan has a user with the mechanism TLS.
+func (c *Cluster) TLSAddrs() []string { return c.d.live.TLSAddrs() }

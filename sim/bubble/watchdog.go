@@ -21,7 +21,11 @@ type watchdog struct {
 	off     atomic.Bool
 	stop    chan struct{}
 	locks   *lockDetector
+	job     atomic.Pointer[func()] // for a goroutine outside the bubble
 }
+
+// outside runs a function in real time, from the next tick on.
+func (w *watchdog) outside(f func()) { w.job.Store(&f) }
 
 func watch(patience time.Duration, clock *atomic.Int64) *watchdog {
 	w := newWatchdog(clock)
@@ -81,6 +85,9 @@ func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
 		case <-stop:
 			return
 		case <-tick.C:
+		}
+		if f := w.job.Swap(nil); f != nil {
+			go (*f)()
 		}
 		if v := w.virtual.Load(); v != last || w.off.Load() {
 			last, since, cpu = v, time.Now(), cpuTime()

@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/promise"
 )
 
 // Producer sends records. It has the defaults of Kafka's producer: acks=all,
@@ -209,17 +210,9 @@ func (s *Sent) Offset() int64 {
 	return s.s.Offset
 }
 
-// Record is one record that was delivered to a consumer, or that LiveCluster.Acked returns.
-type Record struct {
-	Topic      string
-	Partition  int
-	Offset     int64 // -1 if it is not known
-	Key, Value string
-	At         time.Duration // virtual time of the delivery, or of the acknowledgement
-
-	sent *sending // only of Acked
-	by   *naming  // only after Records.By
-}
+// Record is one record that was delivered to a consumer, or that LiveCluster.Acked returns. It has the fields Topic, Partition,
+// Offset (-1 if it is not known), Key, Value and At (the virtual time of the delivery or of the acknowledgement).
+type Record = promise.Record
 
 // Consumer reads partitions. After a kill and a restart it reads them again from the
 // start.

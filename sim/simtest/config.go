@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // Config describes the cluster and the run of a test. Only Topics is required. The
@@ -70,7 +71,16 @@ type Topic struct {
 // Faults selects the random faults of a run.
 type Faults string
 
-// The values of Config.Faults have the meaning of simrun's --mode.
+// The kinds of faults for Live. They have the meaning of --faults in simrun try, and Kafka's guarantees must survive them.
+const (
+	Deployments Faults = scenario.Deployments // clean stops of services
+	Crashes     Faults = scenario.Crashes     // kills and pauses of services
+	Network     Faults = scenario.Network     // cuts and resets between services and brokers
+	Brokers     Faults = scenario.Brokers     // only brokers fail
+	All         Faults = scenario.AllFaults   // the same as Budget
+)
+
+// These values of Config.Faults have the meaning of simrun's --mode.
 const (
 	NoFaults  Faults = ""
 	Budget    Faults = "budget"    // only faults that Kafka's guarantees must survive
@@ -103,14 +113,20 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 	if len(c.Topics) == 0 {
 		return cluster.Plan{}, fmt.Errorf("the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: \"orders\", Partitions: 3}}")
 	}
-	o := cluster.Options{Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set), NoClients: true, Services: c.services && c.Faults != NoFaults}
+	o := cluster.Options{Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set), NoClients: true, Services: c.services && c.Faults != NoFaults && c.Faults != Brokers}
 	switch c.Faults {
 	case NoFaults:
 		o.Scenario = "calm"
+	case Deployments, Crashes, Network:
+		if o.Scenario = "calm"; !c.services {
+			return cluster.Plan{}, fmt.Errorf("faults %q hit services, so they need simtest.Live", c.Faults)
+		}
+	case Brokers, All:
+		o.Mode = cluster.Budget
 	case Budget, Unbounded:
 		o.Mode = cluster.Mode(c.Faults)
 	default:
-		return cluster.Plan{}, fmt.Errorf("faults %q: write simtest.NoFaults, simtest.Budget or simtest.Unbounded", c.Faults)
+		return cluster.Plan{}, fmt.Errorf("faults %q: write simtest.NoFaults, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
 	}
 	for _, t := range c.Topics {
 		o.Topics = append(o.Topics, t.topic(c.Brokers))
@@ -121,6 +137,7 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 	if err != nil {
 		return p, err
 	}
+	scenario.DrawKind(&p, string(c.Faults))
 	if c.services && !c.RandomConfigs {
 		c.resetRandom(&p)
 	}

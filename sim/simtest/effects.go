@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"trial/sim/promise"
 )
 
 // Effects records what a service did to the outside world: charges, messages, rows in a database. Its checks
@@ -17,16 +19,11 @@ type Effects struct {
 	c    *Cluster
 	name string
 
-	mu   sync.Mutex
-	list []effect
-}
+	mu  sync.Mutex
+	log promise.Log
 
-// effect is one call of Add.
-type effect struct {
-	n       int // order of the calls
-	id      string
-	at      time.Duration
-	machine string // "" if it is not known
+	topic   *topicEffects // nil unless the effects are the records of a topic
+	readers []*promise.Reader
 }
 
 // Effects returns the effects with this name. It is empty at first.
@@ -44,10 +41,13 @@ func (c *LiveCluster) Effects(name string) *Effects {
 // Add records one effect. id says which record caused it: the value of the record, or what Records.By
 // selects. All goroutines may call it, and it does not wait.
 func (e *Effects) Add(id string) {
-	machine := e.c.live.b.Caller()
+	e.add(id, e.c.live.b.Caller())
+}
+
+func (e *Effects) add(id, machine string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.list = append(e.list, effect{len(e.list), id, e.c.Now(), machine})
+	e.log.Add(promise.Effect{ID: id, At: e.c.Now(), Machine: machine})
 }
 
 // Taking returns a function that records an effect after a time d, as a call of a slow server does. If ctx ends
@@ -70,7 +70,7 @@ func (e *Effects) Taking(d time.Duration) func(ctx context.Context, id string) e
 func (e *Effects) Count(id string) int {
 	n := 0
 	for _, x := range e.all() {
-		if x.id == id {
+		if x.ID == id {
 			n++
 		}
 	}
@@ -78,53 +78,98 @@ func (e *Effects) Count(id string) int {
 }
 
 // all returns the effects so far, in order.
-func (e *Effects) all() []effect {
+func (e *Effects) all() []promise.Effect {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.list[:len(e.list):len(e.list)]
+	return slices.Clip(e.log.Effects)
 }
 
 // Once reports a failure unless each record has exactly one effect. Two records with the same id must have
 // one effect together. Records whose outcome is unknown to the producer may have an effect or none. An
 // effect without a record is a failure, and so is one of a transaction that was not committed.
-func (e *Effects) Once(of Records) { e.check(once, of) }
+func (e *Effects) Once(of Records) { e.check(promise.Once, of) }
 
 // AtLeastOnce reports a failure if a record has no effect.
-func (e *Effects) AtLeastOnce(of Records) { e.check(atLeastOnce, of) }
+func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of) }
 
 // AtMostOnce reports a failure if a record has more than one effect, or an effect has no record.
-func (e *Effects) AtMostOnce(of Records) { e.check(atMostOnce, of) }
+func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of) }
 
 // InOrderByKey reports a failure if the effects of records of a partition with the same key are not in the order of
 // the log. After a failure, a service may go back and repeat effects, but then it must repeat all of them in order:
 // otherwise an old value can replace a new one. Records without a key have no order, and records without an effect do
 // not count.
-func (e *Effects) InOrderByKey(of Records) { e.check(inOrderByKey, of) }
+func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 
-func (e *Effects) check(p promise, of Records) {
-	where := e.c.where()
-	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
-	if len(of) > 0 {
-		e.c.judge(e.await(of, p != atLeastOnce))
+// Within reports a failure if a record has no effect at the time d after Calm, or after the acknowledgement of the last
+// record if that was later. It waits until then at most.
+func (e *Effects) Within(d time.Duration, of Records) {
+	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
+	from := e.c.live.calmed
+	for _, r := range of {
+		from = max(from, r.At)
+	}
+	late := func() bool {
+		defer e.c.own()()
+		return e.compare(promise.Within, of).Broken() || len(e.all()) == 0
+	}
+	for e.c.Now() < from+d && late() {
+		e.c.judge(e.c.live.sleep(min(step, from+d-e.c.Now())))
 	}
 	defer e.c.own()()
-	b := broken{name: e.name, promise: p, records: of, effects: e.all(), sent: e.c.everySent, others: len(e.c.stage.Plan().Clients) > 0}
+	b := e.compare(promise.Within, of)
+	b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
+	b.Late = fmt.Sprintf(" %v after the faults", d)
+	e.report(b)
+}
+
+func (e *Effects) check(p promise.Kind, of Records) {
+	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
+	if len(of) > 0 {
+		e.c.judge(e.await(of, p != promise.AtLeastOnce))
+	}
+	defer e.c.own()()
+	e.report(e.compare(p, of))
+}
+
+func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
+	b := &promise.Check{
+		Name: e.name, Title: e.name + "." + string(p), Kind: p, Records: of, Effects: e.all(), Others: len(e.c.stage.Plan().Clients) > 0,
+		Sent:       e.c.everySent,
+		HowToCount: "select another id with Acked(...).By(...)",
+	}
+	if len(of) > 0 {
+		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
+	}
+	if t := e.topic; t != nil {
+		b.Output, b.IDs = t.name, func(r Record) []string { return []string{t.id(r)} }
+	}
+	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
+	return b
+}
+
+// report fails the test if a promise is broken.
+func (e *Effects) report(b *promise.Check) {
+	c, where := e.c, e.c.where()
 	switch {
-	case len(of) > 0:
-		if !b.find() {
+	case len(b.Records) > 0:
+		if !b.Broken() {
 			return
 		}
-		b.explain(e.c)
-	case e.c.cfg.Idle:
+		c.mu.Lock()
+		faults := c.script.story
+		c.mu.Unlock()
+		if b.Explain(c.live.saw, faults); c.live.found == nil && b.Record().Topic != "" {
+			c.live.found = b
+		}
+	case c.cfg.Idle:
 		return
 	default:
-		b.key = string(p) + ": no records"
-		b.text = fmt.Sprintf("%s.%s compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle", e.name, p)
+		b.Key = string(b.Kind) + ": no records"
+		b.Text = b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
+		b.Explain(c.live.saw, nil)
 	}
-	if n := e.c.live.saw.tap.Undecoded(); n > 0 {
-		b.text += fmt.Sprintf("\n  %s of clients could not be decoded, so records may be missing here", count(int(n), "frame"))
-	}
-	e.c.failed(failure{b.key + " " + where, e.c.now(), where + ": " + b.text})
+	c.failed(failure{b.Key + " " + where, c.now(), where + ": " + b.Text})
 }
 
 // step is the time between two checks for missing effects.
@@ -135,13 +180,13 @@ const step = 250 * time.Millisecond
 func (e *Effects) await(of Records, repetitions bool) error {
 	missing := map[string]bool{}
 	for _, r := range of {
-		missing[r.id()] = true
+		missing[r.ID()] = true
 	}
 	seen, progress := 0, e.c.Now()
 	for {
 		now, all, left := e.c.Now(), e.all(), len(missing)
 		for _, x := range all[seen:] {
-			delete(missing, x.id)
+			delete(missing, x.ID)
 		}
 		if seen = len(all); len(missing) < left {
 			progress = now
@@ -156,7 +201,7 @@ func (e *Effects) await(of Records, repetitions bool) error {
 		}
 		pause := step
 		if len(missing) == 0 {
-			pause = heartbeats / 2 // the groups may settle
+			pause = promise.Heartbeats / 2 // the groups may settle
 		}
 		if err := e.c.live.sleep(min(idle, pause)); err != nil {
 			return err
@@ -165,11 +210,14 @@ func (e *Effects) await(of Records, repetitions bool) error {
 }
 
 // quiet returns when something changed last, and how long it can take until more happens.
-func (e *Effects) quiet(all []effect, now time.Duration, complete bool) (last, rest time.Duration) {
+func (e *Effects) quiet(all []promise.Effect, now time.Duration, complete bool) (last, rest time.Duration) {
 	defer e.c.own()()
-	last, rest = e.c.live.saw.quiet(now, complete)
+	for _, r := range e.readers {
+		r.Refresh()
+	}
+	last, rest = e.c.live.saw.Quiet(now, complete)
 	if n := len(all); n > 0 {
-		last = max(last, all[n-1].at)
+		last = max(last, all[n-1].At)
 	}
 	return last, rest
 }

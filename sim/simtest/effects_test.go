@@ -256,11 +256,11 @@ func TestAnEffectThatBrokersLost(t *testing.T) {
  +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s without waiting for other replicas \(acks=1\)
  +[\d.]+s  n\d became leader of orders-0. Its log ended at offset 1, so it did not have the record
  +[\d.]+s  n\d truncated its log to offset 1, which deleted the record$`)
-	if live.found == nil || live.found.should != "app should have waited for all in-sync replicas (acks=all)" {
+	if live.found == nil || live.found.Should() != "app should have waited for all in-sync replicas (acks=all)" {
 		t.Fatalf("%+v", live.found)
 	}
-	for _, l := range live.found.lines {
-		if l.wrong != strings.HasPrefix(l.text, "app sent") {
+	for _, l := range live.found.Steps() {
+		if l.Wrong != strings.HasPrefix(l.Text, "app sent") {
 			t.Errorf("%+v", l)
 		}
 	}
@@ -344,29 +344,4 @@ func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
  +[\d.]+s  first effect in charges
  +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s
  +[\d.]+s  second effect in charges$`)
-}
-
-func TestOnlyRepetitionsInOrderAreAllowed(t *testing.T) {
-	var rs Records
-	for i := range 6 {
-		rs = append(rs, Record{Topic: "t", Offset: int64(i), Key: "k", Value: fmt.Sprint(i)})
-	}
-	for effects, want := range map[string]string{
-		"012345":     "",
-		"0135":       "", // lost effects are not an order
-		"012 012345": "", // a service that starts again
-		"0123 1 123": "",
-		"0213":       "t-0@2 came directly after t-0@0, without t-0@1 between them",
-		"10":         "t-0@1 came before t-0@0",
-		"0123 14 23": "t-0@4 came directly after t-0@1, without t-0@2 between them", // two machines at the same time
-		"0123 12":    "t-0@2 came last, although t-0@3 is after it",
-	} {
-		b := broken{name: "e", promise: inOrderByKey, records: rs}
-		for _, id := range strings.ReplaceAll(effects, " ", "") {
-			b.effects = append(b.effects, effect{n: len(b.effects), id: string(id)})
-		}
-		if wrong := b.find(); wrong != (want != "") || !strings.HasSuffix(b.text, want) {
-			t.Errorf("%s: %q, want %q", effects, b.text, want)
-		}
-	}
 }

@@ -3,13 +3,11 @@ package simtest
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"trial/clock"
-	"trial/faults"
 	"trial/sim/cluster"
+	"trial/sim/promise"
 )
 
 // script records the calls of the test function. It also lists which of its faults are
@@ -19,7 +17,7 @@ type script struct {
 	skip  []int // faults of the function, counted from 1
 	count int   // faults of the function so far
 	own   int   // number of the fault of the function that is being injected now, or 0
-	story []entry
+	story promise.Faults
 
 	sizes  []size // chosen so far
 	limits []size // of shrinking
@@ -32,47 +30,12 @@ type size struct {
 	n    int
 }
 
-// entry is one line of the failure report: a fault that was injected.
-type entry struct {
-	at   clock.Instant
-	text string
-	who  string // the affected nodes, if the text does not name them
-	own  int    // number of a fault of the function; 0 for a fault of the plan, -1 for the end of a fault
-}
-
-var serviceTarget = regexp.MustCompile(`\b` + faults.Service + ` \d+\b`)
-
-// shown returns the text and the nodes for a report. A single target such as "service 3" is replaced by the name of
-// its machine.
-func (e entry) shown() (text, who string) {
-	if at := serviceTarget.FindAllStringIndex(e.text, -1); len(at) == 1 && e.who != "" && !strings.Contains(e.who, ",") {
-		return e.text[:at[0][0]] + e.who + e.text[at[0][1]:], ""
-	}
-	return e.text, e.who
-}
-
 func (s *script) call(c *Cluster, format string, args ...any) {
 	c.note(note{Kind: noteCall, Text: c.now().String() + " " + fmt.Sprintf(format, args...)})
 }
 
 func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string) {
 	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes})
-}
-
-func (s *script) tell(at clock.Instant, own int, text string, nodes []string) {
-	who := strings.Join(nodes, ", ")
-	if n := len(s.story); n > 0 { // a fault of several nodes is reported once per node
-		if e := &s.story[n-1]; e.at == at && e.text == text && e.own == own {
-			if e.who != "" {
-				e.who += ", " + who
-			}
-			return
-		}
-	}
-	if !strings.Contains(text, " of ") && !strings.Contains(text, faults.Controller) && !strings.Contains(text, faults.Service+" ") {
-		who = ""
-	}
-	s.story = append(s.story, entry{at, text, who, own})
 }
 
 // struck is called for each fault of the plan and of Fault.
@@ -150,7 +113,8 @@ func (c *Cluster) Calm() {
 	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }}})
 	if c.live != nil {
 		defer c.own()()
-		c.live.saw.lastMove = c.Now() // until now, the groups may have had no brokers
+		c.live.calmed = c.Now()
+		c.live.saw.Calmed(c.live.calmed)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/promise"
 )
 
 // Machine is a node of the simulated network on which clients or services run.
@@ -52,8 +53,8 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 }
 
 // Service starts a service on machines of its own, payments-1 to payments-3 for the name payments and three
-// replicas. run is the main function of the service. Its goroutines belong to the machine, and it must
-// connect through m. Faults kill, stop, pause and cut off these machines as they do with
+// replicas. run is the main function of the service. Its goroutines belong to the machine. It connects through m;
+// with simrun test net.Dial does so by itself. Faults kill, stop, pause and cut off these machines as they do with
 // brokers. After a kill, run is called again. If run returns an error, it is called again after a pause; if it
 // returns nil, the machine has finished.
 //
@@ -76,15 +77,16 @@ func (c *LiveCluster) Do(f func(s *cluster.Stage)) { c.judge(c.live.b.Do(f)) }
 // live is the part of a Cluster that only runs of Live have.
 type live struct {
 	b    *bubble.Cluster
-	saw  *witness
+	saw  *promise.Witness
 	halt chan struct{} // closed when a failure ends the run
 	once sync.Once
 	over atomic.Bool // the run has ended, so only the runner uses the simulation
 
-	counts   atomic.Int64 // calls of Count
-	found    *finding     // the first one
-	services []*Service   // guarded by Cluster.mu
-	effects  []*Effects   // guarded by Cluster.mu
+	counts   atomic.Int64   // calls of Count
+	calmed   time.Duration  // when Calm has returned last
+	found    *promise.Check // the first broken promise
+	services []service      // guarded by Cluster.mu
+	effects  []*Effects     // guarded by Cluster.mu
 }
 
 func (l *live) stop() { l.once.Do(func() { close(l.halt) }) }
@@ -139,7 +141,7 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
-	saw, rec := &witness{groups: map[string]groupState{}}, files.record(&opts)
+	rec := files.record(&opts)
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
@@ -147,12 +149,12 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			return
 		}
 		c := r.cluster(a)
-		c.live = &live{b: b, saw: saw, halt: make(chan struct{})}
+		c.live = &live{b: b, halt: make(chan struct{})}
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
 			c.stage = s
 			s.OnFault(c.struck)
-			saw.watch(s)
+			c.live.saw = promise.Watch(s)
 			rec.beforeCrash(c, a.plan)
 		})
 		o := r.play(t, c, want)
@@ -193,6 +195,9 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 		c.live.over.Store(true)
 		o.written = c.stage.Written()
 		c.verdict(&o.result)
+		if err := c.ended(); err != nil && !c.Failed() { // a program cannot continue
+			c.failed(failure{"program", c.now(), err.Error()})
+		}
 		if !c.cfg.Idle && !c.Failed() && o.written == 0 {
 			c.failed(failure{"empty", clock.Instant(o.result.Virtual), "no record was written, so the run tests nothing: send records, or set Config.Idle"})
 		}
@@ -201,7 +206,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 		o.moments = c.moments()
 	}
 	for _, s := range c.live.services {
-		c.live.tell(&o, s)
+		c.live.tell(&o, s, c.Failed())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -230,7 +235,7 @@ func (c *LiveCluster) size(what string, n int) int {
 const fewExits = 5
 
 // tell adds what a report must say about a service.
-func (l *live) tell(o *outcome, s *Service) {
+func (l *live) tell(o *outcome, s service, failed bool) {
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
@@ -240,5 +245,12 @@ func (l *live) tell(o *outcome, s *Service) {
 	if n := len(exits) - fewExits; n > 0 {
 		o.ends = append(o.ends, fmt.Sprintf("%s ended %d more times", s.Name(), n))
 	}
-	o.ends = append(o.ends, s.Warnings()...)
+	switch s := s.(type) {
+	case *Service:
+		o.ends = append(o.ends, s.Warnings()...)
+	case *bubble.Program:
+		if lines := s.Output(); failed {
+			o.ends = append(o.ends, lines[max(len(lines)-fewLines, 0):]...)
+		}
+	}
 }

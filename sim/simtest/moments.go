@@ -45,12 +45,12 @@ func (c *Cluster) moments() []moment {
 	declared := func(k history.Kind, p wiretap.Partition) bool {
 		return k == history.CommitInvoked && slices.ContainsFunc(c.cfg.Topics, func(t Topic) bool { return t.Name == p.Topic && p.Number < max(t.Partitions, 1) })
 	}
-	for _, e := range c.live.saw.clientEvents(declared) {
+	for _, e := range c.live.saw.ClientEvents(declared) {
 		if machines[e.Machine] > 0 && e.Done > 0 {
 			commits = append(commits, around(e.Machine, e.At, e.Done))
 		}
 	}
-	for _, b := range c.live.saw.tap.AckedBatches() {
+	for _, b := range c.live.saw.Tap.AckedBatches() {
 		if machines[b.Machine] > 0 && b.Answered > 0 {
 			sends = append(sends, around(b.Machine, b.Sent, b.Answered))
 		}

@@ -9,7 +9,7 @@ type note struct {
 	At    clock.Instant `json:",omitempty"`
 	Text  string        `json:",omitempty"`
 	Key   string        `json:",omitempty"` // of a failure
-	Own   int           `json:",omitempty"` // as in entry
+	Own   int           `json:",omitempty"` // as in promise.Fault
 	Nodes []string      `json:",omitempty"`
 	Size  int           `json:",omitempty"`
 	End   *summary      `json:",omitempty"`
@@ -49,7 +49,7 @@ func (c *Cluster) apply(n note) {
 	case noteOwn:
 		c.script.count++
 	case noteFault:
-		c.script.tell(n.At, n.Own, n.Text, n.Nodes)
+		c.script.story.Add(n.At, n.Own, n.Text, n.Nodes)
 	case noteSize:
 		c.script.sizes = append(c.script.sizes, size{n.Text, n.Size})
 	}

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"trial/sim/promise"
 )
 
 // recordName is how checkers name a record: by the incarnation of its producer and a number.
@@ -34,7 +36,7 @@ func (c *Cluster) named(sentence string) string {
 		for _, p := range c.producers {
 			for _, s := range p.sent {
 				if id := s.s.Record; id != 0 && id.Name() == name {
-					return name + content(s.Key, s.Value)
+					return name + promise.Content(s.Key, s.Value)
 				}
 			}
 		}

@@ -17,6 +17,7 @@ import (
 	"trial/internal/detruntime"
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/promise"
 )
 
 // report prints a failure: the verdict, the faults that are needed, the command that
@@ -158,10 +159,10 @@ func (r *runner) traced(a attempt, files artifacts) (outcome, error) {
 }
 
 // struck returns the faults of the report, without the lines that end faults.
-func (o *outcome) struck() []entry {
-	var out []entry
+func (o *outcome) struck() promise.Faults {
+	var out promise.Faults
 	for _, e := range o.script.story {
-		if e.own >= 0 {
+		if e.Own >= 0 {
 			out = append(out, e)
 		}
 	}
@@ -189,12 +190,12 @@ func (o *outcome) faults(before, used int) string {
 	}
 	width, wide := 0, 0
 	for _, e := range o.script.story {
-		text, _ := e.shown()
-		width, wide = max(width, len(ms(e.at))), max(wide, len(text))
+		text, _ := e.Shown()
+		width, wide = max(width, len(ms(e.At))), max(wide, len(text))
 	}
 	for _, e := range o.script.story {
-		text, who := e.shown()
-		line := fmt.Sprintf("  %-*s  %-*s", width, ms(e.at), wide, text)
+		text, who := e.Shown()
+		line := fmt.Sprintf("  %-*s  %-*s", width, ms(e.At), wide, text)
 		if who != "" {
 			line += "  (" + who + ")"
 		}

@@ -3,8 +3,8 @@ package simtest
 import (
 	"slices"
 	"strings"
-	"time"
 
+	"trial/sim/promise"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 )
@@ -26,11 +26,7 @@ func runStory(o *outcome, rec *recording.Recording) string {
 		n--
 	}
 	s = s.Short(n)
-	story := recordStory{}
-	for _, x := range s.Steps {
-		story.lines = append(story.lines, storyLine{at: time.Duration(x.At), text: strings.TrimSuffix(x.Text, ".")})
-	}
-	text := strings.TrimPrefix(story.String(), "\n")
+	text := strings.TrimPrefix(promise.Steps(s.Steps), "\n")
 	if s.Should != "" {
 		text += "\n  right: " + strings.TrimSuffix(s.Should, ".")
 	}

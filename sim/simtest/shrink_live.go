@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/sim/promise"
 )
 
 // choice is a fault of the plan, or one of the function.
@@ -73,9 +74,9 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 	if len(o.fails) > 0 {
 		text = o.fails[0].text
 	}
-	rank := func(e entry) int {
-		what := e.text
-		shown, _ := e.shown()
+	rank := func(e promise.Fault) int {
+		what := e.Text
+		shown, _ := e.Shown()
 		onService := strings.Contains(what, faults.Service+" ")
 		for _, z := range o.script.sizes {
 			name, ok := strings.CutPrefix(z.what, copiesKey+" ")
@@ -95,13 +96,13 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 	}
 	for _, f := range s.best.plan.Faults {
 		what := f.String()
-		if i := slices.IndexFunc(o.script.story, func(e entry) bool { return e.own == 0 && e.text == what }); i >= 0 {
+		if i := slices.IndexFunc(o.script.story, func(e promise.Fault) bool { return e.Own == 0 && e.Text == what }); i >= 0 {
 			all = append(all, choice{fault: f, rank: rank(o.script.story[i])})
 		}
 	}
 	for _, e := range o.script.story {
-		if e.own > 0 {
-			all = append(all, choice{own: e.own, rank: rank(e)})
+		if e.Own > 0 {
+			all = append(all, choice{own: e.Own, rank: rank(e)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b choice) int { return cmp.Compare(a.rank, b.rank) })

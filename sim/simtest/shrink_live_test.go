@@ -19,7 +19,7 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 	}
 	o := &outcome{fails: []failure{{text: "no effect\n  4.000s  fault: stop service 1 for 1s (a-1)"}}}
 	for _, f := range p.Faults {
-		o.script.tell(f.At, 0, f.String(), nil)
+		o.script.story.Add(f.At, 0, f.String(), nil)
 	}
 	s := &shrinker{best: attempt{plan: p}, known: map[string]tried{}}
 	s.known[s.only().text("")] = tried{moments: []moment{{At: 5, Service: 3}}}

@@ -15,6 +15,14 @@ import (
 // TapOf returns the tap of a Live run. The caller of the guests passes their frames to it.
 func TapOf(s *Stage) *wiretap.Tap { return s.run.tap }
 
+// GuestsOf returns the names of the guests of a Live run, in the order of their numbers.
+func GuestsOf(s *Stage) (names []string) {
+	for _, g := range s.run.Guests {
+		names = append(names, g.Name)
+	}
+	return names
+}
+
 // external returns the history of the guests with the final logs, and an era end at offset 0 for each partition that cannot
 // be checked. The history is nil if there is nothing to check, or if the run has ended early.
 func (r *run) external(whole bool) (h *history.History, unchecked []checks.EraEnd) {

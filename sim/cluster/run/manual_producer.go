@@ -23,6 +23,7 @@ type Sent struct {
 	Topic      string
 	Partition  int32 // -1 until it is chosen
 	Key, Value []byte
+	Headers    []client.Header  // only with guests
 	Record     history.RecordID // its name in reports of checkers; 0 until it is handed to the client
 
 	// Outcome is OK for acknowledged, Fail for certainly without effect, Info for unknown, and zero
@@ -107,7 +108,13 @@ func (p *Producer) Acked() int { return p.acks }
 // Send sends a record. The returned value gets the result while virtual time passes. With partition
 // -1 the key determines the partition. Records without a key go to all partitions in turn.
 func (p *Producer) Send(topic string, partition int32, key, value []byte) *Sent {
+	return p.SendWithHeaders(topic, partition, key, value, nil)
+}
+
+// SendWithHeaders is Send for a record with headers, which only guests can read.
+func (p *Producer) SendWithHeaders(topic string, partition int32, key, value []byte, headers []client.Header) *Sent {
 	m := p.newRecord(topic, partition, key, value)
+	m.Headers = headers
 	l, _ := p.node.Program.(*producerProgram)
 	if l == nil || !p.node.Call(func() { l.take(m) }) {
 		p.done(m, p.node.Cluster.Now(), history.Fail, -1, ErrDown)
@@ -244,7 +251,7 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, TimestampMs: l.h.WallMs()}
 	e := history.Event{Txn: m.txn}
 	if l.p.node.Cluster.SharesTopics() {
-		msg.Value = m.Value
+		msg.Value, msg.Headers = m.Value, m.Headers
 		e.Record, e.Topic, e.Partition = m.Record, history.TopicID(t.ID), m.Partition
 	} else if payload := history.WrapPayload(nil, m.Record, history.TopicID(t.ID), m.Partition, m.Value); m.Key != nil && m.Value == nil {
 		msg.Headers = []client.Header{{Key: history.Identity, Value: payload}}

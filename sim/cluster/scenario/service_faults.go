@@ -9,6 +9,29 @@ import (
 	"trial/sim/cluster/plan"
 )
 
+// The kinds of faults that users of services select by name.
+const (
+	Deployments = "deployments" // clean stops of services
+	Crashes     = "crashes"     // kills and pauses of services
+	Network     = "network"     // between services and brokers
+	Brokers     = "brokers"     // only brokers fail
+	AllFaults   = "all"
+)
+
+// FaultKinds lists the kinds of faults.
+var FaultKinds = []string{Deployments, Crashes, Network, Brokers, AllFaults}
+
+// DrawKind replaces the faults of a plan by those of one kind for services. It does nothing for Brokers and AllFaults.
+func DrawKind(p *plan.Plan, kind string) {
+	actions := map[string][]faults.Action{
+		Deployments: {faults.Stop}, Crashes: {faults.Kill, faults.Kill, faults.Pause}, Network: {faults.Cut, faults.Cut, faults.Reset},
+	}[kind]
+	if actions != nil {
+		p.Faults = nil
+		drawServiceFaults(p, engine.NewStream(p.Seed, "plan/services"), actions...)
+	}
+}
+
 // serviceFaultMix is the mix of the faults for services in one run. As for brokers, each run has only
 // some kinds of faults.
 type serviceFaultMix struct {
@@ -16,6 +39,7 @@ type serviceFaultMix struct {
 	gap     clock.Duration  // mean time between two faults
 	long    int64           // maximum duration in milliseconds, except of long pauses
 	brokers []faults.Target // possible targets beside a service
+	alone   bool            // no broker fails together with a service
 }
 
 // maxServiceNumber is the largest K of a generated "service K". It is a multiple of 1, 2 and 3, so that each
@@ -23,9 +47,12 @@ type serviceFaultMix struct {
 const maxServiceNumber = 6
 
 // drawServiceFaults adds faults for the machines that run services of the user. They never affect Kafka's
-// guarantees, so both modes have the same ones.
-func drawServiceFaults(p *plan.Plan, s *engine.Stream) {
+// guarantees, so both modes have the same ones. Without actions, the seed chooses them.
+func drawServiceFaults(p *plan.Plan, s *engine.Stream, actions ...faults.Action) {
 	m := drawServiceFaultMix(p, s)
+	if len(actions) > 0 {
+		m.actions, m.alone = actions, true
+	}
 	at := min(plan.FaultsFrom, p.For/4) + clock.Ms(s.Between(0, m.gap.Ms()))
 	for at < p.For {
 		f := m.fault(s, clock.Instant(at))
@@ -77,7 +104,7 @@ func (m *serviceFaultMix) fault(s *engine.Stream, at clock.Instant) faults.Fault
 			f.Left, f.Right = f.Right, f.Left
 		}
 	default:
-		if len(f.Left) == 1 && s.Chance(1, 8) { // a service and a broker at once
+		if len(f.Left) == 1 && !m.alone && s.Chance(1, 8) { // a service and a broker at once
 			f.Left = append(f.Left, m.brokers[s.Pick(len(m.brokers))])
 		}
 	}

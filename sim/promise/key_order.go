@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"cmp"
@@ -15,14 +15,14 @@ type lane struct {
 
 // order looks for effects that are not in the order of their records. It allows that a service goes back in the
 // log. From there on, it must not leave out a record.
-func (b *broken) order(byID map[string][]effect) bool {
+func (b *Check) order(byID map[string][]Effect) bool {
 	ids := map[string]int{}
-	for _, r := range b.records {
-		ids[r.id()]++
+	for _, r := range b.Records {
+		ids[r.ID()]++
 	}
 	lanes := map[lane]Records{}
-	for _, r := range b.records {
-		if r.Key != "" && r.Offset >= 0 && ids[r.id()] == 1 && len(byID[r.id()]) > 0 {
+	for _, r := range b.Records {
+		if r.Key != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 {
 			l := lane{r.Topic, r.Partition, r.Key}
 			lanes[l] = append(lanes[l], r)
 		}
@@ -34,22 +34,22 @@ func (b *broken) order(byID map[string][]effect) bool {
 	if b.before == nil {
 		return false
 	}
-	b.key = string(b.promise)
-	b.text = fmt.Sprintf("%s.%s: the effects for key %q are not in the order of the log: %s", b.name, b.promise, b.record.Key, b.text)
+	b.Key = string(b.Kind)
+	b.Text = fmt.Sprintf("%s: the effects for key %q are not in the order of the log: %s", b.Title, b.record.Key, b.Text)
 	return true
 }
 
 // laneEffect is one effect of a lane.
 type laneEffect struct {
-	effect
+	Effect
 	at int // index of the record
 }
 
 // follow checks one lane. It keeps the first wrong effect of all lanes.
-func (b *broken) follow(rs Records, byID map[string][]effect) {
+func (b *Check) follow(rs Records, byID map[string][]Effect) {
 	var all []laneEffect
 	for i, r := range rs {
-		for _, x := range byID[r.id()] {
+		for _, x := range byID[r.ID()] {
 			all = append(all, laneEffect{x, i})
 		}
 	}
@@ -63,24 +63,24 @@ func (b *broken) follow(rs Records, byID map[string][]effect) {
 		last = x
 	}
 	if end := len(rs) - 1; last.at != end {
-		newest := byID[rs[end].id()]
-		b.wrongOrder(rs[last.at], rs[end], []effect{last.effect, newest[len(newest)-1]},
+		newest := byID[rs[end].ID()]
+		b.wrongOrder(rs[last.at], rs[end], []Effect{last.Effect, newest[len(newest)-1]},
 			"%s came last, although %s is after it", rs[last.at].place(), rs[end].place())
 	}
 }
 
 // misplace notes the effect x, which came too early after the effect last.
-func (b *broken) misplace(rs Records, last, x laneEffect, byID map[string][]effect) {
+func (b *Check) misplace(rs Records, last, x laneEffect, byID map[string][]Effect) {
 	skipped := rs[last.at+1]
 	if last.at < 0 {
-		b.wrongOrder(rs[x.at], skipped, []effect{x.effect, byID[skipped.id()][0]}, "%s came before %s", rs[x.at].place(), skipped.place())
+		b.wrongOrder(rs[x.at], skipped, []Effect{x.Effect, byID[skipped.ID()][0]}, "%s came before %s", rs[x.at].place(), skipped.place())
 		return
 	}
-	b.wrongOrder(rs[x.at], rs[last.at], []effect{x.effect, last.effect}, "%s came directly after %s, without %s between them", rs[x.at].place(), rs[last.at].place(), skipped.place())
+	b.wrongOrder(rs[x.at], rs[last.at], []Effect{x.Effect, last.Effect}, "%s came directly after %s, without %s between them", rs[x.at].place(), rs[last.at].place(), skipped.place())
 }
 
-func (b *broken) wrongOrder(r, other Record, pair []effect, format string, args ...any) {
+func (b *Check) wrongOrder(r, other Record, pair []Effect, format string, args ...any) {
 	if b.before == nil || pair[0].n < b.at[0].n {
-		b.record, b.before, b.at, b.text = r, &other, pair, fmt.Sprintf(format, args...)
+		b.record, b.before, b.at, b.Text = r, &other, pair, fmt.Sprintf(format, args...)
 	}
 }

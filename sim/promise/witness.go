@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"strings"
@@ -13,24 +13,34 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// witness collects what explains a lost, repeated or misplaced effect: the history of the user's clients, and
+// Witness collects what explains a lost, repeated or misplaced effect: the history of the user's clients, and
 // events of the brokers that concern whole partitions or group members.
-type witness struct {
-	tap      *wiretap.Tap
+type Witness struct {
+	Tap      *wiretap.Tap
+	stage    *cluster.Stage
 	events   []brokerEvent
 	groups   map[string]groupState
 	lastMove time.Duration // when a group changed last
 }
 
-// watch starts to follow a run.
-func (w *witness) watch(s *cluster.Stage) {
-	w.tap = run.TapOf(s)
-	w.tap.KeepBatches = true
+// Watch starts to follow a run with guests.
+func Watch(s *cluster.Stage) *Witness {
+	w := &Witness{Tap: run.TapOf(s), stage: s, groups: map[string]groupState{}}
+	w.Tap.KeepBatches = true
 	s.OnFact(w.fact)
+	return w
 }
 
-// clientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.
-type clientEvent struct {
+// Sent returns all records that guests have tried to send, with each attempt.
+func (w *Witness) Sent() (all Records) {
+	for _, b := range w.Tap.SentBatches() {
+		all = append(all, OfBatch(b)...)
+	}
+	return all
+}
+
+// ClientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.
+type ClientEvent struct {
 	history.Event
 	in             wiretap.Partition
 	At             time.Duration
@@ -39,11 +49,11 @@ type clientEvent struct {
 	Done           time.Duration // when the success response to a commit arrived; 0 if none did
 }
 
-// clientEvents returns the events of consumers that f selects. A commit is one event, with its result.
-func (w *witness) clientEvents(f func(history.Kind, wiretap.Partition) bool) (list []*clientEvent) {
-	commits := map[int64]*clientEvent{}
-	for e := range w.tap.History.All() {
-		switch p := w.tap.Partition(e); {
+// ClientEvents returns the events of consumers that f selects. A commit is one event, with its result.
+func (w *Witness) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (list []*ClientEvent) {
+	commits := map[int64]*ClientEvent{}
+	for e := range w.Tap.History.All() {
+		switch p := w.Tap.Partition(e); {
 		case e.Kind == history.SendInvoked || e.Kind == history.SendDone:
 		case e.Kind == history.CommitDone:
 			if c := commits[e.Op]; c != nil && e.Outcome == history.OK {
@@ -52,7 +62,7 @@ func (w *witness) clientEvents(f func(history.Kind, wiretap.Partition) bool) (li
 				c.Err = e.Err
 			}
 		case f(e.Kind, p):
-			list = append(list, &clientEvent{Event: *e, in: p, At: time.Duration(e.At), Machine: w.tap.Machine(e), Group: w.tap.Group(e), Txn: w.tap.Txn(e)})
+			list = append(list, &ClientEvent{Event: *e, in: p, At: time.Duration(e.At), Machine: w.Tap.Machine(e), Group: w.Tap.Group(e), Txn: w.Tap.Txn(e)})
 			commits[e.Op] = list[len(list)-1]
 		}
 	}
@@ -82,7 +92,7 @@ const (
 )
 
 // fact is called for every fact of the brokers.
-func (w *witness) fact(at clock.Instant, node string, f engine.Fact) {
+func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	e := brokerEvent{at: time.Duration(at), node: node}
 	w.group(e.at, f)
 	switch f := f.(type) {

@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"cmp"
@@ -11,51 +11,18 @@ import (
 	"trial/internal/wiretap"
 )
 
-// explain adds to the failure what happened to the record.
-func (b *broken) explain(c *Cluster) {
-	c.mu.Lock()
-	faults := c.script.story
-	c.mu.Unlock()
-	s := &recordStory{w: c.live.saw, losses: c.stage.AllowedLosses(), faults: faults, effects: b.effects, records: b.records}
-	if b.key == noMatch {
-		b.compared()
-		return
-	}
-	if b.record.Topic == "" {
-		return
-	}
-	s.all = b.sent()
-	switch {
-	case len(b.at) == 1:
-		s.dirty(b)
-	case b.before != nil:
-		s.misplaced(b)
-	case len(b.at) == 0:
-		s.lost(b.record)
-	default:
-		s.repeated(b)
-	}
-	b.text += s.String()
-	if c.live.found == nil {
-		c.live.found = &finding{*b, s.lines, s.group, s.should}
-	}
-}
-
-// compared says how ids are compared, with an example of both.
-func (b *broken) compared() {
-	r := b.records[0]
-	b.text = fmt.Sprintf("%s.%s: no effect has the id of a record. The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one"+
-		"\n  an effect: %q\n  a record:  %q of %v", b.name, b.promise, r.Topic, b.effects[0].id, r.id(), r)
-}
-
 // lost explains why a record has no effect.
 func (s *recordStory) lost(r Record) {
 	s.sent(r)
 	r, stopped := s.follow(r)
+	if r.IsRequest() {
+		s.unanswered(r)
+		return
+	}
 	if s.about(r); !stopped && s.lostByBrokers(r) {
 		return
 	}
-	past := func(e *clientEvent) bool { // the group may not read the record again
+	past := func(e *ClientEvent) bool { // the group may not read the record again
 		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.Err == 0 && !e.Txn.Uncommitted()
 	}
 	got, commit := s.last(forever, received(r)), s.next(0, past)
@@ -71,6 +38,9 @@ func (s *recordStory) lost(r Record) {
 	}
 	commit = cmp.Or(s.next(got.At, past), commit) // an earlier one did not reach the coordinator
 	s.tell(got.At, "%s received it%s", got.Machine, s.asMember(got.Machine))
+	if s.written(r) {
+		return
+	}
 	if commit == nil {
 		s.hit(got.Machine, got.At, forever)
 		s.thrownOut(got.Machine, got.At, forever)
@@ -79,9 +49,9 @@ func (s *recordStory) lost(r Record) {
 		}
 		return
 	}
-	s.act(commit.At, "%s committed offset %d, so the group does not read %s again. At that time %s%s", commit.Machine, commit.Offset, r.place(), s.doneAt(r, commit), s.regular(commit))
+	s.act(commit.At, "%s committed offset %d, so the group does not read %s again%s%s", commit.Machine, commit.Offset, r.place(), s.doneAt(r, commit), s.regular(commit))
 	s.should = fmt.Sprintf("%s should have committed at most offset %d, because %s was not finished", commit.Machine, r.Offset, r.place())
-	next := s.next(commit.At+1, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
+	next := s.next(commit.At+1, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
 	end := forever
 	if next != nil {
 		end = next.At
@@ -92,10 +62,10 @@ func (s *recordStory) lost(r Record) {
 }
 
 // firstEffects returns the first effect for each id.
-func (s *recordStory) firstEffects() map[string]effect {
-	first := map[string]effect{}
+func (s *recordStory) firstEffects() map[string]Effect {
+	first := map[string]Effect{}
 	for _, x := range slices.Backward(s.effects) {
-		first[x.id] = x
+		first[x.ID] = x
 	}
 	return first
 }
@@ -103,10 +73,10 @@ func (s *recordStory) firstEffects() map[string]effect {
 // missing explains why consumers that were before a record did not get it: the log did not have it anymore, or an open
 // transaction held it back. It returns false if neither is the case.
 func (s *recordStory) missing(r Record) bool {
-	over := s.next(0, func(e *clientEvent) bool { return e.Kind == history.Delivered && e.Offset >= r.Offset })
+	over := s.next(0, func(e *ClientEvent) bool { return e.Kind == history.Delivered && e.Offset >= r.Offset })
 	if over == nil {
-		held := s.last(forever, func(e *clientEvent) bool { return e.Kind == history.FetchDone })
-		beyond := func(e *clientEvent) bool {
+		held := s.last(forever, func(e *ClientEvent) bool { return e.Kind == history.FetchDone })
+		beyond := func(e *ClientEvent) bool {
 			return e.Kind == history.Delivered && e.Offset >= held.Offset || e.Kind == history.Positioned && e.Offset > r.Offset
 		}
 		if held == nil || held.Offset > r.Offset || s.next(0, beyond) != nil {
@@ -115,7 +85,7 @@ func (s *recordStory) missing(r Record) bool {
 		s.act(max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
 		return true
 	}
-	began := s.last(over.At, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Machine == over.Machine })
+	began := s.last(over.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == over.Machine })
 	if began == nil || began.Offset > r.Offset || r.Offset < 0 {
 		return false
 	}
@@ -131,7 +101,10 @@ func (s *recordStory) missing(r Record) bool {
 
 // doneAt says which records had their effect when the group committed past them. It tells a commit before
 // the work from one that skips unfinished records.
-func (s *recordStory) doneAt(r Record, commit *clientEvent) string {
+func (s *recordStory) doneAt(r Record, commit *ClientEvent) string {
+	if s.check.Untimed {
+		return ""
+	}
 	first := s.firstEffects()
 	all, done := 0, ""
 	for _, x := range s.records {
@@ -139,25 +112,25 @@ func (s *recordStory) doneAt(r Record, commit *clientEvent) string {
 			continue
 		}
 		all++
-		if did, ok := first[x.id()]; ok && did.at <= commit.At {
+		if did, ok := first[x.ID()]; ok && did.At <= commit.At {
 			done = x.place()
 		}
 	}
 	switch {
 	case done != "":
-		return fmt.Sprintf("%s was not finished, but %s was", r.place(), done)
+		return fmt.Sprintf(". At that time %s was not finished, but %s was", r.place(), done)
 	case all <= 1:
-		return "it was not finished"
+		return ". At that time it was not finished"
 	}
-	return fmt.Sprintf("none of the %d records from offset %d on was finished", all, r.Offset)
+	return fmt.Sprintf(". At that time none of the %d records from offset %d on was finished", all, r.Offset)
 }
 
 // regular says how often a machine commits, if it does so at regular times. The frames do not show whether
 // automatic commits or the service's own code cause them.
-func (s *recordStory) regular(commit *clientEvent) string {
+func (s *recordStory) regular(commit *ClientEvent) string {
 	var gaps []time.Duration
 	last := time.Duration(-1)
-	for _, e := range s.w.clientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
+	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
 		if e.Machine != commit.Machine || e.At == last {
 			continue
 		}
@@ -195,7 +168,7 @@ const fewestGaps = 4
 
 // skipped explains why no member received a record.
 func (s *recordStory) skipped(r Record, until time.Duration) {
-	began := s.last(until, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
+	began := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
 	if began == nil {
 		of := ""
 		if s.group != "" {
@@ -204,17 +177,17 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 		s.tell(r.At, "no consumer received it%s", of)
 		return
 	}
-	own := func(f func(*clientEvent) bool) *clientEvent {
-		return s.last(began.At, func(e *clientEvent) bool { return e.Machine == began.Machine && f(e) })
+	own := func(f func(*ClientEvent) bool) *ClientEvent {
+		return s.last(began.At, func(e *ClientEvent) bool { return e.Machine == began.Machine && f(e) })
 	}
 	if first := s.created(r); first > 0 {
 		s.detail(first, "partition %s-%d was created", r.Topic, r.Partition)
-		if got := s.next(first, func(e *clientEvent) bool { return e.Kind == history.Assigned }); got != nil && got.At <= began.At {
+		if got := s.next(first, func(e *ClientEvent) bool { return e.Kind == history.Assigned }); got != nil && got.At <= began.At {
 			s.detail(got.At, "group %s assigned the new partition to %s", s.group, got.Machine)
 		}
 	}
-	looked := own(func(e *clientEvent) bool { return e.Kind == history.GroupOffset })
-	latest := own(func(e *clientEvent) bool {
+	looked := own(func(e *ClientEvent) bool { return e.Kind == history.GroupOffset })
+	latest := own(func(e *ClientEvent) bool {
 		return e.Kind == history.ListDone && e.Query == -1 && e.Offset == began.Offset
 	})
 	switch {
@@ -261,7 +234,7 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 			gone = true
 			s.act(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
 			s.lines[len(s.lines)-1].wrong = !s.early(r.sent)
-			s.hit(leader, min(r.sent.at, e.at)-10*time.Second, e.at)
+			s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 			if allowed != nil {
 				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
 			}
@@ -316,11 +289,11 @@ func (s *recordStory) early(m *sending) bool {
 }
 
 // dirty explains the effect of a record whose transaction was not committed.
-func (s *recordStory) dirty(b *broken) {
+func (s *recordStory) dirty(b *Check) {
 	s.sent(b.record)
 	if got := cause(s.reaching(b.record, b.at[0]), b.at[0], nil); got != nil {
 		s.about(got.record)
 		s.delivered(got, b.record)
 	}
-	s.did(b.at[0], b.name, "its")
+	s.did(b.at[0], b.Name, "its")
 }

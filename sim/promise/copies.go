@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"cmp"
@@ -14,7 +14,7 @@ import (
 
 // delivery is a record that a machine received.
 type delivery struct {
-	*clientEvent
+	*ClientEvent
 	record Record // with the offset at which it was received
 }
 
@@ -26,7 +26,7 @@ func (r Record) acked() bool {
 // copies returns the records of all topics with the same id as r, in the order of sending. With mentions, they include the
 // records of other topics that contain the id. Retries of an idempotent producer are one record.
 func (s *recordStory) copies(r Record, mentions bool) (out Records) {
-	id := r.id()
+	id := r.ID()
 	word := wholeWord(id)
 	for _, x := range s.all {
 		other, ok := foreignID(x, r)
@@ -46,7 +46,7 @@ func (s *recordStory) copies(r Record, mentions bool) (out Records) {
 
 // reaching returns the deliveries of a record's copies. If none of them can have caused the effect, records that only
 // contain the id count as copies.
-func (s *recordStory) reaching(r Record, x effect) []*delivery {
+func (s *recordStory) reaching(r Record, x Effect) []*delivery {
 	all := s.deliveries(s.copies(r, false))
 	if cause(all, x, nil) == nil {
 		return s.deliveries(s.copies(r, true))
@@ -86,7 +86,7 @@ func (s *recordStory) deliveries(rs Records) (all []*delivery) {
 
 // sentAs returns which of several records with equal content a machine received. A record whose offset the
 // producer has not learned gets it here.
-func sentAs(equal Records, e *clientEvent) (r Record, ok bool) {
+func sentAs(equal Records, e *ClientEvent) (r Record, ok bool) {
 	for _, at := range []int64{e.Offset, -1} {
 		if i := slices.IndexFunc(equal, func(r Record) bool { return r.Offset == at && r.sent.at <= e.At }); i >= 0 {
 			equal[i].Offset = e.Offset
@@ -111,11 +111,11 @@ func located(r Record, all []*delivery) Record {
 
 // cause returns the last delivery to the machine of an effect before the effect, or nil. If later is not nil, it is the
 // cause of a later effect, and the result is another delivery.
-func cause(all []*delivery, x effect, later *delivery) *delivery {
+func cause(all []*delivery, x Effect, later *delivery) *delivery {
 	for _, d := range slices.Backward(all) {
 		switch {
-		case d.At > x.at || d == later:
-		case x.machine == d.Machine, x.machine == "" && (later == nil || later.record.Topic == d.record.Topic):
+		case d.At > x.At || d == later:
+		case x.Machine == d.Machine, x.Machine == "" && (later == nil || later.record.Topic == d.record.Topic):
 			return d
 		}
 	}
@@ -137,16 +137,24 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 	s.should = fmt.Sprintf("%s should have read only committed records (isolation.level=read_committed)", d.Machine)
 }
 
-// follow tells how services passed a record on to the topic from which the effects come. It returns the last record
-// of this chain that was acknowledged. stopped is true if a service sent the next one without success.
+// follow tells how services passed a record on to the topic from which the effects come, and from there to topics for
+// retries. It returns the last record of this chain that was acknowledged.
+// stopped is true if a service sent the next one without success.
 func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 	copies, source := s.copies(r, true), s.source(r.Topic)
-	read := map[string]bool{} // topics with a consumer
-	for _, e := range s.w.clientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Positioned }) {
-		read[e.in.Topic] = true
+	working := map[string]bool{}
+	for _, x := range s.effects {
+		working[x.Machine] = true
 	}
-	for seen := map[string]bool{}; r.Topic != source && r.sent != nil; {
-		seen[r.Topic] = true
+	read, retried := map[string]bool{}, map[string]bool{} // topics with a consumer, and with one on a machine with effects
+	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Positioned }) {
+		read[e.in.Topic] = true
+		retried[e.in.Topic] = retried[e.in.Topic] || working[e.Machine]
+	}
+	for seen := map[string]bool{s.check.Output: true}; r.sent != nil; {
+		if seen[r.Topic] = true; r.Topic == source {
+			read = retried
+		}
 		later := slices.DeleteFunc(slices.Clone(copies), func(x Record) bool { return seen[x.Topic] || x.sent.at < r.sent.at || !read[x.Topic] })
 		if len(later) == 0 {
 			break
@@ -157,7 +165,7 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 			return r, true
 		}
 		next := later[i]
-		if got := cause(s.deliveries(Records{r}), effect{at: next.sent.at, machine: next.sent.producer}, nil); got != nil {
+		if got := cause(s.deliveries(Records{r}), Effect{At: next.sent.at, Machine: next.sent.producer}, nil); got != nil {
 			s.detail(got.At, "%s received %s", got.Machine, r.place())
 		}
 		s.sent(next)
@@ -170,7 +178,7 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 func (s *recordStory) source(topic string) string {
 	first := s.firstEffects()
 	for _, r := range s.records {
-		if x, has := first[r.id()]; has && r.Topic == topic {
+		if x, has := first[r.ID()]; has && r.Topic == topic {
 			if got := cause(s.reaching(r, x), x, nil); got != nil {
 				return got.record.Topic
 			}

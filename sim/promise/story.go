@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"cmp"
@@ -12,18 +12,20 @@ import (
 	"trial/checks/history"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
+	"trial/sim/report/explain"
 )
 
 // recordStory explains a wrong effect by the events of its record, in order. It contains only what frames, brokers
 // and faults show.
 type recordStory struct {
-	w       *witness
+	w       *Witness
 	losses  []checks.Loss
-	faults  []entry
-	effects []effect
+	faults  Faults
+	effects []Effect
 	records Records
+	check   *Check
 	all     Records        // every attempt to send a record, of all topics
-	events  []*clientEvent // of the partition
+	events  []*ClientEvent // of the partition
 	group   string         // the consumer group of the service; "" if there is none
 	lines   []storyLine
 	should  string // what the service should have done instead of the wrong act
@@ -71,16 +73,17 @@ func (s *recordStory) String() string {
 	}
 	width := 0
 	for _, l := range s.lines {
-		width = max(width, len(when(l.at)))
+		width = max(width, len(When(l.at)))
 	}
 	var b strings.Builder
 	for _, l := range s.lines {
-		fmt.Fprintf(&b, "\n  %*s  %s", width, when(l.at), l.text)
+		fmt.Fprintf(&b, "\n  %*s  %s", width, When(l.at), l.text)
 	}
 	return b.String()
 }
 
-func when(at time.Duration) string {
+// When formats a time of a run, to the millisecond.
+func When(at time.Duration) string {
 	return fmt.Sprintf("%d.%03ds", at/time.Second, at%time.Second/time.Millisecond)
 }
 
@@ -88,10 +91,10 @@ func when(at time.Duration) string {
 // read the partition, other readers are left out, except for the members of their group.
 func (s *recordStory) about(r Record) {
 	s.group = ""
-	s.events = s.w.clientEvents(func(_ history.Kind, p wiretap.Partition) bool { return p.Topic == r.Topic && p.Number == r.Partition })
+	s.events = s.w.ClientEvents(func(_ history.Kind, p wiretap.Partition) bool { return p.Topic == r.Topic && p.Number == r.Partition })
 	working, readers := map[string]bool{}, map[string]bool{}
 	for _, x := range s.effects {
-		working[x.machine] = true
+		working[x.Machine] = true
 	}
 	for _, e := range s.events {
 		if working[e.Machine] {
@@ -115,7 +118,7 @@ func (s *recordStory) about(r Record) {
 			members[e.Machine] = true
 		}
 	}
-	s.events = slices.DeleteFunc(s.events, func(e *clientEvent) bool {
+	s.events = slices.DeleteFunc(s.events, func(e *ClientEvent) bool {
 		if members[e.Machine] {
 			return e.Group != "" && e.Group != s.group
 		}
@@ -124,7 +127,7 @@ func (s *recordStory) about(r Record) {
 }
 
 // inGroup reports whether an event shows that its machine reads the partition for a group.
-func inGroup(e *clientEvent) bool {
+func inGroup(e *ClientEvent) bool {
 	return e.Kind == history.Assigned || e.Kind == history.CommitInvoked
 }
 
@@ -139,7 +142,7 @@ func (s *recordStory) asMember(machine string) string {
 }
 
 // last returns the last event before a time for which f is true, or nil.
-func (s *recordStory) last(before time.Duration, f func(*clientEvent) bool) *clientEvent {
+func (s *recordStory) last(before time.Duration, f func(*ClientEvent) bool) *ClientEvent {
 	for _, e := range slices.Backward(s.events) {
 		if e.At <= before && f(e) {
 			return e
@@ -149,7 +152,7 @@ func (s *recordStory) last(before time.Duration, f func(*clientEvent) bool) *cli
 }
 
 // next returns the first event from a time on for which f is true, or nil.
-func (s *recordStory) next(from time.Duration, f func(*clientEvent) bool) *clientEvent {
+func (s *recordStory) next(from time.Duration, f func(*ClientEvent) bool) *ClientEvent {
 	for _, e := range s.events {
 		if e.At >= from && f(e) {
 			return e
@@ -162,8 +165,8 @@ func (s *recordStory) next(from time.Duration, f func(*clientEvent) bool) *clien
 const forever = time.Duration(1<<63 - 1)
 
 // received matches the deliveries of a record. After a loss another record may have its offset.
-func received(r Record) func(*clientEvent) bool {
-	return func(e *clientEvent) bool {
+func received(r Record) func(*ClientEvent) bool {
+	return func(e *ClientEvent) bool {
 		return e.Kind == history.Delivered && e.Offset == r.Offset && (r.sent == nil || e.Label == r.sent.sum)
 	}
 }
@@ -172,6 +175,10 @@ func received(r Record) func(*clientEvent) bool {
 func (s *recordStory) sent(r Record) {
 	m := r.sent
 	if m == nil {
+		return
+	}
+	if r.IsRequest() {
+		s.tell(m.at, "%s sent %s to %s, which answered with status %d at %s", m.producer, r.place(), cmp.Or(m.broker, "the service"), m.status, When(m.answered))
 		return
 	}
 	what, acked, refused := fmt.Sprintf("%s sent %s", m.producer, r.place()), ", which was acknowledged at ", ", which was refused: "
@@ -186,9 +193,9 @@ func (s *recordStory) sent(r Record) {
 	case m.acks == 0:
 		what += ", and did not ask for a response (acks=0)"
 	case m.outcome == history.OK && m.acks == 1:
-		what += acked + when(m.answered) + " without waiting for other replicas (acks=1)"
+		what += acked + When(m.answered) + " without waiting for other replicas (acks=1)"
 	case m.outcome == history.OK:
-		what += acked + when(m.answered)
+		what += acked + When(m.answered)
 	case m.err != "":
 		what += ", and did not learn whether it was written: " + m.err
 	default:
@@ -201,7 +208,7 @@ func (s *recordStory) sent(r Record) {
 func unfinished(x *wiretap.Txn) string {
 	switch {
 	case x.State == wiretap.TxnAborted:
-		return "a transaction that it aborted at " + when(x.Ended)
+		return "a transaction that it aborted at " + When(x.Ended)
 	case x.State == wiretap.TxnOpen:
 		return "a transaction that was not committed"
 	case x.Code != 0:
@@ -218,8 +225,8 @@ func wholeWord(text string) *regexp.Regexp {
 func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 	word := wholeWord(machine)
 	for _, f := range s.faults {
-		if at := time.Duration(f.at); f.own >= 0 && from <= at && at <= to && word.MatchString(f.text+" "+f.who) {
-			text, _ := f.shown()
+		if at := time.Duration(f.At); f.Own >= 0 && from <= at && at <= to && word.MatchString(f.Text+" "+f.Who) {
+			text, _ := f.Shown()
 			if !word.MatchString(text) {
 				text += " (" + machine + ")"
 			}
@@ -238,7 +245,7 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 		if b.kind != removed || b.group != s.group || b.at < from || b.at > to {
 			continue
 		}
-		if s.next(0, func(e *clientEvent) bool { return e.Group != "" && e.Why == b.member && e.Machine == machine }) == nil {
+		if s.next(0, func(e *ClientEvent) bool { return e.Group != "" && e.Why == b.member && e.Machine == machine }) == nil {
 			continue
 		}
 		switch b.why {
@@ -250,4 +257,13 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 			s.detail(b.at, "%s left group %s%s", machine, s.group, s.unsaved)
 		}
 	}
+}
+
+// Steps formats the steps of an explanation like the story of a record. Each one begins with a line feed.
+func Steps(steps []explain.Step) string {
+	var s recordStory
+	for _, x := range steps {
+		s.lines = append(s.lines, storyLine{at: time.Duration(x.At), text: strings.TrimSuffix(x.Text, ".")})
+	}
+	return s.String()
 }

@@ -1,4 +1,4 @@
-package simtest
+package promise
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 )
 
 // repeated explains why a record has several effects.
-func (s *recordStory) repeated(b *broken) {
+func (s *recordStory) repeated(b *Check) {
 	first, second := b.at[0], b.at[1]
 	all := s.reaching(b.record, second)
 	own := slices.DeleteFunc(s.copies(b.record, false), func(r Record) bool { return r.Topic != b.record.Topic })
@@ -20,20 +20,28 @@ func (s *recordStory) repeated(b *broken) {
 			s.sent(r)
 		}
 	}
-	if !s.twice(b.record, all, first, second) {
+	if first.record != nil && second.record != nil && retried(first.record.sent, second.record.sent) && cause(all, first, nil) == cause(all, second, nil) {
+		s.copied(b.record, nil, *first.record, *second.record)
+	} else if !s.twice(b.record, all, first, second) && !b.record.IsRequest() {
 		s.unrelated(b.record, second)
 	}
-	s.did(first, b.name, "first") // after a delivery at the same time
-	s.did(second, b.name, "second")
+	if b.Untimed && second.record == nil {
+		s.tell(second.At, "the %s have it %d times", b.Name, len(b.at))
+	} else {
+		s.did(first, b.Name, "first") // after a delivery at the same time
+		s.did(second, b.Name, "second")
+	}
 	s.lines[len(s.lines)-1].wrong = !slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.wrong })
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
-	if s.should == "" && len(written) == 1 && b.record.Offset >= 0 {
-		s.should = fmt.Sprintf("%s should have recognised %s, which had its effect already", cmp.Or(second.machine, "The service"), b.record.place())
+	if s.should == "" && len(written) == 1 && b.record.Offset >= 0 && second.record != nil {
+		s.should = fmt.Sprintf("%s should have written its output and its offsets in one transaction", cmp.Or(second.Machine, "The service"))
+	} else if s.should == "" && len(written) == 1 && b.record.Offset >= 0 {
+		s.should = fmt.Sprintf("%s should have recognised %s, which had its effect already", cmp.Or(second.Machine, "The service"), b.record.place())
 	}
 }
 
 // twice tells the deliveries that led to two effects of the record r. It returns false if there are none.
-func (s *recordStory) twice(r Record, all []*delivery, first, second effect) bool {
+func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) bool {
 	again := cause(all, second, nil)
 	if again == nil {
 		return false
@@ -49,7 +57,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second effect) boo
 		s.copied(r, all, got.record, again.record)
 	case got == again:
 		s.delivered(got, r)
-		s.hit(got.Machine, got.At, second.at)
+		s.hit(got.Machine, got.At, second.At)
 		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
 	case member != s.asMember(again.Machine):
 		s.delivered(got, r)
@@ -57,7 +65,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second effect) boo
 	default:
 		s.delivered(got, r)
 		s.tell(again.At, "%s received it again", again.Machine)
-		s.uncommitted(got.record, got.clientEvent, again.clientEvent)
+		s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
 		s.hit(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
@@ -71,51 +79,60 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 	case x.txn.Uncommitted() || y.txn.Uncommitted():
 	case x == y:
 		s.tell(x.at, "%s sent it more than once, and the broker did not recognise the retry", x.producer)
-	case x.producer == y.producer && x.sum == y.sum && x.outcome != history.OK && x.batch != nil && x.batch.Producer() < 0:
+	case retried(x, y):
 		s.hit(x.broker, x.at, y.at)
 		s.should = fmt.Sprintf("%s should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)", x.producer)
 	case a.Topic != r.Topic: // a service has passed the record on twice
 		before := slices.DeleteFunc(slices.Clone(all), func(d *delivery) bool { return d.record.Topic == a.Topic || d.record.Topic == b.Topic })
-		s.twice(r, before, effect{at: x.at, machine: x.producer}, effect{at: y.at, machine: y.producer})
+		s.twice(r, before, Effect{At: x.at, Machine: x.producer}, Effect{At: y.at, Machine: y.producer})
 	}
+}
+
+// retried reports whether a producer without idempotence has sent a record again, because it had no acknowledgement.
+func retried(x, y *sending) bool {
+	return x != y && x.producer == y.producer && x.sum == y.sum && x.outcome != history.OK && x.batch != nil && x.batch.Producer() < 0
 }
 
 // unrelated explains an effect on a machine that received no record with its id. The last uncommitted record that the
 // machine received may have caused it.
-func (s *recordStory) unrelated(r Record, x effect) {
-	if x.machine == "" {
+func (s *recordStory) unrelated(r Record, x Effect) {
+	if x.Machine == "" {
 		return
 	}
-	s.detail(x.at, "%s had not received %s", x.machine, r.place())
+	s.detail(x.At, "%s had not received %s", x.Machine, r.place())
 	uncommitted := slices.DeleteFunc(slices.Clone(s.all), func(r Record) bool { return !r.sent.txn.Uncommitted() })
 	if got := cause(s.deliveries(uncommitted), x, nil); got != nil {
 		s.delivered(got, r)
 	}
 }
 
-func (s *recordStory) did(x effect, name, which string) {
-	by := ""
-	if x.machine != "" {
-		by = x.machine + " processed it: "
+func (s *recordStory) did(x Effect, name, which string) {
+	if x.record != nil {
+		s.sent(*x.record)
+		return
 	}
-	s.tell(x.at, "%s%s effect in %s", by, which, name)
+	by := ""
+	if x.Machine != "" {
+		by = x.Machine + " processed it: "
+	}
+	s.tell(x.At, "%s%s effect in %s", by, which, name)
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
-func (s *recordStory) uncommitted(r Record, got, again *clientEvent) {
-	began := s.last(again.At, func(e *clientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
+func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) {
+	began := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
 	until := again.At
 	if began != nil {
 		until = began.At
 	}
 	why := ""
-	if c := s.w.tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
+	if c := s.w.Tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
 		why = ". " + c + " was the coordinator of the group"
 	}
-	tried := s.last(until, func(e *clientEvent) bool {
+	tried := s.last(until, func(e *ClientEvent) bool {
 		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.At >= got.At
 	})
-	looked := s.last(until, func(e *clientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
+	looked := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
 	switch {
 	case tried != nil && tried.Txn != nil && tried.Err == 0 && tried.Done == 0:
 		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
@@ -127,13 +144,13 @@ func (s *recordStory) uncommitted(r Record, got, again *clientEvent) {
 	case tried.Err != 0:
 		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
 	case tried.Done == 0 || tried.Done > until:
-		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.tap.Coordinator(s.group, tried.At))
+		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.Tap.Coordinator(s.group, tried.At))
 	default:
-		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s", again.Machine, startOf(began, again), tried.Machine, tried.Offset, when(tried.At))
+		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s", again.Machine, startOf(began, again), tried.Machine, tried.Offset, When(tried.At))
 	}
 }
 
-func startOf(began, received *clientEvent) int64 {
+func startOf(began, received *ClientEvent) int64 {
 	if began != nil {
 		return began.Offset
 	}
@@ -141,8 +158,8 @@ func startOf(began, received *clientEvent) int64 {
 }
 
 // misplaced explains why two effects are in another order than their records.
-func (s *recordStory) misplaced(b *broken) {
-	to := max(b.at[0].at, b.at[1].at)
+func (s *recordStory) misplaced(b *Check) {
+	to := max(b.at[0].At, b.at[1].At)
 	late := ""
 	for i, r := range []Record{b.record, *b.before} {
 		s.about(r)
@@ -155,9 +172,9 @@ func (s *recordStory) misplaced(b *broken) {
 			s.thrownOut(got.Machine, got.At, to)
 		}
 		did := "effect of " + r.place()
-		if m := b.at[i].machine; m != "" {
+		if m := b.at[i].Machine; m != "" {
 			did = m + " processed " + r.place()
-			if now := s.owner(b.at[i].at); now != nil && now.Machine != m {
+			if now := s.owner(b.at[i].At); now != nil && now.Machine != m {
 				did += ", although it had lost the partition to " + now.Machine
 				if i == 0 {
 					late = m
@@ -165,18 +182,18 @@ func (s *recordStory) misplaced(b *broken) {
 				}
 			}
 		}
-		s.tell(b.at[i].at, "%s", did)
+		s.tell(b.at[i].At, "%s", did)
 		s.lines[len(s.lines)-1].wrong = i == 0
 	}
 	if s.should == "" && b.record.Offset > b.before.Offset {
 		s.should = fmt.Sprintf("The service should have finished the earlier records with this key before %s", b.record.place())
 	}
-	s.owners(min(b.at[0].at, b.at[1].at)-time.Minute, to, late)
+	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
 }
 
 // owner returns the last assignment of the partition before a time, or nil.
-func (s *recordStory) owner(at time.Duration) *clientEvent {
-	return s.last(at, func(e *clientEvent) bool { return e.Kind == history.Assigned })
+func (s *recordStory) owner(at time.Duration) *ClientEvent {
+	return s.last(at, func(e *ClientEvent) bool { return e.Kind == history.Assigned })
 }
 
 // owners tells which machines got the partition between two times, and the faults that hit them. If a machine worked on

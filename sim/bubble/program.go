@@ -1,0 +1,156 @@
+package bubble
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/process"
+	"trial/sim/program"
+)
+
+// Program is a program in any language that runs on machines of its own, in virtual time.
+type Program struct {
+	c       *Cluster
+	service *program.Service
+	onLine  []func(machine, line string)
+}
+
+// Program starts a command on new client nodes, name-1 to name-N for N replicas, as simrun try does. It finds the brokers in
+// KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as NAME=VALUE before the command are
+// variables. It needs Linux on amd64, and a cluster of Run or Open.
+func (c *Cluster) Program(name string, replicas int, command ...string) (*Program, error) {
+	first := slices.IndexFunc(command, func(arg string) bool { return !strings.Contains(arg, "=") })
+	if first < 0 {
+		return nil, errors.New("the program has no command")
+	}
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, err
+	}
+	p := &Program{c: c, service: &program.Service{Name: name, Dir: dir, Restart: program.OnFailure}}
+	for i := range replicas {
+		p.service.Names = append(p.service.Names, fmt.Sprint(name, "-", i+1))
+	}
+	p.service.Command = func(m *program.Machine) (args, env []string) {
+		for _, arg := range command {
+			args = append(args, strings.ReplaceAll(arg, "{{brokers}}", m.Brokers()))
+		}
+		return args[first:], m.Environment("", args[:first]...)
+	}
+	c.act(&err, func() {
+		if err = c.d.openPrograms(); err == nil {
+			err = c.d.world.Add(p.service)
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.d.programs, c.programHosts = append(c.d.programs, p), append(c.programHosts, p.Machines()...)
+	})
+	return p, err
+}
+
+// tracer is the goroutine that runs the programs while the driver waits. The supervisor locks it to its thread, which the
+// coroutines of the driver would not allow.
+type tracer struct {
+	work chan func()
+	done chan struct{}
+}
+
+func startTracer() *tracer {
+	t := &tracer{make(chan func()), make(chan struct{})}
+	go func() {
+		process.Uninterrupted(true)
+		for f := range t.work {
+			f()
+			t.done <- struct{}{}
+		}
+	}()
+	return t
+}
+
+func (t *tracer) do(f func()) {
+	t.work <- f
+	<-t.done
+}
+
+func (d *driver) closePrograms() {
+	if d.world != nil {
+		d.tracer.do(d.world.Close)
+	}
+	if d.tracer != nil {
+		close(d.tracer.work)
+	}
+}
+
+func (d *driver) openPrograms() (err error) {
+	if d.world != nil {
+		return nil
+	}
+	if d.tracer == nil {
+		d.tracer = startTracer()
+	}
+	var w *program.World
+	if d.tracer.do(func() { w, err = program.Open(d.live, program.Config{Epoch: d.start, Go: d.watch.outside}) }); err != nil {
+		return err
+	}
+	d.world, w.OnLine = w, func(m *program.Machine, l program.Line) {
+		for _, p := range d.programs {
+			for _, f := range p.onLine {
+				if p.service == m.Service {
+					f(l.Machine, l.Text)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// programStep is the shortest time for which the driver lets programs run. What they send to goroutines may arrive so much later.
+const programStep = time.Millisecond
+
+// Name returns the name of the program.
+func (p *Program) Name() string { return p.service.Name }
+
+// Machines returns the names of its machines.
+func (p *Program) Machines() (names []string) {
+	for _, m := range p.service.Machines() {
+		names = append(names, m.Name())
+	}
+	return names
+}
+
+// OnLine calls f for each line that the program prints from now on. f must not wait.
+func (p *Program) OnLine(f func(machine, line string)) {
+	p.c.do(func() { p.onLine = append(p.onLine, f) })
+}
+
+// Output returns the lines that the program has printed, each with its virtual time and its machine.
+func (p *Program) Output() (lines []string) {
+	p.c.read(func() {
+		for _, l := range p.c.d.world.Output {
+			if slices.Contains(p.Machines(), l.Machine) {
+				lines = append(lines, l.String())
+			}
+		}
+	})
+	return lines
+}
+
+// Exits returns the processes that ended by themselves.
+func (p *Program) Exits() (exits []Exit) {
+	p.c.read(func() {
+		for _, m := range p.service.Machines() {
+			for _, e := range m.Exits {
+				if exits = append(exits, Exit{At: e.At, Machine: m.Name()}); !e.Status.OK() {
+					exits[len(exits)-1].Err = errors.New(e.Status.String())
+				}
+			}
+		}
+	})
+	slices.SortStableFunc(exits, func(a, b Exit) int { return cmp.Compare(a.At, b.At) })
+	return exits
+}

@@ -1,0 +1,16 @@
+// Package program (internal) runs programs in any language as machines of a simulated cluster. Faults kill, pause and cut off
+// these machines as they do with brokers, and the tap of the run sees their frames.
+//
+// In virtual time the programs run under internal/supervisor, and a seed gives one run. In real time they are ordinary processes
+// that reach the same cluster through sockets on loopback, and the cluster follows the clock of the host.
+//
+// # Invariants
+//
+//   - one goroutine uses a World, and all callbacks run in it
+//   - the cluster does not change during a system call of a program, and no program changes during an event of the cluster:
+//     each side queues its work for the other
+//   - a killed machine has no further effect
+//
+// Not here: which faults happen, and what is checked (cmd/simrun/internal/try, sim/simtest); services that are Go functions
+// (sim/bubble).
+package program

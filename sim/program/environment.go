@@ -1,0 +1,64 @@
+package program
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// BrokerVariables are the variables of the environment that have the addresses of the brokers.
+var BrokerVariables = []string{
+	"KAFKA_BOOTSTRAP_SERVERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS", "KAFKA_BROKERS", "KAFKA_BROKER", "BOOTSTRAP_SERVERS",
+	"SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS", "Quix__Broker__Address",
+}
+
+// sessionVariable matches the variables that describe a terminal, a login, a CI job or a run of Trial, or that lead to a real
+// network. They differ from one shell to the next, so programs do not get them.
+var sessionVariable = regexp.MustCompile(`^(?i:_|SHLVL|(OLD)?PWD|PS\d|SHELL|USER|LOGNAME|MAIL|HOSTNAME|TMPDIR|DISPLAY|WAYLAND_DISPLAY|` +
+	`LS_COLORS|COLORTERM|COLUMNS|LINES|WINDOWID|STY|\w*_PROXY|SIM_(SEED|SHRUNK|RUNS|PLAN)|BUILD_(ID|NUMBER|URL|TAG)|INVOCATION_ID|JOURNAL_STREAM|` +
+	`(TERM|TMUX|SSH|XDG|DBUS|SUDO|VSCODE|GNOME|KONSOLE|ITERM|GITHUB|RUNNER|ACTIONS|CI|GITLAB|BUILDKITE|CIRCLE|JENKINS|SYSTEMD)(_\w*)?)=`)
+
+// Inherited returns the variables of this process that programs get.
+func Inherited() []string {
+	return slices.DeleteFunc(slices.Sorted(slices.Values(os.Environ())), sessionVariable.MatchString)
+}
+
+// quickJava gives JVMs only the quick compiler. Most of their processor time is for their starts.
+const quickJava = "-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
+
+// Environment returns the variables for a program of the machine. own has priority over all others, and java has further options
+// for JVMs in virtual time.
+func (m *Machine) Environment(java string, own ...string) (env []string) {
+	// Python would keep its output in a buffer, which a kill loses.
+	all := append(Inherited(), "HOSTNAME="+m.name, "PYTHONUNBUFFERED=1")
+	for _, name := range BrokerVariables {
+		all = append(all, name+"="+m.Brokers())
+	}
+	if port := m.Port(); port != 0 {
+		all = append(all, fmt.Sprint("PORT=", port), fmt.Sprint("SERVER_PORT=", port))
+	}
+	_, inRealTime := m.w.computers.(*realTime)
+	if !inRealTime {
+		all = append(all, "USER=app", "PWD="+m.Service.Dir, "TZ=UTC")
+	}
+	places := map[string]int{}
+	for _, x := range append(all, own...) {
+		name, _, _ := strings.Cut(x, "=")
+		if i, known := places[name]; known {
+			env[i] = x
+		} else {
+			places[name], env = len(env), append(env, x)
+		}
+	}
+	if inRealTime {
+		return env
+	}
+	const name = "JAVA_TOOL_OPTIONS"
+	options := []string{quickJava, java}
+	if i, known := places[name]; known { // those of the user come last, so they have priority
+		options, env = append(options, env[i][len(name)+1:]), slices.Delete(env, i, i+1)
+	}
+	return append(env, name+"="+strings.Join(options, " "))
+}

@@ -1,0 +1,154 @@
+package program
+
+import (
+	"encoding/binary"
+	"net"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/tlsend"
+	"trial/internal/wire"
+	"trial/internal/wiretap"
+	"trial/sim/cluster/world"
+)
+
+// Moment is a point in the work of a client at which what it has done and what the brokers know differ most.
+type Moment string
+
+// The moments. Before a request has left the machine, or after its response has arrived and before the program has it.
+const (
+	BeforeSend   Moment = "before send" // Produce
+	AfterSend    Moment = "after send"
+	BeforeCommit Moment = "before commit" // OffsetCommit or EndTxn
+	AfterCommit  Moment = "after commit"
+)
+
+var moments = map[kmsg.Key][2]Moment{
+	kmsg.Produce: {BeforeSend, AfterSend}, kmsg.OffsetCommit: {BeforeCommit, AfterCommit}, kmsg.EndTxn: {BeforeCommit, AfterCommit},
+}
+
+// kafkaLink is the part of a link that only connections to brokers have. The simulated network carries whole frames.
+type kafkaLink struct {
+	broker  string
+	written bool
+	tls     *tlsend.Server // nil if the client does not speak TLS
+	part    []byte         // the beginning of a frame
+	pairs   wiretap.Pairs[struct{}, struct{}]
+	ending  bool // the client writes no more
+}
+
+// largestRequest is Kafka's socket.request.max.bytes. A broker closes the connection after a larger size.
+const largestRequest = 100 << 20
+
+func (w *World) clusterTime() time.Duration { return time.Duration(w.live.Stage().Now()) }
+
+func (w *World) openedKafka(l *link) {
+	w.tap.Opened(l.number, int32(world.GuestID(l.n.index)), l.n.name, l.kafka.broker)
+}
+
+func (k *kafkaLink) close(l *link) {
+	if l.n.w.tap.Closed(l.number); k.tls != nil {
+		k.tls.Close()
+	}
+}
+
+func (l *link) writeKafka(b []byte) {
+	k := l.kafka
+	if !k.written && tlsend.Begins(b) {
+		k.tls = l.n.w.authority.Accept(uint64(l.number))
+	}
+	if k.written = true; k.tls != nil {
+		b = k.tls.Decrypt(b)
+		l.n.later(func() { l.deliver(nil) })
+	}
+	for k.part = append(k.part, b...); len(k.part) >= 4; {
+		size := binary.BigEndian.Uint32(k.part)
+		if size > largestRequest {
+			l.n.later(func() { l.end(0) })
+			k.part = nil
+		}
+		if len(k.part) < 4+int(size) {
+			return
+		}
+		l.send(k.part[4 : 4+size])
+		k.part = k.part[4+size:]
+	}
+}
+
+// sending is called before a request leaves. It returns false if a fault has ended the machine at this moment.
+func (l *link) sending(frame []byte) bool {
+	x, _ := l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true })
+	return x == nil || l.moment(moments[kmsg.Key(x.Header.Key)][0])
+}
+
+func (l *link) moment(m Moment) (alive bool) {
+	life := l.n.life
+	if m != "" && l.n.w.OnMoment != nil {
+		l.n.w.OnMoment(l.n, m)
+	}
+	return l.n.life == life
+}
+
+func (l *link) received(frame []byte) {
+	l.n.w.tap.Received(l.n.w.clusterTime(), l.number, frame)
+	l.n.later(func() {
+		if x, _ := l.kafka.pairs.Response(struct{}{}, frame); x != nil {
+			if !l.moment(moments[kmsg.Key(x.Header.Key)][1]) {
+				return
+			}
+			if l.n.translate != nil && translate(reflect.ValueOf(x.Response).Elem(), l.n.translate) {
+				frame = wire.AppendResponse(nil, x.Header.CorrelationID, x.Response)
+			}
+		}
+		l.deliver(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame))
+		l.endIfAnswered()
+	})
+}
+
+// deliver passes bytes of the broker to the client. With TLS it encrypts them, and adds those of the handshake.
+func (l *link) deliver(b []byte) {
+	server := l.kafka.tls
+	if server != nil {
+		out := server.Encrypt(b)
+		b = slices.Clone(out.Next(out.Len()))
+	}
+	if len(b) > 0 {
+		l.peer.Data(b)
+	}
+	if server != nil && server.Err() != nil {
+		l.end(0)
+	}
+}
+
+// endIfAnswered closes a connection whose client writes no more, as a broker does after its last response.
+func (l *link) endIfAnswered() {
+	if l.kafka.ending && l.kafka.pairs.Open() == 0 {
+		l.end(0)
+	}
+}
+
+// translate changes each pair of the fields Host and Port in a response. It reports whether there is one.
+func translate(v reflect.Value, address func(string) string) (found bool) {
+	switch {
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
+		for i := range v.Len() {
+			found = translate(v.Index(i), address) || found
+		}
+	case v.Kind() == reflect.Struct:
+		if host, port := v.FieldByName("Host"), v.FieldByName("Port"); host.Kind() == reflect.String && port.CanInt() && port.Int() > 0 {
+			h, p, _ := net.SplitHostPort(address(net.JoinHostPort(host.String(), strconv.FormatInt(port.Int(), 10))))
+			number, _ := strconv.ParseInt(p, 10, 32)
+			host.SetString(h)
+			port.SetInt(number)
+			found = true
+		}
+		for i := range v.NumField() {
+			found = v.Field(i).CanSet() && translate(v.Field(i), address) || found
+		}
+	}
+	return found
+}

@@ -1,0 +1,277 @@
+package program
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"trial/engine"
+	"trial/internal/supervisor"
+)
+
+// Machine is a node that runs one replica of a service. Like a container it ends with its program.
+type Machine struct {
+	*Node
+	Service *Service
+	Replica int // from 1
+	// Starts counts the starts of the program, and Exits has its ends that no fault has caused.
+	Starts int
+	Exits  []Exit
+	// Lost has the files outside volumes that were lost with the program.
+	Lost []string
+
+	computer computer
+	signal   func(syscall.Signal) // nil while the program does not run
+	begun    time.Duration
+	failures int // in a row
+	stopping bool
+	printed  bool // its ReadyLine
+	ready    bool
+	done     bool   // it does not start again
+	ended    func() // reports the end of the machine to the caller of Exec
+}
+
+// A failed program starts again after firstBackOff. The time doubles with each failure, as in Kubernetes, until the program has
+// run for backOffReset.
+const (
+	firstBackOff = time.Second
+	maxBackOff   = 30 * time.Second
+	backOffReset = time.Minute
+	// probeEvery is the time between two checks whether a machine is ready.
+	probeEvery = 250 * time.Millisecond
+)
+
+// Ready reports whether the machine is ready; see Service.
+func (m *Machine) Ready() bool { return m.ready }
+
+// Running reports whether the program runs.
+func (m *Machine) Running() bool { return m.signal != nil }
+
+// Address returns the address at which the programs of the machine reach host:port.
+func (m *Machine) Address(to string) string { return m.computer.address(to) }
+
+// Brokers returns the value of bootstrap.servers.
+func (m *Machine) Brokers() string {
+	addrs := m.w.live.Addrs()
+	for i, a := range addrs {
+		addrs[i] = m.Address(a)
+	}
+	return strings.Join(addrs, ",")
+}
+
+// Port returns the port at which the program must listen. In real time only one replica can have the port of the service.
+func (m *Machine) Port() int { return m.computer.port() }
+
+// CAFile is the name of the file that every machine has with the certificate for TLS to the brokers.
+const CAFile = "ca.pem"
+
+// File returns the path of CAFile or of a file of Service.Files.
+func (m *Machine) File(name string) string { return m.computer.file(name) }
+
+func (m *Machine) files() map[string][]byte {
+	files := map[string][]byte{CAFile: m.w.authority.PEM()}
+	for name, content := range m.Service.Files {
+		files[name] = content
+	}
+	return files
+}
+
+// ReadFile returns the content of a file that the programs have written to a volume, or nil.
+func (m *Machine) ReadFile(path string) []byte { return m.computer.readFile(path) }
+
+// Waiting describes the threads that wait without a timeout.
+func (m *Machine) Waiting() []string { return m.computer.waiting() }
+
+// Stall delays one thread, see supervisor.Machine.Stall. In real time it has no effect.
+func (m *Machine) Stall(calls int, d time.Duration, began func(thread string)) {
+	m.computer.stall(calls, d, func(thread string) {
+		m.note("thread %s stalls for %v", thread, d)
+		m.w.later(func() { began(thread) })
+	})
+}
+
+// PowerFailed gives a power failure of the node its effect on the volumes.
+func (m *Machine) PowerFailed() {
+	m.w.later(func() { m.note("loses power, and with it %d changes that were not synced", m.computer.powerFail()) })
+}
+
+func (m *Machine) note(format string, args ...any) {
+	m.w.addLine(Line{m.w.Now(), m.name, 0, fmt.Sprintf(format, args...)})
+}
+
+// in calls f after some time, unless the node has ended or started since.
+func (m *Machine) in(d time.Duration, f func()) {
+	life := m.life
+	m.w.At(m.w.Now()+d, func() {
+		if m.life == life {
+			f()
+		}
+	})
+}
+
+func (m *Machine) boot() {
+	s := m.Service
+	m.life++
+	switch {
+	case m.done:
+		return
+	case m.Starts == 0 && slices.ContainsFunc(s.After, func(s *Service) bool { return !s.Ready() }):
+		m.in(probeEvery, m.boot)
+		return
+	}
+	m.note("starts")
+	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
+	args, env := s.Command(m)
+	signal, err := m.computer.start(supervisor.Command{Args: args, Env: env, Dir: s.Dir, Output: m.print, Exited: func(status supervisor.Status) {
+		m.later(func() { m.exited(status) })
+	}})
+	if err != nil {
+		m.w.fail(fmt.Errorf("%s cannot start: %w", m.name, err))
+		return
+	}
+	if m.signal = signal; s.Restart != Never {
+		m.probe()
+	}
+}
+
+func (m *Machine) print(stream int, text string) {
+	l := Line{m.w.Now(), m.name, stream, strings.TrimSuffix(text, "\r")}
+	if strings.HasPrefix(text, "Picked up JAVA_TOOL_OPTIONS") {
+		return
+	}
+	m.printed = m.printed || m.Service.ReadyLine.MatchString(l.Text)
+	if m.w.addLine(l); m.w.OnLine != nil {
+		m.w.OnLine(m, l)
+	}
+}
+
+// probe checks until the machine is ready.
+func (m *Machine) probe() {
+	s := m.Service
+	again := func() { m.in(probeEvery+(m.w.Now()-m.begun)/8, m.probe) }
+	switch {
+	case !m.printed || s.Port != 0 && !m.computer.listens():
+		again()
+	case s.ReadyCommand != nil:
+		m.Exec(s.ReadyCommand(m), func(_ []string, err error) {
+			if m.ready = err == nil; !m.ready && m.Running() {
+				again()
+			}
+		})
+	default:
+		m.ready = true
+	}
+}
+
+// Exec runs a further command on the machine, with the environment of its program. done gets the lines of its standard output.
+// The error has the end of its standard error.
+func (m *Machine) Exec(args []string, done func(lines []string, err error)) {
+	var out, errs []string
+	finished, before := false, m.ended
+	finish := func(err error) {
+		if !finished {
+			finished = true
+			done(out, err)
+		}
+	}
+	m.ended = func() {
+		if finish(fmt.Errorf("%s has ended", m.name)); before != nil {
+			before()
+		}
+	}
+	_, env := m.Service.Command(m)
+	_, err := m.computer.start(supervisor.Command{Args: args, Env: env, Dir: m.Service.Dir,
+		Output: func(stream int, text string) {
+			if stream == 1 {
+				out = append(out, strings.TrimSuffix(text, "\r"))
+			} else {
+				errs = append(errs[max(len(errs)-4, 0):], text)
+			}
+		},
+		Exited: func(status supervisor.Status) {
+			m.later(func() {
+				if status.OK() {
+					finish(nil)
+				}
+				finish(fmt.Errorf("%s: %v\n%s", args[0], status, strings.Join(errs, "\n")))
+			})
+		}})
+	if err != nil {
+		m.w.fail(fmt.Errorf("%s cannot run a command: %w", m.name, err))
+	}
+}
+
+func (m *Machine) pause(on bool) {
+	if m.Running() {
+		m.note("%s", map[bool]string{true: "is paused", false: "continues"}[on])
+		m.computer.pause(on)
+	}
+}
+
+// stop asks the program to end. It is killed if it takes too long.
+func (m *Machine) stop() {
+	if !m.Running() {
+		m.leave()
+		return
+	}
+	m.note("gets SIGTERM")
+	m.stopping = true
+	m.signal(syscall.SIGTERM)
+	m.in(m.Service.Grace, func() {
+		m.note("has not ended within %v", m.Service.Grace)
+		m.w.live.KillGuest(m.index)
+	})
+}
+
+// killed is called when a fault has ended the node.
+func (m *Machine) killed() {
+	if m.Running() {
+		m.note("is killed")
+	}
+	m.end()
+}
+
+// end kills what is left of the machine's programs.
+func (m *Machine) end() {
+	ended := m.ended
+	m.signal, m.ready, m.ended = nil, m.ready && m.done, nil
+	m.Lost = slices.Compact(slices.Sorted(slices.Values(append(m.Lost, m.computer.kill()...))))
+	if ended != nil {
+		ended()
+	}
+}
+
+// leave ends the node after the data that its programs have written.
+func (m *Machine) leave() {
+	m.end()
+	m.later(func() {
+		m.life++
+		m.w.live.Call(m.index, func(h engine.Host) {
+			for _, l := range slices.Clone(m.links) {
+				l.forget()
+			}
+			h.Exit(nil)
+		})
+	})
+}
+
+func (m *Machine) exited(status supervisor.Status) {
+	m.note("has ended: %v", status)
+	if m.leave(); m.stopping {
+		return
+	}
+	now, policy := m.w.Now(), m.Service.Restart
+	m.Exits = append(m.Exits, Exit{now, status})
+	if m.done = policy == Never || policy == OnFailure && status.OK(); m.done {
+		m.ready = status.OK()
+		return
+	}
+	if now-m.begun >= backOffReset {
+		m.failures = 0
+	}
+	wait := min(firstBackOff<<min(m.failures, 10), maxBackOff)
+	m.failures++
+	m.w.later(func() { m.in(wait, func() { m.w.live.StartGuest(m.index) }) }) // after leave has ended this life
+}

@@ -1,0 +1,192 @@
+package program
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	"trial/engine"
+	"trial/internal/supervisor"
+	"trial/sim/cluster"
+)
+
+// Node is a guest of the cluster with TCP connections. A node without programs serves the caller's own clients and servers.
+type Node struct {
+	w       *World
+	name    string
+	index   int
+	h       engine.Host
+	life    int // work that was queued in an earlier life is dropped
+	ports   []*port
+	links   []*link
+	machine *Machine // nil without programs
+	// translate changes the address of a broker in responses. It is nil if clients can use the addresses of the simulation.
+	translate func(addr string) string
+}
+
+// port is an address of a node.
+type port struct {
+	number uint16
+	accept func(c supervisor.Conn, from netip.AddrPort) supervisor.Peer // nil if it is closed
+}
+
+// AddNode adds a node without programs.
+func (w *World) AddNode(name string) (*Node, error) {
+	n := &Node{w: w, name: name}
+	return n, w.add(n, false)
+}
+
+func (w *World) add(n *Node, service bool) (err error) {
+	if n.index, err = w.live.AddGuest(cluster.Guest{Name: n.name, Program: guest{n}, Service: service}); err == nil {
+		w.nodes = append(w.nodes, n)
+	}
+	return err
+}
+
+// Name returns the name of the node, which is also its host name.
+func (n *Node) Name() string { return n.name }
+
+// do runs f as an event of the node, when the cluster has reached the present.
+func (n *Node) do(f func()) {
+	n.later(func() { n.w.live.Call(n.index, func(engine.Host) { f() }) })
+}
+
+// later runs f in the next sync, unless the node has ended by then.
+func (n *Node) later(f func()) {
+	life := n.life
+	n.w.later(func() {
+		if n.life == life {
+			f()
+		}
+	})
+}
+
+// disconnect forgets all connections, because the node has ended.
+func (n *Node) disconnect() {
+	n.life++
+	for _, l := range slices.Clone(n.links) {
+		l.forget()
+	}
+}
+
+// guest is the node as the cluster sees it.
+type guest struct{ *Node }
+
+func (g guest) Boot(h engine.Host) {
+	g.h = h
+	for id, p := range g.ports {
+		if p.accept != nil {
+			h.Listen(engine.ListenerID(id))
+		}
+	}
+	if g.machine != nil {
+		g.later(g.machine.boot)
+	}
+}
+
+func (g guest) Stop() {
+	if g.machine != nil {
+		g.later(g.machine.stop)
+	} else {
+		g.Lost()
+		g.h.Exit(nil)
+	}
+}
+
+// Lost implements world.GuestProcess.
+func (g guest) Lost() {
+	links := slices.Clone(g.links)
+	if g.disconnect(); g.machine != nil {
+		g.w.later(g.machine.killed)
+		return
+	}
+	for _, l := range links {
+		if l.peer != nil {
+			g.w.later(func() { l.peer.Ended(errReset) })
+		}
+	}
+}
+
+// SetPaused implements world.GuestProcess.
+func (g guest) SetPaused(on bool) {
+	if g.machine != nil {
+		g.later(func() { g.machine.pause(on) })
+	}
+}
+
+func (g guest) Accept(id engine.ConnID, listener engine.ListenerID, _ string) engine.ConnHandler {
+	l := g.newLink(nil)
+	l.id, l.port = id, g.ports[listener]
+	return handler{l}
+}
+
+// Listen opens a port, or closes it if accept is nil.
+func (n *Node) Listen(number uint16, accept func(c supervisor.Conn, from netip.AddrPort) supervisor.Peer) {
+	id := slices.IndexFunc(n.ports, func(p *port) bool { return p.number == number })
+	if id < 0 {
+		id, n.ports = len(n.ports), append(n.ports, &port{number: number})
+		n.w.live.AddListener(n.index, fmt.Sprint(n.name, ":", number))
+	}
+	if n.ports[id].accept = accept; accept != nil {
+		n.do(func() { n.h.Listen(engine.ListenerID(id)) })
+	} else {
+		n.do(func() { n.w.live.CloseListener(n.index, engine.ListenerID(id)) })
+	}
+}
+
+// kafkaPort is the port at which localhost reaches the cluster.
+const kafkaPort = 9092
+
+// Dial implements supervisor.Network. Like a port that Compose publishes, the port of a service is at localhost on all machines.
+func (n *Node) Dial(from, to netip.AddrPort, p supervisor.Peer) supervisor.Conn {
+	w, local := n.w, to.Addr().IsLoopback() || to.Addr().IsUnspecified()
+	host := w.Host(to.Addr())
+	switch i := slices.IndexFunc(w.services, func(s *Service) bool { return s.Port == int(to.Port()) }); {
+	case local && i >= 0:
+		return n.connect(fmt.Sprint("localhost:", from.Port()), fmt.Sprint(w.services[i].Pick(0).name, ":", to.Port()), p)
+	case local && w.published[to.Port()] != "":
+		host = w.published[to.Port()]
+	case local && to.Port() == kafkaPort, to.Addr() == anyBroker:
+		return n.Connect(w.runningBroker(), p)
+	case host == "" || host == n.name:
+		return nil
+	}
+	return n.connect(fmt.Sprint(n.name, ":", from.Port()), fmt.Sprint(host, ":", to.Port()), p)
+}
+
+// firstPort is the first port of connections that a node dials.
+const firstPort = 40000
+
+// Forward is Connect for a client that the other side takes for one on its own loopback, as with kubectl port-forward.
+func (n *Node) Forward(to string, p supervisor.Peer) supervisor.Conn {
+	return n.connect(fmt.Sprint("localhost:", firstPort+n.w.links%20000), to, p)
+}
+
+// Connect starts a connection to host:port.
+func (n *Node) Connect(to string, p supervisor.Peer) supervisor.Conn {
+	return n.connect(fmt.Sprint(n.name, ":", firstPort+n.w.links%20000), to, p)
+}
+
+func (n *Node) connect(from, to string, p supervisor.Peer) *link {
+	l := n.newLink(p)
+	n.do(func() { l.id = n.h.Dial(to, handler{l}) })
+	if host, _, _ := net.SplitHostPort(to); slices.Contains(n.w.brokers, host) {
+		l.kafka = &kafkaLink{broker: to}
+	} else {
+		l.send(append([]byte{SegmentHello}, from...))
+	}
+	return l
+}
+
+// source returns the address in a SegmentHello.
+func (w *World) source(hello string) netip.AddrPort {
+	host, port, _ := net.SplitHostPort(hello)
+	number, _ := strconv.ParseUint(port, 10, 16)
+	ip := netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	if slices.Contains(w.hostNames(), host) {
+		ip = w.ip(host)
+	}
+	return netip.AddrPortFrom(ip, uint16(number))
+}

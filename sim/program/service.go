@@ -1,0 +1,115 @@
+package program
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"trial/internal/supervisor"
+)
+
+// Restart says after which ends a program starts again. The values are those of Compose.
+type Restart string
+
+// The policies for restarts.
+const (
+	Always    Restart = "always"
+	OnFailure Restart = "on-failure"
+	Never     Restart = "no" // a job; it starts again only after a fault has ended it
+)
+
+// Service describes a program that runs on machines of its own.
+type Service struct {
+	Name  string
+	Names []string // of its machines
+	Dir   string   // the working directory, absolute
+	// Command returns the arguments and the environment for a machine.
+	Command func(m *Machine) (args, env []string)
+	// Volumes are the directories whose files outlast a restart. They may be relative to Dir.
+	Volumes []string
+	// Files are further files, by name; see Machine.File.
+	Files map[string][]byte
+	// Port is the port at which other machines reach the service, or 0.
+	Port    int
+	Restart Restart
+	Grace   time.Duration // from SIGTERM to SIGKILL; 30 seconds if it is zero
+	// After are the services that must be ready before the first start.
+	After []*Service
+	// A machine is ready when it listens at Port, has printed ReadyLine, and ReadyCommand has succeeded on it, as far as these
+	// are set. A job is ready when it has succeeded.
+	ReadyLine    *regexp.Regexp
+	ReadyCommand func(m *Machine) []string
+	// Dependency keeps its machines out of the fault target "service".
+	Dependency bool
+
+	machines []*Machine
+}
+
+// Add starts a service.
+func (w *World) Add(s *Service) (err error) {
+	s.Grace = cmp.Or(s.Grace, 30*time.Second)
+	for i, name := range s.Names {
+		m := &Machine{Node: &Node{w: w, name: name}, Service: s, Replica: i + 1}
+		m.machine = m
+		if err = w.add(m.Node, !s.Dependency); err == nil {
+			m.computer, err = w.computers.add(m)
+		}
+		if err != nil {
+			return err
+		}
+		s.machines = append(s.machines, m)
+	}
+	w.services = append(w.services, s)
+	return nil
+}
+
+// Machines returns the machines of the service.
+func (s *Service) Machines() []*Machine { return s.machines }
+
+// Ready reports whether all machines are ready.
+func (s *Service) Ready() bool {
+	return !slices.ContainsFunc(s.machines, func(m *Machine) bool { return !m.Ready() })
+}
+
+// Pick returns the n-th machine in turn that is ready and does not stop, as a load balancer does. If there is none, it
+// returns any.
+func (s *Service) Pick(n int) *Machine {
+	ready := slices.DeleteFunc(slices.Clone(s.machines), func(m *Machine) bool { return !m.ready || m.stopping })
+	if len(ready) == 0 {
+		ready = s.machines
+	}
+	return ready[n%len(ready)]
+}
+
+// Line is a line of a program's output, or a note about its machine.
+type Line struct {
+	At      time.Duration
+	Machine string
+	Stream  int // 1 and 2 for the standard output and error; 0 for a note
+	Text    string
+}
+
+func (l Line) String() string {
+	return fmt.Sprintf("%8.3fs %s %c %s", l.At.Truncate(time.Millisecond).Seconds(), l.Machine, "*||"[l.Stream], l.Text)
+}
+
+// The output keeps between one and two times mostLines, of which the first lines always stay.
+const mostLines, firstLines, longestLine = 100_000, 1000, 4000
+
+func (w *World) addLine(l Line) {
+	if len(l.Text) > longestLine {
+		l.Text = l.Text[:longestLine] + "..."
+	}
+	if w.Output = append(w.Output, l); len(w.Output) == 2*mostLines {
+		w.Output = slices.Delete(w.Output, firstLines, mostLines)
+		w.Output[firstLines] = Line{l.At, l.Machine, 0, "earlier lines of all machines are left out"}
+	}
+}
+
+// Exit is the end of a program that no fault has caused.
+type Exit struct {
+	At     time.Duration
+	Status supervisor.Status
+}

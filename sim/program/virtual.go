@@ -1,0 +1,110 @@
+//go:build linux && amd64
+
+package program
+
+import (
+	"os"
+	"path"
+	"slices"
+	"syscall"
+	"time"
+
+	"trial/internal/supervisor"
+)
+
+// VirtualTime returns nil if programs can run in virtual time here, else the reason why they cannot.
+func VirtualTime() error { return supervisor.Available() }
+
+// virtual runs the programs under the supervisor.
+type virtual struct {
+	w *World
+	s *supervisor.Supervisor
+}
+
+func newVirtual(w *World, seed uint64, cfg Config) (computers, error) {
+	s, err := supervisor.New(supervisor.Config{Seed: seed, Epoch: cfg.Epoch, Patience: cfg.Patience, Hidden: cfg.Hidden, Trace: cfg.Trace})
+	if err != nil {
+		return nil, err
+	}
+	s.AdvanceTo(w.clusterTime())
+	cfg.Go(s.Watch)
+	return &virtual{w: w, s: s}, nil
+}
+
+func (v *virtual) now() time.Duration { return v.s.Now() }
+func (v *virtual) close()             { v.s.Close() }
+
+func (v *virtual) report() (uint64, []string, []string) {
+	return v.s.Hash(), v.s.HostFiles(), v.s.Refused()
+}
+
+func (v *virtual) run(until time.Duration) error {
+	w, s := v.w, v.s
+	for s.Now() < until {
+		if w.due(s.Now()) {
+			if err := w.sync(s.Now()); err != nil {
+				return err
+			}
+		}
+		if err := s.Step(); err != nil {
+			return err
+		}
+		if len(w.queue) == 0 {
+			s.AdvanceTo(min(s.Next(), until, time.Duration(w.live.NextAt())))
+		}
+	}
+	return w.sync(until)
+}
+
+// Next returns the time up to which Run would do nothing for the programs.
+func (w *World) Next() time.Duration {
+	if v, ok := w.computers.(*virtual); ok && len(w.queue) == 0 {
+		return v.s.Next()
+	}
+	return w.Now()
+}
+
+// filesAt is the directory of Service.Files.
+const filesAt = "/run/trial"
+
+type virtualComputer struct {
+	m *Machine
+	*supervisor.Machine
+}
+
+func (v *virtual) add(m *Machine) (computer, error) {
+	home, _ := os.UserHomeDir() // programs look for their libraries there
+	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home, Files: map[string][]byte{}}
+	for name, content := range m.files() {
+		cfg.Files[path.Join(filesAt, name)] = content
+	}
+	for _, dir := range m.Service.Volumes {
+		if !path.IsAbs(dir) {
+			dir = path.Join(m.Service.Dir, dir)
+		}
+		cfg.Volumes = append(cfg.Volumes, dir)
+	}
+	return virtualComputer{m, v.s.NewMachine(cfg)}, nil
+}
+
+func (c virtualComputer) start(command supervisor.Command) (func(syscall.Signal), error) {
+	p, err := c.Start(command)
+	return p.Signal, err
+}
+
+func (c virtualComputer) kill() []string              { return c.Kill() }
+func (c virtualComputer) powerFail() int              { return c.PowerFail() }
+func (c virtualComputer) pause(on bool)               { c.Pause(on) }
+func (c virtualComputer) address(to string) string    { return to }
+func (c virtualComputer) port() int                   { return c.m.Service.Port }
+func (c virtualComputer) file(name string) string     { return path.Join(filesAt, name) }
+func (c virtualComputer) readFile(path string) []byte { return c.ReadFile(path) }
+func (c virtualComputer) waiting() []string           { return c.Waiting() }
+
+func (c virtualComputer) stall(calls int, d time.Duration, began func(string)) {
+	c.Stall(calls, d, began)
+}
+
+func (c virtualComputer) listens() bool {
+	return slices.ContainsFunc(c.m.ports, func(p *port) bool { return int(p.number) == c.port() && p.accept != nil })
+}

@@ -1,0 +1,19 @@
+//go:build !linux || !amd64
+
+package program
+
+import (
+	"fmt"
+	"runtime"
+	"time"
+)
+
+// VirtualTime returns nil if programs can run in virtual time here, else the reason why they cannot.
+func VirtualTime() error {
+	return fmt.Errorf("virtual time needs Linux on amd64, and this is %s on %s", runtime.GOOS, runtime.GOARCH)
+}
+
+func newVirtual(*World, uint64, Config) (computers, error) { return nil, VirtualTime() }
+
+// Next returns the time up to which Run would do nothing for the programs.
+func (w *World) Next() time.Duration { return w.Now() }

@@ -1,0 +1,230 @@
+package program
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/internal/supervisor"
+	"trial/internal/tlsend"
+	"trial/internal/wiretap"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// Config is the configuration of a World.
+type Config struct {
+	Epoch    time.Time // the wall clock at the start of the cluster
+	RealTime bool
+	// Patience, Hidden and Trace are those of the supervisor.
+	Patience time.Duration
+	Hidden   []string
+	Trace    func(supervisor.Event)
+	// Go runs a function in a goroutine that has real time. The default is the go statement.
+	Go func(func())
+}
+
+// World has the machines that run programs.
+type World struct {
+	// OnLine, if it is not nil, gets each line that a program prints.
+	OnLine func(m *Machine, l Line)
+	// OnMoment, if it is not nil, is called at moments at which a fault shows most. It may inject one.
+	OnMoment func(n *Node, m Moment)
+	// Output has the latest lines of all machines, and what has happened to the machines, in order.
+	Output []Line
+
+	live      *cluster.Live
+	tap       *wiretap.Tap
+	authority *tlsend.Authority
+	brokers   []string
+	computers computers
+	nodes     []*Node
+	services  []*Service
+	published map[uint16]string
+	queue     []func()
+	sending   []*link // whose peers wait for Drained
+	links     int
+	notes     []string
+	err       error
+}
+
+// computers execute the programs, in virtual or in real time.
+type computers interface {
+	add(m *Machine) (computer, error)
+	// run lets time pass. It calls World.sync whenever the cluster has something to do.
+	run(until time.Duration) error
+	now() time.Duration
+	// report returns the hash of the programs, the files of the host that they have read, and what they did not get.
+	report() (hash uint64, files, refused []string)
+	close()
+}
+
+// computer executes the programs of one machine.
+type computer interface {
+	start(c supervisor.Command) (signal func(syscall.Signal), err error)
+	// kill ends all processes. It returns the files that are lost with them.
+	kill() []string
+	// powerFail returns the number of changes in volumes that are lost.
+	powerFail() int
+	pause(on bool)
+	stall(calls int, d time.Duration, began func(thread string))
+	// address returns the address at which the programs reach host:port.
+	address(to string) string
+	// port returns the port at which the programs must listen to serve the port of their service.
+	port() int
+	listens() bool
+	// file returns the path at which the programs find a file of Service.Files.
+	file(name string) string
+	readFile(path string) []byte
+	waiting() []string
+}
+
+// Open adds programs to a run. In virtual time it locks the goroutine to its thread for good. The caller ends with Close.
+func Open(live *cluster.Live, cfg Config) (w *World, err error) {
+	p := live.Stage().Plan()
+	w = &World{live: live, tap: run.TapOf(live.Stage()), brokers: p.BrokerNames(), published: map[uint16]string{}}
+	w.authority = tlsend.NewAuthority(p.Seed, slices.Concat(w.brokers, brokerAliases, []string{"localhost", "127.0.0.1"}))
+	if cfg.Go == nil {
+		cfg.Go = func(f func()) { go f() }
+	}
+	if cfg.RealTime {
+		w.computers, err = newRealTime(w)
+	} else {
+		w.computers, err = newVirtual(w, p.Seed, cfg)
+	}
+	return w, err
+}
+
+// Close kills all programs.
+func (w *World) Close() {
+	for _, n := range w.nodes {
+		n.disconnect()
+	}
+	w.computers.close()
+}
+
+// Now returns the time since the start of the cluster.
+func (w *World) Now() time.Duration { return w.computers.now() }
+
+// Run runs the programs and the cluster up to a time. The error is a violation of a rule, a *supervisor.StuckError, or the reason
+// why a program cannot start. After it the run cannot continue.
+func (w *World) Run(until time.Duration) error {
+	if w.err == nil {
+		w.fail(w.computers.run(until))
+	}
+	return w.err
+}
+
+// At calls f at a given time, when neither a program nor a node of the cluster runs.
+func (w *World) At(at time.Duration, f func()) {
+	w.live.Stage().At(clock.Instant(at), func() { w.later(f) })
+}
+
+// Hash returns a hash of all that the cluster and the programs have done.
+func (w *World) Hash() uint64 {
+	hash, _, _ := w.computers.report()
+	return hash ^ w.live.Hash()
+}
+
+// HostFiles returns the files of the host that programs have read. They are not known in real time.
+func (w *World) HostFiles() []string {
+	_, files, _ := w.computers.report()
+	return files
+}
+
+// Notes returns sentences about what programs have met here and would not meet on real machines.
+func (w *World) Notes() []string {
+	notes := slices.Clone(w.notes)
+	if _, _, refused := w.computers.report(); len(refused) > 0 {
+		notes = append(notes, "programs have asked for what the simulation does not have: "+strings.Join(refused, "; "))
+	}
+	return notes
+}
+
+func (w *World) fail(err error) {
+	if w.err == nil {
+		w.err = err
+	}
+}
+
+// later calls f in the next sync.
+func (w *World) later(f func()) { w.queue = append(w.queue, f) }
+
+// sync advances the cluster, and does the queued work.
+func (w *World) sync(now time.Duration) error {
+	for again := true; again && w.err == nil; {
+		w.fail(w.live.Advance(max(clock.Instant(now), w.live.Stage().Now())))
+		again = len(w.queue) > 0
+		for i := 0; i < len(w.queue) && w.err == nil; i++ {
+			w.queue[i]()
+		}
+		w.queue = w.queue[:0]
+	}
+	w.sending = slices.DeleteFunc(w.sending, (*link).drained)
+	return w.err
+}
+
+// due reports whether sync has something to do.
+func (w *World) due(now time.Duration) bool {
+	return len(w.queue) > 0 || w.live.NextAt() <= clock.Instant(now)
+}
+
+// brokerAliases are names that reach any broker. Compose files and their services often use them.
+var brokerAliases = []string{"kafka", "broker"}
+
+// anyBroker is the address of brokerAliases.
+var anyBroker = netip.AddrFrom4([4]byte{10, 0, 255, 1})
+
+func ipOf(id engine.NodeID) netip.Addr {
+	return netip.AddrFrom4([4]byte{10, 0, byte(id >> 8), byte(id)})
+}
+
+func (w *World) hostNames() []string { return slices.Concat(w.brokers, run.GuestsOf(w.live.Stage())) }
+
+func (w *World) ip(host string) netip.Addr { return ipOf(w.live.Stage().NodeID(host)) }
+
+// Publish makes localhost reach a port of a node, on machines that do not listen there themselves.
+func (w *World) Publish(port uint16, node string) { w.published[port] = node }
+
+// Host returns the node with an address, or "".
+func (w *World) Host(ip netip.Addr) string {
+	for _, name := range w.hostNames() {
+		if w.ip(name) == ip {
+			return name
+		}
+	}
+	return ""
+}
+
+// hosts returns the lines of /etc/hosts. The name of a service stands for all its machines.
+func (w *World) hosts() string {
+	var b strings.Builder
+	for _, name := range w.hostNames() {
+		fmt.Fprintln(&b, w.ip(name), name)
+	}
+	for _, s := range w.services {
+		for _, m := range s.machines {
+			if m.name != s.Name {
+				fmt.Fprintln(&b, w.ip(m.name), s.Name)
+			}
+		}
+	}
+	fmt.Fprintln(&b, anyBroker, strings.Join(brokerAliases, " "))
+	return b.String()
+}
+
+// runningBroker returns the address of the first broker that runs.
+func (w *World) runningBroker() string {
+	addrs := w.live.Addrs()
+	for _, addr := range addrs {
+		if host, _, _ := strings.Cut(addr, ":"); w.live.Stage().Up(host) && !w.live.Stage().Paused(host) {
+			return addr
+		}
+	}
+	return addrs[0]
+}

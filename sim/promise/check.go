@@ -1,0 +1,167 @@
+package promise
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/internal/phrase"
+)
+
+// Kind is what a service guarantees for its effects.
+type Kind string
+
+// The kinds of promises, with their names in Go.
+const (
+	Once         Kind = "Once"
+	AtLeastOnce  Kind = "AtLeastOnce"
+	AtMostOnce   Kind = "AtMostOnce"
+	InOrderByKey Kind = "InOrderByKey"
+	Within       Kind = "Within" // AtLeastOnce, checked at a deadline
+)
+
+// noMatch is the key of a failure in which no effect belongs to a record.
+const noMatch = "no id matches"
+
+// Check compares records with effects, and describes the first record for which a promise does not hold.
+type Check struct {
+	Name    string // of the effects
+	Title   string // of the promise, at the beginning of Text
+	Kind    Kind
+	Records Records
+	Effects []Effect
+	Sent    func() Records // every attempt to send a record, acknowledged or not
+
+	Output  string                // the topic whose records are the effects, if they are records
+	IDs     func(Record) []string // of a record in Output
+	Untimed bool                  // the effects have the time at which they were found
+	Others  bool                  // records are sent that Sent does not have
+	Unknown bool                  // an effect may belong to no record
+	Late    string                // of Within: the deadline in words
+	// HowToMatch and HowToCount tell how to select other ids, if no effect has the id of a record, and if records share an id.
+	HowToMatch, HowToCount string
+
+	Key  string // what is wrong, without the record: shrinking looks for the same key
+	Text string
+
+	record Record   // the first one with a wrong effect
+	before *Record  // for a wrong order: the other record
+	at     []Effect // the effects of record, and for a wrong order those of both
+
+	lines  []storyLine
+	group  string // of the service
+	should string // what the service should have done
+}
+
+// Record returns the record for which the promise does not hold. Its topic is empty if the failure concerns no single record.
+func (b *Check) Record() Record { return b.record }
+
+// Should returns what the service should have done, if the story shows it.
+func (b *Check) Should() string { return b.should }
+
+// Broken looks for a record whose effects are wrong. It sets Key and Text if it finds one.
+func (b *Check) Broken() bool {
+	byID := map[string][]Effect{}
+	for _, x := range b.Effects {
+		byID[x.ID] = append(byID[x.ID], x)
+	}
+	matched := false
+	for _, r := range b.Records {
+		matched = matched || len(byID[r.ID()]) > 0
+	}
+	switch {
+	case !matched && len(b.Effects) > 0:
+		b.Key = noMatch
+		return true
+	case b.Kind == InOrderByKey:
+		return b.order(byID)
+	}
+	none, twice := [2]string{"has no effect", "have no effect"}, [2]string{"has more than one effect", "have more than one effect"}
+	if in := "in " + b.Output; b.Output != "" {
+		none, twice = [2]string{"is not " + in, "are not " + in}, [2]string{"is " + in + " more than once", "are " + in + " more than once"}
+	}
+	return b.Kind != AtMostOnce && b.count(none[0]+b.Late, none[1]+b.Late, func(n int) bool { return n == 0 }, byID) ||
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(twice[0], twice[1], func(n int) bool { return n > 1 }, byID) || b.foreign())
+}
+
+// foreign looks for effects without a record.
+func (b *Check) foreign() bool {
+	known := map[string]bool{}
+	for _, r := range b.Records {
+		known[r.ID()] = true
+	}
+	i := slices.IndexFunc(b.Effects, func(x Effect) bool { return !known[x.ID] })
+	if i < 0 || b.Others {
+		return false
+	}
+	uncommitted := map[string]Record{} // by id
+	for _, r := range b.Sent() {
+		id, ok := foreignID(r, b.Records[0])
+		switch {
+		case !ok || known[id]:
+		case r.sent.txn.Uncommitted():
+			uncommitted[id] = r
+		default:
+			known[id] = true
+		}
+	}
+	for _, x := range b.Effects[i:] {
+		if known[x.ID] {
+			continue
+		}
+		b.at = []Effect{x}
+		if r, ok := uncommitted[x.ID]; ok {
+			b.record, b.Key = r, string(b.Kind)+": not committed"
+			b.Text = fmt.Sprintf("%s: %v has an effect, but its transaction was not committed", b.Title, r)
+			return true
+		}
+		if b.Unknown {
+			continue
+		}
+		b.Key = string(b.Kind) + ": no record"
+		b.Text = fmt.Sprintf("%s: the effect %q at %s belongs to no record that was sent", b.Title, x.ID, When(x.At))
+		return true
+	}
+	b.at = nil
+	return false
+}
+
+// foreignID returns the id of a record that is not in a list. The function of Records.By was written for the
+// topics of the list, so it may panic for other records.
+func foreignID(r, like Record) (id string, ok bool) {
+	defer func() { ok = recover() == nil }()
+	r.by = like.by
+	return r.ID(), true
+}
+
+// count looks for records with a wrong number of effects.
+func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string][]Effect) bool {
+	ids, bad := map[string]bool{}, 0
+	for _, r := range b.Records {
+		id := r.ID()
+		if ids[id] {
+			continue
+		}
+		ids[id] = true
+		if x := byID[id]; wrong(len(x)) {
+			if bad++; bad == 1 {
+				b.record, b.at = r, x
+			}
+		}
+	}
+	if bad == 0 {
+		return false
+	}
+	b.Key = string(b.Kind) + ": " + many
+	b.Text = fmt.Sprintf("%s: %v %s", b.Title, b.record, one)
+	if what := "acknowledged records"; bad > 1 {
+		if b.record.IsRequest() {
+			what = "accepted requests"
+		}
+		b.Text = fmt.Sprintf("%s: %d of %d %s %s. The first is %v", b.Title, bad, len(ids), what, many, b.record)
+	}
+	if len(b.at) > 1 && len(ids) < len(b.Records) {
+		b.Text += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",
+			len(b.Records), phrase.Count(len(ids), "id"), b.HowToCount)
+	}
+	return true
+}

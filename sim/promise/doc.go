@@ -1,0 +1,11 @@
+// Package promise (internal) checks what a service promises: that each record has an effect once, at least once, at most once,
+// in order or in time, and that the service comes to rest after the faults. For a broken promise it tells the story of the
+// record, and writes the timeline. sim/simtest and simrun try both use it.
+//
+// # Invariants
+//
+//   - a story has only what frames, facts of the brokers and faults show
+//   - a record with an unknown outcome may have an effect or none
+//
+// Not here: how services run (sim/bubble, sim/program), how long a check waits, the rules of Kafka (checks).
+package promise

@@ -1,0 +1,48 @@
+package promise
+
+import (
+	"regexp"
+	"strings"
+
+	"trial/clock"
+	"trial/faults"
+)
+
+// Fault is one line of a report: a fault that was injected.
+type Fault struct {
+	At   clock.Instant
+	Text string
+	Who  string // the affected nodes, if the text does not name them
+	Own  int    // number of a fault of a test function; 0 for a fault of the plan, -1 for the end of a fault
+}
+
+// Faults are the faults of a run, in order.
+type Faults []Fault
+
+var serviceTarget = regexp.MustCompile(`\b` + faults.Service + ` \d+\b`)
+
+// Shown returns the text and the nodes for a report. A single target such as "service 3" is replaced by the name of
+// its machine.
+func (e Fault) Shown() (text, who string) {
+	if at := serviceTarget.FindAllStringIndex(e.Text, -1); len(at) == 1 && e.Who != "" && !strings.Contains(e.Who, ",") {
+		return e.Text[:at[0][0]] + e.Who + e.Text[at[0][1]:], ""
+	}
+	return e.Text, e.Who
+}
+
+// Add adds a fault that has affected some nodes.
+func (s *Faults) Add(at clock.Instant, own int, text string, nodes []string) {
+	who := strings.Join(nodes, ", ")
+	if n := len(*s); n > 0 { // a fault of several nodes is reported once per node
+		if e := &(*s)[n-1]; e.At == at && e.Text == text && e.Own == own {
+			if e.Who != "" {
+				e.Who += ", " + who
+			}
+			return
+		}
+	}
+	if !strings.Contains(text, " of ") && !strings.Contains(text, faults.Controller) && !strings.Contains(text, faults.Service+" ") {
+		who = ""
+	}
+	*s = append(*s, Fault{at, text, who, own})
+}

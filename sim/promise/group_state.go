@@ -1,0 +1,89 @@
+package promise
+
+import (
+	"slices"
+	"time"
+
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/wiretap"
+)
+
+// groupState is the state of a consumer group, as its coordinator reports it.
+type groupState struct {
+	members  []string
+	assigned bool // the members of this generation have their partitions
+}
+
+// group follows the consumer groups.
+func (w *Witness) group(at time.Duration, fact engine.Fact) {
+	var id string
+	next := groupState{}
+	switch f := fact.(type) {
+	case view.GroupFormed:
+		id, next.members = f.Group, memberIDs(f.Members)
+	case view.GroupAssigned:
+		id, next.members, next.assigned = f.Group, memberIDs(f.Members), true
+	case view.GroupRebalanceStarted:
+		id, next.members = f.Group, w.groups[f.Group].members
+	case view.GroupMemberRemoved:
+		id, next = f.Group, w.groups[f.Group]
+		next.members = slices.DeleteFunc(slices.Clone(next.members), func(m string) bool { return m == f.ID })
+	default:
+		return
+	}
+	w.groups[id], w.lastMove = next, at
+}
+
+func memberIDs(members []view.GroupMember) (ids []string) {
+	for _, m := range members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// Heartbeats is a time in which each member sends at least one heartbeat, with the defaults of all clients.
+const Heartbeats = 8 * time.Second
+
+// Settled reports whether all members of all groups are alive and have their partitions. Then no
+// partition moves without another fault.
+func (w *Witness) Settled(now time.Duration) bool {
+	for id, g := range w.groups { // unordered: the result is the same
+		if !g.assigned || len(g.members) == 0 {
+			return false
+		}
+		for _, m := range g.members {
+			if last := w.Tap.Heartbeat(id, m); last == 0 || last < now-Heartbeats {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// longestRestart is the longest time until a service that has failed starts again (bubble.Cluster.Service).
+const longestRestart = 30 * time.Second
+
+// Quiet returns when something changed last, and how long it can take until more happens: a group waits for
+// a dead member until its session or the rebalance times out, and a producer for its request or its transaction. Before
+// there is a group, its members may wait for their restart. done says that every record has its effect.
+func (w *Witness) Quiet(now time.Duration, done bool) (last, rest time.Duration) {
+	last, rest = max(w.Tap.LastMove(), w.lastMove), 10*time.Second
+	if !done || !w.Settled(now) {
+		rest += max(w.Tap.Timeout(), longestRestart)
+	}
+	return last, rest
+}
+
+// Calmed notes that the cluster has recovered from its faults. Until then, the groups may have had no brokers.
+func (w *Witness) Calmed(now time.Duration) { w.lastMove = now }
+
+// Unread reports whether a topic has a partition that no guest has begun to read.
+func (w *Witness) Unread(topic string) bool {
+	for p := range int(w.stage.Partitions(topic)) {
+		if !w.Tap.Reads(wiretap.Partition{Topic: topic, Number: p}) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,78 @@
+package promise
+
+import (
+	"fmt"
+	"time"
+
+	"trial/internal/wiretap"
+)
+
+// The promises that a service comes to rest, with their names in Go.
+const (
+	NoCrashLoop          Kind = "NoCrashLoop"
+	NoEndlessRebalancing Kind = "NoEndlessRebalancing"
+)
+
+// RestTime is how long a service is watched after the last fault, if it promises to come to rest.
+const RestTime = 3 * time.Minute
+
+// Crash is the end of a process that no fault has caused.
+type Crash struct {
+	At      time.Duration
+	Machine string
+	Why     string
+}
+
+// Without faults, a machine may crash so often, and an id may change its machine so often. A group may rebalance so often, and
+// twice more for each machine. The effects of a fault can last until a session or a transaction has timed out.
+const mostCrashes, mostFencings, mostRebalances = 5, 6, 10
+
+// CrashLoop describes the first machine that has crashed again and again since the faults ended. It returns "" if none has.
+func CrashLoop(crashes []Crash, since time.Duration) (text, machine string) {
+	byMachine := map[string][]Crash{}
+	for _, c := range crashes {
+		if c.At < since {
+			continue
+		}
+		byMachine[c.Machine] = append(byMachine[c.Machine], c)
+		if own := byMachine[c.Machine]; len(own) > mostCrashes {
+			var s recordStory
+			for _, c := range own {
+				s.tell(c.At, "%s ended: %s", c.Machine, c.Why)
+			}
+			return fmt.Sprintf("%s has crashed %d times although there was no fault since %s%s", c.Machine, len(own), When(since), &s), c.Machine
+		}
+	}
+	return "", ""
+}
+
+// EndlessRebalancing describes the first group that has rebalanced again and again since the faults ended, or the first id for
+// which machines have fenced each other. It returns "" if there is none.
+func (w *Witness) EndlessRebalancing(since time.Duration, machines int) (text, machine string) {
+	bySubject := map[string][]wiretap.Churn{}
+	for _, c := range w.Tap.Churn() {
+		if c.At < since {
+			continue
+		}
+		bySubject[c.Subject] = append(bySubject[c.Subject], c)
+		own := bySubject[c.Subject]
+		if c.Fencing && len(own) <= mostFencings || !c.Fencing && len(own) <= mostRebalances+2*machines {
+			continue
+		}
+		head, line := "%s has rebalanced %d times", "%s has joined a new generation"
+		if c.Fencing {
+			head, line = "machines have fenced each other with %s, %d times", "%s has taken the id"
+		}
+		var s recordStory
+		for _, c := range own[len(own)-4:] {
+			s.tell(c.At, line, c.Machine)
+		}
+		for _, b := range w.events {
+			if b.kind == removed && "group "+b.group == c.Subject && b.at >= own[len(own)-3].At && b.at <= c.At {
+				s.detail(b.at, "group %s removed the member %s: %s", b.group, b.member, b.why)
+			}
+		}
+		return fmt.Sprintf(head+", although there was no fault since %s%s", c.Subject, len(own), When(since), &s), c.Machine
+	}
+	return "", ""
+}

@@ -1,0 +1,137 @@
+package simtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/faults"
+)
+
+// With the argument copierFlag the test binary is a program that copies orders to invoices.
+const copierFlag = "-copier"
+
+func init() {
+	if len(os.Args) < 3 || os.Args[1] != copierFlag {
+		return
+	}
+	cl, _ := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Args[2], ",")...), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+	for ctx := context.Background(); ; {
+		orders := cl.PollFetches(ctx).Records()
+		if os.Getenv("MISTAKE") != "" {
+			_ = cl.CommitRecords(ctx, orders...)
+		}
+		for _, r := range orders {
+			time.Sleep(100 * time.Millisecond)
+			cl.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: fmt.Appendf(nil, `{"order":%q}`, r.Key)})
+			fmt.Printf("billed %s\n", r.Key)
+		}
+		_ = cl.CommitRecords(ctx, orders...)
+	}
+}
+
+var shopTopics = []Topic{{Name: "orders"}, {Name: "invoices"}, {Name: "dead"}}
+
+func placeOrders(c *LiveCluster, n int) {
+	shop := c.Producer("shop")
+	shop.SendEvery(50*time.Millisecond, n, "orders", func(i int) (key, value string) { return fmt.Sprint("k", i), "order" })
+	c.Await(shop.Settled())
+}
+
+func TestAProgramIsAService(t *testing.T) {
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		t.Skip("programs need Linux on amd64")
+	}
+	exe, _ := os.Executable()
+	run := func(variable string) outcome {
+		return liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
+			billed := c.Program("billing", 1, variable, exe, copierFlag, "{{brokers}}").Lines(`billed (\S+)`)
+			invoices := c.Topic("invoices", Field("order"))
+			placeOrders(c, 40)
+			c.Await(That("a line", func() bool { return billed.Count("k3") > 0 }))
+			c.Fault("kill billing-1 for 1s")
+			c.Calm()
+			invoices.AtLeastOnce(c.Acked("orders").By(Key))
+			billed.AtLeastOnce(c.Acked("orders").By(Key))
+		})
+	}
+	if o := run("MISTAKE="); o.key() != "" {
+		t.Errorf("a correct program fails: %v", o.fails)
+	}
+	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].text, "are not in invoices") || !strings.Contains(o.fails[0].text, "billing-1 committed offset") {
+		t.Errorf("the mistake gives %v", o.fails)
+	}
+}
+
+func TestPromisesOfTopicsAndRequests(t *testing.T) {
+	write := func(c *LiveCluster, topic string, keys ...string) {
+		cl := newClient(c)
+		defer cl.Close()
+		for _, key := range keys {
+			c.Must(cl.ProduceSync(c.Context(), &kgo.Record{Topic: topic, Headers: []kgo.RecordHeader{{Key: "of", Value: []byte(key)}}}).FirstErr())
+		}
+	}
+	for want, check := range map[string]func(c *LiveCluster, invoices *Effects, orders Records){
+		"": func(c *LiveCluster, invoices *Effects, orders Records) {
+			write(c, "dead", "k2")
+			invoices.OrDeadLetter("dead", Header("of")).Once(orders)
+			invoices.Within(time.Minute, orders)
+		},
+		"is in invoices more than once": func(c *LiveCluster, invoices *Effects, orders Records) {
+			write(c, "invoices", "k2", "k1")
+			invoices.Once(orders)
+		},
+		"is not in invoices 5s after the faults": func(c *LiveCluster, invoices *Effects, orders Records) {
+			c.RunFor(6 * time.Second)
+			write(c, "invoices", "k2")
+			invoices.Within(5*time.Second, orders)
+		},
+		"request 1 (key \"k2\"": func(c *LiveCluster, invoices *Effects, _ Records) {
+			q := c.Requests()
+			q.Add("k0", 200)
+			q.Add("k9", 503)
+			q.Add("k2", 202)
+			invoices.AtLeastOnce(q.Accepted())
+		},
+		"NoCrashLoop: crasher-1 has crashed 6 times": func(c *LiveCluster, _ *Effects, _ Records) {
+			c.Service("crasher", 1, func(context.Context, *Machine) error { return errors.New("no database") })
+			c.NoEndlessRebalancing()
+			c.NoCrashLoop()
+		},
+	} {
+		o := liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
+			invoices := c.Topic("invoices", Header("of"))
+			placeOrders(c, 3)
+			write(c, "invoices", "k0", "k1")
+			c.Calm()
+			check(c, invoices, c.Acked("orders").By(Key))
+		})
+		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].text, want) {
+			t.Errorf("%v, want %q", o.fails, want)
+		}
+	}
+}
+
+func TestAKindHasOnlyItsFaults(t *testing.T) {
+	for kind, allowed := range map[Faults][]faults.Action{Deployments: {faults.Stop}, Crashes: {faults.Kill, faults.Pause}, Network: {faults.Cut, faults.Reset}, Brokers: nil} {
+		for seed := range uint64(5) {
+			p, err := Config{Topics: orders, Faults: kind, services: true}.withDefaults().plan(seed)
+			if err != nil || len(p.Faults) == 0 {
+				t.Fatalf("%s: %v, %d faults", kind, err, len(p.Faults))
+			}
+			for _, f := range p.Faults {
+				if strings.Contains(f.String(), faults.Service) == (kind == Brokers) || kind != Brokers && !slices.Contains(allowed, f.Action) {
+					t.Errorf("%s: %v", kind, f)
+				}
+			}
+		}
+	}
+}
