@@ -102,7 +102,7 @@ summary.`,
 	r.flags(root)
 	root.SetFlagErrorFunc(flagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
-	addGroup(root, "Test your service", newTest(), newOverlay())
+	addGroup(root, "Test your service", newTry(), newTest(), newOverlay())
 	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newMatrix(), newSize(), newDelivery())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
 	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy())

@@ -1,0 +1,48 @@
+package try
+
+import (
+	"slices"
+	"strconv"
+
+	"trial/cmd/simrun/internal/input"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+)
+
+// plan returns the cluster of a seed. It has no faults: the run injects them.
+//
+// The brokers have Kafka's defaults, except for what a cluster of three brokers usually has, so that no service is blamed for
+// records in a topic with one replica. The internal topics have three partitions, because 100 would make each run much slower.
+func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
+	replicas := strconv.Itoa(min(3, s.Brokers))
+	inSync := strconv.Itoa(max(min(3, s.Brokers)-1, 1))
+	configs := map[string]string{
+		"default.replication.factor": replicas, plan.MinISR: inSync,
+		"offsets.topic.num.partitions": "3", "offsets.topic.replication.factor": replicas,
+		"transaction.state.log.num.partitions": "3", "transaction.state.log.replication.factor": replicas, "transaction.state.log.min.isr": inSync,
+	}
+	for key, value := range s.Configs {
+		configs[key] = value
+	}
+	var topics []cluster.Topic
+	for _, t := range s.Topics {
+		topics = append(topics, cluster.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replicas: int32(t.Replicas), Configs: sortedSettings(t.Configs)})
+	}
+	if len(topics) == 0 {
+		topics = []cluster.Topic{{Name: "unused", Partitions: 1, Replicas: 1}} // a plan must have one
+	}
+	p, err := cluster.Draw(seed, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: int32(s.Brokers), NoClients: true})
+	if err != nil {
+		return p, err
+	}
+	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn = nil, slices.Clone(topics), nil, nil, true, 2
+	if err := cluster.Override(&p, cluster.Options{Set: sortedSettings(configs)}); err != nil {
+		return p, input.Errorf("the cluster is not valid: %w", err)
+	}
+	for i, t := range s.Topics {
+		for _, c := range sortedSettings(t.Configs) { // they have priority
+			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
+		}
+	}
+	return p, nil
+}

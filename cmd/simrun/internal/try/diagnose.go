@@ -1,0 +1,129 @@
+package try
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/promise"
+)
+
+// broken ends the run, because a service does not work.
+func (r *run) broken(suspect []string, format string, args ...any) {
+	r.fail(failure{key: "broken: " + format, text: fmt.Sprintf(format, args...), round: r.out.rounds, suspect: suspect})
+}
+
+// mostStarts is how often a program may end before any record has had an effect.
+const mostStarts = 4
+
+// checkStarts ends the run if a program ends at every start.
+func (r *run) checkStarts() {
+	for _, m := range r.machines {
+		switch n := len(m.Exits); {
+		case n == 0 || r.progress > 0:
+		case m.Service.Restart == program.Never && !m.Exits[0].Status.OK():
+			r.broken([]string{m.Name()}, "the job %s has failed: %v", m.Name(), m.Exits[0].Status)
+		case n >= mostStarts:
+			r.broken([]string{m.Name()}, "%s has ended at each of its %d starts, last with %v", m.Name(), n, m.Exits[n-1].Status)
+		}
+	}
+}
+
+func notReady(m *program.Machine) string {
+	var wants []string
+	if s := m.Service; s.Restart == program.Never {
+		wants = append(wants, "end")
+	} else {
+		for _, w := range []struct {
+			is   bool
+			text string
+		}{
+			{s.Port != 0, fmt.Sprint("listen at port ", m.Port())},
+			{s.ReadyLine != nil, fmt.Sprintf("print a line that matches %q", s.ReadyLine)},
+			{s.ReadyCommand != nil, "pass its ready command"},
+		} {
+			if w.is {
+				wants = append(wants, w.text)
+			}
+		}
+	}
+	return "it must " + cmp.Or(phrase.List(wants, "and"), "run")
+}
+
+// checkWorks ends the run if a promise has nothing to compare, or if no record has had an effect.
+func (r *run) checkWorks() {
+	for _, f := range r.flows {
+		switch acked := len(r.traffic.acked[f.From]); {
+		case acked == 0 && f.From == Requests:
+			r.broken(r.onTrial(), "no request got a status of 2xx. The last result: %s", r.traffic.refusal)
+		case acked == 0:
+			r.broken(r.onTrial(), "topic %s has no record, so %v checks nothing. %s", f.From, f, cmp.Or(r.traffic.refusal, r.activity(f)))
+		case len(f.log.Effects) == 0:
+			r.broken(r.onTrial(), "none of %d records from %s has reached %s. %s", acked, f.From, f.target(), r.activity(f))
+		case !slices.ContainsFunc(f.log.Effects, func(x promise.Effect) bool { return f.known[x.ID] }):
+			b := r.check(f)
+			b.Broken()
+			b.Explain(r.witness, nil)
+			r.broken(nil, "%s", b.Text)
+		}
+	}
+}
+
+// onTrial returns the first machine of each service that is no dependency.
+func (r *run) onTrial() (names []string) {
+	for _, v := range r.spec.Services {
+		if !v.single {
+			names = append(names, v.machines()[0])
+		}
+	}
+	return names
+}
+
+// activity tells how far the programs have come.
+func (r *run) activity(f *flow) string {
+	var written []string
+	for _, b := range r.witness.Tap.SentBatches() {
+		written = xslices.AppendNew(written, b.Topic)
+	}
+	switch waiting := r.machines[len(r.machines)-1].Waiting(); {
+	case !r.witness.Tap.Connected():
+		text := fmt.Sprintf("No program has connected to a broker. The address is in %s and in {{brokers}}, and localhost:9092 works, too", program.BrokerVariables[0])
+		if len(waiting) > 0 {
+			text += ". These threads wait without a timeout: " + strings.Join(slices.Compact(slices.Sorted(slices.Values(waiting))), ", ")
+		}
+		return text
+	case r.witness.Unread(f.From):
+		return "The programs have connected to the brokers, but do not read all partitions of " + f.From
+	case slices.Contains(written, f.Topic):
+		return "The programs have sent records to " + f.Topic + ", but these were refused, or their transaction was not committed"
+	case len(written) > 0:
+		return "The programs have written to " + phrase.List(written, "and")
+	}
+	return "The programs have written to no topic. If they need other records than Trial's default, describe them with --value or --load"
+}
+
+// unimportant matches the files that no program keeps its state in.
+var unimportant = regexp.MustCompile(`^/(tmp|var/tmp|run|dev|proc)/|\.(pyc|log|pid|lock)$|/__pycache__|/\.cache/`)
+
+// noteLostFiles says which files a restart has lost. A service that keeps its state there is not to blame.
+func (r *run) noteLostFiles() {
+	for _, m := range r.machines {
+		var lost []string
+		for _, path := range m.Lost {
+			if rel := strings.TrimPrefix(path, m.Service.Dir+string(filepath.Separator)); !unimportant.MatchString(rel) {
+				lost = append(lost, rel)
+			}
+		}
+		if len(lost) > 0 {
+			r.out.notes = append(r.out.notes, fmt.Sprintf("%s has lost files at a restart, as a container does: %s. If they survive in production, name their directory as a volume",
+				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
+			return
+		}
+	}
+}

@@ -1,0 +1,224 @@
+package try
+
+import (
+	"cmp"
+	"slices"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+	"trial/sim/program"
+)
+
+// A card is one way to disturb a round. Each round gets a card of the deck for machines, and most get one of the deck for
+// their surroundings before it. A deck is used up before it is shuffled again, so that few rounds try everything. After a kill
+// a group waits for its dead member, so a second fault of a machine in the same round would find nothing to disturb.
+type card struct {
+	kind string
+	draw func(d *drawer) []Fault
+}
+
+func onMachine(action faults.Action, moment program.Moment, least, most int64) func(*drawer) []Fault {
+	return func(d *drawer) []Fault {
+		return []Fault{{Fault: d.fault(action, d.machine(false), least, most), Moment: moment}}
+	}
+}
+
+// crashes find most mistakes, so they come first.
+var crashes = []card{
+	{scenario.Crashes, onMachine(faults.Kill, program.AfterCommit, 100, 3000)},
+	{scenario.Crashes, onMachine(faults.Kill, program.BeforeSend, 100, 3000)},
+	{scenario.Crashes, onMachine(faults.Kill, program.BeforeCommit, 100, 3000)},
+}
+
+var machineCards = []card{
+	{scenario.Crashes, onMachine(faults.Kill, "", 100, 8000)},
+	{scenario.Crashes, (*drawer).loseMachine},
+	{scenario.Crashes, (*drawer).longPause},
+	{scenario.Crashes, (*drawer).stall},
+	{scenario.Deployments, onMachine(faults.Stop, "", 200, 3000)},
+	{scenario.Deployments, (*drawer).deploy},
+	{scenario.Network, (*drawer).longCut},
+}
+
+var surroundingCards = []card{
+	{scenario.Network, between(faults.Cut, 500, 14_000)},
+	{scenario.Network, between(faults.Clog, 500, 8000)},
+	{scenario.Network, between(faults.Slow, 1000, 8000)},
+	{scenario.Network, between(faults.Reset, 0, 0)},
+	{scenario.Network, (*drawer).loseResponses},
+	{scenario.Brokers, onBroker(faults.Kill, 500, 12_000)},
+	{scenario.Brokers, onBroker(faults.Kill, 500, 3000)},
+	{scenario.Brokers, onBroker(faults.Stop, 500, 5000)},
+	{scenario.Brokers, onBroker(faults.Pause, 1000, 14_000)},
+}
+
+// dependencyCards are added to machineCards if a service depends on another one.
+var dependencyCards = []card{
+	{scenario.Crashes, func(d *drawer) []Fault { return []Fault{{Fault: d.fault(faults.Kill, d.machine(true), 500, 12_000)}} }},
+	{scenario.Crashes, func(d *drawer) []Fault { return []Fault{{Fault: d.fault(faults.Power, d.machine(true), 500, 12_000)}} }},
+	{scenario.Deployments, func(d *drawer) []Fault { return []Fault{{Fault: d.fault(faults.Stop, d.machine(true), 500, 5000)}} }},
+}
+
+// drawer generates the faults of a seed.
+type drawer struct {
+	*engine.Stream
+	spec     *Spec
+	realTime bool
+	at       clock.Instant
+	// machines are those that faults may hit: of services on trial, and of their dependencies.
+	machines [2][]string
+}
+
+// draw generates rounds. A shorter schedule is the beginning of a longer one.
+func (s *Spec) draw(seed uint64, rounds int, realTime bool) (schedule Schedule) {
+	d := &drawer{Stream: engine.NewStream(seed, "try/faults"), spec: s, realTime: realTime}
+	for _, v := range s.Services {
+		switch {
+		case v.Spared || v.Restart == program.Never:
+		case v.single:
+			d.machines[1] = append(d.machines[1], v.machines()...)
+		default:
+			d.machines[0] = append(d.machines[0], v.machines()...)
+		}
+	}
+	var own, around []card
+	for range rounds {
+		if len(own) == 0 && len(d.machines[0]) > 0 {
+			own = append(d.shuffle(crashes), d.shuffle(machineCards, dependencyCards[:min(len(d.machines[1]), 1)*len(dependencyCards)])...)
+		} else if len(own) == 0 && len(d.machines[1]) > 0 {
+			own = d.shuffle(dependencyCards)
+		}
+		if len(around) == 0 {
+			around = d.shuffle(surroundingCards)
+		}
+		var r Round
+		if len(around) > 0 && (len(own) == 0 || !s.hasKind(scenario.Crashes) || d.Chance(2, 3)) {
+			d.at = clock.Instant(clock.Ms(d.Between(500, 3000)))
+			r, around = around[0].draw(d), around[1:]
+		}
+		if len(own) > 0 && (len(r) == 0 || own[0].kind != scenario.Network || len(own) > 1 || d.Chance(1, 4)) {
+			d.at = clock.Instant(clock.Ms(d.Between(2000, 7000)))
+			r, own = append(r, own[0].draw(d)...), own[1:]
+		} else if len(own) > 0 {
+			own = own[1:]
+		}
+		slices.SortStableFunc(r, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+		schedule = append(schedule, r)
+	}
+	return schedule
+}
+
+func (s *Spec) hasKind(kind string) bool {
+	return slices.Contains(s.kinds, kind) || slices.Contains(s.kinds, scenario.AllFaults)
+}
+
+// shuffle returns the cards of the selected kinds in a random order.
+func (d *drawer) shuffle(decks ...[]card) []card {
+	deck := xslices.Filter(slices.Concat(decks...), func(c card) bool {
+		return d.spec.hasKind(c.kind) && (c.kind != scenario.Network || len(d.machines[0]) > 0)
+	})
+	for i := len(deck) - 1; i > 0; i-- {
+		k := d.Pick(i + 1)
+		deck[i], deck[k] = deck[k], deck[i]
+	}
+	return deck
+}
+
+// fault returns a fault that takes from least to most milliseconds.
+func (d *drawer) fault(action faults.Action, t faults.Target, least, most int64) faults.Fault {
+	return faults.Fault{At: d.at, Action: action, Left: []faults.Target{t}, For: clock.Ms(d.Between(least, most) / 100 * 100)}
+}
+
+func (d *drawer) machine(dependency bool) faults.Target {
+	names := d.machines[0]
+	if dependency {
+		names = d.machines[1]
+	}
+	return faults.Target{Node: names[d.Pick(len(names))]}
+}
+
+// broker returns the leader of a partition or of the group coordinator's log, or the controller.
+func (d *drawer) broker() faults.Target {
+	topics := d.spec.Topics
+	switch k := d.Pick(2*len(topics) + 2); {
+	case k < 2*len(topics):
+		return faults.Target{Node: faults.Leader, Of: plan.PartitionName(topics[k/2].Name, int32(d.Pick(topics[k/2].Partitions)))}
+	case k == 2*len(topics):
+		return faults.Target{Node: faults.Controller}
+	}
+	return faults.Target{Node: plan.NodeName(int32(1 + d.Pick(d.spec.Brokers)))}
+}
+
+// other returns something that machines talk to.
+func (d *drawer) other() faults.Target {
+	switch k := d.Pick(4); {
+	case k == 0:
+		return faults.Target{Node: faults.Rest}
+	case k == 1 && len(d.machines[1]) > 0:
+		return d.machine(true)
+	case k == 1 && slices.ContainsFunc(d.spec.Promises, func(p *Promise) bool { return p.Calls != nil }):
+		return faults.Target{Node: endpointNode}
+	}
+	return d.broker()
+}
+
+func onBroker(action faults.Action, least, most int64) func(*drawer) []Fault {
+	return func(d *drawer) []Fault { return []Fault{{Fault: d.fault(action, d.broker(), least, most)}} }
+}
+
+func between(action faults.Action, least, most int64) func(*drawer) []Fault {
+	return func(d *drawer) []Fault {
+		f := d.fault(action, d.machine(false), least, most)
+		if f.Right = []faults.Target{d.other()}; action == faults.Slow {
+			f.By = clock.Ms(d.Between(5, 50) * 10)
+		}
+		return []Fault{{Fault: f}}
+	}
+}
+
+// loseResponses lets requests arrive, and then breaks their connections, so that the client does not know their results.
+func (d *drawer) loseResponses() []Fault {
+	m, other := d.machine(false), d.other()
+	for other.Node == faults.Rest { // it cannot be the sending side
+		other = d.broker()
+	}
+	hold := d.fault(faults.Clog, other, 1000, 3000)
+	hold.Right, hold.OneWay = []faults.Target{m}, true
+	return []Fault{{Fault: hold}, {Fault: faults.Fault{At: hold.At.Add(hold.For - 100*clock.Millisecond), Action: faults.Reset, Left: hold.Right, Right: hold.Left}}}
+}
+
+// longCut outlasts Java's delivery.timeout.ms. In real time it only outlasts a session.
+func (d *drawer) longCut() []Fault {
+	f := d.fault(faults.Cut, d.machine(false), 125_000, 135_000)
+	if f.Right = []faults.Target{d.other()}; d.realTime {
+		f.For = 50 * clock.Second
+	}
+	return []Fault{{Fault: f}}
+}
+
+func (d *drawer) loseMachine() []Fault {
+	return onMachine(faults.Power, []program.Moment{program.AfterCommit, program.AfterSend}[d.Pick(2)], 500, 8000)(d)
+}
+
+// longPause outlasts the default session of 45 seconds, so that the machine continues its work after it has lost its partitions.
+func (d *drawer) longPause() []Fault {
+	return onMachine(faults.Pause, []program.Moment{program.BeforeSend, program.BeforeCommit, ""}[d.Pick(3)], 50_000, 56_000)(d)
+}
+
+func (d *drawer) stall() []Fault {
+	return []Fault{{Fault: d.fault(faults.Pause, d.machine(false), 3000, 20_000), Stall: !d.realTime}}
+}
+
+// deploy restarts up to three machines, one after the other.
+func (d *drawer) deploy() (list []Fault) {
+	first := d.Pick(len(d.machines[0]))
+	for i := range min(len(d.machines[0]), 3) {
+		f := d.fault(faults.Stop, faults.Target{Node: d.machines[0][(first+i)%len(d.machines[0])]}, 200, 2000)
+		list, d.at = append(list, Fault{Fault: f}), d.at.Add(f.For+clock.Ms(d.Between(500, 3000)))
+	}
+	return list
+}

@@ -1,0 +1,230 @@
+package try
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/promise"
+)
+
+// flow follows the records of a promise to their effects.
+type flow struct {
+	*Promise
+	by      Selector
+	known   map[string]bool // the ids of all records that were sent
+	missing map[string]bool // the ids of acknowledged records without an effect
+	has     map[string]bool
+	tried   int // records in known
+	acked   int
+	seen    []sighting // not matched yet
+	log     promise.Log
+}
+
+// sighting is something that a service has done. It is an effect of the records whose ids it has.
+type sighting struct {
+	promise.Record
+	machine string
+	inTopic bool
+}
+
+func newFlow(s *Spec, p *Promise) *flow {
+	f := &flow{Promise: p, by: p.By, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, log: promise.Log{Name: p.target()}}
+	if f.by.id == nil {
+		f.by = s.defaultID(p.From)
+	}
+	return f
+}
+
+// read gets the records of the topics of all promises.
+func (r *run) read(x promise.Record) {
+	for _, f := range r.flows {
+		if x.Topic == f.Topic || x.Topic == f.DeadLetter && f.Kind != promise.InOrderByKey {
+			f.seen = append(f.seen, sighting{x, "", true})
+		}
+	}
+}
+
+func (r *run) printed(m *program.Machine, l program.Line) {
+	for _, f := range r.flows {
+		if f.Lines == nil || f.On != "" && f.On != m.Service.Name {
+			continue
+		}
+		if match := f.Lines.FindStringSubmatch(l.Text); len(match) > 1 {
+			f.seen = append(f.seen, sighting{promise.Text(l.At, "", match[1], nil), m.Name(), false})
+		} else if match != nil {
+			f.seen = append(f.seen, sighting{promise.Text(l.At, "", l.Text, nil), m.Name(), false})
+		}
+	}
+}
+
+func (r *run) called(from string, q *http.Request, body []byte) {
+	headers := map[string]string{}
+	for name, values := range q.Header {
+		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
+	}
+	target, err := url.QueryUnescape(q.RequestURI)
+	if err != nil {
+		target = q.RequestURI
+	}
+	for _, f := range r.flows {
+		if f.Calls != nil && strings.HasPrefix(q.URL.Path, *f.Calls) {
+			f.seen = append(f.seen, sighting{promise.Text(r.now(), target, string(body), headers), from, false})
+		}
+	}
+}
+
+// setRows replaces the effects by the rows that a command has printed.
+func (f *flow) setRows(at time.Duration, rows []string) {
+	f.log.Effects = slices.DeleteFunc(f.log.Effects, func(x promise.Effect) bool { return !x.InTopic() })
+	clear(f.has)
+	for _, x := range f.log.Effects {
+		f.has[x.ID] = true
+	}
+	for _, row := range rows {
+		if row = strings.TrimSpace(row); row != "" {
+			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil)})
+		}
+	}
+	f.acked = 0
+}
+
+// update matches what is new. It reports whether a missing record has got its effect.
+func (f *flow) update(t *traffic) (progress bool) {
+	for _, x := range t.tried[f.From][f.tried:] {
+		f.known[f.by.id(x)] = true
+	}
+	f.tried = len(t.tried[f.From])
+	for _, x := range f.seen {
+		for _, id := range f.ids(x.Record) {
+			if x.inTopic {
+				f.log.AddRecord(id, x.Record)
+			} else {
+				f.log.Add(promise.Effect{ID: id, At: x.At, Machine: x.machine})
+			}
+			progress = progress || f.missing[id] || f.known[id] && !f.has[id] && f.Rows == nil
+			f.has[id] = true
+			delete(f.missing, id)
+		}
+	}
+	for _, x := range t.acked[f.From][f.acked:] {
+		if id := f.by.id(x); !f.has[id] {
+			f.missing[id] = true
+		}
+	}
+	f.seen, f.acked = nil, len(t.acked[f.From])
+	return progress
+}
+
+// ids returns the ids of the records that have caused an effect. Without "as" it tries the selector of the records, the key and
+// the value, and then looks for ids anywhere in them. If none is known, it returns what the effect has in their place.
+func (f *flow) ids(x promise.Record) []string {
+	if f.As.id != nil {
+		return []string{f.As.id(x)}
+	}
+	for _, id := range []string{f.by.id(x), x.Key, x.Value} {
+		if f.known[id] {
+			return []string{id}
+		}
+	}
+	for _, text := range []string{x.Key, x.Value} {
+		if ids := f.mentions(text); ids != nil {
+			return ids
+		}
+	}
+	return []string{cmp.Or(x.Key, x.Value)}
+}
+
+var (
+	token  = regexp.MustCompile(`[\pL\pN]+(?:[-_.:][\pL\pN]+)*`)
+	letter = regexp.MustCompile(`\pL`)
+)
+
+// mentions returns the known ids that a text has as words or as parts of words, such as rec-7 in invoice-rec-7. A number could
+// be an amount or an offset, so it does not count.
+func (f *flow) mentions(text string) (ids []string) {
+	const mostParts = 12
+	for _, word := range token.FindAllString(text, -1) {
+		edges := []int{-1}
+		for i, c := range word {
+			if strings.ContainsRune("-_.:", c) && len(edges) < mostParts {
+				edges = append(edges, i)
+			}
+		}
+		edges = append(edges, len(word))
+		longest := ""
+		for i, from := range edges {
+			for _, to := range edges[i+1:] {
+				if id := word[from+1 : to]; len(id) > len(longest) && f.known[id] && letter.MatchString(id) {
+					longest = id
+				}
+			}
+		}
+		if longest != "" && !slices.Contains(ids, longest) {
+			ids = append(ids, longest)
+		}
+	}
+	return ids
+}
+
+// check compares the records with their effects.
+func (r *run) check(f *flow) *promise.Check {
+	b := &promise.Check{
+		Name: f.target(), Title: Name(f.Kind), Kind: f.Kind, Records: r.traffic.acked[f.From].By(f.by.id), Effects: f.log.Effects, Sent: r.everySent,
+		Output: f.Topic, IDs: f.ids, Untimed: f.Rows != nil, Unknown: true,
+		HowToMatch: fmt.Sprintf("The id of a record is its %s. Select another one with \"by\", and that of an effect with \"as\"", f.by.text),
+		HowToCount: `select another id with "by"`,
+	}
+	if f.Kind == promise.Within {
+		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
+	}
+	if f.Topic == "" {
+		b.Title += " (" + f.target() + ")"
+	}
+	return b
+}
+
+// query runs the commands of all promises with rows, on each machine of their service. It returns the first error.
+func (r *run) query() error {
+	results := map[string][]string{}
+	for _, f := range r.flows {
+		if f.Rows == nil {
+			continue
+		}
+		key := fmt.Sprintf("%s %q", f.On, f.Rows)
+		if _, done := results[key]; !done {
+			rows, err := r.rows(f)
+			if err != nil {
+				return err
+			}
+			results[key] = rows
+		}
+		f.setRows(r.now(), results[key])
+	}
+	return nil
+}
+
+// longestQuery limits a command that prints rows.
+const longestQuery = 2 * time.Minute
+
+func (r *run) rows(f *flow) (rows []string, err error) {
+	for _, m := range r.services[f.On].Machines() {
+		if !m.Ready() {
+			return nil, fmt.Errorf("%s is not ready", m.Name())
+		}
+		done := false
+		m.Exec(r.spec.expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
+		if !r.await(longestQuery, func() bool { return done }) {
+			return nil, fmt.Errorf("%s has not ended within %v", f.Rows[0], longestQuery)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
+}

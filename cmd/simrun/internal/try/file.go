@@ -1,0 +1,238 @@
+package try
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"trial/cmd/simrun/internal/input"
+	"trial/internal/textfile"
+	"trial/sim/program"
+	"trial/sim/promise"
+)
+
+const largestSpec = 1 << 20
+
+// ReadFile reads a spec in the style of Compose. The caller completes it.
+func ReadFile(name string) (*Spec, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, input.Wrong(err)
+	}
+	defer f.Close()
+	data, err := textfile.ReadAll(f, name, largestSpec)
+	if err != nil {
+		return nil, input.Wrong(err)
+	}
+	var doc yaml.Node
+	if err := yaml.Unmarshal([]byte(textfile.Text(string(data))), &doc); err != nil {
+		return nil, syntaxError(name, err)
+	} else if len(doc.Content) == 0 {
+		return nil, input.Errorf("%s is empty; it needs services, load and promises", name)
+	}
+	s, r := &Spec{}, &reader{file: name}
+	if s.Dir, err = filepath.Abs(filepath.Dir(name)); err != nil {
+		return nil, err
+	}
+	root := r.value(doc.Content[0])
+	root.spec(s)
+	for i, n := range []int{len(s.Services), len(s.Loads), len(s.Promises)} {
+		if n == 0 {
+			root.failf("the file has no %s", []string{
+				"services; add one with its command",
+				"load; add one, as in: load: [{topic: orders}]",
+				"promises; add one, as in: promises: [at-least-once: {topic: invoices}]",
+			}[i])
+		}
+	}
+	return s, r.err
+}
+
+var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+
+func syntaxError(name string, err error) error {
+	m := yamlLine.FindStringSubmatch(err.Error())
+	if m == nil {
+		return input.Errorf("%s: %v", name, err)
+	}
+	return input.Errorf("%s:%s: %s; the file must be YAML, with spaces for indentation and with quotes around text that has ': ' or begins with {",
+		name, cmp.Or(m[1], "1"), err.Error()[len(m[0]):])
+}
+
+func (v value) spec(s *Spec) {
+	v.fields("the file", fields{
+		"topics": func(v value) { v.named(func(name string, v value) { s.Topics = append(s.Topics, v.topic(name)) }) },
+		"services": func(v value) {
+			v.pairs(func(name string, v value) { s.Services = append(s.Services, v.service(name)) })
+		},
+		"load": func(v value) { v.items(func(v value) { s.Loads = append(s.Loads, v.load()) }) },
+		"promises": func(v value) {
+			v.named(func(name string, v value) { s.Promises = append(s.Promises, v.promise(name)) })
+		},
+		"faults":   func(v value) { s.Faults, s.FaultsPlace = v.faults(), v.place() },
+		"rounds":   func(v value) { s.Rounds = v.number(1, MostRounds) },
+		"endpoint": func(v value) { v.fields("endpoint", fields{"takes": func(v value) { s.Takes = v.duration() }}) },
+		"kafka": func(v value) {
+			v.fields("kafka", fields{"brokers": func(v value) { s.Brokers = v.number(1, mostBrokers) }, "config": func(v value) { s.Configs = v.texts() }})
+		},
+		"schema_registry": func(v value) {
+			if s.Registry = v.Kind == yaml.MappingNode || v.yes(); v.Kind == yaml.MappingNode {
+				v.pairs(func(subject string, v value) {
+					s.Schemas = append(s.Schemas, Schema{Place: v.place(), Subject: subject, File: v.text()})
+				})
+			}
+		},
+		"version": nil, "name": nil,
+	})
+}
+
+func (v value) faults() string {
+	var parts []string
+	v.items(func(v value) { parts = append(parts, v.text()) })
+	return strings.Join(parts, "\n")
+}
+
+func (v value) topic(name string) Topic {
+	t := Topic{Place: v.place(), Name: name}
+	v.fields("a topic", fields{
+		"partitions": func(v value) { t.Partitions = v.number(1, mostPartitions) },
+		"replicas":   func(v value) { t.Replicas = v.number(1, mostBrokers) },
+		"config":     func(v value) { t.Configs = v.texts() },
+	})
+	return t
+}
+
+func (v value) service(name string) *Service {
+	s := &Service{Place: v.place(), Name: name}
+	replicas := func(v value) { s.Replicas = v.number(1, mostMachines) }
+	v.fields("a service", fields{
+		"command":           func(v value) { s.Command = v.command() },
+		"replicas":          replicas,
+		"deploy":            func(v value) { v.fields("deploy", fields{"replicas": replicas}) },
+		"environment":       func(v value) { s.Env = v.environment() },
+		"working_dir":       func(v value) { s.Dir = v.text() },
+		"volumes":           func(v value) { v.items(func(v value) { s.Volumes = append(s.Volumes, v.volume()) }) },
+		"port":              func(v value) { s.Port = v.number(1, 65535) },
+		"depends_on":        func(v value) { v.named(func(name string, _ value) { s.DependsOn = append(s.DependsOn, name) }) },
+		"stop_grace_period": func(v value) { s.Grace = v.duration() },
+		"faults":            func(v value) { s.Spared = !v.yes() },
+		"restart": func(v value) {
+			s.Restart = program.Restart(v.oneOf(string(program.Always), string(program.OnFailure), string(program.Never)))
+		},
+		"ready": func(v value) {
+			v.fields("ready", fields{
+				"line":    func(v value) { s.ReadyLine = v.pattern() },
+				"command": func(v value) { s.ReadyCommand = v.command() },
+				"port":    func(v value) { s.Port = v.number(1, 65535) },
+			})
+		},
+	})
+	return s
+}
+
+// volume returns the path in the machine. Compose has the name of the volume before it.
+func (v value) volume() string {
+	if parts := strings.Split(v.text(), ":"); len(parts) > 1 && len(parts[0]) > 1 {
+		return parts[1]
+	}
+	return v.text()
+}
+
+func (v value) command() (args []string) {
+	if v.Kind == yaml.SequenceNode {
+		v.items(func(v value) { args = append(args, v.text()) })
+	} else {
+		var err error
+		args, err = SplitCommand(v.text())
+		v.check(err)
+	}
+	if len(args) == 0 {
+		v.failf("the command is empty")
+	}
+	return args
+}
+
+// variable matches $$, ${NAME} and ${NAME:-default}.
+var variable = regexp.MustCompile(`\$\$|\$\{(\w+)(?::?-([^}]*))?\}`)
+
+func (v value) environment() (env []string) {
+	v.named(func(name string, x value) {
+		name, text, given := strings.Cut(name, "=")
+		if !given && x.isNull() { // the variable of this process
+			text = "${" + name + "}"
+		} else if !given {
+			text = x.text()
+		}
+		env = append(env, name+"="+variable.ReplaceAllStringFunc(text, func(whole string) string {
+			if m := variable.FindStringSubmatch(whole); m[1] != "" {
+				return cmp.Or(os.Getenv(m[1]), m[2])
+			}
+			return "$"
+		}))
+	})
+	return env
+}
+
+func (v value) load() *Load {
+	l := &Load{Place: v.place()}
+	text := func(to *string) func(value) { return func(v value) { *to = v.text() } }
+	body := func(v value) { l.Value = v.json(0) }
+	v.fields("a load", fields{
+		"topic": text(&l.Topic), "service": text(&l.Service), "request": text(&l.Request), "key": text(&l.Key), "file": text(&l.File),
+		"value": body, "body": body,
+		"headers": func(v value) { l.Headers = v.texts() },
+		"keys":    func(v value) { l.Keys = v.number(1, 100_000) },
+		"rate": func(v value) {
+			var err error
+			if l.Rate, err = strconv.ParseFloat(strings.TrimSuffix(v.text(), "/s"), 64); err != nil || !(l.Rate > 0) {
+				v.failf("%q is no rate; write the number in a second, such as 10", v.text())
+			}
+		},
+	})
+	return l
+}
+
+func (v value) promise(name string) *Promise {
+	kind, err := ParseKind(name)
+	v.check(err)
+	p := &Promise{Place: v.place(), Kind: kind}
+	switch {
+	case !HasEffects(kind):
+		if !v.isNull() && !v.yes() {
+			v.failf("leave %s out in place of false", name)
+		}
+		return p
+	case kind == promise.Within && v.Kind == yaml.ScalarNode && !v.isNull():
+		p.Within = v.duration()
+		return p
+	}
+	text := func(to *string) func(value) { return func(v value) { *to = v.text() } }
+	selector := func(to *Selector) func(value) {
+		return func(v value) {
+			*to, err = ParseSelector(v.text())
+			v.check(err)
+		}
+	}
+	known := fields{
+		"from": text(&p.From), "topic": text(&p.Topic), "on": text(&p.On), "dead_letter": text(&p.DeadLetter),
+		"by": selector(&p.By), "as": selector(&p.As),
+		"lines": func(v value) { p.Lines = v.pattern() },
+		"rows":  func(v value) { p.Rows = v.command() },
+		"calls": func(v value) {
+			if p.Calls = new(v.text()); !strings.HasPrefix(*p.Calls, "/") {
+				v.failf("calls needs the beginning of a path, such as /charge, or / for all calls")
+			}
+		},
+	}
+	if kind == promise.Within {
+		known["time"] = func(v value) { p.Within = v.duration() }
+	}
+	v.fields(fmt.Sprint("the promise ", Name(kind)), known)
+	return p
+}

@@ -1,0 +1,212 @@
+package try
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/sr"
+	"github.com/twmb/franz-go/pkg/sr/srfake"
+
+	"trial/internal/supervisor"
+	"trial/sim/program"
+)
+
+// peer has the events of a connection that HTTP does not need.
+type peer struct{}
+
+func (peer) Opened() {}
+
+// Drained implements supervisor.Peer.
+func (peer) Drained() {}
+
+// handler answers a request of a machine, now or later.
+type handler func(from string, q *http.Request, body []byte, reply func(http.Handler))
+
+// serverConn is a connection to a server of Trial. It needs no goroutine, so it works in virtual time.
+type serverConn struct {
+	peer
+	conn      supervisor.Conn
+	from      string
+	handle    handler
+	in        []byte
+	busy      bool // with a request
+	eof       bool
+	continued bool // it has answered "Expect: 100-continue"
+}
+
+func (r *run) serve(name string, port uint16, handle handler) error {
+	n, err := r.world.AddNode(name)
+	if err == nil {
+		n.Listen(port, func(c supervisor.Conn, from netip.AddrPort) supervisor.Peer {
+			return &serverConn{conn: c, from: r.world.Host(from.Addr()), handle: handle}
+		})
+	}
+	return err
+}
+
+// Data implements supervisor.Peer.
+func (c *serverConn) Data(b []byte) {
+	c.in = append(c.in, b...)
+	c.next()
+}
+
+// EOF implements supervisor.Peer.
+func (c *serverConn) EOF() {
+	c.eof = true
+	c.next()
+}
+
+// Ended implements supervisor.Peer.
+func (c *serverConn) Ended(syscall.Errno) {}
+
+// next handles the next request, if it is complete.
+func (c *serverConn) next() {
+	if c.busy {
+		return
+	}
+	rest := bytes.NewReader(c.in)
+	in := bufio.NewReader(rest)
+	q, err := http.ReadRequest(in)
+	var body []byte
+	if err == nil {
+		body, err = io.ReadAll(q.Body)
+	}
+	switch {
+	case err == nil:
+		c.in, c.busy, c.continued = c.in[len(c.in)-rest.Len()-in.Buffered():], true, false
+		c.handle(c.from, q, body, func(h http.Handler) { c.reply(h, q, body) })
+	case c.eof || q == nil && bytes.Contains(c.in, []byte("\r\n\r\n")) || len(c.in) > 0 && c.in[0] < 'A':
+		c.conn.Close(false) // the last two cases are no HTTP
+	case q != nil && q.Header.Get("Expect") != "" && !c.continued:
+		c.continued = true
+		c.conn.Write([]byte("HTTP/1.1 100 Continue\r\n\r\n"))
+	}
+}
+
+func (c *serverConn) reply(h http.Handler, q *http.Request, body []byte) {
+	w := httptest.NewRecorder()
+	q.Body = io.NopCloser(bytes.NewReader(body))
+	h.ServeHTTP(w, q)
+	resp := w.Result()
+	resp.ContentLength, resp.Close, resp.Request = int64(w.Body.Len()), q.Close, q
+	var out bytes.Buffer
+	_ = resp.Write(&out) // a buffer does not fail
+	if c.conn.Write(out.Bytes()); q.Close {
+		c.conn.Close(false)
+		return
+	}
+	c.busy = false
+	c.next()
+}
+
+// endpoint is a server whose calls are effects. Like a payment provider, it finishes a call although its client has died, and
+// it executes calls with the same Idempotency-Key only once.
+func (r *run) endpoint() handler {
+	keys := map[string]bool{}
+	return func(from string, q *http.Request, body []byte, reply func(http.Handler)) {
+		r.world.At(r.now()+r.spec.Takes, func() {
+			if key := q.Header.Get("Idempotency-Key"); key == "" || !keys[q.URL.Path+" "+key] {
+				keys[q.URL.Path+" "+key] = true
+				r.called(from, q, body)
+			}
+			reply(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				_, _ = io.WriteString(w, `{"ok":true}`)
+			}))
+		})
+	}
+}
+
+func (s *Spec) readSchemas() (err error) {
+	for i := range s.Schemas {
+		x := &s.Schemas[i]
+		if x.text, err = s.readFile(x.Place, x.File); err != nil {
+			return err
+		}
+	}
+	_, err = s.registry()
+	return err
+}
+
+// registry returns a new schema registry.
+func (s *Spec) registry() (handler, error) {
+	registry := srfake.NewRegistry()
+	for _, x := range s.Schemas {
+		kind := map[string]sr.SchemaType{".json": sr.TypeJSON, ".proto": sr.TypeProtobuf}[filepath.Ext(x.File)]
+		if _, _, err := registry.RegisterSchema(x.Subject, sr.Schema{Schema: x.text, Type: kind}); err != nil {
+			return nil, x.errorf("%s: %v", x.File, err)
+		}
+	}
+	return func(_ string, _ *http.Request, _ []byte, reply func(http.Handler)) { reply(registry.Handler()) }, nil
+}
+
+// requestTimeout is how long the load waits for a response.
+const requestTimeout = 30 * time.Second
+
+// clientConn is a connection for one request of the load.
+type clientConn struct {
+	peer
+	conn supervisor.Conn
+	in   []byte
+	done func(status int, err error) // nil after its call
+}
+
+// request sends a request to a machine. done gets the status of the response.
+func (r *run) request(to *program.Machine, line string, x template, done func(status int, err error)) {
+	c := &clientConn{done: done}
+	addr := fmt.Sprint(to.Name(), ":", to.Service.Port)
+	headers := http.Header{"Content-Type": {"application/json"}, "Connection": {"close"}, "Content-Length": {fmt.Sprint(len(x.value))}}
+	for name, value := range x.headers {
+		headers.Set(name, value)
+	}
+	var out strings.Builder
+	fmt.Fprintf(&out, "%s HTTP/1.1\r\nHost: localhost:%d\r\n", line, to.Service.Port)
+	_ = headers.Write(&out)
+	c.conn = r.client.Forward(addr, c)
+	c.conn.Write([]byte(out.String() + "\r\n" + x.value))
+	r.world.At(r.now()+requestTimeout, func() { c.finish(0, errors.New("no response")) })
+}
+
+func (c *clientConn) finish(status int, err error) {
+	if done := c.done; done != nil {
+		c.done = nil
+		c.conn.Close(false)
+		done(status, err)
+	}
+}
+
+// Data implements supervisor.Peer. The connection stays until the response is complete, so that the server gets no error.
+func (c *clientConn) Data(b []byte) {
+	c.in = append(c.in, b...)
+	if resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(c.in)), nil); err == nil && (resp.ContentLength >= 0 || resp.TransferEncoding != nil) {
+		if _, err := io.Copy(io.Discard, resp.Body); err == nil {
+			c.finish(resp.StatusCode, nil)
+		}
+	}
+}
+
+// EOF implements supervisor.Peer.
+func (c *clientConn) EOF() { c.Ended(0) }
+
+// Ended implements supervisor.Peer. A client that has the status knows the result.
+func (c *clientConn) Ended(no syscall.Errno) {
+	resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(c.in)), nil)
+	switch {
+	case err == nil:
+		c.finish(resp.StatusCode, nil)
+	case no != 0:
+		c.finish(0, no)
+	default:
+		c.finish(0, errors.New("the connection was closed without a response"))
+	}
+}

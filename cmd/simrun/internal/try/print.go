@@ -1,0 +1,137 @@
+package try
+
+import (
+	"cmp"
+	"encoding/xml"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"trial/internal/escape"
+	"trial/internal/phrase"
+)
+
+// Text returns the report for people.
+func (r *Report) Text() string {
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	for _, s := range r.Runs {
+		if !s.Failed {
+			line("%s", s)
+		}
+	}
+	switch r.Verdict {
+	case Pass:
+		line("PASS: %s", strings.Join(r.Promises, "; "))
+	case Broken:
+		line("FAIL: the service does not work even without faults: %s", r.Failure)
+	case Stuck:
+		line("STUCK: %s", r.Failure)
+	default:
+		line("FAIL: %s", r.Failure)
+	}
+	if r.Should != "" {
+		line("  right: %s", r.Should)
+	}
+	if r.Verdict == Fail || len(r.Faults) > 0 {
+		line("%s", r.faultsHead())
+	}
+	for _, f := range r.Faults {
+		line("  %s", f)
+	}
+	if len(r.Output) > 0 {
+		line("the end of the output:\n%s", strings.Join(r.Output, "\n"))
+	}
+	for _, note := range r.Notes {
+		line("note:     %s", note)
+	}
+	if r.Verdict == Pass || r.RealTime {
+		line("assumed:  %s", strings.Join(r.Assumptions, "; "))
+	}
+	for _, field := range [][2]string{{"replay:", r.Replay}, {"hash:", r.Hash}, {"timeline:", r.Artifacts["timeline"]}, {"output:", r.Artifacts["output"]}} {
+		if field[1] != "" {
+			line("%-9s %s", field[0], field[1])
+		}
+	}
+	return b.String()
+}
+
+func (s Summary) String() string {
+	text := fmt.Sprintf("seed %d: %s, %s, %s, %v", s.Seed, phrase.Count(s.Rounds, "round"), phrase.Count(s.Faults, "fault"), phrase.Count(s.Records, "record"),
+		(time.Duration(s.VirtualMs) * time.Millisecond).Round(time.Second))
+	if s.Hash != "" {
+		text += " of virtual time, hash " + s.Hash
+	}
+	return text
+}
+
+func (r *Report) faultsHead() string {
+	switch n := len(r.Faults); {
+	case n == 0:
+		return "It fails without any fault."
+	case r.ShrinkRuns > 0 && n < r.Before:
+		return fmt.Sprintf("%s shrunk to %d in %s:", phrase.Count(r.Before, "fault"), n, phrase.Count(r.ShrinkRuns, "run"))
+	case r.ShrinkRuns > 0:
+		return fmt.Sprintf("%s; %s found no fewer that fail in the same way:", phrase.Count(n, "fault"), phrase.Count(r.ShrinkRuns, "run"))
+	default:
+		return phrase.Count(n, "fault") + ":"
+	}
+}
+
+// The elements of JUnit XML.
+type (
+	junitSuite struct {
+		Name     string      `xml:"name,attr"`
+		Tests    int         `xml:"tests,attr"`
+		Failures int         `xml:"failures,attr"`
+		Errors   int         `xml:"errors,attr"`
+		Skipped  int         `xml:"skipped,attr"`
+		Time     string      `xml:"time,attr"`
+		Cases    []junitCase `xml:"testcase"`
+	}
+	junitCase struct {
+		Name    string        `xml:"name,attr"`
+		Class   string        `xml:"classname,attr"`
+		Failure *junitProblem `xml:"failure"`
+		Error   *junitProblem `xml:"error"`
+		Skipped *junitProblem `xml:"skipped"`
+	}
+	junitProblem struct {
+		Message string `xml:"message,attr"`
+		Text    string `xml:",chardata"`
+	}
+)
+
+// WriteJUnit writes the report as JUnit XML, with a case for each promise. A failure ends the trial, so the other promises are skipped.
+func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
+	const name = "simrun try"
+	headline, _, _ := strings.Cut(escape.Text(r.Failure), "\n")
+	problem := &junitProblem{headline, escape.Text(r.Text())}
+	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds())}
+	for _, p := range r.Promises {
+		c := junitCase{Name: p, Class: name}
+		if p == r.Promise {
+			c.Failure, suite.Failures = problem, suite.Failures+1
+		} else if r.Verdict != Pass {
+			c.Skipped, suite.Skipped = &junitProblem{Message: "the trial has ended early"}, suite.Skipped+1
+		}
+		suite.Cases = append(suite.Cases, c)
+	}
+	if c := (junitCase{Name: cmp.Or(r.Promise, "the services run"), Class: name}); r.Verdict == Stuck {
+		c.Error = problem
+		suite.Cases, suite.Errors = append(suite.Cases, c), 1
+	} else if r.Verdict != Pass && suite.Failures == 0 {
+		c.Failure = problem
+		suite.Cases, suite.Failures = append(suite.Cases, c), 1
+	}
+	suite.Tests = len(suite.Cases)
+	text, err := xml.MarshalIndent(struct {
+		XMLName xml.Name   `xml:"testsuites"`
+		Suite   junitSuite `xml:"testsuite"`
+	}{Suite: suite}, "", "  ")
+	if err == nil {
+		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	}
+	return err
+}

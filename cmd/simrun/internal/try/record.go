@@ -1,0 +1,112 @@
+package try
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"trial/sim/program"
+)
+
+// Record has what a run depended on, so that a replay can say what differs.
+type Record struct {
+	Format int    `json:"format"`
+	Seed   uint64 `json:"seed"`
+	Faults string `json:"faults"`
+	Hash   string `json:"hash"`
+	// Host has the versions of Trial and Linux, and the processor.
+	Host map[string]string `json:"host"`
+	// Environment and Files have checksums, by name. Values of variables may be secrets.
+	Environment map[string]string `json:"environment"`
+	Files       map[string]string `json:"files"`
+}
+
+func checksum(r io.Reader) string {
+	h := sha256.New()
+	if _, err := io.Copy(h, r); err != nil {
+		return "unreadable"
+	}
+	return fmt.Sprintf("%x", h.Sum(nil)[:8])
+}
+
+var cpuLine = regexp.MustCompile(`(?m)^(model name|flags)\s*: (.*)$`)
+
+func (t *trial) record(o *outcome) *Record {
+	r := &Record{Format: 1, Seed: o.seed, Faults: o.faultsText(), Hash: hashText(o.hash), Host: map[string]string{"Trial": runtime.Version()},
+		Environment: map[string]string{}, Files: map[string]string{}}
+	if info, ok := debug.ReadBuildInfo(); ok {
+		r.Host["Trial"] = info.Main.Version + " with " + info.GoVersion
+	}
+	release, _ := os.ReadFile("/proc/sys/kernel/osrelease")
+	r.Host["Linux"] = strings.TrimSpace(string(release))
+	cpus, _ := os.ReadFile("/proc/cpuinfo")
+	if m := cpuLine.FindAllStringSubmatch(string(cpus), 2); len(m) == 2 {
+		r.Host["the processor"] = m[0][2] + " with the features " + checksum(strings.NewReader(m[1][2]))
+	}
+	for _, v := range program.Inherited() {
+		name, value, _ := strings.Cut(v, "=")
+		r.Environment[name] = checksum(strings.NewReader(value))[:4]
+	}
+	for _, name := range o.files {
+		if f, err := os.Open(name); err == nil {
+			r.Files[name] = checksum(f)
+			_ = f.Close()
+		}
+	}
+	return r
+}
+
+// mostDifferences is the number of files or variables that a comparison names.
+const mostDifferences = 8
+
+// compare returns sentences that say whether a run is the recorded one, and what differs.
+func (t *trial) compare(o *outcome) []string {
+	var was Record
+	text, err := os.ReadFile(t.o.Recorded)
+	if err == nil {
+		err = json.Unmarshal(text, &was)
+	}
+	switch {
+	case err != nil:
+		return []string{fmt.Sprintf("this run cannot be compared with the recorded one: %v", err)}
+	case was.Seed != o.seed || was.Faults != cmp.Or(t.spec.schedule.String(), noFaults):
+		return []string{fmt.Sprintf("%s is the record of other faults, so this run is not compared with it", t.o.Recorded)}
+	case was.Hash == hashText(o.hash):
+		return []string{"this run is the recorded one, bit for bit"}
+	}
+	now := t.record(o)
+	lines := []string{fmt.Sprintf("this run has the same faults as the recorded one, but the hash %s in place of %s", now.Hash, was.Hash)}
+	for _, name := range differing(was.Host, now.Host) {
+		lines = append(lines, fmt.Sprintf("%s was %s, and is %s", name, was.Host[name], now.Host[name]))
+	}
+	changed := slices.DeleteFunc(differing(was.Files, now.Files), func(name string) bool { return was.Files[name] == "" || now.Files[name] == "" })
+	only := slices.DeleteFunc(differing(was.Files, now.Files), func(name string) bool { return slices.Contains(changed, name) })
+	for i, names := range [][]string{changed, only, differing(was.Environment, now.Environment)} {
+		if n := len(names); n > mostDifferences {
+			names = append(names[:mostDifferences], fmt.Sprintf("and %d more", n-mostDifferences))
+		}
+		if len(names) > 0 {
+			lines = append(lines, []string{"these files differ: ", "only one of the runs has read these files: ", "these variables differ: "}[i]+strings.Join(names, ", "))
+		}
+	}
+	if len(lines) == 1 {
+		lines = append(lines, "no file or variable differs; the command line or the file of the trial may, and --verify finds other causes")
+	}
+	return lines
+}
+
+// differing returns the keys whose values differ.
+func differing(a, b map[string]string) []string {
+	both := maps.Clone(b)
+	maps.Copy(both, a)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(key string) bool { return a[key] == b[key] })
+}

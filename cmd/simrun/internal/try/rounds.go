@@ -1,0 +1,242 @@
+package try
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/promise"
+)
+
+// The times of a run.
+const (
+	startLimit = 5 * time.Minute  // until the services are ready
+	joinLimit  = time.Minute      // until they read their topics
+	firstLoad  = 2 * time.Second  // before the faults
+	firstRest  = 6 * time.Second  // in which automatic commits store the first offsets
+	roundLoad  = 10 * time.Second // at the full rate
+	trickle    = time.Second      // between records after that, while faults last
+	afterFault = 3 * time.Second  // in which the trickle continues
+	// hastyWait is how long an attempt of shrinking waits for missing effects when the groups have settled.
+	hastyWait = 20 * time.Second
+	// settleLimit is how long the next round waits for groups to settle, if no effect is missing.
+	settleLimit = time.Minute
+	// chatterLimit ends the wait for effects if clients are active, but no record gets its effect.
+	chatterLimit = 10 * time.Minute
+)
+
+// play runs the services without faults, and then the rounds.
+func (r *run) play() {
+	r.start()
+	r.begins = append(r.begins, r.now())
+	r.sendLoad(r.now()+firstLoad, r.firstShare)
+	r.sleep(firstLoad)
+	r.settle(false)
+	if r.checkWorks(); r.a.archives {
+		r.collectArchives()
+		return
+	}
+	r.judge()
+	r.sleep(firstRest)
+	for _, round := range r.a.schedule {
+		if r.over() {
+			return
+		}
+		r.round(round)
+		r.settle(false)
+		if r.judge(); r.a.onRound != nil {
+			r.a.onRound()
+		}
+	}
+	if r.spec.promises(promise.NoCrashLoop, promise.NoEndlessRebalancing) {
+		r.await(promise.RestTime, func() bool { r.checkRest(); return false })
+	}
+	if r.spec.promises(promise.Once, promise.AtMostOnce, promise.InOrderByKey) && !r.over() {
+		r.settle(true)
+		r.judge()
+	}
+}
+
+// start waits until the services are ready and read all their input. With auto.offset.reset=latest they would skip earlier records.
+func (r *run) start() {
+	ready := r.await(startLimit, func() bool { r.checkStarts(); return r.ready() })
+	if i := slices.IndexFunc(r.machines, func(m *program.Machine) bool { return !m.Ready() }); !ready && i >= 0 {
+		m := r.machines[i]
+		r.broken([]string{m.Name()}, "%s is not ready after %v: %s", m.Name(), startLimit, notReady(m))
+	}
+	r.await(joinLimit, func() bool {
+		r.checkStarts()
+		return r.witness.Settled(r.now()) && !slices.ContainsFunc(r.spec.Loads, func(l *Load) bool { return r.witness.Unread(l.Topic) })
+	})
+}
+
+func (r *run) ready() bool {
+	return !slices.ContainsFunc(r.machines, func(m *program.Machine) bool { return !m.Ready() })
+}
+
+// firstShare returns how many records a load may send before the faults.
+func (r *run) firstShare(l *Load) int {
+	return max(min(l.size()/5, int(l.Rate*firstLoad.Seconds())), 1)
+}
+
+// round sends records and injects faults, until these have ended.
+func (r *run) round(round Round) {
+	r.out.rounds++
+	r.begins, r.until = append(r.begins, r.now()), r.now()
+	end := r.now() + roundLoad
+	r.schedule(round)
+	r.sendLoad(end, func(l *Load) int { return (l.size() - r.firstShare(l) + r.perSeed - 1) / r.perSeed })
+	r.sleep(roundLoad)
+	for !r.over() && (r.waiting > 0 || r.now() < r.until+afterFault) {
+		for k, l := range r.spec.Loads {
+			if !l.finite {
+				r.sendOne(k)
+			}
+		}
+		r.sleep(trickle)
+	}
+	if !r.over() && r.live.Calm() == nil {
+		r.calmed = r.until
+	}
+}
+
+// update matches the new records and effects. It returns the number of records without an effect.
+func (r *run) update() (missing int) {
+	r.collect()
+	for _, f := range r.flows {
+		if f.update(&r.traffic) {
+			r.progress = r.now()
+		}
+		missing += len(f.missing)
+	}
+	return missing
+}
+
+// settle waits until all records have their effects, or until none can come any more. If thorough is set, it also waits for
+// repetitions.
+func (r *run) settle(thorough bool) {
+	begun, recovered := r.now(), time.Duration(0)
+	q := querying{every: 2 * time.Second}
+	for ; !r.over(); r.sleep(2 * tick) {
+		r.reader.Refresh()
+		now, missing := r.now(), r.update()
+		if recovered == 0 && (r.live.Ready() && r.ready() || now > begun+startLimit) {
+			recovered = now
+			r.witness.Calmed(now)
+		}
+		r.checkStarts()
+		r.checkRest()
+		if r.checkDeadlines(); recovered == 0 || len(r.traffic.open)+r.traffic.requests > 0 {
+			continue
+		}
+		settled := r.witness.Settled(now)
+		last, rest := r.witness.Quiet(now, missing == 0)
+		if last = max(last, r.progress); settled && missing > 0 && (r.a.hasty || r.tolerates()) {
+			rest = hastyWait
+		}
+		waited := now >= last+rest || now >= max(r.progress, recovered)+max(2*rest, chatterLimit)
+		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+settleLimit) }
+		if q.due(r, now, last, waited || complete()) {
+			missing = r.update()
+		}
+		if q.err == nil && complete() {
+			return
+		} else if waited && q.err != nil {
+			r.broken(nil, "the command for the rows has failed: %v", q.err)
+		} else if waited && r.progress <= now {
+			return
+		}
+	}
+}
+
+// tolerates reports whether all missing effects are allowed.
+func (r *run) tolerates() bool {
+	return !slices.ContainsFunc(r.flows, func(f *flow) bool {
+		return len(f.missing) > 0 && f.Kind != promise.AtMostOnce && f.Kind != promise.InOrderByKey
+	})
+}
+
+// querying decides when the commands for rows run. Each costs the start of a program, so the pauses between them grow.
+type querying struct {
+	at, every time.Duration
+	err       error
+}
+
+// due runs the commands if it is time for that, or if a decision needs their result. It reports whether they have run.
+func (q *querying) due(r *run, now, lastMove time.Duration, needed bool) bool {
+	if !slices.ContainsFunc(r.flows, func(f *flow) bool { return f.Rows != nil }) {
+		return false
+	}
+	if idle := now >= lastMove+time.Second && lastMove > q.at; now < q.at+q.every && !idle && (!needed || q.err != nil) {
+		return false
+	}
+	q.at, q.every, q.err = now, min(2*q.every, time.Minute), r.query()
+	return true
+}
+
+// checkDeadlines checks the promises of a time whose deadline has passed.
+func (r *run) checkDeadlines() {
+	for _, f := range r.flows {
+		acked := r.traffic.acked[f.From]
+		if f.Kind != promise.Within || len(f.missing) == 0 || r.now() < max(r.calmed, acked[len(acked)-1].At)+f.Within {
+			continue
+		}
+		if f.Rows != nil && r.query() == nil {
+			r.update()
+		}
+		r.verdict(f)
+	}
+}
+
+// judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
+// as broken only when it still is so after all has come to rest.
+func (r *run) judge() {
+	if slices.ContainsFunc(r.flows, func(f *flow) bool { return f.Kind == promise.InOrderByKey && r.check(f).Broken() }) {
+		r.settle(true)
+	}
+	for _, f := range r.flows {
+		r.verdict(f)
+	}
+}
+
+func (r *run) verdict(f *flow) {
+	b := r.check(f)
+	if r.over() || len(b.Records) == 0 || !b.Broken() {
+		return
+	}
+	b.Explain(r.witness, r.out.faults)
+	round := r.out.rounds
+	for ; b.Record().Topic != "" && round > 0 && r.begins[round] > b.Record().At; round-- {
+	}
+	r.fail(failure{key: fmt.Sprint(b.Key, " ", f), promise: f.String(), text: b.Text, should: b.Should(), round: round, check: b})
+	r.noteLostFiles()
+}
+
+// checkRest checks that the services come to rest without faults. Without such a promise, it ends a wait only if no record gets its
+// effect any more.
+func (r *run) checkRest() {
+	var crashes []promise.Crash
+	for _, m := range r.machines {
+		for _, e := range m.Exits {
+			if !e.Status.OK() {
+				crashes = append(crashes, promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()})
+			}
+		}
+	}
+	for _, kind := range []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing} {
+		since := r.calmed
+		if !r.spec.promises(kind) {
+			if since = max(since, r.progress, r.begins[len(r.begins)-1]); r.tolerates() {
+				continue
+			}
+		}
+		text, machine := promise.CrashLoop(crashes, since)
+		if kind == promise.NoEndlessRebalancing {
+			text, machine = r.witness.EndlessRebalancing(since, len(r.machines))
+		}
+		if text != "" {
+			r.fail(failure{key: string(kind), promise: Name(kind), text: Name(kind) + ": " + text, round: r.out.rounds, suspect: []string{machine}})
+		}
+	}
+}

@@ -1,0 +1,273 @@
+package try
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/internal/supervisor"
+	"trial/sim"
+	"trial/sim/cluster"
+	"trial/sim/program"
+	"trial/sim/promise"
+	"trial/sim/report/recording"
+)
+
+// attempt is the input of one run.
+type attempt struct {
+	seed     uint64
+	schedule Schedule
+	// hasty ends the wait for missing effects early. Shrinking uses it, and confirms its result without it.
+	hasty bool
+	// archives makes this the run that makes the class archives of JVMs.
+	archives bool
+	page     bool // a failure gets a timeline
+	trace    func(supervisor.Event)
+	onRound  func()
+}
+
+// outcome is the result of one run.
+type outcome struct {
+	attempt
+	hash     uint64
+	virtual  time.Duration
+	rounds   int // that have begun
+	records  int
+	faults   promise.Faults
+	failure  *failure
+	err      error // the run could not be completed
+	output   []program.Line
+	notes    []string
+	files    []string // of the host that programs have read
+	archives map[string][]byte
+	timeline func(title, replay string) ([]byte, error)
+}
+
+// failure is a broken promise, a violated rule, or a service that does not work.
+type failure struct {
+	key     string // shrinking looks for the same one
+	promise string // its name; "" if the service does not work at all
+	text    string
+	should  string
+	at      time.Duration
+	round   int      // in which the record was sent; 0 is before the faults
+	suspect []string // the machines whose output may tell more
+	check   *promise.Check
+}
+
+// run is the state of one run.
+type run struct {
+	*trial
+	ctx      context.Context
+	epoch    time.Time // the wall clock at the start of the cluster
+	a        attempt
+	out      outcome
+	live     *cluster.Live
+	stage    *cluster.Stage
+	world    *program.World
+	witness  *promise.Witness
+	reader   *promise.Reader
+	client   *program.Node
+	services map[string]*program.Service
+	machines []*program.Machine
+	flows    []*flow
+	traffic  traffic
+	injector
+	begins   []time.Duration // of the rounds
+	calmed   time.Duration   // when the last fault has ended
+	progress time.Duration   // when a record last got its effect
+}
+
+// execute runs an attempt in a goroutine of its own, because the supervisor keeps its thread.
+func (t *trial) execute(ctx context.Context, a attempt) outcome {
+	r := &run{trial: t, ctx: ctx, a: a, out: outcome{attempt: a}, services: map[string]*program.Service{}}
+	if r.epoch = t.epoch; t.o.RealTime {
+		r.epoch = time.Now().Add(-formingTakes)
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		r.all()
+	}()
+	<-done
+	return r.out
+}
+
+func (r *run) all() {
+	rec := &recording.Recording{}
+	if r.out.err = r.open(rec); r.world == nil {
+		return
+	}
+	defer r.world.Close()
+	if r.out.err == nil {
+		r.play()
+	}
+	o := &r.out
+	o.hash, o.virtual, o.records, o.files = r.world.Hash(), r.now(), r.traffic.sent, r.world.HostFiles()
+	o.output, o.notes = slices.Clone(r.world.Output), append(o.notes, r.world.Notes()...)
+	if o.err != nil || r.a.archives || r.a.hasty && o.failure != nil {
+		return
+	}
+	rec.Result = r.live.Finish()
+	if v := rec.Result.Violations; len(v) > 0 { // a promise may be broken because of it
+		text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v[0].Rule), v[0].Reason)
+		o.failure = &failure{key: v[0].Rule, promise: "rule " + v[0].Rule, text: text, at: time.Duration(v[0].At), round: o.rounds}
+	}
+	if o.failure != nil && r.a.page {
+		r.keepTimeline(rec)
+	}
+}
+
+// formingTakes is about the virtual time until the cluster is ready. It passes at once, also in real time.
+const formingTakes = 300 * time.Millisecond
+
+// open starts the cluster, and the nodes of Trial.
+func (r *run) open(rec *recording.Recording) (err error) {
+	var options cluster.RunOptions
+	if rec.Plan, err = r.spec.plan(r.a.seed); err != nil {
+		return err
+	} else if r.a.page {
+		options = rec.Options()
+	}
+	recorded := options.OnChange
+	options.OnChange = func(e checks.FaultEvent) {
+		if r.changed(e); recorded != nil {
+			recorded(e)
+		}
+	}
+	if r.live, err = cluster.OpenLive(rec.Plan, options, r.epoch.UnixMilli()); err != nil {
+		return err
+	}
+	r.stage = r.live.Stage()
+	r.witness = promise.Watch(r.stage)
+	r.stage.OnFault(r.struck)
+	for at := clock.Instant(0); !r.live.Ready(); at = at.Add(100 * clock.Millisecond) {
+		if err := r.live.Advance(at); err != nil || at > clock.Instant(5*clock.Minute) {
+			return fmt.Errorf("the cluster cannot create its topics: %w", cmp.Or(err, errors.New("its configs do not allow that")))
+		}
+	}
+	cfg := program.Config{Epoch: r.epoch, RealTime: r.o.RealTime, Patience: r.o.Patience, Hidden: r.hidden, Trace: r.a.trace}
+	w, err := program.Open(r.live, cfg)
+	if err != nil {
+		return err
+	}
+	r.world, w.OnLine, w.OnMoment = w, r.printed, r.reached
+	return cmp.Or(r.addNodes(), r.addServices())
+}
+
+func (r *run) addNodes() (err error) {
+	registry, _ := r.spec.registry() // Complete has checked it
+	if r.client, err = r.world.AddNode(clientNode); err != nil {
+		return err
+	}
+	err = r.serve(endpointNode, endpointPort, r.endpoint())
+	if err == nil && r.spec.Registry {
+		err = r.serve(registryNode, registryPort, registry)
+		r.world.Publish(registryPort, registryNode)
+	}
+	if err == nil {
+		r.traffic = traffic{counts: make([]int, len(r.spec.Loads)), tried: map[string]promise.Records{}, acked: map[string]promise.Records{}}
+		r.traffic.producer, err = r.stage.Producer(loadNode)
+	}
+	if err == nil {
+		r.reader, err = promise.NewReader(r.stage, readerNode, r.read)
+	}
+	for _, p := range r.spec.Promises {
+		if err == nil && HasEffects(p.Kind) {
+			r.flows = append(r.flows, newFlow(r.spec, p))
+			r.reader.Add(p.Topic)
+			r.reader.Add(p.DeadLetter)
+		}
+	}
+	return err
+}
+
+func (r *run) addServices() error {
+	for _, v := range r.spec.Services {
+		s := &program.Service{Name: v.Name, Names: v.machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Restart: v.Restart, Grace: v.Grace,
+			ReadyLine: v.ReadyLine, Dependency: v.single}
+		s.Command = func(m *program.Machine) ([]string, []string) { return r.spec.expand(m, v.Command), r.environment(v, m) }
+		if v.ReadyCommand != nil {
+			s.ReadyCommand = func(m *program.Machine) []string { return r.spec.expand(m, v.ReadyCommand) }
+		}
+		for _, name := range v.DependsOn {
+			s.After = append(s.After, r.services[name])
+		}
+		if archive := r.archives[v.Name]; archive != nil {
+			s.Files = map[string][]byte{archiveName: archive}
+		} else if r.a.archives && v.isJava() {
+			s.Names, s.Volumes = s.Names[:1], append(slices.Clone(s.Volumes), archiveVolume)
+		}
+		if err := r.world.Add(s); err != nil {
+			return err
+		}
+		r.services[v.Name], r.machines = s, append(r.machines, s.Machines()...)
+	}
+	return nil
+}
+
+func (r *run) now() time.Duration { return r.world.Now() }
+
+func (r *run) over() bool { return r.out.err != nil || r.out.failure != nil || r.stage.Err() != nil }
+
+// tick is the time between two checks of a condition.
+const tick = 100 * time.Millisecond
+
+// await runs until a condition holds. It returns false after the limit, and if the run is over.
+func (r *run) await(limit time.Duration, done func() bool) bool {
+	for end := r.now() + limit; !r.over(); {
+		if done() {
+			return true
+		} else if r.now() >= end {
+			break
+		}
+		err := cmp.Or(r.ctx.Err(), r.world.Run(min(r.now()+tick, end)))
+		if violation := new(*sim.Violation); !errors.As(err, violation) { // Finish reports that
+			r.out.err = err
+		}
+	}
+	return false
+}
+
+func (r *run) sleep(d time.Duration) { r.await(d, func() bool { return false }) }
+
+func (r *run) fail(f failure) {
+	if !r.over() {
+		f.at = r.now()
+		r.out.failure = &f
+	}
+}
+
+// keepTimeline prepares the page of a failure.
+func (r *run) keepTimeline(rec *recording.Recording) {
+	f := r.out.failure
+	headline, _, _ := strings.Cut(f.text, "\n")
+	p := &promise.Page{Key: f.key, Sentence: f.text, Headline: headline, At: clock.Instant(f.at), Faults: r.out.faults, Sent: r.everySent(),
+		Witness: r.witness, Services: map[string]string{}, Found: f.check}
+	for _, m := range r.machines {
+		p.Services[m.Name()] = m.Service.Name
+	}
+	logs := map[string]*promise.Log{}
+	for _, f := range r.flows {
+		logs[f.log.Name] = &f.log
+	}
+	for _, name := range slices.Sorted(maps.Keys(logs)) {
+		p.Logs = append(p.Logs, logs[name])
+	}
+	rec.Checked = rec.Result
+	promise.AddNames(rec, r.stage)
+	r.out.timeline = func(title, replay string) ([]byte, error) {
+		var page bytes.Buffer
+		p.Title, p.Replay = title, replay
+		err := p.Write(&page, rec)
+		return page.Bytes(), err
+	}
+}

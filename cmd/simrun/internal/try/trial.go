@@ -1,0 +1,259 @@
+package try
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"trial/sim/program"
+)
+
+// Options say how a spec is tried.
+type Options struct {
+	FirstSeed  uint64
+	Jobs       int
+	RealTime   bool
+	Verify     bool
+	ShrinkRuns int
+	Patience   time.Duration
+	Date       time.Time // the wall clock at the start; zero for the default
+	// Artifacts is the folder for the files of a failure; "" for none. Outputs are other files that the caller writes. Programs see
+	// neither, so that they do not change a replay.
+	Artifacts string
+	Outputs   []string
+	// Recorded is the file with the Record of the run that this one replays, or "".
+	Recorded string
+	// Replay returns the command line for a seed with its faults, and with a Record unless that is "".
+	Replay func(seed uint64, faults, recorded string) string
+	// Progress gets the number of rounds that are done, and what happens now. Several goroutines call it, one at a time.
+	Progress func(rounds int, note string)
+}
+
+// The default numbers of rounds. A seed has at most seedRounds, so that the default uses two processors.
+const (
+	defaultRounds, realTimeRounds, seedRounds = 20, 4, 10
+	// leastRoundRecords is the number of lines of a finite load that a round should have.
+	leastRoundRecords = 50
+)
+
+// defaultDate is fixed, because a run depends on it.
+var defaultDate = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// trial has what all runs share.
+type trial struct {
+	spec     *Spec
+	o        Options
+	epoch    time.Time
+	hidden   []string
+	archives map[string][]byte // by service
+	perSeed  int               // rounds
+	notes    []string
+
+	mu     sync.Mutex
+	rounds int // that are done
+}
+
+// Prepare decides whether a trial runs in real time, and returns the number of its rounds.
+func Prepare(s *Spec, o *Options) (rounds int, why error) {
+	if !o.RealTime {
+		why = program.VirtualTime()
+		o.RealTime = why != nil
+	}
+	switch {
+	case s.schedule != nil:
+		s.Rounds = len(s.schedule)
+	case len(s.kinds) == 0:
+		s.Rounds = 0
+	case o.RealTime:
+		s.Rounds = cmp.Or(s.Rounds, realTimeRounds)
+	default:
+		s.Rounds = cmp.Or(s.Rounds, defaultRounds)
+	}
+	return s.Rounds, why
+}
+
+// Run tries a spec that was completed and prepared. An error means that the files of a failure cannot be written, or that ctx has ended.
+func Run(ctx context.Context, s *Spec, o Options) (*Report, error) {
+	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, defaultDate), perSeed: seedRounds}
+	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts) {
+		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
+			dir, _ = filepath.EvalSymlinks(dir)
+			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
+		}
+	}
+	for _, l := range s.Loads {
+		t.perSeed = min(t.perSeed, max(l.size()/leastRoundRecords, 1))
+	}
+	if o.RealTime {
+		t.o.Jobs = 1 // the programs of two runs would need the same ports
+	}
+	rep := t.newReport()
+	last := t.search(ctx, rep)
+	if last.failure != nil && last.rounds == 0 && o.Date.IsZero() && t.postpone(last.files) {
+		rep.Runs, t.archives = rep.Runs[:0], nil
+		last = t.search(ctx, rep)
+	}
+	if last.failure != nil && last.schedule != nil && ctx.Err() == nil {
+		rep.Before = last.schedule[:last.rounds].count()
+		last = t.shrink(ctx, rep, last)
+	}
+	if ctx.Err() != nil {
+		return rep, ctx.Err()
+	}
+	return rep, t.conclude(rep, last)
+}
+
+func (o *outcome) failed() bool { return o.failure != nil || o.err != nil }
+
+func (t *trial) progress(more int, note string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.rounds += more; t.o.Progress != nil {
+		t.o.Progress(t.rounds, note)
+	}
+}
+
+// prepare runs the services without faults, which tells soon whether they work at all. Beside it, another run makes the class
+// archives. Each run begins without faults, so a single one needs no such run before it.
+func (t *trial) prepare(ctx context.Context, single bool) (calm outcome) {
+	t.progress(0, "the first run has no faults")
+	var attempts []attempt
+	if !single {
+		attempts = append(attempts, attempt{seed: t.o.FirstSeed, page: true})
+	}
+	if !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*Service).isJava) {
+		attempts = append(attempts, attempt{seed: 1, archives: true})
+	}
+	for _, o := range t.inOrder(ctx, len(attempts), func(ctx context.Context, i int) outcome {
+		if attempts[i].archives {
+			return t.execute(ctx, attempts[i])
+		}
+		return t.verified(ctx, attempts[i])
+	}, func(o *outcome) bool { return o.failed() && !o.attempt.archives }) {
+		if o.attempt.archives {
+			t.archives = o.archives
+		} else {
+			calm = o
+		}
+	}
+	return calm
+}
+
+// postpone moves the date to a day on which the certificates that programs have read are valid. It reports whether it has changed.
+func (t *trial) postpone(files []string) bool {
+	date, name := t.epoch, ""
+	for _, file := range files {
+		if !slices.Contains([]string{".pem", ".crt", ".cert", ".cer"}, filepath.Ext(file)) {
+			continue
+		}
+		text, _ := os.ReadFile(file)
+		if block, _ := pem.Decode(text); block != nil {
+			if c, err := x509.ParseCertificate(block.Bytes); err == nil && c.NotBefore.After(date) {
+				date, name = c.NotBefore.Truncate(time.Hour).Add(time.Hour), file
+			}
+		}
+	}
+	if name != "" {
+		t.epoch, t.notes = date, append(t.notes, fmt.Sprintf("the clock starts at %s, because the certificate %s is not valid before", date.Format(time.DateTime), name))
+	}
+	return name != ""
+}
+
+// search runs seeds until one fails, and returns the last run.
+func (t *trial) search(ctx context.Context, rep *Report) outcome {
+	s := t.spec
+	last := t.prepare(ctx, s.schedule != nil || t.o.RealTime && s.Rounds > 0)
+	if s.Rounds == 0 || last.failed() {
+		rep.Runs = append(rep.Runs, last.summary())
+		return last
+	}
+	seeds := (s.Rounds + t.perSeed - 1) / t.perSeed
+	if s.schedule != nil {
+		seeds = 1
+	}
+	t.progress(0, "")
+	for _, last = range t.inOrder(ctx, seeds, func(ctx context.Context, i int) outcome {
+		a := attempt{seed: t.o.FirstSeed + uint64(i), schedule: s.schedule, page: s.schedule != nil || t.o.RealTime, onRound: func() { t.progress(1, "") }}
+		if a.schedule == nil {
+			a.schedule = s.draw(a.seed, min(t.perSeed, s.Rounds-i*t.perSeed), t.o.RealTime)
+		}
+		o := t.verified(ctx, a)
+		if !o.failed() && i < seeds-1 { // only the last run needs them
+			o.output, o.files = nil, nil
+		}
+		return o
+	}, (*outcome).failed) {
+		rep.Runs = append(rep.Runs, last.summary())
+	}
+	return last
+}
+
+// again repeats a failed run for its timeline, unless it has one.
+func (t *trial) again(ctx context.Context, o outcome) outcome {
+	if o.failure == nil || o.page {
+		return o
+	}
+	a := o.attempt
+	a.page, a.onRound, a.schedule = true, nil, a.schedule[:o.rounds]
+	second := t.execute(ctx, a)
+	if second.failure == nil || second.failure.key != o.failure.key {
+		o.notes = append(o.notes, "the failure has not repeated in a second run; --verify names the first difference")
+		return o
+	}
+	return second
+}
+
+// inOrder calls work for 0 to n-1 on several processors. It returns the outcomes up to the first one for which last is true,
+// whichever has ended first.
+func (t *trial) inOrder(ctx context.Context, n int, work func(context.Context, int) outcome, last func(*outcome) bool) (outcomes []outcome) {
+	ctx, cancel := context.WithCancel(ctx)
+	var all sync.WaitGroup
+	defer all.Wait() // no program outlives this call
+	defer cancel()
+	results, slots := make([]chan outcome, n), make(chan struct{}, max(t.o.Jobs, 1))
+	for i := range results {
+		results[i] = make(chan outcome, 1)
+	}
+	needless, enough := context.WithCancel(ctx) // later runs cannot matter
+	defer enough()
+	all.Go(func() {
+		for i := range n {
+			select {
+			case slots <- struct{}{}:
+			case <-needless.Done():
+			}
+			if needless.Err() != nil {
+				return
+			}
+			all.Go(func() {
+				o := work(ctx, i)
+				if last(&o) {
+					enough()
+				}
+				results[i] <- o
+				<-slots
+			})
+		}
+	})
+	for _, result := range results {
+		select {
+		case o := <-result:
+			if ctx.Err() != nil {
+				return outcomes
+			}
+			if outcomes = append(outcomes, o); last(&o) {
+				return outcomes
+			}
+		case <-ctx.Done():
+			return outcomes
+		}
+	}
+	return outcomes
+}

@@ -1,0 +1,105 @@
+package try
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"trial/faults"
+	"trial/sim/cluster/scenario"
+	"trial/sim/promise"
+)
+
+func TestCommandsAreSplitAsAShellDoes(t *testing.T) {
+	for line, want := range map[string][]string{
+		`java -jar billing.jar`:            {"java", "-jar", "billing.jar"},
+		`psql -c 'select * from t' ""`:     {"psql", "-c", "select * from t", ""},
+		`kcat -b {{ brokers }} -f "%k\n"`:  {"kcat", "-b", "{{brokers}}", "-f", `%k\n`},
+		`initdb && exec postgres`:          {"sh", "-c", "initdb && exec postgres"},
+		`MODE=fast app`:                    {"sh", "-c", "MODE=fast app"},
+		`app "$KAFKA_BOOTSTRAP_SERVERS" x`: {"sh", "-c", `app "$KAFKA_BOOTSTRAP_SERVERS" x`},
+	} {
+		if got, err := SplitCommand(line); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: %q, %v", line, got, err)
+		}
+	}
+	if _, err := SplitCommand(`app 'open`); err == nil {
+		t.Error("an open quote is accepted")
+	}
+}
+
+func TestLinesOfALoadAreValuesOrWholeRecords(t *testing.T) {
+	for line, want := range map[string]template{
+		`{"id": 7, "value": 3}`:                              {"rec-5", `{"id": 7, "value": 3}`, map[string]string{}},
+		`{"key":"k{{n}}","value":{"n":{{n}}}}`:               {"k5", `{"n":5}`, map[string]string{}},
+		`{"key":null,"value":"text","headers":{"a":"b"}}`:    {"", "text", map[string]string{"a": "b"}},
+		`{"topic":"t","offset":1,"value_base64":"AAEC"}`:     {"rec-5", "\x00\x01\x02", map[string]string{}},
+		`{"key":12,"value":"{{id}} at {{time}}","offset":3}`: {"12", "rec-5 at 2026-01-01T00:00:00.000Z", map[string]string{}},
+	} {
+		x, err := parseLine(line, template{key: defaultKey})
+		got := (&Load{templates: []template{x}}).record(0, 5, defaultDate)
+		if diff := cmp.Diff(want, got, cmp.AllowUnexported(template{})); diff != "" || err != nil {
+			t.Errorf("%s: %v\n%s", line, err, diff)
+		}
+	}
+}
+
+func TestEffectsAreMatchedByWholeIDs(t *testing.T) {
+	f := &flow{Promise: &Promise{}, by: Selector{id: promise.Key}, known: map[string]bool{"rec-1": true, "rec-12": true, "7": true}}
+	for effect, want := range map[[2]string]string{
+		{"rec-1", "after rec-12"}:         "rec-1",
+		{"invoice-rec-12", ""}:            "rec-12",
+		{"", `["rec-12","rec-1"]`}:        "rec-12 rec-1",
+		{"", "charged rec-123, amount 7"}: "charged rec-123, amount 7",
+		{"", "7"}:                         "7",
+	} {
+		if got := strings.Join(f.ids(promise.Text(0, effect[0], effect[1], nil)), " "); got != want {
+			t.Errorf("%q: %q, want %q", effect, got, want)
+		}
+	}
+}
+
+func withDatabase(kinds string) *Spec {
+	s := &Spec{Brokers: 3, Faults: kinds, Topics: []Topic{{Name: "orders", Partitions: 4}},
+		Services: []*Service{{Name: "db", single: true, Replicas: 1}, {Name: "app", Replicas: 2}}}
+	if err := s.completeFaults(); err != nil {
+		panic(err)
+	}
+	return s
+}
+
+func TestGeneratedFaultsAreParsedAsTheyArePrinted(t *testing.T) {
+	for seed := range uint64(50) {
+		schedule := withDatabase("all").draw(seed, seedRounds, false)
+		if parsed := withDatabase(schedule.String()).schedule; parsed.String() != schedule.String() || parsed.count() < seedRounds {
+			t.Errorf("%v\nis parsed as\n%v", schedule, parsed)
+		}
+		if short := withDatabase("all").draw(seed, 3, false); !strings.HasPrefix(schedule.String(), short.String()) {
+			t.Errorf("%v\ndoes not begin with\n%v", schedule, short)
+		}
+	}
+}
+
+func TestAKindHasOnlyItsFaults(t *testing.T) {
+	for kind, allowed := range map[string][]faults.Action{
+		scenario.Deployments: {faults.Stop},
+		scenario.Crashes:     {faults.Kill, faults.Power, faults.Pause},
+		scenario.Network:     {faults.Cut, faults.Clog, faults.Slow, faults.Reset},
+		scenario.Brokers:     {faults.Kill, faults.Stop, faults.Pause},
+	} {
+		for _, round := range withDatabase(kind).draw(1, 40, false) {
+			for _, f := range round {
+				onService := f.Left[0].Node == "db" || strings.HasPrefix(f.Left[0].Node, "app")
+				if !slices.Contains(allowed, f.Action) || kind != scenario.Network && onService == (kind == scenario.Brokers) || time.Duration(f.At) > 2*roundLoad {
+					t.Errorf("%s: %v", kind, f)
+				}
+			}
+			if len(round) == 0 || kind == scenario.Brokers && len(round) > 1 {
+				t.Errorf("%s: a round has %d faults", kind, len(round))
+			}
+		}
+	}
+}

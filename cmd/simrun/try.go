@@ -1,0 +1,221 @@
+//go:debug cryptocustomrand=1
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/cmd/simrun/internal/parallel"
+	"trial/cmd/simrun/internal/try"
+	"trial/sim/cluster/plan"
+)
+
+// The directive above lets the seed choose the random bytes of TLS to simulated brokers (internal/tlsend).
+
+// exitStuck is the exit code of a trial that has no verdict about the service.
+const exitStuck = 3
+
+// defaultTrial is the file that simrun try reads without a command.
+const defaultTrial = "trial.yaml"
+
+type tryCommand struct {
+	oneLine
+	try.Options
+	file, faults, seed, date, junit string
+	rounds                          int
+	json                            bool
+}
+
+func newTry() *cobra.Command {
+	t := &tryCommand{}
+	cmd := &cobra.Command{
+		Use:   "try [flags] {-- COMMAND... | FILE}",
+		Short: "Test a program in any language under faults",
+		Long: `try starts replicas of a program beside a simulated cluster, sends records, and
+kills and pauses brokers and replicas. It says which record was lost or repeated,
+and why. On Linux with amd64 the program runs in virtual time: a seed repeats the
+run bit for bit, and a failure shrinks to a few faults. Elsewhere it runs in real
+time.
+
+The program finds the brokers in KAFKA_BOOTSTRAP_SERVERS and
+SPRING_KAFKA_BOOTSTRAP_SERVERS, in place of {{brokers}} in its command, and at
+localhost:9092. It has your environment and reads your files, but what it writes
+belongs to its simulated machine.
+
+A file in the style of Compose describes several services, their load and their
+promises (docs/guide/programs.md). Without arguments, try reads trial.yaml.
+
+The exit code is 0 for a pass, 1 for a failure, 2 for wrong input, and 3 if the
+simulation cannot continue.`,
+		Example: `  simrun try --in orders --out invoices -- java -jar billing.jar
+  simrun try --in orders --out invoices --promise once -- python billing.py
+  simrun try trial.yaml --rounds 50 --junit results.xml`,
+		RunE: t.run,
+	}
+	f := cmd.Flags()
+	f.SortFlags = false
+	t.oneLine.flags(f)
+	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
+	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
+	f.IntVar(&t.rounds, "rounds", 0, "number of rounds of faults, ten for each seed (default 20, in real time 4)")
+	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
+	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", 20, "most runs for shrinking a failure")
+	f.BoolVar(&t.Verify, "verify", false, "run each seed twice, and name the first difference")
+	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
+	f.DurationVar(&t.Patience, "patience", 10*time.Second, "how long a thread may compute without a system call")
+	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
+	f.StringVar(&t.Artifacts, "artifacts", "simrun-try", "the `folder` for the timeline and the output of a failure; \"\" for none")
+	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
+	f.BoolVar(&t.json, "json", false, "print the result as JSON")
+	f.StringVar(&t.junit, "junit", "", "also write the result as JUnit XML to this `FILE`")
+	return cmd
+}
+
+func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
+	spec, err := t.spec(cmd, args)
+	if err == nil {
+		err = t.options(cmd, args)
+	}
+	if err != nil {
+		return err
+	}
+	rounds, why := try.Prepare(spec, &t.Options)
+	if t.Verify && t.RealTime {
+		return usagef("--verify needs virtual time: a run in real time does not repeat")
+	}
+	out, begun := cmd.OutOrStdout(), time.Now()
+	if t.json {
+		out = cmd.ErrOrStderr()
+	}
+	fmt.Fprintf(out, "%s, in %s\n", spec.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
+	if why != nil {
+		fmt.Fprintf(out, "%v\n", why)
+	}
+	if t.RealTime {
+		fmt.Fprintln(out, "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.")
+	}
+	ctx, stop := interruptible(cmd)
+	defer stop()
+	bar := startProgress(cmd.ErrOrStderr(), rounds, "rounds")
+	t.Progress = bar.set
+	report, err := try.Run(ctx, spec, t.Options)
+	if bar.end(); errors.Is(err, context.Canceled) {
+		return errInterrupted
+	} else if err != nil {
+		return err
+	}
+	return t.print(cmd, report, time.Since(begun))
+}
+
+func (t *tryCommand) print(cmd *cobra.Command, report *try.Report, took time.Duration) (err error) {
+	if t.json {
+		out := json.NewEncoder(cmd.OutOrStdout())
+		out.SetEscapeHTML(false)
+		err = out.Encode(report)
+	} else {
+		_, err = fmt.Fprint(cmd.OutOrStdout(), report.Text())
+	}
+	if t.junit != "" {
+		var b strings.Builder
+		err = errors.Join(err, report.WriteJUnit(&b, took), os.WriteFile(t.junit, []byte(b.String()), 0o666))
+	}
+	return cmp.Or(err, map[try.Verdict]error{try.Fail: errVerdict, try.Broken: errVerdict, try.Stuck: errExit(exitStuck)}[report.Verdict])
+}
+
+// spec returns the trial of the flags and the command, or of a file.
+func (t *tryCommand) spec(cmd *cobra.Command, args []string) (spec *try.Spec, err error) {
+	dash := cmd.ArgsLenAtDash()
+	switch given := t.oneLine.given(cmd.Flags()); {
+	case dash > 0 || dash < 0 && (len(args) > 1 || len(args) == 1 && (given != "" || t.file != "")):
+		return nil, usagef("write -- before the command, as in: simrun try --in orders --out invoices -- %s", shellLine(args))
+	case dash == 0 && len(args) > 0 && t.file != "":
+		return nil, usagef("give either a file or a command")
+	case dash == 0 && len(args) > 0:
+		spec, err = t.oneLine.spec(args)
+	case given != "":
+		return nil, usagef("--%s needs a command after --, as in: simrun try --in orders --out invoices -- java -jar billing.jar", given)
+	default:
+		file := cmp.Or(t.file, strings.Join(args, ""), defaultTrial)
+		if _, err := os.Stat(file); err != nil && file == defaultTrial {
+			return nil, usagef("there is no %s; give a file, or a command as in: simrun try --in orders --out invoices -- java -jar billing.jar", file)
+		}
+		spec, err = try.ReadFile(file)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if cmd.Flags().Changed("rounds") && (t.rounds < 1 || t.rounds > try.MostRounds) {
+		return nil, usagef("--rounds must be from 1 to %d; --faults none runs without any", try.MostRounds)
+	}
+	if spec.Rounds = cmp.Or(t.rounds, spec.Rounds); t.faults != "" {
+		spec.Faults, spec.FaultsPlace = t.faults, "--faults"
+	}
+	return spec, spec.Complete()
+}
+
+func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
+	if t.FirstSeed, err = plan.ParseSeed(t.seed); err != nil {
+		return usagef("--seed: %v", err)
+	}
+	if t.date != "" {
+		if t.Date, err = time.Parse(time.DateOnly, t.date); err != nil || t.Date.Year() < 1971 || t.Date.Year() > 2099 {
+			return usagef("--date %q is no day from 1971 to 2099; write one such as 2027-03-01", t.date)
+		}
+	}
+	if t.Jobs < 1 || t.ShrinkRuns < 0 || t.Patience <= 0 {
+		return usagef("--jobs and --patience must be above 0, and --shrink-runs at least 0")
+	}
+	if t.junit != "" { // a wrong path must not cost the result of a long trial
+		if err := os.WriteFile(t.junit, nil, 0o666); err != nil {
+			return usagef("--junit: %v", err)
+		}
+	}
+	t.Jobs, t.Outputs = parallel.Workers(t.Jobs), []string{t.junit}
+	t.Replay = func(seed uint64, faults, recorded string) string {
+		return tryReplayLine(cmd, args, seed, faults, recorded)
+	}
+	return nil
+}
+
+// notReplayed are the flags that a replay line replaces or does not need.
+var notReplayed = []string{"faults", "rounds", "seed", "jobs", "shrink-runs", "verify", "recorded", "json", "junit"}
+
+func tryReplayLine(cmd *cobra.Command, args []string, seed uint64, faults, recorded string) string {
+	var words []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		switch list, isList := f.Value.(pflag.SliceValue); {
+		case !f.Changed || slices.Contains(notReplayed, f.Name):
+		case isList:
+			for _, value := range list.GetSlice() {
+				words = append(words, "--"+f.Name, value)
+			}
+		case f.NoOptDefVal != "" && f.Value.String() == f.NoOptDefVal:
+			words = append(words, "--"+f.Name)
+		case f.NoOptDefVal != "":
+			words = append(words, "--"+f.Name+"="+f.Value.String())
+		default:
+			words = append(words, "--"+f.Name, f.Value.String())
+		}
+	})
+	if words = append(words, "--seed", strconv.FormatUint(seed, 10), "--faults", faults); recorded != "" {
+		words = append(words, "--recorded", recorded)
+	}
+	if cmd.ArgsLenAtDash() >= 0 {
+		words = append(words, "--")
+	}
+	return command("simrun try") + " " + shellLine(append(words, args...))
+}

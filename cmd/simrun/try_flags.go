@@ -1,0 +1,143 @@
+package main
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"trial/cmd/simrun/internal/try"
+	"trial/sim/promise"
+)
+
+// oneLine has the flags that describe a trial of one service without a file.
+type oneLine struct {
+	in, promises, env, volumes, topics []string
+	out, calls, lines, deadLetter      string
+	by, as                             string
+	load                               try.Load
+	replicas, partitions               int
+	within                             time.Duration
+	registry                           bool
+
+	names []string // of these flags
+}
+
+func (o *oneLine) flags(f *pflag.FlagSet) {
+	f.StringSliceVar(&o.in, "in", nil, "the `topic` that the service reads; Trial sends records to it")
+	f.StringVar(&o.out, "out", "", "the `topic` that the service writes")
+	f.StringVar(&o.calls, "calls", "", "in place of --out: the effects are HTTP calls to $ENDPOINT_URL whose `path` begins with this")
+	f.StringVar(&o.lines, "lines", "", "in place of --out: the effects are the lines of output that match this `regexp`")
+	f.StringSliceVar(&o.promises, "promise", nil, "`names`: at-least-once (the default), once, at-most-once, in-order-by-key, no-crash-loop, no-endless-rebalancing")
+	f.DurationVar(&o.within, "within", 0, "also promise that each record has its effect within this `time` after the faults")
+	f.StringVar(&o.by, "by", "", "the `id` of a record: key (the default), value, 'header NAME' or 'field PATH'")
+	f.StringVar(&o.as, "as", "", "where an effect has the `id`, in the same words (default: anywhere)")
+	f.StringVar(&o.deadLetter, "dead-letter", "", "a `topic` in which a record may end instead")
+	f.StringVar(&o.load.Key, "key", "", "`template` of the keys, with {{id}}, {{n}}, {{uuid}}, {{random}}, {{time}} or {{ms}}")
+	f.StringVar(&o.load.Value, "value", "", "`template` of the values (default: JSON with id, key, n and amount)")
+	f.StringVar(&o.load.File, "load", "", "a JSON Lines `FILE` with the records")
+	f.Float64Var(&o.load.Rate, "rate", 10, "records in a second")
+	f.IntVar(&o.replicas, "replicas", 2, "number of replicas of the service")
+	f.IntVar(&o.partitions, "partitions", 4, "number of partitions of the topics")
+	f.StringSliceVar(&o.topics, "topic", nil, "a further `topic` that must exist")
+	f.StringArrayVarP(&o.env, "env", "e", nil, "`NAME=VALUE` for the service; the value may have placeholders such as {{brokers}}")
+	f.StringArrayVar(&o.volumes, "volume", nil, "a `directory` whose files survive a restart")
+	f.BoolVar(&o.registry, "schema-registry", false, "run a schema registry, at $SCHEMA_REGISTRY_URL and localhost:8081")
+	f.VisitAll(func(f *pflag.Flag) { o.names = append(o.names, f.Name) })
+}
+
+// given returns the name of one of these flags that was given, or "".
+func (o *oneLine) given(f *pflag.FlagSet) string {
+	for _, name := range o.names {
+		if f.Changed(name) {
+			return name
+		}
+	}
+	return ""
+}
+
+func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
+	switch {
+	case len(o.in) == 0 || o.out+o.calls+o.lines == "":
+		return nil, usagef("try needs the topic that the service reads and the one that it writes, as in: simrun try --in orders --out invoices -- %s", shellLine(args))
+	case o.replicas < 1 || o.partitions < 1 || o.partitions > 1000 || o.load.Rate <= 0:
+		return nil, usagef("--replicas and --rate must be above 0, and --partitions from 1 to 1000")
+	}
+	service := &try.Service{Place: "the command", Name: "app", Command: args, Replicas: o.replicas, Volumes: o.volumes}
+	if len(args) == 1 && strings.Contains(args[0], " ") && !exists(args[0]) {
+		if service.Command, err = try.SplitCommand(args[0]); err != nil {
+			return nil, usagef("%v", err)
+		}
+	}
+	for _, v := range o.env {
+		if !strings.Contains(v, "=") {
+			v += "=" + os.Getenv(v)
+		}
+		service.Env = append(service.Env, v)
+	}
+	s = &try.Spec{Services: []*try.Service{service}, Registry: o.registry}
+	for _, name := range slices.Concat(o.in, o.topics, []string{o.out, o.deadLetter}) {
+		if name != "" && !slices.ContainsFunc(s.Topics, func(t try.Topic) bool { return t.Name == name }) {
+			s.Topics = append(s.Topics, try.Topic{Place: "a topic", Name: name, Partitions: o.partitions})
+		}
+	}
+	for _, topic := range o.in {
+		load := o.load
+		load.Place, load.Topic = "the load", topic
+		s.Loads = append(s.Loads, &load)
+	}
+	if s.Dir, err = os.Getwd(); err == nil {
+		s.Promises, err = o.parsePromises()
+	}
+	return s, err
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
+func (o *oneLine) parsePromises() (all []*try.Promise, err error) {
+	like := try.Promise{Place: "--promise", Topic: o.out, DeadLetter: o.deadLetter, Within: o.within}
+	if o.calls != "" {
+		like.Calls = &o.calls
+	}
+	if o.lines != "" {
+		if like.Lines, err = regexp.Compile(o.lines); err != nil {
+			return nil, usagef("--lines: %v", err)
+		}
+	}
+	for flag, to := range map[*string]*try.Selector{&o.by: &like.By, &o.as: &like.As} {
+		if *flag != "" {
+			if *to, err = try.ParseSelector(*flag); err != nil {
+				return nil, usagef("--by and --as: %v", err)
+			}
+		}
+	}
+	var kinds []promise.Kind
+	for _, name := range o.promises {
+		kind, err := try.ParseKind(name)
+		if err != nil {
+			return nil, usagef("--promise: %v", err)
+		}
+		kinds = append(kinds, kind)
+	}
+	if !slices.ContainsFunc(kinds, try.HasEffects) {
+		kinds = slices.Insert(kinds, 0, promise.AtLeastOnce)
+	}
+	if o.within != 0 && !slices.Contains(kinds, promise.Within) {
+		kinds = append(kinds, promise.Within)
+	}
+	for _, kind := range kinds {
+		for i, from := range o.in {
+			if p := like; i == 0 || try.HasEffects(kind) {
+				p.Kind, p.From = kind, from
+				all = append(all, &p)
+			}
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// The test binary is also the service that the tests of simrun try run: with the argument serviceFlag, and words that select what
+// it does.
+const serviceFlag = "-service"
+
+func init() {
+	if len(os.Args) > 1 && os.Args[1] == serviceFlag {
+		testService(os.Args[2:]).run()
+		os.Exit(0)
+	}
+}
+
+type testService []string
+
+func (s testService) is(word string) bool { return slices.Contains(s, word) }
+
+func fatal[T any](v T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return v
+}
+
+func (s testService) client() *kgo.Client {
+	brokers := os.Getenv("KAFKA_BOOTSTRAP_SERVERS")
+	if s.is("localhost") {
+		brokers = "localhost:9092"
+	}
+	opts := []kgo.Opt{kgo.SeedBrokers(strings.Split(brokers, ",")...)}
+	if !s.is("api") {
+		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", "retries"), kgo.DisableAutoCommit(),
+			kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
+	}
+	if s.is("tls") {
+		pool := x509.NewCertPool()
+		pool.AppendCertsFromPEM(fatal(os.ReadFile(os.Getenv("CA"))))
+		opts = append(opts, kgo.DialTLSConfig(&tls.Config{RootCAs: pool}))
+	}
+	if s.is("one-id") {
+		opts = append(opts, kgo.InstanceID("the-same"))
+	}
+	return fatal(kgo.NewClient(opts...))
+}
+
+func (s testService) run() {
+	switch {
+	case s.is("fails"):
+		log.Fatal("\x1b[31mno database")
+	case s.is("idle"):
+		select {}
+	case s.is("count"):
+		for n := 1; n != 0; n++ {
+		}
+	case s.is("rows"):
+		text, _ := os.ReadFile("data/rows")
+		fmt.Print(string(text))
+		return
+	case s.is("registry"):
+		if resp := fatal(http.Get(os.Getenv("SCHEMA_REGISTRY_URL") + "/subjects/orders-value/versions/1")); resp.StatusCode != http.StatusOK {
+			log.Fatal(resp.Status)
+		}
+	}
+	cl := s.client()
+	defer cl.Close()
+	if s.is("api") {
+		s.serve(cl)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	for ctx.Err() == nil {
+		fetches := cl.PollRecords(ctx, 20)
+		if s.is("one-id") && fetches.Err() != nil {
+			log.Fatal(fetches.Err())
+		}
+		orders := fetches.Records()
+		if s.is("commit-first") {
+			_ = cl.CommitRecords(context.Background(), orders...)
+		}
+		if s.is("reversed") {
+			slices.Reverse(orders)
+		}
+		for _, order := range orders {
+			s.process(cl, order)
+		}
+		if !s.is("commit-first") {
+			_ = cl.CommitRecords(context.Background(), orders...)
+		}
+	}
+}
+
+func (s testService) process(cl *kgo.Client, order *kgo.Record) {
+	out := &kgo.Record{Topic: "invoices", Key: order.Key, Value: order.Value, Headers: order.Headers}
+	poison := strings.HasSuffix(string(order.Key), "7")
+	switch {
+	case s.is("slow"):
+		time.Sleep(time.Second)
+	case s.is("poison") && string(order.Key) == "rec-77":
+		log.Fatal("cannot parse the order")
+	case s.is("dead-letter") && poison:
+		out.Topic = "dead"
+	case s.is("retry") && poison && order.Topic == "orders":
+		out.Topic = "retries"
+	case s.is("retry") && poison:
+		return
+	case s.is("rekey"):
+		out.Key, out.Value = []byte("x"), []byte(`{"invoice":{"of":"`+string(order.Key)+`"}}`)
+	case s.is("print"):
+		fmt.Printf("got %s\ncharged %[1]s\n", order.Key)
+		return
+	case s.is("call"):
+		q := fatal(http.NewRequest(http.MethodPost, os.Getenv("ENDPOINT_URL")+"/charge/"+string(order.Key), nil))
+		if s.is("keyed") {
+			q.Header.Set("Idempotency-Key", string(order.Key))
+		}
+		_ = fatal(http.DefaultClient.Do(q)).Body.Close()
+		return
+	case s.is("file"):
+		f := fatal(os.OpenFile("data/rows", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666))
+		defer f.Close()
+		if fatal(fmt.Fprintf(f, "%s\n", order.Key)); s.is("sync") {
+			_ = f.Sync()
+		}
+		return
+	}
+	fatal(0, cl.ProduceSync(context.Background(), out).FirstErr())
+}
+
+func (s testService) serve(cl *kgo.Client) {
+	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
+		if s.is("early") {
+			cl.Produce(context.Background(), r, nil)
+		} else if cl.ProduceSync(context.Background(), r).FirstErr() != nil {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})))
+}
