@@ -1,0 +1,112 @@
+package programs
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"trial/internal/tier"
+)
+
+// shell runs a command in a folder, and returns its standard output.
+func shell(t *testing.T, dir, command string) (string, error) {
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Logf("%s: %v\n%s", command, err, &stderr)
+	}
+	return string(out), err
+}
+
+// withSimrun puts simrun and Debian's PostgreSQL into PATH.
+func withSimrun(t *testing.T) {
+	tier.Need(t, tier.Full, "it needs other languages")
+	dir := t.TempDir()
+	if _, err := shell(t, "../..", "go build -o "+dir+" ./cmd/simrun"); err != nil {
+		t.Fatal(err)
+	}
+	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
+	t.Setenv("PATH", strings.Join(append(append([]string{dir}, postgres...), os.Getenv("PATH")), ":"))
+}
+
+// build returns a copy of a folder in which a command has run.
+func build(t *testing.T, folder, command string) string {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := shell(t, dir, command); err != nil {
+		t.Fatal(out)
+	}
+	return dir
+}
+
+type result struct {
+	Verdict, Failure string
+	Faults           []string
+}
+
+func try(t *testing.T, dir, arguments string) (r result) {
+	out, _ := shell(t, dir, "exec simrun try --json "+arguments)
+	if err := json.Unmarshal([]byte(out), &r); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	t.Logf("%s: %s", arguments, out)
+	return r
+}
+
+const (
+	maven  = "mvn -q -B package"
+	pip    = "python3 -m venv venv && venv/bin/pip install -q "
+	copies = "--in orders --out invoices "
+)
+
+// SIM_RUNS sets the number of rounds that the corrected services must pass.
+func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
+	withSimrun(t)
+	const totals, payments = "--in orders --out totals --promise once --volume state -- java -cp 'target/*' ", "--in orders --calls /charge --promise once -- node "
+	for _, x := range []struct{ folder, build, faulty, fixed, want string }{
+		{"python", pip + "-r requirements.txt", copies + "-- venv/bin/python billing.py", copies + "-- venv/bin/python billing_fixed.py", "not in invoices"},
+		{"java", maven, copies + "-- java -cp 'target/*' Billing", copies + "-- java -cp 'target/*' BillingFixed", "not in invoices"},
+		{"node", "npm install --no-audit --no-fund", payments + "payments.mjs", payments + "payments-fixed.mjs", "no effect"},
+		{"streams", maven, totals + "Totals", totals + "TotalsFixed", "in totals more than once"},
+		{"spring", maven, "trial.yaml", "fixed.yaml", "more than one effect"},
+	} {
+		t.Run(x.folder, func(t *testing.T) {
+			dir := build(t, x.folder, x.build)
+			if r := try(t, dir, x.faulty); r.Verdict != "fail" || !strings.Contains(r.Failure, x.want) || len(r.Faults) < 1 || len(r.Faults) > 3 {
+				t.Errorf("the mistake must give %q with up to three faults", x.want)
+			}
+			if r := try(t, dir, "--rounds "+strconv.Itoa(tier.Runs(t, 50, 50, 50))+" "+x.fixed); r.Verdict != "pass" {
+				t.Errorf("the corrected service fails: %s", r.Failure)
+			}
+		})
+	}
+}
+
+func TestProgramsOfOthersRunUnchanged(t *testing.T) {
+	withSimrun(t)
+	const jars = "mvn -q -B dependency:copy-dependencies -DoutputDirectory=target"
+	const kafka = "-- java -cp 'target/*' org.apache.kafka."
+	for _, x := range []struct{ name, build, arguments string }{
+		{"WordCountDemo", jars, "--in streams-plaintext-input --out streams-wordcount-output --key 'w{{n}}' --value 'w{{n}}' " + kafka + "streams.examples.wordcount.WordCountDemo"},
+		{"VerifiableConsumer", jars, "--in orders --lines '.*record_data.*' " + kafka + "tools.VerifiableConsumer --bootstrap-server '{{brokers}}' --topic orders --group-id g --verbose"},
+		{"Connect", jars, "connect.yaml"},
+		{"Quix", pip + "quixstreams", copies + "--promise once -- venv/bin/python quix.py"},
+		{"kcat", "", `--in orders --lines '.+' -- kcat -b '{{brokers}}' -G g -X auto.offset.reset=earliest -q -u -f '%k\n' orders`},
+		{"Rust", "cargo build -q --manifest-path rust/Cargo.toml", copies + "-- rust/target/debug/billing"},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			if r := try(t, build(t, "others", cmp.Or(x.build, "true")), "--rounds 3 "+x.arguments); r.Verdict != "pass" {
+				t.Error(r.Failure)
+			}
+		})
+	}
+}
