@@ -108,6 +108,9 @@ func (p *Panel) AddClient(request, longest clock.Duration) {
 	p.cfg.Timeouts.Request, p.cfg.Timeouts.LongestClient = max(t.Request, request), max(t.LongestClient, longest)
 }
 
+// AddExternalClient says that the run has a client that is not Trial's.
+func (p *Panel) AddExternalClient() { p.invariants.AddExternalClient() }
+
 // AddGroupMember extends the deadlines for a member of a group that is not in the configuration: by the
 // longest time until the group is stable after a change. mixed means that the group has members of both
 // protocols.

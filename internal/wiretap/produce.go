@@ -118,6 +118,9 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 	return func(at time.Duration, resp kmsg.Response) { t.produced(at, batches, resp.(*kmsg.ProduceResponse)) }
 }
 
+// Reused reports whether the producer has sent other records with the same sequence number.
+func (b *Batch) Reused() bool { return b.reused }
+
 // invoke finds the send that a batch repeats, or adds a new one to the history.
 func (t *Tap) invoke(c *conn, b *Batch, data record.Batch) {
 	b.send = &send{client: c.client, first: history.MakeID(FirstInstance+uint32(c.client), t.counters[c.client]+1)}

@@ -67,7 +67,11 @@ func (s *recordStory) written(r Record) bool {
 		return false
 	}
 	last := attempts[len(attempts)-1]
-	s.sent(last)
+	if s.sent(last); last.acked() && last.sent.batch != nil && last.sent.batch.Reused() {
+		s.act(last.sent.answered, "%s used the sequence number of this batch for other records, too. A broker acknowledges both batches, and stores only the first", last.sent.producer)
+		s.should = fmt.Sprintf("the client library of %s should have given each batch its own sequence numbers", last.sent.producer)
+		return true
+	}
 	if !last.acked() && last.sent.broker != "" {
 		s.hit(last.sent.broker, r.At-recently, last.sent.at+time.Second)
 	}

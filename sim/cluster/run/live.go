@@ -44,6 +44,7 @@ func OpenLive(p plan.Plan, o RunOptions, epochMs int64, guests ...world.Guest) (
 	o.guests, o.epochMs = guests, epochMs
 	l := &Live{s: Open(p, o)}
 	l.s.run.tap = wiretap.New()
+	l.s.run.panel.AddExternalClient()
 	for i := range guests {
 		l.s.run.World.Start(world.GuestID(i))
 	}

@@ -30,8 +30,8 @@ func (c *Checker) onAcked(n int, f *view.ProduceAcked) {
 	case f.Duplicate && !f.StillThere && c.coordinatorsLostData():
 		// Two producers got the same producer epoch. The response has the offset of the other
 		// producer's batch.
-	case f.Duplicate && !f.StillThere && there && p.topic.CompressionChanges && mine.Base == f.Batch.Base && mine.Last == f.Batch.Last:
-		// The checksum of the retry differs from that of the original.
+	case f.Duplicate && !f.StillThere && there && (p.topic.CompressionChanges || c.external) && mine.Base == f.Batch.Base && mine.Last == f.Batch.Last:
+		// The checksum of the retry differs from that of the original. W16 has compared their sequence numbers.
 	case f.Duplicate && !f.StillThere && there && p.mustAbort(mine):
 		// onMarker checks this when the transaction ends.
 	case !f.StillThere:

@@ -59,6 +59,7 @@ type Checker struct {
 	txns     txnStates
 	groups   []groupState
 	disabled string // why the checks are disabled, see Disabled
+	external bool   // see AddExternalClient
 	muted    bool   // see Mute
 
 	losses     []checks.Loss
@@ -168,6 +169,10 @@ func New(cfg checks.Config) *Checker {
 
 // Findings returns the results so far.
 func (c *Checker) Findings() *checks.Findings { return &c.f }
+
+// AddExternalClient says that the run has a client that is not Trial's. Its retry of a batch may have other bytes than the first
+// attempt: KafkaJS sets new timestamps.
+func (c *Checker) AddExternalClient() { c.external = true }
 
 // Mute ends all checks. The checker still follows the logs and the metadata, to decide which losses are allowed. It
 // no longer follows coordinators.

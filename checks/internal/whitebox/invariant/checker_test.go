@@ -296,6 +296,12 @@ func TestReplicationRules(t *testing.T) {
 			b.CRC++
 			w.fact(1, view.ProduceAcked{TP: tp, Batch: b, Acks: -1, HW: w.hw(1), MaximalISR: []int32{1, 2, 3}, MinISR: 2, Duplicate: true})
 		}},
+		{name: "W12 allowed: an external client encodes its retry again", events: func(w *world) {
+			w.AddExternalClient()
+			b := w.replicated(1, 0, 2, 3)
+			b.CRC++
+			w.fact(1, view.ProduceAcked{TP: tp, Batch: b, Acks: -1, HW: w.hw(1), MaximalISR: []int32{1, 2, 3}, MinISR: 2, Duplicate: true})
+		}},
 		{name: "W12 allowed: another producer got the same epoch after coordinator data loss", events: func(w *world) {
 			b := w.replicated(1, 0, 2, 3)
 			w.Checker.part(&view.TP{Topic: checks.TxnTopic, ID: view.TopicID{9}}).era = 1
