@@ -19,18 +19,26 @@ trap 'rm -rf "$scratch"' EXIT
 summary=
 failed=0
 
-# step runs a command and records its time. It returns the status of the command.
+# measure sets cpu to the processor seconds of all commands so far.
+measure() {
+  times >"$scratch/times"
+  cpu=$(awk -F '[ms ]+' 'NR == 2 { print int(60 * ($1 + $3) + $2 + $4) }' "$scratch/times")
+}
+cpu=0
+
+# step runs a command and records its times. It returns the status of the command.
 step() {
-  local begun=$SECONDS status=0 result=ok
+  local begun=$SECONDS used=$cpu status=0 result=ok
   printf '\n== %s\n' "$*"
   "$@" || { status=$? result=FAILED failed=1; }
-  summary+=$(printf '%5d s  %-6s  %s' $((SECONDS - begun)) "$result" "$*")$'\n'
+  measure
+  summary+=$(printf '%5d s %5d CPU s  %-6s  %s' $((SECONDS - begun)) $((cpu - used)) "$result" "$*")$'\n'
   return $status
 }
 
 # finish prints the time of each step, and exits with 1 if one has failed.
 finish() {
-  printf '\n%s%5d s  in all\n' "$summary" "$SECONDS"
+  printf '\n%s%5d s %5d CPU s  in all\n' "$summary" "$SECONDS" "$cpu"
   exit $failed
 }
 
@@ -55,10 +63,19 @@ typed_pages() (
   cd internal/page && npm ci --no-audit --no-fund && npx tsc --noEmit
 )
 
-# Python is used only by test programs, so there are no types to check.
+# The types of the example for Node, with the compiler that typed_pages has installed.
+typed_node() (
+  local page=$PWD/internal/page/node_modules
+  cp -r examples/programs/node "$scratch" && cd "$scratch/node" && npm install --no-audit --no-fund &&
+    "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" ./*.mjs
+)
+
+# Outside the examples, only tests use Python.
 linted_python() {
-  python3 -m venv "$scratch/python" && "$scratch/python/bin/pip" install -q --disable-pip-version-check ruff==0.17.8 &&
-    "$scratch/python/bin/ruff" check --no-cache host cmd
+  local bin=$scratch/python/bin
+  python3 -m venv "$scratch/python" &&
+    "$bin/pip" install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 -r examples/programs/python/requirements.txt &&
+    "$bin/ruff" check --no-cache . && "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs
 }
 
 # The tag portable selects the code for macOS and Windows on Linux, with the rules of Windows for directories.

@@ -1,5 +1,6 @@
-from testcontainers.community.kafka import KafkaContainer
 from test_process import round_trip
+from testcontainers.community.kafka import KafkaContainer
+
 
 def test_orders():
     with KafkaContainer("trial:4.3.0") as kafka:

@@ -1,5 +1,8 @@
-import contextlib, subprocess
+import contextlib
+import subprocess
+
 from confluent_kafka import Consumer, Producer
+
 
 def test_orders():
     command = ["simrun", "serve", "--listen=127.0.0.1:0", "--topic=orders"]
