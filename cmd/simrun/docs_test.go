@@ -46,6 +46,7 @@ const fewSeeds = 3
 // notRun lists commands that cannot run in this test, with the reason.
 var notRun = map[string]string{
 	"go test ./...": "it runs this test",
+	"simrun try --in orders --out invoices -- java -jar billing.jar":                  "package examples/programs has a test with Java",
 	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":            "the port may be in use",
 	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2": "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl kill leader of orders-0 for 5s":                                       "TestCtlControlsARunningCluster has a cluster",
@@ -388,7 +389,7 @@ func (b *bench) try(t *testing.T, dir string, c quoted) {
 }
 
 // bad matches quoted output that reports a failure.
-var bad = regexp.MustCompile(`fail: rule|, the same rule \(| loses +[0-9]|--- FAIL`)
+var bad = regexp.MustCompile(`fail: rule|, the same rule \(| loses +[0-9]|--- FAIL|(?m)^FAIL: `)
 
 func (c quoted) status() int {
 	if bad.MatchString(c.output) {

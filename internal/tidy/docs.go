@@ -64,7 +64,8 @@ func (t *Tree) unknown(doc, line string, exported map[string][]string) []string 
 			bad = append(bad, "link to "+m[1]+": no such file")
 		}
 	}
-	for _, m := range dotPath.FindAllStringSubmatch(line, -1) {
+	own, _, _ := strings.Cut(line, " -- ") // the command of a user follows
+	for _, m := range dotPath.FindAllStringSubmatch(own, -1) {
 		if p := strings.TrimSuffix(m[1], "..."); !t.has(p) {
 			bad = append(bad, m[1]+": no such path")
 		}

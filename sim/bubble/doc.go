@@ -48,7 +48,7 @@
 // The process ends and prints all stacks after Config.Limit of virtual time, or when
 // virtual time stands still for Config.Patience. That happens if a goroutine computes
 // without end, uses a real socket, or waits for a channel or ticker that was made outside
-// the bubble. Clients that use librdkafka (cgo) cannot work, and end the process at once.
+// the bubble. Clients that use librdkafka (cgo) end the process at once; Cluster.Program runs them.
 //
 // testing/synctest does not count a goroutine that waits for a sync.Mutex as blocked, and
 // clients hold mutexes during requests. With plain go test, the driver then delivers the

@@ -66,8 +66,8 @@
 //
 // # Services
 //
-// Live runs services that need no changes, with any Kafka client that is written in Go, in virtual time. Clients that
-// use cgo, such as confluent-kafka-go, cannot work. Faults kill and restart services as they do with
+// Live runs services that need no changes, with any Kafka client that is written in Go, in virtual time. Other
+// languages and clients that use cgo, such as confluent-kafka-go, run as a Program. Faults kill and restart services as they do with
 // brokers. Effects compares what a service did with the records that brokers
 // acknowledged, and explains the first record for which this is wrong:
 //
