@@ -3,6 +3,8 @@ package client
 import (
 	"errors"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/clock"
 )
 
@@ -34,6 +36,9 @@ type Config struct {
 	ClientSoftwareName     string
 	ClientSoftwareVersion  string
 	MaxVersions            []VersionCap // limits for the negotiated versions
+	// IDsFromNames is for brokers without topic ids (KIP-516): the id of a topic is IDFromName, and requests name topics.
+	// The client then does not notice that a topic was created again.
+	IDsFromNames bool
 }
 
 // VersionCap limits the version of one API key to Max.
@@ -87,6 +92,11 @@ func (c Config) Validate() error {
 
 // cap returns the highest version of key that the configuration allows, at most max.
 func (c *Config) cap(key, max int16) int16 {
+	if c.IDsFromNames && key == int16(kmsg.Fetch) {
+		max = min(max, fetchTopicIDs-1)
+	} else if c.IDsFromNames && key == int16(kmsg.Produce) {
+		max = min(max, produceTopicIDs-1)
+	}
 	for _, v := range c.MaxVersions {
 		if v.Key == key && v.Max < max {
 			max = v.Max

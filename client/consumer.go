@@ -299,8 +299,8 @@ func (k *Consumer) advance(a *assignment) {
 		}
 	}
 	// The leader in the metadata may have been replaced long ago. After a rebootstrap, the metadata may also be
-	// older than before.
-	if epoch < a.offsetEpoch && (a.state == fetchable || a.state == validating && epoch < a.validatingIn) {
+	// older than before. Before Kafka 2.1 it has no leader epochs, although batches do.
+	if epoch >= 0 && epoch < a.offsetEpoch && (a.state == fetchable || a.state == validating && epoch < a.validatingIn) {
 		k.c.meta.request()
 		k.backOff(a)
 		return

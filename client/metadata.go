@@ -1,6 +1,7 @@
 package client
 
 import (
+	"crypto/md5"
 	"slices"
 	"sort"
 
@@ -9,6 +10,9 @@ import (
 
 // TopicID is Kafka's 128-bit topic id; zero if the broker sent none.
 type TopicID = [16]byte
+
+// IDFromName returns the id that a topic has with Config.IDsFromNames.
+func IDFromName(topic string) TopicID { return md5.Sum([]byte(topic)) }
 
 // topicMeta is the metadata of one topic name.
 type topicMeta struct {
@@ -127,6 +131,9 @@ func (c *Cluster) apply(resp *kmsg.MetadataResponse) (news bool) {
 		rt := &resp.Topics[i]
 		if rt.Topic == nil {
 			continue
+		}
+		if c.cfg.IDsFromNames {
+			rt.TopicID = IDFromName(*rt.Topic)
 		}
 		if t := c.topic(*rt.Topic); t != nil && t.apply(rt) {
 			news = true
