@@ -53,6 +53,9 @@ func (m *engineHost) conn(id engine.ConnID) *conn {
 }
 
 func (m *engineHost) Dial(addr string, h engine.ConnHandler) engine.ConnID {
+	if m.spec.Encrypt != nil {
+		return m.dial(addr, m.handshakeWith(addr, m.spec.Encrypt), h)
+	}
 	return m.dial(addr, nil, h)
 }
 

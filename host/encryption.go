@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"trial/engine"
+	"trial/net/tcpnet"
 )
 
 // encrypted is a connection after its handshake.
@@ -75,23 +76,30 @@ var errNoTLS = errors.New("this node has no TLS configs for the connection")
 
 // DialEncrypted implements engine.Encryption.
 func (m *engineHost) DialEncrypted(addr string, l engine.ListenerID, h engine.ConnHandler) engine.ConnID {
-	return m.dial(addr, func(ctx context.Context, nc net.Conn) (net.Conn, error) {
-		host, _, err := net.SplitHostPort(addr)
-		if err != nil {
-			return nil, err
-		}
+	return m.dial(addr, m.handshakeWith(addr, func(ctx context.Context, nc net.Conn, host string) (*tls.Conn, error) {
 		t := m.spec.Listeners[l].TLS
 		if t == nil {
 			return nil, errNoTLS
 		}
-		conn, err := t.Connect(ctx, nc, host)
+		return t.Connect(ctx, nc, host)
+	}), h)
+}
+
+// handshakeWith returns the function that encrypts a new connection to an address.
+func (m *engineHost) handshakeWith(addr string, connect func(context.Context, net.Conn, string) (*tls.Conn, error)) tcpnet.Prepare {
+	return func(ctx context.Context, nc net.Conn) (net.Conn, error) {
+		host, _, err := net.SplitHostPort(addr)
+		if err != nil {
+			return nil, err
+		}
+		conn, err := connect(ctx, nc, host)
 		if err != nil {
 			m.logConnect(addr, err)
 			return nil, err
 		}
 		m.shakes.failed.Delete(addr)
 		return &encrypted{Conn: conn}, nil
-	}, h)
+	}
 }
 
 // logConnect logs why another node was rejected, once for repeated errors.

@@ -18,6 +18,9 @@ type Spec struct {
 	Factory func() engine.Program
 	// Listeners are numbered from 0.
 	Listeners []Listener
+	// Encrypt does the TLS handshake of each connection that the program opens with Dial; nil: they are not encrypted.
+	// host is the host in the address. Any goroutine may call it.
+	Encrypt func(ctx context.Context, nc net.Conn, host string) (*tls.Conn, error)
 	// Volumes are existing, writable directories that no other node uses.
 	Volumes []string
 	// AllowBroken accepts directories that cannot be used, as long as another one can. Their volumes

@@ -1,6 +1,7 @@
 package blackbox
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -10,67 +11,42 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/blackbox/linear"
 	"trial/client/workload"
-	"trial/engine"
+	"trial/clock"
 	"trial/engine/kafka"
-	"trial/host"
+	"trial/host/clients"
 	"trial/host/serve"
 	"trial/internal/tier"
 )
 
-// clients runs workloads on real sockets. They share the history, so they are one program with one event loop.
-type clients struct {
-	t    *testing.T
-	node *host.Node
-	h    engine.Host
-	run  workload.Run
-	last engine.NodeID
+// pool ends the test after an error of its clients.
+type pool struct {
+	*clients.Pool
+	t *testing.T
 }
 
-func (c *clients) Boot(h engine.Host) { c.h = h }
-
-func (c *clients) Accept(engine.ConnID, engine.ListenerID, string) engine.ConnHandler { return nil }
-
-func (c *clients) Stop() { c.h.Exit(nil) }
-
-// client is a workload with its view of the common host.
-type client struct {
-	engine.Host
-	program workload.Program
-	id      engine.NodeID
-	ended   bool
-	err     error
-}
-
-func (c *client) Node() engine.NodeID { return c.id }
-
-func (c *client) Stream(name string) *engine.Stream { return c.Host.Stream(fmt.Sprint(c.id, name)) }
-
-func (c *client) Exit(err error) { c.ended, c.err = true, err }
-
-func (c *clients) must(err error) {
+func (c pool) must(err error) {
 	if c.t.Helper(); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
 // start starts a workload, written as in a plan.
-func (c *clients) start(line string) *client {
+func (c pool) start(line string) *clients.Client {
 	cfg, err := workload.Parse(line + " partitions=3 request.ms=1000 retry.ms=20 reconnect.ms=50 metadata.age.ms=200")
 	c.must(err)
-	c.last++
-	k := &client{Host: c.h, program: workload.New(&c.run, cfg), id: 100 + c.last}
-	c.must(c.node.Do(func() { k.program.Boot(k); err = k.err }))
+	k, err := c.Add(cfg, nil)
 	c.must(err)
 	return k
 }
 
-// await waits for a condition, which runs in the event loop.
-func (c *clients) await(what string, cond func() bool) {
+func (c pool) do(f func()) { c.must(c.Do(func(clock.Instant) { f() })) }
+
+func (c pool) await(what string, cond func() bool) {
 	c.t.Helper()
-	for limit, done := time.Now().Add(30*time.Second), false; !done; time.Sleep(10 * time.Millisecond) {
-		if c.must(c.node.Do(func() { done = cond() })); !done && time.Now().After(limit) {
-			c.t.Fatalf("no %s within 30 s", what)
-		}
+	ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
+	defer cancel()
+	if err := c.Await(ctx, cond); err != nil {
+		c.t.Fatalf("no %s: %v", what, err)
 	}
 }
 
@@ -89,11 +65,10 @@ func TestRealBrokersAreJudgedByTheHistoryAlone(t *testing.T) {
 		},
 	})
 	h := &history.History{}
-	c := &clients{t: t, run: workload.Run{History: h, Bootstrap: cluster.Addrs()}}
-	var err error
-	c.node, err = host.Start(host.Spec{ID: 100, Factory: func() engine.Program { return c }})
+	started, err := clients.Start(cluster.Addrs(), clients.Properties{}, h)
+	c := pool{started, t}
 	c.must(err)
-	defer c.node.Kill()
+	defer c.Close()
 
 	var acked [3]int // records with acks=1, by partition
 	weak := map[int64]int32{}
@@ -107,18 +82,18 @@ func TestRealBrokersAreJudgedByTheHistoryAlone(t *testing.T) {
 	awaitAcks := func() {
 		t.Helper()
 		var was [3]int
-		c.must(c.node.Do(func() { was = acked }))
+		c.do(func() { was = acked })
 		c.await("acknowledgements", func() bool { return min(acked[0]-was[0], acked[1]-was[1], acked[2]-was[2]) >= 10 })
 	}
 	var allowances checks.Allowances
 	kill := func(id int32) {
 		c.must(cluster.Kill(id))
-		c.must(c.node.Do(func() {
+		c.do(func() {
 			allowances.Faults = append(allowances.Faults, checks.FaultEvent{Kind: checks.Kill, Node: id, Seq: h.Len()})
-		}))
+		})
 	}
 
-	all := []*client{
+	all := []*clients.Client{
 		c.start("producer rate=300 linger.ms=0 acks=1 idempotent=0 max.in.flight=1"),
 		c.start("producer rate=100 linger.ms=0"),
 		c.start("transactor records=3 every.ms=20 txn.id=1 txn.timeout.ms=1000 aborts=3"),
@@ -140,13 +115,12 @@ func TestRealBrokersAreJudgedByTheHistoryAlone(t *testing.T) {
 	c.must(cluster.StartNode(second))
 	awaitAcks()
 	for _, k := range all {
-		c.must(c.node.Do(k.program.Stop))
+		c.do(k.Stop)
 	}
-	c.await("end of the clients", func() bool { return !slices.ContainsFunc(all, func(k *client) bool { return !k.ended }) })
+	c.await("end of the clients", func() bool { return !slices.ContainsFunc(all, func(k *clients.Client) bool { return !k.Ended() }) })
 	dumper := c.start("dumper topics=2 committed=2 fetch.wait.ms=10")
-	c.await("final read", dumper.program.Finished)
-	c.node.Kill()
-	<-c.node.Done()
+	c.await("final read", dumper.Finished)
+	c.Close()
 
 	r := Check(h, checks.Allowances{})
 	if got := rules(r); !slices.Equal(got, []string{"L10"}) {
