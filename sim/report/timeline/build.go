@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -41,6 +42,7 @@ func Of(r *recording.Recording) *Doc { return OfTest(r, Extra{}) }
 // OfTest returns the timeline of the run of a test.
 func OfTest(r *recording.Recording, x Extra) *Doc {
 	b := &builder{r: r, extra: x, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(clock.Instant(r.Result.Virtual))}
+	b.events = (&history.History{Events: r.History}).All()
 	b.doc.Format = 1
 	b.runInfo()
 	b.findNodes()
@@ -66,14 +68,16 @@ func OfTest(r *recording.Recording, x Extra) *Doc {
 
 // builder makes a Doc. Its steps run in the order of Of.
 type builder struct {
-	r     *recording.Recording
-	extra Extra
-	doc   Doc
-	end   int64
-	nodes map[int32]int  // node id -> index
-	ids   map[partID]int // partition -> index
-	parts []*part
-	sends []send
+	r      *recording.Recording
+	events iter.Seq[*history.Event]
+	extra  Extra
+	doc    Doc
+	end    int64
+	nodes  map[int32]int  // node id -> index
+	ids    map[partID]int // partition -> index
+	parts  []*part
+	sends  []send
+	lost   map[history.RecordID]bool // see Outside.Lost
 }
 
 // partID identifies a partition. Topics are identified by id, because a deleted topic and a new one can have

@@ -165,8 +165,7 @@ type owned struct {
 func (b *builder) ownership() []owned {
 	var all []owned
 	open := map[[2]int]int{} // client and partition -> index
-	for i := range b.r.History {
-		e := &b.r.History[i]
+	for e := range b.events {
 		n, p, at := b.node(e.Client), b.partition(observed(e)), us(e.At)
 		k := [2]int{n, p}
 		if n < 0 || p < 0 {

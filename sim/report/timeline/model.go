@@ -27,6 +27,16 @@ type Doc struct {
 	Effects    []Effect    `json:"effects"`
 	Requests   []Request   `json:"requests"` // the last ones before the violation that concern its subject, and the first ones after it
 	Log        []Line      `json:"log"`
+	Charts     []Chart     `json:"charts,omitempty"`
+}
+
+// Chart is a value over the time of the run.
+type Chart struct {
+	Title  string  `json:"title"` // of the charts that show the same value
+	Name   string  `json:"name"`  // whose value it is
+	Unit   string  `json:"unit"`  // record, or time
+	Step   int64   `json:"step"`  // value i is that at the time i * Step
+	Values []int64 `json:"values"`
 }
 
 // RunInfo identifies the run, and says how to repeat it.
@@ -46,11 +56,14 @@ type RunInfo struct {
 	Acked    int64  `json:"acked"`  // number of acknowledged records
 	Replay   string `json:"replay"` // command that repeats the run
 	Plan     string `json:"plan"`
+	// Outside means that only clients have observed a real cluster: logs and faults are unknown, and a broker is fenced
+	// while the metadata lacks it.
+	Outside bool `json:"outside,omitempty"`
 }
 
 // Story says what went wrong, and which events led to it.
 type Story struct {
-	Tone      string `json:"tone"` // broken, allowed (a loss that the configuration allows), kept
+	Tone      string `json:"tone"` // broken, allowed (a loss that the configuration allows), kept, open (no verdict)
 	Headline  string `json:"headline"`
 	Rule      string `json:"rule"`
 	Name      string `json:"name"`    // of the rule: what a violation is, in a few words

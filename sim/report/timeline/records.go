@@ -70,8 +70,8 @@ func (b *builder) records() {
 	}
 	c := &b.doc.Commits
 	*c = Commits{Client: []int{}, Partition: []int{}, Outcome: []int{}}
-	for i := range b.r.History {
-		o.event(&b.r.History[i])
+	for e := range b.events {
+		o.event(e)
 	}
 	for i := range o.sends {
 		o.sends[i].fate = o.fate(&o.sends[i])
@@ -159,9 +159,11 @@ func (o *observations) event(e *history.Event) {
 // final read of its partition is complete, a missing record is lost unless the topic allows its removal.
 func (o *observations) fate(s *send) int {
 	switch {
+	case o.b.lost[s.id]:
+		return lost
 	case o.kept[s.id]:
 		return kept
-	case s.outcome != history.OK || s.partition < 0:
+	case s.outcome != history.OK || s.partition < 0 || o.b.doc.Run.Outside:
 		return unknown
 	case o.complete[s.partition] && o.b.removes(s):
 		return removed // even if a leader had lost it before

@@ -10,8 +10,7 @@ import (
 func (b *builder) transactions() {
 	b.doc.Txns = []Txn{}
 	index := map[int64]int{}
-	for i := range b.r.History {
-		e := &b.r.History[i]
+	for e := range b.events {
 		if e.Txn == 0 {
 			continue
 		}

@@ -54,7 +54,8 @@ function nodes(run: Run, add: Add): void {
   run.doc.nodes.forEach((n, node) => {
     for (const [t, s] of n.life.slice(1)) add(t, n.kind, `${n.name} ${state[s]}`, { node });
     for (const [t, s] of (n.fence ?? []).slice(1)) {
-      if (run.life(node, t) === lives.up) add(t, 'broker', s ? `${n.name} is fenced: it may lead nothing` : `${n.name} is registered and unfenced`, { node });
+      if (run.doc.run.outside) add(t, 'broker', `${n.name} is ${run.state(node, t)}`, { node });
+      else if (run.life(node, t) === lives.up) add(t, 'broker', s ? `${n.name} is fenced: it may lead nothing` : `${n.name} is registered and unfenced`, { node });
     }
   });
   for (const [t, node, epoch] of run.doc.controller) {
@@ -71,7 +72,7 @@ function partitions(run: Run, add: Add): void {
       if (m.d) add(m.t, 'partition', `${p.name} is deleted`, { part });
       else if (m.l < 0) add(m.t, 'partition', `${p.name} has no leader. In sync: ${isr}`, { part });
       else if (!was || was.l !== m.l || was.e !== m.e) {
-        add(m.t, 'partition', `${p.name}: leader ${run.name(m.l)}, leader epoch ${m.e}, in sync: ${isr}${m.u ? '. Unclean election' : ''}`, { part, node: m.l, bad: m.u });
+        add(m.t, 'partition', `${p.name}: leader ${run.name(m.l)}${m.e < 0 ? '' : `, leader epoch ${m.e}`}, in sync: ${isr}${m.u ? '. Unclean election' : ''}`, { part, node: m.l, bad: m.u });
       } else if (String(was.i) !== String(m.i)) add(m.t, 'partition', `${p.name}: in sync: ${isr}`, { part });
     });
     for (const [t, node, from, to] of p.truncated) add(t, 'partition', `${run.name(node)} truncates ${p.name} from ${number(from)} to ${number(to)}`, { part, node });

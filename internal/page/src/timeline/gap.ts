@@ -9,7 +9,7 @@ const shortest = 1e6;
 /** Makes the longest time in which nobody of a group read a partition the story of a run that has none. */
 export function tellGap(run: Run): void {
   const { story, groups } = run.doc;
-  if (story.tone !== 'kept' || story.steps.length) return;
+  if (story.tone !== 'kept' || story.steps.length || run.doc.run.outside) return;
   let gap = { from: 0, until: 0, before: -1, after: -1, part: -1, group: -1 };
   groups.forEach((g, group) => {
     const last = new Map<number, [number, number]>(); // by partition: until when it was read, and by whom

@@ -18,6 +18,7 @@ export function header(run: Run): void {
   const promised = story.promise && ` ${story.rule ? 'Kafka guarantees' : 'Expected'}: ${stop(story.promise)}`;
   if (story.tone === 'broken') add(verdict, el('b', {}, story.rule ? `✕ Rule ${story.rule} is broken` : '✕ The test failed'), '.', promised);
   else if (story.tone === 'allowed') add(verdict, el('b', { class: 'allowed' }, '△ No rule is broken'), ', but the configuration allowed a loss.');
+  else if (story.tone === 'open') add(verdict, el('b', { class: 'allowed' }, '? No verdict'), '.');
   else add(verdict, el('b', { class: 'kept' }, '✓ No rule is broken'), '.');
   add(byId('headline'), unbroken(story.headline));
   byId('headline').classList.toggle('long', story.headline.length > 150);

@@ -27,6 +27,16 @@ export interface Doc {
   effects: Effect[];
   requests: Request[]; // the last ones before the violation that concern its subject, and the first ones after it
   log: Line[];
+  charts?: Chart[];
+}
+
+/** Chart is a value over the time of the run. */
+export interface Chart {
+  title: string; // of the charts that show the same value
+  name: string; // whose value it is
+  unit: string; // record, or time
+  step: number; // value i is that at the time i * Step
+  values: number[];
 }
 
 /** RunInfo identifies the run, and says how to repeat it. */
@@ -46,11 +56,14 @@ export interface RunInfo {
   acked: number; // number of acknowledged records
   replay: string; // command that repeats the run
   plan: string;
+  /** Outside means that only clients have observed a real cluster: logs and faults are unknown, and a broker is fenced
+   * while the metadata lacks it. */
+  outside?: boolean;
 }
 
 /** Story says what went wrong, and which events led to it. */
 export interface Story {
-  tone: string; // broken, allowed (a loss that the configuration allows), kept
+  tone: string; // broken, allowed (a loss that the configuration allows), kept, open (no verdict)
   headline: string;
   rule: string;
   name: string; // of the rule: what a violation is, in a few words

@@ -5,6 +5,7 @@ import { upTo, valueAt, type Column } from '../lib/series.ts';
 import { capital, clock, duration, number } from '../lib/text.ts';
 import { brokerVariable } from '../lib/tone.ts';
 import type { Event } from './events.ts';
+import { chartAt, chartWords } from './lanes/charts.ts';
 import { requestsOf, requestsTitle } from './lanes/requests.ts';
 import { roleOf } from './lanes/partitions.ts';
 import { lifeOf } from './record.ts';
@@ -21,7 +22,7 @@ export interface PanelActs {
 export const jump = (t: number): string => `#t=${(t / 1e6).toFixed(6)}`;
 
 export function panel(view: View, events: Event[], acts: PanelActs): void {
-  const { run } = view, { story } = run.doc, kids: Child[] = [instant(view)];
+  const { run } = view, { story } = run.doc, kids: Child[] = [instant(view), charts(view)];
   const replicas = replicaTable(view);
   if (view.groupFirst) kids.push(members(view));
   if (!view.groupFirst || run.parts[story.partition]?.internal) kids.push(replicas);
@@ -40,6 +41,12 @@ const key = (node: number) => el('span', { class: 'key', style: `background:${br
 
 function instant(view: View): Child {
   return el('section', { class: 'instant' }, el('span', { class: 'now' }, clock(view.now, 6)), el('span', { class: 'held' }, view.hover === null ? 'cursor held here' : ''));
+}
+
+function charts({ run, now }: View): Child {
+  if (!run.doc.charts) return null;
+  return el('section', { id: 'charts' }, el('table', {}, el('tbody', {}, run.doc.charts.map((c) =>
+    el('tr', {}, el('td', {}, c.title), el('td', {}, c.name), el('td', { class: 'num' }, chartWords(c, chartAt(c, now))))))));
 }
 
 function nodes(view: View): Child {
@@ -61,7 +68,7 @@ function soon(times: Column, values: Column, t: number): string {
 /** Replica by replica: the numbers that most rules on logs compare. */
 function replicaTable(view: View): HTMLElement | null {
   const { run, now } = view, p = run.parts[view.open], meta = p && metaAt(p, now);
-  if (!p || !meta) return null;
+  if (!p || !meta || run.doc.run.outside) return null;
   const knows = p.logs.some((l) => l.knownT.length);
   const rows = p.replicas.map((node) => {
     const log = replicaOf(p, node), role = meta.l === node ? 'leader' : p.quorum ? 'follower' : roleOf(meta, node);
@@ -145,9 +152,9 @@ function partitions(view: View): Child {
     return el('tr', { class: p.index === view.open ? 'focus' : undefined }, el('td', {}, p.name),
       el('td', { class: m.l < 0 ? 'bad' : undefined }, m.l < 0 ? 'none' : run.name(m.l)),
       el('td', {}, m.i.length >= p.replicas.length ? `all ${m.i.length}` : run.names(m.i) || 'nobody'),
-      el('td', { class: 'num' }, number(committedAt(p, now))), el('td', { class: 'num' }, m.l < 0 ? '–' : number(endAt(replicaOf(p, m.l), now))));
+      run.doc.run.outside ? null : [el('td', { class: 'num' }, number(committedAt(p, now))), el('td', { class: 'num' }, m.l < 0 ? '–' : number(endAt(replicaOf(p, m.l), now)))]);
   };
-  const heads = [['', ''], ['Leader', ''], ['In sync', ''], ['Committed', 'num'], ['Log end', 'num']];
+  const heads = [['', ''], ['Leader', ''], ['In sync', ''], ['Committed', 'num'], ['Log end', 'num']].slice(0, run.doc.run.outside ? 3 : 5);
   return el('section', {}, el('table', {}, el('thead', {}, el('tr', {}, heads.map(([h, c]) => el('th', { class: c }, h)))), el('tbody', {}, shown.map(row))));
 }
 

@@ -5,6 +5,7 @@ import { crisp, font, Pen } from '../lib/pen.ts';
 import { clock, duration } from '../lib/text.ts';
 import { tone } from '../lib/tone.ts';
 import { broker, controller } from './lanes/brokers.ts';
+import { chart } from './lanes/charts.ts';
 import { consumer, producer, service } from './lanes/clients.ts';
 import { faults, violations, wrongActs } from './lanes/faults.ts';
 import { generations, member } from './lanes/groups.ts';
@@ -82,8 +83,8 @@ export class Picture {
       trail(s, rows);
       wrongActs(s, rows);
     });
-    const chart = rows.find((r) => r.kind === 'offsets');
-    if (chart) marks(s, chart);
+    const logs = rows.find((r) => r.kind === 'offsets');
+    if (logs) marks(s, logs);
     steps(s, rows, height);
     settle(s);
   }
@@ -98,7 +99,7 @@ export class Picture {
 
   private lane(s: Scene, r: Row, rows: Row[]): void {
     const painters: Partial<Record<Kind, (s: Scene, r: Row, rows: Row[]) => void>> = {
-      violations, faults, broker, controller, replica, requests, partition, more, producer, consumer, generations, member, service,
+      violations, faults, broker, controller, replica, requests, partition, more, producer, consumer, generations, member, service, chart,
       offsets: (scene, row) => offsets(scene, row, scene.run.tellsLoss ? this.lost[row.part] : null),
     };
     painters[r.kind]?.(s, r, rows);

@@ -9,7 +9,7 @@ import type { Run } from './run.ts';
 import type { Scene } from './scene.ts';
 import type { View } from './view.ts';
 
-export type Kind = 'head' | 'more' | 'violations' | 'faults' | 'broker' | 'controller' | 'offsets' | 'replica' | 'requests' | 'partition' | 'producer' | 'consumer' | 'generations' | 'member' | 'service';
+export type Kind = 'head' | 'more' | 'violations' | 'faults' | 'broker' | 'controller' | 'offsets' | 'replica' | 'requests' | 'partition' | 'producer' | 'consumer' | 'generations' | 'member' | 'service' | 'chart';
 
 export interface Row {
   kind: Kind;
@@ -19,6 +19,7 @@ export interface Row {
   node: number;
   part: number;
   group: number;
+  chart: number;
   text: string;
 }
 
@@ -44,6 +45,7 @@ export function layout(view: View, scenes: Scene[], width: number, room: number)
   const faults = placeFaults(scenes);
   if (view.run.doc.faults.length) list.add('faults', faults * 15 + 2, 'Faults', {}, 9);
   brokers(view, list);
+  view.run.doc.charts?.forEach((c, chart) => list.add('chart', 36, c.title, { chart }, 8));
   if (groupFirst) groups(view, list, (g) => g === view.run.doc.story.group);
   const requests = () => list.add('requests', placeRequests(scenes) * 13, 'Requests', {}, 12), { tellsLoss } = view.run;
   if (tellsLoss) openPartition(view, list); else requests();
@@ -71,11 +73,11 @@ class List {
     let shown = title === this.section ? '' : title;
     this.section = title;
     if (this.small && shown) {
-      this.rows.push({ kind: 'head', y: this.y, h: 17, title: shown, node: -1, part: -1, group: -1, text: '' });
+      this.rows.push({ kind: 'head', y: this.y, h: 17, title: shown, node: -1, part: -1, group: -1, chart: -1, text: '' });
       this.y += 17;
       shown = '';
     }
-    this.rows.push({ kind, y: this.y, h, title: shown, node: -1, part: -1, group: -1, text: '', ...of });
+    this.rows.push({ kind, y: this.y, h, title: shown, node: -1, part: -1, group: -1, chart: -1, text: '', ...of });
     this.y += h + after;
   }
   space(h: number): void { if (this.rows.length) this.y += h; }
@@ -95,8 +97,8 @@ function brokers(view: View, list: List): void {
 function openPartition(view: View, list: List): void {
   const p = view.run.parts[view.open];
   if (!p) return;
-  const title = list.small ? 'Partition ' + p.name : 'Partition';
-  list.add('offsets', 1, title, { part: p.index }, 6);
+  const title = list.small || view.run.doc.run.outside ? 'Partition ' + p.name : 'Partition';
+  if (!view.run.doc.run.outside) list.add('offsets', 1, title, { part: p.index }, 6);
   for (const node of [...p.replicas].sort((a, b) => a - b)) if (view.broker < 0 || node === view.broker) list.add('replica', 14, title, { part: p.index, node });
   list.space(12);
 }
@@ -142,7 +144,7 @@ function groups(view: View, list: List, wanted: (group: number) => boolean): voi
     if (!wanted(group)) continue;
     const name = groups[group].name, members = nodes.map((_, i) => i).filter((i) => nodes[i].group === name && (view.client < 0 || i === view.client));
     if (!members.length) continue;
-    list.add('generations', 15, 'Group ' + name, { group }, 2);
+    if (!run.doc.run.outside) list.add('generations', 15, 'Group ' + name, { group }, 2);
     for (const node of members) list.add('member', memberHeight(run, node), 'Group ' + name, { group, node }, 2);
     list.space(10);
   }
@@ -162,12 +164,13 @@ export function drawGutter(pen: Pen, view: View, r: Row, gutter: number, width: 
     return;
   }
   const most = right - (small ? 0 : pen.width(r.title, bold) + 8), name = (s: string, f: string) => pen.text(pen.fit(s, most, f), right, y, undefined, f, 'right');
-  const tall = ['offsets', 'producer', 'consumer', 'faults', 'violations', 'requests', 'member', 'service'].includes(r.kind), y = tall ? r.y + 8 : r.y + r.h / 2;
+  const tall = ['offsets', 'producer', 'consumer', 'faults', 'violations', 'requests', 'member', 'service', 'chart'].includes(r.kind), y = tall ? r.y + 8 : r.y + r.h / 2;
   if (r.title) pen.text(r.title, 0, y, undefined, bold);
   if (r.kind === 'controller') pen.text(small ? 'ctrl' : 'controller', right, y, undefined, font(11), 'right');
   else if (r.kind === 'offsets' && small) return; // the title has it
   else if (r.kind === 'offsets') name(run.partName(r.part), font(12, 650));
   else if (r.kind === 'partition') name(run.partName(r.part), font(11, 500));
+  else if (r.kind === 'chart') name(run.doc.charts![r.chart].name, font(11, 500));
   else if (r.node >= 0) name(run.name(r.node), font(11, 500));
   if (r.kind === 'producer' && !small) producerNotes(pen, run, r, right);
   if (r.kind === 'member') {

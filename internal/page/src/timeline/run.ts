@@ -100,6 +100,7 @@ export class Run {
     const life = this.life(node, t), cut = this.cutOff(node, t);
     if (life !== up) return lifeWords[life];
     if (cut.length) return 'up, cut off from ' + this.names(cut);
+    if (this.doc.run.outside && this.brokers.includes(node)) return this.fenced(node, t) ? 'not in the metadata' : 'in the metadata';
     return this.doc.nodes[node].kind === 'broker' && this.fenced(node, t) ? 'up, fenced' : 'up';
   }
 

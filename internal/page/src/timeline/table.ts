@@ -29,7 +29,7 @@ export function table(view: View, events: Event[], rows = first): void {
     doc.log.length ? fold(`${plural(doc.log.length, 'line')} that brokers logged`, lines(view, doc.log)) : null,
     doc.run.replay ? el('h2', { id: 'repeat' }, 'Repeat this run') : null,
     doc.run.replay ? el('pre', {}, doc.run.replay) : null,
-    fold('The plan', el('pre', {}, doc.run.plan)));
+    fold(doc.run.outside ? 'The report' : 'The plan', el('pre', {}, doc.run.plan)));
 }
 
 /** Do the filters let an event pass? */

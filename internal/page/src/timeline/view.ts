@@ -34,7 +34,7 @@ export class View {
     this.axis.show(...causeSpan(run));
     this.near.show(...closeSpan(run, this.at));
     // A loss is an area in the chart, and shows best as a whole.
-    this.closeUp = story.tone === 'broken' && !run.tellsLoss && this.near.length < this.axis.length / 4;
+    this.closeUp = story.tone === 'broken' && !run.tellsLoss && !run.doc.run.outside && this.near.length < this.axis.length / 4;
   }
 
   /** The instant whose state is shown. */
@@ -67,7 +67,7 @@ function mostChanged(run: Run): number {
 export function causeSpan(run: Run): [number, number] {
   const { story, faults } = run.doc, at = story.steps.map((s) => s.at);
   if (story.at) at.push(story.at);
-  if (!at.length) return [0, Infinity];
+  if (!at.length || run.doc.run.outside) return [0, Infinity];
   if (at.every((t) => t === at[0])) at.push(...faults.filter((f) => !f.skipped && f.from < at[0]).slice(-2).map((f) => f.from));
   const gone = run.gone.find((i) => run.sent.partition[i] === story.partition);
   if (gone !== undefined && run.tellsLoss) at.push(run.sent.t[gone]);

@@ -35,7 +35,7 @@ function serving(s: Scene, r: Row, from: number, to: number, colour: string): vo
   for (const [a, b, fenced] of fence?.length ? pieces(fence, run.end) : [[from, to, 0]]) {
     const since = Math.max(from, a), until = Math.min(to, b);
     if (until <= since) continue;
-    if (fenced) bar(s, r, since, until, 'hollow', colour, ['up, fenced: may lead nothing', 'up, fenced', 'fenced']);
+    if (fenced) bar(s, r, since, until, 'hollow', colour, run.doc.run.outside ? ['not in the metadata', 'missing'] : ['up, fenced: may lead nothing', 'up, fenced', 'fenced']);
     else pen.rect(axis.x(since), r.y + r.h / 2 - 2, axis.x(until) - axis.x(since), 4, colour);
   }
 }

@@ -67,7 +67,7 @@ function roles(run: Run, p: Part, node: number): Role[] {
     now = m.p ?? now;
     const leads = m.l === node, synced = m.i.includes(node), to = p.meta[i + 1]?.t ?? run.end;
     if (!now.includes(node) && !leads) return; // a reassignment has removed it, or will add it
-    const text = leads ? `leader, epoch ${m.e}` : p.quorum ? (m.l < 0 ? 'no leader' : 'follower') : roleOf(m, node);
+    const text = leads ? (m.e < 0 ? 'leader' : `leader, epoch ${m.e}`) : p.quorum ? (m.l < 0 ? 'no leader' : 'follower') : roleOf(m, node);
     const last = out.at(-1);
     if (last?.text === text && last.to === m.t) last.to = to;
     else out.push({ text, from: m.t, to, leads, synced: synced || p.quorum === true });
