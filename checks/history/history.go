@@ -189,6 +189,8 @@ type History struct {
 	Seen func(Event)
 	// Watch is like Seen, without a copy of the event. It must not change or keep the event.
 	Watch func(*Event)
+	// Unabridged means that the history gets no DeliveredAgain events, so each event is complete by itself.
+	Unabridged bool
 
 	ops      int64
 	sessions int32

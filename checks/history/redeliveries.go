@@ -60,7 +60,7 @@ func (h *History) AddDelivered(e *Event, r *Redeliveries) {
 		r.base = e.Offset
 	}
 	i := e.Offset - r.base
-	if i < 0 || i > r.seen.Len()+maxSkip || h.Len() >= 1<<31-1 {
+	if h.Unabridged || i < 0 || i > r.seen.Len()+maxSkip || h.Len() >= 1<<31-1 {
 		h.AddCopy(e)
 		return
 	}

@@ -46,10 +46,11 @@ const fewSeeds = 3
 // notRun lists commands that cannot run in this test, with the reason.
 var notRun = map[string]string{
 	"go test ./...": "it runs this test",
-	"simrun try --in orders --out invoices -- java -jar billing.jar":                  "package examples/programs has a test with Java",
-	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":            "the port may be in use",
-	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2": "TestCtlControlsARunningCluster has a cluster",
-	"simrun ctl kill leader of orders-0 for 5s":                                       "TestCtlControlsARunningCluster has a cluster",
+	"simrun try --in orders --out invoices -- java -jar billing.jar":                      "package examples/programs has a test with Java",
+	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":                "the port may be in use",
+	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2":     "TestCtlControlsARunningCluster has a cluster",
+	"simrun ctl kill leader of orders-0 for 5s":                                           "TestCtlControlsARunningCluster has a cluster",
+	"simrun check --bootstrap localhost:9092 --for 5m --command-config client.properties": "package check starts its clusters",
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
 	"go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",

@@ -103,7 +103,7 @@ summary.`,
 	root.SetFlagErrorFunc(flagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
 	addGroup(root, "Test your service", newTry(), newTest(), newOverlay())
-	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newMatrix(), newSize(), newDelivery())
+	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newCheck(), newMatrix(), newSize(), newDelivery())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
 	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy())
 	addGroup(root, "Run real brokers", newServe(), newCtl(), newWait(), newContainer())

@@ -1,0 +1,176 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/cmd/simrun/internal/check"
+	"trial/host/clients"
+)
+
+type checkCommand struct {
+	check.Options
+	config, junit string
+	topicConfigs  []string
+	json          bool
+}
+
+func newCheck() *cobra.Command {
+	c := &checkCommand{Options: check.Options{For: time.Minute, Wait: time.Minute}}
+	cmd := &cobra.Command{
+		Use:   "check [flags] {--bootstrap HOST:PORT | HISTORY}",
+		Short: "Check a running cluster while you inject faults",
+		Long: `check writes and reads records, with consumer groups and transactions, on a
+cluster that is already running. You inject the faults. At the end it reads
+everything again, and checks what its clients saw against Kafka's guarantees.
+
+It creates topics and groups of its own, and removes them, also after Ctrl-C.
+Its transactional ids cannot be removed; they expire. It saves the history and a
+timeline. With a saved history as its argument it needs no cluster.
+
+The exit code is 0 for a pass, 1 for a violated rule or a loss, 2 if the check
+cannot start, and 3 for no verdict, as when the cluster is down at the end.`,
+		Example: `  simrun check --bootstrap localhost:9092 --for 5m
+  simrun check --bootstrap kafka:9093 --command-config client.properties
+  simrun check simrun-check/5f3a9c1e/history.jsonl.gz`,
+		RunE: c.run,
+	}
+	f := cmd.Flags()
+	f.SortFlags = false
+	f.StringSliceVar(&c.Bootstrap, "bootstrap", nil, "the `HOST:PORT` of one or more brokers")
+	f.StringVar(&c.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
+	f.Var(timeFlag{&c.For}, "for", "how long the workloads run")
+	f.Var(timeFlag{&c.Wait}, "wait", "how long to wait for the cluster, at the start and at the end")
+	f.StringSliceVar(&c.Workloads, "workloads", check.Workloads, "the `names` of the workloads")
+	f.StringVar(&c.Acks, "acks", "all", "acks of the plain producers: `all` or 1")
+	f.IntVar(&c.Rate, "rate", 100, "plain records a second; groups and transactions each copy them")
+	f.StringVar(&c.Prefix, "prefix", "simrun-check-", "the `text` with which names begin, before a random part")
+	f.IntVar(&c.Partitions, "partitions", 0, "partitions of each topic (default: one for each broker, from 3 to 12)")
+	f.IntVar(&c.Replicas, "replicas", 0, "replication factor (default 3, or the number of brokers)")
+	f.StringArrayVar(&c.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
+	f.StringVar(&c.Artifacts, "artifacts", "simrun-check", "the `folder` for the history and the timeline; \"\" for none")
+	f.BoolVar(&c.json, "json", false, "print the result as JSON")
+	f.StringVar(&c.junit, "junit", "", "also write the result as JUnit XML to this `FILE`")
+	return cmd
+}
+
+func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
+	if len(args) > 1 {
+		return usagef("%s takes at most one argument, a saved history, got %d", cmd.CommandPath(), len(args))
+	}
+	if c.junit != "" { // a wrong path must not cost the result of a long check
+		if err := os.WriteFile(c.junit, nil, 0o666); err != nil {
+			return usagef("--junit: %v", err)
+		}
+	}
+	if len(args) == 1 {
+		return c.again(cmd, args[0])
+	}
+	notes := newScreen(cmd.ErrOrStderr())
+	if err := c.options(notes); err != nil {
+		return err
+	}
+	ctx, stop := interruptible(cmd)
+	defer stop()
+	var bar *progress // while the workloads run
+	endBar := func() {
+		if bar != nil {
+			bar.end()
+			bar = nil
+		}
+	}
+	c.Say = func(text string) {
+		endBar()
+		notes.say(0, text)
+	}
+	c.Progress = func(after time.Duration, acked int64) {
+		if bar == nil {
+			bar = startProgress(cmd.ErrOrStderr(), int(c.For.Seconds()), "seconds")
+		}
+		bar.set(int(after.Seconds()), fmt.Sprintf("%d records acknowledged", acked))
+	}
+	report, leftovers, err := check.Run(ctx, c.Options)
+	if endBar(); report != nil {
+		err = cmp.Or(c.print(cmd, report), err)
+	}
+	for _, l := range leftovers {
+		notes.say(2, "simrun: could not remove "+l)
+	}
+	if ctx.Err() != nil && (err == nil || errors.Is(err, context.Canceled)) {
+		return errInterrupted
+	}
+	return err
+}
+
+func (c *checkCommand) options(notes *screen) (err error) {
+	c.TopicConfigs = map[string]string{}
+	for _, text := range c.topicConfigs {
+		name, value, ok := strings.Cut(text, "=")
+		if !ok || name == "" {
+			return usagef("--topic-config %q: write NAME=VALUE, as in min.insync.replicas=2", text)
+		}
+		c.TopicConfigs[name] = value
+	}
+	if c.config == "" {
+		return nil
+	}
+	if c.Properties, err = clients.ReadProperties(c.config); err != nil {
+		return usagef("--command-config: %v", err)
+	}
+	if ignored := c.Properties.Ignored; len(ignored) > 0 {
+		notes.say(2, fmt.Sprintf("simrun: without effect in %s: %s", c.config, strings.Join(ignored, ", ")))
+	}
+	return nil
+}
+
+// again checks a saved history.
+func (c *checkCommand) again(cmd *cobra.Command, file string) (err error) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains([]string{"artifacts", "json", "junit"}, f.Name) {
+			err = usagef("--%s is for a running cluster, and %s would be a saved history: give one of them", f.Name, file)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	saved, err := check.Read(file)
+	if err != nil {
+		return usagef("%v; for a running cluster write --bootstrap HOST:PORT", err)
+	}
+	report, err := saved.Judge(file, c.Artifacts)
+	return cmp.Or(c.print(cmd, report), err)
+}
+
+// print returns the error that gives the exit code of the verdict.
+func (c *checkCommand) print(cmd *cobra.Command, r *check.Report) (err error) {
+	if s := newScreen(cmd.OutOrStdout()); c.json {
+		out := json.NewEncoder(cmd.OutOrStdout())
+		out.SetEscapeHTML(false)
+		err = out.Encode(r)
+	} else {
+		headline, rest, _ := strings.Cut(r.Text(), "\n")
+		s.say(2, s.verdict(headline))
+		s.say(4, rest)
+		if r.Timeline != "" {
+			fmt.Fprintln(s.w, "timeline:", r.Timeline)
+		}
+		if r.History != "" {
+			s.command(0, "check again", command("simrun check")+" "+shellLine([]string{r.History}))
+		}
+	}
+	if c.junit != "" {
+		var b strings.Builder
+		err = errors.Join(err, r.WriteJUnit(&b), os.WriteFile(c.junit, []byte(b.String()), 0o666))
+	}
+	return cmp.Or(err, map[check.Verdict]error{check.Fail: errVerdict, check.Loses: errVerdict, check.None: errExit(exitStuck)}[r.Verdict])
+}

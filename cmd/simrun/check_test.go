@@ -1,0 +1,43 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestCheckOfASavedHistory(t *testing.T) {
+	dir := t.TempDir()
+	junit := filepath.Join(dir, "junit.xml")
+	code, out, errOut := simrun(t, "check", "internal/check/testdata/format-1.jsonl.gz", "--artifacts", dir, "--json", "--junit", junit)
+	var r struct{ Verdict, Timeline string }
+	if err := json.Unmarshal([]byte(out), &r); code != exitPass || err != nil || r.Verdict != "pass" {
+		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, errOut)
+	}
+	if _, err := os.Stat(r.Timeline); err != nil {
+		t.Error(err)
+	}
+	if text, _ := os.ReadFile(junit); !strings.Contains(string(text), `failures="0" errors="0"`) {
+		t.Errorf("JUnit:\n%s", text)
+	}
+}
+
+// None of these commands connects.
+func TestCheckRejectsWrongInput(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                    "--bootstrap HOST:PORT",
+		"--bootstrap 127.0.0.1":               "write HOST:PORT",
+		"127.0.0.1:9092":                      "for a running cluster write --bootstrap",
+		"--for 1m history.jsonl.gz":           "--for is for a running cluster",
+		"--topic-config compact":              "write NAME=VALUE",
+		"--command-config missing.properties": "--command-config: open missing.properties",
+		"--workloads streams":                 "known are records, groups, transactions",
+		"--bootstrap 127.0.0.1:0":             "is no address",
+	} {
+		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != exitUsage || !strings.Contains(unbroken(errOut), want) {
+			t.Errorf("check %s: exit code %d, want %q in: %s", args, code, want, errOut)
+		}
+	}
+}

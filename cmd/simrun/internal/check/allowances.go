@@ -1,0 +1,164 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"trial/checks"
+	"trial/checks/history"
+	"trial/client"
+	"trial/clock"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/assume"
+)
+
+// settings returns the configs on which the guarantees of a topic depend.
+func (t *Topic) settings() string {
+	text := fmt.Sprintf("replication factor %d", t.Replicas)
+	if t.MinISR > 0 {
+		text += fmt.Sprintf(", min.insync.replicas=%d", t.MinISR)
+	}
+	return text + fmt.Sprintf(", unclean.leader.election.enable=%t", t.Unclean)
+}
+
+// weakness returns when the configs of a topic allow the loss of committed records; "" if one fault is never enough.
+func (t *Topic) weakness() string {
+	var list []string
+	if t.Unclean && t.Replicas > 1 {
+		list = append(list, "no in-sync replica was alive at an election (case D)")
+	}
+	if t.Replicas == 1 || t.MinISR == 1 {
+		list = append(list, "the only in-sync replica lost its power or its disk (cases C3, E and W); a kill is not enough")
+	}
+	return strings.Join(list, ", or ")
+}
+
+// coordinatorTopics returns the internal topics that the workloads use. One that is hidden is like the topics of the check.
+func (s *Saved) coordinatorTopics() (list []Topic, hidden []string) {
+	for _, x := range [][2]string{{groups, checks.GroupTopic}, {transactions, checks.TxnTopic}} {
+		if !s.has(x[0]) {
+			continue
+		}
+		t := s.Topics[0]
+		if known := xslices.Find(s.Internal, func(t *Topic) bool { return t.Name == x[1] }); known != nil {
+			t = *known
+		} else {
+			hidden = append(hidden, x[1])
+		}
+		t.Name, t.ID = x[1], client.IDFromName(x[1])
+		list = append(list, t)
+	}
+	return list, hidden
+}
+
+// allowances returns those that allow no loss of committed records.
+func (s *Saved) allowances(seen signs) checks.Allowances {
+	a := checks.Allowances{
+		Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{},
+		ClockSkew: 24 * clock.Hour,                          // the clocks of the brokers are unknown
+		Faults:    []checks.FaultEvent{{Kind: checks.Slow}}, // so are the faults, and their end
+	}
+	if seen.any {
+		a.Faults = append(a.Faults, checks.FaultEvent{Kind: checks.Kill, Seq: s.history.Len()})
+	}
+	internal, _ := s.coordinatorTopics()
+	for _, t := range slices.Concat(s.Topics, internal) {
+		a.Topics[history.TopicID(t.ID)] = checks.KnownTopic{Topic: checks.Topic{
+			Name: t.Name, Partitions: t.Partitions, Replication: t.Replicas, MinISR: t.MinISR, Unclean: t.Unclean, TimeTypeChanges: t.AppendTime,
+			Transactional: t.Name == transactions,
+		}}
+		for n := range t.Partitions {
+			var p checks.KnownPartition
+			for _, l := range s.Leaders {
+				if k := len(p.Epochs); l.Topic == t.Name && l.Partition == n && (k == 0 || l.Epoch > p.Epochs[k-1].Epoch) {
+					p.Epochs = append(p.Epochs, checks.LeaderEpoch{Epoch: l.Epoch, Leader: l.Leader})
+				}
+			}
+			if (s.NoEpochs || len(p.Epochs) == 0 || p.Epochs[0].Epoch < 0) && seen.any { // responses may be from any leader
+				p.Epochs = []checks.LeaderEpoch{{Epoch: 0, Leader: -1}, {Epoch: 1, Leader: -1}}
+			}
+			a.Partitions[t.part(n)] = p
+		}
+	}
+	return a
+}
+
+// excuse is something that Kafka allows, and that clients cannot see happen. It is tried only if rules are violated without it.
+type excuse struct {
+	text string
+	add  func(*checks.Allowances)
+}
+
+// excuses returns those that the configs and the observations permit. lost means that committed records are missing.
+func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (list []excuse) {
+	if !seen.any {
+		return nil
+	}
+	internal, _ := s.coordinatorTopics()
+	if weak := xslices.Filter(s.Topics, func(t Topic) bool { return t.weakness() != "" }); lost && weak != nil {
+		list = append(list, lossIn("the topics", weak...))
+	}
+	for _, t := range internal {
+		if t.weakness() != "" {
+			list = append(list, lossIn(t.Name, t))
+		}
+	}
+	if seen.leaderless && s.has(transactions) {
+		list = append(list, excuse{"Kafka omits the marker of a transaction for a partition without a leader (case T), and partitions may have had none.", func(a *checks.Allowances) {
+			for _, t := range slices.Concat(s.Topics, internal) {
+				for n := int32(0); n < t.Partitions && (t.Name == transactions || t.Name == checks.GroupTopic); n++ {
+					a.Unmarked = append(a.Unmarked, checks.Unmarked{Part: t.part(n)})
+				}
+			}
+		}})
+	}
+	if i := slices.IndexFunc(violations, func(v checks.Violation) bool { return v.Rule == "G2" || v.Rule == "G4" || v.Rule == "G5" }); i >= 0 && seen.elections > 1 {
+		list = append(list, excuse{"Kafka can use a generation of a classic group twice if its coordinator changes twice in a short time, and leaders have changed.", func(a *checks.Allowances) {
+			a.GenerationLost = max(violations[i].At.Add(-clock.Minute), 1)
+		}})
+	}
+	return list
+}
+
+// lossIn allows the loss of any committed record. Clients cannot tell at which election it happened, so the checkers
+// must not rely on leader epochs, as in case M.
+func lossIn(name string, topics ...Topic) excuse {
+	text := fmt.Sprintf("The configs of %s (%s) allow a loss if %s. If none of your faults did that, it is a bug.", name, topics[0].settings(), topics[0].weakness())
+	return excuse{text, func(a *checks.Allowances) {
+		for _, t := range topics {
+			for n := range t.Partitions {
+				a.Ends = append(a.Ends, checks.EraEnd{Part: t.part(n), Epoch: math.MaxInt32, Case: "M"})
+			}
+		}
+	}}
+}
+
+func (s *Saved) assumptions(seen signs) []assume.Assumption {
+	t := &s.Topics[0]
+	list := []assume.Assumption{{ID: "alone", Text: "Nobody else wrote to the topics and groups of the check, changed their configs, or forced an unclean election."}}
+	if t.weakness() == "" {
+		text := fmt.Sprintf("Some in-sync replica of each partition kept its data. Kafka may lose records if all of them lose power or disks, "+
+			"or if the last one does while fewer than %d are in sync (cases C1, C2, E and W).", min(cmp.Or(t.MinISR, 2), t.Replicas))
+		list = append(list, assume.Assumption{ID: "copies", Text: text, Affects: []string{"fail"}})
+	}
+	if t.MinISR == 0 {
+		list = append(list, assume.Assumption{ID: "min-isr", Text: "The brokers have no min.insync.replicas, so acks=all means a majority of the replicas.", Affects: []string{"fail"}})
+	}
+	if _, hidden := s.coordinatorTopics(); hidden != nil {
+		text := fmt.Sprintf("The configs of %s cannot be read, and are those of the topics of the check.", phrase.List(hidden, "and"))
+		list = append(list, assume.Assumption{ID: "internal-topics", Text: text, Affects: []string{"fail"}})
+	}
+	if s.NoEpochs {
+		list = append(list, assume.Assumption{ID: "leader-epochs", Affects: []string{"fail"},
+			Text: "No consumer fetched from a deposed leader. Before Kafka 2.1 it cannot notice that, and may read records again (KIP-320)."})
+	}
+	text := "The verdict holds for the faults of this run only."
+	if !seen.any {
+		text = "The metadata showed no sign of a fault. Without faults a pass says little."
+	}
+	return append(list, assume.Assumption{ID: "faults", Text: text, Affects: []string{"pass"}})
+}

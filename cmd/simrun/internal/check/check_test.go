@@ -1,0 +1,326 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/client"
+	"trial/cmd/simrun/internal/input"
+	"trial/engine/kafka"
+	"trial/host/clients"
+	"trial/host/serve"
+	"trial/internal/tier"
+)
+
+// bench is a cluster with quick failovers, and the options of a check of it.
+type bench struct {
+	*serve.Cluster
+	Options
+	t      *testing.T
+	acked  chan int64
+	prefix string
+}
+
+func newBench(t *testing.T, cfg serve.Config, settings ...string) *bench {
+	tier.Need(t, tier.Normal, "waits for brokers in real time")
+	t.Parallel()
+	cfg.Settings = map[string]string{
+		"broker.session.timeout.ms": "1000", "broker.heartbeat.interval.ms": "200", "replica.lag.time.max.ms": "2000",
+		"controller.quorum.fetch.timeout.ms": "1000", "controller.quorum.election.timeout.ms": "300",
+		"group.initial.rebalance.delay.ms": "0", "group.min.session.timeout.ms": "500", "offsets.topic.num.partitions": "2", "transaction.state.log.num.partitions": "2",
+	}
+	for _, s := range settings {
+		name, value, _ := strings.Cut(s, "=")
+		cfg.Settings[name] = value
+	}
+	b := &bench{Cluster: serve.StartTest(t, cfg), t: t, acked: make(chan int64, 1)}
+	b.Options = Options{
+		Bootstrap: b.Addrs(), For: time.Hour, Wait: 3 * time.Minute, Prefix: "c-", Workloads: Workloads, Acks: "all", Rate: 40, Artifacts: t.TempDir(),
+		Properties: clients.Properties{Request: time.Second, Session: 2 * time.Second},
+	}
+	return b
+}
+
+func (b *bench) must(err error) {
+	if b.t.Helper(); err != nil {
+		b.t.Error(err)
+	}
+}
+
+// run checks the cluster, and interrupts the check when faults has returned.
+func (b *bench) run(faults func()) (*Report, []string, error) {
+	ctx, cancel := context.WithCancel(b.t.Context())
+	defer cancel()
+	b.Say = func(text string) {
+		if _, prefix, found := strings.Cut(text, " begin with "); found {
+			b.prefix = prefix
+		}
+		if strings.Contains(text, "Inject") {
+			go func() { faults(); cancel() }()
+		}
+	}
+	b.Progress = func(_ time.Duration, acked int64) {
+		select {
+		case b.acked <- acked:
+		default:
+		}
+	}
+	return Run(ctx, b.Options)
+}
+
+// verdict is run for a check that must start and remove everything.
+func (b *bench) verdict(faults func(), want ...Verdict) *Report {
+	b.t.Helper()
+	r, left, err := b.run(faults)
+	if err != nil || len(left) > 0 {
+		b.t.Fatalf("error %v, leftovers %q", err, left)
+	}
+	if !slices.Contains(want, r.Verdict) {
+		b.t.Fatalf("want %v:\n%s", want, r.Text())
+	}
+	return r
+}
+
+// awaitAcks waits until more records were acknowledged.
+func (b *bench) awaitAcks() {
+	<-b.acked // an old one
+	for was, limit := <-b.acked, time.Now().Add(30*time.Second); <-b.acked < was+10 && time.Now().Before(limit); {
+	}
+}
+
+func (b *bench) leader() (id int32) {
+	b.must(b.Do(1, func(k *kafka.Broker) { id = k.Image().Topic(b.prefix + records).Partitions[0].Leader }))
+	return id
+}
+
+// wipe kills all brokers and empties the logs of the plain records.
+func (b *bench) wipe() {
+	b.awaitAcks()
+	for _, id := range b.IDs() {
+		b.must(b.Kill(id))
+	}
+	for _, id := range b.IDs() {
+		logs, _ := filepath.Glob(filepath.Join(b.Dirs(id)[0], b.prefix+records+"-*", "0*"))
+		for _, file := range logs {
+			b.must(os.Remove(file))
+		}
+		b.must(b.StartNode(id))
+	}
+	b.must(b.AwaitFaults(b.t.Context()))
+}
+
+// names returns the topics and groups of a cluster without security.
+func (b *bench) names() (list []string) {
+	pool, err := clients.Start(b.Addrs(), clients.Properties{}, &history.History{})
+	b.must(err)
+	defer pool.Close()
+	k, err := pool.Caller("test", time.Second)
+	b.must(err)
+	ctx, cancel := context.WithTimeout(b.t.Context(), 5*time.Second)
+	defer cancel()
+	_ = retry(ctx, func() error { // until each broker has learned of the deletions
+		list = nil
+		for _, id := range b.IDs() {
+			m, err := call[*kmsg.MetadataResponse](ctx, k, id, kmsg.NewPtrMetadataRequest())
+			g, err2 := call[*kmsg.ListGroupsResponse](ctx, k, id, kmsg.NewPtrListGroupsRequest())
+			if err != nil || err2 != nil {
+				return errSilent
+			}
+			for _, t := range m.Topics {
+				if !t.IsInternal {
+					list = append(list, *t.Topic)
+				}
+			}
+			for _, g := range g.Groups {
+				list = append(list, g.Group)
+			}
+		}
+		if slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name, b.prefix) }) {
+			return errSilent
+		}
+		return nil
+	})
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func TestASafeClusterSurvivesAKillAndKeepsNothing(t *testing.T) {
+	b := newBench(t, serve.Config{Brokers: 3, Topics: []serve.Topic{{Name: "c-records"}}}, "min.insync.replicas=2", "trial.transaction.markers.awaited=true")
+	r := b.verdict(func() {
+		id := b.leader()
+		b.must(b.Kill(id))
+		b.awaitAcks()
+		b.must(b.StartNode(id))
+		b.must(b.AwaitFaults(t.Context()))
+	}, Pass)
+	if got := r.Topics[0]; got.MinISR != 2 || got.Replicas != 3 || got.Unclean || r.Elections == 0 || r.LongestLagMs == 0 {
+		t.Errorf("the report lacks the configs or the failover:\n%s", r.Text())
+	}
+	for _, code := range []string{"L3", "L8", "LIN", "P1", "T1", "T8", "G6"} {
+		if !slices.ContainsFunc(r.Rules, func(r Rule) bool { return r.Code == code }) {
+			t.Errorf("%s was never evaluated", code)
+		}
+	}
+	if got := b.names(); !slices.Equal(got, []string{"c-records"}) {
+		t.Errorf("the cluster has %q after the check", got)
+	}
+	saved, err := Read(r.History)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := saved.Judge(r.History, b.Artifacts)
+	if diff := cmp.Diff(r, again); err != nil || diff != "" {
+		t.Errorf("the saved history gives another report: %v\n%s", err, diff)
+	}
+}
+
+func TestAWipedBrokerLosesWhatOneReplicaAllows(t *testing.T) {
+	b := newBench(t, serve.Config{})
+	if r := b.verdict(b.wipe, Loses); r.Lost == 0 || !strings.Contains(r.Text(), "replication factor 1, min.insync.replicas=1") {
+		t.Error(r.Text())
+	}
+}
+
+func TestWipedReplicasFailASafeCluster(t *testing.T) {
+	tier.Need(t, tier.Full, "TestVerdictsOfASavedHistory has the same verdict")
+	b := newBench(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
+	if r := b.verdict(b.wipe, Fail); r.Lost == 0 || !strings.HasPrefix(r.Reason, "L3") {
+		t.Error(r.Text())
+	}
+}
+
+func TestAcksOneLosesRecordsWithItsLeader(t *testing.T) {
+	b := newBench(t, serve.Config{Brokers: 3}, "min.insync.replicas=2")
+	b.Acks, b.Workloads = "1", []string{records}
+	r := b.verdict(func() {
+		id := b.leader()
+		b.must(b.Inject(fmt.Sprintf("cut n%d | n%d,n%d", id, 1+id%3, 1+(id+1)%3)))
+		time.Sleep(time.Second)
+		b.must(b.Kill(id))
+		b.must(b.Heal())
+	}, Loses)
+	if r.Lost == 0 || !strings.Contains(r.Text(), "(case B)") {
+		t.Error(r.Text())
+	}
+}
+
+func TestAClusterThatIsDownAtTheEndGetsNoVerdict(t *testing.T) {
+	b := newBench(t, serve.Config{})
+	b.Options.Wait, b.Workloads = 8*time.Second, []string{records}
+	r, left, err := b.run(func() { b.must(b.Kill(1)) })
+	if err != nil || r.Verdict != None || r.Lost != 0 || !strings.Contains(r.Reason, "unreachable") || r.History == "" {
+		t.Fatalf("%v, %+v", err, r)
+	}
+	if len(left) != 1 || !strings.HasPrefix(left[0], "topic "+b.prefix+records) {
+		t.Errorf("leftovers %q", left)
+	}
+}
+
+func TestOldBrokersGetFewerWorkloads(t *testing.T) {
+	b := newBench(t, serve.Config{})
+	kafka20 := map[kmsg.Key]int16{kmsg.Metadata: 6, kmsg.Produce: 6, kmsg.Fetch: 8, kmsg.ListOffsets: 3, kmsg.InitProducerID: 1, kmsg.OffsetFetch: 4, kmsg.CreateTopics: 3, kmsg.DeleteTopics: 2}
+	for _, key := range slices.Sorted(maps.Keys(kafka20)) {
+		b.caps = append(b.caps, client.VersionCap{Key: int16(key), Max: kafka20[key]})
+	}
+	r := b.verdict(b.awaitAcks, Pass)
+	if r.Commits <= 3 {
+		t.Errorf("the group has stopped after its first records:\n%s", r.Text())
+	}
+	if !slices.Equal(r.Workloads, []string{records, idempotence, groups}) || !strings.Contains(r.Text(), "transactions (T1 to T8, P4): the brokers lack OffsetFetch v7 and InitProducerID v3") {
+		t.Error(r.Text())
+	}
+}
+
+func TestWrongAccessIsExplained(t *testing.T) {
+	dir := t.TempDir()
+	cfg := serve.Config{TLS: dir, ACLs: []string{
+		"allow all create,write,read,delete,describeconfigs topic c-*", "allow all read,delete group c-*", "allow all write transactional-id c-*",
+		"allow keeper create,write,read,describeconfigs topic c-*", "allow topics create,write,read,delete,describeconfigs topic c-*",
+		"allow user write,read,delete,describeconfigs topic c-*",
+	}}
+	for _, name := range []string{"all", "keeper", "topics", "user", "nobody"} {
+		cfg.Users = append(cfg.Users, serve.User{Name: name, Password: "s3cret"})
+	}
+	b := newBench(t, cfg)
+	trust := "ssl.ca.location=" + filepath.ToSlash(filepath.Join(dir, "ca.pem")) + "\n"
+	login := func(user, password string) string {
+		return trust + "security.protocol=sasl_ssl\nsasl.mechanisms=PLAIN\nsasl.username=" + user + "\nsasl.password=" + password
+	}
+	java, err := os.ReadFile(filepath.Join(dir, "client.properties"))
+	b.must(err)
+	for _, c := range []struct{ properties, workloads, want string }{
+		{"security.protocol=PLAINTEXT", "records", "set security.protocol to SSL or SASL_SSL"},
+		{"security.protocol=SSL", "records", "ssl.truststore.location or ssl.ca.location"},
+		{trust + "security.protocol=SSL", "records", "needs a login: set security.protocol=SASL_SSL"},
+		{login("all", "s3cre"), "records", "rejected the login of user all"},
+		{login("nobody", "s3cret"), "records", "Create, Write, Read, DescribeConfigs and Delete on topics with the prefix c-"},
+		{login("keeper", "s3cret"), "records", "permission denied for DELETE on topics"},
+		{login("user", "s3cret"), "records", "permission denied for topic c-"},
+		{login("topics", "s3cret"), "records groups", "permission denied for groups"},
+		{login("topics", "s3cret"), "records transactions", "permission denied for transactions"},
+		{string(java), "records groups transactions", ""},
+	} {
+		file := filepath.Join(t.TempDir(), "client.properties")
+		b.must(os.WriteFile(file, []byte(c.properties), 0o600))
+		b.Properties, err = clients.ReadProperties(file)
+		b.must(err)
+		if b.Workloads = strings.Fields(c.workloads); c.want == "" {
+			b.verdict(func() {}, Pass)
+		} else if _, left, err := b.run(func() {}); !errors.As(err, new(input.Error)) || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "s3cre") || len(left) > 0 {
+			t.Errorf("%s: error %v, leftovers %q; want %q", c.properties, err, left, c.want)
+		}
+	}
+}
+
+func TestTopicsAreRemovedAfterAnError(t *testing.T) {
+	b := newBench(t, serve.Config{})
+	b.TopicConfigs = map[string]string{"retention.ms": "1000"}
+	if _, left, err := b.run(func() {}); err == nil || !strings.Contains(err.Error(), "it has retention.ms=1000") || len(left) > 0 || len(b.names()) > 0 {
+		t.Errorf("error %v, leftovers %q, the cluster has %q", err, left, b.names())
+	}
+}
+
+func TestAMissingCoordinatorLeavesItsWorkloadOut(t *testing.T) {
+	tier.Need(t, tier.Full, "waits for a coordinator")
+	b := newBench(t, serve.Config{}, "transaction.state.log.replication.factor=3")
+	b.Options.Wait = 10 * time.Second
+	if r := b.verdict(func() {}, Pass); slices.Contains(r.Workloads, transactions) || !strings.Contains(r.Text(), "transaction.state.log.replication.factor") {
+		t.Error(r.Text())
+	}
+}
+
+// The faults overlap, and go on during the final read. A kill loses no data, so only unclean elections may lose records.
+func TestFaultsGiveNoFalseAlarm(t *testing.T) {
+	tier.Need(t, tier.Full, "has 20 s of faults for each seed")
+	for seed := range uint64(tier.Runs(t, 0, 0, 4)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			unclean := seed%4 == 3
+			b := newBench(t, serve.Config{Brokers: 3}, "trial.transaction.markers.awaited="+fmt.Sprint(seed%2 == 0),
+				"min.insync.replicas="+map[bool]string{false: "2", true: "1"}[unclean], "unclean.leader.election.enable="+fmt.Sprint(unclean))
+			want := []Verdict{Pass, None}
+			if seed%2 == 1 {
+				want = append(want, Loses)
+			}
+			b.For, b.Options.Wait = 17*time.Second, 30*time.Second
+			r := b.verdict(func() {
+				schedule, err := b.DrawSchedule(serve.Draw{Seed: seed + 1, Duration: 20 * time.Second, Overlap: true, Topic: b.prefix + records})
+				b.must(err)
+				b.must(b.Inject(schedule))
+				<-t.Context().Done()
+			}, want...)
+			t.Logf("%s; %+v %q", r.Headline(), r.Counts, r.Allowed)
+		})
+	}
+}

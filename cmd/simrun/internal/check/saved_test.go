@@ -1,0 +1,118 @@
+package check
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/sim/report/timeline"
+)
+
+// A run on three brokers with min.insync.replicas=2, without faults. Do not write it again: later versions must read it.
+const formatOne = "testdata/format-1.jsonl.gz"
+
+func TestVerdictsOfASavedHistory(t *testing.T) {
+	// shorten removes the end of records-0 from the final read.
+	shorten := func(s *Saved) {
+		const end = 2
+		s.history = s.history.Edited(func(e *history.Event) {
+			switch {
+			case partOf(e) != s.Topics[0].part(0):
+			case (e.Kind == history.Dumped || e.Kind == history.CommittedDump) && e.Offset >= end:
+				e.Kind = history.AdminDone
+			case e.Kind == history.DumpEnd || e.Kind == history.CommittedDumpEnd:
+				e.Offset = end
+			}
+		})
+	}
+	// lose removes a record from the final read of a topic that may have gaps.
+	lose := func(s *Saved) {
+		s.history = s.history.Edited(func(e *history.Event) {
+			if (e.Kind == history.Dumped || e.Kind == history.CommittedDump) && partOf(e) == s.Topics[2].part(0) && e.Offset == 0 {
+				e.Kind = history.AdminDone
+			}
+		})
+	}
+	outage := func(s *Saved) { s.Outages = []timeline.Outage{{From: s.Began, To: s.Stopped}} }
+	unclean := func(s *Saved) { s.Topics[2].Unclean = true }
+	for _, c := range []struct {
+		name    string
+		changes []func(*Saved)
+		want    string
+	}{
+		{"unchanged", nil, "pass"},
+		{"a loss", []func(*Saved){lose, outage}, "fail: L3 record lost; 1 of"},
+		{"a loss with unclean elections", []func(*Saved){lose, outage, unclean}, "loses: 1 of"},
+		{"a loss with one in-sync replica", []func(*Saved){lose, outage, func(s *Saved) { s.Topics[2].MinISR = 1 }}, "loses: 1 of"},
+		{"a loss without a sign of a fault", []func(*Saved){lose, unclean}, "fail: L3"},
+		{"a loss and no cluster", []func(*Saved){lose, func(s *Saved) { s.Unreachable = "down" }}, "no verdict: down"},
+		{"the read of a deposed leader", []func(*Saved){shorten}, "no verdict: records-0 ends at offset 2"},
+		{"the read of a deposed coordinator", []func(*Saved){func(s *Saved) {
+			s.history = s.history.Edited(func(e *history.Event) {
+				if e.Kind == history.GroupOffset {
+					e.Offset = -1
+				}
+			})
+		}}, "no verdict: group g1 has offset -1"},
+	} {
+		s, err := Read(formatOne)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, change := range c.changes {
+			change(s)
+		}
+		if r, err := s.Judge("", t.TempDir()); err != nil || !strings.HasPrefix(r.Headline(), c.want) {
+			t.Errorf("%s: %v, want %q:\n%s", c.name, err, c.want, r.Text())
+		}
+	}
+}
+
+func TestWrongFilesAreRejected(t *testing.T) {
+	packed, _ := os.ReadFile(formatOne)
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, _ := io.ReadAll(z)
+	text := string(all)
+	for content, want := range map[string]string{
+		"":                             "no history of simrun check",
+		string(packed[:len(packed)/2]): "damaged after",
+		text[:strings.LastIndex(text, `{"kind"`)]:                   "damaged after",
+		strings.Replace(text, `"format":1`, `"format":2`, 1):        "use a newer one",
+		strings.Replace(text, `"id":"`, `"id":"../`, 1):             "no history of simrun check",
+		strings.Replace(text, `"op":1,`, `"op":99999999999999,`, 1): "is damaged",
+		strings.Replace(text, `"send-done"`, `"sent"`, 1):           "is damaged",
+	} {
+		file := filepath.Join(t.TempDir(), "history")
+		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Read(file); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error %v, want %q", err, want)
+		}
+	}
+}
+
+func TestALostRecordStaysUnreadWithoutLag(t *testing.T) {
+	at := func(ms int64) clock.Instant { return clock.Instant(clock.Ms(ms)) }
+	s, r := &Saved{Stopped: at(300)}, &Report{}
+	charts := s.charts(&fates{
+		acks: []ack{{at(40), 1}, {at(60), 2}, {at(90), 3}}, lost: map[history.RecordID]bool{2: true},
+		read: map[int32]map[history.RecordID]clock.Instant{0: {1: at(120), 3: at(210)}},
+	}, r)
+	if unread, lag := charts[0].Values, charts[1].Values; !slices.Equal(unread, []int64{0, 1, 3, 2, 2, 1, 1}) || !slices.Equal(lag, []int64{0, 10_000, 60_000, 60_000, 110_000, 0, 0}) {
+		t.Errorf("unread %v, lag %v", unread, lag)
+	}
+	if r.LongestLagMs != 110 || r.LongestSilenceMs != 210 {
+		t.Errorf("%+v", r.Counts)
+	}
+}
