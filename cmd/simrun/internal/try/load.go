@@ -164,7 +164,7 @@ func parseLine(line string, like template) (template, error) {
 	}
 	// A placeholder for a number has no quotes, so it stands as a rare number while the line is parsed.
 	var names []string
-	mark := func(i int) string { return strconv.Itoa(7_301_942_856_000 + i) }
+	mark := func(i int) string { return strconv.FormatInt(7_301_942_856_000+int64(i), 10) }
 	marked := placeholder.ReplaceAllStringFunc(line, func(p string) string { names = append(names, p); return mark(len(names) - 1) })
 	restore := func(raw json.RawMessage) (text string) {
 		if json.Unmarshal(raw, &text) != nil {
