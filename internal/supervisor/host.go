@@ -52,3 +52,15 @@ func limitStack() error {
 	l.Cur = stackSize
 	return unix.Setrlimit(unix.RLIMIT_STACK, &l)
 }
+
+// muteStops asks the kernel to send no SIGCHLD when a child stops. Else Go's signal handler would run at each system call of
+// a program. The end of a child still sends the signal. Only speed depends on it.
+func muteStops() {
+	const noChildStop = 1 // SA_NOCLDSTOP
+	var action struct{ handler, flags, restorer, mask uint64 }
+	const signal, maskSize = uintptr(unix.SIGCHLD), unsafe.Sizeof(action.mask)
+	if _, _, no := unix.RawSyscall6(unix.SYS_RT_SIGACTION, signal, 0, uintptr(unsafe.Pointer(&action)), maskSize, 0, 0); no == 0 {
+		action.flags |= noChildStop
+		_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, signal, uintptr(unsafe.Pointer(&action)), 0, maskSize, 0, 0)
+	}
+}

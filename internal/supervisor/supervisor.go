@@ -72,6 +72,7 @@ func New(cfg Config) (*Supervisor, error) {
 	}
 	s.shared.clock.wall = s.epoch - uptime
 	s.unpin = pin()
+	muteStops()
 	return s, limitStack()
 }
 
