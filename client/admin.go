@@ -72,7 +72,8 @@ func (a *Admin) Close() {
 type adminCall struct {
 	a        *Admin
 	build    func() kmsg.Request
-	node     func() (id int32, ok bool)     // nil: any broker
+	node     func() (id int32, ok bool)     // nil: any broker, or Cluster.responsible
+	toAny    kmsg.Request                   // of the last attempt, if it went to any broker
 	code     func(resp kmsg.Response) int16 // the error code of a response; nil: adminResult
 	done     func(r AdminReply)
 	final    int16 // a retriable code that this call does not retry; 0: it retries all, anyCode: it retries none
@@ -99,8 +100,7 @@ func (a *Admin) start(call *adminCall) {
 func (call *adminCall) attempt() {
 	a := call.a
 	if call.node == nil {
-		call.reply.Attempts++
-		a.c.DoAny(call.build(), call.onReply)
+		call.sendUnbound()
 		return
 	}
 	id, ok := call.node()
@@ -132,6 +132,11 @@ func (call *adminCall) onReply(r *Reply) {
 	switch {
 	case code == codeNone:
 		call.end(history.OK, nil, codeNone)
+	case call.misdirected(code):
+		call.unknown = call.unknown || code == codeNotController // it may have lost that role during the change
+		call.a.c.controller = -1
+		call.a.c.meta.request()
+		call.retry(kafkaError(code), code)
 	case call.final != 0 && code == call.final, call.final == anyCode:
 		call.end(history.Fail, kafkaError(code), code)
 	case retriable(code) || code == codeUnknownServerError:

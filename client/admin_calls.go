@@ -168,6 +168,9 @@ func (a *Admin) ListOffsets(topic string, partition int32, query int64, committe
 			if r.Err == nil {
 				p, _ := listOffsetsResult(&Reply{Resp: r.Resp}, topic, partition, query)
 				o = Offset{Offset: p.Offset, TimestampMs: p.Timestamp, LeaderEpoch: p.LeaderEpoch, AskedEpoch: epoch}
+				if query == OffsetLatest && o.LeaderEpoch < 0 && r.Resp.GetVersion() < listOffsetsEpochs {
+					o.LeaderEpoch = epoch // the leader has checked it
+				}
 				if t, ok := a.c.Topic(topic); ok {
 					o.TopicID = t.ID
 				}

@@ -25,6 +25,8 @@ type Cluster struct {
 
 	clusterID  string
 	versions   kmsg.ApiVersionsResponse // memory for the responses of all connections
+	offered    []versionRange           // by the broker of the newest connection
+	controller int32                    // in the newest metadata, -1: none
 	unanswered int                      // requests whose connection ended before their response
 	txnVersion int16                    // finalized level of transaction.version
 	topics     []*topicMeta             // by name
@@ -45,7 +47,7 @@ func NewCluster(h engine.Host, cfg Config) (*Cluster, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	c := &Cluster{h: h, cfg: cfg, rng: h.Stream(cfg.Stream + ".cluster"), bootstrapping: true, version: 1}
+	c := &Cluster{h: h, cfg: cfg, rng: h.Stream(cfg.Stream + ".cluster"), bootstrapping: true, version: 1, controller: -1}
 	for i, addr := range cfg.BootstrapServers {
 		c.seeds = append(c.seeds, c.newNode(int32(-1-i), addr))
 	}

@@ -151,6 +151,7 @@ func (k *conn) onVersions(call *call, frame []byte) {
 		}
 		k.versions[key.ApiKey] = versionRange{key.MinVersion, key.MaxVersion}
 	}
+	k.c.offered = k.versions
 	for _, f := range resp.FinalizedFeatures {
 		if f.Name == "transaction.version" {
 			k.c.txnVersion = f.MaxVersionLevel
@@ -198,7 +199,7 @@ func (k *conn) pick(req kmsg.Request, max int16) int16 {
 	if r.max < v {
 		v = r.max
 	}
-	if v < r.min {
+	if v < r.min || r.max < oldestVersion(req) {
 		return -1
 	}
 	return v

@@ -55,6 +55,8 @@ const (
 	codeClusterAuthorization = 31
 	codeInvalidTimestamp     = 32
 	codeUnsupportedVersion   = 35
+	codeNotController        = 41
+	codeInvalidRequest       = 42
 	codeUnsupportedFormat    = 43
 	codeOutOfOrderSequence   = 45
 	codeDuplicateSequence    = 46

@@ -219,7 +219,7 @@ func (m *Member) onCommitted(c *commit, r *Reply) {
 		c.end(nil)
 	case m.lostCoordinator(code) || retriable(code) && code != kerr.RebalanceInProgress.Code:
 		// A broker that is no longer the coordinator may have written the offsets before.
-		c.unknown = c.unknown || r.Sent && (r.Err != nil || code == kerr.CoordinatorNotAvailable.Code || code == kerr.NotCoordinator.Code)
+		c.unknown = c.unknown || r.Sent && (r.Err != nil || code == kerr.CoordinatorNotAvailable.Code || code == kerr.NotCoordinator.Code || m.c.mayHaveCommitted(code))
 		m.h.SetTimer(&c.timer, m.h.Now().Add(backoff(m.k.cfg.RetryBackoff, m.k.cfg.RetryBackoffMax, c.fails, m.rng)))
 		c.fails++
 	default:

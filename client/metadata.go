@@ -120,7 +120,7 @@ func (c *Cluster) RequestUpdate() { c.meta.request() }
 
 // apply applies a metadata response and reports whether anything changed.
 func (c *Cluster) apply(resp *kmsg.MetadataResponse) (news bool) {
-	c.bootstrapping = false
+	c.bootstrapping, c.controller = false, resp.ControllerID
 	c.answers++
 	c.version++
 	news = c.applyBrokers(resp.Brokers)

@@ -269,6 +269,11 @@ func (t *txn) ended(e *ending, resp *kmsg.EndTxnResponse, code int16, unknown bo
 	if resp != nil && resp.Version >= endTxnV2 && resp.ProducerID >= 0 {
 		t.setProducerID(resp.ProducerID, resp.ProducerEpoch)
 	}
+	if t.bump && t.p.c.lacks(kmsg.InitProducerID, initProducerIDBumps) { // only a new producer gets another epoch
+		t.state = txnFatal
+		e.done(TxnResult{Outcome: history.OK})
+		return
+	}
 	if t.bump { // version 1, after an abort
 		t.initID(t.p.pid, t.p.epoch, e.done)
 		return
@@ -442,7 +447,7 @@ func (c *coordinatorCall) attempt() {
 		if r.Err == nil {
 			code = c.code(r.Resp)
 		}
-		c.unknown = c.unknown || r.Err != nil && r.Sent
+		c.unknown = c.unknown || r.Sent && (r.Err != nil || p.c.mayHaveCommitted(code))
 		switch {
 		case p.closed:
 		case code == kerr.NotCoordinator.Code || code == kerr.CoordinatorNotAvailable.Code || r.Err != nil && r.Err != ErrNoVersion:

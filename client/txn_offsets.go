@@ -58,8 +58,15 @@ func (p *Producer) SendOffsets(offsets []GroupOffset, m GroupMember, done func(r
 	}})
 }
 
+// txnOffsetsByName is the last version of TxnOffsetCommit with topic names. Kafka 4.4 has one with ids.
+const txnOffsetsByName = 5
+
 func (t *txn) commitOffsets(offsets []GroupOffset, m GroupMember, done func(code int16, unknown bool)) {
-	t.send(&coordinatorCall{kind: 0, key: m.Group, max: t.maxVersion(4), build: func() kmsg.Request {
+	version := int16(4) // the last one for transactions of version 1
+	if t.v2 {
+		version = txnOffsetsByName
+	}
+	t.send(&coordinatorCall{kind: 0, key: m.Group, max: version, build: func() kmsg.Request {
 		req := kmsg.NewPtrTxnOffsetCommitRequest()
 		req.TransactionalID, req.ProducerID, req.ProducerEpoch = t.id, t.p.pid, t.p.epoch
 		req.Group, req.Generation, req.MemberID, req.InstanceID = m.Group, m.Generation, m.MemberID, m.InstanceID

@@ -21,6 +21,9 @@ type Run struct {
 	Controller func(node int32) (host string, port uint16)
 	// MaxVersions limits the versions that the clients negotiate.
 	MaxVersions []client.VersionCap
+	// IDsFromNames must be set if a broker of the run has no topic ids, as before Kafka 2.8. The history then has
+	// client.IDFromName of each topic.
+	IDsFromNames bool
 	// Mutant names a mutant of the clients, see package mutant.
 	Mutant string
 	// Names replace the names that clients use by default: the groups g1, g2 ..., the transactional ids x1,

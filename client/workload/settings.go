@@ -96,6 +96,7 @@ func (p *program) clientConfig(cfg *client.Config) {
 	override(&cfg.MetadataMaxAge, p.common.MetadataAge)
 	cfg.ConnectionSetupTimeout = min(cfg.ConnectionSetupTimeout, cfg.RequestTimeout)
 	cfg.MaxVersions = withRelease(p.run.MaxVersions, p.common.Release)
+	cfg.IDsFromNames = p.run.IDsFromNames
 	if p.run.LogIn != nil {
 		p.run.LogIn(p.h.Node(), cfg)
 	}

@@ -28,8 +28,6 @@ import (
 type Pool struct {
 	// Run is the common state of the workloads. Only functions that Do runs may use it.
 	Run workload.Run
-	// IDsFromNames is client.Config.IDsFromNames of the workloads. Set it before the first one starts.
-	IDsFromNames bool
 
 	props Properties
 	node  *host.Node
@@ -43,7 +41,7 @@ const firstID = 101
 // Start starts the event loop. It does not connect yet.
 func Start(bootstrap []string, props Properties, h *history.History) (p *Pool, err error) {
 	p = &Pool{props: props, last: firstID - 1, Run: workload.Run{History: h, Bootstrap: bootstrap}}
-	p.Run.LogIn = func(_ engine.NodeID, cfg *client.Config) { cfg.Login, cfg.IDsFromNames = props.login, p.IDsFromNames }
+	p.Run.LogIn = func(_ engine.NodeID, cfg *client.Config) { cfg.Login = props.login }
 	spec := host.Spec{ID: firstID - 1, Factory: func() engine.Program { return loop{p} }}
 	if props.tls != nil {
 		spec.Encrypt = props.tls.Connect

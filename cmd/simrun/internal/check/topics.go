@@ -17,6 +17,7 @@ import (
 
 	"trial/checks"
 	"trial/client"
+	"trial/clock"
 	"trial/host/clients"
 	"trial/internal/xslices"
 )
@@ -54,13 +55,13 @@ func (s *session) createTopics(ctx context.Context) error {
 		}
 		cancel()
 	}
-	s.pool.IDsFromNames = slices.ContainsFunc(s.saved.Topics, func(t Topic) bool { return t.ID == topicID{} })
+	noIDs := slices.ContainsFunc(s.saved.Topics, func(t Topic) bool { return t.ID == topicID{} })
 	for i, t := range s.saved.Topics {
-		if s.pool.IDsFromNames {
+		if noIDs {
 			s.saved.Topics[i].ID = client.IDFromName(s.saved.Prefix + t.Name)
 		}
 	}
-	return nil
+	return s.pool.Do(func(clock.Instant) { s.pool.Run.IDsFromNames = noIDs })
 }
 
 // createTopic creates a topic that keeps all records of the check, and reads its configs back.

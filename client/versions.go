@@ -1,0 +1,68 @@
+package client
+
+import "github.com/twmb/franz-go/pkg/kmsg"
+
+// The first versions of requests with a feature.
+const (
+	initProducerIDBumps = 3 // KIP-360
+	listOffsetsEpochs   = 5 // version 4 has the field, but Kafka 2.1 leaves it empty
+)
+
+// oldestVersion returns the first version that can express a request. An older broker would ignore a field and do
+// something else, so the request fails with ErrNoVersion, as with Java's UnsupportedVersionException.
+func oldestVersion(req kmsg.Request) int16 {
+	switch req := req.(type) {
+	case *kmsg.CreateTopicsRequest:
+		for _, t := range req.Topics {
+			if len(t.ReplicaAssignment) == 0 && (t.NumPartitions == -1 || t.ReplicationFactor == -1) {
+				return 4 // KIP-464
+			}
+		}
+	case *kmsg.ListOffsetsRequest:
+		for _, t := range req.Topics {
+			for _, p := range t.Partitions {
+				if p.Timestamp == OffsetMaxTimestamp {
+					return 7 // KIP-734
+				}
+			}
+		}
+	case *kmsg.ElectLeadersRequest:
+		if req.ElectionType != 0 {
+			return 1 // KIP-460
+		}
+	case *kmsg.JoinGroupRequest:
+		if req.InstanceID != nil {
+			return 5 // KIP-345
+		}
+	case *kmsg.LeaveGroupRequest:
+		if req.MemberID == "" {
+			return 3 // the list of members, KIP-345
+		}
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		if req.SubscribedTopicRegex != nil {
+			return 1
+		}
+	case *kmsg.InitProducerIDRequest:
+		if req.ProducerID >= 0 {
+			return initProducerIDBumps
+		}
+	case *kmsg.TxnOffsetCommitRequest:
+		if req.MemberID != "" {
+			return 3 // KIP-447
+		}
+	}
+	return 0
+}
+
+// lacks reports whether the broker of the newest connection lacks a version of a request, and all later ones. It is
+// false before the first connection.
+func (c *Cluster) lacks(key kmsg.Key, version int16) bool {
+	return c.offered != nil && (int(key) >= len(c.offered) || c.offered[key].max < version)
+}
+
+// mayHaveCommitted reports whether a group coordinator may have written offsets although it has responded with this
+// code. The coordinator of Kafka 3 and earlier passes on the timeout of its write. Newer ones respond with
+// COORDINATOR_NOT_AVAILABLE.
+func (c *Cluster) mayHaveCommitted(code int16) bool {
+	return code == codeRequestTimedOut && c.lacks(kmsg.EndTxn, endTxnV2)
+}
