@@ -6,10 +6,11 @@ import (
 	"trial/internal/prefetch"
 )
 
-// chunkBytes is the size of all chunks of a file except the last.
+// chunkBytes is the size of the part of a file that one chunk covers.
 const chunkBytes = 512 << 10
 
-// content has the bytes of a file in chunks, so that a growing file is never copied completely.
+// content has the bytes of a file in chunks, so that a growing file is never copied completely. A chunk may be
+// short or missing. The file has zeros there, so a hole needs no memory.
 type content struct {
 	chunks [][]byte
 	size   int64
@@ -21,67 +22,80 @@ type content struct {
 
 // read copies the available bytes from pos on and returns their number.
 func (c *content) read(pos int64, b []byte) int {
-	n := 0
-	for n < len(b) && pos < c.size {
-		k := copy(b[n:], c.chunks[pos/chunkBytes][pos%chunkBytes:])
-		n += k
-		pos += int64(k)
+	b = b[:max(0, min(int64(len(b)), c.size-pos))]
+	for rest := b; len(rest) > 0; {
+		i, at := pos/chunkBytes, int(pos%chunkBytes)
+		part, k := rest[:min(len(rest), chunkBytes-at)], 0
+		if i < int64(len(c.chunks)) && at < len(c.chunks[i]) {
+			k = copy(part, c.chunks[i][at:])
+		}
+		clear(part[k:])
+		rest, pos = rest[len(part):], pos+int64(len(part))
 	}
-	return n
+	return len(b)
 }
 
 // write overwrites or extends the content, and ends the damage in that range. A gap is filled with zeros.
 func (c *content) write(pos int64, b []byte) {
 	c.forgetDamage(pos, pos+int64(len(b)))
-	if pos > c.size {
-		c.resize(pos)
+	if c.size = max(c.size, pos+int64(len(b))); c.staysHole(pos, b) {
+		return
 	}
-	if pos < min(c.lent, c.size) && len(b) > 0 {
+	if pos < c.lent && len(b) > 0 {
 		c.own()
 	}
-	for len(b) > 0 && pos < c.size {
-		k := copy(c.chunks[pos/chunkBytes][pos%chunkBytes:], b)
-		b = b[k:]
-		pos += int64(k)
-	}
-	c.append(b)
-}
-
-func (c *content) append(b []byte) {
 	for len(b) > 0 {
-		k := min(len(b), chunkBytes-int(c.size%chunkBytes))
-		c.extend(b[:k], k)
-		b = b[k:]
+		at := int(pos % chunkBytes)
+		k := copy(c.place(int(pos/chunkBytes), at, at+min(len(b), chunkBytes-at)), b)
+		b, pos = b[k:], pos+int64(k)
 	}
 }
 
-// extend adds n bytes that fit into one chunk: b, or zeros if b is nil.
-func (c *content) extend(b []byte, n int) {
-	if c.size%chunkBytes == 0 {
-		var fresh []byte
-		if c.size > 0 { // the file is large: allocate the complete chunk at once
-			fresh = room(chunkBytes)
-		}
-		c.chunks = append(c.chunks, fresh)
+// stored returns the start of the hole at the end of the file, or its size.
+func (c *content) stored() int64 {
+	if last := len(c.chunks) - 1; last >= 0 {
+		return int64(last)*chunkBytes + int64(len(c.chunks[last]))
 	}
-	last := &c.chunks[len(c.chunks)-1]
-	from := len(*last)
-	if from+n > cap(*last) {
-		old := *last
-		*last = append(room(min(max(from+n, 2*from), chunkBytes)), old...)
-		if c.lent == 0 || len(c.chunks) > 1 {
+	return 0
+}
+
+// staysHole reports whether a write has only zeros, after a gap. ZooKeeper makes its logs 64 MB long in that way.
+func (c *content) staysHole(pos int64, b []byte) bool {
+	return pos > c.stored() && !slices.ContainsFunc(b, func(x byte) bool { return x != 0 })
+}
+
+// blankFrom returns the first start of a sector, from pos on, after which the file has neither data nor damage.
+func (c *content) blankFrom(pos int64) int64 {
+	pos = max(pos, c.stored())
+	for _, d := range c.damage {
+		pos = max(pos, d.pos+int64(len(d.intact)))
+	}
+	return (pos + SectorBytes - 1) &^ (SectorBytes - 1)
+}
+
+// place returns the range [from, to) of a chunk. The caller fills it.
+func (c *content) place(i, from, to int) []byte {
+	for len(c.chunks) <= i {
+		c.chunks = append(c.chunks, nil)
+	}
+	chunk := &c.chunks[i]
+	old := *chunk
+	if to > cap(old) {
+		n := chunkBytes // the file is large: allocate the complete chunk at once
+		if i == 0 {
+			n = min(max(to, 2*len(old)), chunkBytes)
+		}
+		*chunk = append(room(n), old...)
+		if c.lent == 0 || i > 0 {
 			spare(old)
 		} else if cap(old) >= spareBytes {
 			c.outgrown = append(c.outgrown, old)
 		}
 	}
-	*last = (*last)[:from+n]
-	if b != nil {
-		copy((*last)[from:], b)
-	} else {
-		clear((*last)[from:])
+	if *chunk = (*chunk)[:max(to, len(old))]; from > len(old) {
+		clear((*chunk)[len(old):from])
 	}
-	c.size += int64(n)
+	return (*chunk)[from:to]
 }
 
 // expect prefetches the memory for an append of n bytes.
@@ -99,17 +113,15 @@ const maxExpected = 2048
 
 // resize truncates the file or extends it with zeros.
 func (c *content) resize(size int64) {
-	for c.size < size {
-		c.extend(nil, int(min(size-c.size, chunkBytes-c.size%chunkBytes)))
-	}
 	if size < c.size {
 		c.forgetDamage(size, c.size)
+	}
+	if c.size = size; size < c.stored() {
 		c.chunks = c.chunks[:int((size+chunkBytes-1)/chunkBytes)]
 		if rest := int(size % chunkBytes); rest > 0 {
 			last := &c.chunks[len(c.chunks)-1]
-			*last = (*last)[:rest]
+			*last = (*last)[:min(rest, len(*last))]
 		}
-		c.size = size
 		if size < c.lent { // the next append would change what view has returned
 			c.own()
 		}
@@ -125,9 +137,9 @@ func (c *content) own() {
 }
 
 // view returns the range [from, to), which must exist and must not be changed. It never changes itself. Only
-// the range of a large file is a copy.
+// the range of a large file, or one with a hole, is a copy.
 func (c *content) view(from, to int64) []byte {
-	if to > chunkBytes || to == from {
+	if to == from || len(c.chunks) == 0 || to > int64(len(c.chunks[0])) {
 		return c.bytes(from, to)
 	}
 	c.lent = max(c.lent, to)

@@ -1,6 +1,10 @@
 package simdisk
 
-import "trial/engine"
+import (
+	"slices"
+
+	"trial/engine"
+)
 
 // Range is the bytes [From, To) of a file.
 type Range struct{ From, To int64 }
@@ -77,6 +81,7 @@ func (v *Volume) close() {
 	clear(v.handles)
 	v.handles = v.handles[:0]
 	v.life++
+	v.mounted = false
 	v.forget()
 }
 
@@ -118,8 +123,10 @@ func (v *Volume) recount() {
 	}
 	v.inodes = v.inodes[:0]
 	v.walk(v.root, "", func(_ string, ino *inode) {
-		ino.links = 1
-		ino.alloc = ino.data.size
+		ino.links, ino.named = 1, 0
+		if ino.alloc = ino.data.size; ino.sparse() {
+			ino.alloc = ino.data.stored()
+		}
 		used -= ino.alloc
 		v.inodes = append(v.inodes, ino)
 	})
@@ -142,8 +149,8 @@ type fileState struct {
 	path string
 	ino  *inode
 	size int64
-	from int64 // everything below this position was durable
-	tail []byte
+	from int64  // everything below this position was durable
+	tail []byte // from there on, without the hole at the end
 }
 
 func (v *Volume) fileStates() []fileState {
@@ -151,7 +158,7 @@ func (v *Volume) fileStates() []fileState {
 	v.walk(v.root, "", func(path string, ino *inode) {
 		if !ino.dir {
 			from := min(ino.firstUnsynced(), ino.data.size)
-			all = append(all, fileState{path, ino, ino.data.size, from, ino.data.view(from, ino.data.size)})
+			all = append(all, fileState{path, ino, ino.data.size, from, ino.data.view(from, min(ino.data.blankFrom(from), ino.data.size))})
 		}
 	})
 	return all
@@ -187,6 +194,12 @@ func (v *Volume) compare(before []fileState) []Loss {
 
 // missing lists the bytes that the file has lost, in whole sectors.
 func (w *fileState) missing() []Range {
-	left := w.ino.data.view(w.from, max(w.from, min(w.size, w.ino.data.size)))
-	return differing(w.from, w.tail, left)
+	now, known := &w.ino.data, w.from+int64(len(w.tail))
+	end := min(now.blankFrom(known), w.size)
+	before := append(slices.Clip(w.tail), make([]byte, end-known)...)
+	ranges := differing(w.from, before, now.view(w.from, max(w.from, min(end, now.size))))
+	if max(end, now.size) < w.size { // a part of the hole is gone
+		ranges = addRange(ranges, Range{max(end, now.size&^(SectorBytes-1)), w.size})
+	}
+	return ranges
 }

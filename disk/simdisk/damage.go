@@ -68,6 +68,12 @@ func (c *content) corrupt(pos int64, wrong []byte) {
 	c.restore(&piece{pos, wrong, []damage{{pos, c.intact(pos, pos+int64(len(wrong)))}}})
 }
 
+// corrupt damages a file, also for the programs that have it open.
+func (v *Volume) corrupt(f *inode, pos int64, wrong []byte) {
+	f.data.corrupt(pos, wrong)
+	v.cacheWrite(f, pos, wrong)
+}
+
 // intact returns a copy of the range [from, to) without its damage.
 func (c *content) intact(from, to int64) []byte {
 	b := c.bytes(from, to)

@@ -11,6 +11,8 @@
 // A file also has the ranges that Rot and Misdirect have damaged, with the bytes that belong there. Checkers get
 // them from ReadIntact, and need no list of their own.
 //
+// Unmodified programs use a volume through a simulated kernel, see Volume.Mount.
+//
 // # A sync that fails
 //
 // As on ext4 and XFS (Rebello et al., "Can Applications Recover from fsync

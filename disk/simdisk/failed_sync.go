@@ -27,7 +27,8 @@ func (f *inode) applySync() {
 // were neither repeated nor truncated since.
 func (f *inode) rebase() {
 	from := min(f.firstUnsynced(), f.data.size)
-	shown := f.data.piece(from, f.data.size)
+	end := f.data.size
+	shown := f.data.piece(from, min(f.data.blankFrom(from), end))
 	redo := f.undo()
 	for i := range f.changes {
 		switch c := &f.changes[i]; {
@@ -37,7 +38,7 @@ func (f *inode) rebase() {
 			f.data.restore(redo[i])
 		}
 	}
-	durable := f.data.bytes(from, f.data.size) // never longer than the visible content
+	durable := f.data.bytes(from, min(f.data.size, shown.end()))
 	clear(f.changes)
 	f.changes = f.changes[:0]
 	for _, r := range differing(from, durable, shown.data[:len(durable)]) {
@@ -45,10 +46,21 @@ func (f *inode) rebase() {
 			pos: r.From, end: r.To, oldSize: f.data.size, undo: f.data.piece(r.From, r.To), dropped: true,
 		})
 	}
-	if end := shown.end(); end > f.data.size {
+	if end > f.data.size {
 		f.changes = append(f.changes, change{pos: f.data.size, end: end, oldSize: f.data.size, dropped: true})
 	}
+	f.data.resize(shown.end())
 	f.data.restore(shown)
+	f.data.resize(end)
+}
+
+// addRange adds a range at the end of a list, and joins it with the last one if they touch.
+func addRange(list []Range, r Range) []Range {
+	if last := len(list) - 1; last >= 0 && list[last].To == r.From {
+		list[last].To = r.To
+		return list
+	}
+	return append(list, r)
 }
 
 // differing lists the sectors in which b differs from a, where a starts at pos of the file. If b is
@@ -59,11 +71,7 @@ func differing(pos int64, a, b []byte) []Range {
 		n := min(len(a), SectorBytes-int(pos%SectorBytes))
 		k := min(n, len(b))
 		if string(a[:n]) != string(b[:k]) {
-			if last := len(out) - 1; last >= 0 && out[last].To == pos {
-				out[last].To += int64(n)
-			} else {
-				out = append(out, Range{pos, pos + int64(n)})
-			}
+			out = addRange(out, Range{pos, pos + int64(n)})
 		}
 		a, b, pos = a[n:], b[k:], pos+int64(n)
 	}

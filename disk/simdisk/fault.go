@@ -70,7 +70,9 @@ func (v *Volume) writable(n int) (int, error) {
 	case v.fails(FailAppend):
 		return 0, engine.ErrIO
 	case v.fails(ShortAppend):
-		return int(v.faults.N(int64(n))), nil
+		if n = int(v.faults.N(int64(n))); v.mounted {
+			n = max(n, 1)
+		}
 	}
 	return n, nil
 }
@@ -120,7 +122,7 @@ func (v *Volume) Rot(path string, pos int64, mask byte) bool {
 	}
 	var b [1]byte
 	f.data.read(pos, b[:])
-	f.data.corrupt(pos, []byte{b[0] ^ mask})
+	v.corrupt(f, pos, []byte{b[0] ^ mask})
 	return true
 }
 

@@ -40,14 +40,17 @@ func (v *Volume) misdirected(f *inode, pos int64, b []byte) bool {
 		return false
 	}
 	v.misdirect = nil
-	sectors := Sectors(f.data.view(0, f.data.size), pos, b)
+	around := make([]byte, len(b)+2*SectorBytes)
+	f.data.read(pos-pos%SectorBytes, around)
+	sectors := Sectors(around, pos%SectorBytes, b)
 	if g := v.lookup(at.Path); g != nil && !g.dir && at.Pos < g.data.size {
-		g.data.corrupt(at.Pos, sectors[:min(int64(len(sectors)), g.data.size-at.Pos)])
+		v.corrupt(g, at.Pos, sectors[:min(int64(len(sectors)), g.data.size-at.Pos)])
 	}
 	end := pos + int64(len(b))
 	if end > f.data.size {
 		f.wrote(f.data.size, int(end-f.data.size))
 		f.data.resize(end)
+		v.cacheSize(f)
 	}
 	f.data.forgetDamage(pos, end)
 	f.data.damage = append(f.data.damage, damage{pos, slices.Clone(b)})

@@ -21,6 +21,8 @@ type inode struct {
 	open         int    // handles
 	parent       *inode // with name: the latest place in the tree, also after the name was removed
 	name         string
+	named        int64 // number of the change that has given it this place
+	cache        Cache // the latest one, see Mount
 
 	data    content
 	alloc   int64 // bytes that the file uses on the volume: its size or the preallocated size
@@ -161,7 +163,7 @@ func (v *Volume) parent(path string) (*inode, string) {
 func (v *Volume) change(c nameChange) {
 	c.apply()
 	v.numChanges++
-	c.number = v.numChanges
+	c.number, c.ino.named = v.numChanges, v.numChanges
 	for _, dir := range [...]*inode{c.from, c.to} {
 		if dir != nil && dir.unsyncedFrom == 0 {
 			dir.unsyncedFrom = c.number

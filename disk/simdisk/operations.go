@@ -1,6 +1,10 @@
 package simdisk
 
-import "trial/engine"
+import (
+	"cmp"
+
+	"trial/engine"
+)
 
 // do executes an operation and sets its result.
 func (v *Volume) do(op *engine.DiskOp) {
@@ -32,9 +36,7 @@ func (v *Volume) do(op *engine.DiskOp) {
 func (v *Volume) doFile(op *engine.DiskOp, f *inode) {
 	switch op.Kind {
 	case engine.OpClose:
-		v.handles[int(op.File-v.firstFile)] = nil
-		f.open--
-		v.reclaim(f)
+		v.Release(op.File)
 	case engine.OpAppend:
 		if !fits(op, f) {
 			op.Err = engine.ErrIO
@@ -62,12 +64,14 @@ func (v *Volume) doFile(op *engine.DiskOp, f *inode) {
 		if v.fails(FailSync) {
 			op.Err = engine.ErrIO
 			f.applyFailedSync()
-			if v.lookup(engine.SyncFailed) == nil {
+			if !v.mounted && v.lookup(engine.SyncFailed) == nil {
 				_ = v.makeNode(engine.SyncFailed, &inode{}) // fails only if the parent does not exist
 			}
 			return
 		}
-		f.applySync()
+		if f.applySync(); v.mounted {
+			v.commitName(f)
+		}
 	}
 }
 
@@ -81,15 +85,18 @@ func (v *Volume) write(op *engine.DiskOp, f *inode) {
 		op.Err = err
 		return
 	}
-	if room := v.grow(f, op.Pos+int64(n)) - op.Pos; room < int64(n) {
-		if room <= 0 {
-			op.Err = engine.ErrNoSpace
-			return
+	if !f.sparse() || !f.data.staysHole(op.Pos, op.Data[:n]) {
+		if room := v.grow(f, op.Pos+int64(n)) - op.Pos; room < int64(n) {
+			if room <= 0 {
+				op.Err = engine.ErrNoSpace
+				return
+			}
+			n = int(room) // a short write, as write(2) does before ENOSPC
 		}
-		n = int(room) // a short write, as write(2) does before ENOSPC
 	}
 	if !v.misdirected(f, op.Pos, op.Data[:n]) {
 		v.put(f, op.Pos, op.Data[:n])
+		v.cacheWrite(f, op.Pos, op.Data[:n])
 	}
 	op.N = n
 }
@@ -119,7 +126,7 @@ func (v *Volume) truncate(op *engine.DiskOp, f *inode) {
 		op.Err = engine.ErrIO
 		return
 	case op.Size > f.data.size:
-		if v.grow(f, op.Size) < op.Size {
+		if !f.sparse() && v.grow(f, op.Size) < op.Size {
 			op.Err = engine.ErrNoSpace
 			return
 		}
@@ -130,6 +137,7 @@ func (v *Volume) truncate(op *engine.DiskOp, f *inode) {
 	if op.Size != f.data.size {
 		f.resized(op.Size)
 		f.data.resize(op.Size)
+		v.cacheSize(f)
 	}
 	if f.alloc > op.Size {
 		v.charge(op.Size - f.alloc)
@@ -185,18 +193,32 @@ func (v *Volume) doName(op *engine.DiskOp) {
 			op.Err = engine.ErrNotExist
 		} else if v.fails(FailSync) {
 			op.Err = engine.ErrIO
+		} else if v.mounted {
+			v.commitDir(dir)
 		} else {
 			v.syncDir(dir)
 		}
 	case engine.OpFree:
-		if op.Size = v.free(); op.Size < 0 {
-			op.Size = unlimited
-		}
-		if op.Total = max(v.cfg.Bytes, op.Size); v.cfg.Bytes == 0 {
-			op.Total = max(unlimited, op.Size)
-		}
+		op.Size, op.Total = v.Space()
 	default:
 		op.Err = engine.ErrIO
+	}
+}
+
+// Space returns the free bytes and the capacity, as OpFree does.
+func (v *Volume) Space() (free, total int64) {
+	if free = v.free(); free < 0 {
+		free = unlimited
+	}
+	return free, max(cmp.Or(v.cfg.Bytes, unlimited), free)
+}
+
+// Release closes a handle at once. It ignores an invalid one.
+func (v *Volume) Release(file engine.FileID) {
+	if f := v.file(file); f != nil {
+		v.handles[int(file-v.firstFile)] = nil
+		f.open--
+		v.reclaim(f)
 	}
 }
 

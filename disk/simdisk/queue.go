@@ -118,7 +118,7 @@ func (v *Volume) cost(op *engine.DiskOp) clock.Duration {
 		return v.draw(&c.Write, 0)
 	case engine.OpSyncFile:
 		if f := v.file(op.File); f != nil {
-			return v.draw(&c.Sync, f.data.size-f.firstUnsynced())
+			return v.draw(&c.Sync, f.unsyncedBytes())
 		}
 		return v.draw(&c.Sync, 0)
 	case engine.OpSyncDir:

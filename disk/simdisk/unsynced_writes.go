@@ -46,7 +46,7 @@ func (f *inode) wrote(pos int64, n int) {
 func (f *inode) resized(size int64) {
 	c := change{truncate: true, end: size, oldSize: f.data.size}
 	if size < f.data.size {
-		c.undo = f.data.piece(size, f.data.size)
+		c.undo = f.data.piece(size, min(f.data.blankFrom(size), f.data.size))
 	}
 	f.changes = append(f.changes, c)
 }
@@ -62,6 +62,14 @@ func (f *inode) firstUnsynced() int64 {
 		}
 	}
 	return first
+}
+
+// unsyncedBytes returns how much a sync has to write.
+func (f *inode) unsyncedBytes() int64 {
+	if f.sparse() {
+		return max(0, f.data.stored()-f.firstUnsynced())
+	}
+	return f.data.size - f.firstUnsynced()
 }
 
 // undoChange undoes c. All later changes must have been undone before.

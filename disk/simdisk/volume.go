@@ -70,6 +70,7 @@ type Volume struct {
 	firstFile engine.FileID
 	life      uint64 // number of crashes and stops so far
 	freeReads *readTask
+	mounted   bool // see Mount
 
 	room      int64          // bytes left; negative: no limit
 	full      bool           // other data uses the rest of the space, except for rest bytes

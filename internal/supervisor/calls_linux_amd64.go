@@ -131,14 +131,16 @@ var descriptorCalls = handlers{
 	unix.SYS_INOTIFY_INIT1:     func(t *thread) int64 { return t.descriptor(&file{object: silent{}}, t.arg[0]) },
 	unix.SYS_INOTIFY_ADD_WATCH: func(t *thread) int64 { return t.refuse("events for changed files (inotify)", 0) + 1 },
 	unix.SYS_MEMFD_CREATE:      (*thread).memfd,
-	unix.SYS_PWRITE64:          func(t *thread) int64 { return t.writeFile(t.file(0), int64(t.arg[3]), int(t.arg[2])) },
+	unix.SYS_PWRITE64:          func(t *thread) int64 { return t.writeFile(t.file(0), int64(t.arg[3]), span{t.arg[1], t.arg[2]}) },
 	unix.SYS_PWRITEV: func(t *thread) int64 {
-		return t.writeFile(t.file(0), int64(t.arg[3]), size(t.spans(t.arg[1], t.arg[2])))
+		return t.writeFile(t.file(0), int64(t.arg[3]), t.spans(t.arg[1], t.arg[2])...)
 	},
+	unix.SYS_PREAD64:    func(t *thread) int64 { return t.readFile(int64(t.arg[3]), span{t.arg[1], t.arg[2]}) }, // see watchReads
+	unix.SYS_PREADV:     func(t *thread) int64 { return t.readFile(int64(t.arg[3]), t.spans(t.arg[1], t.arg[2])...) },
 	unix.SYS_FTRUNCATE:  func(t *thread) int64 { return t.onFile(func(in *inode) int64 { return t.truncate(in, t.arg[1]) }) },
 	unix.SYS_FALLOCATE:  func(t *thread) int64 { return t.onFile(t.fallocate) },
 	unix.SYS_FSTAT:      func(t *thread) int64 { return t.fstat(t.arg[1]) },
-	unix.SYS_FSTATFS:    (*thread).statfs,
+	unix.SYS_FSTATFS:    (*thread).fstatfs,
 	unix.SYS_GETDENTS64: (*thread).getdents,
 	unix.SYS_FCHDIR:     func(t *thread) int64 { return t.onDescriptor(t.chdir) },
 	unix.SYS_FCHMOD:     func(t *thread) int64 { return t.onDescriptor(chmod(t.arg[1])) },
@@ -162,7 +164,7 @@ var pathCalls = handlers{
 		return t.on(t.cwd(0), false, func(in *inode) int64 { return t.stat(in, t.arg[1]) })
 	},
 	unix.SYS_NEWFSTATAT: (*thread).statAt,
-	unix.SYS_STATFS:     func(t *thread) int64 { return t.on(t.cwd(0), true, func(*inode) int64 { return t.statfs() }) },
+	unix.SYS_STATFS:     func(t *thread) int64 { return t.on(t.cwd(0), true, t.statfs) },
 	unix.SYS_ACCESS:     func(t *thread) int64 { return t.on(t.cwd(0), true, access(t.arg[1])) },
 	unix.SYS_FACCESSAT:  func(t *thread) int64 { return t.onAt(0, access(t.arg[2])) },
 	unix.SYS_FACCESSAT2: func(t *thread) int64 { return t.onAt(t.arg[3], access(t.arg[2])) },

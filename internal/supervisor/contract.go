@@ -5,6 +5,9 @@ import (
 	"net/netip"
 	"syscall"
 	"time"
+
+	"trial/disk/simdisk"
+	"trial/engine"
 )
 
 // Command is a program with its arguments.
@@ -32,6 +35,16 @@ func (s Status) String() string {
 		return fmt.Sprintf("signal %d (%v)", int(s.Signal), s.Signal)
 	}
 	return fmt.Sprintf("exit status %d", s.Code)
+}
+
+// Disk is a directory of a machine whose files are on a simulated volume.
+type Disk struct {
+	Path   string // the mount point, absolute
+	Index  engine.VolumeID
+	Volume *simdisk.Volume
+	// Start passes an operation to the volume. The caller of Step calls its Done later, between two steps, unless the
+	// node has ended.
+	Start func(op *engine.DiskOp)
 }
 
 // Network connects a machine to others. It calls no Peer before its method has returned.

@@ -220,7 +220,7 @@ func (t *thread) incomplete(f *file, no unix.Errno, flags uint64, timeout int) i
 func (t *thread) read(flags uint64, spans ...span) int64 {
 	f := t.file(0)
 	if t.isFree = f.inKernel(); t.isFree {
-		return native
+		return t.readFile(-1, spans...)
 	}
 	for want := size(spans); ; {
 		b, no := f.read(want-t.done, flags&unix.MSG_PEEK != 0)
@@ -245,7 +245,7 @@ func (t *thread) read(flags uint64, spans ...span) int64 {
 func (t *thread) write(flags uint64, spans ...span) int64 {
 	f := t.file(0)
 	if t.isFree = f.inKernel(); t.isFree {
-		return t.writeFile(f, -1, size(spans))
+		return t.writeFile(f, -1, spans...)
 	}
 	for want := size(spans); ; {
 		n, no := f.room(want - t.done)
@@ -265,10 +265,12 @@ func (t *thread) write(flags uint64, spans ...span) int64 {
 	}
 }
 
-// sendfile reads the file through /proc. Between two files it fails, and callers use read and write.
+// sendfile reads the file through /proc. To a file that is not on a Disk it fails, and callers use read and write.
 func (t *thread) sendfile() int64 {
 	f := t.file(0)
-	if f.inKernel() || !t.file(1).inKernel() {
+	to, isFile := objectOf[*diskFile](f)
+	toDisk := isFile && to.writes && to.inode.disk != nil
+	if f.inKernel() && !toDisk || !t.file(1).inKernel() {
 		return fail(unix.EINVAL)
 	}
 	n, no := f.room(int(min(t.arg[3], 1<<20)))
@@ -286,11 +288,18 @@ func (t *thread) sendfile() int64 {
 	}
 	t.data = make([]byte, n)
 	n, _ = from.ReadAt(t.data, at)
-	if no := f.write(t.data[:n]); no != 0 {
+	advance := func(n int) {
+		if t.store64(t.arg[2], uint64(at)+uint64(n)); t.arg[2] == 0 {
+			t.syscall(unix.SYS_LSEEK, t.arg[1], uint64(n), unix.SEEK_CUR)
+		}
+	}
+	if regionFails(t.file(1), at, n) {
+		return fail(unix.EIO)
+	} else if toDisk {
+		return t.writeOnDisk(to, -1, t.data[:n], advance)
+	} else if no := f.write(t.data[:n]); no != 0 {
 		return fail(no)
 	}
-	if t.store64(t.arg[2], uint64(at)+uint64(n)); t.arg[2] == 0 {
-		t.syscall(unix.SYS_LSEEK, t.arg[1], uint64(n), unix.SEEK_CUR)
-	}
+	advance(n)
 	return int64(n)
 }

@@ -7,14 +7,16 @@
 //
 // Sockets, pipes, epoll, futexes, timers and directories exist only here. The kernel has an unused file in the place of each,
 // so it still chooses the numbers of descriptors. The files of a machine are a copy-on-write view of the host's files.
-// What a machine writes is kept in memory, so nothing has to be removed after a crash of the caller.
+// What a machine writes is kept in memory, so nothing has to be removed after a crash of the caller. Below a Disk that
+// memory is the page cache of a simdisk.Volume, and each change waits for an operation of the volume.
 //
 // # Invariants
 //
 //   - a run depends only on the seed, the calls of this package, the host's files and the model of the processor
 //   - no system call reaches the kernel by default: a call without a handler ends the run
 //   - no byte reaches a real network, and no file of the host changes
-//   - calls that only use files take no time and choose no thread, so a cache such as __pycache__ does not change a run
+//   - calls that only use files take no time and choose no thread, so a cache such as __pycache__ does not change a run;
+//     the exceptions are syncs, and calls that wait for a Disk
 //   - the kernel kills all programs when the thread that called New ends
 //
 // Not here: the network between machines, restarts and faults (sim/program).

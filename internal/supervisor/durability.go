@@ -105,6 +105,7 @@ func (in *inode) filled() (offsets []int64) {
 
 // mapped keeps all of a file that programs can change in their memory.
 func (m *Machine) mapped(in *inode) {
+	in.isMapped = true
 	if m.preserve(in, 0, 0); in.volume && !in.unsynced.mapped {
 		for _, at := range in.filled() {
 			m.preserve(in, at, 1)
@@ -153,17 +154,33 @@ func (t *thread) sync(files ...*inode) int64 {
 
 func (t *thread) fsync() int64 {
 	if d, ok := objectOf[*diskFile](t.file(0)); ok {
-		return t.sync(d.inode)
+		return t.syncInode(d.inode)
 	}
 	return when(t.file(0) != nil, fail(unix.EINVAL))
 }
 
-func (t *thread) syncAll() int64 { return t.sync(slices.Concat(t.p.m.journal.files, t.p.m.volumes)...) }
+func (t *thread) syncInode(in *inode) int64 {
+	if in.disk != nil {
+		return t.syncOnDisk(in, succeed)
+	}
+	return t.sync(in)
+}
+
+func (t *thread) syncAll() int64 {
+	m := t.p.m
+	if t.sync(slices.Concat(m.journal.files, m.volumes)...) == blocked {
+		return blocked
+	}
+	for _, d := range m.disks {
+		d.writeBack()
+	}
+	return 0
+}
 
 func (t *thread) msync() int64 {
 	if m := t.p.mappingAt(t.arg[0]); m != nil && t.arg[2]&unix.MS_SYNC != 0 {
 		if in, ok := m.memory.(*inode); ok {
-			return t.sync(in)
+			return t.syncInode(in)
 		}
 	}
 	return 0

@@ -20,6 +20,8 @@ type inode struct {
 	links  int
 	mtime  int64 // on the wall clock
 	volume bool  // it outlasts a restart
+	disk   *disk // that it is on, or nil
+	cached
 
 	host  string       // the path of the host whose content it has, or whose entries show through
 	stat  *unix.Stat_t // of the host, until it is changed
@@ -43,6 +45,14 @@ type inode struct {
 func (in *inode) kind() uint32 { return in.mode & unix.S_IFMT }
 func (in *inode) isDir() bool  { return in.kind() == unix.S_IFDIR }
 
+// device returns the number of the inode's file system.
+func (in *inode) device() uint64 {
+	if in.disk != nil {
+		return 3 + uint64(in.disk.Index)
+	}
+	return 1 + when[uint64](in.volume, 1)
+}
+
 // path returns the absolute path of a directory.
 func (in *inode) path() string {
 	if in.parent == nil {
@@ -55,6 +65,7 @@ func (in *inode) path() string {
 type files struct {
 	root    *inode
 	volumes []*inode
+	disks   []*disk
 	numbers uint64
 	journal journal
 }
@@ -166,7 +177,7 @@ func (in *inode) size() int64 {
 
 // status returns the struct stat. The files of the host keep their numbers, which the kernel reports for open files, too.
 func (in *inode) status() unix.Stat_t {
-	st := unix.Stat_t{Dev: 1 + when[uint64](in.volume, 1), Ino: in.number, Size: in.size()}
+	st := unix.Stat_t{Dev: in.device(), Ino: in.number, Size: in.size()}
 	if in.stat != nil {
 		st = *in.stat
 	}
@@ -190,10 +201,10 @@ func (dir *inode) each(at string, f func(path string, in *inode)) {
 	}
 }
 
-// written returns the paths of the files outside volumes that have data of the machine.
+// written returns the paths of the files outside volumes and disks that have data of the machine.
 func (dir *inode) written(at string) (paths []string) {
 	dir.each(at, func(path string, in *inode) {
-		if in.data != nil && !in.volume {
+		if in.data != nil && !in.volume && in.disk == nil {
 			paths = append(paths, path)
 		}
 	})
@@ -209,11 +220,33 @@ func (dir *inode) release() {
 	})
 }
 
+func (in *inode) content() []byte {
+	b := make([]byte, in.size())
+	_, err := in.data.ReadAt(b, 0)
+	check(err)
+	return b
+}
+
+// ReadDir returns all regular files that the machine has written below a directory, by their relative paths.
+func (m *Machine) ReadDir(path string) map[string][]byte {
+	all := map[string][]byte{}
+	_ = m.s.guard(func() {
+		if found, _ := m.walk(nil, m.root, path, true); found.inode != nil {
+			found.inode.each("", func(name string, in *inode) {
+				if in.data != nil {
+					all[name[1:]] = in.content()
+				}
+			})
+		}
+	})
+	return all
+}
+
 // ReadFile returns the content of a file that the machine has written, or nil.
 func (m *Machine) ReadFile(name string) (content []byte) {
 	_ = m.s.guard(func() {
 		if found, _ := m.walk(nil, m.root, name, true); found.inode != nil && found.inode.data != nil {
-			content, _ = io.ReadAll(io.NewSectionReader(found.inode.data, 0, found.inode.size()))
+			content = found.inode.content()
 		}
 	})
 	return content

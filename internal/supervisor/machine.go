@@ -29,6 +29,8 @@ type MachineConfig struct {
 	Home string
 	// Volumes are directories whose files outlast Kill and PowerFail. They are made if they do not exist.
 	Volumes []string
+	// Disks are directories on simulated volumes. They exist from the first MountDisks on.
+	Disks []Disk
 	// Files are further files, by their absolute paths.
 	Files map[string][]byte
 }
@@ -114,8 +116,8 @@ func (m *Machine) Start(c Command) (p *Process, err error) {
 	})
 }
 
-// Kill ends all processes at this instant. Only the files in volumes stay. It returns the paths of the other files that
-// programs had written.
+// Kill ends all processes at this instant. Only the files in volumes and on disks stay. It returns the paths of the other
+// files that programs had written.
 func (m *Machine) Kill() (lost []string) {
 	m.endProcesses()
 	lost = m.root.written("")

@@ -21,6 +21,9 @@ func (m *Machine) mount() {
 		for _, v := range m.volumes {
 			v.parent.put(v.name, nil)
 		}
+		for _, d := range m.disks {
+			d.root.parent.put(d.root.name, nil)
+		}
 		m.root.release()
 	}
 	m.root = m.newInode(unix.S_IFDIR | 0o755)
@@ -39,6 +42,9 @@ func (m *Machine) mount() {
 		m.generated(name, func(*thread) string { return string(m.cfg.Files[name]) })
 	}
 	m.mountVolumes()
+	for _, d := range m.disks {
+		d.attach()
+	}
 }
 
 func (m *Machine) mountVolumes() {

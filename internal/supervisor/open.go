@@ -24,6 +24,11 @@ type diskFile struct {
 
 func (*diskFile) read(int, bool) ([]byte, unix.Errno) { return nil, unix.EISDIR }
 
+func (d *diskFile) close() {
+	d.inode.opens--
+	d.inode.dropIfUnused()
+}
+
 // kept are the flags of open that the kernel gets.
 const kept = unix.O_ACCMODE | unix.O_APPEND | unix.O_NONBLOCK | unix.O_CLOEXEC | unix.O_PATH
 
@@ -38,6 +43,10 @@ func (t *thread) open(a at, flags, mode uint64) int64 {
 		return fail(unix.EOPNOTSUPP)
 	case in == nil && flags&unix.O_CREAT == 0:
 		return fail(unix.ENOENT)
+	case in == nil && f.dir.disk != nil:
+		return t.createOnDisk(f, unix.S_IFREG|uint32(mode)&0o7777, func(in *inode) int64 {
+			return t.openInode(in, path.Join(f.dir.path(), f.name), flags&^unix.O_TRUNC)
+		})
 	case in == nil:
 		if in, no = t.create(f.dir, f.name, unix.S_IFREG|uint32(mode)&0o7777); no != 0 {
 			return fail(no)
@@ -52,6 +61,10 @@ func (t *thread) open(a at, flags, mode uint64) int64 {
 		return fail(unix.ENOTDIR)
 	case in.kind() != unix.S_IFREG && !in.isDir():
 		return t.openDevice(in, flags)
+	case in.disk != nil && in.disk.Volume.Offline():
+		return fail(unix.EIO)
+	case in.disk != nil && flags&unix.O_TRUNC != 0:
+		return t.resizeOnDisk(in, 0, func() int64 { return t.openInode(in, path.Join(f.dir.path(), f.name), flags&^unix.O_TRUNC) })
 	case in.text != nil:
 		in = t.snapshot(in)
 	case in.data == nil && !in.isDir() && !writes:
@@ -75,7 +88,9 @@ func (t *thread) openInode(in *inode, name string, flags uint64) int64 {
 	if in.isDir() {
 		flags &^= unix.O_PATH
 	}
-	return t.opened(t.syscall(unix.SYS_OPENAT, cwdFD, t.scratch(in.real(t.s)), flags&kept), &file{object: d})
+	fd := t.syscall(unix.SYS_OPENAT, cwdFD, t.scratch(in.real(t.s)), flags&kept)
+	in.opens += when(fd >= 0, 1)
+	return t.opened(fd, &file{object: d})
 }
 
 // snapshot returns a file with the current content of a generated one. Changes of it reach nothing.
@@ -113,14 +128,21 @@ func (t *thread) position(fd int) int64 {
 }
 
 // writeFile prepares a write of the kernel. An offset of -1 is the position of the file.
-func (t *thread) writeFile(f *file, offset int64, n int) int64 {
+func (t *thread) writeFile(f *file, offset int64, spans ...span) int64 {
 	d, ok := objectOf[*diskFile](f)
 	if !ok && f != nil {
 		return fail(unix.ESPIPE)
 	} else if !ok || !d.writes {
 		return native
 	}
-	in := d.inode
+	in, n := d.inode, size(spans)
+	if in.disk != nil {
+		b := make([]byte, n)
+		if b = b[:t.gather(b, spans...)]; len(b) == 0 && n > 0 {
+			return fail(unix.EFAULT)
+		}
+		return t.writeOnDisk(d, offset, b, nil)
+	}
 	if in.mtime = t.s.wall(); !in.volume {
 		return native
 	}
@@ -149,6 +171,8 @@ func (t *thread) onFile(f func(in *inode) int64) int64 {
 func (t *thread) truncate(in *inode, size uint64) int64 {
 	if in.kind() != unix.S_IFREG || in.text != nil || int64(size) < 0 {
 		return fail(unix.EINVAL)
+	} else if in.disk != nil {
+		return t.resizeOnDisk(in, int64(size), succeed)
 	} else if no := t.p.m.own(in); no != 0 {
 		return fail(no)
 	}
@@ -159,6 +183,8 @@ func (t *thread) truncate(in *inode, size uint64) int64 {
 // fallocate reserves no memory.
 func (t *thread) fallocate(in *inode) int64 {
 	switch end := t.arg[2] + t.arg[3]; {
+	case in.disk != nil && t.int(1)&^unix.FALLOC_FL_KEEP_SIZE == 0:
+		return t.allocateOnDisk(in, end, t.int(1) == 0)
 	case t.int(1) == 0 && int64(end) > in.size():
 		return t.truncate(in, end)
 	case t.int(1)&^unix.FALLOC_FL_KEEP_SIZE != 0:
@@ -167,13 +193,18 @@ func (t *thread) fallocate(in *inode) int64 {
 	return 0
 }
 
-func (t *thread) getdents() int64 {
+func (t *thread) getdents() int64 { return t.list(false) }
+
+// list reads entries of a directory. allowed is true after its disk has been asked.
+func (t *thread) list(allowed bool) int64 {
 	d, ok := objectOf[*diskFile](t.file(0))
 	if !ok || !d.inode.isDir() {
 		return fail(unix.ENOTDIR)
 	}
 	m, next := t.p.m, t.position(t.int(0))
-	if next == 0 {
+	if next == 0 && !allowed && d.inode.disk.readsMayFail() {
+		return t.listOnDisk(d.inode, func() int64 { return t.list(true) })
+	} else if next == 0 {
 		d.names = append([]string{".", ".."}, m.names(d.inode)...)
 	}
 	var out []byte
@@ -222,8 +253,19 @@ func (t *thread) stat(in *inode, to uint64) int64 {
 	return 0
 }
 
-func (t *thread) statfs() int64 {
-	t.store(t.arg[1], bytesOf(&unix.Statfs_t{Type: unix.EXT4_SUPER_MAGIC, Bsize: pageSize, Frsize: pageSize, Blocks: 1 << 26,
-		Bfree: 1 << 25, Bavail: 1 << 25, Files: 1 << 24, Ffree: 1 << 23, Namelen: 255}))
+func (t *thread) fstatfs() int64 {
+	if d, ok := objectOf[*diskFile](t.file(0)); ok {
+		return t.statfs(d.inode)
+	}
+	return t.statfs(t.p.m.root)
+}
+
+func (t *thread) statfs(in *inode) int64 {
+	var free, total int64 = 1 << 37, 1 << 38
+	if in.disk != nil {
+		free, total = in.disk.Volume.Space()
+	}
+	t.store(t.arg[1], bytesOf(&unix.Statfs_t{Type: unix.EXT4_SUPER_MAGIC, Bsize: pageSize, Frsize: pageSize, Blocks: uint64(total / pageSize),
+		Bfree: uint64(free / pageSize), Bavail: uint64(free / pageSize), Files: 1 << 24, Ffree: 1 << 23, Namelen: 255}))
 	return 0
 }

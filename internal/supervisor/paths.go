@@ -116,6 +116,8 @@ func (t *thread) create(dir *inode, name string, mode uint32) (*inode, unix.Errn
 	f, no := t.vacant(dir, name)
 	if no != 0 {
 		return nil, no
+	} else if f.dir.disk != nil { // a volume has no links and sockets
+		return nil, unix.EPERM
 	}
 	m := t.p.m
 	in := m.newInode(mode &^ t.p.umask)
@@ -126,6 +128,9 @@ func (t *thread) create(dir *inode, name string, mode uint32) (*inode, unix.Errn
 }
 
 func (t *thread) mkdir(a at, mode uint64) int64 {
+	if f, no := t.vacant(a.dir, a.name); no == 0 && f.dir.disk != nil {
+		return t.createOnDisk(f, unix.S_IFDIR|uint32(mode)&0o7777, exists)
+	}
 	_, no := t.create(a.dir, a.name, unix.S_IFDIR|uint32(mode)&0o7777)
 	return fail(no)
 }
@@ -146,8 +151,10 @@ func (t *thread) link(from, to at, follow bool) int64 {
 			return fail(no)
 		case in.isDir():
 			return fail(unix.EPERM)
-		case in.volume != f.dir.volume:
+		case in.device() != f.dir.device():
 			return fail(unix.EXDEV)
+		case in.disk != nil:
+			return fail(unix.EPERM)
 		}
 		in.plain = false
 		t.p.m.change(edit{f.dir, f.name, in})
@@ -158,7 +165,7 @@ func (t *thread) link(from, to at, follow bool) int64 {
 // removable returns why an entry cannot be removed, or replaced by a directory or another file.
 func (m *Machine) removable(f found, asDir bool) unix.Errno {
 	switch in := f.inode; {
-	case f.name == "." || f.name == ".." || in.volume != f.dir.volume:
+	case f.name == "." || f.name == ".." || in.device() != f.dir.device():
 		return unix.EBUSY
 	case asDir && !in.isDir():
 		return unix.ENOTDIR
@@ -178,7 +185,9 @@ func (t *thread) unlink(a at, asDir bool) int64 {
 	if no == 0 {
 		no = t.p.m.removable(f, asDir)
 	}
-	if no == 0 {
+	if no == 0 && f.dir.disk != nil {
+		return t.removeOnDisk(f)
+	} else if no == 0 {
 		t.p.m.change(edit{f.dir, f.name, nil})
 	}
 	return fail(no)
@@ -199,9 +208,9 @@ func (t *thread) rename(a, b at, flags uint64) int64 {
 		return fail(unix.EEXIST)
 	case to.inode == in:
 		return 0
-	case from.name == "." || from.name == ".." || in.volume != from.dir.volume:
+	case from.name == "." || from.name == ".." || in.device() != from.dir.device():
 		return fail(unix.EBUSY)
-	case in.volume != to.dir.volume:
+	case in.device() != to.dir.device():
 		return fail(unix.EXDEV)
 	case to.inode != nil && t.p.m.removable(to, in.isDir()) != 0:
 		return fail(t.p.m.removable(to, in.isDir()))
@@ -210,6 +219,9 @@ func (t *thread) rename(a, b at, flags uint64) int64 {
 		if dir == in {
 			return fail(unix.EINVAL)
 		}
+	}
+	if in.disk != nil {
+		return t.renameOnDisk(from, to)
 	}
 	in.plain = false
 	in.each("", func(_ string, below *inode) { below.plain = false })

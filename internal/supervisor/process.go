@@ -28,6 +28,8 @@ type Process struct {
 	cwd   *inode
 	umask uint32
 
+	readsSeen bool // see watchReads
+
 	actions     [lastSignal + 1]sigaction
 	infos       [lastSignal + 1]siginfo // of the latest signal with each number
 	signalFiles []*file
@@ -169,6 +171,7 @@ func (t *thread) remove() {
 	t.leaveFutex()
 	t.park(never)
 	t.gone = true
+	t.unlock()
 }
 
 // end removes a process. Its parent sees the given status.

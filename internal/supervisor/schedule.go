@@ -65,6 +65,7 @@ type call struct {
 	waitMask *sigset
 	futex    futexWait
 	child    *thread // of clone
+	io       diskWait
 }
 
 func (t *thread) wake() {
@@ -173,7 +174,7 @@ func (s *Supervisor) run(t *thread) bool {
 func (s *Supervisor) serve(t *thread) {
 	h := s.calls.lookup(t.nr)
 	t.isFree = h.free
-	ret, first := h.handle(t), t.first
+	ret, first := t.handle(h), t.first
 	if t.first = false; first && (!t.isFree || ret == blocked) {
 		s.now += callTakes
 	}

@@ -114,7 +114,7 @@ func (t *thread) sendSignals() {
 
 // interrupt returns the result of a waiting call that a signal ends, or blocked.
 func (t *thread) interrupt() int64 {
-	if t.pending == 0 || t.child != nil || t.s.calls.lookup(t.nr).deaf {
+	if t.pending == 0 || t.child != nil || t.io.waits || t.s.calls.lookup(t.nr).deaf {
 		return blocked
 	}
 	due := t.pending &^ t.mask()

@@ -128,7 +128,10 @@ func (m *Machine) directory(name string) *inode {
 		if f.inode == nil || !f.inode.isDir() {
 			f.inode = m.newInode(unix.S_IFDIR | 0o755)
 			f.inode.volume = f.dir.volume
-			f.dir.put(f.name, f.inode)
+			if f.dir.put(f.name, f.inode); f.dir.disk != nil {
+				f.inode.disk = f.dir.disk
+				f.dir.disk.Volume.MakeDir(f.onDisk())
+			}
 		}
 		dir = f.inode
 	}
