@@ -36,9 +36,10 @@ func guests() map[string]func() {
 	return map[string]func(){
 		"files": filesGuest, "tcp": tcpGuest, "unix": unixGuest, "processes": processesGuest, "signals": signalsGuest, "shared": sharedGuest,
 		"clock": clockGuest, "threads": threadsGuest, "escape": escapeGuest, "write": writeGuest, "list": listGuest, "supervise": superviseGuest,
-		"cat":         func() { _, _ = io.Copy(os.Stdout, os.Stdin); os.Exit(7) },
-		"sleep":       func() { fmt.Println("sleeps"); time.Sleep(time.Hour) },
-		"last":        func() { fmt.Println("the same process:", os.Args[3] == fmt.Sprint(os.Getpid())) },
+		"cat":    func() { _, _ = io.Copy(os.Stdout, os.Stdin); os.Exit(7) },
+		"sleep":  func() { fmt.Println("sleeps"); time.Sleep(time.Hour) },
+		"last":   func() { fmt.Println("the same process:", os.Args[3] == fmt.Sprint(os.Getpid())) },
+		"script": scriptGuest, "race": raceGuest,
 		"wake":        wakeGuest,
 		"unsupported": func() { _, _, _ = unix.Syscall(unix.SYS_MSGGET, 0, 0, 0) },
 		"count": func() {
