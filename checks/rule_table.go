@@ -267,6 +267,8 @@ var ruleTable = []RuleInfo{
 		Promise: "In budget mode, records that were acknowledged with acks=all were lost, by a loss case that the faults of this mode must not cause"},
 	{Code: "SETUP", Name: "topic not created as declared", Area: AreaRun,
 		Promise: "The cluster refused a topic of the plan, or a client created it first. The run says nothing about the plan"},
+	{Code: "EXIT", Name: "broker ends or cannot start", Area: AreaRun,
+		Promise: "A process of another engine has ended by itself although no disk operation had failed, or it does not start after all faults have ended"},
 	{Code: "STUCK", Name: "endless loop", Area: AreaRun,
 		Promise: "More than 100,000 events at one point in time, or a timer that was set to the current time as often in a row. On a real machine this is an endless loop"},
 	{Code: "LIMIT", Name: "too many events", Area: AreaRun,

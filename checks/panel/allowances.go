@@ -25,6 +25,9 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 	}
 	p.invariants.AddTo(&a)
 	p.losses.AddTo(&a, losses, e.Disk)
+	if p.outside != nil {
+		p.outside.addTo(&a)
+	}
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if p.progress != nil && losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses) {
 		a.Recovered = p.progress.Deadlines().V3
@@ -49,7 +52,7 @@ func (p *Panel) offsetsKept(h *history.History) map[int32]clock.Duration {
 // MayLackMarkers reports whether an allowed loss may have removed markers or decisions of coordinators.
 // Then a transaction may stay open forever, and block its producer and read_committed consumers.
 func (p *Panel) MayLackMarkers(d checks.Disk) bool {
-	losses := p.losses.Losses(p.invariants.Losses(), d)
+	losses := p.allLosses(d)
 	return len(losses.Entries) > 0 || losses.QuorumDataLoss != nil || !p.coordinated(d, losses)
 }
 

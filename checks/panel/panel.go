@@ -28,6 +28,7 @@ import (
 	"trial/checks/liveness"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/view"
 )
 
 // Panel is all checkers of one run.
@@ -37,7 +38,9 @@ type Panel struct {
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
 	quorum     *liveness.Quorum
-	access     *access.Checker // nil unless AddAccess was called
+	outside    *Outside               // nil unless FromOutside was called
+	elections  *allowedloss.Elections // decides the losses in that case
+	access     *access.Checker        // nil unless AddAccess was called
 }
 
 // New returns the checkers for a run with this configuration.
@@ -47,7 +50,11 @@ func New(cfg checks.Config) *Panel {
 
 // ReadFrom gives the checkers access to the disks during the run. They need it only for the parts
 // of a log that the engine has not read.
-func (p *Panel) ReadFrom(d checks.Disk) { p.invariants.ReadFrom(d) }
+func (p *Panel) ReadFrom(d checks.Disk) {
+	if p.invariants.ReadFrom(d); p.outside != nil && p.outside.KafkaLogs {
+		p.elections = allowedloss.NewElections(p.cfg, d)
+	}
+}
 
 // Mute ends the checks of facts. The panel still needs the facts, to decide which losses are allowed.
 func (p *Panel) Mute() { p.invariants.Mute() }
@@ -60,6 +67,12 @@ func (p *Panel) KnowsMetadata() bool { return p.invariants.Disabled() == "" }
 
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	if p.outside != nil {
+		if _, leftOut := f.(view.TxnMarkerLeftOut); !leftOut {
+			p.elections.OnFact(at, int32(node), f)
+			return
+		}
+	}
 	p.invariants.OnFact(at, node, inc, f)
 }
 
@@ -81,7 +94,11 @@ func (p *Panel) Waits() bool { return p.invariants.Waits() }
 // OnFault handles one event of the fault log, right after it took effect. d shows the disks after
 // it.
 func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
-	p.invariants.OnFault(e)
+	if p.outside != nil {
+		p.elections.OnFault(e)
+	} else {
+		p.invariants.OnFault(e)
+	}
 	p.quorum.OnFault(e)
 	p.losses.OnFault(e, d)
 	if e.Kind == checks.HealAll {
@@ -182,7 +199,21 @@ func (p *Panel) Stuck(name string, leader int32, replicas []int32, d checks.Disk
 func (p *Panel) HasDamage(name string, d checks.Disk) bool { return p.losses.HasDamage(name, d) }
 
 // Losses returns the losses that elections have allowed so far. The caller must not change them.
-func (p *Panel) Losses() []checks.Loss { return p.invariants.Losses() }
+func (p *Panel) Losses() []checks.Loss {
+	if p.outside != nil {
+		return p.elections.Losses()
+	}
+	return p.invariants.Losses()
+}
+
+// allLosses adds the metadata, and the losses that the disks show.
+func (p *Panel) allLosses(d checks.Disk) *allowedloss.Losses {
+	losses := p.losses.Losses(p.Losses(), d)
+	if p.outside != nil && !p.outside.KRaft {
+		losses.Metadata = p.elections.Metadata()
+	}
+	return losses
+}
 
 // Violations returns the violations of white-box rules so far.
 func (p *Panel) Violations() (all []checks.Violation) {
@@ -227,7 +258,7 @@ func (p *Panel) End(e End) *Report {
 	if !e.NoSearch {
 		p.invariants.AtEnd(e.At)
 	}
-	losses := p.losses.Losses(p.invariants.Losses(), e.Disk)
+	losses := p.allLosses(e.Disk)
 	a := p.allowances(&e, losses)
 	seen := blackbox.Check(e.History, a)
 	found := []*checks.Findings{p.external(&e, losses, a), p.quorum.Findings()}
@@ -235,7 +266,7 @@ func (p *Panel) End(e End) *Report {
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings())
 	}
-	if e.Quiescent && known {
+	if e.Quiescent && known && (p.outside == nil || p.outside.KafkaLogs) {
 		stuck := func(name string, leader int32, replicas []int32) bool {
 			return p.losses.Stuck(name, leader, replicas, e.Disk)
 		}

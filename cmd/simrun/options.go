@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -22,8 +24,10 @@ type planFlags struct {
 	set      []string
 	acks     string
 	mutant   string
+	engine   string
+	rounds   int
 
-	brokersFlag *pflag.Flag
+	brokersFlag, forFlag *pflag.Flag
 }
 
 // registerBrokers adds --brokers. Without the flag the seed chooses, as in the searches of the Go packages.
@@ -32,9 +36,35 @@ func (p *planFlags) registerBrokers(f *pflag.FlagSet) {
 	p.brokersFlag = f.Lookup("brokers")
 }
 
+// registerEngine adds --engine and --rounds. The command must have --for already.
+func (p *planFlags) registerEngine(f *pflag.FlagSet) {
+	f.StringVar(&p.engine, "engine", "", engineUsage)
+	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, in place of --for (default %d)", scenario.DefaultRounds))
+	p.forFlag = f.Lookup("for")
+}
+
+// addEngine loads the engine, whose plans are as long as their rounds.
+func (p *planFlags) addEngine(o *scenario.Options) (err error) {
+	timed := p.forFlag != nil && p.forFlag.Changed
+	switch most := scenario.RoundsIn(plan.MaxFor) - 1; {
+	case p.rounds < 0 || p.rounds > most:
+		return usagef("--rounds %d: 1 to %d are possible", p.rounds, most)
+	case p.rounds > 0 && timed:
+		return usagef("--rounds and --for both set the length of a run; give one of them")
+	}
+	switch o.Engine, err = loadEngine(p.engine); {
+	case o.Engine != nil && !timed:
+		o.For = scenario.Rounds(cmp.Or(p.rounds, scenario.DefaultRounds))
+	case err == nil && p.rounds > 0:
+		return usagef("--rounds needs --engine; with Trial's own engine, --for sets the length of a run")
+	}
+	return err
+}
+
 func (p *planFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&p.duration, "for", plan.DefaultFor.String(), "virtual `time` of the fault phase, as in 30s or 2m")
 	p.registerBrokers(f)
+	p.registerEngine(f)
 	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that Kafka's guarantees must survive; unbounded: any")
 	f.StringVar(&p.scenario, "scenario", plan.Mixed, "`name` of a scenario (see simrun scenarios)")
 	f.StringArrayVar(&p.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
@@ -61,21 +91,28 @@ func (p *planFlags) options() (scenario.Options, error) {
 	if o.Set, err = parseSet(p.set); err != nil {
 		return o, err
 	}
-	return o, nil
+	err = p.addEngine(&o)
+	return o, err
 }
 
 // override applies the flags to a plan from a file. It rejects flags that only matter when a
 // plan is generated from a seed.
 func (p *planFlags) override(f *pflag.FlagSet, plan *plan.Plan, file string) error {
-	for _, name := range []string{"scenario", "brokers"} {
+	for _, name := range []string{"scenario", "brokers", "rounds"} {
 		if f.Changed(name) {
 			return usagef("--%s has no effect on a plan: edit %s, or name a seed", name, file)
 		}
 	}
-	all, err := p.options()
+	var err error
+	flags := *p
+	if flags.engine, err = engineOfPlan(plan, p.engine, file); err != nil {
+		return err
+	}
+	all, err := flags.options()
 	if err != nil {
 		return err
 	}
+	plan.SetEngine(all.Engine)
 	given := scenario.Options{Set: all.Set, Acks: all.Acks, Mutant: all.Mutant}
 	if f.Changed("for") {
 		given.For = all.For

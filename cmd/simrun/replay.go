@@ -134,6 +134,8 @@ func describe(w io.Writer, r run.Result) error {
 	for _, l := range r.Ledger {
 		out.say(8, "    allowed loss, "+l)
 	}
+	out.engineLimits(r.Notes, r.Unchecked)
+	out.logs("", &r)
 	for _, v := range r.Violations {
 		out.say(4, fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
 		for _, e := range v.Events {

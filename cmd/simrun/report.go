@@ -52,6 +52,12 @@ type seedJSON struct {
 
 	Probes map[string]int64 `json:"probes"` // the rare situations that the run reached, with the number of times
 
+	// Only with another engine. Logs is the directory with the logs of a failed run.
+	Engine    string   `json:"engine,omitempty"`
+	Unchecked []string `json:"unchecked,omitempty"`
+	Notes     []string `json:"notes,omitempty"`
+	Logs      string   `json:"logs,omitempty"`
+
 	// Only from hunt: the plan does not come from its seed alone, and how many situations no earlier run
 	// had reached.
 	Changed bool `json:"changed,omitempty"`
@@ -64,7 +70,13 @@ func (j *jsonReport) seed(t timed) {
 	if t.Failed() {
 		j.failed++
 	}
-	b, _ := json.Marshal(newSeedJSON(&t)) // cannot fail: the struct has only strings and integers
+	o := newSeedJSON(&t)
+	if t.Failed() && t.Logs != nil {
+		if dir, err := saveLogs(defaultLogs, &t.Result); err == nil {
+			o.Logs = dir
+		}
+	}
+	b, _ := json.Marshal(o) // cannot fail: the struct has only strings and integers
 	j.progress.clear()
 	fmt.Fprintf(j.out, "%s\n", b)
 	j.seeds++
@@ -82,6 +94,9 @@ func newSeedJSON(t *timed) seedJSON {
 			o.Allowed = map[string]int64{}
 		}
 		o.Allowed[a.Case] += a.Count
+	}
+	if e := t.Plan.Engine; e != nil {
+		o.Engine, o.Unchecked, o.Notes = e.Name, t.Unchecked, t.Notes
 	}
 	o.Probes = map[string]int64{}
 	for _, p := range t.Probes {
@@ -138,6 +153,7 @@ func (r *textReport) seed(t timed) {
 		for _, verb := range []string{"replay", "explain", "shrink"} {
 			r.replay(2, verb, t.Plan.Seed)
 		}
+		r.out.logs("  ", &t.Result)
 	}
 	r.progress.set(r.seeds, failures(r.failed))
 }
@@ -160,10 +176,17 @@ func (r *textReport) replay(indent int, verb string, seed uint64) {
 
 // add adds the result of one seed to the sums.
 func (r *textReport) add(t *run.Result) {
-	if r.seeds++; r.seeds == 1 {
-		r.plan, r.verdicts, r.fewest = t.Plan, map[run.Verdict]int{}, t.Plan.Brokers
+	brokers := t.Plan.Brokers
+	if t.Plan.UsesZooKeeper() {
+		brokers = int32(len(t.Plan.Hosts()))
 	}
-	r.fewest, r.most = min(r.fewest, t.Plan.Brokers), max(r.most, t.Plan.Brokers)
+	if r.seeds++; r.seeds == 1 {
+		r.plan, r.verdicts, r.fewest = t.Plan, map[run.Verdict]int{}, brokers
+	}
+	r.fewest, r.most = min(r.fewest, brokers), max(r.most, brokers)
+	for _, note := range t.Notes {
+		r.total.Notes = xslices.AppendNew(r.total.Notes, note)
+	}
 	r.verdicts[t.Verdict]++
 	r.total.Events += t.Events
 	r.total.Virtual += t.Virtual
@@ -208,6 +231,9 @@ func (r *textReport) end(wall time.Duration) error {
 	}
 	r.out.say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
 		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
+	if p.Engine != nil {
+		r.out.say(4, fmt.Sprintf("  engine %s, %d rounds in all", p.Engine.Name, r.seeds*scenario.RoundsIn(p.For)))
+	}
 	r.out.say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", (time.Duration(total.Virtual)).Round(time.Second), wall.Seconds(), group(total.Events)))
 	r.out.say(4, fmt.Sprintf("  %s faults injected (%s skipped), %s leader changes, %s ISR changes",
 		group(total.Faults), group(total.Skipped), group(total.Elections), group(total.ISRChanges)))
@@ -215,6 +241,7 @@ func (r *textReport) end(wall time.Duration) error {
 	r.printLosses()
 	r.printDuplicates()
 	r.printUnmarked()
+	r.out.engineLimits(total.Notes, run.Unchecked(p.Engine))
 	if r.verdicts[run.Pass] != r.seeds {
 		return errVerdict
 	}

@@ -64,6 +64,9 @@ func (r *runCommand) common(f *pflag.FlagSet, seeds int) {
 	f.BoolVar(&r.json, "json", false, "print JSON, one object per line")
 }
 
+// engineSeeds is the default of --seeds with another engine, where a seed takes minutes.
+const engineSeeds = 2
+
 // verifyOneIn: one of this many seeds runs twice, also without --verify.
 const verifyOneIn = 64
 
@@ -79,6 +82,9 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	opts, err := r.plan.options()
 	if err != nil {
 		return err
+	}
+	if opts.Engine != nil && !cmd.Flags().Changed("seeds") {
+		r.seeds = engineSeeds
 	}
 	first, err := r.firstSeed()
 	if err != nil {
@@ -150,7 +156,7 @@ func (r *runCommand) one(seed uint64, opts scenario.Options, i int) timed {
 		return timed{Result: run.Result{Plan: p, Verdict: run.Failed, Note: "the plan generated from this seed is not valid: " + err.Error()}}
 	}
 	var res run.Result
-	if r.verify || i%verifyOneIn == 0 {
+	if r.verify || i%verifyOneIn == 0 && opts.Engine == nil {
 		res = run.Verify(p, run.RunOptions{})
 	} else {
 		res = run.Run(p, run.RunOptions{})

@@ -211,11 +211,18 @@ func (m *Machine) source(s *socket) netip.AddrPort {
 	return netip.AddrPortFrom(ip, port)
 }
 
+// Hairpin is a Network that also carries the connections of a machine to its own address, but not those to loopback.
+type Hairpin interface {
+	Network
+	Hairpin()
+}
+
 func (t *thread) dial(s *socket) unix.Errno {
 	m := s.m
 	s.remote = t.loadAddress(t.arg[1])
 	s.local = m.source(s)
-	if l := m.ports[s.remote.Port()]; l != nil && m.isOwn(s.remote.Addr()) {
+	_, hairpin := m.cfg.Net.(Hairpin)
+	if l := m.ports[s.remote.Port()]; l != nil && m.isOwn(s.remote.Addr()) && !(hairpin && s.remote.Addr() == m.cfg.IP) {
 		join(s, l.admit(s.local))
 		return 0
 	}

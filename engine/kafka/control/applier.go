@@ -3,7 +3,6 @@ package control
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
@@ -212,34 +211,13 @@ func (a *applier) apply(rec image.Record, offset int64) error {
 }
 
 func (a *applier) emitPartition(tp view.TP, offset int64, old, new *image.Partition) {
-	f := view.PartitionRegistered{TP: tp, Offset: offset}
-	if new == nil {
-		f.Removed, f.Leader = true, image.NoLeader
-		if old != nil {
-			f.LeaderEpoch, f.PartitionEpoch = old.LeaderEpoch, old.PartitionEpoch
-		}
-		a.n.h.Emit(f)
-		return
-	}
-	f.Leader, f.LeaderEpoch, f.PartitionEpoch = new.Leader, new.LeaderEpoch, new.PartitionEpoch
-	f.Replicas, f.ISR, f.ELR = slices.Clone(new.Replicas), slices.Clone(new.ISR), slices.Clone(new.ELR)
-	f.Adding, f.Removing = slices.Clone(new.Adding), slices.Clone(new.Removing)
-	f.Recovering = new.RecoveryState == image.Recovering
-	f.Dirs = plainIDs(new.Directories)
-	// A record that completes a reassignment may elect a replica that the same record adds to
-	// the ISR.
-	f.Unclean = old != nil && f.Recovering && new.Leader != image.NoLeader && new.Leader != old.Leader &&
-		!slices.Contains(old.ISR, new.Leader) && !slices.Contains(old.ELR, new.Leader)
-	a.n.h.Emit(f)
+	a.n.h.Emit(image.PartitionFact(tp, offset, old, new))
 }
 
 func (a *applier) emitBroker(offset int64, old, new *image.Broker) {
-	if new == nil {
-		a.n.h.Emit(view.BrokerRegistered{Offset: offset, ID: old.ID, Epoch: old.Epoch, Incarnation: old.Incarnation, Removed: true})
-		return
-	}
-	a.n.h.Emit(view.BrokerRegistered{Offset: offset, ID: new.ID, Epoch: new.Epoch, Incarnation: new.Incarnation,
-		Fenced: new.Fenced, Stopping: new.InControlledShutdown, Clean: a.n.c.wasClean(new.ID, new.Epoch), Dirs: plainIDs(new.LogDirs)})
+	f := image.BrokerFact(offset, old, new)
+	f.Clean = new != nil && a.n.c.wasClean(new.ID, new.Epoch)
+	a.n.h.Emit(f)
 }
 
 func (a *applier) emitConfig(offset int64, m *image.ConfigRecord) {
@@ -251,12 +229,4 @@ func (a *applier) emitConfig(offset int64, m *image.ConfigRecord) {
 		f.Value = *m.Value
 	}
 	a.n.h.Emit(f)
-}
-
-func plainIDs(ids []image.UUID) [][16]byte {
-	list := make([][16]byte, len(ids))
-	for i := range ids {
-		list[i] = [16]byte(ids[i])
-	}
-	return list
 }

@@ -86,8 +86,11 @@ func SplitPartition(of string) (topic string, partition int32) {
 func (p *Plan) IsBroker(id int32) bool { return p.Node(id).Roles != ControllerOnly }
 
 // IsVoter reports whether a node is a voter of the metadata quorum. If no node has roles, the first
-// maxVoters nodes are voters.
+// maxVoters nodes are voters. With ZooKeeper, the voters are its servers.
 func (p *Plan) IsVoter(id int32) bool {
+	if p.UsesZooKeeper() {
+		return !p.IsBroker(id)
+	}
 	switch p.Node(id).Roles {
 	case ControllerOnly, BothRoles:
 		return true

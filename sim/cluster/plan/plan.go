@@ -37,6 +37,7 @@ type Plan struct {
 	Txn      int  // transaction.version of the new cluster (KIP-890)
 	ELR      bool // eligible leader replicas (KIP-966), the default of new Kafka clusters
 
+	Engine   *Engine   // nil for Trial's own
 	Start    Start     // numbers with which the cluster starts
 	Nodes    []Node    // nodes that differ from the default
 	Settings []Setting // broker configs, by Kafka's names, sorted by name

@@ -22,6 +22,9 @@ func (p Plan) String() string {
 	line("plan", strconv.Itoa(PlanVersion))
 	line("seed", SeedString(p.Seed))
 	line("scenario", p.Scenario)
+	if p.Engine != nil {
+		line("engine", p.Engine.Name)
+	}
 	line("mode", string(p.Mode))
 	line("for", p.For.String())
 	line("brokers", strconv.Itoa(int(p.Brokers)))
@@ -162,6 +165,11 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		return parseFields(rest, timingFields(p.Disk.Fields()))
 	case "start":
 		return parseFields(rest, p.Start.fields())
+	case "engine":
+		if p.Engine = (&Engine{Name: strings.Join(rest, " ")}); len(rest) == 0 {
+			return fmt.Errorf("it needs a name, as in: engine kafka:4.4.0")
+		}
+		return nil
 	case "node":
 		return p.parseNode(rest)
 	case "update":
@@ -213,7 +221,7 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, mode, for, brokers, buggify, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }

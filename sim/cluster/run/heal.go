@@ -23,6 +23,9 @@ func (r *run) awaitRecovery() bool {
 		return false
 	}
 	r.FaultLog.Note(0, 0, "heal")
+	if r.Other != nil {
+		r.Other.Healed()
+	}
 	return r.observeUntilSettled(false)
 }
 

@@ -176,7 +176,7 @@ func (t *watch) view(idle bool) *liveness.View {
 	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
 		n := liveness.Node{ID: k, Controller: -1, Up: t.w.Running(engine.NodeID(k)), NoBroker: !t.w.Plan.IsBroker(k)}
 		epoch := int64(-1)
-		if b := t.w.Broker(k); b != nil {
+		if b := t.w.State(k); b != nil {
 			bv := b.View()
 			n.Controller, n.ControllerEpoch = bv.ControllerID, bv.ControllerEpoch
 			n.Active = bv.ControllerID == k

@@ -52,6 +52,11 @@ type Result struct {
 	Void    string   // why the white-box checks were disabled before the end; "" if they were not
 	Missed  []string // skipped faults that have a trigger, and actions without effect, with the reason
 
+	// These three are empty with Trial's own engine.
+	Unchecked []string // rules that cannot be checked on the engine
+	Notes     []string // how the engine differs from the lines of the plan
+	Logs      []string // the output of each node, from n1 on
+
 	Losses        []LossLine       // descriptions of the allowed losses that occurred
 	Allowed       []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
 	Ledger        []string         // losses that the configuration allows after these faults, with the reason

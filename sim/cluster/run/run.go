@@ -158,7 +158,9 @@ func Recorded(p plan.Plan) *world.Recording {
 	r := newRun(p, RunOptions{})
 	rec := r.Triggers.Record()
 	r.execute()
-	rec.Hash = r.Hash()
+	res := Result{Hash: r.Hash()}
+	r.closeEngine(&res)
+	rec.Hash = res.Hash
 	return rec
 }
 
@@ -175,6 +177,9 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
 	}
 	r.auditFrames(&p, &hooks)
+	if p.Engine != nil {
+		r.observeFromOutside(&p, &hooks)
+	}
 	r.Cluster = world.New(&p, hooks)
 	if o.unpacked > 0 {
 		history.Pack(r.History, o.unpacked)
@@ -195,7 +200,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 			r.panel.BeforeFileChange(path, r.Disks())
 		})
 	})
-	if o.BlackBox {
+	if o.BlackBox || p.Engine != nil {
 		r.panel.Mute()
 	} else {
 		r.BeforeRename = r.beforeRename
@@ -377,7 +382,7 @@ func (r *run) until(at clock.Instant) bool {
 		if r.o.Availability {
 			r.avail.update(r.Cluster)
 		}
-		if r.Disturbed() {
+		if r.Disturbed() && r.Other == nil {
 			r.panel.ObserveIsolated(r.Now(), r.Isolated())
 		}
 	}

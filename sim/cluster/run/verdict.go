@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/sim"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 )
 
 // result runs the checkers of histories and disks and returns the result. The trace hash does not
@@ -24,6 +25,7 @@ func (r *run) result() Result {
 	for _, p := range r.Probes() {
 		res.Probes = append(res.Probes, Probe{p.Name, int64(p.Times)})
 	}
+	r.closeEngine(&res)
 	res.Faults += int64(r.manualFaults)
 	v := r.Violation()
 	whole := v == nil && !r.panel.Failed() && r.o.Until == 0
@@ -62,7 +64,7 @@ func (r *run) result() Result {
 	}
 	v = cmp.Or(v, r.setupFailure(&res))
 	switch {
-	case v != nil && (v.Rule == "STUCK" || v.Rule == "LIMIT"):
+	case v != nil && (v.Rule == "STUCK" || v.Rule == "LIMIT" || v.Rule == world.EngineRule):
 		res.Verdict, res.Note = Stuck, v.Reason
 	case v != nil:
 		res.Verdict = Failed

@@ -50,6 +50,11 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	if !ok {
 		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
 	}
+	if e := o.Engine; e != nil {
+		if o.For = cmp.Or(o.For, Rounds(DefaultRounds)); e.MaxBrokers > 0 {
+			o.Brokers = cmp.Or(o.Brokers, min(e.MaxBrokers, plan.DefaultBrokers))
+		}
+	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
 		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant,
@@ -110,6 +115,11 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	drawSchedule(&p, seed, sc, &o)
 	if o.Services {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
+	}
+	if o.Engine != nil {
+		if err := drawForEngine(&p, engine.NewStream(seed, "plan/rounds"), &o); err != nil {
+			return p, err
+		}
 	}
 	return p, p.Validate()
 }

@@ -28,6 +28,8 @@ type Options struct {
 	// Services adds faults for the machines that run services of the user, in every scenario. The rest
 	// of the plan stays the same.
 	Services bool
+	// Engine, if not nil, runs the brokers. A generated plan has only what it can run.
+	Engine *plan.Engine
 
 	steady bool // groups keep their members and their commit interval, see drawAbsences
 }
@@ -39,13 +41,16 @@ func fixTopics(p *plan.Plan, topics []plan.Topic) {
 	}
 }
 
-// Override applies the options Mode, For, Set, Acks and Mutant to an existing plan, as Draw does.
+// Override applies the options Mode, For, Set, Acks, Mutant and Engine to an existing plan, as Draw does.
 // It rejects the other options, because they only affect how a plan is generated.
 func Override(p *plan.Plan, o Options) error {
 	if o.Scenario != "" || o.Brokers != 0 || len(o.Topics) > 0 || o.NoClients || o.Services {
 		return fmt.Errorf("scenario, brokers, topics, clients and services of an existing plan cannot be changed by options; edit the plan")
 	}
 	p.Mode, p.For, p.Mutant = cmp.Or(o.Mode, p.Mode), cmp.Or(o.For, p.For), cmp.Or(o.Mutant, p.Mutant)
+	if o.Engine != nil {
+		p.SetEngine(o.Engine)
+	}
 	if err := override(p, o); err != nil {
 		return err
 	}

@@ -29,7 +29,12 @@ func ReplayLine(verb string, seed uint64, o Options) string {
 	if o.Mode != "" && o.Mode != plan.Budget {
 		b.WriteString(" --mode " + string(o.Mode))
 	}
-	if o.For != 0 && o.For != plan.DefaultFor {
+	usual := plan.DefaultFor
+	if o.Engine != nil {
+		usual = Rounds(DefaultRounds)
+		b.WriteString(" --engine " + ShellWord(o.Engine.Name))
+	}
+	if o.For != 0 && o.For != usual {
 		b.WriteString(" --for " + o.For.String())
 	}
 	if o.Brokers != 0 {

@@ -72,7 +72,7 @@ func (t *holdTracker) hold(node engine.NodeID, class string, until clock.Instant
 }
 
 // isReplicaFetch reports whether a fetch request of a broker is for partitions. One for the
-// metadata log always contains the topic id of that log (KIP-595).
+// metadata log always contains the topic id or the name of that log (KIP-595).
 func isReplicaFetch(frame []byte) bool {
 	h, body, err := wire.ParseRequest(frame)
 	if err != nil || h.Key != int16(kmsg.Fetch) {
@@ -83,7 +83,7 @@ func isReplicaFetch(frame []byte) bool {
 		return false
 	}
 	f := req.(*kmsg.FetchRequest)
-	return len(f.Topics) != 1 || f.Topics[0].TopicID != metadataTopicID
+	return len(f.Topics) != 1 || f.Topics[0].TopicID != metadataTopicID && f.Topics[0].Topic != "__cluster_metadata"
 }
 
 // metadataTopicID is Uuid.METADATA_TOPIC_ID.

@@ -60,8 +60,11 @@ func (t Target) Services() []string {
 	return names
 }
 
-// guestProcess returns the program of a guest, if it is a GuestProcess, or nil.
+// guestProcess returns the program of a guest, if it is a GuestProcess, or that of another engine, or nil.
 func (w *Cluster) guestProcess(id engine.NodeID) GuestProcess {
+	if b := w.brokerProcess(id); b != nil {
+		return b
+	}
 	if i := int(id - firstGuestID); i >= 0 && i < len(w.Guests) {
 		p, _ := w.Guests[i].Program.(GuestProcess)
 		return p

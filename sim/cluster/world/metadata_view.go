@@ -21,7 +21,7 @@ type registeredPartition struct {
 func (w *Cluster) NewestImage() *image.Image {
 	newest := image.Empty()
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
-		if b := w.Broker(k); b != nil {
+		if b := w.State(k); b != nil {
 			if im := b.Image(); im != nil && im.Offset() > newest.Offset() {
 				newest = im
 			}
@@ -75,7 +75,7 @@ func (w *Cluster) refreshLossy() {
 // that, the metadata describe the previous incarnation. If it ended uncleanly, the new registration
 // removes the broker from ISR and ELR.
 func (w *Cluster) Serves(im *image.Image, id int32) bool {
-	reg, b := im.Broker(id), w.Broker(id)
+	reg, b := im.Broker(id), w.State(id)
 	return reg != nil && b != nil && reg.Epoch == b.View().Epoch && !reg.Fenced
 }
 
@@ -92,7 +92,7 @@ func (w *Cluster) Stopping() bool {
 // ControllerImage returns the metadata of the active controller, or nil if there is none.
 func (w *Cluster) ControllerImage() *image.Image {
 	for _, id := range w.Plan.Voters() {
-		if b := w.Broker(id); b != nil && b.View().ControllerID == id {
+		if b := w.State(id); b != nil && b.View().ControllerID == id {
 			return b.Image()
 		}
 	}

@@ -60,7 +60,7 @@ func (t Target) Resolve(role, of string) (string, bool) {
 func (t Target) ActiveController() (string, bool) {
 	id, epoch := int32(-1), int32(-1)
 	for k := int32(1); k <= t.Plan.Brokers; k++ {
-		if b := t.Broker(k); b != nil {
+		if b := t.State(k); b != nil {
 			if v := b.View(); v.ControllerID >= 0 && v.ControllerEpoch > epoch {
 				id, epoch = v.ControllerID, v.ControllerEpoch
 			}
@@ -85,7 +85,7 @@ func (w *Cluster) leader(of string) (int32, view.Replica) {
 // Replicas calls f for every replica of every running broker.
 func (w *Cluster) Replicas(f func(node int32, r *view.Replica)) {
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
-		if b := w.Broker(k); b != nil {
+		if b := w.State(k); b != nil {
 			v := b.View()
 			for i := range v.Partitions {
 				f(k, &v.Partitions[i])
@@ -119,7 +119,7 @@ func (t Target) Start(node string) {
 // Kill ends the process of a node.
 func (t Target) Kill(node string) {
 	id := t.NodeID(node)
-	if t.World.Kill(id) {
+	if t.crashing(id); t.World.Kill(id) {
 		t.crashed(id)
 		t.FaultLog.Kill(id)
 		t.Triggers.Add(faults.Event{What: faults.End, Of: node})
@@ -142,6 +142,7 @@ func (t Target) crashed(id engine.NodeID) {
 // PowerFail simulates a power failure of a node.
 func (t Target) PowerFail(node string) {
 	id := t.NodeID(node)
+	t.crashing(id)
 	t.FaultLog.before(id)
 	n, up := len(t.Losses()), t.Running(id)
 	t.World.PowerFail(id)

@@ -31,6 +31,9 @@ func (t Target) NewPod(node string) {
 	if id >= FirstClientID {
 		return
 	}
+	if b := t.brokerProcess(id); b != nil {
+		b.NewPod()
+	}
 	spec := t.Plan.Node(int32(id))
 	var emptied []int
 	for v := range t.Volumes(id) {
@@ -65,7 +68,7 @@ func (t Target) Zone(name string) []string { return t.Plan.NodesInZone(name) }
 // active controller.
 func (t Target) Ready(node string) bool {
 	id := int32(t.NodeID(node))
-	b := t.Broker(id)
+	b := t.State(id)
 	if b == nil {
 		return false
 	}
@@ -104,7 +107,7 @@ func (t Target) mayRestartVoter(id int32, queue []string) bool {
 	}
 	newest, caughtUp := t.NewestImage().Offset(), 0
 	for _, v := range voters {
-		if b := t.Broker(v); v != id && b != nil && !t.World.Paused(engine.NodeID(v)) && b.View().MetadataOffset+quorumLag >= newest {
+		if b := t.State(v); v != id && b != nil && !t.World.Paused(engine.NodeID(v)) && b.View().MetadataOffset+quorumLag >= newest {
 			caughtUp++
 		}
 	}

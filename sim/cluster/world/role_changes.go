@@ -112,7 +112,7 @@ func (t Target) changeIncarnation(kind faults.ChangeKind, node string, visible f
 		case id >= FirstClientID:
 			return true
 		case !t.Plan.IsBroker(int32(id)):
-			b := t.Broker(int32(id))
+			b := t.State(int32(id))
 			return b != nil && b.View().ControllerID >= 0
 		}
 		return registrationEpoch(t.NewestImage(), int32(id)) > epoch

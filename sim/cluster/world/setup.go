@@ -93,7 +93,9 @@ func (s *Setup) next() {
 		return
 	}
 	record := s.w.recorded(s.h, "create "+t.Name, func(bool) {})
-	s.admin.CreateTopic(t.Spec(), func(r client.AdminReply) {
+	declared := *t
+	declared.Configs = s.w.Plan.TopicConfigs(t)
+	s.admin.CreateTopic(declared.Spec(), func(r client.AdminReply) {
 		record(r)
 		if r.Err == nil || r.Code == kerr.TopicAlreadyExists.Code { // then an earlier response was lost
 			s.done, s.refused, s.refusals = s.done+1, nil, 0

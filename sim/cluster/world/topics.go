@@ -34,7 +34,7 @@ func (w *Cluster) RemainingTopics() []workload.Topic {
 // allHave reports whether every running broker has a topic with this name and id.
 func (w *Cluster) allHave(topic string, id client.TopicID) bool {
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
-		if b := w.Broker(k); b != nil {
+		if b := w.State(k); b != nil {
 			if t := b.Image().Topic(topic); t == nil || client.TopicID(t.ID) != id {
 				return false
 			}

@@ -32,7 +32,8 @@ const (
 	DumpID        engine.NodeID = 902
 )
 
-const clusterID = "trialtrialtrialtrialtw" // 22 characters of base64, as Kafka requires
+// ClusterID is the id of every simulated cluster.
+const ClusterID = "trialtrialtrialtrialtw" // 22 characters of base64, as Kafka requires
 
 // Cluster is the simulated cluster of one run.
 type Cluster struct {
@@ -40,7 +41,9 @@ type Cluster struct {
 	Plan          *plan.Plan
 	Workload      *workload.Run
 	History       *history.History
+	EpochMs       int64 // wall clock at the start
 	Guests        []Guest
+	Other         Brokers // nil with Trial's own engine
 	Setup         *Setup
 	Operator      *Operator
 	faultTimes    []clock.Instant // when the fault schedule changes something; sorted, empty without guests
@@ -60,6 +63,7 @@ type Cluster struct {
 	disks         [][]diskState        // broker index, volume -> lasting faults
 	Limping       []engine.Incarnation // broker index -> the latest incarnation that continued without a failed volume
 
+	onLate            func(at clock.Instant, node, from engine.NodeID, frame []byte)
 	devices           *inject.Devices
 	isolation         isolation
 	flipChoices       *engine.Stream // chooses the bytes that frame corruption changes
@@ -114,7 +118,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.delays.w = w
 	w.Triggers = TriggerEvents{w: w, on: p.Faults.Anchored() || h.Spare > 0} // the caller of a Stage may add faults with triggers
 	w.History.Watch = w.Triggers.onClientEvent
-	w.Guests = h.Guests
+	w.Guests, w.onLate, w.EpochMs = h.Guests, h.OnLate, cmp.Or(h.EpochMs, sim.DefaultEpochMs)
 	w.FaultLog = &FaultLog{w: w, Emit: h.OnFault}
 	w.isolation = newIsolation(w)
 	w.flipChoices = engine.NewStream(p.Seed, "world/flips")
@@ -144,7 +148,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	opt.Nodes = append(w.nodes(bootstrap), w.manualNodes(h.Spare)...)
 	w.World = sim.New(opt)
 	w.Setup.holdClients()
-	w.prepareDisks(cmp.Or(h.EpochMs, sim.DefaultEpochMs))
+	w.prepareDisks(w.EpochMs)
 	w.devices = inject.New(w.World, w.NodeID, w.onDevice)
 	w.devices.Repaired, w.devices.FileKind = w.reapplyFaults, plan.FileKindOf
 	w.devices.TimerClass = func(name string) engine.TimerClass {
@@ -152,6 +156,10 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 		return c.ID
 	}
 	w.watchMetadata()
+	if p.Engine != nil {
+		w.Workload.IDsFromNames = !p.Engine.HasTopicIDs()
+		w.attach()
+	}
 	return w
 }
 
@@ -170,13 +178,18 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 		node := p.Node(id)
 		cfg := kafka.Config{
 			ControllerOnly: node.Roles == plan.ControllerOnly, Rack: node.Rack,
-			NodeID: id, ClusterID: clusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
+			NodeID: id, ClusterID: ClusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
 			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
 			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
 		}
 		more := w.secure(&cfg)
 		specs = append(specs, sim.NodeSpec{
-			ID: engine.NodeID(id), Factory: func() engine.Program { return kafka.New(w.withFormattedDisk(w.withCurrentSettings(cfg))) },
+			ID: engine.NodeID(id), Factory: func() engine.Program {
+				if w.Other != nil {
+					return w.Other.Node(id)
+				}
+				return kafka.New(w.withFormattedDisk(w.withCurrentSettings(cfg)))
+			},
 			Listeners: append([]string{brokerAddr(id), controllerAddr(id)}, more...), Volumes: node.NumVolumes(),
 			MaxFrame: kafka.RequestMaxBytes(p.BrokerSettings()),
 		})
@@ -243,7 +256,7 @@ func boolLevel(on bool) int16 {
 	return 0
 }
 
-// Broker returns the program of a running broker, or nil.
+// Broker returns the program of a running broker of Trial's own engine, or nil.
 func (w *Cluster) Broker(id int32) *kafka.Broker {
 	if !w.Running(engine.NodeID(id)) {
 		return nil

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"trial/internal/escape"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/engines"
+)
+
+const engineUsage = "run the brokers of `ENGINE`: kafka:VERSION, a folder with Apache Kafka, or a description; " +
+	"add ,zookeeper=1 or ,zookeeper=3 or ,upgrade=ENGINE (default: Trial's own)"
+
+// loadEngine returns the engine of --engine; nil for Trial's own.
+func loadEngine(name string) (*plan.Engine, error) {
+	if name == "" {
+		return nil, nil
+	}
+	e, err := engines.Load(name, os.Stderr)
+	if err != nil {
+		return nil, usagef("--engine: %w", err)
+	}
+	return e, nil
+}
+
+// engineOfPlan returns the name of the engine for a plan from a file. A plan may come from anybody, so only the flag can name a
+// program on this computer.
+func engineOfPlan(p *plan.Plan, flag, file string) (string, error) {
+	switch {
+	case flag != "" || p.Engine == nil:
+		return flag, nil
+	case engines.IsRelease(p.Engine.Name) || p.Engine.Name == engines.Own:
+		return p.Engine.Name, nil
+	}
+	return "", usagef("%s names the engine %q. A plan starts no program by itself: name that engine or another one with --engine", file, p.Engine.Name)
+}
+
+// engineLimits prints what the verdict on another engine does not cover.
+func (s *screen) engineLimits(notes, unchecked []string) {
+	for _, note := range notes {
+		s.say(8, "note: "+note)
+	}
+	if unchecked != nil {
+		s.say(8, "not checked on this engine: "+ruleRanges(unchecked))
+	}
+}
+
+// ruleRanges lists rules, and consecutive ones as in W1-W29.
+func ruleRanges(rules []string) string {
+	has := map[string]bool{}
+	for _, r := range rules {
+		has[r] = true
+	}
+	beside := func(rule string, by int) string {
+		n, _ := strconv.Atoi(rule[1:])
+		return fmt.Sprint(rule[:1], n+by)
+	}
+	var list []string
+	for _, first := range rules {
+		last := first
+		for has[beside(last, 1)] {
+			last = beside(last, 1)
+		}
+		if !has[beside(first, -1)] {
+			list = append(list, strings.TrimSuffix(first+"-"+last, "-"+first))
+		}
+	}
+	return strings.Join(list, ", ")
+}
+
+// defaultLogs is the directory for the artifacts of runs on other engines.
+const defaultLogs = "simrun-logs"
+
+// saveLogs writes the plan of a run on another engine and the output of its nodes. It returns their directory.
+func saveLogs(root string, r *run.Result) (string, error) {
+	dir := filepath.Join(root, fmt.Sprintf("%#x-%08x", r.Plan.Seed, uint32(r.Hash)))
+	err := os.MkdirAll(dir, 0o755)
+	write := func(name, text string) {
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
+		}
+	}
+	write("run.plan", r.Plan.String())
+	for i, log := range r.Logs {
+		write(plan.NodeName(int32(i+1))+".log", escape.Text(log))
+	}
+	return dir, err
+}
+
+// logs saves the logs of a run on another engine, and prints where they are.
+func (s *screen) logs(indent string, r *run.Result) {
+	if r.Logs == nil {
+		return
+	}
+	if dir, err := saveLogs(defaultLogs, r); err != nil {
+		s.say(8, indent+"the logs of the nodes are not saved: "+err.Error())
+	} else {
+		s.say(8, indent+"logs: "+dir)
+	}
+}

@@ -1,0 +1,195 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/engine/kafka/control/configs"
+	"trial/faults"
+	"trial/internal/xslices"
+)
+
+// gap is a line of a plan that its engine cannot run.
+type gap struct {
+	line, why string
+	drop      func() // takes it out of the plan; nil if the plan makes no sense without it
+}
+
+// mostGaps is the number of lines that an error lists.
+const mostGaps = 8
+
+func (p *Plan) validateEngine() error {
+	if p.Engine == nil || p.Engine.Driver == nil {
+		return nil
+	}
+	lines := xslices.Map(p.gaps(), func(g gap) string { return fmt.Sprintf("\n  %s: %s", g.line, g.why) })
+	if len(lines) > mostGaps {
+		lines = append(lines[:mostGaps], fmt.Sprintf("\n  and %d more", len(lines)-mostGaps))
+	}
+	if len(lines) > 0 {
+		return fmt.Errorf("the engine %s cannot run these lines of the plan; remove them, or choose another engine:%s", p.Engine.Name, strings.Join(lines, ""))
+	}
+	return nil
+}
+
+// FitEngine takes out of a generated plan what its engine cannot run, lacks or ignores.
+func (p *Plan) FitEngine() {
+	if !p.Engine.Since(4, 0) {
+		p.ELR, p.Txn = false, 0
+	}
+	p.Buggify = false
+	p.Settings = slices.DeleteFunc(p.Settings, func(s Setting) bool { return p.Engine.ignores(s.Key) })
+	for {
+		g := xslices.Find(p.gaps(), func(g *gap) bool { return g.drop != nil })
+		if g == nil {
+			break
+		}
+		g.drop()
+	}
+	p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { // it may name a client that is gone
+		one := faults.Schedule{f}
+		return faults.Check(one, p.BrokerNames(), p.ClientNames()) != nil || faults.CheckAnchors(one, p.BrokerNames(), p.ClientNames(), p.PartitionNames()) != nil
+	})
+}
+
+func (p *Plan) gaps() (list []gap) {
+	e := p.Engine
+	add := func(applies bool, line, why string, drop func()) {
+		if applies {
+			list = append(list, gap{line, why, drop})
+		}
+	}
+	add(e.MaxBrokers > 0 && int32(len(p.Hosts())) > e.MaxBrokers, fmt.Sprint("brokers ", p.Brokers), fmt.Sprint("the engine has at most ", e.MaxBrokers), nil)
+	add(p.Mutant != "", "mutant "+p.Mutant, "mutants are bugs in Trial's own engine", nil)
+	add(p.Audited() || p.Secured(), "user, acl, quota", "only Trial's own engine runs with users, ACLs and quotas", nil)
+	add(p.Start != Start{}, "start "+printFields(p.Start.fields()), "only Trial's own engine starts with prepared logs", func() { p.Start = Start{} })
+	add(p.KRaft > 0 && (e.Metadata != FromKRaft || !e.Since(3, 9)), "kraft 1", "voters in the log need KRaft of Kafka 3.9", func() { p.KRaft = 0 })
+	for i, n := range p.Nodes {
+		add(n.Volumes > 1 && e.Metadata == FromKRaft && !e.Since(3, 7), "node "+n.String(), "with KRaft, several volumes need Kafka 3.7", nil)
+		add(n.Roles == ControllerOnly && e.Metadata == FromRequests, "node "+p.Nodes[i].String(), "the engine has no controllers", nil)
+	}
+	for i, s := range p.Settings {
+		add(ownConfig(s.Key), "set "+s.Key+"="+s.Value, "only Trial's own engine has this config", func() { p.Settings = slices.Delete(p.Settings, i, i+1) })
+	}
+	for i := range p.Topics {
+		t := &p.Topics[i]
+		for k, s := range t.Configs {
+			add(e.ignores("log."+s.Key) || e.ignores("log.cleaner."+s.Key), "topic "+t.Name+" "+s.Key+"="+s.Value, "the engine is older than this config",
+				func() { t.Configs = slices.Delete(t.Configs, k, k+1) })
+		}
+	}
+	for i := range p.Clients {
+		c := &p.Clients[i]
+		add(c.Recreate != 0, "client "+c.Name+" recreate=1", "the run cannot see when each broker has replaced a topic", func() { c.Recreate = 0 })
+		add(c.Reuse != 0 && !e.HasTopicIDs(), "client "+c.Name+" reuse=1", "topics of one name need the topic ids of Kafka 2.8", func() { c.Reuse = 0 })
+		for _, need := range c.Needs() {
+			why := fmt.Sprintf("%s needs Kafka %d.%d", need.What, need.Major, need.Minor)
+			if need.KRaft {
+				why += " with KRaft"
+			}
+			add(!e.Since(need.Major, need.Minor) || need.KRaft && e.Metadata == FromZooKeeper, "client "+c.Name, why, func() {
+				if need.Drop != nil {
+					need.Drop(&c.Config)
+				} else {
+					p.Clients = slices.Delete(p.Clients, i, i+1)
+				}
+			})
+		}
+	}
+	for i, f := range p.Faults {
+		why := p.EngineRefuses(&f)
+		add(why != "", f.When()+" "+f.String(), why, func() { p.Faults = slices.Delete(p.Faults, i, i+1) })
+	}
+	return list
+}
+
+func ownConfig(key string) bool {
+	return strings.HasPrefix(key, "trial.") || key == configs.InternalOffsetsRetention
+}
+
+// What a fault can need of an engine. Each text is the reason if the engine lacks it.
+const (
+	needsTimers     = "the timers inside another engine are not visible"
+	needsRecovery   = "neither the network nor the disk shows when another engine loads a log"
+	needsRefusals   = "only Trial's own engine can be told to refuse requests"
+	needsClocks     = "the processes of an engine share one wall clock"
+	needsRepair     = "the rules for corrupt logs need the facts of Trial's own engine"
+	needsKRaft      = "this exists only with KRaft"
+	needsController = "the engine has no controller and no replication that the run can follow"
+	needsProposals  = "leaders propose ISR changes only from Kafka 2.7 on"
+	needsLogs       = "the files of the engine are not in Kafka's format"
+)
+
+var (
+	actionNeeds = map[faults.Action]string{
+		faults.LateTimer: needsTimers, faults.Refuse: needsRefusals, faults.ClockAhead: needsClocks, faults.ClockBack: needsClocks,
+		faults.Rot: needsRepair, faults.Misdirect: needsRepair,
+	}
+	eventNeeds = map[faults.Happening]string{
+		faults.TimerFiring: needsTimers, faults.RecoveryStart: needsRecovery, faults.RecoveryEnd: needsRecovery, faults.Vote: needsKRaft,
+		faults.ISRProposal: needsProposals, faults.ControllerElection: needsController, faults.IsController: needsController,
+		faults.FollowerHWMove: needsController, faults.Append: needsLogs, faults.LeaderAppend: needsLogs, faults.FollowerAppend: needsLogs,
+		faults.Truncation: needsLogs,
+	}
+	changeNeeds = map[faults.ChangeKind]string{
+		faults.Resigned: needsKRaft, faults.Fenced: needsKRaft, faults.Deposed: needsAdmin, faults.Reelected: needsAdmin,
+		faults.Reassigned: needsAdmin, faults.ConfigAltered: needsAdmin,
+	}
+)
+
+const needsAdmin = "this change needs a controller and the admin requests of Kafka 2.4"
+
+func (e *Engine) has(need string) bool {
+	switch need {
+	case needsKRaft:
+		return e.Metadata == FromKRaft
+	case needsController:
+		return e.Metadata != FromRequests
+	case needsProposals:
+		return e.Metadata != FromRequests && e.Since(2, 7)
+	case needsAdmin:
+		return e.Metadata != FromRequests && e.Since(2, 4)
+	case needsLogs:
+		return e.KafkaLogs
+	}
+	return need == ""
+}
+
+// EngineRefuses returns why the engine of the plan cannot have a fault; "" if it can.
+func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
+	if p.Engine == nil {
+		return ""
+	}
+	needs := []string{actionNeeds[f.Action], changeNeeds[f.After.Kind], eventNeeds[f.Before.What], classNeeds(strings.TrimSuffix(f.Class, "-answer"))}
+	for _, s := range f.Steps {
+		needs = append(needs, eventNeeds[s.Event.What])
+	}
+	if f.Timer.Class != "" {
+		needs = append(needs, needsTimers)
+	}
+	if f.File.Kind != "" {
+		needs = append(needs, needsLogs)
+	}
+	if slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Node == faults.Controller }) {
+		needs = append(needs, needsController)
+	}
+	if lacking := xslices.Find(needs, func(need *string) bool { return !p.Engine.has(*need) }); lacking != nil {
+		return *lacking
+	}
+	return ""
+}
+
+// classNeeds returns what an engine needs to send the requests of a class.
+func classNeeds(name string) string {
+	c := xslices.Find(HoldClasses, func(c *HoldClass) bool { return c.Name == name })
+	switch {
+	case name == "alter-partition":
+		return needsProposals
+	case name == ReplicationClass || name == "markers":
+		return needsController
+	case name == QuorumFetchClass || c != nil && c.From == FromBrokers:
+		return needsKRaft
+	}
+	return ""
+}

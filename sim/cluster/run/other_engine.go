@@ -1,0 +1,69 @@
+package run
+
+import (
+	"slices"
+
+	"trial/checks"
+	"trial/checks/panel"
+	"trial/clock"
+	"trial/sim"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// observeFromOutside prepares the checkers and the hooks for an engine other than Trial's own.
+func (r *run) observeFromOutside(p *plan.Plan, h *world.Hooks) {
+	r.panel.FromOutside(panel.Outside{
+		KafkaLogs: p.Engine.KafkaLogs, KRaft: p.Engine.Metadata == plan.FromKRaft, ProducersExpire: p.Setting("producer.id.expiration.ms") != "",
+	})
+	if !p.UsesZooKeeper() {
+		return
+	}
+	ofKafka := func(f sim.Frame) bool { return !p.IsVoter(int32(f.From)) && !p.IsVoter(int32(f.To)) }
+	if onFrame := h.OnFrame; onFrame != nil {
+		h.OnFrame = func(f sim.Frame) {
+			if ofKafka(f) {
+				onFrame(f)
+			}
+		}
+	}
+	if onSend := h.OnSend; onSend != nil {
+		h.OnSend = func(f sim.Frame, arrives clock.Instant) {
+			if ofKafka(f) {
+				onSend(f, arrives)
+			}
+		}
+	}
+}
+
+// closeEngine ends the processes of another engine, and adds their part to the result.
+func (r *run) closeEngine(res *Result) {
+	if r.Other == nil {
+		return
+	}
+	report := r.Other.Close()
+	res.Hash ^= report.Hash
+	res.Logs, res.Notes, res.Unchecked = report.Logs, append(r.Plan.EngineNotes(), report.Notes...), Unchecked(r.Plan.Engine)
+}
+
+// Unchecked returns the rules that a run cannot check on an engine, in the order of checks.Rules.
+func Unchecked(e *plan.Engine) (rules []string) {
+	if e == nil {
+		return nil
+	}
+	hidden := map[string]bool{"C3": true, "C1": !e.KafkaLogs, "V1": e.Metadata == plan.FromRequests}
+	for _, r := range checks.Rules() {
+		if hidden[r.Code] || r.Area == checks.AreaAccess || r.Code[0] == 'W' || slices.Equal(r.Packages, []string{"invariant"}) {
+			rules = append(rules, r.Code)
+		}
+	}
+	return rules
+}
+
+// Abandon ends a run without a result. A run on another engine must end with Finish or Abandon, which end its processes.
+func (s *Stage) Abandon() {
+	if !s.finished {
+		s.finished = true
+		s.run.closeEngine(&s.result)
+	}
+}

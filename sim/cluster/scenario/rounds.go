@@ -1,0 +1,74 @@
+package scenario
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+// The start of a JVM costs more than a minute of its life. So a plan for another engine is long and has few faults, in
+// rounds: one to three faults begin together and end, and the cluster has some time to recover.
+const (
+	// DefaultRounds is the number of rounds in a generated plan for another engine.
+	DefaultRounds = 10
+
+	firstRound   = 5 * clock.Second // the cluster has formed by then
+	roundLasts   = 15 * clock.Second
+	faultsBegin  = 4 * clock.Second // within a round
+	faultsEnd    = 12 * clock.Second
+	mostPerRound = 3
+)
+
+// Rounds returns the length of a fault phase with so many rounds.
+func Rounds(n int) clock.Duration { return firstRound + clock.Duration(n)*roundLasts }
+
+// RoundsIn returns the number of rounds that begin in a fault phase.
+func RoundsIn(d clock.Duration) int { return int((d - firstRound + roundLasts - 1) / roundLasts) }
+
+// drawForEngine adapts a generated plan to another engine.
+func drawForEngine(p *plan.Plan, s *engine.Stream, o *Options) error {
+	p.SetEngine(o.Engine)
+	p.FitEngine()
+	p.Linger = false
+	drawn := p.Faults
+	p.Faults = nil
+	for i := range RoundsIn(p.For) {
+		p.Faults = append(p.Faults, drawRound(p, s, drawn, clock.Instant(Rounds(i)))...)
+	}
+	if o.Engine.Upgrade != "" {
+		roll := faults.Fault{At: clock.Instant(min(firstRound, p.For/4)).Add(clock.Ms(s.N(p.For.Ms()/4 + 1))), Action: faults.Roll, For: clock.Ms(s.Between(50, 3000))}
+		roll.Left = xslices.Map(p.RollOrder(), func(n string) faults.Target { return faults.Target{Node: n} })
+		p.Faults = append(p.Faults, roll).Sorted()
+	}
+	return override(p, Options{Set: o.Set}) // what the user has asked for is not dropped, but refused
+}
+
+// drawRound takes consecutive faults from those that were generated for the time of a round, and moves them to its start.
+func drawRound(p *plan.Plan, s *engine.Stream, drawn faults.Schedule, start clock.Instant) faults.Schedule {
+	list := xslices.Filter(drawn, func(f faults.Fault) bool { return f.At >= start && f.At < start.Add(roundLasts) })
+	if len(list) == 0 {
+		return nil
+	}
+	n := min(1+s.Pick(mostPerRound), len(list))
+	list = list[s.Pick(len(list)-n+1):][:n]
+	first := list[0].At
+	for i := range list {
+		f := &list[i]
+		after := min(f.At.Sub(first), faultsBegin)
+		f.At, f.For = start.Add(after), min(f.For, faultsEnd-after)
+		if p.UsesZooKeeper() && f.File.Kind == "" && slices.Contains(zooKeeperFaults, f.Action) && s.Chance(1, 4) {
+			servers := p.Voters()
+			if f.Left = []faults.Target{{Node: plan.NodeName(servers[s.Pick(len(servers))])}}; f.Right != nil {
+				f.Right = []faults.Target{{Node: faults.Rest}}
+			}
+		}
+	}
+	return list
+}
+
+// zooKeeperFaults are the generated faults that may hit a ZooKeeper server in place of their target.
+var zooKeeperFaults = []faults.Action{faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Cut, faults.Clog, faults.Slow, faults.Reset, faults.SlowSync}

@@ -1,0 +1,91 @@
+package world
+
+import (
+	"trial/engine"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
+	"trial/sim"
+)
+
+// EngineRule ends a run whose engine cannot run here. The run has no verdict on the engine.
+const EngineRule = "ENGINE"
+
+// Driver runs the brokers of an engine other than Trial's own; see plan.Engine.
+type Driver interface {
+	// Attach returns the brokers of a cluster in which no node runs yet.
+	Attach(w *Cluster) (Brokers, error)
+}
+
+// Brokers are the nodes of another engine in one run. They emit the facts that the network and the disks show.
+type Brokers interface {
+	// Node returns the program for all incarnations of a node.
+	Node(id int32) BrokerProcess
+	// Healed is called when all faults have ended.
+	Healed()
+	// Close ends all processes.
+	Close() EngineReport
+}
+
+// BrokerProcess is a node of another engine.
+type BrokerProcess interface {
+	GuestProcess
+	BrokerState
+	// Crashing is called just before a fault ends the process.
+	Crashing()
+	// NewPod is called when the pod of the stopped node is replaced.
+	NewPod()
+}
+
+// EngineReport is what the brokers of another engine add to the result of a run.
+type EngineReport struct {
+	Hash  uint64   // of their system calls
+	Notes []string // what else a reader of the verdict should know
+	Logs  []string // the output of each node, from n1 on
+}
+
+// BrokerState is what the run knows of a running node.
+type BrokerState interface {
+	View() view.Broker
+	Image() *image.Image
+}
+
+// State returns the state of a running node of any engine, or nil.
+func (w *Cluster) State(id int32) BrokerState {
+	s, _ := w.Program(engine.NodeID(id)).(BrokerState)
+	return s
+}
+
+// attach prepares the brokers of the plan's engine. If that fails, the run ends before its first event.
+func (w *Cluster) attach() {
+	reason := "the engine " + w.Plan.Engine.Name + " is not loaded"
+	if d, loaded := w.Plan.Engine.Driver.(Driver); loaded {
+		brokers, err := d.Attach(w)
+		if err == nil {
+			w.Other = brokers
+			return
+		}
+		reason = err.Error()
+	}
+	w.Fail(sim.Violation{Rule: EngineRule, Node: SetupID, Reason: reason})
+}
+
+// brokerProcess returns a node of another engine, or nil.
+func (w *Cluster) brokerProcess(id engine.NodeID) BrokerProcess {
+	if w.Other == nil || id >= FirstClientID {
+		return nil
+	}
+	return w.Other.Node(int32(id))
+}
+
+func (w *Cluster) crashing(id engine.NodeID) {
+	if b := w.brokerProcess(id); b != nil && w.Running(id) {
+		b.Crashing()
+	}
+}
+
+// ReportLate reports a request that a broker has received, and whose sender has closed the connection before the response.
+func (w *Cluster) ReportLate(node, from engine.NodeID, frame []byte) {
+	if w.onLate != nil {
+		w.onLate(w.Now(), node, from, frame)
+	}
+}

@@ -1,0 +1,160 @@
+//go:build linux && amd64
+
+package engines
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/internal/phrase"
+	"trial/internal/supervisor"
+	"trial/sim"
+	"trial/sim/cluster/world"
+	"trial/sim/engines/observe"
+)
+
+func available() error { return supervisor.Available() }
+
+// patience is long enough for a JVM to write an archive of its classes.
+const patience = time.Minute
+
+// brokers are the nodes of one run. An event of the cluster calls the supervisor directly. A system call of a process posts
+// an event to its node.
+type brokers struct {
+	w      *world.Cluster
+	s      *supervisor.Supervisor
+	seen   *observe.Observer
+	nodes  []*node
+	armed  clock.Instant // when the processes run next
+	healed bool
+	closed bool
+}
+
+// Attach implements world.Driver.
+func (d *driver) Attach(w *world.Cluster) (world.Brokers, error) {
+	first, err := prepare(d.first, d.progress)
+	if err != nil {
+		return nil, err
+	}
+	upgrade := first
+	if d.upgrade != nil {
+		if upgrade, err = prepare(d.upgrade, d.progress); err != nil {
+			return nil, err
+		}
+	}
+	return attach(w, first, upgrade)
+}
+
+func attach(w *world.Cluster, first, upgrade *software) (*brokers, error) {
+	for id := range w.Plan.Brokers {
+		if err := first.formatVolumes(w, id+1); err != nil {
+			return nil, err
+		}
+	}
+	s, err := supervisor.New(supervisor.Config{Seed: w.Plan.Seed, Epoch: time.UnixMilli(w.EpochMs), Patience: patience})
+	if err != nil {
+		return nil, err
+	}
+	go s.Watch()
+	b := &brokers{w: w, s: s, armed: clock.Never}
+	b.seen = observe.New(w.Plan, w.Disks(), func(id int32, f engine.Fact) {
+		if h := w.Host(engine.NodeID(id)); h != nil {
+			h.Emit(f)
+		}
+	})
+	for id := range w.Plan.Brokers {
+		b.nodes = append(b.nodes, b.newNode(id+1, first, upgrade))
+	}
+	return b, nil
+}
+
+// Node implements world.Brokers.
+func (b *brokers) Node(id int32) world.BrokerProcess { return b.nodes[id-1] }
+
+// Healed implements world.Brokers.
+func (b *brokers) Healed() {
+	b.healed = true
+	for _, n := range b.nodes {
+		n.failedStarts = 0
+	}
+}
+
+// Close implements world.Brokers.
+func (b *brokers) Close() world.EngineReport {
+	r := world.EngineReport{Hash: b.s.Hash()}
+	var old []string
+	for _, n := range b.nodes {
+		if r.Logs = append(r.Logs, n.log.String()); n.software != n.upgrade {
+			old = append(old, n.name)
+		}
+	}
+	if to := b.w.Plan.Engine.Upgrade; old != nil {
+		r.Notes = append(r.Notes, fmt.Sprintf("the upgrade to %s has not reached %s; the faults roll, replace and lose upgrade a node", to, phrase.List(old, "and")))
+	} else if to != "" {
+		r.Notes = append(r.Notes, "all nodes were upgraded to "+to)
+	}
+	if !b.closed {
+		b.closed = true
+		b.s.Close()
+	}
+	return r
+}
+
+// wake must be called before an event of the cluster changes anything for a process.
+func (b *brokers) wake() {
+	b.s.AdvanceTo(time.Duration(b.w.Now()))
+	b.arm(clock.Instant(b.s.Now()))
+}
+
+func (b *brokers) arm(at clock.Instant) {
+	if at >= b.armed {
+		return
+	}
+	b.armed = at
+	b.w.At(at, func() {
+		if b.armed == at && !b.closed {
+			b.armed = clock.Never
+			b.step()
+		}
+	})
+}
+
+// step runs one thread up to its next system call.
+func (b *brokers) step() {
+	b.s.AdvanceTo(time.Duration(b.w.Now()))
+	b.check(b.s.Step())
+	b.arm(clock.Instant(b.s.Next()))
+	if err := b.seen.Err(); err != nil && !b.lostVolumes() { // else the quorum may have replaced what it had committed
+		b.check(fmt.Errorf("the run cannot follow the engine: %w", err))
+	}
+}
+
+func (b *brokers) lostVolumes() bool { return slices.Contains(b.w.Emptied, true) }
+
+// check ends the run without a verdict after an error.
+func (b *brokers) check(err error) {
+	if err == nil {
+		return
+	}
+	if stuck := (*supervisor.StuckError)(nil); errors.As(err, &stuck) {
+		stuck.WayOut = "simrun check tests a cluster in real time"
+	}
+	b.w.Fail(sim.Violation{Rule: world.EngineRule, Node: world.SetupID, Reason: err.Error()})
+}
+
+func ipOf(id int32) netip.Addr { return netip.AddrFrom4([4]byte{10, 0, byte(id >> 8), byte(id)}) }
+
+// hosts returns the lines of /etc/hosts.
+func hosts(v Values) func() string {
+	var b strings.Builder
+	for _, p := range v.Nodes {
+		fmt.Fprintln(&b, ipOf(p.ID), p.Host)
+	}
+	return b.String
+}

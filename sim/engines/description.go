@@ -1,0 +1,144 @@
+package engines
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"text/template"
+
+	"go.yaml.in/yaml/v3"
+
+	"trial/internal/kafkadist"
+	"trial/internal/textfile"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+)
+
+// description says how to run the nodes of an engine. docs/guide/real-brokers.md explains its keys.
+type description struct {
+	Kafka     string              `yaml:"kafka"`
+	Metadata  plan.MetadataSource `yaml:"metadata"`
+	Logs      string              `yaml:"logs"`
+	Brokers   int32               `yaml:"max_brokers"`
+	Node      *role               `yaml:"node"`
+	ZooKeeper *role               `yaml:"zookeeper"`
+
+	dir     string // in which the commands run
+	version kafkadist.Version
+	java    *java // nil unless the engine is a release of Apache Kafka
+}
+
+// role describes the broker or the ZooKeeper server of an engine. Commands and files are templates for Values.
+type role struct {
+	Files     map[string]string `yaml:"files"`
+	Format    string            `yaml:"format"`
+	Formatted string            `yaml:"formatted"`
+	Start     string            `yaml:"start"`
+	Stop      string            `yaml:"stop"`
+	Ready     string            `yaml:"ready"`
+
+	ready *regexp.Regexp // nil: the node is ready when it listens
+}
+
+var stopSignals = map[string]syscall.Signal{"": syscall.SIGTERM, "SIGTERM": syscall.SIGTERM, "SIGINT": syscall.SIGINT, "SIGKILL": syscall.SIGKILL}
+
+var unknownKey = regexp.MustCompile(`field (\S+) not found in type engines\.(\w+)`)
+
+func parseDescription(text, dir string) (*description, error) {
+	d := &description{Kafka: "4.0", Metadata: plan.FromRequests, Logs: "own", dir: dir}
+	decoder := yaml.NewDecoder(strings.NewReader(textfile.Text(text)))
+	decoder.KnownFields(true)
+	err := decoder.Decode(d)
+	var wrong *yaml.TypeError
+	if errors.As(err, &wrong) {
+		return nil, fmt.Errorf("%s; the keys are kafka, metadata, logs, max_brokers, node and zookeeper, and below the last two "+
+			"start, stop, ready, files, format and formatted", unknownKey.ReplaceAllString(wrong.Errors[0], "unknown key $1"))
+	} else if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	switch d.version, err = kafkadist.ParseVersion(d.Kafka); {
+	case err != nil:
+		return nil, fmt.Errorf("kafka: %w", err)
+	case d.Node == nil:
+		return nil, errors.New("the key node is missing; the smallest description is: node: {start: COMMAND}")
+	case !slices.Contains([]plan.MetadataSource{plan.FromKRaft, plan.FromZooKeeper, plan.FromRequests}, d.Metadata):
+		return nil, fmt.Errorf("metadata: %q is none of kraft, zookeeper, requests", d.Metadata)
+	case d.Logs != "own" && d.Logs != "kafka":
+		return nil, fmt.Errorf("logs: %q is neither kafka nor own", d.Logs)
+	case d.Metadata == plan.FromKRaft && d.Logs != "kafka":
+		return nil, errors.New("metadata: kraft needs logs: kafka, because the run reads the metadata log")
+	case d.Metadata == plan.FromZooKeeper && d.ZooKeeper == nil:
+		return nil, errors.New("metadata: zookeeper needs the key zookeeper, which describes its servers")
+	case d.Brokers < 0:
+		return nil, fmt.Errorf("max_brokers: %d is negative; leave it out if there is no limit", d.Brokers)
+	}
+	return d, cmp.Or(d.Node.check("node"), d.ZooKeeper.check("zookeeper"))
+}
+
+var fileName = regexp.MustCompile(`^\w[\w.-]*$`)
+
+func (r *role) check(key string) (err error) {
+	switch {
+	case r == nil:
+		return nil
+	case r.Start == "":
+		return fmt.Errorf("%s: the key start is missing; it has the command of the server", key)
+	case (r.Format == "") != (r.Formatted == ""):
+		return fmt.Errorf("%s: format and formatted belong together: a command, and a file that it writes to each volume", key)
+	case stopSignals[r.Stop] == 0:
+		return fmt.Errorf("%s: stop: %q is none of SIGTERM, SIGINT, SIGKILL", key, r.Stop)
+	case slices.ContainsFunc(slices.Collect(maps.Keys(r.Files)), func(name string) bool { return !fileName.MatchString(name) }):
+		return fmt.Errorf("%s: files: a name has only letters, digits, _, . and -; all files are in {{.Config}}", key)
+	}
+	if r.Ready != "" {
+		if r.ready, err = regexp.Compile(r.Ready); err != nil {
+			return fmt.Errorf("%s: ready: %w", key, err)
+		}
+	}
+	if _, err = r.render(valuesOf(&plan.Plan{Brokers: 1}, 1)); err != nil {
+		return fmt.Errorf("%s: %w", key, err)
+	}
+	return nil
+}
+
+// launch is a role for one start of one node.
+type launch struct {
+	format, start []string          // format is nil if the role has none
+	files         map[string][]byte // by their absolute paths
+}
+
+func (r *role) render(v Values) (l launch, err error) {
+	expand := func(name, text string) string {
+		var b strings.Builder
+		t, wrong := template.New(name).Funcs(template.FuncMap{"quote": scenario.ShellWord, "join": strings.Join}).Parse(text)
+		if wrong == nil {
+			wrong = t.Execute(&b, v)
+		}
+		err = cmp.Or(err, wrong)
+		return b.String()
+	}
+	l = launch{shell(expand("format", r.Format)), shell(expand("start", r.Start)), map[string][]byte{}}
+	for _, name := range slices.Sorted(maps.Keys(r.Files)) {
+		l.files[v.Config+"/"+name] = []byte(expand(name, r.Files[name]))
+	}
+	return l, err
+}
+
+var script = regexp.MustCompile(`[\n;&|]|^(exec\s|\w+=)`)
+
+// shell returns the arguments for a command. A simple one replaces the shell, so that it gets the signal to stop.
+func shell(command string) []string {
+	switch command = strings.TrimSpace(command); {
+	case command == "":
+		return nil
+	case !script.MatchString(command):
+		command = "exec " + command
+	}
+	return []string{"/bin/sh", "-c", command}
+}

@@ -1,0 +1,162 @@
+// Package engines (internal) runs other brokers than Trial's own as the nodes of a simulated cluster: releases of Apache Kafka,
+// and any program that has a description. The processes run under internal/supervisor. Their connections are those of
+// net/simnet and their volumes those of disk/simdisk, so faults treat them as they treat Trial's brokers.
+//
+// # Invariants
+//
+//   - a run depends only on its plan and on the files of the engine; the caches have what a run would make itself
+//   - the processes run in events of the cluster's timeline, so every caller of a run drives them, too
+//   - the goroutine that opens a run stays on its thread, and must also end the run
+//
+// Not here: what a plan needs of an engine (sim/cluster/plan), what the run learns of the brokers (observe).
+package engines
+
+import (
+	_ "embed"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"trial/internal/kafkadist"
+	"trial/sim/cluster/plan"
+)
+
+// Own is the name of Trial's own engine.
+const Own = "trial"
+
+//go:embed kafka.yaml
+var kafkaDescription string
+
+// driver is the world.Driver of a loaded engine.
+type driver struct {
+	first, upgrade *description // upgrade may be nil
+	progress       io.Writer
+}
+
+var (
+	option      = regexp.MustCompile(`,(\w+)(?:=([^,]*))?$`)
+	releaseName = regexp.MustCompile(`^kafka:[\d.]+(,zookeeper(=\d)?|,upgrade=kafka:[\d.]+)*$`)
+)
+
+// IsRelease reports whether a name refers only to releases of Apache Kafka, and so to no program on this computer.
+func IsRelease(name string) bool { return releaseName.MatchString(name) }
+
+// Load returns the engine with a name, or nil for Own. The name is kafka:VERSION, a folder with Apache Kafka, or a file
+// with a description. The options ",zookeeper=N" and ",upgrade=NAME" may follow. Slow first steps are reported to progress.
+func Load(name string, progress io.Writer) (*plan.Engine, error) {
+	if name == Own {
+		return nil, nil
+	}
+	e := &plan.Engine{Name: name}
+	for m := option.FindStringSubmatch(name); m != nil; m = option.FindStringSubmatch(name) {
+		switch name = strings.TrimSuffix(name, m[0]); {
+		case m[1] == "upgrade" && m[2] != "":
+			e.Upgrade = m[2]
+		case m[1] == "zookeeper" && (m[2] == "" || m[2] == "1"):
+			e.ZooKeepers = 1
+		case m[1] == "zookeeper" && m[2] == "3":
+			e.ZooKeepers = 3
+		default:
+			return nil, fmt.Errorf("%q is no option of an engine; there are zookeeper=1, zookeeper=3 and upgrade=ENGINE", m[0][1:])
+		}
+	}
+	if err := available(); err != nil {
+		return nil, fmt.Errorf("other engines run only in virtual time: %w. simrun check tests a running cluster on any system", err)
+	}
+	first, err := describe(name, e.ZooKeepers > 0, progress)
+	if err != nil {
+		return nil, err
+	}
+	d := &driver{first: first, progress: progress}
+	e.Release, e.Metadata, e.KafkaLogs, e.MaxBrokers, e.Driver = [2]int(first.version[:2]), first.Metadata, first.Logs == "kafka", first.Brokers, d
+	if e.Metadata == plan.FromZooKeeper {
+		e.ZooKeepers = max(e.ZooKeepers, 1)
+	}
+	if e.Upgrade == "" {
+		return e, nil
+	}
+	switch d.upgrade, err = describe(e.Upgrade, e.ZooKeepers > 0, progress); {
+	case err != nil:
+		return nil, fmt.Errorf("upgrade: %w", err)
+	case d.upgrade.Metadata != first.Metadata || d.upgrade.Logs != first.Logs:
+		return nil, fmt.Errorf("upgrade: %s and %s keep their metadata or their logs in different ways, so one cannot replace the other", name, e.Upgrade)
+	case !d.upgrade.version.AtLeast(e.Release[0], e.Release[1]):
+		return nil, fmt.Errorf("upgrade: %s is older than %s; name the older one first", e.Upgrade, name)
+	}
+	return e, nil
+}
+
+// largestDescription limits the file of a description.
+const largestDescription = 1 << 20
+
+func describe(name string, zooKeeper bool, progress io.Writer) (*description, error) {
+	if version, named := strings.CutPrefix(name, "kafka:"); named {
+		if v, err := kafkadist.ParseVersion(version); err == nil && checkRelease(v, zooKeeper) != nil { // before the download
+			return nil, checkRelease(v, zooKeeper)
+		}
+		release, err := kafkadist.Get(version, progress)
+		if err != nil {
+			return nil, err
+		}
+		return describeKafka(release, zooKeeper)
+	}
+	info, err := os.Stat(name)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%q is no engine; write kafka:VERSION, a folder with Apache Kafka, a file with a description, or %s", name, Own)
+	case info.IsDir():
+		release, err := kafkadist.Open(name)
+		if err != nil {
+			return nil, err
+		}
+		return describeKafka(release, zooKeeper)
+	case info.Size() > largestDescription || !info.Mode().IsRegular():
+		return nil, fmt.Errorf("%s is no description of an engine, which is a small YAML file; unpack an archive and name its folder", name)
+	}
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := filepath.Abs(filepath.Dir(name))
+	if err != nil {
+		return nil, err
+	}
+	d, err := parseDescription(string(text), dir)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	} else if zooKeeper && d.Metadata != plan.FromZooKeeper {
+		return nil, fmt.Errorf("%s does not use ZooKeeper; it has metadata: %s", name, d.Metadata)
+	}
+	return d, nil
+}
+
+func checkRelease(v kafkadist.Version, zooKeeper bool) error {
+	switch {
+	case !v.AtLeast(1, 0):
+		return fmt.Errorf("release %v is too old for the simulated clients; choose 1.0 or later", v)
+	case zooKeeper && v.AtLeast(4, 0):
+		return fmt.Errorf("release %v cannot use ZooKeeper; the last one that can is 3.9", v)
+	}
+	return nil
+}
+
+func describeKafka(release *kafkadist.Release, zooKeeper bool) (*description, error) {
+	if err := checkRelease(release.Version, zooKeeper); err != nil {
+		return nil, err
+	}
+	jdk, err := release.JDK()
+	if err != nil {
+		return nil, err
+	}
+	d, err := parseDescription(kafkaDescription, "/")
+	if err != nil {
+		return nil, err
+	}
+	if d.version, d.java = release.Version, (&java{release: release, jdk: jdk}); zooKeeper || !d.version.AtLeast(3, 3) { // KRaft was a preview before
+		d.Metadata = plan.FromZooKeeper
+	}
+	return d, nil
+}

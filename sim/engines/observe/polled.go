@@ -1,0 +1,59 @@
+package observe
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
+)
+
+// Polled handles the response of a node to a Metadata request for all topics. The engine may number its brokers in its own
+// way, so they are known by their host names.
+func (o *Observer) Polled(id int32, resp *kmsg.MetadataResponse) {
+	n, names, nodes := o.nodes[id], o.plan.BrokerNames(), map[int32]int32{}
+	for _, b := range resp.Brokers {
+		if nodes[b.NodeID] = int32(slices.Index(names, b.Host) + 1); nodes[b.NodeID] == id {
+			o.register(n)
+		}
+	}
+	for number, node := range nodes { // unordered: it fills a map
+		o.numbers[number] = node
+	}
+	nodeOf := func(number int32) int32 {
+		if node := o.numbers[number]; node > 0 {
+			return node
+		}
+		return image.NoLeader
+	}
+	var states []state
+	listed := map[string]bool{}
+	for _, t := range resp.Topics {
+		if t.Topic == nil || t.ErrorCode != 0 {
+			continue
+		}
+		listed[*t.Topic] = true
+		for _, p := range t.Partitions {
+			s := state{*t.Topic, image.PartitionRecord{
+				PartitionID: p.Partition, Replicas: xslices.Map(p.Replicas, nodeOf), ISR: xslices.Map(p.ISR, nodeOf), Leader: nodeOf(p.Leader), LeaderEpoch: max(p.LeaderEpoch, 0),
+			}}
+			if o.plan.Engine.HasTopicIDs() {
+				s.TopicID = t.TopicID
+			}
+			// Within a leader epoch only the leader is sure to have the newest ISR.
+			known := o.image.Partition(s.topic, p.Partition)
+			if !slices.Contains(s.Replicas, image.NoLeader) && (known == nil || s.LeaderEpoch > known.LeaderEpoch || s.Leader == id) {
+				states = append(states, s)
+			}
+		}
+	}
+	o.sawStates(n, states)
+	for _, t := range o.image.Topics() {
+		if n.listed[t.Name] && !listed[t.Name] { // a topic that a restart has cost is not deleted, but lost
+			o.removeTopic(n, t.Name)
+		}
+	}
+	n.listed = listed
+	o.learn(n)
+}

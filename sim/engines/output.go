@@ -1,0 +1,76 @@
+package engines
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/clock"
+	"trial/engine"
+)
+
+// output has the lines that the processes of a node have printed, and notes about the node, which begin with a star.
+type output struct{ lines []line }
+
+type line struct {
+	at   clock.Instant
+	text string
+}
+
+// A node keeps between one and two times mostLines.
+const mostLines, longestLine, longestCause = 100_000, 2000, 400
+
+func (o *output) add(at clock.Instant, text string) {
+	if len(o.lines) == 2*mostLines {
+		o.lines = slices.Replace(o.lines, 0, mostLines, line{o.lines[mostLines].at, "* earlier lines are left out"})
+	}
+	o.lines = append(o.lines, line{at, shorten(text, longestLine)})
+}
+
+func shorten(text string, most int) string {
+	if len(text) > most {
+		return strings.ToValidUTF8(text[:most], "") + "..."
+	}
+	return text
+}
+
+func (o *output) String() string {
+	var b strings.Builder
+	for _, l := range o.lines {
+		fmt.Fprintf(&b, "%4d.%03ds %s\n", l.at.Ms()/1000, l.at.Ms()%1000, l.text)
+	}
+	return b.String()
+}
+
+var exception = regexp.MustCompile(`^(Caused by: |Exception in thread "[^"]*" )?([\w.$]+(Exception|Error)\b.*|panic: .*|fatal error: .*)`)
+
+// cause returns the line since the latest note that most likely says why a process has ended: the innermost exception of the
+// last error, or the last line.
+func (o *output) cause() string {
+	var last, innermost string
+	for _, l := range slices.Backward(o.lines) {
+		if strings.HasPrefix(l.text, "* ") {
+			break
+		}
+		last = cmp.Or(last, l.text)
+		switch m := exception.FindStringSubmatch(l.text); {
+		case m != nil:
+			innermost = cmp.Or(innermost, m[2])
+		case levelOf(l.text) == engine.Error:
+			return shorten(cmp.Or(innermost, l.text), longestCause)
+		case levelOf(l.text) != engine.Debug:
+			innermost = ""
+		}
+	}
+	return shorten(cmp.Or(innermost, last, "it has printed nothing"), longestCause)
+}
+
+var levels = map[string]engine.Level{"INFO": engine.Info, "WARN": engine.Warn, "ERROR": engine.Error, "FATAL": engine.Error}
+
+// levelOf returns the level with which a line begins, or Debug.
+func levelOf(text string) engine.Level {
+	word, _, _ := strings.Cut(text, " ")
+	return levels[word]
+}

@@ -1,0 +1,123 @@
+//go:build linux && amd64
+
+package engines
+
+import (
+	"fmt"
+	"io"
+	"os"
+
+	"trial/clock"
+	"trial/internal/supervisor"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/world"
+)
+
+// software is a description that is ready to run.
+type software struct {
+	*description
+	archive string  // the path of the archive of a JVM's classes; "" without one
+	written *[]byte // if not nil, the run makes that archive
+}
+
+func (s *software) role(v Values) *role {
+	if v.ZooKeeper && !v.Broker {
+		return s.ZooKeeper
+	}
+	return s.Node
+}
+
+func (s *software) values(p *plan.Plan, id int32) Values {
+	v := valuesOf(p, id)
+	switch v.version = s.version; {
+	case s.java == nil:
+	case s.written != nil && id == 1:
+		v.Java = s.java.command(v.Config, "-XX:ArchiveClassesAtExit="+newArchive)
+	case s.archive != "":
+		v.Java = s.java.command(v.Config, "-XX:SharedArchiveFile="+scenario.ShellWord(s.archive))
+	default:
+		v.Java = s.java.command(v.Config, "")
+	}
+	return v
+}
+
+// environment has no variables of the user, which would change the run. Descriptions need PATH to find their programs.
+func (s *software) environment() []string {
+	path := "/usr/bin:/bin"
+	if s.java == nil {
+		path = os.Getenv("PATH")
+	}
+	return []string{"PATH=" + path, "HOME=/tmp", "TZ=UTC", "LANG=C.UTF-8"}
+}
+
+// An archive of classes (AppCDS) halves the start of a JVM. A run of its own makes it, so it is the same each time.
+const (
+	newArchive    = "/tmp/classes.jsa"
+	archivesSince = 13 // the first JDK that writes one at its end
+)
+
+// collect takes the archive from a machine whose process has ended.
+func (s *software) collect(m *supervisor.Machine) {
+	if s.written != nil && *s.written == nil {
+		*s.written = m.ReadFile(newArchive)
+	}
+}
+
+// Attach implements world.Driver for the run that makes the archive.
+func (s *software) Attach(w *world.Cluster) (world.Brokers, error) { return attach(w, s, s) }
+
+func prepare(d *description, progress io.Writer) (s *software, err error) {
+	s = &software{description: d}
+	if d.java == nil || d.java.jdk.Major < archivesSince {
+		return s, nil
+	}
+	s.archive, err = cached("classes", d.java.identity()+string(d.Metadata), func() ([]byte, error) {
+		fmt.Fprintf(progress, "starting Kafka %v once, to make an archive of its classes\n", d.version)
+		return makeArchive(d)
+	})
+	return s, err
+}
+
+// warmUp is the plan that loads the classes of a broker.
+const warmUp = `plan 1
+for 30s
+brokers 2
+txn 2
+elr true
+net latency=0.0005s bytes.per.ms=1000000 tcp.timeout=15s
+disk latency=0.00005s sync=0.001s bytes.per.ms=1000000
+node n2 roles=broker
+set group.initial.rebalance.delay.ms=0
+set offsets.topic.num.partitions=2
+set offsets.topic.replication.factor=2
+set transaction.state.log.num.partitions=2
+set transaction.state.log.replication.factor=2
+topic t partitions=2 replicas=2
+topic u partitions=2 replicas=2
+client c1 producer topics=2 partitions=2 rate=5
+client c2 lister topics=2 partitions=2
+client c3 worker topics=2 partitions=2 promise=2 output=1 group=1 txn.id=1
+faults
+`
+
+func makeArchive(d *description) (archive []byte, err error) {
+	p, err := plan.ParsePlan(warmUp)
+	if err != nil {
+		return nil, err
+	}
+	p.SetEngine(&plan.Engine{Name: "kafka:" + d.version.String(), Release: [2]int(d.version[:2]), Metadata: d.Metadata, KafkaLogs: true, ZooKeepers: 1,
+		Driver: &software{description: d, written: &archive}})
+	p.FitEngine()
+	stage := run.Open(p, run.RunOptions{})
+	defer stage.Abandon()
+	if err := stage.RunFor(6 * clock.Second); err != nil {
+		return nil, err
+	}
+	if err := stage.Stop("n1"); err != nil {
+		return nil, err
+	}
+	err = stage.Await("the end of the broker", clock.Minute, func() bool { return !stage.Up("n1") })
+	return archive, err // a JVM ignores an empty archive
+}
