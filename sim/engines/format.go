@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/clock"
@@ -31,7 +32,7 @@ func (s *software) formatVolumes(w *world.Cluster, id int32) error {
 	if err != nil {
 		return err
 	}
-	path, err := cached("format", fmt.Sprintf("%s %s %s", s.java.identity(), l.format, l.files), func() ([]byte, error) { return s.format(v, l) })
+	path, err := cached("format", fmt.Sprintf("%s %s %s", s.java.identity(), strings.Replace(l.format[2], v.Java, "", 1), l.files), func() ([]byte, error) { return s.format(v, l) })
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,9 @@ package scenario
 
 import (
 	"slices"
+	"strconv"
 
+	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
@@ -34,6 +36,7 @@ func drawForEngine(p *plan.Plan, s *engine.Stream, o *Options) error {
 	p.SetEngine(o.Engine)
 	p.FitEngine()
 	p.Linger = false
+	lighten(p)
 	drawn := p.Faults
 	p.Faults = nil
 	for i := range RoundsIn(p.For) {
@@ -45,6 +48,26 @@ func drawForEngine(p *plan.Plan, s *engine.Stream, o *Options) error {
 		p.Faults = append(p.Faults, roll).Sorted()
 	}
 	return override(p, Options{Set: o.Set}) // what the user has asked for is not dropped, but refused
+}
+
+// lighten limits the number of requests. Each costs a supervised JVM about two milliseconds.
+func lighten(p *plan.Plan) {
+	const mostRecords, shortestWaitMs = 4, 400
+	for i := range p.Clients {
+		switch c := &p.Clients[i]; c.Role {
+		case workload.Producer:
+			c.Rate = min(c.Rate, mostRecords)
+		case workload.Consumer:
+			c.FetchWaitMs = max(c.FetchWaitMs, shortestWaitMs)
+		case workload.Lister:
+			c.EveryMs = max(c.EveryMs, shortestWaitMs)
+		case workload.Transactor, workload.Admin, workload.Operator, workload.Mover, workload.Keeper:
+			c.EveryMs = max(c.EveryMs, 4*shortestWaitMs)
+		}
+	}
+	if p.SettingOr("replica.fetch.wait.max.ms", shortestWaitMs) < shortestWaitMs {
+		p.Set("replica.fetch.wait.max.ms", strconv.Itoa(shortestWaitMs))
+	}
 }
 
 // drawRound takes consecutive faults from those that were generated for the time of a round, and moves them to its start.

@@ -63,6 +63,7 @@ func (w *Cluster) HoldRequests(match func(from engine.NodeID, frame []byte) bool
 func (s *Setup) Boot(h engine.Host) {
 	s.h = h
 	cfg := client.DefaultAdminConfig(s.bootstrap...)
+	cfg.IDsFromNames = s.w.Workload.IDsFromNames
 	if s.operator.w.Plan.Secured() {
 		cfg.Login = SuperLogin
 	}
