@@ -85,6 +85,9 @@ func (b *brokers) Healed() {
 	}
 }
 
+// HasOpenTransaction implements world.Brokers.
+func (b *brokers) HasOpenTransaction() bool { return b.seen.HasOpenTransaction() }
+
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
 	r := world.EngineReport{Hash: b.s.Hash()}

@@ -36,6 +36,22 @@ func (r *run) observeFromOutside(p *plan.Plan, h *world.Hooks) {
 	}
 }
 
+// awaitTransactions delays the final read while a transaction is open and may still time out. Only after that can the read
+// show that it hangs (V6). Trial's own engine reports facts from which that follows at once.
+func (r *run) awaitTransactions() bool {
+	if r.Other == nil || len(r.Guests) > 0 {
+		return true
+	}
+	d, _ := r.panel.Deadlines()
+	t := r.Plan.CheckerConfig().Timeouts.WithDefaults()
+	for limit := max(d.V3, r.Now()).Add(t.Transaction + t.Slack + observeEvery); r.Other.HasOpenTransaction() && r.Now() < limit; {
+		if !r.until(r.Now().Add(observeEvery)) {
+			return false
+		}
+	}
+	return true
+}
+
 // closeEngine ends the processes of another engine, and adds their part to the result.
 func (r *run) closeEngine(res *Result) {
 	if r.Other == nil {

@@ -332,7 +332,7 @@ func (r *run) start() {
 
 // conclude runs all phases after the fault phase.
 func (r *run) conclude() {
-	_ = r.awaitRecovery() && r.drain() && r.finalRead() && r.observeUntilSettled(true)
+	_ = r.awaitRecovery() && r.drain() && r.awaitTransactions() && r.finalRead() && r.observeUntilSettled(true)
 }
 
 // onFault writes the start and the end of a fault into the trace.

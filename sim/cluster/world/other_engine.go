@@ -22,6 +22,8 @@ type Brokers interface {
 	Node(id int32) BrokerProcess
 	// Healed is called when all faults have ended.
 	Healed()
+	// HasOpenTransaction reports whether a log has a transaction without a marker.
+	HasOpenTransaction() bool
 	// Close ends all processes.
 	Close() EngineReport
 }

@@ -11,7 +11,24 @@ import (
 // markers finds the markers that a coordinator leaves out because a partition has no leader (loss case T).
 type markers struct {
 	owed       map[int64][]owedMarker // by producer id
-	leaderless map[string]bool        // partitions that have been without a leader; a coordinator may learn that much later
+	open       map[openTxn]bool
+	leaderless map[string]bool // partitions that have been without a leader; a coordinator may learn that much later
+}
+
+// openTxn is a producer with records in a partition, and no marker after them.
+type openTxn struct {
+	view.TP
+	producer int64
+}
+
+// HasOpenTransaction reports whether the log of a leader may end with a transaction that has no marker.
+func (o *Observer) HasOpenTransaction() bool {
+	for t := range o.markers.open { // unordered: any one decides
+		if o.partition(t.TP) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 type owedMarker = bytes.NamedPartition
@@ -23,10 +40,15 @@ func (m *markers) confirmed(producer int64, p owedMarker) {
 
 // followMarkers handles a batch that a leader has appended.
 func (o *Observer) followMarkers(n *node, tp view.TP, b *bytes.Batch) {
+	m := &o.markers
+	if t := (openTxn{tp, b.ProducerID}); b.Control() {
+		delete(m.open, t)
+	} else if b.Transactional() {
+		m.open[t] = true
+	}
 	if tp.Topic != checks.TxnTopic {
 		return
 	}
-	m := &o.markers
 	_ = b.Each(func(r bytes.Record) { // the checksum is right, so the broker has written records
 		t, _ := bytes.DecodeTxn(&r)
 		switch t.State {

@@ -57,7 +57,7 @@ type epochOf struct {
 func New(p *plan.Plan, d checks.Disk, emit func(node int32, f engine.Fact)) *Observer {
 	o := &Observer{plan: p, disk: d, emit: emit, nodes: make([]*node, p.Brokers+1), image: image.Empty(), controller: -1, controllerEpoch: -1,
 		removed: map[image.UUID]bool{}, numbers: map[int32]int32{}, writers: map[epochOf]int32{},
-		markers: markers{owed: map[int64][]owedMarker{}, leaderless: map[string]bool{}}}
+		markers: markers{open: map[openTxn]bool{}, owed: map[int64][]owedMarker{}, leaderless: map[string]bool{}}}
 	for id := range p.Brokers + 1 {
 		o.Ended(id)
 	}
