@@ -13,7 +13,7 @@ import (
 // gap is a line of a plan that its engine cannot run.
 type gap struct {
 	line, why string
-	drop      func() // takes it out of the plan; nil if the plan makes no sense without it
+	drop      func() // takes it out of a generated plan; may be nil
 }
 
 // mostGaps is the number of lines that an error lists.
@@ -40,6 +40,7 @@ func (p *Plan) FitEngine() {
 	}
 	p.Buggify = false
 	p.Settings = slices.DeleteFunc(p.Settings, func(s Setting) bool { return p.Engine.ignores(s.Key) })
+	p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { return p.EngineRefuses(&f) != "" })
 	for {
 		g := xslices.Find(p.gaps(), func(g *gap) bool { return g.drop != nil })
 		if g == nil {
@@ -65,9 +66,9 @@ func (p *Plan) gaps() (list []gap) {
 	add(p.Audited() || p.Secured(), "user, acl, quota", "only Trial's own engine runs with users, ACLs and quotas", nil)
 	add(p.Start != Start{}, "start "+printFields(p.Start.fields()), "only Trial's own engine starts with prepared logs", func() { p.Start = Start{} })
 	add(p.KRaft > 0 && (e.Metadata != FromKRaft || !e.Since(3, 9)), "kraft 1", "voters in the log need KRaft of Kafka 3.9", func() { p.KRaft = 0 })
-	for i, n := range p.Nodes {
+	for _, n := range p.Nodes {
 		add(n.Volumes > 1 && e.Metadata == FromKRaft && !e.Since(3, 7), "node "+n.String(), "with KRaft, several volumes need Kafka 3.7", nil)
-		add(n.Roles == ControllerOnly && e.Metadata == FromRequests, "node "+p.Nodes[i].String(), "the engine has no controllers", nil)
+		add(n.Roles == ControllerOnly && e.Metadata == FromRequests, "node "+n.String(), "the engine has no controllers", nil)
 	}
 	for i, s := range p.Settings {
 		add(ownConfig(s.Key), "set "+s.Key+"="+s.Value, "only Trial's own engine has this config", func() { p.Settings = slices.Delete(p.Settings, i, i+1) })
@@ -89,17 +90,18 @@ func (p *Plan) gaps() (list []gap) {
 				why += " with KRaft"
 			}
 			add(!e.Since(need.Major, need.Minor) || need.KRaft && e.Metadata == FromZooKeeper, "client "+c.Name, why, func() {
-				if need.Drop != nil {
-					need.Drop(&c.Config)
-				} else {
+				if need.Drop == nil {
 					p.Clients = slices.Delete(p.Clients, i, i+1)
+				} else if need.Drop(&c.Config); c.OldestRelease() == 0 {
+					c.Release = 0
 				}
 			})
 		}
 	}
-	for i, f := range p.Faults {
-		why := p.EngineRefuses(&f)
-		add(why != "", f.When()+" "+f.String(), why, func() { p.Faults = slices.Delete(p.Faults, i, i+1) })
+	for _, f := range p.Faults {
+		if why := p.EngineRefuses(&f); why != "" {
+			add(true, f.When()+" "+f.String(), why, nil)
+		}
 	}
 	return list
 }
@@ -118,6 +120,7 @@ const (
 	needsKRaft      = "this exists only with KRaft"
 	needsController = "the engine has no controller and no replication that the run can follow"
 	needsProposals  = "leaders propose ISR changes only from Kafka 2.7 on"
+	needsAdmin = "this change needs a controller and the admin requests of Kafka 2.4"
 	needsLogs       = "the files of the engine are not in Kafka's format"
 )
 
@@ -137,8 +140,6 @@ var (
 		faults.Reassigned: needsAdmin, faults.ConfigAltered: needsAdmin,
 	}
 )
-
-const needsAdmin = "this change needs a controller and the admin requests of Kafka 2.4"
 
 func (e *Engine) has(need string) bool {
 	switch need {

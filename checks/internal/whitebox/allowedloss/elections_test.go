@@ -1,0 +1,79 @@
+package allowedloss
+
+import (
+	"testing"
+
+	"trial/checks"
+	"trial/checks/internal/bytestest"
+	"trial/engine/kafka/view"
+)
+
+// n1 has led with all three replicas, and has committed four records. Then n2 becomes leader with only two of them.
+func TestElectionsAllowOnlyLossesWithACause(t *testing.T) {
+	type crashes = map[int32]checks.FaultKind
+	for name, c := range map[string]struct {
+		topic   checks.Topic
+		elr     bool
+		crashes crashes
+		isrs    [][]int32 // after the crashes; the last one is that of the election
+		want    string
+	}{
+		"last in-sync replica":      {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}, want: "C1"},
+		"empty volume":              {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{2}}, want: "W"},
+		"only killed":               {crashes: crashes{2: checks.Kill}, isrs: [][]int32{{2}}},
+		"another one lost power":    {crashes: crashes{1: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"intact replica in the ISR": {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2, 3}}},
+		"joined the ISR again":      {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{1}, {1, 2}, {2}}},
+		"all was flushed":           {topic: checks.Topic{FlushEach: true}, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"one crash with ELR":        {elr: true, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"two crashes with ELR":      {elr: true, crashes: crashes{2: checks.PowerFail, 1: checks.Kill}, isrs: [][]int32{{2}}, want: "C2"},
+		"unclean election":          {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}, want: "D"},
+		"unclean and not permitted": {crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}},
+		"clean but permitted":       {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{2}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.topic.MinISR, c.topic.Replication = 2, 3
+			disk, tp, all := bytestest.Disk{}, view.TP{Topic: "t", ID: view.TopicID{1}}, []int32{1, 2, 3}
+			e := NewElections(checks.Config{Default: c.topic, ELR: c.elr}, disk)
+			e.OnFact(0, 1, view.PartitionRegistered{TP: tp, Leader: 1, Replicas: all, ISR: all})
+			e.OnFact(0, 1, view.BecameLeader{TP: tp, ISR: all})
+			e.OnFact(0, 1, view.HWMoved{TP: tp, To: 4, Leader: true})
+			first := bytestest.Batch(0, 0, bytestest.Strings("a", "b")...)
+			disk.Put(1, "t-0", first, bytestest.Batch(2, 0, bytestest.Strings("c", "d")...))
+			disk.Put(2, "t-0", first)
+			for node, kind := range c.crashes {
+				e.OnFault(&checks.FaultEvent{Kind: kind, Node: node})
+			}
+			last := len(c.isrs) - 1
+			for _, isr := range c.isrs[:last] {
+				e.OnFact(1, 1, view.PartitionRegistered{TP: tp, Leader: 1, Replicas: all, ISR: isr})
+			}
+			e.OnFact(2, 1, view.PartitionRegistered{TP: tp, Leader: 2, LeaderEpoch: 1, Replicas: all, ISR: c.isrs[last]})
+			e.OnFact(2, 2, view.BecameLeader{TP: tp, LeaderEpoch: 1, ISR: c.isrs[last]})
+			got := e.Losses()
+			if c.want == "" && len(got) > 0 || c.want != "" && (len(got) != 1 || got[0].Case != c.want || got[0].Covers(1) || !got[0].Covers(2) || !got[0].Covers(3)) {
+				t.Errorf("losses %v, want case %q from offset 2", got, c.want)
+			}
+		})
+	}
+}
+
+func TestDivergence(t *testing.T) {
+	type epochs = []view.EpochStart
+	reference := epochs{{Epoch: 1, Start: 5}, {Epoch: 3, Start: 10}}
+	for _, c := range []struct {
+		log       epochs
+		end, want int64
+	}{
+		{nil, 0, 0},
+		{reference, 14, 14},
+		{reference[:1], 8, 8},
+		{reference[:1], 12, 10},
+		{epochs{{Epoch: 1, Start: 5}, {Epoch: 2, Start: 7}}, 12, 7},
+		{epochs{{Epoch: 0, Start: 0}}, 9, 5},
+	} {
+		if got := divergence(reference, c.log, c.end); got != c.want {
+			t.Errorf("%v up to %d diverges at %d, want %d", c.log, c.end, got, c.want)
+		}
+	}
+}

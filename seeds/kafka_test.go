@@ -1,0 +1,83 @@
+//go:build linux && amd64
+
+package seeds
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/internal/tier"
+	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
+)
+
+func onEngine(t *testing.T, p cluster.Plan, name string) cluster.Plan {
+	t.Helper()
+	tier.Need(t, tier.Full, "it starts Apache Kafka")
+	e, err := engines.Load(name, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p = p.Clone()
+	if p.SetEngine(e); p.Validate() != nil {
+		t.Fatal(p.Validate())
+	}
+	return p
+}
+
+var fixedIn = regexp.MustCompile(`(?m)^# fixed (\S+)$`)
+
+// The plans in kafka/ run on the release that they name. With "# fixed ENGINE" they must pass on that one.
+func TestPlansOnApacheKafka(t *testing.T) {
+	files, err := filepath.Glob("kafka/*.plan")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no plan in kafka/: %v", err)
+	}
+	for _, name := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(name), ".plan"), func(t *testing.T) {
+			text, err := os.ReadFile(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			f, err := Parse(string(text))
+			if err != nil || f.Plan.Engine == nil {
+				t.Fatalf("the plan is not valid or names no engine: %v", err)
+			}
+			r := cluster.Run(onEngine(t, f.Plan, f.Plan.Engine.Name), cluster.RunOptions{})
+			if err := f.compare(r); err != nil || r.Faults == 0 || !slices.Contains(r.Unchecked, "W2") || !strings.Contains(r.Logs[0], "Kafka") {
+				t.Errorf("%v; %d faults, unchecked %v\nreplay: simrun replay seeds/%s", err, r.Faults, r.Unchecked, name)
+			}
+			if m := fixedIn.FindSubmatch(text); m != nil {
+				if r := cluster.Run(onEngine(t, f.Plan, string(m[1])), cluster.RunOptions{}); r.Failed() || r.Faults == 0 {
+					t.Errorf("on %s with %d faults: %s", m[1], r.Faults, r.Sentence())
+				}
+			}
+		})
+	}
+}
+
+func TestRoundsOnApacheKafkaPassAndRepeat(t *testing.T) {
+	tier.Need(t, tier.Full, "it starts Apache Kafka")
+	for _, name := range []string{"kafka:4.4.0", "kafka:3.9.0,zookeeper=3", "kafka:3.9.0,upgrade=kafka:4.4.0"} {
+		t.Run(name, func(t *testing.T) {
+			e, err := engines.Load(name, io.Discard)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p, err := cluster.Draw(2, cluster.Options{Engine: e, For: scenario.Rounds(4)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := cluster.Verify(p, cluster.RunOptions{})
+			if r.Failed() || e.Upgrade != "" && !slices.Contains(r.Notes, "all nodes were upgraded to "+e.Upgrade) {
+				t.Errorf("%s; notes: %q", r.Sentence(), r.Notes)
+			}
+		})
+	}
+}
