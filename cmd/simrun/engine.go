@@ -10,6 +10,7 @@ import (
 	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 	"trial/sim/engines"
 )
 
@@ -38,6 +39,14 @@ func engineOfPlan(p *plan.Plan, flag, file string) (string, error) {
 		return p.Engine.Name, nil
 	}
 	return "", usagef("%s names the engine %q. A plan starts no program by itself: name that engine or another one with --engine", file, p.Engine.Name)
+}
+
+// engineFlag returns the flag for an engine after a space; "" for Trial's own.
+func engineFlag(e *plan.Engine) string {
+	if e == nil {
+		return ""
+	}
+	return " --engine " + scenario.ShellWord(e.Name)
 }
 
 // engineLimits prints what the verdict on another engine does not cover.

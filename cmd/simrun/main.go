@@ -105,7 +105,7 @@ summary.`,
 	addGroup(root, "Test your service", newTry(), newTest(), newOverlay())
 	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newCheck(), newMatrix(), newSize(), newDelivery())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
-	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy())
+	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy(), newCompare())
 	addGroup(root, "Run real brokers", newServe(), newCtl(), newWait(), newContainer())
 	addGroup(root, "Learn Kafka", newStory(), newPlay())
 	root.AddCommand(newVersion())

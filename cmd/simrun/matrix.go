@@ -29,6 +29,7 @@ type matrixCommand struct {
 	html, output      string
 	shrink            int
 
+	engine  *plan.Engine
 	start   uint64
 	rows    []matrix.Row
 	columns []matrix.Fault
@@ -67,6 +68,7 @@ have Kafka's defaults, except for three replicas.
 	f := cmd.Flags()
 	m.common(f, matrixSeeds)
 	f.StringArrayVar(&m.set, "set", nil, "a setting of your row as `config=value`; also default.replication.factor=1 to 3, storage=ephemeral and eligible.leader.replicas.version=0; repeatable")
+	f.StringVar(&m.plan.engine, "engine", "", engineUsage)
 	f.StringVar(&m.acks, "acks", "", "acks of the producers: 0, 1 or all")
 	f.StringSliceVar(&m.vary, "vary", nil, "`settings` that differ between the rows, or all")
 	f.StringSliceVar(&m.faults, "faults", nil, "only these `columns`, as in restart,power")
@@ -77,6 +79,9 @@ have Kafka's defaults, except for three replicas.
 }
 
 func (m *matrixCommand) run(cmd *cobra.Command) error {
+	if err := m.loadEngine(cmd); err != nil {
+		return err
+	}
 	if err := m.check(); err != nil {
 		return err
 	}
@@ -131,6 +136,14 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	return nil
 }
 
+// loadEngine loads the engine of --engine, whose runs are too slow for several seeds by default.
+func (m *matrixCommand) loadEngine(cmd *cobra.Command) (err error) {
+	if m.engine, err = loadEngine(m.plan.engine); m.engine != nil && !cmd.Flags().Changed("seeds") {
+		m.seeds = 1
+	}
+	return err
+}
+
 // check validates the flags and finds the rows and columns.
 func (m *matrixCommand) check() (err error) {
 	m.keepsResults = true
@@ -160,6 +173,9 @@ func (m *matrixCommand) check() (err error) {
 	if m.rows, err = matrix.Rows(vary, given); err != nil {
 		return usagef("--set: %w", err)
 	}
+	if err := matrix.CheckEngine(m.engine, m.rows); err != nil {
+		return usagef("--engine: %w", err)
+	}
 	if m.columns, err = pick("--faults", m.faults, matrix.Faults(), func(f matrix.Fault) string { return f.Key }); err != nil {
 		return err
 	}
@@ -176,6 +192,11 @@ func (m *matrixCommand) check() (err error) {
 	if _, err := matrix.Plan(m.todo[0].Row, m.todo[0].Fault, m.start); err != nil {
 		return usagef("--set: %w", err)
 	}
+	for i := 0; m.engine != nil && i < len(m.todo); i++ {
+		if _, err := matrix.PlanOn(m.engine, m.todo[i].Row, m.todo[i].Fault, m.start); err != nil {
+			return usagef("column %s: %w", m.todo[i].Fault.Key, err)
+		}
+	}
 	if m.shrink > 0 && m.output == "" && m.html == "" && !m.json {
 		return usagef("--shrink needs -o, --html or --json: otherwise no plan is kept")
 	}
@@ -186,7 +207,7 @@ func (m *matrixCommand) check() (err error) {
 func (m *matrixCommand) cell(r matrix.Row, f *matrix.Fault) matrix.Cell {
 	var runs []run.Result
 	for i := range m.seeds {
-		p, err := matrix.Plan(r, f, m.start+uint64(i))
+		p, err := matrix.PlanOn(m.engine, r, f, m.start+uint64(i))
 		if err != nil {
 			runs = append(runs, run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()})
 			continue
@@ -194,6 +215,11 @@ func (m *matrixCommand) cell(r matrix.Row, f *matrix.Fault) matrix.Cell {
 		runs = append(runs, run.Run(p, matrix.Options(f, &p)))
 	}
 	c := matrix.Judge(r, f, runs)
+	if worst := xslices.Find(runs, func(r *run.Result) bool { return r.Plan.Seed == c.Plan.Seed }); worst != nil && worst.Logs != nil && c.Verdict != matrix.Safe {
+		if dir, err := saveLogs(defaultLogs, worst); err == nil {
+			c.Logs = dir
+		}
+	}
 	if m.shrink > 0 && c.Verdict != matrix.Safe {
 		c.Plan = c.Shrink(m.shrink)
 	}
@@ -271,6 +297,7 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 	}
 	out.say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
 	out.say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.width))
+	out.engineLimits(nil, run.Unchecked(m.engine))
 	var reasons []string
 	for i := range cells {
 		c := &cells[i]
@@ -281,6 +308,9 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 		reasons = append(reasons, kind)
 		out.say(4, fmt.Sprintf("\n%s: %s", m.word(out, c), c.Reason))
 		out.command(2, "example", command(m.example(c)))
+		if c.Logs != "" {
+			out.say(8, "  logs: "+c.Logs)
+		}
 	}
 }
 
@@ -295,7 +325,7 @@ var shortNames = map[string]string{"acks": "acks", "default.replication.factor":
 
 // example returns the command that runs one cell again, and writes its plan.
 func (m *matrixCommand) example(c *matrix.Cell) string {
-	line := "simrun matrix"
+	line := "simrun matrix" + engineFlag(m.engine)
 	for _, s := range c.Row {
 		if d := slices.IndexFunc(matrix.Settings, func(x matrix.Setting) bool { return x.Name == s.Key }); s.Key != "acks" && (d < 0 || matrix.Settings[d].Values[0] != s.Value) {
 			line += " --set " + scenario.ShellWord(s.Key+"="+s.Value)
@@ -328,6 +358,10 @@ type cellJSON struct {
 	Plan     string            `json:"plan"`
 
 	Assumptions []assume.Assumption `json:"assumptions"`
+
+	// Only with another engine.
+	Unchecked []string `json:"unchecked,omitempty"`
+	Logs      string   `json:"logs,omitempty"`
 }
 
 func printCells(w io.Writer, cells []matrix.Cell) {
@@ -335,7 +369,7 @@ func printCells(w io.Writer, cells []matrix.Cell) {
 	e.SetEscapeHTML(false)
 	for i := range cells {
 		c := &cells[i]
-		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String(), c.Assumptions()}
+		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String(), c.Assumptions(), run.Unchecked(c.Plan.Engine), c.Logs}
 		for _, s := range c.Row {
 			o.Settings[s.Key] = s.Value
 		}

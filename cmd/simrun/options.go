@@ -38,7 +38,9 @@ func (p *planFlags) registerBrokers(f *pflag.FlagSet) {
 
 // registerEngine adds --engine and --rounds. The command must have --for already.
 func (p *planFlags) registerEngine(f *pflag.FlagSet) {
-	f.StringVar(&p.engine, "engine", "", engineUsage)
+	if f.Lookup("engine") == nil { // compare takes several
+		f.StringVar(&p.engine, "engine", "", engineUsage)
+	}
 	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, in place of --for (default %d)", scenario.DefaultRounds))
 	p.forFlag = f.Lookup("for")
 }

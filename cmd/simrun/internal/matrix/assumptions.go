@@ -52,4 +52,6 @@ func Assumptions(rows []Row, columns []Fault) []assume.Assumption {
 }
 
 // Assumptions returns what the verdict of a cell takes for granted.
-func (c *Cell) Assumptions() []assume.Assumption { return Assumptions([]Row{c.Row}, []Fault{*c.Fault}) }
+func (c *Cell) Assumptions() []assume.Assumption {
+	return onEngine(Assumptions([]Row{c.Row}, []Fault{*c.Fault}), c.Plan.Engine)
+}

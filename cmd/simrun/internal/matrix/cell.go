@@ -66,6 +66,7 @@ type Cell struct {
 	BlockMs int64 // the longest time without writes or reads
 	Reason  string
 	Plan    cluster.Plan // the worst run
+	Logs    string       // the directory with its logs on another engine, if the caller has saved them
 }
 
 // Options returns the options for a run of a cell.

@@ -74,5 +74,8 @@ func NewTable(columns []Fault, cells []Cell) *Table {
 		}
 	}
 	t.Assumptions = Assumptions(rows, columns)
+	if len(cells) > 0 {
+		t.Assumptions = onEngine(t.Assumptions, cells[0].Plan.Engine)
+	}
 	return t
 }

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"math"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
+)
+
+// compareCommand runs one plan on several engines.
+type compareCommand struct {
+	plan    planFlags
+	engines []string
+	json    bool
+}
+
+func newCompare() *cobra.Command {
+	c := &compareCommand{}
+	cmd := &cobra.Command{
+		Use:   "compare SEED|PLAN",
+		Short: "Run one plan on two engines, and show both results",
+		Long: `compare runs one plan on each engine, and shows the verdicts, the lost and repeated
+records, and the times without writes side by side. The plan of a seed has only
+what all engines can run.
+
+The engines agree if they have the same verdict, and the same cases of lost,
+repeated and reordered records. Numbers and times may differ. Exit status: 0 if
+they agree and pass, 1 if not, 2 for wrong usage.`,
+		Example: `  simrun compare loses.plan --engine kafka:4.4.0
+  simrun compare 7 --engine kafka:3.9.0,zookeeper=3 --engine kafka:4.4.0`,
+		Args: oneArg("a seed or a plan file"),
+		RunE: func(cmd *cobra.Command, args []string) error { return c.run(cmd, args[0]) },
+	}
+	f := cmd.Flags()
+	f.StringArrayVar(&c.engines, "engine", nil, "an `ENGINE` as for simrun run, or "+engines.Own+"; repeatable; a single one is compared with Trial's own")
+	f.BoolVar(&c.json, "json", false, "print JSON")
+	c.plan.register(f)
+	return cmd
+}
+
+func (c *compareCommand) run(cmd *cobra.Command, arg string) error {
+	plans, err := c.plans(cmd, arg)
+	if err != nil {
+		return err
+	}
+	ctx, stop := interruptible(cmd)
+	defer stop()
+	watch := startProgress(cmd.ErrOrStderr(), len(plans), "engines")
+	var sides []*side
+	whole := parallel.InOrder(ctx, len(plans), 1, func(i int) *side { return runSide(plans[i]) }, func(s *side) {
+		sides = append(sides, s)
+		watch.set(len(sides), "")
+	})
+	if watch.end(); !whole {
+		return errInterrupted
+	}
+	result := compareSides(sides)
+	if c.json {
+		_ = json.NewEncoder(cmd.OutOrStdout()).Encode(result) // a closed pipe ends the process in any case
+	} else {
+		result.print(newScreen(cmd.OutOrStdout()))
+	}
+	if !result.Agree || sides[0].result.Failed() {
+		return errVerdict
+	}
+	return nil
+}
+
+// plans returns the plan for each engine. So no run begins if one of the engines refuses it.
+func (c *compareCommand) plans(cmd *cobra.Command, arg string) (plans []plan.Plan, err error) {
+	names := c.engines
+	if len(names) == 1 {
+		names = []string{engines.Own, names[0]}
+	}
+	loaded := make([]*plan.Engine, len(names))
+	for i, name := range names {
+		if loaded[i], err = loadEngine(name); err != nil {
+			return nil, err
+		}
+	}
+	others := xslices.Filter(loaded, func(e *plan.Engine) bool { return e != nil })
+	if len(others) == 0 {
+		return nil, usagef("compare needs an engine other than Trial's own, as in --engine kafka:4.4.0")
+	}
+	common, err := c.common(cmd, arg, others)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range loaded {
+		p := common.Clone()
+		p.SetEngine(e)
+		if err := p.Validate(); err != nil {
+			return nil, usagef("%s: %w", arg, err)
+		}
+		plans = append(plans, p)
+	}
+	return plans, nil
+}
+
+// common returns the plan of a file as it is, or generates one that fits all engines.
+func (c *compareCommand) common(cmd *cobra.Command, arg string, others []*plan.Engine) (plan.Plan, error) {
+	if _, err := plan.ParseSeed(arg); err != nil {
+		c.plan.engine = engines.Own
+		return loadPlan(cmd, arg, &c.plan)
+	}
+	c.plan.engine = slices.MinFunc(others, func(a, b *plan.Engine) int { // it decides the nodes, whatever the order of the flags
+		return cmp.Or(cmp.Compare(cmp.Or(a.MaxBrokers, math.MaxInt32), cmp.Or(b.MaxBrokers, math.MaxInt32)), cmp.Compare(b.ZooKeepers, a.ZooKeepers), cmp.Compare(a.Name, b.Name))
+	}).Name
+	p, err := loadPlan(cmd, arg, &c.plan)
+	if err != nil {
+		return p, err
+	}
+	for _, e := range others {
+		p.Engine = e
+		p.FitEngine()
+	}
+	set, _ := parseSet(c.plan.set) // loadPlan has checked it. What the user has asked for is not dropped, but refused
+	if err := scenario.Override(&p, scenario.Options{Set: set}); err != nil {
+		return p, input.Wrong(err)
+	}
+	return p, nil
+}

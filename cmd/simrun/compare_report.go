@@ -1,0 +1,161 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/engines"
+)
+
+// The output of compare. The JSON keys must not change, because users parse them.
+type (
+	comparison struct {
+		Agree       bool     `json:"agree"`
+		Differences []string `json:"differences"`
+		Sides       []*side  `json:"runs"`
+	}
+	// side is the run on one engine.
+	side struct {
+		seedJSON
+		Cases    map[string]int64     `json:"cases"`    // records that are allowed, as in "lost, case B"
+		NoWrites map[string]stallJSON `json:"noWrites"` // the longest time, by partition
+		Skipped  []string             `json:"skipped"`  // faults, with the reason
+		Plan     string               `json:"plan"`
+
+		result run.Result
+	}
+	stallJSON struct {
+		Ms   int64 `json:"ms"`
+		Open bool  `json:"open,omitempty"` // it had not ended at the end of the run
+	}
+)
+
+func runSide(p plan.Plan) *side {
+	s := &side{Cases: map[string]int64{}, NoWrites: map[string]stallJSON{}, Skipped: []string{}, Plan: p.String()}
+	start := time.Now()
+	s.result = run.Run(p, run.RunOptions{OnFault: func(x run.Struck) {
+		if x.Skipped != "" {
+			s.Skipped = append(s.Skipped, fmt.Sprintf("%s %v: %s", x.Fault.When(), x.Fault, x.Skipped))
+		}
+	}})
+	s.seedJSON = newSeedJSON(&timed{s.result, time.Since(start)})
+	for _, a := range s.result.Allowed {
+		if a.Count > 0 {
+			s.Cases[a.What+", case "+a.Case] += a.Count
+		}
+	}
+	for _, o := range s.result.Outages {
+		if name, ms := plan.PartitionName(o.Topic, o.Partition), o.Write.Length().Ms(); ms > s.NoWrites[name].Ms {
+			s.NoWrites[name] = stallJSON{ms, o.Write.Open}
+		}
+	}
+	if p.Engine == nil {
+		s.Engine = engines.Own
+	} else if dir, err := saveLogs(defaultLogs, &s.result); err != nil {
+		s.Notes = append(s.Notes, "the logs of the nodes are not saved: "+err.Error())
+	} else {
+		s.Logs = dir
+	}
+	return s
+}
+
+func compareSides(sides []*side) *comparison {
+	c := &comparison{Sides: sides, Differences: []string{}}
+	if slices.ContainsFunc(sides, func(s *side) bool { return s.result.First() != sides[0].result.First() }) {
+		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
+	}
+	for _, name := range c.cases() {
+		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) {
+			c.Differences = append(c.Differences, name+": only on "+phrase.List(xslices.Map(with, func(s *side) string { return s.Engine }), "and"))
+		}
+	}
+	c.Agree = len(c.Differences) == 0
+	return c
+}
+
+// cases returns the cases that any engine has shown.
+func (c *comparison) cases() []string {
+	all := map[string]int64{}
+	for _, s := range c.Sides {
+		maps.Copy(all, s.Cases)
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// mostStalled is the number of partitions in the table. --json has all of them.
+const mostStalled = 6
+
+// stalled returns the partitions with the longest times without writes.
+func (c *comparison) stalled() []string {
+	longest := map[string]int64{}
+	for _, s := range c.Sides {
+		for name, x := range s.NoWrites { // unordered: it fills a map
+			longest[name] = max(longest[name], x.Ms)
+		}
+	}
+	names := slices.Sorted(maps.Keys(longest))
+	slices.SortStableFunc(names, func(a, b string) int { return int(longest[b] - longest[a]) })
+	return names[:min(len(names), mostStalled)]
+}
+
+func (s stallJSON) String() string {
+	text := fmt.Sprintf("%.2fs", float64(s.Ms)/1000)
+	switch {
+	case s.Ms == 0:
+		return "-"
+	case s.Open:
+		return text + ", not ended"
+	}
+	return text
+}
+
+func (c *comparison) table(out *screen) (rows [][]string) {
+	row := func(title string, cell func(*side) string) {
+		rows = append(rows, append([]string{title}, xslices.Map(c.Sides, cell)...))
+	}
+	row("", func(s *side) string { return s.Engine })
+	row("verdict", func(s *side) string { return out.verdict(s.Verdict) + " " + strings.Join(s.Rules, ", ") })
+	row("records acknowledged", func(s *side) string { return group(s.Acked) })
+	row("allowed losses", func(s *side) string { return group(s.Lost) })
+	row("allowed duplicates", func(s *side) string { return group(s.Duplicated) })
+	for _, name := range c.cases() {
+		row("  "+name, func(s *side) string { return group(s.Cases[name]) })
+	}
+	for _, name := range c.stalled() {
+		row("longest without writes, "+name, func(s *side) string { return s.NoWrites[name].String() })
+	}
+	row("faults injected", func(s *side) string { return group(s.Faults) })
+	row("faults skipped", func(s *side) string { return group(s.result.Skipped) })
+	return rows
+}
+
+func (c *comparison) print(out *screen) {
+	out.table(c.table(out))
+	for _, s := range c.Sides {
+		out.say(4, "\n"+s.Engine+": "+out.verdict(s.result.Sentence()))
+		for _, a := range s.result.Allowed {
+			out.say(8, fmt.Sprintf("%d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
+		}
+		for _, f := range s.Skipped {
+			out.say(8, "skipped: "+f)
+		}
+		if out.engineLimits(s.Notes, s.Unchecked); s.Logs != "" {
+			out.say(8, "logs: "+s.Logs)
+		}
+	}
+	if c.Agree {
+		out.say(0, "\nThe engines agree in the verdict and in the cases.")
+		return
+	}
+	out.say(0, "\nThe engines differ in this run:")
+	for _, d := range c.Differences {
+		out.say(4, "  "+d)
+	}
+}
