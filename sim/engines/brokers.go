@@ -32,7 +32,7 @@ type brokers struct {
 	seen   *observe.Observer
 	nodes  []*node
 	armed  clock.Instant // when the processes run next
-	healed bool
+	healed clock.Instant // when all faults have ended; clock.Never before that
 	closed bool
 }
 
@@ -62,7 +62,7 @@ func attach(w *world.Cluster, first, upgrade *software) (*brokers, error) {
 		return nil, err
 	}
 	go s.Watch()
-	b := &brokers{w: w, s: s, armed: clock.Never}
+	b := &brokers{w: w, s: s, armed: clock.Never, healed: clock.Never}
 	b.seen = observe.New(w.Plan, w.Disks(), func(id int32, f engine.Fact) {
 		if h := w.Host(engine.NodeID(id)); h != nil {
 			h.Emit(f)
@@ -79,7 +79,7 @@ func (b *brokers) Node(id int32) world.BrokerProcess { return b.nodes[id-1] }
 
 // Healed implements world.Brokers.
 func (b *brokers) Healed() {
-	b.healed = true
+	b.healed = b.w.Now()
 	for _, n := range b.nodes {
 		n.failedStarts = 0
 	}

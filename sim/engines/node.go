@@ -5,7 +5,6 @@ package engines
 import (
 	"fmt"
 	"maps"
-	"slices"
 
 	"trial/clock"
 	"trial/engine"
@@ -42,7 +41,7 @@ type life struct {
 	ready      bool
 	stopping   bool
 	diskFailed bool
-	afterHeal  bool // it has begun after all faults had ended
+	begun      clock.Instant
 }
 
 func (b *brokers) newNode(id int32, first, upgrade *software) *node {
@@ -111,7 +110,7 @@ func (n *node) Boot(h engine.Host) {
 	w := n.b.w
 	v := n.software.values(w.Plan, n.id)
 	v.Settings, v.Replaced = w.Plan.SettingsAt(w.Now()), n.starts > 0
-	n.life, n.starts = &life{h: h, role: n.software.role(v), values: v, afterHeal: n.b.healed}, n.starts+1
+	n.life, n.starts = &life{h: h, role: n.software.role(v), values: v, begun: w.Now()}, n.starts+1
 	l, err := n.role.render(v)
 	if n.b.check(err); err != nil {
 		return
@@ -233,18 +232,18 @@ func (n *node) exited(status supervisor.Status) {
 		return
 	}
 	ended.h.Exit(fmt.Errorf("%v: %s", status, cause))
-	if ended.diskFailed && !n.b.healed {
+	if ended.diskFailed && w.Now() < n.b.healed {
 		return // the fault starts it when the disk works again
 	}
-	if !ended.ready && (ended.afterHeal || !n.b.healed) {
+	if !ended.ready {
 		n.failedStarts++
 	}
 	switch {
-	case ended.ready && !ended.diskFailed && !slices.Contains(w.Emptied, true):
+	case ended.ready && !ended.diskFailed && !n.b.lostVolumes():
 		fail(exitRule, "the process has ended by itself")
 	case !n.wasReady && n.starts == 1 && (w.Plan.FirstChange() == 0 || w.Now() < w.Plan.FirstChange()):
 		fail(world.EngineRule, n.name+" does not start")
-	case ended.afterHeal && n.failedStarts >= 2:
+	case n.failedStarts >= 2 && ended.begun.Add(-2*w.Plan.SessionTimeout()) >= n.b.healed:
 		fail(exitRule, "the process cannot start again, although all faults have ended")
 	}
 	starts := n.starts

@@ -120,7 +120,7 @@ const (
 	needsKRaft      = "this exists only with KRaft"
 	needsController = "the engine has no controller and no replication that the run can follow"
 	needsProposals  = "leaders propose ISR changes only from Kafka 2.7 on"
-	needsAdmin = "this change needs a controller and the admin requests of Kafka 2.4"
+	needsAdmin      = "this change needs a controller and the admin requests of Kafka 2.4"
 	needsLogs       = "the files of the engine are not in Kafka's format"
 )
 
