@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
@@ -102,6 +103,9 @@ func (p *Plan) EngineNotes() (notes []string) {
 	note(p.ELR && !e.Since(4, 0), "elr true: the engine has no eligible leader replicas, but the rules require their guarantee (KIP-966)")
 	note(p.Txn == 2 && !e.Since(4, 0), "txn 2: the engine has only the older protocol for transactions, but the rules require the guarantee of the new one (KIP-890)")
 	note(p.Buggify, "buggify true: only the clients make rare choices")
+	note(slices.ContainsFunc(p.Faults, func(f faults.Fault) bool {
+		return f.Before.What == faults.RecoveryEnd || slices.ContainsFunc(f.Steps, func(s faults.Step) bool { return s.Event.What == faults.RecoveryEnd })
+	}), "a recovery end counts when the broker gets its first role in the partition, which is later after a restart")
 	var unknown []string
 	for _, s := range p.Settings {
 		if e.ignores(s.Key) {

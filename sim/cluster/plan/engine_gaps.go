@@ -113,7 +113,7 @@ func ownConfig(key string) bool {
 // What a fault can need of an engine. Each text is the reason if the engine lacks it.
 const (
 	needsTimers     = "the timers inside another engine are not visible"
-	needsRecovery   = "neither the network nor the disk shows when another engine loads a log"
+	needsRecovery   = "neither the network nor the disk shows when another engine begins to load a log"
 	needsRefusals   = "only Trial's own engine can be told to refuse requests"
 	needsClocks     = "the processes of an engine share one wall clock"
 	needsRepair     = "the rules for corrupt logs need the facts of Trial's own engine"
@@ -130,7 +130,7 @@ var (
 		faults.Rot: needsRepair, faults.Misdirect: needsRepair,
 	}
 	eventNeeds = map[faults.Happening]string{
-		faults.TimerFiring: needsTimers, faults.RecoveryStart: needsRecovery, faults.RecoveryEnd: needsRecovery, faults.Vote: needsKRaft,
+		faults.TimerFiring: needsTimers, faults.RecoveryStart: needsRecovery, faults.RecoveryEnd: needsLogs, faults.Vote: needsKRaft,
 		faults.ISRProposal: needsProposals, faults.ControllerElection: needsController, faults.IsController: needsController,
 		faults.FollowerHWMove: needsController, faults.Append: needsLogs, faults.LeaderAppend: needsLogs, faults.FollowerAppend: needsLogs,
 		faults.Truncation: needsLogs,

@@ -53,7 +53,7 @@ func TestAWrittenPlanIsRefusedWithLineAndReason(t *testing.T) {
 		"kraft 1":                                                   "kraft 1: voters in the log",
 		"faults\nafter 1 vote: kill n1 for 1s":                      "kill n1 for 1s: this exists only with KRaft",
 		"faults\n4s hold alter-partition-answer from n1 for 1s":     "from Kafka 2.7 on",
-		"faults\nafter 1 recovery end of t-0: power n2 for 1s":      "power n2 for 1s: neither the network nor the disk",
+		"faults\nafter 1 recovery start of t-0: power n2 for 1s":    "power n2 for 1s: neither the network nor the disk",
 		"faults\nafter 1 ISR shrink of t-0: kill controller for 1s": "",
 	} {
 		p, err := plan.ParsePlan(start + line)
