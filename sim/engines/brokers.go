@@ -88,6 +88,15 @@ func (b *brokers) Healed() {
 // HasOpenTransaction implements world.Brokers.
 func (b *brokers) HasOpenTransaction() bool { return b.seen.HasOpenTransaction() }
 
+// FlushMappings implements world.Brokers.
+func (b *brokers) FlushMappings() {
+	for _, n := range b.nodes {
+		if n.life != nil {
+			n.machine.FlushDisks()
+		}
+	}
+}
+
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
 	r := world.EngineReport{Hash: b.s.Hash()}

@@ -19,10 +19,15 @@ func unpackedEvents(d clock.Duration) int {
 // (vm.dirty_expire_centisecs). The interval is much longer, so that ordinary runs can lose data of any age.
 const writeBackEvery = 5 * clock.Minute
 
+// linuxWriteBack is the interval for other engines, so that what a run finds in them can happen with the defaults of Linux.
+const linuxWriteBack = 35 * clock.Second
+
 // writeBack makes the files of the volumes durable, so that deleted ones need no memory.
 func (r *run) writeBack() {
-	if r.Now() >= r.writtenBackAt.Add(writeBackEvery) {
-		r.writtenBackAt = r.Now()
+	if since := r.Now().Sub(r.writtenBackAt); since >= writeBackEvery || r.Other != nil && since >= linuxWriteBack {
+		if r.writtenBackAt = r.Now(); r.Other != nil {
+			r.Other.FlushMappings()
+		}
 		r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { simdisk.WriteBack(vol) })
 	}
 }

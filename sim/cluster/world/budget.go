@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -171,6 +172,13 @@ func (w *Cluster) undecided(im *image.Image) []view.ISRProposed {
 // A voter that loses its disk is not a voter until it has been added again. The others need a
 // leader and a majority for that.
 func (b budget) mayLoseVoter(id engine.NodeID) (bool, string) {
+	if p := b.w.Plan; b.w.Other != nil && !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Voters != 0 }) {
+		// The run does not see whether another engine has added a voter again.
+		left := xslices.Count(p.Voters(), func(v int32) bool { return v != int32(id) && !b.w.Emptied[v-1] })
+		if active, ok := b.w.Target().ActiveController(); ok && active != b.w.NodeName(id) && 2*left > len(p.Voters()) {
+			return true, ""
+		}
+	}
 	for k := int32(1); k <= b.w.Plan.Brokers; k++ {
 		leader := b.w.Broker(k)
 		if leader == nil || leader.View().QuorumRole != "leader" {

@@ -24,6 +24,8 @@ type Brokers interface {
 	Healed()
 	// HasOpenTransaction reports whether a log has a transaction without a marker.
 	HasOpenTransaction() bool
+	// FlushMappings passes the changes in mapped files to the volumes, without a sync.
+	FlushMappings()
 	// Close ends all processes.
 	Close() EngineReport
 }
