@@ -1,0 +1,8 @@
+# kfake, the broker for tests of franz-go. From the root of the repository:
+#   go install -C examples/engines/kfake    # it must be on the PATH
+#   simrun run --engine examples/engines/kfake.yaml --rounds 2
+max_brokers: 1 # its brokers share one process
+node:
+  start: >-
+    kfake -listen {{.Host}}:{{.Port}} -data {{.Data}}
+    {{range $key, $value := .Settings}} {{quote (print $key "=" $value)}}{{end}}
