@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -68,6 +70,13 @@ func printCollected(out *screen, r *hunt.Report) {
 	}
 	out.say(0, fmt.Sprintf("%s in %s%s.", capital(kinds(len(r.Failures))), times(r.Runs, "run"), where))
 	out.say(0, boundText(r.Failed, r.Seeds))
+	for _, name := range slices.Sorted(maps.Keys(r.Engines)) {
+		line := "engine " + name
+		if rules := r.Engines[name]; len(rules) > 0 {
+			line += "; rules that no run on it has checked: " + ruleRanges(rules)
+		}
+		out.say(4, line)
+	}
 	for _, f := range r.Failures {
 		out.say(4, "\n"+out.verdict(cmp.Or(f.Reason, "fail: "+f.Kind)))
 		out.say(4, fmt.Sprintf("  %s failed in this way, the first after %.0f CPU seconds", times(f.Runs, "run"), f.CPUSeconds))
@@ -75,10 +84,15 @@ func printCollected(out *screen, r *hunt.Report) {
 			out.say(4, "  The plan needs another simrun: "+f.Problem)
 		}
 		switch {
+		case f.Try != nil:
+			out.command(2, "replay", replayService(f.Try))
 		case f.File != "":
-			out.command(2, "replay", command("simrun replay "+planArg(f.File)))
+			out.command(2, "replay", replayFile(f.File, f.Engine))
 		case f.Plan != "":
 			out.plan(f.Plan)
+		}
+		if f.Logs != "" {
+			out.say(4, "  logs, where the part ran: "+f.Logs)
 		}
 	}
 	if r.Summaries > 0 {

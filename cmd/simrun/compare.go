@@ -32,8 +32,8 @@ func newCompare() *cobra.Command {
 records, and the times without writes side by side. The plan of a seed has only
 what all engines can run.
 
-The engines agree if they have the same verdict, and the same cases of lost,
-repeated and reordered records. Numbers and times may differ. Exit status: 0 if
+The engines agree if they have the same verdict, and the same cases of lost
+records. Numbers, times and duplicates depend on chance. Exit status: 0 if
 they agree and pass, 1 if not, 2 for wrong usage.`,
 		Example: `  simrun compare loses.plan --engine kafka:4.4.0
   simrun compare 7 --engine kafka:3.9.0,zookeeper=3 --engine kafka:4.4.0`,

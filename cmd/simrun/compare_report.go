@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -72,12 +71,17 @@ func compareSides(sides []*side) *comparison {
 		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
 	}
 	for _, name := range c.cases() {
-		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) {
-			c.Differences = append(c.Differences, name+": only on "+phrase.List(xslices.Map(with, func(s *side) string { return s.Engine }), "and"))
+		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) && !byChance(name) {
+			c.Differences = append(c.Differences, name+": only on "+strings.Join(xslices.Map(with, func(s *side) string { return s.Engine }), " and "))
 		}
 	}
 	c.Agree = len(c.Differences) == 0
 	return c
+}
+
+// byChance reports whether a case comes from retries, which depend on the timing of each request.
+func byChance(name string) bool {
+	return strings.HasPrefix(name, "duplicated") || strings.HasPrefix(name, "reordered")
 }
 
 // cases returns the cases that any engine has shown.
@@ -151,7 +155,7 @@ func (c *comparison) print(out *screen) {
 		}
 	}
 	if c.Agree {
-		out.say(0, "\nThe engines agree in the verdict and in the cases.")
+		out.say(0, "\nThe engines agree in the verdict and in the cases of losses.")
 		return
 	}
 	out.say(0, "\nThe engines differ in this run:")

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/escape"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -49,6 +49,20 @@ func engineFlag(e *plan.Engine) string {
 	return " --engine " + scenario.ShellWord(e.Name)
 }
 
+// replayFile returns the command that runs a plan file on its engine.
+func replayFile(file string, e *plan.Engine) string {
+	return command("simrun replay " + planArg(file) + engineFlag(e))
+}
+
+// engineOf prints the engine of a run with its limits and its logs, unless it is Trial's own.
+func (s *screen) engineOf(r *run.Result) {
+	if e := r.Plan.Engine; e != nil {
+		s.say(8, "engine: "+e.Name)
+		s.engineLimits(r.Notes, r.Unchecked)
+		s.logs("", r)
+	}
+}
+
 // engineLimits prints what the verdict on another engine does not cover.
 func (s *screen) engineLimits(notes, unchecked []string) {
 	for _, note := range notes {
@@ -88,17 +102,7 @@ const defaultLogs = "simrun-logs"
 // saveLogs writes the plan of a run on another engine and the output of its nodes. It returns their directory.
 func saveLogs(root string, r *run.Result) (string, error) {
 	dir := filepath.Join(root, fmt.Sprintf("%#x-%08x", r.Plan.Seed, uint32(r.Hash)))
-	err := os.MkdirAll(dir, 0o755)
-	write := func(name, text string) {
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
-		}
-	}
-	write("run.plan", r.Plan.String())
-	for i, log := range r.Logs {
-		write(plan.NodeName(int32(i+1))+".log", escape.Text(log))
-	}
-	return dir, err
+	return dir, hunt.WriteLogs(dir, r)
 }
 
 // logs saves the logs of a run on another engine, and prints where they are.

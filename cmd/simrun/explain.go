@@ -35,13 +35,12 @@ verdict. The options tell the story of one record, partition or consumer group i
 			if err != nil {
 				return err
 			}
-			ctx, stop := interruptible(cmd)
-			defer stop()
-			story, err := about.story(ctx, p)
+			story, r, err := about.story(cmd, p)
 			if err != nil {
 				return err
 			}
 			fmt.Fprint(cmd.OutOrStdout(), story.Text())
+			newScreen(cmd.OutOrStdout()).engineOf(&r.Checked)
 			return nil
 		},
 	}
@@ -53,17 +52,20 @@ verdict. The options tell the story of one record, partition or consumer group i
 }
 
 // story runs the plan and returns the selected story. A name that does not exist is a usage error.
-func (f *explainFlags) story(ctx context.Context, p plan.Plan) (s explain.Story, err error) {
+func (f *explainFlags) story(cmd *cobra.Command, p plan.Plan) (s explain.Story, r *recording.Recording, err error) {
+	if f.group != "" && p.Engine != nil {
+		return s, nil, usagef("--group: the coordinators of %s do not show their state; simrun show has what each member owned and committed", p.Engine.Name)
+	}
 	if f.record != "" && f.partition+f.group != "" || f.partition != "" && f.group != "" {
-		return s, usagef("explain tells one story: choose --record, --partition or --group")
+		return s, nil, usagef("explain tells one story: choose --record, --partition or --group")
 	}
 	var record history.RecordID
 	if f.record != "" {
 		if record, err = explain.ParseRecord(f.record); err != nil {
-			return s, usagef("--record: %w", err)
+			return s, nil, usagef("--record: %w", err)
 		}
 	}
-	r := recording.Run(p)
+	r = recording.Run(p)
 	switch {
 	case f.record != "":
 		s, err = explain.Record(r, record)
@@ -72,12 +74,14 @@ func (f *explainFlags) story(ctx context.Context, p plan.Plan) (s explain.Story,
 	case f.group != "":
 		s, err = explain.Group(r, f.group)
 	default:
-		return verdictStory(ctx, r), nil
+		ctx, stop := interruptible(cmd)
+		defer stop()
+		s = verdictStory(ctx, r)
 	}
 	if err != nil {
-		return s, input.Wrong(err)
+		return s, nil, input.Wrong(err)
 	}
-	return s, nil
+	return s, r, nil
 }
 
 // verdictStory explains the verdict of a run. For a failure it says since when it was inevitable.

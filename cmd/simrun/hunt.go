@@ -15,6 +15,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
 )
 
 // huntCommand has the flags of a hunt.
@@ -30,6 +31,9 @@ type huntCommand struct {
 	guided    bool
 	unreached bool
 	shards    shardFlags
+	service   string
+
+	engine *plan.Engine
 }
 
 const defaultHunt = 10 * time.Minute
@@ -45,7 +49,7 @@ says how much no run has tested. With --corpus a later hunt continues where this
 one has ended.
 
 It tests Trial's own broker, which follows Apache Kafka 4.3, and not Apache Kafka
-itself.`,
+itself. With --engine it tests other brokers, and with --try your services.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return h.run(cmd) },
 	}
@@ -61,6 +65,10 @@ itself.`,
 	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` of the fault phase of new plans")
 	f.StringVar(&h.plan.mode, "mode", "", "budget or unbounded (default: half of the seeds each)")
 	h.plan.registerBrokers(f)
+	h.plan.registerEngine(f)
+	h.plan.forFlag = f.Lookup("virtual")
+	f.Lookup("rounds").Usage = strings.Replace(f.Lookup("rounds").Usage, "--for", "--virtual", 1)
+	f.StringVar(&h.service, "try", "", "test the services of this `FILE` of simrun try")
 	f.StringArrayVar(&h.plan.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
@@ -78,6 +86,9 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	if h.shards.manifest {
 		return h.printManifest(cmd.OutOrStdout(), cmd.Flags())
 	}
+	if h.service != "" {
+		return h.runService(cmd, o.First)
+	}
 	found, err := hunt.Open(hunt.Config{
 		Search: o, Shard: h.shards.index, Runs: h.seeds, Time: h.time, Jobs: h.jobs, Corpus: h.corpus, Warnings: cmd.ErrOrStderr(),
 	})
@@ -86,11 +97,7 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	}
 	ctx, stop := interruptible(cmd)
 	defer stop()
-	total, of := h.seeds, "runs"
-	if h.seeds == 0 {
-		total, of = int(h.time/time.Second), "seconds"
-	}
-	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), startProgress(cmd.ErrOrStderr(), total, of)}
+	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), h.startProgress(cmd)}
 	out.start()
 	err = found.Run(ctx, out)
 	out.progress.end()
@@ -109,6 +116,13 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 		return errVerdict
 	}
 	return lost
+}
+
+func (h *huntCommand) startProgress(cmd *cobra.Command) *progress {
+	if h.seeds == 0 {
+		return startProgress(cmd.ErrOrStderr(), int(h.time/time.Second), "seconds")
+	}
+	return startProgress(cmd.ErrOrStderr(), h.seeds, "runs")
 }
 
 // options checks the flags.
@@ -130,6 +144,15 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	if o.First, err = (&runCommand{seeds: max(h.seeds, 1), jobs: h.jobs, first: h.first}).firstSeed(); err != nil {
 		return o, err
 	}
+	other := h.plan.engine != "" && h.plan.engine != engines.Own
+	switch h.shards.job.Programs = other || h.service != ""; {
+	case h.service != "":
+		return o, checkServiceFlags(cmd.Flags())
+	case other && h.guided:
+		return o, usagef("--guided needs the rare situations inside Trial's own engine; leave it out with --engine")
+	case other && h.shards.manifest: // the engine is in the image, and need not be here
+		h.plan.engine, h.plan.rounds = "", 0
+	}
 	both := h.plan.mode == ""
 	if both {
 		h.plan.mode = string(plan.Budget)
@@ -143,14 +166,9 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	if o.Scenarios, err = scenariosOf(h.scenarios); err != nil {
 		return o, err
 	}
-	for _, name := range o.Scenarios { // wrong options fail with any seed
-		d := o.Draw
-		d.Scenario = name
-		if _, err := scenario.Draw(o.First, d); err != nil {
-			return o, input.Wrong(err)
-		}
-	}
-	return o, nil
+	err = checkScenarios(&o, cmd.ErrOrStderr())
+	h.engine = o.Draw.Engine
+	return o, err
 }
 
 // flawedScenario shows a flaw of Kafka, so it fails without any bug. It is not a part of --scenario all.

@@ -55,16 +55,18 @@ type (
 		Shard      string  `json:"shard,omitempty"`
 	}
 	failureJSON struct {
-		Type       string  `json:"type"` // failure, when it is found and again when it is shrunk
-		Kind       string  `json:"kind"` // equal for failures of the same rule and situation
-		Rule       string  `json:"rule"`
-		Reason     string  `json:"reason"`
-		Runs       int     `json:"runs"`
-		CPUSeconds float64 `json:"cpuSeconds"` // until it was found
-		Known      bool    `json:"known"`      // from an earlier hunt with this corpus
-		File       string  `json:"file"`
-		Plan       string  `json:"plan"`
-		Shrunk     string  `json:"shrunk,omitempty"` // the shrunk plan
+		Type       string           `json:"type"` // failure, when it is found and again when it is shrunk
+		Kind       string           `json:"kind"` // equal for failures of the same rule and situation
+		Rule       string           `json:"rule"`
+		Reason     string           `json:"reason"`
+		Runs       int              `json:"runs"`
+		CPUSeconds float64          `json:"cpuSeconds"` // until it was found
+		Known      bool             `json:"known"`      // from an earlier hunt with this corpus
+		File       string           `json:"file"`
+		Plan       string           `json:"plan"`
+		Shrunk     string           `json:"shrunk,omitempty"` // the shrunk plan
+		Logs       string           `json:"logs,omitempty"`   // the directory with the output of other engines and of services
+		Try        *hunt.ServiceRun `json:"try,omitempty"`    // in place of a plan
 	}
 	summaryJSON struct {
 		progressJSON
@@ -72,7 +74,8 @@ type (
 		Unreached []string       `json:"unreached"`
 		Unchecked []string       `json:"unchecked"`
 		// Interrupted is true if a signal ended the hunt before its time or its runs were used up.
-		Interrupted bool `json:"interrupted,omitempty"`
+		Interrupted bool   `json:"interrupted,omitempty"`
+		Engine      string `json:"engine,omitempty"`
 	}
 )
 
@@ -141,10 +144,10 @@ func (r *huntReport) Found(f *hunt.Failure) {
 	r.screen.command(2, "replay", replayOf(f))
 }
 
-func replayOf(f *hunt.Failure) string { return command("simrun replay " + planArg(f.File)) }
+func replayOf(f *hunt.Failure) string { return replayFile(f.File, f.Plan.Engine) }
 
 func newFailureJSON(f *hunt.Failure) failureJSON {
-	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), ""}
+	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), "", f.Logs, nil}
 	if f.Shrunk != nil {
 		o.Shrunk = f.Shrunk.String()
 	}
@@ -176,6 +179,9 @@ func (r *huntReport) summary(interrupted bool) {
 	probes, rules := h.Missing()
 	if r.json {
 		s := summaryJSON{progressJSON: r.progressJSON("summary"), Kinds: map[string]int{}, Unreached: []string{}, Unchecked: []string{}, Interrupted: interrupted}
+		if r.engine != nil {
+			s.Engine = r.engine.Name
+		}
 		for _, f := range h.Failures {
 			s.Kinds[f.Kind] = f.Times
 		}
@@ -202,7 +208,9 @@ func (r *huntReport) summary(interrupted bool) {
 			continue
 		}
 		w.say(4, fmt.Sprintf("  %s %s: %s", times(f.Times, "time"), f.Rule, strings.TrimPrefix(f.Kind, f.Rule+" ")))
-		w.command(4, "replay", replayOf(f))
+		if w.command(4, "replay", replayOf(f)); f.Logs != "" {
+			w.say(8, "    logs: "+f.Logs)
+		}
 	}
 	w.say(0, "")
 	if h.Before > 0 {
@@ -214,6 +222,10 @@ func (r *huntReport) summary(interrupted bool) {
 // untested says how much no run has tested.
 func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 	w := r.screen
+	if r.engine != nil {
+		w.say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine.Name, ruleRanges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
+		return
+	}
 	text := fmt.Sprintf("Not tested: %d of %s, %d of %s.", len(probes), times(len(explore.Probes()), "rare situation"), len(rules), times(len(checks.Rules()), "rule"))
 	groups := slices.ContainsFunc(rules, func(x checks.RuleInfo) bool { return x.Code[0] == 'T' || x.Code[0] == 'G' })
 	if groups && !slices.Equal(r.scenarios, []string{"all"}) {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/checks"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -27,7 +28,9 @@ func newShrink() *cobra.Command {
 		Long: `shrink finds the smallest plan that violates the same rule. With -o it writes a
 file for seeds/: what failed, in one sentence, a place for a description, and
 the expected result. With --loses or --reaches it shrinks a plan that passes and
-shows a rare case.`,
+shows a rare case.
+
+On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt.EngineShrinkBudget) + ".",
 		Args: oneArg("a seed or a plan file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if budget < 1 {
@@ -37,10 +40,18 @@ shows a rare case.`,
 			if err != nil {
 				return err
 			}
+			if f := cmd.Flags(); p.Engine != nil {
+				if keepTimes = keepTimes || !f.Changed("keep-times"); !f.Changed("budget") {
+					budget = hunt.EngineShrinkBudget
+				}
+			}
 			ctx, stop := interruptible(cmd)
 			defer stop()
 			watch := startProgress(cmd.ErrOrStderr(), budget, "runs at most")
 			o := cluster.ShrinkOptions{Budget: budget, KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
+			if p.Engine != nil {
+				o.Run = func(p plan.Plan) run.Result { return hunt.RunUntil(ctx, p) }
+			}
 			o.Progress = func(used int, best plan.Plan) {
 				watch.set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(p.Faults)))
 			}
@@ -100,7 +111,10 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 		o.Showing = show.by
 	}
 	best, res, used := cluster.ShrinkWith(p, o)
-	searched()
+	if searched(); res.Verdict == hunt.Interrupted {
+		return errInterrupted
+	}
+	w.engineOf(&res)
 	if show.set() {
 		if res.Failed() || !show.by(&res) {
 			w.say(4, fmt.Sprintf("%s: nothing to shrink: the plan must pass and show %s", w.verdict(res.Sentence()), show))
@@ -123,7 +137,7 @@ func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, ou
 	if err := keep(w, best, strings.Join(append([]string{res.Sentence()}, also...), "\n"), "# expect "+res.First()+"\n", out); err != nil {
 		return err
 	}
-	if out != "" {
+	if out != "" && p.Engine == nil {
 		w.command(0, "why", command("simrun why "+planArg(out)))
 	}
 	return errVerdict
@@ -173,6 +187,6 @@ func keep(w *screen, p plan.Plan, sentence, expect, out string) error {
 	if err := writeOutput(out, story+expect+p.String()); err != nil {
 		return err
 	}
-	w.command(0, "replay", command("simrun replay "+planArg(out)))
+	w.command(0, "replay", replayFile(out, p.Engine))
 	return nil
 }

@@ -42,6 +42,7 @@ simrun replay --html FILE.`,
 			}
 			out := newScreen(cmd.OutOrStdout())
 			out.say(4, out.verdict(rec.Checked.Sentence()))
+			out.engineOf(&rec.Checked)
 			out.say(0, f.Name())
 			openBrowser("file://" + filepath.ToSlash(f.Name()))
 			return nil
@@ -99,6 +100,10 @@ func writePage(cmd *cobra.Command, f *os.File, rec *recording.Recording, arg str
 	d.Run.Title, d.Run.Replay = filepath.Base(arg), replayLine(cmd.Flags(), arg)
 	if _, err := plan.ParseSeed(arg); err == nil {
 		d.Run.Title = "seed " + arg
+	}
+	if e := rec.Plan.Engine; e != nil {
+		d.Run.Title += " on " + e.Name
+		d.Run.Plan = "# not checked on this engine: " + ruleRanges(rec.Checked.Unchecked) + "\n" + d.Run.Plan
 	}
 	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
 }

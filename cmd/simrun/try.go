@@ -31,12 +31,15 @@ const exitStuck = 3
 // defaultTrial is the file that simrun try reads without a command.
 const defaultTrial = "trial.yaml"
 
+// The defaults of simrun try, which hunt --try has, too.
+const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, "simrun-try"
+
 type tryCommand struct {
 	oneLine
 	try.Options
-	file, faults, seed, date, junit string
-	rounds                          int
-	json                            bool
+	file, faults, seed, date, junit, engine string
+	rounds                                  int
+	json                                    bool
 }
 
 func newTry() *cobra.Command {
@@ -71,14 +74,15 @@ simulation cannot continue.`,
 	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
 	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
 	f.IntVar(&t.rounds, "rounds", 0, "number of rounds of faults, ten for each seed (default 20, in real time 4)")
+	f.StringVar(&t.engine, "engine", "", engineUsage)
 	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
 	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
-	f.IntVar(&t.ShrinkRuns, "shrink-runs", 20, "most runs for shrinking a failure")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
 	f.BoolVar(&t.Verify, "verify", false, "run each seed twice, and name the first difference")
 	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
-	f.DurationVar(&t.Patience, "patience", 10*time.Second, "how long a thread may compute without a system call")
+	f.DurationVar(&t.Patience, "patience", tryPatience, "how long a thread may compute without a system call")
 	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
-	f.StringVar(&t.Artifacts, "artifacts", "simrun-try", "the `folder` for the timeline and the output of a failure; \"\" for none")
+	f.StringVar(&t.Artifacts, "artifacts", tryArtifacts, "the `folder` for the timeline and the output of a failure; \"\" for none")
 	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
 	f.BoolVar(&t.json, "json", false, "print the result as JSON")
 	f.StringVar(&t.junit, "junit", "", "also write the result as JUnit XML to this `FILE`")
@@ -164,7 +168,21 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (spec *try.Spec, er
 	if spec.Rounds = cmp.Or(t.rounds, spec.Rounds); t.faults != "" {
 		spec.Faults, spec.FaultsPlace = t.faults, "--faults"
 	}
+	if err := chooseEngine(spec, t.engine, t.RealTime); err != nil {
+		return nil, err
+	}
 	return spec, spec.Complete()
+}
+
+// chooseEngine lets --engine replace the engine of the file.
+func chooseEngine(spec *try.Spec, flag string, realTime bool) error {
+	if flag != "" {
+		spec.Engine, spec.EnginePlace = flag, "--engine"
+	}
+	if realTime && spec.OtherEngine() {
+		return usagef("%s: other engines run only in virtual time; leave out --real-time, or give --engine trial", spec.EnginePlace)
+	}
+	return nil
 }
 
 func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {

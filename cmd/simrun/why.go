@@ -44,6 +44,9 @@ As there, a run fails in the same way if it violates the same rule first.`,
 			if err != nil {
 				return err
 			}
+			if p.Engine != nil {
+				return usagef("why needs hundreds of runs, so it works only with Trial's own engine (--engine trial); on %s use simrun shrink and simrun explain", p.Engine.Name)
+			}
 			rec := recording.Run(p)
 			out := newScreen(cmd.OutOrStdout())
 			if !rec.Checked.Failed() {

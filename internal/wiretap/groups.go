@@ -78,7 +78,7 @@ func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer 
 	req := request.(*kmsg.JoinGroupRequest)
 	t.waitsFor(int64(max(req.SessionTimeoutMillis, req.RebalanceTimeoutMillis)))
 	t.claim(at, c, "group.instance.id", req.InstanceID, req.Group)
-	t.lastMove = at
+	t.lastMove, t.lastJoin = at, at
 	// A member lists the partitions that it keeps during the rebalance (KIP-429). With eager assignors there are none.
 	var kept []Partition
 	if sub := kmsg.NewConsumerMemberMetadata(); len(req.Protocols) > 0 && sub.ReadFrom(req.Protocols[0].Metadata) == nil {
@@ -143,6 +143,7 @@ func (t *Tap) assign(at time.Duration, m *member, all []Partition) {
 		if before != nil {
 			t.release(at, history.Lost, before, p)
 		}
+		t.assigned[offsetKey{m.group, p}] = true
 		t.owners[offsetKey{m.group, p}], m.owned = m, append(m.owned, p)
 		t.add(at, m.client, p, history.Event{Kind: history.Assigned, Group: m.group, Why: m.id})
 		delete(t.readers, readerKey{m.client, p})
@@ -155,6 +156,17 @@ func (t *Tap) Heartbeat(group, member string) time.Duration {
 		return m.beat
 	}
 	return 0
+}
+
+// AllOwned reports whether each partition that a group has ever assigned has an owner with a heartbeat since a time, and since
+// the latest request to join.
+func (t *Tap) AllOwned(since time.Duration) bool {
+	for k := range t.assigned { // unordered: the result is the same
+		if m := t.owners[k]; m == nil || m.beat <= max(since, t.lastJoin) {
+			return false
+		}
+	}
+	return len(t.assigned) > 0 || len(t.members) == 0
 }
 
 func (t *Tap) heartbeat(c *conn, at time.Duration, request kmsg.Request) answer {

@@ -37,6 +37,8 @@ type Tap struct {
 	open      map[txnKey]*Txn
 	txns      []*Txn // by number, from 1
 	members   map[memberKey]*member
+	assigned  map[offsetKey]bool // at any time
+	lastJoin  time.Duration
 	owners    map[offsetKey]*member
 	offsets   map[offsetKey]int64 // committed offsets plus one
 	sessions  map[sessionKey]session
@@ -57,7 +59,7 @@ const unpackedEvents = 1 << 14
 func New() *Tap {
 	t := &Tap{
 		names: newNames(), conns: map[int]*conn{}, sequences: map[sequenceKey]*send{}, counters: map[int32]uint64{}, open: map[txnKey]*Txn{},
-		members: map[memberKey]*member{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
+		members: map[memberKey]*member{}, assigned: map[offsetKey]bool{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
 		readers: map[readerKey]int64{}, held: map[readerKey]int64{}, coords: map[string][]coordinator{},
 		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
 	}

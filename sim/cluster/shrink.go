@@ -21,6 +21,8 @@ type ShrinkOptions struct {
 	// Showing, if not nil, replaces the violated rule: a smaller plan must pass, and Showing must
 	// return true for its result.
 	Showing func(*Result) bool
+	// Run, if not nil, runs the plans, except in the search for triggers. It may know a result already, or give up early.
+	Run func(Plan) Result
 }
 
 // Shrink looks for the smallest plan that violates the same rule first as p does. Faults get
@@ -34,13 +36,15 @@ func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Resul
 // difficult data and planned changes, shortens the run, and tries the faults again. At the end it looks for
 // triggers.
 func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
-	s := &shrinker{budget: o.Budget, progress: o.Progress, best: p.Clone(), showing: o.Showing, stop: o.Stop}
-	s.result = Run(p, RunOptions{})
+	s := &shrinker{budget: o.Budget, progress: o.Progress, best: p.Clone(), showing: o.Showing, stop: o.Stop, runner: o.Run}
+	s.result = s.run(p)
 	s.rule = s.result.First()
 	if !s.same(&s.result) {
 		return s.best, s.result, 1
 	}
-	s.used = 1
+	if s.used = 1; p.Engine != nil {
+		s.shorten()
+	}
 	s.faults()
 	s.clients()
 	s.access()
@@ -64,6 +68,7 @@ type shrinker struct {
 	progress func(int, Plan)
 	showing  func(*Result) bool
 	stop     func() bool
+	runner   func(Plan) Result
 	steady   int // number of disturbances with which the best plan still fails
 }
 
@@ -76,6 +81,26 @@ func (s *shrinker) same(r *Result) bool {
 	return r.Failed() && r.First() == s.rule
 }
 
+func (s *shrinker) run(p Plan) Result {
+	if s.runner != nil {
+		return s.runner(p)
+	}
+	return Run(p, RunOptions{})
+}
+
+// shorten ends the plan soon after its violation. On another engine there are only a few runs, and long ones are expensive.
+func (s *shrinker) shorten() {
+	const after = 15 * clock.Second // the time of a loss is that of the record, which is before the fault
+	if len(s.result.Violations) == 0 {
+		return
+	}
+	if end := (clock.Duration(s.result.Violations[0].At) + after) / clock.Second * clock.Second; end < s.best.For {
+		s.edit(func(p *Plan) {
+			p.For, p.Faults = end, slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { return f.At >= clock.Instant(end) })
+		})
+	}
+}
+
 // spent reports whether the search must end.
 func (s *shrinker) spent() bool { return s.used >= s.budget || s.stop != nil && s.stop() }
 
@@ -85,7 +110,7 @@ func (s *shrinker) try(p Plan) bool {
 		return false
 	}
 	s.used++
-	r := Run(p, RunOptions{})
+	r := s.run(p)
 	ok := s.same(&r)
 	if ok {
 		s.best, s.result = p, r

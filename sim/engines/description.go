@@ -65,6 +65,8 @@ func parseDescription(text, dir string) (*description, error) {
 	switch d.version, err = kafkadist.ParseVersion(d.Kafka); {
 	case err != nil:
 		return nil, fmt.Errorf("kafka: %w", err)
+	case checkRelease(d.version, false) != nil:
+		return nil, fmt.Errorf("kafka: %w", checkRelease(d.version, false))
 	case d.Node == nil:
 		return nil, errors.New("the key node is missing; the smallest description is: node: {start: COMMAND}")
 	case !slices.Contains([]plan.MetadataSource{plan.FromKRaft, plan.FromZooKeeper, plan.FromRequests}, d.Metadata):
@@ -81,13 +83,15 @@ func parseDescription(text, dir string) (*description, error) {
 	return d, cmp.Or(d.Node.check("node"), d.ZooKeeper.check("zookeeper"))
 }
 
+var unknownValue = regexp.MustCompile(`^template: ([^:]+).* field (\w+) in type engines.Values`)
+
 var fileName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 func (r *role) check(key string) (err error) {
 	switch {
 	case r == nil:
 		return nil
-	case r.Start == "":
+	case strings.TrimSpace(r.Start) == "":
 		return fmt.Errorf("%s: the key start is missing; it has the command of the server", key)
 	case (r.Format == "") != (r.Formatted == ""):
 		return fmt.Errorf("%s: format and formatted belong together: a command, and a file that it writes to each volume", key)
@@ -102,6 +106,9 @@ func (r *role) check(key string) (err error) {
 		}
 	}
 	if _, err = r.render(valuesOf(&plan.Plan{Brokers: 1}, 1)); err != nil {
+		if m := unknownValue.FindStringSubmatch(err.Error()); m != nil {
+			err = fmt.Errorf("%s: there is no value .%s; there are %s", m[1], m[2], valueNames())
+		}
 		return fmt.Errorf("%s: %w", key, err)
 	}
 	return nil
@@ -126,6 +133,9 @@ func (r *role) render(v Values) (l launch, err error) {
 	l = launch{shell(expand("format", r.Format)), shell(expand("start", r.Start)), map[string][]byte{}}
 	for _, name := range slices.Sorted(maps.Keys(r.Files)) {
 		l.files[v.Config+"/"+name] = []byte(expand(name, r.Files[name]))
+	}
+	if err == nil && l.start == nil {
+		err = fmt.Errorf("start: the command is empty for %s", v.Host)
 	}
 	return l, err
 }

@@ -3,6 +3,8 @@ package engines
 import (
 	"encoding/base64"
 	"fmt"
+	"reflect"
+	"strings"
 
 	"trial/internal/kafkadist"
 	"trial/internal/xslices"
@@ -42,6 +44,17 @@ type Values struct {
 	// Protocol is the release with which the cluster has started, such as 3.9.
 	Protocol string
 	version  kafkadist.Version
+}
+
+// valueNames lists the fields of Values as templates write them.
+func valueNames() string {
+	var names []string
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[Values]()) {
+		if f.IsExported() && !f.Anonymous {
+			names = append(names, "."+f.Name)
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // Peer is a node of the cluster.

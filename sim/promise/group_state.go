@@ -48,6 +48,9 @@ const Heartbeats = 8 * time.Second
 // Settled reports whether all members of all groups are alive and have their partitions. Then no
 // partition moves without another fault.
 func (w *Witness) Settled(now time.Duration) bool {
+	if w.engine != nil { // its coordinators report nothing
+		return w.Tap.AllOwned(now - Heartbeats)
+	}
 	for id, g := range w.groups { // unordered: the result is the same
 		if !g.assigned || len(g.members) == 0 {
 			return false

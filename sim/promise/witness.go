@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -18,6 +19,7 @@ import (
 type Witness struct {
 	Tap      *wiretap.Tap
 	stage    *cluster.Stage
+	engine   *plan.Engine // nil for Trial's own
 	events   []brokerEvent
 	groups   map[string]groupState
 	lastMove time.Duration // when a group changed last
@@ -25,7 +27,7 @@ type Witness struct {
 
 // Watch starts to follow a run with guests.
 func Watch(s *cluster.Stage) *Witness {
-	w := &Witness{Tap: run.TapOf(s), stage: s, groups: map[string]groupState{}}
+	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}}
 	w.Tap.KeepBatches = true
 	s.OnFact(w.fact)
 	return w
@@ -93,6 +95,9 @@ const (
 
 // fact is called for every fact of the brokers.
 func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
+	if w.engine != nil && !w.engine.KafkaLogs { // the ends of its logs are not known
+		return
+	}
 	e := brokerEvent{at: time.Duration(at), node: node}
 	w.group(e.at, f)
 	switch f := f.(type) {

@@ -15,6 +15,9 @@ import (
 // TapOf returns the tap of a Live run. The caller of the guests passes their frames to it.
 func TapOf(s *Stage) *wiretap.Tap { return s.run.tap }
 
+// EngineOf returns the engine of a run; nil for Trial's own.
+func EngineOf(s *Stage) *plan.Engine { return s.run.Plan.Engine }
+
 // GuestsOf returns the names of the guests of a Live run, in the order of their numbers.
 func GuestsOf(s *Stage) (names []string) {
 	for _, g := range s.run.Guests {

@@ -30,10 +30,12 @@ func (o *Observer) Polled(id int32, resp *kmsg.MetadataResponse) {
 	var states []state
 	listed := map[string]bool{}
 	for _, t := range resp.Topics {
-		if t.Topic == nil || t.ErrorCode != 0 {
+		if t.Topic == nil {
 			continue
 		}
-		listed[*t.Topic] = true
+		if listed[*t.Topic] = true; t.ErrorCode != 0 { // a topic without a leader is not deleted
+			continue
+		}
 		for _, p := range t.Partitions {
 			s := state{*t.Topic, image.PartitionRecord{
 				PartitionID: p.Partition, Replicas: xslices.Map(p.Replicas, nodeOf), ISR: xslices.Map(p.ISR, nodeOf), Leader: nodeOf(p.Leader), LeaderEpoch: max(p.LeaderEpoch, 0),

@@ -53,7 +53,7 @@ func (t *teller) quorumSteps() {
 			t.fault(5, int32(x.Node), x.At, t.at, ". It was the active controller")
 		}
 		before = int32(x.Node)
-		t.tell(8-told, x.At, before, "n%d became the active controller in quorum epoch %d", x.Node, f.Epoch)
+		t.tell(8-told, x.At, before, "n%d became the active controller in %s epoch %d", x.Node, chosen(t.r.Plan.UsesZooKeeper(), "controller", "quorum"), f.Epoch)
 	}
 }
 

@@ -69,7 +69,8 @@ func (t *teller) truncations() {
 	for i := range t.past {
 		f, ok := t.past[i].Fact.(view.Truncated)
 		if ok && t.part.is(&f.TP) && f.To < f.End {
-			t.tell(8, t.past[i].At, int32(t.past[i].Node), "n%d truncated its log from offset %d to %d, because its leader had other records", t.past[i].Node, f.End, f.To)
+			t.tell(8, t.past[i].At, int32(t.past[i].Node), "n%d truncated its log from offset %d to %d%s", t.past[i].Node, f.End, f.To,
+				chosen(t.r.Plan.Engine == nil, ", because its leader had other records", ""))
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (c *isrChange) how() string { return chosen(c.unclean, ", in an unclean ele
 // logEnd says where the log of a new leader ended.
 func (t *teller) logEnd(c *isrChange) string {
 	f, at, _ := earliest(t.r.Facts, func(_ int32, f *view.BecameLeader) bool { return f.LeaderEpoch == c.epoch && t.part.is(&f.TP) }, 0)
-	return chosen(at >= 0, fmt.Sprintf("; its log ended at offset %d", f.Start), "")
+	return chosen(at >= 0 && t.seesLogs(), fmt.Sprintf("; its log ended at offset %d", f.Start), "")
 }
 
 // isrSteps adds when the node of the violation last left or joined the ISR.

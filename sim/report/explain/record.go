@@ -130,6 +130,9 @@ func (l *life) produced() {
 		switch {
 		case l.sent.Acks != 0:
 			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s), which answered: %s", who, l.id.Name(), q.To, acks, orNothing(q.Result))
+		case l.r.Plan.Engine != nil: // nothing shows what its broker did with the request
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s)", who, l.id.Name(), q.To, acks)
+			l.fault(6, q.To, q.At, q.At+clock.Instant(clock.Second), "")
 		case l.leaderAt(q.At) != q.To:
 			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s). n%d was not the leader of %s and dropped it", who, l.id.Name(), q.To, acks, q.To, l.part.name)
 		case !l.leads(q.To, q.At):

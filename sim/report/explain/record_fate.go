@@ -10,11 +10,13 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
+	"trial/sim/cluster"
 )
 
 // replicated tells when the record was committed, and how it was lost.
 func (l *life) replicated() {
 	if l.leader == 0 {
+		l.nextCrash()
 		return
 	}
 	for i := range l.r.Facts {
@@ -54,6 +56,20 @@ func (l *life) replicated() {
 	hw, at, _ := earliest(l.r.Facts, func(_ int32, f *view.HWMoved) bool { return f.Leader && f.To > l.offset && l.part.is(&f.TP) }, l.added)
 	if at >= 0 && (l.gone == 0 || at < l.gone) {
 		l.tell(7, at, l.leader, "The high watermark of %s reached %d: the record was committed", l.part.name, hw.To)
+	}
+}
+
+// nextCrash adds the first end of the leader after it has acknowledged a lost record, if the logs are not visible.
+func (l *life) nextCrash() {
+	if l.seesLogs() || !l.lost() {
+		return
+	}
+	leader := l.leaderAt(l.done.At)
+	if e := xslices.Find(l.r.Changes, func(e *checks.FaultEvent) bool {
+		return e.Node == leader && e.At >= l.done.At && (e.Kind == checks.Kill || e.Kind == checks.PowerFail || e.Kind == checks.Stop)
+	}); e != nil {
+		l.gone = e.At
+		l.fault(9, leader, e.At, e.At, "")
 	}
 }
 
@@ -163,6 +179,8 @@ func (l *life) fate() string {
 		return fmt.Sprintf("%s was deleted from %s by retention or DeleteRecords.", name, l.part.name)
 	case l.done != nil && l.done.Outcome == history.Fail:
 		return fmt.Sprintf("%s was refused and is in no log.", name)
+	case complete && !l.seesLogs() && !slices.ContainsFunc(l.r.Result.Losses, func(x cluster.LossLine) bool { return x.First == l.id }):
+		return fmt.Sprintf("%s is not in the final log of %s. The engine does not show what has removed it, or whether it was there.", name, l.part.name)
 	case complete && l.sent.Acks == 0:
 		return fmt.Sprintf("%s was lost. acks=0 allows that: the producer does not wait for an answer.", name)
 	case complete && l.lost():
@@ -175,6 +193,9 @@ func (l *life) fate() string {
 
 // small names the reason why one copy was enough for an acknowledgement.
 func (l *life) small() string {
+	if l.r.Plan.Engine != nil { // its responses show neither the ISR nor the config
+		return ""
+	}
 	a, at, _ := earliest(l.r.Facts, func(_ int32, f *view.ProduceAcked) bool {
 		return l.part.is(&f.TP) && f.Batch.Base <= l.offset && l.offset <= f.Batch.Last
 	}, l.added)

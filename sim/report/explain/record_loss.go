@@ -56,6 +56,8 @@ func (l *life) whyUncommitted() string {
 		return ""
 	}
 	switch had := l.holders(l.gone); {
+	case l.leader == 0 && l.r.Plan.Engine != nil:
+		return ". acks=1 allows that"
 	case len(had) <= 1:
 		return ". acks=1 allows that: its leader answered before another replica had it"
 	case l.next != 0 && !slices.Contains(had, l.next):

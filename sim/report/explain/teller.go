@@ -139,6 +139,9 @@ func (t *teller) lastRequests(n int, from clock.Instant, match func(recording.Re
 	return list[:min(n, len(list))]
 }
 
+// seesLogs reports whether the facts say what the logs of the replicas contain.
+func (t *teller) seesLogs() bool { return t.r.Plan.Engine == nil || t.r.Plan.Engine.KafkaLogs }
+
 // isClient reports whether a node is a client, and none that belongs to the run itself.
 func (t *teller) isClient(id int32) bool { return id > t.r.Plan.Brokers && t.r.Name(id) != "" }
 

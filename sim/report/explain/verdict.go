@@ -57,7 +57,8 @@ func kept(r *recording.Recording) Story {
 			s = partitionStory(r, name, mostSteps)
 		}
 	}
-	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees were kept: %s, %s, none lost. %s", phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), s.Headline))
+	which := chosen(r.Plan.Engine == nil, "", " that can be checked on this engine")
+	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees%s were kept: %s, %s, none lost. %s", which, phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), s.Headline))
 	return s
 }
 

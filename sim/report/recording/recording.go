@@ -75,7 +75,7 @@ func Run(p cluster.Plan) *Recording {
 	r := &Recording{}
 	r.Result, r.Plan = cluster.Run(p, r.Options()), p
 	r.Checked = r.Result
-	if v := r.Result.Violations; len(v) == 0 || !readsFacts(v[0].Rule) {
+	if v := r.Result.Violations; len(v) == 0 || p.Engine != nil || !readsFacts(v[0].Rule) {
 		return r
 	}
 	long := &Recording{Plan: p, Ended: r.Result.Violations[0].At, Checked: r.Result}

@@ -81,7 +81,7 @@ func Search(r *recording.Recording, o Options) Turn {
 // Mark finds the first step of a story after which the failure was inevitable, and says so in the step. It needs few runs,
 // because it tries only the times of the steps.
 func Mark(s *explain.Story, r *recording.Recording, o Options) {
-	if s.Tone != explain.Broken || len(s.Steps) < 2 {
+	if s.Tone != explain.Broken || len(s.Steps) < 2 || r.Plan.Engine != nil { // the runs of another engine are too expensive
 		return
 	}
 	o.Futures = cmp.Or(o.Futures, 4)

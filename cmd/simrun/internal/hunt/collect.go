@@ -25,7 +25,8 @@ type collector struct {
 	runs      map[string]bool       // by seed and trace hash: a part that ran again prints the same runs
 	plain     map[string]*Collected // rule -> runs that failed by it, from outputs that name no kinds
 	unreached map[string]bool
-	objects   int // lines of simrun
+	summed    map[string]bool // engines with a summary
+	objects   int             // lines of simrun
 
 	input string           // what is being read now
 	parts map[string]*part // by shard, or by input without one
@@ -36,6 +37,7 @@ type collector struct {
 func Collect(args []string, stdin io.Reader) (*Report, error) {
 	c := &collector{runs: map[string]bool{}, plain: map[string]*Collected{}, unreached: map[string]bool{}, parts: map[string]*part{}}
 	c.Failures, c.Unfinished, c.Missing = []*Collected{}, []string{}, []string{} // empty lists in JSON
+	c.Engines, c.summed = map[string][]string{}, map[string]bool{}
 	for _, a := range args {
 		before := c.objects
 		if err := c.read(a, stdin); err != nil {
@@ -126,7 +128,9 @@ type anyLine struct {
 	Kind, Rule, Plan, Shrunk, File string
 	Runs                           int
 	CPUSeconds                     float64
-	Unreached                      []string
+	Unreached, Unchecked           []string
+	Engine, Logs                   string
+	Try                            *ServiceRun
 	Kinds                          map[string]int
 }
 
@@ -144,6 +148,7 @@ func (c *collector) line(text string) {
 		return
 	}
 	c.objects++
+	c.engine(&l)
 	switch l.Type {
 	case "":
 		c.part(&l).counted++
@@ -158,6 +163,20 @@ func (c *collector) line(text string) {
 		c.part(&l).end(&l)
 		c.summary(&l)
 	}
+}
+
+// engine notes the engine of a line, and what it has left unchecked.
+func (c *collector) engine(l *anyLine) {
+	if l.Engine == "" {
+		return
+	}
+	before, known := c.Engines[l.Engine]
+	if l.Type == "summary" && !c.summed[l.Engine] { // a run lists only what cannot be checked at all
+		c.summed[l.Engine], known = true, false
+	} else if l.Type != "summary" && known {
+		return
+	}
+	c.Engines[l.Engine] = slices.DeleteFunc(l.Unchecked, func(rule string) bool { return rule == "" || known && !slices.Contains(before, rule) })
 }
 
 // result counts one run, and each run once.
@@ -195,6 +214,12 @@ func (c *collector) failure(l *anyLine) {
 	}
 	f := c.Failures[i]
 	f.CPUSeconds = min(f.CPUSeconds, l.CPUSeconds)
+	if l.Try != nil {
+		if f.Try == nil || len(l.Try.Faults) < len(f.Try.Faults) {
+			f.Try, f.Reason, f.Logs = l.Try, l.Reason, l.Logs
+		}
+		return
+	}
 	x := Collected{Plan: cmp.Or(l.Shrunk, l.Plan), shrunk: l.Shrunk != ""}
 	p, err := plan.ParsePlan(x.Plan)
 	if x.size = len(p.Faults); err != nil { // from another version, or with a mutant
@@ -202,6 +227,7 @@ func (c *collector) failure(l *anyLine) {
 	}
 	if f.Plan == "" || x.better(f) {
 		f.Plan, f.Reason, f.Problem, f.shrunk, f.size = x.Plan, l.Reason, x.Problem, x.shrunk, x.size
+		f.Engine, f.Logs = p.Engine, l.Logs
 	}
 }
 

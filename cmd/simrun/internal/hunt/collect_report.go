@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"trial/cmd/simrun/internal/input"
+	"trial/sim/cluster/plan"
 )
 
 // Report is the merged output of hunts and runs. Its JSON keys must not change, because users parse them.
@@ -20,6 +21,8 @@ type Report struct {
 	Unfinished []string     `json:"unfinished"` // parts that were killed or interrupted
 	Missing    []string     `json:"missing"`    // parts without any output
 	AbsentRuns int          `json:"absentRuns"` // runs whose lines are missing, because the beginning of an output is
+	// Engines has the engines other than Trial's own, each with the rules that no run on it has checked.
+	Engines map[string][]string `json:"engines,omitempty"`
 
 	Shards    int `json:"-"` // that have printed something
 	Summaries int `json:"-"`
@@ -31,18 +34,30 @@ func (r *Report) Complete() bool { return len(r.Unfinished)+len(r.Missing)+r.Abs
 
 // Collected is one kind of failure in all outputs.
 type Collected struct {
-	Kind       string  `json:"kind"`
-	Rule       string  `json:"rule"`
-	Reason     string  `json:"reason"`
-	Runs       int     `json:"runs"` // that failed in this way
-	Shards     int     `json:"shards"`
-	CPUSeconds float64 `json:"cpuSeconds"`        // until the first shard that found it had it
-	Plan       string  `json:"plan"`              // the smallest one, shrunk if a shard has done that
-	Problem    string  `json:"problem,omitempty"` // why this simrun cannot run the plan
-	File       string  `json:"file,omitempty"`
+	Kind       string      `json:"kind"`
+	Rule       string      `json:"rule"`
+	Reason     string      `json:"reason"`
+	Runs       int         `json:"runs"` // that failed in this way
+	Shards     int         `json:"shards"`
+	CPUSeconds float64     `json:"cpuSeconds"`        // until the first shard that found it had it
+	Plan       string      `json:"plan"`              // the smallest one, shrunk if a shard has done that
+	Problem    string      `json:"problem,omitempty"` // why this simrun cannot run the plan
+	File       string      `json:"file,omitempty"`
+	Logs       string      `json:"logs,omitempty"` // a directory on the machine of the part
+	Try        *ServiceRun `json:"try,omitempty"`  // in place of a plan
+
+	Engine *plan.Engine `json:"-"` // that the plan names
 
 	shrunk bool
 	size   int
+}
+
+// ServiceRun has the arguments with which simrun try repeats a run.
+type ServiceRun struct {
+	File   string `json:"file"`
+	Engine string `json:"engine,omitempty"`
+	Seed   string `json:"seed"`
+	Faults string `json:"faults"`
 }
 
 // WritePlans writes the plan of each failure into a directory, and sets its File.

@@ -180,6 +180,7 @@ func readPlan(name string, o *explore.Options) (plan.Plan, error) {
 		return p, err
 	}
 	p.Mutant = o.Draw.Mutant
+	p.SetEngine(o.Draw.Engine)
 	return p, scenario.Override(&p, scenario.Options{Set: o.Draw.Set, Acks: o.Draw.Acks})
 }
 
@@ -225,7 +226,9 @@ func buildID(o *explore.Options) string {
 			_ = f.Close()
 		}
 	}
-	fmt.Fprintf(h, "%+v", o.Draw)
+	draw := o.Draw
+	draw.Engine = nil // each has a directory of its own
+	fmt.Fprintf(h, "%+v", draw)
 	return hex.EncodeToString(h.Sum(nil)[:8])
 }
 

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,10 @@ type Failure struct {
 	Shrunk   *plan.Plan
 	Attempts int  // number of runs for shrinking
 	Limited  bool // shrinking has used all its runs or its time
+
+	// Only on another engine.
+	Logs   string // directory
+	result *run.Result
 }
 
 // done uses the result of a trial.
@@ -42,7 +47,7 @@ func (h *Hunt) done(t *explore.Trial, o *outcome) error {
 		}
 	}
 	for _, e := range o.result.Evaluations {
-		h.rules[e.Rule] = h.rules[e.Rule] || e.Evaluated > 0
+		h.rules[e.Rule] = h.rules[e.Rule] || e.Evaluated > 0 && !slices.Contains(o.result.Unchecked, e.Rule)
 	}
 	for _, p := range o.result.Probes {
 		h.reached[p.Name] = true
@@ -90,6 +95,10 @@ func (h *Hunt) judge(t *explore.Trial, r *run.Result) error {
 			return err
 		}
 	}
+	if r.Plan.Engine != nil {
+		f.result = r
+	}
+	h.files.keepLogs(f)
 	h.out.Found(f)
 	return nil
 }
@@ -116,12 +125,23 @@ func (h *Hunt) shrink(ctx context.Context) {
 	if h.end.IsZero() {
 		budget = max(shrinkMin, min(shrinkOne, shrinkAll/len(list)))
 	}
+	if !h.end.IsZero() && h.cfg.Search.Draw.Engine != nil { // one run may take minutes
+		var cancel func()
+		ctx, cancel = context.WithDeadline(ctx, h.end)
+		defer cancel()
+	}
 	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(len(list))
 	parallel.InOrder(context.Background(), len(list), h.cfg.Jobs, func(i int) *Failure { // after Ctrl-C each ends with its best plan
 		f, begun := *list[i], time.Now()
 		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }
-		best, res, used := cluster.ShrinkWith(f.Plan, cluster.ShrinkOptions{Budget: budget, Stop: stop})
-		f.Limited = used >= budget || stop()
+		o := cluster.ShrinkOptions{Budget: budget, Stop: stop}
+		if f.result != nil {
+			o.Budget, o.KeepTimes, o.Run = EngineShrinkBudget, true, f.runner(ctx)
+		}
+		best, res, used := cluster.ShrinkWith(f.Plan, o)
+		if f.Limited = used >= o.Budget || stop(); f.result != nil {
+			f.result = &res
+		}
 		if f.Attempts = used; res.Failed() {
 			f.Shrunk, f.Reason = &best, res.Sentence()
 		}
@@ -134,6 +154,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		}
 		if f.Shrunk != nil {
 			h.files.replaceFailure(f)
+			h.files.keepLogs(f)
 		}
 		h.out.Shrunk(f)
 	})

@@ -56,9 +56,9 @@ type Hunt struct {
 
 // Open returns a hunt that continues from its corpus.
 func Open(cfg Config) (h *Hunt, err error) {
-	cfg.Search.First += uint64(cfg.Shard) * seedsOfShard
+	cfg.Search.First += SeedsBefore(cfg.Shard)
 	h = &Hunt{cfg: cfg, Search: explore.NewSearch(cfg.Search), rules: map[string]bool{}, reached: map[string]bool{}}
-	if h.files, err = openCorpus(cfg.Corpus, cfg.Warnings); err != nil {
+	if h.files, err = openCorpus(corpusOf(cfg.Corpus, cfg.Search.Draw.Engine), cfg.Warnings); err != nil {
 		return nil, err
 	}
 	if err := h.files.load(h.Search, &cfg.Search, h.rules); err != nil {
@@ -92,7 +92,7 @@ func (h *Hunt) Missing() (probes []explore.Probe, rules []checks.RuleInfo) {
 		h.reached[k.Name] = true
 	}
 	for _, p := range explore.Probes() {
-		if !h.reached[p.Name] {
+		if !h.reached[p.Name] && h.cfg.Search.Draw.Engine == nil { // other engines have no probes
 			probes = append(probes, p)
 		}
 	}
@@ -126,9 +126,14 @@ func (h *Hunt) loop(ctx context.Context) error {
 	}
 	next := make(chan *attempt, ahead)
 	defer close(next)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	for range parallel.Workers(h.cfg.Jobs) {
 		go func() {
 			for a := range next {
+				if ctx.Err() != nil {
+					return
+				}
 				start := time.Now()
 				res, seen := explore.Run(a.trial.Plan)
 				a.result <- outcome{res, seen, time.Since(start)}
@@ -138,7 +143,7 @@ func (h *Hunt) loop(ctx context.Context) error {
 	var pending []*attempt
 	for chosen := 0; ; {
 		for len(pending) < ahead && (h.cfg.Runs == 0 || chosen < h.cfg.Runs) {
-			t, err := h.Search.Next()
+			t, err := h.next()
 			if err != nil {
 				return fmt.Errorf("the plan generated from seed %#x is not valid: %w", t.Plan.Seed, err)
 			}
@@ -161,6 +166,20 @@ func (h *Hunt) loop(ctx context.Context) error {
 		case <-h.timeUp():
 			return nil
 		}
+	}
+}
+
+// mostSkipped limits the seeds in a row whose plans another engine cannot run.
+const mostSkipped = 100
+
+// next returns the next plan that the engine can run.
+func (h *Hunt) next() (explore.Trial, error) {
+	for skipped := 0; ; skipped++ {
+		t, err := h.Search.Next()
+		if err == nil || h.cfg.Search.Draw.Engine == nil || skipped == mostSkipped {
+			return t, err
+		}
+		fmt.Fprintf(h.cfg.Warnings, "simrun: seed %#x is skipped: %v\n", t.Plan.Seed, err)
 	}
 }
 

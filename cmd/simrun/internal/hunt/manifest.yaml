@@ -33,6 +33,11 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
+{{- if .Programs}}
+      nodeSelector: # for virtual time
+        kubernetes.io/os: linux
+        kubernetes.io/arch: amd64
+{{- end}}
       topologySpreadConstraints: # use all machines
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -48,7 +53,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: simrun
-          image: {{quote .Image}} # must contain simrun on its PATH
+          image: {{quote .Image}} # must contain simrun on its PATH{{if .Programs}}, and the engine and the services{{end}}
           command: ["simrun"]
           args:
 {{- range .Args}}
@@ -57,6 +62,10 @@ spec:
           env:
             - name: TMPDIR
               value: /tmp
+{{- if .Programs}}
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
+{{- end}}
           resources:
             requests:
               cpu: "{{.Jobs}}"

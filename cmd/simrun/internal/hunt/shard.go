@@ -14,6 +14,9 @@ import (
 // seedsOfShard is the distance between the first seeds of two shards. No shard runs as many.
 const seedsOfShard = 1 << 32
 
+// SeedsBefore returns the distance of the first seed of a shard from that of the hunt.
+func SeedsBefore(shard int) uint64 { return uint64(shard) * seedsOfShard }
+
 // maxShards is the largest number of completions for which Kubernetes can limit the retries of each index.
 const maxShards = 100_000
 
@@ -45,6 +48,7 @@ type Job struct {
 	Args         []string // flags of simrun hunt, without --json, --shard and --corpus
 	Jobs         int      // value of --jobs in Args, or 0
 	Keep         bool     // the shards have a corpus
+	Programs     bool     // they run another engine or services
 }
 
 // Write prints the manifest of the Job.
@@ -60,6 +64,9 @@ func (j Job) Write(w io.Writer) error {
 		Corpus             string
 		RequestMi, LimitMi int // memory of a part
 	}{Job: j, RequestMi: 512 * max(2, j.Jobs), LimitMi: 1024 * max(2, j.Jobs)}
+	if j.Programs { // a run has several JVMs
+		v.RequestMi, v.LimitMi = 4096*max(1, j.Jobs), 8192*max(1, j.Jobs)
+	}
 	v.Parallelism = cmp.Or(j.Parallelism, j.Completions)
 	v.Args = []string{"hunt", "--json", "--shard=$(JOB_COMPLETION_INDEX)/" + strconv.Itoa(j.Completions)}
 	for _, f := range j.Args {

@@ -44,5 +44,6 @@ func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
 		}
 	}
-	return p, nil
+	err = s.putOnEngine(&p)
+	return p, err
 }

@@ -147,7 +147,7 @@ func (d *drawer) broker() faults.Target {
 	switch k := d.Pick(2*len(topics) + 2); {
 	case k < 2*len(topics):
 		return faults.Target{Node: faults.Leader, Of: plan.PartitionName(topics[k/2].Name, int32(d.Pick(topics[k/2].Partitions)))}
-	case k == 2*len(topics):
+	case k == 2*len(topics) && d.spec.hasController():
 		return faults.Target{Node: faults.Controller}
 	}
 	return faults.Target{Node: plan.NodeName(int32(1 + d.Pick(d.spec.Brokers)))}

@@ -37,6 +37,7 @@ const (
 type Report struct {
 	Verdict  Verdict   `json:"verdict"`
 	RealTime bool      `json:"realTime"`
+	Engine   string    `json:"engine,omitempty"`
 	Promises []string  `json:"promises"`
 	Runs     []Summary `json:"runs"`
 
@@ -91,13 +92,16 @@ func (s *Spec) Describe() string {
 	} else if len(s.kinds) > 0 {
 		faults = phrase.Count(s.Rounds, "round") + " of faults (" + strings.Join(s.kinds, ", ") + ")"
 	}
-	return fmt.Sprintf("%s beside %s, %s", phrase.List(services, "and"), phrase.Count(s.Brokers, "broker"), faults)
+	return fmt.Sprintf("%s beside %s, %s", phrase.List(services, "and"), phrase.Count(s.Brokers, "broker")+s.ofEngine(), faults)
 }
 
 func (t *trial) newReport() *Report {
 	s := t.spec
 	rep := &Report{Verdict: Pass, RealTime: t.o.RealTime, Promises: xslices.Map(s.Promises, (*Promise).String), Runs: []Summary{}}
 	rep.Assumptions = []string{"the brokers are Trial's, and a pass is no proof"}
+	if s.engine != nil {
+		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.ofEngine()+", the rules about their inner state are not checked, and a pass is no proof"
+	}
 	if t.o.RealTime {
 		rep.Assumptions = append(rep.Assumptions, "the faults follow the seed, but the run does not repeat exactly", "a power failure is only a kill")
 	} else {
@@ -202,6 +206,7 @@ func (t *trial) writeArtifacts(rep *Report, o *outcome) error {
 		return nil
 	}
 	files[outputFile] = []byte(escape.Text(strings.Join(append(xslices.Map(o.output, program.Line.String), ""), "\n")))
+	o.addBrokerLogs(files)
 	var err error
 	if o.timeline != nil {
 		files[timelineFile], err = o.timeline("simrun try", rep.Replay)

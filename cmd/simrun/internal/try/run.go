@@ -49,6 +49,8 @@ type outcome struct {
 	files    []string // of the host that programs have read
 	archives map[string][]byte
 	timeline func(title, replay string) ([]byte, error)
+
+	brokerLogs []string // of another engine
 }
 
 // failure is a broken promise, a violated rule, or a service that does not work.
@@ -103,6 +105,7 @@ func (t *trial) execute(ctx context.Context, a attempt) outcome {
 
 func (r *run) all() {
 	rec := &recording.Recording{}
+	defer r.abandon()
 	if r.out.err = r.open(rec); r.world == nil {
 		return
 	}
@@ -117,6 +120,7 @@ func (r *run) all() {
 		return
 	}
 	rec.Result = r.live.Finish()
+	o.addEngine(&rec.Result)
 	if v := rec.Result.Violations; len(v) > 0 { // a promise may be broken because of it
 		text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v[0].Rule), v[0].Reason)
 		o.failure = &failure{key: v[0].Rule, promise: "rule " + v[0].Rule, text: text, at: time.Duration(v[0].At), round: o.rounds}
@@ -150,7 +154,7 @@ func (r *run) open(rec *recording.Recording) (err error) {
 	r.witness = promise.Watch(r.stage)
 	r.stage.OnFault(r.struck)
 	for at := clock.Instant(0); !r.live.Ready(); at = at.Add(100 * clock.Millisecond) {
-		if err := r.live.Advance(at); err != nil || at > clock.Instant(5*clock.Minute) {
+		if err := cmp.Or(r.ctx.Err(), r.live.Advance(at)); err != nil || at > clock.Instant(5*clock.Minute) {
 			return fmt.Errorf("the cluster cannot create its topics: %w", cmp.Or(err, errors.New("its configs do not allow that")))
 		}
 	}

@@ -41,7 +41,11 @@ type Spec struct {
 	Schemas  []Schema
 	// Dir is the directory of relative paths.
 	Dir string
+	// Engine is the name of the engine of the brokers; "" for Trial's own.
+	Engine      string
+	EnginePlace Place
 
+	engine   *plan.Engine
 	kinds    []string
 	schedule Schedule // nil if the seed chooses the faults
 }
@@ -113,6 +117,9 @@ var (
 
 // Complete checks a spec, and adds the defaults. It reads the files that the spec names.
 func (s *Spec) Complete() error {
+	if err := s.loadEngine(); err != nil {
+		return err
+	}
 	s.Brokers, s.Takes = cmp.Or(s.Brokers, defaultBrokers), cmp.Or(s.Takes, defaultTakes)
 	for _, step := range []func() error{s.completeServices, s.completeLoads, s.completePromises, s.completeTopics, s.readSchemas, s.completeFaults} {
 		if err := step(); err != nil {

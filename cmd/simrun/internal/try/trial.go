@@ -60,6 +60,23 @@ type trial struct {
 	rounds int // that are done
 }
 
+func newTrial(s *Spec, o Options) *trial {
+	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, defaultDate), perSeed: seedRounds}
+	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts) {
+		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
+			dir, _ = filepath.EvalSymlinks(dir)
+			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
+		}
+	}
+	for _, l := range s.Loads {
+		t.perSeed = min(t.perSeed, max(l.size()/leastRoundRecords, 1))
+	}
+	if o.RealTime {
+		t.o.Jobs = 1 // the programs of two runs would need the same ports
+	}
+	return t
+}
+
 // Prepare decides whether a trial runs in real time, and returns the number of its rounds.
 func Prepare(s *Spec, o *Options) (rounds int, why error) {
 	if !o.RealTime {
@@ -81,19 +98,7 @@ func Prepare(s *Spec, o *Options) (rounds int, why error) {
 
 // Run tries a spec that was completed and prepared. An error means that the files of a failure cannot be written, or that ctx has ended.
 func Run(ctx context.Context, s *Spec, o Options) (*Report, error) {
-	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, defaultDate), perSeed: seedRounds}
-	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts) {
-		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
-			dir, _ = filepath.EvalSymlinks(dir)
-			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
-		}
-	}
-	for _, l := range s.Loads {
-		t.perSeed = min(t.perSeed, max(l.size()/leastRoundRecords, 1))
-	}
-	if o.RealTime {
-		t.o.Jobs = 1 // the programs of two runs would need the same ports
-	}
+	t := newTrial(s, o)
 	rep := t.newReport()
 	last := t.search(ctx, rep)
 	if last.failure != nil && last.rounds == 0 && o.Date.IsZero() && t.postpone(last.files) {
@@ -186,7 +191,7 @@ func (t *trial) search(ctx context.Context, rep *Report) outcome {
 		}
 		o := t.verified(ctx, a)
 		if !o.failed() && i < seeds-1 { // only the last run needs them
-			o.output, o.files = nil, nil
+			o.output, o.files, o.brokerLogs = nil, nil, nil
 		}
 		return o
 	}, (*outcome).failed) {

@@ -126,7 +126,7 @@ function members(view: View): Child {
   const all = [...new Set([...of, ...run.clients.concat(run.services).filter((n) => run.doc.nodes[n].group === g.name)])].filter((n) => n >= 0).sort((a, b) => a - b);
   return el('section', { id: 'members' }, el('h2', {}, `Group ${g.name}`, generation ? `, generation ${generation.n}` : ''), el('table', {}, el('tbody', {}, all.map((node) => {
     const times = of.filter((n) => n === node).length, own = run.owned(node, now).map((p) => run.partName(p)).join(', ');
-    const role = gone.has(node) ? 'removed' : times > 1 ? `${times} members` : times ? '' : 'not a member';
+    const role = gone.has(node) ? 'removed' : times > 1 ? `${times} members` : times || !g.generations?.length ? '' : 'not a member';
     const life = run.life(node, now), does = life === lives.down ? 'down' : life === lives.finished ? 'finished' : own ? 'reads ' + own : 'reads nothing';
     return el('tr', {}, el('td', {}, run.name(node)), el('td', { class: role || does === 'down' ? 'bad' : undefined }, [role, does].filter(Boolean).join(', ')));
   }))));

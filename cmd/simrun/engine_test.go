@@ -1,0 +1,138 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"trial/internal/tier"
+)
+
+// The nodes of an engine get no variables, so the test binary is simrun if it has that name.
+func init() {
+	if os.Args[0] == "simrun" {
+		main()
+	}
+}
+
+const enginePlan = `plan 1
+for 6s
+brokers 3
+elr true
+txn 2
+net latency=0.0005s bytes.per.ms=1000000 tcp.timeout=15s
+disk latency=0.00005s sync=0.001s bytes.per.ms=1000000
+set broker.heartbeat.interval.ms=250
+set broker.session.timeout.ms=1000
+set min.insync.replicas=2
+topic t partitions=1 replicas=3
+client c1 producer partitions=1 rate=10
+client c2 consumer partitions=1
+faults
+  1s kill leader of t-0 for 1500ms
+  after 4s, after 1 ack of t-0: power leader of t-0 for 1s
+`
+
+// withEngines continues a test in a new directory, which is on the PATH and has descriptions and plans.
+func withEngines(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Normal, "it runs brokers as processes")
+	dir, serve := t.TempDir(), readText(t, "../../examples/engines/serve.yaml")
+	polled := strings.NewReplacer("metadata: kraft", "metadata: requests", "logs: kafka", "logs: own").Replace(serve)
+	for name, text := range map[string]string{
+		"serve.yaml": serve, "polled.yaml": polled, "kfake.yaml": readText(t, "../../examples/engines/kfake.yaml"),
+		"forgets.yaml": strings.Replace(polled, "start: ", "start: rm -f {{.Data}}/t-0/*; exec ", 1),
+		"ends.yaml":    "max_brokers: 1\nnode: {start: echo no license; exit 3}",
+		"three.plan":   enginePlan,
+		"one.plan":     strings.NewReplacer("brokers 3", "brokers 1\nmode unbounded", "replicas=3", "replicas=1", "replicas=2", "replicas=1", "power", "pause").Replace(enginePlan),
+		"trial.yaml": "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: " + testBinary() + " " + serviceFlag + " commit-first}}\n" +
+			"load: [{topic: orders}]\nfaults: [2s kill app-1 after commit for 1s]\npromises: [at-least-once: {topic: invoices}]",
+	} {
+		fatal(0, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666))
+	}
+	fatal(0, os.Symlink(testBinary(), filepath.Join(dir, "simrun")))
+	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+	t.Chdir(dir)
+}
+
+// expectOf runs a command line, and returns its standard output.
+func expectOf(t *testing.T, line string, wantCode int, patterns ...string) string {
+	t.Helper()
+	code, stdout, stderr := simrun(t, strings.Fields(line)...)
+	expect(t, code, unbroken(stdout+stderr), wantCode, patterns...)
+	return stdout
+}
+
+func TestEngineRunsRepeat(t *testing.T) {
+	withEngines(t)
+	var c comparison
+	err := json.Unmarshal([]byte(expectOf(t, "compare three.plan --json --engine serve.yaml --engine serve.yaml --engine polled.yaml", exitPass)), &c)
+	if err != nil || !c.Agree || c.Sides[0].Hash != c.Sides[1].Hash {
+		t.Fatalf("%v: %s", err, fatal(json.Marshal(c)))
+	}
+	for _, s := range c.Sides {
+		if s.Faults != 2 || s.Blackouts != 1 || s.Acked < 20 || s.NoWrites["t-0"].Ms < 500 || !strings.Contains(readText(t, s.Logs, "n1.log"), "serving") {
+			t.Errorf("%s", fatal(json.Marshal(s)))
+		}
+	}
+}
+
+func TestEngineThatForgetsIsReported(t *testing.T) {
+	withEngines(t)
+	expectOf(t, "compare one.plan --engine forgets.yaml", exitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
+	expectOf(t, "shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", exitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
+	expectOf(t, "explain small.plan --engine forgets.yaml", exitPass, "n1 was killed", "engine: forgets.yaml")
+	expectOf(t, "replay small.plan --engine forgets.yaml --html run.html", exitFail, "timeline")
+	if d := timelineData(t, "run.html"); d.Run.Title != "small.plan on forgets.yaml" || d.Story.Tone != "broken" {
+		t.Errorf("%+v, %+v", d.Run, d.Story)
+	}
+}
+
+func TestEngineRefusals(t *testing.T) {
+	withEngines(t)
+	for line, want := range map[string]string{
+		"compare 1":                                "needs an engine",
+		"compare three.plan --engine kfake.yaml":   "brokers 3: the engine has at most 1",
+		"matrix --engine kfake.yaml":               "column restart: the engine",
+		"why 1 --engine serve.yaml":                "hundreds of runs",
+		"explain 1 --group g1 --engine serve.yaml": "do not show their state",
+		"hunt --guided --engine serve.yaml":        "--guided needs",
+		"hunt --try trial.yaml --mode budget":      "no effect with --try",
+		"try --real-time":                          "trial.yaml:1.* only in virtual time",
+	} {
+		expectOf(t, line, exitUsage, want)
+	}
+	expectOf(t, "try --engine ends.yaml", exitStuck, "n1 does not start", "no license")
+	expectOf(t, "hunt --manifest --engine /in/the/image --rounds 3", exitPass, "amd64", "--engine=/in/the/image", "--rounds=3", "4096Mi")
+}
+
+func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
+	withEngines(t)
+	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all --corpus c --shard 0/1 --json", exitFail, "scenario .* is skipped")
+	report := expectOf(t, "collect -o plans "+fileWith(t, part), exitFail, "1 kind of failure", "engine ends.yaml; rules", "no license", "replay plans/.* --engine ends.yaml")
+	expect(t, 0, readText(t, regexp.MustCompile(`c/engine-\S+-logs`).FindString(report), "n1.log"), 0, "no license")
+}
+
+func TestEngineWithServices(t *testing.T) {
+	withEngines(t)
+	part := expectOf(t, "hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", exitFail)
+	expectOf(t, "collect "+fileWith(t, part), exitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
+	expectOf(t, "try", exitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
+	expect(t, 0, readText(t, tryArtifacts, "n1.log"), 0, "serving")
+}
+
+func TestEngineKfake(t *testing.T) {
+	tier.Need(t, tier.Full, "it builds another module")
+	source := fatal(filepath.Abs("../../examples/engines/kfake"))
+	withEngines(t)
+	if out, err := exec.Command("go", "build", "-C", source, "-o", fatal(filepath.Abs("kfake"))).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	expectOf(t, "compare one.plan --engine kfake.yaml", exitPass, "faults injected 2 2", "agree")
+	code, output := tryService(t, "--out,invoices,--engine,kfake.yaml,--faults,crashes,--rounds,2", "")
+	expect(t, code, output, exitPass, "1 broker of kfake.yaml", "2 rounds", "PASS")
+}

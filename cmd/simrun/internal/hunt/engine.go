@@ -1,0 +1,71 @@
+package hunt
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/escape"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+// EngineShrinkBudget is the default limit on the runs for shrinking on another engine, where each may take minutes.
+const EngineShrinkBudget = 15
+
+// Interrupted is the verdict of a run that RunUntil has not waited for.
+const Interrupted run.Verdict = "interrupted"
+
+// RunUntil runs a plan, but returns as soon as the context ends. The run then continues, at most until the process ends.
+func RunUntil(ctx context.Context, p plan.Plan) run.Result {
+	res := run.Result{Plan: p, Verdict: Interrupted}
+	parallel.InOrder(ctx, 1, 1, func(int) run.Result { return run.Run(p, run.RunOptions{}) }, func(r run.Result) { res = r })
+	return res
+}
+
+// WriteLogs writes the plan of a run on another engine and the output of its nodes into a directory.
+func WriteLogs(dir string, r *run.Result) error {
+	err := os.MkdirAll(dir, 0o755)
+	write := func(name, text string) {
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
+		}
+	}
+	write("run.plan", r.Plan.String())
+	for i, log := range r.Logs {
+		write(plan.NodeName(int32(i+1))+".log", escape.Text(log))
+	}
+	return err
+}
+
+// keepLogs writes the logs of a failure beside its plan.
+func (c *corpusFiles) keepLogs(f *Failure) {
+	if f.result == nil {
+		return
+	}
+	dir := strings.TrimSuffix(f.File, planSuffix) + "-logs"
+	err := WriteLogs(dir, f.result)
+	if c.incomplete(err); err == nil {
+		f.Logs = dir
+	}
+}
+
+// corpusOf returns the directory of an engine in a corpus. What a plan reaches or violates on one says nothing about another.
+func corpusOf(dir string, e *plan.Engine) string {
+	if dir == "" || e == nil {
+		return dir
+	}
+	return filepath.Join(dir, "engine-"+hashName(e.Name))
+}
+
+// runner returns the function for the runs that shrink a failure on another engine. It does not repeat the first run.
+func (f *Failure) runner(ctx context.Context) func(plan.Plan) run.Result {
+	return func(p plan.Plan) run.Result {
+		if p.String() == f.Plan.String() {
+			return *f.result
+		}
+		return RunUntil(ctx, p)
+	}
+}

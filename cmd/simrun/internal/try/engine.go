@@ -1,0 +1,98 @@
+package try
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/faults"
+	"trial/internal/escape"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/engines"
+)
+
+// enginePart matches the name of an engine without its options, and that of its upgrade.
+var enginePart = regexp.MustCompile(`(^|,upgrade=)([^,]+)`)
+
+// engineInFile returns the name of an engine with its paths resolved, as the other paths of the file are.
+func (s *Spec) engineInFile(name string) string {
+	return enginePart.ReplaceAllStringFunc(name, func(part string) string {
+		if m := enginePart.FindStringSubmatch(part); m[2] != engines.Own && !strings.HasPrefix(m[2], "kafka:") {
+			return m[1] + s.path(m[2])
+		}
+		return part
+	})
+}
+
+// OtherEngine reports whether the brokers are not Trial's own.
+func (s *Spec) OtherEngine() bool { return s.Engine != "" && s.Engine != engines.Own }
+
+func (s *Spec) loadEngine() (err error) {
+	if !s.OtherEngine() {
+		return nil
+	}
+	if s.engine, err = engines.Load(s.Engine, os.Stderr); err != nil {
+		return s.EnginePlace.errorf("%v", err)
+	}
+	if most := int(s.engine.MaxBrokers); most > 0 && s.Brokers == 0 {
+		s.Brokers = min(most, defaultBrokers)
+	}
+	return nil
+}
+
+// putOnEngine gives a plan the engine of the spec, with the features that it has.
+func (s *Spec) putOnEngine(p *cluster.Plan) error {
+	if s.engine == nil {
+		return nil
+	}
+	if p.Start, p.KRaft, p.Buggify, p.Linger = (plan.Start{}), 0, false, false; !s.engine.Since(4, 0) {
+		p.ELR, p.Txn = false, 0
+	}
+	p.SetEngine(s.engine)
+	if err := p.Validate(); err != nil {
+		return s.EnginePlace.errorf("%v", err)
+	}
+	for _, f := range slices.Concat(s.schedule...) {
+		if why := p.EngineRefuses(&f.Fault); why != "" {
+			return s.FaultsPlace.errorf("the engine %s cannot have the fault %q: %s", s.Engine, f.String(), why)
+		}
+	}
+	return nil
+}
+
+// hasController reports whether faults can hit the controller.
+func (s *Spec) hasController() bool {
+	return (&plan.Plan{Engine: s.engine}).EngineRefuses(&faults.Fault{Action: faults.Kill, Left: []faults.Target{{Node: faults.Controller}}}) == ""
+}
+
+// ofEngine returns the words that follow "brokers".
+func (s *Spec) ofEngine() string {
+	if s.engine == nil {
+		return ""
+	}
+	return " of " + s.Engine
+}
+
+// abandon ends the processes of an engine, unless the run has finished.
+func (r *run) abandon() {
+	if r.stage != nil {
+		r.stage.Abandon()
+	}
+}
+
+// addEngine takes from a result what only another engine has. If its brokers could not run, the service has no verdict.
+func (o *outcome) addEngine(res *cluster.Result) {
+	if o.brokerLogs, o.notes = res.Logs, append(o.notes, res.Notes...); res.Plan.Engine != nil && res.Verdict == cluster.Stuck && o.failure == nil {
+		o.err = errors.New(res.Note)
+	}
+}
+
+// addBrokerLogs adds the output of the engine's nodes to the files of a failure.
+func (o *outcome) addBrokerLogs(files map[string][]byte) {
+	for i, log := range o.brokerLogs {
+		files[plan.NodeName(int32(i+1))+".log"] = []byte(escape.Text(log))
+	}
+}
