@@ -80,7 +80,10 @@ func ruleRanges(rules []string) string {
 		has[r] = true
 	}
 	beside := func(rule string, by int) string {
-		n, _ := strconv.Atoi(rule[1:])
+		n, err := strconv.Atoi(rule[1:])
+		if err != nil { // as LIN
+			return ""
+		}
 		return fmt.Sprint(rule[:1], n+by)
 	}
 	var list []string

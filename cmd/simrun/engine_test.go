@@ -46,6 +46,7 @@ func withEngines(t *testing.T) {
 	for name, text := range map[string]string{
 		"serve.yaml": serve, "polled.yaml": polled, "kfake.yaml": readText(t, "../../examples/engines/kfake.yaml"),
 		"forgets.yaml": strings.Replace(polled, "start: ", "start: rm -f {{.Data}}/t-0/*; exec ", 1),
+		"empty.yaml":   strings.Replace(polled, "start: ", "start: rm -rf {{.Data}}/*; exec ", 1),
 		"ends.yaml":    "max_brokers: 1\nnode: {start: echo no license; exit 3}",
 		"three.plan":   enginePlan,
 		"one.plan":     strings.NewReplacer("brokers 3", "brokers 1\nmode unbounded", "replicas=3", "replicas=1", "replicas=2", "replicas=1", "power", "pause").Replace(enginePlan),
@@ -84,6 +85,7 @@ func TestEngineRunsRepeat(t *testing.T) {
 func TestEngineThatForgetsIsReported(t *testing.T) {
 	withEngines(t)
 	expectOf(t, "compare one.plan --engine forgets.yaml", exitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
+	expectOf(t, "replay one.plan --engine empty.yaml", exitFail, "rule V3", "t-0")
 	expectOf(t, "shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", exitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
 	expectOf(t, "explain small.plan --engine forgets.yaml", exitPass, "n1 was killed", "engine: forgets.yaml")
 	expectOf(t, "replay small.plan --engine forgets.yaml --html run.html", exitFail, "timeline")
@@ -113,7 +115,7 @@ func TestEngineRefusals(t *testing.T) {
 func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
 	withEngines(t)
 	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all --corpus c --shard 0/1 --json", exitFail, "scenario .* is skipped")
-	report := expectOf(t, "collect -o plans "+fileWith(t, part), exitFail, "1 kind of failure", "engine ends.yaml; rules", "no license", "replay plans/.* --engine ends.yaml")
+	report := expectOf(t, "collect -o plans "+fileWith(t, part), exitFail, "1 kind of failure", "engine ends.yaml; rules", "LIN,", "no license", "replay plans/.* --engine ends.yaml")
 	expect(t, 0, readText(t, regexp.MustCompile(`c/engine-\S+-logs`).FindString(report), "n1.log"), 0, "no license")
 }
 

@@ -144,6 +144,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	if o.First, err = (&runCommand{seeds: max(h.seeds, 1), jobs: h.jobs, first: h.first}).firstSeed(); err != nil {
 		return o, err
 	}
+	flags := h.plan
 	other := h.plan.engine != "" && h.plan.engine != engines.Own
 	switch h.shards.job.Programs = other || h.service != ""; {
 	case h.service != "":
@@ -151,13 +152,13 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	case other && h.guided:
 		return o, usagef("--guided needs the rare situations inside Trial's own engine; leave it out with --engine")
 	case other && h.shards.manifest: // the engine is in the image, and need not be here
-		h.plan.engine, h.plan.rounds = "", 0
+		flags.engine, flags.rounds = "", 0
 	}
 	both := h.plan.mode == ""
 	if both {
-		h.plan.mode = string(plan.Budget)
+		flags.mode = string(plan.Budget)
 	}
-	if o.Draw, err = h.plan.options(); err != nil {
+	if o.Draw, err = flags.options(); err != nil {
 		return o, input.Wrong(errors.New(strings.Replace(err.Error(), "--for", "--virtual", 1)))
 	}
 	if both {

@@ -127,7 +127,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "go.yaml.in/yaml/v3"}, Why: "processes as the brokers of a run: it chooses no fault and has no checker"},
 	{Of: []string{"sim/program"}, May: []string{"internal/supervisor", "internal/tlsend", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/run", "sim/cluster/world", "engine", "clock"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "golang.org/x/sys/windows"}, Why: "programs as guests of a run: it chooses no fault and checks nothing"},
-	{Of: []string{"sim/promise"}, May: []string{"internal/phrase", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/run", "sim/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
+	{Of: []string{"sim/promise"}, May: []string{"internal/phrase", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "sim/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
 		Why: "it reads what happened, and does not know how services run"},
 	{Of: []string{"cmd/simrun/internal/try"}, May: []string{"cmd/simrun/internal/input", "internal/escape", "internal/phrase", "internal/xslices", "internal/spell", "internal/supervisor", "internal/textfile", "internal/wire", "sim", "sim/cluster/...", "sim/engines", "sim/program", "sim/promise", "sim/report/recording", "checks", "client", "engine", "faults", "clock"},
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg/sr"}, Why: "it chooses faults and promises; others run the programs and tell the stories"},

@@ -82,5 +82,6 @@ func withTopicNames(p Plan) Plan {
 	if err != nil {
 		return p
 	}
+	renamed.Engine = p.Engine // the text has only its name
 	return renamed
 }

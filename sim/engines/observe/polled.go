@@ -7,6 +7,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // Polled handles the response of a node to a Metadata request for all topics. The engine may number its brokers in its own
@@ -52,10 +53,34 @@ func (o *Observer) Polled(id int32, resp *kmsg.MetadataResponse) {
 	}
 	o.sawStates(n, states)
 	for _, t := range o.image.Topics() {
-		if n.listed[t.Name] && !listed[t.Name] { // a topic that a restart has cost is not deleted, but lost
+		switch {
+		case listed[t.Name]:
+		case o.mustStay(t.Name):
+			o.forgot(n, t)
+		case n.listed[t.Name]:
 			o.removeTopic(n, t.Name)
 		}
 	}
 	n.listed = listed
 	o.learn(n)
+}
+
+// mustStay reports whether nothing in the run deletes a topic. Actions may, and so may the guests of a plan without clients.
+func (o *Observer) mustStay(topic string) bool {
+	p := o.plan
+	return len(p.Actions) == 0 && len(p.Clients) > 0 && slices.ContainsFunc(p.Updated().Topics, func(t plan.Topic) bool { return t.Name == topic })
+}
+
+// forgot notes that a node does not lead the partitions of a topic that it does not know. Clients send nothing to such a topic,
+// and the final read cannot begin, so only the rule about leaders reports its loss.
+func (o *Observer) forgot(n *node, t *image.Topic) {
+	var states []state
+	for i, p := range t.Partitions {
+		if p.Leader == n.id {
+			states = append(states, state{t.Name, image.PartitionRecord{
+				TopicID: t.ID, PartitionID: int32(i), Replicas: p.Replicas, ISR: p.ISR, Leader: image.NoLeader, LeaderEpoch: p.LeaderEpoch,
+			}})
+		}
+	}
+	o.sawStates(n, states)
 }

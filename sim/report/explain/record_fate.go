@@ -180,7 +180,7 @@ func (l *life) fate() string {
 	case l.done != nil && l.done.Outcome == history.Fail:
 		return fmt.Sprintf("%s was refused and is in no log.", name)
 	case complete && !l.seesLogs() && !slices.ContainsFunc(l.r.Result.Losses, func(x cluster.LossLine) bool { return x.First == l.id }):
-		return fmt.Sprintf("%s is not in the final log of %s. The engine does not show what has removed it, or whether it was there.", name, l.part.name)
+		return fmt.Sprintf("%s is not in the final log of %s. The run cannot read the logs of this engine, so it does not know why.", name, l.part.name)
 	case complete && l.sent.Acks == 0:
 		return fmt.Sprintf("%s was lost. acks=0 allows that: the producer does not wait for an answer.", name)
 	case complete && l.lost():
