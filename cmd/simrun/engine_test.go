@@ -85,7 +85,9 @@ func TestEngineRunsRepeat(t *testing.T) {
 func TestEngineThatForgetsIsReported(t *testing.T) {
 	withEngines(t)
 	expectOf(t, "compare one.plan --engine forgets.yaml", exitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
-	expectOf(t, "replay one.plan --engine empty.yaml", exitFail, "rule V3", "t-0")
+	if tier.Is(tier.Full) { // the run waits for a deadline
+		expectOf(t, "replay one.plan --engine empty.yaml", exitFail, "rule V3", "t-0")
+	}
 	expectOf(t, "shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", exitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
 	expectOf(t, "explain small.plan --engine forgets.yaml", exitPass, "n1 was killed", "engine: forgets.yaml")
 	expectOf(t, "replay small.plan --engine forgets.yaml --html run.html", exitFail, "timeline")
