@@ -9,7 +9,7 @@ import (
 
 func TestTheHelpGroupsCommandsByTask(t *testing.T) {
 	_, help, _ := simrun(t, "--help")
-	if !strings.Contains(help, "Understand a failure:\n  explain ") {
+	if !strings.Contains(help, "Understand a failure:\n  compare ") {
 		t.Errorf("the help has no group for failures:\n%s", help)
 	}
 	_, rest, _ := strings.Cut(help, "Additional Commands:\n")

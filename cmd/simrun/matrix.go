@@ -298,6 +298,11 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 	out.say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
 	out.say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.width))
 	out.engineLimits(nil, run.Unchecked(m.engine))
+	m.printReasons(out, cells)
+}
+
+// printReasons prints an example of each reason why cells are not safe.
+func (m *matrixCommand) printReasons(out *screen, cells []matrix.Cell) {
 	var reasons []string
 	for i := range cells {
 		c := &cells[i]
