@@ -19,7 +19,7 @@ func (p *Plan) BrokerSettings() map[string]string {
 }
 
 func (p *Plan) validateSettings() error {
-	return errors.Join(kafka.Validate(p.BrokerSettings()), kafka.OnlySettings(p.BrokerSettings()))
+	return errors.Join(kafka.Validate(p.checkedSettings()), kafka.OnlySettings(p.BrokerSettings()))
 }
 
 // The configs of compacted topics that checkers use.

@@ -101,7 +101,7 @@ func (p *Plan) validateUpdates() error {
 		return err
 	}
 	q := p.Updated()
-	if err := kafka.Validate(q.BrokerSettings()); err != nil {
+	if err := kafka.Validate(q.checkedSettings()); err != nil {
 		return fmt.Errorf("update: %w", err)
 	}
 	for i := range p.Topics {

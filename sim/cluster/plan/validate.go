@@ -83,7 +83,7 @@ func (p *Plan) validateTopics() error {
 		if err := validTopicName(t.Name); err != nil {
 			return err
 		}
-		if err := checkTopicConfigs(t.Configs, brokers); err != nil {
+		if err := checkTopicConfigs(p.checkedConfigs(t.Configs), brokers); err != nil {
 			return fmt.Errorf("topic %s: %w", t.Name, err)
 		}
 		names[key] = t.Name
