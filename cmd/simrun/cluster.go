@@ -16,6 +16,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
 	"trial/sim/strimzi"
 )
 
@@ -31,6 +32,7 @@ type clusterFlags struct {
 	elr       bool
 	rates     []strimzi.WriteRate // of write
 	statedELR bool
+	engine    string // "" for Trial's own
 }
 
 // Defaults of simrun run --cluster.
@@ -40,7 +42,7 @@ const (
 )
 
 func (c *clusterFlags) register(f *pflag.FlagSet) {
-	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic, KafkaUser), or - for standard input: test which failures the cluster survives; repeatable")
+	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic, KafkaUser), a Compose file with --engine, or - for standard input: test which failures the cluster survives; repeatable")
 	f.StringArrayVar(&c.update, "update", nil, "with --cluster: Strimzi `file` that replaces those of the running cluster: test whether the cluster survives the update; repeatable")
 	f.StringSliceVar(&c.topics, "topics", nil, "with --cluster: more `topics`, as name:partitions:replicas")
 	f.IntVar(&c.zones, "zones", clusterZones, "with --cluster: zones that the pods are spread over, unless the files pin them or name more; 1 for none")
@@ -52,7 +54,7 @@ func (c *clusterFlags) register(f *pflag.FlagSet) {
 
 // notWithCluster are options that are not allowed with --cluster, because the files and
 // the questions set these values.
-var notWithCluster = []string{"for", "brokers", "mode", "scenario", "acks", "mutant", "verify"}
+var notWithCluster = []string{"for", "brokers", "mode", "scenario", "acks", "mutant", "verify", "rounds"}
 
 // onlyWithCluster are options that need --cluster.
 var onlyWithCluster = []string{"update", "topics", "zones", "only", "output", "elr", "write"}
@@ -64,8 +66,12 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 			return usagef("--%s has no effect with --cluster: the files and the scenarios set it", name)
 		}
 	}
+	seeds := clusterSeeds
+	if r.plan.engine != "" && r.plan.engine != engines.Own {
+		r.cluster.engine, seeds = r.plan.engine, 1
+	}
 	if !cmd.Flags().Changed("seeds") {
-		r.seeds = clusterSeeds
+		r.seeds = seeds
 	}
 	first, err := r.firstSeed()
 	if err != nil {
@@ -116,7 +122,7 @@ func (r *runCommand) trials(cmd *cobra.Command, first uint64) ([]*clusterTrial, 
 	}
 	var trials []*clusterTrial
 	for _, c := range all {
-		t := &clusterTrial{runCommand: r, first: first, out: newScreen(cmd.OutOrStdout()), errs: cmd.ErrOrStderr(), c: c, label: label(c, all)}
+		t := &clusterTrial{runCommand: r, first: first, out: newScreen(cmd.OutOrStdout()), errs: cmd.ErrOrStderr(), c: c, label: label(c, all), onEngine: map[string]engineJSON{}}
 		if changed != nil {
 			to := sameName(c, changed)
 			if to == nil && len(all) > 1 {
@@ -162,10 +168,11 @@ func sameName(c *strimzi.Cluster, list []*strimzi.Cluster) *strimzi.Cluster {
 type clusterTrial struct {
 	*runCommand
 	c         *strimzi.Cluster
-	label     string             // prefix of question keys, "" if there is only one cluster
-	change    *strimzi.Change    // nil without --update
-	questions []strimzi.Question // those that are simulated
-	disks     bool               // the question about disks is asked
+	label     string                // prefix of question keys, "" if there is only one cluster
+	change    *strimzi.Change       // nil without --update
+	questions []strimzi.Question    // those that are simulated
+	disks     bool                  // the question about disks is asked
+	onEngine  map[string]engineJSON // by the key of the question
 	first     uint64
 	out       *screen
 	errs      io.Writer
@@ -236,13 +243,16 @@ func (t *clusterTrial) run(ctx context.Context) error {
 		t.head()
 	}
 	var answers []strimzi.Answer
+	t.announce()
 	results := t.results(ctx)
 	whole := len(results) == len(t.questions)*t.seeds
 	if !whole { // after an interrupt, leave out questions without a result for every seed
 		t.questions = t.questions[:len(results)/t.seeds]
 	}
 	for i, q := range t.questions {
-		answers = append(answers, t.c.Judge(q, results[i*t.seeds:(i+1)*t.seeds]))
+		runs := results[i*t.seeds : (i+1)*t.seeds]
+		answers = append(answers, t.c.Judge(q, runs))
+		t.keepEngine(&answers[i], runs)
 	}
 	if t.disks && t.change != nil {
 		answers = append(answers, t.change.After().JudgeDisks(t.cluster.rates, t.cluster.zones))
@@ -303,10 +313,10 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 		for _, x := range a.Assumptions {
 			story += "# Assumption: " + strings.ReplaceAll(x.String(), "\n", " ") + "\n"
 		}
-		return command("simrun replay " + planArg(path)), writeOutput(path, story+a.Plan.String())
+		return command("simrun replay " + planArg(path) + namedEngineFlag(t.onEngine[a.Question.Key].Engine)), writeOutput(path, story+a.Plan.String())
 	}
 	line := "simrun run" + repeated("--cluster", t.cluster.files) + repeated("--update", t.cluster.update)
-	line += repeated("--topics", t.cluster.topics) + repeated("--set", t.plan.set)
+	line += repeated("--topics", t.cluster.topics) + repeated("--set", t.plan.set) + namedEngineFlag(t.cluster.engine)
 	if t.cluster.zones != clusterZones {
 		line += fmt.Sprintf(" --zones %d", t.cluster.zones)
 	}

@@ -18,6 +18,9 @@ func (t *clusterTrial) head() {
 	if t.label != "" {
 		name = strings.TrimSuffix(t.label, "/")
 	}
+	if t.cluster.engine != "" {
+		name += " on " + t.cluster.engine
+	}
 	t.out.say(0, "cluster "+name)
 	for _, l := range t.c.Lines(t.cluster.zones) {
 		t.out.say(4, "  "+l)
@@ -84,6 +87,9 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		case a.Word != strimzi.Survives:
 			t.out.say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
 			t.out.command(2, "replay", replays[i])
+			if dir := t.onEngine[a.Question.Key].Logs; dir != "" {
+				t.out.say(8, "  logs: "+dir)
+			}
 		case a.Reason != "":
 			refilled++
 		}
@@ -99,6 +105,7 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
 			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover()))
 		t.out.say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
+		t.sayEngine()
 	}
 }
 
@@ -133,6 +140,8 @@ func (t *clusterTrial) table(answers []strimzi.Answer, numbered []string) {
 		switch {
 		case a.Runs == 0:
 			lost = "-"
+		case a.LostZooKeeper:
+			lost = "metadata"
 		case a.Lost > 0:
 			lost = fmt.Sprintf("%s of %s", group(a.Lost), group(a.Acked))
 		case a.Word == strimzi.Loses:
@@ -200,6 +209,7 @@ type answerJSON struct {
 	Warnings   []string         `json:"warnings,omitempty"`
 
 	Assumptions []strimzi.Assumption `json:"assumptions,omitempty"`
+	engineJSON
 }
 
 // restrictedJSON is a client of a user that was denied or throttled.
@@ -225,6 +235,7 @@ func (t *clusterTrial) printJSON(answers []strimzi.Answer, replays []string) {
 			Cluster: t.c.Name, Question: a.Question.Key, Name: a.Question.Name, Verdict: string(a.Word), Runs: a.Runs, Lost: a.Lost, Acked: a.Acked,
 			NoWriteMs: a.Write.Length().Ms(), NoReadMs: a.Read.Length().Ms(), Reason: a.Reason,
 			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i], Restricted: restricted, Warnings: warnings, Assumptions: a.Assumptions,
+			engineJSON: t.onEngine[a.Question.Key],
 		})
 		fmt.Fprintf(t.out.w, "%s\n", b)
 	}

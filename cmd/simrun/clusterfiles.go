@@ -19,7 +19,7 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 	if err != nil {
 		return nil, err
 	}
-	all, err := strimzi.LoadAll(files...)
+	all, err := f.readClusters(files)
 	if err != nil {
 		return nil, input.Wrong(err)
 	}
@@ -40,6 +40,9 @@ func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) (
 				return nil, err
 			}
 			c.Topics = append(c.Topics, t)
+		}
+		if err := f.setEngine(c); err != nil {
+			return nil, err
 		}
 	}
 	return all, nil

@@ -51,6 +51,8 @@ var notRun = map[string]string{
 	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2":     "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl kill leader of orders-0 for 5s":                                           "TestCtlControlsARunningCluster has a cluster",
 	"simrun check --bootstrap localhost:9092 --for 5m --command-config client.properties": "package check starts its clusters",
+	"simrun run --cluster my-strimzi.yaml --engine kafka:3.9.0 --only rolling-update":     "TestFilesWithZooKeeperRunOnApacheKafka has such a file",
+	"simrun run --cluster docker-compose.yml --engine kafka:2.8.2":                        "TestFilesWithZooKeeperRunOnApacheKafka has such a file",
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
 	"go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",

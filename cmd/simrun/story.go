@@ -1,24 +1,28 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
 	"trial/sim/learn/stories"
 	"trial/sim/report/timeline"
 )
 
 // storyCommand runs a story.
 type storyCommand struct {
-	seed, html string
-	set        []string
-	plan       bool
+	seed, html, engine string
+	set                []string
+	plan               bool
 }
 
 func newStory() *cobra.Command {
@@ -30,7 +34,10 @@ func newStory() *cobra.Command {
 in it. Without a name it lists the stories.
 
 With --set, a story explains only what its run shows. Otherwise it says what
-happened, or refuses the setting.`,
+happened, or refuses the setting.
+
+The stories about ZooKeeper run Apache Kafka itself. They need Linux on amd64
+with ptrace, a JDK, and Maven for the first download.`,
 		Example: "  simrun story\n  simrun story acks\n  simrun story acks --set acks=1\n  simrun story acks --html acks.html",
 		Args:    cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -53,20 +60,25 @@ happened, or refuses the setting.`,
 	f.StringVar(&s.seed, "seed", fmt.Sprint(stories.DefaultSeed), "`seed` of the run: another one has other latencies")
 	f.StringArrayVar(&s.set, "set", nil, "setting of the clients, the topics or the brokers as `config=value`, by Kafka's name; repeatable")
 	f.StringVar(&s.html, "html", "", "write the timeline of the run to `FILE`, a page for a browser")
+	f.StringVar(&s.engine, "engine", "", "run a story about ZooKeeper on `ENGINE`: kafka:VERSION or a folder with Apache Kafka (default: by the story)")
 	f.BoolVar(&s.plan, "plan", false, "print the plan of the run instead, for simrun replay")
 	return cmd
 }
 
 func storyNames() []string {
-	return xslices.Map(stories.All(), func(s *stories.Story) string { return s.Name })
+	return xslices.Map(append(stories.All(), stories.OnZooKeeper()...), func(s *stories.Story) string { return s.Name })
 }
 
 func listStories(out *screen) {
 	column := 0
-	for _, s := range stories.All() {
-		column = max(column, len(s.Name)+2)
+	for _, name := range storyNames() {
+		column = max(column, len(name)+2)
 	}
 	for _, s := range stories.All() {
+		out.say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
+	}
+	out.say(0, "\nOn Apache Kafka itself, with Maven and a JDK:")
+	for _, s := range stories.OnZooKeeper() {
 		out.say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
 	}
 	out.say(0, "\nTo read one: "+command("simrun story ")+stories.All()[0].Name)
@@ -81,6 +93,9 @@ func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story
 	if err != nil {
 		return err
 	}
+	if story, err = s.onEngine(story); err != nil {
+		return err
+	}
 	p, err := story.PlanWith(seed, set)
 	if err != nil {
 		return usagef("--set: %w", err)
@@ -93,25 +108,75 @@ func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story
 		}
 		return nil
 	}
+	if p.Engine != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "running %d nodes of %s, which can take a minute or two\n", p.Brokers, p.Engine.Name)
+	}
 	if s.html == "" {
-		printStory(out, story.Run(p), set)
-		return nil
+		return s.tell(out, story.Run(p), set)
 	}
 	f, err := openPage(s.html, "")
 	if err != nil {
 		return err
 	}
 	r := story.Run(p)
-	printStory(out, r, set)
+	if err := s.tell(out, r, set); err != nil {
+		return errors.Join(err, f.Close())
+	}
 	d := timeline.Of(r.Recording)
 	d.Run.Title, d.Run.Replay = story.Title, s.line(story, set)
 	out.say(0, "\ntimeline: "+s.html)
 	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
 }
 
+// onEngine loads the engine of a story that needs one.
+func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
+	switch {
+	case story.Engine == "" && s.engine != "" && s.engine != engines.Own:
+		return nil, usagef("--engine: only the stories about ZooKeeper run on another engine; --plan prints a plan for simrun replay --engine")
+	case s.engine == "" && s.plan || story.Engine == "":
+		return story, nil
+	}
+	e, err := engines.Load(withZooKeeper(cmp.Or(s.engine, story.Engine)), os.Stderr)
+	if err != nil {
+		return nil, usagef("the story %s runs Apache Kafka with ZooKeeper: %w", story.Name, err)
+	}
+	if story, err = story.On(e); err != nil {
+		return nil, usagef("--engine: %w", err)
+	}
+	return story, nil
+}
+
+// tell prints a story and what to try next, unless its engine could not run.
+func (s *storyCommand) tell(out *screen, r *stories.Run, set []plan.Setting) error {
+	result := &r.Recording.Result
+	if r.Plan.Engine != nil && result.Verdict == run.Stuck {
+		out.logs("", result)
+		return usagef("the story cannot run on %s: %s", r.Plan.Engine.Name, result.Sentence())
+	}
+	printStory(out, r, set)
+	if e := r.Plan.Engine; e != nil {
+		out.say(0, "\nengine: "+e.Name)
+		if result.Failed() {
+			out.logs("", result)
+		}
+	} else if len(set) == 0 {
+		out.say(0, "")
+	}
+	if len(set) > 0 {
+		return nil
+	}
+	for _, setting := range r.Story.Settings {
+		out.command(0, "try", command("simrun story ")+r.Story.Name+namedEngineFlag(s.engine)+" --set "+scenario.ShellWord(setting))
+	}
+	if r.Plan.Engine == nil {
+		out.command(0, "play", command("simrun play ")+r.Story.Name)
+	}
+	return nil
+}
+
 // line returns the command that runs the story again.
 func (s *storyCommand) line(story *stories.Story, set []plan.Setting) string {
-	line := command("simrun story ") + story.Name
+	line := command("simrun story ") + story.Name + namedEngineFlag(s.engine)
 	if s.seed != fmt.Sprint(stories.DefaultSeed) {
 		line += " --seed " + s.seed
 	}
@@ -145,12 +210,4 @@ func printStory(out *screen, r *stories.Run, set []plan.Setting) {
 	for _, text := range r.Answer.Sentences() {
 		out.say(2, "- "+text)
 	}
-	if len(set) > 0 {
-		return
-	}
-	out.say(0, "")
-	for _, s := range r.Story.Settings {
-		out.command(0, "try", command("simrun story ")+r.Story.Name+" --set "+scenario.ShellWord(s))
-	}
-	out.command(0, "play", command("simrun play ")+r.Story.Name)
 }

@@ -65,7 +65,7 @@ func TestTheDocumentationListsAllStories(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range stories.All() {
+	for _, s := range append(stories.All(), stories.OnZooKeeper()...) {
 		if row := "| " + s.Question + " | `simrun story " + s.Name + "` |\n"; !strings.Contains(string(b), row) {
 			t.Errorf("docs/guide/learn.md lacks\n%s", row)
 		}

@@ -35,6 +35,8 @@ type Answer struct {
 	Read     cluster.Span // the longest time in which a partition could not be read
 	Reason   string       // "" if there is nothing to explain
 	Plan     cluster.Plan // plan of the worst run
+	// LostZooKeeper means that ZooKeeper has lost all its data. Then the answer has no counts and times.
+	LostZooKeeper bool
 	// Restricted lists the clients of users that were denied or throttled, in any of the runs.
 	Restricted []Restriction
 	// Assumptions are the statements on which the verdict depends.
@@ -52,7 +54,7 @@ func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
 			worst = a
 		}
 	}
-	worst.Runs, worst.Restricted, worst.Assumptions = len(runs), restricted, c.Assumptions(q)
+	worst.Runs, worst.Restricted, worst.Assumptions = len(runs), restricted, append(c.Assumptions(q), worst.Assumptions...)
 	return worst
 }
 
@@ -67,6 +69,14 @@ func (a *Answer) outage() clock.Duration { return max(a.Write.Length(), a.Read.L
 // one returns the result of one run.
 func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 	a := Answer{Question: q, Word: Survives, Lost: r.Lost, Acked: r.Acked, Plan: r.Plan}
+	// Running brokers can hide this loss until they restart, and no rule holds after it.
+	if gone := zooKeeperEmptied(q, r); len(gone) > 0 && len(gone) == len(r.Plan.Voters()) {
+		a.Word, a.Lost, a.LostZooKeeper = Loses, 0, true
+		a.Reason = "ZooKeeper lost the metadata of all topics: the ephemeral volumes of " + list(gone) + " were empty after the restart, and no other server had a copy"
+		return a
+	} else if 2*len(gone) > len(r.Plan.Voters()) {
+		a.Assumptions = []Assumption{{ID: "zookeeper-majority", Text: "ZooKeeper keeps its data, although " + list(gone) + " return empty. They are a majority, and can elect a leader without it."}}
+	}
 	var stuck *cluster.Outage
 	for i := range r.Outages {
 		o := &r.Outages[i]

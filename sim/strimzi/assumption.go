@@ -121,6 +121,9 @@ func merge(all []assumption, s scope) (out []Assumption) {
 // assumedOf returns the assumptions that come from values, or from fields that the files do not have.
 func (c *Cluster) assumedOf(q Question) (out []assumption) {
 	add := func(s *subject, when bool) {
+		if c.composed && inContainers[s] != nil {
+			s = inContainers[s]
+		}
 		if when {
 			out = append(out, assumption{subject: s})
 		}

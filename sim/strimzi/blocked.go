@@ -29,7 +29,7 @@ func (c *Cluster) whyBlocked(q Question, r *cluster.Result, o *cluster.Outage) s
 		why = append(why, tooFew(name, s, minISRConfig(o.Topic), minISR)+c.zoneHint(q, &r.Plan, s))
 	}
 	if !s.Quorum() {
-		why = append(why, noQuorum(s))
+		why = append(why, strings.ReplaceAll(noQuorum(s), "controller", c.controllerWord()))
 	}
 	if why != nil {
 		return strings.Join(why, "; ")

@@ -8,6 +8,7 @@ import (
 	"trial/engine/kafka/setup"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Cluster is the cluster that the files describe, without settings that a simulation
@@ -54,6 +55,12 @@ type Cluster struct {
 	statedELR   bool             // the user has said whether the cluster has eligible leader replicas
 	coordinated bool             // plans have consumer groups and transactions
 	operator
+
+	engine          *plan.Engine // nil for Trial's own
+	composed        bool         // the pools are the services of a Composition
+	zooKeeper       bool         // see HasZooKeeper
+	zooKeeperFields []string     // the fields of spec.zookeeper that no engine gets
+	former          []formerConfig
 }
 
 // operator has the settings that decide what an update does.
@@ -101,6 +108,14 @@ func (c *Cluster) Members(zones int) []Member {
 }
 
 func (c *Cluster) podName(p *Pool, id int32) string {
+	switch {
+	case c.composed && len(p.IDs) == 1:
+		return p.Name
+	case c.composed:
+		return fmt.Sprint(p.Name, "-", slices.Index(p.IDs, id)+1)
+	case c.onZooKeeper() && p.Roles == cluster.ControllerOnly:
+		id = int32(slices.Index(p.IDs, id))
+	}
 	return fmt.Sprintf("%s-%s-%d", c.Name, p.Name, id)
 }
 
@@ -176,6 +191,8 @@ func (c *Cluster) Lines(zones int) []string {
 		what := string(m.Pool.Roles)
 		if m.Pool.Roles == cluster.BothRoles {
 			what = "broker and controller"
+		} else if m.Pool.Roles == cluster.ControllerOnly {
+			what = c.controllerWord()
 		}
 		out = append(out, fmt.Sprintf("%s: %s, %s", span(members[i:k]), what, storageWords(m.Pool.Storage)))
 		i = k
@@ -197,7 +214,9 @@ func (c *Cluster) Lines(zones int) []string {
 			}
 		}
 		known := "not configured in the brokers (no spec.kafka.rack)"
-		if c.Rack {
+		if c.composed {
+			known = "configured in the brokers (broker.rack)"
+		} else if c.Rack {
 			known = "configured in the brokers (spec.kafka.rack)"
 		} else if c.rackKey != "" {
 			known = "not configured in the brokers (their rack is " + c.rackKey + ")"
@@ -212,7 +231,7 @@ func span(ms []Member) string {
 	if len(ms) == 1 {
 		return fmt.Sprintf("n%d is %s", first.ID, first.Pod)
 	}
-	return fmt.Sprintf("n%d to n%d are %s to %d", first.ID, last.ID, first.Pod, last.Node)
+	return fmt.Sprintf("n%d to n%d are %s to %s", first.ID, last.ID, first.Pod, last.Pod[strings.LastIndexByte(last.Pod, '-')+1:])
 }
 
 func storageWords(storage []string) string {

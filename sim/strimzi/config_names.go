@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"trial/sim/cluster/plan"
 )
 
 // dropped reports whether Strimzi ignores a config in spec.kafka.config, because the operator sets it
@@ -41,28 +43,11 @@ var forbiddenExceptions = []string{
 // knownToKafka reports whether the name is a broker config of an older Kafka or of a plug-in
 // that Strimzi contains. Such configs are not in the table of Kafka 4.3.
 func knownToKafka(name string) bool {
-	_, found := slices.BinarySearch(kafkaConfigs, name)
-	return found || slices.ContainsFunc(configFamilies, func(p string) bool { return strings.HasPrefix(name, p) })
+	return plan.IsFormerConfig(name) || slices.ContainsFunc(configFamilies, func(p string) bool { return strings.HasPrefix(name, p) })
 }
 
 // configFamilies are the prefixes of configs that belong to plug-ins.
 var configFamilies = []string{"config.providers", "cruise.control.metrics.", "remote.log.", "rlmm.config.", "rsm.config.", "strimzi.", "principal.builder.", "metric.reporters", "oauth."}
 
 // kafkaConfigs are broker configs of older versions of Kafka, sorted. Kafka 4.3 ignores them.
-var kafkaConfigs = []string{
-	"auto.include.jmx.reporter",
-	"control.plane.listener.name",
-	"controlled.shutdown.max.retries",
-	"controlled.shutdown.retry.backoff.ms",
-	"delegation.token.master.key",
-	"group.share.enable",
-	"group.share.max.groups",
-	"inter.broker.protocol.version",
-	"leader.imbalance.per.broker.percentage",
-	"log.message.downconversion.enable",
-	"log.message.format.version",
-	"log.message.timestamp.difference.max.ms",
-	"offsets.commit.required.acks",
-	"quota.consumer.default",
-	"quota.producer.default",
-}
+var kafkaConfigs = plan.FormerConfigs

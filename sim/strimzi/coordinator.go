@@ -53,7 +53,7 @@ func (c *Cluster) coordinate(p *cluster.Plan) {
 	if !c.coordinated || t == nil {
 		return
 	}
-	if c.ELR { // both are features of new clusters, which an upgrade does not enable
+	if c.ELR || c.engine != nil && c.engine.Since(4, 0) && !c.statedELR { // both are features of new clusters, which an upgrade does not enable
 		p.Txn = 2
 	}
 	const delay = "group.initial.rebalance.delay.ms"

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // readKafka reads a Kafka resource.
@@ -214,9 +215,6 @@ func legalTopic(name string) bool {
 	return name != "" && name != "." && name != ".." && len(name) <= 249 && strings.IndexFunc(name, illegal) < 0
 }
 
-// olderTopicConfigs are the topic configs that only Kafka 3 has.
-var olderTopicConfigs = []string{"message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms"}
-
 func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 	v, ok := kv.topicConfig()
 	if !ok {
@@ -224,7 +222,8 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		return
 	}
 	d := configs.Topic(kv.name)
-	if d == nil && slices.Contains(olderTopicConfigs, kv.name) {
+	if d == nil && slices.Contains(plan.FormerTopicConfigs, kv.name) {
+		l.cluster.former = append(l.cluster.former, formerConfig{t, kv.of + kv.path, cluster.Setting{Key: kv.name, Value: v}})
 		l.ignore(kv.of + kv.path + " (removed in Kafka 4.0)")
 		return
 	}

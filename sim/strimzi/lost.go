@@ -56,6 +56,9 @@ func whyLost(r *cluster.Result, all []cluster.PartitionLoss) string {
 	var causes, out []string
 	topics, nodes := map[string][]string{}, map[string][]string{}
 	for _, l := range all {
+		if r.Plan.Engine != nil && (l.Case == "E" || strings.HasPrefix(l.Case, "C")) && emptied(r, l.Topic, l.Partition) != nil {
+			l.Case = "W" // from outside, an emptied replica can look like one that has lost unsynced records
+		}
 		cause, name := causeOf(&r.Plan, l), l.Topic
 		if k := coordinatorOf(name); k != nil {
 			name = "the " + k.records + " in " + name
@@ -124,4 +127,14 @@ func causeOf(p *cluster.Plan, l cluster.PartitionLoss) string {
 		return "unclean.leader.election.enable=true allowed the election of a leader without the records"
 	}
 	return "allowed by loss case " + l.Case
+}
+
+// zooKeeperEmptied returns the ZooKeeper servers of a run that have lost their volumes together. In a rolling update each
+// one copies its data from the others, if there are any.
+func zooKeeperEmptied(q Question, r *cluster.Result) []string {
+	servers := xslices.Map(r.Plan.Voters(), plan.NodeName)
+	if !r.Plan.UsesZooKeeper() || len(servers) > 1 && (q.turns > 0 || q.change != nil) {
+		return nil
+	}
+	return xslices.Filter(servers, func(name string) bool { return slices.Contains(r.Emptied, name) })
 }

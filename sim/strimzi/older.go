@@ -20,9 +20,8 @@ const (
 	olderControllers = "controller"
 )
 
-// migrate adds the missing pools for a file with ZooKeeper. The cluster is simulated with
-// KRaft, with controllers in place of the ZooKeeper nodes. The result is false after an
-// error.
+// migrate adds the missing pools for a file with ZooKeeper. Controllers stand in for the ZooKeeper nodes, unless
+// the cluster gets an engine. The result is false after an error.
 func (l *loader) migrate() bool {
 	o := &l.older
 	if o.zookeeper.name == "" {
@@ -39,6 +38,12 @@ func (l *loader) migrate() bool {
 		storage, _ := find(fields, "storage")
 		if !l.addOlder(olderControllers, cluster.ControllerOnly, o.zookeeper.key, replicas, storage) {
 			return false
+		}
+		l.cluster.zooKeeper = true
+		for _, f := range o.zookeeper.entries() {
+			if f.name != "replicas" && f.name != "storage" {
+				l.cluster.zooKeeperFields = append(l.cluster.zooKeeperFields, f.path)
+			}
 		}
 		l.ignore(fmt.Sprintf("spec.zookeeper (simulated with KRaft: %s nodes are controllers instead)", replicas.node.Value))
 	} else {

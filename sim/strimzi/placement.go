@@ -10,6 +10,9 @@ import (
 
 // zoneNames returns the names of the zones a, b, c ...: first those of the files, sorted, then "" up to the given number.
 func (c *Cluster) zoneNames(zones int) []string {
+	if c.composed { // only racks are zones
+		zones = 1
+	}
 	names := slices.Clone(c.zones)
 	homeless := func(p Pool) bool { return !slices.ContainsFunc(names, c.podsOf(&p).allows) }
 	for len(names) < zones || len(names) == len(c.zones) && slices.ContainsFunc(c.Pools, homeless) {
@@ -74,6 +77,8 @@ func (c *Cluster) placementAssumed(zones int) string {
 		}
 	}
 	switch {
+	case free != nil && c.composed:
+		return "The containers of " + list(free) + " are spread evenly over the racks."
 	case free != nil:
 		return fmt.Sprintf("The pods of %s are spread evenly over the zones, of which there are %d (--zones). Nothing in the files ensures that, not even spec.kafka.rack: "+
 			"use nodeAffinity, or topologySpreadConstraints with maxSkew 1 and DoNotSchedule that select the pods of one role.", list(free), len(names))

@@ -75,6 +75,12 @@ func (c *Cluster) Questions(zones int) []Question {
 		}
 	}
 	members := c.Members(zones)
+	for _, m := range slices.Backward(members) { // the server with the highest id usually wins the first election
+		if c.onZooKeeper() && m.Pool.Roles == cluster.ControllerOnly {
+			qs = append(qs, Question{Key: "node-loss-zookeeper", Name: "node loss, a ZooKeeper server", happens: fixed(fmt.Sprint("lose n", m.ID)), machines: true})
+			break
+		}
+	}
 	several := len(c.zones) > 0 || slices.ContainsFunc(members, func(m Member) bool { return m.Zone != members[0].Zone })
 	for z := 0; z < MaxZones && several; z++ {
 		if name := zoneName(z); slices.ContainsFunc(members, func(m Member) bool { return m.Zone == name }) {
@@ -126,6 +132,7 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error)
 		p.Brokers++
 		p.Nodes = append(p.Nodes, c.node(&m))
 	}
+	p.SetEngine(c.engine)
 	p.Topics = c.topics()
 	c.climate(&p, engine.NewStream(seed, "strimzi/climate"))
 	c.clients(&p)
@@ -210,13 +217,13 @@ func (c *Cluster) topics() []cluster.Topic {
 		return []cluster.Topic{{Name: "test", Partitions: int32(c.whole("num.partitions", 3)), Replicas: int32(c.whole("default.replication.factor", 1))}}
 	}
 	out := slices.Clone(c.Topics)
-	for share := int32(max(1, MaxPartitions/len(out))); ; share-- {
+	for share := max(1, c.mostPartitions()/int32(len(out))); ; share-- {
 		total := int32(0)
 		for i := range out {
 			out[i].Partitions = min(c.Topics[i].Partitions, share)
 			total += out[i].Partitions
 		}
-		if total <= MaxPartitions || share == 1 {
+		if total <= c.mostPartitions() || share == 1 {
 			return out
 		}
 	}
@@ -269,6 +276,9 @@ func (c *Cluster) clients(p *cluster.Plan) {
 		k.Rate, k.Spread, k.MaxOutstanding = max(10, total), workload.SpreadTurns, 20_000
 		if total > MaxPartitions {
 			k.Rate, k.LingerMs = max(MaxPartitions, total/manyTurnSeconds), manyLingerMs
+		}
+		if c.engine != nil {
+			k.Rate = (total + engineTurnSeconds - 1) / engineTurnSeconds
 		}
 		if slices.ContainsFunc(p.Topics, func(t cluster.Topic) bool { return p.Compacts(&t) }) {
 			k.Spread, k.Keys = workload.SpreadKeys, keysEach*total // brokers reject records without a key in compacted topics

@@ -84,6 +84,7 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 		ch.restarted = nil
 	}
 	ch.Rolls = ch.Rolls || ch.restarted != nil
+	ch.checkEngine(c, to, refuse)
 	if len(wrong) > 0 {
 		return nil, fmt.Errorf("%s", strings.Join(wrong, "\n"))
 	}
@@ -253,7 +254,9 @@ func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant, members []M
 		p.Updates = append(p.Updates, cluster.Update{At: at, Setting: cluster.Setting{Key: x.Key, Value: x.To}})
 	}
 	ch.putTopics(p, at)
-	ch.putAccess(c, p, at)
+	if c.engine == nil {
+		ch.putAccess(c, p, at)
+	}
 	ch.putNodes(c, p, at, members)
 }
 

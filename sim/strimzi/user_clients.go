@@ -90,7 +90,7 @@ func lastingTopics(p *cluster.Plan) (names []string) {
 
 // secure adds the users, ACLs and quotas of the cluster to a plan, and starts the clients of the users.
 func (c *Cluster) secure(p *cluster.Plan) {
-	if !c.Secured() {
+	if !c.Secured() || c.engine != nil {
 		return
 	}
 	a := c.access(lastingTopics(p))

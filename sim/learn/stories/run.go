@@ -27,13 +27,16 @@ type Run struct {
 	facts     []recording.Fact
 	calls     []recording.Request // see clientAPIs
 	useless   []cluster.Acted     // actions without an effect
+	printed   []string            // the records that old consumers have printed
 }
 
 // phase is the state before a caption, or at the end of the story.
 type phase struct {
-	at      clock.Instant
-	members []member
-	topics  []cluster.TopicState
+	at         clock.Instant
+	members    []member
+	topics     []cluster.TopicState
+	controller string
+	tree       tree // see Story.znodes
 }
 
 // member is a consumer with its partitions.
@@ -64,9 +67,12 @@ func (s *Story) Run(p cluster.Plan) *Run {
 		}
 	}
 	stage := cluster.Open(p, o)
+	for _, c := range s.oldConsumers {
+		c.schedule(r, stage)
+	}
 	for _, c := range append(s.Captions(), Caption{At: clock.Instant(p.For) + 1}) {
-		if stage.RunTo(c.At-1) == nil {
-			r.phases = append(r.phases, phaseOf(stage))
+		if t := r.readTree(stage, c.At-1); stage.RunTo(c.At-1) == nil {
+			r.phases = append(r.phases, phaseOf(stage, t))
 		}
 	}
 	whole := stage.Err() == nil
@@ -101,8 +107,9 @@ func (r *Run) keepState(stage *cluster.Stage) {
 // Captions returns what happened in the run, with its settings.
 func (r *Run) Captions() []Caption { return r.Story.captions(r.Plan, r) }
 
-func phaseOf(stage *cluster.Stage) phase {
-	p := phase{at: stage.Now(), topics: stage.Topics()}
+func phaseOf(stage *cluster.Stage, t tree) phase {
+	p := phase{at: stage.Now(), topics: stage.Topics(), tree: t}
+	p.controller, _ = stage.Controller()
 	for _, g := range stage.Members() {
 		owns, _ := g.Assignment()
 		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Positions(), g.Skipped(), g.Err(), stage.Up(g.Name())})

@@ -22,9 +22,12 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 	p.Seed = seed
 	var others []cluster.Setting
 	for _, kv := range set {
+		if kv.Key == plan.ZooKeeperSession && s.Engine != "" {
+			kv.Key = plan.BrokerSession
+		}
 		producers, consumers := plan.ClientSetting(kv.Key)
 		if !producers && !consumers {
-			if err := checkName(kv.Key); err != nil {
+			if err := checkName(kv.Key); err != nil && s.Engine == "" {
 				return p, err
 			}
 			others = append(others, kv)

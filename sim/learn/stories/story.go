@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Story is a question about Kafka with a run that answers it.
@@ -18,6 +19,11 @@ type Story struct {
 	Lesson   string   // the answer without numbers, for a run that a person controls
 	Settings []string // settings that change the answer, as in "acks=1"
 	Hints    []string // what to try when a person controls the run
+	Engine   string   // the release on which a story of OnZooKeeper runs by default; "" for the others
+
+	loaded       *plan.Engine // see On
+	znodes       string       // the tree of ZooKeeper that the answer reads
+	oldConsumers []scalaConsumer
 
 	expects []string // events that are no surprise in this story; see surprises.go
 	length  int64    // s
@@ -31,7 +37,7 @@ type Caption struct {
 	Text string
 }
 
-// All returns the stories, in the order in which they can be read.
+// All returns the stories of Trial's own engine, in the order in which they can be read.
 func All() []*Story { return slices.Clone(all) }
 
 var all = []*Story{
@@ -42,6 +48,7 @@ var all = []*Story{
 
 // Find returns the story with a name, or nil.
 func Find(name string) *Story {
+	all := slices.Concat(all, OnZooKeeper())
 	if i := slices.IndexFunc(all, func(s *Story) bool { return s.Name == name }); i >= 0 {
 		return all[i]
 	}
@@ -67,7 +74,7 @@ func (s *Story) Text() string {
 
 // text returns the plan with the placeholders of its captions.
 func (s *Story) text() string {
-	return "# " + s.Question + "\n" + fmt.Sprintf(header, DefaultSeed, clock.Duration(s.length)*clock.Second) + strings.TrimPrefix(s.script, "\n") + "faults\n"
+	return "# " + s.Question + "\n" + fmt.Sprintf(header, DefaultSeed, clock.Duration(s.length)*clock.Second) + s.engineLines() + strings.TrimPrefix(s.script, "\n") + "faults\n"
 }
 
 // DefaultSeed is the seed of a story if the caller chooses none.
@@ -78,6 +85,9 @@ func (s *Story) Plan() cluster.Plan {
 	p, err := cluster.ParsePlan(s.text())
 	if err != nil {
 		panic("story " + s.Name + ": " + err.Error()) // a test parses all stories
+	}
+	if s.loaded != nil {
+		p.SetEngine(s.loaded)
 	}
 	return p
 }
