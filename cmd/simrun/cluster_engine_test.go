@@ -170,11 +170,11 @@ func TestFilesWithZooKeeperRunOnApacheKafka(t *testing.T) {
 		t.Run(c.verdict, func(t *testing.T) {
 			e := releaseWithZooKeeper(t, c.engine)
 			_, out, errs := simrun(t, "run", "--cluster", c.file, "--engine", c.engine, "--only", c.question, "--json", "-o", t.TempDir())
-			t.Log(out)
 			var a answerJSON
 			err := json.Unmarshal([]byte(out), &a)
 			_, noLog := os.Stat(filepath.Join(a.Logs, "n1.log"))
-			if err != nil || a.Verdict != c.verdict || a.Runs != 1 || a.Engine != e.Name || a.Unchecked == nil || !strings.Contains(a.Replay, c.engine) || (noLog == nil) != (a.Lost > 0) {
+			if err != nil || a.Verdict != c.verdict || a.Runs != 1 || a.Engine != e.Name || a.Unchecked == nil || !strings.Contains(a.Replay, c.engine) || (noLog == nil) != (a.Lost > 0) ||
+				strings.Contains(a.Reason, "ephemeral") != (a.Lost > 0) {
 				t.Errorf("%v\n%s%s", err, out, errs)
 			}
 		})
