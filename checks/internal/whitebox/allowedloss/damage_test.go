@@ -117,3 +117,26 @@ func TestDifferentLogsWithOneEpochAfterQuorumDataLoss(t *testing.T) {
 		t.Error("all voters have other batches before the last committed one, but this is no quorum data loss")
 	}
 }
+
+// The second leader of an epoch may begin it at another offset than the first one did.
+func TestAnEpochThatBeginsTwice(t *testing.T) {
+	const control = 1 << 5
+	begin := func(at int64, epoch int32) []byte { return bytestest.BatchOf(at, epoch, control, []byte("leader")) }
+	data := func(at int64, epoch int32) []byte { return bytestest.Batch(at, epoch, []byte("record")) }
+	for name, c := range map[string]struct {
+		log  [][]byte
+		want bool
+	}{
+		"two leaders":              {[][]byte{begin(0, 1), begin(1, 4), begin(2, 4), data(3, 4)}, true},
+		"a shorter log":            {[][]byte{begin(0, 1), begin(1, 3), begin(2, 4)}, false},
+		"a tail of an older epoch": {[][]byte{begin(0, 1), data(1, 1), begin(2, 4), data(3, 4)}, false},
+		"a missed truncation":      {[][]byte{begin(0, 1), data(1, 1), data(2, 1), data(3, 4)}, false},
+	} {
+		d := bytestest.Disk{}
+		d.Put(1, bytes.MetadataDir, begin(0, 1), begin(1, 3), begin(2, 4), data(3, 4))
+		d.Put(2, bytes.MetadataDir, c.log...)
+		if got := clash(d, []int32{1, 2}); got != c.want {
+			t.Errorf("%s: an epoch was led twice: %v, want %v", name, got, c.want)
+		}
+	}
+}

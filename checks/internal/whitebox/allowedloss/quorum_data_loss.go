@@ -198,8 +198,8 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 }
 
 // clash reports whether the logs of two voters have different batches with the same offset and
-// leader epoch. Then voters without the metadata have led an epoch again, and nothing shows where
-// the logs diverge.
+// leader epoch, or begin an epoch with different leader changes. Then voters without the metadata have
+// led an epoch again, and nothing shows where the logs diverge.
 func clash(d checks.Disk, voters []int32) bool {
 	var logs [][]bytes.Batch
 	for _, n := range voters {
@@ -211,11 +211,24 @@ func clash(d checks.Disk, voters []int32) bool {
 				if found && other[k].LeaderEpoch == b.LeaderEpoch && !other[k].Same(b) {
 					return true
 				}
+				if !beginsEpoch(log, i) {
+					continue
+				}
+				k = slices.IndexFunc(other, func(x bytes.Batch) bool { return x.LeaderEpoch == b.LeaderEpoch })
+				if beginsEpoch(other, k) && !other[k].Same(b) {
+					return true
+				}
 			}
 		}
 		logs = append(logs, log)
 	}
 	return false
+}
+
+// beginsEpoch reports whether batch i is the control batch with which a leader began its epoch. The first batch of a log
+// does not count, because a snapshot may have replaced earlier ones of its epoch.
+func beginsEpoch(log []bytes.Batch, i int) bool {
+	return i > 0 && log[i].Control() && log[i-1].LeaderEpoch < log[i].LeaderEpoch
 }
 
 // addQuorumLoss adds case M: every partition may lack anything, because the quorum may have gone
