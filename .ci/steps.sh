@@ -8,14 +8,16 @@ export GOGC=${GOGC:-400}
 
 # Most of the time is for compiling. No step needs debug information, and go vet has a step of its own. The flags
 # also hold for the go commands that tests start. Without inlining, the large client libraries that tests use
-# compile in half the time.
+# compile in half the time, and our own packages in a quarter less. Those that a simulation spends its time in keep it.
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w -gcflags=all=-dwarf=false"
-for library in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama; do
-  GOFLAGS+=" '-gcflags=$library=-dwarf=false -l'"
+for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
+  trial/{cmd,host}/... trial/sim/{engines,learn,program,promise,report,strimzi}/...; do
+  GOFLAGS+=" '-gcflags=$packages=-dwarf=false -l'"
 done
 
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+declare -A ahead_pids=()
+trap 'for pid in "${ahead_pids[@]}"; do kill -- "-$pid" 2>/dev/null; done; wait; rm -rf "$scratch"' EXIT
 summary=
 failed=0
 
@@ -33,6 +35,24 @@ step() {
   "$@" || { status=$? result=FAILED failed=1; }
   measure
   summary+=$(printf '%5d s %5d CPU s  %-6s  %s' $((SECONDS - begun)) $((cpu - used)) "$result" "$*")$'\n'
+  return $status
+}
+
+# ahead starts the function $1 at the lowest priority, so it uses the processor while other steps wait for timers or for
+# the network. Its processor time counts for the step during which it ends.
+ahead() {
+  set -m # a process group of its own, which the trap can end
+  (renice -n 19 -p "$BASHPID" >/dev/null; "$1") </dev/null >"$scratch/$1.log" 2>&1 &
+  set +m
+  ahead_pids[$1]=$!
+}
+
+# awaited waits for a function that ahead has started, prints its output, and returns its status.
+awaited() {
+  local status=0
+  wait "${ahead_pids[$1]}" || status=$?
+  unset "ahead_pids[$1]"
+  cat "$scratch/$1.log"
   return $status
 }
 
@@ -89,14 +109,19 @@ other_systems() {
 # Goroutines exist at the real edge only.
 edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
 
+# build_on_32_bits builds the command with the compiler flags $1. Go's runtime always needs the optimizer: without
+# inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
+build_on_32_bits() {
+  GOARCH=386 go build -gcflags="all=-dwarf=false $1" -gcflags=runtime=-dwarf=false -gcflags=internal/...=-dwarf=false \
+    -o "$scratch/simrun-32" ./cmd/simrun
+}
+
 # same_on_32_bits compares $1 seeds of each mode on 64 and on 32 bits. --json has the trace hash, the verdict and every
-# count, and wallMs, which is the machine's. $2 are flags of the compiler. Go's runtime always needs the optimizer:
-# without inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
+# count, and wallMs, which is the machine's. $2 are flags of the compiler.
 same_on_32_bits() {
   local arch mode
   go build -o "$scratch/simrun-64" ./cmd/simrun || return
-  GOARCH=386 go build -gcflags="all=-dwarf=false ${2:-}" -gcflags=runtime=-dwarf=false -gcflags=internal/...=-dwarf=false \
-    -o "$scratch/simrun-32" ./cmd/simrun || return
+  build_on_32_bits "${2:-}" || return
   for arch in 64 32; do
     for mode in budget unbounded; do
       "$scratch/simrun-$arch" run --mode "$mode" --seeds "$1" --json
