@@ -8,15 +8,13 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/tier"
 )
 
 // Five producers write transactions, two of them with the same transactional id, while brokers
 // crash, are paused and are isolated. The final read must return only complete transactions.
 func TestTransactionsAgainstTheRealBrokers(t *testing.T) {
-	seeds := uint64(4)
-	if testing.Short() {
-		seeds = 1
-	}
+	seeds := uint64(tier.Runs(t, 1, 1, 4))
 	for seed := range seeds {
 		for _, version := range []int16{1, 2} {
 			t.Run(fmt.Sprintf("%d, transaction.version %d", seed, version), func(t *testing.T) { transactions(t, seed, version) })

@@ -12,11 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/internal/tier"
 	"trial/sim/cluster"
 	"trial/sim/simtest/gen"
 )
 
-// drawnChecks is the number of generated plans. -rapid.checks=1000 runs more, and
+// drawnChecks is the number of generated plans in the full tier. -rapid.checks=1000 runs more, and
 // -rapid.failfile=FILE repeats one that rapid has shrunk.
 const drawnChecks = 25
 
@@ -39,11 +40,7 @@ func passes(t *rapid.T) {
 func TestDrawnPlansBreakNoRule(t *testing.T) {
 	checks := flag.Lookup("rapid.checks")
 	if was := checks.Value.String(); was == checks.DefValue {
-		n := drawnChecks
-		if testing.Short() {
-			n = 5
-		}
-		_ = checks.Value.Set(strconv.Itoa(n))
+		_ = checks.Value.Set(strconv.Itoa(tier.Pick(3, 10, drawnChecks)))
 		defer func() { _ = checks.Value.Set(was) }()
 	}
 	// Use the same plans every time, unless the user asks for others. So a failure in

@@ -15,6 +15,7 @@ import (
 	"trial/internal/echo"
 	"trial/internal/enginetest"
 	"trial/internal/must"
+	"trial/internal/tier"
 	"trial/sim"
 )
 
@@ -186,15 +187,12 @@ func TestStormFindsAServerThatDoesNotSync(t *testing.T) {
 }
 
 // seeds returns the number of seeds for a test: SIM_RUNS if it is set, else n, or fewer
-// with -short.
+// below the full tier.
 func seeds(n uint64) uint64 {
 	if runs, err := strconv.ParseUint(os.Getenv("SIM_RUNS"), 10, 64); err == nil {
 		return runs
 	}
-	if testing.Short() {
-		return n / 4
-	}
-	return n
+	return tier.Pick(n/4, max(2, n/4), n)
 }
 
 func TestEqualOptionsGiveEqualRuns(t *testing.T) {

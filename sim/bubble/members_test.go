@@ -20,7 +20,7 @@ import (
 // record must be read. TestOneSeedIsOneRunInEveryProcess compares the logged hashes.
 func TestMembersOfAGroupAreKilledAndPaused(t *testing.T) {
 	tier.Need(t, tier.Full, "it is a part of TestOneSeedIsOneRunInEveryProcess")
-	for _, seed := range seeds() {
+	for _, seed := range seeds(t) {
 		trace := fnv.New64a()
 		p := quick(t, seed)
 		p.Topics[0].Partitions = 6

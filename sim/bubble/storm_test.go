@@ -5,14 +5,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
@@ -21,16 +20,9 @@ import (
 type storm func(t *testing.T, c *bubble.Cluster, rng *rand.Rand)
 
 // seeds returns the seeds of a storm test; SIM_RUNS sets their number.
-func seeds() []uint64 {
-	n := 4
-	if testing.Short() {
-		n = 1
-	}
-	if runs, err := strconv.Atoi(os.Getenv("SIM_RUNS")); err == nil && runs > 0 {
-		n = runs
-	}
+func seeds(t *testing.T) []uint64 {
 	var out []uint64
-	for seed := range n {
+	for seed := range tier.Runs(t, 1, 2, 4) {
 		out = append(out, uint64(seed+1))
 	}
 	return out
@@ -39,9 +31,9 @@ func seeds() []uint64 {
 // testStorm lets an idempotent producer send records and a consumer read them during a
 // storm. It checks Kafka's guarantee: every record is in the log, once.
 func testStorm(t *testing.T, weather storm) {
-	for _, seed := range seeds() {
+	for _, seed := range seeds(t) {
 		t.Run(cluster.SeedString(seed), func(t *testing.T) {
-			var hashes [2]uint64
+			hashes := make([]uint64, tier.Pick(1, 1, 2))
 			for i := range hashes {
 				wall := time.Now()
 				w := &work{sent: map[uint64]at{}}
@@ -56,7 +48,7 @@ func testStorm(t *testing.T, weather storm) {
 					t.Error("no partition changed its leader: the storm was none")
 				}
 			}
-			t.Logf("hashes of two runs: %016x %016x (with simrun test, these are the same in every process)", hashes[0], hashes[1])
+			t.Logf("hashes of the runs: %016x (with simrun test, these are the same in every process)", hashes)
 		})
 	}
 }

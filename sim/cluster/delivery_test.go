@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/internal/tier"
 )
 
 // Each delivery guarantee holds under every fault of the table.
@@ -12,14 +13,14 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 	t.Parallel()
 	lost, twice := map[string]int64{}, map[string]int64{}
 	for _, c := range DeliveryCases() {
-		if testing.Short() && !strings.HasSuffix(c.Key, "/nothing") && !strings.HasSuffix(c.Key, "/consumer-killed") {
+		if !tier.Is(tier.Full) && !strings.HasSuffix(c.Key, "/nothing") && !strings.HasSuffix(c.Key, "/consumer-killed") {
 			continue
 		}
 		p, err := c.Draw(1)
 		if err != nil {
 			t.Fatalf("%s: %v", c.Key, err)
 		}
-		if testing.Short() && strings.HasSuffix(c.Key, "/nothing") {
+		if !tier.Is(tier.Full) && strings.HasSuffix(c.Key, "/nothing") {
 			p.For = 15 * clock.Second
 			for i := range p.Clients {
 				p.Clients[i].UntilMs = min(p.Clients[i].UntilMs, int(p.For.Ms()))

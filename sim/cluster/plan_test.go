@@ -10,6 +10,7 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
+	"trial/internal/tier"
 )
 
 func TestPlansPrintAndParseBack(t *testing.T) {
@@ -29,7 +30,7 @@ func TestPlansPrintAndParseBack(t *testing.T) {
 				t.Fatalf("seed %d, scenario %s: a plan does not read back as printed (-want +got):\n%s", seed, sc.Name, cmp.Diff(want, got))
 			}
 		}
-		if testing.Short() && seed > 10 {
+		if !tier.Is(tier.Full) && seed > 10 {
 			break
 		}
 	}

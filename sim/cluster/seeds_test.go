@@ -4,11 +4,13 @@ import (
 	"os"
 	"strconv"
 	"testing"
+
+	"trial/internal/tier"
 )
 
-// seeds returns the seeds of a test. With -short it is only one. SIM_RUNS sets their number, and SIM_SEED
+// seeds returns the seeds of a test: one, half of them or all, by the tier. SIM_RUNS sets their number, and SIM_SEED
 // selects a single one.
-func seeds(t *testing.T, usual int) []uint64 {
+func seeds(t *testing.T, full int) []uint64 {
 	t.Helper()
 	if s := os.Getenv("SIM_SEED"); s != "" {
 		seed, err := ParseSeed(s)
@@ -17,10 +19,7 @@ func seeds(t *testing.T, usual int) []uint64 {
 		}
 		return []uint64{seed}
 	}
-	n, first := usual, uint64(1)
-	if testing.Short() {
-		n = 1
-	}
+	n, first := tier.Pick(1, full/2, full), uint64(1)
 	if s := os.Getenv("SIM_RUNS"); s != "" {
 		runs, err := strconv.Atoi(s)
 		if err != nil || runs < 1 {
@@ -35,9 +34,9 @@ func seeds(t *testing.T, usual int) []uint64 {
 	return out
 }
 
-// verify is Verify, with one run instead of two if the test is short.
+// verify is Verify, with one run instead of two below the full tier.
 func verify(p Plan) Result {
-	if testing.Short() {
+	if !tier.Is(tier.Full) {
 		return Run(p, RunOptions{})
 	}
 	return Verify(p, RunOptions{})
@@ -52,13 +51,17 @@ func TestCorrectEnginePasses(t *testing.T) {
 	var runs, acked, elections, isr int
 	for _, mode := range []Mode{Budget, Unbounded} {
 		t.Run(string(mode), func(t *testing.T) {
-			for _, seed := range seeds(t, 20) {
+			for i, seed := range seeds(t, 40) {
 				o := Options{Mode: mode}
 				p, err := Draw(seed, o)
 				if err != nil {
 					t.Fatal(err)
 				}
-				r := Verify(p, RunOptions{})
+				run := Run
+				if i < 3 || tier.Is(tier.Full) {
+					run = Verify
+				}
+				r := run(p, RunOptions{})
 				if r.Failed() {
 					t.Errorf("seed %s: %s\nreplay: %s\nor:     SIM_SEED=%s go test ./sim/cluster -run TestCorrectEnginePasses/%s",
 						SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o), SeedString(seed), mode)

@@ -59,7 +59,7 @@ func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
 					shop.Topics = []cluster.Topic{topic}
 				}
 			}
-			a := ask(t, shop, c.question, 2)
+			a := ask(t, shop, c.question, tier.Pick[uint64](0, 1, 2))
 			if a.Word != v.want || !strings.Contains(a.Reason, v.why) || (a.Word == Loses) != (a.Lost > 0) {
 				t.Errorf("%s of %s, %s: %s (%s), lost %d of %d; want %s (%s)", v.file, c.topic, c.question, a.Word, a.Reason, a.Lost, a.Acked, v.want, v.why)
 			}

@@ -93,7 +93,7 @@ func TestUpdatesAreSurvived(t *testing.T) {
 			t.Fatal(err)
 		}
 		var runs []cluster.Result
-		for seed := uint64(1); seed <= 2; seed++ {
+		for seed := uint64(1); seed <= tier.Pick[uint64](0, 1, 2); seed++ {
 			p, err := from.Plan(ch.Question(), seed, 3)
 			if err != nil {
 				t.Fatal(err)
