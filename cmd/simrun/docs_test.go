@@ -179,6 +179,10 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 					t.Logf("%s:%d: %s: runs only in the full tier: %s", c.doc, c.line, c.cmd, why)
 					continue
 				}
+				if strings.Contains(c.cmd, " --engine ") {
+					t.Logf("%s:%d: %s: not run: it takes minutes, and package seeds has the tests on Apache Kafka", c.doc, c.line, c.cmd)
+					continue
+				}
 				if why := notRun[c.cmd]; why != "" {
 					t.Logf("%s:%d: %s: not run: %s", c.doc, c.line, c.cmd, why)
 					continue

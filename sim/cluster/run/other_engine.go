@@ -1,9 +1,11 @@
 package run
 
 import (
+	"fmt"
 	"slices"
 
 	"trial/checks"
+	"trial/checks/history"
 	"trial/checks/panel"
 	"trial/clock"
 	"trial/sim"
@@ -50,6 +52,30 @@ func (r *run) awaitTransactions() bool {
 		}
 	}
 	return true
+}
+
+// unreadable returns a violation for each partition with a leader whose final read has failed. Without that read no rule could
+// miss its records. With Trial's own engine the facts show the loss.
+func (r *run) unreadable() (list []checks.Violation) {
+	if r.Other == nil || r.Incarnation(world.DumpID) == 0 {
+		return nil
+	}
+	read := map[checks.Part]bool{}
+	for e := range r.History.All() {
+		if e.Kind == history.DumpEnd && e.Why == "" {
+			read[checks.Part{Topic: e.Topic, Partition: e.Partition}] = true
+		}
+	}
+	for _, wanted := range r.Workload.Topics {
+		t := r.NewestImage().Topic(wanted.Name)
+		for i := range int32(wanted.Partitions) {
+			if p, name := t.Partition(i), plan.PartitionName(wanted.Name, i); p != nil && p.Leader >= 0 && !read[checks.Part{Topic: t.ID, Partition: i}] {
+				list = append(list, checks.Violation{Rule: "V5", Seq: -1, At: r.Now(), Offset: -1, Node: p.Leader, Objects: []string{name},
+					Reason: fmt.Sprintf("%s cannot be read to its end, although all faults have ended and n%d is its leader", name, p.Leader)})
+			}
+		}
+	}
+	return list
 }
 
 // closeEngine ends the processes of another engine, and adds their part to the result.

@@ -57,6 +57,7 @@ func (r *run) result() Result {
 	}
 	var scarce fewWritten
 	if whole && v == nil && res.Forgot == "" { // without its metadata a cluster has no topics to write to
+		res.Violations = append(res.Violations, r.unreadable()...)
 		scarce = checkWritten(r.History, int(report.Stats.Sends), res.Acked, clock.Instant(r.Plan.For))
 	}
 	if scarce.refused && !slices.ContainsFunc(res.Violations, func(v checks.Violation) bool { return v.Rule != "V5" }) {

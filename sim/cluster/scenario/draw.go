@@ -45,15 +45,21 @@ func clientClasses() []string {
 // Draw generates a plan from a seed. Each part of the plan has a named random stream of its own, so
 // a new choice in one part does not change the others.
 func Draw(seed uint64, o Options) (plan.Plan, error) {
+	if o.Engine != nil {
+		return drawForEngine(seed, o)
+	}
+	p, err := draw(seed, o)
+	if err != nil {
+		return p, err
+	}
+	return p, p.Validate()
+}
+
+func draw(seed uint64, o Options) (plan.Plan, error) {
 	o.Scenario = cmp.Or(o.Scenario, plan.Mixed)
 	sc, ok := FindScenario(o.Scenario)
 	if !ok {
 		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
-	}
-	if e := o.Engine; e != nil {
-		if o.For = cmp.Or(o.For, Rounds(DefaultRounds)); e.MaxBrokers > 0 {
-			o.Brokers = cmp.Or(o.Brokers, min(e.MaxBrokers, plan.DefaultBrokers))
-		}
 	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
@@ -116,12 +122,7 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 	if o.Services {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}
-	if o.Engine != nil {
-		if err := drawForEngine(&p, engine.NewStream(seed, "plan/rounds"), &o); err != nil {
-			return p, err
-		}
-	}
-	return p, p.Validate()
+	return p, nil
 }
 
 // Refit adapts a generated plan to faults or settings from another plan. Some workloads are only safe in Kafka

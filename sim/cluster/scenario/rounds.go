@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -32,22 +33,35 @@ func Rounds(n int) clock.Duration { return firstRound + clock.Duration(n)*roundL
 func RoundsIn(d clock.Duration) int { return int((d - firstRound + roundLasts - 1) / roundLasts) }
 
 // drawForEngine adapts a generated plan to another engine.
-func drawForEngine(p *plan.Plan, s *engine.Stream, o *Options) error {
+func drawForEngine(seed uint64, o Options) (plan.Plan, error) {
+	if o.For = cmp.Or(o.For, Rounds(DefaultRounds)); o.Engine.MaxBrokers > 0 {
+		o.Brokers = cmp.Or(o.Brokers, min(o.Engine.MaxBrokers, plan.DefaultBrokers))
+	}
+	p, err := draw(seed, o)
+	if err != nil {
+		return p, err
+	}
 	p.SetEngine(o.Engine)
 	p.FitEngine()
 	p.Linger = false
-	lighten(p)
+	lighten(&p)
+	drawRounds(&p, engine.NewStream(seed, "plan/rounds"))
+	err = Override(&p, Options{Set: o.Set}) // what the user has asked for is not dropped, but refused
+	return p, err
+}
+
+// drawRounds replaces the faults of a plan.
+func drawRounds(p *plan.Plan, s *engine.Stream) {
 	drawn := p.Faults
 	p.Faults = nil
 	for i := range RoundsIn(p.For) {
 		p.Faults = append(p.Faults, drawRound(p, s, drawn, clock.Instant(Rounds(i)))...)
 	}
-	if o.Engine.Upgrade != "" {
+	if p.Engine.Upgrade != "" {
 		roll := faults.Fault{At: clock.Instant(min(firstRound, p.For/4)).Add(clock.Ms(s.N(p.For.Ms()/4 + 1))), Action: faults.Roll, For: clock.Ms(s.Between(50, 3000))}
 		roll.Left = xslices.Map(p.RollOrder(), func(n string) faults.Target { return faults.Target{Node: n} })
 		p.Faults = append(p.Faults, roll).Sorted()
 	}
-	return override(p, Options{Set: o.Set}) // what the user has asked for is not dropped, but refused
 }
 
 // lighten limits the number of requests. Each costs a supervised JVM about two milliseconds.
