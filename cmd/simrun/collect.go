@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/phrase"
 )
 
 func newCollect() *cobra.Command {
@@ -73,7 +74,7 @@ func printCollected(out *screen, r *hunt.Report) {
 	for _, name := range slices.Sorted(maps.Keys(r.Engines)) {
 		line := "engine " + name
 		if rules := r.Engines[name]; len(rules) > 0 {
-			line += "; rules that no run on it has checked: " + ruleRanges(rules)
+			line += "; rules that no run on it has checked: " + phrase.Ranges(rules)
 		}
 		out.say(4, line)
 	}

@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -69,34 +68,8 @@ func (s *screen) engineLimits(notes, unchecked []string) {
 		s.say(8, "note: "+note)
 	}
 	if unchecked != nil {
-		s.say(8, "not checked on this engine: "+ruleRanges(unchecked))
+		s.say(8, "not checked on this engine: "+phrase.Ranges(unchecked))
 	}
-}
-
-// ruleRanges lists rules, and consecutive ones as in W1-W29.
-func ruleRanges(rules []string) string {
-	has := map[string]bool{}
-	for _, r := range rules {
-		has[r] = true
-	}
-	beside := func(rule string, by int) string {
-		n, err := strconv.Atoi(rule[1:])
-		if err != nil { // as LIN
-			return ""
-		}
-		return fmt.Sprint(rule[:1], n+by)
-	}
-	var list []string
-	for _, first := range rules {
-		last := first
-		for has[beside(last, 1)] {
-			last = beside(last, 1)
-		}
-		if !has[beside(first, -1)] {
-			list = append(list, strings.TrimSuffix(first+"-"+last, "-"+first))
-		}
-	}
-	return strings.Join(list, ", ")
 }
 
 // defaultLogs is the directory for the artifacts of runs on other engines.

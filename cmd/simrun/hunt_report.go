@@ -11,6 +11,7 @@ import (
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -223,7 +224,7 @@ func (r *huntReport) summary(interrupted bool) {
 func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 	w := r.screen
 	if r.engine != nil {
-		w.say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine.Name, ruleRanges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
+		w.say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine.Name, phrase.Ranges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
 		return
 	}
 	text := fmt.Sprintf("Not tested: %d of %s, %d of %s.", len(probes), times(len(explore.Probes()), "rare situation"), len(rules), times(len(checks.Rules()), "rule"))

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -103,7 +104,7 @@ func writePage(cmd *cobra.Command, f *os.File, rec *recording.Recording, arg str
 	}
 	if e := rec.Plan.Engine; e != nil {
 		d.Run.Title += " on " + e.Name
-		d.Run.Plan = "# not checked on this engine: " + ruleRanges(rec.Checked.Unchecked) + "\n" + d.Run.Plan
+		d.Run.Plan = "# not checked on this engine: " + phrase.Ranges(rec.Checked.Unchecked) + "\n" + d.Run.Plan
 	}
 	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
 }

@@ -111,6 +111,9 @@ func (b *brokers) Close() world.EngineReport {
 	} else if to != "" {
 		r.Notes = append(r.Notes, "all nodes were upgraded to "+to)
 	}
+	if p := b.w.Plan; p.UsesZooKeeper() && slices.ContainsFunc(p.Voters(), func(id int32) bool { return b.w.Emptied[id-1] }) {
+		r.Notes = append(r.Notes, "a ZooKeeper server has lost its volume; no rule checks that ZooKeeper still has the metadata")
+	}
 	if !b.closed {
 		b.closed = true
 		b.s.Close()

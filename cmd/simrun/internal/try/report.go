@@ -17,6 +17,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	clusterrun "trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/program"
 	"trial/sim/promise"
@@ -100,7 +101,8 @@ func (t *trial) newReport() *Report {
 	rep := &Report{Verdict: Pass, RealTime: t.o.RealTime, Promises: xslices.Map(s.Promises, (*Promise).String), Runs: []Summary{}}
 	rep.Assumptions = []string{"the brokers are Trial's, and a pass is no proof"}
 	if s.engine != nil {
-		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.ofEngine()+", the rules about their inner state are not checked, and a pass is no proof"
+		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.ofEngine()+", and a pass is no proof"
+		rep.Assumptions = append(rep.Assumptions, "these rules are not checked: "+phrase.Ranges(clusterrun.Unchecked(s.engine)))
 	}
 	if t.o.RealTime {
 		rep.Assumptions = append(rep.Assumptions, "the faults follow the seed, but the run does not repeat exactly", "a power failure is only a kill")
