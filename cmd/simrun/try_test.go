@@ -2,6 +2,7 @@ package main
 
 import (
 	"compress/gzip"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/xml"
@@ -90,6 +91,29 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 	expect(t, 0, elsewhere.Text(), 0, "same faults as the recorded one", "Linux was 2.6", "these files differ: "+regexp.QuoteMeta(testBinary()))
 }
 
+func TestTryKeepsAFailureIfShrinkingIsInterrupted(t *testing.T) {
+	needVirtualTime(t)
+	t.Parallel()
+	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 2, partitions: 4, load: try.Load{Rate: 10}}
+	spec := fatal(flags.spec([]string{testBinary(), serviceFlag, "commit-first"}))
+	fatal(0, spec.Complete())
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	o := try.Options{FirstSeed: 1, ShrinkRuns: 5, Replay: func(_ uint64, faults, _ string) string { return faults }}
+	o.Progress = func(_ int, note string) {
+		if strings.Contains(note, "shrinking") {
+			interrupt()
+		}
+	}
+	fatal(try.Prepare(spec, &o))
+	r, err := try.Run(ctx, spec, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect(t, 0, r.Text(), 0, "not in invoices", "shrinking was interrupted")
+	expect(t, 0, r.Replay, 0, "kill app-")
+}
+
 func TestTryChecksPromises(t *testing.T) {
 	needVirtualTime(t)
 	tier.Need(t, tier.Normal, "it runs many programs")
@@ -106,6 +130,8 @@ func TestTryChecksPromises(t *testing.T) {
 		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", exitFail, []string{`key "key-\d" are not in the order of the log`}},
 		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", exitPass, []string{"PASS"}},
 		"too slow":             {out + "--faults,calm,--within,10s", "slow", exitFail, []string{"not in invoices 10s after the faults"}},
+		"nobody reads it":      {out + "--faults,8s kill app-1 for 0.1s,--within,1s", "", exitFail, []string{"was the last member that got orders-", "no consumer received it", "began a rebalance, which has not ended"}},
+		"a crash of its own":   {out + "--faults,calm", "commit-first poison", exitFail, []string{"not in invoices", "the end of the output", "cannot parse the order"}},
 		"slow":                 {out + "--faults,calm", "slow", exitPass, []string{"PASS"}},
 		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", exitPass, []string{"PASS"}},
 		"a retry topic":        {out + none + ",--topic,retries", "retry", exitFail, []string{`key "rec-7"`, `sent retries-\d@\d`, `does not read retries-\d@\d again`, "without any fault"}},
@@ -164,7 +190,7 @@ func TestTryReadsAFile(t *testing.T) {
 	}{
 		"an early response": {apiFile, "early", exitFail, []string{`client sent request \d+ to api-1, which answered with status 200`, "no machine sent a record with its id to orders", "fault: kill api-1"}},
 		"a late response":   {apiFile, "", exitPass, []string{"PASS: at-least-once from requests to orders"}},
-		"no sync":           {rowsFile, "", exitFail, []string{`at-least-once \(rows\)`, "no effect", "fault: power db-1"}},
+		"no sync":           {rowsFile, "", exitFail, []string{`at-least-once \(rows\)`, "no effect", "fault: power db-1", "db-1 .*should have kept"}},
 		"a sync":            {rowsFile, "sync", exitPass, []string{"PASS"}},
 		"lines and a registry": {"\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +
 			"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n", "", exitPass, []string{"PASS"}},

@@ -3,6 +3,7 @@ package promise
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"trial/internal/phrase"
 )
@@ -34,9 +35,13 @@ type Check struct {
 	Output  string                // the topic whose records are the effects, if they are records
 	IDs     func(Record) []string // of a record in Output
 	Untimed bool                  // the effects have the time at which they were found
-	Others  bool                  // records are sent that Sent does not have
-	Unknown bool                  // an effect may belong to no record
-	Late    string                // of Within: the deadline in words
+	// Stores are the machines that keep the effects and can lose them, such as a database. LastSeen has, by id, when an effect
+	// was there last.
+	Stores   []string
+	LastSeen map[string]time.Duration
+	Others   bool   // records are sent that Sent does not have
+	Unknown  bool   // an effect may belong to no record
+	Late     string // of Within: the deadline in words
 	// HowToMatch and HowToCount tell how to select other ids, if no effect has the id of a record, and if records share an id.
 	HowToMatch, HowToCount string
 

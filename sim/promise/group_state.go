@@ -13,6 +13,8 @@ import (
 type groupState struct {
 	members  []string
 	assigned bool // the members of this generation have their partitions
+	// rebalancing is when the group began to wait for its members to join again; 0 if it does not wait.
+	rebalancing time.Duration
 }
 
 // group follows the consumer groups.
@@ -25,7 +27,7 @@ func (w *Witness) group(at time.Duration, fact engine.Fact) {
 	case view.GroupAssigned:
 		id, next.members, next.assigned = f.Group, memberIDs(f.Members), true
 	case view.GroupRebalanceStarted:
-		id, next.members = f.Group, w.groups[f.Group].members
+		id, next.members, next.rebalancing = f.Group, w.groups[f.Group].members, at
 	case view.GroupMemberRemoved:
 		id, next = f.Group, w.groups[f.Group]
 		next.members = slices.DeleteFunc(slices.Clone(next.members), func(m string) bool { return m == f.ID })

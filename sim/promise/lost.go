@@ -14,6 +14,10 @@ import (
 // lost explains why a record has no effect.
 func (s *recordStory) lost(r Record) {
 	s.sent(r)
+	if s.vanished(r) {
+		return
+	}
+	defer s.doubtStores(r)
 	r, stopped := s.follow(r)
 	if r.IsRequest() {
 		s.unanswered(r)
@@ -175,6 +179,7 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 			of = " as a member of group " + s.group
 		}
 		s.tell(r.At, "no consumer received it%s", of)
+		s.unread(r)
 		return
 	}
 	own := func(f func(*ClientEvent) bool) *ClientEvent {
@@ -198,6 +203,20 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 		s.tell(began.At, "%s began to read the partition at offset %d, the committed offset of group %s", began.Machine, began.Offset, s.group)
 	default:
 		s.tell(began.At, "%s began to read the partition at offset %d", began.Machine, began.Offset)
+	}
+}
+
+// unread tells what has happened to the last owner of a partition that nobody reads any more.
+func (s *recordStory) unread(r Record) {
+	owner := s.last(forever, func(e *ClientEvent) bool { return e.Kind == history.Assigned })
+	if owner == nil {
+		return
+	}
+	s.tell(owner.At, "%s was the last member that got %s-%d", owner.Machine, r.Topic, r.Partition)
+	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)
+	s.thrownOut(owner.Machine, owner.At, forever)
+	if g := s.w.groups[s.group]; g.rebalancing > 0 && len(g.members) > 0 {
+		s.tell(g.rebalancing, "group %s began a rebalance, which has not ended", s.group)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -83,6 +84,18 @@ func (r *run) onTrial() (names []string) {
 		}
 	}
 	return names
+}
+
+// crashedSince returns the first machine whose program has failed by itself since a time. No frame shows why, but its output may.
+func (r *run) crashedSince(at time.Duration) []string {
+	for _, m := range r.machines {
+		for _, e := range m.Exits {
+			if e.At >= at && !e.Status.OK() {
+				return []string{m.Name()}
+			}
+		}
+	}
+	return nil
 }
 
 // activity tells how far the programs have come.

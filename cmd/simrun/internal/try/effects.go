@@ -21,7 +21,8 @@ type flow struct {
 	known   map[string]bool // the ids of all records that were sent
 	missing map[string]bool // the ids of acknowledged records without an effect
 	has     map[string]bool
-	tried   int // records in known
+	lastRow map[string]time.Duration // when a command last printed a row with the id
+	tried   int                      // records in known
 	acked   int
 	seen    []sighting // not matched yet
 	log     promise.Log
@@ -35,7 +36,8 @@ type sighting struct {
 }
 
 func newFlow(s *Spec, p *Promise) *flow {
-	f := &flow{Promise: p, by: p.By, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, log: promise.Log{Name: p.target()}}
+	f := &flow{Promise: p, by: p.By, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
+		lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.target()}}
 	if f.by.id == nil {
 		f.by = s.defaultID(p.From)
 	}
@@ -82,6 +84,9 @@ func (r *run) called(from string, q *http.Request, body []byte) {
 
 // setRows replaces the effects by the rows that a command has printed.
 func (f *flow) setRows(at time.Duration, rows []string) {
+	for _, x := range f.log.Effects {
+		f.lastRow[x.ID] = x.At
+	}
 	f.log.Effects = slices.DeleteFunc(f.log.Effects, func(x promise.Effect) bool { return !x.InTopic() })
 	clear(f.has)
 	for _, x := range f.log.Effects {
@@ -183,6 +188,9 @@ func (r *run) check(f *flow) *promise.Check {
 	}
 	if f.Kind == promise.Within {
 		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
+	}
+	if f.Rows != nil {
+		b.Stores, b.LastSeen = r.services[f.On].Names, f.lastRow
 	}
 	if f.Topic == "" {
 		b.Title += " (" + f.target() + ")"

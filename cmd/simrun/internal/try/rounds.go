@@ -117,7 +117,7 @@ func (r *run) update() (missing int) {
 // repetitions.
 func (r *run) settle(thorough bool) {
 	begun, recovered := r.now(), time.Duration(0)
-	q := querying{every: 2 * time.Second}
+	q, told := querying{every: 2 * time.Second}, false
 	for ; !r.over(); r.sleep(2 * tick) {
 		r.reader.Refresh()
 		now, missing := r.now(), r.update()
@@ -134,6 +134,10 @@ func (r *run) settle(thorough bool) {
 		last, rest := r.witness.Quiet(now, missing == 0)
 		if last = max(last, r.progress); settled && missing > 0 && (r.a.hasty || r.tolerates()) {
 			rest = hastyWait
+		}
+		if !told && missing > 0 && rest > chatterLimit && now > last+settleLimit {
+			told = true
+			r.trial.progress(0, fmt.Sprintf("effects are missing, and the timeouts of the clients allow %v more; the promise within sets a limit", (last+rest-now).Round(time.Minute)))
 		}
 		waited := now >= last+rest || now >= max(r.progress, recovered)+max(2*rest, chatterLimit)
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+settleLimit) }
@@ -209,7 +213,8 @@ func (r *run) verdict(f *flow) {
 	round := r.out.rounds
 	for ; b.Record().Topic != "" && round > 0 && r.begins[round] > b.Record().At; round-- {
 	}
-	r.fail(failure{key: fmt.Sprint(b.Key, " ", f), promise: f.String(), text: b.Text, should: b.Should(), round: round, check: b})
+	r.fail(failure{key: fmt.Sprint(b.Key, " ", f), promise: f.String(), text: b.Text, should: b.Should(), round: round, check: b,
+		suspect: r.crashedSince(b.Record().At)})
 	r.noteLostFiles()
 }
 

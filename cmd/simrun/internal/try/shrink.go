@@ -32,7 +32,7 @@ func (t *trial) shrink(ctx context.Context, rep *Report, o outcome) outcome {
 		for s.try(withoutOne(s.best)...) {
 		}
 	}
-	for len(s.best) == 1 && s.try(withoutOneFault(s.best[0])...) {
+	for s.try(withoutOneFault(s.best)...) {
 	}
 	rep.ShrinkRuns = s.runs
 	if s.best.String() != o.schedule[:o.rounds].String() {
@@ -109,10 +109,12 @@ func withoutOne(s Schedule) (candidates []Schedule) {
 	return candidates
 }
 
-// withoutOneFault ends with an empty round, which shows whether the failure needs a fault at all.
-func withoutOneFault(r Round) (candidates []Schedule) {
-	for i := range r {
-		candidates = append(candidates, Schedule{slices.Concat(r[:i], r[i+1:])})
+// withoutOneFault keeps a round that becomes empty: the failure may need its records, but no fault at all.
+func withoutOneFault(s Schedule) (candidates []Schedule) {
+	for n, r := range s {
+		for i := range r {
+			candidates = append(candidates, slices.Concat(s[:n], Schedule{slices.Concat(r[:i], r[i+1:])}, s[n+1:]))
+		}
 	}
 	return candidates
 }

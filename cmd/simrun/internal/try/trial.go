@@ -96,7 +96,7 @@ func Prepare(s *Spec, o *Options) (rounds int, why error) {
 	return s.Rounds, why
 }
 
-// Run tries a spec that was completed and prepared. An error means that the files of a failure cannot be written, or that ctx has ended.
+// Run tries a spec that was completed and prepared. An error means that the spec is wrong, or that ctx has ended before a run has failed.
 func Run(ctx context.Context, s *Spec, o Options) (*Report, error) {
 	t := newTrial(s, o)
 	rep := t.newReport()
@@ -105,12 +105,15 @@ func Run(ctx context.Context, s *Spec, o Options) (*Report, error) {
 		rep.Runs, t.archives = rep.Runs[:0], nil
 		last = t.search(ctx, rep)
 	}
-	if last.failure != nil && last.schedule != nil && ctx.Err() == nil {
+	if ctx.Err() != nil {
+		return rep, ctx.Err()
+	}
+	if last.failure != nil && last.schedule != nil {
 		rep.Before = last.schedule[:last.rounds].count()
 		last = t.shrink(ctx, rep, last)
 	}
 	if ctx.Err() != nil {
-		return rep, ctx.Err()
+		t.notes = append(t.notes, "shrinking was interrupted, so fewer faults may be enough")
 	}
 	return rep, t.conclude(rep, last)
 }
@@ -202,13 +205,15 @@ func (t *trial) search(ctx context.Context, rep *Report) outcome {
 
 // again repeats a failed run for its timeline, unless it has one.
 func (t *trial) again(ctx context.Context, o outcome) outcome {
-	if o.failure == nil || o.page {
+	if o.failure == nil || o.page || ctx.Err() != nil {
 		return o
 	}
 	a := o.attempt
 	a.page, a.onRound, a.schedule = true, nil, a.schedule[:o.rounds]
 	second := t.execute(ctx, a)
-	if second.failure == nil || second.failure.key != o.failure.key {
+	if ctx.Err() != nil {
+		return o
+	} else if second.failure == nil || second.failure.key != o.failure.key {
 		o.notes = append(o.notes, "the failure has not repeated in a second run; --verify names the first difference")
 		return o
 	}

@@ -83,6 +83,15 @@ func TestGeneratedFaultsAreParsedAsTheyArePrinted(t *testing.T) {
 	}
 }
 
+func TestShrinkingRemovesFaultsOfEveryRound(t *testing.T) {
+	const a, b, c = "1s kill app-1 for 1s", "2s kill db for 1s", "3s stop app-2 for 1s"
+	got := withoutOneFault(withDatabase(a + "; " + b + " / " + c).schedule)
+	want := []string{b + " / " + c, a + " / " + c, a + "; " + b + " / calm"}
+	if !slices.EqualFunc(got, want, func(s Schedule, text string) bool { return s.String() == withDatabase(text).schedule.String() }) {
+		t.Errorf("%v, want %q", got, want)
+	}
+}
+
 func TestAKindHasOnlyItsFaults(t *testing.T) {
 	for kind, allowed := range map[string][]faults.Action{
 		scenario.Deployments: {faults.Stop},
