@@ -91,6 +91,25 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 	}
 }
 
+func TestProgramsOfOthersKeepOnlySyncedData(t *testing.T) {
+	withSimrun(t)
+	dir := build(t, "stores", pip+"-r requirements.txt")
+	for _, x := range []struct{ file, machine, unsafe string }{{"redis.yaml", "redis", "no"}, {"sqlite.yaml", "app-1", "off"}} {
+		t.Run(x.file, func(t *testing.T) {
+			power := x.file + " --faults '5s power " + x.machine + " for 1s / 5s power " + x.machine + " for 1s'"
+			for _, arguments := range []string{power, x.file + " --rounds 10"} {
+				if r := try(t, dir, arguments); r.Verdict != "pass" {
+					t.Error(r.Failure)
+				}
+			}
+			t.Setenv("SYNC", x.unsafe)
+			if r := try(t, dir, power); !strings.Contains(r.Failure, "later it was gone") {
+				t.Errorf("without syncs: %s %s", r.Verdict, r.Failure)
+			}
+		})
+	}
+}
+
 func TestProgramsOfOthersRunUnchanged(t *testing.T) {
 	withSimrun(t)
 	const jars = "mvn -q -B dependency:copy-dependencies -DoutputDirectory=target"
