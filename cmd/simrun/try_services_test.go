@@ -33,6 +33,14 @@ type testService []string
 
 func (s testService) is(word string) bool { return slices.Contains(s, word) }
 
+// second returns the topic that the service both writes and reads.
+func (s testService) second() string {
+	if s.is("changelog") {
+		return "store-changelog"
+	}
+	return "retries"
+}
+
 func fatal[T any](v T, err error) T {
 	if err != nil {
 		log.Fatal(err)
@@ -47,7 +55,7 @@ func (s testService) client() *kgo.Client {
 	}
 	opts := []kgo.Opt{kgo.SeedBrokers(strings.Split(brokers, ",")...)}
 	if !s.is("api") {
-		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", "retries"), kgo.DisableAutoCommit(),
+		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", s.second()), kgo.DisableAutoCommit(),
 			kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
 	}
 	if s.is("tls") {
@@ -118,7 +126,7 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 	case s.is("dead-letter") && poison:
 		out.Topic = "dead"
 	case s.is("retry") && poison && order.Topic == "orders":
-		out.Topic = "retries"
+		out.Topic = s.second()
 	case s.is("retry") && poison:
 		return
 	case s.is("rekey"):

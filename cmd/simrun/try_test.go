@@ -135,6 +135,7 @@ func TestTryChecksPromises(t *testing.T) {
 		"slow":                 {out + "--faults,calm", "slow", exitPass, []string{"PASS"}},
 		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", exitPass, []string{"PASS"}},
 		"a retry topic":        {out + none + ",--topic,retries", "retry", exitFail, []string{`key "rec-7"`, `sent retries-\d@\d`, `does not read retries-\d@\d again`, "without any fault"}},
+		"a changelog":          {out + none + ",--topic,store-changelog", "retry changelog", exitFail, []string{`does not read orders-\d@\d again`}},
 		"an id in a field":     {out + none + ",--by,field id,--as,field invoice.of", "rekey", exitPass, []string{"PASS"}},
 		"an id anywhere":       {out + none, "rekey", exitPass, []string{"PASS"}},
 		"no id matches":        {out + none + ",--as,key", "rekey", exitFail, []string{"no effect has the id of a record", `an effect: "x"`}},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
@@ -148,6 +149,9 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 	}
 	read, retried := map[string]bool{}, map[string]bool{} // topics with a consumer, and with one on a machine with effects
 	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Positioned }) {
+		if isChangelog(e.in.Topic) {
+			continue
+		}
 		read[e.in.Topic] = true
 		retried[e.in.Topic] = retried[e.in.Topic] || working[e.Machine]
 	}
@@ -172,6 +176,12 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		r, s.records = next, nil
 	}
 	return r, false
+}
+
+// isChangelog reports whether a topic backs a state store of Kafka Streams, Faust or Quix Streams. It is read only to restore the
+// store, so it passes no record on.
+func isChangelog(topic string) bool {
+	return strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__")
 }
 
 // source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.
