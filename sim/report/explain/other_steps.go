@@ -69,6 +69,10 @@ func (t *teller) observed() {
 	if l.gone > t.at && !l.deleted {
 		t.move(l.gone)
 	}
+	if missing := t.v.Rule == "L3" || t.v.Rule == "L7"; missing && l.deletedAt > t.at && t.r.Plan.Engine != nil { // no rule has checked the deletion itself
+		l.unsynced(l.leaderAt(l.deletedAt), l.deletedAt)
+		t.move(l.deletedAt)
+	}
 	t.faults = l.faults
 	t.partitionSteps()
 	for i := range t.found {

@@ -43,7 +43,8 @@ type life struct {
 	gone   clock.Instant  // when a log without it replaced that of its leader; 0 if it stayed
 	next   int32          // the first later leader without it; 0 if there is none
 
-	deleted bool // by retention or DeleteRecords
+	deleted   bool // by retention or DeleteRecords
+	deletedAt clock.Instant
 }
 
 // Record tells the story of a record, from its producer to its consumers.

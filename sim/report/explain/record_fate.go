@@ -40,7 +40,7 @@ func (l *life) replicated() {
 			}
 		case view.LogStartMoved:
 			if l.part.is(&f.TP) && f.From <= l.offset && l.offset < f.To && !l.deleted && l.gone == 0 {
-				l.deleted = true
+				l.deleted, l.deletedAt = true, x.At
 				l.tell(8, x.At, int32(x.Node), "n%d deleted the records below offset %d (retention or DeleteRecords)", x.Node, f.To)
 			}
 		case view.LogOpened:
