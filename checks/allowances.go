@@ -19,6 +19,8 @@ type Allowances struct {
 	Migrating            []int32
 	OffsetsKept          map[int32]clock.Duration // by group
 	Timeouts             Timeouts
+	// ShortSnapshots means that a broker knows only the last batch of each producer after a restart, as in Apache Kafka (case H).
+	ShortSnapshots bool
 
 	Topics map[history.TopicID]KnownTopic
 	// Default is the configuration of the topics that are missing in Topics. Without a name, their ids are printed.

@@ -33,6 +33,7 @@ func (p *Panel) FromOutside(o Outside) {
 }
 
 func (o *Outside) addTo(a *checks.Allowances) {
+	a.ShortSnapshots = o.KafkaLogs
 	for key, k := range a.Partitions { // unordered: each entry is changed alone
 		k.StateExpired = o.ProducersExpire
 		a.Partitions[key] = k

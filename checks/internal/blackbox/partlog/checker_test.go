@@ -556,3 +556,27 @@ func afterEarlyRecord(h *H, pause clock.Duration) {
 	h.Partition = 1
 	h.Dump()
 }
+
+// Apache Kafka stores only the last batch of a producer in its snapshots.
+func TestOneLaterBatchAllowsADuplicateOnlyAfterALeaderOfKafkaHasRestarted(t *testing.T) {
+	for name, c := range map[string]struct {
+		short bool
+		later int
+		fault checks.FaultEvent
+		want  []string
+	}{
+		"allowed":            {true, 1, checks.FaultEvent{Kind: checks.Kill, Node: 1, Seq: 9}, nil},
+		"complete snapshots": {false, 1, checks.FaultEvent{Kind: checks.Kill, Node: 1, Seq: 9}, []string{"L2"}},
+		"the last batch":     {true, 0, checks.FaultEvent{Kind: checks.Kill, Node: 1, Seq: 9}, []string{"L2"}},
+		"another node":       {true, 1, checks.FaultEvent{Kind: checks.Kill, Node: 2, Seq: 9}, []string{"L2"}},
+		"before the send":    {true, 1, checks.FaultEvent{Kind: checks.Kill, Node: 1}, []string{"L2"}},
+		"no restart":         {true, 1, checks.FaultEvent{Kind: checks.Pause, Node: 1, Seq: 9}, []string{"L2"}},
+	} {
+		h, in := New(), with(ledBy(1))
+		fallenBehind(h, c.later, false)
+		in.ShortSnapshots, in.Faults = c.short, []checks.FaultEvent{c.fault}
+		if got := broken(t, &h.History, in); !slices.Equal(got, c.want) {
+			t.Errorf("%s: broken rules %v, want %v", name, got, c.want)
+		}
+	}
+}

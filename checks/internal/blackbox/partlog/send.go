@@ -201,7 +201,16 @@ func (c *checker) evicted(p *part, o *op, offset int64) bool {
 			later[s.batch] = true
 		}
 	}
-	return !o.careful && len(later) >= 5
+	return !o.careful && (len(later) >= 5 || len(later) > 0 && c.a.ShortSnapshots && c.leaderEnded(p, o.inv))
+}
+
+// leaderEnded reports whether a broker that leads the partition at some time has ended after an event. A fault without a node
+// may have hit any.
+func (c *checker) leaderEnded(p *part, after int64) bool {
+	return slices.ContainsFunc(c.a.Faults, func(f checks.FaultEvent) bool {
+		leads := f.Node == 0 || slices.ContainsFunc(p.Epochs, func(e checks.LeaderEpoch) bool { return e.Leader == f.Node })
+		return f.Seq > after && (f.Kind.Crash() || f.Kind == checks.Restart) && leads
+	})
 }
 
 // maxSearches limits the searches through the history for the text of violations.

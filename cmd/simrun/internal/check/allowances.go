@@ -58,7 +58,7 @@ func (s *Saved) coordinatorTopics() (list []Topic, hidden []string) {
 // allowances returns those that allow no loss of committed records.
 func (s *Saved) allowances(seen signs) checks.Allowances {
 	a := checks.Allowances{
-		Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{},
+		Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{}, ShortSnapshots: true,
 		ClockSkew: 24 * clock.Hour,                          // the clocks of the brokers are unknown
 		Faults:    []checks.FaultEvent{{Kind: checks.Slow}}, // so are the faults, and their end
 	}
