@@ -195,13 +195,14 @@ func (c *checker) arrivedLate(o *op) bool {
 // rejected a retry. A broker stores the last five batches of a producer, of its latest producer epoch
 // (ProducerStateEntry). Java's client may send more than five other batches while it retries one.
 func (c *checker) evicted(p *part, o *op, offset int64) bool {
-	later := map[int64]bool{}
+	later, unread := map[int64]bool{}, false
 	for at := min(o.first, offset) + 1; at < max(o.first, offset) && at < p.slots.Len(); at++ {
 		if s := c.ops.At(p.slots.At(at).op); p.slots.At(at).op != 0 && s.id.Instance() == o.id.Instance() {
 			later[s.batch] = true
 		}
+		unread = unread || p.slots.At(at).op == 0 // a read gets to the first copy before the batches after it
 	}
-	return !o.careful && (len(later) >= 5 || len(later) > 0 && c.a.ShortSnapshots && c.leaderEnded(p, o.inv))
+	return !o.careful && (len(later) >= 5 || (len(later) > 0 || unread) && c.a.ShortSnapshots && c.leaderEnded(p, o.inv))
 }
 
 // leaderEnded reports whether a broker that leads the partition at some time has ended after an event. A fault without a node
