@@ -82,7 +82,7 @@ func TestClusterReplayLinesWork(t *testing.T) {
 		words := strings.Fields(a.Replay)
 		again := answers(append(words[1:], "--json")...)
 		again[0].Runs, again[0].Replay = a.Runs, a.Replay
-		if len(again) != 1 || !cmp.Equal(again[0], a) {
+		if len(again) != 1 || !cmp.Equal(again[0], a, cmp.AllowUnexported(answerJSON{})) {
 			t.Errorf("%s\ngives %+v, want %+v", a.Replay, again, a)
 		}
 	}
@@ -171,7 +171,7 @@ func TestAnUpdateIsSimulated(t *testing.T) {
 		t.Fatalf("%q: %v", out, err)
 	}
 	_, out, _ = simrun(t, append(strings.Fields(a.Replay)[1:], "--json")...)
-	if err := json.Unmarshal([]byte(out), &again); err != nil || !cmp.Equal(a, again) {
+	if err := json.Unmarshal([]byte(out), &again); err != nil || !cmp.Equal(a, again, cmp.AllowUnexported(answerJSON{})) {
 		t.Errorf("%s\ngives %+v, want %+v (%v)", a.Replay, again, a, err)
 	}
 }

@@ -252,6 +252,9 @@ func TestCommandsInSentencesExist(t *testing.T) {
 			}
 			cmd.InitDefaultHelpFlag()
 			for _, w := range words {
+				if w == "--" { // the command of a service follows
+					break
+				}
 				name, _, _ := strings.Cut(strings.TrimLeft(w, "-"), "=")
 				if strings.HasPrefix(w, "-") && flagOf(cmd, w, name) == nil {
 					t.Errorf("%s: `simrun %s`: %s has no option %s", doc, m[1], cmd.Name(), w)

@@ -205,6 +205,7 @@ func TestTryReadsAFile(t *testing.T) {
 	}
 }
 
+// In real time one kill does not always lose a record, so there are three.
 func TestTryRunsInRealTime(t *testing.T) {
 	tier.Need(t, tier.Normal, "it takes half a minute")
 	t.Parallel()
@@ -214,12 +215,12 @@ services:
   app: {command: SERVICE commit-first}
 topics: [orders]
 load: {request: POST /orders, service: api}
-faults: 1s kill app-1 after commit for 0.2s
+faults: 1s kill app-1 after commit for 0.2s; 3s kill app-2 after commit for 0.2s / 3s kill app-1 after commit for 0.2s
 promises:
   - within: {time: 8s, topic: invoices}
 `, nil, "--real-time")
 	expect(t, code, output, exitFail, "in real time", "does not repeat exactly", "not in invoices 8s after the faults",
-		`client sent request \d+ to api-1`, `api-1 sent orders-`, "app-1 committed offset", "fault: kill app-1")
+		`client sent request \d+ to api-1`, `api-1 sent orders-`, `app-\d committed offset`, `fault: kill app-\d`)
 }
 
 func TestTryRefusesWrongInput(t *testing.T) {

@@ -80,11 +80,14 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 		{"spring", maven, "trial.yaml", "fixed.yaml", "more than one effect"},
 	} {
 		t.Run(x.folder, func(t *testing.T) {
-			dir := build(t, x.folder, x.build)
+			dir, rounds := build(t, x.folder, x.build), tier.Runs(t, 50, 50, 50)
+			if rounds < 50 && x.folder == "java" { // each further run starts JVMs
+				x.faulty = "--jobs 1 --shrink-runs 1 " + x.faulty
+			}
 			if r := try(t, dir, x.faulty); r.Verdict != "fail" || !strings.Contains(r.Failure, x.want) || len(r.Faults) < 1 || len(r.Faults) > 3 {
 				t.Errorf("the mistake must give %q with up to three faults", x.want)
 			}
-			if r := try(t, dir, "--rounds "+strconv.Itoa(tier.Runs(t, 50, 50, 50))+" "+x.fixed); r.Verdict != "pass" {
+			if r := try(t, dir, "--rounds "+strconv.Itoa(rounds)+" "+x.fixed); r.Verdict != "pass" {
 				t.Errorf("the corrected service fails: %s", r.Failure)
 			}
 		})
