@@ -19,7 +19,8 @@ type Allowances struct {
 	Migrating            []int32
 	OffsetsKept          map[int32]clock.Duration // by group
 	Timeouts             Timeouts
-	// ShortSnapshots means that a broker knows only the last batch of each producer after a restart, as in Apache Kafka (case H).
+	// ShortSnapshots is true if a producer snapshot keeps only the last batch of each producer, as in Apache Kafka.
+	// A restarted leader then cannot recognize the retry of an earlier batch (loss case H).
 	ShortSnapshots bool
 
 	Topics map[history.TopicID]KnownTopic

@@ -67,7 +67,7 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 		}
 	}
 	seeds := clusterSeeds
-	if r.plan.engine != "" && r.plan.engine != engines.Own {
+	if engines.IsOther(r.plan.engine) {
 		r.cluster.engine, seeds = r.plan.engine, 1
 	}
 	if !cmd.Flags().Changed("seeds") {

@@ -10,7 +10,6 @@ import (
 	"trial/cmd/simrun/internal/compose"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
-	"trial/sim/cluster/scenario"
 	"trial/sim/engines"
 	"trial/sim/strimzi"
 )
@@ -21,14 +20,6 @@ func withZooKeeper(name string) string {
 		return name
 	}
 	return name + ",zookeeper"
-}
-
-// namedEngineFlag returns --engine for a shell, or "" without an engine.
-func namedEngineFlag(name string) string {
-	if name == "" {
-		return ""
-	}
-	return " --engine " + scenario.ShellWord(name)
 }
 
 // readClusters reads files of Strimzi, or one of Compose.
@@ -85,7 +76,8 @@ type engineJSON struct {
 	Logs      string   `json:"logs,omitempty"`
 }
 
-// keepEngine keeps that for the worst run of an answer, and saves its logs unless the cluster survives.
+// keepEngine records the engine, the notes and the unchecked rules of an answer's worst run. It also saves the logs of
+// the nodes, unless the verdict is Survives.
 func (t *clusterTrial) keepEngine(a *strimzi.Answer, runs []run.Result) {
 	r := xslices.Find(runs, func(r *run.Result) bool { return r.Plan.Seed == a.Plan.Seed })
 	if r.Plan.Engine == nil {

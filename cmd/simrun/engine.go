@@ -45,10 +45,18 @@ func engineFlag(e *plan.Engine) string {
 	if e == nil {
 		return ""
 	}
-	return " --engine " + scenario.ShellWord(e.Name)
+	return namedEngineFlag(e.Name)
 }
 
-// replayFile returns the command that runs a plan file on its engine.
+// namedEngineFlag returns " --engine NAME", quoted for a shell, or "" if the name is empty.
+func namedEngineFlag(name string) string {
+	if name == "" {
+		return ""
+	}
+	return " --engine " + scenario.ShellWord(name)
+}
+
+// replayFile returns the simrun replay command for a plan file, with --engine if it needs that flag.
 func replayFile(file string, e *plan.Engine) string {
 	return command("simrun replay " + planArg(file) + engineFlag(e))
 }

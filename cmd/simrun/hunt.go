@@ -145,7 +145,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 		return o, err
 	}
 	flags := h.plan
-	other := h.plan.engine != "" && h.plan.engine != engines.Own
+	other := engines.IsOther(h.plan.engine)
 	switch h.shards.job.Programs = other || h.service != ""; {
 	case h.service != "":
 		return o, checkServiceFlags(cmd.Flags())

@@ -131,7 +131,7 @@ func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story
 // onEngine loads the engine of a story that needs one.
 func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
 	switch {
-	case story.Engine == "" && s.engine != "" && s.engine != engines.Own:
+	case story.Engine == "" && engines.IsOther(s.engine):
 		return nil, usagef("--engine: only the stories about ZooKeeper run on another engine; --plan prints a plan for simrun replay --engine")
 	case s.engine == "" && s.plan || story.Engine == "":
 		return story, nil
@@ -146,7 +146,7 @@ func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
 	return story, nil
 }
 
-// tell prints a story and what to try next, unless its engine could not run.
+// tell prints the result of a story and the suggested next commands. It returns an error if the engine could not run.
 func (s *storyCommand) tell(out *screen, r *stories.Run, set []plan.Setting) error {
 	result := &r.Recording.Result
 	if r.Plan.Engine != nil && result.Verdict == run.Stuck {

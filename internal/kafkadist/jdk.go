@@ -78,7 +78,7 @@ func chooseJDK(v Version, programs []string) (JDK, error) {
 	return JDK{}, fmt.Errorf("release %v of Kafka needs %v; found %s. %s", v, want, cmp.Or(strings.Join(found, ", "), "no JDK"), advice)
 }
 
-// resolve returns the absolute path of a program, without links.
+// resolve returns the absolute path of a program, with symbolic links resolved.
 func resolve(program string) (string, error) {
 	path, err := exec.LookPath(program)
 	if err != nil {

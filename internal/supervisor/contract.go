@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"syscall"
@@ -80,6 +81,19 @@ type Peer interface {
 	EOF()
 	// Ended is the last call. The error is 0 if the other side has closed the connection.
 	Ended(err syscall.Errno)
+}
+
+// ConnErrno returns the errno for Peer.Ended when a simulated connection ends with err; 0 for a normal close.
+func ConnErrno(err error, opened bool) syscall.Errno {
+	switch {
+	case errors.Is(err, engine.ErrTimeout):
+		return syscall.ETIMEDOUT
+	case !opened:
+		return syscall.ECONNREFUSED
+	case errors.Is(err, engine.ErrClosed):
+		return 0
+	}
+	return syscall.ECONNRESET
 }
 
 // Event is a system call that the run depends on.

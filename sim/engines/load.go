@@ -27,6 +27,9 @@ import (
 // Own is the name of Trial's own engine.
 const Own = "trial"
 
+// IsOther reports whether a value of --engine selects another engine than Trial's own, which is the default.
+func IsOther(name string) bool { return name != "" && name != Own }
+
 //go:embed kafka.yaml
 var kafkaDescription string
 
@@ -41,7 +44,8 @@ var (
 	releaseName = regexp.MustCompile(`^kafka:[\d.]+(,zookeeper(=\d)?|,upgrade=kafka:[\d.]+)*$`)
 )
 
-// IsRelease reports whether a name refers only to releases of Apache Kafka, and so to no program on this computer.
+// IsRelease reports whether an engine and its upgrade are both named as kafka:VERSION. Such a name is safe to take from
+// an untrusted plan, because it cannot point to a local program.
 func IsRelease(name string) bool { return releaseName.MatchString(name) }
 
 // Load returns the engine with a name, or nil for Own. The name is kafka:VERSION, a folder with Apache Kafka, or a file

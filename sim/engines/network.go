@@ -4,13 +4,11 @@ package engines
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
 	"trial/engine"
 	"trial/internal/supervisor"
@@ -87,7 +85,8 @@ type link struct {
 	unanswered     [][]byte // requests of a client
 }
 
-// notKafka begins no request of Kafka, and no response in a run. Alone it says that the sender writes no more.
+// notKafka is the first byte of a frame of another protocol. No Kafka request or response in a run begins with it.
+// A frame with only this byte is a half-close.
 const notKafka = 0xff
 
 func (n *node) newLink(peer int32, port uint16, dialed bool) *link {
@@ -212,18 +211,6 @@ func (l *link) Closed(_ engine.ConnID, err error) {
 	if socket := l.socket; socket != nil {
 		l.socket = nil
 		l.n.b.wake()
-		socket.Ended(errnoOf(err, l.opened))
+		socket.Ended(supervisor.ConnErrno(err, l.opened))
 	}
-}
-
-func errnoOf(err error, opened bool) syscall.Errno {
-	switch {
-	case errors.Is(err, engine.ErrTimeout):
-		return syscall.ETIMEDOUT
-	case !opened:
-		return syscall.ECONNREFUSED
-	case errors.Is(err, engine.ErrClosed):
-		return 0
-	}
-	return syscall.ECONNRESET
 }

@@ -9,26 +9,23 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/internal/wire"
 )
 
 // pollEvery is the time between two Metadata requests to a node whose engine shows its metadata in no other way.
 const pollEvery = 100 * clock.Millisecond
 
-// poller is the connection for these requests. It is on the loopback of the node, so no fault of the network hits it.
+// poller sends these requests, one at a time.
 type poller struct {
-	n       *node
-	socket  supervisor.Peer // nil without a connection
+	localConn
 	request kmsg.Request
 	waits   bool
-	written frames
 	timer   engine.Timer
 }
 
 func (n *node) poll() {
-	p := &poller{n: n, request: kmsg.NewPtrApiVersionsRequest()}
-	p.timer.Fire = p.send
+	p := &poller{localConn: localConn{n: n}, request: kmsg.NewPtrApiVersionsRequest()}
+	p.timer.Fire, p.response = p.send, p.received
 	p.send()
 }
 
@@ -62,20 +59,3 @@ func (p *poller) received(frame []byte) {
 		}
 	}
 }
-
-// Write implements supervisor.Conn.
-func (p *poller) Write(b []byte) {
-	p.written.add(b, func(frame []byte) { p.n.post(func() { p.received(frame) }) })
-}
-
-// Unsent implements supervisor.Conn.
-func (p *poller) Unsent() int { return 0 }
-
-// SetReading implements supervisor.Conn. There is only one request at a time.
-func (p *poller) SetReading(bool) {}
-
-// CloseWrite implements supervisor.Conn.
-func (p *poller) CloseWrite() {}
-
-// Close implements supervisor.Conn.
-func (p *poller) Close(bool) { p.socket = nil }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 
-	"trial/internal/supervisor"
 	"trial/sim/cluster/world"
 )
 
@@ -21,15 +20,13 @@ const (
 	noNode                                            = -101
 )
 
-// treeReader is a session that reads a tree of ZooKeeper. Like a poller, it is on the loopback of the node.
+// treeReader is a session that reads a znode and all znodes below it.
 type treeReader struct {
-	n       *node
-	socket  supervisor.Peer // nil after the end
-	written frames
-	asked   []treeRequest // the server answers in this order
-	lastID  int32
-	found   []world.ZNode
-	done    func([]world.ZNode)
+	localConn
+	asked  []treeRequest // the server answers in this order
+	lastID int32
+	found  []world.ZNode
+	done   func([]world.ZNode)
 }
 
 type treeRequest struct {
@@ -45,7 +42,8 @@ func (b *brokers) ReadZooKeeper(id int32, root string, done func([]world.ZNode))
 		return
 	}
 	b.wake()
-	t := &treeReader{n: n, asked: []treeRequest{{createSession, root}}, done: done}
+	t := &treeReader{localConn: localConn{n: n}, asked: []treeRequest{{createSession, root}}, done: done}
+	t.response = t.received
 	if t.socket = n.ports[i].accept(t, netip.AddrPortFrom(ipOf(id), 19998)); t.socket != nil {
 		const timeoutAt, timeoutMs = 12, 10_000
 		connect := make([]byte, 29) // version, last transaction, timeout, session, password, read-only
@@ -95,20 +93,3 @@ func (t *treeReader) received(frame []byte) {
 		t.done(t.found)
 	}
 }
-
-// Write implements supervisor.Conn.
-func (t *treeReader) Write(b []byte) {
-	t.written.add(b, func(frame []byte) { t.n.post(func() { t.received(frame) }) })
-}
-
-// Unsent implements supervisor.Conn.
-func (t *treeReader) Unsent() int { return 0 }
-
-// SetReading implements supervisor.Conn. The requests are few and small.
-func (t *treeReader) SetReading(bool) {}
-
-// CloseWrite implements supervisor.Conn.
-func (t *treeReader) CloseWrite() {}
-
-// Close implements supervisor.Conn.
-func (t *treeReader) Close(bool) { t.socket = nil }

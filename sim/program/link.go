@@ -1,7 +1,6 @@
 package program
 
 import (
-	"errors"
 	"slices"
 	"syscall"
 
@@ -198,15 +197,7 @@ func (l *link) segment(kind byte, data []byte) {
 }
 
 func (h handler) Closed(_ engine.ConnID, err error) {
-	no := errReset
-	switch {
-	case errors.Is(err, engine.ErrTimeout):
-		no = syscall.ETIMEDOUT
-	case !h.opened:
-		no = syscall.ECONNREFUSED
-	case errors.Is(err, engine.ErrClosed):
-		no = 0
-	}
+	no := supervisor.ConnErrno(err, h.opened)
 	h.n.later(func() {
 		if h.forget(); h.peer != nil {
 			h.peer.Ended(no)

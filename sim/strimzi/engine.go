@@ -21,7 +21,7 @@ var (
 // HasZooKeeper reports whether the files have ZooKeeper servers in place of controllers.
 func (c *Cluster) HasZooKeeper() bool { return c.zooKeeper }
 
-// onZooKeeper reports whether the runs have them, too.
+// onZooKeeper reports whether the simulated cluster runs ZooKeeper. Trial's own engine never does.
 func (c *Cluster) onZooKeeper() bool { return c.zooKeeper && c.engine != nil }
 
 // SetEngine makes the plans run on a loaded engine. Call it once, after Set and SetELR. What the engine does not get of the

@@ -84,7 +84,7 @@ func (p *Plan) TopicConfigs(t *Topic) []Setting {
 
 // SessionTimeout returns the time after which the cluster gives up on a silent broker.
 func (p *Plan) SessionTimeout() clock.Duration {
-	return clock.Ms(p.SettingOr("broker.session.timeout.ms", 9000))
+	return clock.Ms(p.SettingOr(BrokerSession, 9000))
 }
 
 // EngineNotes returns how the engine of the plan differs from its lines, although it can run it.

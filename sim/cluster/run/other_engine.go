@@ -54,8 +54,8 @@ func (r *run) awaitTransactions() bool {
 	return true
 }
 
-// unreadable returns a violation for each partition with a leader whose final read has failed. Without that read no rule could
-// miss its records. With Trial's own engine the facts show the loss.
+// unreadable returns a violation for each partition with a leader whose final read has failed. The checkers find lost
+// records by that read, so the run must not pass without it. Trial's own engine reports such losses itself.
 func (r *run) unreadable() (list []checks.Violation) {
 	if r.Other == nil || r.Incarnation(world.DumpID) == 0 {
 		return nil

@@ -13,7 +13,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The start of a JVM costs more than a minute of its life. So a plan for another engine is long and has few faults, in
+// Starting a JVM takes more CPU time than running it for a virtual minute. So a plan for another engine is long and has few faults, in
 // rounds: one to three faults begin together and end, and the cluster has some time to recover.
 const (
 	// DefaultRounds is the number of rounds in a generated plan for another engine.

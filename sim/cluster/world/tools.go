@@ -2,7 +2,7 @@ package world
 
 // Tools are what the Brokers of Apache Kafka offer besides their nodes. Their calls are not part of a plan.
 type Tools interface {
-	// StartTool runs a class of the release with arguments, on the machine of a running node. It calls exited if
+	// StartTool runs a Java tool from Kafka's jars on a running node; args[0] is its main class. It calls exited if
 	// the process ends by itself.
 	StartTool(id int32, args []string, printed func(line string), exited func(cause string)) (kill func())
 	// ReadZooKeeper reads a tree from one server, as a client on its machine. It calls done with the entries sorted by

@@ -42,8 +42,10 @@ func (c *Conn) wants(key kmsg.Key) bool {
 // Request handles a request that this end sends or receives.
 func (c *Conn) Request(frame []byte) {
 	x, err := c.pairs.Request(struct{}{}, frame, c.wants)
-	if h, _, _ := wire.ParseRequest(frame); errors.Is(err, wire.ErrVersion) && c.dialed && c.wants(kmsg.Key(h.Key)) {
-		c.o.err = fmt.Errorf("its brokers send %s requests of version %d, which Trial cannot read", kmsg.NameForKey(h.Key), h.Version)
+	if c.dialed && errors.Is(err, wire.ErrVersion) {
+		if h, _, _ := wire.ParseRequest(frame); c.wants(kmsg.Key(h.Key)) {
+			c.o.err = fmt.Errorf("its brokers send %s requests of version %d, which Trial cannot read", kmsg.NameForKey(h.Key), h.Version)
+		}
 	}
 	if x == nil {
 		return
@@ -133,7 +135,7 @@ func (c *Conn) marked(resp *kmsg.WriteTxnMarkersResponse) {
 		for _, t := range m.Topics {
 			for _, p := range t.Partitions {
 				if p.ErrorCode == 0 {
-					c.o.markers.confirmed(m.ProducerID, owedMarker{Topic: t.Topic, Partition: p.Partition})
+					c.o.markers.confirmed(m.ProducerID, bytes.NamedPartition{Topic: t.Topic, Partition: p.Partition})
 				}
 			}
 		}

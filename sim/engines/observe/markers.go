@@ -10,7 +10,7 @@ import (
 
 // markers finds the markers that a coordinator leaves out because a partition has no leader (loss case T).
 type markers struct {
-	owed       map[int64][]owedMarker // by producer id
+	owed       map[int64][]bytes.NamedPartition // by producer id
 	open       map[openTxn]bool
 	leaderless map[string]bool // partitions that have been without a leader; a coordinator may learn that much later
 }
@@ -31,11 +31,9 @@ func (o *Observer) HasOpenTransaction() bool {
 	return false
 }
 
-type owedMarker = bytes.NamedPartition
-
 // confirmed notes that a leader has committed a marker.
-func (m *markers) confirmed(producer int64, p owedMarker) {
-	m.owed[producer] = slices.DeleteFunc(m.owed[producer], func(x owedMarker) bool { return x == p })
+func (m *markers) confirmed(producer int64, p bytes.NamedPartition) {
+	m.owed[producer] = slices.DeleteFunc(m.owed[producer], func(x bytes.NamedPartition) bool { return x == p })
 }
 
 // followMarkers handles a batch that a leader has appended.

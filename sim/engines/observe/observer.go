@@ -1,6 +1,6 @@
-// Package observe (internal) follows the brokers of another engine from the outside. From their frames and their writes to
-// the disks it derives a part of the facts and of the state that Trial's own engine reports. So targets, triggers, the fault
-// budget, the rules of progress and the timeline work with any engine.
+// Package observe (internal) follows the brokers of another engine from the outside. It decodes their requests, responses
+// and disk writes, and derives leaders, ISRs, appends and high watermarks. It reports them as the same events (facts) that
+// Trial's own engine emits. Fault targets, triggers, the fault budget, liveness rules and the timeline need these events.
 //
 // # Invariants
 //
@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
@@ -57,7 +58,7 @@ type epochOf struct {
 func New(p *plan.Plan, d checks.Disk, emit func(node int32, f engine.Fact)) *Observer {
 	o := &Observer{plan: p, disk: d, emit: emit, nodes: make([]*node, p.Brokers+1), image: image.Empty(), controller: -1, controllerEpoch: -1,
 		removed: map[image.UUID]bool{}, numbers: map[int32]int32{}, writers: map[epochOf]int32{},
-		markers: markers{open: map[openTxn]bool{}, owed: map[int64][]owedMarker{}, leaderless: map[string]bool{}}}
+		markers: markers{open: map[openTxn]bool{}, owed: map[int64][]bytes.NamedPartition{}, leaderless: map[string]bool{}}}
 	for id := range p.Brokers + 1 {
 		o.Ended(id)
 	}

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/image"
 )
 
-// An engine without a metadata log shows states in place of changes. This file turns them into records.
+// An engine without a metadata log sends whole partition states. This file turns them into metadata records.
 
 // state is the state of a partition in a message. Without topic ids its TopicID is zero.
 type state struct {

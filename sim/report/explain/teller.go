@@ -139,7 +139,7 @@ func (t *teller) lastRequests(n int, from clock.Instant, match func(recording.Re
 	return list[:min(n, len(list))]
 }
 
-// seesLogs reports whether the facts say what the logs of the replicas contain.
+// seesLogs reports whether the run knows the content of the partition logs. That needs Kafka's log format.
 func (t *teller) seesLogs() bool { return t.r.Plan.Engine == nil || t.r.Plan.Engine.KafkaLogs }
 
 // isClient reports whether a node is a client, and none that belongs to the run itself.

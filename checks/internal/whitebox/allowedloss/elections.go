@@ -186,7 +186,8 @@ func (e *Elections) explain(l *checks.Loss, m *Partition, p *followed, isr []int
 	return true
 }
 
-// read returns where the leader epochs below one begin in the log of a node, and where they end.
+// read returns the start offset of each leader epoch in a node's log, and the end offset. It stops at the first batch
+// whose epoch is at least below.
 func (e *Elections) read(node int32, dir string, below int32) (lineage []view.EpochStart, end int64) {
 	if e.disk == nil {
 		return nil, 0

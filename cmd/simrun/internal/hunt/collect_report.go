@@ -21,7 +21,7 @@ type Report struct {
 	Unfinished []string     `json:"unfinished"` // parts that were killed or interrupted
 	Missing    []string     `json:"missing"`    // parts without any output
 	AbsentRuns int          `json:"absentRuns"` // runs whose lines are missing, because the beginning of an output is
-	// Engines has the engines other than Trial's own, each with the rules that no run on it has checked.
+	// Engines maps the name of an engine to the rules that were not checked on it. Trial's own engine is not listed.
 	Engines map[string][]string `json:"engines,omitempty"`
 
 	Shards    int `json:"-"` // that have printed something

@@ -28,7 +28,7 @@ func (s *Spec) engineInFile(name string) string {
 }
 
 // OtherEngine reports whether the brokers are not Trial's own.
-func (s *Spec) OtherEngine() bool { return s.Engine != "" && s.Engine != engines.Own }
+func (s *Spec) OtherEngine() bool { return engines.IsOther(s.Engine) }
 
 func (s *Spec) loadEngine() (err error) {
 	if !s.OtherEngine() {
