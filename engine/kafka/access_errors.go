@@ -7,6 +7,7 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
 	"trial/engine/kafka/ondemand"
+	"trial/engine/kafka/share/state"
 )
 
 // errorResponse returns the response with which Kafka rejects a whole request
@@ -16,6 +17,9 @@ func errorResponse(req kmsg.Request, code int16) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.ProduceRequest, *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
 		return ondemand.Errors(req, code, true)
+	case *kmsg.InitializeShareGroupStateRequest, *kmsg.ReadShareGroupStateRequest, *kmsg.WriteShareGroupStateRequest,
+		*kmsg.DeleteShareGroupStateRequest, *kmsg.ReadShareGroupStateSummaryRequest:
+		return state.Refusal(req, code)
 	case *kmsg.FindCoordinatorRequest:
 		if req.Version >= 4 { // each key has an error
 			resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/share/state"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )
@@ -88,6 +89,8 @@ type Broker struct {
 	markersRemoved             bool // mutant LOG-04
 	newRoles                   roleCounts
 	scratch32                  []int32
+
+	shareClient *state.Client // see shareState
 
 	defaultsChanged map[string]int // mutant EXT-03: number of changes, by topic
 }

@@ -8,21 +8,23 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/share/state"
 	"trial/internal/javahash"
 	"trial/internal/wire"
 )
 
-// The topics whose leaders coordinate groups and transactions.
+// The topics whose leaders coordinate groups, transactions and share partitions.
 const (
 	groupTopic = "__consumer_offsets"
 	txnTopic   = "__transaction_state"
+	shareTopic = "__share_group_state"
 )
 
 // updateCoordinator starts or stops the coordinator of a partition, as the newest
 // registration of the partition requires. In a new leader epoch it loads the partition
 // again, because another leader may have written meanwhile.
 func (b *Broker) updateCoordinator(p *hosted) {
-	if p.tp.Topic != groupTopic && p.tp.Topic != txnTopic {
+	if !internalTopic(p.tp.Topic) {
 		return
 	}
 	leads := p.reg.Leader == b.cfg.NodeID
@@ -44,8 +46,11 @@ func (b *Broker) updateCoordinator(p *hosted) {
 // topic.
 func (b *Broker) coordinators(topic string) (setting func() coord.Settings, machine func(coord.Writer) coord.StateMachine) {
 	timeout, load, machine := "offsets.commit.timeout.ms", "offsets.load.buffer.size", b.newGroups
-	if topic == txnTopic {
+	switch topic {
+	case txnTopic:
 		timeout, load, machine = "request.timeout.ms", "transaction.state.log.load.buffer.size", b.newTxns
+	case shareTopic:
+		timeout, load, machine = "share.coordinator.write.timeout.ms", "share.coordinator.load.buffer.size", b.newShareCoordinator
 	}
 	return func() coord.Settings {
 		return coord.Settings{Timeout: b.settings.ms(timeout), LoadBytes: int(b.settings.long(load)), Mutant: b.cfg.Mutant}
@@ -113,7 +118,7 @@ func (r *request) findCoordinators(req *kmsg.FindCoordinatorRequest) {
 	r.reply(resp)
 }
 
-// coordinatorTopic is the topic of a type of coordinators, empty for an unknown type.
+// coordinatorTopic is the topic of a type of coordinators that clients use, else empty.
 func coordinatorTopic(kind int8) string {
 	switch kind {
 	case 0:
@@ -124,7 +129,7 @@ func coordinatorTopic(kind int8) string {
 	return ""
 }
 
-// shareCoordinator is the coordinator type of share groups, which are not supported.
+// shareCoordinator is the coordinator type of share partitions. Only brokers use it.
 const shareCoordinator = 2
 
 func (r *request) findCoordinator(kind int8, key string) kmsg.FindCoordinatorResponseCoordinator {
@@ -136,6 +141,11 @@ func (r *request) findCoordinator(kind int8, key string) kmsg.FindCoordinatorRes
 		return c
 	}
 	name := coordinatorTopic(kind)
+	if kind == shareCoordinator && r.hdr.Version >= 6 {
+		if k, ok := state.ParseKey(key); ok {
+			name, key = shareTopic, k.String()
+		}
+	}
 	if name == "" {
 		if kind != shareCoordinator {
 			c.ErrorMessage = kmsg.StringPtr(wire.ErrorText(kerr.InvalidRequest.Code))
@@ -181,6 +191,13 @@ func (b *Broker) topicToCreate(name string) kmsg.CreateTopicsRequestTopic {
 		set("min.insync.replicas", b.settings.str("transaction.state.log.min.isr"))
 		set("segment.bytes", b.settings.str("transaction.state.log.segment.bytes"))
 		set("unclean.leader.election.enable", "false")
+	case shareTopic:
+		partitions, replicas = "share.coordinator.state.topic.num.partitions", "share.coordinator.state.topic.replication.factor"
+		set("cleanup.policy", "delete")
+		set("compression.type", "producer")
+		set("min.insync.replicas", b.settings.str("share.coordinator.state.topic.min.isr"))
+		set("retention.ms", "-1")
+		set("segment.bytes", b.settings.str("share.coordinator.state.topic.segment.bytes"))
 	}
 	t.NumPartitions, t.ReplicationFactor = int32(b.settings.long(partitions)), int16(b.settings.long(replicas))
 	return t

@@ -43,6 +43,7 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 	for _, t := range delta.TopicsRemoved {
 		delete(b.topicConfs, t.Name)
 		b.traffic.remove(t.ID)
+		b.deleteShareState(t)
 	}
 	b.countElections(delta.Partitions)
 	if len(delta.Resources) > 0 {

@@ -167,7 +167,7 @@ func validTopicName(name string) bool {
 
 // internalTopic reports whether a topic is internal to Kafka (Topic.isInternal).
 func internalTopic(name string) bool {
-	return name == "__consumer_offsets" || name == "__transaction_state" || name == "__share_group_state"
+	return name == groupTopic || name == txnTopic || name == shareTopic
 }
 
 const metadataTopic = "__cluster_metadata"

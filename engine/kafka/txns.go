@@ -237,7 +237,11 @@ type brokerLink struct {
 // sendToBroker sends a request to the client listener of a broker. In a later event it calls done with the
 // response or the error.
 func (b *Broker) sendToBroker(node int32, req kmsg.Request, done func(kmsg.Response, error)) {
-	conn := b.linkTo(&b.links, node, "coordinator")
+	b.sendOver(b.linkTo(&b.links, node, "coordinator"), req, done)
+}
+
+// sendOver is sendToBroker for a result of linkTo.
+func (b *Broker) sendOver(conn *peer.Conn, req kmsg.Request, done func(kmsg.Response, error)) {
 	if conn == nil {
 		t := engine.Timer{Class: timers.Deferred, Fire: func() { done(nil, engine.ErrBadAddress) }}
 		b.h.SetTimer(&t, b.h.Now())

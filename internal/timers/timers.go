@@ -82,6 +82,9 @@ const (
 
 	DelayedResponse
 	TokenExpiration
+	ShareLock
+	ShareRetry
+	ShareStatePruning
 
 	end
 )
@@ -170,6 +173,9 @@ var Classes = [...]Class{
 
 	{DelayedResponse, "delayed-response", 0, "a broker sends a response that was delayed on demand"},
 	{TokenExpiration, "token-expiration", 0, "the active controller removes expired delegation tokens (`delegation.token.expiry.check.interval.ms`)"},
+	{ShareLock, "share-lock", 0, "a leader releases records that a share consumer has not acknowledged (`share.record.lock.duration.ms`)"},
+	{ShareRetry, "share-retry", 0, "a broker sends a request to a share coordinator or a dead-letter topic again"},
+	{ShareStatePruning, "share-state-pruning", 0, "a share coordinator repeats old snapshots, or deletes the start of its log"},
 }
 
 // Name returns the name of a class, or "" if there is no such class.

@@ -1,5 +1,5 @@
 // Package coord (internal) runs coordinators. A coordinator is a state machine for one
-// partition of an internal topic, __consumer_offsets or __transaction_state. Its state results
+// partition of an internal topic, such as __consumer_offsets. Its state results
 // when all records of the partition are applied in order. The leader of the partition is the
 // coordinator of all groups, or transactional ids, that belong to it.
 //
@@ -14,6 +14,6 @@
 //   - When another broker becomes leader of the partition, the state machine ends. It is not
 //     used again, and all waiting requests have got a response.
 //
-// Not here: the meaning of the records (packages group and txn), the partition's log and its
+// Not here: the meaning of the records (packages group, txn and share/state), the partition's log and its
 // replication (packages plog and replica).
 package coord
