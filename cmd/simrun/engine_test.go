@@ -116,7 +116,7 @@ func TestEngineRefusals(t *testing.T) {
 
 func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
 	withEngines(t)
-	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all --corpus c --shard 0/1 --json", exitFail, "scenario .* is skipped")
+	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all,access --corpus c --shard 0/1 --json", exitFail, "scenario .* is skipped")
 	report := expectOf(t, "collect -o plans "+fileWith(t, part), exitFail, "1 kind of failure", "engine ends.yaml; rules", "LIN,", "no license", "replay plans/.* --engine ends.yaml")
 	expect(t, 0, readText(t, regexp.MustCompile(`c/engine-\S+-logs`).FindString(report), "n1.log"), 0, "no license")
 }

@@ -61,7 +61,7 @@ itself. With --engine it tests other brokers, and with --try your services.`,
 	f.IntVar(&h.jobs, "jobs", runtime.GOMAXPROCS(0), "number of parallel runs")
 	f.BoolVar(&h.json, "json", false, "print JSON, one object per line")
 	f.StringVar(&h.corpus, "corpus", "", "`directory` for plans that reached something new, and for failures")
-	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.Mixed}, "`names` of scenarios, or all (see simrun scenarios)")
+	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "`names` of scenarios (see simrun scenarios)")
 	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` of the fault phase of new plans")
 	f.StringVar(&h.plan.mode, "mode", "", "budget or unbounded (default: half of the seeds each)")
 	h.plan.registerBrokers(f)
@@ -172,22 +172,16 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	return o, err
 }
 
-// flawedScenario shows a flaw of Kafka, so it fails without any bug. It is not a part of --scenario all.
-const flawedScenario = "kip-890"
-
 // scenariosOf returns the scenarios that --scenario names.
 func scenariosOf(names []string) ([]string, error) {
 	all := xslices.Map(scenario.Scenarios, func(s scenario.Scenario) string { return s.Name })
-	if slices.Equal(names, []string{"all"}) {
-		return slices.DeleteFunc(all, func(name string) bool { return name == flawedScenario }), nil
-	}
 	for _, n := range names {
 		if !slices.Contains(all, n) {
-			return nil, usagef("--scenario %q%s; known are all, %s", n, didYouMean(n, all), strings.Join(all, ", "))
+			return nil, usagef("--scenario %q%s; known are %s", n, didYouMean(n, all), strings.Join(all, ", "))
 		}
 	}
 	if len(names) == 0 {
-		return nil, usagef("--scenario needs a name; known are all, %s", strings.Join(all, ", "))
+		return nil, usagef("--scenario needs a name; known are %s", strings.Join(all, ", "))
 	}
 	return names, nil
 }

@@ -4,15 +4,23 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
 
-func TestAllScenariosAreThoseThatMustPass(t *testing.T) {
-	all, _ := scenariosOf([]string{"all"})
-	if _, err := scenariosOf([]string{"kip-890"}); err != nil || slices.Contains(all, "kip-890") || !slices.Contains(all, "mixed") {
-		t.Errorf("all scenarios: %v; error %v", all, err)
+// A hunt without --scenario runs the stored plans of all scenarios that must pass.
+func TestHuntOpensTheCorpusOfOtherScenarios(t *testing.T) {
+	dir := t.TempDir()
+	for name, seed := range map[string]string{"calm": "0x777", "kip-890": "0x888"} {
+		text := "plan 1\nseed " + seed + "\nscenario " + name + "\nfor 1s\nbrokers 1\nnet latency=1ms bytes.per.ms=1000 tcp.timeout=9s\n" +
+			"disk latency=1ms sync=1ms bytes.per.ms=1000\ntopic t partitions=1 replicas=1\nclient c1 producer\n"
+		if err := os.WriteFile(filepath.Join(dir, name+".plan"), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, out, errs := simrun(t, "hunt", "--corpus", dir, "--virtual", "1s", "--seeds", "2", "--json")
+	if !strings.Contains(out, `"0x777"`) || strings.Contains(out, `"0x888"`) {
+		t.Errorf("%s%s", out, errs)
 	}
 }
 

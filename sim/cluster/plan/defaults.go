@@ -13,10 +13,11 @@ const (
 // FaultsFrom is the earliest time of a fault. The cluster has formed by then.
 const FaultsFrom = 3 * clock.Second
 
-// Names of scenarios: Mixed is the default, Rolling has rolling restarts, Upkeep has leader
+// Names of scenarios: Mixed is the default, All combines the features of the others, Rolling has rolling restarts, Upkeep has leader
 // elections and config changes, Fleet adds and removes brokers, Failover only kills leaders, and Access has users and ACLs.
 const (
 	Mixed    = "mixed"
+	All      = "all"
 	Rolling  = "rolling"
 	Upkeep   = "upkeep"
 	Fleet    = "fleet"

@@ -12,12 +12,16 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// accessWorkload chooses the workload of the scenario access: the mixed one, or one with groups and transactions. It adds
-// the users of probers.
+// accessWorkload chooses the workload of the scenario access: the mixed one, or one with groups and transactions.
 func accessWorkload(p *plan.Plan, s *engine.Stream) {
 	if quick(p, s); s.Chance(1, 2) {
 		transactions(p, s)
 	}
+	probedUsers(p, s)
+}
+
+// probedUsers adds the users of probers.
+func probedUsers(p *plan.Plan, s *engine.Stream) {
 	for _, name := range []string{"ann", "bob", "c=y,d"}[:s.Between(1, 3)] {
 		p.Users = append(p.Users, plan.User{Name: name, Password: "secret"})
 	}
@@ -30,7 +34,7 @@ func accessWorkload(p *plan.Plan, s *engine.Stream) {
 
 // drawAccess gives the clients of a plan users with the permissions that they need. It adds an admin who changes the
 // permissions, passwords and quotas of other users, and probers that log in as these.
-func drawAccess(p *plan.Plan, s *engine.Stream, o *Options) {
+func (o *Options) drawAccess(p *plan.Plan, s *engine.Stream) {
 	if o.NoClients {
 		return
 	}

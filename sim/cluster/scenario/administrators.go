@@ -9,41 +9,28 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// drawAdministrators adds the clients of administrators. It combines their work with the workloads of the
-// scenarios mixed, groups, transactions and compaction, in a part of the plans. Each kind of work has a
-// random stream of its own.
-func drawAdministrators(p *plan.Plan, seed uint64, o *Options) {
-	drawUpkeep(p, engine.NewStream(seed, "plan/upkeep"), o)
-	drawGroupChanges(p, engine.NewStream(seed, "plan/group-changes"))
-	changes := len(o.Set) == 0 && len(o.Topics) == 0 // they would change what the caller has set
-	if p.Scenario == "upkeep" && changes {
-		drawConfigChanges(p, engine.NewStream(seed, "plan/configs"), 2)
+// drawAdministrators adds the clients of administrators.
+func drawAdministrators(p *plan.Plan, sc *Scenario, o *Options) {
+	sc.maybe(withUpkeep, p, o.drawUpkeep)
+	sc.maybe(withGroupChanges, p, drawGroupChanges)
+	sc.maybe(withReassignments, p, func(p *plan.Plan, s *engine.Stream) {
+		if drawMoves(p, s); o.Brokers == 0 && p.Brokers == plan.DefaultBrokers {
+			drawMoreBrokers(p, engine.NewStream(p.Seed, "plan/more-brokers"))
+		}
+	})
+	if len(o.Set) == 0 && len(o.Topics) == 0 { // they would change what the caller has set
+		sc.maybe(withConfigChanges, p, drawConfigChanges)
 	}
-	if !slices.Contains([]string{plan.Mixed, "groups", "transactions", "compaction"}, p.Scenario) || len(p.Topics) == 0 {
-		return
-	}
-	drawMoves(p, engine.NewStream(seed, "plan/moves"))
-	if o.Brokers == 0 {
-		drawMoreBrokers(p, engine.NewStream(seed, "plan/more-brokers"))
-	}
-	if changes {
-		drawConfigChanges(p, engine.NewStream(seed, "plan/configs"), 5)
-	}
-	if p.Scenario == "groups" || p.Scenario == "transactions" { // the others have it already, from Draw
-		drawDeletions(p, engine.NewStream(seed, "plan/removals"))
-	}
-	drawNewCopies(p, engine.NewStream(seed, "plan/copies"))
+	sc.maybe(withLateDeletions, p, drawDeletions)
+	sc.maybe(withNewCopies, p, drawNewCopies)
 	if p.Mode == plan.Budget && len(o.Topics) == 0 {
-		drawRecreation(p, engine.NewStream(seed, "plan/recreation"))
+		sc.maybe(withRecreation, p, drawRecreation)
 	}
 }
 
 // drawMoves adds a client that reassigns partitions. If the plan has groups or transactions, most of these
 // clients also move the partitions of the coordinators.
 func drawMoves(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 5) {
-		return
-	}
 	reassignment(p, s)
 	c := &p.Clients[len(p.Clients)-1]
 	for i := range p.Topics {
@@ -59,13 +46,12 @@ func drawMoves(p *plan.Plan, s *engine.Stream) {
 // drawMoreBrokers adds brokers to half of the plans that reassign partitions. So a partition can move to other brokers
 // completely, with its open transactions, producers and groups, while clients still have the old metadata.
 func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {
-	moves := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Operator && c.Upkeep == 0 && c.Recreate == 0 })
-	if !moves || !s.Chance(1, 2) {
+	if !s.Chance(1, 2) {
 		return
 	}
 	for range s.Between(1, 3) {
 		p.Brokers++
-		p.Nodes = append(p.Nodes, plan.Node{ID: p.Brokers, Roles: plan.BrokerOnly})
+		p.Nodes = append(p.Nodes, plan.Node{ID: p.Brokers, Roles: plan.BrokerOnly, Volumes: p.Node(1).Volumes})
 	}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Operator && s.Chance(1, 2) {
@@ -74,10 +60,9 @@ func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawConfigChanges adds a client that sets and removes configs of topics, single brokers and all brokers, to one plan
-// in so many.
-func drawConfigChanges(p *plan.Plan, s *engine.Stream, in int64) {
-	if !s.Chance(1, in) || p.Setting("log.flush.interval.messages") == "1" {
+// drawConfigChanges adds a client that sets and removes configs of topics, single brokers and all brokers.
+func drawConfigChanges(p *plan.Plan, s *engine.Stream) {
+	if p.Setting("log.flush.interval.messages") == "1" {
 		return
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
@@ -129,9 +114,6 @@ func drawNewCopies(p *plan.Plan, s *engine.Stream) {
 
 // drawRecreation adds a client that deletes topics and creates them again while the other clients use them.
 func drawRecreation(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 6) {
-		return
-	}
 	c := administrator(p, s)
 	c.Recreate, c.Replicas = 1, int(p.Topics[0].Replicas)
 	c.EveryMs = int(s.Between(500, 8000))
@@ -149,9 +131,6 @@ func administrator(p *plan.Plan, s *engine.Stream) plan.Client {
 
 // drawGroupChanges adds a client that changes the offsets and the members of a group while its members are there.
 func drawGroupChanges(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 5) {
-		return
-	}
 	groups := groupsOf(p)
 	if len(groups) == 0 {
 		return

@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -16,18 +17,8 @@ func fleet(p *plan.Plan, s *engine.Stream) {
 	if p.Brokers == plan.DefaultBrokers {
 		p.Brokers = int32(s.Between(5, 7))
 	}
-	half := p.For.Ms() / 2
-	for id := int32(plan.DefaultBrokers + 1); id <= p.Brokers; id++ {
-		n := plan.Node{ID: id, Roles: plan.BrokerOnly}
-		switch id {
-		case plan.DefaultBrokers + 1:
-			n.Until = clock.Instant(clock.Ms(s.Between(half/2, half*3/2)))
-		case p.Brokers:
-			n.From = clock.Instant(clock.Ms(s.Between(half/4, half)))
-		}
-		p.Nodes = append(p.Nodes, n)
-	}
-	if s.Chance(1, 2) {
+	joinAndLeave(p, s, plan.DefaultBrokers+1)
+	if half := p.For.Ms() / 2; s.Chance(1, 2) {
 		at := clock.Instant(clock.Ms(s.Between(half/4, half)))
 		p.Updates = append(p.Updates,
 			plan.Update{At: at, Setting: plan.Setting{Key: "replica.lag.time.max.ms", Value: strconv.FormatInt(s.Between(1500, 5000), 10)}},
@@ -35,14 +26,35 @@ func fleet(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
+// replaceBroker adds two brokers to any cluster: one joins during the fault phase, and the other one leaves.
+func replaceBroker(p *plan.Plan, s *engine.Stream) {
+	p.Brokers += 2
+	joinAndLeave(p, s, p.Brokers-1)
+}
+
+// joinAndLeave makes the nodes from first on brokers only. The first of them leaves, and the last one joins.
+func joinAndLeave(p *plan.Plan, s *engine.Stream, first int32) {
+	half := p.For.Ms() / 2
+	for id := first; id <= p.Brokers; id++ {
+		n := plan.Node{ID: id, Roles: plan.BrokerOnly}
+		switch id {
+		case first:
+			n.Until = clock.Instant(clock.Ms(s.Between(half/2, half*3/2)))
+		case p.Brokers:
+			n.From = clock.Instant(clock.Ms(s.Between(half/4, half)))
+		}
+		p.Nodes = append(p.Nodes, n)
+	}
+}
+
 // drawReplacement adds a permanent failure of the leaving broker in one of two plans. Then the
 // joining broker replaces it under another id.
 func drawReplacement(p *plan.Plan, s *engine.Stream) {
-	if p.Scenario != plan.Fleet || p.Brokers <= plan.DefaultBrokers || !s.Chance(1, 2) {
+	leaving := xslices.Find(p.Nodes, func(n *plan.Node) bool { return n.Until != 0 })
+	if leaving == nil || !s.Chance(1, 2) {
 		return
 	}
-	until := p.Node(plan.DefaultBrokers + 1).Until
 	p.Faults = append(p.Faults, faults.Fault{
-		At: until.Add(-clock.Ms(s.Between(100, 3000))), Action: faults.Lose, For: p.For, Left: []faults.Target{{Node: "n" + strconv.Itoa(plan.DefaultBrokers+1)}},
+		At: max(0, leaving.Until.Add(-clock.Ms(s.Between(100, 3000)))), Action: faults.Lose, For: p.For, Left: []faults.Target{{Node: plan.NodeName(leaving.ID)}},
 	}).Sorted()
 }

@@ -11,13 +11,6 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// drawCompaction gives one in ten plans of the scenario mixed compacted topics.
-func drawCompaction(p *plan.Plan, s *engine.Stream) {
-	if s.Chance(1, 10) {
-		compaction(p, s)
-	}
-}
-
 // compaction has topics that are compacted often, while clients overwrite and delete a few keys.
 // With small segments, a short cleaner backoff and a short tombstone retention, effects that take
 // minutes or days in a real cluster occur within seconds.
@@ -26,18 +19,18 @@ func compaction(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 4) { // so slow that faults occur during the cleaning
 		p.Set("log.cleaner.io.max.bytes.per.second", strconv.FormatInt(s.Between(10_000, 200_000), 10))
 	}
-	if s.Chance(1, 3) {
+	if s.Chance(1, 3) && len(p.Topics) == 1 {
 		p.Topics = append(p.Topics, plan.Topic{Name: "u", Partitions: p.Topics[0].Partitions, Replicas: p.Topics[0].Replicas, Configs: slices.Clone(p.Topics[0].Configs)})
 		for i := range p.Clients {
 			p.Clients[i].Topics = len(p.Topics)
 		}
 	}
 	for i := range p.Topics {
-		if i == 0 || s.Chance(1, 2) {
+		if i == 0 || s.Chance(1, 2) && len(groupsOf(p)) == 0 { // the outputs of groups must stay
 			compact(&p.Topics[i], s, smallestSegment(p))
 		}
 	}
-	if s.Chance(1, 4) {
+	if s.Chance(1, 4) && !p.Transacts() {
 		compactLater(p, s)
 		return
 	}
@@ -54,13 +47,27 @@ func compaction(p *plan.Plan, s *engine.Stream) {
 	})
 }
 
-// compactedTxns adds transactional clients to the scenario compaction in some plans. Their
-// transactions are long enough to start in one segment and end in another.
+// compactedTxns adds transactional clients to the scenario compaction in some plans.
 func compactedTxns(p *plan.Plan, s *engine.Stream) {
 	compaction(p, s)
 	if !s.Chance(1, 2) || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Compacter }) {
 		return
 	}
+	addTransactors(p, s)
+}
+
+// compactAnyWorkload is compaction for a plan that may have transactions and groups already.
+func compactAnyWorkload(p *plan.Plan, s *engine.Stream) {
+	compaction(p, s)
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Transactor { // only transfers between accounts have keys
+			c.Accounts, c.BatchBytes = int(s.Between(10, 500)), min(c.BatchBytes, int(smallestSegment(p)/2))
+		}
+	}
+}
+
+// addTransactors adds clients whose transactions are long enough to start in one segment and end in another.
+func addTransactors(p *plan.Plan, s *engine.Stream) {
 	p.Txn = 2
 	coordinatorSettings(p, s)
 	for i := range int(s.Between(1, 2)) {

@@ -61,6 +61,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if !ok {
 		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
 	}
+	if sc.dimensions != nil {
+		sc = sc.cross(seed, &o)
+	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
 		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant,
@@ -78,26 +81,22 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	drawQueries(&p, engine.NewStream(seed, "plan/queries"))
 	drawLabels(&p, engine.NewStream(seed, "plan/labels"))
 	drawSequences(&p, engine.NewStream(seed, "plan/sequences"))
-	drawChurn(&p, engine.NewStream(seed, "plan/churn"))
+	sc.maybe(withChurn, &p, drawChurn)
 	drawRetention(&p, engine.NewStream(seed, "plan/retention"))
-	drawDeletions(&p, engine.NewStream(seed, "plan/deletions"))
+	sc.maybe(withDeletions, &p, drawDeletions)
 	drawSnapshots(&p, engine.NewStream(seed, "plan/snapshots"))
-	if sc.Name == plan.Mixed {
-		drawRacks(&p, engine.NewStream(seed, "plan/racks"))
-		drawBatching(&p, engine.NewStream(seed, "plan/batching"))
-	}
-	if sc.Name == plan.Mixed && len(o.Topics) == 0 {
-		drawCompaction(&p, engine.NewStream(seed, "plan/compaction"))
+	sc.maybe(withRacks, &p, drawRacks)
+	sc.maybe(withBatching, &p, drawBatching)
+	if len(o.Topics) == 0 {
+		sc.maybe(withCompaction, &p, compaction)
 	}
 	if sc.shape != nil {
 		sc.shape(&p, engine.NewStream(seed, "plan/scenario"))
 	}
 	drawProtocols(&p, engine.NewStream(seed, "plan/protocols"))
 	growBatches(&p)
-	if sc.Name == plan.Mixed {
-		drawHuge(&p, engine.NewStream(seed, "plan/huge"))
-	}
-	if sc.Name != "light" { // which measures speed
+	sc.maybe(withHugeRecords, &p, drawHuge)
+	if !sc.plain {
 		drawAllDifficult(&p, seed, &o)
 		drawIdleQuorum(&p, engine.NewStream(seed, "plan/idle-quorum"))
 	}
@@ -114,7 +113,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		fitUnacknowledged(&p)
 	}
 	fitMutant(&p, o.Mutant)
-	drawAdministrators(&p, seed, &o)
+	drawAdministrators(&p, sc, &o)
 	if o.NoClients {
 		p.Clients = nil
 	}
@@ -150,13 +149,13 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		sc.ownFaults(p, engine.NewStream(seed, "plan/faults"))
 	case !sc.calm:
 		if !o.steady {
-			drawUnusualClients(p, seed, o)
+			drawUnusualClients(p, seed, sc, o)
 		}
 		drawFaults(p, engine.NewStream(seed, "plan/faults"), sc)
 		if sc.moreFaults != nil {
 			sc.moreFaults(p, engine.NewStream(seed, "plan/also"))
 		}
-		drawRolls(p, engine.NewStream(seed, "plan/rolling"))
+		sc.maybe(withRolls, p, sc.drawRolls)
 		drawReplacement(p, engine.NewStream(seed, "plan/replacement"))
 		drawZombies(p, engine.NewStream(seed, "plan/zombies"))
 		drawLate(p, engine.NewStream(seed, "plan/late"))
@@ -167,16 +166,14 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
 			drawRetries(p, engine.NewStream(seed, "plan/retries"))
-			drawAdminChanges(p, engine.NewStream(seed, "plan/admin-changes"), o)
+			sc.maybe(withAdminChanges, p, o.drawAdminChanges)
 			drawOldTransactions(p, engine.NewStream(seed, "plan/old-transactions"))
 			if len(o.Set) == 0 {
 				drawProducerExpiration(p, engine.NewStream(seed, "plan/producer-expiration"))
 			}
 		}
 	}
-	if sc.Name == plan.Access { // now that all other clients are known
-		drawAccess(p, engine.NewStream(seed, "plan/access"), o)
-	}
+	sc.maybe(withAccess, p, o.drawAccess) // now that all other clients are known
 }
 
 // growBatches increases the batch size of producers that are fast or wait for syncs, so that a batch
@@ -239,15 +236,12 @@ func drawSettings(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawRacks distributes brokers and consumers over two or three racks, in one of four plans.
+// drawRacks distributes brokers and consumers over two or three racks.
 // Consumers then read from a replica in their rack (KIP-392).
 func drawRacks(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 4) {
-		return
-	}
 	racks := s.Between(2, 3)
 	for id := range p.Brokers {
-		p.Nodes = append(p.Nodes, plan.Node{ID: id + 1, Rack: workload.RackName(1 + int(id)%int(racks))})
+		nodeOf(p, id+1).Rack = workload.RackName(1 + int(id)%int(racks))
 	}
 	p.Set("replica.selector.class", configs.RackAwareSelector)
 	for i := range p.Clients {
@@ -257,12 +251,9 @@ func drawRacks(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawHuge makes producers sometimes send records that are too large for the topic, in one of five
-// plans. Producers then split batches, and change the sequence numbers of batches in flight.
+// drawHuge makes producers sometimes send records that are too large for the topic.
+// Producers then split batches, and change the sequence numbers of batches in flight.
 func drawHuge(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 5) {
-		return
-	}
 	limit := int(s.Between(2000, workload.HugeBytes-1000))
 	for i := range p.Topics {
 		p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "max.message.bytes", strconv.Itoa(limit))
@@ -391,9 +382,6 @@ func drawLabels(p *plan.Plan, s *engine.Stream) {
 // drawChurn adds a client that creates and deletes other topics during the fault phase, repeatedly
 // with the same names.
 func drawChurn(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 6) {
-		return
-	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Admin)}
 	c.Reuse, c.Records, c.UntilMs = 1, int(s.Between(3, 30)), int(p.For.Ms())
 	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
@@ -473,9 +461,6 @@ func drawIdleQuorum(p *plan.Plan, s *engine.Stream) {
 // drawDeletions adds a client that deletes records at the start of partitions during the fault
 // phase.
 func drawDeletions(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 6) {
-		return
-	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Deleter)}
 	c.UntilMs, c.EveryMs = int(p.For.Ms()), int(s.Between(300, 4000))
 	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
@@ -507,7 +492,7 @@ func drawFaults(p *plan.Plan, s *engine.Stream, sc *Scenario) {
 	if sc.faultMix != nil {
 		sc.faultMix(&c, s)
 	}
-	if p.KRaft > 0 && p.Mode == plan.Unbounded {
+	if p.VotersChange() && p.Mode == plan.Unbounded {
 		// These voters are identified by their disks. If a majority loses its disks, the quorum
 		// is lost permanently, and the run shows nothing.
 		c.Weights = slices.DeleteFunc(slices.Clone(c.Weights), func(w faults.Weight) bool { return w.Action == faults.LoseDisk })

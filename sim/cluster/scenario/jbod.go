@@ -15,7 +15,7 @@ import (
 func jbod(p *plan.Plan, s *engine.Stream) {
 	volumes := int32(s.Between(2, 3))
 	for id := int32(1); id <= p.Brokers; id++ {
-		p.Nodes = append(p.Nodes, plan.Node{ID: id, Volumes: volumes})
+		nodeOf(p, id).Volumes = volumes
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Mover)}
 	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())

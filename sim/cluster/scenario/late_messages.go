@@ -44,11 +44,11 @@ func drawRetries(p *plan.Plan, s *engine.Stream) {
 // rebalanceRequests are the classes of requests with which members of groups get their partitions.
 var rebalanceRequests = [...]string{"join-group", "sync-group", "offset-fetch", "consumer-group-heartbeat"}
 
-// drawAdminChanges makes messages arrive after a change by an administrator, in the scenarios that have administrators.
+// drawAdminChanges makes messages arrive after a change by an administrator.
 // In half of the plans with groups these are only messages of rebalances. Members request metadata often, so that they learn
 // of new partitions while a message is in flight.
-func drawAdminChanges(p *plan.Plan, s *engine.Stream, o *Options) {
-	if len(o.Topics) > 0 || o.NoClients || !slices.Contains([]string{plan.Mixed, plan.Upkeep, "groups", "transactions", "compaction"}, p.Scenario) {
+func (o *Options) drawAdminChanges(p *plan.Plan, s *engine.Stream) {
+	if len(o.Topics) > 0 || o.NoClients {
 		return
 	}
 	classes := messageClasses(p)

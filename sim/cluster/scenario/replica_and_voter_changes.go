@@ -53,12 +53,8 @@ func changeVoters(p *plan.Plan, s *engine.Stream) {
 }
 
 // drawUpkeep adds an admin workload that elects leaders, changes configs and adds partitions during
-// the fault phase. All plans of the scenario upkeep have it, and one in eight of the scenario
-// mixed. It does not change configs that the caller has set.
-func drawUpkeep(p *plan.Plan, s *engine.Stream, o *Options) {
-	if p.Scenario != plan.Upkeep && (p.Scenario != plan.Mixed || !s.Chance(1, 8)) {
-		return
-	}
+// the fault phase. It does not change configs that the caller has set.
+func (o *Options) drawUpkeep(p *plan.Plan, s *engine.Stream) {
 	fixed := func(key string) bool {
 		return slices.ContainsFunc(o.Set, func(e plan.Setting) bool { return e.Key == key }) || len(o.Topics) > 0
 	}

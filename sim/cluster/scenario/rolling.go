@@ -16,13 +16,8 @@ func rolling(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawRolls adds rolling restarts to the faults. The scenario rolling repeats them until the end of
-// the fault phase. One in eight plans of the scenario mixed has a single one.
-func drawRolls(p *plan.Plan, s *engine.Stream) {
-	every := p.Scenario == plan.Rolling
-	if !every && (p.Scenario != plan.Mixed || !s.Chance(1, 8)) {
-		return
-	}
+// drawRolls adds rolling restarts to the faults.
+func (sc *Scenario) drawRolls(p *plan.Plan, s *engine.Stream) {
 	from := min(plan.FaultsFrom, p.For/4).Ms()
 	for at := s.Between(from, max(from, p.For.Ms()/2)); at < p.For.Ms(); at += s.Between(5000, 20_000) {
 		f := faults.Fault{At: clock.Instant(clock.Ms(at)), Action: faults.Roll, For: clock.Ms(s.Between(50, 3000))}
@@ -30,7 +25,7 @@ func drawRolls(p *plan.Plan, s *engine.Stream) {
 			f.Left = append(f.Left, faults.Target{Node: n})
 		}
 		p.Faults = append(p.Faults, f)
-		if !every {
+		if !sc.rollsAgain {
 			break
 		}
 	}

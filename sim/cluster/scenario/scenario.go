@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,10 @@ type Scenario struct {
 	Doc  string // description in one line
 
 	calm       bool // no faults
+	plain      bool // no difficult data and no idle quorum
+	rollsAgain bool // rolling restarts repeat until the end of the fault phase
+	odds       odds
+	dimensions []dimension // from which each seed chooses the functions below
 	shape      func(p *plan.Plan, s *engine.Stream)
 	faultMix   func(c *faults.Climate, s *engine.Stream)
 	ownFaults  func(p *plan.Plan, s *engine.Stream) // faults of its own, in place of a fault mix
@@ -26,52 +31,47 @@ type Scenario struct {
 
 // Scenarios lists the scenarios, the default first.
 var Scenarios = []Scenario{
-	{Name: plan.Mixed, Doc: "mixed workload (acks 0, 1 and all, with and without idempotence) and a random mix of all kinds of faults"},
+	{Name: plan.Mixed, Doc: "mixed workload (acks 0, 1 and all, with and without idempotence) and a random mix of all kinds of faults", odds: administered.and(odds{
+		withRacks: 4, withBatching: always, withCompaction: 10, withHugeRecords: 5, withUpkeep: 8, withRolls: 8, withSecondOperator: never})},
+	{Name: plan.All, Doc: "the features of the other scenarios together: each seed chooses workload, storage, administrators, quorum, security, configs and faults independently", odds: crossedOdds, dimensions: dimensions},
 	{Name: "calm", Doc: "the mixed workload without faults: no record may be lost, duplicated or reordered", calm: true},
-	{Name: "light", Doc: "3 brokers and 6 producers at 10 records/s of 100 bytes each, without faults: measures the speed of the simulation", calm: true, shape: light},
+	{Name: "light", Doc: "3 brokers and 6 producers at 10 records/s of 100 bytes each, without faults: measures the speed of the simulation", calm: true, plain: true, shape: light},
 	{Name: "acks-all", Doc: "every producer uses acks=all and idempotence: no acknowledged record may be lost", shape: func(p *plan.Plan, _ *engine.Stream) {
 		producers(p, func(c *plan.Client) { c.Acks, c.Idempotent = -1, 1 })
 	}},
 	{Name: "acks-one", Doc: "every producer uses acks=1: counts the lost records that this setting allows", shape: func(p *plan.Plan, _ *engine.Stream) {
 		producers(p, func(c *plan.Client) { c.Acks, c.Idempotent = 1, 0 })
 	}},
-	{Name: "elections", Doc: "leaders are killed, paused and isolated from the network, with short timeouts, so that there are many elections", shape: quick, faultMix: only(
-		faults.Weight{Action: faults.Kill, Share: 4}, faults.Weight{Action: faults.Cut, Share: 6}, faults.Weight{Action: faults.Pause, Share: 4},
-		faults.Weight{Action: faults.Hold, Share: 6}, faults.Weight{Action: faults.Reset, Share: 2}, faults.Weight{Action: faults.AnyTimer, Share: 6})},
+	{Name: "elections", Doc: "leaders are killed, paused and isolated from the network, with short timeouts, so that there are many elections", shape: quick, faultMix: electionFaults},
 	{Name: plan.Failover, Doc: "leaders are killed, one at a time, without other faults: measures how long partitions have no leader (recoverMs)", shape: separateControllers, ownFaults: leaderKills},
-	{Name: "power", Doc: "power failures and slow or failing disks", shape: quick, faultMix: only(
-		faults.Weight{Action: faults.Power, Share: 10}, faults.Weight{Action: faults.SlowSync, Share: 4}, faults.Weight{Action: faults.Kill, Share: 3},
-		faults.Weight{Action: faults.FailAppend, Share: 2}, faults.Weight{Action: faults.ShortAppend, Share: 2}, faults.Weight{Action: faults.FailSync, Share: 1}, faults.Weight{Action: faults.AnyFile, Share: 8})},
-	{Name: "disks", Doc: "disks with bit rot, misdirected writes, read errors or no free space, and lost disks, together with kills and power failures", shape: twoDisks, faultMix: only(
-		faults.Weight{Action: faults.Rot, Share: 6}, faults.Weight{Action: faults.Misdirect, Share: 4}, faults.Weight{Action: faults.LoseDisk, Share: 3},
-		faults.Weight{Action: faults.FullDisk, Share: 3}, faults.Weight{Action: faults.FailRead, Share: 2}, faults.Weight{Action: faults.ShortRead, Share: 3},
-		faults.Weight{Action: faults.FailSync, Share: 1}, faults.Weight{Action: faults.Power, Share: 4}, faults.Weight{Action: faults.Kill, Share: 4},
-		faults.Weight{Action: faults.AnyFile, Share: 6})},
-	{Name: "compaction", Doc: "compacted topics whose keys are overwritten and deleted, in some runs in transactions, under all kinds of faults", shape: compactedTxns},
-	{Name: "jbod", Doc: "brokers with several log directories: directories fail one at a time, and replicas move between them", shape: jbod, moreFaults: failDirsUnderMessages, faultMix: only(
-		faults.Weight{Action: faults.LoseDisk, Share: 4}, faults.Weight{Action: faults.FailAppend, Share: 3}, faults.Weight{Action: faults.FailSync, Share: 3},
-		faults.Weight{Action: faults.FailRead, Share: 2}, faults.Weight{Action: faults.FullDisk, Share: 2}, faults.Weight{Action: faults.Rot, Share: 1},
-		faults.Weight{Action: faults.Power, Share: 4}, faults.Weight{Action: faults.Kill, Share: 4}, faults.Weight{Action: faults.Cut, Share: 4},
-		faults.Weight{Action: faults.AnyFile, Share: 6})},
+	{Name: "power", Doc: "power failures and slow or failing disks", shape: quick, faultMix: powerFaults},
+	{Name: "disks", Doc: "disks with bit rot, misdirected writes, read errors or no free space, and lost disks, together with kills and power failures", shape: twoDisks, faultMix: diskFaults},
+	{Name: "compaction", Doc: "compacted topics whose keys are overwritten and deleted, in some runs in transactions, under all kinds of faults", shape: compactedTxns, odds: administered},
+	{Name: "jbod", Doc: "brokers with several log directories: directories fail one at a time, and replicas move between them", shape: jbod, moreFaults: failDirsUnderMessages, faultMix: directoryFaults},
 	{Name: "reassignment", Doc: "partitions get other replicas, sometimes more or fewer, under all kinds of faults", shape: reassignment},
-	{Name: plan.Rolling, Doc: "rolling restarts: an operator restarts one node after the other, under all kinds of faults", shape: rolling},
-	{Name: plan.Upkeep, Doc: "an operator elects leaders, sets min.insync.replicas and other configs, and adds partitions, under all kinds of faults", shape: quick},
+	{Name: plan.Rolling, Doc: "rolling restarts: an operator restarts one node after the other, under all kinds of faults", shape: rolling, odds: odds{withRolls: always}, rollsAgain: true},
+	{Name: plan.Upkeep, Doc: "an operator elects leaders, sets min.insync.replicas and other configs, and adds partitions, under all kinds of faults", shape: quick,
+		odds: odds{withUpkeep: always, withConfigChanges: 2, withAdminChanges: always}},
 	{Name: plan.Fleet, Doc: "a broker is added and another one, running or failed, is removed, under all kinds of faults", shape: fleet},
 	{Name: "voters", Doc: "voters are added to the metadata quorum and removed from it, under all kinds of faults", shape: voterChanges},
-	{Name: "replaced", Doc: "controllers lose their disks and rejoin the metadata quorum, together with kills, power failures and network partitions", shape: replaced, faultMix: only(
-		faults.Weight{Action: faults.LoseDisk, Share: 8}, faults.Weight{Action: faults.Power, Share: 4}, faults.Weight{Action: faults.Kill, Share: 4},
-		faults.Weight{Action: faults.Cut, Share: 4}, faults.Weight{Action: faults.Pause, Share: 2})},
+	{Name: "replaced", Doc: "controllers lose their disks and rejoin the metadata quorum, together with kills, power failures and network partitions", shape: replaced, faultMix: lostDisks},
 	{Name: "restarts", Doc: "clean shutdowns, kills and power failures, also while brokers load their logs: many small segments, frequent checkpoints, slow disks", shape: manySegments, faultMix: restarts},
 	{Name: "blackouts", Doc: "repeated power failures under load; in two of three runs brokers sync before they acknowledge, and no acknowledged record may be lost", shape: syncBeforeAck, faultMix: shortPowerFailures},
-	{Name: "transactions", Doc: "group members write one output record for each input record, other producers write and abort transactions, under all kinds of faults", shape: transactions},
+	{Name: "transactions", Doc: "group members write one output record for each input record, other producers write and abort transactions, under all kinds of faults", shape: transactions,
+		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 10})},
 	{Name: "pipelines", Doc: "two consumer groups in sequence copy records exactly once, other producers transfer amounts between accounts, and members are paused for longer than their session timeout", shape: pipelines},
-	{Name: "groups", Doc: "members of consumer groups are killed, paused and restarted, while other clients set and delete the offsets of groups without members", shape: memberships, faultMix: groupFaults, moreFaults: memberFaults},
-	{Name: "kip-890", Doc: "transactions of version 1, in which a delayed request can end the next transaction; --set transaction.version=2 prevents this", shape: transactionsV1, faultMix: delays, moreFaults: delayedRequests},
-	{Name: plan.Access, Doc: "clients authenticate and have the ACLs that they need, while an admin changes ACLs, passwords and quotas, under all kinds of faults", shape: accessWorkload},
-	{Name: "network", Doc: "network faults only: partitions in one or both directions, stalled and slow links, and broken connections", faultMix: only(
-		faults.Weight{Action: faults.Cut, Share: 8}, faults.Weight{Action: faults.Clog, Share: 3}, faults.Weight{Action: faults.Slow, Share: 3},
-		faults.Weight{Action: faults.Reset, Share: 4}, faults.Weight{Action: faults.Hold, Share: 4})},
+	{Name: "groups", Doc: "members of consumer groups are killed, paused and restarted, while other clients set and delete the offsets of groups without members", shape: memberships, faultMix: groupFaults, moreFaults: memberFaults,
+		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 5})},
+	{Name: flawed, Doc: "transactions of version 1, in which a delayed request can end the next transaction; --set transaction.version=2 prevents this", shape: transactionsV1, faultMix: delays, moreFaults: delayedRequests},
+	{Name: plan.Access, Doc: "clients authenticate and have the ACLs that they need, while an admin changes ACLs, passwords and quotas, under all kinds of faults", shape: accessWorkload, odds: odds{withAccess: always}},
+	{Name: "network", Doc: "network faults only: partitions in one or both directions, stalled and slow links, and broken connections", faultMix: networkFaults},
 }
+
+// flawed is the scenario that shows a flaw of Kafka, so it fails without any bug.
+const flawed = "kip-890"
+
+// Includes reports whether the plans of the scenario other belong to a search in the scenario name.
+func Includes(name, other string) bool { return name == other || name == plan.All && other != flawed }
 
 // FindScenario finds a scenario by name.
 func FindScenario(name string) (*Scenario, bool) {
@@ -89,6 +89,15 @@ func producers(p *plan.Plan, f func(*plan.Client)) {
 			f(&p.Clients[i])
 		}
 	}
+}
+
+// nodeOf returns the description of a node for changes. It adds one if the node has the defaults.
+func nodeOf(p *plan.Plan, id int32) *plan.Node {
+	i, found := slices.BinarySearchFunc(p.Nodes, id, func(n plan.Node, id int32) int { return int(n.ID - id) })
+	if !found {
+		p.Nodes = slices.Insert(p.Nodes, i, plan.Node{ID: id})
+	}
+	return &p.Nodes[i]
 }
 
 // light is the workload for measurements of speed: Kafka's defaults and six producers.
@@ -144,14 +153,6 @@ func manySegments(p *plan.Plan, s *engine.Stream) {
 	p.Set("log.flush.offset.checkpoint.interval.ms", strconv.FormatInt(s.Between(50, 1000), 10))
 }
 
-// restarts has short faults, so that the next fault occurs while the broker is loading its logs.
-func restarts(c *faults.Climate, s *engine.Stream) {
-	only(faults.Weight{Action: faults.Stop, Share: 6}, faults.Weight{Action: faults.Power, Share: 8}, faults.Weight{Action: faults.Kill, Share: 4},
-		faults.Weight{Action: faults.SlowDisk, Share: 6}, faults.Weight{Action: faults.AnyFile, Share: 8})(c, s)
-	c.Gap, c.Long = clock.Ms(s.Between(200, 1000)), clock.Ms(s.Between(500, 3000))
-	c.Relapses = 50
-}
-
 // syncBeforeAck makes the brokers of two in three plans sync before they acknowledge.
 func syncBeforeAck(p *plan.Plan, s *engine.Stream) {
 	quick(p, s)
@@ -164,18 +165,4 @@ func syncBeforeAck(p *plan.Plan, s *engine.Stream) {
 		p.Set("internal.segment.bytes", "1048576") // see drawSettings
 	}
 	producers(p, func(c *plan.Client) { c.Acks = -1 })
-}
-
-// shortPowerFailures has short power failures. The next one then occurs while brokers are loading their logs,
-// or while one broker has records that the others do not have.
-func shortPowerFailures(c *faults.Climate, s *engine.Stream) {
-	only(faults.Weight{Action: faults.Power, Share: 20}, faults.Weight{Action: faults.SlowDisk, Share: 1})(c, s)
-	c.Gap, c.Long = clock.Ms(s.Between(100, 600)), clock.Ms(s.Between(100, 1500))
-}
-
-func only(ws ...faults.Weight) func(*faults.Climate, *engine.Stream) {
-	return func(c *faults.Climate, s *engine.Stream) {
-		c.Weights = ws
-		c.Gap = clock.Ms(s.Between(300, 1500))
-	}
 }

@@ -14,7 +14,7 @@ import (
 
 // drawUnusualClients gives a part of the plans clients with settings that are allowed but rare, and
 // combinations of clients that the scenario does not have. Each has a random stream of its own.
-func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
+func drawUnusualClients(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	drawReaders(p, engine.NewStream(seed, "plan/readers"))
 	drawSeeks(p, engine.NewStream(seed, "plan/seeks"))
 	drawMonitoring(p, engine.NewStream(seed, "plan/monitoring"))
@@ -22,16 +22,16 @@ func drawUnusualClients(p *plan.Plan, seed uint64, o *Options) {
 	drawImpatience(p, engine.NewStream(seed, "plan/impatience"))
 	drawSlowMembers(p, engine.NewStream(seed, "plan/slow-members"))
 	drawFewConfigs(p, engine.NewStream(seed, "plan/few-configs"))
-	if p.Scenario != plan.Mixed {
-		drawSecondOperator(p, engine.NewStream(seed, "plan/second-operator"))
-	}
+	sc.maybe(withSecondOperator, p, drawSecondOperator)
 	if p.Transacts() && len(o.Set) == 0 {
 		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
 		drawImpatientTransactors(p, engine.NewStream(seed, "plan/txn-impatience"))
 		drawShortTxnTimeouts(p, engine.NewStream(seed, "plan/txn-timeouts"))
 	}
 	if len(o.Set) == 0 {
-		drawShortOffsetRetention(p, engine.NewStream(seed, "plan/offset-retention"))
+		if p.Transacts() {
+			sc.maybe(withOffsetExpiry, p, drawShortOffsetRetention)
+		}
 		drawShortIdleTime(p, engine.NewStream(seed, "plan/idle-time"))
 		drawSmallLimits(p, engine.NewStream(seed, "plan/limits"))
 		drawSlowMoves(p, engine.NewStream(seed, "plan/slow-moves"))
@@ -202,8 +202,8 @@ func drawFewConfigs(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawSecondOperator adds an operator with the same work as another one, to one of three plans that have one. A
-// change can then be requested while the one before is in progress.
+// drawSecondOperator adds an operator with the same work as another one.
+// A change can then be requested while the one before is in progress.
 func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
 	var operators []plan.Client
 	for _, c := range p.Clients {
@@ -211,7 +211,7 @@ func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
 			operators = append(operators, c)
 		}
 	}
-	if len(operators) == 0 || !s.Chance(1, 3) {
+	if len(operators) == 0 {
 		return
 	}
 	c := operators[s.Pick(len(operators))]
@@ -219,18 +219,14 @@ func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
 	addClient(p, c)
 }
 
-// drawShortOffsetRetention lets committed offsets expire within seconds, in one of five plans of the scenario groups and in
-// one of ten of the scenario transactions. A group without offsets reads its topics again, so its members can only
+// drawShortOffsetRetention lets committed offsets expire within seconds.
+// A group without offsets reads its topics again, so its members can only
 // guarantee at-least-once delivery. A keeper commits offsets in transactions, which stay open for some time.
 func drawShortOffsetRetention(p *plan.Plan, s *engine.Stream) {
-	switch {
-	case p.Scenario == "groups" && s.Chance(1, 5):
-	case p.Scenario == "transactions" && s.Chance(1, 10):
+	if !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Keeper && c.Members == 0 }) {
 		c := keeper(p, s)
 		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
 		addClient(p, c)
-	default:
-		return
 	}
 	p.Set(configs.InternalOffsetsRetention, strconv.FormatInt(s.Between(300, 6000), 10))
 	p.Set("offsets.retention.check.interval.ms", strconv.FormatInt(s.Between(100, 1000), 10))

@@ -155,7 +155,7 @@ func (c *corpusFiles) read(dir string, o *explore.Options) ([]planFile, error) {
 			fmt.Fprintf(c.warnings, "simrun: %s is skipped: %v\n", name, err)
 			continue
 		}
-		if slices.Contains(o.Scenarios, p.Scenario) {
+		if slices.ContainsFunc(o.Scenarios, func(name string) bool { return scenario.Includes(name, p.Scenario) }) {
 			list = append(list, planFile{e.Name(), p})
 		}
 	}

@@ -1,0 +1,67 @@
+package scenario
+
+import (
+	"trial/engine"
+	"trial/sim/cluster/plan"
+)
+
+// feature is an optional part of a plan whose frequency depends on the scenario. Its value names its random stream.
+type feature string
+
+const (
+	withRacks          feature = "racks"
+	withBatching       feature = "batching"
+	withCompaction     feature = "compaction"
+	withHugeRecords    feature = "huge"
+	withChurn          feature = "churn"
+	withDeletions      feature = "deletions"
+	withLateDeletions  feature = "removals" // for workloads that replace the clients
+	withNewCopies      feature = "copies"
+	withUpkeep         feature = "upkeep"
+	withGroupChanges   feature = "group-changes"
+	withReassignments  feature = "moves"
+	withConfigChanges  feature = "configs"
+	withRecreation     feature = "recreation"
+	withSecondOperator feature = "second-operator"
+	withOffsetExpiry   feature = "offset-retention"
+	withRolls          feature = "rolling"
+	withAdminChanges   feature = "admin-changes"
+	withAccess         feature = "access"
+)
+
+// odds say that one plan in so many has a feature.
+type odds map[feature]int64
+
+const (
+	never  = 0
+	always = 1
+)
+
+var (
+	// usualOdds apply to the features that a scenario does not name.
+	usualOdds = odds{withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3}
+	// administered are the odds of scenarios that combine their workload with the work of administrators.
+	administered = odds{withReassignments: 5, withConfigChanges: 5, withRecreation: 6, withNewCopies: always, withAdminChanges: always}
+)
+
+// and returns the odds of both. Those of more have priority.
+func (o odds) and(more odds) odds {
+	both := odds{}
+	for _, part := range []odds{o, more} {
+		for f, in := range part { // unordered: copies a map
+			both[f] = in
+		}
+	}
+	return both
+}
+
+// maybe adds a feature to the plan, with the odds that the scenario has for it.
+func (sc *Scenario) maybe(f feature, p *plan.Plan, add func(*plan.Plan, *engine.Stream)) {
+	in, named := sc.odds[f]
+	if !named {
+		in = usualOdds[f]
+	}
+	if s := engine.NewStream(p.Seed, "plan/"+string(f)); in == always || in != never && s.Chance(1, in) {
+		add(p, s)
+	}
+}
