@@ -1,0 +1,33 @@
+// Command runner is the binary into which command mutation plants its mutants. It runs a seed as simrun hunt does.
+package main
+
+import (
+	"cmp"
+
+	"trial/internal/lessgc"
+	"trial/internal/mutation/planted"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+)
+
+func main() {
+	lessgc.Set()
+	planted.Serve(2<<30, runSeed)
+}
+
+func runSeed(seed uint64) planted.Outcome {
+	o := scenario.Options{Scenario: "all", Mode: scenario.GenericMode(seed)}
+	out := planted.Outcome{Replay: scenario.ReplayLine("replay", seed, o)}
+	p, err := scenario.Draw(seed, o)
+	if err != nil {
+		out.Failure = "plan: " + err.Error()
+		return out
+	}
+	switch r := run.Run(p, run.RunOptions{}); {
+	case len(r.Violations) > 0:
+		out.Failure = r.Violations[0].Rule + ": " + r.Violations[0].Reason
+	case r.Failed():
+		out.Failure = string(r.Verdict) + ": " + cmp.Or(r.Note, "no rule")
+	}
+	return out
+}
