@@ -1,8 +1,30 @@
 package bytes
 
+import (
+	"encoding/base64"
+	"slices"
+	"strings"
+
+	"trial/checks"
+)
+
+// Voter is a voter of the metadata quorum.
+type Voter struct {
+	ID  int32
+	Dir [16]byte // id of its log directory; zeros match any
+}
+
+// Exists reports whether the node still has the log directory of the voter.
+func (v Voter) Exists(d checks.Disk) bool {
+	id := "directory.id=" + base64.RawURLEncoding.EncodeToString(v.Dir[:])
+	return v.Dir == [16]byte{} || slices.ContainsFunc(d.Files(v.ID), func(f checks.FileRef) bool {
+		return f.Path == "meta.properties" && strings.Contains(string(d.Read(v.ID, f)), id)
+	})
+}
+
 // Voters returns the voters of the metadata quorum if the batch contains a VotersRecord (control record
 // type 6, KIP-853), else nil.
-func (b *Batch) Voters() (ids []int32) {
+func (b *Batch) Voters() (voters []Voter) {
 	if !b.Control() {
 		return nil
 	}
@@ -10,13 +32,13 @@ func (b *Batch) Voters() (ids []int32) {
 		key := reader{p: r.Key}
 		key.i16() // version
 		if key.i16() == 6 && !key.bad {
-			ids = readVoters(reader{p: r.Value})
+			voters = readVoters(reader{p: r.Value})
 		}
 	})
-	return ids
+	return voters
 }
 
-func readVoters(r reader) (ids []int32) {
+func readVoters(r reader) (voters []Voter) {
 	tags := func() {
 		for n := r.uvarint(); n > 0 && !r.bad; n-- {
 			r.uvarint()
@@ -25,8 +47,7 @@ func readVoters(r reader) (ids []int32) {
 	}
 	r.i16() // version
 	for n := r.uvarint(); n > 1 && !r.bad; n-- {
-		ids = append(ids, r.i32())
-		r.uuid()
+		voters = append(voters, Voter{r.i32(), r.uuid()})
 		for m := r.uvarint(); m > 1 && !r.bad; m-- {
 			r.take(int(r.uvarint()) - 1) // name
 			r.take(int(r.uvarint()) - 1) // host
@@ -41,5 +62,5 @@ func readVoters(r reader) (ids []int32) {
 	if r.bad {
 		return nil
 	}
-	return ids
+	return voters
 }

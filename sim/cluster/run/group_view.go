@@ -3,6 +3,7 @@ package run
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"trial/checks/liveness"
 	"trial/client"
@@ -44,6 +45,9 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 			continue
 		}
 		is := p.Membership()
+		if !t.mayJoin(&c) {
+			continue
+		}
 		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
 		for _, r := range is.Reads {
 			m.Reads = append(m.Reads, liveness.Reading{
@@ -59,6 +63,16 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 		g.Members = append(g.Members, m)
 	}
 	return list
+}
+
+// mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.
+func (t *watch) mayJoin(c *plan.Client) bool {
+	assignor := "uniform"
+	if client.Assignor(c.Assignor) == client.Range {
+		assignor = "range"
+	}
+	offered := t.w.Plan.Setting("group.consumer.assignors") // names or Java classes
+	return c.Protocol != client.ConsumerProtocol || offered == "" || strings.Contains(strings.ToLower(offered), assignor)
 }
 
 func nameOf(p client.TopicPartition) string { return plan.PartitionName(p.Topic, p.Partition) }

@@ -30,10 +30,15 @@ type QuorumDataLoss struct {
 
 	logs     [][]bytes.Batch // log of each voter, without the damage and before volumes were emptied
 	replaced bool            // a majority has written other records below End since
+
+	noMajority bool // see lostMajority
 }
 
 // String returns the reason in one sentence.
 func (f *QuorumDataLoss) String() string {
+	if f.noMajority {
+		return fmt.Sprintf("%d of %d voters had lost their log directories, so the others can elect no controller", f.Lacks, f.Of)
+	}
 	when := fmt.Sprintf("at %v, because their logs were corrupt", f.At)
 	if f.Empty {
 		when = fmt.Sprintf("when n%d restarted with an empty volume at %v", f.Node, f.At)
@@ -194,7 +199,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 		f.without = voters
 		return f
 	}
-	return nil
+	return l.lostMajority(d)
 }
 
 // clash reports whether the logs of two voters have different batches with the same offset and
@@ -293,6 +298,7 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 	stranded.Sentence = "the partition gets a leader only by an unclean election: min.insync.replicas changed while it had no leader, and this removed its eligible leader replicas and its last known leader"
 	for key, offsets := range acks { // unordered: it only counts
 		switch p := b.Metadata.Partition(key); {
+		case b.Metadata.Removed(key.Topic): // its records were deleted on request
 		case p == nil && b.QuorumDataLoss != nil:
 			gone.Count += int64(len(offsets))
 			gone.Sentence = "the cluster has lost the metadata of its topics: " + b.QuorumDataLoss.String()

@@ -26,7 +26,7 @@ type Tracker struct {
 	quorumLosses []QuorumDataLoss // committed metadata that the quorum may have lost
 	past         []Partition      // partitions in that metadata, as far as any disk ever had them
 	damages      []checks.Damage  // all corruptions so far; only the disks show which ones are still there
-	latestVoters []int32          // voters by the latest disks, see voters
+	latestVoters []bytes.Voter    // voters by the latest disks, see voters
 
 	pastOf map[checks.Part][]int // indexes in past
 	replay replay                // for past

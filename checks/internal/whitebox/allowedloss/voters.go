@@ -1,8 +1,11 @@
 package allowedloss
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/checks/bytes"
+	"trial/internal/xslices"
 )
 
 // voters returns the voters of the metadata quorum: the last voter set in the newest metadata log on
@@ -12,7 +15,7 @@ func (l *Tracker) voters(d checks.Disk) []int32 {
 		return l.cfg.Voters
 	}
 	epoch, end := int32(-1), int64(-1)
-	var said []int32
+	var said []bytes.Voter
 	for _, n := range l.cfg.Brokers {
 		log := batches(d, n, bytes.MetadataDir)
 		if len(log) == 0 {
@@ -35,5 +38,24 @@ func (l *Tracker) voters(d checks.Disk) []int32 {
 	if l.latestVoters == nil {
 		return l.cfg.Voters
 	}
-	return l.latestVoters
+	return xslices.Map(l.latestVoters, func(v bytes.Voter) int32 { return v.ID })
+}
+
+// lostMajority returns the loss if no majority of the latest voters is left. A node with a new directory id is another
+// voter, and only a leader can add it (KIP-853). So the metadata can never change again.
+func (l *Tracker) lostMajority(d checks.Disk) *QuorumDataLoss {
+	f := QuorumDataLoss{Of: len(l.latestVoters), Empty: true, noMajority: true, without: l.cfg.Brokers}
+	for _, v := range l.latestVoters {
+		i := slices.IndexFunc(l.faults, func(e checks.FaultEvent) bool { return e.Kind == checks.Wipe && e.Node == v.ID })
+		if i < 0 || v.Exists(d) {
+			continue
+		}
+		if f.Lacks++; l.faults[i].At >= f.At {
+			f.Node, f.At, f.Seq = v.ID, l.faults[i].At, l.faults[i].Seq
+		}
+	}
+	if f.Lacks == 0 || 2*f.Lacks < f.Of {
+		return nil
+	}
+	return &f
 }

@@ -48,14 +48,14 @@ func (c *Checker) epochCache(n int, p *partition, r *replica, v *epochView, begu
 			c.id(n), p.name, begun, showEpochs(v.epochs))
 		return
 	}
-	k, gap, readable := -1, false, c.readable(n, p)
+	k, gap, readable, neverCopied := -1, false, c.readable(n, p), c.neverCopied(n, p)
 	for _, b := range r.log[at(r.log, v.start):] {
 		base, before := max(b.Base, v.start), k
 		for k+1 < len(v.epochs) && v.epochs[k+1].Start <= base {
 			k++
 		}
-		if (k < 0 || v.epochs[k].Epoch < b.LeaderEpoch) && !readable(b.Base) {
-			gap = true // the batch is damaged, and the checkpoint file may be too old to have its epoch
+		if (k < 0 || v.epochs[k].Epoch < b.LeaderEpoch) && (!readable(b.Base) || neverCopied(b)) {
+			gap = true // for a damaged batch, the checkpoint file may be too old to have its epoch
 			continue
 		}
 		if k < 0 || v.epochs[k].Epoch != b.LeaderEpoch {

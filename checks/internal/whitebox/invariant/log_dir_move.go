@@ -42,6 +42,49 @@ func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
 // high watermark and the first record that the producer state covers.
 func (c *Checker) justCopied(r *replica) bool { return r.copiedAt > 0 && r.copiedAt == c.now }
 
+// copyMayHave reports whether a copy on another volume may have this state of a producer; nil stands for none. The copy never
+// had the batches and markers that were deleted when it began. It began at or below r.copied.
+func (p *partition) copyMayHave(r *replica, id int64, state *view.Producer) bool {
+	var own []*knownBatch
+	deleted := 0
+	for _, b := range r.log {
+		if o := p.origin(b); o != nil && o.known && o.producer.ID == id {
+			if own = append(own, o); b.Base < r.copied {
+				deleted++
+			}
+		}
+	}
+	if state == nil {
+		return deleted > 0 && deleted == len(own)
+	}
+	for ; deleted > 0; deleted-- {
+		m := producerState{byID: map[int64]*producer{}}
+		for _, o := range own[deleted:] {
+			m.note(o.Batch, &o.producer, o.content)
+		}
+		if m.has(state) {
+			return true
+		}
+	}
+	return false
+}
+
+// neverCopied returns a function that reports whether a copy on another volume lacks a batch of the reference log, because
+// compaction had removed it from the original. W17 checks that removal.
+func (c *Checker) neverCopied(n int, p *partition) func(view.Batch) bool {
+	var stored []view.Batch
+	return func(b view.Batch) bool {
+		if p.cleaned == nil || p.rep(n).copiedAt == 0 || c.disk == nil {
+			return false
+		}
+		if stored == nil {
+			bytes.EachBatch(c.segments(n, p), func(b *bytes.Batch) { stored = append(stored, seen(b)) })
+		}
+		_, there := batchAt(stored, b.Base)
+		return !there
+	}
+}
+
 // placed notes the volume on which a node has opened a log. The volume may change without a
 // ReplicaMoved fact, if the process ended right after the copy had replaced the log.
 func (c *Checker) placed(n int, p *partition, f *view.LogOpened) {

@@ -80,7 +80,7 @@ func (p *partition) producerState(r *replica) *producerState {
 		return nil // a copy of a compacted log has less producer state than the original
 	}
 	if r.producers == nil {
-		r.producers = &producerState{byID: map[int64]*producer{}, complete: r.start == 0 || len(r.log) > 0 && r.log[0].Base == 0}
+		r.producers = &producerState{byID: map[int64]*producer{}, complete: r.copied == 0 && (r.start == 0 || len(r.log) > 0 && r.log[0].Base == 0)}
 		for _, b := range r.log {
 			if o := p.origin(b); o != nil && o.known {
 				r.producers.note(b, &o.producer, o.content)
@@ -117,7 +117,7 @@ func (c *Checker) readProducers(n int, p *partition, found []view.Batch) {
 }
 
 // onProducers checks W16: the producer state of a log results from all its batches. Exceptions: a
-// producer that has expired on some replica, and a copy on another volume, see copyLacks.
+// producer that has expired on some replica, and a copy on another volume, see copyMayHave.
 func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
@@ -136,7 +136,7 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 		g := &f.Producers[i]
 		switch want := m.byID[g.ID]; {
 		case p.expired[g.ID]:
-		case want != nil && want.epoch == g.Epoch && r.copyLacks(want.batches(), g.Batches):
+		case want != nil && !m.has(g) && p.copyMayHave(r, g.ID, g):
 			incomplete = true
 		case want == nil:
 			fail(g.ID, "%s, but its log has no batch of this producer", spans(g.Epoch, g.Batches))
@@ -161,7 +161,7 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	}
 	for _, id := range unseen {
 		if !p.expired[id] && !slices.ContainsFunc(f.Producers, func(g view.Producer) bool { return g.ID == id }) {
-			if !r.copyLacks(m.byID[id].batches(), nil) {
+			if !p.copyMayHave(r, id, nil) {
 				fail(id, "no state, but its log has %s", spans(m.byID[id].epoch, m.byID[id].batches()))
 				return
 			}
@@ -173,11 +173,11 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	}
 }
 
-// copyLacks reports whether a log has fewer batches of a producer because it is a copy on another
-// volume. The copy never had the batches that were already deleted from the front of the original.
-func (r *replica) copyLacks(known, left []view.ProducerSpan) bool {
-	gone := len(known) - len(left)
-	return gone > 0 && known[gone-1].Base < r.copied && slices.Equal(known[gone:], left)
+// has reports whether a producer has the state that the engine reports.
+func (m *producerState) has(g *view.Producer) bool {
+	p := m.byID[g.ID]
+	return p != nil && p.epoch == g.Epoch && slices.Equal(p.batches(), g.Batches) && p.lastMs == g.TimestampMs &&
+		(m.unknownMarker || p.txnFirst == g.TxnFirst && p.coordinator == g.CoordinatorEpoch)
 }
 
 // reportedState returns the producer state that the engine has reported.
