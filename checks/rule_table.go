@@ -102,7 +102,7 @@ var ruleTable = []RuleInfo{
 		Promise: "In a generation that is committed to the log, no partition is assigned twice, no `group.instance.id` belongs to two members, and every member has joined. Generations never decrease",
 		Source:  "`GroupMetadataManager`", Packages: []string{"invariant"}},
 	{Code: "G2", Name: "partition with two owners", Area: AreaGroups,
-		Promise: "A partition has one owner in a generation. It gets a new owner only after the old one has revoked it or is no longer a member. In a consumer group, a member that subscribes by name gets only partitions of these topics",
+		Promise: "A partition has one owner in a generation. It gets a new owner only after the old one has revoked it or is no longer a member. In a consumer group, a member that subscribes by name gets only partitions of these topics. In a streams group, an active task has one owner",
 		Source:  "KIP-429, KIP-848", Packages: []string{"groups", "invariant"}},
 	{Code: "G3", Name: "partition without an owner", Area: AreaGroups,
 		Promise: "In an idle group every partition of the subscribed topics has an owner, unless the owner has [missed its assignment](kafka.md#the-simulated-consumer). The leader of a classic group joins again if its metadata has such a partition without an owner",

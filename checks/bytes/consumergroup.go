@@ -8,9 +8,10 @@ const (
 	GroupCurrentRecord int16 = 8 // current assignment of a member
 )
 
-// ConsumerGroupRecord is a record of a consumer group. Fields that its kind does not have are zero.
+// ConsumerGroupRecord is a record of a consumer group, or its counterpart in a share or streams group. Fields that its kind does not have are zero.
 type ConsumerGroupRecord struct {
 	Kind          int16
+	Type          GroupType
 	Group, Member string
 	Removed       bool // a tombstone
 	RecordAt      int64
@@ -28,17 +29,21 @@ type ConsumerGroupRecord struct {
 
 // OwnedPartition is a partition of a member, with the member epoch in which it was assigned.
 type OwnedPartition struct {
-	Topic     [16]byte
-	Partition int32
-	Since     int32
+	Topic       [16]byte
+	Partition   int32
+	Since       int32
+	Subtopology string // in place of the topic, for an active task of a streams group
 }
 
 // DecodeConsumerGroup decodes a record of __consumer_offsets; ok is false for other kinds of records.
 func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 	k, v := older{reader: reader{p: rec.Key}}, reader{p: rec.Value}
 	g = ConsumerGroupRecord{Kind: k.i16(), Group: k.text(), Removed: rec.Value == nil, RecordAt: rec.Offset}
+	if like, ok := counterparts[g.Kind]; ok {
+		g.Type, g.Kind = like.typ, like.kind
+	}
 	switch g.Kind {
-	case GroupEpochRecord, GroupTargetRecord:
+	case GroupEpochRecord, GroupTargetRecord, groupOtherRecord:
 	case GroupMemberRecord, GroupCurrentRecord:
 		g.Member = k.text()
 	default:
@@ -48,6 +53,10 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 		return g, !k.bad
 	}
 	version := v.i16()
+	if g.Type != ConsumerGroup {
+		g.decodeCounterpart(&v)
+		return g, version == 0 && !k.bad && !v.bad
+	}
 	switch g.Kind {
 	case GroupMemberRecord:
 		g.Instance, _ = v.str()
@@ -70,7 +79,7 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 		g.Epoch = v.i32()
 		g.PreviousEpoch = v.i32()
 		v.i8() // state
-		g.Has, g.Revoking = heldPartitions(&v, g.Epoch), heldPartitions(&v, g.Epoch)
+		g.Has, g.Revoking = heldPartitions(&v, g.Type, g.Epoch), heldPartitions(&v, g.Type, g.Epoch)
 		v.tags(nil)
 	default:
 		g.Epoch = v.i32()
@@ -81,11 +90,16 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 
 // heldPartitions decodes partitions with their epochs. Brokers before 4.3 do not write the epochs; then
 // epoch applies.
-func heldPartitions(v *reader, epoch int32) (list []OwnedPartition) {
+func heldPartitions(v *reader, typ GroupType, epoch int32) (list []OwnedPartition) {
 	for n, _ := v.count(1); n > 0 && !v.bad; n-- {
-		topic, first := v.uuid(), len(list)
+		of, first := OwnedPartition{}, len(list)
+		if typ == StreamsGroup {
+			of.Subtopology, _ = v.str()
+		} else {
+			of.Topic = v.uuid()
+		}
 		for _, p := range v.i32s() {
-			list = append(list, OwnedPartition{topic, p, epoch})
+			list = append(list, OwnedPartition{of.Topic, p, epoch, of.Subtopology})
 		}
 		v.tags(func(tag uint64, f *reader) {
 			if tag != 0 {

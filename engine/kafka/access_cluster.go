@@ -47,6 +47,8 @@ func clusterRefusal(req kmsg.Request, why string) kmsg.Response {
 		resp.ErrorMessage = &why
 	case *kmsg.UnregisterBrokerResponse:
 		resp.ErrorMessage = &why
+	case *kmsg.UnregisterControllerResponse:
+		resp.ErrorMessage = &why
 	case *kmsg.DescribeQuorumResponse:
 		resp.ErrorMessage = standard
 	case *kmsg.AddRaftVoterResponse:

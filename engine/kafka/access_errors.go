@@ -6,6 +6,7 @@ import (
 
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
+	"trial/engine/kafka/group"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/share/state"
 )
@@ -149,7 +150,38 @@ func singleError(req kmsg.Request, code int16, text *string) kmsg.Response {
 		*kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse, *kmsg.DescribeDelegationTokenResponse:
 		return ondemand.Errors(req, code, false)
 	default:
+		return shareOrStreamsError(req, code, text)
+	}
+	return resp
+}
+
+// shareOrStreamsError continues singleError with the requests of share groups and streams groups to their coordinator.
+func shareOrStreamsError(req kmsg.Request, code int16, text *string) kmsg.Response {
+	var resp kmsg.Response
+	switch req := req.(type) {
+	case *kmsg.ShareGroupHeartbeatRequest:
+		resp = &kmsg.ShareGroupHeartbeatResponse{ErrorCode: code}
+	case *kmsg.ShareGroupDescribeRequest:
+		resp = &kmsg.ShareGroupDescribeResponse{Groups: shareDescriptions.refusals(req.GroupIDs, code)}
+	case *kmsg.DescribeShareGroupOffsetsRequest:
+		all := kmsg.NewPtrDescribeShareGroupOffsetsResponse()
+		for _, g := range req.Groups {
+			all.Groups = append(all.Groups, kmsg.DescribeShareGroupOffsetsResponseGroup{GroupID: g.GroupID, ErrorCode: code})
+		}
+		resp = all
+	case *kmsg.AlterShareGroupOffsetsRequest:
+		resp = &kmsg.AlterShareGroupOffsetsResponse{ErrorCode: code, ErrorMessage: text}
+	case *kmsg.DeleteShareGroupOffsetsRequest:
+		resp = &kmsg.DeleteShareGroupOffsetsResponse{ErrorCode: code, ErrorMessage: text}
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		resp = group.StreamsRefusal(code, nil)
+	case *kmsg.StreamsGroupDescribeRequest:
+		resp = &kmsg.StreamsGroupDescribeResponse{Groups: streamsDescriptions.refusals(req.Groups, code)}
+	case *kmsg.StreamsGroupTopologyDescriptionUpdateRequest:
+		resp = &kmsg.StreamsGroupTopologyDescriptionUpdateResponse{ErrorCode: code}
+	default:
 		return control.Refusal(req, code)
 	}
+	resp.SetVersion(req.GetVersion())
 	return resp
 }

@@ -214,51 +214,12 @@ func guardDeleteGroups(r *request) bool {
 
 func guardConsumerGroupHeartbeat(r *request) bool {
 	req := r.body.(*kmsg.ConsumerGroupHeartbeatRequest)
-	if r.b.image.Feature(groupFeature) == 0 {
-		return true
-	}
 	if !r.allowedGroup(kmsg.ACLOperationRead, req.Group) {
 		return r.refuse(kerr.GroupAuthorizationFailed)
 	}
-	if slices.ContainsFunc(req.SubscribedTopicNames, func(t string) bool { return !r.allowedTopic(kmsg.ACLOperationDescribe, t) }) {
-		return r.refuse(kerr.TopicAuthorizationFailed)
-	}
-	return true
+	return r.describesAll(req.SubscribedTopicNames) || r.refuse(kerr.TopicAuthorizationFailed)
 }
 
-func guardConsumerGroupDescribe(r *request) bool {
-	req := r.body.(*kmsg.ConsumerGroupDescribeRequest)
-	if r.b.image.Feature(groupFeature) == 0 {
-		return true
-	}
-	refused := denied(&req.Groups, func(id *string) bool { return r.allowedGroup(kmsg.ACLOperationDescribe, *id) })
-	r.whenAnswered(func(resp kmsg.Response) {
-		out := resp.(*kmsg.ConsumerGroupDescribeResponse)
-		var groups []kmsg.ConsumerGroupDescribeResponseGroup
-		for _, id := range refused {
-			g := kmsg.NewConsumerGroupDescribeResponseGroup()
-			g.Group, g.ErrorCode, g.Members = id, kerr.GroupAuthorizationFailed.Code, []kmsg.ConsumerGroupDescribeResponseGroupMember{}
-			groups = append(groups, g)
-		}
-		for i := range out.Groups {
-			g := &out.Groups[i]
-			if slices.ContainsFunc(g.Members, r.showsHiddenTopic) {
-				id := g.Group
-				*g = kmsg.NewConsumerGroupDescribeResponseGroup()
-				g.Group, g.ErrorCode, g.Members = id, kerr.TopicAuthorizationFailed.Code, []kmsg.ConsumerGroupDescribeResponseGroupMember{}
-				g.ErrorMessage = kmsg.StringPtr("The group has described topic(s) that the client is not authorized to describe.")
-			} else if req.IncludeAuthorizedOperations && g.ErrorCode == 0 {
-				g.AuthorizedOperations = r.authorizedOperations(kmsg.ACLResourceTypeGroup, g.Group)
-			}
-			groups = append(groups, *g)
-		}
-		out.Groups = groups
-	})
-	return true
-}
-
-// showsHiddenTopic reports whether a member has a partition of a topic that the client may not describe.
-func (r *request) showsHiddenTopic(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool {
-	hidden := func(t kmsg.AssignmentTopicPartition) bool { return !r.seesTopic(t.Topic) }
-	return slices.ContainsFunc(m.Assignment.TopicPartitions, hidden) || slices.ContainsFunc(m.TargetAssignment.TopicPartitions, hidden)
+func (r *request) describesAll(topics []string) bool {
+	return !slices.ContainsFunc(topics, func(t string) bool { return !r.allowedTopic(kmsg.ACLOperationDescribe, t) })
 }

@@ -63,7 +63,7 @@ func clientGuards() map[kmsg.Key]guard {
 		kmsg.DescribeTransactions:         guardDescribeTransactions,
 		kmsg.ListTransactions:             guardListTransactions,
 		kmsg.ConsumerGroupHeartbeat:       guardConsumerGroupHeartbeat,
-		kmsg.ConsumerGroupDescribe:        guardConsumerGroupDescribe,
+		kmsg.ConsumerGroupDescribe:        free, // see descriptions.describe
 		kmsg.ListConfigResources:          needsCluster(kmsg.ACLOperationDescribeConfigs),
 		kmsg.DescribeTopicPartitions:      guardDescribeTopicPartitions,
 		kmsg.AddRaftVoter:                 free,
@@ -73,10 +73,18 @@ func clientGuards() map[kmsg.Key]guard {
 		kmsg.WriteShareGroupState:         needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.DeleteShareGroupState:        needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.ReadShareGroupStateSummary:   needsCluster(kmsg.ACLOperationClusterAction),
-		// Not supported, whoever asks.
-		kmsg.ShareGroupHeartbeat: free, kmsg.ShareGroupDescribe: free, kmsg.ShareFetch: free, kmsg.ShareAcknowledge: free,
-		kmsg.StreamsGroupHeartbeat: free, kmsg.StreamsGroupDescribe: free, kmsg.DescribeShareGroupOffsets: free,
-		kmsg.AlterShareGroupOffsets: free, kmsg.DeleteShareGroupOffsets: free,
+		kmsg.ShareFetch:                   free,
+		kmsg.ShareAcknowledge:             free,
+		kmsg.ShareGroupHeartbeat:          guardShareGroupHeartbeat,
+		kmsg.ShareGroupDescribe:           free, // see descriptions.describe
+		kmsg.DescribeShareGroupOffsets:    free, // see its handler
+		kmsg.AlterShareGroupOffsets:       guardAlterShareGroupOffsets,
+		kmsg.DeleteShareGroupOffsets:      guardDeleteShareGroupOffsets,
+		kmsg.StreamsGroupHeartbeat:        member(func(r kmsg.Request) string { return r.(*kmsg.StreamsGroupHeartbeatRequest).Group }),
+		kmsg.StreamsGroupDescribe:         free, // see descriptions.describe
+		kmsg.UnregisterController:         free,
+
+		kmsg.StreamsGroupTopologyDescriptionUpdate: member(func(r kmsg.Request) string { return r.(*kmsg.StreamsGroupTopologyDescriptionUpdateRequest).Group }),
 	}
 }
 
@@ -117,6 +125,7 @@ func controllerGuards() map[kmsg.Key]guard {
 		kmsg.BrokerHeartbeat:              needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.DescribeCluster:              guardDescribeControllers,
 		kmsg.UnregisterBroker:             needsCluster(kmsg.ACLOperationAlter),
+		kmsg.UnregisterController:         needsCluster(kmsg.ACLOperationAlter),
 		kmsg.AllocateProducerIDs:          needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.ControllerRegistration:       needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.AssignReplicasToDirs:         needsCluster(kmsg.ACLOperationClusterAction),

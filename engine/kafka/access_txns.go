@@ -81,7 +81,10 @@ func guardTxnOffsetCommit(r *request) bool {
 	case !r.allowedGroup(kmsg.ACLOperationRead, req.Group):
 		return r.refuse(kerr.GroupAuthorizationFailed)
 	}
-	refused := denied(&req.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) bool { return r.allowedTopic(kmsg.ACLOperationRead, t.Topic) })
+	refused := denied(&req.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) bool {
+		name := r.b.topicName(t.Topic, t.TopicID, req.Version >= 6)
+		return name == "" && req.Version >= 6 || r.allowedTopic(kmsg.ACLOperationRead, name)
+	})
 	if len(refused) == 0 {
 		return true
 	}
@@ -89,7 +92,7 @@ func guardTxnOffsetCommit(r *request) bool {
 		out := resp.(*kmsg.TxnOffsetCommitResponse)
 		for i := range refused {
 			t := kmsg.NewTxnOffsetCommitResponseTopic()
-			t.Topic = refused[i].Topic
+			t.Topic, t.TopicID = refused[i].Topic, refused[i].TopicID
 			for _, p := range refused[i].Partitions {
 				t.Partitions = append(t.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: kerr.TopicAuthorizationFailed.Code})
 			}

@@ -23,20 +23,24 @@ const (
 		"62:0-4 63:0-2 64:0-0 67:0-0 70:0-0 73:0-0 80:0-1 81:0-0 82:0-0"
 )
 
+// since43 turns these lists into those of Apache Kafka 4.4.0.
+var since43 = strings.NewReplacer("18:0-4", "18:0-5", "28:0-5", "28:0-6", "42:0-2", "42:0-3", "88:0-0 89:0-0", "88:0-1 89:0-1",
+	"92:0-0", "92:0-0 93:0-0 94:0-0", "82:0-0", "82:0-0 94:0-0")
+
 func TestAPIsAreAdvertisedAsKafkaDoes(t *testing.T) {
-	c := single(t)
-	for _, row := range []struct {
-		addr, want string
-		without    []string // not supported
-	}{
-		{"n1:9092", kafkaBrokerAPIs, nil},
-		{"n1:9093", kafkaControllerAPIs, nil},
+	for _, row := range []struct{ release, addr, want string }{
+		{Release43, "n1:9092", kafkaBrokerAPIs},
+		{Release43, "n1:9093", kafkaControllerAPIs},
+		{"", "n1:9092", since43.Replace(kafkaBrokerAPIs)},
+		{"", "n1:9093", since43.Replace(kafkaControllerAPIs)},
 	} {
+		c := newCluster(t, 1, 1, func(cfg *Config) { cfg.Release = row.release })
+		c.up()
 		var got []string
 		for _, k := range c.client.dial(row.addr).call(kmsg.NewPtrApiVersionsRequest(), 2).(*kmsg.ApiVersionsResponse).ApiKeys {
 			got = append(got, fmt.Sprintf("%d:%d-%d", k.ApiKey, k.MinVersion, k.MaxVersion))
 		}
-		want := slices.DeleteFunc(strings.Fields(row.want), func(s string) bool { return slices.Contains(row.without, s) })
+		want := strings.Fields(row.want)
 		slices.Sort(want)
 		slices.Sort(got)
 		if diff := cmp.Diff(want, got); diff != "" {

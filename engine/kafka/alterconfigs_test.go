@@ -64,7 +64,7 @@ func TestAlterConfigsRefusesAsKafkaDoes(t *testing.T) {
 			"value should not be greater than double the current value 8 for configuration Invalid dynamic configuration"},
 		{alterReq(broker, "1", alterOp{setConfig, "num.io.threads", "16"}), nil, ""},
 		{alterReq(broker, "1", alterOp{9, "num.io.threads", "16"}), kerr.InvalidRequest, "Unknown operations type 9"},
-		{alterReq(group, "g", alterOp{setConfig, "consumer.session.timeout.ms", "9"}), kerr.InvalidConfig, "consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms"},
+		{alterReq(group, "g", alterOp{setConfig, "consumer.session.timeout.ms", "9"}), kerr.InvalidConfig, "consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive."},
 		{alterReq(77, "x", alterOp{setConfig, "message.max.bytes", "5"}), kerr.InvalidRequest, "Unknown resource type 77"},
 	} {
 		req := kmsg.NewPtrIncrementalAlterConfigsRequest()

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -8,6 +9,8 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/internal/wire"
+	"trial/internal/xslices"
 )
 
 // handleMetadata answers Metadata 0-13 (KafkaApis.handleTopicMetadataRequest).
@@ -259,15 +262,21 @@ func (b *Broker) anyBroker(im *image.Image) int32 {
 // retry anyway. The partitions count for the quota of the client that sent r, which is nil for
 // internal topics.
 func (b *Broker) autoCreate(names []string, r *request) {
+	b.createTopics(xslices.Map(names, b.topicToCreate), r, func(string, string) {})
+}
+
+// createTopics is autoCreate for topics with sizes and configs of their own. failed is called for each one that the
+// controller rejects.
+func (b *Broker) createTopics(topics []kmsg.CreateTopicsRequestTopic, r *request, failed func(topic, why string)) {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version = 7
 	req.TimeoutMillis = int32(b.settings.long("request.timeout.ms"))
-	for _, name := range names {
-		if _, creating := b.creating[name]; creating || len(b.creating) >= maxCreating {
+	for _, t := range topics {
+		if _, creating := b.creating[t.Topic]; creating || len(b.creating) >= maxCreating {
 			continue
 		}
-		b.creating[name] = nil
-		req.Topics = append(req.Topics, b.topicToCreate(name))
+		b.creating[t.Topic] = nil
+		req.Topics = append(req.Topics, t)
 	}
 	if len(req.Topics) == 0 {
 		return
@@ -298,6 +307,7 @@ func (b *Broker) autoCreate(names []string, r *request) {
 		for i := range created.Topics {
 			if t := &created.Topics[i]; t.ErrorCode != 0 {
 				b.h.Logf(engine.Info, "auto-creation of topic %s failed: %v", t.Topic, kerr.ErrorForCode(t.ErrorCode))
+				failed(t.Topic, *cmp.Or(t.ErrorMessage, new(wire.ErrorText(t.ErrorCode))))
 			}
 		}
 	})

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 )
 
-// handleApiVersions answers ApiVersions 0-4 with the APIs of this listener.
+// handleApiVersions answers ApiVersions 0-5 with the APIs of this listener.
 func handleApiVersions(r *request) {
 	r.reply(r.b.apiVersions(r.conn.listener, r.body.(*kmsg.ApiVersionsRequest)))
 }
@@ -16,8 +16,7 @@ func handleApiVersions(r *request) {
 func (b *Broker) apiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) *kmsg.ApiVersionsResponse {
 	resp := kmsg.NewPtrApiVersionsResponse()
 	resp.Version = req.Version
-	if req.Version >= 3 && !(validClientWord(req.ClientSoftwareName) && validClientWord(req.ClientSoftwareVersion)) {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = b.validateApiVersions(l, req); resp.ErrorCode != 0 {
 		resp.ApiKeys = []kmsg.ApiVersionsResponseApiKey{}
 		return resp
 	}
@@ -27,12 +26,12 @@ func (b *Broker) apiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) 
 		k, a := &resp.ApiKeys[i], &apis[i]
 		k.ApiKey, k.MinVersion, k.MaxVersion = a.key, a.advertised, a.max
 	}
-	for _, f := range supportedFeatures {
-		if f.min == 0 && req.Version < 4 {
+	for _, f := range b.features {
+		if f.Min == 0 && req.Version < 4 {
 			continue // with older versions, clients reject a minimum of 0 (KAFKA-17011)
 		}
 		s := kmsg.NewApiVersionsResponseSupportedFeature()
-		s.Name, s.MinVersion, s.MaxVersion = f.name, f.min, f.max
+		s.Name, s.MinVersion, s.MaxVersion = f.Name, f.Min, f.Max
 		resp.SupportedFeatures = append(resp.SupportedFeatures, s)
 	}
 	if level := b.node.QuorumLevel(); level > 0 {
@@ -42,7 +41,7 @@ func (b *Broker) apiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) 
 	}
 	resp.FinalizedFeaturesEpoch = b.metadataOffset()
 	for _, f := range b.image.Features() {
-		if lookupFeature(f.Name) == nil {
+		if b.features.find(f.Name) == nil {
 			continue
 		}
 		out := kmsg.NewApiVersionsResponseFinalizedFeature()
@@ -50,6 +49,18 @@ func (b *Broker) apiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) 
 		resp.FinalizedFeatures = append(resp.FinalizedFeatures, out)
 	}
 	return resp
+}
+
+// validateApiVersions also tells a client that the address in its metadata belongs to another broker now (KIP-1242).
+func (b *Broker) validateApiVersions(l engine.ListenerID, req *kmsg.ApiVersionsRequest) int16 {
+	switch {
+	case req.Version >= 3 && !(validClientWord(req.ClientSoftwareName) && validClientWord(req.ClientSoftwareVersion)),
+		req.Version >= 5 && (req.ClusterID == nil) != (req.NodeID == -1):
+		return kerr.InvalidRequest.Code
+	case l != controllerListener && req.ClusterID != nil && (*req.ClusterID != b.cfg.ClusterID || req.NodeID != b.cfg.NodeID):
+		return kerr.RebootstrapRequired.Code
+	}
+	return 0
 }
 
 // unsupportedApiVersions answers an unknown version with a body of version 0. It

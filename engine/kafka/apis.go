@@ -17,11 +17,19 @@ type api struct {
 	// advertised range holds its oldest version (KAFKA-18659).
 	advertised int16
 	handle     func(r *request)
-	guard      guard // called only if there is an authorizer
+	guard      guard              // called only if there is an authorizer
+	enabled    func(*Broker) bool // nil: always
 }
 
 func serve(key kmsg.Key, min, max int16, handle func(r *request)) api {
 	return api{key: int16(key), min: min, max: max, advertised: min, handle: handle}
+}
+
+// only makes an API depend on a feature. Without it Kafka still advertises the API, and answers UNSUPPORTED_VERSION
+// whoever asks.
+func (a api) only(enabled func(*Broker) bool) api {
+	a.enabled = enabled
+	return a
 }
 
 // clientAPIs is what the client listener serves, by key. Long because it is a table.
@@ -43,7 +51,7 @@ func clientAPIs() []api {
 		serve(kmsg.DescribeGroups, 0, 6, handleDescribeGroups),
 		serve(kmsg.ListGroups, 0, 5, handleListGroups),
 		serve(kmsg.SASLHandshake, 0, 1, handleSASLHandshake),
-		serve(kmsg.ApiVersions, 0, 4, handleApiVersions),
+		serve(kmsg.ApiVersions, 0, 5, handleApiVersions),
 		serve(kmsg.CreateTopics, 2, 7, forward),
 		serve(kmsg.DeleteTopics, 1, 6, forward),
 		serve(kmsg.DeleteRecords, 0, 2, handleDeleteRecords),
@@ -53,7 +61,7 @@ func clientAPIs() []api {
 		serve(kmsg.AddOffsetsToTxn, 0, 4, handleAddOffsetsToTxn),
 		serve(kmsg.EndTxn, 0, 5, handleEndTxn),
 		serve(kmsg.WriteTxnMarkers, 1, 2, handleWriteTxnMarkers),
-		serve(kmsg.TxnOffsetCommit, 0, 5, handleTxnOffsetCommit),
+		serve(kmsg.TxnOffsetCommit, 0, 6, handleTxnOffsetCommit),
 		serve(kmsg.DescribeACLs, 1, 3, handleDescribeACLs),
 		serve(kmsg.CreateACLs, 1, 3, handleACLs),
 		serve(kmsg.DeleteACLs, 1, 3, handleACLs),
@@ -67,7 +75,7 @@ func clientAPIs() []api {
 		serve(kmsg.RenewDelegationToken, 1, 2, handleRenewToken),
 		serve(kmsg.ExpireDelegationToken, 1, 2, handleExpireToken),
 		serve(kmsg.DescribeDelegationToken, 1, 3, handleDescribeTokens),
-		serve(kmsg.DeleteGroups, 0, 2, handleDeleteGroups),
+		serve(kmsg.DeleteGroups, 0, 3, handleDeleteGroups),
 		serve(kmsg.ElectLeaders, 0, 2, forward),
 		serve(kmsg.IncrementalAlterConfigs, 0, 1, handleIncrementalAlterConfigs),
 		serve(kmsg.AlterPartitionAssignments, 0, 1, forward),
@@ -84,12 +92,12 @@ func clientAPIs() []api {
 		serve(kmsg.UnregisterBroker, 0, 0, forward),
 		serve(kmsg.DescribeTransactions, 0, 0, handleDescribeTransactions),
 		serve(kmsg.ListTransactions, 0, 2, handleListTransactions),
-		serve(kmsg.ConsumerGroupHeartbeat, 0, 1, handleConsumerGroupHeartbeat),
-		serve(kmsg.ConsumerGroupDescribe, 0, 1, handleConsumerGroupDescribe),
+		serve(kmsg.ConsumerGroupHeartbeat, 0, 1, handleConsumerGroupHeartbeat).only((*Broker).hasConsumerGroups),
+		serve(kmsg.ConsumerGroupDescribe, 0, 1, handleConsumerGroupDescribe).only((*Broker).hasConsumerGroups),
 		serve(kmsg.ListConfigResources, 0, 1, handleListConfigResources),
 		serve(kmsg.DescribeTopicPartitions, 0, 0, handleDescribeTopicPartitions),
-		serve(kmsg.ShareGroupHeartbeat, 1, 1, handleDisabled),
-		serve(kmsg.ShareGroupDescribe, 1, 1, handleDisabled),
+		serve(kmsg.ShareGroupHeartbeat, 1, 1, handleShareGroupHeartbeat).only((*Broker).hasShareGroups),
+		serve(kmsg.ShareGroupDescribe, 1, 1, handleShareGroupDescribe).only((*Broker).hasShareGroups),
 		serve(kmsg.ShareFetch, 1, 2, handleDisabled),
 		serve(kmsg.ShareAcknowledge, 1, 2, handleDisabled),
 		serve(kmsg.AddRaftVoter, 0, 1, forward),
@@ -99,11 +107,13 @@ func clientAPIs() []api {
 		serve(kmsg.WriteShareGroupState, 0, 1, handleShareState),
 		serve(kmsg.DeleteShareGroupState, 0, 0, handleShareState),
 		serve(kmsg.ReadShareGroupStateSummary, 0, 1, handleShareState),
-		serve(kmsg.StreamsGroupHeartbeat, 0, 0, handleDisabled),
-		serve(kmsg.StreamsGroupDescribe, 0, 0, handleDisabled),
-		serve(kmsg.DescribeShareGroupOffsets, 0, 1, handleDisabled),
-		serve(kmsg.AlterShareGroupOffsets, 0, 0, handleDisabled),
-		serve(kmsg.DeleteShareGroupOffsets, 0, 0, handleDisabled),
+		serve(kmsg.StreamsGroupHeartbeat, 0, 1, handleStreamsGroupHeartbeat).only((*Broker).hasStreamsGroups),
+		serve(kmsg.StreamsGroupDescribe, 0, 1, handleStreamsGroupDescribe).only((*Broker).hasStreamsGroups),
+		serve(kmsg.DescribeShareGroupOffsets, 0, 1, handleDescribeShareGroupOffsets).only((*Broker).hasShareGroups),
+		serve(kmsg.AlterShareGroupOffsets, 0, 0, handleAlterShareGroupOffsets).only((*Broker).hasShareGroups),
+		serve(kmsg.DeleteShareGroupOffsets, 0, 0, handleDeleteShareGroupOffsets).only((*Broker).hasShareGroups),
+		serve(kmsg.StreamsGroupTopologyDescriptionUpdate, 0, 0, handleTopologyDescription).only((*Broker).hasStreamsGroups),
+		serve(kmsg.UnregisterController, 0, 0, forward),
 	})
 }
 
@@ -122,7 +132,7 @@ func controllerAPIs() []api {
 	return guarded(controllerGuards(), []api{
 		serve(kmsg.Fetch, 4, 18, handleControl),
 		serve(kmsg.SASLHandshake, 0, 1, handleSASLHandshake),
-		serve(kmsg.ApiVersions, 0, 4, handleApiVersions),
+		serve(kmsg.ApiVersions, 0, 5, handleApiVersions),
 		serve(kmsg.CreateTopics, 2, 7, handleControl),
 		serve(kmsg.DeleteTopics, 1, 6, handleControl),
 		serve(kmsg.DescribeConfigs, 1, 4, handleDescribeConfigs),
@@ -161,6 +171,7 @@ func controllerAPIs() []api {
 		serve(kmsg.AddRaftVoter, 0, 1, handleControl),
 		serve(kmsg.RemoveRaftVoter, 0, 0, handleControl),
 		serve(kmsg.UpdateRaftVoter, 0, 0, handleControl),
+		serve(kmsg.UnregisterController, 0, 0, handleControl),
 	})
 }
 

@@ -184,7 +184,7 @@ func TestWrongStepsOfAnAuthentication(t *testing.T) {
 // A newer client begins with its own version of ApiVersions, and then uses the broker's (KIP-511).
 func TestApiVersionsAreNegotiatedBeforeTheAuthentication(t *testing.T) {
 	c := saslCluster(t, 1, func(*Config) {})
-	for _, version := range []byte{5, 99} {
+	for _, version := range []byte{6, 99} {
 		conn := c.conn(1)
 		conn.sendRaw([]byte{0, 18, 0, version, 0, 0, 0, 0, 0, 0, 0, 2, 'a', 2, '1', 0})
 		if resp := conn.receive(kmsg.NewPtrApiVersionsRequest(), clock.Second).(*kmsg.ApiVersionsResponse); resp.ErrorCode != kerr.UnsupportedVersion.Code {

@@ -66,6 +66,8 @@ type Broker struct {
 	idle                       idleConns
 	handling                   handling
 	clientAPIs, controllerAPIs []api
+	features                   featureTable
+	creationFailures           []creationFailure // of the internal topics of streams groups
 	traffic                    trafficByTopic
 	topicConfs                 map[string]*topicConf
 	siteIdle                   *engine.Site              // a small fetch session has idleSlots, too
@@ -106,7 +108,8 @@ func New(cfg Config) *Broker {
 		allMoved:      map[topicPartition]bool{},
 		periodicTasks: newPeriodicTasks(),
 	}
-	b.clientAPIs, b.controllerAPIs = clientAPIs(), controllerAPIs()
+	b.clientAPIs, b.controllerAPIs = cfg.release().apis(clientAPIs()), cfg.release().apis(controllerAPIs())
+	b.features = cfg.release().features()
 	b.lifecycle.b, b.lifecycle.epoch = b, -1
 	b.producerIDs.b = b
 	b.newPartitions.b = b
@@ -236,7 +239,8 @@ func (b *Broker) controlConfig() control.Config {
 		UncleanCheck:       b.settings.ms("unclean.leader.election.interval.ms"),
 		Settings:           b.cfg.Settings,
 		Features:           b.cfg.initialFeatures(),
-		Supported:          featureRanges(),
+		Supported:          b.features,
+		UnlistedConfigs:    b.cfg.release().unlisted,
 		Bootstrap:          b.bootstrap,
 		Setup:              b.setupRecords,
 		Mutant:             b.cfg.Mutant,

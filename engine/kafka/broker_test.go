@@ -381,7 +381,7 @@ func TestApiVersionsAdvertiseWhatIsServed(t *testing.T) {
 	conn := c.conn(1)
 	conn.sendRaw([]byte{0, 18, 0, 99, 0, 0, 0, 7, 0xff, 0xff})
 	c.Until("answer", clock.Second, func() bool { return len(conn.frames) > 0 })
-	want := []byte{0, 0, 0, 7, 0, 35, 0, 0, 0, 1, 0, 18, 0, 0, 0, 4}
+	want := []byte{0, 0, 0, 7, 0, 35, 0, 0, 0, 1, 0, 18, 0, 0, 0, 5}
 	if diff := cmp.Diff(want, conn.frames[0]); diff != "" {
 		t.Errorf("answer to a version from the future:\n%s", diff)
 	}

@@ -57,6 +57,8 @@ type Config struct {
 	// metadata.log.dir.
 	LogDirs  []string
 	Settings map[string]string
+	// Release is the release of Kafka whose protocol the node offers: Release43 or Release44. Empty: the newest.
+	Release string
 	// Features are the feature levels with which a new cluster is formatted, where they differ from
 	// the newest levels of this engine (kafka-storage format --feature).
 	Features map[string]int16
@@ -98,6 +100,9 @@ func (c Config) Validate() error {
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if c.NodeID < 0 {
 		bad("node.id = %d: must be 0 or greater", c.NodeID)
+	}
+	if _, known := releases[c.Release]; !known {
+		bad("release %q: must be %s or %s", c.Release, Release43, Release44)
 	}
 	if c.ClusterID == "" {
 		bad("cluster id is empty: give the 22-character base64 id that all nodes of the cluster share")
@@ -141,10 +146,10 @@ func (c Config) Validate() error {
 		errs = append(errs, err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Features)) {
-		if f := lookupFeature(name); f == nil {
+		if f := c.release().features().find(name); f == nil {
 			bad("feature %s: this engine does not have it", name)
-		} else if level := c.Features[name]; level < f.min || level > f.max {
-			bad("feature %s = %d: must be from %d to %d", name, level, f.min, f.max)
+		} else if level := c.Features[name]; level < f.Min || level > f.Max {
+			bad("feature %s = %d: must be from %d to %d", name, level, f.Min, f.Max)
 		} else if name == quorum.FeatureName && (level > 0) != c.dynamic() {
 			bad("feature %s = %d: must be 1 if the voters have directory ids or there are no voters, else 0", name, level)
 		}

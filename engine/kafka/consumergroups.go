@@ -1,32 +1,28 @@
 package kafka
 
 import (
-	"github.com/twmb/franz-go/pkg/kerr"
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/group"
 )
 
-// The KIP-848 protocol is supported if the feature group.version is 1.
+// The requests of consumer groups (KIP-848).
+
+func (b *Broker) hasConsumerGroups() bool {
+	return b.image.Feature(groupFeature) > 0 && b.hasProtocol("consumer")
+}
 
 func handleConsumerGroupHeartbeat(r *request) {
 	req := r.body.(*kmsg.ConsumerGroupHeartbeatRequest)
-	refuse := func(code int16) {
-		resp := kmsg.NewPtrConsumerGroupHeartbeatResponse()
-		resp.ErrorCode = code
-		r.Respond(resp)
-	}
-	if r.b.image.Feature(groupFeature) == 0 {
-		refuse(kerr.UnsupportedVersion.Code)
-		return
-	}
 	g, code := r.b.groupOf(req.Group)
 	if code != 0 {
 		if resp := group.InvalidHeartbeat(req, groupEnv{r.b.h, r.b, 0}.Settings()); resp != nil {
 			r.Respond(resp)
 			return
 		}
-		refuse(code)
+		r.Respond(errorResponse(req, code))
 		return
 	}
 	var sees func(topic string) bool
@@ -38,26 +34,20 @@ func handleConsumerGroupHeartbeat(r *request) {
 
 func handleConsumerGroupDescribe(r *request) {
 	req := r.body.(*kmsg.ConsumerGroupDescribeRequest)
-	resp := kmsg.NewPtrConsumerGroupDescribeResponse()
-	resp.Groups = make([]kmsg.ConsumerGroupDescribeResponseGroup, len(req.Groups))
-	for i, id := range req.Groups {
-		out := &resp.Groups[i]
-		g, code := r.b.groupOf(id)
-		switch {
-		case r.b.image.Feature(groupFeature) == 0:
-			code = kerr.UnsupportedVersion.Code
-		case id == "":
-			code = kerr.InvalidGroupID.Code
+	r.Respond(&kmsg.ConsumerGroupDescribeResponse{Groups: consumerDescriptions.describe(r, req.Groups, req.IncludeAuthorizedOperations)})
+}
+
+var consumerDescriptions = descriptions[kmsg.ConsumerGroupDescribeResponseGroup]{
+	of: (*group.Coordinator).ConsumerDescribe, blank: kmsg.NewConsumerGroupDescribeResponseGroup, hidden: hiddenAssignment,
+	fields: func(g *kmsg.ConsumerGroupDescribeResponseGroup) descriptionFields {
+		return descriptionFields{&g.Group, &g.ErrorCode, &g.ErrorMessage, &g.AuthorizedOperations}
+	},
+	topics: func(g *kmsg.ConsumerGroupDescribeResponseGroup) (names []string) {
+		for _, m := range g.Members {
+			for _, t := range slices.Concat(m.Assignment.TopicPartitions, m.TargetAssignment.TopicPartitions) {
+				names = append(names, t.Topic)
+			}
 		}
-		if code == 0 {
-			*out = g.ConsumerDescribe(id)
-		} else {
-			*out = kmsg.NewConsumerGroupDescribeResponseGroup()
-			out.Group, out.ErrorCode, out.Members = id, code, []kmsg.ConsumerGroupDescribeResponseGroupMember{}
-		}
-		if req.IncludeAuthorizedOperations && out.ErrorCode == 0 {
-			out.AuthorizedOperations = allGroupOperations
-		}
-	}
-	r.Respond(resp)
+		return names
+	},
 }

@@ -20,7 +20,7 @@ func (b *Broker) cordoned(v *volume) bool {
 
 // supportsCordonedDirs reports whether the metadata version supports cordoned directories.
 func (b *Broker) supportsCordonedDirs() bool {
-	return b.image.Feature("metadata.version") >= image.CordonedDirsVersion
+	return b.image.Feature(metadataFeature) >= image.CordonedDirsVersion
 }
 
 // logDirNames are the paths of the log directories.

@@ -18,10 +18,10 @@ func TestFinalizedFeatures(t *testing.T) {
 		{"metadata.version", 30, ""},
 		{"metadata.version", 25, ""},
 		{"transaction.version", 2, ""},
-		{"metadata.version", 21, "metadata.version=21, and this engine supports 23 to 30"},
-		{"metadata.version", 31, "metadata.version=31, and this engine supports 23 to 30"},
+		{"metadata.version", 21, "metadata.version=21, and this engine supports 23 to 33"},
+		{"metadata.version", 34, "metadata.version=34, and this engine supports 23 to 33"},
 	} {
-		err := checkFeatures([]image.Feature{{Name: c.name, Level: c.level}})
+		err := supportedFeatures.check([]image.Feature{{Name: c.name, Level: c.level}})
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s=%d: %v, want %q", c.name, c.level, err, c.want)
 		}

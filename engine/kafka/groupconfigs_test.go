@@ -49,7 +49,7 @@ func TestAGroupHasItsOwnConfigs(t *testing.T) {
 	r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeGroupConfig, "g"
 	req.Resources = append(req.Resources, r)
 	got := c.conn(1).call(req, 4).(*kmsg.DescribeConfigsResponse).Resources[0]
-	if len(got.Configs) != 17 || *got.Configs[1].Value != "3000" || got.Configs[1].Source != kmsg.ConfigSourceGroupConfig || *got.Configs[2].Value != "45000" ||
+	if len(got.Configs) != 21 || *got.Configs[1].Value != "3000" || got.Configs[1].Source != kmsg.ConfigSourceGroupConfig || *got.Configs[2].Value != "45000" ||
 		got.Configs[2].Source != kmsg.ConfigSourceDefaultConfig {
 		t.Errorf("described: %+v", got)
 	}

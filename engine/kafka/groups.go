@@ -42,13 +42,12 @@ func (e groupEnv) Settings() group.Settings {
 		OffsetsRetention:       cmp.Or(s.ms(configs.InternalOffsetsRetention), clock.Duration(s.long("offsets.retention.minutes"))*clock.Minute),
 		RetentionCheckInterval: s.ms("offsets.retention.check.interval.ms"),
 
-		ConsumerSession: s.ms("group.consumer.session.timeout.ms"), ConsumerHeartbeat: s.ms("group.consumer.heartbeat.interval.ms"),
-		ConsumerMaxSize: int(s.long("group.consumer.max.size")), ConsumerAssignors: assignors(s.str("group.consumer.assignors")),
-		ConsumerAssignmentInterval: min(max(clock.Ms(e.b.number("group.consumer.assignment.interval.ms")),
-			s.ms("group.consumer.min.assignment.interval.ms")), s.ms("group.consumer.max.assignment.interval.ms")),
+		ConsumerAssignors:    assignors(s.str("group.consumer.assignors")),
 		ConsumerRegexRefresh: s.ms("group.consumer.regex.refresh.interval.ms"),
 		ConsumerUpgrade:      migrates == "bidirectional" || migrates == "upgrade",
 		ConsumerDowngrade:    migrates == "bidirectional" || migrates == "downgrade",
+
+		ShareInitializeRetry: max(s.ms("group.share.initialize.retry.interval.ms"), s.ms("offsets.commit.timeout.ms")),
 	}
 }
 
@@ -77,19 +76,19 @@ func assignors(list string) (names []string) {
 
 var defaultAssignors = group.DefaultSettings().ConsumerAssignors
 
-// SettingsOf implements group.Env.
-func (e groupEnv) SettingsOf(id string) group.Settings {
-	s := e.Settings()
-	if e.b.image.Resource(image.ResourceGroup, id) == nil {
-		return s
-	}
+// Limits implements group.Env.
+func (e groupEnv) Limits(kind, id string) group.Limits {
 	l := e.b.lookup()
-	ms := func(name string) clock.Duration {
-		return clock.Ms(l.GroupNumber(id, name))
+	ms := func(name string) clock.Duration { return clock.Ms(l.GroupNumber(id, kind+name)) }
+	return group.Limits{
+		Session: ms(".session.timeout.ms"), Heartbeat: ms(".heartbeat.interval.ms"), AssignmentInterval: ms(".assignment.interval.ms"),
+		MaxSize: int(e.b.settings.long("group." + kind + ".max.size")),
 	}
-	s.ConsumerSession, s.ConsumerHeartbeat = ms("consumer.session.timeout.ms"), ms("consumer.heartbeat.interval.ms")
-	s.ConsumerAssignmentInterval = ms("consumer.assignment.interval.ms")
-	return s
+}
+
+// hasProtocol reports whether the broker's configs allow consumer groups or streams groups.
+func (b *Broker) hasProtocol(kind string) bool {
+	return slices.Contains(configs.List(b.settings.str("group.coordinator.rebalance.protocols")), kind)
 }
 
 // Topic implements group.Env.
@@ -128,6 +127,24 @@ func (b *Broker) groupOf(id string) (*group.Coordinator, int16) {
 		return nil, code
 	}
 	return m.(*group.Coordinator), 0
+}
+
+// groupOrRefuse returns the coordinator of the request's group. Without one it sends the error and returns nil.
+func (r *request) groupOrRefuse(id string) *group.Coordinator {
+	g, code := r.b.groupOf(id)
+	if code = requireGroupName(id, code); code != 0 {
+		r.Respond(errorResponse(r.body, code))
+		return nil
+	}
+	return g
+}
+
+// offsetTopic finds a topic of an offset commit. unknown is the error code if there is none.
+func (b *Broker) offsetTopic(name string, id [16]byte, byID bool) (t *image.Topic, unknown int16) {
+	if byID {
+		return b.image.TopicByID(id), kerr.UnknownTopicID.Code
+	}
+	return b.image.Topic(name), kerr.UnknownTopicOrPartition.Code
 }
 
 // missingPartitionCode returns the error code for a partition that does not exist, else 0. This error has priority
@@ -273,10 +290,7 @@ func handleOffsetCommit(r *request) {
 		for i := range req.Topics {
 			t := kmsg.NewOffsetCommitResponseTopic()
 			t.Topic, t.TopicID = req.Topics[i].Topic, req.Topics[i].TopicID
-			topic, unknown := r.b.image.Topic(t.Topic), kerr.UnknownTopicOrPartition.Code
-			if req.Version >= 10 {
-				topic, unknown = r.b.image.TopicByID(t.TopicID), kerr.UnknownTopicID.Code
-			}
+			topic, unknown := r.b.offsetTopic(t.Topic, t.TopicID, req.Version >= 10)
 			for _, p := range req.Topics[i].Partitions {
 				t.Partitions = append(t.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: cmp.Or(missingPartitionCode(topic, p.Partition, unknown), code)})
 			}
@@ -457,16 +471,17 @@ func handleTxnOffsetCommit(r *request) {
 		resp := kmsg.NewPtrTxnOffsetCommitResponse()
 		for i := range req.Topics {
 			t := kmsg.NewTxnOffsetCommitResponseTopic()
-			t.Topic = req.Topics[i].Topic
+			t.Topic, t.TopicID = req.Topics[i].Topic, req.Topics[i].TopicID
+			topic, unknown := r.b.offsetTopic(t.Topic, t.TopicID, req.Version >= 6)
 			for _, p := range req.Topics[i].Partitions {
-				bad := missingPartitionCode(r.b.image.Topic(t.Topic), p.Partition, kerr.UnknownTopicOrPartition.Code)
+				bad := missingPartitionCode(topic, p.Partition, unknown)
 				t.Partitions = append(t.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: cmp.Or(bad, code)})
 			}
 			resp.Topics = append(resp.Topics, t)
 		}
 		r.respondToTxnCommit(resp)
 	}
-	if !slices.ContainsFunc(req.Topics, r.b.hasAnyPartition) { // KafkaApis answers without the coordinator
+	if !slices.ContainsFunc(req.Topics, r.hasAnyPartition) { // KafkaApis answers without the coordinator
 		refuse(0)
 		return
 	}
@@ -507,8 +522,8 @@ func handleTxnOffsetCommit(r *request) {
 }
 
 // hasAnyPartition reports whether at least one partition of the request's topic exists.
-func (b *Broker) hasAnyPartition(t kmsg.TxnOffsetCommitRequestTopic) bool {
-	topic := b.image.Topic(t.Topic)
+func (r *request) hasAnyPartition(t kmsg.TxnOffsetCommitRequestTopic) bool {
+	topic, _ := r.b.offsetTopic(t.Topic, t.TopicID, r.hdr.Version >= 6)
 	return slices.ContainsFunc(t.Partitions, func(p kmsg.TxnOffsetCommitRequestTopicPartition) bool {
 		return missingPartitionCode(topic, p.Partition, 1) == 0
 	})

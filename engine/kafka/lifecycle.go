@@ -241,9 +241,9 @@ func (l *lifecycle) registration() *kmsg.BrokerRegistrationRequest {
 		listener.Name, listener.Host, listener.Port, listener.SecurityProtocol = at.Name, host, uint16(port), at.protocolID()
 		req.Listeners = append(req.Listeners, listener)
 	}
-	for _, f := range supportedFeatures {
+	for _, f := range l.b.features {
 		feature := kmsg.NewBrokerRegistrationRequestFeature()
-		feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion = f.name, f.min, f.max
+		feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, feature)
 	}
 	for i := range l.b.volumes {

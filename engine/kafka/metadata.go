@@ -20,7 +20,7 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 		return
 	}
 	if delta.Features {
-		if err := checkFeatures(new.Features()); err != nil {
+		if err := b.features.check(new.Features()); err != nil {
 			b.halt(err)
 			return
 		}

@@ -83,8 +83,11 @@ func (r *request) respondToCommit(resp *kmsg.OffsetCommitResponse) {
 // respondToTxnCommit sends the response to a TxnOffsetCommit.
 func (r *request) respondToTxnCommit(resp *kmsg.TxnOffsetCommitResponse) {
 	resp.Topics = offsetTopics[kmsg.TxnOffsetCommitResponseTopic, kmsg.TxnOffsetCommitResponseTopicPartition]{
-		key:   func(t *kmsg.TxnOffsetCommitResponseTopic) string { return t.Topic },
-		known: func(t *kmsg.TxnOffsetCommitResponseTopic) bool { return r.b.image.Topic(t.Topic) != nil },
+		key: func(t *kmsg.TxnOffsetCommitResponseTopic) string { return t.Topic + string(t.TopicID[:]) }, // a version has one of them
+		known: func(t *kmsg.TxnOffsetCommitResponseTopic) bool {
+			topic, _ := r.b.offsetTopic(t.Topic, t.TopicID, r.hdr.Version >= 6)
+			return topic != nil
+		},
 		parts: func(t *kmsg.TxnOffsetCommitResponseTopic) *[]kmsg.TxnOffsetCommitResponseTopicPartition {
 			return &t.Partitions
 		},

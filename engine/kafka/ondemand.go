@@ -11,10 +11,10 @@ import (
 	"trial/internal/wire"
 )
 
-// DisturbedAPIs returns the keys of the APIs for which there may be rules: those that are supported, except
+// DisturbedAPIs returns the keys of the APIs for which there may be rules: those that every release supports, except
 // ApiVersions and those for SASL, without which a client cannot use its connection.
 func DisturbedAPIs() (keys []int16) {
-	for _, a := range clientAPIs() {
+	for _, a := range releases[Release43].apis(clientAPIs()) {
 		if k := kmsg.Key(a.key); k != kmsg.ApiVersions && k != kmsg.SASLHandshake && k != kmsg.SASLAuthenticate && !unsupported(k) {
 			keys = append(keys, a.key)
 		}

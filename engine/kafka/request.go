@@ -55,6 +55,10 @@ func (r *request) start() {
 		r.refuse(kerr.UnknownServerError) // AuthorizerNotReadyException has no code of its own
 		return
 	}
+	if r.api.enabled != nil && !r.api.enabled(r.b) {
+		r.refuse(kerr.UnsupportedVersion)
+		return
+	}
 	if r.b.authorizer != nil && !r.api.guard(r) {
 		return
 	}

@@ -11,11 +11,11 @@ import (
 )
 
 // kafkaLibs is the environment variable with the directory of the jars of Apache Kafka
-// 4.3 (libs of a release).
+// 4.4 (libs of a release).
 const kafkaLibs = "KAFKA_LIBS"
 
 // kafkaVersion is the version that Maven downloads if kafkaLibs is not set.
-const kafkaVersion = "4.3.0"
+const kafkaVersion = "4.4.0"
 
 // Java returns a command that runs Java with the jars of Apache Kafka. The test belongs to Full.
 func Java(t testing.TB, args ...string) *exec.Cmd {

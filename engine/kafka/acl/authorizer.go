@@ -149,7 +149,22 @@ func (v *verdict) add(entries []*image.AccessControlEntry, c Client, op kmsg.ACL
 
 // concerns reports whether an entry is for this client.
 func concerns(e *image.AccessControlEntry, c Client) bool {
-	return (e.Principal == c.Principal || e.Principal == everyone) && (e.Host == wildcard || e.Host == c.Host)
+	return (e.Principal == c.Principal || e.Principal == everyone) && (e.Host == wildcard || e.Host == c.Host || inSubnet(c.Host, e.Host))
+}
+
+// IsSubnet reports whether the host of an entry is a subnet, as in 10.1.0.0/16.
+func IsSubnet(host string) bool {
+	_, err := netip.ParsePrefix(host)
+	return err == nil
+}
+
+func inSubnet(address, subnet string) bool {
+	if !strings.Contains(subnet, "/") {
+		return false
+	}
+	prefix, _ := netip.ParsePrefix(subnet) // an invalid one contains no address
+	ip, _ := netip.ParseAddr(address)
+	return prefix.Contains(ip.WithZone(""))
 }
 
 // covers reports whether an entry is for this operation. Permission to read, write, delete or alter

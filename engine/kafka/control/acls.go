@@ -24,7 +24,7 @@ func (c *controller) onCreateACLs(to Responder, req *kmsg.CreateACLsRequest) {
 		out := kmsg.NewCreateACLsResponseResult()
 		out.ErrorMessage = new(string)
 		entry := newEntry(&req.Creations[i])
-		switch bad := checkEntry(&req.Creations[i]); {
+		switch bad := c.checkEntry(&req.Creations[i]); {
 		case bad != nil:
 			out.ErrorCode, out.ErrorMessage = bad.code, &bad.why
 		case !known[*entry]:
@@ -69,8 +69,11 @@ func checkFilter(f *kmsg.DeleteACLsRequestFilter) *apiError {
 	return nil
 }
 
+// subnetsVersion is the first metadata.version in which the host of an entry may be a subnet (4.4-IV1).
+const subnetsVersion = 32
+
 // checkEntry checks a new entry as AclApis and AclControlManager.validateNewAcl do, in their order.
-func checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
+func (c *controller) checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
 	switch {
 	case in.ResourceType == kmsg.ACLResourceTypeCluster && in.ResourceName != acl.Cluster:
 		return apiErrorf(kerr.InvalidRequest, "The only valid name for the CLUSTER resource is %s", acl.Cluster)
@@ -86,6 +89,13 @@ func checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
 		return apiErrorf(kerr.InvalidRequest, "Invalid permissionType %s", in.PermissionType)
 	case !strings.Contains(in.Principal, ":"):
 		return apiErrorf(kerr.InvalidRequest, "Could not parse principal from `%s` (no colon is present separating the principal type from the principal name)", in.Principal)
+	case in.Host == "":
+		return apiErrorf(kerr.InvalidRequest, "Host pattern cannot be null or empty")
+	case !strings.Contains(in.Host, "/"):
+	case c.workingImage.Feature(metadataVersion) < subnetsVersion:
+		return apiErrorf(kerr.UnsupportedVersion, "CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.")
+	case !acl.IsSubnet(in.Host):
+		return apiErrorf(kerr.InvalidRequest, "Invalid CIDR notation '%s': Could not parse [%[1]s]", in.Host)
 	}
 	return nil
 }

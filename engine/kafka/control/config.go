@@ -43,6 +43,8 @@ type Config struct {
 	// Settings are the node's static broker configs under Kafka's names, among them the
 	// defaults of topic configs, num.partitions and default.replication.factor.
 	Settings map[string]string
+	// UnlistedConfigs are configs that responses list only where they are set, like internal ones.
+	UnlistedConfigs []string
 	// Features are the levels that the first controller of a new cluster finalizes.
 	Features []image.Feature
 	// Bootstrap are the first metadata records of a new cluster. They replace Features and ELR,

@@ -342,6 +342,8 @@ func (c *controller) handler(req kmsg.Request) func(Responder) {
 		return func(to Responder) { c.onHeartbeat(to, r) }
 	case *kmsg.ControllerRegistrationRequest:
 		return func(to Responder) { c.onRegisterController(to, r) }
+	case *kmsg.UnregisterControllerRequest:
+		return func(to Responder) { c.onUnregisterController(to, r) }
 	case *kmsg.UnregisterBrokerRequest:
 		return func(to Responder) { c.onUnregister(to, r) }
 	case *kmsg.AlterPartitionRequest:

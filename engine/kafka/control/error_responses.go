@@ -104,6 +104,8 @@ func setCode(resp kmsg.Response, code int16) {
 		r.ErrorCode = code
 	case *kmsg.UnregisterBrokerResponse:
 		r.ErrorCode = code
+	case *kmsg.UnregisterControllerResponse:
+		r.ErrorCode = code
 	case *kmsg.AlterPartitionResponse:
 		r.ErrorCode = code
 	case *kmsg.AssignReplicasToDirsResponse:
@@ -142,6 +144,8 @@ func codeOf(resp kmsg.Response) int16 {
 	case *kmsg.ControllerRegistrationResponse:
 		return r.ErrorCode
 	case *kmsg.UnregisterBrokerResponse:
+		return r.ErrorCode
+	case *kmsg.UnregisterControllerResponse:
 		return r.ErrorCode
 	case *kmsg.AlterPartitionResponse:
 		return r.ErrorCode

@@ -172,7 +172,7 @@ func nodeReasonNotSupported(kind string, id int32, has []image.FeatureRange, fea
 // high (inclusive). Then records of version low cannot contain all metadata
 // (MetadataVersion.checkIfMetadataChanged).
 func losesMetadata(high, low int16) bool {
-	for _, changed := range [...]int16{23, 30} { // 4.0-IV1, 4.3-IV0
+	for _, changed := range [...]int16{23, 30, 32, 33} { // 4.0-IV1, 4.3-IV0, 4.4-IV1, 4.4-IV2
 		if low < changed && changed <= high {
 			return true
 		}

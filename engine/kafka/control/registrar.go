@@ -36,9 +36,9 @@ func (r *registrar) start(n *Node) {
 	r.incarnation = n.h.Stream("controller-incarnation").UUID()
 	r.retry.Class, r.retry.Fire = timers.ControllerRegistration, r.registerIfNeeded
 	n.OnImage(func(old, im *image.Image, _ image.Delta) {
-		// Another process may have registered with this node id.
-		if own := im.Controller(n.cfg.NodeID); own != nil && own != old.Controller(n.cfg.NodeID) {
-			r.registered = own.IncarnationID == r.incarnation
+		// Another process may have registered with this node id, or an administrator may have removed the registration.
+		if own := im.Controller(n.cfg.NodeID); own != old.Controller(n.cfg.NodeID) {
+			r.registered = own != nil && own.IncarnationID == r.incarnation
 		}
 		r.registerIfNeeded()
 	})
@@ -97,5 +97,28 @@ func (c *controller) onRegisterController(to Responder, req *kmsg.ControllerRegi
 	if !d.commit() {
 		resp.ErrorCode = kerr.UnknownServerError.Code
 	}
+	c.respond(to, req, resp)
+}
+
+// onUnregisterController removes the registration of a controller that has left for good. It would otherwise prevent
+// upgrades of features (KIP-1312).
+func (c *controller) onUnregisterController(to Responder, req *kmsg.UnregisterControllerRequest) {
+	resp := req.ResponseKind().(*kmsg.UnregisterControllerResponse)
+	var bad *apiError
+	switch {
+	case req.ControllerID == c.cfg.NodeID:
+		bad = apiErrorf(kerr.InvalidRequest, "Controller cannot unregister itself while it is active.")
+	case c.workingImage.Feature(metadataVersion) < image.UnregisterControllerVersion:
+		bad = apiErrorf(kerr.UnsupportedVersion, "The current MetadataVersion is too old to support controller unregistration.")
+	case c.workingImage.Controller(req.ControllerID) == nil:
+		bad = apiErrorf(kerr.ControllerIDNotRegistered, "Controller ID %d is not currently registered.", req.ControllerID)
+	default:
+		d := c.decide()
+		d.add(&image.UnregisterController{ControllerID: req.ControllerID})
+		resp.ErrorMessage = new("")
+		c.commitAndRespond(d, to, req, resp, false)
+		return
+	}
+	resp.ErrorCode, resp.ErrorMessage = bad.code, &bad.why
 	c.respond(to, req, resp)
 }

@@ -121,7 +121,7 @@ func (c *controller) createTopic(d *decision, t *kmsg.CreateTopicsRequestTopic, 
 	for i := range configs.Topics() {
 		def := &configs.Topics()[i]
 		v := look.Topic(t.Topic, def)
-		if def.Internal && v.Source != kmsg.ConfigSourceDynamicTopicConfig {
+		if def.Unlisted(c.cfg.UnlistedConfigs) && v.Source != kmsg.ConfigSourceDynamicTopicConfig {
 			continue
 		}
 		o := kmsg.NewCreateTopicsResponseTopicConfig()

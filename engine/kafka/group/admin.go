@@ -13,16 +13,11 @@ import (
 func (c *Coordinator) Describe(id string, version int16) kmsg.DescribeGroupsResponseGroup {
 	r := kmsg.NewDescribeGroupsResponseGroup()
 	r.Group = id
-	found := c.committedState().group(id)
-	g, ok := found.(*classicGroup)
-	if !ok {
+	g, err := asKind[*classicGroup](classicKind, id, c.committedState().group(id))
+	if err != nil {
 		// Its state is Dead. Before version 6 this was not an error (KIP-1043).
 		if r.State = "Dead"; version >= 6 {
-			why := "Group " + id + " not found."
-			if found != nil {
-				why = "Group " + id + " is not a classic group."
-			}
-			r.ErrorCode, r.ErrorMessage = groupNotFound, &why
+			r.ErrorCode, r.ErrorMessage = err.fields()
 		}
 		return r
 	}
@@ -53,9 +48,9 @@ func (c *Coordinator) List(req *kmsg.ListGroupsRequest) []kmsg.ListGroupsRespons
 	state := c.committedState()
 	for _, id := range state.groupIDs() {
 		g := state.group(id)
-		if passes(req.StatesFilter, g.state(), strings.TrimSpace) && passes(req.TypesFilter, g.groupType(), asIs) {
+		if passes(req.StatesFilter, g.state(), strings.TrimSpace) && passes(req.TypesFilter, g.kind().name, asIs) {
 			r := kmsg.NewListGroupsResponseGroup()
-			r.Group, r.ProtocolType, r.GroupState, r.GroupType = id, g.protocolKind(), g.state(), g.groupType()
+			r.Group, r.ProtocolType, r.GroupState, r.GroupType = id, g.protocolKind(), g.state(), g.kind().name
 			list = append(list, r)
 		}
 	}
@@ -64,6 +59,21 @@ func (c *Coordinator) List(req *kmsg.ListGroupsRequest) []kmsg.ListGroupsRespons
 
 // Delete deletes a group without members, with its committed offsets.
 func (c *Coordinator) Delete(id string, done func(code int16)) {
+	owner, ok := c.groups[id].(stateOwner)
+	if !ok || !c.groups[id].empty() {
+		c.deleteRecords(id, done)
+		return
+	}
+	owner.deleteState(c, func(code int16) {
+		if code != 0 {
+			done(code)
+			return
+		}
+		c.deleteRecords(id, done)
+	})
+}
+
+func (c *Coordinator) deleteRecords(id string, done func(code int16)) {
 	g := c.groups[id]
 	if g == nil {
 		done(groupNotFound)
@@ -96,9 +106,9 @@ func (c *Coordinator) validateOffsetDelete(id string) int16 {
 	}
 	g := c.groups[id]
 	switch {
-	case g == nil:
+	case g == nil || !g.kind().commits:
 		return groupNotFound
-	case !g.empty() && g.protocolKind() != consumerType:
+	case g.kind() == classicKind && !g.empty() && g.protocolKind() != consumerType:
 		return nonEmptyGroup
 	}
 	return 0

@@ -91,7 +91,7 @@ type classicGroup struct {
 // (KIP-394).
 type pendingMember struct{ timer engine.Timer }
 
-func (g *classicGroup) groupType() string    { return "classic" }
+func (g *classicGroup) kind() *groupKind     { return classicKind }
 func (g *classicGroup) state() string        { return g.phase.String() }
 func (g *classicGroup) protocolKind() string { return g.protocolType }
 func (g *classicGroup) empty() bool          { return g.phase == empty }
@@ -331,6 +331,8 @@ func (g *classicGroup) validateOffsetCommit(c *Coordinator, by committer) (func(
 	}
 	return nil, 0
 }
+
+func (g *classicGroup) validateOffsetFetch(*string, int32) int16 { return 0 }
 
 // stop ends the group in memory.
 func (g *classicGroup) stop(c *Coordinator, code int16) {

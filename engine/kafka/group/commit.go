@@ -80,6 +80,9 @@ func (c *Coordinator) TxnOffsetCommit(req *kmsg.TxnOffsetCommitRequest, done fun
 			a.Partition, a.ErrorCode = p.Partition, partitionError(topic, p.Partition, code)
 			if a.ErrorCode == 0 {
 				o := c.newOffset(p.Offset, p.LeaderEpoch, p.Metadata)
+				if req.Version >= 6 {
+					o.topicID = topic.ID
+				}
 				if req.Version < 2 {
 					o.leaderEpoch = -1
 				}
@@ -198,7 +201,7 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 		switch {
 		case by.generation < 0:
 			return nil, 0 // the first offset commit creates a simple group
-		case by.version >= 9 && !by.transactional:
+		case by.version >= 9 || by.transactional && by.version >= 6:
 			return nil, groupNotFound
 		}
 		return nil, illegalGeneration

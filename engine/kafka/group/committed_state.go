@@ -56,7 +56,7 @@ func (c *Coordinator) savePreviousGroup(e *coord.Entry, id string) {
 	}
 	was := c.groups[id]
 	switch g := was.(type) {
-	case *consumerGroup:
+	case managedGroup:
 		was = g.clone()
 	case *classicGroup:
 		if e.Value == nil { // a tombstone: the group is about to lose its members

@@ -504,8 +504,8 @@ func TestTombstonesOfUnknownMembersAreIgnored(t *testing.T) {
 	k.heartbeat()
 	before := len(w.log)
 	for _, kind := range []int16{kindConsumerGroupMemberMetadata, kindConsumerGroupTargetMember, kindConsumerGroupCurrentAssignment, kindConsumerGroupRegex} {
-		w.c.Apply(&coord.Entry{Record: consumerGroupTombstone(kind, "g", "nobody")})
-		w.c.Apply(&coord.Entry{Record: consumerGroupTombstone(kind, "other", "nobody")})
+		w.c.Apply(&coord.Entry{Record: tombstoneOf(kind, "g", "nobody")})
+		w.c.Apply(&coord.Entry{Record: tombstoneOf(kind, "other", "nobody")})
 	}
 	w.want("heartbeat", k.heartbeat(), 0)
 	if len(w.log) != before || len(w.c.groups) != 1 {

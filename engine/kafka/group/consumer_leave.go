@@ -1,41 +1,25 @@
 package group
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/clock"
-	"trial/engine"
-	"trial/engine/kafka/view"
 )
 
 // leaveConsumerGroup handles the heartbeat of a member that leaves. If a static member leaves
 // temporarily, it keeps its partitions until its session expires.
-func (c *Coordinator) leaveConsumerGroup(req *kmsg.ConsumerGroupHeartbeatRequest, done func(*heartbeatError)) {
-	g, ok := c.groups[req.Group].(*consumerGroup)
-	switch {
-	case c.groups[req.Group] == nil:
-		done(newHeartbeatError(kerr.GroupIDNotFound, "Group %s not found.", req.Group))
-		return
-	case !ok:
-		done(newHeartbeatError(kerr.GroupIDNotFound, "Group %s is not a consumer group.", req.Group))
-		return
-	}
-	m, r := g.findLeavingMember(req)
+func (c *Coordinator) leaveConsumerGroup(req *kmsg.ConsumerGroupHeartbeatRequest, done func(*requestError)) {
+	g, r := asKind[*consumerGroup](consumerKind, req.Group, c.groups[req.Group])
 	if r != nil {
 		done(r)
 		return
 	}
-	respond := func(code int16) {
-		if code != 0 {
-			done(heartbeatErrorFor(code))
-			return
-		}
-		done(nil)
+	m, _, r := g.findSender(req.MemberID, req.InstanceID, false)
+	if r != nil {
+		done(r)
+		return
 	}
+	respond := func(code int16) { done(errorFor(code)) }
 	if req.MemberEpoch != epochLeaveStatic {
 		if code := c.removeMembers(g, []string{m.id}, goneLeft, respond); code != 0 {
 			respond(code)
@@ -44,30 +28,9 @@ func (c *Coordinator) leaveConsumerGroup(req *kmsg.ConsumerGroupHeartbeatRequest
 	}
 	d := c.newDraft(g)
 	away := *m
-	away.epoch, away.revoking, away.assigned = epochLeaveStatic, nil, map[topicIDPartition]int32{}
-	// unordered: it makes a set
-	for p := range m.assigned {
-		away.assigned[p] = 0 // later commits with the old member id are rejected
-	}
+	away.epoch, away.revoking, away.assigned = epochLeaveStatic, nil, withEpochZero(m.assigned)
 	d.add(currentAssignmentRecord(g.id, &away), m.id)
 	c.writeDraft(d, respond)
-}
-
-// findLeavingMember finds the member that leaves.
-func (g *consumerGroup) findLeavingMember(req *kmsg.ConsumerGroupHeartbeatRequest) (*consumerMember, *heartbeatError) {
-	if req.InstanceID != nil {
-		switch known := g.statics[*req.InstanceID]; known {
-		case "":
-			return nil, newHeartbeatError(kerr.UnknownMemberID, "Instance id %s is unknown.", *req.InstanceID)
-		case req.MemberID:
-		default:
-			return nil, newHeartbeatError(kerr.FencedInstanceID, "Static member %s with instance id %s was fenced by member %s.", req.MemberID, *req.InstanceID, known)
-		}
-	}
-	if m := g.members[req.MemberID]; m != nil {
-		return m, nil
-	}
-	return nil, newHeartbeatError(kerr.UnknownMemberID, "Member %s is not a member of group %s.", req.MemberID, req.Group)
 }
 
 // removeMembers removes members and raises the group epoch, which requires a new assignment.
@@ -76,57 +39,20 @@ func (d *draft) removeMembers(ids ...string) {
 		regex := d.g.members[id].regex
 		d.removeRecords(id)
 		if regex != "" && !d.g.usesRegex(regex) {
-			d.add(consumerGroupTombstone(kindConsumerGroupRegex, d.g.id, regex), regex)
+			d.add(tombstoneOf(kindConsumerGroupRegex, d.g.id, regex), regex)
 		}
 	}
 	d.add(groupEpochRecord(d.g.id, d.g.epoch+1, d.c.hashTopics(d.g)), "")
 }
 
-// fence removes a member whose session has expired, or that has not revoked its partitions in
-// time.
-func (c *Coordinator) fence(g *consumerGroup, id, why string) {
-	m := g.members[id]
-	if m == nil || why == goneLate && m.classic == nil && (m.state != unrevokedPartitions || m.epoch != g.timers[id].rebalanceEpoch) {
-		return
-	}
-	if c.env.Observed() {
-		c.env.Emit(view.GroupMemberSeen{Group: g.id, ID: id, TimedOut: true})
-	}
-	c.env.Logf(engine.Info, "group %s: removed member %s because %s", g.id, id, m.fencingReason(why))
-	if code := c.removeMembers(g, []string{id}, why, ignoreResult); code != 0 { // the member stays, and its timer tries again
-		t := &g.timers[id].session
-		if why == goneLate {
-			t = &g.timers[id].rebalance
-		}
-		c.env.SetTimer(t, c.env.Now().Add(500*clock.Millisecond))
-	}
+func (g *consumerGroup) expel(c *Coordinator, id, why string, done func(code int16)) int16 {
+	return c.removeMembers(g, []string{id}, why, done)
 }
 
-// fencingReason describes a timeout in Kafka's words.
-func (m *consumerMember) fencingReason(why string) string {
-	switch {
-	case why == goneExpired:
-		return "the member session expired"
-	case m.classic != nil:
-		return fmt.Sprintf("the classic member failed to join or sync within %dms", m.rebalanceTimeoutMs)
-	}
-	return fmt.Sprintf("it failed to transition from epoch %d within %dms", m.epoch, m.rebalanceTimeoutMs)
-}
-
-// stopTimers stops the timers of a removed member.
-func (c *Coordinator) stopTimers(g *consumerGroup, id string) {
-	if t := g.timers[id]; t != nil {
-		c.env.StopTimer(&t.session)
-		c.env.StopTimer(&t.rebalance)
-		delete(g.timers, id)
-	}
-}
-
-// resumeConsumerGroup continues a group after loading.
-func (c *Coordinator) resumeConsumerGroup(g *consumerGroup) {
+func (g *consumerGroup) resume(c *Coordinator) {
 	for _, id := range g.memberIDs() {
 		c.restartTimers(g, g.members[id])
-		c.bugSynG9(&g.timers[id].session, c.env.SettingsOf(g.id).ConsumerSession, g.targetTimeMs)
+		c.bugSynG9(&g.timers[id].session, c.limits(g.header()).Session, g.targetTimeMs)
 		c.bugSyn21(&g.timers[id].session)
 	}
 	c.emitConsumerGroupLoaded(g)
@@ -136,14 +62,9 @@ func (c *Coordinator) resumeConsumerGroup(g *consumerGroup) {
 func (c *Coordinator) ConsumerDescribe(id string) kmsg.ConsumerGroupDescribeResponseGroup {
 	r := kmsg.NewConsumerGroupDescribeResponseGroup()
 	r.Group = id
-	found := c.committedState().group(id)
-	g, ok := found.(*consumerGroup)
-	if !ok {
-		why := "Group " + id + " not found."
-		if found != nil {
-			why = "Group " + id + " is not a consumer group."
-		}
-		r.ErrorCode, r.ErrorMessage = groupNotFound, &why
+	g, err := asKind[*consumerGroup](consumerKind, id, c.committedState().group(id))
+	if err != nil {
+		r.ErrorCode, r.ErrorMessage = err.fields()
 		return r
 	}
 	r.State, r.Epoch, r.AssignmentEpoch, r.AssignorName = g.state(), g.epoch, g.targetEpoch, g.preferredAssignor(c.env.Settings().ConsumerAssignors)

@@ -37,8 +37,8 @@ type Coordinator struct {
 
 // group is a group of any protocol.
 type group interface {
-	// groupType is classic or consumer. state is the name of the group's current state.
-	groupType() string
+	kind() *groupKind
+	// state is the name of the group's current state.
 	state() string
 	// protocolKind is the protocol type of the members, such as "consumer".
 	protocolKind() string
@@ -49,11 +49,17 @@ type group interface {
 	// validateOffsetCommit checks an offset commit. It returns an error code or a check for each
 	// partition. The check is nil if there is nothing more to check.
 	validateOffsetCommit(c *Coordinator, by committer) (each func(t Topic, partition int32) int16, code int16)
+	// validateOffsetFetch checks the sender of an OffsetFetch.
+	validateOffsetFetch(member *string, epoch int32) int16
 	// retentionStart is the time from which the retention of an offset counts. ok is false if
 	// the offset cannot expire now.
 	retentionStart(o *offset) (ms int64, ok bool)
 	// loadedView is the state of the group after loading, for checkers.
 	loadedView(c *Coordinator) view.GroupState
+	// summarize sets the fields of a summary that depend on the kind, with or without the members.
+	summarize(c *Coordinator, s *Summary, members bool)
+	// resume continues the group after loading.
+	resume(c *Coordinator)
 	// tombstones are the records that delete the group from the log.
 	tombstones() []coord.Record
 	// stop stops all timers and sends an error response to all waiting requests.
@@ -94,12 +100,11 @@ func (c *Coordinator) Apply(e *coord.Entry) {
 		c.applyOffset(e)
 	case kindGroupMetadata:
 		c.applyClassicGroup(e)
-	case kindConsumerGroupMetadata, kindConsumerGroupPartitionMetadata, kindConsumerGroupMemberMetadata,
-		kindConsumerGroupTargetMetadata, kindConsumerGroupTargetMember, kindConsumerGroupCurrentAssignment, kindConsumerGroupRegex:
-		c.applyConsumerGroup(kind, e)
 	default:
-		// The record was written by a newer broker, or belongs to a share or streams group. A
-		// broker that does not know a record ignores it (KIP-915).
+		if c.applyManaged(kind, e) {
+			return
+		}
+		// The record was written by a newer broker. A broker that does not know a record ignores it (KIP-915).
 		c.env.Logf(engine.Warn, "group coordinator: skipped the record at offset %d, which has the unknown type %d", e.Offset, kind)
 	}
 }
@@ -115,12 +120,7 @@ func (c *Coordinator) Loaded(leaderEpoch int32) {
 	c.bugOFF02Apply()
 	c.emitState(true)
 	for _, id := range c.groupIDs() {
-		switch g := c.groups[id].(type) {
-		case *classicGroup:
-			c.resumeClassicGroup(g)
-		case *consumerGroup:
-			c.resumeConsumerGroup(g)
-		}
+		c.groups[id].resume(c)
 	}
 	c.scheduleExpiry()
 	c.findMisplaced()

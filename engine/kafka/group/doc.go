@@ -1,7 +1,11 @@
-// Package group (internal) is the coordinator of the consumer groups in one partition of
-// __consumer_offsets, as in Apache Kafka 4.3. It manages the members of groups, their
+// Package group (internal) is the coordinator of the groups in one partition of
+// __consumer_offsets, as in Apache Kafka 4.4. It manages the members of groups, their
 // assignments, and committed offsets. A Coordinator is a coord.StateMachine. Its input are
 // requests, responses and timers, and it does no I/O.
+//
+// There are four kinds of groups (kinds.go). In a classic group a member computes the assignment. Consumer, share and
+// streams groups are managed: the coordinator computes it. They share their members and epochs (roster.go), the way from
+// a request to records (edit.go), and timeouts (member_timers.go). No managed kind knows another one.
 //
 // # Invariants
 //

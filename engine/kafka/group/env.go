@@ -23,9 +23,14 @@ type Env interface {
 	// Settings returns the configs of groups. It is called for each use, because configs change
 	// at run time.
 	Settings() Settings
-	// SettingsOf returns the configs of one group: Settings with the values that are set for
-	// this group.
-	SettingsOf(group string) Settings
+	// Limits returns the configs of a consumer, share or streams group, StreamsSettings the further ones of a streams
+	// group. Values that are set for the group have priority over those of the broker.
+	Limits(kind, group string) Limits
+	StreamsSettings(group string) StreamsSettings
+	// InitializeShareState sets the state epoch and the start offset of a share partition at its share coordinator.
+	// DeleteShareState deletes its state. done is called once, in a later event.
+	InitializeShareState(group string, p assign.Partition, epoch int32, start int64, done func(code int16, message string))
+	DeleteShareState(group string, p assign.Partition, done func(code int16, message string))
 	// Topic finds a topic in the metadata image by name, TopicByID by id.
 	Topic(name string) (Topic, bool)
 	TopicByID(id [16]byte) (Topic, bool)
@@ -59,15 +64,30 @@ type Settings struct {
 	OffsetsRetention       clock.Duration // offsets.retention.minutes
 	RetentionCheckInterval clock.Duration // offsets.retention.check.interval.ms
 
-	ConsumerSession            clock.Duration // group.consumer.session.timeout.ms
-	ConsumerHeartbeat          clock.Duration // group.consumer.heartbeat.interval.ms
-	ConsumerMaxSize            int            // group.consumer.max.size
-	ConsumerAssignors          []string       // group.consumer.assignors, by name; the first is the default
-	ConsumerAssignmentInterval clock.Duration // group.consumer.assignment.interval.ms
-	ConsumerRegexRefresh       clock.Duration // group.consumer.regex.refresh.interval.ms
+	ConsumerAssignors    []string       // group.consumer.assignors, by name; the first is the default
+	ConsumerRegexRefresh clock.Duration // group.consumer.regex.refresh.interval.ms
 	// group.consumer.migration.policy: whether a group with members may change to the new
 	// protocol, and back.
 	ConsumerUpgrade, ConsumerDowngrade bool
+
+	ShareInitializeRetry clock.Duration // group.share.initialize.retry.interval.ms
+}
+
+// Limits are the configs that consumer, share and streams groups all have.
+type Limits struct {
+	Session            clock.Duration // group.KIND.session.timeout.ms
+	Heartbeat          clock.Duration // group.KIND.heartbeat.interval.ms
+	AssignmentInterval clock.Duration // group.KIND.assignment.interval.ms
+	MaxSize            int            // group.KIND.max.size
+}
+
+// StreamsSettings are the configs that only streams groups have.
+type StreamsSettings struct {
+	Standbys           int            // group.streams.num.standby.replicas
+	InitialDelay       clock.Duration // group.streams.initial.rebalance.delay.ms
+	TaskOffsetInterval clock.Duration // group.streams.task.offset.interval.ms
+	AcceptableLag      int64          // group.streams.acceptable.recovery.lag
+	RackTags           []string       // group.streams.rack.aware.assignment.tags
 }
 
 // DefaultSettings are Kafka's defaults (GroupCoordinatorConfig).
@@ -81,14 +101,12 @@ func DefaultSettings() Settings {
 		OffsetsRetention:       7 * 24 * clock.Hour,
 		RetentionCheckInterval: 10 * clock.Minute,
 
-		ConsumerSession:            45 * clock.Second,
-		ConsumerHeartbeat:          5 * clock.Second,
-		ConsumerMaxSize:            1<<31 - 1,
-		ConsumerAssignors:          []string{assign.NameUniform, assign.NameRange},
-		ConsumerAssignmentInterval: clock.Second,
-		ConsumerRegexRefresh:       10 * clock.Minute,
-		ConsumerUpgrade:            true,
-		ConsumerDowngrade:          true,
+		ConsumerAssignors:    []string{assign.NameUniform, assign.NameRange},
+		ConsumerRegexRefresh: 10 * clock.Minute,
+		ConsumerUpgrade:      true,
+		ConsumerDowngrade:    true,
+
+		ShareInitializeRetry: 30 * clock.Second,
 	}
 }
 

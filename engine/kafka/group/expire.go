@@ -18,7 +18,7 @@ func (c *Coordinator) expire() {
 	for _, id := range c.groupIDs() {
 		expired, all := c.expiredOffsets(id)
 		r.addOffsets(id, expired)
-		if g := c.groups[id]; all && g.empty() {
+		if g := c.groups[id]; all && g.empty() && g.kind().commits {
 			r.records = append(r.records, g.tombstones()...)
 		}
 	}
@@ -135,6 +135,9 @@ func (c *Coordinator) OnTopicsDeleted(topics []DeletedTopic) {
 			}
 		}
 		r.addOffsets(group, deleted)
+		if owner, ok := c.groups[group].(stateOwner); ok {
+			r.records = append(r.records, owner.forgetTopics(topics)...)
+		}
 	}
 	if c.bugEXT18(r) {
 		return

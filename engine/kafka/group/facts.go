@@ -327,8 +327,17 @@ func (g *classicGroup) loadedView(c *Coordinator) view.GroupState {
 	return to
 }
 
-func (g *consumerGroup) loadedView(*Coordinator) view.GroupState {
-	to := view.GroupState{ID: g.id, Generation: g.epoch, Members: g.memberIDs(), Epochs: []int32{}, Details: &view.GroupDetails{}}
+func (g *roster[M, T]) loadedView(*Coordinator) view.GroupState {
+	to := view.GroupState{ID: g.id, Generation: g.epoch, Members: g.memberIDs(), Epochs: []int32{}}
+	for _, id := range to.Members {
+		to.Epochs = append(to.Epochs, g.member(id).epoch)
+	}
+	return to
+}
+
+func (g *consumerGroup) loadedView(c *Coordinator) view.GroupState {
+	to := g.roster.loadedView(c)
+	to.Details = &view.GroupDetails{}
 	for _, id := range to.Members {
 		m := g.members[id]
 		d := view.MemberDetails{
@@ -337,7 +346,7 @@ func (g *consumerGroup) loadedView(*Coordinator) view.GroupState {
 		if m.classic != nil {
 			d.SessionMs = m.classic.sessionTimeoutMs
 		}
-		to.Epochs, to.Details.Members = append(to.Epochs, m.epoch), append(to.Details.Members, d)
+		to.Details.Members = append(to.Details.Members, d)
 	}
 	return to
 }

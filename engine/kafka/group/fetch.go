@@ -17,7 +17,7 @@ func (c *Coordinator) OffsetFetch(req *kmsg.OffsetFetchRequestGroup, version int
 		state := c.committedState()
 		g, offsets, end = state.group(req.Group), state.groupOffsets(req.Group), c.log.Committed()
 	}
-	if g, ok := g.(*consumerGroup); ok && version >= 9 {
+	if g != nil && version >= 9 {
 		if resp.ErrorCode = g.validateOffsetFetch(req.MemberID, req.MemberEpoch); resp.ErrorCode != 0 {
 			done(resp)
 			return

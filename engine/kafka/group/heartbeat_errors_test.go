@@ -10,7 +10,7 @@ import (
 // compare them.
 func TestHeartbeatErrorsHaveKafkasMessages(t *testing.T) {
 	w := newWorld(t)
-	w.settings.ConsumerMaxSize = 2
+	w.limits.MaxSize = 2
 	k := w.consumerClient("g", "k1", "a")
 	k.instance = new("i1")
 	k.heartbeat()

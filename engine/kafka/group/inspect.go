@@ -5,7 +5,7 @@ import "trial/engine/kafka/view"
 // Summary is the current state of a group, for people. It includes changes that are not committed yet.
 type Summary struct {
 	ID           string
-	Type         string // classic or consumer
+	Type         string // classic, consumer, share or streams
 	ProtocolType string // of the members, such as consumer or connect
 	State        string
 	Assignor     string
@@ -34,20 +34,15 @@ type OffsetSummary struct {
 // Summaries returns all groups without their members and offsets, sorted by id. It changes nothing and emits no facts.
 func (c *Coordinator) Summaries() (list []Summary) {
 	for _, id := range c.groupIDs() {
-		list = append(list, c.summary(id))
+		list = append(list, c.summary(id, false))
 	}
 	return list
 }
 
-func (c *Coordinator) summary(id string) Summary {
+func (c *Coordinator) summary(id string, members bool) Summary {
 	g := c.groups[id]
-	s := Summary{ID: id, Type: g.groupType(), ProtocolType: g.protocolKind(), State: g.state()}
-	switch g := g.(type) {
-	case *classicGroup:
-		s.Assignor, s.Epoch, s.Size = g.protocol, g.generation, len(g.members)
-	case *consumerGroup:
-		s.Epoch, s.Size = g.epoch, len(g.members)
-	}
+	s := Summary{ID: id, Type: g.kind().name, ProtocolType: g.protocolKind(), State: g.state()}
+	g.summarize(c, &s, members)
 	return s
 }
 
@@ -56,29 +51,7 @@ func (c *Coordinator) Inspect(id string) (s Summary, found bool) {
 	if c.groups[id] == nil {
 		return s, false
 	}
-	s = c.summary(id)
-	switch g := c.groups[id].(type) {
-	case *classicGroup:
-		for _, m := range g.members {
-			to := MemberSummary{ID: m.id, Instance: orEmpty(m.instance), Client: m.client}
-			if g.protocolType == consumerType {
-				to.Assigned = c.decodeAssignment(m.assignment)
-			}
-			s.Members = append(s.Members, to)
-		}
-	case *consumerGroup:
-		s.Assignor = g.preferredAssignor(c.env.Settings().ConsumerAssignors)
-		for _, id := range g.memberIDs() {
-			m := g.members[id]
-			to := MemberSummary{ID: m.id, Instance: orEmpty(m.instance), Client: m.client}
-			for _, p := range append(sortedPartitions(m.assigned), sortedPartitions(m.revoking)...) {
-				if t, ok := c.env.TopicByID(p.Topic); ok {
-					to.Assigned = append(to.Assigned, view.TP{Topic: t.Name, ID: t.ID, Partition: p.Index})
-				}
-			}
-			s.Members = append(s.Members, to)
-		}
-	}
+	s = c.summary(id, true)
 	offsets := c.offsets.byGroup[id]
 	for _, p := range offsets.partitions() {
 		if o := offsets[p].committed; o != nil {
@@ -86,4 +59,42 @@ func (c *Coordinator) Inspect(id string) (s Summary, found bool) {
 		}
 	}
 	return s, true
+}
+
+func (g *classicGroup) summarize(c *Coordinator, s *Summary, members bool) {
+	s.Assignor, s.Epoch, s.Size = g.protocol, g.generation, len(g.members)
+	if !members {
+		return
+	}
+	for _, m := range g.members {
+		to := MemberSummary{ID: m.id, Instance: orEmpty(m.instance), Client: m.client}
+		if g.protocolType == consumerType {
+			to.Assigned = c.decodeAssignment(m.assignment)
+		}
+		s.Members = append(s.Members, to)
+	}
+}
+
+func (g *consumerGroup) summarize(c *Coordinator, s *Summary, members bool) {
+	g.summarizeWith(c, s, members, g.preferredAssignor(c.env.Settings().ConsumerAssignors), func(m *consumerMember) []topicIDPartition {
+		return append(sortedPartitions(m.assigned), sortedPartitions(m.revoking)...)
+	})
+}
+
+// summarizeWith implements group.summarize. reads returns the partitions of a member.
+func (g *roster[M, T]) summarizeWith(c *Coordinator, s *Summary, members bool, assignor string, reads func(M) []topicIDPartition) {
+	s.Epoch, s.Size = g.epoch, len(g.members)
+	if !members {
+		return
+	}
+	s.Assignor = assignor
+	for _, id := range g.memberIDs() {
+		to := MemberSummary{ID: id, Instance: orEmpty(g.member(id).instance), Client: g.member(id).client}
+		for _, p := range reads(g.members[id]) {
+			if t, ok := c.env.TopicByID(p.Topic); ok {
+				to.Assigned = append(to.Assigned, view.TP{Topic: t.Name, ID: t.ID, Partition: p.Index})
+			}
+		}
+		s.Members = append(s.Members, to)
+	}
 }

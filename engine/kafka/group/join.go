@@ -69,6 +69,10 @@ func (c *Coordinator) Join(req *kmsg.JoinGroupRequest, from Client, done func(*k
 		c.joinConsumerGroup(g, j)
 		return
 	}
+	if g, ok := c.groups[req.Group].(managedGroup); ok && !(g.empty() && g.kind().commits) {
+		j.respondError("", inconsistentGroupProtocol)
+		return
+	}
 	c.emitJoinReceived(req.Group, j)
 	g, code := c.getOrCreateClassicGroup(req.Group, j)
 	switch {
@@ -127,7 +131,7 @@ func (c *Coordinator) getOrCreateClassicGroup(id string, j *joinRequest) (*class
 	switch g := c.groups[id].(type) {
 	case *classicGroup:
 		return g, 0
-	case *consumerGroup:
+	case managedGroup:
 		tombstones = g.tombstones()
 	}
 	if j.id != "" {

@@ -23,7 +23,7 @@ func (c *Coordinator) joinConsumerGroup(g *consumerGroup, j *joinRequest) {
 	}
 	subscription, code := g.validateClassicJoin(j)
 	switch {
-	case g.members[id] == nil && len(g.members) >= c.env.Settings().ConsumerMaxSize:
+	case g.validateSize(c, id) != nil:
 		code = kerr.GroupMaxSizeReached.Code
 	case code == 0 && j.version >= 4 && j.id == "" && j.instance == nil:
 		j.respondError(id, kerr.MemberIDRequired.Code)
@@ -142,7 +142,7 @@ func (c *Coordinator) findOrCreateClassicMember(g *consumerGroup, j *joinRequest
 		if m := g.members[id]; m != nil {
 			return m, d, 0
 		}
-		return &consumerMember{id: id, previousEpoch: -1, rebalanceTimeoutMs: -1}, d, 0
+		return &consumerMember{memberState: newMemberState(id)}, d, 0
 	}
 	existing := g.members[g.statics[*j.instance]]
 	switch {
@@ -151,7 +151,7 @@ func (c *Coordinator) findOrCreateClassicMember(g *consumerGroup, j *joinRequest
 	case j.id != "" && existing.id != j.id:
 		return nil, nil, fencedInstance
 	case existing == nil:
-		return &consumerMember{id: id, previousEpoch: -1, rebalanceTimeoutMs: -1}, d, 0
+		return &consumerMember{memberState: newMemberState(id)}, d, 0
 	}
 	d.downgrades = c.mayDowngrade(g, []string{existing.id}, 1)
 	if j.id != "" {

@@ -50,16 +50,16 @@ const (
 // upgrade converts a classic group of consumers into a consumer group (KIP-848). All members
 // keep their partitions, and use the classic protocol until they are restarted
 // (GroupMetadataManager.convertToConsumerGroup).
-func (c *Coordinator) upgrade(cg *classicGroup) (*draft, *heartbeatError) {
-	cannot := func(why string) (*draft, *heartbeatError) {
-		return nil, newHeartbeatError(kerr.GroupIDNotFound, "Cannot upgrade classic group %s to consumer group because %s.", cg.id, why)
+func (c *Coordinator) upgrade(cg *classicGroup) (*draft, *requestError) {
+	cannot := func(why string) (*draft, *requestError) {
+		return nil, newRequestError(kerr.GroupIDNotFound, "Cannot upgrade classic group %s to consumer group because %s.", cg.id, why)
 	}
 	switch s := c.env.Settings(); {
 	case !s.ConsumerUpgrade:
 		return cannot("online upgrade is disabled")
 	case cg.protocolType != consumerType:
 		return cannot("the group does not use the consumer embedded protocol")
-	case len(cg.members) > s.ConsumerMaxSize:
+	case len(cg.members) > c.env.Limits(consumerKind.name, cg.id).MaxSize:
 		return cannot("the group size exceeds the consumer group maximum size")
 	}
 	d := c.newDraft(newConsumerGroup(cg.id))
@@ -74,9 +74,11 @@ func (c *Coordinator) upgrade(cg *classicGroup) (*draft, *heartbeatError) {
 			return cannot(why)
 		}
 		r := &consumerMember{
-			id: m.id, epoch: cg.generation, previousEpoch: cg.generation, instance: m.instance, rack: subscription.Rack, client: m.client,
-			topicNames: slices.Compact(slices.Sorted(slices.Values(subscription.Topics))), rebalanceTimeoutMs: int32(m.rebalanceTimeout.Ms()),
-			classic: &classicMetadata{int32(m.sessionTimeout.Ms()), m.protocols}, assigned: assigned,
+			memberState: memberState{
+				id: m.id, epoch: cg.generation, previousEpoch: cg.generation, instance: m.instance, rack: subscription.Rack, client: m.client,
+				rebalanceTimeoutMs: int32(m.rebalanceTimeout.Ms()), classic: &classicMetadata{int32(m.sessionTimeout.Ms()), m.protocols},
+			},
+			topicNames: sortedSet(subscription.Topics), assigned: assigned,
 		}
 		d.add(memberRecord(cg.id, r), r.id)
 		d.add(targetAssignmentRecord(cg.id, r.id, sortedPartitions(assigned)), r.id)
@@ -84,7 +86,7 @@ func (c *Coordinator) upgrade(cg *classicGroup) (*draft, *heartbeatError) {
 	}
 	d.memberOrder = d.g.memberOrder.Clone()
 	d.add(groupEpochRecord(cg.id, cg.generation, c.hashTopics(d.g)), "")
-	d.add(targetEpochRecord(cg.id, cg.generation, 0), "")
+	d.completeAssignment(0)
 	return d, nil
 }
 

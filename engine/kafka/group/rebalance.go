@@ -176,8 +176,8 @@ func (c *Coordinator) onSessionTimeout(g *classicGroup, m *classicMember) {
 	}
 }
 
-// resumeClassicGroup continues a group after loading.
-func (c *Coordinator) resumeClassicGroup(g *classicGroup) {
+// resume continues a group after loading.
+func (g *classicGroup) resume(c *Coordinator) {
 	for _, m := range g.members {
 		c.restartSession(g, m)
 		c.bugSynG9(&m.timer, m.sessionTimeout, g.phaseStartMs)

@@ -1,9 +1,7 @@
 package group
 
 import (
-	"encoding/binary"
 	"errors"
-	"hash/fnv"
 	"maps"
 	"regexp"
 	"regexp/syntax"
@@ -22,10 +20,10 @@ const regexRefreshInterval = 10 * clock.Second
 // resolveRegex updates the topics that match a member's regular expression (RE2, KIP-848). Kafka
 // does that in the background, and members get the result with a later heartbeat. Here it is
 // part of the current heartbeat.
-func (d *draft) resolveRegex(regex, previous string) *heartbeatError {
+func (d *draft) resolveRegex(regex, previous string) *requestError {
 	g, now := d.g, d.c.env.WallMs()
 	if previous != regex && previous != "" && !g.usesRegex(previous) {
-		d.add(consumerGroupTombstone(kindConsumerGroupRegex, g.id, previous), previous)
+		d.add(tombstoneOf(kindConsumerGroupRegex, g.id, previous), previous)
 		delete(d.before.regexChecks, previous)
 	}
 	version := d.c.env.MetadataOffset()
@@ -44,7 +42,7 @@ func (d *draft) resolveRegex(regex, previous string) *heartbeatError {
 		if e, ok := errors.AsType[*syntax.Error](err); ok {
 			why = string(e.Code) // the same text as that of RE2/J
 		}
-		return newHeartbeatError(kerr.InvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", regex, why)
+		return newRequestError(kerr.InvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", regex, why)
 	}
 	re := regexp.MustCompile("^(?:" + regex + ")$")
 	var topics []string
@@ -97,8 +95,7 @@ func (d *draft) maybeBumpEpoch(needed bool) {
 	}
 }
 
-// hashTopics is a hash of the topics that a group subscribes to. It need not be the same as
-// Kafka's. A coordinator with another hash function only raises the group epoch once more.
+// hashTopics is a hash of the topics that a group subscribes to.
 func (c *Coordinator) hashTopics(g *consumerGroup) int64 {
 	names := map[string]bool{}
 	// unordered: the names are sorted below
@@ -107,26 +104,14 @@ func (c *Coordinator) hashTopics(g *consumerGroup) int64 {
 			names[name] = true
 		}
 	}
-	h, found := fnv.New64a(), false
-	for _, name := range slices.Sorted(maps.Keys(names)) {
-		if t, ok := c.env.Topic(name); ok {
-			found = true
-			h.Write(t.ID[:])
-			h.Write(binary.BigEndian.AppendUint32(nil, uint32(t.Partitions)))
-		}
-	}
-	if !found {
-		return 0 // as for a new group
-	}
-	return int64(h.Sum64())
+	return c.hashNames(slices.Sorted(maps.Keys(names)))
 }
 
 // updateTargetAssignment computes the target assignment of the current group epoch, at most once
 // per group.consumer.assignment.interval.ms.
 func (d *draft) updateTargetAssignment() {
-	g, now := d.g, d.c.env.WallMs()
-	every := d.c.env.SettingsOf(g.id).ConsumerAssignmentInterval.Ms()
-	if g.targetEpoch >= g.epoch || g.targetTimeMs != 0 && every != 0 && now < g.targetTimeMs+every {
+	g := d.g
+	if !d.assignmentDue() {
 		return
 	}
 	in := assign.Group{Topic: func(name string) (assign.Topic, bool) {
@@ -151,7 +136,7 @@ func (d *draft) updateTargetAssignment() {
 			d.add(targetAssignmentRecord(g.id, m.ID, target[m.ID]), m.ID)
 		}
 	}
-	d.add(targetEpochRecord(g.id, g.epoch, now), "")
+	d.completeAssignment(d.c.env.WallMs())
 }
 
 // assignmentOrder returns the members in the order in which Kafka passes them to the assignor:
@@ -200,21 +185,6 @@ func (d *draft) reconcile(id string, owned map[topicIDPartition]bool, resubscrib
 	if m.state != old.state || m.epoch != old.epoch || !maps.Equal(m.assigned, old.assigned) || !maps.Equal(m.revoking, old.revoking) {
 		d.add(currentAssignmentRecord(g.id, &m), id)
 	}
-}
-
-// ownsRevoked reports whether a member still has partitions that it must revoke. A request
-// without a list of owned partitions counts as yes.
-func ownsRevoked(owned map[topicIDPartition]bool, revoking map[topicIDPartition]int32) bool {
-	if owned == nil {
-		return true
-	}
-	// unordered: it only checks whether there is one
-	for p := range revoking {
-		if owned[p] {
-			return true
-		}
-	}
-	return false
 }
 
 // subscribedTopicIDs are the existing topics that a member subscribes to.

@@ -13,8 +13,8 @@ import (
 func TestRecordsHaveKafkasEncoding(t *testing.T) {
 	a := topicIDPartition{Topic: [16]byte{1}, Index: 3}
 	m := &consumerMember{
-		id: "m", epoch: 7, previousEpoch: 6, state: unrevokedPartitions, instance: new("i"), client: Client{"app", "/10.0.0.1"}, topicNames: []string{"a", "b"},
-		regex: "b.*", rebalanceTimeoutMs: 30_000, assigned: map[topicIDPartition]int32{a: 5}, revoking: map[topicIDPartition]int32{{Topic: [16]byte{2}}: 4},
+		memberState: memberState{id: "m", epoch: 7, previousEpoch: 6, state: unrevokedPartitions, instance: new("i"), client: Client{"app", "/10.0.0.1"}, rebalanceTimeoutMs: 30_000},
+		topicNames:  []string{"a", "b"}, regex: "b.*", assigned: map[topicIDPartition]int32{a: 5}, revoking: map[topicIDPartition]int32{{Topic: [16]byte{2}}: 4},
 	}
 	g := &classicGroup{id: "g", phaseStartMs: 99, protocolType: "consumer", protocol: "range", generation: 2, leader: "m"}
 	g.members = []*classicMember{{id: "m", instance: new("i"), client: Client{"app", "/h"}, sessionTimeout: 10 * clock.Second, rebalanceTimeout: clock.Minute, protocols: []protocol{{"range", []byte{1}}}, assignment: []byte{2}}}
@@ -37,9 +37,9 @@ func TestRecordsHaveKafkasEncoding(t *testing.T) {
 			"0003000167 0000000000030100080000000000000004"},
 		{"member", memberRecord("g", m),
 			"000500016700016d 0000026900046170700a2f31302e302e302e31030261026204622e2a000075300001000100"},
-		{"member of the classic protocol", memberRecord("g", &consumerMember{id: "m", rebalanceTimeoutMs: 9, classic: &classicMetadata{8, []protocol{{"range", []byte{1, 2}}}}}),
+		{"member of the classic protocol", memberRecord("g", &consumerMember{memberState: memberState{id: "m", rebalanceTimeoutMs: 9, classic: &classicMetadata{8, []protocol{{"range", []byte{1, 2}}}}}}),
 			"000500016700016d 000000000101010100000009000100110100000008020672616e67650301020000"},
-		{"target epoch", targetEpochRecord("g", 3, 99),
+		{"target epoch", targetEpochRecord(consumerKind, "g", 3, 99),
 			"0006000167 0000000000030100080000000000000063"},
 		{"target of a member", targetAssignmentRecord("g", "m", []topicIDPartition{a}),
 			"000700016700016d 0000020100000000000000000000000000000002000000030000"},

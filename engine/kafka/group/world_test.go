@@ -31,6 +31,9 @@ type world struct {
 	t        tb
 	c        *Coordinator
 	settings Settings
+	limits   Limits
+	streams  StreamsSettings
+	shares   shareCoordinator
 	topics   []Topic
 	metadata int64 // increases when a topic changes
 	mutant   string
@@ -62,6 +65,7 @@ func newWorld(t tb) *world { return newWorldWith(t, "") }
 func newWorldWith(t tb, mutant string) *world {
 	w := &world{t: t, mutant: mutant, settings: DefaultSettings(), autoCommit: true}
 	w.settings.InitialRebalanceDelay = 3 * clock.Second
+	w.limits = Limits{Session: 45 * clock.Second, Heartbeat: 5 * clock.Second, AssignmentInterval: clock.Second, MaxSize: 1<<31 - 1}
 	w.topics = []Topic{{"a", [16]byte{1}, 4}, {"b", [16]byte{2}, 2}}
 	w.sim = testhost.New(t, sim.Options{Nodes: []sim.NodeSpec{{ID: 1}}})
 	w.sim.OnFact = func(_ engine.NodeID, f engine.Fact) { w.facts = append(w.facts, f) }
@@ -179,9 +183,10 @@ func (w *world) maybeCommit() {
 
 // The broker.
 
-func (w *world) Settings() Settings         { return w.settings }
-func (w *world) SettingsOf(string) Settings { return w.settings }
-func (w *world) Belongs(id string) bool     { return !strings.HasPrefix(id, "stray") }
+func (w *world) Settings() Settings                     { return w.settings }
+func (w *world) Limits(_, _ string) Limits              { return w.limits }
+func (w *world) StreamsSettings(string) StreamsSettings { return w.streams }
+func (w *world) Belongs(id string) bool                 { return !strings.HasPrefix(id, "stray") }
 func (w *world) HandOver(r *kmsg.OffsetCommitRequest, done func(bool)) {
 	w.handedOver = append(w.handedOver, r)
 	done(len(w.handedOver) > 1) // the first attempt fails

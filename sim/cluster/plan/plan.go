@@ -37,6 +37,10 @@ type Plan struct {
 	Txn      int  // transaction.version of the new cluster (KIP-890)
 	ELR      bool // eligible leader replicas (KIP-966), the default of new Kafka clusters
 
+	// Kafka is the release whose protocol and features Trial's engine offers. Empty is "4.3", without share groups and
+	// streams groups. "4.4" has them.
+	Kafka string
+
 	Engine   *Engine   // nil for Trial's own
 	Start    Start     // numbers with which the cluster starts
 	Nodes    []Node    // nodes that differ from the default

@@ -29,6 +29,9 @@ func (p Plan) String() string {
 	line("for", p.For.String())
 	line("brokers", strconv.Itoa(int(p.Brokers)))
 	line("buggify", strconv.FormatBool(p.Buggify))
+	if p.Kafka != "" {
+		line("kafka", p.Kafka)
+	}
 	if p.KRaft != 0 {
 		line("kraft", strconv.Itoa(p.KRaft))
 	}
@@ -202,6 +205,8 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		err = setInt(v, 32, func(n int64) { p.Brokers = int32(n) })
 	case "buggify":
 		err = field{"buggify", &p.Buggify}.set(v)
+	case "kafka":
+		p.Kafka, err = v, checkRelease(v)
 	case "kraft":
 		p.KRaft, err = parseLevel(key, v, 1)
 	case "txn":
@@ -221,7 +226,7 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/engine/kafka"
 	"trial/faults"
 	"trial/internal/mutant"
 	"trial/internal/spell"
@@ -48,6 +49,7 @@ func (p *Plan) Validate() error {
 		return fmt.Errorf("mutant %s: this binary contains no mutants; build it with: go build -tags mutants ./cmd/simrun", p.Mutant)
 	}
 	checks := []func() error{ // each may rely on those before it
+		func() error { return checkRelease(p.Kafka) },
 		p.Start.validate, p.validateNodes, p.validateTopics, p.validateNames, p.validateClients, p.validateAccess,
 		func() error { return climate.Check(&p.Net, &p.Disk) },
 		p.validateSettings, p.validateUpdates, p.CheckActions,
@@ -144,4 +146,11 @@ func unknownMutant(id string) error {
 		return fmt.Errorf("unknown mutant %q; did you mean %s?", id, best)
 	}
 	return fmt.Errorf("unknown mutant %q; known are %s", id, strings.Join(mutant.All(), ", "))
+}
+
+func checkRelease(v string) error {
+	if v != "" && v != kafka.Release43 && v != kafka.Release44 {
+		return fmt.Errorf("kafka %s: must be %s or %s; a real broker needs a line such as: engine kafka:4.4.0", v, kafka.Release43, kafka.Release44)
+	}
+	return nil
 }

@@ -1,10 +1,12 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"trial/engine"
+	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/internal/record"
 	"trial/internal/xslices"
@@ -35,8 +37,12 @@ func (w *Cluster) bootstrapRecords(epochMs int64) []byte {
 	var b record.Builder
 	b.Reset(nil)
 	add := func(r image.Record) { b.Add(epochMs, nil, image.Append(nil, r)) }
-	add(&image.FeatureLevel{Name: "metadata.version", Level: 30}) // 4.3-IV0
-	add(&image.FeatureLevel{Name: "group.version", Level: 1})
+	supported := kafka.Config{Release: cmp.Or(w.Plan.Kafka, kafka.Release43)}.SupportedFeatures()
+	for _, name := range []string{"metadata.version", "group.version", "share.version", "streams.version"} {
+		if f := xslices.Find(supported, func(f *image.FeatureRange) bool { return f.Name == name }); f != nil {
+			add(&image.FeatureLevel{Name: name, Level: f.Max})
+		}
+	}
 	if w.Plan.ELR {
 		add(&image.FeatureLevel{Name: elrFeature, Level: 1})
 	}

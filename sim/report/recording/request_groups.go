@@ -46,12 +46,12 @@ func (d *described) txnOffsetCommit(q *kmsg.TxnOffsetCommitRequest, resp *kmsg.T
 	d.base.Txn, d.base.Producer, d.base.Epoch = q.TransactionalID, q.ProducerID, q.ProducerEpoch
 	for _, t := range q.Topics {
 		for _, p := range t.Partitions {
-			d.about(t.Topic, [16]byte{}, p.Partition, p.Offset, "offset %d, generation %d, producer epoch %d", p.Offset, q.Generation, q.ProducerEpoch)
+			d.about(t.Topic, t.TopicID, p.Partition, p.Offset, "offset %d, generation %d, producer epoch %d", p.Offset, q.Generation, q.ProducerEpoch)
 		}
 	}
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			d.answer(t.Topic, [16]byte{}, p.Partition, p.ErrorCode, "stored in the transaction")
+			d.answer(t.Topic, t.TopicID, p.Partition, p.ErrorCode, "stored in the transaction")
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -10,7 +11,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// consumerGroup is the state of a consumer group (KIP-848) after all committed records.
+// consumerGroup is the state of a consumer, share or streams group after all committed records. Sessions and subscriptions
+// are known only for consumer groups.
 type consumerGroup struct {
 	epoch    int32
 	has      map[string]*bytes.ConsumerGroupRecord // current assignment of each member
@@ -19,10 +21,11 @@ type consumerGroup struct {
 	subscriptions map[string]*bytes.ConsumerGroupRecord // metadata record of each member
 }
 
-// ownedKey identifies a partition by its topic id.
+// ownedKey identifies a partition by its topic id, or a task by its subtopology.
 type ownedKey struct {
-	topic     [16]byte
-	partition int32
+	topic       [16]byte
+	partition   int32
+	subtopology string
 }
 
 // onGroupRecords checks the group records in a batch that has just been committed: G1 and G2.
@@ -79,7 +82,7 @@ func (c *Checker) applyConsumerGroup(p *partition, r *bytes.ConsumerGroupRecord)
 	case r.Kind == bytes.GroupMemberRecord && r.Removed:
 		delete(g.sessions, r.Member)
 		delete(g.subscriptions, r.Member)
-	case r.Kind == bytes.GroupMemberRecord:
+	case r.Kind == bytes.GroupMemberRecord && r.Type == bytes.ConsumerGroup:
 		g.sessions[r.Member] = r.SessionMs
 		g.subscriptions[r.Member] = r
 	case r.Kind == bytes.GroupCurrentRecord && r.Removed:
@@ -93,7 +96,7 @@ func (c *Checker) applyConsumerGroup(p *partition, r *bytes.ConsumerGroupRecord)
 }
 
 // checkOneOwner checks G2 for a consumer group (KIP-848): the coordinator assigns a partition to a
-// member only when no other member owns it or still has to revoke it.
+// member only when no other member owns it or still has to revoke it. The same holds for the active tasks of a streams group.
 func (c *Checker) checkOneOwner(p *partition, id string, g *consumerGroup) {
 	if !p.lossless() {
 		return
@@ -104,10 +107,14 @@ func (c *Checker) checkOneOwner(p *partition, id string, g *consumerGroup) {
 	for _, m := range slices.Sorted(maps.Keys(g.has)) {
 		r := g.has[m]
 		for _, h := range append(slices.Clone(r.Has), r.Revoking...) {
-			k := ownedKey{h.Topic, h.Partition}
+			k := ownedKey{h.Topic, h.Partition, h.Subtopology}
 			if other, taken := holder[k]; taken {
-				c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigned partition %d of topic %x to member %q in epoch %d, but member %q still owns it in epoch %d",
-					id, h.Partition, h.Topic[:4], m, r.Epoch, other, g.has[other].Epoch)
+				what := fmt.Sprintf("partition %d of topic %x", h.Partition, h.Topic[:4])
+				if r.Type == bytes.StreamsGroup {
+					what = fmt.Sprintf("the active task %s_%d", h.Subtopology, h.Partition)
+				}
+				c.r.g2.Fail(-1, c.now, p.where(r.RecordAt), "group %q assigned %s to member %q in epoch %d, but member %q still owns it in epoch %d",
+					id, what, m, r.Epoch, other, g.has[other].Epoch)
 				return
 			}
 			holder[k] = m
@@ -148,7 +155,8 @@ func (c *Checker) onMemberOffsets(n int, p *partition, f *view.GroupOffsetsCommi
 	for i := range f.Offsets {
 		o = &f.Offsets[i]
 		had := func(h bytes.OwnedPartition) bool {
-			return h.Topic == o.ID && h.Partition == o.Partition && h.Since <= f.Generation
+			// The topics of a task are not decoded, so any task with this index counts.
+			return (h.Topic == o.ID || m.Type == bytes.StreamsGroup) && h.Partition == o.Partition && h.Since <= f.Generation
 		}
 		if !slices.ContainsFunc(m.Has, had) && !slices.ContainsFunc(m.Revoking, had) {
 			c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q, which is in epoch %d, with offset %d of %s-%d, for group %q in epoch %d, but the member did not own the partition in that epoch",

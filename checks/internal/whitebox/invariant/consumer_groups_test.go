@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"encoding/binary"
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -160,5 +161,42 @@ func TestOnlyMembersWithAnotherEpochAreFenced(t *testing.T) {
 		{name: "another error", cfg: single(), events: refuse(0, 81)},
 		{name: "G11 it joins", want: []string{"G11"}, cfg: single(), events: refuse(0, fencedMemberEpoch)},
 		{name: "G11 its current epoch", want: []string{"G11"}, cfg: single(), events: refuse(2, unknownMemberID)},
+	})
+}
+
+func TestShareAndStreamsGroups(t *testing.T) {
+	const shareCurrent, sharePartitions, streamsCurrent = 14, 15, 22
+	const active, standby, revoking = 0, 1, 3 // lists in the record
+	inEpoch2 := func() []byte { return []byte{0, 0, 0, 0, 0, 2, 0, 0, 0, 1, 1} }
+	task := func(subtopology byte, list int) []byte {
+		v := inEpoch2()
+		for i := range 6 {
+			if i == list {
+				v = append(v, 2, 2, subtopology, 2, 0, 0, 0, 3, 0)
+			} else {
+				v = append(v, 1)
+			}
+		}
+		return append(v, 0)
+	}
+	shared := slices.Concat(inEpoch2(), []byte{2}, topicA[:], []byte{2, 0, 0, 0, 3, 0, 0})
+	both := func(kind int16, a, b []byte) func(w *world) {
+		return func(w *world) {
+			w.alone()
+			w.modern(kind, "a", a)
+			w.modern(kind, "b", b)
+			w.loads([]view.GroupState{{ID: "g", Generation: 1, Members: []string{"a", "b"}, Epochs: []int32{2, 2}}})
+		}
+	}
+	run(t, []testCase{
+		{name: "members share a partition", cfg: single(), events: both(shareCurrent, shared, shared)},
+		{name: "an active and a standby task", cfg: single(), events: both(streamsCurrent, task('0', active), task('0', standby))},
+		{name: "tasks of two subtopologies", cfg: single(), events: both(streamsCurrent, task('0', active), task('1', active))},
+		{name: "G2 a task is not revoked yet", cfg: single(), want: []string{"G2"}, events: both(streamsCurrent, task('0', revoking), task('0', active))},
+		{name: "G9 a share group is not loaded", cfg: single(), want: []string{"G9"}, events: func(w *world) {
+			w.alone()
+			w.modern(sharePartitions, "", []byte{0, 0, 1, 1, 1, 0})
+			w.loads([]view.GroupState{})
+		}},
 	})
 }

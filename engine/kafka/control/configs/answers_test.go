@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/control/image"
 )
 
-// kafkaAnswers contains the results of Kafka 4.3.0 for values around the bounds of each config
+// kafkaAnswers contains the results of Kafka 4.4.0 for values around the bounds of each config
 // and for other spellings. The first line of a block names the configs that have the same
 // results. host/internal/interop generates the file from Kafka's jars.
 //
@@ -60,7 +60,7 @@ func unquote(t *testing.T, s string) string {
 func answer(kind, name, value string) string {
 	d := map[string]func(string) *Def{"broker": Broker, "quota": Broker, "topic": Topic, "group": Group, "metrics": Metrics}[kind](name)
 	v, err := d.Parse(value)
-	if err == nil {
+	if err == nil || kind == "group" { // CheckGroup has a rule that comes before parsing
 		err = check(kind, map[string]string{name: value})
 	}
 	if err != nil {

@@ -5,7 +5,7 @@
 // # Invariants
 //
 //   - the tables are sorted by name and never change
-//   - a value is accepted if, and only if, Kafka 4.3.0 accepts it (testdata/answers.txt)
+//   - a value is accepted if, and only if, Kafka 4.4.0 accepts it (testdata/answers.txt)
 //   - Lookup returns a value as Kafka prints it, for example " gzip " as gzip
 //   - each config from which a topic config inherits is in the table of broker configs
 //
@@ -165,6 +165,9 @@ func index(tables ...[]Def) map[string]*Def {
 	}
 	return byName
 }
+
+// Unlisted reports whether responses show the config only where it is set: it is internal, or one of more.
+func (d *Def) Unlisted(more []string) bool { return d.Internal || slices.Contains(more, d.Name) }
 
 // Sensitive reports whether Kafka hides the value of the config.
 func (d *Def) Sensitive() bool { return d.Type == kmsg.ConfigTypePassword }

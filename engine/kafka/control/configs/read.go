@@ -10,7 +10,7 @@ import (
 	"trial/internal/must"
 )
 
-// kafkaTable contains Kafka 4.3.0's configs, one per line. Its columns are separated by tabs:
+// kafkaTable contains Kafka 4.4.0's configs, one per line. Its columns are separated by tabs:
 // kind, name, type, default, validator, update mode of a broker config, whether it is internal,
 // synonyms, documentation. host/internal/interop generates it from Kafka's jars.
 //

@@ -49,42 +49,72 @@ func CheckTopic(set map[string]string, look Lookup) error {
 	return nil
 }
 
-// bound is a broker config that limits a group config.
-type bound struct{ name, op, limit string }
+// bound names the broker configs that limit a group config. One of them may be empty.
+type bound struct{ name, least, most string }
 
 // groupBounds are the bounds of GroupConfig.validateValues, in the same order.
-var groupBounds = []bound{
-	{"consumer.heartbeat.interval.ms", atLeast, "group.consumer.min.heartbeat.interval.ms"},
-	{"consumer.heartbeat.interval.ms", atMost, "group.consumer.max.heartbeat.interval.ms"},
-	{"consumer.session.timeout.ms", atLeast, "group.consumer.min.session.timeout.ms"},
-	{"consumer.session.timeout.ms", atMost, "group.consumer.max.session.timeout.ms"},
-	{"consumer.assignment.interval.ms", atLeast, "group.consumer.min.assignment.interval.ms"},
-	{"consumer.assignment.interval.ms", atMost, "group.consumer.max.assignment.interval.ms"},
-	{"share.heartbeat.interval.ms", atLeast, "group.share.min.heartbeat.interval.ms"},
-	{"share.heartbeat.interval.ms", atMost, "group.share.max.heartbeat.interval.ms"},
-	{"share.session.timeout.ms", atLeast, "group.share.min.session.timeout.ms"},
-	{"share.session.timeout.ms", atMost, "group.share.max.session.timeout.ms"},
-	{"share.record.lock.duration.ms", atLeast, "group.share.min.record.lock.duration.ms"},
-	{"share.record.lock.duration.ms", atMost, "group.share.max.record.lock.duration.ms"},
-	{"share.delivery.count.limit", atLeast, "group.share.min.delivery.count.limit"},
-	{"share.delivery.count.limit", atMost, "group.share.max.delivery.count.limit"},
-	{"share.partition.max.record.locks", atLeast, "group.share.min.partition.max.record.locks"},
-	{"share.partition.max.record.locks", atMost, "group.share.max.partition.max.record.locks"},
-	{"share.assignment.interval.ms", atLeast, "group.share.min.assignment.interval.ms"},
-	{"share.assignment.interval.ms", atMost, "group.share.max.assignment.interval.ms"},
-	{"streams.heartbeat.interval.ms", atLeast, "group.streams.min.heartbeat.interval.ms"},
-	{"streams.heartbeat.interval.ms", atMost, "group.streams.max.heartbeat.interval.ms"},
-	{"streams.session.timeout.ms", atLeast, "group.streams.min.session.timeout.ms"},
-	{"streams.session.timeout.ms", atMost, "group.streams.max.session.timeout.ms"},
-	{"streams.num.standby.replicas", atMost, "group.streams.max.standby.replicas"},
-	{"streams.assignment.interval.ms", atLeast, "group.streams.min.assignment.interval.ms"},
-	{"streams.assignment.interval.ms", atMost, "group.streams.max.assignment.interval.ms"},
+var groupBounds = slices.Concat(
+	ranges("consumer", "heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"),
+	ranges("share", "heartbeat.interval.ms", "session.timeout.ms", "record.lock.duration.ms", "delivery.count.limit", "partition.max.record.locks", "assignment.interval.ms"),
+	ranges("streams", "heartbeat.interval.ms", "session.timeout.ms"),
+	[]bound{{"streams.num.standby.replicas", "", "group.streams.max.standby.replicas"}},
+	ranges("streams", "assignment.interval.ms"),
+	[]bound{
+		{"streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms", ""},
+		{"streams.num.warmup.replicas", "", "group.streams.max.warmup.replicas"},
+	},
+)
+
+func ranges(kind string, names ...string) (list []bound) {
+	for _, name := range names {
+		list = append(list, bound{kind + "." + name, "group." + kind + ".min." + name, "group." + kind + ".max." + name})
+	}
+	return list
+}
+
+func (b bound) limits(l Lookup) (least, most int64) {
+	least, most = -1<<63, 1<<63-1
+	if b.least != "" {
+		least = Whole(l.Broker(Broker(b.least)).Value)
+	}
+	if b.most != "" {
+		most = Whole(l.Broker(Broker(b.most)).Value)
+	}
+	return least, most
+}
+
+func (b bound) check(n int64, l Lookup) error {
+	switch least, most := b.limits(l); {
+	case least <= n && n <= most:
+		return nil
+	case b.least == "":
+		return Refusef("%s must be %s %d", b.name, atMost, most)
+	case b.most == "":
+		return Refusef("%s must be %s %d", b.name, atLeast, least)
+	default:
+		return Refusef("%s must be in the range %d to %d inclusive.", b.name, least, most)
+	}
+}
+
+// repeatedTags returns Kafka's message if a config of tags has one twice, else "".
+func repeatedTags(set map[string]string, name string) string {
+	seen := map[string]bool{}
+	for tag := range strings.SplitSeq(set[name], ",") {
+		if seen[trim(tag)] {
+			return name + " must not contain duplicate tag keys."
+		}
+		seen[trim(tag)] = true
+	}
+	return ""
 }
 
 // CheckGroup returns Kafka's error for the configs of a group, including rules between several
 // configs (GroupConfig.validate). look provides the bounds from the broker configs and the
 // inherited values.
 func CheckGroup(set map[string]string, look Lookup) error {
+	if why := repeatedTags(set, "streams.rack.aware.assignment.tags"); why != "" {
+		return Refusal(why)
+	}
 	own, err := parseAll(set, Group, "Unknown group config name: ")
 	if err != nil {
 		return err
@@ -96,15 +126,22 @@ func CheckGroup(set map[string]string, look Lookup) error {
 		return Whole(look.Inherited(Group(name)).Value)
 	}
 	for _, b := range groupBounds {
-		n, limit := number(b.name), Whole(look.Broker(Broker(b.limit)).Value)
-		if b.op == atLeast && n < limit || b.op == atMost && n > limit {
-			return Refusef("%s must be %s %s", b.name, b.op, b.limit)
+		if v, ok := own[b.name]; ok {
+			if err := b.check(Whole(v), look); err != nil {
+				return err
+			}
 		}
+	}
+	if name, ok := own["streams.assignor.name"]; ok && name != "sticky" {
+		return Refusef("streams.assignor.name '%s' is not a registered task assignor. Registered assignors are: [sticky].", name)
 	}
 	for _, kind := range []string{"consumer", "share", "streams"} {
 		if session, beat := kind+".session.timeout.ms", kind+".heartbeat.interval.ms"; number(session) <= number(beat) {
 			return Refusef("%s must be greater than %s", session, beat)
 		}
+	}
+	if strings.HasPrefix(own["errors.deadletterqueue.topic.name"], "__") {
+		return Refusal("errors.deadletterqueue.topic.name: DLQ topic name must not start with '__'")
 	}
 	return nil
 }
@@ -116,14 +153,9 @@ func (l Lookup) GroupNumber(group, name string) int64 {
 	v := l.Group(group, Group(name))
 	n := Whole(v.Value)
 	for _, b := range groupBounds {
-		if b.name != name {
-			continue
-		}
-		limit := Whole(l.Broker(Broker(b.limit)).Value)
-		if b.op == atLeast {
-			n = max(n, limit)
-		} else {
-			n = min(n, limit)
+		if b.name == name {
+			least, most := b.limits(l)
+			return min(max(n, least), most)
 		}
 	}
 	return n

@@ -18,6 +18,8 @@ const (
 // relations are the rules of GroupCoordinatorConfig and ShareGroupConfig, in the same order.
 var relations = slices.Concat(ofGroups("consumer"), ofGroups("share"), ofGroups("streams"), []relation{
 	{"group.streams.num.standby.replicas", atMost, "group.streams.max.standby.replicas"},
+	{"group.streams.task.offset.interval.ms", atLeast, "group.streams.min.task.offset.interval.ms"},
+	{"group.streams.num.warmup.replicas", atMost, "group.streams.max.warmup.replicas"},
 	{"group.share.max.delivery.count.limit", atLeast, "group.share.delivery.count.limit"},
 	{"group.share.delivery.count.limit", atLeast, "group.share.min.delivery.count.limit"},
 	{"group.share.max.partition.max.record.locks", atLeast, "group.share.partition.max.record.locks"},
@@ -64,16 +66,19 @@ func CheckTogether(static map[string]string) error {
 	return nil
 }
 
+const stickyTaskAssignor = "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor"
+
 func (s settings) groups() string {
-	for _, class := range strings.Split(s.text("group.consumer.assignors"), ",") {
-		if class != "uniform" && class != "range" && !strings.HasPrefix(class, "org.apache.kafka.coordinator.group.assignor.") {
-			return fmt.Sprintf("Class %s cannot be found", class)
+	for _, builtIn := range [][]string{{"consumer", "uniform", "range"}, {"share", "simple"}, {"streams", "sticky"}} {
+		name := "group." + builtIn[0] + ".assignors"
+		for _, class := range strings.Split(s.text(name), ",") {
+			if !slices.Contains(builtIn[1:], class) && !strings.HasPrefix(class, "org.apache.kafka.coordinator.group.assignor.") && class != stickyTaskAssignor {
+				return fmt.Sprintf("Invalid value %s for configuration %s: Class cannot be found", class, name)
+			}
 		}
 	}
-	for _, class := range strings.Split(s.text("group.share.assignors"), ",") {
-		if class != "simple" && !strings.HasPrefix(class, "org.apache.kafka.coordinator.group.assignor.") {
-			return fmt.Sprintf("Class %s cannot be found", class)
-		}
+	if why := repeatedTags(s, "group.streams.rack.aware.assignment.tags"); why != "" {
+		return why
 	}
 	for _, name := range []string{"offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"} {
 		if codec := s.number(name); codec < 0 || codec > 4 {

@@ -34,7 +34,7 @@ func Append(dst []byte, r Record) []byte {
 	return r.appendBody(dst)
 }
 
-// ErrNewer is the error for a record type or version that Kafka 4.3 does not have: the log has
+// ErrNewer is the error for a record type or version that Kafka 4.4 does not have: the log has
 // a newer metadata.version. The node stops there, as Kafka's does, because skipping the record
 // would lose a change (MetadataRecordType.fromId).
 var ErrNewer = errors.New("metadata record of a newer Kafka")
@@ -64,8 +64,8 @@ func Decode(b []byte) (Record, error) {
 	return rec, nil
 }
 
-// newRecord returns an empty record of a type and the newest version of that type in Kafka 4.3. The
-// record is nil if Kafka 4.3 does not have the type.
+// newRecord returns an empty record of a type and the newest version of that type in Kafka 4.4. The
+// record is nil if Kafka 4.4 does not have the type.
 func newRecord(key int16) (Record, int16) {
 	switch key {
 	case 0:
@@ -118,6 +118,8 @@ func newRecord(key int16) (Record, int16) {
 		return &RegisterController{}, 0
 	case 28:
 		return &ClearELR{}, 0
+	case 29:
+		return &UnregisterController{}, 0
 	case 21:
 		return &Unused{APIKey: key}, 0
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // RegisterController (27): a controller registered a new incarnation (KIP-919). The image
-// stores the last record of each controller unchanged. No record type removes a registration.
+// stores the last record of each controller unchanged.
 type RegisterController struct {
 	ControllerID  int32
 	IncarnationID UUID
@@ -30,6 +30,25 @@ func (m *RegisterController) readBody(r *reader, _ int16) {
 	m.ControllerID, m.IncarnationID = r.Int32(), r.Uuid()
 	r.Bool() // ZkMigrationReady
 	m.Endpoints, m.Features = r.endpoints(), r.features()
+	r.tags(nil)
+}
+
+// UnregisterController (29): an administrator has removed the registration of a controller (KIP-1312).
+type UnregisterController struct{ ControllerID int32 }
+
+// UnregisterControllerVersion is the first metadata.version with that record (4.4-IV2).
+const UnregisterControllerVersion = 33
+
+// Key implements Record.
+func (*UnregisterController) Key() int16     { return 29 }
+func (*UnregisterController) version() int16 { return 0 }
+
+func (m *UnregisterController) appendBody(d []byte) []byte {
+	return kbin.AppendUvarint(kbin.AppendInt32(d, m.ControllerID), 0)
+}
+
+func (m *UnregisterController) readBody(r *reader, _ int16) {
+	m.ControllerID = r.Int32()
 	r.tags(nil)
 }
 
@@ -59,6 +78,13 @@ func (e *Editor) registerController(m *RegisterController) {
 	}
 	e.im.hash += hashController(m)
 	e.im.controllers, e.delta.Controllers = all, true
+}
+
+func (e *Editor) unregisterController(m *UnregisterController) {
+	if i, known := e.im.controllerIdx(m.ControllerID); known {
+		e.im.hash -= hashController(e.im.controllers[i])
+		e.im.controllers, e.delta.Controllers = slices.Delete(slices.Clone(e.im.controllers), i, i+1), true
+	}
 }
 
 func hashController(c *RegisterController) uint64 { return fnv(c.appendBody([]byte{'o'})) }

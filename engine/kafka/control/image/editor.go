@@ -78,6 +78,8 @@ func (e *Editor) Apply(rec Record, offset int64) error {
 		return e.changeBroker(&BrokerRegistrationChange{BrokerID: m.ID, BrokerEpoch: m.Epoch, Fenced: 1}, offset)
 	case *UnfenceBroker:
 		return e.changeBroker(&BrokerRegistrationChange{BrokerID: m.ID, BrokerEpoch: m.Epoch, Fenced: -1}, offset)
+	case *UnregisterController:
+		e.unregisterController(m)
 	case *RegisterController:
 		e.registerController(m)
 	case *TopicRecord:

@@ -40,7 +40,9 @@ func str(s string) *string { return &s }
 func genRecord(t *rapid.T) Record {
 	i32, i64 := func(n string) int32 { return rapid.Int32().Draw(t, n) }, func(n string) int64 { return rapid.Int64().Draw(t, n) }
 	s := func(n string) string { return rapid.StringN(0, 5, 40).Draw(t, n) }
-	switch rapid.IntRange(0, 19).Draw(t, "kind") {
+	switch rapid.IntRange(0, 20).Draw(t, "kind") {
+	case 20:
+		return &UnregisterController{i32("id")}
 	case 0:
 		m := &RegisterBroker{BrokerID: i32("id"), IncarnationID: genUUID(t, "inc"), BrokerEpoch: i64("epoch"), Rack: genStr(t, "rack"),
 			Fenced: rapid.Bool().Draw(t, "fenced"), InControlledShutdown: rapid.Bool().Draw(t, "stop")}
@@ -173,7 +175,7 @@ func TestUnusedRecordsAndUnknownTagsAreSkipped(t *testing.T) {
 	if _, ok := rec.(*Unused); err != nil || !ok {
 		t.Errorf("a record of no use here: %+v, %v", rec, err)
 	}
-	for _, newer := range [][]byte{{1, 29, 0, 0}, {1, 6, 0, 0}, {1, 20, 1, 0}, {1, 27, 1, 0}} {
+	for _, newer := range [][]byte{{1, 30, 0, 0}, {1, 6, 0, 0}, {1, 20, 1, 0}, {1, 27, 1, 0}} {
 		if rec, err = Decode(newer); !errors.Is(err, ErrNewer) {
 			t.Errorf("type %d version %d: %+v, %v", newer[1], newer[2], rec, err)
 		}

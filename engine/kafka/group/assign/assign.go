@@ -1,13 +1,12 @@
-// Package assign (internal) distributes partitions over the members of a consumer group, for
-// the protocol in which the coordinator does that (KIP-848). It implements Kafka's uniform and
-// range assignors as pure functions, with the same results.
+// Package assign (internal) has Kafka's assignors for the groups in which the coordinator computes the assignment, as pure
+// functions: uniform and range for consumer groups (KIP-848), simple for share groups, sticky for streams groups.
 //
 // # Invariants
 //
-//   - each partition of a subscribed topic is assigned to exactly one member that subscribes to
+//   - in a consumer group, each partition of a subscribed topic is assigned to exactly one member that subscribes to
 //     the topic
-//   - the result is that of Apache Kafka, even where it depends on the iteration order of a
-//     Java hash table
+//   - the result of uniform and range is that of Apache Kafka, even where it depends on the iteration order of a
+//     Java hash table; simple and sticky follow Kafka's rules, and choose among equal members by their position
 //
 // Not here: when a member may take over a partition (package group).
 package assign

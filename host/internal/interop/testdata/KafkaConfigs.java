@@ -126,7 +126,7 @@ public class KafkaConfigs {
         try {
             switch (kind) {
                 case "broker": broker(one); break;
-                case "quota": DynamicConfig.Broker.validate(properties(one)); break;
+                case "quota": DynamicConfig.Broker.validate(properties(one), properties(one)); break;
                 case "topic": LogConfig.validate(Map.of(), one, plain.extractLogConfigMap(), false); break;
                 case "group": GroupConfig.validate(one, plain.groupCoordinatorConfig(), plain.shareGroupConfig()); break;
                 default: ClientMetricsConfigs.validate("x", one);

@@ -91,7 +91,7 @@ func (x *exchange) transactions(resp kmsg.Response) {
 		req := x.body.(*kmsg.TxnOffsetCommitRequest)
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
-				x.result(p.ErrorCode, transaction(access.Write, req.TransactionalID), group(access.Read, req.Group), topic(access.Read, t.Topic))
+				x.result(p.ErrorCode, transaction(access.Write, req.TransactionalID), group(access.Read, req.Group), x.topic(access.Read, t.Topic, t.TopicID))
 			}
 		}
 	case *kmsg.EndTxnResponse:

@@ -1,0 +1,42 @@
+package assign
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func TestSimpleLeavesNoMemberAndNoPartitionOut(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var target map[string][]Partition
+		for range 4 {
+			var partitions []Partition
+			for i := range rapid.Int32Range(1, 9).Draw(t, "partitions") {
+				partitions = append(partitions, Partition{Index: i})
+			}
+			members := make([]Member, rapid.IntRange(1, 12).Draw(t, "members"))
+			mixed := rapid.Bool().Draw(t, "different subscriptions")
+			for i := range members {
+				members[i] = Member{ID: strconv.Itoa(i), Names: []string{"a"}, Assigned: target[strconv.Itoa(i)]}
+			}
+			if mixed {
+				members[0].Names = []string{"a", "missing"}
+			}
+			target = Simple(members, func(topic string) []Partition { return map[string][]Partition{"a": partitions}[topic] })
+			holders, sharing := map[Partition]int{}, ceilDiv(len(members), len(partitions))
+			for _, m := range members {
+				if n := len(target[m.ID]); n == 0 || n > ceilDiv(sharing*len(partitions), len(members)) {
+					t.Fatalf("member %s has %d partitions", m.ID, n)
+				}
+				for _, p := range target[m.ID] {
+					holders[p]++
+				}
+			}
+			if len(holders) != len(partitions) || slices.ContainsFunc(partitions, func(p Partition) bool { return holders[p] == 0 || holders[p] > sharing }) {
+				t.Fatalf("members of the partitions: %v", holders)
+			}
+		}
+	})
+}

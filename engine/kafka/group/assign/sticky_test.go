@@ -1,0 +1,26 @@
+package assign
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestStickyMovesTasksToTheirState(t *testing.T) {
+	tasks := []Task{{"s", 0}, {"s", 1}, {"s", 2}, {"s", 3}}
+	for _, c := range []struct {
+		what     string
+		threads  []Thread
+		standbys int
+		want     string
+	}{
+		{"a former owner keeps a standby task", []Thread{{Process: "p", Tasks: Tasks{Active: tasks}}, {Process: "q"}}, 2,
+			"[{[{s 0} {s 1}] [{s 3} {s 2}]} {[{s 2} {s 3}] [{s 1} {s 0}]}]"},
+		{"one process has no standby tasks", []Thread{{Process: "p"}, {Process: "p"}}, 1, "[{[{s 0} {s 2}] []} {[{s 1} {s 3}] []}]"},
+		{"standby tasks and stored state", []Thread{{Process: "p"}, {Process: "q", Tasks: Tasks{Standby: tasks[:1]}, Stored: tasks[1:2]}}, 0,
+			"[{[{s 2} {s 3}] []} {[{s 0} {s 1}] []}]"},
+	} {
+		if got := fmt.Sprint(Sticky(c.threads, tasks, tasks, c.standbys)); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.what, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package group
+
+import (
+	"cmp"
+	"slices"
+)
+
+// An assignment is a set of partitions or tasks, each with the member epoch in which it was assigned.
+
+// heldSince returns the epoch in which a member got something that it has, or has not revoked yet.
+func heldSince[K comparable](assigned, revoking map[K]int32, k K) (epoch int32, held bool) {
+	if epoch, held = assigned[k]; !held {
+		epoch, held = revoking[k]
+	}
+	return epoch, held
+}
+
+// withEpochZero returns the assignment that a static member keeps for its next incarnation, whose epochs start again.
+func withEpochZero[K comparable](assigned map[K]int32) map[K]int32 {
+	kept := map[K]int32{}
+	// unordered: it makes a set
+	for k := range assigned {
+		kept[k] = 0
+	}
+	return kept
+}
+
+func allAssigned[K comparable](owned map[K]bool, assigned map[K]int32) bool {
+	// unordered: it checks whether all are
+	for p := range owned {
+		if _, ok := assigned[p]; !ok {
+			return false
+		}
+	}
+	return true
+}
+
+func sameKeys[K comparable](a, b map[K]int32) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	// unordered: it checks whether all are
+	for p := range a {
+		if _, ok := b[p]; !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// ownsRevoked reports whether a member still has partitions that it must revoke. A request
+// without a list of owned partitions counts as yes.
+func ownsRevoked[K comparable](owned map[K]bool, revoking map[K]int32) bool {
+	if owned == nil {
+		return true
+	}
+	// unordered: it only checks whether there is one
+	for p := range revoking {
+		if owned[p] {
+			return true
+		}
+	}
+	return false
+}
+
+// sortedSet returns a sorted copy without duplicates.
+func sortedSet[E cmp.Ordered](list []E) []E {
+	return slices.Compact(slices.Sorted(slices.Values(list)))
+}
+
+// sameOptional reports whether two optional values are equal.
+func sameOptional[E comparable](a, b *E) bool { return a == b || a != nil && b != nil && *a == *b }
