@@ -23,6 +23,8 @@ type EraEnd struct {
 	Ranges []Range
 	// Case is the loss case in docs/reference/losses.md: "C1", "D" ...
 	Case string
+	// SameEpoch means that the leader has continued in its leader epoch with less data, as it can with ZooKeeper.
+	SameEpoch bool
 }
 
 // Range is the offsets from From up to, but without, To.

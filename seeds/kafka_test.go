@@ -62,6 +62,27 @@ func TestPlansOnApacheKafka(t *testing.T) {
 	}
 }
 
+func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
+	files, err := filepath.Glob("kafka/loss-*.plan")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no plan in kafka/: %v", err)
+	}
+	for _, name := range files {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f, err := Parse(string(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.Plan.Engine = nil
+		if err := f.compare(cluster.Run(f.Plan, cluster.RunOptions{})); err != nil {
+			t.Errorf("%v\nreplay: simrun replay seeds/%s --engine trial", err, name)
+		}
+	}
+}
+
 func TestRoundsOnApacheKafkaPassAndRepeat(t *testing.T) {
 	tier.Need(t, tier.Full, "it starts Apache Kafka")
 	for _, name := range []string{"kafka:4.4.0", "kafka:3.9.0,zookeeper=3", "kafka:3.9.0,upgrade=kafka:4.4.0"} {

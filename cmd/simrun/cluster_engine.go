@@ -86,7 +86,7 @@ func (t *clusterTrial) keepEngine(a *strimzi.Answer, runs []run.Result) {
 	e := engineJSON{Engine: r.Plan.Engine.Name, Notes: r.Notes, Unchecked: r.Unchecked}
 	if a.Word != strimzi.Survives && r.Logs != nil {
 		if dir, err := saveLogs(cmp.Or(t.cluster.output, defaultLogs), r); err != nil {
-			e.Notes = append(e.Notes, "the logs of the nodes are not saved: "+err.Error())
+			e.Notes = append(e.Notes, err.Error())
 		} else {
 			e.Logs = dir
 		}

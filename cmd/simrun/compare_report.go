@@ -58,7 +58,7 @@ func runSide(p plan.Plan) *side {
 	if p.Engine == nil {
 		s.Engine = engines.Own
 	} else if dir, err := saveLogs(defaultLogs, &s.result); err != nil {
-		s.Notes = append(s.Notes, "the logs of the nodes are not saved: "+err.Error())
+		s.Notes = append(s.Notes, err.Error())
 	} else {
 		s.Logs = dir
 	}

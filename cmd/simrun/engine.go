@@ -86,7 +86,10 @@ const defaultLogs = "simrun-logs"
 // saveLogs writes the plan of a run on another engine and the output of its nodes. It returns their directory.
 func saveLogs(root string, r *run.Result) (string, error) {
 	dir := filepath.Join(root, fmt.Sprintf("%#x-%08x", r.Plan.Seed, uint32(r.Hash)))
-	return dir, hunt.WriteLogs(dir, r)
+	if err := hunt.WriteLogs(dir, r); err != nil {
+		return "", fmt.Errorf("the logs of the nodes are not saved: %w", err)
+	}
+	return dir, nil
 }
 
 // logs saves the logs of a run on another engine, and prints where they are.
@@ -95,7 +98,7 @@ func (s *screen) logs(indent string, r *run.Result) {
 		return
 	}
 	if dir, err := saveLogs(defaultLogs, r); err != nil {
-		s.say(8, indent+"the logs of the nodes are not saved: "+err.Error())
+		s.say(8, indent+err.Error())
 	} else {
 		s.say(8, indent+"logs: "+dir)
 	}

@@ -218,6 +218,8 @@ func (m *matrixCommand) cell(r matrix.Row, f *matrix.Fault) matrix.Cell {
 	if worst := xslices.Find(runs, func(r *run.Result) bool { return r.Plan.Seed == c.Plan.Seed }); worst != nil && worst.Logs != nil && c.Verdict != matrix.Safe {
 		if dir, err := saveLogs(defaultLogs, worst); err == nil {
 			c.Logs = dir
+		} else {
+			c.Reason += "; " + err.Error()
 		}
 	}
 	if m.shrink > 0 && c.Verdict != matrix.Safe {

@@ -74,6 +74,8 @@ func (j *jsonReport) seed(t timed) {
 	if t.Failed() && t.Logs != nil {
 		if dir, err := saveLogs(defaultLogs, &t.Result); err == nil {
 			o.Logs = dir
+		} else {
+			o.Notes = append(o.Notes, err.Error())
 		}
 	}
 	b, _ := json.Marshal(o) // cannot fail: the struct has only strings and integers

@@ -79,6 +79,8 @@ func scriptGuest() {
 			var st unix.Statfs_t
 			err = unix.Statfs(".", &st)
 			fmt.Print(st.Bavail, ";")
+		case "mounted":
+			err = show(strings.Contains(string(ok(os.ReadFile("/proc/mounts"))), " "+ok(unix.Getwd())+" ext4 "), nil)
 		case "fault": // the test acts on this line
 			fmt.Println("!")
 			time.Sleep(time.Millisecond)

@@ -127,6 +127,7 @@ func TestProgramsMeetTheFaultsOfAVolume(t *testing.T) {
 		"offline":    {func(v volume) { v.SetOffline(true) }, "pread 0,write c,mkdir d,unlink f,open f", "EIO;EIO;EIO;EIO;EIO;"},
 		"full":       {func(v volume) { v.Fill(1) }, "truncate 900000,pwrite _ 2000000,write cd,write d,mkdir d", "1;1;ENOSPC;ENOSPC;"},
 		"space":      {func(v volume) { v.Limit(2 * pageSize) }, "free,allocate 4096,unlink f,free,close,free", "2;1;2;"},
+		"mounted":    {func(volume) {}, "mounted", "true;"},
 		"rot":        {func(v volume) { v.Rot("f", 1, 0x20) }, "pread 0", "aB;"},
 		"misdirect": {func(v volume) {
 			v.Misdirect(func(simdisk.Write) (simdisk.Place, bool) { return simdisk.Place{Path: "f"}, true })

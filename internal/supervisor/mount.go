@@ -112,6 +112,21 @@ func (m *Machine) systemFiles() {
 	m.directory("/sys/devices/system/cpu/cpu0")
 	m.generated("/proc/uptime", func(*thread) string { return fmt.Sprintf("%d.00 0.00\n", (m.s.now+uptime)/second) })
 	m.generated("/etc/hosts", func(*thread) string { return "127.0.0.1 localhost\n" + m.cfg.Hosts() })
+	m.add("/proc/mounts", unix.S_IFLNK|0o777).target = "self/mounts"
+}
+
+// mounts returns the text of /proc/mounts. Java needs it for the free space of a directory.
+func (m *Machine) mounts() string {
+	roots := append([]*inode{m.root}, m.volumes...)
+	for _, d := range m.disks {
+		roots = append(roots, d.root)
+	}
+	escape := strings.NewReplacer(" ", `\040`, "\t", `\011`, "\n", `\012`, `\`, `\134`)
+	var b strings.Builder
+	for _, in := range roots {
+		fmt.Fprintf(&b, "/dev/vda%d %s ext4 rw 0 0\n", in.device(), escape.Replace(in.path()))
+	}
+	return b.String()
 }
 
 // procEntry returns the directory of a process in /proc, or the link self.
@@ -134,6 +149,7 @@ func procEntry(t *thread, name string) *inode {
 		"cmdline": text(func() string { return p.strings[0] }),
 		"environ": text(func() string { return p.strings[1] }),
 		"comm":    text(func() string { return of.name + "\n" }),
+		"mounts":  text(p.m.mounts),
 		"statm":   text(func() string { return "65536 16384 0 0 0 0 0\n" }),
 		"maps":    text(func() string { b, _ := os.ReadFile(of.proc("maps")); return string(b) }),
 		"status": text(func() string {

@@ -14,7 +14,9 @@ import (
 	"trial/engine"
 	"trial/internal/phrase"
 	"trial/internal/supervisor"
+	"trial/internal/xslices"
 	"trial/sim"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/engines/observe"
 )
@@ -34,6 +36,8 @@ type brokers struct {
 	armed  clock.Instant // when the processes run next
 	healed clock.Instant // when all faults have ended; clock.Never before that
 	closed bool
+
+	excused []string // see excuse
 }
 
 // Attach implements world.Driver.
@@ -97,9 +101,17 @@ func (b *brokers) FlushMappings() {
 	}
 }
 
+// Suspects implements world.Brokers.
+func (b *brokers) Suspects() (notes []string) {
+	for _, n := range b.nodes {
+		notes = append(notes, n.log.suspects(n.name)...)
+	}
+	return notes
+}
+
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
-	r := world.EngineReport{Hash: b.s.Hash()}
+	r := world.EngineReport{Hash: b.s.Hash(), Notes: slices.Clone(b.excused)}
 	var old []string
 	for _, n := range b.nodes {
 		if r.Logs = append(r.Logs, n.log.String()); n.software != n.upgrade {
@@ -111,7 +123,7 @@ func (b *brokers) Close() world.EngineReport {
 	} else if to != "" {
 		r.Notes = append(r.Notes, "all nodes were upgraded to "+to)
 	}
-	if p := b.w.Plan; p.UsesZooKeeper() && slices.ContainsFunc(p.Voters(), func(id int32) bool { return b.w.Emptied[id-1] }) {
+	if b.w.Plan.UsesZooKeeper() && b.voterEmptied() {
 		r.Notes = append(r.Notes, "a ZooKeeper server has lost its volume; no rule checks that ZooKeeper still has the metadata")
 	}
 	if !b.closed {
@@ -145,12 +157,24 @@ func (b *brokers) step() {
 	b.s.AdvanceTo(time.Duration(b.w.Now()))
 	b.check(b.s.Step())
 	b.arm(clock.Instant(b.s.Next()))
-	if err := b.seen.Err(); err != nil && !b.lostVolumes() { // else the quorum may have replaced what it had committed
+	if err := b.seen.Err(); err != nil && !b.excuse("the run could not follow the metadata to the end") {
 		b.check(fmt.Errorf("the run cannot follow the engine: %w", err))
 	}
 }
 
-func (b *brokers) lostVolumes() bool { return slices.Contains(b.w.Emptied, true) }
+func (b *brokers) voterEmptied() bool {
+	return slices.ContainsFunc(b.w.Plan.Voters(), func(id int32) bool { return b.w.Emptied[id-1] })
+}
+
+// excuse reports whether the quorum may have replaced metadata that it had committed. If so, what has happened is no
+// failure, and becomes a note beside the verdict.
+func (b *brokers) excuse(what string) bool {
+	if b.w.Plan.Mode == plan.Budget || !b.voterEmptied() {
+		return false
+	}
+	b.excused = xslices.AppendNew(b.excused, what+"; that is no failure, because a node with the metadata had lost its volume")
+	return true
+}
 
 // check ends the run without a verdict after an error.
 func (b *brokers) check(err error) {

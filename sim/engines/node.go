@@ -239,7 +239,7 @@ func (n *node) exited(status supervisor.Status) {
 		n.failedStarts++
 	}
 	switch {
-	case ended.ready && !ended.diskFailed && !n.b.lostVolumes():
+	case ended.ready && !ended.diskFailed && !n.b.excuse(n.name+" has ended by itself"):
 		fail(exitRule, "the process has ended by itself")
 	case !n.wasReady && n.starts == 1 && (w.Plan.FirstChange() == 0 || w.Now() < w.Plan.FirstChange()):
 		fail(world.EngineRule, n.name+" does not start")

@@ -56,11 +56,6 @@ func whyLost(r *cluster.Result, all []cluster.PartitionLoss) string {
 	var causes, out []string
 	topics, nodes := map[string][]string{}, map[string][]string{}
 	for _, l := range all {
-		if l.Case == "M" && r.Plan.UsesZooKeeper() { // a leader has continued in its epoch with less data
-			if l.Case = "C3"; emptied(r, l.Topic, l.Partition) != nil {
-				l.Case = "W"
-			}
-		}
 		cause, name := causeOf(&r.Plan, l), l.Topic
 		if k := coordinatorOf(name); k != nil {
 			name = "the " + k.records + " in " + name

@@ -50,7 +50,7 @@ type Result struct {
 	Undone  []string // updates that were not applied by the end of the fault phase
 	Forgot  string   // why the quorum has lost committed metadata; "" if it has not
 	Void    string   // why the white-box checks were disabled before the end; "" if they were not
-	Missed  []string // skipped faults that have a trigger, and actions without effect, with the reason
+	Missed  []string // skipped faults that have a trigger or are for another engine, and actions without effect, with the reason
 
 	// These three are empty with Trial's own engine.
 	Unchecked []string // rules that cannot be checked on the engine

@@ -346,7 +346,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 	switch {
 	case skipped != "":
 		r.Note("fault skipped: %s%v on %v: %s", triggerOf(f), f, nodes, skipped)
-		if f.Anchored() {
+		if f.Anchored() || r.Other != nil {
 			r.missed = append(r.missed, triggerOf(f)+f.String()+": "+skipped)
 		}
 	case ended:

@@ -84,6 +84,9 @@ func (r *run) result() Result {
 	default:
 		res.Verdict = Pass
 	}
+	if res.Verdict == Failed && r.Other != nil {
+		res.Notes = append(res.Notes, r.Other.Suspects()...)
+	}
 	return res
 }
 

@@ -82,6 +82,12 @@ func lighten(p *plan.Plan) {
 	if p.SettingOr("replica.fetch.wait.max.ms", shortestWaitMs) < shortestWaitMs {
 		p.Set("replica.fetch.wait.max.ms", strconv.Itoa(shortestWaitMs))
 	}
+	// A flush of Kafka syncs the log and its indexes one after the other, and a follower does that for all partitions in one
+	// thread. With slow syncs it never catches up.
+	flushes := slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return p.CheckerTopic(&t).FlushEach })
+	if flushes || p.Setting("log.flush.interval.messages") != "" || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Configs != 0 }) {
+		p.Disk.Sync = min(p.Disk.Sync, clock.Millisecond)
+	}
 }
 
 // drawRound takes consecutive faults from those that were generated for the time of a round, and moves them to its start.

@@ -2,14 +2,12 @@ package world
 
 import (
 	"encoding/binary"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
-	"trial/sim/cluster/plan"
 )
 
 // holdTracker finds the requests and responses that a hold fault delays. A request contains its API
@@ -28,40 +26,30 @@ type pendingKey struct {
 // hold delays the frames of a class until the given time, and then calls ended. It returns false if
 // there is no such class.
 func (t *holdTracker) hold(node engine.NodeID, class string, until clock.Instant, ended func()) bool {
-	name, answer := strings.CutSuffix(class, "-answer")
-	key := int16(-1)
-	for _, c := range plan.HoldClasses {
-		if c.Name == name {
-			key = c.Key
-		}
-	}
-	replication := name == plan.ReplicationClass
-	if replication {
-		key = int16(kmsg.Fetch)
-	}
-	if key < 0 {
+	c, known := newMessageClass(class)
+	if !known {
 		return false
 	}
 	if t.pending == nil {
 		t.pending = map[pendingKey]int16{}
 	}
-	ofReplicas := map[pendingKey]bool{}
+	fetches := map[pendingKey]bool{}
 	match := func(from, to engine.NodeID, frame []byte) bool {
 		if to < FirstClientID && len(frame) >= 8 && t.isRequest(from, to, frame) {
 			k := int16(binary.BigEndian.Uint16(frame))
 			p := pendingKey{from, to, binary.BigEndian.Uint32(frame[4:])}
 			t.pending[p] = k
-			if replication && k == key {
-				ofReplicas[p] = from < FirstClientID && isReplicaFetch(frame)
+			if c.fetch != nil && k == c.key {
+				fetches[p] = from < FirstClientID && c.fetch(frame)
 			}
-			return !answer && from == node && k == key && (!replication || ofReplicas[p])
+			return !c.answer && from == node && k == c.key && (c.fetch == nil || fetches[p])
 		}
-		if !answer || from != node || len(frame) < 4 {
+		if !c.answer || from != node || len(frame) < 4 {
 			return false
 		}
 		p := pendingKey{to, from, binary.BigEndian.Uint32(frame)}
 		k, ok := t.pending[p]
-		return ok && k == key && (!replication || ofReplicas[p])
+		return ok && k == c.key && (c.fetch == nil || fetches[p])
 	}
 	release := t.w.HoldFrames(match, until.Sub(t.w.Now()))
 	t.w.At(until, func() {

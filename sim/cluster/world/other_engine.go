@@ -26,6 +26,8 @@ type Brokers interface {
 	HasOpenTransaction() bool
 	// FlushMappings passes the changes in mapped files to the volumes, without a sync.
 	FlushMappings()
+	// Suspects returns a note for each known bug that the logs of the nodes show. It also works after Close.
+	Suspects() []string
 	// Close ends all processes.
 	Close() EngineReport
 }

@@ -263,7 +263,7 @@ func (p *part) detectEnd(e *history.Event, pos int32) {
 		case !c.passed:
 			c.seen = min(c.seen, e.Seq)
 			return
-		case c.Case == "M": // after quorum data loss, an offset may get another record more than once
+		case c.reusesEpochs(): // an offset may get another record more than once
 			c.seen, c.passed = e.Seq, false
 			return
 		}

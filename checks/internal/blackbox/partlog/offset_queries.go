@@ -180,8 +180,11 @@ func (c *checker) addFetched(f fetched) {
 // quorumLostData reports whether the metadata quorum may have lost committed data before event seq (case M).
 // Leader epochs are then used twice and do not show which response is from the newer leader.
 func (p *part) quorumLostData(seq int64) bool {
-	return slices.ContainsFunc(p.ends, func(c end) bool { return c.Case == "M" && c.FromSeq <= seq })
+	return slices.ContainsFunc(p.ends, func(c end) bool { return c.reusesEpochs() && c.FromSeq <= seq })
 }
+
+// reusesEpochs reports whether one leader epoch may have records from before and after this end.
+func (c end) reusesEpochs() bool { return c.Case == "M" || c.SameEpoch }
 
 // endedBy reports whether a response may belong to an era that has ended.
 func (p *part) endedBy(q *query) bool {

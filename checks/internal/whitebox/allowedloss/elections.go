@@ -138,8 +138,8 @@ func (e *Elections) elected(at clock.Instant, node int32, m *Partition, p *follo
 			}
 			l.Copies = append(l.Copies, c)
 		}
-		if f.LeaderEpoch == p.led { // epochs do not separate the eras, as in case M
-			l.Epoch, l.Case = f.LeaderEpoch+1, "M"
+		if f.LeaderEpoch == p.led {
+			l.Epoch, l.SameEpoch = f.LeaderEpoch+1, true
 		}
 		e.losses, p.committed = append(e.losses, l), min(p.committed, l.Offset)
 	}

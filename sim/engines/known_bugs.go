@@ -1,0 +1,43 @@
+package engines
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"trial/internal/xslices"
+)
+
+// knownBug is an open bug of Apache Kafka with a plan and a report in seeds/kafka.
+type knownBug struct {
+	what  string
+	signs []*regexp.Regexp // lines that one incarnation of a node prints in this order
+}
+
+func signs(patterns ...string) []*regexp.Regexp { return xslices.Map(patterns, regexp.MustCompile) }
+
+var knownBugs = []knownBug{
+	{"it deleted a segment whose time index has the timestamp 0", signs(`largestRecordTimestamp=0\) due to log retention time`)},
+	{"it found no logs at its start, and then opened one without recovery", signs(`No logs found to be loaded`, `Log loaded for partition \S+ with initial high watermark [1-9]`)},
+	{"it was a coordinator before it had registered", signs(`\] Leader __\w+-\d+ .* starts at leader epoch`, `Successfully registered broker`)},
+}
+
+// suspects returns a sentence for each known bug whose signs are in the output of a node.
+func (o *output) suspects(node string) (notes []string) {
+	for _, bug := range knownBugs {
+		next := 0
+		for _, l := range o.lines {
+			if strings.HasPrefix(l.text, "* ") {
+				next = 0
+			} else if bug.signs[next].MatchString(l.text) {
+				next++
+			}
+			if next == len(bug.signs) {
+				notes = append(notes, fmt.Sprintf("the log of %s shows a known bug of Kafka at %ds, which may be unrelated: %s (seeds/kafka/README.md)",
+					node, l.at.Ms()/1000, bug.what))
+				break
+			}
+		}
+	}
+	return notes
+}
