@@ -128,6 +128,10 @@ func singleError(req kmsg.Request, code int16, text *string) kmsg.Response {
 		resp.ErrorCode, resp.ErrorMessage = code, text
 	case *kmsg.FetchResponse:
 		resp.ErrorCode = code
+	case *kmsg.ShareFetchResponse:
+		resp.ErrorCode = code
+	case *kmsg.ShareAcknowledgeResponse:
+		resp.ErrorCode = code
 	case *kmsg.FetchSnapshotResponse:
 		resp.ErrorCode = code
 	case *kmsg.VoteResponse:

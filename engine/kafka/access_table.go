@@ -73,7 +73,7 @@ func clientGuards() map[kmsg.Key]guard {
 		kmsg.WriteShareGroupState:         needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.DeleteShareGroupState:        needsCluster(kmsg.ACLOperationClusterAction),
 		kmsg.ReadShareGroupStateSummary:   needsCluster(kmsg.ACLOperationClusterAction),
-		kmsg.ShareFetch:                   free,
+		kmsg.ShareFetch:                   free, // see newShareRequest
 		kmsg.ShareAcknowledge:             free,
 		kmsg.ShareGroupHeartbeat:          guardShareGroupHeartbeat,
 		kmsg.ShareGroupDescribe:           free, // see descriptions.describe

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/internal/session"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/share"
 	"trial/engine/kafka/share/state"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
@@ -92,7 +93,8 @@ type Broker struct {
 	newRoles                   roleCounts
 	scratch32                  []int32
 
-	shareClient *state.Client // see shareState
+	shareClient  *state.Client  // see shareState
+	shareManager *share.Manager // see shares
 
 	defaultsChanged map[string]int // mutant EXT-03: number of changes, by topic
 }

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/acl"
+	"trial/engine/kafka/share"
 	"trial/internal/wire"
 )
 
@@ -35,6 +36,7 @@ type conn struct {
 	last    *request        // the latest request
 	fetch   *delayedFetch   // used again for every fetch; nil before the first
 	produce *delayedProduce // of the latest produce request
+	shares  share.Conn      // share sessions end with their connection
 	cancel  func()          // ends the wait of current when the connection ends; nil: it does not wait
 }
 
@@ -141,6 +143,7 @@ func (c *conn) cleanUp() {
 		c.cancel = nil
 		cancel()
 	}
+	c.shares.Close()
 	if c.fetch != nil {
 		c.fetch.endIdleSlots()
 		c.b.ruleChanges.fetches.Remove(c.fetch.listed)

@@ -10,14 +10,14 @@ import (
 )
 
 // handling lists the requests in progress, oldest first. A request stays in the list after its connection is closed.
-// It is only for the checkers. It leaves out Fetch, JoinGroup and SyncGroup, which may wait for other clients.
+// It is only for the checkers. It leaves out fetches, JoinGroup and SyncGroup, which may wait for other clients.
 type handling struct {
 	list     []*request
 	reported bool // the last fact has named a request
 }
 
 func (h *handling) add(r *request) {
-	if key := kmsg.Key(r.hdr.Key); key != kmsg.Fetch && key != kmsg.JoinGroup && key != kmsg.SyncGroup && r.b.h.Observed() {
+	if key := kmsg.Key(r.hdr.Key); key != kmsg.Fetch && key != kmsg.ShareFetch && key != kmsg.JoinGroup && key != kmsg.SyncGroup && r.b.h.Observed() {
 		h.list = append(h.list, r)
 	}
 }

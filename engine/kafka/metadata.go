@@ -24,6 +24,9 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 			b.halt(err)
 			return
 		}
+		if b.shareManager != nil && new.Feature(shareFeature) == 0 {
+			b.shareManager.Clear()
+		}
 	}
 	b.bugEXT03Changed(new, delta.Resources)
 	if len(delta.Resources) > 0 {

@@ -199,6 +199,7 @@ func (c *Cluster) settings(n *node) map[string]string {
 	brokers := max(len(c.data.nodes), len(c.cfg.Peers))
 	for name, most := range map[string]int{
 		"offsets.topic.replication.factor": 3, "transaction.state.log.replication.factor": 3, "transaction.state.log.min.isr": 2,
+		"share.coordinator.state.topic.replication.factor": 3, "share.coordinator.state.topic.min.isr": 2,
 	} {
 		if _, chosen := own[name]; !chosen {
 			own[name] = strconv.Itoa(min(most, brokers))

@@ -74,7 +74,7 @@ func TestStreamsCountExactlyOnce(t *testing.T) {
 			w.progress(500)
 		}
 		w.progress(500 + rng.Int64N(500))
-		w.await("all replicas in sync", w.whole)
+		w.await("all replicas in sync", func() bool { return n.whole(ctx, w.adm) })
 		victim := rng.IntN(len(n.running))
 		began := time.Now()
 		n.kill(victim)
@@ -203,9 +203,9 @@ func (w *words) progress(n int64) {
 
 // whole reports whether all replicas of all topics are in sync, including internal topics of
 // Kafka Streams and of the coordinators.
-func (w *words) whole() bool {
-	md, err := w.adm.Metadata(w.ctx)
-	if err != nil || len(md.Brokers) < len(w.n.running) {
+func (n *nodes) whole(ctx context.Context, adm *kadm.Client) bool {
+	md, err := adm.Metadata(ctx)
+	if err != nil || len(md.Brokers) < len(n.running) {
 		return false
 	}
 	in := true

@@ -15,7 +15,7 @@ func (s *snapshot) available(p *image.Partition) bool {
 }
 
 func (s *snapshot) topic(t *image.Topic) Topic {
-	out := Topic{Name: t.Name, Internal: t.Name == "__consumer_offsets" || t.Name == "__transaction_state"}
+	out := Topic{Name: t.Name, Internal: t.Name == "__consumer_offsets" || t.Name == "__transaction_state" || t.Name == "__share_group_state"}
 	for i, p := range t.Partitions {
 		out.Replicas = max(out.Replicas, len(p.Replicas))
 		switch out.Health.Partitions++; {

@@ -60,7 +60,8 @@ func newConfig(opts []Opt) *config {
 		"num.partitions": strconv.Itoa(c.partitions), "default.replication.factor": replicas,
 		"offsets.topic.num.partitions": "3", "offsets.topic.replication.factor": replicas,
 		"transaction.state.log.num.partitions": "3", "transaction.state.log.replication.factor": replicas,
-		"transaction.state.log.min.isr": strconv.Itoa(min(2, c.brokers)),
+		"transaction.state.log.min.isr": strconv.Itoa(min(2, c.brokers)), "share.coordinator.state.topic.min.isr": strconv.Itoa(min(2, c.brokers)),
+		"share.coordinator.state.topic.num.partitions": "3", "share.coordinator.state.topic.replication.factor": replicas,
 	} {
 		if _, chosen := c.settings[name]; !chosen {
 			c.settings[name] = value

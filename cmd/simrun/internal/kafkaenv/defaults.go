@@ -76,7 +76,10 @@ func (n *Node) completeListeners() {
 
 // useOneReplica sets defaults with which groups and transactions work on one broker.
 func (n *Node) useOneReplica() {
-	for _, name := range []string{"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr"} {
+	for _, name := range []string{
+		"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
+		"share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr",
+	} {
 		n.setDefault(name, "1")
 	}
 }

@@ -132,12 +132,25 @@ func replicaList(v string) bool {
 }
 
 // isoDuration matches the text that Duration.parse accepts, without negative durations.
-var isoDuration = regexp.MustCompile(`^(?i:P(\+?\d+D)?(T(\+?\d+H)?(\+?\d+M)?(\+?\d+([.,]\d{0,9})?S)?)?)$`)
+var isoDuration = regexp.MustCompile(`^(?i:P(?:\+?(\d+)D)?(?:T(?:\+?(\d+)H)?(?:\+?(\d+)M)?(?:\+?(\d+)(?:[.,](\d{0,9}))?S)?)?)$`)
 
 // resetStrategy implements AutoOffsetResetStrategy without "none".
 func resetStrategy(v string) bool {
-	span, byDuration := strings.CutPrefix(v, "by_duration:")
-	return v == "latest" || v == "earliest" || byDuration && isoDuration.MatchString(span) && strings.ContainsAny(span, "0123456789")
+	_, byDuration := ByDuration(v)
+	return v == "latest" || v == "earliest" || byDuration
+}
+
+// ByDuration returns the milliseconds of a reset strategy such as by_duration:PT1H.
+func ByDuration(v string) (ms int64, ok bool) {
+	span, ok := strings.CutPrefix(v, "by_duration:")
+	m := isoDuration.FindStringSubmatch(span)
+	if !ok || m == nil || !strings.ContainsAny(span, "0123456789") {
+		return 0, false
+	}
+	for i, unit := range []int64{86_400_000, 3_600_000, 60_000, 1000} {
+		ms += min(Whole(m[i+1]), 1<<32) * unit // no overflow, and still before 1970
+	}
+	return ms + Whole((m[5] + "000")[:3]), true
 }
 
 // bounds are the smallest and the largest valid integer.

@@ -96,13 +96,17 @@ func (e *FetchEncoder) partition(p *kmsg.FetchResponseTopicPartition, r Region) 
 	case r.Len == 0:
 		e.cur.B = append(e.cur.B, p.RecordBatches...)
 	default:
-		e.flush()
-		e.parts = append(e.parts, engine.Part{File: r.File, Pos: r.Pos, Len: r.Len})
-		e.cur = e.bufs.Buf(64)
+		e.region(r)
 	}
 	if e.flex {
 		e.partitionTags(p)
 	}
+}
+
+func (e *FetchEncoder) region(r Region) {
+	e.flush()
+	e.parts = append(e.parts, engine.Part{File: r.File, Pos: r.Pos, Len: r.Len})
+	e.cur = e.bufs.Buf(64)
 }
 
 // aborted writes the aborted transactions. null (read_uncommitted) differs from an empty list.
