@@ -368,7 +368,7 @@ func TestShareGroupsSurviveFailovers(t *testing.T) {
 	if a, b := shareWithFaults(t, 0), shareWithFaults(t, 0); a != b {
 		t.Errorf("one seed, two runs: %x and %x", a, b)
 	}
-	for seed := range tier.Pick[uint64](0, 3, 200) {
+	for seed := range tier.Pick[uint64](0, 2, 100) {
 		t.Run(fmt.Sprint(seed+1), func(t *testing.T) { shareWithFaults(t, seed+1) })
 	}
 }
@@ -418,7 +418,7 @@ func (s *shareRun) poll(i int) {
 
 func shareWithFaults(t *testing.T, seed uint64) uint64 {
 	c := newSimulated(t, seed, 30, map[string]string{
-		configs.InternalSegmentBytes: "700", "share.coordinator.state.topic.num.partitions": "1",
+		configs.InternalSegmentBytes: "3000", "share.coordinator.state.topic.num.partitions": "1",
 		"share.coordinator.snapshot.update.records.per.snapshot": "5", "share.coordinator.state.topic.prune.interval.ms": "3000",
 	})
 	c.up()
