@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	batches "trial/internal/record"
 	"trial/internal/tier"
 )
 
@@ -45,7 +46,7 @@ func (s *shareScript) fetch(member string, waitMs int32) {
 	resp := s.ask(req).(*kmsg.ShareFetchResponse)
 	line := fmt.Sprintf("%s fetches %d bytes, %d records by %d in mode %d: code %d", member, req.MaxBytes, req.MaxRecords, req.BatchSize, req.ShareAcquireMode, resp.ErrorCode)
 	for _, t := range resp.Topics {
-		line += fmt.Sprintf(", code %d, %d bytes", t.Partitions[0].ErrorCode, len(t.Partitions[0].Records))
+		line += fmt.Sprintf(", code %d, %d bytes", t.Partitions[0].ErrorCode, len(batches.Trim(t.Partitions[0].Records))) // Kafka may add a part of a batch
 		for _, a := range t.Partitions[0].AcquiredRecords {
 			line += fmt.Sprintf(" %d-%d#%d", a.FirstOffset, a.LastOffset, a.DeliveryCount)
 			s.held[member] = append(s.held[member], [2]int64{a.FirstOffset, a.LastOffset})
@@ -142,7 +143,7 @@ func TestSharePartitionsAnswerAsKafkas(t *testing.T) {
 	tier.Need(t, tier.Full, "it runs Apache Kafka")
 	settings := map[string]string{
 		"share.coordinator.state.topic.num.partitions": "1", "share.coordinator.state.topic.replication.factor": "1", "share.coordinator.state.topic.min.isr": "1",
-		"group.share.partition.max.record.locks": "100", "group.share.record.lock.duration.ms": "60000",
+		"group.share.partition.max.record.locks": "100", "group.share.record.lock.duration.ms": "60000", "share.coordinator.append.linger.ms": "0",
 	}
 	c := ours(t, serve.Config{Brokers: 1, Settings: settings})
 	got := shareTranscripts(t, c.Addrs())
