@@ -2,11 +2,11 @@ package kafka
 
 import (
 	"slices"
-	"unicode/utf8"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/group"
 	"trial/engine/kafka/share"
 	"trial/engine/kafka/share/state"
 )
@@ -27,15 +27,12 @@ type sharePart struct {
 	reported bool // the response contains it
 }
 
-// maxShareMemberID is the length of a UUID as text.
-const maxShareMemberID = 36
-
 // newShareRequest checks the group and the member. It returns nil if it has refused the request.
-func newShareRequest(r *request, group, member *string) *shareRequest {
+func newShareRequest(r *request, id, member *string) *shareRequest {
 	switch {
-	case group != nil && !r.allowedGroup(kmsg.ACLOperationRead, *group):
+	case id != nil && !r.allowedGroup(kmsg.ACLOperationRead, *id):
 		r.refuse(kerr.GroupAuthorizationFailed)
-	case group == nil || member == nil || *member == "" || utf8.RuneCountInString(*member) > maxShareMemberID:
+	case id == nil || member == nil || !group.ValidShareMemberID(*member):
 		r.refuse(kerr.InvalidRequest)
 	default:
 		return &shareRequest{request: r, index: map[share.TP]*sharePart{}}
@@ -44,9 +41,9 @@ func newShareRequest(r *request, group, member *string) *shareRequest {
 }
 
 // continueSession finds the session. It returns false if it has refused the request.
-func (r *shareRequest) continueSession(group, member string, epoch int32) bool {
+func (r *shareRequest) continueSession(id, member string, epoch int32) bool {
 	var code int16
-	r.session, code = r.b.shares().Continue(group, member, epoch)
+	r.session, code = r.b.shares().Continue(id, member, epoch)
 	return code == 0 || r.refuse(kerr.TypedErrorForCode(code))
 }
 
