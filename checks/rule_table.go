@@ -220,6 +220,16 @@ var ruleTable = []RuleInfo{
 		Promise: "A replica that leaves an ISR with fewer than `min.insync.replicas` members is in the ELR, until its broker restarts or its log is damaged. No other replica is in the ELR",
 		Source:  "KIP-966, `PartitionChangeBuilder.maybePopulateTargetElr`", Packages: []string{"invariant"}},
 
+	{Code: "R1", Name: "refusal without a cause", Area: AreaResponses,
+		Promise: "An error that is not retriable is an error of its API, and has a cause in the request or in what happened before it",
+		Source:  "`Errors`, `KafkaApis`, `GroupMetadataManager`, `TransactionCoordinator`", Packages: []string{"responses"}},
+	{Code: "R2", Name: "incomplete or contradictory response", Area: AreaResponses,
+		Promise: "A response about offsets, topics, configs, groups or transactions has a result for each part of its request. Descriptions and lists of groups and transactions have a state, and agree with what the coordinator has told members and producers. Consumers get batches with the `compression.type` with which the topic was created",
+		Source:  "KIP-518, KIP-664, KIP-848, `LogValidator`", Packages: []string{"responses"}},
+	{Code: "R3", Name: "response contradicts the state of the broker", Area: AreaResponses,
+		Promise: "A refusal that depends on metadata, configs or a log has its cause there. Descriptions of topics, brokers, configs, reassignments, replicas, producers, ACLs, quotas and credentials agree with them. A confirmed change of a topic or a config is committed. A leader stores batches with the current `compression.type`",
+		Source:  "`KRaftMetadataCache`, `ConfigHelper`, `ReplicationControlManager`", Packages: []string{"responses"}},
+
 	{Code: "V1", Name: "no active controller", Area: AreaProgress,
 		Promise: "There is one active controller soon after the faults have ended",
 		Source:  "KIP-595", Packages: []string{"liveness"}},

@@ -27,6 +27,7 @@ const (
 	AreaGroups          Area = "groups"      // consumer groups
 	AreaReplication     Area = "replication" // replicas, controllers and files
 	AreaAccess          Area = "access"      // who may do what
+	AreaResponses       Area = "responses"   // refusals and descriptions
 	AreaProgress        Area = "progress"    // after all faults have ended
 	AreaConvergence     Area = "convergence" // equal replicas in an idle cluster
 	AreaRun             Area = "run"         // failures of the run itself, which refer to no guarantee of Kafka

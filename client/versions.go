@@ -66,3 +66,18 @@ func (c *Cluster) lacks(key kmsg.Key, version int16) bool {
 func (c *Cluster) mayHaveCommitted(code int16) bool {
 	return code == codeRequestTimedOut && c.lacks(kmsg.EndTxn, endTxnV2)
 }
+
+// Versions returns the versions of an API that this client and the broker of its newest connection have in common.
+func (c *Cluster) Versions(key kmsg.Key) (oldest, newest int16, ok bool) {
+	req := key.Request()
+	if req == nil || int(key) >= len(c.offered) {
+		return 0, 0, false
+	}
+	oldest, newest = c.offered[key].min, min(c.offered[key].max, c.cfg.cap(int16(key), req.MaxVersion()))
+	return oldest, newest, oldest <= newest
+}
+
+// DoVersion is Do with the version that is set in the request. It uses an older one only if the broker lacks that version.
+func (c *Cluster) DoVersion(node int32, req kmsg.Request, done func(*Reply)) {
+	c.submit(node, &call{req: req, done: done, timeout: c.cfg.RequestTimeout, max: req.GetVersion()})
+}

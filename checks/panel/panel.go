@@ -128,6 +128,11 @@ func (p *Panel) AddClient(request, longest clock.Duration) {
 // AddExternalClient says that the run has a client that is not Trial's.
 func (p *Panel) AddExternalClient() { p.invariants.AddExternalClient() }
 
+// AllowMarkers tells the checkers for which producer ids clients have sent transaction markers.
+func (p *Panel) AllowMarkers(byClient func(producer int64) bool) {
+	p.invariants.MarkedByClient = byClient
+}
+
 // AddGroupMember extends the deadlines for a member of a group that is not in the configuration: by the
 // longest time until the group is stable after a change. mixed means that the group has members of both
 // protocols.

@@ -34,13 +34,14 @@ const (
 	Dumper                      // reads everything once, at the end
 	AccessAdmin                 // changes ACLs, passwords and quotas
 	Prober                      // sends requests without an effect, as users whose permissions change
+	Requester                   // sends random requests of every API
 )
 
-var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober"}
+var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober", Requester: "requester"}
 
 // String returns the role's name in a plan.
 func (r Role) String() string {
-	if r < Setup || r > Prober {
+	if r < Setup || r > Requester {
 		return "role" + strconv.Itoa(int(r))
 	}
 	return roleNames[r]
@@ -51,7 +52,7 @@ func (r Role) NeedsUsers() bool { return r == AccessAdmin || r == Prober }
 
 // ParseRole parses a role's name.
 func ParseRole(s string) (Role, error) {
-	for r := Setup; r <= Prober; r++ {
+	for r := Setup; r <= Requester; r++ {
 		if roleNames[r] == s {
 			return r, nil
 		}

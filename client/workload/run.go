@@ -99,6 +99,8 @@ func New(run *Run, cfg Config) Program {
 		p.role = &accessAdmin{adminBase: admin, cfg: settings[AccessAdminSettings](&cfg)}
 	case Prober:
 		p.role = &prober{program: p}
+	case Requester:
+		p.role = &requester{adminBase: admin, cfg: settings[RequesterSettings](&cfg)}
 	default:
 		panic("workload: a Config without a role")
 	}

@@ -4,6 +4,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/internal/replica"
+	"trial/engine/kafka/view"
 	"trial/internal/wire"
 )
 
@@ -53,4 +55,9 @@ func (p *hosted) activeProducers() []kmsg.DescribeProducersResponseTopicPartitio
 		}
 	}
 	return list
+}
+
+// ProducersOf returns the producer state of a replica that is online in the View of a broker.
+func ProducersOf(b *Broker, tp view.TP) []view.Producer {
+	return replica.ProducerViews(b.parts.get(tp.ID, tp.Partition).part.Producers())
 }

@@ -42,23 +42,16 @@ var bannedImports = map[string]string{
 	"container/heap": "boxed and slow: clock/virtual has the queue",
 }
 
-// allowedImport allows one package to use one name of a banned import.
-type allowedImport struct{ pkg, path, name, why string }
+// allowedImport allows one package to use some names of a banned import.
+type allowedImport struct{ pkg, path, names, why string }
 
 // fieldsByName is the reason for a package that reads requests of all APIs.
 const fieldsByName = "fields of requests are read by name, and lists in their order; requests contain no map"
 
 var allowedImports = []allowedImport{
-	{"engine/kafka/ondemand", "reflect", "ValueOf", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Value", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Type", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "New", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "MakeSlice", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Append", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Struct", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Slice", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "String", fieldsByName},
-	{"engine/kafka/ondemand", "reflect", "Pointer", fieldsByName},
+	{"engine/kafka/ondemand", "reflect", "ValueOf Value Type New MakeSlice Append Struct Slice String Pointer", fieldsByName},
+	{"checks/responses", "reflect", "ValueOf Value Type Indirect Struct Slice String Int32", fieldsByName},
+	{"client/requests", "reflect", "ValueOf Value New MakeSlice Indirect Struct Slice String Pointer Bool Uint8", fieldsByName},
 	{"client/workload", "reflect", "ValueOf", "the fields of settings are read in the order of their declaration"},
 	{"sim", "runtime", "Stack", "where a program panicked is shown with the verdict; it reaches no hash and no decision"},
 }
@@ -107,7 +100,7 @@ func usesOnlyAllowed(f *File, path string) bool {
 	var names []string
 	for _, a := range allowedImports {
 		if a.pkg == f.Pkg && a.path == path {
-			names = append(names, a.name)
+			names = append(names, strings.Fields(a.names)...)
 		}
 	}
 	ok := len(names) > 0

@@ -12,6 +12,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/checks/panel"
+	"trial/checks/responses"
 	"trial/engine/kafka/view"
 )
 
@@ -129,7 +130,7 @@ func checkedRules() []string {
 	h.Add(history.Event{Kind: history.TxnBegun, Txn: 1})
 	h.Add(history.Event{Kind: history.Assigned, Group: 1})
 	var rules []string
-	for _, e := range all.End(panel.End{History: h, Quiescent: true}).Evaluations {
+	for _, e := range append(all.End(panel.End{History: h, Quiescent: true}).Evaluations, responses.New(responses.Config{}).Findings().Evaluations()...) {
 		rules = append(rules, e.Rule)
 	}
 	return rules

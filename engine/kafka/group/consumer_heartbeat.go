@@ -87,7 +87,7 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 	}
 	if r != nil {
 		c.env.Probe("group.consumer.rejected")
-		c.emitHeartbeatRefused(req.Group, id, req.MemberEpoch, r.code)
+		c.emitHeartbeatRefused(req.Group, id, req.InstanceID, req.MemberEpoch, r.code)
 		refuse(r)
 		return
 	}

@@ -351,7 +351,12 @@ func (g *consumerGroup) loadedView(c *Coordinator) view.GroupState {
 	return to
 }
 
-func (c *Coordinator) emitHeartbeatRefused(group, id string, memberEpoch int32, code int16) {
+func (c *Coordinator) emitHeartbeatRefused(group, id string, instance *string, memberEpoch int32, code int16) {
+	if g, ok := c.groups[group].(*consumerGroup); ok && instance != nil && memberEpoch != epochJoin {
+		if m := g.members[id]; m != nil && (m.instance == nil || *m.instance != *instance) {
+			return // the cause is the instance id in the request
+		}
+	}
 	if c.env.Observed() {
 		c.env.Emit(view.GroupHeartbeatRefused{Group: group, ID: id, Partition: c.log.Partition(), Epoch: c.epoch, End: c.end, MemberEpoch: memberEpoch, Code: code})
 	}

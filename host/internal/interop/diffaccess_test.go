@@ -7,6 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/client/requests"
+	"trial/internal/xslices"
 )
 
 // role is the sender of a step.
@@ -25,14 +28,14 @@ const (
 )
 
 // securityThemes are the themes that only clusters with security have.
-var securityThemes = []theme{
-	{weight: 4, then: []kmsg.Key{kmsg.CreateACLs, kmsg.CreateACLs, kmsg.DescribeACLs, kmsg.DescribeACLs, kmsg.DeleteACLs, kmsg.Metadata, kmsg.DescribeCluster}},
-	{weight: 3, then: []kmsg.Key{kmsg.AlterClientQuotas, kmsg.DescribeClientQuotas, kmsg.AlterUserSCRAMCredentials, kmsg.DescribeUserSCRAMCredentials}},
-	{weight: 4, first: []kmsg.Key{kmsg.CreateDelegationToken},
-		then: []kmsg.Key{kmsg.CreateDelegationToken, kmsg.RenewDelegationToken, kmsg.ExpireDelegationToken, kmsg.DescribeDelegationToken}},
-	{weight: 4, logsIn: true, first: []kmsg.Key{kmsg.AlterUserSCRAMCredentials, kmsg.CreateDelegationToken, kmsg.SASLHandshake, kmsg.SASLAuthenticate},
-		then: afterLogin},
-	{weight: 2, logsIn: true, then: []kmsg.Key{kmsg.SASLHandshake, kmsg.SASLAuthenticate, kmsg.ApiVersions, kmsg.DescribeCluster}},
+var securityThemes = []requests.Theme{
+	{Weight: 4, Then: []kmsg.Key{kmsg.CreateACLs, kmsg.CreateACLs, kmsg.DescribeACLs, kmsg.DescribeACLs, kmsg.DeleteACLs, kmsg.Metadata, kmsg.DescribeCluster}},
+	{Weight: 3, Then: []kmsg.Key{kmsg.AlterClientQuotas, kmsg.DescribeClientQuotas, kmsg.AlterUserSCRAMCredentials, kmsg.DescribeUserSCRAMCredentials}},
+	{Weight: 4, First: []kmsg.Key{kmsg.CreateDelegationToken},
+		Then: []kmsg.Key{kmsg.CreateDelegationToken, kmsg.RenewDelegationToken, kmsg.ExpireDelegationToken, kmsg.DescribeDelegationToken}},
+	{Weight: 4, LogsIn: true, First: []kmsg.Key{kmsg.AlterUserSCRAMCredentials, kmsg.CreateDelegationToken, kmsg.SASLHandshake, kmsg.SASLAuthenticate},
+		Then: afterLogin},
+	{Weight: 2, LogsIn: true, Then: []kmsg.Key{kmsg.SASLHandshake, kmsg.SASLAuthenticate, kmsg.ApiVersions, kmsg.DescribeCluster}},
 }
 
 var afterLogin = []kmsg.Key{kmsg.SASLAuthenticate, kmsg.SASLAuthenticate, kmsg.SASLAuthenticate, kmsg.SASLAuthenticate, kmsg.SASLHandshake,
@@ -40,24 +43,24 @@ var afterLogin = []kmsg.Key{kmsg.SASLAuthenticate, kmsg.SASLAuthenticate, kmsg.S
 
 // themes returns the themes for these clusters. With an authorizer each begins with permissions. Without one, the other
 // APIs do not depend on the user.
-func (s *security) themes() []theme {
+func (s *security) themes() []requests.Theme {
 	if !s.authorizer {
 		return securityThemes
 	}
-	all := slices.Concat(themes, securityThemes)
+	all := slices.Concat(requests.Themes, securityThemes)
 	for i := range all {
-		all[i].first = slices.Concat([]kmsg.Key{grant}, all[i].first)
+		all[i].First = slices.Concat([]kmsg.Key{grant}, all[i].First)
 	}
 	return all
 }
 
 // chooseSender sets the sender of a step. The super user creates most of the state that the user's requests need.
-func (g *gen) chooseSender(st *step, key kmsg.Key, t theme) {
-	prepares := st.number < len(t.first)
+func (g *gen) chooseSender(st *step, key kmsg.Key, t requests.Theme) {
+	prepares := st.number < len(t.First)
 	switch {
 	case key == grant || key == revoke:
 		st.sender = asAdmin
-	case t.logsIn && st.number >= slices.Index(t.first, kmsg.SASLHandshake):
+	case t.LogsIn && st.number >= slices.Index(t.First, kmsg.SASLHandshake):
 		st.sender, st.control = asNewcomer, false
 	case key == kmsg.CreateDelegationToken && g.IntN(3) != 0: // else the user would own no token
 		st.sender = asUser
@@ -143,6 +146,32 @@ func (g *gen) changeACLs(key kmsg.Key) *step {
 	return &step{req: req, version: 3, client: &client, control: true}
 }
 
+// These are the types of package requests, for values that need the users and tokens of a lane.
+type (
+	values struct{ usual, edge []any }
+	made   = func(g *gen) any
+	late   func(s *side, in reflect.Value) any
+)
+
+// override implements requests.Generator.Override.
+func (g *gen) override(api, field string) (requests.Values, bool) {
+	vals, ok := g.secureValues(api, field)
+	return requests.Values{Usual: xslices.Map(vals.usual, g.convert), Edge: xslices.Map(vals.edge, g.convert)}, ok
+}
+
+func (g *gen) convert(x any) any {
+	switch f := x.(type) {
+	case made:
+		return func(*requests.Generator) any { return g.convert(f(g)) }
+	case late:
+		return requests.Late(func(_ *requests.Known, in reflect.Value) any { return f(g.side, in) })
+	}
+	return x
+}
+
+func topicName(g *gen) any { return g.name("aaab") }
+func groupName(g *gen) any { return g.name("gggh") }
+
 var (
 	ownUser   = made(func(g *gen) any { return "User:" + g.secure.user })
 	otherUser = made(func(g *gen) any { return "User:" + g.name("o") })
@@ -188,15 +217,15 @@ var secureFields = map[string]values{
 }
 
 // secureValues returns the values of a field, if they differ from those without security.
-func (g *gen) secureValues(field string) (vals values, ok bool) {
+func (g *gen) secureValues(api, field string) (vals values, ok bool) {
 	switch {
 	case g.secure == nil:
-	case g.api == "CreateACLs":
+	case api == "CreateACLs":
 		vals, ok = entryFields[field]
-	case g.api == "DeleteACLs", g.api == "DescribeACLs":
+	case api == "DeleteACLs", api == "DescribeACLs":
 		vals, ok = filterFields[field]
 	default:
-		if vals, ok = secureFields[g.api+"."+field]; !ok {
+		if vals, ok = secureFields[api+"."+field]; !ok {
 			vals, ok = secureFields[field]
 		}
 	}

@@ -1,12 +1,13 @@
 package interop
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/client/requests"
 )
 
 // reason explains expected differences between the responses of some APIs. If apis is empty, it
@@ -188,7 +189,7 @@ func repeats(v reflect.Value, other string) bool {
 			if repeats(e, other) || hasEmptyList(e) {
 				return true
 			}
-			name := identity(e, other)
+			name := requests.Identity(e, other)
 			if slices.Contains(seen, name) {
 				return true
 			}
@@ -208,24 +209,4 @@ func hasEmptyList(v reflect.Value) bool {
 		}
 	}
 	return false
-}
-
-// identity returns the fields that identify an element of a list.
-func identity(v reflect.Value, other string) string {
-	if v.Kind() != reflect.Struct {
-		return fmt.Sprint(v.Interface())
-	}
-	var s strings.Builder
-	for _, name := range names {
-		if name == "ProducerID" && v.FieldByName("TransactionalID").IsValid() {
-			continue
-		}
-		if f := v.FieldByName(name); f.IsValid() && name != other {
-			if f.Kind() == reflect.Pointer && !f.IsNil() {
-				f = f.Elem()
-			}
-			fmt.Fprint(&s, f.Interface(), " ")
-		}
-	}
-	return s.String()
 }

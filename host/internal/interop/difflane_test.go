@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/client/requests"
 	"trial/internal/wire"
 )
 
@@ -66,7 +67,7 @@ func (l *lane) run(steps []*step, ns string, keep func(int) bool, count func(*st
 // it was so slow that a member may have expired on one side only, or a controller was elected
 // meanwhile. Kafka's controller resigns after each exception that its code does not expect.
 func (l *lane) late() bool {
-	return l.spent > rebalanceMs/3*time.Millisecond || l.terms != l.awaitControllers()
+	return l.spent > requests.RebalanceMs/3*time.Millisecond || l.terms != l.awaitControllers()
 }
 
 // awaitControllers waits until both sides have an active controller, and returns the epochs of

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/client/requests"
 )
 
 const scram256, scram512 = "SCRAM-SHA-256", "SCRAM-SHA-512"
@@ -112,7 +114,7 @@ func (x *exchange) scramFinal(t token, mistake flaw) []byte {
 		h.Write([]byte(text))
 		return h.Sum(nil)
 	}
-	nonce, salted := attribute(x.serverFirst, "r"), []byte(saltedPassword)
+	nonce, salted := attribute(x.serverFirst, "r"), []byte(requests.SaltedPassword)
 	if x.byToken {
 		salt, _ := base64.StdEncoding.DecodeString(attribute(x.serverFirst, "s")) // a wrong salt or number fails the login
 		iterations, _ := strconv.Atoi(attribute(x.serverFirst, "i"))

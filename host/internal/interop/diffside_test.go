@@ -7,10 +7,12 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/client/requests"
 	"trial/internal/wire"
 )
 
@@ -49,10 +51,9 @@ type side struct {
 	user, userControl link // with security: the same for a user who is no super user
 	fresh             link // with security: a connection that generated requests authenticate
 
-	request kmsg.Request // the next request to send
-	known   given
-	topics  map[string][16]byte // last known topic id, by name
-	logDir  string
+	known  given
+	topics map[string][16]byte // last known topic id, by name
+	logDir string
 }
 
 // at returns the connection for a step.
@@ -72,18 +73,11 @@ func (s *side) at(st *step) *link {
 
 // given holds the latest values from the responses of this side.
 type given struct {
-	member      string
-	generation  int32
-	memberEpoch int32
-	producer    int64
-	epoch       int16
-	sequence    int32
-	session     int32
-	sessionNext int32
-	members     map[string]bool // member ids of all groups
-	assigned    bool            // a coordinator made the assignment, not a member
-	tokens      []token
-	login       exchange
+	requests.Known
+	members  map[string]bool // member ids of all groups
+	assigned bool            // a coordinator made the assignment, not a member
+	tokens   []token
+	login    exchange
 }
 
 // anyOrder reports whether a coordinator has assigned partitions to several members, one of
@@ -96,13 +90,10 @@ func (k *given) anyOrder() bool {
 	return k.assigned && made && len(k.members) > 1
 }
 
-// noProducer is the producer id of requests before a side has returned one. No broker allocates it or
-// the next two.
-const noProducer = 1e15
-
 // begin resets the state before a new sequence.
 func (s *side) begin() {
-	s.known = given{generation: -1, producer: noProducer, members: map[string]bool{}}
+	s.known = given{Known: requests.NewKnown(s.topicID, s.anyID), members: map[string]bool{}}
+	s.known.LogDir = s.logDir
 	s.topics = map[string][16]byte{}
 	s.fresh.hangUp()
 }
@@ -226,28 +217,15 @@ func (s *side) topicID(name string) [16]byte {
 // learn stores the ids and epochs of a response.
 func (s *side) learn(resp kmsg.Response) {
 	k := &s.known
+	k.Learn(resp)
 	switch r := resp.(type) {
 	case *kmsg.JoinGroupResponse:
-		if r.MemberID != "" {
-			k.member = r.MemberID
-		}
 		if r.ErrorCode == 0 {
-			k.generation, k.members[r.MemberID] = r.Generation, true
+			k.members[r.MemberID] = true
 		}
 	case *kmsg.ConsumerGroupHeartbeatResponse:
-		if r.MemberID != nil && *r.MemberID != "" {
-			k.member = *r.MemberID
-		}
 		if r.ErrorCode == 0 {
-			k.memberEpoch, k.members[k.member], k.assigned = r.MemberEpoch, true, true
-		}
-	case *kmsg.InitProducerIDResponse:
-		if r.ErrorCode == 0 {
-			k.producer, k.epoch, k.sequence = r.ProducerID, r.ProducerEpoch, 0
-		}
-	case *kmsg.EndTxnResponse:
-		if r.ErrorCode == 0 && r.Version >= 5 && r.ProducerID >= 0 {
-			k.producer, k.epoch, k.sequence = r.ProducerID, r.ProducerEpoch, 0
+			k.members[k.Member], k.assigned = true, true
 		}
 	case *kmsg.CreateDelegationTokenResponse:
 		if r.ErrorCode == 0 {
@@ -255,17 +233,20 @@ func (s *side) learn(resp kmsg.Response) {
 		}
 	case *kmsg.SASLHandshakeResponse:
 		if r.ErrorCode == 0 {
-			k.login = exchange{mechanism: s.request.(*kmsg.SASLHandshakeRequest).Mechanism}
+			k.login = exchange{mechanism: k.Request.(*kmsg.SASLHandshakeRequest).Mechanism}
 		}
 	case *kmsg.SASLAuthenticateResponse:
 		k.login.receive(r)
-	case *kmsg.FetchResponse:
-		if r.SessionID != 0 {
-			if r.SessionID != k.session {
-				k.sessionNext = 0
+	}
+}
+
+func (s *side) anyID() [16]byte {
+	for _, name := range []string{"a", "b"} {
+		for full, id := range s.topics { // unordered: at most one name has the prefix
+			if strings.HasPrefix(full, name+"-") {
+				return id
 			}
-			k.session = r.SessionID
-			k.sessionNext++
 		}
 	}
+	return [16]byte{15: 77}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/client/requests"
 	records "trial/internal/record"
 	"trial/internal/record/codec"
 )
@@ -41,11 +42,11 @@ var chosen = map[string]bool{
 }
 
 // lately is later than the timestamps of generated records and earlier than every run.
-const lately = someTime + 1e10
+const lately = requests.SomeTime + 1e10
 
 // fixed are ids that no side has generated: they must be equal.
 var fixed = []string{"", "null", "0", "-1", "00000000000000000000000000000000",
-	fmt.Sprint(int64(noProducer)), fmt.Sprint(int64(noProducer + 1)), fmt.Sprint(int64(noProducer + 2))}
+	fmt.Sprint(requests.NoProducer), fmt.Sprint(requests.NoProducer + 1), fmt.Sprint(requests.NoProducer + 2)}
 
 // reader converts the responses of one side to trees.
 type reader struct {

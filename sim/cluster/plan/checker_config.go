@@ -171,8 +171,23 @@ func (p *Plan) CheckerConfig() checks.Config {
 		c.Topics = append(c.Topics, p.CheckerTopic(&t))
 	}
 	c.Default = p.CheckerTopic(&Topic{Partitions: 1, Replicas: 1})
+	c.Topics = append(c.Topics, p.requesterTopics(c.Default)...)
 	c.OffsetsKept = p.offsetsKept
 	return c
+}
+
+// requesterTopics returns the topics of requesters, which change their configs and delete their records at random.
+func (p *Plan) requesterTopics(t checks.Topic) (list []checks.Topic) {
+	t.Retention, t.MinLag, t.DeleteRetention, t.MinISR, t.FlushEach = checks.Retention{ByTime: true, BySize: true}, 0, 0, 1, false
+	t.Compacted, t.Unclean, t.MinISRChanges, t.CompressionChanges, t.TimeTypeChanges = true, true, true, true, true
+	for i := range p.Clients {
+		if p.Clients[i].Role == workload.Requester {
+			for _, t.Name = range workload.RequesterTopics(FirstClient + i) {
+				list = append(list, t)
+			}
+		}
+	}
+	return list
 }
 
 // PartitionAdded reports whether a partition was added to a topic of the plan. Consumers of the
@@ -186,7 +201,7 @@ func (p *Plan) PartitionAdded(topic string, partition int) bool {
 // response to the first one.
 func (p *Plan) firstAlone() bool {
 	return len(p.Clients) > 0 && !slices.ContainsFunc(p.Clients, func(c Client) bool {
-		return c.Numbers() && !c.FirstAlone()
+		return c.Numbers() && !c.FirstAlone() || c.Role == workload.Requester
 	})
 }
 

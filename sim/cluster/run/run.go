@@ -10,6 +10,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/panel"
+	"trial/checks/responses"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
@@ -96,6 +97,7 @@ type run struct {
 	*world.Cluster
 	o            RunOptions
 	panel        *panel.Panel
+	responses    *responses.Checker
 	audit        *audit.Audit // nil: the rules of access are not checked
 	tap          *wiretap.Tap // nil unless the run is a Live
 	corrupted    []string     // with a tap: the files that faults have corrupted
@@ -177,6 +179,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
 	}
 	r.auditFrames(&p, &hooks)
+	r.checkResponses(&p, cfg.EpochMs, &hooks)
 	if p.Engine != nil {
 		r.observeFromOutside(&p, &hooks)
 	}
@@ -213,6 +216,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 // onFaultEvent passes an entry of the fault log to the checkers.
 func (r *run) onFaultEvent(e checks.FaultEvent) {
 	r.panel.OnFault(&e, r.Disks())
+	r.responses.OnFault(&e)
 	if e.Kind == checks.Corrupt && r.tap != nil {
 		for _, f := range e.Lost {
 			r.corrupted = append(r.corrupted, f.Path)
@@ -233,6 +237,7 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 		return
 	}
 	r.panel.OnFact(at, node, inc, f)
+	r.responses.OnFact(at, int32(node), f)
 	if r.audit != nil {
 		r.audit.OnFact(node, inc, f)
 	}
@@ -270,6 +275,7 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 // onLentFact handles the facts that each batch causes. Most runs need no copy of them.
 func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact) {
 	r.panel.OnFact(at, node, inc, f.Fact)
+	r.responses.OnBatchFact(int32(node), f.Fact)
 	r.Triggers.OnLentFact(node, f)
 	if r.o.OnFact != nil {
 		r.o.OnFact(at, node, inc, f.Copy())

@@ -34,7 +34,7 @@ func (r *run) result() Result {
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
 		Search: panel.SearchOptions{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
 	})
-	res.Violations, res.Evaluations = report.Violations, report.Evaluations
+	res.Violations, res.Evaluations = report.Violations, checks.MergeEvaluations(report.Evaluations, r.responses.Findings().Evaluations())
 	res.Delivered = report.Stats.Delivered
 	res.Acked, res.AckedOne, res.SentZero = r.acks.acked, r.acks.ackedOne, r.acks.sentZero
 	for i, made := range r.Emptied {
@@ -63,6 +63,7 @@ func (r *run) result() Result {
 	if scarce.refused && !slices.ContainsFunc(res.Violations, func(v checks.Violation) bool { return v.Rule != "V5" }) {
 		res.Violations = nil // V5 only repeats that no send succeeds
 	}
+	res.Violations = append(res.Violations, r.responses.Findings().Violations()...) // last: often a symptom of the others
 	v = cmp.Or(v, r.setupFailure(&res))
 	switch {
 	case v != nil && (v.Rule == "STUCK" || v.Rule == "LIMIT" || v.Rule == world.EngineRule):

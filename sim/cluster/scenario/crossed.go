@@ -49,6 +49,7 @@ var dimensions = []dimension{
 	{"directories", 2, []choice{{share: 1, shape: jbod, moreFaults: failDirsUnderMessages, possible: severalVolumes}}},
 	{"churn", 3, []choice{{share: 1, shape: drawChurn}}},
 	{"security", 4, []choice{{share: 1, shape: probedUsers, odds: odds{withAccess: always}, possible: ownClientsAndEngine}}},
+	{"requests", 3, []choice{{share: 1, shape: addRequester}}},
 	{"faults", 9, []choice{
 		{share: 1, calm: true},
 		{share: 2, faultMix: electionFaults},

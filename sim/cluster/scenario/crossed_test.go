@@ -55,6 +55,7 @@ var contents = map[string]func(*plan.Plan) bool{
 	"metadata snapshots":  func(p *plan.Plan) bool { return p.Setting("internal.metadata.log.segment.bytes") != "" },
 	"directory moves":     hasRole(workload.Mover),
 	"DeleteRecords":       hasRole(workload.Deleter),
+	"random requests":     hasRole(workload.Requester),
 	"other topics":        hasRole(workload.Admin),
 	"config changes":      hasClient(func(c *plan.Client) bool { return c.Configs != 0 }),
 	"upkeep":              hasClient(func(c *plan.Client) bool { return c.Upkeep != 0 }),

@@ -73,7 +73,7 @@ func lighten(p *plan.Plan) {
 			c.Rate = min(c.Rate, mostRecords)
 		case workload.Consumer:
 			c.FetchWaitMs = max(c.FetchWaitMs, shortestWaitMs)
-		case workload.Lister:
+		case workload.Lister, workload.Requester:
 			c.EveryMs = max(c.EveryMs, shortestWaitMs)
 		case workload.Transactor, workload.Admin, workload.Operator, workload.Mover, workload.Keeper:
 			c.EveryMs = max(c.EveryMs, 4*shortestWaitMs)

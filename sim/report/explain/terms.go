@@ -143,6 +143,9 @@ var allTerms = map[string]terms{
 	"A2":   {"A client can do all that committed ACLs allow.", "The broker should have allowed the request."},
 	"A3":   {"A confirmed change of an ACL, a password or a quota takes effect.", "The controller should have committed the change before its response."},
 	"A4":   {"A client is authenticated if and only if it has a valid credential.", "The broker should have used the committed credentials."},
+	"R1":   {"A broker refuses a request only for a cause.", "The broker should have served the request, or returned a retriable error."},
+	"R2":   {"A response is complete, and agrees with what the cluster has confirmed before.", "The response should have shown the confirmed state."},
+	"R3":   {"A response agrees with the metadata, the configs and the logs.", "The broker should have answered from its state."},
 	"A5":   {"A client is throttled as its committed quota says.", "The broker should have used the committed quotas."},
 
 	"ASSERT": {"No program stops by itself.", "The program should have handled this case."},

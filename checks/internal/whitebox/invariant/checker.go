@@ -41,6 +41,9 @@ import (
 
 // Checker is the checker. It gets facts and faults in the order in which they happened.
 type Checker struct {
+	// MarkedByClient, if not nil, reports whether a client has sent a transaction marker for a producer id.
+	MarkedByClient func(producer int64) bool
+
 	cfg      checks.Config
 	disk     checks.Disk      // the disks without their damage; nil: no access, see ReadFrom
 	rawDisk  checks.Disk      // the disks as the brokers read them

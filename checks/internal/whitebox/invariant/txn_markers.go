@@ -176,6 +176,7 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	switch {
 	case again && m.CoordinatorEpoch < last.coordinator:
 		fail("is after a marker with coordinator epoch %d at offset %d", last.coordinator, last.offset)
+	case c.MarkedByClient != nil && c.MarkedByClient(id): // an administrator needs no decision of the coordinator (KIP-664)
 	case t == nil:
 		fail("belongs to a transaction that no coordinator has")
 	case was == nil && (t.decided == 0 || t.commit != m.Commit && t.ProducerID == id && t.ProducerEpoch == o.producer.Epoch && t.State != bytes.TxnOngoing && t.State != bytes.TxnEmpty):

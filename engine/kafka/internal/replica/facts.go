@@ -3,6 +3,7 @@ package replica
 import (
 	"slices"
 
+	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/internal/record"
 )
@@ -90,15 +91,20 @@ func (p *Partition) emitProducers() {
 		return
 	}
 	p.batchesSinceFact = 0
-	f := view.ProducerStates{TP: p.tp, End: p.log.End(), Producers: make([]view.Producer, len(list))}
+	p.h.Emit(view.ProducerStates{TP: p.tp, End: p.log.End(), Producers: ProducerViews(list)})
+}
+
+// ProducerViews converts the producer state of a log for the checkers.
+func ProducerViews(list []plog.Producer) []view.Producer {
+	views := make([]view.Producer, len(list))
 	for i, s := range list {
-		f.Producers[i] = view.Producer{
+		views[i] = view.Producer{
 			ID: s.ID, Epoch: s.Epoch, CoordinatorEpoch: s.CoordinatorEpoch, TxnFirst: s.TxnFirst, TimestampMs: s.TimestampMs,
 			Batches: make([]view.ProducerSpan, len(s.Batches)),
 		}
 		for k, b := range s.Batches {
-			f.Producers[i].Batches[k] = view.ProducerSpan{FirstSeq: b.FirstSeq, LastSeq: b.LastSeq, Base: b.Base, Last: b.Last, TimestampMs: b.Timestamp}
+			views[i].Batches[k] = view.ProducerSpan{FirstSeq: b.FirstSeq, LastSeq: b.LastSeq, Base: b.Base, Last: b.Last, TimestampMs: b.Timestamp}
 		}
 	}
-	p.h.Emit(f)
+	return views
 }

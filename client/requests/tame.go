@@ -1,4 +1,4 @@
-package interop
+package requests
 
 import (
 	"math"
@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// tame changes requests that would stop a broker or affect the state of other sequences.
+// tame changes requests that would stop a broker or affect the state of other clients.
 // Requests that change brokers are sent with ValidateOnly.
 func tame(req kmsg.Request) {
 	switch r := req.(type) {
@@ -33,10 +33,10 @@ func tame(req kmsg.Request) {
 			}
 		}
 	case *kmsg.JoinGroupRequest: // the rebalance must not end between two requests
-		r.RebalanceTimeoutMillis = rebalanceMs
+		r.RebalanceTimeoutMillis = RebalanceMs
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if r.RebalanceTimeoutMillis > 0 {
-			r.RebalanceTimeoutMillis = rebalanceMs
+			r.RebalanceTimeoutMillis = RebalanceMs
 		}
 	case *kmsg.UpdateFeaturesRequest:
 		r.ValidateOnly = true
@@ -55,11 +55,11 @@ func tame(req kmsg.Request) {
 	}
 }
 
-// rebalanceMs is the rebalance timeout of groups, and the session timeout of their members. In
+// RebalanceMs is the rebalance timeout of groups, and the session timeout of their members. In
 // a slower sequence, differences may be caused by timing.
-const rebalanceMs = 3000
+const RebalanceMs = 3000
 
-// wide reports whether a config resource is shared by several sequences.
+// wide reports whether a config resource is shared by several clients.
 func wide(t kmsg.ConfigResourceType, name string) bool {
 	return t != kmsg.ConfigResourceTypeTopic || name == ""
 }

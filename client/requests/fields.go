@@ -1,4 +1,4 @@
-package interop
+package requests
 
 import (
 	"encoding/binary"
@@ -12,78 +12,56 @@ import (
 	"trial/internal/record/codec"
 )
 
-// late is a value that differs between the two sides, such as a topic id. It is
-// computed just before the request is sent. The second argument is the struct that
-// contains the field.
-type late func(s *side, in reflect.Value) any
-
-// values are the possible values of a field: usual ones, which are chosen most of the
-// time, and others around its limits. If a value is a function, its result is used.
-type values struct{ usual, edge []any }
-
-type made = func(g *gen) any
-
-func topicName(g *gen) any { return g.name("aaab") }
-func groupName(g *gen) any { return g.name("gggh") }
-func txnName(g *gen) any   { return g.name("xxxy") }
+func topicName(g *Generator) any { return g.Name("aaab") }
+func groupName(g *Generator) any { return g.Name("gggh") }
+func txnName(g *Generator) any   { return g.Name("xxxy") }
 
 var (
-	topicValues = values{[]any{made(topicName)}, []any{made(func(g *gen) any { return g.name("z") }), "", ".", "..", "a b", "\u00fc",
-		made(func(g *gen) any { return strings.Repeat("l", 242) + g.ns }), strings.Repeat("l", 250), "__cluster_metadata"}}
-	groupValues   = values{[]any{made(groupName)}, []any{made(func(g *gen) any { return g.name("k") }), ""}}
-	txnValues     = values{[]any{made(txnName)}, []any{""}}
-	topicIDValues = values{[]any{late(idOfTopic)}, []any{[16]byte{}, [16]byte{15: 1}, [16]byte{15: 77}}}
-	noTopicID     = values{[]any{[16]byte{}}, []any{late(func(s *side, _ reflect.Value) any { return anyID(s) }), [16]byte{15: 77}}}
+	topicValues = Values{[]any{Made(topicName)}, []any{Made(func(g *Generator) any { return g.Name("z") }), "", ".", "..", "a b", "\u00fc",
+		Made(func(g *Generator) any { return strings.Repeat("l", 242) + g.Suffix }), strings.Repeat("l", 250), "__cluster_metadata"}}
+	groupValues   = Values{[]any{Made(groupName)}, []any{Made(func(g *Generator) any { return g.Name("k") }), ""}}
+	txnValues     = Values{[]any{Made(txnName)}, []any{""}}
+	topicIDValues = Values{[]any{Late(idOfTopic)}, []any{[16]byte{}, [16]byte{15: 1}, [16]byte{15: 77}}}
+	noTopicID     = Values{[]any{[16]byte{}}, []any{Late(func(k *Known, _ reflect.Value) any { return k.AnyTopicID() }), [16]byte{15: 77}}}
 	int32Edges    = []any{-1, -2, 0, 1, 2, math.MaxInt32, math.MinInt32}
-	epochValues   = values{[]any{-1, -1, 0}, []any{1, 5, -2, math.MaxInt32}}
-	memberValues  = values{[]any{late(func(s *side, _ reflect.Value) any { return s.known.member })}, []any{"", "nobody"}}
-	waits         = values{[]any{60000}, []any{math.MaxInt32}}
-	flags         = values{[]any{false, true}, nil}
-	producerID    = values{[]any{late(func(s *side, _ reflect.Value) any { return s.known.producer })}, []any{-1, 0, 99999, math.MaxInt64}}
-	producerEpoch = values{[]any{late(func(s *side, _ reflect.Value) any { return s.known.epoch })}, []any{-1, 0, 1, 7, math.MaxInt16}}
-	brokers       = values{[]any{1}, []any{0, 7, -1, math.MaxInt32}}
-	principal     = values{[]any{"User:u"}, []any{"", "u", ":", "Group:u"}}
-	enum          = values{[]any{0, 1, 2, 3}, []any{-1, 4, 5, 8, 12, 16, 32, 64, 127}}
+	epochValues   = Values{[]any{-1, -1, 0}, []any{1, 5, -2, math.MaxInt32}}
+	memberValues  = Values{[]any{Late(func(k *Known, _ reflect.Value) any { return k.Member })}, []any{"", "nobody"}}
+	waits         = Values{[]any{60000}, []any{math.MaxInt32}}
+	flags         = Values{[]any{false, true}, nil}
+	producerID    = Values{[]any{Late(func(k *Known, _ reflect.Value) any { return k.Producer })}, []any{-1, 0, 99999, int64(math.MaxInt64)}}
+	producerEpoch = Values{[]any{Late(func(k *Known, _ reflect.Value) any { return k.Epoch })}, []any{-1, 0, 1, 7, math.MaxInt16}}
+	brokers       = Values{[]any{1}, []any{0, 7, -1, math.MaxInt32}}
+	principal     = Values{[]any{"User:u"}, []any{"", "u", ":", "Group:u"}}
+	enum          = Values{[]any{0, 1, 2, 3}, []any{-1, 4, 5, 8, 12, 16, 32, 64, 127}}
 )
 
 // sameMember is the member that joined last, if there is one.
-var sameMember = late(func(s *side, _ reflect.Value) any { return s.known.member })
+var sameMember = Late(func(k *Known, _ reflect.Value) any { return k.Member })
 
-func idOfTopic(s *side, in reflect.Value) any {
+func idOfTopic(k *Known, in reflect.Value) any {
 	name := in.FieldByName("Topic")
 	if name.Kind() == reflect.Pointer {
 		if name.IsNil() {
-			return anyID(s)
+			return k.AnyTopicID()
 		}
 		name = name.Elem()
 	}
 	if !name.IsValid() {
-		return anyID(s)
+		return k.AnyTopicID()
 	}
-	return s.topicID(name.String())
-}
-
-func anyID(s *side) [16]byte {
-	for _, name := range []string{"a", "b"} {
-		for full, id := range s.topics { // unordered: at most one name has the prefix
-			if strings.HasPrefix(full, name+"-") {
-				return id
-			}
-		}
-	}
-	return [16]byte{15: 77}
+	return k.TopicID(name.String())
 }
 
 // fields lists the values by field name, or by API and field name. An integer field
 // without an entry gets its default or a limit of its type.
-var fields = map[string]values{
+var fields = map[string]Values{
 	"Topic":                topicValues,
 	"TopicID":              topicIDValues,
 	"TopicNames":           topicValues,
 	"SubscribedTopicNames": topicValues,
-	"Metadata.Topic":       {topicValues.usual, append([]any{nil}, topicValues.edge...)},
+	"Metadata.Topic":       {topicValues.Usual, append([]any{nil}, topicValues.Edge...)},
 	"Metadata.TopicID":     noTopicID,
-	"DeleteTopics.Topic":   {topicValues.usual, []any{nil, "", "a b", "nope"}},
+	"DeleteTopics.Topic":   {topicValues.Usual, []any{nil, "", "a b", "nope"}},
 	"DeleteTopics.TopicID": noTopicID,
 
 	"Group": groupValues, "Groups": groupValues, "GroupID": groupValues, "GroupIDs": groupValues,
@@ -92,31 +70,31 @@ var fields = map[string]values{
 	"MemberID":           memberValues,
 	"JoinGroup.MemberID": {[]any{"", sameMember, sameMember, sameMember}, []any{"nobody"}},
 	"InstanceID":         {[]any{nil, nil, nil, "i"}, []any{"", "j"}},
-	"Generation":         {[]any{late(func(s *side, _ reflect.Value) any { return s.known.generation })}, []any{-1, 0, 1, 9}},
-	"MemberEpoch":        {[]any{late(func(s *side, _ reflect.Value) any { return s.known.memberEpoch })}, []any{-1, -2, 0, 1, 9, -3}},
+	"Generation":         {[]any{Late(func(k *Known, _ reflect.Value) any { return k.Generation })}, []any{-1, 0, 1, 9}},
+	"MemberEpoch":        {[]any{Late(func(k *Known, _ reflect.Value) any { return k.MemberEpoch })}, []any{-1, -2, 0, 1, 9, -3}},
 
-	"ConsumerGroupHeartbeat.MemberID":    {[]any{made(func(g *gen) any { return g.name("mn") }), ""}, []any{strings.Repeat("m", 40)}},
-	"ConsumerGroupHeartbeat.MemberEpoch": {[]any{0, late(func(s *side, _ reflect.Value) any { return s.known.memberEpoch })}, []any{-1, -2, 1, 9, -3}},
+	"ConsumerGroupHeartbeat.MemberID":    {[]any{Made(func(g *Generator) any { return g.Name("mn") }), ""}, []any{strings.Repeat("m", 40)}},
+	"ConsumerGroupHeartbeat.MemberEpoch": {[]any{0, Late(func(k *Known, _ reflect.Value) any { return k.MemberEpoch })}, []any{-1, -2, 1, 9, -3}},
 	"SubscribedTopicRegex":               {[]any{nil}, []any{"", "none.*", "("}},
 	"ServerAssignor":                     {[]any{nil, "range", "uniform"}, []any{"", "sticky"}},
 
-	"SessionTimeoutMillis":   {[]any{rebalanceMs}, []any{0, -1, 999, 1800001}},
-	"RebalanceTimeoutMillis": {[]any{rebalanceMs}, []any{0, -1}},
+	"SessionTimeoutMillis":   {[]any{RebalanceMs}, []any{0, -1, 999, 1800001}},
+	"RebalanceTimeoutMillis": {[]any{RebalanceMs}, []any{0, -1}},
 	"ProtocolType":           {[]any{"consumer"}, []any{"", "connect", nil}},
 	"Protocol":               {[]any{"range"}, []any{"", nil, "sticky"}},
 	"JoinGroup.Name":         {[]any{"range", "roundrobin"}, []any{"", "own"}},
-	"JoinGroup.Metadata":     {[]any{made(subscription)}, []any{nil, []byte{1}}},
-	"MemberAssignment":       {[]any{made(assignment)}, []any{nil, []byte{1}}},
+	"JoinGroup.Metadata":     {[]any{Made(subscription)}, []any{nil, []byte{1}}},
+	"MemberAssignment":       {[]any{Made(assignment)}, []any{nil, []byte{1}}},
 	"Reason":                 {[]any{nil}, []any{"", "why"}},
 	"StatesFilter":           {[]any{"Stable", "Empty"}, []any{"", "empty", "nope"}},
 	"TypesFilter":            {[]any{"classic", "consumer"}, []any{"", "Classic", "nope"}},
 
 	"DescribeTopicPartitions.Partition": {[]any{0, 1}, []any{-1, 2}}, // Kafka adds 1 to it without an overflow check
 	"Partition":                         {[]any{0, 0, 1}, []any{-1, 2, math.MaxInt32}}, "Partitions": {[]any{0, 1}, []any{-1, 2, math.MaxInt32}},
-	"Offset": {[]any{0, 1, 2}, []any{-1, -2, 7, math.MaxInt64}}, "FetchOffset": {[]any{0, 0, 1}, []any{-1, 7, math.MaxInt64}},
-	"LogStartOffset": {[]any{-1}, []any{0, 5}}, "HighWatermark": {[]any{math.MaxInt64}, []any{0}},
+	"Offset": {[]any{0, 1, 2}, []any{-1, -2, 7, int64(math.MaxInt64)}}, "FetchOffset": {[]any{0, 0, 1}, []any{-1, 7, int64(math.MaxInt64)}},
+	"LogStartOffset": {[]any{-1}, []any{0, 5}}, "HighWatermark": {[]any{int64(math.MaxInt64)}, []any{0}},
 	"CurrentLeaderEpoch": epochValues, "LeaderEpoch": epochValues, "LastFetchedEpoch": {[]any{-1}, []any{0, 1}},
-	"ListOffsets.Timestamp":  {[]any{-1, -2, someTime}, []any{-3, -4, -5, -6, -7, 0, math.MaxInt64}},
+	"ListOffsets.Timestamp":  {[]any{-1, -2, SomeTime}, []any{-3, -4, -5, -6, -7, 0, int64(math.MaxInt64)}},
 	"OffsetCommit.Timestamp": {[]any{-1}, []any{0}},
 	"Metadata":               {[]any{"", "meta"}, []any{nil, strings.Repeat("m", 4096), strings.Repeat("m", 4097)}},
 	"RetentionTimeMillis":    {[]any{-1}, []any{0, 1}},
@@ -130,36 +108,36 @@ var fields = map[string]values{
 	"MinBytes":               {[]any{0, 1}, []any{-1, 1000}},
 	"MaxBytes":               {[]any{1 << 20}, []any{0, -1, 1, 100}},
 	"PartitionMaxBytes":      {[]any{1 << 20}, []any{0, -1, 1, 100}},
-	"SessionID":              {[]any{0, 0, late(func(s *side, _ reflect.Value) any { return s.known.session })}, []any{77}},
-	"SessionEpoch":           {[]any{-1, 0, late(func(s *side, _ reflect.Value) any { return s.known.sessionNext })}, []any{1, 9}},
+	"SessionID":              {[]any{0, 0, Late(func(k *Known, _ reflect.Value) any { return k.Session })}, []any{77}},
+	"SessionEpoch":           {[]any{-1, 0, Late(func(k *Known, _ reflect.Value) any { return k.SessionNext })}, []any{1, 9}},
 	"Rack":                   {[]any{""}, []any{"r"}},
 	"RackID":                 {[]any{nil}, []any{"", "r"}},
 	"Acks":                   {[]any{-1, 1}, []any{0, 2, -2}},
-	"Records":                {[]any{late(batch)}, []any{late(twoBatches), late(badBatch), late(emptyBatch), nil, []byte{}, []byte{1, 2, 3}}},
+	"Records":                {[]any{Late(batch)}, []any{Late(twoBatches), Late(badBatch), Late(emptyBatch), nil, []byte{}, []byte{1, 2, 3}}},
 	"MaxNumOffsets":          {[]any{1}, []any{0}},
 
-	"TransactionalID": txnValues, "TransactionalIDs": txnValues, "Produce.TransactionID": {[]any{nil}, []any{made(txnName), ""}},
-	"InitProducerID.TransactionalID": {[]any{nil, made(txnName), made(txnName)}, []any{""}},
-	"InitProducerID.ProducerID":      {[]any{-1, -1, late(func(s *side, _ reflect.Value) any { return s.known.producer })}, []any{0, 99999}},
-	"InitProducerID.ProducerEpoch":   {[]any{-1, -1, late(func(s *side, _ reflect.Value) any { return s.known.epoch })}, []any{0, 7}},
+	"TransactionalID": txnValues, "TransactionalIDs": txnValues, "Produce.TransactionID": {[]any{nil}, []any{Made(txnName), ""}},
+	"InitProducerID.TransactionalID": {[]any{nil, Made(txnName), Made(txnName)}, []any{""}},
+	"InitProducerID.ProducerID":      {[]any{-1, -1, Late(func(k *Known, _ reflect.Value) any { return k.Producer })}, []any{0, 99999}},
+	"InitProducerID.ProducerEpoch":   {[]any{-1, -1, Late(func(k *Known, _ reflect.Value) any { return k.Epoch })}, []any{0, 7}},
 	"TransactionTimeoutMillis":       {[]any{60000}, []any{0, -1, 900000, 900001, math.MaxInt32}},
 	"ProducerID":                     producerID, "ProducerEpoch": producerEpoch, "ProducerIDFilters": producerID,
-	"WriteTxnMarkers.ProducerID": {append([]any{noProducer + 1, noProducer + 2}, producerID.usual...), producerID.edge},
+	"WriteTxnMarkers.ProducerID": {append([]any{NoProducer + 1, NoProducer + 2}, producerID.Usual...), producerID.Edge},
 	"Commit":                     flags, "Committed": flags, "VerifyOnly": flags,
 	"CoordinatorEpoch": {[]any{0}, []any{-1, 5}}, "TransactionVersion": {[]any{0, 1, 2}, []any{-1, 3}},
 	"StateFilters":           {[]any{"Empty", "Ongoing"}, []any{"", "empty", "nope"}},
-	"DurationFilterMillis":   {[]any{-1}, []any{0, math.MaxInt64}},
+	"DurationFilterMillis":   {[]any{-1}, []any{0, int64(math.MaxInt64)}},
 	"TransactionalIDPattern": {[]any{nil}, []any{"", "x.*", "("}},
 
 	"TimeoutMillis": waits, "ValidateOnly": flags,
 	"NumPartitions": {[]any{2, 2, 1}, []any{-1, 0, -2}}, "ReplicationFactor": {[]any{1, 1, -1}, []any{0, 2, -2, math.MaxInt16}},
 	"Replicas": brokers, "Count": {[]any{3, 4}, []any{0, 1, 2, -1}},
 	"ElectionType": {[]any{0, 1}, []any{-1, 2}},
-	"Dir":          {[]any{late(func(s *side, _ reflect.Value) any { return s.logDir })}, []any{"", "/nowhere", "relative"}},
+	"Dir":          {[]any{Late(func(k *Known, _ reflect.Value) any { return k.LogDir })}, []any{"", "/nowhere", "relative"}},
 
-	"ResourceName": {[]any{made(topicName)}, []any{"", "1", "7", "nope", "a b"}}, "ConfigNames": {[]any{made(configName)}, []any{"", "nope"}},
-	"AlterConfigs.Name": {[]any{made(configName)}, []any{"", "nope"}}, "IncrementalAlterConfigs.Name": {[]any{made(configName)}, []any{"", "nope"}},
-	"CreateTopics.Name": {[]any{made(configName)}, []any{"", "nope"}}, "Value": {[]any{late(configValue)}, []any{nil, "", "abc", "-5"}},
+	"ResourceName": {[]any{Made(topicName)}, []any{"", "1", "7", "nope", "a b"}}, "ConfigNames": {[]any{Made(configName)}, []any{"", "nope"}},
+	"AlterConfigs.Name": {[]any{Made(configName)}, []any{"", "nope"}}, "IncrementalAlterConfigs.Name": {[]any{Made(configName)}, []any{"", "nope"}},
+	"CreateTopics.Name": {[]any{Made(configName)}, []any{"", "nope"}}, "Value": {[]any{Late(configValue)}, []any{nil, "", "abc", "-5"}},
 	"Op": {[]any{0, 1, 2, 3}, []any{-1, 4}},
 
 	"ResourceType": enum, "ResourcePatternType": enum, "Operation": enum, "PermissionType": enum, "ResourceTypes": enum,
@@ -167,10 +145,10 @@ var fields = map[string]values{
 	"EntityType": {[]any{"client-id", "user"}, []any{"", "ip", "nope"}}, "MatchType": {[]any{0, 1, 2}, []any{-1, 3}},
 	"Match": {[]any{groupName2}, []any{nil, ""}}, "AlterClientQuotas.Type": {[]any{"client-id", "user"}, []any{"", "ip", "nope"}},
 	"AlterClientQuotas.Name": {[]any{groupName2}, []any{""}}, "AlterClientQuotas.Key": {[]any{"producer_byte_rate", "consumer_byte_rate"}, []any{"", "nope", "connection_creation_rate"}},
-	"AlterClientQuotas.Value":           {[]any{1e9}, []any{0.0, -1.0, 0.5}},
+	"AlterClientQuotas.Value":           {[]any{1_000_000_000}, []any{0, -1, math.Ldexp(1, -1)}},
 	"DescribeUserSCRAMCredentials.Name": {[]any{groupName2}, []any{""}}, "AlterUserSCRAMCredentials.Name": {[]any{groupName2}, []any{""}},
 	"Mechanism": {[]any{1, 2}, []any{0, 3}}, "SASLHandshake.Mechanism": {[]any{"PLAIN"}, []any{""}},
-	"Iterations": {[]any{4096}, []any{0, 4095, 16385}}, "Salt": {[]any{[]byte("salt")}, []any{nil}}, "SaltedPassword": {[]any{[]byte(saltedPassword)}, []any{nil}},
+	"Iterations": {[]any{4096}, []any{0, 4095, 16385}}, "Salt": {[]any{[]byte("salt")}, []any{nil}}, "SaltedPassword": {[]any{[]byte(SaltedPassword)}, []any{nil}},
 
 	"ClientSoftwareName": {[]any{"test"}, []any{"", "a b", "-x"}}, "ClientSoftwareVersion": {[]any{"1.0"}, []any{"", "-1"}},
 	"ApiVersions.ClusterID": {[]any{nil}, nil}, "ApiVersions.NodeID": {[]any{-1}, nil},
@@ -184,13 +162,14 @@ var fields = map[string]values{
 	"Port":                      {[]any{9}, nil},
 }
 
-const saltedPassword = "0123456789"
+// SaltedPassword is that of all generated credentials.
+const SaltedPassword = "0123456789"
 
-var groupName2 = made(groupName)
+var groupName2 = Made(groupName)
 
-// someTime is the timestamp of generated records. It is fixed, so that all runs send
+// SomeTime is the default timestamp of generated records. It is fixed, so that all runs send
 // the same records. Brokers accept such an old timestamp by default.
-const someTime = int64(1_700_000_000_000)
+const SomeTime = int64(1_700_000_000_000)
 
 // many lists the lengths of lists of structs. Other lists usually have one element.
 var many = map[string][]int{
@@ -204,10 +183,10 @@ var many = map[string][]int{
 var configNames = []string{"retention.ms", "cleanup.policy", "max.message.bytes", "min.insync.replicas", "compression.type", "segment.bytes",
 	"message.timestamp.type", "flush.messages", "delete.retention.ms", "retention.bytes"}
 
-func configName(g *gen) any { return configNames[g.IntN(len(configNames))] }
+func configName(g *Generator) any { return configNames[g.IntN(len(configNames))] }
 
 // configValue returns a valid value for the config that the same struct names.
-func configValue(_ *side, in reflect.Value) any {
+func configValue(_ *Known, in reflect.Value) any {
 	switch in.FieldByName("Name").String() {
 	case "cleanup.policy":
 		return "compact"
@@ -221,48 +200,48 @@ func configValue(_ *side, in reflect.Value) any {
 	return "2000000"
 }
 
-func subscription(g *gen) any {
+func subscription(g *Generator) any {
 	m := kmsg.NewConsumerMemberMetadata()
-	m.Topics = []string{g.name("a")}
+	m.Topics = []string{g.Name("a")}
 	return m.AppendTo(nil)
 }
 
-func assignment(g *gen) any {
+func assignment(g *Generator) any {
 	m := kmsg.NewConsumerMemberAssignment()
 	t := kmsg.NewConsumerMemberAssignmentTopic()
-	t.Topic, t.Partitions = g.name("a"), []int32{0, 1}
+	t.Topic, t.Partitions = g.Name("a"), []int32{0, 1}
 	m.Topics = append(m.Topics, t)
 	return m.AppendTo(nil)
 }
 
-// makeBatch builds a record batch. If this side has a producer id from an earlier
+// Batch builds a batch of n records for k.Request. If the client has a producer id from an earlier
 // response, the batch is idempotent.
-func makeBatch(s *side, n int, c codec.ID) []byte {
+func (k *Known) Batch(n int, c codec.ID) []byte {
 	var b records.Builder
 	b.Reset(nil)
 	for i := range n {
-		b.Add(someTime+int64(i), []byte("k"), []byte("value"))
+		b.Add(k.TimeMs+int64(i), []byte("k"), []byte("value"))
 	}
-	if s.known.producer != noProducer {
-		b.SetProducer(s.known.producer, s.known.epoch, s.known.sequence)
-		s.known.sequence += int32(n)
+	if k.Producer != NoProducer {
+		b.SetProducer(k.Producer, k.Epoch, k.Sequence)
+		k.Sequence += int32(n)
 	}
-	if r, ok := s.request.(*kmsg.ProduceRequest); ok && r.TransactionID != nil {
+	if r, ok := k.Request.(*kmsg.ProduceRequest); ok && r.TransactionID != nil {
 		b.SetTransactional()
 	}
 	b.Compress(c, 0)
 	return b.Batch()
 }
 
-func batch(s *side, _ reflect.Value) any { return makeBatch(s, 2, codec.None) }
-func twoBatches(s *side, _ reflect.Value) any {
-	return append(makeBatch(s, 1, codec.None), makeBatch(s, 1, codec.None)...)
+func batch(k *Known, _ reflect.Value) any { return k.Batch(2, codec.None) }
+func twoBatches(k *Known, _ reflect.Value) any {
+	return append(k.Batch(1, codec.None), k.Batch(1, codec.None)...)
 }
-func emptyBatch(s *side, _ reflect.Value) any { return makeBatch(s, 0, codec.None) }
+func emptyBatch(k *Known, _ reflect.Value) any { return k.Batch(0, codec.None) }
 
 // badBatch has a wrong checksum.
-func badBatch(s *side, _ reflect.Value) any {
-	b := makeBatch(s, 1, codec.None)
+func badBatch(k *Known, _ reflect.Value) any {
+	b := k.Batch(1, codec.None)
 	binary.BigEndian.PutUint32(b[17:], 1)
 	return b
 }

@@ -1,0 +1,144 @@
+// Package responses (internal) checks what brokers answer to clients: a refusal needs a cause, and a description agrees
+// with the state. It reads frames, so it works for any client. R1 and R2 need nothing else, and hold for any engine. R3
+// compares with the metadata, configs and logs of Trial's own engine.
+//
+// # Invariants
+//
+//   - a response is right if it was right at any instant between the arrival of its request and its departure
+//   - what the checker cannot know counts as a cause
+//   - no request is a violation, however wrong it is
+//
+// Not here: retriable errors (checks/liveness limits them), permissions (checks/access), requests between nodes.
+package responses
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/control/configs"
+	"trial/engine/kafka/view"
+)
+
+// Config describes the cluster.
+type Config struct {
+	Nodes      int32               // the brokers and controllers have the ids from 1 to Nodes
+	Settings   []map[string]string // all sets of static configs with which a node may start
+	ClusterID  string              // of Trial's own engine
+	Logins     bool                // a listener uses SASL
+	Authorizer bool
+	Prepared   bool  // groups and transactional ids exist before the first request
+	Buggify    bool  // nodes may repeat their requests without a fault
+	EpochMs    int64 // wall clock at the start
+	ClientName func(id int32) string
+	State      State // nil for an engine other than Trial's own
+}
+
+// Checker checks the responses of one run.
+type Checker struct {
+	cfg        Config
+	findings   checks.Findings
+	r1, r2, r3 *checks.Rule
+
+	frames
+	metadata
+	nodes   []node // by id
+	layouts layouts
+	groups  map[string]*group
+	txns    map[string]*txn
+	codecs  codecs
+
+	faulted, skewed bool
+	moved           clock.Instant // the latest change of a coordinator
+	marked          []int64       // the producer ids for which clients have sent markers
+	largest         int           // size of the largest request to a coordinator
+}
+
+type node struct {
+	incarnation engine.Incarnation
+	waiting     []waiting // in the order of arrival
+	static      map[string]string
+	dirs        []string // the log directories that it has described
+	led         tick     // when it last became a leader
+	moved       tick     // when it started, or last changed its role in an internal topic
+}
+
+// New returns a checker.
+func New(cfg Config) *Checker {
+	c := &Checker{cfg: cfg, nodes: make([]node, cfg.Nodes+1), layouts: layouts{}, groups: map[string]*group{}, txns: map[string]*txn{}}
+	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
+	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
+	return c
+}
+
+// Findings returns the evaluations and violations so far.
+func (c *Checker) Findings() *checks.Findings { return &c.findings }
+
+// MarkedByClient reports whether a client has sent a transaction marker for a producer id, as an administrator does (KIP-664).
+func (c *Checker) MarkedByClient(producer int64) bool { return slices.Contains(c.marked, producer) }
+
+// OnFault handles an event of the fault log.
+func (c *Checker) OnFault(e *checks.FaultEvent) {
+	c.faulted = c.faulted || e.Disturbs()
+	c.skewed = c.skewed || e.Kind == checks.Skew
+}
+
+// OnFact handles a fact of a node.
+func (c *Checker) OnFact(at clock.Instant, node int32, f engine.Fact) {
+	switch f := f.(type) {
+	case view.StaticConfigs:
+		static := make(map[string]string, len(f.Configs))
+		for _, s := range f.Configs {
+			static[s.Name] = s.Value
+			c.codecs.onConfig(s.Name, s.Value)
+		}
+		c.nodes[node].static, c.cfg.Settings = static, append(c.cfg.Settings, static)
+	case view.ConfigSet:
+		c.codecs.onConfig(f.Name, f.Value)
+	case view.MetadataApplied: // the node still has the image before this one
+		c.imageOffset(node)
+	case view.ControllerImage:
+		c.decided = append(recent(c.decided), f.Offset)
+	case view.BecameLeader:
+		c.codecs.names[f.ID], c.nodes[node].led = f.Topic, c.next()
+		c.onRole(at, node, f.Topic)
+	case view.BecameFollower:
+		c.onRole(at, node, f.Topic)
+	}
+}
+
+func (c *Checker) onRole(at clock.Instant, node int32, topic string) {
+	if topic == checks.GroupTopic || topic == checks.TxnTopic {
+		c.nodes[node].moved, c.moved = c.next(), at
+	}
+}
+
+// least returns the smallest value that a node may have for a static config.
+func (c *Checker) least(name string) (least int64) {
+	for i, set := range c.cfg.Settings {
+		v, ok := set[name]
+		if !ok {
+			v = configs.Broker(name).Default
+		}
+		if n := configs.Whole(v); i == 0 || n < least {
+			least = n
+		}
+	}
+	return least
+}
+
+// fail reports a violation by the response of x.
+func (x *exchange) fail(r *checks.Rule, format string, args ...any) {
+	node := fmt.Sprint("n", x.node)
+	r.Fail(-1, x.now, []string{node, fmt.Sprint("client ", x.client)}, "%s answered %s v%d of %s with %s",
+		node, x.key.Name(), x.version, x.cfg.ClientName(x.client), fmt.Sprintf(format, args...))
+}
+
+// require evaluates a rule.
+func (x *exchange) require(r *checks.Rule, holds bool, format string, args ...any) {
+	if r.Evaluated++; !holds {
+		x.fail(r, format, args...)
+	}
+}

@@ -1,0 +1,227 @@
+package responses
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
+	"trial/internal/record"
+	"trial/internal/wire"
+)
+
+// bench is one broker with the topic t, whose log has the offsets from 5 to 9.
+type bench struct {
+	*Checker
+	now   clock.Instant
+	conns engine.ConnID
+	image *image.Image
+}
+
+var tp = view.TP{Topic: "t", ID: [16]byte{1}}
+
+func (b *bench) Image(int32) *image.Image { return b.image }
+
+func (b *bench) Replicas(int32) []view.Replica {
+	return []view.Replica{{TP: tp, Phase: "online", LogStart: 5, HW: 10, LEO: 10}}
+}
+
+func (b *bench) Producers(int32, view.TP) []view.Producer {
+	return []view.Producer{{ID: 7, TxnFirst: -1, Batches: []view.ProducerSpan{{FirstSeq: 0, LastSeq: 4}}}}
+}
+
+func newBench(own bool) *bench {
+	b := &bench{now: clock.Instant(10 * clock.Second), image: image.Empty()}
+	cfg := Config{Nodes: 1, Settings: []map[string]string{{}}, ClientName: func(int32) string { return "c1" }}
+	if own {
+		cfg.State = b
+	}
+	b.Checker = New(cfg)
+	b.apply(&image.TopicRecord{Name: "t", TopicID: tp.ID})
+	b.apply(&image.PartitionRecord{TopicID: tp.ID, Replicas: []int32{1}, ISR: []int32{1}, Leader: 1})
+	return b
+}
+
+func (b *bench) apply(r image.Record) {
+	e := b.image.Edit()
+	if err := e.Apply(r, b.image.Offset()); err != nil {
+		panic(err)
+	}
+	b.OnFact(b.now, 1, view.MetadataApplied{})
+	b.image, _ = e.Done(b.image.Offset()+1, 1)
+}
+
+func (b *bench) set(name, value string) {
+	b.apply(&image.ConfigRecord{ResourceType: image.ResourceTopic, ResourceName: "t", Name: name, Value: &value})
+	b.OnFact(b.now, 1, view.ConfigSet{Name: name, Value: value})
+}
+
+// send passes a request on a new connection, and returns the function that answers it.
+func (b *bench) send(req kmsg.Request) func(kmsg.Response) {
+	b.conns++
+	f := Frame{At: b.now, Node: 1, Incarnation: 1, Conn: b.conns, Data: wire.AppendRequest(nil, req, 1, nil)}
+	b.OnRequest(&f)
+	return func(resp kmsg.Response) {
+		resp.SetVersion(req.GetVersion())
+		f.At, f.Data = b.now, wire.AppendResponse(nil, 1, resp)
+		b.OnResponse(&f)
+	}
+}
+
+func (b *bench) wait() { b.now = b.now.Add(6 * clock.Second) }
+func (b *bench) reload() {
+	b.OnFact(b.now, 1, view.BecameLeader{TP: view.TP{Topic: checks.GroupTopic}})
+}
+func (b *bench) leave() { b.send(&kmsg.LeaveGroupRequest{Group: "g", MemberID: "m"}) }
+
+func (b *bench) join() {
+	b.send(&kmsg.JoinGroupRequest{Group: "g", SessionTimeoutMillis: 6000})(&kmsg.JoinGroupResponse{MemberID: "m", Generation: 3})
+	b.send(&kmsg.SyncGroupRequest{Group: "g", MemberID: "m", Generation: 3})(&kmsg.SyncGroupResponse{})
+	b.beat(3, 0)
+}
+
+func (b *bench) beat(generation int32, code int16) {
+	b.send(&kmsg.HeartbeatRequest{Group: "g", MemberID: "m", Generation: generation})(&kmsg.HeartbeatResponse{ErrorCode: code})
+}
+
+func (b *bench) describe(state string) {
+	b.send(&kmsg.DescribeGroupsRequest{Groups: []string{"g"}})(&kmsg.DescribeGroupsResponse{Groups: []kmsg.DescribeGroupsResponseGroup{{Group: "g", State: state}}})
+}
+
+func (b *bench) takeOver() func(kmsg.Response) {
+	return b.send(&kmsg.InitProducerIDRequest{TransactionalID: new("x"), TransactionTimeoutMillis: 6000})
+}
+
+func (b *bench) begin() {
+	b.takeOver()(&kmsg.InitProducerIDResponse{ProducerID: 7})
+	b.send(&kmsg.AddOffsetsToTxnRequest{TransactionalID: "x", ProducerID: 7})(&kmsg.AddOffsetsToTxnResponse{})
+}
+
+func (b *bench) commit(code int16) {
+	b.send(&kmsg.EndTxnRequest{TransactionalID: "x", ProducerID: 7, Commit: true})(&kmsg.EndTxnResponse{ErrorCode: code})
+}
+
+func batch(sequence int32) []byte {
+	var b record.Builder
+	b.Reset(nil)
+	b.Add(1, nil, []byte("value"))
+	b.SetProducer(7, 0, sequence)
+	return b.Batch()
+}
+
+func (b *bench) produce(sequence int32) func(code int16) {
+	answer := b.send(&kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch(sequence)}}}}})
+	return func(code int16) {
+		b.OnBatchFact(1, &view.Appended{TP: tp, AsLeader: true, Data: batch(sequence)})
+		answer(&kmsg.ProduceResponse{Topics: []kmsg.ProduceResponseTopic{{Topic: "t", Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: code}}}}})
+	}
+}
+
+func (b *bench) fetch(offset int64, code int16) {
+	b.send(&kmsg.FetchRequest{Version: 4, ReplicaID: -1, Topics: []kmsg.FetchRequestTopic{{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{FetchOffset: offset}}}}})(
+		&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "t", Partitions: []kmsg.FetchResponseTopicPartition{{ErrorCode: code, RecordBatches: batch(0)}}}}})
+}
+
+func (b *bench) create(topic, codec string, code int16) {
+	t := newTopic{Topic: topic, NumPartitions: 1, ReplicationFactor: 1, Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: compressionType, Value: &codec}}}
+	b.send(&kmsg.CreateTopicsRequest{Version: 4, Topics: []newTopic{t}})(&kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: topic, ErrorCode: code}}})
+}
+
+func (b *bench) showISR(isr ...int32) {
+	p := kmsg.MetadataResponseTopicPartition{Leader: 1, Replicas: []int32{1}, ISR: isr}
+	b.send(&kmsg.MetadataRequest{Version: 9})(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), Partitions: []kmsg.MetadataResponseTopicPartition{p}}}})
+}
+
+// Each violation is followed by the nearest cases that are allowed. Long because it is a table.
+func TestResponses(t *testing.T) {
+	unknown, fenced, large := kerr.UnknownMemberID.Code, kerr.ProducerFenced.Code, kerr.MessageTooLarge.Code
+	for _, c := range []struct {
+		name, own, other string // the violated rules on Trial's engine and on another one
+		do               func(b *bench)
+	}{
+		{"an error of another API", "R1", "R1", func(b *bench) { b.beat(1, large) }},
+		{"an unknown error", "R1", "R1", func(b *bench) { b.beat(1, 999) }},
+		{"a retriable error", "", "", func(b *bench) { b.beat(1, kerr.NotCoordinator.Code) }},
+		{"an exception", "R3", "", func(b *bench) { b.beat(1, kerr.UnknownServerError.Code) }},
+		{"a denial without an authorizer", "R1", "R1", func(b *bench) { b.beat(1, kerr.GroupAuthorizationFailed.Code) }},
+		{"an API that is not judged", "", "", func(b *bench) {
+			b.send(&kmsg.ShareFetchRequest{Version: 1})(&kmsg.ShareFetchResponse{ErrorCode: large})
+		}},
+
+		{"a member is unknown", "R1", "R1", func(b *bench) { b.join(); b.beat(3, unknown) }},
+		{"after its session", "", "", func(b *bench) { b.join(); b.wait(); b.beat(3, unknown) }},
+		{"while it leaves", "", "", func(b *bench) { b.join(); b.leave(); b.beat(3, unknown) }},
+		{"to a new coordinator", "", "", func(b *bench) { b.join(); b.reload(); b.beat(3, unknown) }},
+		{"after a fault", "R1", "", func(b *bench) { b.join(); b.OnFault(&checks.FaultEvent{Kind: checks.Cut}); b.beat(3, unknown) }},
+		{"the current generation", "R1", "R1", func(b *bench) { b.join(); b.beat(3, kerr.IllegalGeneration.Code) }},
+		{"an old generation", "", "", func(b *bench) { b.join(); b.beat(2, kerr.IllegalGeneration.Code) }},
+		{"a group without a result", "R2", "R2", func(b *bench) { b.send(&kmsg.DeleteGroupsRequest{Groups: []string{"g"}})(&kmsg.DeleteGroupsResponse{}) }},
+		{"a group without a state", "R2", "R2", func(b *bench) { b.describe("") }},
+		{"a group without its member", "R2", "R2", func(b *bench) { b.join(); b.describe("Empty") }},
+		{"a group whose member has expired", "", "", func(b *bench) { b.join(); b.wait(); b.describe("Empty") }},
+
+		{"the only producer is fenced", "R1", "R1", func(b *bench) { b.begin(); b.commit(fenced) }},
+		{"by another", "", "", func(b *bench) { b.begin(); b.takeOver(); b.commit(fenced) }},
+		{"by its timeout", "", "", func(b *bench) { b.begin(); b.wait(); b.commit(fenced) }},
+		{"an open transaction cannot end", "R1", "R1", func(b *bench) { b.begin(); b.commit(kerr.InvalidTxnState.Code) }},
+		{"an ended one", "", "", func(b *bench) { b.begin(); b.commit(0); b.commit(kerr.InvalidTxnState.Code) }},
+
+		{"a batch at the limit", "R3", "", func(b *bench) { b.set("max.message.bytes", "73"); b.produce(5)(large) }},
+		{"above a limit that came and went", "", "", func(b *bench) {
+			answer := b.produce(5)
+			b.set("max.message.bytes", "72")
+			b.set("max.message.bytes", "73")
+			answer(large)
+		}},
+		{"a record needs no key", "R3", "", func(b *bench) { b.produce(5)(kerr.InvalidRecord.Code) }},
+		{"it needs one", "", "", func(b *bench) { b.set("cleanup.policy", "compact"); b.produce(5)(kerr.InvalidRecord.Code) }},
+		{"the next sequence number", "R3", "", func(b *bench) { b.produce(5)(kerr.OutOfOrderSequenceNumber.Code) }},
+		{"a gap", "", "", func(b *bench) { b.produce(6)(kerr.OutOfOrderSequenceNumber.Code) }},
+		{"the first offset", "R3", "", func(b *bench) { b.fetch(5, kerr.OffsetOutOfRange.Code) }},
+		{"a deleted offset", "", "", func(b *bench) { b.fetch(4, kerr.OffsetOutOfRange.Code) }},
+
+		{"a batch is stored without the codec", "R3", "", func(b *bench) { b.set(compressionType, "lz4"); b.produce(5)(0) }},
+		{"the codec came later", "", "", func(b *bench) { answer := b.produce(5); b.set(compressionType, "lz4"); answer(0) }},
+		{"a batch is fetched without the codec", "R2", "R2", func(b *bench) { b.set(compressionType, "lz4"); b.create("t", "lz4", 0); b.fetch(5, 0) }},
+		{"the topic existed", "", "", func(b *bench) { b.create("t", "lz4", kerr.TopicAlreadyExists.Code); b.fetch(5, 0) }},
+
+		{"a new topic exists", "R3", "", func(b *bench) { b.create("u", "lz4", kerr.TopicAlreadyExists.Code) }},
+		{"a created topic is missing", "R3 R3", "", func(b *bench) { b.create("u", "lz4", 0) }},
+		{"it is not applied yet", "", "", func(b *bench) { b.OnFact(b.now, 1, view.ControllerImage{Offset: 9}); b.create("u", "lz4", 0) }},
+		{"a valid config", "R3", "", func(b *bench) { b.create("u", "lz4", kerr.InvalidConfig.Code) }},
+		{"an invalid one", "", "", func(b *bench) { b.create("u", "lz5", kerr.InvalidConfig.Code) }},
+		{"another ISR", "R3", "", func(b *bench) { b.showISR(1, 2) }},
+		{"the ISR", "", "", func(b *bench) { b.showISR(1) }},
+	} {
+		for i, want := range []string{c.own, c.other} {
+			b := newBench(i == 0)
+			c.do(b)
+			if got := b.Findings().Violations(); !slices.EqualFunc(got, strings.Fields(want), func(v checks.Violation, rule string) bool { return v.Rule == rule }) {
+				t.Errorf("%s (own engine: %t): want %q, got %v", c.name, i == 0, want, got)
+			}
+		}
+	}
+}
+
+// A cause reads the request, so it must fit each API of its row. Another engine may send any error for any request.
+func TestEveryCauseReadsItsRequests(t *testing.T) {
+	for key := range kmsg.Key(kmsg.MaxKey + 1) {
+		for _, c := range causes {
+			if c.apis != nil && !slices.Contains(c.apis, key) || key.Request() == nil {
+				continue
+			}
+			if retriable(c.err.Code) || c.apis != nil && !judged(key) {
+				t.Errorf("the row for %s of %s is never used", c.err.Message, key.Name())
+			}
+			b := newBench(true)
+			c.holds(&refusal{exchange: &exchange{Checker: b.Checker, key: key, node: 1, from: b.image.Offset(), decoded: key.Request(), resp: key.Response()}})
+		}
+	}
+}

@@ -1,0 +1,49 @@
+package cluster
+
+import (
+	"encoding/binary"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine/kafka"
+	"trial/sim"
+)
+
+// A requester sends every API, and the rules of responses check the answers.
+func TestRandomRequestsOfEveryAPI(t *testing.T) {
+	t.Parallel()
+	p, err := Draw(1, Options{Scenario: "light", For: 25 * clock.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := workload.Parse("requester partitions=3 every.ms=1 request.ms=2000 until.ms=25000")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Faults, p.Clients = nil, append(p.Clients, Client{Name: "c9", Config: c})
+	for _, name := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "group.initial.rebalance.delay.ms"} {
+		p.Set(name, "1")
+	}
+	sent := map[int16]bool{}
+	r := Run(p, RunOptions{OnFrame: func(f sim.Frame) {
+		if !f.Response && int32(f.From) > p.Brokers {
+			sent[int16(binary.BigEndian.Uint16(f.Data))] = true
+		}
+	}})
+	if r.Failed() {
+		t.Error(r.Sentence())
+	}
+	for _, key := range kafka.DisturbedAPIs() {
+		if excepted := key >= 76 && key <= 79 || key >= 83 && key <= 94; sent[key] == excepted {
+			t.Errorf("%s: sent is %t", kmsg.NameForKey(key), sent[key])
+		}
+	}
+	for _, e := range r.Evaluations {
+		if e.Rule[0] == 'R' && e.Evaluated < 100 {
+			t.Errorf("%s was evaluated only %d times", e.Rule, e.Evaluated)
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package run
+
+import (
+	"trial/checks/responses"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
+	"trial/sim"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// checkResponses makes the checker of responses, and lets it see the frames between clients and brokers.
+func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
+	cfg := responses.Config{
+		Nodes: p.Brokers, Settings: []map[string]string{p.BrokerSettings()}, ClusterID: world.ClusterID, EpochMs: epochMs,
+		Buggify: p.Buggify, Logins: p.Secured(), Authorizer: p.Authorizes(), Prepared: p.Start != plan.Start{},
+		ClientName: func(id int32) string { return r.NodeName(engine.NodeID(id)) },
+	}
+	for _, u := range p.Updates {
+		cfg.Settings = append(cfg.Settings, p.SettingsAt(u.At))
+	}
+	if p.Engine == nil {
+		cfg.State = brokerStates{r}
+	}
+	r.responses = responses.New(cfg)
+	r.panel.AllowMarkers(r.responses.MarkedByClient)
+	onFrame, onSend := h.OnFrame, h.OnSend
+	h.OnFrame = func(f sim.Frame) {
+		if !f.Response && f.From >= world.FirstClientID && f.To < world.FirstClientID {
+			r.responses.OnRequest(&responses.Frame{At: f.At, Node: int32(f.To), Client: int32(f.From), Incarnation: r.Incarnation(f.To), Conn: f.Accepted, Data: f.Data})
+		}
+		if onFrame != nil {
+			onFrame(f)
+		}
+	}
+	h.OnSend = func(f sim.Frame, arrives clock.Instant) {
+		if f.Response && f.To >= world.FirstClientID && f.From < world.FirstClientID {
+			r.responses.OnResponse(&responses.Frame{At: f.At, Node: int32(f.From), Incarnation: r.Incarnation(f.From), Conn: f.Accepted, Data: f.Data})
+		}
+		if onSend != nil {
+			onSend(f, arrives)
+		}
+	}
+}
+
+// brokerStates implements responses.State.
+type brokerStates struct{ r *run }
+
+func (s brokerStates) Image(node int32) *image.Image {
+	if b := s.r.Broker(node); b != nil && !s.r.o.BlackBox && s.r.panel.KnowsMetadata() {
+		return b.Image()
+	}
+	return nil
+}
+
+func (s brokerStates) Replicas(node int32) []view.Replica { return s.r.Broker(node).View().Partitions }
+
+func (s brokerStates) Producers(node int32, tp view.TP) []view.Producer {
+	return kafka.ProducersOf(s.r.Broker(node), tp)
+}
