@@ -92,6 +92,7 @@ type Broker struct {
 	markersRemoved             bool // mutant LOG-04
 	newRoles                   roleCounts
 	scratch32                  []int32
+	inspection                 inspection
 
 	shareClient  *state.Client  // see shareState
 	shareManager *share.Manager // see shares

@@ -1,6 +1,10 @@
 package kafka
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/must"
+)
 
 // pending calls a function when all operations have ended, possibly in the call that
 // ends the last one. The code that starts the operations counts as one of them. It
@@ -24,6 +28,8 @@ func (p *pending) add() { p.left++ }
 func (p *pending) done() {
 	if p.left--; p.left == 0 {
 		p.then()
+	} else if p.left < 0 {
+		must.Fail("more operations have ended than were started")
 	}
 }
 

@@ -18,7 +18,7 @@ var outsideCore = regexp.MustCompile(strings.Join([]string{
 	// Bugs that were planted by hand are not compiled in.
 	`/mutants\w*\.go$`,
 	// These report to the checkers or to people. A mutant there is a wrong report, not a wrong broker.
-	`/view/`, `(facts|inspect|metrics|traffic|loggers|dump|owed)\.go$`,
+	`/view/`, `(facts|inspect|metrics|traffic|loggers|dump|owed\w*|consistency)\.go$`,
 	// Tables of configs, and code for real hosts: setup, data of old releases and Trial's own settings for quick tests.
 	`/(setup|configs|ondemand)/`, `/(ondemand\w*|moved|applied\w*)\.go$`,
 	// Security is not part of the core.

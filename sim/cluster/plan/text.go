@@ -40,6 +40,9 @@ func (p Plan) String() string {
 	}
 	line("elr", strconv.FormatBool(p.ELR))
 	line("linger", strconv.FormatBool(p.Linger))
+	if p.Inspect {
+		line("inspect", "true")
+	}
 	if p.Start != (Start{}) {
 		line("start", printFields(p.Start.fields()))
 	}
@@ -215,6 +218,8 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		err = field{"elr", &p.ELR}.set(v)
 	case "linger":
 		err = field{"linger", &p.Linger}.set(v)
+	case "inspect":
+		err = field{"inspect", &p.Inspect}.set(v)
 	case "mutant":
 		p.Mutant = v
 	case "set":
@@ -226,7 +231,7 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, inspect, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }

@@ -381,7 +381,7 @@ func triggerOf(f faults.Fault) string {
 func (r *run) until(at clock.Instant) bool {
 	for r.Now() < at {
 		next := min(at, r.Now().Add(slice))
-		if !r.RunUntil(next) || r.panel.Failed() || r.overLimit() {
+		if !r.RunUntil(next) || r.panel.Failed() || r.overLimit() || r.inconsistent() {
 			return false
 		}
 		r.writeBack()
