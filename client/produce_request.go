@@ -148,10 +148,23 @@ func (p *Producer) transmit(n *node, pc *produceCall) {
 	p.c.submit(n.id, &pc.call)
 	p.observe(pc)
 	if oneWay {
+		if n.conn != nil && slices.Contains(n.conn.waiting, &pc.call) { // the connection authenticates again first (KIP-368)
+			pc.outliveBatches()
+		}
 		for i, b := range pc.batches {
 			pc.queues[i].removeSent(b)
 			p.completeBatch(pc.queues[i], b, history.OK, -1, nil)
 			p.recycle(b)
+		}
+	}
+}
+
+// outliveBatches makes a request with acks=0 independent of its batches, which are complete and will be reused.
+func (pc *produceCall) outliveBatches() {
+	pc.call.done = func(*Reply) {}
+	for _, t := range pc.req.Topics {
+		for i := range t.Partitions {
+			t.Partitions[i].Records = slices.Clone(t.Partitions[i].Records)
 		}
 	}
 }

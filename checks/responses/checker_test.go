@@ -124,6 +124,21 @@ func (b *bench) produce(sequence int32) func(code int16) {
 	}
 }
 
+func (b *bench) produceInTxn(codes ...int16) {
+	b.takeOver()(&kmsg.InitProducerIDResponse{ProducerID: 7})
+	var records record.Builder
+	records.Reset(nil)
+	records.Add(1, nil, nil)
+	records.SetProducer(7, 0, 0)
+	records.SetTransactional()
+	sent, got := kmsg.ProduceRequestTopic{Topic: "t"}, kmsg.ProduceResponseTopic{Topic: "t"}
+	for i, code := range codes {
+		sent.Partitions = append(sent.Partitions, kmsg.ProduceRequestTopicPartition{Partition: int32(i), Records: records.Batch()})
+		got.Partitions = append(got.Partitions, kmsg.ProduceResponseTopicPartition{Partition: int32(i), ErrorCode: code})
+	}
+	b.send(&kmsg.ProduceRequest{Version: 12, TransactionID: new("x"), Topics: []kmsg.ProduceRequestTopic{sent}})(&kmsg.ProduceResponse{Topics: []kmsg.ProduceResponseTopic{got}})
+}
+
 func (b *bench) fetch(offset int64, code int16) {
 	b.send(&kmsg.FetchRequest{Version: 4, ReplicaID: -1, Topics: []kmsg.FetchRequestTopic{{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{FetchOffset: offset}}}}})(
 		&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "t", Partitions: []kmsg.FetchResponseTopicPartition{{ErrorCode: code, RecordBatches: batch(0)}}}}})
@@ -171,7 +186,11 @@ func TestResponses(t *testing.T) {
 		{"by another", "", "", func(b *bench) { b.begin(); b.takeOver(); b.commit(fenced) }},
 		{"by its timeout", "", "", func(b *bench) { b.begin(); b.wait(); b.commit(fenced) }},
 		{"an open transaction cannot end", "R1", "R1", func(b *bench) { b.begin(); b.commit(kerr.InvalidTxnState.Code) }},
-		{"an ended one", "", "", func(b *bench) { b.begin(); b.commit(0); b.commit(kerr.InvalidTxnState.Code) }},
+		{"one that a batch has opened", "R1", "R1", func(b *bench) { b.produceInTxn(0); b.commit(kerr.InvalidTxnState.Code) }},
+		{"the batch was refused", "", "", func(b *bench) { b.produceInTxn(kerr.NotEnoughReplicas.Code); b.commit(kerr.InvalidTxnState.Code) }},
+		{"a batch is not attempted", "R1", "R1", func(b *bench) { b.produceInTxn(kerr.OperationNotAttempted.Code) }},
+		{"beside an unknown partition", "", "", func(b *bench) { b.produceInTxn(kerr.OperationNotAttempted.Code, kerr.UnknownTopicOrPartition.Code) }},
+		{"an ended transaction cannot end", "", "", func(b *bench) { b.begin(); b.commit(0); b.commit(kerr.InvalidTxnState.Code) }},
 
 		{"a batch at the limit", "R3", "", func(b *bench) { b.set("max.message.bytes", "73"); b.produce(5)(large) }},
 		{"above a limit that came and went", "", "", func(b *bench) {

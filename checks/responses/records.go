@@ -15,6 +15,9 @@ import (
 // Produce and Fetch are most of all responses, so their error codes are read without reflection.
 
 func (x *exchange) checkProduce(resp *kmsg.ProduceResponse) {
+	if x.version >= 12 && len(x.txns) > 0 {
+		x.addedByProduce(resp)
+	}
 	for i := range resp.Topics {
 		t := &resp.Topics[i]
 		for j := range t.Partitions {

@@ -24,6 +24,7 @@ type txn struct {
 	confirmation
 	guards      []guard // InitProducerId and EndTxn, by node
 	holder      producer
+	newEpoch    bool    // the holder has had no earlier transaction in its epoch
 	timeouts    []int32 // of all InitProducerId requests
 	initialized clock.Instant
 	added       map[view.TxnPartition]tick // to the open transaction; partition -1 stands for the offsets of a group
@@ -57,7 +58,7 @@ func (x *exchange) txnRequest(req kmsg.Request) {
 func (x *exchange) txnResponse() {
 	confirm := func(t *txn, p producer) {
 		if x.changes.quiet(x.began) {
-			t.confirmation, t.holder = x.confirmation(), p
+			t.confirmation, t.holder, t.newEpoch = x.confirmation(), p, x.key == kmsg.InitProducerID || x.version >= 5
 			clear(t.added)
 		}
 	}
@@ -91,6 +92,22 @@ func (x *exchange) txnResponse() {
 				add(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, view.TxnPartition{Topic: t.Topic, Partition: p.Partition}, p.ErrorCode)
 			}
 		}
+	}
+}
+
+// addedByProduce notes a partition that its leader has added to a transaction (KIP-890). One is enough to know that it is open.
+func (x *exchange) addedByProduce(resp *kmsg.ProduceResponse) {
+	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].ErrorCode != 0 {
+		return
+	}
+	req, ok := x.request().(*kmsg.ProduceRequest)
+	if !ok || req.TransactionID == nil {
+		return
+	}
+	t, batches, got := x.txn(*req.TransactionID), txnBatches(req), &resp.Topics[0]
+	p := view.TxnPartition{Topic: cmp.Or(got.Topic, x.codecs.names[got.TopicID]), Partition: got.Partitions[0].Partition}
+	if len(batches) == 1 && t.holder == (producer{batches[0].ProducerID(), batches[0].ProducerEpoch()}) && t.newEpoch && t.got < x.began && x.calm(t.confirmation) && p.Topic != "" {
+		t.added[p] = cmp.Or(t.added[p], x.next())
 	}
 }
 

@@ -101,6 +101,7 @@ func (c *Coordinator) downgradeOnJoin(d *draft, j *joinRequest, id string, owned
 	}
 	r := kmsg.NewJoinGroupResponse()
 	r.MemberID, r.Generation, r.ProtocolType, r.Protocol = id, d.g.members[id].epoch, new(consumerType), new(j.protocols[0].name)
+	c.emitJoinReceived(d.g.id, j)
 	code := c.downgrade(d, nil, why, func(code int16) {
 		if code != 0 {
 			r = joinError("", code)
