@@ -104,6 +104,12 @@ func (c *Checker) OnFact(at clock.Instant, node int32, f engine.Fact) {
 	case view.BecameLeader:
 		c.codecs.names[f.ID], c.nodes[node].led = f.Topic, c.next()
 		c.onRole(at, node, f.Topic)
+	case view.PartitionRegistered:
+		if !slices.Contains(f.Replicas, node) { // a reassignment may have removed its replica
+			c.onRole(at, node, f.Topic)
+		}
+	case view.VolumeOffline:
+		c.onRole(at, node, checks.GroupTopic)
 	case view.BecameFollower:
 		c.onRole(at, node, f.Topic)
 	}

@@ -79,6 +79,7 @@ func (b *bench) wait() { b.now = b.now.Add(6 * clock.Second) }
 func (b *bench) reload() {
 	b.OnFact(b.now, 1, view.BecameLeader{TP: view.TP{Topic: checks.GroupTopic}})
 }
+func (b *bench) list()  { b.send(&kmsg.ListGroupsRequest{})(&kmsg.ListGroupsResponse{}) }
 func (b *bench) leave() { b.send(&kmsg.LeaveGroupRequest{Group: "g", MemberID: "m"}) }
 
 func (b *bench) join() {
@@ -177,6 +178,13 @@ func TestResponses(t *testing.T) {
 		{"after a fault", "R1", "", func(b *bench) { b.join(); b.OnFault(&checks.FaultEvent{Kind: checks.Cut}); b.beat(3, unknown) }},
 		{"the current generation", "R1", "R1", func(b *bench) { b.join(); b.beat(3, kerr.IllegalGeneration.Code) }},
 		{"an old generation", "", "", func(b *bench) { b.join(); b.beat(2, kerr.IllegalGeneration.Code) }},
+		{"a list without a group", "R2", "R2", func(b *bench) { b.join(); b.list() }},
+		{"whose partition has moved", "", "", func(b *bench) {
+			b.join()
+			b.OnFact(b.now, 1, view.PartitionRegistered{TP: view.TP{Topic: checks.GroupTopic}, Replicas: []int32{2}})
+			b.list()
+		}},
+		{"whose disk has failed", "", "", func(b *bench) { b.join(); b.OnFact(b.now, 1, view.VolumeOffline{}); b.list() }},
 		{"a group without a result", "R2", "R2", func(b *bench) { b.send(&kmsg.DeleteGroupsRequest{Groups: []string{"g"}})(&kmsg.DeleteGroupsResponse{}) }},
 		{"a group without a state", "R2", "R2", func(b *bench) { b.describe("") }},
 		{"a group without its member", "R2", "R2", func(b *bench) { b.join(); b.describe("Empty") }},
