@@ -104,7 +104,7 @@ func (a *acquisition) takeAgain(first, last int64) int64 {
 	half := max(2, (limit+1)/2)
 	suspect := a.w.find(first, last, func(s *span) bool { return s.Status == state.Available && s.Deliveries >= half }) != nil
 	var got []state.Batch
-	n, most := int64(0), int64(math.MaxInt64)
+	n, most, halved := int64(0), int64(math.MaxInt64), false
 	if suspect && len(a.taken) > 0 {
 		most = 0
 	} else if a.Strict {
@@ -115,8 +115,11 @@ func (a *acquisition) takeAgain(first, last int64) int64 {
 		if s.Status == state.Available {
 			if limit > 2 && s.Deliveries == limit-1 {
 				most = 1
-			} else if s.Deliveries >= half {
-				most = min(most, max(1, s.unit.size>>(s.Deliveries-half+1)))
+			} else if s.Deliveries >= half && !halved {
+				halved = true
+				if part := max(1, s.unit.size>>(s.Deliveries-half+1)); part > n { // Kafka ignores a limit that it has passed
+					most = min(most, part)
+				}
 			}
 			if count := min(min(s.Last, last)-at+1, most-n); count > 0 {
 				got, n = state.Append(got, a.lock(at, at+count-1)), n+count

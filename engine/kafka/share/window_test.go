@@ -79,6 +79,17 @@ func TestLateAttemptsGetFewerRecords(t *testing.T) { // KAFKA-17541
 	}
 }
 
+func TestALateAttemptMayFollowManyEarlyOnes(t *testing.T) {
+	b := newBench(90)
+	b.expect(t, plenty, 1, "90-99#1")
+	for _, want := range []string{"98-99#2", "98-99#3"} {
+		b.settle(b.ack(98, 99, Release), true)
+		b.expect(t, plenty, 1, want)
+	}
+	b.settle(b.ack(90, 99, Release), true)
+	b.expect(t, plenty, 1, "90-97#2 98-99#4")
+}
+
 func TestGapsBetweenStoredBatchesAreDelivered(t *testing.T) { // KAFKA-18494
 	b := newBench(0, state.Batch{Last: 4, Status: state.Acknowledged, Deliveries: 1}, state.Batch{First: 12, Last: 14, Status: state.Archived, Deliveries: 1})
 	b.expect(t, plenty, 2, "5-11#1 15-19#1")

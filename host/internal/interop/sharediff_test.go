@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -100,8 +101,8 @@ func (s *shareScript) run() {
 			{TopicID: s.topic, Partitions: []kmsg.InitializeShareGroupStateRequestTopicPartition{{StartOffset: start}}},
 		}}).(*kmsg.InitializeShareGroupStateResponse).Topics[0].Partitions[0].ErrorCode == 0
 	})
-	s.fetch("a", 10_000)
-	s.fetch("b", 10_000)
+	s.fetch("a", 60_000)
+	s.fetch("b", 60_000)
 	for len(s.lines) < 250 {
 		switch member, n := []string{"a", "b"}[s.random.IntN(2)], s.random.IntN(20); {
 		case n == 0:
@@ -115,7 +116,7 @@ func (s *shareScript) run() {
 }
 
 // shareTranscripts returns the requests and responses of 40 scripts.
-func shareTranscripts(t *testing.T, addrs []string) (all [][]string) {
+func shareTranscripts(t *testing.T, addrs []string) (all [40][]string) {
 	cl := client(t, addrs, kgo.DefaultProduceTopic(jobsTopic), kgo.ProducerLinger(time.Minute), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	topic, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, jobsTopic)
 	if err != nil {
@@ -130,10 +131,18 @@ func shareTranscripts(t *testing.T, addrs []string) (all [][]string) {
 			t.Fatal(err)
 		}
 	}
-	for seed := range uint64(40) {
-		s := shareScript{t, cl.Broker(1), topic.ID, fmt.Sprint("g", seed), rand.New(rand.NewPCG(seed, 0)), map[string]int32{}, map[string][][2]int64{}, nil}
-		s.run()
-		all = append(all, s.lines)
+	var running sync.WaitGroup
+	for seed := range all { // at the same time, because Kafka is slow to answer a fetch without records
+		running.Go(func() {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				s := shareScript{t, client(t, addrs).Broker(1), topic.ID, fmt.Sprint("g", seed), rand.New(rand.NewPCG(uint64(seed), 0)), map[string]int32{}, map[string][][2]int64{}, nil}
+				s.run()
+				all[seed] = s.lines
+			})
+		})
+	}
+	if running.Wait(); t.Failed() {
+		t.FailNow()
 	}
 	return all
 }
@@ -143,7 +152,8 @@ func TestSharePartitionsAnswerAsKafkas(t *testing.T) {
 	tier.Need(t, tier.Full, "it runs Apache Kafka")
 	settings := map[string]string{
 		"share.coordinator.state.topic.num.partitions": "1", "share.coordinator.state.topic.replication.factor": "1", "share.coordinator.state.topic.min.isr": "1",
-		"group.share.partition.max.record.locks": "100", "group.share.record.lock.duration.ms": "60000", "share.coordinator.append.linger.ms": "0",
+		"group.share.partition.max.record.locks": "100", "share.coordinator.append.linger.ms": "0",
+		"group.share.record.lock.duration.ms": "3600000", "group.share.max.record.lock.duration.ms": "3600000", // no lock expires
 	}
 	c := ours(t, serve.Config{Brokers: 1, Settings: settings})
 	got := shareTranscripts(t, c.Addrs())
