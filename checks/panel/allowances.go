@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"strings"
 
 	"trial/checks"
@@ -30,7 +31,7 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 	}
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if p.progress != nil && losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses) {
-		a.Recovered = p.progress.Deadlines().V3
+		a.Recovered = cmp.Or(p.recovery, p.progress).Deadlines().V3
 	}
 	return a
 }

@@ -23,6 +23,7 @@ import (
 	"trial/checks/internal/blackbox/partlog"
 	"trial/checks/internal/blackbox/removal"
 	"trial/checks/internal/whitebox/allowedloss"
+	"trial/checks/internal/whitebox/background"
 	"trial/checks/internal/whitebox/converge"
 	"trial/checks/internal/whitebox/invariant"
 	"trial/checks/liveness"
@@ -37,6 +38,8 @@ type Panel struct {
 	invariants *invariant.Checker
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
+	recovery   *liveness.Checker // progress before OnFinalRestart; nil without that
+	background background.Checker
 	quorum     *liveness.Quorum
 	outside    *Outside               // nil unless FromOutside was called
 	elections  *allowedloss.Elections // decides the losses in that case
@@ -88,7 +91,7 @@ func (p *Panel) OnClientFact(at clock.Instant, f engine.Fact) {
 	}
 }
 
-// Waits reports whether the run must continue, because a deadline for a coordinator is open.
+// Waits reports whether the run must continue, because a request waits for its response.
 func (p *Panel) Waits() bool { return p.invariants.Waits() }
 
 // OnFault handles one event of the fault log, right after it took effect. d shows the disks after
@@ -269,7 +272,10 @@ func (p *Panel) End(e End) *Report {
 	found := []*checks.Findings{p.external(&e, losses, a), p.quorum.Findings()}
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
-		found = append(found, p.progress.Findings())
+		found = append(found, p.progress.Findings(), p.background.Findings())
+	}
+	if p.recovery != nil {
+		found = append(found, p.recovery.Findings())
 	}
 	if e.Quiescent && known && (p.outside == nil || p.outside.KafkaLogs) {
 		stuck := func(name string, leader int32, replicas []int32) bool {

@@ -274,9 +274,6 @@ func (b *Broker) onUnfenced() {
 	b.listen()
 	b.h.SetTimer(&b.isrTimer, b.h.Now().Add(b.settings.ms("replica.lag.time.max.ms")/2))
 	b.startPeriodicTasks()
-	if b.h.Observed() {
-		b.h.Emit(view.BrokerServes{})
-	}
 }
 
 func (b *Broker) listen() {

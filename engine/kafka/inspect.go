@@ -13,7 +13,7 @@ import (
 )
 
 // Inspector reads the state of a broker for its host, without a connection. So neither permissions nor rules on demand
-// apply. All methods except Read and Quorum do not call the host: they also work after the end of the broker.
+// apply. All methods except Read, Quorum and Owed do not call the host: they also work after the end of the broker.
 type Inspector struct{ b *Broker }
 
 // Inspect returns the inspector of a broker.

@@ -57,7 +57,7 @@ var ImportRules = []ImportRule{
 		Why: "black-box checkers get a history and checks.Allowances, and know no engine, fact or disk"},
 	{Of: []string{"checks/internal/whitebox/invariant"}, May: []string{"internal/prefetch", "engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/javahash", "internal/table", "internal/timers", "internal/xslices"},
 		Why: "white-box judges see facts and views, not the engine"},
-	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/panel"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
+	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/internal/whitebox/background", "checks/panel"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
 		Why: "for another engine they get the facts that the network and the disks show"},
 	{Of: []string{"checks/responses"}, May: []string{"engine", "engine/kafka/view", "engine/kafka/control/image", "engine/kafka/control/configs", "clock", "checks", "internal/record", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},

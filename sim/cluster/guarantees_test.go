@@ -126,6 +126,8 @@ func checkedRules() []string {
 	all.OnFact(0, 1, 1, view.TxnCoordinatorState{}) // the rules of coordinators are registered with the first coordinator
 	all.OnFault(&checks.FaultEvent{Kind: checks.HealAll}, nil)
 	all.Observe(&liveness.View{Groups: []liveness.Group{{}}})
+	all.Background().Observe(1, nil, true)
+	all.Background().OnRestart(1, &panel.Restart{})
 	h := &history.History{} // the rules of transactions and groups are registered if the history has one
 	h.Add(history.Event{Kind: history.TxnBegun, Txn: 1})
 	h.Add(history.Event{Kind: history.Assigned, Group: 1})

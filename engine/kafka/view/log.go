@@ -70,12 +70,8 @@ type LogCleaned struct {
 	To int64
 }
 
-// BrokerServes: a broker was unfenced for the first time since its start. It now serves clients, and runs its periodic tasks.
-type BrokerServes struct{}
-
 // ProducerIDAssigned: a broker has taken the next id of its block for a new producer.
 type ProducerIDAssigned struct{ ID int64 }
 
 func (ProducerIDAssigned) FactName() string { return "producer-id" }
 func (LogCleaned) FactName() string         { return "cleaned" }
-func (BrokerServes) FactName() string       { return "serves" }

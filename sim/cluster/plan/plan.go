@@ -34,6 +34,7 @@ type Plan struct {
 	Buggify  bool
 	Linger   bool // after all faults have ended, the cluster is observed until the last deadline, even if everything works earlier
 	Inspect  bool // the state in the memory of brokers is checked during the run, which does not change the run
+	Rest     bool // after the final read, the run waits for all background work and restarts a node
 	KRaft    int  // kraft.version of the new cluster: with 1 the log contains the voters (KIP-853)
 	Txn      int  // transaction.version of the new cluster (KIP-890)
 	ELR      bool // eligible leader replicas (KIP-966), the default of new Kafka clusters

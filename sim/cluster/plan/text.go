@@ -43,6 +43,9 @@ func (p Plan) String() string {
 	if p.Inspect {
 		line("inspect", "true")
 	}
+	if p.Rest {
+		line("rest", "true")
+	}
 	if p.Start != (Start{}) {
 		line("start", printFields(p.Start.fields()))
 	}
@@ -220,6 +223,8 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		err = field{"linger", &p.Linger}.set(v)
 	case "inspect":
 		err = field{"inspect", &p.Inspect}.set(v)
+	case "rest":
+		err = field{"rest", &p.Rest}.set(v)
 	case "mutant":
 		p.Mutant = v
 	case "set":
@@ -231,7 +236,7 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, inspect, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, inspect, rest, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }

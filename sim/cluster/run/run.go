@@ -9,6 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/liveness"
 	"trial/checks/panel"
 	"trial/checks/responses"
 	"trial/client"
@@ -110,6 +111,10 @@ type run struct {
 	lateRequests []checks.LateRequest
 
 	writtenBackAt clock.Instant // see writeBack
+	workListedAt  clock.Instant // see followWork
+	owed          view.Owed     // memory for workLists
+	lastView      *liveness.View
+	restarted     bool // see restartIdle
 
 	recorded *world.Recording // with RunOptions.record
 
@@ -338,7 +343,7 @@ func (r *run) start() {
 
 // conclude runs all phases after the fault phase.
 func (r *run) conclude() {
-	_ = r.awaitRecovery() && r.drain() && r.awaitTransactions() && r.finalRead() && r.observeUntilSettled(true)
+	_ = r.awaitRecovery() && r.drain() && r.awaitTransactions() && r.finalRead() && r.observeUntilSettled(true) && r.rest()
 }
 
 // onFault writes the start and the end of a fault into the trace.
@@ -385,6 +390,7 @@ func (r *run) until(at clock.Instant) bool {
 			return false
 		}
 		r.writeBack()
+		r.followWork()
 		if r.o.Availability {
 			r.avail.update(r.Cluster)
 		}
@@ -433,11 +439,17 @@ func (r *run) observeUntilSettled(idle bool) bool {
 		if !r.until(r.Now().Add(observeEvery)) {
 			return false
 		}
-		r.panel.Observe(r.watch.view(idle))
-		if r.panel.Settled() && !r.panel.Waits() && (!idle || r.converged()) && (!idle || !r.Plan.Linger || r.Now() > max(d.V4, d.V5)) {
+		r.observe(idle)
+		if r.panel.Settled() && !r.panel.Waits() && (!idle || r.converged()) && (!idle || !r.Plan.Linger || r.restarted || r.Now() > max(d.V4, d.V5)) {
 			return true
 		}
 	}
+}
+
+// observe passes the current state to the liveness rules.
+func (r *run) observe(idle bool) {
+	r.lastView = r.watch.view(idle)
+	r.panel.Observe(r.lastView)
 }
 
 // converged reports whether all brokers have applied the same metadata, except for the latest

@@ -77,7 +77,6 @@ type Checker struct {
 
 	followed followedHW
 	newISRs  []newISR
-	removed  []removedReplica
 
 	producerIDs []assignedIDs
 
@@ -103,8 +102,6 @@ type Checker struct {
 	overdueChanges []overdueChange
 	forgetting     []forgetting
 	groupTimes     groupTimes
-	upkeep         upkeep
-	healed         clock.Instant // when all faults ended; 0 before
 	settled        clock.Instant // see OnSettled; 0: not now
 
 	now clock.Instant
@@ -477,13 +474,8 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 		c.onBroker(n, &f)
 	case view.ConfigSet:
 		c.onConfigSet(&f)
-		c.upkeep.onConfigSet(c.now, &f)
-	case view.BrokerServes:
-		c.onBrokerServes(n)
 	case view.ProducerIDAssigned:
 		c.onProducerID(n, &f)
-	case view.LogCleaned:
-		c.onLogCleaned(n, &f)
 	case view.StaticConfigs:
 		c.onStaticConfigs(n, &f)
 	case view.TopicConfigsUsed:
@@ -491,7 +483,6 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 	case view.ControllerImage:
 		c.decided = append(c.decided, decidedImage{f, n})
 		c.noteOverdue(n, &f)
-		c.notePreferred(n, &f)
 	case view.BrokerContact:
 		c.onBrokerContact(n, &f)
 	case view.VolumeOffline:

@@ -15,7 +15,6 @@ func itoa(n int64) string { return strconv.FormatInt(n, 10) }
 func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	p := c.part(&f.TP)
 	c.noteRole(n, p, f)
-	c.noteRemoved(n, p, f)
 	if f.Leader < 0 && !f.Removed && !slices.Contains(p.leaderless, f.LeaderEpoch) {
 		p.leaderless = append(p.leaderless, f.LeaderEpoch)
 	}
@@ -40,11 +39,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		known: !f.Removed, removed: f.Removed, offset: f.Offset, leader: f.Leader, leaderEpoch: f.LeaderEpoch, partitionEpoch: f.PartitionEpoch,
 		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
 	}
-	if p.changedAt = c.now; len(f.ISR) < p.needed() || f.Leader < 0 {
-		p.writableSince = -1
-	} else if p.writableSince < 0 || f.LeaderEpoch != was.leaderEpoch {
-		p.writableSince = c.now
-	}
+	p.changedAt = c.now
 	joins := p.joins(f.Leader, f.PartitionEpoch)
 	p.accepted = slices.DeleteFunc(p.accepted, func(a acceptedISR) bool { return a.partitionEpoch <= f.PartitionEpoch })
 	c.fencing = true
@@ -325,7 +320,6 @@ func (c *Checker) onMetadata(n int, f *view.MetadataApplied) {
 			c.id(int(im.node)), c.id(n), f.Offset, im.hash, f.Hash)
 	}
 	c.checkOverdue(f.Offset)
-	c.checkPreferred(f.Offset)
 	if !c.fencing || f.Offset <= c.metaSeen {
 		return
 	}

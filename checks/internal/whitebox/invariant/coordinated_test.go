@@ -71,7 +71,7 @@ func (w *world) marks(tp view.TP, epoch int16, commit bool, coordinator int32) {
 	b.SetProducer(5, epoch, -1)
 	b.SetTransactional()
 	b.SetControl()
-	b.AddEndTxn(1000+w.markerMs, encode.EndTxn{Commit: commit, CoordinatorEpoch: coordinator})
+	b.AddEndTxn(1000, encode.EndTxn{Commit: commit, CoordinatorEpoch: coordinator})
 	w.solo(tp, &b)
 }
 

@@ -31,22 +31,6 @@ func TestStepsOfTransactionCoordinators(t *testing.T) {
 			f(w)
 		}
 	}
-	prepared := func(marked, healed bool) func(w *world) {
-		return open(func(w *world) {
-			w.goes(toCommit, 0, soloA)
-			if applied(w, "PrepareCommit"); marked {
-				w.marks(soloA, 0, true, 0)
-			}
-			if healed {
-				w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.HealAll})
-			}
-			w.pass(5 * clock.Second)
-			if w.Waits() != (marked && healed) {
-				t.Errorf("marked %v, healed %v: Waits is %v", marked, healed, w.Waits())
-			}
-			w.pass(100 * clock.Second)
-		})
-	}
 	run(t, []testCase{
 		{name: "V12 a committed change is not applied", cfg: single(), want: []string{"V12"}, events: open(func(w *world) { w.pass(3 * clock.Second) })},
 		{name: "it is applied after a retry", cfg: single(), events: open(func(w *world) { w.pass(clock.Second); applied(w, "Ongoing"); w.pass(3 * clock.Second) })},
@@ -54,9 +38,6 @@ func TestStepsOfTransactionCoordinators(t *testing.T) {
 			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Pause, Node: 1})
 			w.pass(3 * clock.Second)
 		})},
-		{name: "V12 a transaction with all markers is not completed", cfg: single(), want: []string{"V12"}, events: prepared(true, true)},
-		{name: "the response may be lost during faults", cfg: single(), events: prepared(true, false)},
-		{name: "a marker is missing", cfg: single(), events: prepared(false, true)},
 	})
 }
 

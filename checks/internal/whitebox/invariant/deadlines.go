@@ -118,11 +118,9 @@ func (c *Checker) checkDeadlines() {
 	}
 	c.nextScan = c.now.Add(scanEvery)
 	c.checkOpenTxns()
-	c.checkTxnProgress()
+	c.checkApplied()
 	c.checkGroupDeadlines()
-	c.checkLogUpkeep()
 	c.checkSlowFollowers()
-	c.checkRemoved()
 }
 
 // checkOpenTxns checks V12 for all open transactions: soon after the timeout of a transaction, the

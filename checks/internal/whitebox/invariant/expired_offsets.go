@@ -7,9 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/timers"
 )
 
 // onOffsetsRemoved checks G10 for offsets that a coordinator removes without a request.
@@ -148,25 +146,4 @@ func (c *Checker) staticMs(n int, name string, unit, missing int64) int64 {
 		}
 	}
 	return missing
-}
-
-// checkKeptTooLong checks V12 for an offset in the memory of a coordinator: in a group that never had members,
-// the coordinator deletes it with the next check after its retention time.
-func (c *Checker) checkKeptTooLong(n int, p *partition, log *groupsOf, o *view.CommittedOffset) {
-	by, g := &p.coordinator, c.groupOn(n, o.Group)
-	if by.node != n || by.incarnation != c.nodes[n].incarnation || c.nodes[n].halted() || log.groups[o.Group] != nil || log.consumerGroups[o.Group] != nil || g.lastChange != 0 || len(log.pending) > 0 {
-		return
-	}
-	end := o.ExpireMs
-	if end < 0 {
-		end = o.CommitMs + c.offsetsRetention(n)
-	}
-	end = max(end, log.releasedMs[offsetKey{o.Group, bytes.NamedPartition{Topic: o.Topic, Partition: o.Partition}}]) // an open transaction has kept it
-	c.r.v12.Evaluated++
-	from := max(clock.Instant(clock.Ms(end-c.cfg.EpochMs)+c.cfg.ClockSkew), by.since, c.nodes[n].since, p.writableSince)
-	limit := clock.Ms(c.staticMs(n, "offsets.retention.check.interval.ms", 1, 600_000)) + deadlineSlack
-	if p.writableSince >= 0 && c.now > c.late.Deadline(c.id(n), timers.OffsetExpiration, from.Add(limit), deadlineSlack) {
-		c.r.v12.Fail(-1, c.now, []string{o.Group}, "n%d, coordinator of %s since %v, still has the committed offset of %s-%d for group %q, which expired at %v (limit: %v later)",
-			c.id(n), p.name, by.since, o.Topic, o.Partition, o.Group, clock.Instant(clock.Ms(end-c.cfg.EpochMs)), limit)
-	}
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/clock"
 	"trial/engine/kafka/view"
 	encode "trial/internal/record"
 )
@@ -56,11 +55,6 @@ func TestExpiredOffsets(t *testing.T) {
 			f(w)
 		}
 	}
-	kept := func(w *world, after clock.Duration) { // the state of the coordinator at two times
-		w.fact(1, view.GroupCoordinatorState{End: w.Checker.part(&groupAt).rep(w.node(1)).end, Loaded: true, Offsets: []view.CommittedOffset{{Group: "g", Topic: "a", Offset: 4, CommitMs: 7, LeaderEpoch: -1, ExpireMs: 1000}}})
-		w.at = w.at.Add(after)
-		w.fact(1, view.GroupCoordinatorState{End: w.Checker.part(&groupAt).rep(w.node(1)).end, Offsets: []view.CommittedOffset{{Group: "g", Topic: "a", Offset: 4, CommitMs: 7, LeaderEpoch: -1, ExpireMs: 1000}}})
-	}
 	run(t, []testCase{
 		{name: "without a member, the time of the commit counts", cfg: single(), events: on(func(w *world) { w.commitsAt(100, -1); expire(w, 100+minute) })},
 		{name: "G10 too early after the commit", cfg: single(), want: []string{"G10"}, events: on(func(w *world) { w.commitsAt(100, -1); expire(w, 99+minute) })},
@@ -82,17 +76,5 @@ func TestExpiredOffsets(t *testing.T) {
 			w.commits(3, true)
 			expire(w, 9000)
 		})},
-		{name: "expired, and the next check comes later", cfg: single(), events: on(func(w *world) { w.commitsAt(7, 1000); kept(w, 2*clock.Second) })},
-		{name: "a transaction has kept it until its marker", cfg: single(), events: on(func(w *world) {
-			w.commitsAt(7, 1000)
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, groupAt)
-			w.commits(3, true)
-			w.goes(toAbort, 0, groupAt)
-			w.markerMs = 2000
-			w.marks(groupAt, 0, false, 0)
-			kept(w, 3*clock.Second)
-		})},
-		{name: "V12 still there after the next check", cfg: single(), want: []string{"V12"}, events: on(func(w *world) { w.commitsAt(7, 1000); kept(w, 3*clock.Second) })},
 	})
 }

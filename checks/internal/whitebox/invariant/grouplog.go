@@ -29,7 +29,6 @@ type groupsOf struct {
 	pending        map[int64]map[offsetKey]*bytes.GroupRecord // offsets of open transactions, by producer id
 	groups         map[string]*bytes.GroupRecord              // classic groups
 	consumerGroups map[string]*epochs                         // consumer groups (KIP-848)
-	releasedMs     map[offsetKey]int64                        // when the last transaction with a commit for the key ended
 	lossy          bool                                       // an era of the log has ended
 
 	lacks func(o *knownBatch, offset int64) bool // reports whether the replica has the batch without the record at this offset
@@ -58,7 +57,7 @@ func (g *groupsOf) cleaned(k offsetKey) bool {
 func newGroupsOf() groupsOf {
 	return groupsOf{
 		offsets: map[offsetKey]*bytes.GroupRecord{}, pending: map[int64]map[offsetKey]*bytes.GroupRecord{},
-		groups: map[string]*bytes.GroupRecord{}, consumerGroups: map[string]*epochs{}, releasedMs: map[offsetKey]int64{},
+		groups: map[string]*bytes.GroupRecord{}, consumerGroups: map[string]*epochs{},
 		lacks: func(*knownBatch, int64) bool { return false },
 	}
 }
@@ -68,7 +67,6 @@ func (g *groupsOf) apply(o *knownBatch) {
 	id := o.producer.ID
 	if m := o.content.end; m != nil {
 		for k, r := range g.pending[id] { // unordered: each key is independent
-			g.releasedMs[k] = o.producer.TimestampMs
 			if now := g.offsets[k]; m.Commit && (now == nil || r.RecordAt > now.RecordAt) {
 				g.offsets[k] = r
 			}
@@ -196,9 +194,6 @@ func (c *Checker) onGroups(n int, f *view.GroupCoordinatorState) {
 		p.coordinator = now
 	}
 	c.checkForgotten(n, p, f.Epoch, &want)
-	for i := range f.Offsets {
-		c.checkKeptTooLong(n, p, &want, &f.Offsets[i])
-	}
 	if group, value, why := offsetsDiffer(&want, f.Offsets); why != "" {
 		c.subject.value = value
 		fail(group, why)

@@ -69,8 +69,7 @@ type partition struct {
 	highestStart int64 // highest log start offset that a replica had
 	recreated    bool  // a deleted partition had the same name
 
-	changedAt     clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
-	writableSince clock.Instant // since when the ISR has had min.insync.replicas members; -1: it has fewer
+	changedAt clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
 
 	coordinator    coordinator // in a partition of __transaction_state
 	leaderless     []int32     // leader epochs in which there was no leader

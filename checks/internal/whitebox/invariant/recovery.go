@@ -28,7 +28,6 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	}
 	switch e.Kind {
 	case checks.HealAll:
-		c.healed = e.At
 		for i := range c.nodes {
 			c.nodes[i].activity.onFault(e)
 		}

@@ -59,3 +59,11 @@ func (c *Checker) onVolumeOffline(n int, f *view.VolumeOffline) {
 		c.r.w26.Fail(-1, c.now, []string{nodeName(c.id(n))}, "n%d has taken volume %d offline because of an error of its own: %s", c.id(n), f.Volume, f.Reason)
 	}
 }
+
+// tookRole notes that a replica became leader or follower in a partition epoch. If it was removed before that epoch, the
+// broker has kept the old log for the new replica, and must not delete it any more.
+func (r *replica) tookRole(partitionEpoch int32) {
+	if partitionEpoch > r.dismissedEpoch {
+		r.begun = max(r.begun, r.dismissed)
+	}
+}

@@ -3,7 +3,6 @@ package invariant
 import (
 	"testing"
 
-	"trial/checks"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -30,28 +29,6 @@ func TestRolesAndLogDirectories(t *testing.T) {
 		{name: "W25 the broker continues to lead", want: []string{"W25"}, events: serve(0, time)},
 		{name: "a disk error", events: offline(engine.ErrIO)},
 		{name: "W26 a closed file", want: []string{"W26"}, events: offline(engine.ErrBadFile)},
-	})
-}
-
-func TestRemovedReplicasAreDeleted(t *testing.T) {
-	replicas := func(w *world, list ...int32) { // n3 applies the record, too
-		w.reassign(nil, list, 1, 2)
-		w.fact(3, view.PartitionRegistered{TP: tp, Offset: w.meta - 1, Leader: 1, PartitionEpoch: w.pe, Replicas: list, ISR: []int32{1, 2}})
-	}
-	events := func(then func(w *world, d disk)) func(w *world) {
-		return func(w *world) {
-			d := disk{"t-0/00000000000000000000.log": nil}
-			w.ReadFrom(d)
-			replicas(w, 1, 2)
-			then(w, d)
-			w.pass(deletionSlack + clock.Second)
-		}
-	}
-	run(t, []testCase{
-		{name: "it deletes the log", events: events(func(_ *world, d disk) { clear(d) })},
-		{name: "it becomes a replica again", events: events(func(w *world, _ disk) { replicas(w, 1, 2, 3) })},
-		{name: "it is paused", events: events(func(w *world, _ disk) { w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Pause, Node: 3}) })},
-		{name: "W25 it keeps the log", want: []string{"W25"}, events: events(func(*world, disk) {})},
 	})
 }
 

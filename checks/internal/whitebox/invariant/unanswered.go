@@ -38,7 +38,7 @@ func (c *Checker) onRequestWaits(n int, f *view.RequestWaits) {
 	}
 }
 
-// requestWaits reports whether V13 is undecided for a request.
-func (c *Checker) requestWaits() bool {
-	return slices.ContainsFunc(c.nodes, func(n node) bool { return n.up && n.waiting != 0 && n.waiting == n.incarnation })
+// Waits reports whether V13 is undecided for a request. The run must continue until it is decided.
+func (c *Checker) Waits() bool {
+	return !c.muted && slices.ContainsFunc(c.nodes, func(n node) bool { return n.up && n.waiting != 0 && n.waiting == n.incarnation })
 }

@@ -23,7 +23,6 @@ type world struct {
 	pe    int32 // partition epoch
 
 	version            int16 // transaction.version of transactions
-	markerMs           int64 // added to the usual timestamp of markers
 	startMs, timeoutMs int32 // of transactions, added to the usual values
 }
 

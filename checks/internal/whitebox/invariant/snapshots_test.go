@@ -8,64 +8,8 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/internal/bytestest"
-	"trial/clock"
 	"trial/engine/kafka/view"
 )
-
-func TestPreferredLeadersAreElectedInTime(t *testing.T) {
-	after := func(d clock.Duration, isr ...int32) func(w *world) {
-		return func(w *world) {
-			w.fact(1, view.StaticConfigs{Configs: []view.StaticConfig{{Name: "leader.imbalance.check.interval.seconds", Value: "2"}}})
-			w.fact(1, view.BrokerContact{Epoch: 1, ID: 1, BrokerEpoch: 1})
-			w.isr(2, 1, isr...)
-			w.lead(2, 1)
-			w.follow(1, 2, 1)
-			w.at = w.at.Add(d)
-			w.fact(1, view.ControllerImage{Epoch: 1, Offset: w.meta + 1, Hash: uint64(w.meta)})
-			w.broker(3, 3, false, true)
-		}
-	}
-	run(t, []testCase{
-		{name: "V12 after the next check", want: []string{"V12"}, events: after(4*clock.Second, 1, 2, 3)},
-		{name: "before it", events: after(2*clock.Second, 1, 2, 3)},
-		{name: "the preferred replica is not in sync", events: after(4*clock.Second, 2, 3)},
-	})
-}
-
-func TestRetentionAndCompactionHappenInTime(t *testing.T) {
-	// n1 has two segments of one batch each. The first one is closed.
-	segments := func(config, value string, f func(w *world)) func(w *world) {
-		return func(w *world) {
-			w.fact(1, view.StaticConfigs{Configs: []view.StaticConfig{{Name: config, Value: value}, {Name: "log.retention.check.interval.ms", Value: "500"}, {Name: "log.cleaner.backoff.ms", Value: "500"}}})
-			w.fact(1, view.BrokerServes{})
-			w.replicated(1, 0, 2, 3)
-			w.replicated(1, 0, 2, 3)
-			w.ReadFrom(bytestest.Disk{1: {bytestest.Path("t-0"): bytestest.Timed(0, 0, 0), fmt.Sprintf("t-0/%020d.log", 1): make([]byte, 100)}})
-			f(w)
-		}
-	}
-	topic := func(t checks.Topic) checks.Config {
-		t.Name, t.Replication, t.MinISR = "t", 3, 2
-		return checks.Config{Topics: []checks.Topic{t}}
-	}
-	retained, compacted := topic(checks.Topic{Retention: checks.Retention{ByTime: true, BySize: true}}), topic(checks.Topic{Compacted: true})
-	wait := func(w *world) { w.pass(20 * clock.Second) }
-	run(t, []testCase{
-		{name: "V12 too many bytes", cfg: retained, want: []string{"V12"}, events: segments("log.retention.bytes", "100", wait)},
-		{name: "too few bytes would remain", cfg: retained, events: segments("log.retention.bytes", "101", wait)},
-		{name: "V12 an old segment", cfg: retained, want: []string{"V12"}, events: segments("log.retention.ms", "10000", wait)},
-		{name: "a segment that has just become old", cfg: retained, events: segments("log.retention.ms", "19000", wait)},
-		{name: "the segment is deleted", cfg: retained, events: segments("log.retention.ms", "10000", func(w *world) {
-			w.fact(1, view.LogStartMoved{TP: tp, To: 1})
-			wait(w)
-		})},
-		{name: "V12 a dirty log", cfg: compacted, want: []string{"V12"}, events: segments("log.cleanup.policy", "compact", wait)},
-		{name: "a compacted log", cfg: compacted, events: segments("log.cleanup.policy", "compact", func(w *world) {
-			w.fact(1, view.LogCleaned{TP: tp, To: 1})
-			wait(w)
-		})},
-	})
-}
 
 func TestProducerSnapshots(t *testing.T) {
 	right := bytes.SnapshotProducer{ID: 5, CoordinatorEpoch: -1}

@@ -1,0 +1,70 @@
+package background
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/clock"
+	"trial/engine/kafka/view"
+)
+
+// Restart is the clean restart of one broker in an idle cluster.
+type Restart struct {
+	Node          int32
+	Before, After []view.Kept // its replicas
+	Others        []view.Kept // replicas of other brokers afterwards, which may have taken over its coordinators
+}
+
+// OnRestart checks C4.
+func (c *Checker) OnRestart(now clock.Instant, r *Restart) {
+	rule := c.f.Rule("C4")
+	for i := range r.Before {
+		was := &r.Before[i]
+		rule.Evaluated++
+		if why := r.change(was); why != "" {
+			rule.Fail(-1, now, objects(r.Node, was.Partition), "after a clean restart of n%d in an idle cluster, %s %s", r.Node, was.Partition, why)
+			return
+		}
+	}
+}
+
+// change describes what the restart has changed in a replica; "" for nothing. Timeouts may have appended and deleted records meanwhile.
+func (r *Restart) change(was *view.Kept) string {
+	i := slices.IndexFunc(r.After, func(k view.Kept) bool { return k.Partition == was.Partition })
+	if i < 0 {
+		return "is not open"
+	}
+	is := &r.After[i]
+	switch {
+	case !is.Clean:
+		return "was recovered as after a crash"
+	case was.Volume >= 0 && is.Volume != was.Volume:
+		return fmt.Sprintf("has left volume %d", was.Volume)
+	case is.Start < was.Start || is.HW < was.HW || is.End < was.HW:
+		return fmt.Sprintf("has the offsets [%d,%d) and high watermark %d, but it had [%d,%d) and %d", is.Start, is.End, is.HW, was.Start, was.End, was.HW)
+	case is.End != was.End:
+		return ""
+	}
+	for _, k := range append(r.After[i:i+1:i+1], r.Others...) {
+		if was.Coordinates && k.Coordinates && k.Partition == was.Partition && k.End == was.End {
+			if why := difference(was.Coordinator, k.Coordinator); why != "" {
+				return why
+			}
+		}
+	}
+	return difference(was.Producers, is.Producers)
+}
+
+func difference(was, is []string) string {
+	for _, line := range was {
+		if !slices.Contains(is, line) {
+			return "no longer has " + line
+		}
+	}
+	for _, line := range is {
+		if !slices.Contains(was, line) {
+			return "has gained " + line
+		}
+	}
+	return ""
+}
