@@ -14,6 +14,9 @@ const (
 	TxnTopic   = "__transaction_state"
 )
 
+// ShareTopic has the states of share partitions. Its coordinators write to it when a lock expires, and delete its old records.
+const ShareTopic = "__share_group_state"
+
 // Config is the part of a run's configuration that checkers need. It comes from the plan, never from
 // the engine.
 type Config struct {

@@ -318,7 +318,7 @@ func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, stuck func(n
 		part := &b.Metadata.Partitions[i]
 		last := part.Last() // without a leader no replica can catch up; V3 requires one
 		if !b.Metadata.Removed(part.Key.Topic) && last.Leader >= 0 && !stuck(part.Name(), last.Leader, last.Replicas) {
-			g := converge.Group{Dir: part.Name(), Nodes: last.Replicas, Start: p.invariants.DivergedBelow(part.Key), Growing: part.TopicName == checks.GroupTopic || part.TopicName == checks.TxnTopic}
+			g := converge.Group{Dir: part.Name(), Nodes: last.Replicas, Start: p.invariants.DivergedBelow(part.Key), Growing: part.TopicName == checks.GroupTopic || part.TopicName == checks.TxnTopic || part.TopicName == checks.ShareTopic}
 			if t := p.cfg.Topic(part.TopicName); t.Compacted {
 				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs, Replaced: replaced(h, b, part.Key, g.Growing)}
 			}

@@ -28,13 +28,23 @@ func (h *handling) remove(r *request) {
 	}
 }
 
+// waitsSince returns when a request arrived. For one that needs a share coordinator, the time begins again after
+// Kafka's pauses between attempts, which are up to 20 seconds long.
+func (r *request) waitsSince() clock.Instant {
+	switch kmsg.Key(r.hdr.Key) {
+	case kmsg.ShareAcknowledge, kmsg.DescribeShareGroupOffsets, kmsg.AlterShareGroupOffsets, kmsg.DeleteShareGroupOffsets, kmsg.DeleteGroups:
+		return max(r.arrived, r.b.shareState().LastPause())
+	}
+	return r.arrived
+}
+
 // emit reports the oldest request, if it is older than a second, and once when there is no such request any more. It reports none
 // while a move between log directories pauses writes, which takes seconds with many segments.
 func (h *handling) emit(b *Broker) {
 	was, host := h.reported, b.h
 	paused := func(p *hosted) bool { return p.part != nil && p.part.WritesPaused() }
-	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].arrived) > clock.Second && !slices.ContainsFunc(b.parts.list, paused); h.reported {
-		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: int64(h.list[0].arrived)})
+	if h.reported = len(h.list) > 0 && host.Now().Sub(h.list[0].waitsSince()) > clock.Second && !slices.ContainsFunc(b.parts.list, paused); h.reported {
+		host.Emit(view.RequestWaits{API: kmsg.NameForKey(h.list[0].hdr.Key), Since: int64(h.list[0].waitsSince())})
 	} else if was {
 		host.Emit(view.RequestWaits{})
 	}

@@ -15,8 +15,10 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/share"
 	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/view"
 	"trial/internal/record"
 	"trial/internal/tier"
 	"trial/internal/wire"
@@ -283,6 +285,55 @@ func TestShareConsumersNeedPermissions(t *testing.T) {
 	}}, 0).(*kmsg.DeleteShareGroupStateResponse)
 	expectCode(t, "DeleteShareGroupState", resp.Topics[0].Partitions[0].ErrorCode, kerr.ClusterAuthorizationFailed)
 	x.gets(9, "a1")
+}
+
+func TestAnAcknowledgementFailsWithoutAShareCoordinator(t *testing.T) {
+	q := newQueue(t, "a", "group.share.record.lock.duration.ms", "60000")
+	x := q.taker("x")
+	x.gets(9, "a1")
+	b := q.broker(1)
+	p := b.parts.get(b.image.Topic(shareTopic).ID, 0)
+	p.stopCoordinator()
+	q.OnFact = func(_ engine.NodeID, f engine.Fact) {
+		if _, ok := f.(view.RequestWaits); ok {
+			t.Errorf("a pause between attempts looks like a hang: %+v", f)
+		}
+	}
+	x.acknowledges(acks(0, share.Accept), kerr.CoordinatorNotAvailable)
+	b.updateCoordinator(p)
+	x.acknowledges(acks(0, share.Release), nil) // the lock has remained
+	x.gets(9, "a2")
+}
+
+// After a clean shutdown the positions of old batches are not in memory.
+func TestAShareFetchReadsOldSegments(t *testing.T) {
+	q := newQueue(t, "a b "+strings.Repeat("x ", 40), configs.InternalSegmentBytes, "700")
+	q.Stop(1)
+	_ = q.AwaitExit(1, clock.Minute)
+	q.restart()
+	if _, cached := q.broker(1).parts.get(q.key.Topic, 0).log.BatchAt(0); cached {
+		t.Fatal("the first batch is in memory")
+	}
+	x := q.taker("x")
+	x.gets(1, "a1")
+	q.disturb(&ondemand.Rule{API: ondemand.AnyAPI, Delay: 3 * clock.Second})
+	if took := q.took(func() { x.gets(1, "b1") }); took < 3*clock.Second {
+		t.Errorf("a delayed response takes %v", took)
+	}
+}
+
+func TestDisablingShareGroupsEndsTheirSessions(t *testing.T) {
+	q := newQueue(t, "a")
+	x := q.taker("x")
+	x.gets(9, "a1")
+	for level, want := range []string{"UNSUPPORTED_VERSION", "SHARE_SESSION_NOT_FOUND"} {
+		q.conn(1).call(&kmsg.UpdateFeaturesRequest{TimeoutMillis: 5000, FeatureUpdates: []kmsg.UpdateFeaturesRequestFeatureUpdate{
+			{Feature: shareFeature, MaxVersionLevel: int16(level), UpgradeType: int8(2 - level)},
+		}}, 1)
+		q.Run(clock.Second)
+		x.gets(9, want)
+	}
+	q.taker("y").gets(9, "a1")
 }
 
 // This is a weakness of Kafka.

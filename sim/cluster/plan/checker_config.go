@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
+	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/internal/xslices"
@@ -134,6 +135,15 @@ func (p *Plan) InternalTopics() []Topic {
 	}
 }
 
+// shareTopic returns the topic of the share coordinators. Only external clients cause its creation.
+func (p *Plan) shareTopic() *Topic {
+	const prefix = "share.coordinator.state.topic."
+	return &Topic{
+		Name: checks.ShareTopic, Partitions: int32(p.SettingOr(prefix+"num.partitions", 50)), Replicas: int32(p.SettingOr(prefix+"replication.factor", 3)),
+		Configs: []Setting{{"cleanup.policy", "delete"}, {"retention.ms", "-1"}, {MinISR, strconv.FormatInt(p.SettingOr(prefix+"min.isr", 2), 10)}},
+	}
+}
+
 // CheckerConfig returns the configuration of the checkers for this plan.
 func (p *Plan) CheckerConfig() checks.Config {
 	c := checks.Config{Timeouts: p.timeouts(), ELR: p.ELR, StoredDeletions: p.Setting(configs.StoredDeletions) == "true",
@@ -169,6 +179,9 @@ func (p *Plan) CheckerConfig() checks.Config {
 	}
 	for _, t := range p.InternalTopics() {
 		c.Topics = append(c.Topics, p.CheckerTopic(&t))
+	}
+	if p.Kafka == kafka.Release44 {
+		c.Topics = append(c.Topics, p.CheckerTopic(p.shareTopic()))
 	}
 	c.Default = p.CheckerTopic(&Topic{Partitions: 1, Replicas: 1})
 	c.Topics = append(c.Topics, p.requesterTopics(c.Default)...)

@@ -28,6 +28,9 @@ type Client struct {
 	queue []*call
 	busy  map[int32]bool // by broker
 	timer engine.Timer
+
+	pausing   int // calls between two attempts
+	retriedAt clock.Instant
 }
 
 type call struct {
@@ -150,11 +153,20 @@ func (c *Client) finish(x *call, r Result) {
 	switch r.Code {
 	case kerr.CoordinatorNotAvailable.Code, kerr.CoordinatorLoadInProgress.Code, kerr.NotCoordinator.Code,
 		kerr.UnknownTopicOrPartition.Code, kerr.NetworkException.Code:
-		if x.backoff.Retry(c.net, func() { c.add(x) }) {
+		if x.backoff.Retry(c.net, func() { c.pausing, c.retriedAt = c.pausing-1, c.net.Now(); c.add(x) }) {
+			c.pausing++
 			return
 		}
 	}
 	x.done(r)
+}
+
+// LastPause returns the latest time at which a call was between two attempts.
+func (c *Client) LastPause() clock.Instant {
+	if c.pausing > 0 {
+		return c.net.Now()
+	}
+	return c.retriedAt
 }
 
 // Backoff counts the failed attempts of a request between brokers. As in Kafka there are five attempts, with
