@@ -41,3 +41,31 @@ func easeAfterFaults(p *plan.Plan) {
 		}
 	})
 }
+
+// longFetches makes idle followers send few requests.
+func longFetches(p *plan.Plan, s *engine.Stream) {
+	p.Set("replica.fetch.wait.max.ms", ms(s, 500, 300, 500))
+}
+
+// drawLightLoad makes the clients of seven in eight plans send fewer requests. The CPU time of a run grows with their number,
+// and a plan with many features has many clients.
+func drawLightLoad(p *plan.Plan, s *engine.Stream) {
+	if s.Chance(1, 8) {
+		return
+	}
+	const shortestWaitMs = 300
+	for i := range p.Clients {
+		switch c := &p.Clients[i]; c.Role {
+		case workload.Producer: // larger records, so that segments still fill
+			c.Rate, c.Burst, c.RecordBytes = min(c.Rate, 4+c.Rate/6), max(c.Burst, 3), 200+c.RecordBytes/2
+		case workload.Consumer:
+			c.FetchWaitMs = max(c.FetchWaitMs, shortestWaitMs)
+		case workload.Transactor:
+			c.EveryMs, c.Records = c.EveryMs+2*shortestWaitMs, min(c.Records, 3+c.Records/4)
+		case workload.Prober:
+			c.EveryMs *= 3
+		case workload.Lister, workload.Worker, workload.Keeper, workload.Mover, workload.Operator, workload.AccessAdmin:
+			c.EveryMs = max(c.EveryMs, shortestWaitMs+c.EveryMs/2)
+		}
+	}
+}

@@ -30,6 +30,7 @@ type choice struct {
 // dimensions are drawn independently of each other. They change the plan in this order.
 var dimensions = []dimension{
 	{"timeouts", 1, []choice{{share: 1, shape: quick}}},
+	{"fetches", 1, []choice{{share: 3, shape: longFetches}}},
 	{"logs", 6, []choice{{share: 1, shape: manySegments, possible: freeTopics}, {share: 1, shape: syncBeforeAck}}},
 	{"workload", 0, []choice{
 		{share: 4, odds: odds{withHugeRecords: 5}},
@@ -70,7 +71,7 @@ var dimensions = []dimension{
 var crossedOdds = administered.and(odds{
 	withChurn: never, withDeletions: never, // a workload could replace their clients, so they come after it
 	withBatching: always, withLateDeletions: 4, withUpkeep: 4, withGroupChanges: 3, withReassignments: 3, withConfigChanges: 3,
-	withRecreation: 3, withRolls: 4,
+	withRecreation: 3, withRolls: 4, withLightLoad: always, withTableConfigs: always,
 })
 
 func freeTopics(o *Options) bool { return len(o.Topics) == 0 }

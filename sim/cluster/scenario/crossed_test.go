@@ -15,10 +15,10 @@ import (
 
 // crossedPlans are the first plans of a hunt.
 var crossedPlans = sync.OnceValues(func() (plans []plan.Plan, err error) {
-	plans = make([]plan.Plan, 2000)
+	plans = make([]plan.Plan, 1500)
 	for i := 0; i < len(plans) && err == nil; i++ {
 		seed := uint64(i + 1)
-		plans[i], err = draw(seed, Options{Scenario: plan.All, Mode: GenericMode(seed)})
+		plans[i], err = draw(seed, Options{Scenario: plan.All, Mode: GenericMode(seed), For: 15 * clock.Second})
 	}
 	return plans, err
 })

@@ -118,6 +118,10 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		p.Clients = nil
 	}
 	drawSchedule(&p, seed, sc, &o)
+	sc.maybe(withLightLoad, &p, drawLightLoad)
+	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
+		sc.maybe(withTableConfigs, &p, drawConfigs)
+	}
 	if o.Services {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}

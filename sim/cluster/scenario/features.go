@@ -26,6 +26,8 @@ const (
 	withOffsetExpiry   feature = "offset-retention"
 	withRolls          feature = "rolling"
 	withAdminChanges   feature = "admin-changes"
+	withLightLoad      feature = "light-load"
+	withTableConfigs   feature = "table-configs"
 	withAccess         feature = "access"
 )
 

@@ -138,3 +138,17 @@ func brokers() []Def {
 	slices.SortStableFunc(defs, func(a, b Def) int { return strings.Compare(a.Name, b.Name) })
 	return defs
 }
+
+// UsedRange returns the smallest and the largest value of an integer config that Kafka accepts and the engine uses.
+func (d *Def) UsedRange() (least, most int64) {
+	least, most = d.bounds()
+	return max(least, d.minUsed), most
+}
+
+// Words returns the valid values of a config that has a list of them. Read only.
+func (d *Def) Words() []string {
+	if d.Type == kmsg.ConfigTypeBoolean {
+		return []string{"false", "true"}
+	}
+	return d.rule.words
+}
