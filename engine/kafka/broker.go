@@ -248,7 +248,7 @@ func (b *Broker) controlConfig() control.Config {
 		Setup:              b.setupRecords,
 		Mutant:             b.cfg.Mutant,
 	}
-	c.LeaderImbalance = clock.Duration(b.settings.long("leader.imbalance.check.interval.seconds")) * clock.Second
+	c.LeaderImbalance = clock.Ms(min(b.settings.long("leader.imbalance.check.interval.seconds"), clock.Never.Ms()) * clock.Second.Ms())
 	if !b.settings.bool("auto.leader.rebalance.enable") {
 		c.LeaderImbalance = -1
 	}

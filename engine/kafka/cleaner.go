@@ -143,5 +143,8 @@ func (c *cleaner) markUncleanable(p *hosted, offset int64, err error) {
 	p.uncleanable = true
 	c.b.h.Probe("broker.cleaner.failed")
 	c.b.h.Logf(engine.Error, "log %s cannot be compacted: %v", p.dir, err)
+	if s, known := errors.AsType[*plog.DamagedSegment](err); known { // the segments before it may be the only intact copy
+		offset = s.Base
+	}
 	c.b.onCorruption(p, offset, err)
 }

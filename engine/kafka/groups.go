@@ -39,7 +39,7 @@ func (e groupEnv) Settings() group.Settings {
 		MinSession: s.ms("group.min.session.timeout.ms"), MaxSession: s.ms("group.max.session.timeout.ms"),
 		InitialRebalanceDelay: s.ms("group.initial.rebalance.delay.ms"), MaxSize: int(s.long("group.max.size")),
 		OffsetMetadataMaxBytes: int(s.long("offset.metadata.max.bytes")),
-		OffsetsRetention:       cmp.Or(s.ms(configs.InternalOffsetsRetention), clock.Duration(s.long("offsets.retention.minutes"))*clock.Minute),
+		OffsetsRetention:       cmp.Or(s.ms(configs.InternalOffsetsRetention), clock.Ms(s.long("offsets.retention.minutes")*clock.Minute.Ms())),
 		RetentionCheckInterval: s.ms("offsets.retention.check.interval.ms"),
 
 		ConsumerAssignors:    assignors(s.str("group.consumer.assignors")),

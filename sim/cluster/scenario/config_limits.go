@@ -20,9 +20,11 @@ var excludedConfigs = []struct{ why, names string }{
 		group.consumer.assignment.interval.ms group.consumer.heartbeat.interval.ms group.consumer.min.heartbeat.interval.ms
 		group.consumer.min.session.timeout.ms group.consumer.session.timeout.ms group.initial.rebalance.delay.ms group.min.session.timeout.ms
 		internal.offsets.retention.ms internal.segment.bytes log.cleaner.io.buffer.load.factor offsets.topic.num.partitions
-		offsets.topic.replication.factor producer.id.expiration.ms replica.fetch.backoff.ms replica.fetch.wait.max.ms replica.lag.time.max.ms
-		transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.state.log.min.isr transaction.state.log.num.partitions
-		transaction.state.log.replication.factor transactional.id.expiration.ms unclean.leader.election.enable`},
+		producer.id.expiration.ms replica.fetch.backoff.ms replica.fetch.wait.max.ms replica.lag.time.max.ms
+		transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.state.log.num.partitions
+		transactional.id.expiration.ms unclean.leader.election.enable`},
+	{"the fault budget needs three copies of the state of coordinators, and most clusters have three brokers",
+		"offsets.topic.replication.factor transaction.state.log.min.isr transaction.state.log.replication.factor"},
 	{"no workload has share groups or streams groups", "group.share. group.streams. share. errors.deadletterqueue."},
 	{"the run derives it from the users of the plan, or only a real host has it", "authorizer.class.name sasl. security. ssl."},
 	{"no workload uses delegation tokens", "delegation.token."},
@@ -72,8 +74,8 @@ var configLimits = []configLimit{
 	{why: noResponse, least: 1000, most: 30_000, names: "offsets.commit.timeout.ms replica.socket.timeout.ms request.timeout.ms"},
 	{why: "a broker that gives up is restarted only once after the faults", least: 20_000, names: "initial.broker.registration.timeout.ms"},
 	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size"},
-	{why: noRoom, least: 30, names: "max.connection.creation.rate max.connections.per.ip"},
-	{why: noRoom, least: 300, names: "max.connections"},
+	{why: noRoom, least: 30, names: "max.connection.creation.rate"},
+	{why: noRoom, least: 300, names: "max.connections max.connections.per.ip"},
 	{why: noRoom, least: 60_000, names: "group.max.session.timeout.ms transaction.max.timeout.ms"},
 	{why: noRoom, least: 1 << 15, unless: func(p *plan.Plan) bool { return len(p.Names) > 0 }, names: "message.max.bytes"},
 	{why: noRoom, least: 1 << 21, names: "socket.request.max.bytes"},

@@ -496,7 +496,7 @@ func drawFaults(p *plan.Plan, s *engine.Stream, sc *Scenario) {
 	if sc.faultMix != nil {
 		sc.faultMix(&c, s)
 	}
-	if p.VotersChange() && p.Mode == plan.Unbounded {
+	if p.KRaft > 0 && p.Mode == plan.Unbounded {
 		// These voters are identified by their disks. If a majority loses its disks, the quorum
 		// is lost permanently, and the run shows nothing.
 		c.Weights = slices.DeleteFunc(slices.Clone(c.Weights), func(w faults.Weight) bool { return w.Action == faults.LoseDisk })

@@ -123,10 +123,15 @@ func (b budget) mayLose(id engine.NodeID) (bool, string) {
 			return false, fmt.Sprintf("it has proposed to be the last in-sync replica of %s-%d", f.Topic, f.Partition)
 		}
 	}
-	if !b.w.Plan.ELR && b.w.becomesLastInSync(im, int32(id)) {
+	if !b.w.keepsELR() && b.w.becomesLastInSync(im, int32(id)) {
 		return false, "uncommitted metadata makes it the last in-sync replica of a partition"
 	}
 	return true, ""
+}
+
+// keepsELR reports whether the budget can count on eligible leader replicas. A change of min.insync.replicas removes them.
+func (w *Cluster) keepsELR() bool {
+	return w.Plan.ELR && xslices.Find(w.Plan.Clients, func(c *plan.Client) bool { return c.Upkeep != 0 }) == nil
 }
 
 // becomesLastInSync reports whether a controller has a record beyond the image that leaves only this broker in an ISR.
@@ -154,7 +159,7 @@ func (w *Cluster) becomesLastInSync(im *image.Image, id int32) (found bool) {
 // OnISRProposed tells the budget about a proposed ISR. The controller may commit it after its leader has failed.
 // With ELR the removed replicas can still be elected.
 func (w *Cluster) OnISRProposed(f view.ISRProposed) {
-	if len(f.ISR) == 1 && !w.Plan.ELR {
+	if len(f.ISR) == 1 && !w.keepsELR() {
 		w.alone = append(slices.DeleteFunc(w.alone, func(old view.ISRProposed) bool { return old.TP == f.TP }), f)
 	}
 }
@@ -168,11 +173,21 @@ func (w *Cluster) undecided(im *image.Image) []view.ISRProposed {
 	return w.alone
 }
 
+const othersMayGo = "an operator may remove the voters that have the other copies of the metadata"
+
+// votersMayGo reports whether the plan has an operator that removes voters. It does not look at their disks.
+func (w *Cluster) votersMayGo() bool {
+	return slices.ContainsFunc(w.Plan.Clients, func(c plan.Client) bool { return c.Voters != 0 })
+}
+
 // mayLoseVoter does the same for a quorum that identifies voters by their directory ids (KIP-853).
 // A voter that loses its disk is not a voter until it has been added again. The others need a
 // leader and a majority for that.
 func (b budget) mayLoseVoter(id engine.NodeID) (bool, string) {
-	if p := b.w.Plan; b.w.Other != nil && !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Voters != 0 }) {
+	if b.w.votersMayGo() {
+		return false, othersMayGo
+	}
+	if p := b.w.Plan; b.w.Other != nil {
 		// The run does not see whether another engine has added a voter again.
 		left := xslices.Count(p.Voters(), func(v int32) bool { return v != int32(id) && !b.w.Emptied[v-1] })
 		if active, ok := b.w.Target().ActiveController(); ok && active != b.w.NodeName(id) && 2*left > len(p.Voters()) {

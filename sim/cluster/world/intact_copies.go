@@ -53,6 +53,9 @@ func (w *Cluster) mayMisdirect(right *filePosition, data []byte, wrong *filePosi
 // of the voters must have the batches.
 func (w *Cluster) missingCopies(s *filePosition, batches []bytes.Batch) (why string) {
 	if s.dir == bytes.MetadataDir {
+		if w.votersMayGo() {
+			return othersMayGo
+		}
 		voters := w.Plan.Voters()
 		if w.countCopies(s.node, s.dir, voters, batches) <= len(voters)/2 {
 			return "a majority of the other controllers must have an intact copy of the metadata at " + s.String()

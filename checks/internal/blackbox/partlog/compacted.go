@@ -119,7 +119,7 @@ func (c *checker) finishSkipped(p *part) {
 		}
 		c.r.l6.Evaluated++
 		e := c.h.At(*seq - 1)
-		if c.goneBy(p, s.op, o, e) || c.mayBeDeleted(p, o, c.ops.At(s.op), e.At) {
+		if e.Committed && c.aborted(p, s.op) || c.goneBy(p, s.op, o, e) || c.mayBeDeleted(p, o, c.ops.At(s.op), e.At) {
 			continue
 		}
 		c.r.l6.FailWith(e.Seq, e.At, p.objects(o), []string{c.event(c.ops.At(s.op).inv), Describe(e)},

@@ -9,7 +9,7 @@ import (
 
 func (c *checker) onDelivered(e *history.Event) {
 	p := &c.parts[c.part(e.Topic, e.Partition)]
-	if e.Bad != "" && c.a.Damaged(p.name, e.Offset, e.Seq) {
+	if e.Bad != "" && c.a.Damaged(p.name, e.Offset, e.Seq) && !c.sentToDeletedTopic(p, e) {
 		c.r.l9.Evaluated++
 		return // brokers send batches without checking them; the client detected the corruption and fetches again
 	}
@@ -164,7 +164,7 @@ func (c *checker) advance(p *part, e *history.Event) {
 
 // skip stores that a consumer did not get the offsets from next to the offset of e.
 func (p *part) skip(next int64, e *history.Event) {
-	if e.Committed && p.topic.Transactional {
+	if e.Committed && p.topic.Transactional && !p.topic.Compacted {
 		return // aborted records are not visible to it; rule T3 checks the rest
 	}
 	p.gaps.Append(gap{next, e.Offset, e.Seq, e.Session})

@@ -29,7 +29,7 @@ func (c *checker) onDelivered(e *history.Event) {
 		return
 	}
 	r.reader = e.Client + 1
-	if p.shared {
+	if p.shared && !p.compacted {
 		c.r.t3.Evaluated++
 		if at := c.cursor(e.Session); at.part == pi+1 && e.Offset > at.next {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})

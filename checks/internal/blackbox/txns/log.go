@@ -17,7 +17,9 @@ type part struct {
 	// complete: neither retention nor compaction nor DeleteRecords removes records. So a record that is
 	// in one final read but not in the other was not visible to that reader.
 	complete bool
-	removed  bool // the topic was deleted, and with it the committed offsets
+	// compacted: each replica removes other records, so rule L6 checks what consumers skip.
+	compacted bool
+	removed   bool // the topic was deleted, and with it the committed offsets
 	// replaces is true if a deleted topic had the same name. Members may continue at their position in the deleted topic, so its
 	// offsets do not show which records a group processed.
 	// A member may also read it by name until it revokes the deleted partition, while another member owns the new one.
@@ -61,7 +63,7 @@ func (c *checker) part(e *history.Event) int32 {
 		c.parts = append(c.parts, part{
 			unmarked: slices.DeleteFunc(slices.Clone(c.a.Unmarked), func(u checks.Unmarked) bool { return u.Part != key }), key: key, name: c.a.Name(key),
 			ended:    checks.EndedFrom(c.a.Ends, func(p checks.Part) bool { return p == key }),
-			complete: !t.Compacted && !t.Retention.Any() && !t.Removed, removed: t.Removed, replaces: replaces,
+			complete: !t.Compacted && !t.Retention.Any() && !t.Removed, compacted: t.Compacted, removed: t.Removed, replaces: replaces,
 		})
 	}
 	c.latest = i
