@@ -79,14 +79,18 @@ func wrongClocks(p *plan.Plan) bool {
 	return ahead > 0 || back > 0
 }
 
+// wrongTimes reports whether the timestamp of a record can differ from the time of its send.
+func wrongTimes(p *plan.Plan) bool {
+	return wrongClocks(p) || slices.ContainsFunc(p.Clients, func(c plan.Client) bool {
+		return c.Difficult&(workload.DifficultTimes|workload.DifficultFarTimes) != 0
+	})
+}
+
 // drawProducerExpiration lets the state of idle producers expire during the run, in one of six plans. A broker cannot detect
 // duplicates after that. So the time is longer than any retry takes, as Kafka's documentation of
 // producer.id.expiration.ms asks, and clocks and timestamps must be right.
 func drawProducerExpiration(p *plan.Plan, s *engine.Stream) {
-	wrongTimes := slices.ContainsFunc(p.Clients, func(c plan.Client) bool {
-		return c.Difficult&(workload.DifficultTimes|workload.DifficultFarTimes) != 0
-	})
-	if wrongTimes || wrongClocks(p) || !s.Chance(1, 6) {
+	if wrongTimes(p) || !s.Chance(1, 6) {
 		return
 	}
 	expiration := s.Between(12_000, 20_000)
