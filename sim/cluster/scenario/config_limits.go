@@ -19,7 +19,7 @@ var excludedConfigs = []struct{ why, names string }{
 		controller.quorum.auto.join.enable controller.quorum.election.timeout.ms controller.quorum.fetch.timeout.ms
 		group.consumer.assignment.interval.ms group.consumer.heartbeat.interval.ms group.consumer.min.heartbeat.interval.ms
 		group.consumer.min.session.timeout.ms group.consumer.session.timeout.ms group.initial.rebalance.delay.ms group.min.session.timeout.ms
-		internal.offsets.retention.ms internal.segment.bytes log.cleaner.io.buffer.load.factor offsets.topic.num.partitions
+		delegation.token.secret.key internal.offsets.retention.ms internal.segment.bytes log.cleaner.io.buffer.load.factor offsets.topic.num.partitions
 		producer.id.expiration.ms replica.fetch.backoff.ms replica.fetch.wait.max.ms replica.lag.time.max.ms
 		transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.state.log.num.partitions
 		transactional.id.expiration.ms unclean.leader.election.enable`},
@@ -27,7 +27,6 @@ var excludedConfigs = []struct{ why, names string }{
 		"offsets.topic.replication.factor transaction.state.log.min.isr transaction.state.log.replication.factor"},
 	{"no workload has share groups or streams groups", "group.share. group.streams. share. errors.deadletterqueue."},
 	{"the run derives it from the users of the plan, or only a real host has it", "authorizer.class.name sasl. security. ssl."},
-	{"no workload uses delegation tokens", "delegation.token."},
 	{"it can only be set at run time, which the operator does for reassignments", "follower.replication.throttled.rate leader.replication.throttled.rate"},
 	{"it names the paths or addresses of single nodes", "cordoned.log.dirs max.connections.per.ip.overrides"},
 	{"compaction needs clients that write keys, so it is drawn for each topic", "log.cleanup.policy"},
@@ -52,7 +51,8 @@ const (
 
 // configLimits are the configs that are not drawn from their whole legal range.
 var configLimits = []configLimit{
-	{why: tooOften, least: 100, names: `log.cleaner.backoff.ms log.flush.offset.checkpoint.interval.ms log.flush.scheduler.interval.ms
+	{why: tooOften, least: 100, names: `delegation.token.expiry.check.interval.ms
+		log.cleaner.backoff.ms log.flush.offset.checkpoint.interval.ms log.flush.scheduler.interval.ms
 		log.flush.start.offset.checkpoint.interval.ms log.retention.check.interval.ms offsets.retention.check.interval.ms
 		producer.id.expiration.check.interval.ms replica.high.watermark.checkpoint.interval.ms
 		transaction.remove.expired.transaction.cleanup.interval.ms unclean.leader.election.interval.ms`},
@@ -75,7 +75,7 @@ var configLimits = []configLimit{
 	{why: "a broker that gives up is restarted only once after the faults", least: 20_000, names: "initial.broker.registration.timeout.ms"},
 	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size"},
 	{why: noRoom, least: 30, names: "max.connection.creation.rate"},
-	{why: noRoom, least: 300, names: "max.connections max.connections.per.ip"},
+	{why: noRoom + ", and simulated nodes share one address", least: 300, names: "max.connections max.connections.per.ip"},
 	{why: noRoom, least: 60_000, names: "group.max.session.timeout.ms transaction.max.timeout.ms"},
 	{why: noRoom, least: 1 << 15, unless: func(p *plan.Plan) bool { return len(p.Names) > 0 }, names: "message.max.bytes"},
 	{why: noRoom, least: 1 << 21, names: "socket.request.max.bytes"},
