@@ -12,7 +12,9 @@ import (
 	"trial/internal/xslices"
 )
 
-func authorizes(r *refusal) bool      { return r.cfg.Authorizer }
+// authorizes is true for another engine, whose description may configure an authorizer.
+func authorizes(r *refusal) bool { return r.cfg.Authorizer || otherEngine(r) }
+
 func lacksAuthorizer(r *refusal) bool { return !r.cfg.Authorizer }
 func duringLogin(r *refusal) bool     { return r.cfg.Logins || slices.Contains(logins, r.key) }
 

@@ -193,6 +193,7 @@ var causes = []cause{
 	{kerr.InvalidReplicationFactor, apis{kmsg.Metadata}, byRelease, otherEngine},
 	{kerr.TopicAlreadyExists, apis{kmsg.Metadata}, byRelease, otherEngine},
 	{kerr.RebootstrapRequired, apis{kmsg.Metadata}, byRelease, otherEngine},
+	{kerr.InvalidTopicException, apis{kmsg.CreatePartitions, kmsg.ElectLeaders}, byRelease, otherEngine}, // ZooKeeper is deleting it
 	{kerr.ReassignmentInProgress, placements, byRelease, otherEngine},
 	{kerr.FeatureUpdateFailed, apis{kmsg.UpdateFeatures}, byRelease, otherEngine},
 }

@@ -166,7 +166,7 @@ func TestResponses(t *testing.T) {
 		{"an unknown error", "R1", "R1", func(b *bench) { b.beat(1, 999) }},
 		{"a retriable error", "", "", func(b *bench) { b.beat(1, kerr.NotCoordinator.Code) }},
 		{"an exception", "R3", "", func(b *bench) { b.beat(1, kerr.UnknownServerError.Code) }},
-		{"a denial without an authorizer", "R1", "R1", func(b *bench) { b.beat(1, kerr.GroupAuthorizationFailed.Code) }},
+		{"a denial without an authorizer", "R1", "", func(b *bench) { b.beat(1, kerr.GroupAuthorizationFailed.Code) }},
 		{"an API that is not judged", "", "", func(b *bench) {
 			b.send(&kmsg.ShareFetchRequest{Version: 1})(&kmsg.ShareFetchResponse{ErrorCode: large})
 		}},

@@ -129,7 +129,7 @@ func (x *exchange) groupResponse() {
 		}
 	case *kmsg.SyncGroupResponse:
 		req := x.decoded.(*kmsg.SyncGroupRequest)
-		if m := x.group(req.Group).find(req.MemberID); m != nil && resp.ErrorCode == 0 && m.generation == req.Generation {
+		if m := x.group(req.Group).find(req.MemberID); m != nil && resp.ErrorCode == 0 && m.generation == req.Generation && m.joined.node == x.node {
 			m.synced, m.assignment = true, string(resp.MemberAssignment)
 		}
 	case *kmsg.HeartbeatResponse:

@@ -23,8 +23,6 @@ func badTopicName(r *refusal) bool {
 		return true
 	case r.key == kmsg.Produce || r.key == kmsg.DeleteRecords:
 		return internalTopic(r)
-	case r.key == kmsg.CreatePartitions: // with ZooKeeper, while the topic is being deleted
-		return otherEngine(r)
 	}
 	flat := func(s string) string { return strings.ReplaceAll(s, ".", "_") }
 	collides := func(other string) bool { return other != name && flat(other) == flat(name) }
