@@ -89,6 +89,8 @@ var configLimits = []configLimit{
 	{why: "with a small load factor the offset map would have no room for a key", names: "log.cleaner.dedupe.buffer.size",
 		unless: func(p *plan.Plan) bool { return p.Setting("log.cleaner.io.buffer.load.factor") != "" }},
 	{why: "members of both protocols must be able to join their group", unless: hasBothProtocols, names: "group.consumer.migration.policy"},
+	{why: "members need their protocol", words: []string{"classic", "classic,consumer"}, names: "group.coordinator.rebalance.protocols",
+		unless: func(p *plan.Plan) bool { return p.Setting("group.consumer.session.timeout.ms") != "" }},
 	{why: "transactions of version 1 hang without it (KIP-890)", unless: hasOldTransactions, names: "transaction.partition.verification.enable"},
 	{why: notAnyRange, words: []string{"0", "0.01", "0.3", "0.9", "1"}, names: "log.cleaner.min.cleanable.ratio"},
 	{why: notAnyRange, words: []string{"range", "uniform", "range,uniform"}, names: "group.consumer.assignors"},
