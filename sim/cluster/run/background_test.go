@@ -1,0 +1,57 @@
+package run
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/sim/cluster/plan"
+)
+
+const resting = `plan 1
+seed 1
+mode budget
+for 3s
+brokers 3
+rest true
+net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=2ms bytes.per.ms=500000
+set log.retention.check.interval.ms=1000
+topic t partitions=1 replicas=3 retention.ms=9000 file.delete.delay.ms=1000
+client c1 producer rate=10
+client c2 consumer
+faults
+`
+
+func restingPlan(t *testing.T) plan.Plan {
+	t.Helper()
+	p, err := plan.ParsePlan(resting)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestARestWaitsForRetentionAndRestartsABroker(t *testing.T) {
+	p := restingPlan(t)
+	for _, p.Rest = range []bool{false, true} {
+		r := Run(p, RunOptions{})
+		compared := slices.ContainsFunc(r.Evaluations, func(e checks.Evaluation) bool { return e.Rule == "C4" && e.Evaluated > 0 })
+		if expired := r.Reached("plog.segment.expired"); r.Verdict != Pass || compared != p.Rest || expired != p.Rest {
+			t.Errorf("rest %v: %s; C4 was checked: %v; a segment has expired: %v", p.Rest, r.Sentence(), compared, expired)
+		}
+	}
+}
+
+func TestUnusedFilesViolateV14(t *testing.T) {
+	for _, file := range []string{"t-0/00000000000000000900.log.deleted", "u-0/partition.metadata"} {
+		r := newRun(restingPlan(t), RunOptions{})
+		r.At(clock.Instant(2*clock.Second), func() { r.Volume(2, 0).WriteFile(file, nil) })
+		r.execute()
+		if res := r.result(); res.First() != "V14" || !strings.Contains(res.Sentence(), file) {
+			t.Errorf("%s: %s", file, res.Sentence())
+		}
+	}
+}
