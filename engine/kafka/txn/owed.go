@@ -23,7 +23,8 @@ func (c *Coordinator) Owed(o *view.Owed) {
 		case t.pendingWrite:
 			w.What = "apply the last change of the transactional id"
 		case t.prepared():
-			w.What = "complete the transaction of"
+			// After a loss the decision may be an old one. Partitions reject its markers, and Kafka gives up, too.
+			w.What, w.NeedsWholeLog = "complete the transaction of", len(t.unmarked) > 0
 		case t.state != ongoing:
 			w.What, w.WaitMs = "remove the expired transactional id", view.ExpiresIn(now-t.updatedMs, s.ExpirationMs, s.RemoveEvery.Ms())
 		case t.timeoutMs == math.MaxInt32:

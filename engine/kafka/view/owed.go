@@ -10,6 +10,8 @@ type Work struct {
 	Files     bool   // it includes the deletion or renaming of files that no log contains
 	// Replicated means that it cannot end while a partition accepts no writes.
 	Replicated bool
+	// NeedsWholeLog means that it may never end if its partition has lost committed records.
+	NeedsWholeLog bool
 }
 
 // Owed collects the work of a broker. Each component adds its own in a file owed.go. It derives the work from its state, and

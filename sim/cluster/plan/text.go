@@ -193,7 +193,11 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 	if len(rest) != 1 {
 		return fmt.Errorf("one value expected, not %d", len(rest))
 	}
-	v := rest[0]
+	return p.parseValue(key, rest[0])
+}
+
+// parseValue parses a line with a single value.
+func (p *Plan) parseValue(key, v string) (err error) {
 	switch key {
 	case "plan":
 		if v != strconv.Itoa(PlanVersion) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/panel"
 	"trial/clock"
@@ -92,11 +93,15 @@ func (r *run) observeIdleWork() (blocked, leftover bool) {
 			broken = append(broken, p.Name)
 		}
 	}
+	excused := func(w view.Work) bool {
+		return len(broken) > 0 && w.Replicated || slices.Contains(broken, w.Partition) ||
+			w.NeedsWholeLog && slices.ContainsFunc(r.panel.Losses(), func(l checks.Loss) bool { return l.Name == w.Partition })
+	}
 	lists := r.workLists()
 	for i := range lists {
 		l := &lists[i]
 		files := r.leftovers(l)
-		l.Work = slices.DeleteFunc(l.Work, func(w view.Work) bool { return len(broken) > 0 && w.Replicated || slices.Contains(broken, w.Partition) })
+		l.Work = slices.DeleteFunc(l.Work, excused)
 		l.Work, leftover = append(l.Work, files...), leftover || len(files) > 0
 	}
 	r.panel.Background().Observe(r.Now(), lists, r.panel.Settled())
