@@ -1,17 +1,23 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 
 	"trial/internal/mutation/planted"
 	"trial/internal/xslices"
 )
 
-// Most mutants that are detected at all fail their first run, so each has that one alone. Later runs mostly pass, and
-// up to groupSize mutants share one. Larger groups would hide more failures: one mutant can keep another from acting.
-const groupSize = 12
+const (
+	// Most mutants that are detected at all fail their first run, so each has that one alone. Later runs mostly pass, and
+	// up to groupSize mutants share one. Larger groups would hide more failures: one mutant can keep another from acting.
+	groupSize = 12
+	// batchSize seeds are planned together. It is fixed, so the result does not depend on the number of processes.
+	batchSize = 10
+)
 
 // hunt decides which mutants are on in which runs. Its exported fields are the saved result.
 type hunt struct {
@@ -19,58 +25,113 @@ type hunt struct {
 	Seeds    int      // seeds that pass without a mutant
 	BadSeeds []string // the others, with their failures
 
-	run func(planted.Order) (planted.Outcome, error)
+	run func(planted.Order) (planted.Outcome, error) // called concurrently
 	log io.Writer
 }
 
-// try runs a seed without mutants, and then with those that would have changed a value.
-func (h *hunt) try(seed uint64) error {
-	plain, err := h.run(planted.Order{Seed: seed})
-	if err != nil {
-		return err
-	}
-	if plain.Failure != "" {
-		line := fmt.Sprintf("seed %d fails without a mutant: %s\n  %s", seed, oneLine(plain.Failure), plain.Replay)
-		h.BadSeeds = append(h.BadSeeds, line)
-		fmt.Fprintln(h.log, line)
-		return nil
-	}
-	h.Seeds++
-	alive := xslices.Filter(plain.Changed, func(id int) bool { return h.Mutants[id].Failure == "" })
-	slices.SortStableFunc(alive, func(a, b int) int { return h.Mutants[a].tries - h.Mutants[b].tries })
-	for ; len(alive) > 0 && h.Mutants[alive[0]].tries == 0; alive = alive[1:] {
-		if err := h.tryTogether(seed, alive[:1]); err != nil {
-			return err
-		}
-	}
-	return h.tryTogether(seed, alive[:min(len(alive), groupSize)])
+// result is a run that has ended.
+type result struct {
+	planted.Order
+	planted.Outcome
 }
 
-// tryTogether runs a seed with some mutants on. It halves a group that fails: only a mutant that fails alone is detected.
-func (h *hunt) tryTogether(seed uint64, ids []int) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	out, err := h.run(planted.Order{Seed: seed, On: ids})
+// try runs n seeds without mutants, and then with those that would have changed a value.
+func (h *hunt) try(first uint64, n int) error {
+	passed, err := h.runPlain(first, n)
 	if err != nil {
 		return err
 	}
-	if half := len(ids) / 2; out.Failure != "" && half > 0 {
-		if err := h.tryTogether(seed, ids[:half]); err != nil {
-			return err
+	var alone, together []planted.Order
+	for _, r := range passed {
+		for _, id := range r.Changed {
+			if len(h.Mutants[id].tried) == 0 {
+				alone = append(alone, h.order(r.Seed, id))
+			}
 		}
-		return h.tryTogether(seed, ids[half:])
 	}
-	for _, id := range ids {
-		m := h.Mutants[id]
-		m.tries++
-		if !slices.Contains(out.Changed, id) {
+	if err := h.judge(alone); err != nil {
+		return err
+	}
+	for _, r := range passed {
+		alive := xslices.Filter(r.Changed, func(id int) bool { return h.Mutants[id].Failure == "" && !slices.Contains(h.Mutants[id].tried, r.Seed) })
+		slices.SortStableFunc(alive, func(a, b int) int { return len(h.Mutants[a].tried) - len(h.Mutants[b].tried) })
+		if len(alive) > 0 {
+			together = append(together, h.order(r.Seed, alive[:min(len(alive), groupSize)]...))
+		}
+	}
+	return h.judge(together)
+}
+
+// runPlain returns the runs that pass without mutants, the cheapest first.
+func (h *hunt) runPlain(first uint64, n int) (passed []result, err error) {
+	orders := make([]planted.Order, n)
+	for i := range orders {
+		orders[i].Seed = first + uint64(i)
+	}
+	results, err := h.runAll(orders)
+	for _, r := range results {
+		if r.Failure == "" {
+			passed = append(passed, r)
 			continue
 		}
-		m.Runs++
-		if m.Seed, m.Failure = seed, oneLine(out.Failure); m.Failure != "" {
-			fmt.Fprintf(h.log, "detected in its run %d, seed %d: %v\n  %s\n", m.Runs, seed, m, m.Failure)
+		line := fmt.Sprintf("seed %d fails without a mutant: %s\n  %s", r.Seed, oneLine(r.Failure), r.Replay)
+		h.BadSeeds = append(h.BadSeeds, line)
+		fmt.Fprintln(h.log, line)
+	}
+	h.Seeds += len(passed)
+	slices.SortStableFunc(passed, func(a, b result) int { return cmp.Compare(a.Cost, b.Cost) })
+	return passed, err
+}
+
+func (h *hunt) order(seed uint64, ids ...int) planted.Order {
+	for _, id := range ids {
+		h.Mutants[id].tried = append(h.Mutants[id].tried, seed)
+	}
+	return planted.Order{Seed: seed, On: ids}
+}
+
+// judge runs orders with mutants. It halves a group that fails: only a mutant that fails alone is detected.
+func (h *hunt) judge(orders []planted.Order) error {
+	results, err := h.runAll(orders)
+	for _, r := range results {
+		alive := xslices.Filter(r.On, func(id int) bool { return h.Mutants[id].Failure == "" })
+		if r.Failure == "" || len(r.On) == 1 {
+			h.record(r, alive)
+			continue
+		}
+		var parts []planted.Order
+		for part := range slices.Chunk(alive, (len(r.On)+1)/2) {
+			parts = append(parts, planted.Order{Seed: r.Seed, On: part})
+		}
+		if err := h.judge(parts); err != nil {
+			return err
 		}
 	}
-	return nil
+	return err
+}
+
+func (h *hunt) record(r result, ids []int) {
+	for _, id := range ids {
+		if m := h.Mutants[id]; slices.Contains(r.Changed, id) {
+			m.Runs++
+			if m.Seed, m.Failure = r.Seed, oneLine(r.Failure); m.Failure != "" {
+				fmt.Fprintf(h.log, "detected in its run %d, seed %d: %v\n  %s\n", m.Runs, r.Seed, m, m.Failure)
+			}
+		}
+	}
+}
+
+// runAll returns the results of all orders, or none after an error.
+func (h *hunt) runAll(orders []planted.Order) ([]result, error) {
+	results, errs := make([]result, len(orders)), make([]error, len(orders))
+	var all sync.WaitGroup
+	for i, o := range orders {
+		results[i].Order = o
+		all.Go(func() { results[i].Outcome, errs[i] = h.run(o) })
+	}
+	all.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return nil, err
+	}
+	return results, nil
 }

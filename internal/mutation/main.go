@@ -4,7 +4,7 @@
 //
 // A mutant drops a statement, a guard or an operand of && or ||, or moves the boundary of a comparison. All mutants of
 // a sample are in one binary, each behind a switch. A seed first runs with all of them off, which shows those that
-// would change a value. Then it runs with these on.
+// would change a value. Then it runs with these on. GOMAXPROCS is the number of processes.
 //
 // # Invariants
 //
@@ -27,6 +27,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -51,7 +52,7 @@ func main() {
 	flag.IntVar(&o.mutants, "mutants", 200, "number of mutants")
 	flag.IntVar(&o.seeds, "seeds", 200, "number of seeds of the hunt")
 	flag.StringVar(&o.packages, "packages", "./engine/kafka/...", "packages that get mutants, separated by commas")
-	flag.StringVar(&o.out, "out", "", "write the result to this JSON `file`, after each seed")
+	flag.StringVar(&o.out, "out", "", "write the result to this JSON `file`, also during the hunt")
 	flag.StringVar(&o.retry, "retry", "", "plant the mutants that are not detected in this `file` of -out, instead of new ones")
 	flag.Parse()
 	if flag.NArg() > 0 {
@@ -87,14 +88,15 @@ func measure(ctx context.Context, o options, stdout, log io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	w := &worker{patience: o.patience}
-	if w.binary, err = build(ctx, root, o.runner, dir, h.Mutants); err != nil {
+	binary, err := build(ctx, root, o.runner, dir, h.Mutants)
+	if err != nil {
 		return err
 	}
-	defer w.stop()
-	h.run = func(order planted.Order) (planted.Outcome, error) { return w.run(ctx, order) }
-	for i := 0; i < o.seeds && err == nil; i++ {
-		if err = h.try(o.seed + uint64(i)); o.out != "" {
+	workers := newPool(binary, runtime.GOMAXPROCS(0), o.patience)
+	defer workers.close()
+	h.run = func(order planted.Order) (planted.Outcome, error) { return workers.run(ctx, order) }
+	for i := 0; i < o.seeds && err == nil; i += batchSize {
+		if err = h.try(o.seed+uint64(i), min(batchSize, o.seeds-i)); o.out != "" {
 			err = errors.Join(err, writeJSON(o.out, h))
 		}
 	}

@@ -61,7 +61,7 @@ func TestMutantsOfTheEngineCompileAndPassWhenOff(t *testing.T) {
 	}
 	defer w.stop()
 	for seed := range uint64(3) {
-		if out, err := w.run(t.Context(), planted.Order{Seed: seed + 1}); err != nil || out.Failure != "" || len(out.Changed) < planted.Max/10 {
+		if out, err := w.run(t.Context(), planted.Order{Seed: seed + 1}, longestRun); err != nil || out.Failure != "" || len(out.Changed) < planted.Max/10 {
 			t.Errorf("%s: error %v, failure %q, %d mutants would change a value", out.Replay, err, out.Failure, len(out.Changed))
 		}
 	}
@@ -77,10 +77,8 @@ func TestOnlyAMutantThatFailsAloneIsDetected(t *testing.T) {
 		}
 		return out, nil
 	}
-	for seed := range uint64(5) {
-		if err := h.try(seed); err != nil {
-			t.Fatal(err)
-		}
+	if err := h.try(0, 5); err != nil {
+		t.Fatal(err)
 	}
 	if m := h.Mutants[2]; m.Failure != "L3" || m.Seed != 3 || m.Runs != 3 {
 		t.Errorf("mutant 2: %+v", *m)

@@ -25,7 +25,7 @@ type mutant struct {
 	Failure string // of the last of them; "" if it is not detected
 	Seed    uint64 // of the last of them
 
-	tries    int // runs in which it was on
+	tried    []uint64 // the seeds in which it was on
 	source   *source
 	from, to int    // the bytes that code replaces
 	code     string // with idMark for its number in the binary

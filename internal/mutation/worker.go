@@ -8,40 +8,64 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+	"sync"
 	"time"
 
 	"trial/internal/mutation/planted"
 )
 
+// pool gives each order to a free worker.
+type pool struct {
+	free chan *worker
+	// A run with mutants hangs if it takes ten times as long as without them, and patience more.
+	patience time.Duration
+	usual    sync.Map // seed -> time.Duration
+}
+
+// longestRun limits a run without mutants.
+const longestRun = 5 * time.Minute
+
+func newPool(binary string, workers int, patience time.Duration) *pool {
+	p := &pool{free: make(chan *worker, workers), patience: patience}
+	for range workers {
+		p.free <- &worker{binary: binary}
+	}
+	return p
+}
+
+func (p *pool) run(ctx context.Context, o planted.Order) (planted.Outcome, error) {
+	w := <-p.free
+	defer func() { p.free <- w }()
+	if usual, ok := p.usual.Load(o.Seed); ok {
+		return w.run(ctx, o, p.patience+10*usual.(time.Duration))
+	}
+	defer func(start time.Time) { p.usual.Store(o.Seed, time.Since(start)) }(time.Now())
+	return w.run(ctx, o, longestRun)
+}
+
+func (p *pool) close() {
+	for range cap(p.free) {
+		_ = (<-p.free).stop()
+	}
+}
+
 // worker runs orders in a process of the mutated binary. A failure may leave damaged state behind, so the next order
 // gets a new process.
 type worker struct {
 	binary string
-	// A run with mutants hangs if it takes ten times as long as the last run without, and patience more.
-	patience time.Duration
-	usual    time.Duration
-
 	cmd    *exec.Cmd
 	in     *json.Encoder
 	out    *json.Decoder
 	stderr bytes.Buffer
 }
 
-// longestRun limits a run without mutants.
-const longestRun = 5 * time.Minute
-
 // run returns the outcome of an order. A crash and a hang are failures of the run, not errors.
-func (w *worker) run(ctx context.Context, o planted.Order) (planted.Outcome, error) {
+func (w *worker) run(ctx context.Context, o planted.Order, limit time.Duration) (planted.Outcome, error) {
 	var out planted.Outcome
 	if w.cmd == nil {
 		if err := w.start(ctx); err != nil {
 			return out, err
 		}
-	}
-	limit := w.patience + 10*w.usual
-	if len(o.On) == 0 {
-		limit = longestRun
-		defer func(start time.Time) { w.usual = time.Since(start) }(time.Now())
 	}
 	process := w.cmd.Process
 	timer := time.AfterFunc(limit, func() { _ = process.Kill() })

@@ -29,7 +29,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/supervisor"}, May: []string{"engine", "disk/simdisk", "clock", "clock/virtual"}, Third: []string{"golang.org/x/sys"}, Why: "it knows Linux and the simulated disk, and neither Kafka nor the simulator"},
 	{Of: []string{"internal/tlsend"}, Why: "it turns bytes into bytes"},
 	{Of: []string{"internal/mutation/planted"}, Why: "every package of a mutated engine imports it"},
-	{Of: []string{"internal/mutation/runner"}, May: []string{"internal/mutation/planted", "internal/lessgc", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},
+	{Of: []string{"internal/mutation/runner"}, May: []string{"internal/mutation/planted", "internal/lessgc", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},
 	{Of: []string{"internal/mutation"}, May: []string{"internal/mutation/planted", "internal/xslices"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads the engine as source, and runs it in other processes"},
 	{Of: []string{"internal/release/binary"}, Why: "it runs the go command"},
 	{Of: []string{"internal/release"}, May: []string{"internal/release/binary"}, Third: []string{"golang.org/x/mod"}, Why: "it handles this module as files"},

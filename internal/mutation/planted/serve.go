@@ -19,6 +19,7 @@ type Order struct {
 type Outcome struct {
 	Failure string // "" if the run passed
 	Changed []int  // the mutants that changed a value, or would have if they were on
+	Cost    int64  // grows with the time of the run, and is the same on every machine
 	Replay  string // the command for this run without mutants
 }
 

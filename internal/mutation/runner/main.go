@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/lessgc"
 	"trial/internal/mutation/planted"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )
@@ -16,14 +17,16 @@ func main() {
 }
 
 func runSeed(seed uint64) planted.Outcome {
-	o := scenario.Options{Scenario: "all", Mode: scenario.GenericMode(seed)}
+	o := scenario.Options{Scenario: plan.All, Mode: scenario.GenericMode(seed)}
 	out := planted.Outcome{Replay: scenario.ReplayLine("replay", seed, o)}
 	p, err := scenario.Draw(seed, o)
 	if err != nil {
 		out.Failure = "plan: " + err.Error()
 		return out
 	}
-	switch r := run.Run(p, run.RunOptions{}); {
+	r := run.Run(p, run.RunOptions{})
+	out.Cost = r.Events
+	switch {
 	case len(r.Violations) > 0:
 		out.Failure = r.Violations[0].Rule + ": " + r.Violations[0].Reason
 	case r.Failed():
