@@ -125,6 +125,15 @@ func (w *World) Ended(id engine.NodeID) (bool, error) {
 	return n.exit.ended, n.exit.err
 }
 
+// Connections returns the number of connections that the process of a node has opened or accepted, and still has.
+func (w *World) Connections(id engine.NodeID) int {
+	if !w.Running(id) {
+		return 0
+	}
+	p := w.node(id).proc
+	return len(p.conns) - len(p.freeConns)
+}
+
 // SkewClock sets how far the wall clock of a node is ahead.
 func (w *World) SkewClock(id engine.NodeID, ahead clock.Duration) {
 	w.fault(id, "skew", int64(ahead))

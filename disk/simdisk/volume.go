@@ -210,3 +210,20 @@ func (v *Volume) draw(c *Cost, n int64) clock.Duration {
 
 // String names the volume in traces.
 func (v *Volume) String() string { return v.cfg.Name + "/" + strconv.Itoa(int(v.cfg.Index)) }
+
+// OpenFile is a handle that is not closed.
+type OpenFile struct {
+	ID      engine.FileID
+	Path    string // the latest one
+	Deleted bool
+}
+
+// OpenFiles returns the handles that the running process has on a volume.
+func OpenFiles(v *Volume) (list []OpenFile) {
+	for i, f := range v.handles {
+		if f != nil {
+			list = append(list, OpenFile{v.firstFile + engine.FileID(i), f.path(), f.links == 0})
+		}
+	}
+	return list
+}

@@ -32,7 +32,7 @@ func Inconsistency(b *Broker) string {
 			return p.dir + ": " + why
 		}
 	}
-	return cmp.Or(b.inconsistentCounts(), b.sessions.Inconsistency(), b.inconsistentFetches())
+	return cmp.Or(b.inconsistentCounts(), b.inconsistentConnections(), b.sessions.Inconsistency(), b.inconsistentFetches())
 }
 
 func (b *Broker) inconsistentImage() string {
@@ -100,6 +100,21 @@ func (b *Broker) inconsistentCounts() string {
 		return "a removed replica is still in the index"
 	case b.opening < count(func(p *hosted) bool { return p.phase == opening }), b.openingNow < 0, b.opening == 0 && b.openingNow+len(b.openQueue) > 0:
 		return "the logs that are being opened are miscounted"
+	}
+	return ""
+}
+
+func (b *Broker) inconsistentConnections() string {
+	byListener, byHost := 0, 0
+	for i := range b.acceptors {
+		byListener += int(b.acceptors[i].open)
+	}
+	// unordered: a sum
+	for _, n := range b.connsOf {
+		byHost += n
+	}
+	if n := b.metrics.Connections; byListener != n || byHost != n || b.idle.order.Len() > n {
+		return "the connections are miscounted"
 	}
 	return ""
 }

@@ -19,6 +19,9 @@ func Inconsistency(n *Node) string {
 			return "a request to the controller is not sent, and has no backoff"
 		}
 	}
+	if r := &n.reg; n.cfg.Controller && n.Image().Feature(metadataVersion) > 0 && !r.registered && !r.inFlight && !r.retry.Armed() {
+		return "a controller is not registered, and does not try to"
+	}
 	return cmp.Or(plog.Inconsistency(n.log), quorum.Inconsistency(n.q), n.c.inconsistency())
 }
 

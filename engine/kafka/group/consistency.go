@@ -86,7 +86,8 @@ func (g *consumerGroup) inconsistency(c *Coordinator) string {
 	if !maps.Equal(owners, g.owners) || !maps.Equal(statics, g.statics) || len(slices.Collect(g.memberOrder.All())) != len(g.members) || len(g.target) > len(g.members) {
 		return "an index does not agree with the members"
 	}
-	if g.targetEpoch == g.epoch && g.topicsHash == c.hashTopics(g) {
+	// An assignment without a time is that of the leader of a classic group, from before the upgrade.
+	if g.targetTimeMs != 0 && g.targetEpoch == g.epoch && g.topicsHash == c.hashTopics(g) {
 		return g.inconsistentTarget(c)
 	}
 	return ""

@@ -25,10 +25,6 @@ func (l *Log) inconsistentSegments() string {
 			return "segments overlap, or begin above the log end"
 		case s.dirty && !slices.Contains(l.sync.dirty, s):
 			return "the next sync would omit a dirty segment"
-		case !s.indexLoaded && len(s.pages) > 0:
-			return "a segment has batches in memory, but no index"
-		case s.finalized && !s.hasIndexFiles:
-			return "a segment counts as finalized without index files"
 		case s.finalized && i == len(l.segs)-1:
 			return "the active segment counts as finalized"
 		}
@@ -63,7 +59,7 @@ func (s *segment) inconsistentIndexes() string {
 	if s.firstKnown && first.pos == 0 && s.firstTs != first.maxTs {
 		return "the first timestamp of a segment is not that of its first batch"
 	}
-	if s.hasIndexFiles && !s.indexChecked && !s.indexOutdated || s.maxTsFromFile {
+	if !s.indexLoaded || s.hasIndexFiles && !s.indexChecked && !s.indexOutdated || s.maxTsFromFile {
 		return ""
 	}
 	indexed := int64(0)
@@ -121,6 +117,8 @@ func (l *Log) inconsistentWork() string {
 	switch {
 	case min(l.truncating, l.fullTruncations, l.swapping, y.ops) < 0 || l.fullTruncations > l.truncating:
 		return "more operations have ended than were started"
+	case d.moving != nil && !d.busy:
+		return "the files of a segment are renamed, and other work on files does not wait"
 	case len(l.deferred) > 0 && !l.timer.Armed():
 		return "deferred calls have no timer"
 	case len(l.loader.waiting) > 0 && !l.loader.busy && len(l.deferred) == 0:

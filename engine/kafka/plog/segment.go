@@ -18,7 +18,7 @@ type segment struct {
 
 	pages []*page // in order of position; batches between pages are not in memory
 
-	indexLoaded bool // index and times are in memory, as they always are if there is a page
+	indexLoaded bool // index and times are in memory; they may be evicted while a page is being read
 	index       []format.OffsetEntry
 	times       []format.TimeEntry
 	sinceIndex  int64 // bytes since the last entry of index

@@ -3,6 +3,7 @@ package plog
 import (
 	"errors"
 	"math"
+	"slices"
 
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
@@ -159,7 +160,8 @@ func (l *Log) endTruncate(err error, done func(error)) {
 	} else if l.failure != nil {
 		err, damaged = ErrOffline, false
 	}
-	if (err == nil || damaged) && l.epochFile.firstDifference(l.epochs.entries) < math.MaxInt64 {
+	writesRemovedEpoch := l.epochFile.busy && !slices.Equal(l.epochFile.writing, l.epochs.entries)
+	if (err == nil || damaged) && (writesRemovedEpoch || l.epochFile.firstDifference(l.epochs.entries) < math.MaxInt64) {
 		l.epochFile.afterTruncation = true
 		l.saveEpochs()
 	}

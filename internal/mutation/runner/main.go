@@ -1,4 +1,10 @@
 // Command runner is the binary into which command mutation plants its mutants. It runs a seed as simrun hunt does.
+//
+// # Invariants
+//
+//   - every verdict but pass is a failure
+//
+// Not here: flags and reports, which would be compiled again for each sample.
 package main
 
 import (

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/engine"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -22,10 +23,27 @@ func TestInspectionChangesNoRunAndEndsADamagedOne(t *testing.T) {
 	if res := Run(p, RunOptions{}); res.Failed() || res.Hash != plain.Hash {
 		t.Errorf("hash %x, without inspection %x: %v", res.Hash, plain.Hash, res.Violations)
 	}
-	r := newRun(p, RunOptions{})
-	r.At(clock.Instant(2*clock.Second), func() { r.Broker(2).Image().Topic("t").Partition(0).Replicas = nil })
-	r.execute()
-	if v := r.result().Violations; len(v) == 0 || v[0].Rule != "ASSERT" || !strings.Contains(v[0].Reason, "n2: broken invariant: t-0") {
-		t.Errorf("violations %v", v)
+	for want, damage := range map[string]func(r *run){
+		"t-0: the registration": func(r *run) { r.Broker(2).Image().Topic("t").Partition(0).Replicas = nil },
+		"no fault explains": func(r *run) {
+			r.Target().Stop("n2")
+			for r.Running(2) && r.until(r.Now().Add(slice)) {
+			}
+			r.Volume(2, 0).WriteFile("t-0/leader-epoch-checkpoint", []byte("?"))
+			r.Target().Start("n2")
+		},
+		"it does not close meta.properties": func(r *run) {
+			r.Draining = true
+			r.Volume(2, 0).Start(&engine.DiskOp{Kind: engine.OpOpen, Path: "meta.properties", Done: func(*engine.DiskOp) {}}, r.Now())
+		},
+	} {
+		r := newRun(p, RunOptions{})
+		r.start()
+		r.until(clock.Instant(2 * clock.Second))
+		damage(r)
+		r.until(r.Now().Add(3 * leakAfter))
+		if v := r.Violation(); v == nil || v.Rule != "ASSERT" || v.Node != 2 || !strings.Contains(v.Reason, want) {
+			t.Errorf("got %+v, want %q", v, want)
+		}
 	}
 }

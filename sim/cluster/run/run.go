@@ -105,6 +105,7 @@ type run struct {
 	counts       changeCounts
 	acks         ackCounts
 	failovers    failovers
+	inspection   inspection
 	watch        watch
 	avail        availabilityLog
 	inj          *faults.Injector
@@ -184,6 +185,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare,
 	}
 	r.auditFrames(&p, &hooks)
+	r.startInspection(&p, &hooks)
 	r.checkResponses(&p, cfg.EpochMs, &hooks)
 	if p.Engine != nil {
 		r.observeFromOutside(&p, &hooks)
@@ -221,6 +223,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 // onFaultEvent passes an entry of the fault log to the checkers.
 func (r *run) onFaultEvent(e checks.FaultEvent) {
 	r.panel.OnFault(&e, r.Disks())
+	r.inspection.onFault(&e)
 	r.responses.OnFault(&e)
 	if e.Kind == checks.Corrupt && r.tap != nil {
 		for _, f := range e.Lost {

@@ -178,6 +178,7 @@ func (c *Conn) responseFor(req kmsg.Request) kmsg.Response {
 }
 
 func (c *Conn) failMalformed() {
+	c.h.Logf(engine.Warn, "malformed response from %s: closing the connection", c.addr)
 	c.h.Close(c.id)
 	c.fail(ErrGarbled)
 }
