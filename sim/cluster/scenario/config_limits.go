@@ -113,5 +113,5 @@ func hasBothProtocols(p *plan.Plan) bool {
 }
 
 func hasOldTransactions(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Transacts() && c.Release != 0 })
+	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Transacts() && c.Release != 0 || c.Role == workload.Requester })
 }

@@ -118,6 +118,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		p.Clients = nil
 	}
 	drawSchedule(&p, seed, sc, &o)
+	fitAssignors(&p)
 	sc.maybe(withLightLoad, &p, drawLightLoad)
 	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
 		sc.maybe(withTableConfigs, &p, drawConfigs)
@@ -132,6 +133,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 // without certain faults.
 func Refit(p *plan.Plan) {
 	fitRenewals(p)
+	fitAssignors(p)
 	if wrongClocks(p) {
 		p.Settings = slices.DeleteFunc(p.Settings, func(c plan.Setting) bool { return c.Key == producerExpiration })
 	}

@@ -1,11 +1,13 @@
 package scenario
 
 import (
+	"slices"
 	"strconv"
 
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
+	"trial/faults"
 	"trial/sim/cluster/plan"
 )
 
@@ -31,6 +33,23 @@ func drawStickyAssignors(p *plan.Plan, s *engine.Stream) {
 			if c := &p.Clients[i]; sticky && c.Role == workload.Worker && c.Group == group && c.Assignor != int(client.CooperativeSticky) {
 				c.Assignor = int(client.Sticky)
 			}
+		}
+	}
+}
+
+// fitAssignors replaces the sticky assignors of groups that read several topics, if numbers of partitions change. Java's
+// AbstractStickyAssignor assigns partitions twice when a member owns one that the metadata of the group leader lack.
+func fitAssignors(p *plan.Plan) {
+	has := func(is func(plan.Client) bool) bool { return slices.ContainsFunc(p.Clients, is) }
+	if !p.Recreates() && !has(func(c plan.Client) bool { return c.Upkeep != 0 }) &&
+		!slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.After.Kind == faults.PartitionsAdded }) {
+		return
+	}
+	for i := range p.Clients {
+		c := &p.Clients[i]
+		sticky := c.Assignor == int(client.Sticky) || c.Assignor == int(client.CooperativeSticky)
+		if sticky && has(func(o plan.Client) bool { return o.Group == c.Group && o.Input > 1 }) {
+			c.Assignor = int(client.RoundRobin)
 		}
 	}
 }

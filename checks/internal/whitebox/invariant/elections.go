@@ -150,8 +150,12 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 			crashed |= 1 << i
 		}
 	}
-	for i := p.committedAt(r.match); i < p.committed.Len(); i++ {
-		if n := bits.OnesCount64(p.holders(i) & crashed); n < needed {
+	later := uint64(0) // a new replica of a compacted log gets only the batches that have replaced earlier ones
+	for first, i := p.committedAt(r.match), p.committed.Len()-1; i >= first; i-- {
+		if p.cleaned != nil {
+			later |= p.holders(i)
+		}
+		if n := bits.OnesCount64((p.holders(i) | later) & crashed); n < needed {
 			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have crashed, and at least %d must", n, needed)
 		}
 	}
