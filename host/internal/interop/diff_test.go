@@ -16,12 +16,16 @@ var alike = map[string]string{
 	"controller.quorum.append.linger.ms": "0", "metadata.max.idle.interval.ms": "100", "group.initial.rebalance.delay.ms": "0", "group.min.session.timeout.ms": "1000", "log.retention.check.interval.ms": "3600000",
 	"log.segment.delete.delay.ms": "1000", "log.index.size.max.bytes": "4096",
 	"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3",
+	"share.coordinator.state.topic.num.partitions": "1", "share.coordinator.state.topic.replication.factor": "1", "share.coordinator.state.topic.min.isr": "1",
+	"group.coordinator.append.linger.ms": "0", "share.coordinator.append.linger.ms": "0",
+	"group.share.assignment.interval.ms": "0", "group.streams.assignment.interval.ms": "0", "group.streams.initial.rebalance.delay.ms": "0",
 }
 
 // Environment variables of the test.
 const (
 	diffRequests = "INTEROP_REQUESTS" // number of requests to compare; 1000
 	diffLimit    = "INTEROP_LIMIT"    // after this many seconds the test ends with fewer requests; 1500
+	diffParallel = "INTEROP_LANES"    // replaces diffLanes; on a busy machine Kafka needs fewer
 	diffSeed     = "INTEROP_SEED"     // seed for the generated requests; 1
 	diffAPIs     = "INTEROP_APIS"     // names of APIs, separated by commas; about half of the requests belong to them
 	diffDocs     = "INTEROP_DOCS"     // if set, the result is written to testdata/answers.md
@@ -69,7 +73,7 @@ func (h *hunt) compare() (searched bool) {
 // newHunt prepares the comparison of two brokers. secure is nil if their listeners have no authentication.
 func newHunt(t *testing.T, seed uint64, kafka, trial string, secure *security) *hunt {
 	h := &hunt{t: t, seed: seed, found: map[string]*finding{}, tally: map[string]*tally{}}
-	lanes := diffLanes
+	lanes := max(number(t, diffParallel, diffLanes), 1)
 	if secure != nil {
 		lanes = secure.lanes
 	}

@@ -53,10 +53,10 @@ func (h *hunt) answers() string {
 	if n := len(h.found); n > 0 {
 		fmt.Fprintf(&b, "\n%d kinds of differences have no reason yet.\n", n)
 	}
-	b.WriteString("\n| API | versions here | Kafka 4.3 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
+	b.WriteString("\n| API | versions here | Kafka 4.4 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
 	l := h.lanes[0]
 	h.rows(&b, "", ranges(&l.trial.link), ranges(&l.kafka.link))
-	b.WriteString("\nRequests to the listener of the controller:\n\n| API | versions here | Kafka 4.3 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
+	b.WriteString("\nRequests to the listener of the controller:\n\n| API | versions here | Kafka 4.4 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
 	h.rows(&b, toController, ranges(&l.trial.control), ranges(&l.kafka.control))
 	return b.String()
 }

@@ -24,6 +24,8 @@ type step struct {
 	control bool        // the request is sent to the controller listener
 	sender  role
 	refused bool // Kafka's response has an authorization error
+
+	answered func(*side, kmsg.Response) // may be nil
 }
 
 // frame encodes the step for one side.
@@ -70,6 +72,9 @@ type plan struct {
 // defaults.
 func (p plan) sequence(ns string, plain map[int]map[int]bool) []*step {
 	r := rand.New(rand.NewPCG(p.seed, p.index))
+	if p.secure == nil && p.index%8 == 0 {
+		return groupSequence(r, ns)
+	}
 	themes := requests.Themes
 	if p.secure != nil {
 		themes = p.secure.themes()

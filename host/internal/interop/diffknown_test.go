@@ -21,24 +21,21 @@ type reason struct {
 
 func always(difference) bool { return true }
 
-// ofOtherGroups reports whether an API belongs to share groups or streams groups.
-func ofOtherGroups(key int16) bool { return key >= 76 && key <= 79 || key >= 83 && key <= 93 }
-
 // reasons lists all expected differences. Keep the entries few and general.
 var reasons = []reason{
 	{
-		why:  "Share groups and streams groups are not part of this engine. It rejects their requests (UNSUPPORTED_VERSION).",
-		fits: func(d difference) bool { return ofOtherGroups(d.step.req.Key()) },
-		ends: func(d difference) bool { // Kafka has created a group
-			key := kmsg.Key(d.step.req.Key())
-			return key == kmsg.ShareGroupHeartbeat || key == kmsg.StreamsGroupHeartbeat || key == kmsg.AlterShareGroupOffsets
-		},
+		why:  "The assignors of share groups and streams groups choose among equal members and partitions by the order of hash maps in Kafka.",
+		apis: []kmsg.Key{kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe, kmsg.StreamsGroupHeartbeat, kmsg.StreamsGroupDescribe},
+		fits: func(d difference) bool {
+			return strings.HasSuffix(d.path, ".Partitions") && len(d.kafka) == 1 && len(d.trial) == 1
+		}, // another index, in lists of one length
+		ends: always,
 	},
 	{
-		why:  "The features of share groups and streams groups, and `metadata.version` before 4.0, are not supported.",
+		why:  "A `metadata.version` before 4.0 is not supported.",
 		apis: []kmsg.Key{kmsg.ApiVersions, kmsg.UpdateFeatures},
 		fits: func(d difference) bool {
-			return strings.Contains(d.path, "Features") || strings.Contains(d.trial, "only supports versions 23-")
+			return d.path == ".SupportedFeatures.MinVersion" && d.trial == "23" || strings.Contains(d.trial, "only supports versions 23-")
 		},
 	},
 	{
@@ -68,7 +65,7 @@ var reasons = []reason{
 			switch {
 			case d.api == "Metadata":
 				other = "" // each element has only one of the two fields
-			case d.step.version >= 13, d.api == "OffsetCommit" && d.step.version >= 10:
+			case d.step.version >= 13, d.api == "OffsetCommit" && d.step.version >= 10, d.api == "TxnOffsetCommit" && d.step.version >= 6:
 				other = "Topic"
 			}
 			return repeats(reflect.ValueOf(d.step.req).Elem(), other)

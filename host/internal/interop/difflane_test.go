@@ -124,6 +124,15 @@ func (l *lane) step(st *step, ns string) (found []difference) {
 
 // await waits until both sides have applied the changes of a step.
 func (l *lane) await(st *step, out [2]outcome) {
+	for i, s := range l.sides() {
+		if st.answered != nil && out[i].resp != nil {
+			st.answered(s, out[i].resp)
+		}
+		if key := kmsg.Key(st.req.Key()); l.patient && (key == kmsg.ShareGroupHeartbeat || key == kmsg.AlterShareGroupOffsets) {
+			s.awaitNextMetadata() // as a pause: the coordinators go on after the response
+			s.awaitNextMetadata()
+		}
+	}
 	if mutates(st.req) || l.secure != nil && changesAccess(st.req) {
 		for i, s := range l.sides() {
 			switch req := st.req.(type) {

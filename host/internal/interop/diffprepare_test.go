@@ -26,9 +26,6 @@ func (h *hunt) prepare() {
 	}
 	h.apis, h.inner = offers(&h.lanes[0].kafka.link), offers(&h.lanes[0].kafka.control)
 	h.inner = slices.DeleteFunc(h.inner, func(o offer) bool { return ofNodes[kmsg.Key(o.key)] })
-	if h.lanes[0].secure != nil {
-		h.apis = slices.DeleteFunc(h.apis, func(o offer) bool { return ofOtherGroups(o.key) })
-	}
 	if len(h.apis) == 0 || len(h.inner) == 0 {
 		h.t.Fatal("Kafka does not say what it serves")
 	}
@@ -90,6 +87,10 @@ func (h *hunt) awaitCoordinators(s *side) {
 			}
 		}
 	}
+	await("share partitions", func() bool {
+		r, ok := s.ask(&kmsg.FindCoordinatorRequest{Version: 6, CoordinatorType: 2, CoordinatorKeys: []string{"g:AAAAAAAAAAAAAAAAAAAAAQ:0"}}).(*kmsg.FindCoordinatorResponse)
+		return ok && r.Coordinators[0].ErrorCode == 0
+	})
 	for _, name := range strings.Split("abcdefghijkl", "") {
 		await("group "+name, func() bool {
 			req := kmsg.NewPtrOffsetFetchRequest()

@@ -4,7 +4,7 @@
 // Trial's brokers are killed.
 //
 // The tests belong to the full tier, and need Java. Maven downloads Kafka's jars the first time, unless
-// the environment variable KAFKA_LIBS names their directory (libs of a release of Kafka 4.3).
+// the environment variable KAFKA_LIBS names their directory (libs of a release of Kafka 4.4).
 //
 // TestKafkaAnswersAlike sends generated requests to a Kafka broker and to a Trial broker,
 // and compares the responses. Environment variables configure it:

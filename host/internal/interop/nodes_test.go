@@ -39,6 +39,8 @@ func serveNode(id, peers, data string) error {
 	}
 	cfg := serve.Config{Node: int32(node), Data: data, Settings: map[string]string{
 		"broker.session.timeout.ms": "1500", "broker.heartbeat.interval.ms": "300", "controller.quorum.fetch.timeout.ms": "1000",
+		"group.streams.session.timeout.ms": "6000", "group.streams.min.session.timeout.ms": "6000",
+		"group.streams.heartbeat.interval.ms": "500", "group.streams.min.heartbeat.interval.ms": "500",
 		"controller.quorum.election.timeout.ms": "500", "default.replication.factor": "3", "min.insync.replicas": "2"}}
 	if cfg.Peers, err = serve.ParsePeers(peers); err != nil {
 		return err

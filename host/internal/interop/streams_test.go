@@ -31,6 +31,12 @@ const (
 // a lost count causes a repetition. SIM_KILLS sets the number of kills, and SIM_SEED selects
 // the brokers.
 func TestStreamsCountExactlyOnce(t *testing.T) {
+	for _, protocol := range []string{"classic", "streams"} {
+		t.Run(protocol, func(t *testing.T) { countExactlyOnce(t, protocol) })
+	}
+}
+
+func countExactlyOnce(t *testing.T, protocol string) {
 	tier.Java(t)
 	tier.Tool(t, "javac")
 	kills, seed := 2, rand.Uint64()
@@ -48,7 +54,7 @@ func TestStreamsCountExactlyOnce(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Duration(kills+2)*streamsLimit)
 	defer cancel()
 	n := startNodes(t)
-	w := &words{t: t, ctx: ctx, n: n, state: t.TempDir(), adm: kadm.NewClient(client(t, n.addrs)), counts: map[string]int{}}
+	w := &words{t: t, ctx: ctx, n: n, state: t.TempDir(), protocol: protocol, adm: kadm.NewClient(client(t, n.addrs)), counts: map[string]int{}}
 	for known := 0; known < 3; { // the nodes register one after the other
 		m, err := w.adm.BrokerMetadata(ctx)
 		if err != nil {
@@ -88,6 +94,9 @@ func TestStreamsCountExactlyOnce(t *testing.T) {
 	enough()
 	running.Wait()
 	w.check()
+	if groups, err := w.adm.ListGroupsByType(ctx, []string{protocol}); len(groups) != 1 {
+		t.Errorf("groups of the type %s: %v, %v", protocol, groups, err)
+	}
 	_ = counter.in.Close()
 	if err := counter.end(); err != nil {
 		t.Errorf("Kafka Streams ends with %v", err)
@@ -96,11 +105,12 @@ func TestStreamsCountExactlyOnce(t *testing.T) {
 
 // words holds the written words and their counts.
 type words struct {
-	t     *testing.T
-	ctx   context.Context
-	n     *nodes
-	adm   *kadm.Client
-	state string // directory of the application
+	t        *testing.T
+	ctx      context.Context
+	n        *nodes
+	adm      *kadm.Client
+	state    string // directory of the application
+	protocol string // its group.protocol
 
 	written map[string]int // from acknowledged lines; set after the last write
 	total   atomic.Int64   // number of words written; 0 until writing has ended
@@ -118,7 +128,7 @@ type app struct {
 // count starts the application.
 func (w *words) count() *app {
 	w.t.Helper()
-	cmd := tier.Java(w.t, "testdata/WordCount.java", strings.Join(w.n.addrs, ","), w.state, linesTopic, countsTopic)
+	cmd := tier.Java(w.t, "testdata/WordCount.java", strings.Join(w.n.addrs, ","), w.state, linesTopic, countsTopic, w.protocol)
 	cmd.Stderr = w.t.Output()
 	in, err := cmd.StdinPipe()
 	if err != nil {

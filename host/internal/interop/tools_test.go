@@ -41,7 +41,7 @@ func TestKafkasToolsWork(t *testing.T) {
 
 	ask(`(?s)LeaderId: +[123].*MaxFollowerLag: +\d.*CurrentVoters: .*"id": 3`, tools+"MetadataQuorumCommand", "describe", "--status")
 	ask(`(?s)Leader.*Follower.*Follower`, tools+"MetadataQuorumCommand", "describe", "--replication")
-	ask(`metadata.version .*FinalizedVersionLevel: 4.3`, tools+"FeatureCommand", "describe")
+	ask(`metadata.version .*FinalizedVersionLevel: 4.4`, tools+"FeatureCommand", "describe")
 
 	const config = "kafka.admin.ConfigCommand"
 	ask(`Completed updating config for topic shop`, config, "--alter", "--entity-type", "topics", "--entity-name", "shop", "--add-config", "min.insync.replicas=2")

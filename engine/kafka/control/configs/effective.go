@@ -58,6 +58,9 @@ func (l Lookup) Group(group string, d *Def) Value {
 			return v
 		}
 	}
+	if d.Null && len(d.Synonyms) > 0 { // streams.assignor.name has no default of its own
+		return l.Broker(Broker(d.Synonyms[0].Name))
+	}
 	return l.Inherited(d)
 }
 

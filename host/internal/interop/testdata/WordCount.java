@@ -13,7 +13,7 @@ import org.apache.kafka.streams.kstream.Produced;
  * Counts the words of a topic exactly once, until its standard input ends. Without a cache
  * each word becomes a record, so that a reader sees it counted 1, 2, 3 and so on.
  *
- * WordCount BROKERS STATE-DIRECTORY FROM-TOPIC TO-TOPIC
+ * WordCount BROKERS STATE-DIRECTORY FROM-TOPIC TO-TOPIC GROUP-PROTOCOL
  */
 public class WordCount {
     public static void main(String[] args) throws Exception {
@@ -27,7 +27,9 @@ public class WordCount {
         p.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         p.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         p.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
-        p.put(StreamsConfig.consumerPrefix("session.timeout.ms"), "6000"); // a dead instance keeps its partitions so long
+        p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, args[4]);
+        if (args[4].equals("classic")) // otherwise it is a config of the brokers
+            p.put(StreamsConfig.consumerPrefix("session.timeout.ms"), "6000"); // a dead instance keeps its partitions so long
 
         StreamsBuilder b = new StreamsBuilder();
         b.<String, String>stream(args[2])
