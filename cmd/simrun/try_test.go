@@ -244,6 +244,7 @@ func TestTryRefusesWrongInput(t *testing.T) {
 		head + strings.Replace(tail, "}", ", file: bad}", 1):    "bad:2: the line is no JSON",
 		head + tail + "faults: crash":                           `trial.yaml:6: there is no kind of faults "crash"`,
 		head + tail + "faults: 1s kill ap-1 for 1s":             "trial.yaml:6: .*ap-1",
+		head + tail + "kafka: {release: 4.5}":                   "must be 4.3 or 4.4",
 		head + tail + "kafka: {config: {num.partitions: many}}": "num.partitions",
 		"x-a: &a {<<: *a}\nservices: *a":                        "trial.yaml:1",
 		"services: {app: {command: no-such-program}}\n" + tail:  `trial.yaml:1: there is no program "no-such-program" in PATH`,

@@ -193,8 +193,11 @@ func (c *Cluster) settings(n *node) map[string]string {
 	if c.cfg.identity != nil {
 		return own // with Kafka's defaults
 	}
-	if _, chosen := own[rebalanceDelay]; !chosen {
-		own[rebalanceDelay] = "0"
+	// A new group does not wait for more members, because tests often start with a new group.
+	for _, delay := range []string{"group.initial.rebalance.delay.ms", "group.streams.initial.rebalance.delay.ms"} {
+		if _, chosen := own[delay]; !chosen {
+			own[delay] = "0"
+		}
 	}
 	brokers := max(len(c.data.nodes), len(c.cfg.Peers))
 	for name, most := range map[string]int{
@@ -207,10 +210,6 @@ func (c *Cluster) settings(n *node) map[string]string {
 	}
 	return own
 }
-
-// rebalanceDelay is the time for which a new group waits for more members. Tests often start with a
-// new group.
-const rebalanceDelay = "group.initial.rebalance.delay.ms"
 
 // Addrs returns the advertised addresses of the brokers.
 func (c *Cluster) Addrs() []string { return append([]string(nil), c.addrs...) }

@@ -41,7 +41,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/echo", "internal/enginetest"}, May: []string{"engine", "clock", "internal/echo", "internal/must"}, Third: []string{"github.com/google/go-cmp", "go.uber.org/goleak"},
 		Why: "programs that prove the contract must not know a host"},
 	{Of: []string{"engine/kafka/view"}, Why: "facts are values"},
-	{Of: []string{"engine/kafka/..."}, May: []string{"internal/prefetch", "engine", "clock", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/record", "internal/record/codec", "internal/timers", "internal/wire", "engine/kafka/..."},
+	{Of: []string{"engine/kafka/..."}, May: []string{"internal/prefetch", "engine", "clock", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/record", "internal/record/codec", "internal/timers", "internal/wire", "internal/xslices", "engine/kafka/..."},
 		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "the engine is a function of its events: never sim, host, net, disk, faults, checks, client"},
 	{Of: []string{"internal/record"}, May: []string{"internal/record/codec"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a format, no behaviour"},
 	{Of: []string{"internal/record/codec"}, May: []string{"internal/reuse"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"}, Why: "bytes to bytes: it knows no batch"},

@@ -41,7 +41,7 @@ var forbiddenExceptions = []string{
 }
 
 // knownToKafka reports whether the name is a broker config of an older Kafka or of a plug-in
-// that Strimzi contains. Such configs are not in the table of Kafka 4.3.
+// that Strimzi contains. Such configs are not in the table of Kafka 4.4.
 func knownToKafka(name string) bool {
 	return plan.IsFormerConfig(name) || slices.ContainsFunc(configFamilies, func(p string) bool { return strings.HasPrefix(name, p) })
 }
@@ -49,5 +49,5 @@ func knownToKafka(name string) bool {
 // configFamilies are the prefixes of configs that belong to plug-ins.
 var configFamilies = []string{"config.providers", "cruise.control.metrics.", "remote.log.", "rlmm.config.", "rsm.config.", "strimzi.", "principal.builder.", "metric.reporters", "oauth."}
 
-// kafkaConfigs are broker configs of older versions of Kafka, sorted. Kafka 4.3 ignores them.
+// kafkaConfigs are broker configs of older versions of Kafka, sorted. Kafka 4.4 ignores them.
 var kafkaConfigs = plan.FormerConfigs

@@ -92,7 +92,7 @@ func (l *loader) readVersion(f field) {
 		return
 	}
 	l.cluster.metadata, l.cluster.ELR = v, !v.before(version{4, 1})
-	if v != (version{4, 3}) {
+	if v != (version{4, 3}) && v != (version{4, 4}) {
 		l.assume(&kafkaVersion, f.path)
 	}
 }

@@ -127,6 +127,9 @@ func (c *Cluster) away() clock.Duration { return c.Failover() + awayLonger }
 // Plan returns the plan that simulates a question with a seed.
 func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error) {
 	p := cluster.Plan{Seed: seed, Scenario: cluster.Mixed, Mode: cluster.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
+	if c.engine == nil && c.metadata == (version{4, 4}) {
+		p.Kafka = "4.4"
+	}
 	members := c.Members(zones)
 	for _, m := range members {
 		p.Brokers++

@@ -18,7 +18,7 @@ import (
 var translated = map[kmsg.Key]bool{
 	kmsg.Produce: true, kmsg.Fetch: true, kmsg.Metadata: true, kmsg.FindCoordinator: true, kmsg.ApiVersions: true, kmsg.DescribeConfigs: true,
 	kmsg.AlterConfigs: true, kmsg.IncrementalAlterConfigs: true, kmsg.ListPartitionReassignments: true, kmsg.DescribeCluster: true,
-	kmsg.DescribeTopicPartitions: true,
+	kmsg.DescribeTopicPartitions: true, kmsg.ShareFetch: true, kmsg.ShareAcknowledge: true,
 }
 
 // idFields are the fields of messages that contain ids of brokers.
@@ -33,6 +33,11 @@ func inward(req kmsg.Request) bool {
 	case kmsg.CreateTopics, kmsg.CreatePartitions, kmsg.AlterPartitionAssignments, kmsg.DescribeConfigs, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs:
 		(&translation{by: 1}).value(reflect.ValueOf(req))
 		return true
+	case kmsg.ApiVersions: // a broker would not recognize the ids that clients see (KIP-1242)
+		if r := req.(*kmsg.ApiVersionsRequest); r.ClusterID != nil {
+			r.ClusterID, r.NodeID = nil, -1
+			return true
+		}
 	}
 	return false
 }

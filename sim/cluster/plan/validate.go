@@ -150,7 +150,7 @@ func unknownMutant(id string) error {
 
 func checkRelease(v string) error {
 	if v != "" && v != kafka.Release43 && v != kafka.Release44 {
-		return fmt.Errorf("kafka %s: must be %s or %s; a real broker needs a line such as: engine kafka:4.4.0", v, kafka.Release43, kafka.Release44)
+		return fmt.Errorf("kafka %s: must be %s or %s; other releases need an engine, such as kafka:3.9.0", v, kafka.Release43, kafka.Release44)
 	}
 	return nil
 }

@@ -21,6 +21,10 @@ func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
 		"offsets.topic.num.partitions": "3", "offsets.topic.replication.factor": replicas,
 		"transaction.state.log.num.partitions": "3", "transaction.state.log.replication.factor": replicas, "transaction.state.log.min.isr": inSync,
 	}
+	if s.Release != "" {
+		const topic = "share.coordinator.state.topic."
+		configs[topic+"num.partitions"], configs[topic+"replication.factor"], configs[topic+"min.isr"] = "3", replicas, inSync
+	}
 	for key, value := range s.Configs {
 		configs[key] = value
 	}
@@ -36,6 +40,7 @@ func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
 		return p, err
 	}
 	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn = nil, slices.Clone(topics), nil, nil, true, 2
+	p.Kafka = s.Release
 	if err := cluster.Override(&p, cluster.Options{Set: sortedSettings(configs)}); err != nil {
 		return p, input.Errorf("the cluster is not valid: %w", err)
 	}

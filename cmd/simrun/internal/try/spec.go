@@ -19,12 +19,12 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
-	"trial/sim/promise"
 )
 
 // Spec describes a trial. It comes from flags or from a file, and Complete checks it and adds the defaults.
 type Spec struct {
 	Brokers  int
+	Release  string            // see cluster.Plan.Kafka
 	Configs  map[string]string // of the brokers
 	Topics   []Topic
 	Services []*Service
