@@ -1,6 +1,8 @@
 package kafka
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -79,6 +81,8 @@ func handleDescribeShareGroupOffsets(r *request) {
 		switch g, code := r.b.groupOf(asked.GroupID); {
 		case !r.allowedGroup(kmsg.ACLOperationDescribe, asked.GroupID):
 			out.ErrorCode = kerr.GroupAuthorizationFailed.Code
+		case r.namesNoSharePartition(&asked):
+			out.ErrorCode, out.ErrorMessage = kerr.UnknownServerError.Code, authorizationText(kerr.UnknownServerError)
 		case asked.Topics != nil:
 			for _, t := range asked.Topics {
 				out.Topics = append(out.Topics, r.describeShareTopic(asked.GroupID, t.Topic, t.Partitions, all))
@@ -94,6 +98,14 @@ func handleDescribeShareGroupOffsets(r *request) {
 		}
 	}
 	all.done()
+}
+
+// namesNoSharePartition reports whether a request has an existing topic without a group or a valid partition. Kafka then
+// fails with an exception (DefaultStatePersister.validate).
+func (r *request) namesNoSharePartition(g *kmsg.DescribeShareGroupOffsetsRequestGroup) bool {
+	return slices.ContainsFunc(g.Topics, func(t kmsg.DescribeShareGroupOffsetsRequestGroupTopic) bool {
+		return r.b.image.Topic(t.Topic) != nil && r.seesTopic(t.Topic) && (g.GroupID == "" || len(t.Partitions) == 0 || slices.Min(t.Partitions) < 0)
+	})
 }
 
 // describeShareTopic returns a topic of the response. Its partitions are complete when all is done.

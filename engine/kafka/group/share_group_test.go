@@ -113,7 +113,7 @@ func TestAShareGroupIsDeletedAfterItsState(t *testing.T) {
 	w.commit(0)
 	w.failover(len(w.log))
 	w.answer(notCoordinator)
-	mustBe(t, "partitions with state", len(w.shares.starts), 4)
+	mustBe(t, "start offsets that are left", slices.Collect(maps.Values(w.shares.starts)), "[-1 -1 -1 -1]")
 	remove()
 	w.answer(0)
 	mustBe(t, "results", codes, []int16{nonEmptyGroup, coordinatorNotAvailable, notCoordinator, 0})
@@ -139,7 +139,7 @@ func TestAStartOffsetOfAnAdministratorSurvivesTheFirstMember(t *testing.T) {
 	w.shareBeat("m", 0)
 	alter()
 	mustBe(t, "results", codes, []int16{0, 0, unknownTopic, nonEmptyGroup})
-	mustBe(t, "start offsets", slices.Sorted(maps.Values(w.shares.starts)), "[-1 -1 -1 7]")
+	mustBe(t, "start offsets", slices.Sorted(maps.Values(w.shares.starts)), "[0 0 0 7]")
 
 	w.shareBeat("m", epochLeave)
 	results := map[string]int16{}

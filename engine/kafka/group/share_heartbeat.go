@@ -74,9 +74,10 @@ func (c *Coordinator) ShareHeartbeat(req *kmsg.ShareGroupHeartbeatRequest, from 
 		}
 	}
 	missing := d.uninitialized()
+	starts := d.g.partitions.startsOfAdded(missing)
 	d.writeInitializing(missing, func(code int16) {
 		if code == 0 && len(missing) > 0 {
-			c.initialize(d.g.id, d.g.epoch, missing, nil, func(partitionErrors, int16) {})
+			c.initialize(d.g.id, d.g.epoch, missing, starts, func(partitionErrors, int16) {})
 		}
 		respond(code)
 	})

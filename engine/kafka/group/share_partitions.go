@@ -99,6 +99,18 @@ func (d shareEdit) uninitialized() (missing shareTopics) {
 	return missing
 }
 
+// startsOfAdded lets further partitions of a known topic start at offset 0, so that their first records are not skipped.
+// As in Kafka, a topic is also known if its first initialization was interrupted.
+func (s sharePartitions) startsOfAdded(added shareTopics) map[topicIDPartition]int64 {
+	starts := map[topicIDPartition]int64{}
+	for _, p := range added.partitions() {
+		if s.initialized.index(p.Topic) >= 0 || s.initializing.index(p.Topic) >= 0 {
+			starts[p] = 0
+		}
+	}
+	return starts
+}
+
 // writeInitializing writes the edit, with the intention to initialize some partitions.
 func (d shareEdit) writeInitializing(topics shareTopics, done func(code int16)) {
 	if s := d.g.partitions; len(topics) > 0 {
