@@ -19,6 +19,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
+	"trial/sim/promise"
 )
 
 // Spec describes a trial. It comes from flags or from a file, and Complete checks it and adds the defaults.
