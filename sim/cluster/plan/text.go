@@ -166,6 +166,7 @@ func joined(lines []string) []string {
 	return lines
 }
 
+// parseLine parses one line before the faults. Long because it is a flat switch.
 func (p *Plan) parseLine(key string, rest []string) (err error) {
 	switch key {
 	case "net":
