@@ -45,7 +45,7 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 			continue
 		}
 		is := p.Membership()
-		if !t.mayJoin(&c) {
+		if !t.mayJoin(&c) || t.outputOffline(c.Group) {
 			continue
 		}
 		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
@@ -73,6 +73,19 @@ func (t *watch) mayJoin(c *plan.Client) bool {
 	}
 	offered := t.w.Plan.Setting("group.consumer.assignors") // names or Java classes
 	return c.Protocol != client.ConsumerProtocol || offered == "" || strings.Contains(strings.ToLower(offered), assignor)
+}
+
+// outputOffline reports whether a member of a group writes to a topic with a partition that may stay without a leader. The
+// member waits for these outputs, so it stops reading and misses rebalances.
+func (t *watch) outputOffline(group int) bool {
+	im, p := t.w.NewestImage(), t.w.Plan
+	return xslices.Find(p.Clients, func(c *plan.Client) bool {
+		if c.Role != workload.Worker || c.Group != group {
+			return false
+		}
+		out := im.Topic(p.Topics[c.Output].Name)
+		return out != nil && slices.ContainsFunc(out.Partitions, t.w.MayBeOffline)
+	}) != nil
 }
 
 func nameOf(p client.TopicPartition) string { return plan.PartitionName(p.Topic, p.Partition) }
