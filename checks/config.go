@@ -22,6 +22,8 @@ const ShareTopic = "__share_group_state"
 type Config struct {
 	Brokers []int32 // node ids
 	Voters  []int32 // initial voters of the metadata quorum
+	// StaticVoters means that the nodes have Voters in controller.quorum.voters.
+	StaticVoters bool
 	// VotersChange means that the set of voters may change during the run (KIP-853).
 	VotersChange bool
 	Topics       []Topic // by name

@@ -157,7 +157,7 @@ func (p *Plan) CheckerConfig() checks.Config {
 	}
 	c.Brokers = p.NodesWhere(func(int32) bool { return true })
 	c.FirstOffset, c.ClockSkew = p.Start.Offset, p.clockSkew()
-	c.Voters, c.VotersChange = p.Voters(), p.VotersChange()
+	c.Voters, c.VotersChange, c.StaticVoters = p.Voters(), p.VotersChange(), p.KRaft == 0
 	c.FirstAlone = p.firstAlone()
 	for _, k := range p.Clients {
 		if k.Role == workload.Producer && k.FirstSequence != 0 {

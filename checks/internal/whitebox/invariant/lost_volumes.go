@@ -41,7 +41,7 @@ func (q *quorum) loseDisk(n int) {
 	if r.wiped = !q.byDirectoryID(); r.wiped {
 		q.lostVotesUpTo = max(q.lostVotesUpTo, v.epoch, v.voteEpoch)
 	}
-	*v = voter{epoch: -1, voteEpoch: -1, vote: -1, hadDurably: v.hadDurably}
+	*v = voter{epoch: -1, voteEpoch: -1, vote: -1, hadDurably: v.hadDurably, emptied: true}
 	r.synced, r.pending, r.damage = 0, 0, noDamage
 	maps.DeleteFunc(q.votes, func(k ballot, _ vote) bool { return k.node == n })
 }
@@ -59,6 +59,18 @@ func (v *voter) hadSynced(dir [16]byte, epoch int32, end int64) bool {
 	return slices.ContainsFunc(v.hadDurably, func(d durableEnd) bool {
 		return (dir == [16]byte{} || dir == d.dir) && d.epoch == epoch && d.end >= end
 	})
+}
+
+// staticMajorityEmptied reports whether a majority of controller.quorum.voters have lost their disks, and lack records since.
+// Without a log they use this config again, also after an upgrade to kraft.version 1, and can elect one of them.
+func (c *Checker) staticMajorityEmptied() bool {
+	emptied := 0
+	for _, id := range c.cfg.Voters {
+		if n := c.node(id); c.meta.voter(n).emptied && c.meta.rep(n).lossy {
+			emptied++
+		}
+	}
+	return c.cfg.StaticVoters && 2*emptied > len(c.cfg.Voters)
 }
 
 // lostMetadata reports whether a voter with an emptied or damaged disk may have elected a leader that

@@ -41,10 +41,11 @@ type vote struct {
 
 // voter is a node of the quorum, by its own facts.
 type voter struct {
-	role  string
-	epoch int32
-	hw    int64
-	dir   [16]byte // id of the log directory with its metadata log
+	emptied bool // it has lost its disk at some time
+	role    string
+	epoch   int32
+	hw      int64
+	dir     [16]byte // id of the log directory with its metadata log
 	// voteEpoch and vote are its latest vote for another node. knewLeader: it has known the leader of
 	// that epoch since.
 	voteEpoch  int32
@@ -132,7 +133,7 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 		c.r.w14.Fail(-1, c.now, nil, "n%d leads quorum epoch %d, but it had led this epoch before its restart", c.id(n), epoch)
 	}
 	if r, need := c.meta.rep(n), c.meta.committedBefore(epoch); r.match < need {
-		if c.meta.lostMetadata() {
+		if c.meta.lostMetadata() || c.staticMajorityEmptied() {
 			c.disable("n%d leads quorum epoch %d, but has the committed metadata only below offset %d, not up to %d: voters with lost or corrupt disks elected it", c.id(n), epoch, r.match, need)
 			return
 		}

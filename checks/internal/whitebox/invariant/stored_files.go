@@ -41,11 +41,15 @@ func (c *Checker) OnStored(f *StoredFile) {
 	}
 }
 
+// openOn reports whether the checkpoints of a volume apply to the replica. Those of another volume may still have a deleted
+// topic of the same name.
+func (r *replica) openOn(volume int32) bool { return r.open && (r.volume == 0 || r.volume == volume+1) }
+
 // onHighWatermarks checks W23: a replica stores no high watermark above the committed records. After a restart it
 // would return uncommitted records.
 func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
 	for _, o := range bytes.OffsetCheckpoint(f.Data) {
-		if p := c.nodes[n].dirOf[o.Dir]; p != nil && p.rep(n).open && p.lossless() && o.Offset > p.trueHW {
+		if p := c.nodes[n].dirOf[o.Dir]; p != nil && p.rep(n).openOn(f.Volume) && p.lossless() && o.Offset > p.trueHW {
 			c.r.w23.Fail(-1, c.now, p.where(o.Offset), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, o.Offset, p.name, p.trueHW)
 			return
 		}
@@ -55,7 +59,7 @@ func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
 // onLogStarts checks W23: the records below a stored log start offset may be deleted. A restart deletes them.
 func (c *Checker) onLogStarts(n int, f *StoredFile) {
 	for _, o := range bytes.OffsetCheckpoint(f.Data) {
-		if p := c.nodes[n].dirOf[o.Dir]; p != nil && p.rep(n).open && o.Offset > p.rep(n).start {
+		if p := c.nodes[n].dirOf[o.Dir]; p != nil && p.rep(n).openOn(f.Volume) && o.Offset > p.rep(n).start {
 			c.checkDeletions(n, p, o.Offset, c.r.w23)
 		}
 	}
