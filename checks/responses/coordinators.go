@@ -123,7 +123,7 @@ func (x *exchange) checkTxn(d *kmsg.DescribeTransactionsResponseTransactionState
 	x.require(x.r2, d.ProducerEpoch == t.holder.epoch, "the producer epoch %d for %q, not %d", d.ProducerEpoch, id, t.holder.epoch)
 	x.require(x.r2, slices.Contains(t.timeouts, d.TimeoutMillis), "a timeout of %d ms for %q, which no producer has set", d.TimeoutMillis, id)
 	missing := 0
-	for p, at := range t.added { // unordered: a count
+	for p, at := range t.added { // unordered: it only counts
 		if p.Partition >= 0 && at < x.began && !slices.ContainsFunc(d.Topics, func(o kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
 			return o.Topic == p.Topic && slices.Contains(o.Partitions, p.Partition)
 		}) {

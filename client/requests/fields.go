@@ -216,7 +216,7 @@ func assignment(g *Generator) any {
 
 // Batch builds a batch of n records for k.Request. If the client has a producer id from an earlier
 // response, the batch is idempotent.
-func (k *Known) Batch(n int, c codec.ID) []byte {
+func (k *Known) Batch(n int, compressed bool) []byte {
 	var b records.Builder
 	b.Reset(nil)
 	for i := range n {
@@ -229,19 +229,21 @@ func (k *Known) Batch(n int, c codec.ID) []byte {
 	if r, ok := k.Request.(*kmsg.ProduceRequest); ok && r.TransactionID != nil {
 		b.SetTransactional()
 	}
-	b.Compress(c, 0)
+	if compressed {
+		b.Compress(codec.Snappy, 0)
+	}
 	return b.Batch()
 }
 
-func batch(k *Known, _ reflect.Value) any { return k.Batch(2, codec.None) }
+func batch(k *Known, _ reflect.Value) any { return k.Batch(2, false) }
 func twoBatches(k *Known, _ reflect.Value) any {
-	return append(k.Batch(1, codec.None), k.Batch(1, codec.None)...)
+	return append(k.Batch(1, false), k.Batch(1, false)...)
 }
-func emptyBatch(k *Known, _ reflect.Value) any { return k.Batch(0, codec.None) }
+func emptyBatch(k *Known, _ reflect.Value) any { return k.Batch(0, false) }
 
 // badBatch has a wrong checksum.
 func badBatch(k *Known, _ reflect.Value) any {
-	b := k.Batch(1, codec.None)
+	b := k.Batch(1, false)
 	binary.BigEndian.PutUint32(b[17:], 1)
 	return b
 }

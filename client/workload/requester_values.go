@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/requests"
-	"trial/internal/record/codec"
 )
 
 const (
@@ -71,7 +70,7 @@ func (w *requester) confine(req kmsg.Request) {
 		for _, t := range req.Topics {
 			for i := range t.Partitions {
 				w.known.Sequence = w.sequences[w.sequenceOf(t.Topic, t.Partitions[i].Partition)]
-				t.Partitions[i].Records = w.known.Batch(requesterRecords, pick(w.rng, []codec.ID{codec.None, codec.Snappy}))
+				t.Partitions[i].Records = w.known.Batch(requesterRecords, pick(w.rng, []bool{false, true}))
 			}
 		}
 	case *kmsg.InitProducerIDRequest:
