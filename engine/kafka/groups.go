@@ -47,7 +47,8 @@ func (e groupEnv) Settings() group.Settings {
 		ConsumerUpgrade:      migrates == "bidirectional" || migrates == "upgrade",
 		ConsumerDowngrade:    migrates == "bidirectional" || migrates == "downgrade",
 
-		ShareInitializeRetry: max(s.ms("group.share.initialize.retry.interval.ms"), s.ms("offsets.commit.timeout.ms")),
+		ShareInitializeRetry:  max(s.ms("group.share.initialize.retry.interval.ms"), s.ms("offsets.commit.timeout.ms")),
+		LeavesEmptyUnassigned: e.b.cfg.Release == Release43,
 	}
 }
 

@@ -43,6 +43,7 @@ func (d *draft) removeMembers(ids ...string) {
 		}
 	}
 	d.add(groupEpochRecord(d.g.id, d.g.epoch+1, d.c.hashTopics(d.g)), "")
+	d.completeIfEmpty()
 }
 
 func (g *consumerGroup) expel(c *Coordinator, id, why string, done func(code int16)) int16 {

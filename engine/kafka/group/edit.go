@@ -74,6 +74,14 @@ func (d *edit[G]) completeAssignment(nowMs int64) {
 	d.add(targetEpochRecord(g.kind(), g.id, g.epoch, nowMs), "")
 }
 
+// completeIfEmpty ends the assignment of a group that has lost its last member. The next member then need not wait for
+// the assignment interval.
+func (d *edit[G]) completeIfEmpty() {
+	if d.g.empty() && !d.c.env.Settings().LeavesEmptyUnassigned {
+		d.completeAssignment(0)
+	}
+}
+
 func (d *edit[G]) batch() coord.Batch { return coord.Batch{Records: d.records, ProducerID: -1} }
 
 // write writes the records. done is called once: when they and all earlier ones are committed, or with an error.

@@ -71,6 +71,9 @@ type Settings struct {
 	ConsumerUpgrade, ConsumerDowngrade bool
 
 	ShareInitializeRetry clock.Duration // group.share.initialize.retry.interval.ms
+
+	// LeavesEmptyUnassigned is no config. Before Kafka 4.4, a group without members kept its last assignment epoch.
+	LeavesEmptyUnassigned bool
 }
 
 // Limits are the configs that consumer, share and streams groups all have.

@@ -235,7 +235,7 @@ func (c *Coordinator) draftFacts(d *draft) (emit func()) {
 			facts = append(facts, gone)
 		}
 	}
-	if g.targetEpoch != was.targetEpoch {
+	if g.targetEpoch != was.targetEpoch && !g.empty() {
 		f := view.GroupAssigned{Group: g.id, LeaderEpoch: c.epoch, Generation: g.targetEpoch, Assigns: true}
 		for _, id := range g.memberIDs() {
 			f.Members = append(f.Members, view.GroupMember{ID: id, Instance: orEmpty(g.members[id].instance), Assigned: c.viewPartitions(g.target[id])})

@@ -178,6 +178,7 @@ func (d shareEdit) reconcile(id string) *shareMember {
 func (d shareEdit) removeMember(id string) {
 	d.removeRecords(id)
 	d.add(d.g.nextEpochRecord(d.c.hashNames(d.g.topicNames())), "")
+	d.completeIfEmpty()
 }
 
 func (g *shareGroup) expel(c *Coordinator, id, _ string, done func(code int16)) int16 {

@@ -40,7 +40,7 @@ func (c *Coordinator) AlterShareOffsets(req *kmsg.AlterShareGroupOffsetsRequest,
 	}
 	topics, starts := c.requestedStarts(req, resp)
 	shareEdit{d}.writeInitializing(topics, func(code int16) {
-		if code != 0 || len(topics) == 0 {
+		if code != 0 || len(starts) == 0 {
 			respond(errorFor(code))
 			return
 		}

@@ -302,9 +302,7 @@ func (d streamsEdit) leave(req *kmsg.StreamsGroupHeartbeatRequest) *requestError
 func (d streamsEdit) removeMember(id string) {
 	d.removeRecords(id)
 	d.add(d.g.nextEpochRecord(d.g.topicsHash, d.g.validatedEpoch, d.g.configs), "")
-	if d.g.empty() {
-		d.completeAssignment(0)
-	}
+	d.completeIfEmpty()
 }
 
 func (g *streamsGroup) expel(c *Coordinator, id, _ string, done func(code int16)) int16 {

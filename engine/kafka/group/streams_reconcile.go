@@ -18,7 +18,7 @@ func (d streamsEdit) updateTargetAssignment() {
 	ids := d.g.memberIDs()
 	threads := xslices.Map(ids, func(id string) assign.Thread {
 		t := assign.Thread{Process: d.g.members[id].process}
-		t.Active, t.Standby = d.g.target[id].sorted(activeRole), d.g.target[id].sorted(standbyRole)
+		t.Active, t.Standby = d.g.members[id].assigned.sorted(activeRole), d.g.members[id].assigned.sorted(standbyRole)
 		for _, o := range d.g.memory.progress[id].offsets {
 			t.Stored = append(t.Stored, assign.Task{Subtopology: o.SubtopologyID, Index: o.Partition})
 		}

@@ -6,7 +6,7 @@
 //   - in a consumer group, each partition of a subscribed topic is assigned to exactly one member that subscribes to
 //     the topic
 //   - the result of uniform and range is that of Apache Kafka, even where it depends on the iteration order of a
-//     Java hash table; simple and sticky follow Kafka's rules, and choose among equal members by their position
+//     Java hash table; simple and sticky follow Kafka's rules, but may choose another one of several equal members
 //
 // Not here: when a member may take over a partition (package group).
 package assign

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/internal/javahash"
 	"trial/internal/xslices"
 )
 
@@ -24,7 +25,7 @@ func CompareTasks(a, b Task) int {
 // Tasks are the tasks of a member. A standby task only keeps a copy of the state.
 type Tasks struct{ Active, Standby []Task }
 
-// Thread is a member of a streams group, with its last assignment.
+// Thread is a member of a streams group, with the tasks that it has now.
 type Thread struct {
 	Process string
 	Tasks
@@ -39,7 +40,7 @@ func Sticky(threads []Thread, tasks, stateful []Task, standbys int) []Tasks {
 		return nil
 	}
 	s := newSticky(threads)
-	standbys = min(standbys, len(s.processes)-1)
+	standbys = min(standbys, s.processes.Len()-1)
 	s.active, s.total = quota{len(tasks), len(threads)}, quota{len(tasks) + standbys*len(stateful), len(threads)}
 
 	left := byIndex(tasks) // a member that keeps only some tasks has some of each subtopology
@@ -47,8 +48,10 @@ func Sticky(threads []Thread, tasks, stateful []Task, standbys int) []Tasks {
 		left = xslices.Filter(left, func(t Task) bool { return !s.giveBack(t, had[t], true) })
 	}
 	slices.SortStableFunc(left, CompareTasks)
-	for _, t := range left {
-		s.give(s.leastLoaded(t, s.all), t, true)
+	for n, t := range left {
+		i := s.leastLoaded(t, s.all)
+		s.give(i, t, true)
+		s.processOf[i].turn = len(threads) + n
 	}
 
 	left = nil
@@ -74,13 +77,14 @@ func byIndex(tasks []Task) []Task {
 type sticky struct {
 	all           []int
 	processOf     []*process
-	processes     map[string]*process
+	processes     *javahash.Map[string, *process]
 	ran, copied   map[Task][]int // threads that had a task as an active one, and others that have its state
 	active, total quota
 	result        []Tasks
 }
 
 type process struct {
+	turn    int // among equally loaded processes, the lowest gets the next task
 	threads int
 	has     map[Task]bool
 }
@@ -98,13 +102,11 @@ func (q *quota) reached(load int) {
 }
 
 func newSticky(threads []Thread) *sticky {
-	s := &sticky{processes: map[string]*process{}, ran: map[Task][]int{}, copied: map[Task][]int{}, result: make([]Tasks, len(threads))}
+	s := &sticky{processes: javahash.NewMapOf[string, *process](javahash.String, len(threads)), ran: map[Task][]int{}, copied: map[Task][]int{}, result: make([]Tasks, len(threads))}
 	for i, m := range threads {
-		if s.processes[m.Process] == nil {
-			s.processes[m.Process] = &process{has: map[Task]bool{}}
-		}
-		s.processes[m.Process].threads++
-		s.all, s.processOf = append(s.all, i), append(s.processOf, s.processes[m.Process])
+		p := s.processes.GetOrPut(m.Process, func() *process { return &process{has: map[Task]bool{}} })
+		p.threads++
+		s.all, s.processOf = append(s.all, i), append(s.processOf, p)
 		for _, t := range m.Active {
 			s.ran[t] = append(s.ran[t], i)
 		}
@@ -115,6 +117,9 @@ func newSticky(threads []Thread) *sticky {
 			s.copied[t] = append(s.copied[t], i)
 		}
 	}
+	for turn, id := range s.processes.Keys() {
+		s.processes.Get(id).turn = turn
+	}
 	return s
 }
 
@@ -124,7 +129,7 @@ func (s *sticky) load(i int) int { return len(s.result[i].Active) + len(s.result
 func (s *sticky) leastLoaded(t Task, among []int) int {
 	lighter := func(i, j int) bool {
 		p, q := s.processOf[i], s.processOf[j]
-		return cmp.Or(cmp.Compare(len(p.has)*q.threads, len(q.has)*p.threads), cmp.Compare(s.load(i), s.load(j))) < 0
+		return cmp.Or(cmp.Compare(len(p.has)*q.threads, len(q.has)*p.threads), cmp.Compare(p.turn, q.turn), cmp.Compare(s.load(i), s.load(j))) < 0
 	}
 	best := -1
 	for _, i := range among {

@@ -24,3 +24,11 @@ func TestStickyMovesTasksToTheirState(t *testing.T) {
 		}
 	}
 }
+
+// Apache Kafka 4.4.0 gave the same tasks to these processes.
+func TestStickyBeginsWithKafkasFirstProcess(t *testing.T) {
+	got := fmt.Sprint(Sticky([]Thread{{Process: "m"}, {Process: "n"}}, []Task{{"0", 0}, {"0", 1}, {"1", 0}}, nil, 0))
+	if want := "[{[{0 1}] []} {[{0 0} {1 0}] []}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
