@@ -11,9 +11,10 @@ import (
 type damage struct {
 	from    int64 // offset of the damaged batch
 	segment int64 // base offset of its segment
+	keeps   int64 // end of the batch before it; compaction may have removed those in between
 }
 
-var noDamage = damage{never, never}
+var noDamage = damage{never, never, never}
 
 // onCorrupt notes the logs whose files a fault has corrupted. The process has not noticed the damage and continues.
 // When this incarnation or a later one finds it, all records from the damaged batch on may be removed.
@@ -46,8 +47,21 @@ func (c *Checker) storedDamage(n int, l *logModel) []bytes.Damage {
 func (c *Checker) readDamage(n int, l *logModel) {
 	for _, h := range c.storedDamage(n, l) {
 		r := l.rep(n)
-		r.damage = damage{min(r.damage.from, h.Offsets.From), min(r.damage.segment, h.Segment)}
+		r.damage = damage{min(r.damage.from, h.Offsets.From), min(r.damage.segment, h.Segment), min(r.damage.keeps, c.endBefore(n, l, &h))}
 	}
+}
+
+// endBefore returns the end of the last stored batch before a damage.
+func (c *Checker) endBefore(n int, l *logModel, h *bytes.Damage) (end int64) {
+	if l.cleaned == nil {
+		return h.Offsets.From
+	}
+	bytes.EachBatch(bytes.Segments(oneVolume{c.disk, h.File.Volume}, c.id(n), l.name), func(b *bytes.Batch) {
+		if b.Last < h.Offsets.From {
+			end = b.Last + 1
+		}
+	})
+	return end
 }
 
 func (r *replica) damaged() bool { return r.damage != noDamage }

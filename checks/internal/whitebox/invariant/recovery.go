@@ -249,7 +249,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	if r.seen {
 		c.r.w18.Evaluated++
 		c.compareRecovered(n, l, r, start, found, clean)
-		if least := min(r.end, r.pending, r.damage.from); end < least && !r.mayHaveOldFiles() {
+		if least := min(r.end, r.pending, r.damage.keeps); end < least && !r.mayHaveOldFiles() {
 			c.r.w18.Fail(-1, c.now, l.where(end), "n%d recovered %s with log end offset %d, but no record below offset %d was lost", c.id(n), l.name, end, least)
 		}
 	}
@@ -297,7 +297,7 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 		if b.Base < r.start && (k >= len(found) || found[k].Base > b.Base) {
 			continue // it was deleted from the front of the log, but the log start offset was lost with the disk
 		}
-		if b.Last >= min(pending, r.damage.from) {
+		if b.Last >= min(pending, r.damage.keeps) {
 			break
 		}
 		if o := l.origin(b); l.cleaned != nil && k < len(found) && found[k].Base > b.Last && o != nil {
