@@ -17,6 +17,7 @@ type followedHW struct {
 // when it applies the same fetch response, just after it has moved its high watermark
 // (ReplicaFetcherThread.processPartitionData). In this case the check waits for the next fact.
 func (c *Checker) checkFollowed(n int, p *partition, f *view.HWMoved) {
+	c.followDivergent(p, p.rep(n), f.LeaderEpoch)
 	if r := p.rep(n); r.match < f.To && r.match < p.highestStart {
 		c.followed = followedHW{p, n, *f}
 		return

@@ -20,10 +20,7 @@ func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 	}
 	c.checkDeletions(n, p, f.To, c.r.w3)
 	if !r.leading && r.match < f.To {
-		if r.differed == 0 {
-			r.differsFrom = r.match
-		}
-		r.differed = f.To
+		r.differs(f.To)
 	}
 	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
 	if c.justCopied(r) {
@@ -84,4 +81,24 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 			Part: p.part(), Epoch: f.LeaderEpoch, Offset: r.differsFrom, Ranges: []checks.Range{{From: r.differsFrom, To: r.differed}}, Case: "S",
 		})
 	}
+}
+
+// followDivergent notes a follower of such a leader that differs from the committed log in the same range. It copies these
+// records, or keeps them because they equal those of its leader.
+func (c *Checker) followDivergent(p *partition, r *replica, leaderEpoch int32) {
+	for i := range c.divergent {
+		d := &c.divergent[i]
+		if to := min(d.Ranges[0].To, r.end); d.Part == p.part() && d.Epoch == leaderEpoch && d.Offset <= r.match && r.match < to {
+			r.differs(to)
+			p.follow(r)
+		}
+	}
+}
+
+// differs notes that the records from match up to an offset are not the committed ones, and that no leader will notice it.
+func (r *replica) differs(to int64) {
+	if r.differed == 0 {
+		r.differsFrom = r.match
+	}
+	r.differed = to
 }
