@@ -92,6 +92,7 @@ func (h *hunt) order(seed uint64, ids ...int) planted.Order {
 
 // judge runs orders with mutants. It halves a group that fails: only a mutant that fails alone is detected.
 func (h *hunt) judge(orders []planted.Order) error {
+	var parts []planted.Order
 	results, err := h.runAll(orders)
 	for _, r := range results {
 		alive := xslices.Filter(r.On, func(id int) bool { return h.Mutants[id].Failure == "" })
@@ -99,13 +100,12 @@ func (h *hunt) judge(orders []planted.Order) error {
 			h.record(r, alive)
 			continue
 		}
-		var parts []planted.Order
 		for part := range slices.Chunk(alive, (len(r.On)+1)/2) {
 			parts = append(parts, planted.Order{Seed: r.Seed, On: part})
 		}
-		if err := h.judge(parts); err != nil {
-			return err
-		}
+	}
+	if len(parts) > 0 {
+		return h.judge(parts)
 	}
 	return err
 }

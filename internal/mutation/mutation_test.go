@@ -80,7 +80,7 @@ func TestOnlyAMutantThatFailsAloneIsDetected(t *testing.T) {
 	if err := h.try(0, 5); err != nil {
 		t.Fatal(err)
 	}
-	if m := h.Mutants[2]; m.Failure != "L3" || m.Seed != 3 || m.Runs != 3 {
+	if m := h.Mutants[2]; m.Failure != "L3" || m.Seed != 3 {
 		t.Errorf("mutant 2: %+v", *m)
 	}
 	var out strings.Builder

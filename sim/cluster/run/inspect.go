@@ -59,7 +59,8 @@ var damageReport = regexp.MustCompile(` (is (missing or )?damaged|is corrupt|not
 
 // groundless reports whether a broker has found damage that it must have caused itself. Its repair would hide the bug.
 func (in *inspection) groundless(node engine.NodeID, line string) bool {
-	if int(node) >= len(in.nodes) {
+	// The time index of records without timestamps is empty. A broker cannot tell it from a lost one before it has read them.
+	if int(node) >= len(in.nodes) || strings.HasSuffix(line, ": it is empty") {
 		return false
 	}
 	return strings.HasPrefix(line, "malformed response") || !in.corrupted && !in.nodes[node].torn && damageReport.MatchString(line)
