@@ -266,14 +266,14 @@ func (m *Partitions) addDeleted(p *part) {
 	if first <= 0 {
 		return
 	}
-	single := p.singleEpoch()
+	single, known := p.singleEpoch(), p.epochsKnownBelow()
 	put := func(o int64, n, epoch int32) {
 		if o < 0 || o >= min(first, p.committed.Len()) || m.removed(p, o) {
 			return
 		}
 		if x := p.committed.At(o); x.send == 0 {
 			*x = entry{n, epoch}
-			if epoch < 0 && !single {
+			if epoch < 0 && (!single || o >= known) {
 				m.sends.At(n).compByList = inf // responses of older leaders cannot be recognised
 			}
 		}

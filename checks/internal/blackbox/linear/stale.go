@@ -90,6 +90,20 @@ func (p *part) singleEpoch() bool {
 	return p.dumped
 }
 
+// epochsKnownBelow returns the offset from which no record and no response shows a leader epoch. Deleted records from there
+// on may be from a leader that no client has seen.
+func (p *part) epochsKnownBelow() (end int64) {
+	for o, x := range p.committed.All() {
+		if x.epoch >= 0 {
+			end = o + 1
+		}
+	}
+	for _, l := range p.lists {
+		end = max(end, l.value)
+	}
+	return end
+}
+
 // endedBy reports whether a response belongs to an era that has ended, and may differ from the final log.
 // After the first era end, an unclean election may restore an older log.
 func (p *part) endedBy(l list) bool {

@@ -194,7 +194,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 			return f
 		}
 	}
-	if len(l.quorumLosses) > 0 && clash(d, voters) {
+	if len(l.quorumLosses) > 0 && clash(d, l.cfg.Brokers) { // only observers may be left with the other log
 		f := &l.quorumLosses[len(l.quorumLosses)-1]
 		f.without = voters
 		return f
@@ -202,12 +202,12 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 	return l.lostMajority(d)
 }
 
-// clash reports whether the logs of two voters have different batches with the same offset and
+// clash reports whether the logs of two nodes have different batches with the same offset and
 // leader epoch, or begin an epoch with different leader changes. Then voters without the metadata have
 // led an epoch again, and nothing shows where the logs diverge.
-func clash(d checks.Disk, voters []int32) bool {
+func clash(d checks.Disk, nodes []int32) bool {
 	var logs [][]bytes.Batch
-	for _, n := range voters {
+	for _, n := range nodes {
 		log := batches(d, n, bytes.MetadataDir)
 		for _, other := range logs {
 			for i := range log {

@@ -124,7 +124,7 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 	switch {
 	case !found:
 		c.meta.leaders[epoch] = leadership{n, inc}
-	case was != (leadership{n, inc}) && epoch <= c.meta.lostVotesUpTo:
+	case was != (leadership{n, inc}) && (epoch <= c.meta.lostVotesUpTo || c.staticMajorityEmptied()):
 		c.disable("n%d leads quorum epoch %d, but n%d has led it before: voters that lost their disks voted twice", c.id(n), epoch, c.id(was.node))
 		return
 	case was.node != n:
