@@ -13,6 +13,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/faults"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -22,6 +23,7 @@ import (
 type inspection struct {
 	nodes     []inspectedNode // by id; empty without these checks
 	corrupted bool            // replicas copy corrupt records from each other
+	flips     bool            // a fetched metadata snapshot is stored before its checksums are read
 }
 
 type inspectedNode struct {
@@ -37,6 +39,7 @@ func (r *run) startInspection(p *plan.Plan, h *world.Hooks) {
 		return
 	}
 	r.inspection.nodes = slices.Repeat([]inspectedNode{{torn: p.Start != plan.Start{}}}, int(p.Brokers)+1)
+	r.inspection.flips = slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.Action == faults.Flip })
 	onLog := h.OnLog
 	h.OnLog = func(at clock.Instant, node engine.NodeID, level engine.Level, line string) {
 		if level >= engine.Warn && r.inspection.groundless(node, line) {
@@ -60,7 +63,7 @@ var damageReport = regexp.MustCompile(` (is (missing or )?damaged|is corrupt|not
 // groundless reports whether a broker has found damage that it must have caused itself. Its repair would hide the bug.
 func (in *inspection) groundless(node engine.NodeID, line string) bool {
 	// The time index of records without timestamps is empty. A broker cannot tell it from a lost one before it has read them.
-	if int(node) >= len(in.nodes) || strings.HasSuffix(line, ": it is empty") {
+	if int(node) >= len(in.nodes) || strings.HasSuffix(line, ": it is empty") || in.flips && strings.HasPrefix(line, "metadata snapshot") {
 		return false
 	}
 	return strings.HasPrefix(line, "malformed response") || !in.corrupted && !in.nodes[node].torn && damageReport.MatchString(line)
