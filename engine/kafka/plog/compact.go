@@ -65,6 +65,10 @@ func (l *Log) Measure(checkpoint int64, done func(err error)) {
 // newer ones were lost later.
 func (l *Log) Cleaned() int64 { return l.cleaned }
 
+// CapCleaned lowers Cleaned to the log end. A new leader calls it: no replica will give it the missing values, and its
+// next records are not compacted.
+func (l *Log) CapCleaned() { l.cleaned = min(l.cleaned, l.end) }
+
 // Dirt describes the log for the decision which log is cleaned next. The caller adds the limits
 // of the topic's configuration.
 func (l *Log) Dirt(checkpoint, stable int64) *clean.Log {

@@ -72,7 +72,7 @@ var configLimits = []configLimit{
 	{why: tooLate, most: 20, names: "controller.quota.window.num quota.window.num"},
 	{why: noResponse, least: 1000, most: 3000, names: "controller.quorum.request.timeout.ms"},
 	{why: noResponse, least: 1000, most: 30_000, names: "offsets.commit.timeout.ms replica.socket.timeout.ms request.timeout.ms"},
-	{why: "a broker that gives up is restarted only once after the faults", least: 20_000, names: "initial.broker.registration.timeout.ms"},
+	{why: "a broker that gives up is restarted only once after the faults", least: 60_000, names: "initial.broker.registration.timeout.ms"},
 	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size"},
 	{why: noRoom, least: 30, names: "max.connection.creation.rate"},
 	{why: noRoom + ", and simulated nodes share one address", least: 300, names: "max.connections max.connections.per.ip"},

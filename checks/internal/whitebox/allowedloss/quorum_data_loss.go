@@ -61,11 +61,22 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 		}
 	}
 	damaged := l.everDamaged(bytes.MetadataDir)
-	if d == nil || !damaged && (len(was) == 0 || !slices.Contains(l.voters(d), e.Node)) {
+	if d == nil || !damaged && len(was) == 0 {
 		return
 	}
-	voters := l.voters(d)
 	slices.SortStableFunc(was, func(a, b bytes.Segment) int { return cmp.Compare(a.Base, b.Base) })
+	voters := l.voters(d)
+	if damaged || slices.Contains(voters, e.Node) {
+		l.checkMajority(voters, was, e, d)
+	}
+	// A node without a log uses controller.quorum.voters again, also if the voters have changed since.
+	if static := l.cfg.Voters; l.cfg.StaticVoters && len(was) > 0 && slices.Contains(static, e.Node) && !slices.Equal(static, voters) {
+		l.checkMajority(static, was, e, d)
+	}
+}
+
+// checkMajority is checkQuorumLoss for one set of voters. was is the metadata log that the fault has removed.
+func (l *Tracker) checkMajority(voters []int32, was []bytes.Segment, e *checks.FaultEvent, d checks.Disk) {
 	whole := make([][]bytes.Batch, len(voters)) // without damage, and before volumes were emptied
 	ends := make([]int64, len(voters))
 	for i, n := range voters {

@@ -63,6 +63,7 @@ func (p *Partition) becomeLeader(reg Registration) {
 	p.leaderID, p.leaderEpoch, p.partitionEpoch = p.self, reg.LeaderEpoch, reg.PartitionEpoch
 	p.refetchFrom = -1 // the next read of the corrupt records reports them again
 	p.epochStart = p.log.End()
+	p.log.CapCleaned()
 	p.deletedBelow = p.log.Start()
 	if !p.bugREP13() {
 		p.log.AssignEpoch(reg.LeaderEpoch, p.epochStart)
