@@ -159,8 +159,9 @@ type rule struct {
 
 // moveNote is when a partition's high watermark last moved, or was equal to the log end offset.
 type moveNote struct {
-	hw int64
-	at clock.Instant
+	hw    int64
+	at    clock.Instant
+	atEnd bool // so a record that waits at the next observation may be new
 }
 
 // lagNote is the progress of the slowest replica outside the ISR since V4 was due.
@@ -367,8 +368,8 @@ func (c *Checker) allInSync(v *View) string {
 // inSync is allInSync for one partition.
 func (c *Checker) inSync(p *Partition, at clock.Instant) string {
 	last, known := c.moved[p.Name]
-	if !known || last.hw != p.HW || p.HW == p.LEO {
-		last = moveNote{p.HW, at}
+	if !known || last.hw != p.HW || p.HW == p.LEO || last.atEnd {
+		last = moveNote{p.HW, at, p.HW == p.LEO}
 		c.moved[p.Name] = last
 	}
 	switch {

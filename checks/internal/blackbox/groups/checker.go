@@ -198,6 +198,7 @@ func (c *checker) onEvent(e *history.Event) {
 		c.onPositioned(e)
 	case history.Delivered:
 		if s := c.session(e.Session); s.partition != 0 && (e.Bad == "" || e.Bad == history.Misplaced) {
+			c.noteGap(s, e)
 			s.next = e.Offset + 1
 			c.partitions[s.partition-1].committed = e.Committed
 		}

@@ -1,6 +1,11 @@
 package groups
 
-import "trial/checks/history"
+import (
+	"slices"
+
+	"trial/checks"
+	"trial/checks/history"
+)
 
 // processing describes the processed records of a partition in one group.
 type processing struct {
@@ -16,7 +21,8 @@ type processing struct {
 	// skips are the offset resets of owners: there was no committed offset, or the log start offset was
 	// above it.
 	skips []skip
-	again int64 // event at which a record was processed for the second time; -1 none
+	gaps  []checks.Range // see noteGap
+	again int64          // event at which a record was processed for the second time; -1 none
 }
 
 // skip is an offset reset: its event, and the new position.
@@ -54,6 +60,14 @@ func (c *checker) onProcessed(e *history.Event) {
 	}
 }
 
+// noteGap stores the offsets of a compacted topic that a member did not get before a delivery. The replica of the final
+// read may still have their records. Rule L6 checks that compaction could remove them.
+func (c *checker) noteGap(x *session, e *history.Event) {
+	if s := &c.partitions[x.partition-1]; x.ready && e.Offset > x.next && c.a.Topic(e.Topic).Compacted {
+		s.gaps = append(s.gaps, checks.Range{From: x.next, To: e.Offset})
+	}
+}
+
 // finishProcessing checks G7. When an offset is committed, members have processed every visible record
 // below it. Without faults and with noRepeats, no record was processed twice.
 func (c *checker) finishProcessing(s *groupPartition) {
@@ -81,6 +95,9 @@ func (c *checker) finishProcessing(s *groupPartition) {
 		}
 		for o := from; o < min(done.offset, int64(len(log.log))); o++ {
 			if log.log[o] == 0 || p.mayBeDeleted(o, done.inv) || o < int64(len(s.done)) && s.done[o] != 0 && s.done[o] <= done.inv {
+				continue
+			}
+			if slices.ContainsFunc(s.gaps, func(g checks.Range) bool { return g.From <= o && o < g.To }) {
 				continue
 			}
 			e := c.h.At(done.inv)
