@@ -7,8 +7,8 @@ import (
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control"
 	"trial/engine/kafka/group"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/ondemand"
-	"trial/engine/kafka/share/state"
 )
 
 // errorResponse returns the response with which Kafka rejects a whole request

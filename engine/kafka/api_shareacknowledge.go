@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/group"
-	"trial/engine/kafka/share"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // shareRequest has what ShareAcknowledge and ShareFetch have in common.

@@ -7,7 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/internal/frame"
-	"trial/engine/kafka/share"
+	"trial/engine/kafka/internal/share"
 	"trial/internal/timers"
 )
 

@@ -8,10 +8,10 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/session"
+	"trial/engine/kafka/internal/share"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/share"
-	"trial/engine/kafka/share/state"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )

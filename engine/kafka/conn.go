@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/acl"
-	"trial/engine/kafka/share"
+	"trial/engine/kafka/internal/share"
 	"trial/internal/wire"
 )
 

@@ -109,8 +109,7 @@ func (b *Broker) inconsistentConnections() string {
 	for i := range b.acceptors {
 		byListener += int(b.acceptors[i].open)
 	}
-	// unordered: a sum
-	for _, n := range b.connsOf {
+	for _, n := range b.connsOf { // unordered: a sum
 		byHost += n
 	}
 	if n := b.metrics.Connections; byListener != n || byHost != n || b.idle.order.Len() > n {

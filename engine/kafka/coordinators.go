@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 	"trial/internal/javahash"
 	"trial/internal/wire"
 )

@@ -11,7 +11,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
-	"trial/engine/kafka/share"
+	"trial/engine/kafka/internal/share"
 )
 
 // shareEnv gives share partitions access to their broker.

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/internal/replica"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // shareStateEnv gives a share coordinator access to its broker.

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/group/assign"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 	"trial/internal/wire"
 )
 

@@ -14,9 +14,8 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// result runs the checkers of histories and disks and returns the result. The trace hash does not
-// change any more.
-func (r *run) result() Result {
+// counted returns the part of the result that needs no checker. It ends another engine.
+func (r *run) counted() Result {
 	res := Result{
 		Plan: *r.Plan, Hash: r.Hash(), Events: int64(r.Events()), Virtual: clock.Duration(r.Now()),
 		Faults: int64(r.inj.Injected()), Blackouts: r.FaultLog.Blackouts, Skipped: int64(r.inj.Skipped()), Missed: r.missed,
@@ -27,6 +26,13 @@ func (r *run) result() Result {
 	}
 	r.closeEngine(&res)
 	res.Faults += int64(r.manualFaults)
+	return res
+}
+
+// result runs the checkers of histories and disks and returns the result. The trace hash does not
+// change any more.
+func (r *run) result() Result {
+	res := r.counted()
 	v := r.Violation()
 	whole := v == nil && !r.panel.Failed() && r.o.Until == 0
 	external, unchecked := r.external(whole)

@@ -71,25 +71,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if err := p.CheckSize(); err != nil { // before generating anything that depends on the duration
 		return p, err
 	}
-	drawTiming(&p, engine.NewStream(seed, "plan/climate"))
-	drawSettings(&p, engine.NewStream(seed, "plan/settings"))
-	drawTopics(&p, engine.NewStream(seed, "plan/topics"))
-	fixTopics(&p, o.Topics)
-	drawClients(&p, engine.NewStream(seed, "plan/clients"))
-	drawPatience(&p, engine.NewStream(seed, "plan/patience"))
-	drawCodecs(&p, engine.NewStream(seed, "plan/codecs"))
-	drawQueries(&p, engine.NewStream(seed, "plan/queries"))
-	drawLabels(&p, engine.NewStream(seed, "plan/labels"))
-	drawSequences(&p, engine.NewStream(seed, "plan/sequences"))
-	sc.maybe(withChurn, &p, drawChurn)
-	drawRetention(&p, engine.NewStream(seed, "plan/retention"))
-	sc.maybe(withDeletions, &p, drawDeletions)
-	drawSnapshots(&p, engine.NewStream(seed, "plan/snapshots"))
-	sc.maybe(withRacks, &p, drawRacks)
-	sc.maybe(withBatching, &p, drawBatching)
-	if len(o.Topics) == 0 {
-		sc.maybe(withCompaction, &p, compaction)
-	}
+	drawBase(&p, seed, sc, &o)
 	if sc.shape != nil {
 		sc.shape(&p, engine.NewStream(seed, "plan/scenario"))
 	}
@@ -127,6 +109,29 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		drawServiceFaults(&p, engine.NewStream(seed, "plan/services"))
 	}
 	return p, nil
+}
+
+// drawBase generates the cluster and the workload that the shape of a scenario changes.
+func drawBase(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
+	drawTiming(p, engine.NewStream(seed, "plan/climate"))
+	drawSettings(p, engine.NewStream(seed, "plan/settings"))
+	drawTopics(p, engine.NewStream(seed, "plan/topics"))
+	fixTopics(p, o.Topics)
+	drawClients(p, engine.NewStream(seed, "plan/clients"))
+	drawPatience(p, engine.NewStream(seed, "plan/patience"))
+	drawCodecs(p, engine.NewStream(seed, "plan/codecs"))
+	drawQueries(p, engine.NewStream(seed, "plan/queries"))
+	drawLabels(p, engine.NewStream(seed, "plan/labels"))
+	drawSequences(p, engine.NewStream(seed, "plan/sequences"))
+	sc.maybe(withChurn, p, drawChurn)
+	drawRetention(p, engine.NewStream(seed, "plan/retention"))
+	sc.maybe(withDeletions, p, drawDeletions)
+	drawSnapshots(p, engine.NewStream(seed, "plan/snapshots"))
+	sc.maybe(withRacks, p, drawRacks)
+	sc.maybe(withBatching, p, drawBatching)
+	if len(o.Topics) == 0 {
+		sc.maybe(withCompaction, p, compaction)
+	}
 }
 
 // Refit adapts a generated plan to faults or settings from another plan. Some workloads are only safe in Kafka

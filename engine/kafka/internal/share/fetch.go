@@ -7,7 +7,7 @@ import (
 
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/replica"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // FetchArgs are the parameters of a ShareFetch request.

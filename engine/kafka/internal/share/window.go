@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"trial/clock"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // window has the records of a share partition that are in flight.

@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/share/state"
 )
 
 // bench is a window with a log.

@@ -3,7 +3,7 @@ package share
 import (
 	"strconv"
 
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 	"trial/internal/record"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/share/state"
 )
 
 // Limits say how many records a fetch acquires.

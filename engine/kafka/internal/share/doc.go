@@ -1,4 +1,4 @@
-// Package share (internal) serves share consumers at the leader of a partition (KIP-932): share sessions,
+// Package share serves share consumers at the leader of a partition (KIP-932): share sessions,
 // acquisition locks, acknowledgements and dead letters. A window has the states of the records in flight, and
 // does no input or output. A partition connects it to the log, the clock and the share coordinator.
 //

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/clock"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // The epochs of requests that open and close a session.

@@ -1,4 +1,4 @@
-// Package state (internal) stores what share groups have done with the records of their partitions
+// Package state stores what share groups have done with the records of their partitions
 // (KIP-932). It has the share coordinator, which is the state machine of a partition of
 // __share_group_state, and the client with which leaders and group coordinators reach it.
 //

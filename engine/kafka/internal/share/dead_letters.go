@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/share/state"
 )
 
 // deadLetters writes a record to the dead-letter topic for each Archiving record of a partition, and then

@@ -11,8 +11,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/replica"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
-	"trial/engine/kafka/share/state"
 	"trial/internal/timers"
 )
 

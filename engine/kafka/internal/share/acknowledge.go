@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/clock"
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // The types of acknowledgements. Gap is for an offset without a record.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 )
 
 // Manager has the share sessions and the share partitions of a broker (SharePartitionManager).

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/engine/kafka/share/state"
+	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/view"
 )
 
