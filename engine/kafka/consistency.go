@@ -109,7 +109,7 @@ func (b *Broker) inconsistentConnections() string {
 	for i := range b.acceptors {
 		byListener += int(b.acceptors[i].open)
 	}
-	for _, n := range b.connsOf { // unordered: a sum
+	for _, n := range b.connsOf { // unordered: it only adds them up
 		byHost += n
 	}
 	if n := b.metrics.Connections; byListener != n || byHost != n || b.idle.order.Len() > n {

@@ -75,7 +75,7 @@ func (b *Broker) owedCheckpoint(o *view.Owed, v *volume, c *checkpoint, everyMs 
 		return
 	}
 	w := view.Work{What: "write the checkpoint", Of: v.name + "/" + c.name, WaitMs: everyMs}
-	for _, offset := range c.written { // unordered: a sum
+	for _, offset := range c.written { // unordered: it only adds them up
 		w.Step += offset
 	}
 	o.Add(w)
