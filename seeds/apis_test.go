@@ -2,12 +2,14 @@ package seeds
 
 import (
 	"encoding/binary"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/client/workload"
 	"trial/sim"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -19,8 +21,11 @@ type apis struct {
 	seen map[int16]plan.Senders
 }
 
-// options returns the options of one run.
-func (a *apis) options(t *testing.T) cluster.RunOptions {
+// options returns the options of one run. A plan with a requester does not count: it sends every request, also those of brokers.
+func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
+	if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester }) {
+		return cluster.RunOptions{}
+	}
 	seen := map[int16]plan.Senders{}
 	t.Cleanup(func() {
 		a.mu.Lock()

@@ -47,7 +47,7 @@ func TestCorpus(t *testing.T) {
 			if !needsMutants && !named && !sampled(name) {
 				tier.Need(t, tier.Full, "it is not in the sample")
 			}
-			o := requests.options(t)
+			o := requests.options(t, &f.Plan)
 			if !tier.Is(tier.Full) {
 				err = f.compare(cluster.Run(f.Plan, o))
 			} else {
