@@ -19,7 +19,7 @@ func TestHuntOpensTheCorpusOfOtherScenarios(t *testing.T) {
 		}
 	}
 	_, out, errs := simrun(t, "hunt", "--corpus", dir, "--virtual", "1s", "--seeds", "2", "--json")
-	if !strings.Contains(out, `"0x777"`) || strings.Contains(out, `"0x888"`) {
+	if !strings.Contains(out, `"0x0000000000000777"`) || strings.Contains(out, `"0x0000000000000888"`) {
 		t.Errorf("%s%s", out, errs)
 	}
 }
