@@ -18,9 +18,9 @@ import (
 func freePorts(t *testing.T, n int) string {
 	t.Helper()
 	for range 100 {
-		first, err := net.Listen("tcp", "127.0.0.1:0")
+		first, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", quietPorts(t, n)[0]))
 		if err != nil {
-			t.Fatal(err)
+			continue
 		}
 		addr := first.Addr().(*net.TCPAddr)
 		free := true
