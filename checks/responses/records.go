@@ -78,7 +78,7 @@ func (r *refusal) inRecords(has func(b record.Batch, s record.Stats) bool) bool 
 	})
 }
 
-// inLog reports whether the refused replica may have had a property.
+// inLog reports whether the replica of the refused partition satisfies has. It returns true if its state is unknown.
 func (r *refusal) inLog(has func(*view.Replica) bool) bool {
 	p := r.replica(r.topic, r.topicID, r.partition)
 	r.byState = r.byState || p != nil

@@ -76,7 +76,7 @@ func (s *side) play(steps []*step) {
 	s.awaitNextMetadata() // Kafka completes AlterShareGroupOffsets after its response
 }
 
-// withoutMemory removes what is in no record.
+// withoutMemory clears the fields that a coordinator does not store in __consumer_offsets.
 func withoutMemory(g *kmsg.StreamsGroupDescribeResponseGroup) {
 	for i := range g.Members {
 		g.Members[i].TaskOffsets = nil
