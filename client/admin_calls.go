@@ -30,6 +30,7 @@ type ConfigEntry struct {
 const (
 	ResourceTopic  = kmsg.ConfigResourceTypeTopic
 	ResourceBroker = kmsg.ConfigResourceTypeBroker
+	ResourceGroup  = kmsg.ConfigResourceTypeGroupConfig
 )
 
 // CreateTopic creates a topic.

@@ -10,12 +10,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/try"
+	"trial/internal/xslices"
 	"trial/sim/promise"
 )
 
 // oneLine has the flags that describe a trial of one service without a file.
 type oneLine struct {
 	in, promises, env, volumes, topics []string
+	groupConfigs                       []string
 	out, calls, lines, deadLetter      string
 	by, as                             string
 	load                               try.Load
@@ -43,6 +45,7 @@ func (o *oneLine) flags(f *pflag.FlagSet) {
 	f.IntVar(&o.replicas, "replicas", 2, "number of replicas of the service")
 	f.IntVar(&o.partitions, "partitions", 4, "number of partitions of the topics")
 	f.StringSliceVar(&o.topics, "topic", nil, "a further `topic` that must exist")
+	f.StringArrayVar(&o.groupConfigs, "group-config", nil, "`GROUP:NAME=VALUE`, a config that the brokers store for a group, as in billing:share.delivery.count.limit=3")
 	f.StringArrayVarP(&o.env, "env", "e", nil, "`NAME=VALUE` for the service; the value may have placeholders such as {{brokers}}")
 	f.StringArrayVar(&o.volumes, "volume", nil, "a `directory` whose files survive a restart")
 	f.BoolVar(&o.registry, "schema-registry", false, "run a schema registry, at $SCHEMA_REGISTRY_URL and localhost:8081")
@@ -89,10 +92,28 @@ func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
 		load.Place, load.Topic = "the load", topic
 		s.Loads = append(s.Loads, &load)
 	}
+	if s.Groups, err = o.parseGroups(); err != nil {
+		return nil, err
+	}
 	if s.Dir, err = os.Getwd(); err == nil {
 		s.Promises, err = o.parsePromises()
 	}
 	return s, err
+}
+
+// groupConfig matches a value of --group-config. The name of a group may have colons, and so may a value.
+var groupConfig = regexp.MustCompile(`^(.+?):([a-z][a-z.]*)=(.*)$`)
+
+func (o *oneLine) parseGroups() (groups []try.Group, err error) {
+	for _, text := range o.groupConfigs {
+		m := groupConfig.FindStringSubmatch(text)
+		if m == nil {
+			return nil, usagef("--group-config %q: write the group, a colon and the config, as in billing:share.delivery.count.limit=3", text)
+		}
+		fresh := try.Group{Place: "--group-config", Name: m[1], Configs: map[string]string{}}
+		xslices.FindOrAdd(&groups, fresh, func(g *try.Group) bool { return g.Name == m[1] }).Configs[m[2]] = m[3]
+	}
+	return groups, nil
 }
 
 func exists(file string) bool {

@@ -47,9 +47,10 @@ func (e *shareEnv) Settings(group string) share.Settings {
 		Renew:         text("share.renew.acknowledge.enable") == "true",
 		Reset:         replica.QueryLatest,
 	}
-	if reset := text("share.auto.offset.reset"); reset == "earliest" {
+	reset := l.Group(group, configs.Group("share.auto.offset.reset"))
+	if reset.Value == "earliest" || reset.Source == kmsg.ConfigSourceDefaultConfig && e.b.settings.bool(configs.ShareFromEarliest) {
 		s.Reset = replica.QueryEarliest
-	} else if ms, ok := configs.ByDuration(reset); ok {
+	} else if ms, ok := configs.ByDuration(reset.Value); ok {
 		s.Reset = ms
 	}
 	if e.b.image.Feature(shareFeature) >= deadLettersSince {

@@ -23,12 +23,29 @@ type Moment string
 const (
 	BeforeSend   Moment = "before send" // Produce
 	AfterSend    Moment = "after send"
-	BeforeCommit Moment = "before commit" // OffsetCommit or EndTxn
+	BeforeCommit Moment = "before commit" // OffsetCommit, EndTxn, or acknowledgements of a share consumer
 	AfterCommit  Moment = "after commit"
 )
 
-var moments = map[kmsg.Key][2]Moment{
-	kmsg.Produce: {BeforeSend, AfterSend}, kmsg.OffsetCommit: {BeforeCommit, AfterCommit}, kmsg.EndTxn: {BeforeCommit, AfterCommit},
+// momentsOf returns the moment before a request and the one after its response. Most requests have none.
+func momentsOf(req kmsg.Request) (before, after Moment) {
+	commits := false
+	switch req := req.(type) {
+	case *kmsg.ProduceRequest:
+		return BeforeSend, AfterSend
+	case *kmsg.OffsetCommitRequest, *kmsg.EndTxnRequest:
+		commits = true
+	case *kmsg.ShareAcknowledgeRequest:
+		commits = len(req.Topics) > 0
+	case *kmsg.ShareFetchRequest:
+		for _, t := range req.Topics {
+			commits = commits || slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchRequestTopicPartition) bool { return len(p.AcknowledgementBatches) > 0 })
+		}
+	}
+	if !commits {
+		return "", ""
+	}
+	return BeforeCommit, AfterCommit
 }
 
 // kafkaLink is the part of a link that only connections to brokers have. The simulated network carries whole frames.
@@ -82,7 +99,11 @@ func (l *link) writeKafka(b []byte) {
 // sending is called before a request leaves. It returns false if a fault has ended the machine at this moment.
 func (l *link) sending(frame []byte) bool {
 	x, _ := l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true })
-	return x == nil || l.moment(moments[kmsg.Key(x.Header.Key)][0])
+	if x == nil {
+		return true
+	}
+	before, _ := momentsOf(x.Request)
+	return l.moment(before)
 }
 
 func (l *link) moment(m Moment) (alive bool) {
@@ -97,7 +118,7 @@ func (l *link) received(frame []byte) {
 	l.n.w.tap.Received(l.n.w.clusterTime(), l.number, frame)
 	l.n.later(func() {
 		if x, _ := l.kafka.pairs.Response(struct{}{}, frame); x != nil {
-			if !l.moment(moments[kmsg.Key(x.Header.Key)][1]) {
+			if _, after := momentsOf(x.Request); !l.moment(after) {
 				return
 			}
 			if l.n.translate != nil && translate(reflect.ValueOf(x.Response).Elem(), l.n.translate) {

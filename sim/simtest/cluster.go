@@ -172,6 +172,29 @@ func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.SetTopicConfig(topic, key, value) })
 }
 
+// SetGroupConfig sets a config of a group, such as share.delivery.count.limit, and waits for the result. The value ""
+// restores the default.
+func (c *Cluster) SetGroupConfig(group, key, value string) error {
+	c.script.call(c, "SetGroupConfig %s %s=%s", group, key, value)
+	return c.ask(func(a *cluster.Admin) *cluster.Asked {
+		return a.SetGroupConfigs(group, cluster.Setting{Key: key, Value: value})
+	})
+}
+
+// configureGroups sets the configs of Config.Groups. Faults may have begun, so it repeats a request without a result.
+func (c *Cluster) configureGroups() {
+	const attempts = 5
+	for _, g := range c.cfg.Groups {
+		set := func(a *cluster.Admin) *cluster.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
+		err := c.ask(set)
+		for n := 1; err != nil && n < attempts; n++ {
+			c.judge(c.runFor(10 * time.Second))
+			err = c.ask(set)
+		}
+		c.must(err)
+	}
+}
+
 // adminName is the name of the client node that sends the admin requests.
 const adminName = "admin"
 

@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
 
@@ -18,8 +19,10 @@ import (
 type Config struct {
 	Brokers int // 3; each is also a controller
 	Topics  []Topic
+	Groups  []Group
 	// Set holds configs of brokers, or of all topics, by Kafka's names. In Live all other configs have Kafka's
-	// defaults, except that the topics of the coordinators have 3 partitions instead of 50.
+	// defaults, except that the topics of the coordinators have 3 partitions instead of 50, and that a share group
+	// begins at the first record unless it has a share.auto.offset.reset.
 	Set map[string]string
 	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, as
 	// it always does in Run. Some values are far from those of real clusters, and a correct service may fail with them.
@@ -66,6 +69,14 @@ type Topic struct {
 	Partitions int               // 1
 	Replicas   int               // 3, or the number of brokers if that is less
 	Set        map[string]string // topic configs by Kafka's names
+}
+
+// Group has configs that the brokers store for a group when the function starts. A group without such configs needs none.
+type Group struct {
+	Name string
+	// Set holds group configs by Kafka's names, such as share.delivery.count.limit. If errors.deadletterqueue.topic.name names
+	// one of Config.Topics, that topic accepts dead letters.
+	Set map[string]string
 }
 
 // Faults selects the random faults of a run.
@@ -142,8 +153,16 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 		c.resetRandom(&p)
 	}
 	p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
+	for _, g := range c.Groups {
+		p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
+	}
 	if c.Plan != nil {
 		c.Plan(&p)
+	}
+	for _, g := range c.Groups {
+		if err := p.CheckGroupConfigs(settings(g.Set)); err != nil {
+			return p, fmt.Errorf("group %s: %w", g.Name, err)
+		}
 	}
 	return p, p.Validate()
 }
@@ -163,6 +182,9 @@ func (c Config) setCoordinators(p *cluster.Plan) {
 		set("offsets.topic.replication.factor", c.Brokers)
 		set("transaction.state.log.replication.factor", c.Brokers)
 		set("transaction.state.log.min.isr", c.Brokers)
+	}
+	if c.Mutant == "" { // the plan has the release that a mutant needs
+		p.ServeShareGroups()
 	}
 }
 

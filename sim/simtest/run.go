@@ -258,6 +258,7 @@ func (c *Cluster) play(fn func(*Cluster) error, done chan struct{}) {
 			c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
 		}
 	}()
+	c.configureGroups()
 	err := fn(c)
 	c.exit.returned = true
 	if err != nil {

@@ -34,7 +34,7 @@ func (s setting) String() string {
 // differences returns the settings of a plan that differ from Kafka's defaults, except for the size of the internal
 // topics that every test has.
 func (c Config) differences(p *cluster.Plan) (all []setting) {
-	var usual cluster.Plan
+	usual := cluster.Plan{Brokers: int32(c.Brokers)}
 	c.setCoordinators(&usual)
 	without := func(list []cluster.Setting, key string) []cluster.Setting {
 		return slices.DeleteFunc(list, func(s cluster.Setting) bool { return s.Key == key })

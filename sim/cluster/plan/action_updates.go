@@ -23,7 +23,7 @@ func (p *Plan) allUpdates() []Update {
 			for _, s := range a.With {
 				add(a, a.Args[1], s)
 			}
-		case a.Verb == "config":
+		case a.Verb == "config" && a.Args[0] != "group":
 			for _, s := range a.With {
 				add(a, "", s)
 			}

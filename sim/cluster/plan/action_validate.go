@@ -167,7 +167,7 @@ func (a *Action) Topic() (t Topic, err error) {
 	return t, err
 }
 
-// config checks changes of topic and broker configs.
+// config checks changes of the configs of topics, groups and brokers.
 func (c *Cast) config(a *Action) error {
 	words, of := len(a.Args), ""
 	if words > 0 {
@@ -191,6 +191,8 @@ func (c *Cast) config(a *Action) error {
 			return fmt.Errorf("compaction and the timestamp type of a topic cannot change during a run, because the checkers do not support it; create another topic")
 		}
 		return nil
+	case of == "group" && words == 2:
+		return c.plan.CheckGroupConfigs(a.With)
 	case of == "broker" && words == 2 && slices.Contains(c.plan.BrokerNames(), a.Args[1]), of == "brokers" && words == 1:
 		m := map[string]string{}
 		for _, s := range a.With {

@@ -23,7 +23,7 @@ var actionVerbs = []actionVerb{
 	{name: "create", args: 1, any: true, example: "create orders partitions=4 replicas=3 min.insync.replicas=2"},
 	{name: "extend", args: 1, keys: []string{"partitions"}, needs: []string{"partitions"}, example: "extend orders partitions=6"},
 	{name: "delete", args: 1, example: "delete orders"},
-	{name: "config", args: -1, any: true, example: "config topic orders min.insync.replicas=2, config broker n1 ..., or config brokers ..."},
+	{name: "config", args: -1, any: true, example: "config topic orders min.insync.replicas=2, config group billing share.delivery.count.limit=3, config broker n1 ..., or config brokers ..."},
 	{name: "elect", args: 2, example: "elect preferred orders-0, or elect unclean orders-0"},
 	{name: "acl", keys: []string{"add", "remove"}, example: `acl add="allow alice read topic orders", or acl remove="..."`},
 	{name: "user", keys: []string{"name", "password", "remove"}, example: "user name=alice password=secret, or user remove=alice"},

@@ -49,6 +49,10 @@ func (s *Stage) administer(a *plan.Action) (err error) {
 	case "elect":
 		s.follow(a, c.elect(a.Args[0] == "unclean", a.Args[1]))
 	case "config":
+		if topic == "group" {
+			s.follow(a, c.SetGroupConfigs(a.Args[1], a.With...))
+			break
+		}
 		for _, set := range a.With {
 			if topic == "topic" {
 				s.follow(a, c.SetTopicConfig(a.Args[1], set.Key, set.Value))

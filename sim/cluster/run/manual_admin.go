@@ -11,6 +11,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -102,6 +103,16 @@ func (a *Admin) SetTopicConfig(topic, key, value string) *Asked {
 	change := client.ConfigChange{Name: key, Value: value, Delete: value == ""}
 	return a.ask("alter "+topic, func(c *client.Admin, done func(client.AdminReply)) {
 		c.AlterConfigs(client.ResourceTopic, topic, []client.ConfigChange{change}, done)
+	})
+}
+
+// SetGroupConfigs sets configs of a group, which need not exist, in one request. An empty value restores the default.
+func (a *Admin) SetGroupConfigs(group string, set ...plan.Setting) *Asked {
+	changes := xslices.Map(set, func(s plan.Setting) client.ConfigChange {
+		return client.ConfigChange{Name: s.Key, Value: s.Value, Delete: s.Value == ""}
+	})
+	return a.ask("alter group "+group, func(c *client.Admin, done func(client.AdminReply)) {
+		c.AlterConfigs(client.ResourceGroup, group, changes, done)
 	})
 }
 

@@ -21,10 +21,6 @@ func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
 		"offsets.topic.num.partitions": "3", "offsets.topic.replication.factor": replicas,
 		"transaction.state.log.num.partitions": "3", "transaction.state.log.replication.factor": replicas, "transaction.state.log.min.isr": inSync,
 	}
-	if s.Release != "" {
-		const topic = "share.coordinator.state.topic."
-		configs[topic+"num.partitions"], configs[topic+"replication.factor"], configs[topic+"min.isr"] = "3", replicas, inSync
-	}
 	for key, value := range s.Configs {
 		configs[key] = value
 	}
@@ -49,6 +45,8 @@ func (s *Spec) plan(seed uint64) (cluster.Plan, error) {
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
 		}
 	}
-	err = s.putOnEngine(&p)
-	return p, err
+	if err := s.putOnEngine(&p); err != nil {
+		return p, err
+	}
+	return p, s.prepareGroups(&p)
 }

@@ -68,6 +68,7 @@ func syntaxError(name string, err error) error {
 func (v value) spec(s *Spec) {
 	v.fields("the file", fields{
 		"topics": func(v value) { v.named(func(name string, v value) { s.Topics = append(s.Topics, v.topic(name)) }) },
+		"groups": func(v value) { v.pairs(func(name string, v value) { s.Groups = append(s.Groups, v.group(name)) }) },
 		"services": func(v value) {
 			v.pairs(func(name string, v value) { s.Services = append(s.Services, v.service(name)) })
 		},
@@ -108,6 +109,12 @@ func (v value) topic(name string) Topic {
 		"config":     func(v value) { t.Configs = v.texts() },
 	})
 	return t
+}
+
+func (v value) group(name string) Group {
+	g := Group{Place: v.place(), Name: name}
+	v.fields("a group", fields{"config": func(v value) { g.Configs = v.texts() }})
+	return g
 }
 
 func (v value) service(name string) *Service {

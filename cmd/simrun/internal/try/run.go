@@ -158,6 +158,9 @@ func (r *run) open(rec *recording.Recording) (err error) {
 			return fmt.Errorf("the cluster cannot create its topics: %w", cmp.Or(err, errors.New("its configs do not allow that")))
 		}
 	}
+	if err := r.configureGroups(); err != nil {
+		return err
+	}
 	cfg := program.Config{Epoch: r.epoch, RealTime: r.o.RealTime, Patience: r.o.Patience, Hidden: r.hidden, Trace: r.a.trace}
 	w, err := program.Open(r.live, cfg)
 	if err != nil {

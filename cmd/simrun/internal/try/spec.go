@@ -28,6 +28,7 @@ type Spec struct {
 	Release  string            // see cluster.Plan.Kafka
 	Configs  map[string]string // of the brokers
 	Topics   []Topic
+	Groups   []Group
 	Services []*Service
 	Loads    []*Load
 	Promises []*Promise
@@ -111,7 +112,7 @@ const (
 )
 
 var (
-	nodeNames     = []string{loadNode, clientNode, readerNode, endpointNode, registryNode, faults.Service, plan.SetupName, plan.DumpName}
+	nodeNames     = []string{loadNode, clientNode, readerNode, endpointNode, registryNode, faults.Service, plan.SetupName, plan.DumpName, plan.AdminName}
 	reservedNames = []string{"localhost", "kafka", "broker"}
 	brokerName    = regexp.MustCompile(`^n\d+$`)
 )
@@ -258,7 +259,7 @@ func (v *Service) checkCommand() error {
 	return nil
 }
 
-// completeTopics adds the topics that loads and promises name.
+// completeTopics adds the topics that loads, promises and groups name.
 func (s *Spec) completeTopics() error {
 	add := func(at Place, name string) {
 		if name != "" && !slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Name == name }) {
@@ -272,6 +273,9 @@ func (s *Spec) completeTopics() error {
 		for _, name := range []string{p.Topic, p.DeadLetter, p.fromTopic()} {
 			add(p.Place, name)
 		}
+	}
+	for _, g := range s.Groups {
+		add(g.Place, g.Configs[plan.DeadLetterTopic])
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]

@@ -25,6 +25,9 @@ const (
 	// AwaitedMinISR makes the controller use a larger min.insync.replicas for the ELR only
 	// after the leader has applied it. Kafka may elect a replica that lacks committed records.
 	AwaitedMinISR = Prefix + "min.insync.replicas.awaited"
+	// ShareFromEarliest lets a share group without its own share.auto.offset.reset begin at the
+	// first record. In Kafka it begins at the end of the log, and brokers cannot change that default.
+	ShareFromEarliest = Prefix + "share.from.earliest"
 	// AwaitedMarkers lets a transaction coordinator wait for the leader of a partition that has
 	// none. Kafka takes the partition for a deleted one, and completes the transaction without a
 	// marker there.
@@ -39,6 +42,7 @@ var trialDefs = []Def{
 	trialSetting(FlushTimer),
 	trialSetting(KeptLastLeader),
 	trialSetting(AwaitedMinISR),
+	trialSetting(ShareFromEarliest),
 	trialSetting(AwaitedMarkers),
 }
 

@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )
 
@@ -65,6 +66,7 @@ func (p *partition) onRead(r state.Result) {
 		p.env.Logf(engine.Info, "share partition %q: cannot read its state: %s", p.key(), r.Message)
 		p.end(clientCode(r.Code))
 	case r.StartOffset != state.Unset:
+		p.reportLoad(r.StartOffset, false)
 		p.load(r.State)
 	default:
 		query := p.group.settings().Reset
@@ -75,6 +77,7 @@ func (p *partition) onRead(r state.Result) {
 			if r.StartOffset = offset; offset < 0 {
 				p.end(cmp.Or(code, kerr.OffsetNotAvailable.Code))
 			} else if p.code == 0 {
+				p.reportLoad(offset, true)
 				p.load(r.State)
 			}
 		})
@@ -206,6 +209,9 @@ func (p *partition) acquire(member string, limits Limits, from int64, r *replica
 	if p.changed(); len(got) == 0 {
 		return nil, frame.Region{}
 	}
+	for _, b := range got {
+		p.report(b, member, view.ShareFetched)
+	}
 	first, last := a.batches[a.batchAt(got[0].First)], a.batches[a.batchAt(got[len(got)-1].Last)]
 	return got, frame.Region{File: r.Slice.File, Pos: first.Pos, Len: int(last.End - first.Pos)}
 }
@@ -217,13 +223,14 @@ func (p *partition) acknowledge(member string, acks []Ack, done func(state.Resul
 		done(r)
 		return
 	}
-	p.settle(p.window.acknowledge(acks, s, p.env.Now()), done)
+	p.settle(p.window.acknowledge(acks, s, p.env.Now()), member, view.ShareReleased, done)
 }
 
-// settle stores acknowledgements that have begun, and ends them.
-func (p *partition) settle(changes []change, done func(state.Result)) {
+// settle stores acknowledgements of a member that have begun, and ends them. released is the cause of a release.
+func (p *partition) settle(changes []change, member string, released view.ShareCause, done func(state.Result)) {
 	p.store(changes, func(r state.Result) {
 		if p.window.settle(changes, r.Code == 0); r.Code == 0 {
+			p.reportChanges(changes, member, released)
 			p.letters.add(changes)
 		}
 		done(r)
@@ -232,6 +239,7 @@ func (p *partition) settle(changes []change, done func(state.Result)) {
 
 func (p *partition) expireLocks() {
 	changes := p.window.expire(p.env.Now(), p.group.settings())
+	p.reportChanges(changes, "", view.ShareExpired)
 	p.store(changes, func(state.Result) {
 		p.window.advance()
 		p.letters.add(changes)

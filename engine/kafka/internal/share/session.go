@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/internal/share/state"
+	"trial/engine/kafka/view"
 )
 
 // The epochs of requests that open and close a session.
@@ -105,7 +106,7 @@ func (s *Session) Close() {
 	s.remove()
 	for _, x := range s.list {
 		if p := s.group.partitions[x.tp]; p != nil {
-			p.settle(p.window.releaseAll(s.member, s.group.settings()), func(state.Result) {})
+			p.settle(p.window.releaseAll(s.member, s.group.settings()), s.member, view.ShareClosed, func(state.Result) {})
 		}
 	}
 }

@@ -58,6 +58,16 @@ func New(env Env, log coord.Writer, settings Settings) *Coordinator {
 	return &Coordinator{env: env, log: log, settings: settings, entries: map[Key]*entry{}}
 }
 
+// Progress returns the start offset of a share partition, and the number of final records from there on. ok is false
+// before a leader has written them.
+func (c *Coordinator) Progress(k Key) (start int64, complete int32, ok bool) {
+	e := c.entries[k]
+	if e == nil || e.StartOffset == Unset {
+		return 0, 0, false
+	}
+	return e.StartOffset, max(e.DeliveryComplete, 0), true
+}
+
 // Apply implements coord.StateMachine.
 func (c *Coordinator) Apply(rec *coord.Entry) {
 	kind, key, v, err := decode(rec.Record)
