@@ -66,6 +66,7 @@ const (
 	maven  = "mvn -q -B package"
 	pip    = "python3 -m venv venv && venv/bin/pip install -q "
 	copies = "--in orders --out invoices "
+	labels = "--in orders --out labels "
 )
 
 // SIM_RUNS sets the number of rounds that the corrected services must pass.
@@ -75,12 +76,13 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 	for _, x := range []struct{ folder, build, faulty, fixed, want string }{
 		{"python", pip + "-r requirements.txt", copies + "-- venv/bin/python billing.py", copies + "-- venv/bin/python billing_fixed.py", "not in invoices"},
 		{"java", maven, copies + "-- java -cp 'target/*' Billing", copies + "-- java -cp 'target/*' BillingFixed", "not in invoices"},
+		{"share:java", maven, labels + "-- java -cp 'target/*' Shipping", labels + "-- java -cp 'target/*' ShippingFixed", "accepted it"},
 		{"node", "npm install --no-audit --no-fund", payments + "payments.mjs", payments + "payments-fixed.mjs", "no effect"},
 		{"streams", maven, totals + "Totals", totals + "TotalsFixed", "in totals more than once"},
 		{"spring", maven, "trial.yaml", "fixed.yaml", "more than one effect"},
 	} {
 		t.Run(x.folder, func(t *testing.T) {
-			dir, rounds := build(t, x.folder, x.build), tier.Runs(t, 50, 50, 50)
+			dir, rounds := build(t, strings.TrimPrefix(x.folder, "share:"), x.build), tier.Runs(t, 50, 50, 50)
 			if rounds < 50 && x.folder == "java" { // each further run starts JVMs
 				x.faulty = "--jobs 1 --shrink-runs 1 " + x.faulty
 			}

@@ -43,6 +43,31 @@ func produceAll(t *testing.T, cl *kgo.Client, records ...*kgo.Record) {
 // fewCoordinators makes the topics of the coordinators small.
 var fewCoordinators = map[string]string{"offsets.topic.num.partitions": "2", "transaction.state.log.num.partitions": "1"}
 
+func TestThePageShowsAShareGroup(t *testing.T) {
+	t.Parallel()
+	c := start(t, serve.Config{Settings: map[string]string{
+		"offsets.topic.num.partitions": "1", "share.coordinator.state.topic.num.partitions": "1", "trial.share.from.earliest": "true",
+		"group.share.min.heartbeat.interval.ms": "1000", "group.share.heartbeat.interval.ms": "1000",
+	}})
+	api, cl := c.Control(false), client(t, c, kgo.DefaultProduceTopic("t"))
+	create(t, cl, "t", 1, 1)
+	produceAll(t, cl, kgo.StringRecord("a"), kgo.StringRecord("b"), kgo.StringRecord("c"), kgo.StringRecord("d"))
+	worker := client(t, c, kgo.ClientID("worker"), kgo.ShareGroup("g"), kgo.ConsumeTopics("t"), kgo.ShareMaxRecords(3), kgo.ShareMaxRecordsStrict())
+	got := worker.PollFetches(t.Context()).Records()
+	if len(got) != 3 {
+		t.Fatalf("%d records", len(got))
+	}
+	worker.MarkAcks(kgo.AckAccept, got[0], got[2])
+	if err := worker.FlushAcks(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	g := view[monitor.State](t, api, "view?group=g").Group
+	text, _ := json.Marshal([]any{g.Summary.Type, g.Summary.Lag, g.Positions[0].Clients})
+	if want := `["share",2,["worker"]]`; string(text) != want {
+		t.Errorf("got %s, want %s", text, want)
+	}
+}
+
 func TestThePageShowsRecords(t *testing.T) {
 	t.Parallel()
 	c := start(t, serve.Config{Settings: fewCoordinators})

@@ -21,6 +21,7 @@ var mistakes = map[string]string{
 	"bookings":   `accounts.Once: .* more than one effect`,
 	"outbox":     `from outbox-\d comes after .* from outbox-\d`,
 	"reports":    `reports.InOrderByKey: `,
+	"shipping":   `accepted it, so the group does not deliver it again. At that time it was not finished`,
 	"alerts":     `because group alerts had no committed offset there \(auto.offset.reset=latest\)`,
 }
 

@@ -15,6 +15,7 @@ type Summary struct {
 	// Only Inspect sets these fields.
 	Members []MemberSummary
 	Offsets []OffsetSummary
+	Shared  []view.TP // the partitions in which a share group has state
 }
 
 // MemberSummary is a member of a group with its partitions.
@@ -56,6 +57,11 @@ func (c *Coordinator) Inspect(id string) (s Summary, found bool) {
 	for _, p := range offsets.partitions() {
 		if o := offsets[p].committed; o != nil {
 			s.Offsets = append(s.Offsets, OffsetSummary{p.topic, p.partition, o.position})
+		}
+	}
+	for _, t := range c.SharePartitions(id) {
+		for _, index := range t.Partitions {
+			s.Shared = append(s.Shared, view.TP{Topic: t.Name, ID: t.ID, Partition: index})
 		}
 	}
 	return s, true

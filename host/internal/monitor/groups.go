@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"trial/engine/kafka"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
 )
 
 // group reads the members and offsets of a group. The lag of a partition is the distance from the committed offset to
@@ -41,10 +43,19 @@ func (m *Monitor) group(s *snapshot, g coordinated) GroupDetail {
 			p.Lag = new(max(*p.HW-o.Offset, 0)) // the high watermark of a follower is late
 		}
 	}
+	if g.Type == shareType {
+		for _, tp := range g.Shared {
+			m.addShareProgress(s, g.ID, tp, position(tp.Topic, tp.Partition))
+		}
+	}
 	for _, member := range g.Members {
 		to := Member{ID: member.ID, Instance: member.Instance, Client: member.Client.ID, Host: strings.TrimPrefix(member.Client.Host, "/"), Partitions: len(member.Assigned)}
 		for _, tp := range member.Assigned {
 			p := position(tp.Topic, tp.Partition)
+			if g.Type == shareType { // the lag belongs to no single member
+				p.Clients = append(p.Clients, cmp.Or(to.Client, to.ID))
+				continue
+			}
 			p.Member, p.Client, to.Lag = to.ID, to.Client, sum(to.Lag, p.Lag)
 		}
 		out.Members = append(out.Members, to)
@@ -59,6 +70,23 @@ func (m *Monitor) group(s *snapshot, g coordinated) GroupDetail {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return out
+}
+
+const shareType = "share"
+
+// addShareProgress adds the start offset and the lag of a share group, as kafka-share-groups computes them.
+func (m *Monitor) addShareProgress(s *snapshot, group string, tp view.TP, p *Position) {
+	for _, n := range s.Nodes {
+		m.look(n.ID, func(b *kafka.Broker) {
+			start, complete, found := kafka.Inspect(b).ShareProgress(group, image.UUID(tp.ID), tp.Partition)
+			if !found || p.Committed != nil && *p.Committed > start { // a former coordinator may still have the state
+				return
+			}
+			if p.Committed = &start; p.HW != nil {
+				p.Lag = new(max(*p.HW-start-int64(complete), 0))
+			}
+		})
+	}
 }
 
 // highWatermark returns nil if no broker of this process has the partition.

@@ -118,7 +118,7 @@ type Offsets struct {
 // Group is the summary of a group.
 type Group struct {
 	ID           string `json:"id"`
-	Type         string `json:"type"`         // classic or consumer
+	Type         string `json:"type"`         // classic, consumer, share or streams
 	ProtocolType string `json:"protocolType"` // of the members, such as consumer or connect
 	State        string `json:"state"`
 	Members      int    `json:"members"`
@@ -151,13 +151,14 @@ type Member struct {
 
 // Position is a partition that a group has assigned or has committed an offset for.
 type Position struct {
-	Topic     string `json:"topic"`
-	Partition int32  `json:"partition"`
-	Committed *int64 `json:"committed"`
-	HW        *int64 `json:"hw"`
-	Lag       *int64 `json:"lag"`
-	Member    string `json:"member"` // its id; empty: the partition is not assigned
-	Client    string `json:"client"`
+	Topic     string   `json:"topic"`
+	Partition int32    `json:"partition"`
+	Committed *int64   `json:"committed"` // of a share group: its start offset
+	HW        *int64   `json:"hw"`
+	Lag       *int64   `json:"lag"`
+	Member    string   `json:"member"` // its id; empty: the partition is not assigned, or the group is a share group
+	Client    string   `json:"client"`
+	Clients   []string `json:"clients,omitempty"` // the members of a share group that read the partition
 }
 
 // Records is a page of the records of a partition, by ascending offset.

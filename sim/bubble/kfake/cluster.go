@@ -135,7 +135,8 @@ func (c *Cluster) startCoordinators(ctx context.Context) error {
 	return c.until(ctx, func() (bool, error) {
 		const any = "kfake"
 		g, t := c.admin.FindGroupCoordinators(ctx, any)[any], c.admin.FindTxnCoordinators(ctx, any)[any]
-		return g.Err == nil && t.Err == nil, ctx.Err()
+		s := c.findShareCoordinator(ctx)
+		return g.Err == nil && t.Err == nil && s == nil, ctx.Err()
 	})
 }
 

@@ -45,7 +45,17 @@ func (c *Cluster) fault(node int32, req kmsg.Request) (f *faulted, rest bool) {
 	if kmsg.Key(req.Key()) == kmsg.Metadata {
 		return f, true // only the response names all partitions
 	}
+	if r, ok := req.(*kmsg.ShareFetchRequest); ok { // shareSession has its partitions
+		if err := f.check(entity{partition: -1, group: groupOf(r)}); err != nil {
+			f.resp.(*kmsg.ShareFetchResponse).ErrorCode = err.Code
+			return f, false
+		}
+		return f, true
+	}
 	rest = f.walk(reflect.ValueOf(req).Elem(), reflect.ValueOf(f.resp).Elem(), entity{partition: -1}, true)
+	if r, ok := f.resp.(*kmsg.ShareAcknowledgeResponse); ok && r.ErrorCode == 0 {
+		return f, true // the broker counts the requests of a session
+	}
 	return f, rest
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// GroupInfo describes a consumer group.
+// GroupInfo describes a consumer group or a share group.
 type GroupInfo struct {
 	Group   string
 	State   string        // Empty, Stable and so on
@@ -78,7 +78,7 @@ func (c *Cluster) groupInfo(ctx context.Context, group string) (*GroupInfo, erro
 		classic, err := c.admin.DescribeGroups(ctx, group)
 		m := classic[group]
 		if errors.Is(m.Err, kerr.GroupIDNotFound) || m.State == "Dead" {
-			return nil, nil
+			return c.shareGroupInfo(ctx, group)
 		}
 		if err := errors.Join(err, m.Err); err != nil {
 			return nil, err
@@ -99,9 +99,7 @@ func (c *Cluster) groupInfo(ctx context.Context, group string) (*GroupInfo, erro
 func (g *GroupInfo) modern(d kadm.DescribedConsumerGroup) {
 	g.State, g.Epoch = d.State, d.Epoch
 	for _, m := range d.Members {
-		a := map[string][]int32{}
-		m.Assignment.EachPartitions(func(topic string, partitions []int32) { a[topic] = partitions })
-		g.Members = append(g.Members, GroupMember{m.MemberID, m.InstanceID, m.ClientID, m.ClientHost, m.SubscribedTopics, a})
+		g.Members = append(g.Members, GroupMember{m.MemberID, m.InstanceID, m.ClientID, m.ClientHost, m.SubscribedTopics, assignment(m.Assignment)})
 	}
 }
 
@@ -147,7 +145,7 @@ func (c *Cluster) WaitGroupInfo(ctx context.Context, group string, fn func(*Grou
 func (c *Cluster) SetGroupConfigs(group string, configs map[string]string) {
 	ctx, cancel := c.limit()
 	defer cancel()
-	must("SetGroupConfigs", c.alterGroup(ctx, group, configs))
+	must("SetGroupConfigs", c.alterGroup(ctx, group, forKafka(configs)))
 }
 
 func (c *Cluster) alterGroup(ctx context.Context, group string, configs map[string]string) error {

@@ -44,6 +44,8 @@ type seedTopics struct {
 var defaults = map[string]string{
 	"auto.create.topics.enable": "false", "trial.await.topic.changes": "true", "group.initial.rebalance.delay.ms": "0",
 	"group.consumer.heartbeat.interval.ms": "100", "group.consumer.min.heartbeat.interval.ms": "1", "group.consumer.min.session.timeout.ms": "1",
+	"group.share.heartbeat.interval.ms": "100", "group.share.min.heartbeat.interval.ms": "1", "group.share.min.session.timeout.ms": "1",
+	"group.share.assignment.interval.ms": "0", "group.share.min.record.lock.duration.ms": strconv.Itoa(shortestLock),
 	"log.message.timestamp.after.max.ms": "9223372036854775807", "log.retention.hours": "-1",
 }
 
@@ -129,7 +131,7 @@ func MaxVersions(v *kversion.Versions) Opt { return opt(func(c *config) { c.vers
 
 // BrokerConfigs sets configs of all brokers, by Kafka's names. An empty value means Kafka's default.
 func BrokerConfigs(configs map[string]string) Opt {
-	return opt(func(c *config) { maps.Copy(c.settings, configs) })
+	return opt(func(c *config) { maps.Copy(c.settings, forKafka(configs)) })
 }
 
 // DataDir stores the data of the brokers in a directory. The next cluster with this directory continues with it.

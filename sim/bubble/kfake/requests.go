@@ -81,6 +81,9 @@ func (s *session) handle(frame []byte, slept func()) error {
 	case r != nil:
 		r.faults, r.all = faults, aboutAllTopics(req)
 	}
+	if fetch, ok := req.(*kmsg.ShareFetchRequest); ok && s.share.fault(fetch, faults) {
+		called = true
+	}
 	if inward(req) || called || faults != nil {
 		frame = wire.AppendRequest(nil, req, h.CorrelationID, h.ClientID)
 	}

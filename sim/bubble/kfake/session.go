@@ -15,6 +15,7 @@ import (
 // session is a connection of a client. It passes requests to the control functions and to the broker, and sends
 // the responses in the order of the requests.
 type session struct {
+	share          shareSession
 	c              *Cluster
 	node           int32
 	client, broker net.Conn

@@ -6,7 +6,7 @@ import { amount, Node, Pager, Table, Title } from './parts.tsx';
 import { to } from './route.ts';
 
 /** The protocol of a group, and the kind of its members unless they are consumers. */
-const protocol = (g: Group): string => g.type + (g.protocolType && g.protocolType !== 'consumer' ? ` (${g.protocolType})` : '');
+const protocol = (g: Group): string => g.type + (g.protocolType && g.protocolType !== 'consumer' && g.protocolType !== g.type ? ` (${g.protocolType})` : '');
 
 function GroupState({ g }: { g: Group }) {
   if (g.stale) return <span class="bad">coordinator unavailable</span>;
@@ -27,7 +27,7 @@ export function Groups({ s, filtered }: { s: State; filtered: boolean }) {
 }
 
 export function GroupView({ g }: { g: GroupDetail }) {
-  const { summary } = g, most = Math.max(1, ...g.positions.map((p) => p.lag ?? 0));
+  const { summary } = g, shares = summary.type === 'share', most = Math.max(1, ...g.positions.map((p) => p.lag ?? 0));
   return <>
     <p class="about"><GroupState g={summary} /> · <span class="user">{protocol(summary)}</span> protocol · {summary.type === 'classic' ? 'generation' : 'group epoch'} {g.epoch}
       {g.assignor && <> · assignor <span class="user">{g.assignor}</span></>} · coordinator <Node id={summary.coordinator} /> · {plural(summary.members, 'member')} · lag {amount(summary.lag, summary.partial)}</p>
@@ -42,10 +42,10 @@ export function GroupView({ g }: { g: GroupDetail }) {
     </section>
     <section>
       <Title name="Offsets"><Pager page={g.page} name="partitions" /></Title>
-      {g.positions.length ? <Table id="positions" head={['Partition', 'Client?', '#Committed', '#High watermark', '#Lag', '?']}>
+      {g.positions.length ? <Table id="positions" head={['Partition', shares ? 'Clients?' : 'Client?', shares ? '#Start offset' : '#Committed', '#High watermark', '#Lag', '?']}>
         {g.positions.map((p) => <tr key={p.topic + '/' + p.partition}>
           <th scope="row"><a class="user" href={to({ topic: p.topic, partition: p.partition, from: p.lag ? p.committed! : undefined })}>{p.topic}-{p.partition}</a></th>
-          <td class="wide user" title={p.member}>{p.member ? p.client || p.member : <span class="soft">not assigned</span>}</td>
+          <td class="wide user" title={p.member}>{p.clients?.join(', ') || p.client || p.member || <span class="soft">not assigned</span>}</td>
           <td class="num">{amount(p.committed)}</td><td class="num">{amount(p.hw)}</td><td class="num">{amount(p.lag)}</td>
           <td class="wide lag"><i style={{ width: 100 * (p.lag ?? 0) / most + '%' }} /></td>
         </tr>)}

@@ -116,7 +116,7 @@ export interface Offsets {
 /** Group is the summary of a group. */
 export interface Group {
   id: string;
-  type: string; // classic or consumer
+  type: string; // classic, consumer, share or streams
   protocolType: string; // of the members, such as consumer or connect
   state: string;
   members: number;
@@ -151,11 +151,12 @@ export interface Member {
 export interface Position {
   topic: string;
   partition: number;
-  committed: number | null;
+  committed: number | null; // of a share group: its start offset
   hw: number | null;
   lag: number | null;
-  member: string; // its id; empty: the partition is not assigned
+  member: string; // its id; empty: the partition is not assigned, or the group is a share group
   client: string;
+  clients?: string[]; // the members of a share group that read the partition
 }
 
 /** Records is a page of the records of a partition, by ascending offset. */
