@@ -1,7 +1,7 @@
 // Package client has Kafka clients that are state machines on package engine: a Producer, with
 // transactions if it has a transactional id; a Consumer of assigned partitions; a Member that gets
-// partitions from a group by either protocol; and an Admin. Each has its own Cluster (connections,
-// versions, metadata).
+// partitions from a group by either protocol; a ShareConsumer; and an Admin. Each has its own Cluster
+// (connections, versions, metadata).
 //
 // The clients run inside a program on any host, simulated or real. A program makes them in Boot and
 // calls them inside its events. Callbacks run in later events, never inside the call that caused

@@ -214,15 +214,18 @@ func (m *Member) sendToCoordinator(req kmsg.Request, timeout clock.Duration, don
 	}})
 }
 
-// lostCoordinator reports whether a code means that the coordinator has changed or cannot be
-// reached. The member then has to find it again.
+// coordinatorLost reports whether a code means that the coordinator has changed or cannot be reached.
+func coordinatorLost(code int16) bool {
+	return code == kerr.NotCoordinator.Code || code == kerr.CoordinatorNotAvailable.Code || code == codeNetworkException || code == codeRequestTimedOut
+}
+
+// lostCoordinator is coordinatorLost. The member then has to find the coordinator again.
 func (m *Member) lostCoordinator(code int16) bool {
-	switch code {
-	case kerr.NotCoordinator.Code, kerr.CoordinatorNotAvailable.Code, codeNetworkException, codeRequestTimedOut:
+	lost := coordinatorLost(code)
+	if lost {
 		m.coordinator = -1
-		return true
 	}
-	return false
+	return lost
 }
 
 // lose drops partitions that the member no longer owns. then is called when the program has

@@ -42,6 +42,14 @@ func oldestVersion(req kmsg.Request) int16 {
 		if req.SubscribedTopicRegex != nil {
 			return 1
 		}
+	case *kmsg.ShareFetchRequest:
+		if req.IsRenewAck || req.ShareAcquireMode != 0 {
+			return 2 // KIP-1222, KIP-1206
+		}
+	case *kmsg.ShareAcknowledgeRequest:
+		if req.IsRenewAck {
+			return 2
+		}
 	case *kmsg.InitProducerIDRequest:
 		if req.ProducerID >= 0 {
 			return initProducerIDBumps
