@@ -35,13 +35,17 @@ const (
 	AccessAdmin                 // changes ACLs, passwords and quotas
 	Prober                      // sends requests without an effect, as users whose permissions change
 	Requester                   // sends random requests of every API
+	Sharer                      // reads as a member of a share group
+	ShareAdmin                  // configures, describes and resets a share group
+
+	lastRole = ShareAdmin
 )
 
-var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober", Requester: "requester"}
+var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober", Requester: "requester", Sharer: "sharer", ShareAdmin: "share-admin"}
 
 // String returns the role's name in a plan.
 func (r Role) String() string {
-	if r < Setup || r > Requester {
+	if r < Setup || r > lastRole {
 		return "role" + strconv.Itoa(int(r))
 	}
 	return roleNames[r]
@@ -52,7 +56,7 @@ func (r Role) NeedsUsers() bool { return r == AccessAdmin || r == Prober }
 
 // ParseRole parses a role's name.
 func ParseRole(s string) (Role, error) {
-	for r := Setup; r <= Requester; r++ {
+	for r := Setup; r <= lastRole; r++ {
 		if roleNames[r] == s {
 			return r, nil
 		}
@@ -155,6 +159,18 @@ type Config struct {
 	Renewal        int `plan:"renewal"`
 	Aborts         int `plan:"aborts"`
 	Accounts       int `plan:"accounts" max:"100000"`
+
+	// SharerSettings and ShareAdminSettings
+	Explicit    int `plan:"explicit"`
+	RecordLimit int `plan:"record.limit"`
+	Commits     int `plan:"commits" max:"2"`
+	Releases    int `plan:"releases"`
+	Rejects     int `plan:"rejects"`
+	Renews      int `plan:"renews"`
+	Poison      int `plan:"poison"`
+	Letters     int `plan:"letters" max:"2"`
+	Changes     int `plan:"changes"`
+	Resets      int `plan:"resets"`
 
 	// DumperSettings and CommonSettings
 	GiveUpMs      int `plan:"give.up.ms" default:"60000"`
@@ -332,6 +348,9 @@ func (c *Config) Validate() error {
 	}
 	if c.Role == Worker && (c.Input > c.Topics || c.Output >= c.Topics) {
 		return fmt.Errorf("input=%d output=%d: with topics=%d, input is at most %[3]d and output is below that", c.Input, c.Output, c.Topics)
+	}
+	if c.Explicit == 0 && c.Releases|c.Rejects|c.Renews|c.Poison != 0 {
+		return fmt.Errorf("releases, rejects, renews and poison need explicit=1: without it a share consumer accepts each record")
 	}
 	if err := c.checkRelease(); err != nil {
 		return err

@@ -56,6 +56,11 @@ func (c Config) Needs() (list []Need) {
 		{operator && c.Recreate == 0 && c.Voters != 0, Need{4, 1, true, "an operator that changes voters", nil}},
 		// KIP-516: without topic ids in Produce, a producer cannot know which topic of a name has its record.
 		{operator && c.Recreate != 0, Need{4, 1, true, "an operator that creates topics again", nil}},
+		// KIP-932, with KIP-1206 and KIP-1222.
+		{c.Role == Sharer || c.Role == ShareAdmin, Need{4, 2, true, "a client of a share group", nil}},
+		{c.Role == ShareAdmin && c.Changes != 0, Need{4, 3, true, "changes (of the limits of a share group)", func(c *Config) { c.Changes = 0 }}},
+		// KIP-1191.
+		{c.Role == ShareAdmin && c.Letters != 0, Need{4, 4, true, "letters (a dead-letter topic)", func(c *Config) { c.Letters = 0 }}},
 	} {
 		if row.has {
 			list = append(list, row.Need)

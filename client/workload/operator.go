@@ -12,8 +12,9 @@ type OperatorSettings struct {
 	Replicas int // maximum number of replicas of a partition
 	MinISR   int // min.insync.replicas: no partition gets fewer replicas
 	Throttle int // most reassignments get a throttle of at most so many bytes a second; 0: none does
-	// Internal: it also reassigns the partitions of the coordinators.
-	Internal bool
+	// Internal makes it reassign the partitions of coordinators, too: with 1 those of groups and transactions, with 2 also
+	// those of share groups.
+	Internal int
 	// Configs: it sets and removes configs of topics, brokers and all brokers instead. With MaxMessage it
 	// also sets max.message.bytes, to that value or larger ones.
 	Configs    bool
@@ -116,17 +117,17 @@ func (w *operator) changeReplicas() {
 	}
 }
 
-// coordinatorTopics are the topics whose leaders are the coordinators of groups and transactions.
-var coordinatorTopics = [...]string{"__consumer_offsets", "__transaction_state"}
+// coordinatorTopics are the topics whose leaders are the coordinators of groups, transactions and share partitions.
+var coordinatorTopics = [...]string{"__consumer_offsets", "__transaction_state", "__share_group_state"}
 
 // choosePartition chooses the partition for the next operation. known is false if the metadata does
 // not have the topic.
 func (w *operator) choosePartition() (topic string, partition int32, known bool) {
-	if !w.cfg.Internal || w.rng.Chance(1, 2) {
+	if w.cfg.Internal == 0 || w.rng.Chance(1, 2) {
 		i := w.rng.Pick(w.numTopics())
 		return w.topicName(i), int32(w.rng.Pick(w.partitionsOf(i))), true
 	}
-	topic = coordinatorTopics[w.rng.Pick(len(coordinatorTopics))]
+	topic = coordinatorTopics[w.rng.Pick(min(1+w.cfg.Internal, len(coordinatorTopics)))]
 	w.a.Cluster().Want(topic)
 	t, ok := w.a.Cluster().Topic(topic)
 	if !ok || t.Partitions == 0 {

@@ -56,7 +56,7 @@ func (c *Config) OldestRelease() int {
 	switch {
 	case c.Role == Lister:
 		return 30 // it queries the highest timestamp (KIP-734)
-	case c.Role == Worker && c.Protocol != client.ClassicProtocol:
+	case c.Role == Worker && c.Protocol != client.ClassicProtocol, c.Role == Sharer:
 		return 0
 	case c.Role == Worker && c.Static != 0:
 		return 36 // a returning group leader needs KIP-814

@@ -101,6 +101,10 @@ func New(run *Run, cfg Config) Program {
 		p.role = &prober{program: p}
 	case Requester:
 		p.role = &requester{adminBase: admin, cfg: settings[RequesterSettings](&cfg)}
+	case Sharer:
+		p.role = &sharer{program: p, cfg: settings[SharerSettings](&cfg)}
+	case ShareAdmin:
+		p.role = &shareAdmin{adminBase: admin, cfg: settings[ShareAdminSettings](&cfg)}
 	default:
 		panic("workload: a Config without a role")
 	}

@@ -173,9 +173,9 @@ var Classes = [...]Class{
 
 	{DelayedResponse, "delayed-response", 0, "a broker sends a response that was delayed on demand"},
 	{TokenExpiration, "token-expiration", 0, "the active controller removes expired delegation tokens (`delegation.token.expiry.check.interval.ms`)"},
-	{ShareLock, "share-lock", 0, "a leader releases records that a share consumer has not acknowledged (`share.record.lock.duration.ms`)"},
-	{ShareRetry, "share-retry", 0, "a broker sends a request to a share coordinator or a dead-letter topic again"},
-	{ShareStatePruning, "share-state-pruning", 0, "a share coordinator repeats old snapshots, or deletes the start of its log"},
+	{ShareLock, "share-lock", Brokers, "a leader releases records that a share consumer has not acknowledged (`share.record.lock.duration.ms`)"},
+	{ShareRetry, "share-retry", Brokers, "a broker sends a request to a share coordinator or a dead-letter topic again"},
+	{ShareStatePruning, "share-state-pruning", Brokers, "a share coordinator repeats old snapshots, or deletes the start of its log"},
 }
 
 // Name returns the name of a class, or "" if there is no such class.

@@ -119,6 +119,27 @@ func (p *Plan) Transacts() bool {
 	return xslices.Find(p.Clients, func(c *Client) bool { return c.Role == workload.Worker || c.Role == workload.Transactor }) != nil
 }
 
+// Shares reports whether clients of the plan use share groups.
+func (p *Plan) Shares() bool { return p.hasRole(workload.Sharer, workload.ShareAdmin) }
+
+// Release returns the release whose protocol and features Trial's engine offers, see Plan.Kafka.
+func (p *Plan) Release() string {
+	if p.Kafka == "" && p.Shares() {
+		return kafka.Release44
+	}
+	return cmp.Or(p.Kafka, kafka.Release43)
+}
+
+// LetterTopics returns the dead-letter topics that the admins of share groups create.
+func (p *Plan) LetterTopics() (list []Topic) {
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.ShareAdmin && c.Letters != 0 {
+			list = append(list, Topic{Name: workload.LetterTopic(c.Group), Partitions: 1, Replicas: int32(c.Replicas), Configs: []Setting{{MinISR, strconv.Itoa(c.MinISR)}}})
+		}
+	}
+	return list
+}
+
 // InternalTopics returns the internal topics of the coordinators for the checkers. They may be
 // created by clients of the plan or by external clients.
 func (p *Plan) InternalTopics() []Topic {
@@ -135,7 +156,7 @@ func (p *Plan) InternalTopics() []Topic {
 	}
 }
 
-// shareTopic returns the topic of the share coordinators. Only external clients cause its creation.
+// shareTopic returns the topic of the share coordinators.
 func (p *Plan) shareTopic() *Topic {
 	const prefix = "share.coordinator.state.topic."
 	return &Topic{
@@ -177,10 +198,10 @@ func (p *Plan) CheckerConfig() checks.Config {
 		}
 		c.Topics = append(c.Topics, t)
 	}
-	for _, t := range p.InternalTopics() {
+	for _, t := range append(p.InternalTopics(), p.LetterTopics()...) {
 		c.Topics = append(c.Topics, p.CheckerTopic(&t))
 	}
-	if p.Kafka == kafka.Release44 {
+	if p.Release() == kafka.Release44 {
 		c.Topics = append(c.Topics, p.CheckerTopic(p.shareTopic()))
 	}
 	c.Default = p.CheckerTopic(&Topic{Partitions: 1, Replicas: 1})

@@ -26,6 +26,10 @@ var HoldClasses = []HoldClass{
 	{"add-voter", 80, FromAll, true}, {"remove-voter", 81, FromAll, true}, {"update-voter", 82, FromBrokers, true},
 	{"sasl-handshake", 17, FromAll, false}, {"sasl-authenticate", 36, FromAll, false}, {"create-acls", 30, FromAll, false}, {"delete-acls", 31, FromAll, false},
 	{"alter-quotas", 49, FromAll, true}, {"alter-credentials", 51, FromAll, true}, {"envelope", 58, FromBrokers, false},
+	{"share-group-heartbeat", 76, FromClients, false}, {"share-group-describe", 77, FromClients, false}, {"share-fetch", 78, FromClients, false},
+	{"share-acknowledge", 79, FromClients, false}, {"initialize-share-state", 83, FromBrokers, true}, {"read-share-state", 84, FromBrokers, true},
+	{"write-share-state", 85, FromBrokers, false}, {"delete-share-state", 86, FromBrokers, true}, {"read-share-summary", 87, FromBrokers, false},
+	{"describe-share-offsets", 90, FromClients, false}, {"alter-share-offsets", 91, FromClients, false}, {"delete-share-offsets", 92, FromClients, false},
 }
 
 // FrequentClasses is the number of classes at the start of HoldClasses that the default fault mix uses for hold faults.
@@ -69,9 +73,15 @@ func (p *Plan) Sends(c HoldClass) bool {
 	case "offset-fetch":
 		return role(workload.Worker, workload.Keeper)
 	case "find-coordinator":
-		return role(workload.Worker, workload.Transactor, workload.Keeper)
+		return role(workload.Worker, workload.Transactor, workload.Keeper) || p.Shares()
 	case "delete-groups", "offset-delete":
 		return role(workload.Keeper)
+	case "share-group-heartbeat", "share-fetch", "share-acknowledge", "initialize-share-state", "read-share-state", "write-share-state":
+		return role(workload.Sharer)
+	case "share-group-describe", "describe-share-offsets", "read-share-summary":
+		return role(workload.ShareAdmin)
+	case "alter-share-offsets", "delete-share-offsets", "delete-share-state":
+		return slices.ContainsFunc(p.Clients, func(x Client) bool { return x.Resets != 0 })
 	case "create-topics", "delete-topics":
 		return role(workload.Admin) || p.TopicsChange() || p.Recreates()
 	case "create-partitions", "alter-configs":

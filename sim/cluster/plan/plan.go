@@ -39,8 +39,8 @@ type Plan struct {
 	Txn      int  // transaction.version of the new cluster (KIP-890)
 	ELR      bool // eligible leader replicas (KIP-966), the default of new Kafka clusters
 
-	// Kafka is the release whose protocol and features Trial's engine offers. Empty is "4.3", without share groups and
-	// streams groups. "4.4" has them.
+	// Kafka is the release whose protocol and features Trial's engine offers. "4.3" lacks share groups and streams
+	// groups, and "4.4" has them. Empty is "4.3", unless clients of the plan use share groups.
 	Kafka string
 
 	Engine   *Engine   // nil for Trial's own

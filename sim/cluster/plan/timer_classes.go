@@ -53,7 +53,11 @@ func (p *Plan) usesTimers(c timers.ID) bool {
 	switch c {
 	case timers.ThrottledConnection:
 		return false // clients of plans have no quotas
-	case timers.CoordinatorWrite, timers.TxnVerification, timers.ProducerIDExpiration, timers.GroupSession, timers.GroupRebalance, timers.OffsetExpiration, timers.TxnTimeout, timers.CoordinatorRetry:
+	case timers.ShareLock, timers.ShareRetry, timers.ShareStatePruning:
+		return p.Shares()
+	case timers.CoordinatorWrite, timers.GroupSession:
+		return p.Transacts() || p.Shares()
+	case timers.TxnVerification, timers.ProducerIDExpiration, timers.GroupRebalance, timers.OffsetExpiration, timers.TxnTimeout, timers.CoordinatorRetry:
 		return p.Transacts()
 	case timers.LogDirFailure:
 		return slices.ContainsFunc(p.Nodes, func(n Node) bool { return n.NumVolumes() > 1 })
@@ -76,16 +80,18 @@ func (p *Plan) clientsWith(c timers.ID) []string {
 		x := &p.Clients[i]
 		has := true
 		switch c {
-		case timers.GroupHeartbeat, timers.OffsetCommit, timers.OffsetFetch:
+		case timers.GroupHeartbeat:
+			has = x.Role == workload.Worker || x.Role == workload.Sharer
+		case timers.OffsetCommit, timers.OffsetFetch:
 			has = x.Role == workload.Worker
 		case timers.TxnRequest:
 			has = x.Role == workload.Worker || x.Role == workload.Transactor
 		case timers.Sender:
 			has = x.Role == workload.Producer || x.Role == workload.Worker || x.Role == workload.Transactor || x.Role == workload.Compacter
 		case timers.ConsumerFetcher:
-			has = x.Role == workload.Consumer || x.Role == workload.Worker
+			has = x.Role == workload.Consumer || x.Role == workload.Worker || x.Role == workload.Sharer
 		case timers.AdminRetry:
-			has = !slices.Contains([]workload.Role{workload.Producer, workload.Consumer, workload.Worker, workload.Transactor}, x.Role)
+			has = !slices.Contains([]workload.Role{workload.Producer, workload.Consumer, workload.Worker, workload.Transactor, workload.Sharer}, x.Role)
 		}
 		if has {
 			names = append(names, x.Name)

@@ -49,7 +49,7 @@ func (p *Plan) Validate() error {
 		return fmt.Errorf("mutant %s: this binary contains no mutants; build it with: go build -tags mutants ./cmd/simrun", p.Mutant)
 	}
 	checks := []func() error{ // each may rely on those before it
-		func() error { return checkRelease(p.Kafka) },
+		p.validateRelease,
 		p.Start.validate, p.validateNodes, p.validateTopics, p.validateNames, p.validateClients, p.validateAccess,
 		func() error { return climate.Check(&p.Net, &p.Disk) },
 		p.validateSettings, p.validateUpdates, p.CheckActions,
@@ -146,6 +146,13 @@ func unknownMutant(id string) error {
 		return fmt.Errorf("unknown mutant %q; did you mean %s?", id, best)
 	}
 	return fmt.Errorf("unknown mutant %q; known are %s", id, strings.Join(mutant.All(), ", "))
+}
+
+func (p *Plan) validateRelease() error {
+	if p.Kafka == kafka.Release43 && p.Shares() {
+		return fmt.Errorf("kafka %s: clients of share groups need the line kafka %s, or none", p.Kafka, kafka.Release44)
+	}
+	return checkRelease(p.Kafka)
 }
 
 func checkRelease(v string) error {

@@ -107,6 +107,9 @@ func needs(p *plan.Plan, c *plan.Client) (list []string) {
 	case workload.Transactor:
 		onTopics("write")
 		list = append(list, "write transactional-id *")
+	case workload.Sharer:
+		onTopics("read")
+		list = append(list, "read group *")
 	case workload.Worker:
 		onTopics("read,write")
 		list = append(list, "write transactional-id *", "read group *")

@@ -41,6 +41,9 @@ func drawMoves(p *plan.Plan, s *engine.Stream) {
 		least, _ := strconv.Atoi(p.Setting("transaction.state.log.min.isr")) // coordinatorSettings sets it
 		c.Internal, c.MinISR = 1, max(c.MinISR, least)
 	}
+	if p.Shares() && s.Chance(3, 4) {
+		c.Internal, c.MinISR = 2, max(c.MinISR, int(p.SettingOr("share.coordinator.state.topic.min.isr", 2)))
+	}
 }
 
 // drawMoreBrokers adds brokers to half of the plans that reassign partitions. So a partition can move to other brokers

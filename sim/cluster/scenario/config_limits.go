@@ -19,13 +19,17 @@ var excludedConfigs = []struct{ why, names string }{
 		controller.quorum.auto.join.enable controller.quorum.election.timeout.ms controller.quorum.fetch.timeout.ms
 		group.consumer.assignment.interval.ms group.consumer.heartbeat.interval.ms group.consumer.min.heartbeat.interval.ms
 		group.consumer.min.session.timeout.ms group.consumer.session.timeout.ms group.initial.rebalance.delay.ms group.min.session.timeout.ms
+		group.share.heartbeat.interval.ms group.share.initialize.retry.interval.ms group.share.min.heartbeat.interval.ms
+		group.share.min.record.lock.duration.ms group.share.min.session.timeout.ms group.share.record.lock.duration.ms
+		group.share.session.timeout.ms share.coordinator.state.topic.num.partitions errors.deadletterqueue.topic.name.prefix
 		delegation.token.secret.key internal.offsets.retention.ms internal.segment.bytes log.cleaner.io.buffer.load.factor offsets.topic.num.partitions
 		producer.id.expiration.ms replica.fetch.backoff.ms replica.fetch.wait.max.ms replica.lag.time.max.ms
 		transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.state.log.num.partitions
 		transactional.id.expiration.ms unclean.leader.election.enable`},
 	{"the fault budget needs three copies of the state of coordinators, and most clusters have three brokers",
-		"offsets.topic.replication.factor transaction.state.log.min.isr transaction.state.log.replication.factor"},
-	{"no workload has share groups or streams groups", "group.share. group.streams. share. errors.deadletterqueue."},
+		`offsets.topic.replication.factor share.coordinator.state.topic.min.isr share.coordinator.state.topic.replication.factor
+		transaction.state.log.min.isr transaction.state.log.replication.factor`},
+	{"no simulated client has a streams group", "group.streams."},
 	{"the run derives it from the users of the plan, or only a real host has it", "authorizer.class.name sasl. security. ssl."},
 	{"it can only be set at run time, which the operator does for reassignments", "follower.replication.throttled.rate leader.replication.throttled.rate"},
 	{"it names the paths or addresses of single nodes", "cordoned.log.dirs max.connections.per.ip.overrides"},
@@ -55,6 +59,7 @@ var configLimits = []configLimit{
 		log.cleaner.backoff.ms log.flush.offset.checkpoint.interval.ms log.flush.scheduler.interval.ms
 		log.flush.start.offset.checkpoint.interval.ms log.retention.check.interval.ms offsets.retention.check.interval.ms
 		producer.id.expiration.check.interval.ms replica.high.watermark.checkpoint.interval.ms
+		share.coordinator.cold.partition.snapshot.interval.ms share.coordinator.state.topic.prune.interval.ms
 		transaction.remove.expired.transaction.cleanup.interval.ms unclean.leader.election.interval.ms`},
 	{why: tooOften, least: 500, names: "metadata.log.max.record.bytes.between.snapshots metadata.log.max.snapshot.interval.ms metadata.max.idle.interval.ms"},
 	{why: tooSlow, least: 1000, names: "internal.metadata.log.segment.bytes log.roll.ms metadata.log.segment.ms"},
@@ -67,13 +72,13 @@ var configLimits = []configLimit{
 	{why: "consumers must find records to read", least: 3000, names: "log.retention.bytes log.retention.ms"},
 	{why: tooLate, most: 200, names: "add.partitions.to.txn.retry.backoff.ms controller.quorum.retry.backoff.ms"},
 	{why: tooLate, most: 1000, names: "add.partitions.to.txn.retry.backoff.max.ms connection.failed.authentication.delay.ms controller.quorum.election.backoff.max.ms"},
-	{why: tooLate, most: 2000, names: "replica.fetch.min.bytes"},
+	{why: tooLate, most: 2000, names: "group.share.assignment.interval.ms replica.fetch.min.bytes"},
 	{why: tooLate, most: 3, names: "controller.quota.window.size.seconds quota.window.size.seconds"},
 	{why: tooLate, most: 20, names: "controller.quota.window.num quota.window.num"},
 	{why: noResponse, least: 1000, most: 3000, names: "controller.quorum.request.timeout.ms"},
-	{why: noResponse, least: 1000, most: 30_000, names: "offsets.commit.timeout.ms replica.socket.timeout.ms request.timeout.ms"},
+	{why: noResponse, least: 1000, most: 30_000, names: "offsets.commit.timeout.ms replica.socket.timeout.ms request.timeout.ms share.coordinator.write.timeout.ms"},
 	{why: "a broker that gives up is restarted only once after the faults", least: 60_000, names: "initial.broker.registration.timeout.ms"},
-	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size"},
+	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size group.share.max.size"},
 	{why: noRoom, least: 30, names: "max.connection.creation.rate"},
 	{why: noRoom + ", and simulated nodes share one address", least: 300, names: "max.connections max.connections.per.ip"},
 	{why: noRoom, least: 60_000, names: "group.max.session.timeout.ms transaction.max.timeout.ms"},
@@ -82,7 +87,7 @@ var configLimits = []configLimit{
 	{why: "a record may wait for its whole delivery timeout, and members retry a rejected output without end", least: 300_000,
 		unless: wrongTimes, names: "log.message.timestamp.after.max.ms log.message.timestamp.before.max.ms"},
 	{why: "a group that loses its offsets cannot process exactly once", least: int64(2 * plan.MaxFor / clock.Minute), names: "offsets.retention.minutes"},
-	{why: "Kafka starts with less, but then refuses to create the topic", least: 1 << 20, names: "offsets.topic.segment.bytes transaction.state.log.segment.bytes"},
+	{why: "Kafka starts with less, but then refuses to create the topic", least: 1 << 20, names: "offsets.topic.segment.bytes share.coordinator.state.topic.segment.bytes transaction.state.log.segment.bytes"},
 	{why: "topics with these defaults must fit the cluster", most: 3, names: "default.replication.factor num.partitions"},
 	{why: "operators keep only as many replicas as the topics of the plan need", most: 2, names: "min.insync.replicas",
 		unless: func(p *plan.Plan) bool { return p.MinISR(p.Topics[0].Name) < 2 }},

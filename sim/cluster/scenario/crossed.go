@@ -51,6 +51,7 @@ var dimensions = []dimension{
 	{"churn", 3, []choice{{share: 1, shape: drawChurn}}},
 	{"security", 4, []choice{{share: 1, shape: probedUsers, odds: odds{withAccess: always}, possible: ownClientsAndEngine}}},
 	{"requests", 3, []choice{{share: 1, shape: addRequester}}},
+	{"shares", 2, []choice{{share: 1, shape: addShareGroups, moreFaults: sharerFaults, possible: hasShareGroups}}},
 	{"inspection", 0, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Inspect = true }, possible: ownClientsAndEngine}}},
 	{"rest", 1, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Rest = true }, possible: ownClientsAndEngine}}},
 	{"faults", 9, []choice{

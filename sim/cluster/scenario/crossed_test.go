@@ -46,6 +46,7 @@ var contents = map[string]func(*plan.Plan) bool{
 	"transactions":     hasRole(workload.Transactor),
 	"classic members":  hasClient(func(c *plan.Client) bool { return c.Role == workload.Worker && c.Protocol == client.ClassicProtocol }),
 	"KIP-848 members":  hasClient(func(c *plan.Client) bool { return c.Protocol == client.ConsumerProtocol }),
+	"share groups":     hasRole(workload.Sharer),
 	"offset changes":   hasRole(workload.Keeper),
 	"compacted topics": func(p *plan.Plan) bool { return p.Compacts(&p.Topics[0]) },
 	"retention": func(p *plan.Plan) bool {

@@ -28,6 +28,9 @@ func holdNames(p *plan.Plan) []string {
 		}
 		out = append(out, c.Name, c.Name+"-answer")
 	}
+	if p.Shares() && p.Txn != 1 {
+		out = append(out, "share-fetch", "share-fetch-answer", "write-share-state", "write-share-state-answer")
+	}
 	return out
 }
 

@@ -62,6 +62,8 @@ var Scenarios = []Scenario{
 	{Name: "pipelines", Doc: "two consumer groups in sequence copy records exactly once, other producers transfer amounts between accounts, and members are paused for longer than their session timeout", shape: pipelines},
 	{Name: "groups", Doc: "members of consumer groups are killed, paused and restarted, while other clients set and delete the offsets of groups without members", shape: memberships, faultMix: groupFaults, moreFaults: memberFaults,
 		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 5})},
+	{Name: "share", Doc: "members of share groups accept, release, reject and renew records, while an admin changes and resets the groups, under all kinds of faults", shape: shareWorkload, moreFaults: sharerFaults,
+		odds: administered.and(odds{withLateDeletions: 6, withRolls: 8})},
 	{Name: flawed, Doc: "transactions of version 1, in which a delayed request can end the next transaction; --set transaction.version=2 prevents this", shape: transactionsV1, faultMix: delays, moreFaults: delayedRequests},
 	{Name: plan.Access, Doc: "clients authenticate and have the ACLs that they need, while an admin changes ACLs, passwords and quotas, under all kinds of faults", shape: accessWorkload, odds: odds{withAccess: always}},
 	{Name: "network", Doc: "network faults only: partitions in one or both directions, stalled and slow links, and broken connections", faultMix: networkFaults},

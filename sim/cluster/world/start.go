@@ -1,7 +1,6 @@
 package world
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -37,7 +36,7 @@ func (w *Cluster) bootstrapRecords(epochMs int64) []byte {
 	var b record.Builder
 	b.Reset(nil)
 	add := func(r image.Record) { b.Add(epochMs, nil, image.Append(nil, r)) }
-	supported := kafka.Config{Release: cmp.Or(w.Plan.Kafka, kafka.Release43)}.SupportedFeatures()
+	supported := kafka.Config{Release: w.Plan.Release()}.SupportedFeatures()
 	for _, name := range []string{"metadata.version", "group.version", "share.version", "streams.version"} {
 		if f := xslices.Find(supported, func(f *image.FeatureRange) bool { return f.Name == name }); f != nil {
 			add(&image.FeatureLevel{Name: name, Level: f.Max})

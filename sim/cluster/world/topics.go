@@ -1,17 +1,21 @@
 package world
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/client"
 	"trial/client/workload"
+	"trial/sim/cluster/plan"
 )
 
-// ExistingTopics returns all existing topics except internal ones. They are read at the end of the
+// ExistingTopics returns all existing topics except those that brokers write. They are read at the end of the
 // run.
 func (w *Cluster) ExistingTopics() []workload.Topic {
 	var out []workload.Topic
 	for _, t := range w.NewestImage().Topics() {
-		if t.Name != checks.GroupTopic && t.Name != checks.TxnTopic {
+		letters := slices.ContainsFunc(w.Plan.LetterTopics(), func(l plan.Topic) bool { return l.Name == t.Name })
+		if !letters && t.Name != checks.GroupTopic && t.Name != checks.TxnTopic && t.Name != checks.ShareTopic {
 			out = append(out, workload.Topic{Name: t.Name, Partitions: len(t.Partitions)})
 		}
 	}

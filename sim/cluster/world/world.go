@@ -179,7 +179,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 		cfg := kafka.Config{
 			ControllerOnly: node.Roles == plan.ControllerOnly, Rack: node.Rack,
 			NodeID: id, ClusterID: ClusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
-			Release:   cmp.Or(p.Kafka, kafka.Release43),
+			Release:   p.Release(),
 			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
 			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
 		}

@@ -120,6 +120,9 @@ func (b *builder) addClient(id int32, since int64) {
 		if c.Role == workload.Worker || c.Role == workload.Keeper {
 			n.Group = b.r.GroupName(int32(c.Group))
 		}
+		if c.Role == workload.Sharer || c.Role == workload.ShareAdmin {
+			n.Group = workload.ShareGroup(c.Group)
+		}
 	}
 	b.addNode(id, n)
 }
