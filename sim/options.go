@@ -50,6 +50,8 @@ type Options struct {
 	// OnSend is called when a frame has left a node, with the time at which it will arrive; 0 if a fault holds
 	// it up. It may read the frame during the call.
 	OnSend func(f Frame, arrives clock.Instant)
+	// OnClose is called when a running program closes a connection that it has accepted, or learns of its end.
+	OnClose func(node, peer engine.NodeID, accepted engine.ConnID)
 	// OnExit is called when a program has ended by Host.Exit. It may inject faults.
 	OnExit func(node engine.NodeID, inc engine.Incarnation, err error)
 }

@@ -154,6 +154,7 @@ func (p *proc) deliverEnd(e *simnet.End) bool {
 		n.serve(0)
 		w.note(n.id, kindClosed, uint64(e.ID), errorCode(ev.Err), 0, 0)
 		handler := e.Handler
+		p.reportClose(e)
 		p.unregister(e.ID)
 		handler.Closed(e.ID, ev.Err)
 	}
@@ -259,8 +260,15 @@ func (p *proc) SetWindow(c engine.ConnID, size int) {
 
 func (p *proc) Close(c engine.ConnID) {
 	if e := p.end(c); e != nil && !p.dead {
+		p.reportClose(e)
 		p.unregister(c)
 		e.Close(p.free())
+	}
+}
+
+func (p *proc) reportClose(e *simnet.End) {
+	if on := p.w.opt.OnClose; on != nil && e.Dialed() != e {
+		on(p.n.id, e.PeerID(), e.ID)
 	}
 }
 

@@ -72,3 +72,11 @@ func (n *names) Group(e *history.Event) string {
 	}
 	return n.groups[e.Group-firstGroup]
 }
+
+// PartitionOf returns the partition of an event of a share group.
+func (n *names) PartitionOf(e *history.ShareEvent) Partition {
+	return n.partition("", e.Topic, e.Partition)
+}
+
+// MachineOf returns the name of the client node of an event of a share group.
+func (n *names) MachineOf(e *history.ShareEvent) string { return n.machines[e.Client] }

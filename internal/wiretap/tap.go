@@ -22,6 +22,8 @@ type Tap struct {
 	//   - CommitInvoked and CommitDone; in a transaction they have its Txn, and the result is that of the transaction
 	//   - Assigned, Revoked and Lost. These and the commits have the member id in Why
 	History history.History
+	// Shares has what the clients observed of share groups. PartitionOf and MachineOf translate its ids.
+	Shares Shares
 	// KeepBatches keeps the batches for SentBatches and AckedBatches.
 	KeepBatches bool
 	// OnResponse, if not nil, is called after each frame that a client receives.
@@ -64,6 +66,7 @@ func New() *Tap {
 		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
 	}
 	history.Pack(&t.History, unpackedEvents)
+	t.Shares.served = func(topic history.TopicID, p int32) { t.read[t.partition("", topic, p)] = true }
 	return t
 }
 
@@ -89,6 +92,15 @@ func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
 	} else if x != nil {
 		x.Note = decoders[kmsg.Key(x.Header.Key)](t, c, at, x.Request)
 	}
+	t.Shares.Request(clock.Instant(at), t.shareConn(id), frame)
+}
+
+func (t *Tap) shareConn(id int) ShareConn {
+	c := ShareConn{ID: uint64(id)}
+	if known := t.conns[id]; known != nil {
+		c.Client = known.client
+	}
+	return c
 }
 
 // Received decodes a response.
@@ -98,13 +110,17 @@ func (t *Tap) Received(at time.Duration, id int, frame []byte) {
 	} else if x != nil && x.Note != nil {
 		x.Note(at, x.Response)
 	}
+	t.Shares.Response(clock.Instant(at), t.shareConn(id), frame)
+	t.lastMove = max(t.lastMove, time.Duration(t.Shares.moved))
+	t.timeout = max(t.timeout, time.Duration(t.Shares.lock))
 	if t.OnResponse != nil {
 		t.OnResponse(clock.Instant(at))
 	}
 }
 
 // Closed ends a connection. Its open requests get no response.
-func (t *Tap) Closed(id int) {
+func (t *Tap) Closed(at time.Duration, id int) {
+	t.Shares.Closed(clock.Instant(at), t.shareConn(id))
 	delete(t.conns, id)
 	t.pairs.Close(id)
 }
@@ -132,7 +148,7 @@ func (t *Tap) Connected() bool { return len(t.machines) > 0 }
 func (t *Tap) Reads(p Partition) bool { return t.read[p] }
 
 // Timeout returns the longest time for which the clients have announced that they or their brokers wait: for a member of a
-// group, for the end of a transaction, or for the response to a Produce request.
+// group, for a lock of a share group, for the end of a transaction, or for the response to a Produce request.
 func (t *Tap) Timeout() time.Duration { return t.timeout }
 
 // decoders handle the requests that matter, by API key.

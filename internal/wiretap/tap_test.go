@@ -124,7 +124,7 @@ func TestWhatCountsAsAcknowledged(t *testing.T) {
 	c := connect(t, tap, "app", 1)
 	first := batch(0, 0, record.None, nil, "retried")
 	c.send(9, produce(-1, first)) // the response is lost
-	tap.Closed(1)
+	tap.Closed(0, 1)
 	c = connect(t, tap, "app", 2)
 	c.send(9, produce(-1, first))(produced(0, 0))
 	c.send(9, produce(0, batch(0, 1, record.None, nil, "acks=0"))) // brokers do not respond

@@ -59,7 +59,7 @@ func (d *driver) sawEnd(c *Conn) {
 		return
 	}
 	c.seen = false
-	if d.tap.Closed(c.num); d.observe != nil {
+	if d.tap.Closed(time.Duration(d.now()), c.num); d.observe != nil {
 		d.observe.Closed(time.Duration(d.now()), c.n.name, c.num)
 	}
 }

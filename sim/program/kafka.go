@@ -68,7 +68,7 @@ func (w *World) openedKafka(l *link) {
 }
 
 func (k *kafkaLink) close(l *link) {
-	if l.n.w.tap.Closed(l.number); k.tls != nil {
+	if l.n.w.tap.Closed(l.n.w.clusterTime(), l.number); k.tls != nil {
 		k.tls.Close()
 	}
 }

@@ -71,6 +71,9 @@ type Result struct {
 	Handled       Handled       // counts of the first consumer group, if there is one
 	Restricted    []Restriction // clients that were denied or throttled
 	Recoveries    []Recovery    // times without a leader after crashes of leaders, in the order of their end
+
+	// Shares is the history of share groups, as brokers have received and answered the requests of all clients.
+	Shares []history.ShareEvent
 }
 
 // LossLine describes an allowed loss, with the number of lost records.

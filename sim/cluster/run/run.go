@@ -102,6 +102,7 @@ type run struct {
 	audit        *audit.Audit // nil: the rules of access are not checked
 	tap          *wiretap.Tap // nil unless the run is a Live
 	corrupted    []string     // with a tap: the files that faults have corrupted
+	shares       shares
 	counts       changeCounts
 	acks         ackCounts
 	failovers    failovers
@@ -187,6 +188,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	r.auditFrames(&p, &hooks)
 	r.startInspection(&p, &hooks)
 	r.checkResponses(&p, cfg.EpochMs, &hooks)
+	r.followShares(&hooks)
 	if p.Engine != nil {
 		r.observeFromOutside(&p, &hooks)
 	}

@@ -19,7 +19,7 @@ func (r *run) counted() Result {
 	res := Result{
 		Plan: *r.Plan, Hash: r.Hash(), Events: int64(r.Events()), Virtual: clock.Duration(r.Now()),
 		Faults: int64(r.inj.Injected()), Blackouts: r.FaultLog.Blackouts, Skipped: int64(r.inj.Skipped()), Missed: r.missed,
-		Elections: r.counts.elections, ISRChanges: r.counts.isrChanges, Recoveries: r.failovers.over,
+		Elections: r.counts.elections, ISRChanges: r.counts.isrChanges, Recoveries: r.failovers.over, Shares: r.shares.tap.Events(),
 	}
 	for _, p := range r.Probes() {
 		res.Probes = append(res.Probes, Probe{p.Name, int64(p.Times)})

@@ -101,6 +101,7 @@ type Hooks struct {
 	OnLate  func(at clock.Instant, node, from engine.NodeID, frame []byte)
 	OnFrame func(sim.Frame)
 	OnSend  func(sim.Frame, clock.Instant)
+	OnClose func(node, peer engine.NodeID, accepted engine.ConnID)
 	OnFault func(checks.FaultEvent)
 	OnLog   func(at clock.Instant, node engine.NodeID, level engine.Level, line string)
 	OnProbe func(at clock.Instant, node engine.NodeID, name string)
@@ -139,7 +140,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	}
 	opt := sim.Options{
 		Seed: p.Seed, Net: p.Net.Links(), Disk: p.Disk.Costs(), Limits: p.Net.Limits(),
-		EpochMs: h.EpochMs, Trace: h.Trace, OnLog: h.OnLog, OnProbe: h.OnProbe, OnFact: h.OnFact, OnLentFact: h.OnLent, OnExit: h.OnExit, OnLate: h.OnLate, OnFrame: h.OnFrame, OnSend: h.OnSend,
+		EpochMs: h.EpochMs, Trace: h.Trace, OnLog: h.OnLog, OnProbe: h.OnProbe, OnFact: h.OnFact, OnLentFact: h.OnLent, OnExit: h.OnExit, OnLate: h.OnLate, OnFrame: h.OnFrame, OnSend: h.OnSend, OnClose: h.OnClose,
 	}
 	if p.Buggify {
 		opt.Buggify = sim.Buggify{Active: 25, Rarest: 100}
