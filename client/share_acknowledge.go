@@ -217,7 +217,7 @@ func (k *ShareConsumer) onAcknowledged(s *shareSession, acks []*shareAcks, r *Re
 	var again []*shareAcks
 	settle := func(a *shareAcks, code int16) {
 		moved := code == codeNotLeader || code == codeFencedLeaderEpoch || code == codeUnknownTopic || code == codeUnknownTopicID
-		if a.commit != nil && retriable(code) && !moved {
+		if a.commit != nil && (retriable(code) && !moved || s.epoch == sessionOpens) {
 			again = append(again, a)
 		} else {
 			k.complete(a, kafkaError(code))
