@@ -11,7 +11,7 @@ import (
 // Every field of a Config belongs to the settings of a role, and has the value that the plan gives.
 func TestRolesHaveAllSettings(t *testing.T) {
 	read := map[string]bool{"Role": true}
-	for role := Setup; role <= Requester; role++ {
+	for role := Setup; role <= lastRole; role++ {
 		cfg := Default(role)
 		for _, f := range cfg.Fields() {
 			*f.Value = 1
