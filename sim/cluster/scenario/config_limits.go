@@ -21,7 +21,7 @@ var excludedConfigs = []struct{ why, names string }{
 		group.consumer.min.session.timeout.ms group.consumer.session.timeout.ms group.initial.rebalance.delay.ms group.min.session.timeout.ms
 		group.share.heartbeat.interval.ms group.share.initialize.retry.interval.ms group.share.min.heartbeat.interval.ms
 		group.share.min.record.lock.duration.ms group.share.min.session.timeout.ms group.share.record.lock.duration.ms
-		group.share.session.timeout.ms share.coordinator.state.topic.num.partitions errors.deadletterqueue.topic.name.prefix
+		group.share.session.timeout.ms share.coordinator.state.topic.num.partitions
 		delegation.token.secret.key internal.offsets.retention.ms internal.segment.bytes log.cleaner.io.buffer.load.factor offsets.topic.num.partitions
 		producer.id.expiration.ms replica.fetch.backoff.ms replica.fetch.wait.max.ms replica.lag.time.max.ms
 		transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.state.log.num.partitions
@@ -99,6 +99,7 @@ var configLimits = []configLimit{
 	{why: "transactions of version 1 hang without it (KIP-890)", unless: hasOldTransactions, names: "transaction.partition.verification.enable"},
 	{why: notAnyRange, words: []string{"0", "0.01", "0.3", "0.9", "1"}, names: "log.cleaner.min.cleanable.ratio"},
 	{why: notAnyRange, words: []string{"range", "uniform", "range,uniform"}, names: "group.consumer.assignors"},
+	{why: notAnyRange, words: []string{"dlq", "dlq.s"}, names: "errors.deadletterqueue.topic.name.prefix"},
 	{why: notAnyRange, words: []string{configs.RackAwareSelector}, names: "replica.selector.class"},
 	{why: notAnyRange, least: -1, most: 9, names: "compression.gzip.level"},
 }
