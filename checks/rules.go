@@ -25,6 +25,7 @@ const (
 	AreaLinearizability Area = "linearizability" // one order of all operations
 	AreaTransactions    Area = "transactions"
 	AreaGroups          Area = "groups"      // consumer groups
+	AreaShares          Area = "shares"      // share groups
 	AreaReplication     Area = "replication" // replicas, controllers and files
 	AreaAccess          Area = "access"      // who may do what
 	AreaResponses       Area = "responses"   // refusals and descriptions

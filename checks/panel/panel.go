@@ -241,6 +241,7 @@ type End struct {
 	// External is the history of external clients, or nil. Unchecked are era ends that apply to it alone.
 	External  *history.History
 	Unchecked []checks.EraEnd
+	Shares    *Shares // nil without share groups
 	// Quiescent says that the cluster is healed and idle, so that replicas must be equal.
 	Quiescent bool
 	Search    linear.Options
@@ -269,7 +270,7 @@ func (p *Panel) End(e End) *Report {
 	losses := p.allLosses(e.Disk)
 	a := p.allowances(&e, losses)
 	seen := blackbox.Check(e.History, a)
-	found := []*checks.Findings{p.external(&e, losses, a), p.quorum.Findings()}
+	found := []*checks.Findings{p.external(&e, losses, a), p.shares(&e, losses, &a), p.quorum.Findings()}
 	known := losses.QuorumDataLoss == nil // else the cluster need not become idle: nodes may follow metadata that the quorum has lost
 	if p.progress != nil && known {
 		found = append(found, p.progress.Findings(), p.background.Findings())

@@ -79,6 +79,14 @@ func (c *Checker) Findings() *checks.Findings { return &c.findings }
 // MarkedByClient reports whether a client has sent a transaction marker for a producer id, as an administrator does (KIP-664).
 func (c *Checker) MarkedByClient(producer int64) bool { return slices.Contains(c.marked, producer) }
 
+// Static returns the static configs of a node. It is the first set of Config.Settings, unless the node has reported its own.
+func (c *Checker) Static(node int32) map[string]string {
+	if own := c.nodes[node].static; own != nil {
+		return own
+	}
+	return c.cfg.Settings[0]
+}
+
 // OnFault handles an event of the fault log.
 func (c *Checker) OnFault(e *checks.FaultEvent) {
 	c.faulted = c.faulted || e.Disturbs()

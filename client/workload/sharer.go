@@ -68,6 +68,16 @@ func (w *sharer) inputs() []string {
 	return w.topics()[:w.cfg.Input]
 }
 
+// ShareInputs returns the group.id of a running sharer, and the topics that it reads after Until. Another program has none.
+func ShareInputs(running engine.Program) (group string, topics []string) {
+	if p, ok := running.(*program); ok {
+		if w, ok := p.role.(*sharer); ok {
+			return w.run.name(ShareGroup(w.cfg.Group)), w.inputs()
+		}
+	}
+	return "", nil
+}
+
 func (w *sharer) config() client.ShareConfig {
 	k := w.consumerConfig(&w.cfg.FetchSettings)
 	cfg := client.DefaultShareConfig(w.run.name(ShareGroup(w.cfg.Group)))

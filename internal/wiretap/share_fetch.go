@@ -38,6 +38,9 @@ func (s *Shares) session(c ShareConn, e *history.ShareEvent, group, member *stri
 		return false
 	}
 	m := shareMember{*group, *member}
+	if !slices.Contains(s.groups, m.group) {
+		s.groups = append(s.groups, m.group)
+	}
 	if i := slices.Index(s.members[c], m); i >= 0 {
 		m = s.members[c][i] // so that the events share their strings
 	} else if s.members == nil {

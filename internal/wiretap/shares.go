@@ -18,6 +18,7 @@ type Shares struct {
 	pairs    Pairs[ShareConn, shareAnswer]
 	fetching []*shareFetch               // without a response
 	members  map[ShareConn][]shareMember // that have used a session on a connection
+	groups   []string
 	// served is called for each partition without an error in a response to ShareFetch. It may be nil.
 	served func(topic history.TopicID, partition int32)
 	moved  clock.Instant  // the latest delivery or confirmed acknowledgement, except renewals
@@ -126,8 +127,8 @@ func (s *Shares) Events() []history.ShareEvent {
 	return all
 }
 
-// Len returns the number of events, without those of waiting fetches.
-func (s *Shares) Len() int { return len(s.events) }
+// Groups returns the groups that have used a share session. The list only grows.
+func (s *Shares) Groups() []string { return s.groups }
 
 // heartbeat notes the assignments of members.
 func (s *Shares) heartbeat(_ ShareConn, e history.ShareEvent, request kmsg.Request) shareAnswer {

@@ -254,6 +254,12 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	if f, leads := f.(view.BecameLeader); leads && r.Workload.Serves != nil {
 		r.Workload.Recreated(f.Topic, client.TopicID(f.ID), at)
 	}
+	if f, moved := f.(view.LogStartMoved); moved {
+		r.shares.onLogStart(history.TopicID(f.ID), f.Partition, f.To)
+	}
+	if _, applied := f.(view.MetadataApplied); applied && r.shares.used {
+		r.noteShareSettings(node)
+	}
 	if f, proposed := f.(view.ISRProposed); proposed {
 		r.OnISRProposed(f)
 	}
@@ -421,7 +427,7 @@ func (r *run) overLimit() bool {
 func (r *run) drain() bool {
 	r.Draining = true
 	for i, c := range r.Plan.Clients {
-		if c.Role != workload.Consumer {
+		if c.Role != workload.Consumer && c.Role != workload.Sharer && c.Role != workload.ShareAdmin {
 			r.World.Stop(world.FirstClientID + engine.NodeID(i))
 		}
 	}
@@ -430,7 +436,7 @@ func (r *run) drain() bool {
 			r.World.Stop(h.ID)
 		}
 	}
-	return r.observeUntilSettled(true)
+	return r.awaitShares() && r.observeUntilSettled(true)
 }
 
 // observeUntilSettled runs until all liveness rules hold. If a deadline passes, the checkers report

@@ -3,6 +3,8 @@ package run
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
+	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wiretap"
@@ -14,6 +16,12 @@ import (
 type shares struct {
 	tap  wiretap.Shares
 	used bool // a broker has received a request about them
+
+	settings []panel.ShareSettings
+	sampled  map[engine.NodeID]shareSample
+	starts   map[checks.Part]int64 // the highest start of each log
+	finished int                   // number of share partitions that awaitShares has seen finished
+	overdue  []panel.ShareKey      // those for which it has waited in vain
 }
 
 // followShares lets the tap of share groups see the frames at the brokers. A request counts when it arrives, and a response
@@ -27,9 +35,11 @@ func (r *run) followShares(h *world.Hooks) {
 		case !f.Response && wiretap.IsShareRequest(f.Data):
 			s.used = true
 			s.tap.Request(f.At, r.shareConn(f.From, f.To, &f), f.Data)
+			r.noteShareSettings(f.To)
 		case f.Response && s.used:
 			c := r.shareConn(f.To, f.From, &f)
 			if key, _ := s.tap.Awaits(c, f.Data); key == kmsg.ReadShareGroupState {
+				r.noteShareSettings(f.To)
 				s.tap.Response(f.At, c, f.Data)
 			}
 		}
@@ -41,6 +51,7 @@ func (r *run) followShares(h *world.Hooks) {
 		if s.used && f.Response && f.From < world.FirstClientID {
 			c := r.shareConn(f.To, f.From, &f)
 			if key, awaited := s.tap.Awaits(c, f.Data); awaited && key != kmsg.ReadShareGroupState {
+				r.noteShareSettings(f.From)
 				s.tap.Response(f.At, c, f.Data)
 			}
 		}

@@ -39,8 +39,12 @@ func (r *run) result() Result {
 	report := r.panel.End(panel.End{
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
 		Search: panel.SearchOptions{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
+		Shares: r.shareRun(r.shares.overdue, whole && r.panel.Settled()),
 	})
 	res.Violations, res.Evaluations = report.Violations, checks.MergeEvaluations(report.Evaluations, r.responses.Findings().Evaluations())
+	if n := int64(r.shares.finished); n > 0 {
+		res.Evaluations = checks.MergeEvaluations(res.Evaluations, []checks.Evaluation{{Rule: "S9", Evaluated: n}})
+	}
 	res.Delivered = report.Stats.Delivered
 	res.Acked, res.AckedOne, res.SentZero = r.acks.acked, r.acks.ackedOne, r.acks.sentZero
 	for i, made := range r.Emptied {

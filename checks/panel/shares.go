@@ -1,0 +1,84 @@
+package panel
+
+import (
+	"trial/checks"
+	"trial/checks/bytes"
+	"trial/checks/history"
+	"trial/checks/internal/blackbox/shares"
+	"trial/checks/internal/whitebox/allowedloss"
+)
+
+// The inputs of the checker of share groups.
+type (
+	// Shares is the history of share groups, with their configs and the logs that they read.
+	Shares = shares.Run
+	// ShareKey identifies a share partition.
+	ShareKey = shares.Key
+	// ShareSettings are the configs of a group at a broker.
+	ShareSettings = shares.Settings
+	// ShareLog is the log of a partition.
+	ShareLog = shares.Log
+)
+
+// shares checks the share groups. Without reliable metadata, their allowed losses are unknown.
+func (p *Panel) shares(e *End, losses *allowedloss.Losses, a *checks.Allowances) *checks.Findings {
+	if e.Shares == nil || losses.QuorumDataLoss != nil || !p.KnowsMetadata() {
+		return &checks.Findings{}
+	}
+	return shares.Check(e.Shares, a)
+}
+
+// UnfinishedShares returns the number of records that share groups must still finish. It uses History, Disk and Shares.
+func (p *Panel) UnfinishedShares(e End) int {
+	if shares.Unfinished(e.Shares, &checks.Allowances{Recovered: 1}) == 0 { // most runs need no allowances, which take long
+		return 0
+	}
+	losses := p.allLosses(e.Disk)
+	if losses.QuorumDataLoss != nil || !p.KnowsMetadata() {
+		return 0
+	}
+	a := p.allowances(&e, losses)
+	return shares.Unfinished(e.Shares, &a)
+}
+
+// ReadShareLog decodes the log of a partition, or returns nil if it is damaged. The caller adds what the files do not show.
+func ReadShareLog(segments []bytes.Segment) *ShareLog {
+	log := bytes.DecodeLog(segments)
+	if len(segments) == 0 || log.Tail != nil {
+		return nil
+	}
+	out := &ShareLog{Start: segments[0].Base, End: max(log.End(0), segments[len(segments)-1].Base)}
+	latest, open := map[string]int{}, map[int64][]int{} // positions of records by key, and by producer id
+	for i := range log.Batches {
+		b := &log.Batches[i]
+		if m, is := bytes.DecodeEndTxn(b); is {
+			for _, at := range open[b.ProducerID] {
+				out.Records[at].Aborted = !m.Commit
+				out.Records[at].Obsolete = out.Records[at].Obsolete || !m.Commit
+			}
+			delete(open, b.ProducerID)
+		}
+		if b.Control() {
+			continue
+		}
+		if b.Each(func(r bytes.Record) {
+			if before, has := latest[string(r.Key)]; has {
+				out.Records[before].Obsolete = true
+			}
+			if latest[string(r.Key)] = len(out.Records); b.Transactional() {
+				open[b.ProducerID] = append(open[b.ProducerID], len(out.Records))
+			}
+			out.Records = append(out.Records, shares.Record{
+				ShareRecord: history.ShareRecord{Offset: r.Offset, LeaderEpoch: b.LeaderEpoch, Label: history.ContentLabel(r.Key, r.Value)},
+				Obsolete:    r.Key == nil || r.Value == nil,
+			})
+		}) != nil {
+			return nil
+		}
+	}
+	out.Stable = out.End
+	for _, at := range open { // unordered: a minimum
+		out.Stable = min(out.Stable, out.Records[at[0]].Offset)
+	}
+	return out
+}
