@@ -131,6 +131,9 @@ var ruleTable = []RuleInfo{
 	{Code: "G11", Name: "wrong end of a membership", Area: AreaGroups,
 		Promise: "A member that is closed without an error has left its group, unless it is static. The other members do not have to wait for its session timeout. A member of a classic group does not drop a generation that is still valid. A consumer group (KIP-848) fences no member that joins or has its current epoch",
 		Source:  "`KafkaConsumer.close`, `AbstractCoordinator`, KIP-848", Packages: []string{"invariant"}},
+	{Code: "G12", Name: "task with two owners", Area: AreaGroups,
+		Promise: "An active task of a streams group gets a new owner only after the old one has revoked it, has left or has timed out. The old owner can then not commit in an epoch in which it had the task. No process has a task in two roles or threads. In a group that is described as stable, each subtopology has tasks with owners, without a gap",
+		Source:  "KIP-1071, `streams.CurrentAssignmentBuilder`", Packages: []string{"responses"}},
 
 	{Code: "S1", Name: "record skipped by a share group", Area: AreaShares,
 		Promise: "A leader stores a record as final, or moves the start offset past it, only if a member has accepted or rejected it, if it has reached the delivery limit, or if it is deleted or aborted. An acknowledgement that was refused has no effect on any of its records. A response contains each record that it acquires",

@@ -1,6 +1,7 @@
 // Package responses (internal) checks what brokers answer to clients: a refusal needs a cause, and a description agrees
 // with the state. It reads frames, so it works for any client. R1 and R2 need nothing else, and hold for any engine. R3
-// compares with the metadata, configs and logs of Trial's own engine.
+// compares with the metadata, configs and logs of Trial's own engine. G12, the rule for the tasks of streams groups, also
+// holds for any engine.
 //
 // # Invariants
 //
@@ -33,6 +34,8 @@ type Config struct {
 	Buggify    bool  // nodes may repeat their requests without a fault
 	EpochMs    int64 // wall clock at the start
 	ClientName func(id int32) string
+	// LostGroups reports whether the logs of group coordinators may have lost committed records; nil: they have not.
+	LostGroups func() bool
 	State      State // nil for an engine other than Trial's own
 }
 
@@ -41,6 +44,7 @@ type Checker struct {
 	cfg        Config
 	findings   checks.Findings
 	r1, r2, r3 *checks.Rule
+	g12        *checks.Rule
 
 	frames
 	metadata
@@ -51,6 +55,7 @@ type Checker struct {
 	codecs  codecs
 
 	faulted, skewed bool
+	streams         bool          // a member of a streams group has sent a heartbeat
 	moved           clock.Instant // the latest change of a coordinator
 	marked          []int64       // the producer ids for which clients have sent markers
 	largest         int           // size of the largest request to a coordinator
@@ -69,6 +74,7 @@ type node struct {
 func New(cfg Config) *Checker {
 	c := &Checker{cfg: cfg, nodes: make([]node, cfg.Nodes+1), layouts: layouts{}, groups: map[string]*group{}, txns: map[string]*txn{}}
 	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
+	c.g12 = c.findings.Rule("G12")
 	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
 	return c
 }

@@ -163,7 +163,7 @@ func (x *exchange) decode(frame []byte) bool {
 			x.resp = &kmsg.ApiVersionsResponse{ErrorCode: code}
 		}
 		return code != 0
-	case !judged(x.key):
+	case !judged(x.key) && x.key != kmsg.StreamsGroupHeartbeat && x.key != kmsg.StreamsGroupDescribe:
 		return false
 	default:
 		x.resp = x.key.Response()
@@ -195,6 +195,12 @@ func (x *exchange) check() {
 		x.checkRefusals()
 	default:
 		if x.request() == nil {
+			return
+		}
+		if x.streams {
+			x.checkStreamsGroups()
+		}
+		if !judged(x.key) {
 			return
 		}
 		if x.changes != nil {

@@ -35,6 +35,7 @@ type group struct {
 	timeoutMs    int64    // the shortest session or rebalance timeout of any request
 	guards       []guard  // joins and departures, by node
 	members      []*member
+	application
 }
 
 // member is a member as its coordinator has last confirmed it.
@@ -116,6 +117,9 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 		}
 	case *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest, *kmsg.AlterShareGroupOffsetsRequest:
 		x.group(cmp.Or(valueOf[string](x, "Group"), valueOf[string](x, "GroupID"))).types |= otherType
+		if beat, ok := req.(*kmsg.StreamsGroupHeartbeatRequest); ok {
+			x.taskRequest(beat)
+		}
 	}
 }
 

@@ -1,6 +1,10 @@
 package run
 
 import (
+	"slices"
+	"strings"
+
+	"trial/checks"
 	"trial/checks/responses"
 	"trial/clock"
 	"trial/engine"
@@ -17,7 +21,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 	cfg := responses.Config{
 		Nodes: p.Brokers, Settings: []map[string]string{p.BrokerSettings()}, ClusterID: world.ClusterID, EpochMs: epochMs,
 		Buggify: p.Buggify, Logins: p.Secured(), Authorizer: p.Authorizes(), Prepared: p.Start != plan.Start{},
-		ClientName: func(id int32) string { return r.NodeName(engine.NodeID(id)) },
+		ClientName: func(id int32) string { return r.NodeName(engine.NodeID(id)) }, LostGroups: r.lostGroups,
 	}
 	for _, u := range p.Updates {
 		cfg.Settings = append(cfg.Settings, p.SettingsAt(u.At))
@@ -44,6 +48,13 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 			onSend(f, arrives)
 		}
 	}
+}
+
+// lostGroups reports whether __consumer_offsets may have lost committed records.
+func (r *run) lostGroups() bool {
+	inGroups := func(name string) bool { return strings.HasPrefix(name, checks.GroupTopic+"-") }
+	return !r.panel.KnowsMetadata() || slices.ContainsFunc(r.corrupted, inGroups) ||
+		slices.ContainsFunc(r.panel.Losses(), func(l checks.Loss) bool { return inGroups(l.Name) })
 }
 
 // brokerStates implements responses.State.
