@@ -115,6 +115,7 @@ func (b *Broker) newTopicConf(topic string) *topicConf {
 			Delete: slices.Contains(policy, "delete"), Gaps: true,
 			Keyed: compact, DeleteRetentionMs: long("delete.retention.ms"),
 			LogAppendTime:        l.Topic(topic, configs.Topic("message.timestamp.type")).Value == "LogAppendTime",
+			MaxDecompressedBytes: int32(long("max.decompressed.message.bytes")),
 			TimestampBeforeMaxMs: long("message.timestamp.before.max.ms"),
 			TimestampAfterMaxMs:  long("message.timestamp.after.max.ms"),
 			Exact:                true,

@@ -159,6 +159,26 @@ func TestRecordsOfCompressedBatchesAreValidated(t *testing.T) {
 	}
 }
 
+func TestARecordOfACompressedBatchHasALimit(t *testing.T) {
+	const overhead = 7 // bytes of a record beside its value
+	c := single(t)
+	id := c.createTopic("t", 1, 1, "max.decompressed.message.bytes", "500")
+	for _, row := range []struct {
+		name string
+		data []byte
+		code int16
+	}{
+		{"two records at the limit", packed(batch(strings.Repeat("x", 500-overhead), strings.Repeat("x", 500-overhead)), record.Gzip), 0},
+		{"one above it", packed(batch("x", strings.Repeat("x", 501-overhead)), record.Gzip), kerr.InvalidRecord.Code},
+		{"one that is checked as a stream", packed(batch(strings.Repeat("x", 5<<20)), record.Zstd), kerr.InvalidRecord.Code},
+		{"without compression", batch(strings.Repeat("x", 600)), 0},
+	} {
+		if p := c.conn(1).call(produceReq("t", id, 0, -1, row.data), 9).(*kmsg.ProduceResponse).Topics[0].Partitions[0]; p.ErrorCode != row.code {
+			t.Errorf("%s: code %d, want %d", row.name, p.ErrorCode, row.code)
+		}
+	}
+}
+
 func TestOldConsumersDoNotGetZstdTopics(t *testing.T) {
 	c := single(t)
 	id := c.createTopic("t", 1, 1, "compression.type", "zstd")

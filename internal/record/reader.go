@@ -161,6 +161,7 @@ type Stats struct {
 	MinTimestamp int64 // over records that have one; MaxInt64 if none has
 	MaxTimestamp int64 // NoTimestamp if none has
 	NullKeys     int32
+	Largest      int32 // size of the largest record, without its length
 }
 
 // Examine verifies the records of b, which Records has returned: they must be well-formed and have
@@ -174,7 +175,7 @@ func (b Batch) Examine(records []byte) (Stats, error) {
 		if from > len(records) || size < 1 || size > int64(len(records)-from) {
 			return s, ErrMalformed
 		}
-		at = from + int(size)
+		at, s.Largest = from+int(size), max(s.Largest, int32(size))
 		if !s.record(records[:at], from+1, baseTime, int64(i)) { // after the attributes, none of which is defined
 			return s, ErrMalformed
 		}

@@ -17,6 +17,7 @@ type Skim struct {
 	stream io.ReadCloser
 	r      *bufio.Reader
 	left   int64 // unread bytes of the current record
+	size   int64 // of the current record
 	bytes  int64 // size of all records so far
 }
 
@@ -48,7 +49,7 @@ func (s *Skim) Next(r *Record) (bool, error) {
 		err = ErrMalformed
 	}
 	if err == nil {
-		s.left, s.bytes = size, s.bytes+size
+		s.left, s.size, s.bytes = size, size, s.bytes+size
 		err = s.record(r)
 	}
 	if err == nil && s.left != 0 {
@@ -163,7 +164,7 @@ func (b Batch) ExamineStream() (s Stats, size int64, err error) {
 			s.MinTimestamp = min(s.MinTimestamp, r.Timestamp)
 			s.MaxTimestamp = max(s.MaxTimestamp, r.Timestamp)
 		}
-		if r.Key == nil {
+		if s.Largest = max(s.Largest, int32(skim.size)); r.Key == nil {
 			s.NullKeys++
 		}
 	}

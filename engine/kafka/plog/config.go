@@ -33,6 +33,7 @@ type Config struct {
 	Keyed             bool  // cleanup.policy contains compact: records of clients need a key
 	DeleteRetentionMs int64 // delete.retention.ms
 
+	MaxDecompressedBytes int32 // max.decompressed.message.bytes: the largest record in a compressed batch of a client; 0: no limit
 	LogAppendTime        bool  // message.timestamp.type=LogAppendTime
 	TimestampBeforeMaxMs int64 // message.timestamp.before.max.ms
 	TimestampAfterMaxMs  int64 // message.timestamp.after.max.ms

@@ -47,7 +47,7 @@ func (k *Look) setResult(b record.Batch, rules *Rules, partition string, records
 	case err != nil:
 		k.Code = kerr.UnknownServerError.Code
 	default:
-		if k.Stats, err = b.Examine(records); err != nil {
+		if k.Stats, err = b.Examine(records); err != nil || rules.inflated(b, &k.Stats) {
 			k.Code = kerr.InvalidRecord.Code
 		} else if rules.violated(b, &k.Stats) {
 			it := b.Walk(records)
@@ -65,7 +65,7 @@ func (k *Look) skim(b record.Batch, rules *Rules, partition string) {
 	var err error
 	k.Stats, size, err = b.ExamineStream()
 	switch {
-	case errors.Is(err, record.ErrMalformed):
+	case errors.Is(err, record.ErrMalformed) || rules.inflated(b, &k.Stats):
 		k.Code = kerr.InvalidRecord.Code
 	case err != nil:
 		k.Code = kerr.UnknownServerError.Code

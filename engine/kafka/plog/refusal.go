@@ -17,11 +17,21 @@ type Rules struct {
 	BeforeMaxMs   int64
 	AfterMaxMs    int64
 	NowMs         int64
+
+	MaxDecompressedBytes int32 // of a record in a compressed batch; 0: no limit
 }
 
 // Rules returns the rules of the config at a point in time.
 func (c Config) Rules(nowMs int64) Rules {
-	return Rules{Keyed: c.Keyed, LogAppendTime: c.LogAppendTime, BeforeMaxMs: c.TimestampBeforeMaxMs, AfterMaxMs: c.TimestampAfterMaxMs, NowMs: nowMs}
+	return Rules{
+		Keyed: c.Keyed, LogAppendTime: c.LogAppendTime, BeforeMaxMs: c.TimestampBeforeMaxMs, AfterMaxMs: c.TimestampAfterMaxMs, NowMs: nowMs,
+		MaxDecompressedBytes: c.MaxDecompressedBytes,
+	}
+}
+
+// inflated reports whether a compressed batch has a record above the limit. Kafka does not name that record (DefaultRecord.readFrom).
+func (r *Rules) inflated(b record.Batch, s *record.Stats) bool {
+	return r.MaxDecompressedBytes > 0 && s.Largest > r.MaxDecompressedBytes && b.Codec() != record.None
 }
 
 // Refusal lists the records of a batch that violate the rules of the topic, with the reasons

@@ -32,6 +32,7 @@ var excludedConfigs = []struct{ why, names string }{
 	{"no simulated client has a streams group", "group.streams."},
 	{"the run derives it from the users of the plan, or only a real host has it", "authorizer.class.name sasl. security. ssl."},
 	{"it can only be set at run time, which the operator does for reassignments", "follower.replication.throttled.rate leader.replication.throttled.rate"},
+	{"it only rejects records, and the clients of a plan expect that of message.max.bytes alone", "max.decompressed.message.bytes"},
 	{"it names the paths or addresses of single nodes", "cordoned.log.dirs max.connections.per.ip.overrides"},
 	{"compaction needs clients that write keys, so it is drawn for each topic", "log.cleanup.policy"},
 }

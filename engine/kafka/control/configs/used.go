@@ -101,7 +101,7 @@ var effectiveConfigs = map[string]int64{
 	"log.message.timestamp.type": anyValue, "log.preallocate": anyValue, "log.retention.bytes": -1, "log.retention.check.interval.ms": 1,
 	"log.retention.hours": -1, "log.retention.minutes": -1, "log.retention.ms": -1, "log.roll.hours": 1, "log.roll.jitter.hours": 0, "log.roll.jitter.ms": 0, "log.roll.ms": 1,
 	"log.segment.bytes": 1, "log.segment.delete.delay.ms": 0, "max.connection.creation.rate": 0, "max.connections": 0, "max.connections.per.ip": 0, "max.connections.per.ip.overrides": anyValue,
-	"max.incremental.fetch.session.cache.slots": 0, "max.request.partition.size.limit": 1, "message.max.bytes": 0,
+	"max.incremental.fetch.session.cache.slots": 0, "max.decompressed.message.bytes": 1, "max.request.partition.size.limit": 1, "message.max.bytes": 0,
 	"metadata.log.max.record.bytes.between.snapshots": 1, "metadata.log.max.snapshot.interval.ms": 0, "metadata.log.segment.bytes": 1, "metadata.log.segment.ms": 1,
 	"metadata.max.idle.interval.ms": 0, "metadata.max.retention.bytes": -1, "metadata.max.retention.ms": -1, "min.insync.replicas": 1, "num.partitions": 1,
 	"offset.metadata.max.bytes": 0, "offsets.commit.timeout.ms": 1, "offsets.load.buffer.size": 1, "offsets.retention.check.interval.ms": 1, "offsets.retention.minutes": 1,
