@@ -8,9 +8,6 @@ import (
 	"trial/engine/kafka/group/assign"
 )
 
-// topicIDPartition is a partition, identified by topic id.
-type topicIDPartition = assign.Partition
-
 // consumerMember is a member of a consumer group (KIP-848, ConsumerGroupMember). Its fields and
 // maps do not change after it was added to a group.
 type consumerMember struct {

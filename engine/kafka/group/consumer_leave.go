@@ -1,8 +1,6 @@
 package group
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -83,23 +81,4 @@ func (c *Coordinator) ConsumerDescribe(id string) kmsg.ConsumerGroupDescribeResp
 		r.Members = append(r.Members, to)
 	}
 	return r
-}
-
-func (c *Coordinator) describeAssignment(parts []topicIDPartition) kmsg.Assignment {
-	a := kmsg.NewAssignment()
-	for _, p := range parts {
-		topic, ok := c.env.TopicByID(p.Topic)
-		if !ok {
-			continue
-		}
-		i := slices.IndexFunc(a.TopicPartitions, func(t kmsg.AssignmentTopicPartition) bool { return t.TopicID == p.Topic })
-		if i < 0 {
-			i = len(a.TopicPartitions)
-			t := kmsg.NewAssignmentTopicPartition()
-			t.TopicID, t.Topic = p.Topic, topic.Name
-			a.TopicPartitions = append(a.TopicPartitions, t)
-		}
-		a.TopicPartitions[i].Partitions = append(a.TopicPartitions[i].Partitions, p.Index)
-	}
-	return a
 }

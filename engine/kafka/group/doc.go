@@ -5,7 +5,8 @@
 //
 // There are four kinds of groups (kinds.go). In a classic group a member computes the assignment. Consumer, share and
 // streams groups are managed: the coordinator computes it. They share their members and epochs (roster.go), the way from
-// a request to records (edit.go), and timeouts (member_timers.go). No managed kind knows another one.
+// a request to records (edit.go), and timeouts (member_timers.go). The files of a managed kind begin with its name, and use
+// nothing from those of another kind.
 //
 // # Invariants
 //

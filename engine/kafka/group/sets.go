@@ -3,9 +3,16 @@ package group
 import (
 	"cmp"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/group/assign"
 )
 
 // An assignment is a set of partitions or tasks, each with the member epoch in which it was assigned.
+
+// topicIDPartition is a partition, identified by topic id.
+type topicIDPartition = assign.Partition
 
 // heldSince returns the epoch in which a member got something that it has, or has not revoked yet.
 func heldSince[K comparable](assigned, revoking map[K]int32, k K) (epoch int32, held bool) {
@@ -46,6 +53,33 @@ func sameKeys[K comparable](a, b map[K]int32) bool {
 		}
 	}
 	return true
+}
+
+func sameSet(a, b []topicIDPartition) bool {
+	order := func(list []topicIDPartition) []topicIDPartition {
+		return slices.SortedFunc(slices.Values(list), assign.Compare)
+	}
+	return len(a) == len(b) && slices.Equal(order(a), order(b))
+}
+
+// describeAssignment groups partitions by topic for a response, without those of deleted topics.
+func (c *Coordinator) describeAssignment(parts []topicIDPartition) kmsg.Assignment {
+	a := kmsg.NewAssignment()
+	for _, p := range parts {
+		topic, ok := c.env.TopicByID(p.Topic)
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(a.TopicPartitions, func(t kmsg.AssignmentTopicPartition) bool { return t.TopicID == p.Topic })
+		if i < 0 {
+			i = len(a.TopicPartitions)
+			t := kmsg.NewAssignmentTopicPartition()
+			t.TopicID, t.Topic = p.Topic, topic.Name
+			a.TopicPartitions = append(a.TopicPartitions, t)
+		}
+		a.TopicPartitions[i].Partitions = append(a.TopicPartitions[i].Partitions, p.Index)
+	}
+	return a
 }
 
 // ownsRevoked reports whether a member still has partitions that it must revoke. A request

@@ -24,6 +24,7 @@ type shareMember struct {
 type shareGroup struct {
 	roster[*shareMember, []topicIDPartition]
 	partitions        sharePartitions
+	hasPartitions     bool          // the record of partitions exists
 	initializingSince clock.Instant // when partitions last began to initialize, or the group was loaded; in no record
 }
 

@@ -121,6 +121,17 @@ func TestAShareGroupIsDeletedAfterItsState(t *testing.T) {
 	mustBe(t, "partitions and groups that are left", len(w.shares.starts)+len(w.c.groups), 0)
 }
 
+func TestAShareGroupThatNeverHadPartitionsHasNoResultsForADeletion(t *testing.T) {
+	w := newWorld(t)
+	w.topics = nil
+	w.shareBeat("m", 0)
+	w.shareBeat("m", epochLeave)
+	var got *kmsg.DeleteShareGroupOffsetsResponse
+	w.c.DeleteShareOffsets(&kmsg.DeleteShareGroupOffsetsRequest{GroupID: "g", Topics: []kmsg.DeleteShareGroupOffsetsRequestTopic{{Topic: "a"}}}, func(r *kmsg.DeleteShareGroupOffsetsResponse) { got = r })
+	w.commit(0)
+	mustBe(t, "error code and number of results", []int{int(got.ErrorCode), len(got.Topics)}, []int{0, 0})
+}
+
 func TestAStartOffsetOfAnAdministratorSurvivesTheFirstMember(t *testing.T) {
 	w := newWorld(t)
 	var codes []int16

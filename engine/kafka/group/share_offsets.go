@@ -110,6 +110,7 @@ func (c *Coordinator) DeleteShareOffsets(req *kmsg.DeleteShareGroupOffsetsReques
 	var topics shareTopics
 	for _, asked := range req.Topics {
 		switch t, exists := c.env.Topic(asked.Topic); {
+		case !g.hasPartitions: // Kafka has no result for any topic then
 		case !exists:
 			result(asked.Topic, [16]byte{}, errorFor(unknownTopic))
 		case g.partitions.initialized.index(t.ID) >= 0:

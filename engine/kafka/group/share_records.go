@@ -59,13 +59,13 @@ func (g *shareGroup) applyValue(record int16, id string, b *kbin.Reader) (change
 		return t
 	}
 	s := sharePartitions{readStructs(b, whole), readStructs(b, whole), readStructs(b, name)}
-	return func() { g.partitions = s }
+	return func() { g.partitions, g.hasPartitions = s, true }
 }
 
 func (g *shareGroup) applyTombstone(record int16, id string) {
 	switch {
 	case record == shareKind.otherRecord:
-		g.partitions = sharePartitions{}
+		g.partitions, g.hasPartitions = sharePartitions{}, false
 	case record == shareKind.currentRecord && g.members[id] != nil:
 		m := g.memberCopy(id)
 		m.epoch, m.previousEpoch, m.assigned = epochLeave, epochLeave, nil

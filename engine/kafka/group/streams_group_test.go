@@ -46,6 +46,32 @@ func TestAnEmptyGroupChangesBetweenClassicAndStreams(t *testing.T) {
 	mustBe(t, "type and offsets", fmt.Sprint(s.Type, s.Offsets), "classic[{a 2 0}]")
 }
 
+func TestTheOnlyStaticMemberLearnsOfAShutdownOnce(t *testing.T) {
+	w := newWorld(t)
+	p := &thread{w: w, id: "m", instance: new("i")}
+	w.settle(p)
+	w.c.groups["g"].(*streamsGroup).memory.shutdownBy = p.id
+	p.restart(epochLeaveStatic)
+	mustBe(t, "number of statuses in two heartbeats", []int{len(p.heartbeat().Status), len(p.heartbeat().Status)}, []int{1, 0})
+}
+
+// Compaction can leave an offset as the first record of a group, which then looks like a classic one (KAFKA-20254).
+func TestAStreamsGroupIsLoadedAfterItsOffsets(t *testing.T) {
+	w := newWorld(t)
+	p := &thread{w: w, id: "m"}
+	mustBe(t, "commit without a group", p.commit(-1, 2), 0)
+	w.settle(p)
+	c := New(w, w)
+	for i, l := range w.log {
+		if kind := recordKind(l.entry.Key); kind != kindGroupMetadata { // the cleaner has removed the tombstone of the classic group
+			mustBe(t, "the first record is the offset", i == 0, kind == kindOffsetCommit)
+			c.Apply(&l.entry)
+		}
+	}
+	mustBe(t, "loaded group", storedState(c), storedState(w.c))
+	mustBe(t, "its state", c.groups["g"].state(), "Stable")
+}
+
 func TestTheLayoutOfATopology(t *testing.T) {
 	w := newWorld(t) // a has 4 partitions, b has 2
 	join := func(size int32, sources ...string) []subtopology {

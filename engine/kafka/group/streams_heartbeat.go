@@ -154,12 +154,13 @@ func (d streamsEdit) findOrCreateMember(req *kmsg.StreamsGroupHeartbeatRequest, 
 	case r != nil:
 		return nil, r
 	case replaces:
-		next, target := *m, d.g.target[m.id]
+		next, target, shutdownBy := *m, d.g.target[m.id], d.g.memory.shutdownBy
 		next.id, next.epoch, next.previousEpoch = id, 0, 0
 		d.removeRecords(m.id)
 		for _, record := range []coord.Record{d.g.memberRecord(&next), d.g.targetRecord(id, target), d.g.currentRecord(&next)} {
 			d.add(record, id)
 		}
+		d.g.memory.shutdownBy = shutdownBy // the only member learns of it before its records make the group empty for a moment
 		return &next, nil
 	case joins:
 		return d.g.memberCopy(id), d.g.validateSize(d.c, id)

@@ -154,13 +154,6 @@ func (d *draft) assignmentOrder() (ids []string) {
 	return ids
 }
 
-func sameSet(a, b []topicIDPartition) bool {
-	order := func(list []topicIDPartition) []topicIDPartition {
-		return slices.SortedFunc(slices.Values(list), assign.Compare)
-	}
-	return len(a) == len(b) && slices.Equal(order(a), order(b))
-}
-
 // reconcile moves a member towards its target assignment (CurrentAssignmentBuilder). First the
 // member revokes partitions that are no longer in its target, and stays in its epoch until it
 // has reported that. Then it enters the epoch of the target, and gets the partitions that are
