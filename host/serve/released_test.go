@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
@@ -79,6 +80,14 @@ func TestDataOfTheReleaseOpens(t *testing.T) {
 					return []kgo.Opt{kgo.DialTLSConfig(c.ClientTLS()), kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha512Mechanism())}
 				}
 				checkReleasedData(t, c, as("admin", "a"))
+				features := sure((&kmsg.ApiVersionsRequest{ClientSoftwareName: "a", ClientSoftwareVersion: "1"}).RequestWith(t.Context(), client(t, c, as("admin", "a")...)))
+				levels := map[string]int16{}
+				for _, f := range features.FinalizedFeatures {
+					levels[f.Name] = f.MaxVersionLevel
+				}
+				if levels["metadata.version"] != 30 || levels["share.version"]+levels["streams.version"] != 0 {
+					t.Errorf("the data has the features %v, not those of 4.3", levels)
+				}
 				if _, err := kadm.NewClient(client(t, c, as("bob", "b")...)).ListTopics(t.Context(), "orders"); errors.Is(err, kerr.TopicAuthorizationFailed) != secured {
 					t.Errorf("a user without ACLs: %v", err)
 				}

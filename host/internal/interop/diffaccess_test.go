@@ -71,6 +71,22 @@ func (g *gen) chooseSender(st *step, key kmsg.Key, t requests.Theme) {
 	}
 }
 
+// withACLs lets the user send most steps of a share group or a streams group, while the permissions change.
+func (g *gen) withACLs(script []*step) (steps []*step) {
+	for i, st := range script {
+		if i%8 == 0 {
+			steps = append(steps, g.changeACLs(grant))
+		}
+		if steps = append(steps, st); !st.control && g.IntN(4) != 0 {
+			st.sender = asUser
+		}
+	}
+	for i, st := range steps {
+		st.number = i
+	}
+	return steps
+}
+
 // protectable lists resources with the operations that matter for them. A letter stands for a name of the sequence.
 var protectable = []struct {
 	typ     kmsg.ACLResourceType

@@ -75,6 +75,9 @@ func (p plan) sequence(ns string, plain map[int]map[int]bool) []*step {
 	if p.secure == nil && p.index%8 == 0 {
 		return groupSequence(r, ns)
 	}
+	if p.secure != nil && p.secure.authorizer && p.index%8 == 0 {
+		return (&gen{Rand: r, ns: ns, secure: p.secure}).withACLs(groupSequence(r, ns))
+	}
 	themes := requests.Themes
 	if p.secure != nil {
 		themes = p.secure.themes()

@@ -99,6 +99,9 @@ func (l *link) awaitSharePartitions(group string, n int) {
 }
 
 func (g *groupScript) shareAdmin() *step {
+	if g.IntN(3) == 0 {
+		return g.shareSession()
+	}
 	group, topic := g.name("g"), g.name("aaaz")
 	named := []kmsg.DescribeShareGroupOffsetsRequestGroupTopic{{Topic: topic, Partitions: []int32{0, oneOf[int32](g, 1, 2)}}}
 	return &step{req: oneOf[kmsg.Request](g,
@@ -109,6 +112,22 @@ func (g *groupScript) shareAdmin() *step {
 			{Topic: topic, Partitions: []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: g.Int32N(3), StartOffset: g.Int64N(3) - 1}}},
 		}},
 	)}
+}
+
+// shareSession opens, continues or closes a share session on the empty topic a. TestSharePartitionsAnswerAsKafkas has records.
+func (g *groupScript) shareSession() *step {
+	group, member, version := new(g.name("g")), new(g.name("m")), oneOf[int16](g, 1, 2)
+	id := func(s *side) [16]byte { return s.topicID("a-" + g.ns) }
+	if g.IntN(2) == 0 {
+		req := &kmsg.ShareFetchRequest{Version: version, GroupID: group, MemberID: member, ShareSessionEpoch: oneOf[int32](g, 0, 0, 0, 1, -1), MaxBytes: 1000, MaxRecords: 1, BatchSize: 1}
+		req.Topics = []kmsg.ShareFetchRequestTopic{{Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: g.Int32N(3)}}}}
+		return &step{req: req, bind: func(s *side) { req.Topics[0].TopicID = id(s) }}
+	}
+	req := &kmsg.ShareAcknowledgeRequest{Version: version, GroupID: group, MemberID: member, ShareSessionEpoch: oneOf[int32](g, 1, 1, 2, -1)}
+	req.Topics = []kmsg.ShareAcknowledgeRequestTopic{{Partitions: []kmsg.ShareAcknowledgeRequestTopicPartition{{
+		Partition: g.Int32N(3), AcknowledgementBatches: []kmsg.ShareAcknowledgeRequestTopicPartitionAcknowledgementBatch{{AcknowledgeTypes: []int8{1}}},
+	}}}}
+	return &step{req: req, bind: func(s *side) { req.Topics[0].TopicID = id(s) }}
 }
 
 // newTopology reads topic a. Topic b is a changelog, and z is missing or a repartition topic.

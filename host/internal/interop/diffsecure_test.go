@@ -143,8 +143,10 @@ func secureAnswers(hunts []*hunt) string {
 	for _, key := range securityAPIs {
 		row(key.Name(), func(api string) bool { return api == key.Name() })
 	}
+	ofNewGroups := func(api string) bool { return strings.Contains(api, "Share") || strings.Contains(api, "Streams") }
+	row("share groups and streams groups", ofNewGroups)
 	row("all others", func(api string) bool {
-		return !slices.ContainsFunc(securityAPIs, func(key kmsg.Key) bool { return api == key.Name() })
+		return !ofNewGroups(api) && !slices.ContainsFunc(securityAPIs, func(key kmsg.Key) bool { return api == key.Name() })
 	})
 	return b.String()
 }
