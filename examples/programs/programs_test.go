@@ -51,6 +51,7 @@ func build(t *testing.T, folder, command string) string {
 type result struct {
 	Verdict, Failure string
 	Faults           []string
+	Runs             []struct{ Checks map[string]int }
 }
 
 func try(t *testing.T, dir, arguments string) (r result) {
@@ -93,6 +94,16 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 				t.Errorf("the corrected service fails: %s", r.Failure)
 			}
 		})
+	}
+}
+
+// SIM_RUNS sets the number of rounds.
+func TestKafkaStreamsCountsOnceInAStreamsGroup(t *testing.T) {
+	withSimrun(t)
+	rounds := "--rounds " + strconv.Itoa(tier.Runs(t, 20, 20, 20))
+	r := try(t, build(t, "streams", maven), rounds+" --in orders --out totals --promise once --volume state -- java -cp 'target/*' TotalsStreamsGroup")
+	if r.Verdict != "pass" || r.Runs[0].Checks["G12"] == 0 {
+		t.Errorf("want a pass in which rule G12 has seen tasks, got %s %s", r.Verdict, r.Failure)
 	}
 }
 

@@ -162,11 +162,16 @@ func (t *Tap) Heartbeat(group, member string) time.Duration {
 // the latest request to join.
 func (t *Tap) AllOwned(since time.Duration) bool {
 	for k := range t.assigned { // unordered: the result is the same
-		if m := t.owners[k]; m == nil || m.beat <= max(since, t.lastJoin) {
+		if !t.ownedSince(k, since) {
 			return false
 		}
 	}
 	return len(t.assigned) > 0 || len(t.members) == 0
+}
+
+func (t *Tap) ownedSince(k offsetKey, since time.Duration) bool {
+	m := t.owners[k]
+	return m != nil && m.beat > max(since, t.lastJoin)
 }
 
 func (t *Tap) heartbeat(c *conn, at time.Duration, request kmsg.Request) answer {

@@ -49,9 +49,10 @@ type Tap struct {
 	coords    map[string][]coordinator // group -> its coordinators, as clients learned them
 	read      map[Partition]bool
 	churn
-	lastMove  time.Duration
-	undecoded int64
-	timeout   time.Duration
+	topologies map[int32]topology // of streams groups
+	lastMove   time.Duration
+	undecoded  int64
+	timeout    time.Duration
 }
 
 // unpackedEvents is the number of the latest events of the history that are not packed.
@@ -63,7 +64,8 @@ func New() *Tap {
 		names: newNames(), conns: map[int]*conn{}, sequences: map[sequenceKey]*send{}, counters: map[int32]uint64{}, open: map[txnKey]*Txn{},
 		members: map[memberKey]*member{}, assigned: map[offsetKey]bool{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
 		readers: map[readerKey]int64{}, held: map[readerKey]int64{}, coords: map[string][]coordinator{},
-		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
+		topologies: map[int32]topology{},
+		read:       map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
 	}
 	history.Pack(&t.History, unpackedEvents)
 	t.Shares.served = func(topic history.TopicID, p int32) { t.read[t.partition("", topic, p)] = true }
@@ -164,6 +166,7 @@ var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Req
 	kmsg.Heartbeat:              (*Tap).heartbeat,
 	kmsg.LeaveGroup:             (*Tap).leaveGroup,
 	kmsg.InitProducerID:         (*Tap).initProducerID,
+	kmsg.StreamsGroupHeartbeat:  (*Tap).streamsHeartbeat,
 	kmsg.EndTxn:                 (*Tap).endTxn,
 	kmsg.TxnOffsetCommit:        (*Tap).txnOffsetCommit,
 	kmsg.ConsumerGroupHeartbeat: (*Tap).groupHeartbeat,

@@ -53,6 +53,9 @@ func (w *Witness) Settled(now time.Duration) bool {
 	if w.engine != nil { // its coordinators report nothing
 		return w.Tap.AllOwned(now - Heartbeats)
 	}
+	if !w.Tap.TasksOwned(now - Heartbeats) { // the coordinators report nothing about streams groups
+		return false
+	}
 	for id, g := range w.groups { // unordered: the result is the same
 		if !g.assigned || len(g.members) == 0 {
 			return false

@@ -68,12 +68,14 @@ type Summary struct {
 	Faults    int    `json:"faults"`
 	VirtualMs int64  `json:"virtualMs"`
 	Hash      string `json:"hash,omitempty"`
+	// Checks says how often each rule of the brokers was evaluated, without the rules that had nothing to check.
+	Checks map[string]int64 `json:"checks,omitempty"`
 }
 
 func hashText(hash uint64) string { return fmt.Sprintf("%#016x", hash) }
 
 func (o *outcome) summary() Summary {
-	return Summary{o.seed, o.failed(), o.rounds, o.records, len(o.faults), o.virtual.Milliseconds(), hashText(o.hash)}
+	return Summary{o.seed, o.failed(), o.rounds, o.records, len(o.faults), o.virtual.Milliseconds(), hashText(o.hash), o.checks}
 }
 
 // faultsText returns the value of --faults that repeats the run.

@@ -46,7 +46,8 @@ type outcome struct {
 	err      error // the run could not be completed
 	output   []program.Line
 	notes    []string
-	files    []string // of the host that programs have read
+	checks   map[string]int64 // evaluations by rule
+	files    []string         // of the host that programs have read
 	archives map[string][]byte
 	timeline func(title, replay string) ([]byte, error)
 
@@ -121,6 +122,12 @@ func (r *run) all() {
 	}
 	rec.Result = r.live.Finish()
 	o.addEngine(&rec.Result)
+	o.checks = map[string]int64{}
+	for _, e := range rec.Result.Evaluations {
+		if e.Evaluated > 0 {
+			o.checks[e.Rule] = e.Evaluated
+		}
+	}
 	if v := rec.Result.Violations; len(v) > 0 { // a promise may be broken because of it
 		text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v[0].Rule), v[0].Reason)
 		o.failure = &failure{key: v[0].Rule, promise: "rule " + v[0].Rule, text: text, at: time.Duration(v[0].At), round: o.rounds}
