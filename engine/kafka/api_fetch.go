@@ -337,7 +337,7 @@ func (s *fetchSlot) ofTopic(key *session.Key) bool {
 // (ReplicaManager.fetchMessages). The first partition with data may exceed the limits
 // (KIP-74).
 func (f *delayedFetch) readLogs(again bool) bool {
-	left, total, minOne, done := f.maxBytes, 0, true, false
+	left, missing, minOne, done := f.maxBytes, f.minBytes, true, false
 	f.needsLoad = false
 	for _, s := range f.slots {
 		if s.part == nil {
@@ -367,13 +367,13 @@ func (f *delayedFetch) readLogs(again bool) bool {
 		s.args.ToEnd = s.args.ToEnd || !again && s.res.AtEnd
 		if s.res.Bytes > 0 {
 			minOne = false
-			total += s.res.Bytes
+			missing = max(missing-s.res.Available, 0)
 			left = max(left-s.res.Bytes, 0)
 		}
 		// A waiting follower gets a response at once when the log start offset rises.
 		done = done || s.res.Code != 0 || s.res.Diverging != nil || s.res.Preferred >= 0 || again && f.follower >= 0 && s.res.LogStart > start
 	}
-	return done || total >= f.minBytes
+	return done || missing <= 0
 }
 
 func (f *delayedFetch) watch() {

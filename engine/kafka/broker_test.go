@@ -545,3 +545,30 @@ func TestEveryBufferIsReleased(t *testing.T) {
 		t.Errorf("%d buffers are out, %d were", got, before)
 	}
 }
+
+func TestAFetchDoesNotWaitForBytesThatItCannotRead(t *testing.T) {
+	c := single(t)
+	id := c.createTopic("t", 1, 1, "internal.segment.bytes", "2500")
+	conn := c.conn(1)
+	for range 4 { // two in each segment
+		conn.call(produceReq("t", id, 0, 1, batch(strings.Repeat("x", 1000))), 9)
+	}
+	for _, row := range []struct {
+		name              string
+		offset            int64
+		minBytes, partMax int32
+		waits             bool
+	}{
+		{"in an older segment", 1, 1500, 1 << 20, false},
+		{"in the active segment", 3, 1500, 1 << 20, true},
+		{"the next batch does not fit", 2, 1500, 1600, false},
+		{"the limit is below the minimum", 2, 1500, 1400, true},
+	} {
+		req, start := fetchReq("t", id, 0, row.offset, 300, row.minBytes), c.Now()
+		req.Topics[0].Partitions[0].PartitionMaxBytes = row.partMax
+		got := values(t, conn.call(req, 16).(*kmsg.FetchResponse).Topics[0].Partitions[0].RecordBatches)
+		if took := c.Now().Sub(start); len(got) != 1 || took >= 300*clock.Millisecond != row.waits {
+			t.Errorf("%s: %d records after %s", row.name, len(got), took)
+		}
+	}
+}

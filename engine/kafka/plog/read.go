@@ -74,6 +74,9 @@ func (l *Log) Locate(offset int64, maxBytes int, limit int64, minOne bool) (Slic
 	}, nil
 }
 
+// SameSegment reports whether two offsets belong to one segment. The log end belongs to the active segment.
+func (l *Log) SameSegment(a, b int64) bool { return l.segmentAt(a) == l.segmentAt(b) }
+
 // reportGap logs that records before a segment are missing, once per segment. As in Kafka,
 // consumers continue with the records after the gap (LocalLog.read). Gaps that compaction has
 // left are not reported.

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"errors"
+	"math"
 
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
@@ -31,6 +32,7 @@ type FetchResult struct {
 	Code             int16
 	Slice            plog.Slice
 	Bytes            int
+	Available        int // the bytes that count for the minimum of the request, see available
 	HW, LSO          int64
 	LogStart         int64
 	Diverging        *Diverging
@@ -185,6 +187,7 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 		r.Code = codeOutOfRange
 		return
 	}
+	r.Available = p.available(a, &s, bound)
 	if s.Len > 0 && p.siteShort.Hit() {
 		// Allowed: fewer bytes than requested, but at least one batch.
 		if one, err := p.log.Locate(a.Offset, 1, bound, true); err == nil {
@@ -210,6 +213,20 @@ func (p *Partition) read(a *FetchArgs, r *FetchResult, end int64) {
 		}
 		l.emit(p.h)
 	}
+}
+
+// available returns the bytes that a read counts for the minimum of its request. A read ends with its segment and
+// with a whole batch, so waiting may not make it larger (DelayedFetch, cases F and G).
+func (p *Partition) available(a *FetchArgs, s *plog.Slice, bound int64) int {
+	switch {
+	case s.Len == 0:
+		return 0
+	case !p.log.SameSegment(s.Base, bound):
+		return math.MaxInt32
+	case s.Next < bound:
+		return max(s.Len, a.MaxBytes)
+	}
+	return s.Len
 }
 
 // Load loads from disk what a fetch with a Cold result lacked. It calls done in a later
