@@ -60,6 +60,8 @@ type FaultEvent struct {
 	// Timer and By say that timers of a class fire up to By later, for Slow and Recovered; 0 for other faults.
 	Timer engine.TimerClass
 	By    clock.Duration
+	// Damaged says that the process has ended by itself because of a corrupt log, for Kill.
+	Damaged bool
 	// Lost lists the files that the event changed, for PowerFail, Corrupt and Wipe.
 	Lost []FileLoss
 }

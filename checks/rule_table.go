@@ -297,6 +297,9 @@ var ruleTable = []RuleInfo{
 	{Code: "V14", Name: "background work does not end", Area: AreaProgress,
 		Promise: "In an idle cluster a node ends all work that it has begun or owes: moves, rolls, compactions, retention, checkpoints, deletions of files, transactions, rebalances, the expiry of ids, members and offsets, elections of preferred leaders, changes of the quorum, and its shutdown. No such work is without progress for a minute after its configs make it due",
 		Source:  "`KafkaScheduler`, `LogManager`, `PeriodicTaskControlManager`, KAFKA-13198", Packages: []string{"background"}},
+	{Code: "V15", Name: "retriable error does not end", Area: AreaProgress,
+		Promise: "In an idle cluster, an error that asks a client to wait or to try another broker ends within a minute, for a request of any API. Only plans with a requester check this",
+		Source:  "`RetriableException`", Packages: []string{"background"}},
 
 	{Code: "C1", Name: "different replicas", Area: AreaConvergence,
 		Promise: "All replicas of a partition have the same batches, byte for byte, up to the same end. The replicas of a compacted topic have the same last record of every key",
@@ -305,7 +308,7 @@ var ruleTable = []RuleInfo{
 		Promise: "All nodes have the same metadata image",
 		Source:  "KIP-631", Packages: []string{"converge"}},
 	{Code: "C4", Name: "restart changes the state", Area: AreaConvergence,
-		Promise: "After a clean restart in an idle cluster a broker needs no recovery. It has the same replicas in the same log directories, no lower offsets, and the same producers. Its coordinators are loaded with the same offsets and transactional ids. Only plans with `rest true` have this restart",
+		Promise: "After a clean restart in an idle cluster a broker needs no recovery, unless a sync has failed. It has the same replicas in the same log directories, no lower offsets, and the same producers. Its coordinators are loaded with the same offsets, transactional ids and members, unless a classic group is rebalancing. Only plans with `rest true` have this restart",
 		Source:  "`LogManager.shutdown`, `LogLoader`", Packages: []string{"background"}},
 
 	{Code: "ASSERT", Name: "panic or failed assertion", Area: AreaRun,

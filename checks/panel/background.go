@@ -17,8 +17,8 @@ type (
 // Background returns the checker of background work.
 func (p *Panel) Background() *background.Checker { return &p.background }
 
-// OnFinalRestart begins the deadlines of progress again, when a broker of the idle cluster stops or starts.
-func (p *Panel) OnFinalRestart(at clock.Instant) {
+// RestartDeadlines begins the deadlines of progress again, when a node of the idle cluster stops or starts.
+func (p *Panel) RestartDeadlines(at clock.Instant) {
 	if p.recovery == nil {
 		p.recovery = p.progress
 	}

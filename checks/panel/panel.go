@@ -38,7 +38,7 @@ type Panel struct {
 	invariants *invariant.Checker
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
-	recovery   *liveness.Checker // progress before OnFinalRestart; nil without that
+	recovery   *liveness.Checker // progress before RestartDeadlines; nil without that
 	background background.Checker
 	quorum     *liveness.Quorum
 	outside    *Outside               // nil unless FromOutside was called

@@ -9,7 +9,7 @@
 //   - what the checker cannot know counts as a cause
 //   - no request is a violation, however wrong it is
 //
-// Not here: retriable errors (checks/liveness limits them), permissions (checks/access), requests between nodes.
+// Not here: retriable errors (the V rules limit them), permissions (checks/access), requests between nodes.
 package responses
 
 import (

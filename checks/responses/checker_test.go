@@ -23,6 +23,8 @@ type bench struct {
 	now   clock.Instant
 	conns engine.ConnID
 	image *image.Image
+
+	verifies bool // the sequence number 0 of a new transaction
 }
 
 var tp = view.TP{Topic: "t", ID: [16]byte{1}}
@@ -36,6 +38,8 @@ func (b *bench) Replicas(int32) []view.Replica {
 func (b *bench) Producers(int32, view.TP) []view.Producer {
 	return []view.Producer{{ID: 7, TxnFirst: -1, Batches: []view.ProducerSpan{{FirstSeq: 0, LastSeq: 4}}}}
 }
+
+func (b *bench) LowestVerified(int32, view.TP, int64) (int32, bool) { return 0, b.verifies }
 
 func newBench(own bool) *bench {
 	b := &bench{now: clock.Instant(10 * clock.Second), image: image.Empty()}
@@ -210,6 +214,7 @@ func TestResponses(t *testing.T) {
 		{"a record needs no key", "R3", "", func(b *bench) { b.produce(5)(kerr.InvalidRecord.Code) }},
 		{"it needs one", "", "", func(b *bench) { b.set("cleanup.policy", "compact"); b.produce(5)(kerr.InvalidRecord.Code) }},
 		{"the next sequence number", "R3", "", func(b *bench) { b.produce(5)(kerr.OutOfOrderSequenceNumber.Code) }},
+		{"a new transaction is being verified", "", "", func(b *bench) { b.verifies = true; b.produce(5)(kerr.OutOfOrderSequenceNumber.Code) }},
 		{"a gap", "", "", func(b *bench) { b.produce(6)(kerr.OutOfOrderSequenceNumber.Code) }},
 		{"the first offset", "R3", "", func(b *bench) { b.fetch(5, kerr.OffsetOutOfRange.Code) }},
 		{"a deleted offset", "", "", func(b *bench) { b.fetch(4, kerr.OffsetOutOfRange.Code) }},

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/internal/wire"
 )
 
 // repeats reports whether two elements of a list have the same key.
@@ -57,7 +58,7 @@ func malformed(r *refusal) bool {
 		return r.name == "" && valueOf[string](r.exchange, "TransactionalID") == ""
 	case *kmsg.CreateTopicsRequest:
 		return repeats(req.Topics, func(t newTopic) string { return t.Topic }) || slices.ContainsFunc(req.Topics, func(t newTopic) bool {
-			return t.Topic == metadataTopic || len(t.ReplicaAssignment) > 0 && (t.NumPartitions != -1 || t.ReplicationFactor != -1)
+			return t.Topic == wire.MetadataTopic || len(t.ReplicaAssignment) > 0 && (t.NumPartitions != -1 || t.ReplicationFactor != -1)
 		})
 	case *kmsg.CreatePartitionsRequest:
 		return repeats(req.Topics, func(t kmsg.CreatePartitionsRequestTopic) string { return t.Topic })
@@ -73,7 +74,7 @@ func malformed(r *refusal) bool {
 	case *kmsg.ElectLeadersRequest:
 		return req.ElectionType != 0 && req.ElectionType != 1
 	case *kmsg.DescribeQuorumRequest:
-		return len(req.Topics) != 1 || req.Topics[0].Topic != metadataTopic || len(req.Topics[0].Partitions) != 1
+		return len(req.Topics) != 1 || req.Topics[0].Topic != wire.MetadataTopic || len(req.Topics[0].Partitions) != 1
 	case *kmsg.DescribeClusterRequest: // it asks a controller for brokers
 		return req.Version == 0
 	}

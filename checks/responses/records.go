@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
 	"trial/internal/record"
+	"trial/internal/wire"
 	"trial/internal/xslices"
 )
 
@@ -46,13 +47,11 @@ func (x *exchange) checkFetch(resp *kmsg.FetchResponse) {
 	}
 }
 
-const metadataTopic = "__cluster_metadata"
-
 // fromNode reports whether a client fetches as a follower does.
 func fromNode(req kmsg.Request) bool {
 	f, ok := req.(*kmsg.FetchRequest)
 	return ok && (f.ReplicaID >= 0 || f.ReplicaState.ID >= 0 || f.ClusterID != nil || slices.ContainsFunc(f.Topics, func(t kmsg.FetchRequestTopic) bool {
-		return t.Topic == metadataTopic || t.TopicID == [16]byte{15: 1}
+		return wire.IsMetadataTopic(t.Topic, t.TopicID)
 	}))
 }
 
@@ -171,13 +170,15 @@ func beforeZstd(r *refusal) bool {
 func outOfSequence(r *refusal) bool {
 	return r.inBatch(func(b record.Batch) bool {
 		return r.inProducer(b.ProducerID(), func(p *view.Producer) bool {
+			// The verification of a transaction holds for batches of any epoch (ProducerAppendInfo.checkSequence).
+			lowest, verifies := r.cfg.State.LowestVerified(r.node, r.replica(r.topic, r.topicID, r.partition).TP, b.ProducerID())
 			switch {
-			case p == nil: // only the verification of a transaction knows what comes first (KIP-890)
-				return b.BaseSequence() != 0 && (b.Transactional() || len(r.txns) > 0)
+			case verifies && b.BaseSequence() > lowest:
+				return true
+			case p == nil: // only a verification knows what comes first (KIP-890)
+				return b.BaseSequence() != 0 && verifies
 			case p.Epoch != b.ProducerEpoch() || len(p.Batches) == 0:
 				return b.BaseSequence() != 0
-			case p.TxnFirst < 0 && len(r.txns) > 0: // a verification may have seen a lower number
-				return true
 			}
 			for _, k := range p.Batches {
 				if k.FirstSeq == b.BaseSequence() && k.LastSeq == b.LastSequence() {

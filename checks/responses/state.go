@@ -18,6 +18,8 @@ type State interface {
 	Image(node int32) *image.Image
 	Replicas(node int32) []view.Replica
 	Producers(node int32, tp view.TP) []view.Producer
+	// LowestVerified returns the lowest sequence number of a producer for which a replica has begun a verification (KIP-890).
+	LowestVerified(node int32, tp view.TP, producer int64) (sequence int32, ok bool)
 }
 
 // metadata is the recent history of the committed metadata.

@@ -6,7 +6,7 @@
 //   - a request depends only on the choices of its Generator, and on the Known to which it is bound
 //   - no request changes the config of a broker or a feature level
 //
-// Not here: connections, versions, and what a response should be.
+// Not here: connections, versions, and what a response should contain.
 package requests
 
 import (

@@ -109,7 +109,8 @@ func (c *changedConfig) draw(between func(lo, hi int64) int64, pick func(int) in
 	case 1:
 		n = c.to
 	default: // near the smaller limit, where values have an effect
-		n = between(c.from, c.from+min(c.to-c.from, 1000+9*min(c.from, 1<<30)))
+		near := 1000 + 9*min(max(c.from, 0), 1<<30)
+		n = between(c.from, c.from+int64(min(uint64(c.to-c.from), uint64(near)))) // the difference may need 64 bits
 	}
 	return strconv.FormatInt(n, 10)
 }

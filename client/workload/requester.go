@@ -14,6 +14,7 @@ import (
 type RequesterSettings struct {
 	Replicas int  // of its topics
 	Old      bool // it adds partitions to transactions itself, as clients before KIP-890 do
+	Configs  bool // it gives its topics configs from Run.TopicConfigs
 }
 
 // requester sends random requests of every API, in random versions, one at a time. It reads the topics, groups and
@@ -27,6 +28,8 @@ type requester struct {
 	node      int32      // gets it, unless another broker is responsible
 	token     []byte
 	sequences map[sequenceOf]int32
+
+	coordinators int8 // kinds of coordinators that it has looked for, see beginRetried
 }
 
 // sequenceOf identifies the next sequence number of a producer.
@@ -84,6 +87,10 @@ func (w *requester) topicID(name string) [16]byte {
 }
 
 func (w *requester) begin() {
+	if w.run.Retries != nil {
+		w.beginRetried()
+		return
+	}
 	if w.over() {
 		return
 	}
@@ -135,11 +142,15 @@ func (w *requester) next() kmsg.Request {
 	req.SetVersion(int16(w.rng.Between(int64(oldest), int64(newest))))
 	w.node, w.known.TimeMs = pick(w.rng, brokers), w.h.WallMs()
 	w.reads = slices.Contains(withoutEffect, key) || slices.Contains(validating, key) && w.rng.Chance(1, 4)
-	g := requests.Generator{IntN: w.rng.Pick, Name: w.name, Override: w.values, Unusual: func(rarity int) bool { return w.reads && w.rng.Chance(1, 20*int64(rarity)) }}
+	unusual := func(rarity int) bool { return w.reads && w.run.Retries == nil && w.rng.Chance(1, 20*int64(rarity)) }
+	g := requests.Generator{IntN: w.rng.Pick, Name: w.name, Override: w.values, Unusual: unusual}
 	bind := g.Fill(req)
 	requests.Distinct(req)
 	bind(&w.known)
 	w.confine(req)
+	if w.cfg.Configs {
+		w.setConfigs(req)
+	}
 	return req
 }
 

@@ -41,6 +41,10 @@ type Run struct {
 	LogIn func(node engine.NodeID, cfg *client.Config)
 	// Users are the users of the cluster. An access admin and a prober need them.
 	Users []User
+	// TopicConfigs are the configs that a requester may give to its own topics.
+	TopicConfigs []LegalConfig
+	// Retries, if not nil, is the task of a requester that starts now.
+	Retries *Retries
 
 	groups    []group                       // with clients in this run
 	deletions map[string][]*pendingDeletion // with Serves, by topic

@@ -61,3 +61,8 @@ func (p *hosted) activeProducers() []kmsg.DescribeProducersResponseTopicPartitio
 func ProducersOf(b *Broker, tp view.TP) []view.Producer {
 	return replica.ProducerViews(b.parts.get(tp.ID, tp.Partition).part.Producers())
 }
+
+// LowestVerified returns the lowest sequence number of a producer that an online replica is verifying, if there is one.
+func (in Inspector) LowestVerified(tp view.TP, producer int64) (sequence int32, ok bool) {
+	return in.b.parts.get(tp.ID, tp.Partition).log.LowestVerified(producer)
+}

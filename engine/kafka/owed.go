@@ -179,7 +179,7 @@ func (in Inspector) Kept(untilMs int64) (list []view.Kept) {
 			}
 		}
 		if p.shard != nil {
-			k.Coordinator, k.Coordinates = p.shard.Kept()
+			p.shard.Kept(&k)
 		}
 		list = append(list, k)
 	}

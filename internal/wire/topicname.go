@@ -2,6 +2,14 @@ package wire
 
 import "fmt"
 
+// MetadataTopic is the name of the metadata log in requests (KIP-595).
+const MetadataTopic = "__cluster_metadata"
+
+// IsMetadataTopic reports whether a request names the metadata log, by its name or by Uuid.METADATA_TOPIC_ID.
+func IsMetadataTopic(name string, id [16]byte) bool {
+	return name == MetadataTopic || id == [16]byte{15: 1}
+}
+
 // maxTopicName is the maximum length of a topic name.
 const maxTopicName = 249
 

@@ -78,6 +78,6 @@ func rejectEverything(t *testing.T, c *bubble.Cluster) {
 			poll(worker, func(r *kgo.Record) { r.Ack(kgo.AckReject) })
 			poll(cl, func(r *kgo.Record) { letters[string(r.Value)] = true })
 		}
-		time.Sleep(10 * time.Second)
+		time.Sleep(10 * time.Second) // the killed broker returns to the ISR, and the coordinator takes snapshots and prunes its log
 	}
 }

@@ -11,10 +11,15 @@ func (s *Shard) Owed(o *view.Owed) {
 	}
 }
 
-// Kept describes the state that the next coordinator must load from the log.
-func (s *Shard) Kept() (lines []string, loaded bool) {
-	if m, ok := s.machine.(interface{ Kept() []string }); ok && s.state == active {
-		return m.Kept(), true
+// Kept adds the state that the next coordinator must load from the log.
+func (s *Shard) Kept(k *view.Kept) {
+	if s.state != active {
+		return
 	}
-	return nil, false
+	if m, ok := s.machine.(interface{ Kept() []string }); ok {
+		k.Coordinator, k.Coordinates = m.Kept(), true
+	}
+	if m, ok := s.machine.(interface{ KeptGroups() []view.KeptGroup }); ok {
+		k.Groups = m.KeptGroups()
+	}
 }

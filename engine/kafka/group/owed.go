@@ -76,9 +76,53 @@ func (c *Coordinator) owedExpiry(o *view.Owed, id string) {
 	}
 }
 
-// Kept describes each committed offset.
+// KeptGroups describes the classic groups.
+func (c *Coordinator) KeptGroups() (list []view.KeptGroup) {
+	for _, id := range c.groupIDs() {
+		g, ok := c.groups[id].(*classicGroup)
+		if !ok {
+			continue
+		}
+		k := view.KeptGroup{ID: id}
+		for i := 0; i < len(g.members) && g.phase == stable; i++ {
+			m := g.members[i]
+			k.Members = append(k.Members, fmt.Sprintf("member %q%s of group %q in generation %d with leader %q, protocol %s/%s, timeouts %v and %v, and assignment %x",
+				m.id, instanceText(m.instance), id, g.generation, g.leader, g.protocolType, g.protocol, m.sessionTimeout, m.rebalanceTimeout, m.assignment))
+		}
+		list = append(list, k)
+	}
+	return list
+}
+
+func instanceText(id *string) string {
+	if id == nil {
+		return ""
+	}
+	return fmt.Sprintf(" (instance %q)", *id)
+}
+
+func keptMembers(g managedGroup) (lines []string) {
+	h := g.header()
+	for _, id := range g.memberIDs() {
+		m := g.member(id)
+		line := fmt.Sprintf("member %q%s of group %q (epochs %d and %d) in epoch %d after %d and state %d",
+			id, instanceText(m.instance), h.id, h.epoch, h.targetEpoch, m.epoch, m.previousEpoch, m.state)
+		if g, ok := g.(*consumerGroup); ok {
+			m := g.members[id]
+			line += fmt.Sprintf(", subscribed to %q and %q, with partitions %x, revoked partitions %x and target %x",
+				m.topicNames, m.regex, sortedPartitions(m.assigned), sortedPartitions(m.revoking), g.target[id])
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// Kept describes each committed offset, and each member of a managed group.
 func (c *Coordinator) Kept() (lines []string) {
 	for _, id := range c.groupIDs() {
+		if g, ok := c.groups[id].(managedGroup); ok {
+			lines = append(lines, keptMembers(g)...)
+		}
 		offsets := c.offsets.byGroup[id]
 		for _, p := range offsets.partitions() {
 			if at := offsets[p].committed; at != nil {

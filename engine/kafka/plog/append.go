@@ -176,6 +176,7 @@ func (l *Log) submit(a *Append) {
 		rest = rest[len(b):]
 	}
 	a.Next, a.upto = l.next, l.next
+	s.latest = appendedBytes{a.pos, s.size, s.firstTs}
 	if newEpoch {
 		l.saveEpochs()
 	}

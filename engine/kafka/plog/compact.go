@@ -65,8 +65,8 @@ func (l *Log) Measure(checkpoint int64, done func(err error)) {
 // newer ones were lost later.
 func (l *Log) Cleaned() int64 { return l.cleaned }
 
-// CapCleaned lowers Cleaned to the log end. A new leader calls it: no replica will give it the missing values, and its
-// next records are not compacted.
+// CapCleaned lowers Cleaned to the log end. Recovery and a new leader call it, because the next records of the log
+// are not compacted by it.
 func (l *Log) CapCleaned() { l.cleaned = min(l.cleaned, l.end) }
 
 // Dirt describes the log for the decision which log is cleaned next. The caller adds the limits

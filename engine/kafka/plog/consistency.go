@@ -12,7 +12,7 @@ func Inconsistency(l *Log) string {
 	if l.usable() != nil {
 		return ""
 	}
-	return cmp.Or(l.inconsistentSegments(), l.inconsistentEpochs(), l.inconsistentProducers(), l.inconsistentWork())
+	return cmp.Or(l.inconsistentSegments(), l.missedRoll(), l.inconsistentEpochs(), l.inconsistentProducers(), l.inconsistentWork())
 }
 
 func (l *Log) inconsistentSegments() string {
@@ -45,6 +45,33 @@ func (l *Log) inconsistentSegments() string {
 	}
 	if !ascending(l.snapshots, func(a, b int64) bool { return a < b }) {
 		return "the list of producer snapshots is not in order"
+	}
+	return ""
+}
+
+// appendedBytes are the positions of the latest append to a segment under the current configs, and the first timestamp
+// of the segment as it was known then.
+type appendedBytes struct{ from, to, firstTs int64 }
+
+// missedRoll describes a limit of the active segment that should have made the latest append begin a new one.
+func (l *Log) missedRoll() string {
+	s := l.active()
+	a := s.latest
+	if a.from == 0 || a.to != s.size || len(s.pages) == 0 { // an empty segment takes any append
+		return ""
+	}
+	entries := s.pages[len(s.pages)-1].entries
+	last, indexed := &entries[len(entries)-1], int64(len(s.index))
+	for indexed > 0 && int64(s.index[indexed-1].Pos) >= a.from {
+		indexed--
+	}
+	switch {
+	case s.size > int64(l.cfg.SegmentBytes):
+		return "a segment has grown above segment.bytes"
+	case last.end() == s.size && min(a.firstTs, last.maxTs) >= 0 && last.maxTs-a.firstTs > l.cfg.SegmentMs:
+		return "a segment has got a batch that is more than segment.ms after its first one"
+	case s.indexLoaded && 8*(indexed+1) > l.cfg.IndexBytes:
+		return "a segment has got a batch although its index is full"
 	}
 	return ""
 }

@@ -168,6 +168,9 @@ func (l *Log) runDeferred() {
 func (l *Log) SetConfig(cfg Config) {
 	was := l.cfg
 	l.cfg = cfg.normal()
+	if len(l.segs) > 0 {
+		l.active().latest = appendedBytes{}
+	}
 	if l.state == open && l.failure == nil && (was.FlushMs != l.cfg.FlushMs || was.FlushRuns != l.cfg.FlushRuns) {
 		l.h.StopTimer(&l.flushTimer)
 		l.armFlushTimer()

@@ -329,6 +329,7 @@ func (r *recovery) end(err error) {
 		if l.state == opening {
 			l.state, l.sync.last = open, l.h.Now()
 		}
+		l.CapCleaned() // the checkpoint files may be older than a truncation
 		l.check()
 		if l.epochFile.firstDifference(l.epochs.entries) < noDifference {
 			l.saveEpochs()

@@ -376,6 +376,14 @@ func TestCleanedOffsetSurvivesACrash(t *testing.T) {
 	}
 }
 
+// The checkpoint files may be from before a full truncation. The records that the log gets next are not compacted.
+func TestCleanedOffsetIsNotAboveTheLog(t *testing.T) {
+	b := reopenKnowing(t, image(map[string][]byte{seg(0): nil}), Known{Cleaned: 2, Recovery: 6}, Config{Keyed: true, Gaps: true})
+	if got := b.l.Cleaned(); got != 0 {
+		t.Errorf("an empty log is compacted up to %d", got)
+	}
+}
+
 // A power failure during a truncation leaves no gap between the segments.
 func TestPowerFailureDuringATruncationLeavesAPrefix(t *testing.T) {
 	cfg := Config{SegmentBytes: 300}

@@ -36,6 +36,8 @@ type segment struct {
 	firstTs    int64 // the largest timestamp of the first batch
 	createdMs  int64
 
+	latest appendedBytes // only Inconsistency reads it
+
 	jitterMs      int64
 	dirty         bool   // contains bytes that no sync covers
 	removed       bool   // no longer part of the log; its file will be removed

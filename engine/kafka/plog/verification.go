@@ -90,3 +90,11 @@ func (l *Log) endVerification(e *entry) {
 		delete(l.verifying, e.producerID)
 	}
 }
+
+// LowestVerified returns the lowest sequence number of a producer that is being verified, if there is one.
+func (l *Log) LowestVerified(producer int64) (sequence int32, ok bool) {
+	if v := l.verifying[producer]; v != nil {
+		return v.lowest, true
+	}
+	return 0, false
+}

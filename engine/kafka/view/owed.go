@@ -50,5 +50,12 @@ type Kept struct {
 	Clean          bool     // it was opened after a clean shutdown
 	Producers      []string // a line for each producer
 	Coordinates    bool
-	Coordinator    []string // a line for each offset or transactional id
+	Coordinator    []string // a line for each offset or transactional id, and each member that only records can change
+	Groups         []KeptGroup
+}
+
+// KeptGroup is a classic group. Its log has only the result of a rebalance.
+type KeptGroup struct {
+	ID      string
+	Members []string // a line for each; none unless the group is stable
 }

@@ -87,12 +87,7 @@ func (r *run) rest() bool {
 // observeIdleWork passes the work of an idle cluster to the checker. It leaves out the work that is blocked by a partition that
 // may stay offline or corrupt. leftover means that a disk has files which nothing uses.
 func (r *run) observeIdleWork() (blocked, leftover bool) {
-	var broken []string
-	for i := range r.lastView.Partitions {
-		if p := &r.lastView.Partitions[i]; p.MayBeOffline || p.Damaged == r.lastView.At {
-			broken = append(broken, p.Name)
-		}
-	}
+	broken := r.brokenPartitions()
 	excused := func(w view.Work) bool {
 		return len(broken) > 0 && w.Replicated || slices.Contains(broken, w.Partition) ||
 			w.NeedsWholeLog && slices.ContainsFunc(r.panel.Losses(), func(l checks.Loss) bool { return l.Name == w.Partition })
@@ -106,6 +101,16 @@ func (r *run) observeIdleWork() (blocked, leftover bool) {
 	}
 	r.panel.Background().Observe(r.Now(), lists, r.panel.Settled())
 	return len(broken) > 0, leftover
+}
+
+// brokenPartitions returns the partitions that may stay offline or corrupt.
+func (r *run) brokenPartitions() (names []string) {
+	for i := range r.lastView.Partitions {
+		if p := &r.lastView.Partitions[i]; p.MayBeOffline || p.Damaged == r.lastView.At {
+			names = append(names, p.Name)
+		}
+	}
+	return names
 }
 
 // leftovers returns the deletions that the disks of a broker need, and that the broker does not list: directories without a replica,
@@ -147,8 +152,9 @@ func (r *run) restartIdle() bool {
 	untilMs := cmp.Or(r.o.epochMs, sim.DefaultEpochMs) + r.Now().Add(restLimit).Ms()
 	kept := func(k int32) []view.Kept { return kafka.Inspect(r.Broker(k)).Kept(untilMs) }
 	restart := panel.Restart{Node: node, Before: kept(node)}
+	restart.SyncFailed = slices.ContainsFunc(r.Disks().Files(node), func(f checks.FileRef) bool { return f.Path == engine.SyncFailed })
 	r.Note("the cluster is idle: %s restarts", name)
-	r.panel.OnFinalRestart(r.Now())
+	r.panel.RestartDeadlines(r.Now())
 	for r.Target().Stop(name); r.Running(engine.NodeID(node)); {
 		work.Observe(r.Now(), slices.DeleteFunc(r.workLists(), func(l panel.WorkList) bool { return l.Node != node }), true)
 		if work.Findings().Failed() || !r.until(r.Now().Add(observeEvery)) {
@@ -157,7 +163,7 @@ func (r *run) restartIdle() bool {
 	}
 	r.Target().Start(name)
 	r.restarted = true
-	r.panel.OnFinalRestart(r.Now())
+	r.panel.RestartDeadlines(r.Now())
 	if !r.observeUntilSettled(true) || !r.panel.Settled() {
 		return false
 	}

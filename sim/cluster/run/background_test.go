@@ -5,8 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/checks"
 	"trial/clock"
+	"trial/engine/kafka/ondemand"
 	"trial/sim/cluster/plan"
 )
 
@@ -55,3 +58,33 @@ func TestUnusedFilesViolateV14(t *testing.T) {
 		}
 	}
 }
+
+func TestARetriableErrorWithoutEndViolatesV15(t *testing.T) {
+	p, err := plan.ParsePlan(strings.Replace(resting, "faults\n", `client c3 requester partitions=1 replicas=3 request.ms=2000 until.ms=1
+set offsets.topic.num.partitions=1
+set transaction.state.log.num.partitions=1
+faults
+`, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for refusing, want := range []string{"pass", "pass", "pass", "V15"} {
+		r := newRun(p, RunOptions{})
+		r.At(clock.Instant(2*clock.Second), func() {
+			for k := range int32(refusing) {
+				r.Broker(k + 1).AddDisturbance(&ondemand.Rule{
+					API: int16(kmsg.CreateTopics), Listeners: ondemand.BrokerListeners, Error: ondemand.ErrorCode("NOT_CONTROLLER"), Turns: always{},
+				})
+			}
+		})
+		r.execute()
+		if res := r.result(); res.First() != want || want != "pass" && !strings.Contains(res.Sentence(), "NOT_CONTROLLER") {
+			t.Errorf("%d brokers refuse: %s", refusing, res.Sentence())
+		}
+	}
+}
+
+type always struct{}
+
+func (always) Next() bool { return true }
+func (always) Over() bool { return false }

@@ -72,3 +72,7 @@ func (s brokerStates) Replicas(node int32) []view.Replica { return s.r.Broker(no
 func (s brokerStates) Producers(node int32, tp view.TP) []view.Producer {
 	return kafka.ProducersOf(s.r.Broker(node), tp)
 }
+
+func (s brokerStates) LowestVerified(node int32, tp view.TP, producer int64) (int32, bool) {
+	return kafka.Inspect(s.r.Broker(node)).LowestVerified(tp, producer)
+}

@@ -116,7 +116,7 @@ type run struct {
 	workListedAt  clock.Instant // see followWork
 	owed          view.Owed     // memory for workLists
 	lastView      *liveness.View
-	restarted     bool // see restartIdle
+	restarted     bool // a node of the idle cluster has started again
 
 	recorded *world.Recording // with RunOptions.record
 
@@ -307,7 +307,7 @@ func (r *run) onExit(node engine.NodeID, inc engine.Incarnation, err error) {
 	if err == nil {
 		return
 	}
-	r.FaultLog.Kill(node)
+	r.FaultLog.Exit(node, err)
 	i := int(node) - 1
 	late := i < len(r.restartUntil) && r.Now() < r.restartUntil[i]
 	if late {
@@ -354,7 +354,8 @@ func (r *run) start() {
 
 // conclude runs all phases after the fault phase.
 func (r *run) conclude() {
-	_ = r.awaitRecovery() && r.drain() && r.awaitTransactions() && r.finalRead() && r.observeUntilSettled(true) && r.rest()
+	_ = r.awaitRecovery() && r.drain() && r.awaitTransactions() && r.finalRead() && r.observeUntilSettled(true) &&
+		r.retryRequests() && r.rest()
 }
 
 // onFault writes the start and the end of a fault into the trace.

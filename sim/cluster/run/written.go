@@ -36,6 +36,7 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 	ops := map[int64]history.RecordID{}
 	refused := map[int16]int{}
 	var later []history.RecordID // sent after the faults
+	recovered := 0               // how many of them were sent before the first one was acknowledged
 	for e := range h.All() {
 		switch e.Kind {
 		case history.SendInvoked:
@@ -48,6 +49,9 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 		case history.SendDone:
 			if id, asked := ops[e.Op]; asked && e.Outcome == history.OK {
 				written[id] = true
+				if recovered == 0 && slices.Contains(later, id) {
+					recovered = len(later)
+				}
 			} else if e.Outcome != history.OK {
 				refused[e.Err]++
 			}
@@ -58,8 +62,11 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 	if len(written)*writtenShare >= sent {
 		return s
 	}
-	if first := slices.IndexFunc(later, func(id history.RecordID) bool { return written[id] }); first > 0 {
-		later = later[first:] // the cluster needs time to recover
+	// The cluster needs time to recover. Records that have waited for it may expire even after others were written.
+	if recovered > 0 && recovered < len(later) {
+		later = later[recovered:]
+	} else if first := slices.IndexFunc(later, func(id history.RecordID) bool { return written[id] }); first > 0 {
+		later = later[first:]
 	}
 	sentLater := len(later)
 	later = slices.DeleteFunc(later, func(id history.RecordID) bool { return !written[id] })

@@ -44,6 +44,27 @@ func TestARunThatWroteNearlyNothingSaysSo(t *testing.T) {
 	}
 }
 
+// After a long outage one producer succeeds at once, while the records that others have queued still expire.
+func TestRecordsThatWaitedForTheRecoveryDoNotCount(t *testing.T) {
+	h := &history.History{}
+	var first int64
+	for i := range 1000 {
+		op := h.NewOp()
+		h.Add(history.Event{Kind: history.SendInvoked, At: clock.Instant(i), Op: op, Record: history.MakeID(1, uint64(i+1)), Acks: -1})
+		switch {
+		case i == 900:
+			first = op
+		case i == 989:
+			h.Add(history.Event{Kind: history.SendDone, Op: first, Outcome: history.OK})
+		case i < 10 || i >= 990:
+			h.Add(history.Event{Kind: history.SendDone, Op: op, Outcome: history.OK})
+		}
+	}
+	if got := checkWritten(h, 1000, 21, 800); got.note != "" {
+		t.Error(got.note)
+	}
+}
+
 func TestARunThatRecoversFromLongFaultsIsNotEmpty(t *testing.T) {
 	for _, recovers := range []bool{true, false} {
 		h := &history.History{}

@@ -18,7 +18,7 @@ func addRequester(p *plan.Plan, s *engine.Stream) {
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Requester)}
 	c.Topics, c.Partitions, c.Replicas = len(p.Topics), int(p.Topics[0].Partitions), int(p.Topics[0].Replicas)
-	c.EveryMs, c.UntilMs = int(s.Between(10, 100)), int(p.For.Ms())
+	c.EveryMs, c.UntilMs, c.Configs = int(s.Between(10, 100)), int(p.For.Ms()), 1
 	c.RequestMs, c.MetadataAgeMs = int(s.Between(1500, 3000)), int(s.Between(500, 5000))
 	if p.Txn < 2 || s.Chance(1, 3) {
 		c.Old = 1

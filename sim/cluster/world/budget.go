@@ -123,15 +123,15 @@ func (b budget) mayLose(id engine.NodeID) (bool, string) {
 			return false, fmt.Sprintf("it has proposed to be the last in-sync replica of %s-%d", f.Topic, f.Partition)
 		}
 	}
-	if !b.w.keepsELR() && b.w.becomesLastInSync(im, int32(id)) {
+	if !b.w.keepsELR && b.w.becomesLastInSync(im, int32(id)) {
 		return false, "uncommitted metadata makes it the last in-sync replica of a partition"
 	}
 	return true, ""
 }
 
 // keepsELR reports whether the budget can count on eligible leader replicas. A change of min.insync.replicas removes them.
-func (w *Cluster) keepsELR() bool {
-	return w.Plan.ELR && xslices.Find(w.Plan.Clients, func(c *plan.Client) bool { return c.Upkeep != 0 }) == nil
+func keepsELR(p *plan.Plan) bool {
+	return p.ELR && xslices.Find(p.Clients, func(c *plan.Client) bool { return c.Upkeep != 0 }) == nil
 }
 
 // becomesLastInSync reports whether a controller has a record beyond the image that leaves only this broker in an ISR.
@@ -159,7 +159,7 @@ func (w *Cluster) becomesLastInSync(im *image.Image, id int32) (found bool) {
 // OnISRProposed tells the budget about a proposed ISR. The controller may commit it after its leader has failed.
 // With ELR the removed replicas can still be elected.
 func (w *Cluster) OnISRProposed(f view.ISRProposed) {
-	if len(f.ISR) == 1 && !w.keepsELR() {
+	if len(f.ISR) == 1 && !w.keepsELR {
 		w.alone = append(slices.DeleteFunc(w.alone, func(old view.ISRProposed) bool { return old.TP == f.TP }), f)
 	}
 }

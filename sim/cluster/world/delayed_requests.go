@@ -71,11 +71,8 @@ func isReplicaFetch(frame []byte) bool {
 		return false
 	}
 	f := req.(*kmsg.FetchRequest)
-	return len(f.Topics) != 1 || f.Topics[0].TopicID != metadataTopicID && f.Topics[0].Topic != "__cluster_metadata"
+	return len(f.Topics) != 1 || !wire.IsMetadataTopic(f.Topics[0].Topic, f.Topics[0].TopicID)
 }
-
-// metadataTopicID is Uuid.METADATA_TOPIC_ID.
-var metadataTopicID = [16]byte{15: 1}
 
 // isRequest distinguishes requests from responses between two brokers by their first bytes. A
 // request has an API key and a version. A response has a correlation id, which starts at zero.

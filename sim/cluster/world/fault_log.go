@@ -1,11 +1,13 @@
 package world
 
 import (
+	"errors"
 	"slices"
 
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine"
+	"trial/engine/kafka/plog"
 	"trial/sim"
 )
 
@@ -39,6 +41,13 @@ func (l *FaultLog) Note(node, peer engine.NodeID, what string) {
 
 // Kill reports the end of a process.
 func (l *FaultLog) Kill(node engine.NodeID) { l.Emit(l.event(checks.Kill, node, 0, "kill")) }
+
+// Exit reports a process that has ended with an error. It counts as killed.
+func (l *FaultLog) Exit(node engine.NodeID, err error) {
+	e := l.event(checks.Kill, node, 0, "kill")
+	e.Damaged = errors.Is(err, plog.ErrDamaged)
+	l.Emit(e)
+}
 
 func (l *FaultLog) restart(node engine.NodeID) { l.Emit(l.event(checks.Restart, node, 0, "restart")) }
 

@@ -37,7 +37,7 @@ func (w *Cluster) registered() []registeredPartition {
 	for _, t := range im.Topics() {
 		for i, p := range t.Partitions {
 			mayLead := slices.Concat(p.ISR, p.ELR)
-			if len(p.ISR) > 0 && !w.keepsELR() {
+			if len(p.ISR) > 0 && !w.keepsELR {
 				mayLead = p.ISR
 			}
 			if len(mayLead) == 0 {

@@ -70,6 +70,7 @@ type Cluster struct {
 	corruptionChoices *engine.Stream // chooses the positions of disk corruption and misdirected writes
 	corruptLogs       []corruptLog   // corrupted logs that are not repaired yet
 	archive           metadataArchive
+	keepsELR          bool // see the function
 
 	// BeforeRename is called before a broker renames a file or directory. The content still has the old name.
 	BeforeRename func(node engine.NodeID, vol *simdisk.Volume, from, to string)
@@ -116,7 +117,7 @@ type Hooks struct {
 func New(p *plan.Plan, h Hooks) *Cluster {
 	w := &Cluster{Plan: p, History: &history.History{}, failing: make([]bool, p.Brokers), lossy: make([]bool, p.Brokers), Emptied: make([]bool, p.Brokers), Stopped: make([]engine.Incarnation, p.Brokers)}
 	w.disks, w.Limping = make([][]diskState, p.Brokers), make([]engine.Incarnation, p.Brokers)
-	w.delays.w = w
+	w.delays.w, w.keepsELR = w, keepsELR(p)
 	w.Triggers = TriggerEvents{w: w, on: p.Faults.Anchored() || h.Spare > 0} // the caller of a Stage may add faults with triggers
 	w.History.Watch = w.Triggers.onClientEvent
 	w.Guests, w.onLate, w.EpochMs = h.Guests, h.OnLate, cmp.Or(h.EpochMs, sim.DefaultEpochMs)
@@ -126,7 +127,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.corruptionChoices = engine.NewStream(p.Seed, "world/disks")
 	bootstrap := xslices.Map(p.Hosts(), brokerAddr)
 	w.Workload = &workload.Run{History: w.History, Bootstrap: bootstrap, Mutant: p.Mutant, Controller: func(id int32) (string, uint16) { return plan.NodeName(id), 9093 }}
-	w.Workload.Names = p.NameMap()
+	w.Workload.Names, w.Workload.TopicConfigs = p.NameMap(), legalTopicConfigs
 	w.describeUsers()
 	if p.Recreates() {
 		w.Workload.Serves = w.allHave

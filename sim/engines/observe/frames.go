@@ -86,7 +86,7 @@ func (c *Conn) fetched(req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 			p := &t.Partitions[i]
 			switch r := c.o.replica(c.n, t.Topic, t.TopicID, p.Partition); {
 			case p.ErrorCode != 0:
-			case t.TopicID == metadataTopicID || t.Topic == metadataTopic:
+			case wire.IsMetadataTopic(t.Topic, t.TopicID):
 				c.fetchedMetadata(req, p)
 			case r != nil && c.dialed && !r.Leading:
 				c.o.sawHW(c.n, r, min(p.HighWatermark, r.LEO))

@@ -17,10 +17,6 @@ import (
 // With KRaft the records of the metadata log come from the disk of the active controller. Its fetch responses show how many
 // of them are committed.
 
-const metadataTopic = "__cluster_metadata"
-
-var metadataTopicID = [16]byte{15: 1}
-
 func (c *Conn) fetchedMetadata(req *kmsg.FetchRequest, p *kmsg.FetchResponseTopicPartition) {
 	if len(req.Topics) == 0 || len(req.Topics[0].Partitions) == 0 || c.o.plan.Engine.Metadata != plan.FromKRaft {
 		return

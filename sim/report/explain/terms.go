@@ -138,6 +138,7 @@ var allTerms = map[string]terms{
 	"V12":  {"Timeouts are enforced in time, also during faults.", "The coordinator or controller should have acted soon after the timeout."},
 	"V13":  {"Every request gets a response.", "The broker should have responded, at least with an error."},
 	"V14":  {"Background work ends.", "The node should have completed this work without a request."},
+	"V15":  {"A client that retries gets a result.", "The responsible broker should have served the request."},
 	"C4":   {"A clean restart changes nothing.", "The broker should have read the same state from its disks."},
 	"C1":   {"All replicas have the same records.", "The follower should have copied the log of its leader."},
 	"C3":   {"All nodes have the same metadata.", "The node should have applied the same records."},

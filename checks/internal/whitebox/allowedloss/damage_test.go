@@ -94,6 +94,20 @@ func TestQuorumDataLossByDamage(t *testing.T) {
 	}
 }
 
+// A single voter keeps its corrupt log, and ends at each start.
+func TestQuorumDataLossOfASingleVoter(t *testing.T) {
+	w := newSimulation(checks.Topic{MinISR: 2})
+	w.decide()
+	w.log.cfg.Voters = []int32{1}
+	w.rot(1, bytes.MetadataDir, 3)
+	for i, damaged := range []bool{false, true, false, true, true} {
+		w.fault(checks.FaultEvent{Kind: checks.Kill, Node: 1, Damaged: damaged})
+		if lost := w.log.QuorumDataLoss(w.disk) != nil; lost != (i == 4) {
+			t.Errorf("after end %d of the voter the metadata are lost: %v", i+1, lost)
+		}
+	}
+}
+
 // Voters that have lost committed metadata may lead an epoch again. Then nothing shows where the
 // logs diverge.
 func TestDifferentLogsWithOneEpochAfterQuorumDataLoss(t *testing.T) {

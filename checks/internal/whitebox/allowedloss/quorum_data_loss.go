@@ -205,7 +205,8 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 			return f
 		}
 	}
-	if len(l.quorumLosses) > 0 && clash(d, l.cfg.Brokers) { // only observers may be left with the other log
+	// Only observers may be left with the other log. A single voter does not truncate its corrupt log, and cannot start.
+	if len(l.quorumLosses) > 0 && (len(voters) == 1 && l.cannotStart(voters[0]) || clash(d, l.cfg.Brokers)) {
 		f := &l.quorumLosses[len(l.quorumLosses)-1]
 		f.without = voters
 		return f

@@ -59,3 +59,9 @@ func (l *Tracker) lostMajority(d checks.Disk) *QuorumDataLoss {
 	}
 	return &f
 }
+
+// cannotStart reports whether the last two processes of a node have ended because of a corrupt log.
+func (l *Tracker) cannotStart(node int32) bool {
+	ends := xslices.Filter(l.faults, func(e checks.FaultEvent) bool { return e.Node == node && e.Kind.Crash() })
+	return len(ends) >= 2 && ends[len(ends)-1].Damaged && ends[len(ends)-2].Damaged
+}

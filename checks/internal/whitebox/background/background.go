@@ -1,4 +1,5 @@
-// Package background checks that background work ends (V14), and that a restart then changes nothing (C4).
+// Package background checks that background work and retriable errors end (V14, V15), and that a restart then changes
+// nothing (C4).
 //
 // Each broker lists the work that it has begun or owes (view.Work). The checker knows no kind of work. It only follows how long
 // each entry stays without progress.

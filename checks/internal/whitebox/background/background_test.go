@@ -70,12 +70,16 @@ func TestARestartKeepsTheState(t *testing.T) {
 		{"has left volume 0", func(is, _ *view.Kept) { is.Volume = 1 }},
 		{"offsets [2,9)", func(is, _ *view.Kept) { is.Start-- }},
 		{"no longer has p", func(is, _ *view.Kept) { is.Producers = nil }},
+		{"", func(is, _ *view.Kept) { is.Groups = []view.KeptGroup{{ID: "g"}} }},
+		{"no longer has m", func(is, _ *view.Kept) { is.Groups = nil }},
+		{"no longer has m", func(is, _ *view.Kept) { is.Groups = []view.KeptGroup{{ID: "g", Members: []string{"n"}}} }},
 		{"has gained y", func(is, other *view.Kept) {
 			*other = *is
 			is.Coordinates, other.Coordinator = false, []string{"y", "x"}
 		}},
 	} {
 		was := view.Kept{Partition: "t-0", Start: 3, HW: 9, End: 9, Clean: true, Producers: []string{"p"}, Coordinates: true, Coordinator: []string{"x"}}
+		was.Groups = []view.KeptGroup{{ID: "g", Members: []string{"m"}}, {ID: "rebalancing"}}
 		r := Restart{Node: 1, Before: []view.Kept{was}, After: []view.Kept{was}, Others: []view.Kept{{}}}
 		c.change(&r.After[0], &r.Others[0])
 		var k Checker

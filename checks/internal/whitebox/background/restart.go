@@ -1,6 +1,7 @@
 package background
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 // Restart is the clean restart of one broker in an idle cluster.
 type Restart struct {
 	Node          int32
+	SyncFailed    bool        // a sync has failed since its last start, so the next one writes unsynced data again
 	Before, After []view.Kept // its replicas
 	Others        []view.Kept // replicas of other brokers afterwards, which may have taken over its coordinators
 }
@@ -36,7 +38,7 @@ func (r *Restart) change(was *view.Kept) string {
 	}
 	is := &r.After[i]
 	switch {
-	case !is.Clean:
+	case !is.Clean && !r.SyncFailed:
 		return "was recovered as after a crash"
 	case was.Volume >= 0 && is.Volume != was.Volume:
 		return fmt.Sprintf("has left volume %d", was.Volume)
@@ -47,12 +49,26 @@ func (r *Restart) change(was *view.Kept) string {
 	}
 	for _, k := range append(r.After[i:i+1:i+1], r.Others...) {
 		if was.Coordinates && k.Coordinates && k.Partition == was.Partition && k.End == was.End {
-			if why := difference(was.Coordinator, k.Coordinator); why != "" {
+			if why := cmp.Or(difference(was.Coordinator, k.Coordinator), lostMembers(was.Groups, k.Groups)); why != "" {
 				return why
 			}
 		}
 	}
 	return difference(was.Producers, is.Producers)
+}
+
+// lostMembers compares the classic groups that were stable. A session that has ended since begins a rebalance without a record.
+func lostMembers(was, is []view.KeptGroup) (why string) {
+	for _, g := range was {
+		switch i := slices.IndexFunc(is, func(k view.KeptGroup) bool { return k.ID == g.ID }); {
+		case g.Members == nil:
+		case i < 0:
+			why = cmp.Or(why, difference(g.Members, nil))
+		case is[i].Members != nil:
+			why = cmp.Or(why, difference(g.Members, is[i].Members))
+		}
+	}
+	return why
 }
 
 func difference(was, is []string) string {

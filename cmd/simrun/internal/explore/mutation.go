@@ -153,10 +153,7 @@ func valid(f *faults.Fault) bool {
 func (m *mutation) generated() (plan.Plan, bool) {
 	o := m.s.o.Draw
 	o.Scenario, o.Mode = m.p.Scenario, m.p.Mode
-	tries := 3
-	if o.Scenario == plan.All { // few of its plans have equal clusters
-		tries = 30
-	}
+	const tries = 30 // in some scenarios few plans have equal clusters
 	for range tries {
 		if p, err := m.s.draw(m.draw.Uint64(), o); err == nil && fits(&p, &m.p) {
 			return p, true
