@@ -3,6 +3,7 @@ package shares
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 )
@@ -64,6 +65,7 @@ func (p *partition) checkDeliveries(r *record) {
 			continue
 		}
 		p.checkHolder(r, ack)
+		p.checkExpired(r, ack)
 		if ack.Ack != history.AckAccept && ack.Ack != history.AckReject {
 			continue
 		}
@@ -158,6 +160,42 @@ func (p *partition) checkHolder(r *record, ack *event) {
 			return
 		}
 	}
+}
+
+// late is how much too late the lock of an undisturbed broker may expire.
+const late = 500 * clock.Millisecond
+
+// checkExpired checks that a confirmed acknowledgement does not come long after the end of its lock.
+func (p *partition) checkExpired(r *record, ack *event) {
+	var e *event
+	for _, x := range r.acquired {
+		if x.Member == ack.Member && x.At <= ack.Done && (x.At < ack.At || x.Done < ack.Done) { // not the fetch of the same request
+			e = x
+		}
+	}
+	if e == nil || !sameLoad(e, ack) || ack.At <= e.Done.Add(e.Lock+late+p.Delay) {
+		return
+	}
+	renewed := slices.ContainsFunc(r.acks, func(x *event) bool { return x != ack && x.Member == ack.Member && x.Done >= e.At && x.At <= ack.Done })
+	if !renewed && !p.delayed(ack.Broker, e.At, ack.At) && p.lostFetches(ack.Broker, ack.Member, e.At, ack.Done) == 0 && !p.mayBeFinal(r, ack.load(), ack.Done, ack) {
+		p.fail(p.holders, ack.Done, ack.Broker, r.offset, []*event{e, ack}, "n%d has confirmed the %v of %s@%d by member %q, whose lock had to expire at %v",
+			ack.Broker, ack.Ack, p.name, r.offset, ack.Member, e.Done.Add(e.Lock))
+	}
+}
+
+// delayed reports whether a fault may have delayed a timer of a broker that was set and due between two instants.
+func (c *checker) delayed(broker int32, from, to clock.Instant) bool {
+	active := 0
+	for i := range c.a.Faults {
+		switch f := &c.a.Faults[i]; {
+		case f.Node != broker && f.Node != 0 || f.At > to:
+		case f.Kind == checks.Pause || f.Kind == checks.Slow:
+			active++
+		case (f.Kind == checks.Resume || f.Kind == checks.Recovered) && f.At < from:
+			active = max(active-1, 0)
+		}
+	}
+	return active > 0
 }
 
 // knows reports whether the leader that made a delivery must have known of an earlier acknowledgement. A deposed leader need not.

@@ -117,6 +117,7 @@ func (w *window) acknowledge(acks []Ack, settings *Settings, now clock.Instant) 
 					s.expires = now.Add(settings.LockDuration)
 				} else {
 					changes = append(changes, s.begin(kind, settings))
+					w.bugSHR04(s)
 				}
 			})
 		})
@@ -139,6 +140,9 @@ func (w *window) releaseAll(member string, settings *Settings) (changes []change
 func (w *window) settle(changes []change, stored bool) {
 	for _, c := range changes {
 		w.update(c.First, c.Last, func(s *span) {
+			if w.bugSHR04Written(s, c) {
+				return
+			}
 			if s.storing = false; stored {
 				s.Status = s.becomes
 			}
@@ -151,7 +155,7 @@ func (w *window) settle(changes []change, stored bool) {
 func (w *window) expire(now clock.Instant, settings *Settings) (changes []change) {
 	for i := range w.spans {
 		if s := &w.spans[i]; s.locked() && s.expires <= now {
-			c := s.outcome(Release, settings)
+			c := w.bugSynS4(s.outcome(Release, settings))
 			s.Status, changes = c.Status, append(changes, c)
 		}
 	}

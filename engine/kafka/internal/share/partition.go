@@ -92,6 +92,8 @@ func (p *partition) load(s state.State) {
 		return
 	}
 	p.loaded, p.stateEpoch = true, s.StateEpoch
+	p.window.mutantState = mutantState{id: p.group.settings().Mutant, host: p.env}
+	p.window.bugSHR01()
 	var stored []change
 	for _, b := range s.Batches { // the cause of a dead letter is not stored, so Kafka guesses it, too
 		stored = append(stored, change{b, b.Deliveries < p.group.settings().DeliveryLimit})
@@ -232,6 +234,8 @@ func (p *partition) settle(changes []change, member string, released view.ShareC
 		if p.window.settle(changes, r.Code == 0); r.Code == 0 {
 			p.reportChanges(changes, member, released)
 			p.letters.add(changes)
+		} else {
+			p.window.bugSHR05(changes, p.env.Now(), p.group.settings())
 		}
 		done(r)
 	})
@@ -258,6 +262,9 @@ func (p *partition) store(changes []change, done func(state.Result)) {
 	}
 	p.writes++
 	p.group.m.store.Write(p.key(), s, func(r state.Result) {
+		if p.bugSHR07() {
+			return
+		}
 		p.writes--
 		if r.Code = clientCode(r.Code); r.Code != 0 {
 			p.env.Logf(engine.Info, "share partition %q: cannot write its state: %s", p.key(), r.Message)
