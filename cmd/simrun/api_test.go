@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/bench"
 	"trial/internal/api"
 	"trial/sim/cluster/scenario"
 )
@@ -19,6 +20,9 @@ func TestWhatUsersTypeStays(t *testing.T) {
 		path := cmd.CommandPath()
 		list = append(list, path)
 		flags := func(f *pflag.Flag) {
+			if f.Name == bench.FloorFlag { // only simrun itself uses it
+				return
+			}
 			list = append(list, path+" --"+f.Name+" "+f.Value.Type())
 			if f.Shorthand != "" {
 				list = append(list, path+" -"+f.Shorthand+" "+f.Value.Type())

@@ -113,24 +113,37 @@ func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
 }
 
 func (c *checkCommand) options(notes *screen) (err error) {
-	c.TopicConfigs = map[string]string{}
-	for _, text := range c.topicConfigs {
+	if c.TopicConfigs, err = parseTopicConfigs(c.topicConfigs); err == nil {
+		c.Properties, err = readCommandConfig(notes, c.config)
+	}
+	return err
+}
+
+// parseTopicConfigs reads the values of --topic-config.
+func parseTopicConfigs(flags []string) (map[string]string, error) {
+	configs := map[string]string{}
+	for _, text := range flags {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok || name == "" {
-			return usagef("--topic-config %q: write NAME=VALUE, as in min.insync.replicas=2", text)
+			return nil, usagef("--topic-config %q: write NAME=VALUE, as in min.insync.replicas=2", text)
 		}
-		c.TopicConfigs[name] = value
+		configs[name] = value
 	}
-	if c.config == "" {
-		return nil
+	return configs, nil
+}
+
+// readCommandConfig reads the file of --command-config, if there is one.
+func readCommandConfig(notes *screen, file string) (p clients.Properties, err error) {
+	if file == "" {
+		return p, nil
 	}
-	if c.Properties, err = clients.ReadProperties(c.config); err != nil {
-		return usagef("--command-config: %v", err)
+	if p, err = clients.ReadProperties(file); err != nil {
+		return p, usagef("--command-config: %v", err)
 	}
-	if ignored := c.Properties.Ignored; len(ignored) > 0 {
-		notes.say(2, fmt.Sprintf("simrun: without effect in %s: %s", c.config, strings.Join(ignored, ", ")))
+	if len(p.Ignored) > 0 {
+		notes.say(2, fmt.Sprintf("simrun: without effect in %s: %s", file, strings.Join(p.Ignored, ", ")))
 	}
-	return nil
+	return p, nil
 }
 
 // again checks a saved history.

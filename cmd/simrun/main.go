@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/bench"
 	"trial/cmd/simrun/internal/input"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
@@ -93,7 +94,7 @@ summary.`,
 		SilenceUsage:  true,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
-			if cmd.Name() != "serve" && cmd.Name() != "container" {
+			if cmd.Name() != "serve" && cmd.Name() != "container" && !cmd.Flags().Changed(bench.FloorFlag) {
 				lessgc.Set()
 				runtime.MemProfileRate = 0 // only real brokers have a heap profile, and sampling costs 1 % of a run
 			}
@@ -103,7 +104,7 @@ summary.`,
 	root.SetFlagErrorFunc(flagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
 	addGroup(root, "Test your service", newTry(), newTest(), newOverlay())
-	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newCheck(), newMatrix(), newSize(), newDelivery())
+	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newCheck(), newBench(), newMatrix(), newSize(), newDelivery())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
 	addGroup(root, "Understand a failure", newReplay(), newExplain(), newShow(), newShrink(), newWhy(), newCompare())
 	addGroup(root, "Run real brokers", newServe(), newCtl(), newWait(), newContainer())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/bench"
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/amount"
@@ -16,7 +17,7 @@ import (
 type sizeCommand struct {
 	write, peak, peakFor, consumer, producer, record, batch string
 	retention, segment, segmentTime                         string
-	disk, diskSpeed, link                                   string
+	disk, diskSpeed, link, costs, target                    string
 	groups, replicas, maxDisks, cores                       int
 	now                                                     int
 	json, only                                              bool
@@ -61,6 +62,8 @@ A rate counts bytes as they are stored, after compression, or records of the siz
 	f.IntVar(&s.maxDisks, "max-disks", 12, "disks that a broker can have")
 	f.StringVar(&s.link, "link", "10Gbit/s", "network link of a broker")
 	f.IntVar(&s.cores, "cores", 16, "processor cores of a broker")
+	f.StringVar(&s.costs, "costs", "", "take the processor time from this JSON `result` of simrun bench")
+	f.StringVar(&s.target, "costs-of", "", "the `name` of the target in --costs (default: the first one)")
 	f.IntVar(&s.now, "partitions", 0, "partitions that the topic has today: show what more of them would do to keys")
 	f.BoolVar(&s.only, "no-simulation", false, "only compute")
 	f.BoolVar(&s.json, "json", false, "print JSON")
@@ -107,11 +110,32 @@ func (s *sizeCommand) size() (sizing.Size, error) {
 	if s.now < 0 || s.now > mostPartitionsToday {
 		return sizing.Size{}, usagef("--partitions %d: a topic has at least 1, and at most %s", s.now, group(mostPartitionsToday))
 	}
+	var err error
+	if l.Costs, err = s.readCosts(); err != nil {
+		return sizing.Size{}, err
+	}
 	out, err := sizing.Of(l, m)
 	if err != nil {
 		return out, input.Wrong(err)
 	}
 	return out, nil
+}
+
+func (s *sizeCommand) readCosts() (none sizing.Costs, err error) {
+	if s.costs == "" && s.target != "" {
+		return none, usagef("--costs-of needs --costs with a result of simrun bench")
+	} else if s.costs == "" {
+		return none, nil
+	}
+	result, err := bench.Read(s.costs)
+	if err != nil {
+		return none, usagef("--costs: %w", err)
+	}
+	costs, err := result.Costs(s.target, max(s.cores, 1))
+	if err != nil {
+		return none, usagef("--costs %s: %w", s.costs, err)
+	}
+	return sizing.Costs(costs), nil
 }
 
 func (s *sizeCommand) run(cmd *cobra.Command) error {

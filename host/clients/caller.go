@@ -8,6 +8,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/engine"
 )
 
 // AnyBroker lets Caller.Call choose the broker.
@@ -22,24 +23,22 @@ type Caller struct {
 // Caller returns a new Caller. timeout is its request.timeout.ms.
 func (p *Pool) Caller(id string, timeout time.Duration) (*Caller, error) {
 	k := &Caller{p: p}
-	var failed error
-	err := p.Do(func(clock.Instant) {
-		cfg := client.DefaultConfig(p.Run.Bootstrap...)
-		cfg.ClientID, cfg.Stream, cfg.Login, cfg.MaxVersions, cfg.AllowAutoTopicCreation = id, id, p.props.login, p.Run.MaxVersions, false
+	err := p.Open(id, func(h engine.Host, cfg client.Config) (err error) {
 		cfg.RequestTimeout, cfg.ConnectionSetupTimeout, cfg.MetadataMaxAge = clock.Duration(timeout), clock.Duration(timeout), 5*clock.Second
-		cfg.MaxVersions = append([]client.VersionCap{{Key: int16(kmsg.FindCoordinator), Max: 3}, {Key: int16(kmsg.Fetch), Max: 12}}, cfg.MaxVersions...)
-		if k.c, failed = client.NewCluster(p.h, cfg); failed == nil {
+		cfg.MaxVersions = append([]client.VersionCap{{Key: int16(kmsg.FindCoordinator), Max: 3}, {Key: int16(kmsg.Produce), Max: 12}, {Key: int16(kmsg.Fetch), Max: 12}}, cfg.MaxVersions...)
+		if k.c, err = client.NewCluster(h, cfg); err == nil {
 			k.c.RequestUpdate()
 		}
+		return err
 	})
-	if failed != nil {
-		return nil, failed
+	if err != nil {
+		return nil, err
 	}
-	return k, err
+	return k, nil
 }
 
-// Call sends a request once, to the broker with an id, and waits for the response. FindCoordinator has one key, and Fetch
-// names its topics. The caller must not use the request again.
+// Call sends a request once, to the broker with an id, and waits for the response. FindCoordinator has one key, and Produce
+// and Fetch name their topics. The caller must not use the request again.
 func (k *Caller) Call(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 	type result struct {
 		resp kmsg.Response

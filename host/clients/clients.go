@@ -7,10 +7,11 @@
 //   - a client that has ended has no connection and no timer
 //   - an error never contains a password or a key
 //
-// Not here: which workloads run, and what their history means (cmd/simrun/internal/check).
+// Not here: which workloads run, and what their results mean (cmd/simrun/internal/check and bench).
 package clients
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -67,6 +68,17 @@ func (p *Pool) Do(f func(now clock.Instant)) error {
 		return p.node.Wait()
 	}
 	return nil
+}
+
+// Open runs a function in the event loop that makes a client outside of the history. cfg has the addresses and the login.
+func (p *Pool) Open(id string, open func(h engine.Host, cfg client.Config) error) error {
+	var failed error
+	err := p.Do(func(clock.Instant) {
+		cfg := client.DefaultConfig(p.Run.Bootstrap...)
+		cfg.ClientID, cfg.Stream, cfg.Login, cfg.MaxVersions, cfg.AllowAutoTopicCreation = id, id, p.props.login, p.Run.MaxVersions, false
+		failed = open(p.h, cfg)
+	})
+	return cmp.Or(err, failed)
 }
 
 // Await waits until a condition holds, which runs in the event loop, or until ctx ends.

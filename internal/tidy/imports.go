@@ -127,6 +127,8 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it talks to any broker by wire; of the engine it uses only the parser of JAAS"},
 	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"cmd/simrun/internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/panel", "clock", "sim/assume", "sim/report/timeline", "internal/escape", "internal/phrase", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows a cluster only by its responses"},
+	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"cmd/simrun/internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/HdrHistogram", "golang.org/x/sys/unix"}, Why: "every broker is another process, Trial's own too"},
 	{Of: []string{"host/internal/interop", "host/internal/interop/secure"}, Why: "tests alone, which run the whole"},
 	{Of: []string{"sim/engines/observe"}, May: []string{"sim/cluster/plan", "checks", "checks/bytes", "client", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/wire", "internal/wiretap", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "it reads frames and disks, and knows no process"},

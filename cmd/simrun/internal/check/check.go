@@ -16,12 +16,9 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -59,14 +56,9 @@ const (
 	mostPartitions = 100
 )
 
-var prefixForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,199}$`)
-
 func (o *Options) validate() error {
-	for _, addr := range o.Bootstrap {
-		host, port, err := net.SplitHostPort(addr)
-		if n, _ := strconv.Atoi(port); err != nil || host == "" || n < 1 || n > 65535 {
-			return fmt.Errorf("--bootstrap %q is no address; write HOST:PORT, as in localhost:9092", addr)
-		}
+	if err := cmp.Or(input.CheckBootstrap(o.Bootstrap), input.CheckPrefix(o.Prefix)); err != nil {
+		return err
 	}
 	for _, w := range o.Workloads {
 		if !slices.Contains(Workloads, w) {
@@ -88,8 +80,6 @@ func (o *Options) validate() error {
 		return fmt.Errorf("--rate %d for %v gives more than %d records, whose history needs too much memory; lower one of them", o.Rate, o.For, mostRecords)
 	case o.Partitions < 0 || o.Partitions > mostPartitions || o.Replicas < 0:
 		return fmt.Errorf("--partitions must be from 1 to %d, and --replicas at least 1", mostPartitions)
-	case !prefixForm.MatchString(o.Prefix):
-		return fmt.Errorf("--prefix %q must begin with a letter or a digit, and have at most 200 letters, digits, dots, hyphens and underscores", o.Prefix)
 	}
 	return nil
 }

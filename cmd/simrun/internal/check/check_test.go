@@ -130,11 +130,11 @@ func (b *bench) names() (list []string) {
 	b.must(err)
 	ctx, cancel := context.WithTimeout(b.t.Context(), 5*time.Second)
 	defer cancel()
-	_ = retry(ctx, func() error { // until each broker has learned of the deletions
+	_ = clients.Retry(ctx, func() error { // until each broker has learned of the deletions
 		list = nil
 		for _, id := range b.IDs() {
-			m, err := call[*kmsg.MetadataResponse](ctx, k, id, kmsg.NewPtrMetadataRequest())
-			g, err2 := call[*kmsg.ListGroupsResponse](ctx, k, id, kmsg.NewPtrListGroupsRequest())
+			m, err := clients.Call[*kmsg.MetadataResponse](ctx, k, id, kmsg.NewPtrMetadataRequest())
+			g, err2 := clients.Call[*kmsg.ListGroupsResponse](ctx, k, id, kmsg.NewPtrListGroupsRequest())
 			if err != nil || err2 != nil {
 				return errSilent
 			}

@@ -14,6 +14,7 @@ import (
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
+	"trial/host/clients"
 )
 
 // readBack reads all partitions and committed offsets. It repeats that until the result is certainly up to date, or --wait
@@ -57,16 +58,16 @@ func (s *session) transactionalIDs() (ids []string) {
 // reach waits until a broker knows the topics, and returns why none does. It tries even if ctx has ended.
 func (s *session) reach(ctx context.Context) string {
 	try := func(ctx context.Context) error {
-		return retry(ctx, func() error {
-			m, err := metadata(ctx, s.admin, false, s.topicNames()...)
+		return clients.Retry(ctx, func() error {
+			m, err := clients.Metadata(ctx, s.admin, false, s.topicNames()...)
 			for i := 0; err == nil && i < len(m.Topics); i++ {
-				err = refusal(m.Topics[i].ErrorCode, nil)
+				err = clients.Refusal(m.Topics[i].ErrorCode, nil)
 			}
 			return err
 		})
 	}
 	err := try(ctx)
-	if errors.Is(err, errSilent) {
+	if errors.Is(err, clients.ErrSilent) {
 		last, cancel := s.patience(context.Background(), 2*time.Second)
 		defer cancel()
 		err = try(last)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/host/clients"
 	"trial/internal/phrase"
 )
 
@@ -39,13 +40,13 @@ func (s *session) needsACLs(what string, err error) error {
 func (s *session) mayUseTopics(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, s.Wait)
 	defer cancel()
-	return retry(ctx, func() error {
-		m, err := metadata(ctx, s.admin, true, s.saved.Prefix+records)
+	return clients.Retry(ctx, func() error {
+		m, err := clients.Metadata(ctx, s.admin, true, s.saved.Prefix+records)
 		if err != nil {
 			return err
 		}
 		t := m.Topics[0]
-		if err := refusal(t.ErrorCode, nil); denied(err) {
+		if err := clients.Refusal(t.ErrorCode, nil); denied(err) {
 			return s.needsACLs("topics", err)
 		}
 		var missing []string
@@ -55,7 +56,7 @@ func (s *session) mayUseTopics(ctx context.Context) error {
 			}
 		}
 		if missing != nil {
-			return s.needsACLs(phrase.List(missing, "and")+" on topics", refusal(kerr.TopicAuthorizationFailed.Code, nil))
+			return s.needsACLs(phrase.List(missing, "and")+" on topics", clients.Refusal(kerr.TopicAuthorizationFailed.Code, nil))
 		}
 		return nil
 	})

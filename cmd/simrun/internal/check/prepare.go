@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -46,49 +43,13 @@ func (s *session) patience(ctx context.Context, most time.Duration) (context.Con
 	return context.WithTimeout(ctx, min(s.Wait, most))
 }
 
-// greet connects to brokers at the same time.
-func (s *session) greet(ctx context.Context, addrs []string) ([]clients.Versions, []error) {
-	ctx, cancel := s.patience(ctx, 10*time.Second)
-	defer cancel()
-	versions, errs := make([]clients.Versions, len(addrs)), make([]error, len(addrs))
-	var all sync.WaitGroup
-	for i, addr := range addrs {
-		all.Go(func() { versions[i], errs[i] = s.Properties.Greet(ctx, addr) })
-	}
-	all.Wait()
-	return versions, errs
-}
-
-func (s *session) connect(ctx context.Context) (err error) {
-	if _, errs := s.greet(ctx, s.Bootstrap); !slices.Contains(errs, nil) {
-		return errors.Join(errs...)
-	}
-	if s.admin, err = s.pool.Caller(s.Prefix+"admin", max(s.requestTimeout(), adminTimeout)); err != nil {
+func (s *session) connect(ctx context.Context) error {
+	found, err := s.pool.Connect(ctx, s.Prefix+"admin", max(s.requestTimeout(), clients.AdminTimeout), s.Wait)
+	if err != nil {
 		return err
 	}
-	limited, cancel := s.patience(ctx, 15*time.Second)
-	defer cancel()
-	var m *kmsg.MetadataResponse
-	if err = retry(limited, func() (err error) { m, err = metadata(limited, s.admin, false); return err }); errors.Is(err, kerr.SaslAuthenticationFailed) {
-		return fmt.Errorf("the cluster has rejected the login of user %s: check the user, its password and sasl.mechanism in --command-config", s.Properties.User())
-	} else if err != nil {
-		return fmt.Errorf("no metadata from %s with security.protocol=%s: %w", strings.Join(s.Bootstrap, ","), s.Properties.Protocol(), err)
-	}
-	var addrs []string
-	for _, b := range m.Brokers {
-		addrs = append(addrs, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
-	}
-	versions, errs := s.greet(ctx, addrs)
-	s.versions = versions[0]
-	for i, v := range versions {
-		if errs[i] != nil {
-			return fmt.Errorf("broker %d: %w. Each broker must be up at the start, and this machine must reach its address in advertised.listeners", m.Brokers[i].NodeID, errs[i])
-		}
-		maps.DeleteFunc(s.versions, func(key kmsg.Key, _ int16) bool { return !v.Has(key, 0) })
-		for key, most := range s.versions {
-			s.versions[key] = min(most, v[key])
-		}
-	}
+	m := found.Metadata
+	s.admin, s.versions = found.Caller, found.Versions
 	for _, c := range s.caps {
 		s.versions[kmsg.Key(c.Key)] = min(s.versions[kmsg.Key(c.Key)], c.Max)
 	}
@@ -173,14 +134,14 @@ func (s *session) chooseWorkloads(ctx context.Context) error {
 // tryGroups sends requests for a group that does not exist yet. They need the permissions of members and of the cleanup.
 func (s *session) tryGroups(ctx context.Context) error {
 	group := s.saved.Prefix + "g1"
-	err := retry(ctx, func() error {
+	err := clients.Retry(ctx, func() error {
 		req := kmsg.NewPtrHeartbeatRequest()
 		req.Group, req.MemberID = group, "nobody"
 		resp, err := toCoordinator[*kmsg.HeartbeatResponse](ctx, s.admin, ofGroup, group, req)
 		if err != nil || slices.Contains([]int16{kerr.UnknownMemberID.Code, kerr.GroupIDNotFound.Code, kerr.IllegalGeneration.Code}, resp.ErrorCode) {
 			return err
 		}
-		return refusal(resp.ErrorCode, nil)
+		return clients.Refusal(resp.ErrorCode, nil)
 	})
 	if err != nil || !s.versions.Has(kmsg.DeleteGroups, 0) {
 		return err

@@ -22,9 +22,6 @@ import (
 	"trial/internal/xslices"
 )
 
-// adminTimeout is the time that a controller gets to create or delete a topic, and a little more.
-const adminTimeout = 10 * time.Second
-
 // copies is the topic to which the plain group writes. The other topics have the names of their workloads.
 const copies = "copies"
 
@@ -93,33 +90,7 @@ func (s *session) createTopic(ctx context.Context, name string) (Topic, error) {
 }
 
 func (s *session) create(ctx context.Context, name string, configs map[string]string) error {
-	mayExist := false // by an earlier attempt
-	err := retry(ctx, func() error {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		t := kmsg.NewCreateTopicsRequestTopic()
-		t.Topic, t.NumPartitions, t.ReplicationFactor = name, int32(cmp.Or(s.Partitions, min(max(s.saved.Brokers, 3), 12))), int16(cmp.Or(s.Replicas, min(s.saved.Brokers, 3)))
-		for _, config := range slices.Sorted(maps.Keys(configs)) {
-			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: config, Value: new(configs[config])})
-		}
-		req := kmsg.NewPtrCreateTopicsRequest()
-		req.Topics, req.TimeoutMillis = append(req.Topics, t), int32(adminTimeout.Milliseconds()*8/10)
-		// Ctrl-C waits for the response. Otherwise the cleanup could overtake the request.
-		resp, err := toController[*kmsg.CreateTopicsResponse](context.WithoutCancel(ctx), s.admin, req)
-		if err == nil && len(resp.Topics) != 1 {
-			err = errEmpty
-		}
-		if err != nil {
-			mayExist = true
-			return err
-		}
-		code := resp.Topics[0].ErrorCode
-		if mayExist = mayExist || code == 0 || client.Retriable(code) || code == kerr.UnknownServerError.Code; mayExist && code == kerr.TopicAlreadyExists.Code {
-			return nil
-		}
-		return refusal(code, resp.Topics[0].ErrorMessage)
-	})
+	mayExist, err := s.admin.CreateTopic(ctx, name, cmp.Or(s.Partitions, min(max(s.saved.Brokers, 3), 12)), cmp.Or(s.Replicas, min(s.saved.Brokers, 3)), configs)
 	if mayExist && !slices.Contains(s.ownTopics, name) {
 		s.ownTopics = append(s.ownTopics, name)
 	}
@@ -128,21 +99,21 @@ func (s *session) create(ctx context.Context, name string, configs map[string]st
 
 // describe reads what a topic really has. A broker may change or ignore what was requested.
 func (s *session) describe(ctx context.Context, name string) (t Topic, configs map[string]string, err error) {
-	err = retry(ctx, func() error {
-		m, err := metadata(ctx, s.admin, false, name)
+	err = clients.Retry(ctx, func() error {
+		m, err := clients.Metadata(ctx, s.admin, false, name)
 		if err != nil {
 			return err
 		}
 		found := m.Topics[0]
 		if len(found.Partitions) == 0 {
-			return cmp.Or(refusal(found.ErrorCode, nil), errEmpty)
+			return cmp.Or(clients.Refusal(found.ErrorCode, nil), clients.ErrEmpty)
 		}
 		t = Topic{Name: name, ID: found.TopicID, Partitions: int32(len(found.Partitions)), Replicas: int32(len(found.Partitions[0].Replicas))}
 		req := kmsg.NewPtrDescribeConfigsRequest()
 		req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: name}}
-		resp, err := call[*kmsg.DescribeConfigsResponse](ctx, s.admin, clients.AnyBroker, req)
+		resp, err := clients.Call[*kmsg.DescribeConfigsResponse](ctx, s.admin, clients.AnyBroker, req)
 		if err != nil || len(resp.Resources) != 1 {
-			return cmp.Or(err, errEmpty)
+			return cmp.Or(err, clients.ErrEmpty)
 		}
 		configs = map[string]string{}
 		for _, c := range resp.Resources[0].Configs {
@@ -150,7 +121,7 @@ func (s *session) describe(ctx context.Context, name string) (t Topic, configs m
 				configs[c.Name] = *c.Value
 			}
 		}
-		return refusal(resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
+		return clients.Refusal(resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
 	})
 	minISR, _ := strconv.ParseInt(configs["min.insync.replicas"], 10, 32) // 0: the broker has no such config
 	t.MinISR, t.Unclean = int32(minISR), strings.EqualFold(configs["unclean.leader.election.enable"], "true")
@@ -162,9 +133,9 @@ func (s *session) describe(ctx context.Context, name string) (t Topic, configs m
 func (s *session) tryRead(ctx context.Context, name string) error {
 	req := kmsg.NewPtrFetchRequest()
 	req.Topics = []kmsg.FetchRequestTopic{{Topic: name, Partitions: []kmsg.FetchRequestTopicPartition{kmsg.NewFetchRequestTopicPartition()}}}
-	resp, err := call[*kmsg.FetchResponse](ctx, s.admin, clients.AnyBroker, req)
+	resp, err := clients.Call[*kmsg.FetchResponse](ctx, s.admin, clients.AnyBroker, req)
 	if err == nil && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1 {
-		if err := refusal(resp.Topics[0].Partitions[0].ErrorCode, nil); denied(err) {
+		if err := clients.Refusal(resp.Topics[0].Partitions[0].ErrorCode, nil); denied(err) {
 			return err
 		}
 	}
@@ -178,7 +149,7 @@ func (s *session) cleanUp() []string {
 	left := make([]string, len(s.ownTopics)+len(s.ownGroups))
 	var all sync.WaitGroup
 	for i, name := range slices.Concat(s.ownTopics, s.ownGroups) {
-		kind, remove := "topic", s.deleteTopic
+		kind, remove := "topic", s.admin.DeleteTopic
 		if i >= len(s.ownTopics) {
 			kind, remove = "group", s.deleteGroup
 		}
@@ -190,19 +161,4 @@ func (s *session) cleanUp() []string {
 	}
 	all.Wait()
 	return xslices.Filter(left, func(s string) bool { return s != "" })
-}
-
-func (s *session) deleteTopic(ctx context.Context, name string) error {
-	return retry(ctx, func() error {
-		req := kmsg.NewPtrDeleteTopicsRequest()
-		req.TopicNames, req.Topics, req.TimeoutMillis = []string{name}, []kmsg.DeleteTopicsRequestTopic{{Topic: &name}}, int32(adminTimeout.Milliseconds()*8/10)
-		resp, err := toController[*kmsg.DeleteTopicsResponse](ctx, s.admin, req)
-		switch {
-		case err != nil || len(resp.Topics) != 1:
-			return cmp.Or(err, errEmpty)
-		case resp.Topics[0].ErrorCode == kerr.UnknownTopicOrPartition.Code:
-			return nil
-		}
-		return refusal(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage)
-	})
 }

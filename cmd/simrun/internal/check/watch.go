@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/host/clients"
 	"trial/internal/xslices"
 	"trial/sim/report/timeline"
 )
@@ -28,7 +29,7 @@ func (s *session) watch() (stop func(), err error) {
 	done.Go(func() {
 		for failing := false; ; {
 			asked := s.now()
-			m, err := metadata(ctx, k, false, names...)
+			m, err := clients.Metadata(ctx, k, false, names...)
 			switch {
 			case ctx.Err() != nil:
 				return

@@ -180,7 +180,7 @@ func (s *session) probe(ctx context.Context) error {
 	defer s.stop(time.Second)
 	var why error
 	err = s.pool.Await(ctx, func() bool {
-		if why = refusal(s.tally.refused, nil); why != nil || len(s.tally.written) >= partitions {
+		if why = clients.Refusal(s.tally.refused, nil); why != nil || len(s.tally.written) >= partitions {
 			return true
 		}
 		why = fmt.Errorf("%d of %d partitions acknowledge no record with acks=all: %s", partitions-len(s.tally.written), partitions, cmp.Or(c.Trouble(), "they may lack a leader or in-sync replicas"))

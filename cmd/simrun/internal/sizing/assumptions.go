@@ -32,8 +32,7 @@ func (l *Load) Assumptions() []assume.Assumption {
 		"So each replica has room for one more segment (segment.bytes=%.0f, segment.ms=%.0f).", amount.Span(r.Ms/1000), amount.Span(r.DelayMs/1000), r.SegmentBytes, r.SegmentMs), "disks", "brokers")
 	add("log-directories", "Each disk is a log directory of its own, without RAID.", "disks")
 	add("page-cache", "Consumers read from the leaders, and only records that are still in memory.", "disks", "brokers")
-	add("processor", fmt.Sprintf("The costs are those of Trial's brokers without TLS; Apache Kafka may need several times as much. "+
-		"They were measured with three replicas, and are scaled by the bytes that a broker receives and sends. "+
+	add("processor", l.Costs.origin()+fmt.Sprintf(", and are scaled by the bytes that a broker receives and sends. "+
 		"An average batch has %s (--batch). batch.size is only its upper limit: with keys and many partitions, batches are much smaller and cost more.", amount.Format(l.Batch, "B")), "processor", "brokers")
 	add("replicas-per-broker", fmt.Sprintf("A broker has up to %d replicas.", maxReplicas), "brokers")
 	add("controllers", fmt.Sprintf("%d controllers run on machines of their own. Their size is not computed.", Controllers), "controllers", "failure")

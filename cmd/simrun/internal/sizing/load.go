@@ -20,6 +20,7 @@ type Load struct {
 	Batch     float64 // bytes of an average record batch, as the producers send it
 	Retention amount.Retention
 	Replicas  int
+	Costs     Costs
 }
 
 // Machine is a broker with its disks and its network link.

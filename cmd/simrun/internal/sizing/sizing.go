@@ -28,15 +28,6 @@ const (
 	maxReplicas = 4000
 )
 
-// Costs of Trial's brokers in CPU seconds, all brokers together, with acks=all and three replicas. Measured with
-// batches of 16 and 128 KiB on three brokers. There each batch had five transfers: three brokers received it, and the
-// leader sent it twice. The estimate gives each transfer the same cost, also those to consumers.
-const (
-	coreSecondsPerBatch = 0.00032
-	coreSecondsPerByte  = 3.2e-9
-	measuredTransfers   = 5
-)
-
 // Controllers is the number of controllers of a cluster. They run on machines of their own.
 const Controllers = 3
 
@@ -158,7 +149,7 @@ func (s *Size) use() (over float64, limit string) {
 		{"disk writes", onDisk * s.partitionPeak(), m.DiskSpeed, diskShare, "B/s", "disk writes"},
 		{"network in", in, m.Link, linkShare, "B/s", "network in"},
 		{"network out", out, m.Link, linkShare, "B/s", "network out"},
-		{"processor", (in + out) * (coreSecondsPerBatch/l.Batch + coreSecondsPerByte) / measuredTransfers, float64(m.Cores), coreShare, "cores", "processor"},
+		{"processor", (in + out) * l.Costs.perByte(l.Batch), float64(m.Cores), coreShare, "cores", "processor"},
 		{"replicas", float64(s.onBroker()), maxReplicas, 1, "", "replicas per broker"},
 	}
 	over = 1

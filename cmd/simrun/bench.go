@@ -1,0 +1,195 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/cmd/simrun/internal/bench"
+	"trial/internal/amount"
+)
+
+type benchCommand struct {
+	bench.Options
+	config, disk, artifacts string
+	topicConfigs, floor     []string
+	json                    bool
+}
+
+func newBench() *cobra.Command {
+	b := &benchCommand{Options: bench.DefaultOptions()}
+	var workloads strings.Builder
+	for _, w := range bench.Workloads() {
+		fmt.Fprintf(&workloads, "\n  %-19s %s", w.Name, w.Does)
+	}
+	cmd := &cobra.Command{
+		Use:   "bench [flags] [RESULT]",
+		Short: "Measure throughput, latency, CPU time and memory of clusters",
+		Long: `bench measures clusters in real time, and verifies the records that it has
+written. It starts three brokers on this machine for each --engine, or uses a
+running cluster with topics of its own, which it removes. Several targets run in
+turn, and ratios are to the first one. The default is trial and floor.
+
+The floor is no broker. It only receives, checks, appends and passes on the
+bytes of the raw workloads, so it shows the limit of this machine.
+
+bench saves its result as JSON and as a page with plots. With such a JSON file
+as its argument it only prints the result again. The exit code is 1 if a
+measurement has failed.
+
+Unless a workload says otherwise, it has 6 partitions with 3 replicas, acks=1,
+records of 100 bytes and batches of 16 KiB:
+` + workloads.String(),
+		Example: `  simrun bench
+  simrun bench --engine kafka:4.4.0 --engine trial --engine trial,processes=3
+  simrun bench --engine ./old-simrun --engine trial --workloads acks-all
+  simrun bench --bootstrap kafka:9093 --command-config client.properties`,
+		RunE: b.run,
+	}
+	f := cmd.Flags()
+	f.SortFlags = false
+	f.StringArrayVar(&b.Engines, "engine", nil, "start and measure `ENGINE`: trial, floor, kafka:VERSION, a folder with Apache Kafka, or the path of another simrun; add ,processes=3 or ,name=NAME; repeatable")
+	f.StringSliceVar(&b.Bootstrap, "bootstrap", nil, "measure the running cluster with these brokers, as `HOST:PORT`")
+	f.StringVar(&b.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
+	f.StringSliceVar(&b.Workloads, "workloads", nil, "the `names` of the workloads (default: all)")
+	f.Var(timeFlag{&b.For}, "for", "how long a measurement runs; latency runs twice and growth four times as long")
+	f.IntVar(&b.Rounds, "rounds", b.Rounds, "measurements of each workload on each target")
+	f.Var(timeFlag{&b.Warm}, "warm", "how long each target runs workloads before the first round (default 1m for Apache Kafka, else 2s or less)")
+	f.Lookup("warm").DefValue = ""
+	f.IntVar(&b.Rate, "rate", b.Rate, "records a second of the workload latency")
+	f.IntVar(&b.Partitions, "partitions", b.Partitions, "partitions of the workload partitions")
+	f.StringVar(&b.disk, "disk", "2GB", "a measurement ends early when it has written this `size`, with all replicas")
+	f.StringVar(&b.Data, "data", "", "the `folder` on whose disk the brokers write (default: the temporary one)")
+	f.StringArrayVar(&b.Set, "set", nil, "a config of the started brokers as `NAME=VALUE`; repeatable")
+	f.StringArrayVar(&b.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
+	f.StringVar(&b.Prefix, "prefix", b.Prefix, "the `text` with which the names of topics begin, before a random part")
+	f.Var(timeFlag{&b.Wait}, "wait", "how long to wait for a cluster that does not respond")
+	f.StringVar(&b.artifacts, "artifacts", "simrun-bench", "the `folder` for the JSON and the page; \"\" for none")
+	f.BoolVar(&b.json, "json", false, "print the result as JSON")
+	f.StringArrayVar(&b.floor, bench.FloorFlag, nil, "run a node of the floor")
+	f.Lookup(bench.FloorFlag).Hidden = true
+	return cmd
+}
+
+func (b *benchCommand) run(cmd *cobra.Command, args []string) (err error) {
+	switch {
+	case b.floor != nil:
+		return bench.ServeFloor(b.floor, cmd.InOrStdin(), cmd.OutOrStdout())
+	case len(args) > 1:
+		return usagef("%s takes at most one argument, a saved result, got %d", cmd.CommandPath(), len(args))
+	case len(args) == 1:
+		return b.again(cmd, args[0])
+	}
+	if err := b.options(cmd); err != nil {
+		return err
+	}
+	ctx, stop := interruptible(cmd)
+	defer stop()
+	var bar *progress
+	b.Progress = func(done, total int, next string) {
+		if bar == nil {
+			bar = startProgress(cmd.ErrOrStderr(), total, "measurements")
+		}
+		bar.set(done, "now "+next)
+	}
+	result, err := bench.Run(ctx, b.Options)
+	if bar != nil {
+		bar.end()
+	}
+	if errors.Is(err, context.Canceled) {
+		err = errInterrupted
+	}
+	if result == nil {
+		return err
+	}
+	return cmp.Or(err, b.report(cmd, result))
+}
+
+func (b *benchCommand) options(cmd *cobra.Command) (err error) {
+	switch {
+	case b.config != "" && len(b.Bootstrap) == 0:
+		return usagef("--command-config needs --bootstrap: the brokers of --engine have no TLS and no SASL")
+	case cmd.Flags().Changed("bootstrap") && len(b.Bootstrap) == 0:
+		return usagef("--bootstrap is empty; write HOST:PORT, as in localhost:9092")
+	case len(b.Bootstrap) > 0 && len(b.Engines) == 0 && (b.Set != nil || b.Data != ""):
+		return usagef("--set and --data are for the brokers of --engine; for a running cluster there is --topic-config")
+	case cmd.Flags().Changed("warm") && b.Warm < 0:
+		return usagef("--warm must not be negative")
+	}
+	if b.Disk, err = amount.ParseBytes(b.disk); err != nil {
+		return usagef("--disk: %w", err)
+	}
+	if _, err := parseSet(b.Set); err != nil {
+		return err
+	}
+	if b.TopicConfigs, err = parseTopicConfigs(b.topicConfigs); err != nil {
+		return err
+	}
+	if b.Properties, err = readCommandConfig(newScreen(cmd.ErrOrStderr()), b.config); err != nil {
+		return err
+	}
+	b.Log = cmd.ErrOrStderr()
+	b.Simrun, err = os.Executable()
+	return err
+}
+
+// again prints a saved result.
+func (b *benchCommand) again(cmd *cobra.Command, file string) (err error) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains([]string{"artifacts", "json"}, f.Name) {
+			err = usagef("--%s is for a new benchmark, and %s would be a saved result: give one of them", f.Name, file)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	result, err := bench.Read(file)
+	if err != nil {
+		return usagef("%w; to name a target write --engine or --bootstrap", err)
+	}
+	if !cmd.Flags().Changed("artifacts") {
+		b.artifacts = ""
+	}
+	return b.report(cmd, result)
+}
+
+// report prints the result before it saves it, so that a wrong folder does not cost the figures.
+func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
+	text, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	text = append(text, '\n')
+	out := newScreen(cmd.OutOrStdout())
+	if b.json {
+		_, _ = out.w.Write(text) // errors of the output are ignored, as in fmt.Println
+		out = newScreen(cmd.ErrOrStderr())
+	} else {
+		out.benchmark(r)
+	}
+	for _, f := range r.Failures {
+		out.say(2, out.verdict(fmt.Sprintf("FAIL: %s on %s: %s", f.Workload, f.Target, f.Error)))
+	}
+	if b.artifacts != "" {
+		dir := filepath.Join(b.artifacts, r.Started.Format("2006-01-02-150405"))
+		result, page := filepath.Join(dir, "result.json"), filepath.Join(dir, "result.html")
+		var html strings.Builder
+		if err := cmp.Or(r.WritePage(&html), os.MkdirAll(dir, 0o777), os.WriteFile(result, text, 0o666), os.WriteFile(page, []byte(html.String()), 0o666)); err != nil {
+			return fmt.Errorf("--artifacts: the result is not saved: %w", err)
+		}
+		fmt.Fprintf(out.w, "JSON: %s\npage: %s\n", result, page)
+	}
+	if len(r.Failures) > 0 {
+		return errVerdict
+	}
+	return nil
+}

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+
+	"trial/internal/tier"
+)
+
+func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
+	tier.Need(t, tier.Normal, "starts seven processes")
+	t.Setenv(asCommand, "1")
+	data, artifacts := t.TempDir(), t.TempDir()
+	code, out, errs := simrun(t, "bench", "--engine", "trial", "--engine", os.Args[0]+",processes=3,name=other", "--engine", "floor",
+		"--workloads", "acks-all,large-batches,raw-acks-all", "--for", "20ms", "--rounds", "1", "--warm", "0s", "--data", data, "--artifacts", artifacts)
+	if code != exitPass || !regexp.MustCompile(`(?m)^raw-acks-all: .*\n  trial .*\n  other .*\n  floor `).MatchString(out) ||
+		runtime.GOOS == "linux" && !regexp.MustCompile(`(?m)^  floor( +[\d.]+){6}$`).MatchString(out) {
+		t.Fatalf("exit %d\n%s%s", code, out, errs)
+	}
+	if left, _ := os.ReadDir(data); len(left) > 0 {
+		t.Errorf("these files are left: %v", left)
+	}
+	saved, _ := filepath.Glob(filepath.Join(artifacts, "*", "result.*"))
+	if len(saved) != 2 {
+		t.Fatalf("saved: %v", saved)
+	}
+	if _, again, _ := simrun(t, "bench", saved[1]); again == "" || !strings.HasPrefix(out, again) {
+		t.Errorf("the saved result prints\n%s", again)
+	}
+	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--costs", saved[1], "--costs-of"}
+	if _, out, errs := simrun(t, append(size, "other")...); !strings.Contains(unbroken(out), "those of other in simrun bench") {
+		t.Errorf("size prints\n%s%s", out, errs)
+	}
+	if code, _, errs := simrun(t, append(size, "floor")...); code != exitUsage || !strings.Contains(unbroken(errs), "its clusters are: trial, other") {
+		t.Errorf("size with the floor: exit %d, %s", code, errs)
+	}
+}
+
+func TestBenchExplainsWrongInput(t *testing.T) {
+	t.Setenv(asCommand, "1")
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			c.Close()
+		}
+	}()
+	for args, want := range map[string]string{
+		"--workloads fast":                            "known are one-replica, ",
+		"--engine redpanda":                           "write trial, floor, kafka:VERSION",
+		"--engine kafka:2.8":                          "Kafka 3.3 or later",
+		"--engine trial,processes=2":                  "processes=1, processes=3",
+		"--engine trial --engine trial":               "add ,name=NAME",
+		"--engine floor --workloads latency":          "only the workloads raw-produce",
+		"--rounds 0":                                  "--rounds must be from 1",
+		"--for 0s":                                    "--for must be from 10ms",
+		"--disk 5":                                    "--disk: ",
+		"--bootstrap kafka":                           "write HOST:PORT",
+		"--bootstrap " + l.Addr().String():            "does not respond as a Kafka listener",
+		"--command-config c":                          "needs --bootstrap",
+		"--data bench_test.go":                        "--data: ",
+		"--engine trial --set log.segment.bytes=much": "log.segment.bytes",
+		"bench_test.go":                               "is no JSON result",
+	} {
+		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != exitUsage || !strings.Contains(unbroken(errs), want) {
+			t.Errorf("%s: exit %d, %s", args, code, errs)
+		}
+	}
+}

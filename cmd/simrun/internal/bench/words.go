@@ -1,0 +1,70 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"trial/internal/phrase"
+)
+
+// Figure writes a number with three significant digits, or all before the point. It is "" for 0, which is not known.
+func Figure(x float64) string {
+	if !(x > 0) {
+		return ""
+	}
+	return strconv.FormatFloat(x, 'f', min(max(0, 2-int(math.Floor(math.Log10(x*1.0005)))), 4), 64)
+}
+
+// Range writes the lowest and the highest value in a unit, if they differ.
+func (c Cell) Range(unit float64) string {
+	if c.Min == c.Max {
+		return ""
+	}
+	return Figure(c.Min/unit) + "-" + Figure(c.Max/unit)
+}
+
+// Setting says how the figures were measured.
+func (r *Result) Setting() string {
+	return fmt.Sprintf("Medians of %s of %g s on %s (%s). Unless a workload says otherwise, it has %d partitions with %d replicas, acks=1, "+
+		"records of %d bytes and batches of %d KiB.", phrase.Count(r.Rounds, "round"), r.Seconds, phrase.Count(r.Machine.Cores, "core"),
+		cmp.Or(r.Machine.Processor, r.Machine.System), partitions, brokers, valueBytes, batchBytes>>10)
+}
+
+// busy is the share of the machine above which other processes make the figures doubtful.
+const busy = 0.2
+
+// Notes returns what a reader of the figures must know.
+func (r *Result) Notes() (notes []string) {
+	var verified int64
+	var loads []float64
+	for _, s := range r.Samples {
+		verified, loads = verified+s.Verified, append(loads, s.OtherLoad)
+	}
+	if len(r.Targets) > 1 {
+		notes = append(notes, "Ratios are to "+r.Targets[0].Name+".")
+	}
+	if verified > 0 {
+		notes = append(notes, Figure(float64(verified)/1e6)+" million records were read and verified.")
+	}
+	for _, t := range r.Targets {
+		switch {
+		case t.Kind == kindFloor:
+			notes = append(notes, t.Name+" is no broker: three processes only receive, check, append and pass on the same batches.")
+		case t.Brokers < brokers:
+			notes = append(notes, fmt.Sprintf("%s has only %s, and as many replicas.", t.Name, phrase.Count(t.Brokers, "broker")))
+		}
+	}
+	if len(loads) > 0 && median(loads) > busy {
+		notes = append(notes, fmt.Sprintf("Other processes used %.0f %% of this machine, so rates may be too low and latencies too high.", 100*median(loads)))
+	}
+	if slices.ContainsFunc(r.Samples, func(s Sample) bool { return s.Seconds < r.Seconds/4 }) {
+		notes = append(notes, "Some measurements reached --disk in less than a quarter of their time.")
+	}
+	if r.Interrupted {
+		notes = append(notes, "The benchmark was interrupted, so rounds are missing.")
+	}
+	return notes
+}
