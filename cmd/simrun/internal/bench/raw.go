@@ -200,11 +200,12 @@ func (m *measurement) verifyAll() (crcs [][]uint32, err error) {
 			plain = records
 		}
 		var r record.Record
-		for it, more := b.Walk(records), true; err == nil; s.Verified++ {
-			if more, err = it.Next(&r); !more {
-				break
-			} else if _, err := v.check(partition, r.Offset, r.Key, r.Value); err != nil {
-				return err
+		for it, more := b.Walk(records), true; more && err == nil; {
+			if more, err = it.Next(&r); more && r.Offset >= m.ledger.first[partition] {
+				if _, err := v.check(partition, r.Offset, r.Key, r.Value); err != nil {
+					return err
+				}
+				s.Verified++
 			}
 		}
 		if err != nil {
