@@ -40,7 +40,7 @@ func freePorts(t *testing.T, n int) string {
 }
 
 // serve starts brokers, runs client commands against them and stops the brokers.
-func (b *bench) serve(t *testing.T, dir string, brokers, clients []quoted) {
+func (b *docsRunner) serve(t *testing.T, dir string, brokers, clients []quoted) {
 	t.Helper()
 	var ports *strings.Replacer // replaces the documented addresses by free ones
 	if len(brokers) == 1 && !strings.Contains(brokers[0].cmd, " --peers ") {
@@ -92,7 +92,7 @@ type served struct {
 }
 
 // start starts a command. It ends no later than ctx.
-func (b *bench) start(ctx context.Context, t *testing.T, dir string, c quoted) *served {
+func (b *docsRunner) start(ctx context.Context, t *testing.T, dir string, c quoted) *served {
 	t.Helper()
 	s := &served{quoted: c}
 	prepared := b.prepare(c, dir)

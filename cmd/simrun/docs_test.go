@@ -165,7 +165,7 @@ func documents(t *testing.T) map[string]string {
 func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 	tier.Need(t, tier.Normal, "it builds the command twice and runs all of README.md and docs")
 	docs := documents(t)
-	bench := newBench(t)
+	docsRunner := newDocsRunner(t)
 	total := 0
 	for _, doc := range sortedKeys(docs) {
 		list := commands(doc, docs[doc])
@@ -175,7 +175,7 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 		}
 		t.Run(doc, func(t *testing.T) {
 			t.Parallel()
-			dir := bench.workspace(t)
+			dir := docsRunner.workspace(t)
 			var moved []string // pairs of documented data directory and real one
 			for i := 0; i < len(list); i++ {
 				c := list[i]
@@ -193,11 +193,11 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 				}
 				if strings.HasPrefix(c.cmd, "kafka-") {
 					c.cmd = strings.NewReplacer(moved...).Replace(c.cmd)
-					bench.kafka(t, dir, c)
+					docsRunner.kafka(t, dir, c)
 					continue
 				}
 				if !strings.HasPrefix(c.cmd, "simrun serve") {
-					bench.try(t, dir, c)
+					docsRunner.try(t, dir, c)
 					continue
 				}
 				brokers := []quoted{c} // consecutive commands with --node are brokers of one cluster
@@ -214,7 +214,7 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 						brokers[k].cmd = strings.Replace(brokers[k].cmd, m[1], moved[1], 1)
 					}
 				}
-				bench.serve(t, dir, brokers, clients)
+				docsRunner.serve(t, dir, brokers, clients)
 			}
 		})
 	}
@@ -284,13 +284,13 @@ func sortedKeys[V any](m map[string]V) []string {
 	return keys
 }
 
-// bench holds the paths of the two binaries.
-type bench struct{ plain, mutants string }
+// docsRunner holds the paths of the two binaries.
+type docsRunner struct{ plain, mutants string }
 
-func newBench(t *testing.T) *bench {
+func newDocsRunner(t *testing.T) *docsRunner {
 	t.Helper()
 	dir := t.TempDir()
-	b := &bench{plain: filepath.Join(dir, "plain"), mutants: filepath.Join(dir, "mutants")}
+	b := &docsRunner{plain: filepath.Join(dir, "plain"), mutants: filepath.Join(dir, "mutants")}
 	for bin, tags := range map[string]string{b.plain: "", b.mutants: "mutants"} {
 		out, err := exec.Command("go", "build", "-tags", tags, "-o", filepath.Join(bin, "simrun"), ".").CombinedOutput()
 		if err != nil {
@@ -301,7 +301,7 @@ func newBench(t *testing.T) *bench {
 }
 
 // workspace returns a temporary, writable directory with the files of the repository.
-func (b *bench) workspace(t *testing.T) string {
+func (b *docsRunner) workspace(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	abs, err := filepath.Abs(root)
@@ -330,7 +330,7 @@ var (
 var scripts = map[string]string{"kafka-dump-log.sh": "org.apache.kafka.tools.DumpLogSegments"}
 
 // kafka runs the class of an Apache Kafka script.
-func (b *bench) kafka(t *testing.T, dir string, c quoted) {
+func (b *docsRunner) kafka(t *testing.T, dir string, c quoted) {
 	t.Helper()
 	name, args, _ := strings.Cut(c.cmd, " ")
 	t.Run(name, func(t *testing.T) {
@@ -348,7 +348,7 @@ func (b *bench) kafka(t *testing.T, dir string, c quoted) {
 
 // prepare changes a command by the rules at the top of this file and sets its working
 // directory.
-func (b *bench) prepare(c quoted, dir string) *exec.Cmd {
+func (b *docsRunner) prepare(c quoted, dir string) *exec.Cmd {
 	line, bin := c.cmd, b.mutants
 	if rest, ok := strings.CutPrefix(line, "go run ./cmd/simrun"); ok {
 		line, bin = "simrun"+rest, b.plain
@@ -378,7 +378,7 @@ func (b *bench) prepare(c quoted, dir string) *exec.Cmd {
 	return cmd
 }
 
-func (b *bench) try(t *testing.T, dir string, c quoted) {
+func (b *docsRunner) try(t *testing.T, dir string, c quoted) {
 	t.Helper()
 	start := time.Now()
 	out, err := b.prepare(c, dir).CombinedOutput()
@@ -485,7 +485,7 @@ func renumbered(quoted, output string) (string, bool) {
 	return b.String(), true
 }
 
-func (b *bench) update(t *testing.T, c quoted, output string) string {
+func (b *docsRunner) update(t *testing.T, c quoted, output string) string {
 	t.Helper()
 	now, ok := renumbered(c.output, output)
 	if !ok || now == c.output {

@@ -136,7 +136,7 @@ func (b *bench) names() (list []string) {
 			m, err := clients.Call[*kmsg.MetadataResponse](ctx, k, id, kmsg.NewPtrMetadataRequest())
 			g, err2 := clients.Call[*kmsg.ListGroupsResponse](ctx, k, id, kmsg.NewPtrListGroupsRequest())
 			if err != nil || err2 != nil {
-				return errSilent
+				return clients.ErrSilent
 			}
 			for _, t := range m.Topics {
 				if !t.IsInternal {
@@ -148,7 +148,7 @@ func (b *bench) names() (list []string) {
 			}
 		}
 		if slices.ContainsFunc(list, func(name string) bool { return strings.HasPrefix(name, b.prefix) }) {
-			return errSilent
+			return clients.ErrSilent
 		}
 		return nil
 	})
