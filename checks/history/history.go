@@ -158,7 +158,7 @@ type Event struct {
 	Err        int16
 	Commit     bool // true: commit, false: abort
 
-	// Foreign, on a Delivered: the record does not name itself, because external clients use the topic, too.
+	// Foreign, on a Delivered: the record does not name itself, because external clients or dead letters use the topic, too.
 	// Checkers know only its offset.
 	Foreign bool
 

@@ -349,6 +349,9 @@ func (c *Config) Validate() error {
 	if c.Role == Worker && (c.Input > c.Topics || c.Output >= c.Topics) {
 		return fmt.Errorf("input=%d output=%d: with topics=%d, input is at most %[3]d and output is below that", c.Input, c.Output, c.Topics)
 	}
+	if c.Role == Sharer && c.Output > 0 && (c.Input == 0 || c.Input > c.Output || c.Output >= c.Topics || c.Promise > AtMostOnce) {
+		return fmt.Errorf("input=%d output=%d promise=%d: a sharer writes to a topic after its inputs and below topics=%d, with promise 0 or 1", c.Input, c.Output, c.Promise, c.Topics)
+	}
 	if c.Explicit == 0 && c.Releases|c.Rejects|c.Renews|c.Poison != 0 {
 		return fmt.Errorf("releases, rejects, renews and poison need explicit=1: without it a share consumer accepts each record")
 	}

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"strconv"
 
 	"trial/client"
@@ -26,6 +27,11 @@ type SharerSettings struct {
 	RecordLimit bool // share.acquire.mode
 	Commits     int  // CommitWithPoll, CommitAsync or CommitSync
 
+	// Output, unless it is 0, is the number of a topic to which it writes one record for each record that it reads. Promise
+	// says whether it accepts the input after that (AtLeastOnce) or before (AtMostOnce).
+	Output, Promise int
+	RecordBytes     int
+
 	Think clock.Duration // mean time for the records of a poll
 	Slow  clock.Duration // one poll in ten takes up to this long, so that locks expire
 
@@ -41,7 +47,7 @@ type SharerSettings struct {
 // ShareGroup returns the default group.id of the share group with this number.
 func ShareGroup(number int) string { return "s" + strconv.Itoa(number) }
 
-// sharer is a member of a share group. It writes no history: the rules of share groups read its frames.
+// sharer is a member of a share group. It writes no history of its reads: the rules of share groups read its frames.
 type sharer struct {
 	*program
 	cfg           SharerSettings
@@ -50,7 +56,8 @@ type sharer struct {
 	subscribed    int // number of topics
 	closeAt       clock.Instant
 	resubscribeAt clock.Instant
-	closing       bool   // a consumer has not ended yet
+	closing       bool // a consumer has not ended yet
+	outputs       sharerOutputs
 	stop          func() // ends the program; nil before it has to
 }
 
@@ -58,7 +65,7 @@ type sharer struct {
 const pollTimeout = clock.Second
 
 func (w *sharer) boot() error {
-	return w.config().Validate()
+	return cmp.Or(w.config().Validate(), w.bootOutputs())
 }
 
 func (w *sharer) inputs() []string {
@@ -128,6 +135,10 @@ func (w *sharer) poll() {
 }
 
 func (w *sharer) process(records []*client.ShareRecord) {
+	if w.cfg.Output > 0 && len(records) > 0 {
+		w.copy(records)
+		return
+	}
 	var d clock.Duration
 	switch {
 	case len(records) == 0:
@@ -188,6 +199,7 @@ func (w *sharer) onError(err error, fatal bool) {
 	if fatal {
 		w.k = nil
 		w.after(w.jittered(w.common.Every), w.begin)
+		w.endCopy()
 	}
 }
 
@@ -208,6 +220,7 @@ func (w *sharer) finished() bool { return true }
 
 func (w *sharer) close(then func()) {
 	switch w.stop = then; {
+	case w.outputs.busy:
 	case w.k != nil:
 		w.leave(then)
 	case !w.closing:

@@ -33,7 +33,8 @@ func newDelivery() *cobra.Command {
 		Short: "Count the records that each delivery guarantee loses and repeats",
 		Long: `delivery runs a consumer group that writes one output record for each input
 record, with each of the three delivery guarantees and one kind of fault at a
-time. It counts the results for the records that the group had processed:
+time. Two more ways to consume use a share group. It counts the results for the
+records that the group had processed:
 
   lost   no output record was written for the record
   twice  more than one output record was written for it

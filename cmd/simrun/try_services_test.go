@@ -54,7 +54,9 @@ func (s testService) client() *kgo.Client {
 		brokers = "localhost:9092"
 	}
 	opts := []kgo.Opt{kgo.SeedBrokers(strings.Split(brokers, ",")...)}
-	if !s.is("api") {
+	if s.is("share") {
+		opts = append(opts, kgo.ShareGroup("g"), kgo.ConsumeTopics("orders"))
+	} else if !s.is("api") {
 		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", s.second()), kgo.DisableAutoCommit(),
 			kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
 	}
@@ -100,6 +102,10 @@ func (s testService) run() {
 			log.Fatal(fetches.Err())
 		}
 		orders := fetches.Records()
+		if s.is("share") {
+			s.share(cl, orders)
+			continue
+		}
 		if s.is("commit-first") {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}

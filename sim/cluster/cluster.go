@@ -86,6 +86,10 @@ type (
 	GroupConsumer = run.GroupConsumer
 	Polled        = run.Polled
 
+	ShareConsumer         = run.ShareConsumer
+	ShareConsumerConfig   = run.ShareConsumerConfig
+	ShareRecord           = run.ShareRecord
+	SharePolled           = run.SharePolled
 	GroupConsumerConfig   = run.GroupConsumerConfig
 	TransactionalProducer = run.TransactionalProducer
 

@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/tier"
+	"trial/sim/cluster/scenario"
 )
 
 // Each delivery guarantee holds under every fault of the table.
@@ -37,7 +38,7 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 		if r.Failed() || r.Handled.Records < 400 {
 			t.Errorf("%s: %s; %v", c.Key, r.Sentence(), r.Handled)
 		}
-		if strings.HasSuffix(c.Key, "/nothing") && (r.Handled.Lost+r.Handled.Twice > 0 || r.Handled.Late > 0 && c.Promise != AutoCommitAsync) {
+		if strings.HasSuffix(c.Key, "/nothing") && (r.Handled.Lost+r.Handled.Twice > 0 || r.Handled.Late > 0 && c.Promise != AutoCommitAsync && !strings.HasPrefix(c.Promise, "share-")) {
 			t.Errorf("%s: %v", c.Key, r.Handled)
 		}
 		lost[c.Promise] += r.Handled.Lost
@@ -45,6 +46,9 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 	}
 	if lost["at-most-once"] == 0 || twice["at-least-once"] == 0 || lost[AutoCommit] == 0 || twice[AutoCommit] == 0 || lost[AutoCommitAsync] == 0 {
 		t.Errorf("no price was paid: lost %v, twice %v", lost, twice)
+	}
+	if twice[scenario.ShareAtMostOnce]+lost[scenario.ShareAtLeastOnce] > 0 {
+		t.Errorf("a promise of a share group is broken: lost %v, twice %v", lost, twice)
 	}
 	if twice["at-most-once"]+lost["at-least-once"]+lost["exactly-once"]+twice["exactly-once"] > 0 {
 		t.Errorf("a promise is broken: lost %v, twice %v", lost, twice)

@@ -48,6 +48,9 @@ type Check struct {
 	Key  string // what is wrong, without the record: shrinking looks for the same key
 	Text string
 
+	excused func(Record) bool // see Witness.Excuse; may be nil
+	spared  Records
+
 	record Record   // the first one with a wrong effect
 	before *Record  // for a wrong order: the other record
 	at     []Effect // the effects of record, and for a wrong order those of both
@@ -66,6 +69,7 @@ func (b *Check) Should() string { return b.should }
 // Broken looks for a record whose effects are wrong. It sets Key and Text if it finds one.
 func (b *Check) Broken() bool {
 	byID := map[string][]Effect{}
+	b.Effects, b.spared = b.withLetters(), nil
 	for _, x := range b.Effects {
 		byID[x.ID] = append(byID[x.ID], x)
 	}
@@ -148,6 +152,10 @@ func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string]
 		}
 		ids[id] = true
 		if x := byID[id]; wrong(len(x)) {
+			if len(x) == 0 && b.excused != nil && b.excused(r) {
+				b.spared = append(b.spared, r)
+				continue
+			}
 			if bad++; bad == 1 {
 				b.record, b.at = r, x
 			}

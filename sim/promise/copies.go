@@ -148,8 +148,10 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		working[x.Machine] = true
 	}
 	read, retried := map[string]bool{}, map[string]bool{} // topics with a consumer, and with one on a machine with effects
-	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Positioned }) {
-		if isChangelog(e.in.Topic) {
+	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
+		return k == history.Positioned || k == history.Assigned
+	}) {
+		if isChangelog(e.in.Topic) || e.Kind == history.Assigned && !e.shared {
 			continue
 		}
 		read[e.in.Topic] = true

@@ -6,6 +6,7 @@
 //
 //   - a story has only what frames, facts of the brokers and faults show
 //   - a record with an unknown outcome may have an effect or none
+//   - so may a record that a share group has archived because of faults
 //
 // Not here: how services run (sim/bubble, sim/program), how long a check waits, the rules of Kafka (checks).
 package promise

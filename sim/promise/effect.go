@@ -14,6 +14,7 @@ type Effect struct {
 	ID      string // of the record that caused it
 	At      time.Duration
 	Machine string // "" if it is not known
+	Letter  string // of a dead letter that a broker has written: the Place of its record, which counts in place of ID
 
 	n      int     // position in its log
 	record *Record // if the effect is a record in a topic
@@ -37,7 +38,9 @@ func (l *Log) Add(x Effect) {
 }
 
 // AddRecord adds a record that a Reader has received, as the effect of the record with an id.
-func (l *Log) AddRecord(id string, r Record) { l.Add(Effect{ID: id, At: r.At, record: &r}) }
+func (l *Log) AddRecord(id string, r Record) {
+	l.Add(Effect{ID: id, At: r.At, Letter: LetterFor(r), record: &r})
+}
 
 // attribute gives effects that are records the machine and the time of the request that has written them. An attempt whose
 // producer got no offset is taken for one record without another attempt.

@@ -47,13 +47,16 @@ func memberIDs(members []view.GroupMember) (ids []string) {
 // Heartbeats is a time in which each member sends at least one heartbeat, with the defaults of all clients.
 const Heartbeats = 8 * time.Second
 
-// Settled reports whether all members of all groups are alive and have their partitions. Then no
-// partition moves without another fault.
+// Settled reports whether all members of all groups are alive and have their partitions, and no share group has a
+// record left. Then no partition or record moves without another fault.
 func (w *Witness) Settled(now time.Duration) bool {
 	if w.engine != nil { // its coordinators report nothing
 		return w.Tap.AllOwned(now - Heartbeats)
 	}
 	if !w.Tap.TasksOwned(now - Heartbeats) { // the coordinators report nothing about streams groups
+		return false
+	}
+	if !w.sharesDrained() {
 		return false
 	}
 	for id, g := range w.groups { // unordered: the result is the same
@@ -77,8 +80,8 @@ const longestRestart = 30 * time.Second
 // there is a group, its members may wait for their restart. done says that every record has its effect.
 func (w *Witness) Quiet(now time.Duration, done bool) (last, rest time.Duration) {
 	last, rest = max(w.Tap.LastMove(), w.lastMove), 10*time.Second
-	if !done || !w.Settled(now) {
-		rest += max(w.Tap.Timeout(), longestRestart)
+	if !done || !w.Settled(now) || !w.sharesDrained() {
+		rest += max(w.Tap.Timeout(), longestRestart, w.shareTimeout())
 	}
 	return last, rest
 }

@@ -26,6 +26,10 @@ func (s *recordStory) lost(r Record) {
 	if s.about(r); !stopped && s.lostByBrokers(r) {
 		return
 	}
+	if s.shares() {
+		s.lostInShareGroup(r, stopped)
+		return
+	}
 	past := func(e *ClientEvent) bool { // the group may not read the record again
 		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.Err == 0 && !e.Txn.Uncommitted()
 	}

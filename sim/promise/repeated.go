@@ -62,6 +62,11 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) boo
 	case member != s.asMember(again.Machine):
 		s.delivered(got, r)
 		s.tell(again.At, "%s received it%s. The two machines are not in one group, so both get every record", again.Machine, s.asMember(again.Machine))
+	case got.shared:
+		s.delivered(got, r)
+		s.tell(again.At, "%s received it again (delivery %d)", again.Machine, again.deliveries)
+		s.redelivered(got.record, got.ClientEvent, again.ClientEvent)
+		s.hit(got.Machine, got.At, again.At)
 	default:
 		s.delivered(got, r)
 		s.tell(again.At, "%s received it again", again.Machine)
@@ -174,7 +179,7 @@ func (s *recordStory) misplaced(b *Check) {
 		did := "effect of " + r.place()
 		if m := b.at[i].Machine; m != "" {
 			did = m + " processed " + r.place()
-			if now := s.owner(b.at[i].At); now != nil && now.Machine != m {
+			if now := s.owner(b.at[i].At); now != nil && now.Machine != m && !now.shared {
 				did += ", although it had lost the partition to " + now.Machine
 				if i == 0 {
 					late = m
@@ -184,6 +189,10 @@ func (s *recordStory) misplaced(b *Check) {
 		}
 		s.tell(b.at[i].At, "%s", did)
 		s.lines[len(s.lines)-1].wrong = i == 0
+	}
+	if s.shares() {
+		s.should = "The service should read as a consumer group. A share group keeps no order, also for records with the same key"
+		return
 	}
 	if s.should == "" && b.record.Offset > b.before.Offset {
 		s.should = fmt.Sprintf("The service should have finished the earlier records with this key before %s", b.record.place())

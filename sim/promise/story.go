@@ -128,14 +128,14 @@ func (s *recordStory) about(r Record) {
 
 // inGroup reports whether an event shows that its machine reads the partition for a group.
 func inGroup(e *ClientEvent) bool {
-	return e.Kind == history.Assigned || e.Kind == history.CommitInvoked
+	return e.Kind == history.Assigned || e.Kind == history.CommitInvoked || e.shared
 }
 
 // asMember names the group for which a machine reads the partition.
 func (s *recordStory) asMember(machine string) string {
 	for _, e := range s.events {
 		if e.Machine == machine && e.Group != "" && (inGroup(e) || e.Group == s.group) {
-			return " as a member of group " + e.Group
+			return " as a member of " + map[bool]string{true: "share "}[e.shared] + "group " + e.Group
 		}
 	}
 	return ""

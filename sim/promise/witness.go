@@ -1,6 +1,8 @@
 package promise
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +24,8 @@ type Witness struct {
 	engine   *plan.Engine // nil for Trial's own
 	events   []brokerEvent
 	groups   map[string]groupState
+	shares   sharing
+	spans    []span        // of the faults that end by themselves
 	lastMove time.Duration // when a group changed last
 }
 
@@ -30,6 +34,7 @@ func Watch(s *cluster.Stage) *Witness {
 	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}}
 	w.Tap.KeepBatches = true
 	s.OnFact(w.fact)
+	s.OnFault(w.struck)
 	return w
 }
 
@@ -49,6 +54,9 @@ type ClientEvent struct {
 	Machine, Group string
 	Txn            *wiretap.Txn
 	Done           time.Duration // when the success response to a commit arrived; 0 if none did
+
+	shared     bool  // of a share group
+	deliveries int16 // of a record in a share group
 }
 
 // ClientEvents returns the events of consumers that f selects. A commit is one event, with its result.
@@ -67,6 +75,10 @@ func (w *Witness) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (li
 			list = append(list, &ClientEvent{Event: *e, in: p, At: time.Duration(e.At), Machine: w.Tap.Machine(e), Group: w.Tap.Group(e), Txn: w.Tap.Txn(e)})
 			commits[e.Op] = list[len(list)-1]
 		}
+	}
+	if w.UsesShareGroups() {
+		list = append(list, w.shareEvents(f)...)
+		slices.SortStableFunc(list, func(a, b *ClientEvent) int { return cmp.Compare(a.At, b.At) })
 	}
 	return list
 }
@@ -100,6 +112,7 @@ func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	}
 	e := brokerEvent{at: time.Duration(at), node: node}
 	w.group(e.at, f)
+	w.shares.fact(e.at, node, f)
 	switch f := f.(type) {
 	case view.BecameLeader:
 		e.kind, e.topic, e.partition, e.offset = becameLeader, f.Topic, int(f.Partition), f.Start

@@ -64,6 +64,9 @@
 //		})
 //	}
 //
+// ShareConsumer is a member of a share group. It accepts, releases, rejects and renews records, by a Handler or by calls of
+// the function. Config.Groups has the configs of its group.
+//
 // # Services
 //
 // Live runs services that need no changes, with any Kafka client that is written in Go, in virtual time. Other

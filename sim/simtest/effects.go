@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -144,6 +145,9 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 	if t := e.topic; t != nil {
 		b.Output, b.IDs = t.name, func(r Record) []string { return []string{t.id(r)} }
 	}
+	e.c.mu.Lock()
+	e.c.live.saw.Excuse(b, e.c.script.story)
+	e.c.mu.Unlock()
 	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
 	return b
 }
@@ -154,6 +158,9 @@ func (e *Effects) report(b *promise.Check) {
 	switch {
 	case len(b.Records) > 0:
 		if !b.Broken() {
+			if _, note := b.Excused(); note != "" {
+				c.line("%s: %s", b.Title, note)
+			}
 			return
 		}
 		c.mu.Lock()
@@ -178,15 +185,15 @@ const step = 250 * time.Millisecond
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. It ends
 // Config.Limit after the last record got its effect. The error says why the run has ended.
 func (e *Effects) await(of Records, repetitions bool) error {
-	missing := map[string]bool{}
+	missing, ids := map[string]bool{}, map[string]string{}
 	for _, r := range of {
-		missing[r.ID()] = true
+		missing[r.ID()], ids[promise.Place(r)] = true, r.ID()
 	}
 	seen, progress := 0, e.c.Now()
 	for {
 		now, all, left := e.c.Now(), e.all(), len(missing)
 		for _, x := range all[seen:] {
-			delete(missing, x.ID)
+			delete(missing, cmp.Or(ids[x.Letter], x.ID))
 		}
 		if seen = len(all); len(missing) < left {
 			progress = now

@@ -45,7 +45,8 @@ func (c *LiveCluster) Topic(name string, id func(Record) string) *Effects {
 	return e
 }
 
-// OrDeadLetter counts the records of a dead-letter topic as effects, too. It returns e.
+// OrDeadLetter counts the records of a dead-letter topic as effects, too. It returns e. A letter that a broker has written for a
+// share group names its record, so id is not called for it. It counts only if the record has no other effect.
 func (e *Effects) OrDeadLetter(topic string, id func(Record) string) *Effects {
 	e.c.script.call(e.c, "%s or dead letters in %s", e.name, topic)
 	e.read(topic, id)
@@ -62,6 +63,10 @@ func (e *Effects) read(topic string, id func(Record) string) {
 	r, err := promise.NewReader(c.stage, name, func(r Record) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
+		if place := promise.LetterFor(r); place != "" {
+			e.log.AddRecord(place, r)
+			return
+		}
 		e.log.AddRecord(id(r), r)
 	})
 	c.must(err)

@@ -175,25 +175,18 @@ type Sender interface {
 	written() []*Sent
 }
 
-// HasAllOf waits until the members of the group together have every record that was
-// acknowledged to a producer.
-func (g *GroupConsumer) HasAllOf(p Sender) Condition {
+// missingOf returns a function that counts the acknowledged records of a producer that a group lacks. It is called after each
+// event of the simulation, so news passes on only the records that the group has received since its last call.
+func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
 	type place struct {
 		topic, value string
 		partition    int
 	}
-	seen, next := map[place]bool{}, map[string]int{}
-	acks, n := -1, 0
-	missing := func() int { // this is called after each event of the simulation
-		news := acks != p.acks()
-		for _, m := range g.g.Members() {
-			rs := m.Records()
-			for _, r := range rs[next[m.Name()]:] {
-				seen[place{r.Topic, string(r.Value), int(r.Partition)}], news = true, true
-			}
-			next[m.Name()] = len(rs)
-		}
-		if !news {
+	seen, acks, n := map[place]bool{}, -1, 0
+	return func() int {
+		changed := acks != p.acks()
+		news(func(r *cluster.Record) { seen[place{r.Topic, string(r.Value), int(r.Partition)}], changed = true, true })
+		if !changed {
 			return n
 		}
 		acks, n = p.acks(), 0
@@ -204,6 +197,21 @@ func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 		}
 		return n
 	}
+}
+
+// HasAllOf waits until the members of the group together have every record that was
+// acknowledged to a producer.
+func (g *GroupConsumer) HasAllOf(p Sender) Condition {
+	next := map[string]int{}
+	missing := missingOf(p, func(got func(*cluster.Record)) {
+		for _, m := range g.g.Members() {
+			rs := m.Records()
+			for i := next[m.Name()]; i < len(rs); i++ {
+				got(&rs[i])
+			}
+			next[m.Name()] = len(rs)
+		}
+	})
 	return Condition{
 		group: true,
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to group %s", p.name(), g.g.Group()),

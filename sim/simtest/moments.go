@@ -50,6 +50,11 @@ func (c *Cluster) moments() []moment {
 			commits = append(commits, around(e.Machine, e.At, e.Done))
 		}
 	}
+	for _, a := range c.live.saw.ShareAcks() {
+		if machines[a.Machine] > 0 {
+			commits = append(commits, around(a.Machine, a.At, a.Done))
+		}
+	}
 	for _, b := range c.live.saw.Tap.AckedBatches() {
 		if machines[b.Machine] > 0 && b.Answered > 0 {
 			sends = append(sends, around(b.Machine, b.Sent, b.Answered))

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -149,10 +150,12 @@ func abortOffset(c *LiveCluster, cl *kgo.Client, group, topic string, offset int
 	id, epoch, err := cl.ProducerID(c.Context())
 	c.Must(err)
 	member, generation := cl.GroupMetadata()
+	topics, err := kadm.NewClient(cl).ListTopics(c.Context(), topic)
+	c.Must(err)
 	for _, req := range []kmsg.Request{
 		&kmsg.AddOffsetsToTxnRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch, Group: group},
 		&kmsg.TxnOffsetCommitRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch, Group: group, MemberID: member, Generation: generation,
-			Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: offset}}}}},
+			Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: topic, TopicID: topics[topic].ID, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: offset}}}}},
 		&kmsg.EndTxnRequest{TransactionalID: "x", ProducerID: id, ProducerEpoch: epoch},
 	} {
 		_, err := cl.Request(c.Context(), req)

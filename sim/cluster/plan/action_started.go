@@ -36,7 +36,7 @@ const groupID = "group.id"
 // namedGroups returns the groups of the consumers that actions start, in the order of their numbers.
 func (p *Plan) namedGroups() (groups []string) {
 	for i := range p.Actions {
-		if a := &p.Actions[i]; a.Verb == "consumer" && !slices.Contains(groups, a.Value(groupID, "")) {
+		if a := &p.Actions[i]; (a.Verb == "consumer" || a.Verb == ShareVerb) && !slices.Contains(groups, a.Value(groupID, "")) {
 			groups = append(groups, a.Value(groupID, ""))
 		}
 	}

@@ -21,6 +21,7 @@ type Cast struct {
 	plan    *Plan
 	topics  []Topic
 	clients []Client // with the roles Producer, Transactor, Worker, or that of the plan
+	sharing []string // the names of share consumers
 	started int      // number of clients that actions have started
 }
 
@@ -70,7 +71,7 @@ func (c *Cast) Add(a *Action) error {
 	case "acl", "user", "quota":
 		_, err := a.AccessChange()
 		return err
-	case "producer", "consumer":
+	case "producer", "consumer", ShareVerb:
 		return c.start(a)
 	case "set", "send", "begin", "commit", "abort", "close":
 		return c.use(a)
@@ -230,6 +231,15 @@ func (c *Cast) start(a *Action) error {
 		if err := a.Consumer(&cfg); err != nil {
 			return err
 		}
+	} else if a.Verb == ShareVerb {
+		k.Role = workload.Worker
+		cfg := client.DefaultShareConfig("", "n1:9092")
+		if _, err := a.ShareConsumer(&cfg); err != nil {
+			return err
+		} else if err := c.plan.CheckShareGroups(); err != nil {
+			return err
+		}
+		c.sharing = append(c.sharing, name)
 	} else {
 		cfg := client.DefaultProducerConfig("n1:9092")
 		if _, err := a.Producer(&cfg); err != nil {
@@ -259,8 +269,16 @@ func (c *Cast) use(a *Action) error {
 			"send": "producers", "begin": "producers with a transactional.id", "abort": "producers with a transactional.id", "commit": "producers with a transactional.id, and consumers",
 		}[a.Verb])
 	}
+	shares := slices.Contains(c.sharing, a.Args[0])
 	switch a.Verb {
+	case "commit":
+		if shares {
+			return fmt.Errorf("%s is a share consumer, which acknowledges its records by itself", a.Args[0])
+		}
 	case "set":
+		if shares {
+			return errors.Join(onlySettings(a, "time", "fails", "on.failure"), a.SetShareWork(&ShareWork{}))
+		}
 		if role == workload.Worker {
 			return errors.Join(onlySettings(a, "time"), a.SetWork(&Work{Commit: CommitModes[0]}))
 		}

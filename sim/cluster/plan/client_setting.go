@@ -14,8 +14,8 @@ func ClientSetting(key string) (producer, consumer bool) {
 	return has(producerConfigs(&client.ProducerConfig{}), loadSettings), has(consumerConfigs(&ConsumerConfig{}), workSettings)
 }
 
-// ClientSettings returns the names of all settings of "producer" and "consumer" actions.
+// ClientSettings returns the names of all settings of the actions that start clients.
 func ClientSettings() []string {
-	all := slices.Concat(producerConfigs(&client.ProducerConfig{}), consumerConfigs(&ConsumerConfig{}))
-	return slices.Concat(loadSettings, workSettings, configNames(all))
+	all := slices.Concat(producerConfigs(&client.ProducerConfig{}), consumerConfigs(&ConsumerConfig{}), shareConfigs(&client.ShareConfig{}))
+	return slices.Concat(loadSettings, workSettings, shareWorkSettings, configNames(all))
 }

@@ -128,6 +128,8 @@ func (s *Stage) execute(a *plan.Action) error {
 		return s.startLoadedProducer(a)
 	case "consumer":
 		return s.startWorker(a)
+	case plan.ShareVerb:
+		return s.startShareWorker(a)
 	case "set", "send", "begin", "commit", "abort":
 		return s.useClient(a)
 	}

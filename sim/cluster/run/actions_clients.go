@@ -64,6 +64,9 @@ func (s *Stage) useClient(a *plan.Action) error {
 	if i := slices.IndexFunc(s.groups, func(g *GroupConsumer) bool { return g.Name() == name }); i >= 0 {
 		return s.useMember(s.groups[i], a)
 	}
+	if i := slices.IndexFunc(s.sharing, func(c *ShareConsumer) bool { return c.Name() == name }); i >= 0 {
+		return s.sharing[i].setWork(a)
+	}
 	i := slices.IndexFunc(s.producers, func(p *Producer) bool { return p.Name() == name })
 	if i < 0 {
 		return fmt.Errorf("%s was not started", name)

@@ -1,15 +1,19 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/client/workload"
+	"trial/engine/kafka"
 	"trial/internal/table"
+	"trial/sim/cluster/plan"
 )
 
-// Handled counts what a consumer group did with its input records. Records below the committed
-// offsets at the end count as processed. Outputs count if read_committed consumers can read them.
+// Handled counts what a group did with its input records. Records below its committed offsets, or the start offsets of a
+// share group, count as processed at the end. Outputs count if read_committed consumers can read them.
 type Handled struct {
 	Records int64 // processed records
 	Lost    int64 // processed records without an output
@@ -58,25 +62,67 @@ func (t *handledRecords) of(id history.RecordID) *handledRecord {
 	return t.other[id]
 }
 
-// handled computes the counts for the first group of a plan from the history.
-func handled(h *history.History) Handled {
+// handled returns the counts of the first consumer group, or else of a share group with outputs.
+func (r *run) handled() Handled {
+	if r.Plan.Transacts() {
+		return handled(r.History, history.CommittedDump, nil)
+	}
+	for i := range r.Plan.Clients {
+		if c := &r.Plan.Clients[i]; c.Role == workload.Sharer && c.Output > 0 {
+			group := workload.ShareGroup(c.Group)
+			return handled(r.History, history.Dumped, r.shareStarts(cmp.Or(plan.ConfigValue(r.Plan.Names, group), group)))
+		}
+	}
+	return Handled{}
+}
+
+// shareStarts returns the start offsets that the share coordinators have for a group.
+func (r *run) shareStarts(group string) (starts []partOffset) {
+	for _, t := range r.NewestImage().Topics() {
+		for i := range int32(len(t.Partitions)) {
+			for id := int32(1); id <= r.Plan.Brokers; id++ {
+				if b := r.Broker(id); b != nil {
+					if start, _, found := kafka.Inspect(b).ShareProgress(group, t.ID, i); found {
+						starts = append(starts, partOffset{checks.Part{Topic: history.TopicID(t.ID), Partition: i}, start})
+					}
+				}
+			}
+		}
+	}
+	return starts
+}
+
+type partOffset struct {
+	checks.Part
+	offset int64
+}
+
+// handled computes the counts from the history. final is the kind of the events of the final read. starts are offsets that
+// count as committed.
+func handled(h *history.History, final history.Kind, starts []partOffset) Handled {
 	records := handledRecords{other: map[history.RecordID]*handledRecord{}}
 	done := map[checks.Part]int{} // index in committed
 	var committed []int64         // offsets
+	commit := func(key checks.Part, offset int64) {
+		if _, found := done[key]; !found {
+			done[key], committed = len(committed), append(committed, 0)
+		}
+		committed[done[key]] = offset
+	}
+	for _, s := range starts {
+		commit(s.Part, s.offset)
+	}
 	for e := range h.All() {
 		switch e.Kind {
 		case history.GroupOffset:
-			if key := (checks.Part{Topic: e.Topic, Partition: e.Partition}); e.Group == 1 {
-				if _, found := done[key]; !found {
-					done[key], committed = len(committed), append(committed, 0)
-				}
-				committed[done[key]] = e.Offset
+			if e.Group == 1 {
+				commit(checks.Part{Topic: e.Topic, Partition: e.Partition}, e.Offset)
 			}
 		case history.SendInvoked:
 			if records.add(e.Record, h.Len()); e.From != 0 {
 				records.of(e.Record).from = e.From
 			}
-		case history.CommittedDump:
+		case final:
 			r := records.of(e.Record)
 			if r.visible = true; r.from != 0 {
 				records.of(r.from).outputs++
@@ -85,7 +131,7 @@ func handled(h *history.History) Handled {
 	}
 	var out Handled
 	for e := range h.All() {
-		if e.Kind != history.CommittedDump {
+		if e.Kind != final {
 			continue
 		}
 		r := records.of(e.Record)

@@ -166,7 +166,7 @@ func (l *consumerProgram) onRecord(r *client.Record) {
 
 // delivered returns the event for a record that a client has received.
 func delivered(w *world.Cluster, r *client.Record) history.Event {
-	if w.SharesTopics() {
+	if w.SharesTopics() || w.TakesDeadLetters(r.Topic) {
 		return history.Event{Kind: history.Delivered, Topic: history.TopicID(r.TopicID), Partition: r.Partition, Offset: r.Offset, LeaderEpoch: r.LeaderEpoch, Timestamp: r.TimestampMs, Foreign: true}
 	}
 	return workload.Observed(history.Delivered, r)

@@ -26,6 +26,7 @@ type Stage struct {
 	onFact        []func(clock.Instant, string, engine.Fact)
 	createdTopics []checks.Topic
 	groups        []*GroupConsumer
+	sharing       []*ShareConsumer
 	cuts          [][2]string
 	checked       clock.Instant
 	err           error

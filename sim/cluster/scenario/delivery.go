@@ -4,9 +4,12 @@ import (
 	"slices"
 	"strconv"
 
+	"trial/checks"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka"
+	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/sim/cluster/plan"
 )
@@ -17,6 +20,7 @@ type DeliveryCase struct {
 	Promise string // "at-least-once"
 	Meets   string // description of the fault
 	promise int
+	shares  bool                 // the consumers are a share group
 	shape   func(w *plan.Client) // changes the consumers; nil for no change
 	fault   func(p *plan.Plan, s *engine.Stream) faults.Fault
 }
@@ -29,13 +33,19 @@ const (
 	AutoCommitAsync = "auto-commit-async"
 )
 
+// The guarantees of a share group, whose members accept records before or after they have written the outputs.
+const (
+	ShareAtMostOnce  = "share-at-most-once"
+	ShareAtLeastOnce = "share-at-least-once"
+)
+
 // Excludes reports whether the delivery guarantee excludes lost records, and records that are
 // processed twice.
 func (c *DeliveryCase) Excludes() (lost, twice bool) {
 	switch c.Promise {
-	case "at-most-once":
+	case "at-most-once", ShareAtMostOnce:
 		return false, true
-	case "at-least-once":
+	case "at-least-once", ShareAtLeastOnce:
 		return true, false
 	case "exactly-once":
 		return true, true
@@ -51,17 +61,20 @@ func consumerDefaults(w *plan.Client) {
 	w.EveryMs, w.Latest, w.ThinkMs, w.TxnID = 5000, 1, 500, 0 // auto.commit.interval.ms=5000
 }
 
-// deliveryFaults are the faults of the delivery cases. Each one chooses its target and its
-// duration.
-var deliveryFaults = []struct {
+type deliveryFault struct {
 	key, words string
 	fault      func(p *plan.Plan, s *engine.Stream) faults.Fault
-}{
+}
+
+// deliveryFaults are the faults of the delivery cases. Each one chooses its target and its
+// duration.
+var deliveryFaults = []deliveryFault{
 	{"nothing", "nothing", nil},
 	{"consumer-killed", "a consumer is killed", onWorker(faults.Kill, 200, 4000)},
 	{"consumer-asleep", "a consumer sleeps past its session", func(p *plan.Plan, s *engine.Stream) faults.Fault {
 		f := onWorker(faults.Pause, 200, 3000)(p, s)
-		f.For += clock.Ms(int64(p.Clients[slices.IndexFunc(p.Clients, func(c plan.Client) bool { return c.Name == f.Left[0].Node })].GroupSessionMs))
+		own := p.Clients[slices.IndexFunc(p.Clients, func(c plan.Client) bool { return c.Name == f.Left[0].Node })].GroupSessionMs
+		f.For += clock.Ms(p.SettingOr(shareSession, int64(own)))
 		return f
 	}},
 	{"consumer-cut-off", "a consumer is cut off", func(p *plan.Plan, s *engine.Stream) faults.Fault {
@@ -78,7 +91,7 @@ func onWorker(what faults.Action, least, most int64) func(*plan.Plan, *engine.St
 	return func(p *plan.Plan, s *engine.Stream) faults.Fault {
 		var names []string
 		for _, c := range p.Clients {
-			if c.Role == workload.Worker {
+			if c.Role == workload.Worker || c.Role == workload.Sharer {
 				names = append(names, c.Name)
 			}
 		}
@@ -107,7 +120,41 @@ func DeliveryCases() []DeliveryCase {
 			list = append(list, DeliveryCase{Key: p.name + "/" + f.key, Promise: p.name, Meets: f.words, promise: p.promise, shape: p.shape, fault: f.fault})
 		}
 	}
+	for _, p := range []struct {
+		name    string
+		promise int
+	}{{ShareAtMostOnce, workload.AtMostOnce}, {ShareAtLeastOnce, workload.AtLeastOnce}} {
+		for _, f := range append(slices.Clip(deliveryFaults), deliveryFault{"share-coordinator-killed", "its share coordinator is killed", onLeader(faults.Kill, checks.ShareTopic+"-0")}) {
+			list = append(list, DeliveryCase{Key: p.name + "/" + f.key, Promise: p.name, Meets: f.words, promise: p.promise, shares: true, fault: f.fault})
+		}
+	}
 	return list
+}
+
+const shareSession = "group.share.session.timeout.ms"
+
+// shareInstead replaces the members of a consumer group by those of a share group, with the same session timeout.
+func shareInstead(p *plan.Plan, s *engine.Stream) {
+	session := int64(p.Clients[0].GroupSessionMs)
+	p.Kafka = kafka.Release44
+	for _, set := range []struct {
+		key   string
+		value int64
+	}{
+		{shareSession, session}, {"group.share.min.session.timeout.ms", session},
+		{"group.share.heartbeat.interval.ms", session / 4}, {"group.share.min.heartbeat.interval.ms", session / 4},
+		{"group.share.record.lock.duration.ms", s.Between(3000, 6000)}, {"group.share.min.record.lock.duration.ms", 1000},
+		{"share.coordinator.state.topic.num.partitions", 1},
+	} {
+		p.Set(set.key, strconv.FormatInt(set.value, 10))
+	}
+	p.Set(configs.ShareFromEarliest, "true")
+	for i := range p.Clients {
+		w, c := p.Clients[i].Config, workload.Default(workload.Sharer)
+		c.Topics, c.Partitions, c.Input, c.Output, c.Group, c.Promise = w.Topics, w.Partitions, w.Output, w.Output, 1, w.Promise
+		c.RecordBytes, c.RequestMs, c.RetryMs, c.EveryMs, c.Commits = w.RecordBytes, w.RequestMs, w.RetryMs, w.EveryMs, workload.CommitSync
+		p.Clients[i].Config = c
+	}
 }
 
 // Draw generates the plan of a case. It has one producer, and a group of two or three consumers
@@ -128,6 +175,9 @@ func (c *DeliveryCase) Draw(seed uint64) (plan.Plan, error) {
 		if c.shape != nil {
 			c.shape(w)
 		}
+	}
+	if c.shares {
+		shareInstead(&p, engine.NewStream(seed, "plan/delivery/share"))
 	}
 	in := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Producer)}
 	in.Name, in.Rate, in.Topics, in.Partitions, in.UntilMs = "shop", 60, len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())

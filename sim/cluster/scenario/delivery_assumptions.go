@@ -24,6 +24,8 @@ func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
 			"An e-mail, a payment or a write to a database can still happen twice."},
 		{ID: "auto-commit", Affects: []string{AutoCommit, AutoCommitAsync}, Text: "The consumers commit every 5 s, and have joined before the first record is sent. " +
 			"So auto.offset.reset=latest skips no older records."},
+		{ID: "shares", Affects: []string{ShareAtMostOnce, ShareAtLeastOnce}, Text: "The share group begins at the first record, and its members commit the acknowledgements of each poll. " +
+			"Locks last 3 to 6 s instead of 30 s. A record whose five deliveries all fail counts as lost."},
 	} {
 		if a.Affects = slices.DeleteFunc(a.Affects, func(p string) bool { return !slices.Contains(promises, p) }); len(a.Affects) > 0 {
 			list = append(list, a)

@@ -6,6 +6,7 @@ import (
 	"trial/checks"
 	"trial/client"
 	"trial/client/workload"
+	"trial/engine/kafka/control/image"
 	"trial/sim/cluster/plan"
 )
 
@@ -14,12 +15,19 @@ import (
 func (w *Cluster) ExistingTopics() []workload.Topic {
 	var out []workload.Topic
 	for _, t := range w.NewestImage().Topics() {
-		letters := slices.ContainsFunc(w.Plan.LetterTopics(), func(l plan.Topic) bool { return l.Name == t.Name })
-		if !letters && t.Name != checks.GroupTopic && t.Name != checks.TxnTopic && t.Name != checks.ShareTopic {
+		if !w.TakesDeadLetters(t.Name) && t.Name != checks.GroupTopic && t.Name != checks.TxnTopic && t.Name != checks.ShareTopic {
 			out = append(out, workload.Topic{Name: t.Name, Partitions: len(t.Partitions)})
 		}
 	}
 	return out
+}
+
+// TakesDeadLetters reports whether brokers may write the dead letters of share groups to a topic. No client has sent those.
+func (w *Cluster) TakesDeadLetters(topic string) bool {
+	if v, _ := w.NewestImage().Config(image.ResourceTopic, topic, plan.TakesDeadLetters); v == "true" {
+		return true
+	}
+	return slices.ContainsFunc(w.Plan.LetterTopics(), func(l plan.Topic) bool { return l.Name == topic })
 }
 
 // RemainingTopics returns the existing topics of the plan, with the partitions that clients write

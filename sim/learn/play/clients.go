@@ -16,7 +16,7 @@ import (
 func configs(p *plan.Plan, name string) (list []string, start *plan.Action) {
 	for i := range p.Actions {
 		a := &p.Actions[i]
-		if (a.Verb != "producer" && a.Verb != "consumer") || a.Args[0] != name {
+		if !a.StartsClient() || a.Args[0] != name {
 			continue
 		}
 		for _, s := range a.With {
@@ -88,6 +88,7 @@ func (x *snapshot) addGroups() {
 	for i := range x.Groups {
 		x.settle(&x.Groups[i])
 	}
+	x.addShareGroups(&p)
 }
 
 func (x *snapshot) addMember(g *Group, m *run.MemberState, p *plan.Plan) {

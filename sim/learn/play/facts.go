@@ -58,6 +58,8 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 			w.quorum, w.elected = f.Epoch, at
 			w.add(Event{At: us(at), Text: name + " is the active controller", Node: name})
 		}
+	case view.ShareRecordsChanged:
+		w.onShare(at, &f)
 	default:
 		w.onGroup(at, f)
 	}

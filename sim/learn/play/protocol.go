@@ -37,6 +37,8 @@ type State struct {
 	Story   Story   `json:"story"`             // the story in progress; its Name is "" for a saved plan
 	Stories []Story `json:"stories,omitempty"` // only in the first state of a connection
 
+	Shares bool `json:"shares,omitempty"` // the cluster has the feature for share groups
+
 	Verdict    Verdict     `json:"verdict"`
 	Nodes      []Node      `json:"nodes"` // brokers, then controllers without a broker
 	Topics     []Topic     `json:"topics"`
@@ -156,10 +158,10 @@ type Sends struct {
 	Since     int64   `json:"since,omitempty"` // µs: when the oldest waiting record was sent
 }
 
-// Group is a consumer group.
+// Group is a consumer group or a share group.
 type Group struct {
 	Name       string     `json:"name"`     // group.id
-	Protocol   string     `json:"protocol"` // "classic" or "consumer"
+	Protocol   string     `json:"protocol"` // "classic", "consumer" or "share"
 	State      string     `json:"state"`    // "stable", "rebalancing" or "empty"
 	Generation int32      `json:"generation"`
 	Members    []Member   `json:"members"`
@@ -177,6 +179,11 @@ type Member struct {
 	Working    int64    `json:"working,omitempty"` // records that it has received and not processed
 	Again      int64    `json:"again,omitempty"`   // records that the group had processed before
 	Error      string   `json:"error,omitempty"`
+
+	// Only of a share consumer: its acknowledgements that the brokers have stored.
+	Accepted int64 `json:"accepted,omitempty"`
+	Released int64 `json:"released,omitempty"`
+	Rejected int64 `json:"rejected,omitempty"`
 }
 
 // Position is how far a group has read a partition.
@@ -186,6 +193,20 @@ type Position struct {
 	Offset    int64  `json:"offset"`    // next record to process, or -1 if unknown
 	Committed int64  `json:"committed"` // committed offset, or -1 without one
 	Lag       int64  `json:"lag"`       // records below the high watermark that were not processed
+
+	// Only of a share group, which has no Owner and no Committed. Its Offset is the start offset: all earlier records are final.
+	Readers []string `json:"readers,omitempty"` // the members that fetch from the partition
+	Records []Shared `json:"records,omitempty"` // those in flight, and the latest archived ones; by offset
+}
+
+// Shared is a range of records with one state in a share group.
+type Shared struct {
+	First      int64  `json:"first"`
+	Last       int64  `json:"last"`
+	State      string `json:"state"` // "available", "acquired", "acknowledged", "archiving" or "archived"
+	Deliveries int    `json:"deliveries"`
+	Holder     string `json:"holder,omitempty"`  // of acquired records
+	Expires    int64  `json:"expires,omitempty"` // µs: the end of its lock
 }
 
 // Moving is a request or response between two nodes. The page draws it between Sent and Arrives, also between two

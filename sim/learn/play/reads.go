@@ -10,7 +10,8 @@ import (
 
 // reading counts the records of a consumer.
 type reading struct {
-	received, again int64
+	received, again              int64
+	accepted, released, rejected int64 // by a share consumer
 }
 
 func (w *watch) onRead(e history.Event) {

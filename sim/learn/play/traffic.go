@@ -56,11 +56,11 @@ func (t *traffic) onSend(f sim.Frame, arrives clock.Instant) {
 	case key == kmsg.BrokerHeartbeat:
 		t.beats[f.From] = max(arrives, t.beats[f.From])
 	case t.off:
-	case key == kmsg.Heartbeat, key == kmsg.ConsumerGroupHeartbeat:
+	case key == kmsg.Heartbeat, key == kmsg.ConsumerGroupHeartbeat, key == kmsg.ShareGroupHeartbeat:
 		t.add(f, arrives, Moving{What: "heartbeat"})
-	case key == kmsg.OffsetCommit:
+	case key == kmsg.OffsetCommit, key == kmsg.ShareAcknowledge:
 		t.add(f, arrives, Moving{What: "commit"})
-	case key == kmsg.Produce, key == kmsg.Fetch:
+	case key == kmsg.Produce, key == kmsg.Fetch, key == kmsg.ShareFetch:
 		if t.calls.Open() >= maxCalls {
 			t.calls = calls{}
 		}
@@ -100,6 +100,18 @@ func (t *traffic) onResponse(f sim.Frame, arrives clock.Instant) {
 					m.What, m.Text = "refuse", wire.ErrorName(rp.ErrorCode)
 				}
 				t.add(f, arrives, m)
+			}
+		}
+	case *kmsg.ShareFetchResponse:
+		for _, rt := range resp.Topics {
+			for _, rp := range rt.Partitions {
+				m := Moving{What: "deliver", Partition: t.w.nameOf(rt.TopicID, rp.Partition)}
+				for _, r := range rp.AcquiredRecords { // the batches may have further records
+					m.Records += int(r.LastOffset - r.FirstOffset + 1)
+				}
+				if m.Records > 0 {
+					t.add(f, arrives, m)
+				}
 			}
 		}
 	case *kmsg.FetchResponse:

@@ -25,6 +25,7 @@ type watch struct {
 	reads     map[string]*reading // client -> its records
 	offsets   map[groupPartition]int64
 	processed map[groupPartition]int64 // next offset after the processed records
+	shares    map[groupPartition]*sharing
 	topics    map[[16]byte]string
 	quorum    int32         // epoch of the latest active controller in events
 	elected   clock.Instant // when it was elected
@@ -50,7 +51,7 @@ type groupPartition struct{ group, partition string }
 func newWatch() *watch {
 	w := &watch{
 		nodes: map[string]*nodeLife{}, logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
-		topics: map[[16]byte]string{}, rate: newRate(),
+		shares: map[groupPartition]*sharing{}, topics: map[[16]byte]string{}, rate: newRate(),
 	}
 	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}, acked: map[string][]acked{}}
 	w.traffic = traffic{w: w, beats: map[engine.NodeID]clock.Instant{}}
@@ -152,6 +153,8 @@ func sentence(a *plan.Action) string {
 		return "producer " + a.Args[0] + " starts"
 	case "consumer":
 		return "consumer " + a.Args[0] + " starts in group " + a.Value("group.id", "")
+	case plan.ShareVerb:
+		return "consumer " + a.Args[0] + " starts in share group " + a.Value("group.id", "")
 	case "close":
 		return a.Args[0] + " is closed"
 	case "create":

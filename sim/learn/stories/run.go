@@ -49,6 +49,8 @@ type member struct {
 	skipped     []string // see cluster.GroupConsumer.Skipped
 	err         error
 	up          bool
+	received    []cluster.ShareRecord // of a share consumer
+	shares      bool                  // it is a member of a share group
 }
 
 // producer is a producer with its records.
@@ -112,7 +114,11 @@ func phaseOf(stage *cluster.Stage, t tree) phase {
 	p.controller, _ = stage.Controller()
 	for _, g := range stage.Members() {
 		owns, _ := g.Assignment()
-		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Positions(), g.Skipped(), g.Err(), stage.Up(g.Name())})
+		p.members = append(p.members, member{g.Name(), g.Group(), owns, g.Worked(), g.Working(), g.Positions(), g.Skipped(), g.Err(), stage.Up(g.Name()), nil, false})
+	}
+	for _, s := range stage.ShareMembers() {
+		reads, epoch := s.Assignment()
+		p.members = append(p.members, member{name: s.Name(), group: s.Group(), owns: reads, worked: s.Worked(), working: s.Working(), err: s.Err(), up: stage.Up(s.Name()), received: s.Records(), shares: epoch > 0})
 	}
 	return p
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // PlanWith returns the plan of the story with another seed and other settings, by Kafka's names. A setting of producers
-// or consumers counts for all of them, one of topics for all topics. It refuses settings with which the story would
+// or consumers counts for all of them, and so does one of topics or groups. It refuses settings with which the story would
 // be another one.
 func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, error) {
 	p := s.Plan()
@@ -26,7 +26,8 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 			kv.Key = plan.BrokerSession
 		}
 		producers, consumers := plan.ClientSetting(kv.Key)
-		if !producers && !consumers {
+		sharers, groups := plan.ShareSetting(kv.Key), configs.Group(kv.Key) != nil
+		if !producers && !consumers && !sharers && !groups {
 			if err := checkName(kv.Key); err != nil && s.Engine == "" {
 				return p, err
 			}
@@ -38,13 +39,13 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 		}
 		changed := false
 		for i := range p.Actions {
-			if a := &p.Actions[i]; a.Verb == "producer" && producers || a.Verb == "consumer" && consumers {
+			if a := &p.Actions[i]; a.Verb == "producer" && producers || a.Verb == "consumer" && consumers || a.Verb == plan.ShareVerb && sharers || configuresGroup(a) && groups {
 				a.Set(kv.Key, kv.Value+when(PerClient(kv.Key) && kv.Value != "", "-"+a.Args[0]))
 				changed = true
 			}
 		}
 		if !changed {
-			return p, fmt.Errorf("%s has no effect: the story has no client with this setting", kv.Key)
+			return p, fmt.Errorf("%s has no effect: the story has no %s with this setting", kv.Key, cmp.Or(when(groups, "share group"), "client"))
 		}
 	}
 	if err := short(cluster.Override(&p, cluster.Options{Set: others}), p.Actions); err != nil {
@@ -52,6 +53,8 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 	}
 	return p, checkSize(&p)
 }
+
+func configuresGroup(a *cluster.Action) bool { return a.Verb == "config" && a.Args[0] == "group" }
 
 // PerClient reports whether each client adds its name to the value of a setting. Clients with equal values would fence
 // each other.
@@ -70,6 +73,8 @@ func (s *Story) checkClients(p *cluster.Plan, kv cluster.Setting) error {
 	switch {
 	case key == "topic" || key == "topics":
 		return fmt.Errorf("%s: the story is about its own topics; --plan prints a plan that you can change", key)
+	case key == plan.DeadLetterTopic && kv.Value != "":
+		return fmt.Errorf("%s: the story is about its own topics; without a value it has no dead letters", key)
 	case key == "user" || key == "password":
 		return fmt.Errorf("%s: the cluster of a story has no users", key)
 	case key == "auto.offset.reset" && kv.Value == "none":
@@ -98,7 +103,7 @@ func checkSize(p *cluster.Plan) error {
 	if records > mostRecords {
 		return fmt.Errorf("the producers would send %d records, and a story has at most %d: use a lower rate, or set records", records, mostRecords)
 	}
-	for _, key := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions"} {
+	for _, key := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions"} {
 		if p.SettingOr(key, 0) > mostPartitions {
 			return fmt.Errorf("%s: a story has at most %d", key, mostPartitions)
 		}
@@ -115,7 +120,7 @@ func checkName(key string) error {
 		return nil
 	}
 	known := plan.ClientSettings()
-	for _, d := range configs.Brokers() {
+	for _, d := range slices.Concat(configs.Brokers(), configs.Groups()) {
 		known = append(known, d.Name)
 	}
 	best, least := "", len(key)/3+1

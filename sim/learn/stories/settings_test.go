@@ -27,6 +27,8 @@ var tried = strings.Fields(`
 	auto.offset.reset=latest auto.offset.reset=none isolation.level=read_committed session.timeout.ms=4000 session.timeout.ms=10000 session.timeout.ms=90000
 	heartbeat.interval.ms=9000 max.poll.interval.ms=1000 max.poll.records=1 default.api.timeout.ms=1 fetch.max.wait.ms=9000
 	fetch.min.bytes=1000000+fetch.max.wait.ms=20000 fetch.max.bytes=1 max.partition.fetch.bytes=1 client.rack=rome
+	fails=all on.failure=reject share.acknowledgement.mode=implicit share.acquire.mode=batch_optimized share.delivery.count.limit=2
+	share.auto.offset.reset=latest errors.deadletterqueue.topic.name= errors.deadletterqueue.topic.name=other
 
 	min.insync.replicas=1 min.insync.replicas=3 min.insync.replicas=4 unclean.leader.election.enable=true max.message.bytes=80 cleanup.policy=compact
 	retention.ms=1000+log.retention.check.interval.ms=1000+log.initial.task.delay.ms=0 log.flush.interval.messages=1 broker.session.timeout.ms=60000

@@ -43,6 +43,7 @@ func All() []*Story { return slices.Clone(all) }
 var all = []*Story{
 	&bootstrap, &partitioners, &send, &acks, &replicas, &batches,
 	&twoConsumers, &consumers, &groups, &offsetReset, &rebalance, &protocols, &paused, &slowHandler, &delivery,
+	&shareConsumers, &poison,
 	&nearest, &extend, &rolling,
 }
 

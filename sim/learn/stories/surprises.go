@@ -125,7 +125,7 @@ func (r *Run) memberSurprise(m member) string {
 	switch {
 	case m.err != nil:
 		return fmt.Sprintf("%s left its group permanently: %v.", m.name, m.err)
-	case !r.joined(m.name):
+	case !r.joined(m.name) && !m.shares:
 		return m.name + " had not joined its group when the story ended."
 	case r.pollTimedOut(m.name) && !r.expects(pollTimeouts):
 		return m.name + " did not call poll within max.poll.interval.ms, and left its group."

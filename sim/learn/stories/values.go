@@ -49,10 +49,10 @@ func fill(text string, p *cluster.Plan, r *Run) string {
 	})
 }
 
-// settingOf returns a setting of a client or a topic with this name, or else of the brokers.
+// settingOf returns a setting of a client, a group or a topic with this name, or else of the brokers.
 func settingOf(p *cluster.Plan, owner, key, def string) string {
 	for _, a := range p.Actions {
-		if (a.Verb == "producer" || a.Verb == "consumer") && a.Args[0] == owner {
+		if a.StartsClient() && a.Args[0] == owner || configuresGroup(&a) && a.Args[1] == owner {
 			return a.Value(key, def)
 		}
 	}

@@ -94,7 +94,7 @@ func follow(r *recording.Recording, id history.RecordID) *life {
 	if l.sent != nil && l.sent.Acks == 0 && l.offset < 0 {
 		l.unanswered()
 	}
-	if l.offset >= 0 {
+	if l.offset >= 0 && l.sent != nil {
 		if a, at, node := l.appended(l.offset); at >= 0 {
 			l.leader, l.epoch, l.added = node, a.LeaderEpoch, at
 		}

@@ -21,7 +21,10 @@ type flow struct {
 	known   map[string]bool // the ids of all records that were sent
 	missing map[string]bool // the ids of acknowledged records without an effect
 	has     map[string]bool
+	excused map[string]bool          // the ids of records that a share group has archived because of faults
 	lastRow map[string]time.Duration // when a command last printed a row with the id
+	places  map[string]string        // the ids of acknowledged records, by promise.Place
+	letters map[string]bool          // the places for which brokers have written dead letters
 	tried   int                      // records in known
 	acked   int
 	seen    []sighting // not matched yet
@@ -37,7 +40,7 @@ type sighting struct {
 
 func newFlow(s *Spec, p *Promise) *flow {
 	f := &flow{Promise: p, by: p.By, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
-		lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.target()}}
+		places: map[string]string{}, letters: map[string]bool{}, excused: map[string]bool{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.target()}}
 	if f.by.id == nil {
 		f.by = s.defaultID(p.From)
 	}
@@ -107,6 +110,9 @@ func (f *flow) update(t *traffic) (progress bool) {
 	}
 	f.tried = len(t.tried[f.From])
 	for _, x := range f.seen {
+		if place := promise.LetterFor(x.Record); place != "" {
+			f.letters[place] = true
+		}
 		for _, id := range f.ids(x.Record) {
 			if x.inTopic {
 				f.log.AddRecord(id, x.Record)
@@ -119,7 +125,11 @@ func (f *flow) update(t *traffic) (progress bool) {
 		}
 	}
 	for _, x := range t.acked[f.From][f.acked:] {
-		if id := f.by.id(x); !f.has[id] {
+		id, place := f.by.id(x), promise.Place(x)
+		if f.DeadLetter != "" {
+			f.places[place] = id
+		}
+		if !f.has[id] && !f.letters[place] && !f.excused[id] {
 			f.missing[id] = true
 		}
 	}
@@ -130,6 +140,9 @@ func (f *flow) update(t *traffic) (progress bool) {
 // ids returns the ids of the records that have caused an effect. Without "as" it tries the selector of the records, the key and
 // the value, and then looks for ids anywhere in them. If none is known, it returns what the effect has in their place.
 func (f *flow) ids(x promise.Record) []string {
+	if id, known := f.places[promise.LetterFor(x)]; known {
+		return []string{id}
+	}
 	if f.As.id != nil {
 		return []string{f.As.id(x)}
 	}
@@ -186,6 +199,7 @@ func (r *run) check(f *flow) *promise.Check {
 		HowToMatch: fmt.Sprintf("The id of a record is its %s. Select another one with \"by\", and that of an effect with \"as\"", f.by.text),
 		HowToCount: `select another id with "by"`,
 	}
+	r.witness.Excuse(b, r.out.faults)
 	if f.Kind == promise.Within {
 		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
 	}

@@ -3,11 +3,15 @@ package try
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"trial/clock"
+	"trial/engine/kafka/control/configs"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/promise"
 )
 
 // Group has the configs that the brokers store for a group, such as share.delivery.count.limit.
@@ -68,4 +72,28 @@ func (r *run) configureGroups() error {
 		}
 	}
 	return nil
+}
+
+// excuse ends the wait for records that a share group has archived because of faults.
+func (r *run) excuse(f *flow, b *promise.Check) {
+	records, note := b.Excused()
+	for _, x := range records {
+		f.excused[x.ID()] = true
+		delete(f.missing, x.ID())
+	}
+	if note != "" {
+		r.out.excused = fmt.Sprintf("seed %d: %s", r.a.seed, note)
+	}
+}
+
+// noteShareGroups adds what a report must say about the share groups of a run.
+func (t *trial) noteShareGroups(rep *Report, o *outcome) {
+	const earliest = "a share group without the group config share.auto.offset.reset begins at the first record; Kafka's default is latest"
+	if o.excused != "" {
+		rep.Notes = append(rep.Notes, o.excused)
+	}
+	chosen := slices.ContainsFunc(t.spec.Groups, func(g Group) bool { return g.Configs["share.auto.offset.reset"] != "" })
+	if o.shares && !chosen && t.spec.engine == nil && t.spec.Configs[configs.ShareFromEarliest] != "false" {
+		rep.Assumptions = xslices.AppendNew(rep.Assumptions, earliest)
+	}
 }

@@ -127,7 +127,7 @@ func (t *trial) conclude(rep *Report, o outcome) error {
 	if errors.As(o.err, new(input.Error)) {
 		return o.err
 	}
-	if rep.Notes = slices.Concat(t.notes, o.notes); t.o.Recorded != "" && !t.o.RealTime {
+	if rep.Notes = slices.Concat(rep.Notes, t.notes, o.notes); t.o.Recorded != "" && !t.o.RealTime {
 		rep.Notes = append(rep.Notes, t.compare(&o)...)
 	}
 	for i := range rep.Runs {

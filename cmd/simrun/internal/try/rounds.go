@@ -206,7 +206,11 @@ func (r *run) judge() {
 
 func (r *run) verdict(f *flow) {
 	b := r.check(f)
-	if r.over() || len(b.Records) == 0 || !b.Broken() {
+	if r.over() || len(b.Records) == 0 {
+		return
+	}
+	if !b.Broken() {
+		r.excuse(f, b)
 		return
 	}
 	b.Explain(r.witness, r.out.faults)

@@ -47,6 +47,8 @@ type outcome struct {
 	output   []program.Line
 	notes    []string
 	checks   map[string]int64 // evaluations by rule
+	shares   bool             // a program has been a member of a share group
+	excused  string           // a note about records that such a group has archived because of faults
 	files    []string         // of the host that programs have read
 	archives map[string][]byte
 	timeline func(title, replay string) ([]byte, error)
@@ -116,6 +118,7 @@ func (r *run) all() {
 	}
 	o := &r.out
 	o.hash, o.virtual, o.records, o.files = r.world.Hash(), r.now(), r.traffic.sent, r.world.HostFiles()
+	o.shares = r.witness.UsesShareGroups()
 	o.output, o.notes = slices.Clone(r.world.Output), append(o.notes, r.world.Notes()...)
 	if o.err != nil || r.a.archives || r.a.hasty && o.failure != nil {
 		return

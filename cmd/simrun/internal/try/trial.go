@@ -179,7 +179,7 @@ func (t *trial) search(ctx context.Context, rep *Report) outcome {
 	s := t.spec
 	last := t.prepare(ctx, s.schedule != nil || t.o.RealTime && s.Rounds > 0)
 	if s.Rounds == 0 || last.failed() {
-		rep.Runs = append(rep.Runs, last.summary())
+		t.add(rep, &last)
 		return last
 	}
 	seeds := (s.Rounds + t.perSeed - 1) / t.perSeed
@@ -198,9 +198,15 @@ func (t *trial) search(ctx context.Context, rep *Report) outcome {
 		}
 		return o
 	}, (*outcome).failed) {
-		rep.Runs = append(rep.Runs, last.summary())
+		t.add(rep, &last)
 	}
 	return last
+}
+
+// add adds the run of a seed to a report.
+func (t *trial) add(rep *Report, o *outcome) {
+	rep.Runs = append(rep.Runs, o.summary())
+	t.noteShareGroups(rep, o)
 }
 
 // again repeats a failed run for its timeline, unless it has one.

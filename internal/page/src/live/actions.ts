@@ -56,9 +56,14 @@ export function addProducer(s: State, configs: { [key: string]: string } = {}): 
   return { name, line: `producer ${name}${settings({ topic, rate: like?.rate || 5, ...configs })}` };
 }
 
-/** Another consumer of a group, with the configs of its other members. */
-export function addConsumer(s: State, g?: Group): { name: string; line: string } {
-  const group = g?.name ?? (s.groups.some((x) => x.name === 'billing') ? free('group', s) : 'billing');
+/** A name that no group has. */
+function freeGroup(wish: string, s: State): string {
+  for (let i = 0; ; i++) if (!s.groups.some((g) => g.name === (i ? `group-${i}` : wish))) return i ? `group-${i}` : wish;
+}
+
+/** Another consumer of a group, with the configs of its other members. Without a group it is the first of a new one. */
+export function addConsumer(s: State, g?: Group, shares = g?.protocol === 'share'): { name: string; line: string } {
+  const group = g?.name ?? freeGroup(shares ? 'shipping' : 'billing', s);
   const like = g?.members.findLast((m) => m.configs?.length)?.configs ?? [];
   const topics = [...new Set(g?.positions.map((p) => s.partitions.find((q) => q.name === p.partition)?.topic ?? ''))].filter(Boolean);
   const configs: { [key: string]: string } = { 'group.id': group, topics: topics.join(',') || s.topics[0]?.name || '' };
@@ -66,9 +71,21 @@ export function addConsumer(s: State, g?: Group): { name: string; line: string }
     const cut = c.indexOf('=');
     if (cut > 0 && !['group.id', 'topics', 'client.id', 'group.instance.id'].includes(c.slice(0, cut))) configs[c.slice(0, cut)] = c.slice(cut + 1);
   }
-  if (!like.length) configs['auto.offset.reset'] = 'earliest';
+  if (!like.length) Object.assign(configs, shares ? slowShare : { 'auto.offset.reset': 'earliest' });
   const name = free(group, s);
-  return { name, line: `consumer ${name}${settings(configs)}` };
+  return { name, line: `${shares ? 'share-consumer' : 'consumer'} ${name}${settings(configs)}` };
+}
+
+/** A share consumer that holds few records, for long enough to be seen. */
+const slowShare = { time: '300ms', 'max.poll.records': '2', 'share.acquire.mode': 'record_limit' };
+
+/** How a share consumer acknowledges its next records. */
+export function shareDeeds(name: string): Deed[] {
+  return [
+    { word: 'Accept', line: `set ${name} fails=none`, hint: 'Its work succeeds: the records are not delivered again' },
+    { word: 'Release', line: `set ${name} fails=all on.failure=release`, hint: 'Its work fails: the records are delivered again, up to the limit of deliveries' },
+    { word: 'Reject', line: `set ${name} fails=all on.failure=reject`, hint: 'Its work fails for good: the records are archived' },
+  ];
 }
 
 /** One more partition for a topic. */

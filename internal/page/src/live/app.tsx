@@ -34,7 +34,8 @@ export function App({ page }: { page: Page }) {
       <main>
         <section aria-label="Cluster">
           <ClusterMap page={page} s={s} />
-          <p id="legend">{page.keys ? 'Each cell is a record with its key.' : 'Each cell is a record.'} Outlined ones are not committed yet. ▲ is the next record of a group, with a dotted line from its committed offset.</p>
+          <p id="legend">{page.keys ? 'Each cell is a record with its key.' : 'Each cell is a record.'} Outlined ones are not committed yet. ▲ is the next record of a group, with a dotted line from its committed offset.
+            {s.groups.some((g) => g.protocol === 'share') && ' In a share group a dark cell is locked for the consumer with that number, ×2 is a second delivery, and a red cell is archived.'}</p>
         </section>
         <Panel page={page} s={s} />
       </main>

@@ -1,10 +1,10 @@
 // The side panel's first part: more about what the reader has chosen, and what can be done with it.
 
 import { clock, duration, listed, number, plural } from '../lib/text.ts';
-import { addProducer, clientDeeds, extend, nodeDeeds, type Deed } from './actions.ts';
+import { addProducer, clientDeeds, extend, nodeDeeds, shareDeeds, type Deed } from './actions.ts';
 import type { Page } from './page.ts';
 import type { Group, Member, Node, Partition, Producer, State } from './protocol.ts';
-import { groupWords, nodeWords, partitionWords, producerWords } from './words.ts';
+import { groupWords, heldBy, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
 
 export function Details({ page, s }: { page: Page; s: State }) {
   const c = page.chosen;
@@ -22,7 +22,7 @@ function inside(page: Page, s: State) {
     case 'node': return map(named(s.nodes), (n) => <NodeCard page={page} s={s} n={n} />);
     case 'partition': return map(named(s.partitions), (p) => <PartitionCard page={page} s={s} p={p} />);
     case 'producer': return map(named(s.producers), (p) => <ProducerCard page={page} s={s} p={p} />);
-    case 'group': return map(named(s.groups), (g) => <GroupCard page={page} g={g} />);
+    case 'group': return map(named(s.groups), (g) => g.protocol === 'share' ? <ShareGroupCard page={page} s={s} g={g} /> : <GroupCard page={page} g={g} />);
     case 'member': {
       const g = s.groups.find((x) => x.members.some((m) => m.name === c.name));
       return g && <MemberCard page={page} g={g} m={g.members.find((m) => m.name === c.name)!} />;
@@ -111,11 +111,28 @@ function GroupCard({ page, g }: { page: Page; g: Group }) {
   </>;
 }
 
-function MemberCard({ page, g, m }: { page: Page; g: Group; m: Member }) {
-  const slow = `set ${m.name} time=`;
+function ShareGroupCard({ page, s, g }: { page: Page; s: State; g: Group }) {
+  const open = g.positions.flatMap((p) => (p.records ?? []).filter((r) => r.state !== 'acknowledged' && r.deliveries > 0).map((r) => ({ p, r })));
+  const member = (name: string) => <button key={name} type="button" class="link" onClick={() => page.choose({ kind: 'member', name })}>{name}</button>;
   return <>
-    <Facts of={[['Group', g.name], ['State', m.state], ['Owns', listed(m.partitions) || 'no partition'], ['Configs', m.configs?.join(', ')],
-      ['Received', number(m.received)], ['In work', m.working ? number(m.working) : ''], ['Done again', m.again ? plural(m.again, 'record') : ''], ['Last error', m.error]]} />
+    <p class="soft">Share group (KIP-932). The leader of a partition locks each record for one consumer.</p>
+    <div class="quick">{g.members.map((m) => member(m.name))}</div>
+    {open.length ? <div class="records"><table>
+      <thead><tr><th>Records</th><th>State</th><th class="num">Delivery</th></tr></thead>
+      <tbody>{open.map(({ p, r }) => <tr key={`${p.partition} ${r.first}`}><td>{p.partition}: {offsets(r)}</td>
+        <td class={r.state.startsWith('archiv') ? 'bad' : ''} title={r.expires ? `The lock ends in ${duration(Math.max(0, r.expires - s.at))}` : undefined}>{r.holder ? member(r.holder) : r.state}</td>
+        <td class="num">{r.deliveries}</td></tr>)}</tbody>
+    </table></div> : <p class="soft">No record is in flight.</p>}
+  </>;
+}
+
+function MemberCard({ page, g, m }: { page: Page; g: Group; m: Member }) {
+  const slow = `set ${m.name} time=`, shares = g.protocol === 'share', some = (n?: number) => n ? number(n) : '';
+  return <>
+    <Facts of={[['Group', g.name], ['State', m.state], [shares ? 'Reads' : 'Owns', listed(m.partitions) || 'no partition'], ['Holds', shares ? heldBy(g, m.name) || 'no record' : ''],
+      ['Configs', m.configs?.join(', ')], ['Received', number(m.received)], ['In work', some(m.working)], [shares ? 'Redelivered' : 'Done again', m.again ? plural(m.again, 'record') : ''],
+      ['Accepted', some(m.accepted)], ['Released', some(m.released)], ['Rejected', some(m.rejected)], ['Last error', m.error]]} />
+    {shares && m.state === 'up' && <Deeds page={page} deeds={shareDeeds(m.name)} />}
     <Deeds page={page} deeds={[...clientDeeds(m), ...(m.state === 'up'
       ? [{ word: 'Work slowly', line: slow + '2s', hint: 'Two seconds for each record' }, { word: 'Work fast', line: slow + '1ms', hint: 'A millisecond for each record' }] : [])]} />
   </>;

@@ -4,8 +4,8 @@
 import { bold, crisp, font, type Pen } from '../lib/pen.ts';
 import { number } from '../lib/text.ts';
 import { brokerColour, tone } from '../lib/tone.ts';
-import { offsetX, type Column, type Layout, type Row } from './layout.ts';
-import type { Replica, State } from './protocol.ts';
+import { offsetX, sharedHeight, type Column, type Layout, type Row } from './layout.ts';
+import type { Position, Replica, State } from './protocol.ts';
 import { followerX, inletX } from './route.ts';
 import type { Traffic } from './traffic.ts';
 import { cutOff } from './words.ts';
@@ -33,6 +33,10 @@ export function drawMap(pen: Pen, l: Layout, s: State, keys: boolean, traffic: T
     for (const p of b.group.positions) {
       const c = l.columns.find((x) => x.partition.name === p.partition);
       if (!c || p.offset < 0) continue;
+      if (b.group.protocol === 'share') {
+        shared(pen, c, b.marks + 1, p);
+        continue;
+      }
       const from = l.rows.find((r) => r.node.name === traffic.reads.get(`${p.partition} ${p.owner}`));
       if (from && p.owner) pen.path([[inletX(c), from.log + from.logHeight / 2], [inletX(c), b.marks + 4], [offsetX(c, p.offset) + 5, b.marks + 4]], tone.line);
       reader(pen, c, b.marks, p.offset, p.committed);
@@ -170,4 +174,29 @@ function reader(pen: Pen, c: Column, y: number, offset: number, committed: numbe
     pen.line(from, y + 3, from, y + 10, tone.ink);
   }
   pen.area([[x - 4.5, y + 8], [x, y], [x + 4.5, y + 8]], tone.ink);
+}
+
+/** The records of a share group. One that is held has the number of its holder; ×2 is a second delivery. */
+function shared(pen: Pen, c: Column, y: number, p: Position): void {
+  const h = sharedHeight, first = Math.max(c.from, c.partition.start);
+  cells(c, first, Math.min(p.offset, c.partition.hw), (x, w) => pen.rect(x, y, w, h, tone.faint));
+  for (const r of p.records ?? []) {
+    const again = r.deliveries > 1 ? `×${r.deliveries}` : '', number = r.holder?.match(/\d+$/)?.[0] ?? '';
+    cells(c, Math.max(first, r.first), r.last + 1, (x, w) => {
+      const word = (text: string, colour: string) => { if (pen.width(text, font(10, 600)) < w) pen.text(text, x + w / 2, y + h / 2 + .5, colour, font(10, 600), 'center'); };
+      switch (r.state) {
+        case 'acquired':
+          pen.rect(x, y, w, h, again ? tone.warn : tone.ink);
+          return word(w > 20 ? number + again : number, tone.paper);
+        case 'acknowledged': return pen.rect(x, y, w, h, tone.faint);
+        case 'available':
+          if (!r.deliveries) return;
+          pen.path([...box(x + .5, y + .5, w - 1, h - 1), [x + .5, y + .5]], tone.warn);
+          return word(`×${r.deliveries}`, tone.warn);
+        default:
+          pen.rect(x, y, w, h, tone.bad);
+          return word('✕', tone.paper);
+      }
+    });
+  }
 }

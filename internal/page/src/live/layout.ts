@@ -64,6 +64,8 @@ export interface Layout {
 
 const names = 162;
 const title = 22;
+/** Height of the records of a share group. */
+export const sharedHeight = 16;
 
 export function layout(s: State, v: View): Layout {
   const small = v.width < 600, left = small ? 0 : names, line = small ? title : 0;
@@ -73,7 +75,7 @@ export function layout(s: State, v: View): Layout {
   const { columns, crowded } = columnsOf(s.partitions, left, v, small);
   const heads = above + 8 + lanes * 3, top = heads + 38;
 
-  const bandHeight = (g: Group) => (small ? 66 : 52) + (idleOf(g).length ? 20 : 0);
+  const bandHeight = (g: Group) => (small ? 66 : 52) + (g.protocol === 'share' ? sharedHeight : idleOf(g).length ? 20 : 0);
   const below = s.groups.reduce((sum, g) => sum + bandHeight(g), 0) + 26;
   const least = small ? 70 : brokers.length > 6 ? 40 : 48, most = small ? 84 : 136;
   const h = Math.floor(Math.min(most, Math.max(least, (v.height - top - below) / Math.max(1, brokers.length))));
@@ -129,12 +131,13 @@ function columnsOf(partitions: Partition[], left: number, v: View, small: boolea
 
 /** Running members that own nothing, though the group is stable. */
 export function idleOf(g: Group): string[] {
-  if (g.state !== 'stable') return [];
+  if (g.state !== 'stable' || g.protocol === 'share') return [];
   return g.members.filter((m) => m.state === 'up' && !g.positions.some((p) => p.owner === m.name)).map((m) => m.name);
 }
 
 function sharesOf(g: Group, columns: Column[], crowded: boolean): Share[] {
   const shares: Share[] = [];
+  if (g.protocol === 'share') return shares;
   let before = -2;
   columns.forEach((c, i) => {
     const p = g.positions.find((q) => q.partition === c.partition.name);

@@ -6,11 +6,11 @@ import { number } from '../lib/text.ts';
 import { brokerVariable } from '../lib/tone.ts';
 import { addConsumer, addProducer, nodeDeeds } from './actions.ts';
 import { drawMap } from './draw.ts';
-import { layout, recordAt, type Band, type Chip, type Column, type Layout, type Row } from './layout.ts';
+import { layout, recordAt, sharedHeight, type Band, type Chip, type Column, type Layout, type Row } from './layout.ts';
 import type { Choice, Page } from './page.ts';
 import type { State } from './protocol.ts';
 import { Traffic } from './traffic.ts';
-import { groupWords, memberTrouble, nodeWords, partitionWords, producerWords } from './words.ts';
+import { groupKind, groupWords, memberTrouble, nodeWords, partitionWords, producerWords } from './words.ts';
 
 const place = (x: number, y: number, width: number, height?: number) =>
   ({ left: x + 'px', top: y + 'px', width: width + 'px', height: height === undefined ? '' : height + 'px' });
@@ -97,9 +97,11 @@ function Names({ page, s, l, reads }: { page: Page; s: State; l: Layout; reads: 
     <Topics l={l} />
     {l.columns.map((c) => <Head key={c.partition.name} page={page} s={s} l={l} c={c} />)}
     {l.rows.map((r, i) => <Broker key={r.node.name} page={page} s={s} l={l} r={r} i={i} />)}
-    {l.bands.map((b) => <Readers key={b.group.name} page={page} s={s} l={l} b={b} reads={reads} />)}
+    {l.bands.map((b) => <Readers key={b.group.protocol + b.group.name} page={page} s={s} l={l} b={b} reads={reads} />)}
     <div class="name" style={place(0, l.height - 22, l.width)}>
       <button type="button" class="link" data-do="group" onClick={group}>{s.groups.length ? 'Add a consumer group' : 'Add a consumer'}</button>
+      {s.shares && <> · <button type="button" class="link" data-do="share-group" title="Its consumers share the records of a partition, as in a queue"
+        onClick={() => page.do(addConsumer(s, undefined, true).line)}>Add a share group</button></>}
     </div>
   </>;
 }
@@ -162,7 +164,7 @@ function Readers({ page, s, l, b, reads }: { page: Page; s: State; l: Layout; b:
     page.choose({ kind: 'member', name });
   };
   return <>
-    <div class="name group" role="group" aria-label={`Consumer group ${b.group.name}`} style={place(0, b.y + (l.left ? 4 : 1), l.left ? l.left - 8 : l.width)}>
+    <div class="name group" role="group" aria-label={`${groupKind(b.group)} ${b.group.name}`} style={place(0, b.y + (l.left ? 4 : 1), l.left ? l.left - 8 : l.width)}>
       <span><span class="soft">Group </span><Pick page={page} kind="group" name={b.group.name} /></span>
       <span class={'say ' + said.tone}>{said.text}</span>
       <button type="button" class="link" data-do={'consumer ' + b.group.name} onClick={add}>Add a consumer</button>
@@ -177,8 +179,23 @@ function Readers({ page, s, l, b, reads }: { page: Page; s: State; l: Layout; b:
         {x.words && <span class={'say ' + (trouble ? 'bad' : '')}>{trouble ? `${trouble}, ${lag}` : near ? `${lag}, reads from ${from}` : lag}</span>}
       </div>;
     })}
+    {b.group.protocol === 'share' && <Sharers page={page} l={l} b={b} />}
     {b.idle.length > 0 && <div class="idle" style={place(l.left, b.y + b.h - 20, l.width - l.left)}>
       {b.idle.map((name) => <Pick key={name} page={page} kind="member" name={name} />)} <span class="warn">{b.idle.length > 1 ? 'are' : 'is'} idle: no partition is left</span>
     </div>}
   </>;
+}
+
+/** Below the records of a share group: the members that fetch from each partition. */
+function Sharers({ page, l, b }: { page: Page; l: Layout; b: Band }) {
+  return <>{b.group.positions.map((p) => {
+    const c = l.columns.find((x) => x.partition.name === p.partition), readers = p.readers ?? [];
+    if (!c) return null;
+    const short = readers.join('').length * 7 > c.w - 8 * readers.length;
+    return <div key={p.partition} class={'share' + (readers.length ? '' : ' nobody')} style={place(c.x, b.marks + sharedHeight + 5, c.w)}>
+      <span class="sharers">{readers.map((name) => <Pick key={name} page={page} kind="member" name={name} text={short ? name.match(/\d+$/)?.[0] : name} />)}
+        {!readers.length && <span class="warn">{c.words ? 'no reader' : '–'}</span>}</span>
+      {c.words && p.offset >= 0 && <span class="say">{p.lag > 0 ? number(p.lag) + ' not done' : 'all done'}</span>}
+    </div>;
+  })}</>;
 }

@@ -35,6 +35,7 @@ export interface State {
   seed: string; // such as 0x000000000000002a
   story: Story; // the story in progress; its Name is "" for a saved plan
   stories?: Story[]; // only in the first state of a connection
+  shares?: boolean; // the cluster has the feature for share groups
   verdict: Verdict;
   nodes: Node[]; // brokers, then controllers without a broker
   topics: Topic[];
@@ -154,10 +155,10 @@ export interface Sends {
   since?: number; // µs: when the oldest waiting record was sent
 }
 
-/** Group is a consumer group. */
+/** Group is a consumer group or a share group. */
 export interface Group {
   name: string; // group.id
-  protocol: string; // "classic" or "consumer"
+  protocol: string; // "classic", "consumer" or "share"
   state: string; // "stable", "rebalancing" or "empty"
   generation: number;
   members: Member[];
@@ -175,6 +176,10 @@ export interface Member {
   working?: number; // records that it has received and not processed
   again?: number; // records that the group had processed before
   error?: string;
+  /** Only of a share consumer: its acknowledgements that the brokers have stored. */
+  accepted?: number;
+  released?: number;
+  rejected?: number;
 }
 
 /** Position is how far a group has read a partition. */
@@ -184,6 +189,19 @@ export interface Position {
   offset: number; // next record to process, or -1 if unknown
   committed: number; // committed offset, or -1 without one
   lag: number; // records below the high watermark that were not processed
+  /** Only of a share group, which has no Owner and no Committed. Its Offset is the start offset: all earlier records are final. */
+  readers?: string[]; // the members that fetch from the partition
+  records?: Shared[]; // those in flight, and the latest archived ones; by offset
+}
+
+/** Shared is a range of records with one state in a share group. */
+export interface Shared {
+  first: number;
+  last: number;
+  state: string; // "available", "acquired", "acknowledged", "archiving" or "archived"
+  deliveries: number;
+  holder?: string; // of acquired records
+  expires?: number; // µs: the end of its lock
 }
 
 /** Moving is a request or response between two nodes. The page draws it between Sent and Arrives, also between two

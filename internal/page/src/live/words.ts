@@ -1,7 +1,7 @@
 // Short sentences about the parts of a state.
 
 import { duration, listed, number } from '../lib/text.ts';
-import type { Group, Node, Partition, Producer, State } from './protocol.ts';
+import type { Group, Node, Partition, Producer, Shared, State } from './protocol.ts';
 
 /** What is said, and how loud: '' is normal and quiet. */
 export interface Said { text: string; tone: '' | 'warn' | 'bad' }
@@ -61,10 +61,21 @@ export function producerWords(p: Producer, at: number): Said {
   return { text: p.rate && (sends || !p.sent) ? `${number(Math.round(p.rate))} records/s` : `${number(p.sent)} sent`, tone: '' };
 }
 
+export const groupKind = (g: Group): string => g.protocol === 'share' ? 'Share group' : 'Consumer group';
+
+/** The offsets of a range of records. */
+export const offsets = (r: Shared): string => r.first === r.last ? number(r.first) : `${number(r.first)}–${number(r.last)}`;
+
+/** The records that a share consumer holds. */
+export function heldBy(g: Group, name: string): string {
+  return g.positions.flatMap((p) => (p.records ?? []).filter((r) => r.holder === name).map((r) => `${p.partition}: ${offsets(r)}`)).join('; ');
+}
+
 /** The state of a group. */
 export function groupWords(g: Group): Said {
   if (g.state === 'rebalancing') return { text: 'rebalancing', tone: 'warn' };
   if (g.state === 'empty') return { text: 'no members', tone: '' };
+  if (g.protocol === 'share') return { text: 'share group', tone: '' };
   return { text: `stable, generation ${g.generation}`, tone: '' };
 }
 

@@ -1,0 +1,46 @@
+package promise
+
+import "slices"
+
+// Place names a record by its topic, partition and offset, as Effect.Letter does.
+func Place(r Record) string { return r.place() }
+
+// LetterFor returns the place of the record for which a broker has written a dead letter (KIP-1191); "" for any other record. A
+// letter need not have the key and the value of its record.
+func LetterFor(r Record) string {
+	const prefix = "__dlq.errors."
+	topic, partition, offset := r.Header(prefix+"topic"), r.Header(prefix+"partition"), r.Header(prefix+"offset")
+	if topic == "" || partition == "" || offset == "" {
+		return ""
+	}
+	return topic + "-" + partition + "@" + offset
+}
+
+func (x Effect) isLetter() bool { return x.Letter != "" }
+
+// withLetters returns the effects with a dead letter only for those records that have no other effect. A broker may write a letter
+// twice, and also for a record whose work was done but not acknowledged. A letter has no order.
+func (b *Check) withLetters() []Effect {
+	if !slices.ContainsFunc(b.Effects, Effect.isLetter) {
+		return b.Effects
+	}
+	ids, has := map[string]string{}, map[string]bool{}
+	for _, r := range b.Records {
+		ids[r.place()] = r.ID()
+	}
+	for _, x := range b.Effects {
+		has[x.ID] = has[x.ID] || !x.isLetter()
+	}
+	var kept []Effect
+	for _, x := range b.Effects {
+		if x.isLetter() {
+			id, known := ids[x.Letter]
+			if !known || has[id] || b.Kind == InOrderByKey {
+				continue
+			}
+			x.ID, has[id] = id, true
+		}
+		kept = append(kept, x)
+	}
+	return kept
+}

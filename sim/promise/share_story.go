@@ -1,0 +1,165 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/checks/history"
+	"trial/engine/kafka/view"
+	"trial/internal/wire"
+)
+
+// shares reports whether the group of the story is a share group.
+func (s *recordStory) shares() bool {
+	return slices.ContainsFunc(s.events, func(e *ClientEvent) bool { return e.shared && e.Group == s.group })
+}
+
+// lostInShareGroup explains why a record that is in the log has no effect.
+func (s *recordStory) lostInShareGroup(r Record, stopped bool) {
+	all := s.w.shareLife().attempts(s.group, r)
+	if len(all) == 0 {
+		if !stopped {
+			s.neverAcquired(r)
+		}
+		return
+	}
+	for _, a := range all[:len(all)-1] {
+		s.briefly(a)
+	}
+	last := all[len(all)-1]
+	if s.acquired(last); s.written(r) {
+		return
+	}
+	switch end := last.end; {
+	case end.Cause == view.ShareAccepted:
+		unfinished := map[bool]string{false: ". At that time it was not finished"}[s.check.Untimed]
+		s.act(last.acknowledged(), "%s accepted it, so the group does not deliver it again%s", last.machine, unfinished)
+		s.should = fmt.Sprintf("%s should have accepted %s only when it was finished. Without explicit acknowledgements, the next poll accepts a record", last.machine, r.place())
+		s.hitFirst(last.machine, last.at)
+	case end.Cause == view.ShareRejected:
+		s.act(last.acknowledged(), "%s rejected it, so the group does not deliver it again", last.machine)
+		s.archived(r, last)
+	case end.State == view.ShareArchived || end.State == view.ShareArchiving:
+		s.ended(last)
+		s.act(last.ended, "the group archived it, because delivery %d was the last one (share.delivery.count.limit)", last.deliveries)
+		s.archived(r, last)
+	case last.ended == 0:
+		s.hit(last.machine, last.at, forever)
+		s.act(last.at, "no member has accepted it since")
+	default:
+		s.ended(last)
+		s.act(last.ended, "no member of share group %s has acquired it since", s.group)
+	}
+}
+
+// hitFirst tells the first fault of a machine since a time. Later ones cannot have interrupted its work on a record.
+func (s *recordStory) hitFirst(machine string, from time.Duration) {
+	for _, f := range s.faults {
+		if at := time.Duration(f.At); at >= from && s.hit(machine, at, at) > 0 {
+			return
+		}
+	}
+}
+
+// acknowledged returns when the machine sent the acknowledgement that has ended the attempt.
+func (a attempt) acknowledged() time.Duration {
+	if a.ack != nil {
+		return time.Duration(a.ack.At)
+	}
+	return a.ended
+}
+
+// archived tells what has become of the dead letter of a record.
+func (s *recordStory) archived(r Record, last attempt) {
+	s.should = fmt.Sprintf("%s should have finished %s, or the group should have a dead-letter topic (errors.deadletterqueue.topic.name)", last.machine, r.place())
+	if last.end.State == view.ShareArchiving {
+		s.tell(last.ended, "%s began to write a dead letter, but the promise has found none", last.node)
+		s.should = "The promise should name the dead-letter topic of the group, and that topic should have errors.deadletterqueue.group.enable=true"
+	}
+}
+
+// neverAcquired explains why no member of a share group has got a record.
+func (s *recordStory) neverAcquired(r Record) {
+	for _, l := range s.w.shares.loads {
+		if l.Group == s.group && isOf(l.Partition, r) && l.Start > r.Offset {
+			if !l.Reset {
+				s.act(l.at, "%s read the start offset %d of share group %s, so the group does not deliver the record", l.node, l.Start, s.group)
+				return
+			}
+			s.act(l.at, "%s began at offset %d for share group %s, because no start offset was stored (share.auto.offset.reset)", l.node, l.Start, s.group)
+			s.should = fmt.Sprintf("group %s should have begun at the first record (the group config share.auto.offset.reset=earliest)", s.group)
+			return
+		}
+	}
+	s.tell(r.At, "no member of share group %s acquired it", s.group)
+	if s.w.engine != nil {
+		s.tell(r.At, "a new share group skips the records that exist already, unless it has the group config share.auto.offset.reset=earliest")
+	}
+}
+
+// acquired tells the beginning of a delivery.
+func (s *recordStory) acquired(a attempt) {
+	if !a.arrived {
+		s.tell(a.at, "%s locked it for %s (delivery %d), but the response did not arrive", cmp.Or(a.node, "the leader"), a.machine, a.deliveries)
+		return
+	}
+	s.tell(a.at, "%s acquired it as a member of share group %s (delivery %d, locked for %v)", a.machine, s.group, a.deliveries, a.lock)
+}
+
+// how says how a delivery has ended, if the record was neither accepted nor rejected.
+func (a attempt) how() string {
+	switch a.end.Cause {
+	case view.ShareReleased:
+		return a.machine + " released it"
+	case view.ShareExpired:
+		return "the lock of " + a.machine + " expired"
+	case view.ShareClosed:
+		return "the share session of " + a.machine + " ended, which released it"
+	}
+	return ""
+}
+
+// ended tells how a delivery has ended without success, and the faults of its machine.
+func (s *recordStory) ended(a attempt) {
+	s.tell(a.ended, "%s", a.how())
+	s.hit(a.machine, a.at, a.ended)
+}
+
+// briefly tells an earlier delivery in one line.
+func (s *recordStory) briefly(a attempt) {
+	how := "its lock was lost with the leader"
+	if a.how() != "" {
+		how = "at " + When(a.ended) + " " + a.how()
+	}
+	s.detail(a.at, "delivery %d went to %s, and %s", a.deliveries, a.machine, how)
+}
+
+// redelivered explains why a share group has delivered a record again.
+func (s *recordStory) redelivered(r Record, got, again *ClientEvent) {
+	all := s.w.shareLife().attempts(s.group, r)
+	i := slices.IndexFunc(all, func(a attempt) bool { return a.machine == got.Machine && a.deliveries == got.deliveries && a.arrived })
+	if i < 0 {
+		return
+	}
+	a := all[i]
+	switch {
+	case a.ack == nil || a.ack.Ack == history.AckRelease:
+	case a.ack.Code != 0:
+		s.tell(time.Duration(a.ack.At), "%s tried to %v it, and got the error %s", a.machine, a.ack.Ack, wire.ErrorName(a.ack.Code))
+	case a.ack.Outcome != history.OK:
+		s.tell(time.Duration(a.ack.At), "%s tried to %v it, and received no response", a.machine, a.ack.Ack)
+	}
+	if a.how() != "" && a.ended <= again.At {
+		s.tell(a.ended, "%s", a.how())
+		return
+	}
+	for _, l := range s.w.shares.loads {
+		if l.Group == s.group && isOf(l.Partition, r) && got.At < l.at && l.at <= again.At {
+			s.tell(l.at, "%s read the stored state of share group %s, which has no locks", l.node, s.group)
+			s.hit(a.node, got.At-recently, l.at)
+			return
+		}
+	}
+}

@@ -1,0 +1,266 @@
+package simtest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/client"
+	"trial/clock"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+)
+
+// ShareConfig is the configuration of a ShareConsumer, with Kafka's names and the defaults of Java's share consumer.
+// Functions such as Explicit change it. The configs of its group are in Config.Groups.
+type ShareConfig = cluster.ShareConsumerConfig
+
+// Acknowledgement says what a share consumer has done with a record.
+type Acknowledgement = client.Acknowledgement
+
+// The acknowledgements.
+const (
+	Accept  = client.Accept  // the record is processed
+	Release = client.Release // the group delivers it again, up to share.delivery.count.limit
+	Reject  = client.Reject  // the group archives it
+	Renew   = client.Renew   // its lock starts again, and a later poll returns it again
+)
+
+// Explicit makes the function poll, with share.acknowledgement.mode=explicit: it must acknowledge each record before the next poll.
+func Explicit(cfg *ShareConfig) { cfg.ManualPoll, cfg.Explicit = true, true }
+
+// Implicit makes the function poll, with share.acknowledgement.mode=implicit: a poll or a commit accepts the records of the last poll.
+func Implicit(cfg *ShareConfig) { cfg.ManualPoll, cfg.Explicit = true, false }
+
+// RecordLimit sets share.acquire.mode=record_limit and max.poll.records, so that the consumer holds at most n records.
+func RecordLimit(n int) func(*ShareConfig) {
+	return func(cfg *ShareConfig) { cfg.RecordLimit, cfg.MaxPollRecords = true, n }
+}
+
+// Handler gives work to a consumer that polls by itself. Each record takes the time d, and then f returns its acknowledgement.
+// f must not wait, and must not use the cluster.
+func Handler(d time.Duration, f func(ShareRecord) Acknowledgement) func(*ShareConfig) {
+	return func(cfg *ShareConfig) {
+		cfg.Explicit, cfg.WorkTime = true, clock.Duration(d)
+		cfg.Handle = func(r cluster.ShareRecord) Acknowledgement { return f(sharedRecord(r)) }
+	}
+}
+
+// ShareRecord is a record that a share consumer has acquired.
+type ShareRecord struct {
+	Record
+	// Deliveries is 1 for the first delivery. After a change of the leader a count may repeat.
+	Deliveries int
+
+	held *cluster.ShareRecord
+}
+
+func sharedRecord(r cluster.ShareRecord) ShareRecord {
+	return ShareRecord{deliveredRecords([]cluster.Record{r.Record})[0], int(r.Deliveries), &r}
+}
+
+func sharedRecords(all []cluster.ShareRecord) (out []ShareRecord) {
+	for _, r := range all {
+		out = append(out, sharedRecord(r))
+	}
+	return out
+}
+
+// ShareConsumer is a member of a share group (KIP-932). After a kill the group delivers its records again, and after a restart
+// it is a new member.
+type ShareConsumer struct {
+	c *Cluster
+	s *cluster.ShareConsumer
+}
+
+// ShareConsumer starts a member of a share group on its own node, which faults can name. It polls all the time and accepts each
+// record, unless an optional function such as Handler or Explicit changes that. ShareConfig.Topics takes more topics.
+func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*ShareConfig)) *ShareConsumer {
+	defer c.own()()
+	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)
+	c.needUser(name)
+	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(slices.Clip(change), func(cfg *ShareConfig) {
+		for _, t := range cfg.Topics {
+			if c.stage.Partitions(t) == 0 {
+				c.fatal(c.where(), "share consumer %s: there is no topic %s", name, t)
+			}
+		}
+		if cfg.ManualPoll && cfg.Handle != nil {
+			c.fatal(c.where(), "share consumer %s: a Handler is for a consumer that polls by itself; leave out Explicit and Implicit", name)
+		}
+	})...)
+	c.must(err)
+	return &ShareConsumer{c, s}
+}
+
+// Records returns the records that were delivered so far, in order, also those before a restart.
+func (s *ShareConsumer) Records() []ShareRecord {
+	defer s.c.own()()
+	return sharedRecords(s.s.Records())
+}
+
+// Poll returns new records. It waits until there are some, for at most the timeout. It needs Explicit or Implicit. The consumer
+// joins its group with the first poll, and gets partitions some seconds later.
+func (s *ShareConsumer) Poll(timeout time.Duration) []ShareRecord {
+	c := s.c
+	p := s.startPoll(timeout)
+	err := c.until("", c.cfg.Limit+timeout, func() bool {
+		defer c.own()()
+		return p.Done
+	})
+	if errors.As(err, new(*cluster.LimitError)) {
+		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", s.s.Name(), c.cfg.Limit+timeout)
+	}
+	if c.judge(err); p.Err != nil {
+		c.fatal(c.where(), "Poll of %s: %v", s.s.Name(), p.Err)
+	}
+	return sharedRecords(p.Records)
+}
+
+func (s *ShareConsumer) startPoll(timeout time.Duration) *cluster.SharePolled {
+	defer s.c.own()()
+	s.needPolls("Poll")
+	s.c.script.call(s.c, "%s polls for %v", s.s.Name(), timeout)
+	p, err := s.s.Poll(clock.Duration(timeout))
+	s.c.must(err)
+	return p
+}
+
+func (s *ShareConsumer) needPolls(method string) {
+	if !s.s.ManualPoll() {
+		s.c.fatal(s.c.where(), "%s polls and acknowledges by itself; %s needs simtest.Explicit or simtest.Implicit", s.s.Name(), method)
+	}
+}
+
+// Acknowledge sets the result of a record of the last poll; the next Poll or Commit sends it. It needs Explicit. It does nothing
+// if the process that had the record has ended.
+func (s *ShareConsumer) Acknowledge(r ShareRecord, how Acknowledgement) {
+	defer s.c.own()()
+	s.needPolls("Acknowledge")
+	err := client.ErrNotPolled
+	if r.held != nil {
+		err = s.s.Acknowledge(*r.held, how)
+	}
+	if err != nil && !errors.Is(err, cluster.ErrCrashed) {
+		s.c.fatal(s.c.where(), "%s cannot acknowledge %v: %v", s.s.Name(), r.Record, err)
+	}
+	s.c.script.call(s.c, "%s: %v %s-%d@%d", s.s.Name(), how, r.Topic, r.Partition, r.Offset)
+}
+
+// Commit sends the acknowledgements so far (commitSync). The operation fails with INVALID_RECORD_STATE if a lock has expired.
+func (s *ShareConsumer) Commit() *Operation {
+	defer s.c.own()()
+	s.needPolls("Commit")
+	s.c.script.call(s.c, "%s commits", s.s.Name())
+	return &Operation{s.c, s.s.Commit()}
+}
+
+// Err returns why the consumer has left its group permanently, or nil.
+func (s *ShareConsumer) Err() error {
+	defer s.c.own()()
+	return s.s.Err()
+}
+
+// Assignment returns the partitions from which the consumer fetches, such as orders-0. Other members may have them, too.
+func (s *ShareConsumer) Assignment() []string {
+	defer s.c.own()()
+	parts, _ := s.s.Assignment()
+	return parts
+}
+
+// GroupStable waits until each running member of the group has partitions, and each partition of their topics has a member.
+func (s *ShareConsumer) GroupStable() Condition {
+	wrong := func(c *Cluster) string {
+		var read []string
+		for _, m := range s.s.Members() {
+			parts, _ := m.Assignment()
+			if read = append(read, parts...); len(parts) == 0 && c.stage.Up(m.Name()) {
+				return m.Name() + " has no partition"
+			}
+		}
+		for _, m := range s.s.Members() {
+			for _, t := range m.Topics() {
+				for i := range c.stage.Partitions(t) {
+					if name := plan.PartitionName(t, i); !slices.Contains(read, name) {
+						return name + " has no member"
+					}
+				}
+			}
+		}
+		return ""
+	}
+	return Condition{
+		group: true,
+		what:  "a member for each partition in share group " + s.s.Group(),
+		holds: func(c *Cluster) bool { return wrong(c) == "" },
+		state: func(c *Cluster) string { return wrong(c) + s.trouble() },
+	}
+}
+
+// Delivered waits until n records were delivered to this consumer.
+func (s *ShareConsumer) Delivered(n int) Condition {
+	return Condition{
+		group: true,
+		what:  fmt.Sprintf("%d records delivered to %s", n, s.s.Name()),
+		holds: func(*Cluster) bool { return len(s.s.Records()) >= n },
+		state: func(*Cluster) string { return fmt.Sprintf("%d are%s", len(s.s.Records()), s.trouble()) },
+	}
+}
+
+// HasAllOf waits until the members of the group together have received every record that was acknowledged to a producer.
+func (s *ShareConsumer) HasAllOf(p Sender) Condition {
+	next := map[string]int{}
+	missing := missingOf(p, func(got func(*cluster.Record)) {
+		for _, m := range s.s.Members() {
+			rs := m.Records()
+			for i := next[m.Name()]; i < len(rs); i++ {
+				got(&rs[i].Record)
+			}
+			next[m.Name()] = len(rs)
+		}
+	})
+	return Condition{
+		group: true,
+		what:  fmt.Sprintf("all acknowledged records of %s delivered to share group %s", p.name(), s.s.Group()),
+		holds: func(*Cluster) bool { return missing() == 0 },
+		state: func(*Cluster) string { return fmt.Sprintf("%d are missing%s", missing(), s.trouble()) },
+	}
+}
+
+// Drained waits until the group has accepted or archived every committed record of the consumer's topics.
+func (s *ShareConsumer) Drained() Condition {
+	open := func(c *Cluster) string {
+		for _, t := range s.s.Topics() {
+			for i := range c.stage.Partitions(t) {
+				w, loaded := c.stage.ShareWindow(s.s.Group(), t, i)
+				if !loaded {
+					return "no member has fetched from the leader of " + plan.PartitionName(t, i)
+				} else if len(w.Records) > 0 || w.Start < c.HighWatermark(t, int(i)) {
+					return fmt.Sprintf("%s@%d is not done", plan.PartitionName(t, i), w.Start)
+				}
+			}
+		}
+		return ""
+	}
+	return Condition{
+		group: true,
+		what:  "no record left for share group " + s.s.Group(),
+		holds: func(c *Cluster) bool { return open(c) == "" },
+		state: func(c *Cluster) string { return open(c) + s.trouble() },
+	}
+}
+
+// trouble names the usual reasons why a share group does not get records.
+func (s *ShareConsumer) trouble() string {
+	var b strings.Builder
+	for _, m := range s.s.Members() {
+		if err := m.Err(); err != nil {
+			fmt.Fprintf(&b, "; %s has left its group: %v", m.Name(), err)
+		} else if m.ManualPoll() {
+			fmt.Fprintf(&b, "; %s joins and gets records only when the function calls Poll", m.Name())
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,109 @@
+package simtest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// docs/guide/go-tests.md has a shorter form of this test.
+func TestAPoisonRecordBecomesADeadLetter(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "jobs", Partitions: 2}, {Name: "dlq.jobs"}}, Seeds: 2, Groups: []Group{{Name: "workers", Set: map[string]string{
+		"share.delivery.count.limit": "3", "errors.deadletterqueue.topic.name": "dlq.jobs", "errors.deadletterqueue.copy.record.enable": "true",
+	}}}}
+	Run(t, cfg, func(c *Cluster) {
+		shop, letters, tries := c.Producer("shop"), c.Consumer("letters", "dlq.jobs"), []int{}
+		shop.SendEvery(50*time.Millisecond, 20, "jobs", func(i int) (key, value string) { return "", fmt.Sprint("job ", i) })
+		worker := c.ShareConsumer("worker", "workers", "jobs", Handler(10*time.Millisecond, func(r ShareRecord) Acknowledgement {
+			if r.Value != "job 7" {
+				return Accept
+			}
+			tries = append(tries, r.Deliveries)
+			return Release
+		}))
+		c.Await(shop.Acked(20), worker.HasAllOf(shop), worker.Drained(), letters.Delivered(1))
+		c.Check(slices.Equal(tries, []int{1, 2, 3}) && letters.Records()[0].Value == "job 7", "deliveries %v, letters %v", tries, letters.Records())
+	})
+}
+
+func TestLocksOfAShareConsumer(t *testing.T) {
+	Run(t, Config{Topics: []Topic{{Name: "jobs"}}, Seeds: 2}, func(c *Cluster) {
+		c.Producer("shop").Send("jobs", "", "job")
+		w := c.ShareConsumer("w", "workers", "jobs", Explicit, RecordLimit(1))
+		next := func(count int) ShareRecord {
+			got := w.Poll(time.Minute)
+			if len(got) != 1 || got[0].Deliveries != count {
+				c.Fatalf("want delivery %d, got %v", count, got)
+			}
+			return got[0]
+		}
+		commit := func(r ShareRecord, how Acknowledgement) *Operation {
+			w.Acknowledge(r, how)
+			op := w.Commit()
+			c.Await(op.Settled())
+			return op
+		}
+		r := next(1)
+		c.RunFor(20 * time.Second)
+		c.Check(commit(r, Renew).OK(), "the renewal has failed")
+		r = next(1)
+		c.RunFor(20 * time.Second)
+		c.Check(commit(r, Release).OK(), "the renewed lock has ended")
+		r = next(2)
+		c.RunFor(31 * time.Second)
+		late := commit(r, Accept)
+		c.Check(errors.Is(late.Err(), kerr.InvalidRecordState) && !late.Unknown(), "after the end of the lock: %v", late.Err())
+		r = next(3)
+		other := c.ShareConsumer("other", "workers", "jobs")
+		c.Await(other.GroupStable())
+		c.Check(len(other.Records()) == 0 && !c.Holds(other.Drained()), "the record is locked, but other has %v", other.Records())
+		c.Kill("w")
+		w.Acknowledge(r, Accept)
+		c.Await(other.Delivered(1), other.Drained())
+		c.Check(other.Records()[0].Deliveries == 4, "%v", other.Records())
+	})
+}
+
+func TestShareConsumersGetAllRecordsUnderFaults(t *testing.T) {
+	Run(t, Config{Topics: []Topic{{Name: "jobs", Partitions: 2}}, Faults: Budget, Seeds: 2}, func(c *Cluster) {
+		shop, a := c.Producer("shop"), c.ShareConsumer("a", "workers", "jobs")
+		c.ShareConsumer("b", "workers", "jobs")
+		shop.SendEvery(200*time.Millisecond, 100, "jobs", func(i int) (key, value string) { return "", fmt.Sprint("job ", i) })
+		c.Await(shop.Settled())
+		c.Calm()
+		c.Await(a.HasAllOf(shop), a.Drained())
+	})
+}
+
+func TestMistakesWithShareConsumersAreExplained(t *testing.T) {
+	for want, f := range map[string]func(*Cluster){
+		"Poll needs simtest.Explicit": func(c *Cluster) { c.ShareConsumer("w", "g", "orders").Poll(time.Second) },
+		"all records must be acknowledged before the next poll": func(c *Cluster) {
+			w := c.ShareConsumer("w", "g", "orders", Explicit)
+			w.Poll(time.Minute)
+			w.Poll(time.Minute)
+		},
+		"only share.acknowledgement.mode=explicit": func(c *Cluster) {
+			w := c.ShareConsumer("w", "g", "orders", Implicit)
+			w.Acknowledge(w.Poll(time.Minute)[0], Accept)
+		},
+	} {
+		_, _, o := try(t, Config{Topics: orders, Brokers: 1}, func(c *Cluster) error {
+			c.Producer("shop").Send("orders", "", "order")
+			f(c)
+			return nil
+		})
+		if len(o.fails) == 0 || !strings.Contains(o.fails[0].text, want) {
+			t.Errorf("%v, want %q", o.fails, want)
+		}
+	}
+	cfg := Config{Topics: orders, Groups: []Group{{Name: "g", Set: map[string]string{"share.delivery.count.limit": "99"}}}}
+	if _, err := cfg.withDefaults().plan(1); err == nil || !strings.Contains(err.Error(), "group g: share.delivery.count.limit must be in the range") {
+		t.Error(err)
+	}
+}
