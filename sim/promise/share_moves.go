@@ -46,7 +46,7 @@ func (s *sharing) fact(at time.Duration, node string, fact engine.Fact) {
 func isOf(tp view.TP, r Record) bool { return tp.Topic == r.Topic && int(tp.Partition) == r.Partition }
 
 // UsesShareGroups reports whether a guest has been a member of a share group.
-func (w *Witness) UsesShareGroups() bool { return w.Tap.Shares.Len() > 0 }
+func (w *Witness) UsesShareGroups() bool { return len(w.Tap.Shares.Groups()) > 0 }
 
 // sharesDrained reports whether no share group has a record left. Until then a lock may expire, or a dead member may keep a partition.
 func (w *Witness) sharesDrained() bool {
