@@ -39,6 +39,9 @@ func (w *requester) values(api, field string) (requests.Values, bool) {
 		list = []any{w.reads}
 	case field == "ReplicationFactor" && !w.reads:
 		list = []any{w.cfg.Replicas}
+	case field == "TransactionTimeoutMillis" && w.run.Retries != nil:
+		// It also limits the writes of the coordinator, and followers may take replica.fetch.wait.max.ms to fetch them.
+		list = []any{2000}
 	case field == "HMAC":
 		list = []any{w.token}
 	case field == "TransactionID":
