@@ -19,7 +19,16 @@ var alike = map[string]string{
 	"share.coordinator.state.topic.num.partitions": "1", "share.coordinator.state.topic.replication.factor": "1", "share.coordinator.state.topic.min.isr": "1",
 	"group.coordinator.append.linger.ms": "0", "share.coordinator.append.linger.ms": "0",
 	"group.share.assignment.interval.ms": "0", "group.streams.assignment.interval.ms": "0", "group.streams.initial.rebalance.delay.ms": "0",
+	"group.share.session.timeout.ms": patience, "group.share.max.session.timeout.ms": patience,
+	"group.streams.session.timeout.ms": patience, "group.streams.max.session.timeout.ms": patience,
 }
+
+// patienceMs is the session timeout and the rebalance timeout in share groups and streams groups. No member may expire
+// while a slow request waits, or before the other broker has loaded its group. The rebalance timeout matters for a member
+// that has not revoked a task at the end of its sequence.
+const patienceMs = 3_600_000
+
+var patience = strconv.Itoa(patienceMs)
 
 // Environment variables of the test.
 const (

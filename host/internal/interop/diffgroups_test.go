@@ -151,7 +151,7 @@ func (g *groupScript) newTopology() *kmsg.StreamsGroupHeartbeatRequestTopology {
 
 func (g *groupScript) streamsHeartbeat(member string) *step {
 	req := &kmsg.StreamsGroupHeartbeatRequest{
-		Version: oneOf[int16](g, 0, 1), Group: g.name("g"), MemberID: member, RebalanceTimeoutMillis: 60_000, ProcessID: new(member[:1]),
+		Version: oneOf[int16](g, 0, 1), Group: g.name("g"), MemberID: member, RebalanceTimeoutMillis: patienceMs, ProcessID: new(member[:1]),
 		EndpointInformationEpoch: g.Int32N(3), ShutdownApplication: g.IntN(40) == 0,
 	}
 	topology := g.topology

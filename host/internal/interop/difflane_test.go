@@ -180,7 +180,7 @@ func (s *side) outcome(st *step, silent bool) outcome {
 		}
 		return outcome{instead: "is silent"}
 	}
-	frame, instead := s.at(st).receive()
+	frame, instead := s.at(st).receiveWithin(limitOf(st.req))
 	if frame == nil {
 		return outcome{instead: instead}
 	}

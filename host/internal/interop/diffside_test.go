@@ -132,11 +132,22 @@ func (l *link) send(frame []byte) error {
 }
 
 // receive reads a frame. If there is none, it describes what the side did instead.
-func (l *link) receive() (frame []byte, instead string) {
+func (l *link) receive() (frame []byte, instead string) { return l.receiveWithin(answerLimit) }
+
+// limitOf returns the time limit for the response to a request. Both brokers ask the share coordinator five times for a
+// partition that does not exist, with pauses of about 15 s in all.
+func limitOf(req kmsg.Request) time.Duration {
+	if req.Key() == kmsg.DescribeShareGroupOffsets.Int16() {
+		return probeLimit
+	}
+	return answerLimit
+}
+
+func (l *link) receiveWithin(limit time.Duration) (frame []byte, instead string) {
 	if l.conn == nil {
 		return nil, closedConn
 	}
-	err := l.await(answerLimit)
+	err := l.await(limit)
 	if errors.Is(err, os.ErrDeadlineExceeded) && l.probe() {
 		err = l.await(answerLimit / 20)
 	}

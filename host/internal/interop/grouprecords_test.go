@@ -2,7 +2,6 @@ package interop
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"path/filepath"
 	"reflect"
@@ -16,11 +15,8 @@ import (
 
 // Each broker loads the share groups and streams groups that the other one has written.
 func TestKafkaAndTrialLoadTheGroupsOfEachOther(t *testing.T) {
-	settings, data := maps.Clone(alike), t.TempDir()
-	for _, name := range []string{"share.", "share.max.", "streams.", "streams.max."} {
-		settings["group."+name+"session.timeout.ms"] = "600000"
-	}
-	k := newKafka(t, "MkU3OEVBNTcwNTJENDM2Qk", settings, filepath.Join(data, "n1"))
+	data := t.TempDir()
+	k := newKafka(t, "MkU3OEVBNTcwNTJENDM2Qk", alike, filepath.Join(data, "n1"))
 	var written []string
 	describe := func(s *side, ns string) string {
 		ids, r := []string{"g-" + ns}, reader{ns: ns}
@@ -45,13 +41,13 @@ func TestKafkaAndTrialLoadTheGroupsOfEachOther(t *testing.T) {
 			}
 		}
 	}
-	c := ours(t, serve.Config{Data: data, Settings: settings, ClusterID: k.cluster})
+	c := ours(t, serve.Config{Data: data, Settings: alike, ClusterID: k.cluster})
 	visit("Trial", c.Addrs()[0], 20)
 	stop(t, c)
 	k.start()
 	visit("Kafka", k.addrs[0], 20)
 	k.stop()
-	visit("Trial", ours(t, serve.Config{Data: data, Settings: settings}).Addrs()[0], 0)
+	visit("Trial", ours(t, serve.Config{Data: data, Settings: alike}).Addrs()[0], 0)
 	for _, part := range []string{"GroupState:Stable", "ActiveTasks:[{", "UserEndpoint:{", "ClientTags:[{", "RepartitionSourceTopics:[{"} {
 		if !strings.Contains(fmt.Sprint(written[:20]), part) || !strings.Contains(fmt.Sprint(written[20:]), part) {
 			t.Errorf("one broker has written no group with %s", part)
