@@ -139,6 +139,10 @@ func (c *controller) incremental(im *image.Image, key image.ResourceKey, ops []k
 			if value = nil; c.bugSyn31(im, key, e.Name) {
 				continue
 			}
+			// Kafka checks this also if the config is not set, where no record follows here.
+			if bad := c.checkBrokerMinISR(im, &image.ConfigRecord{ResourceType: key.Type, ResourceName: key.Name, Name: e.Name}); bad != nil {
+				return nil, bad
+			}
 		case kmsg.IncrementalAlterConfigOpAppend, kmsg.IncrementalAlterConfigOpSubtract:
 			def := configs.Of(key.Type, e.Name)
 			// Kafka's controller does not know which configs of other resources are lists.

@@ -311,6 +311,9 @@ func TestWithELRTheMinimumIsTheClustersAndItsChangeClearsTheELR(t *testing.T) {
 	if alter(image.ResourceBroker, "1", 0, str("1")) != kerr.InvalidConfig.Code || alter(image.ResourceBroker, "", 1, nil) != kerr.InvalidConfig.Code {
 		t.Error("the minimum can be taken from the cluster")
 	}
+	if code := alter(image.ResourceBroker, "1", 1, nil); code != kerr.InvalidConfig.Code {
+		t.Errorf("deleting a value that a broker does not have: %v", kerr.ErrorForCode(code))
+	}
 	if code := alter(image.ResourceTopic, "t", 0, str("1")); code != 0 {
 		t.Error(kerr.ErrorForCode(code))
 	}

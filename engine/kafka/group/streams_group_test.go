@@ -46,6 +46,16 @@ func TestAnEmptyGroupChangesBetweenClassicAndStreams(t *testing.T) {
 	mustBe(t, "type and offsets", fmt.Sprint(s.Type, s.Offsets), "classic[{a 2 0}]")
 }
 
+func TestTheFirstEpochOfTheEndpoints(t *testing.T) {
+	for want, classic := range []bool{false, true} {
+		p := &thread{w: newWorld(t), id: "m", endpoint: &kmsg.StreamsGroupHeartbeatRequestUserEndpoint{Host: "h"}}
+		if classic {
+			mustBe(t, "commit without a group", p.commit(-1, 2), 0)
+		}
+		mustBe(t, fmt.Sprint("in place of a classic group: ", classic), p.heartbeat().EndpointInformationEpoch, int32(want))
+	}
+}
+
 func TestTheOnlyStaticMemberLearnsOfAShutdownOnce(t *testing.T) {
 	w := newWorld(t)
 	p := &thread{w: w, id: "m", instance: new("i")}

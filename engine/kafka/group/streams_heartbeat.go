@@ -277,7 +277,8 @@ func (d streamsEdit) reportTasks(old, m *streamsMember, req *kmsg.StreamsGroupHe
 	if memory.endpointEpoch != req.EndpointInformationEpoch {
 		resp.PartitionsByUserEndpoint = d.g.endpoints(d.c)
 	}
-	if d.c.groups[d.g.id] == group(d.before) { // otherwise the memory is about to start again
+	// The memory of a new group is about to start again. Kafka overlooks that if the group replaces a classic one.
+	if d.c.groups[d.g.id] != nil {
 		resp.EndpointInformationEpoch = memory.endpointEpoch
 	}
 }

@@ -18,6 +18,7 @@ type thread struct {
 	w             *world
 	id, process   string
 	instance      *string
+	endpoint      *kmsg.StreamsGroupHeartbeatRequestUserEndpoint
 	epoch         int32
 	running, told taskSet
 }
@@ -39,7 +40,7 @@ func (w *world) createTopics(topics []kmsg.TopicInfo) string {
 
 func (p *thread) send(epoch int32) (resp *kmsg.StreamsGroupHeartbeatResponse) {
 	req := &kmsg.StreamsGroupHeartbeatRequest{
-		Group: "g", MemberID: p.id, MemberEpoch: epoch, InstanceID: p.instance, ProcessID: &p.process, RebalanceTimeoutMillis: 30_000,
+		Group: "g", MemberID: p.id, MemberEpoch: epoch, InstanceID: p.instance, ProcessID: &p.process, UserEndpoint: p.endpoint, RebalanceTimeoutMillis: 30_000,
 		ActiveTasks: p.running.ids(activeRole), StandbyTasks: p.running.ids(standbyRole), WarmupTasks: p.running.ids(warmupRole),
 	}
 	if epoch == epochJoin {
