@@ -146,3 +146,21 @@ func TestTheConfigsThatStrimziAllows(t *testing.T) {
 	equalLines(t, []string{fmt.Sprint(c.Settings), fmt.Sprint(c.Moot)}, "[{broker.heartbeat.interval.ms 5000} {broker.session.timeout.ms 30000}]",
 		"[{controller.socket.timeout.ms 9} {listener.name.plain-9092.max.connections 5}]")
 }
+
+func TestTheFilesChooseTheRelease(t *testing.T) {
+	for fields, want := range map[string]string{
+		"version: 4.3.0": "", "version: 4.4.0": "4.4", "version: 4.4.0\n    metadataVersion: 4.4-IV2": "4.4", "version: 4.4.0\n    metadataVersion: 4.3-IV0": "",
+	} {
+		c, err := Load(File{"k.yaml", []byte(kafkaYAML + "    " + fields + "\n" + threeNodes)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		q := c.Questions(3)[0]
+		if p, err := c.Plan(q, 1, 3); err != nil || p.Kafka != want {
+			t.Errorf("%q: got the release %q and %v, want %q", fields, p.Kafka, err, want)
+		}
+		if a, ok := assumedFor(t, c, q.Key)["version"]; ok {
+			t.Errorf("%q: the answer assumes %v", fields, a)
+		}
+	}
+}
