@@ -28,6 +28,8 @@ type engineHost struct {
 	in        eventQueue // shared with other goroutines
 	edge      *tcpnet.Edge
 	disk      *osdisk.Disk
+	appends   *osdisk.Appends
+	stall     stallWatch // shared with other goroutines
 	jobs      jobs
 	listeners []*listener
 	share     share
@@ -100,7 +102,8 @@ func newEngineHost(n *Node, spec Spec) (*engineHost, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.disk = disk
+	m.disk, m.appends = disk, disk.NewAppends()
+	m.stall.takeOver = func() { m.run(func() {}) }
 	for i, l := range spec.Listeners {
 		bound, err := bind(l)
 		if err != nil {

@@ -12,44 +12,62 @@ import (
 // roundEvents is the maximum number of events before timers are checked and output is flushed.
 const roundEvents = 128
 
-// main runs the event loop.
+// main boots the program and runs the event loop.
 func (m *engineHost) main() {
-	defer m.shutdown() // also if a test ends the goroutine within an event
+	m.run(func() {
+		m.begin()
+		m.program.Boot(m)
+		m.flush()
+		close(m.node.booted)
+	})
+}
+
+// run calls first and runs the event loop, until the node ends or another goroutine has taken the loop over.
+func (m *engineHost) run(first func()) {
+	replaced := false
+	defer func() { // also if a test ends the goroutine within an event
+		if !replaced {
+			m.shutdown()
+		}
+	}()
 	defer func() {
 		if r := recover(); r != nil {
 			m.failed = &Crash{Reason: r, Stack: debug.Stack()}
 		}
 	}()
-	m.begin()
-	m.program.Boot(m)
-	m.flush()
-	close(m.node.booted)
-	m.loop()
+	first()
+	replaced = m.loop()
 }
 
 func (m *engineHost) alive() bool { return !m.exited && m.failed == nil && !m.node.killed.Load() }
 
-func (m *engineHost) loop() {
+func (m *engineHost) loop() (replaced bool) {
 	var batch, local []event
 	for m.alive() {
 		batch = m.in.take(batch)
 		m.counts.batches++
 		for from := 0; from < len(batch) && m.alive(); from += roundEvents {
+			if from > 0 {
+				m.fire()
+				m.flush()
+			}
 			m.round(batch[from:min(len(batch), from+roundEvents)])
-			m.fire()
-			m.flush()
 		}
-		if len(batch) == 0 {
-			m.fire()
+		m.fire()
+		// Frames that waited for the request window are delivered before the flush, so they share its writes.
+		for n := 0; n < roundEvents && len(m.local) > 0 && m.alive(); n += len(local) {
+			local, m.local = m.local, local[:0]
+			m.round(local)
 		}
-		local, m.local = m.local, local[:0]
-		m.round(local)
-		m.flush()
 		m.publish()
+		if !m.flushAndWrite() {
+			return true
+		}
 		if m.alive() && len(m.local) == 0 {
 			m.sleep()
 		}
 	}
+	return false
 }
 
 // round delivers events and clears them.
@@ -129,6 +147,20 @@ func (m *engineHost) flush() {
 	m.dirty = m.dirty[:0]
 }
 
+// flushAndWrite is like flush, but it executes small appends itself, after it has sent the frames. It returns
+// false if they took so long that another goroutine runs the event loop now. Then the caller must not use m.
+func (m *engineHost) flushAndWrite() bool {
+	first := m.first
+	if first == nil || !m.alive() || !m.stall.allowsWrites(m.clock) {
+		m.flush()
+		return true
+	}
+	m.first, m.last = nil, nil
+	kept := m.appends.Submit(first)
+	m.flush()
+	return !kept || m.stall.watch(m.clock, m.appends.Run)
+}
+
 // sleep waits for an event or the next timer.
 func (m *engineHost) sleep() {
 	at, timed := m.timers.next()
@@ -181,6 +213,7 @@ func (m *engineHost) shutdown() {
 	if m.alarm != nil {
 		m.alarm.Stop()
 	}
+	m.stall.stop()
 	m.closeListeners()
 	if orderly {
 		m.flush()

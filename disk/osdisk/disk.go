@@ -79,7 +79,10 @@ func Open(cfg Config) (*Disk, error) {
 func (d *Disk) Volumes() int { return len(d.vols) }
 
 // Submit starts the operations of a list linked by Next, in its order.
-func (d *Disk) Submit(first *engine.DiskOp) {
+func (d *Disk) Submit(first *engine.DiskOp) { d.submit(first, nil) }
+
+// submit starts operations. If own is not nil, it gets the appends that need no worker.
+func (d *Disk) submit(first *engine.DiskOp, own *Appends) {
 	var bad list
 	d.mu.Lock()
 	if d.draining || d.killed {
@@ -90,11 +93,14 @@ func (d *Disk) Submit(first *engine.DiskOp) {
 		next := op.Next
 		op.Next = nil
 		op.N, op.Entries, op.Err = 0, nil, nil
-		if err := d.route(op); err != nil {
+		if err := d.route(op, own); err != nil {
 			op.Err = err
 			bad.push(op)
 		}
 		op = next
+	}
+	if own != nil {
+		own.choose()
 	}
 	for _, v := range d.vols {
 		v.wake()
@@ -106,7 +112,7 @@ func (d *Disk) Submit(first *engine.DiskOp) {
 }
 
 // route puts op into its queue. Called with mu held.
-func (d *Disk) route(op *engine.DiskOp) error {
+func (d *Disk) route(op *engine.DiskOp, own *Appends) error {
 	switch op.Kind {
 	case engine.OpOpen, engine.OpCreate, engine.OpStat, engine.OpList, engine.OpRename,
 		engine.OpRemove, engine.OpMkdir, engine.OpSyncDir, engine.OpFree:
@@ -138,7 +144,11 @@ func (d *Disk) route(op *engine.DiskOp) error {
 	if op.Kind == engine.OpClose {
 		h.closing = true
 	}
-	h.file.vol.push(&h.file.queue, t)
+	q := &h.file.queue
+	if own != nil && op.Kind == engine.OpAppend && !q.busy {
+		q.busy, own.offered = true, append(own.offered, q)
+	}
+	h.file.vol.push(q, t)
 	return nil
 }
 

@@ -1,6 +1,6 @@
 // Package osdisk (internal) executes engine.DiskOp on directories of the operating system. A volume
 // is a directory, an operation is one or a few system calls on a worker goroutine, and completions
-// are returned in a list.
+// are returned in a list. The caller may execute small appends itself, see Appends.
 //
 // # Invariants
 //

@@ -54,7 +54,7 @@ func (d *Disk) register(v *volume, name string, f *os.File, fi os.FileInfo) (eng
 	switch {
 	case !keyed || x == nil || x.os == nil && x.path != name: // the last case: x was removed, and the system has reused its identity
 		x = &file{vol: v, os: f, fd: f.Fd(), key: key, keyed: keyed}
-		x.queue.file = x
+		x.queue.vol, x.queue.file = v, x
 		v.noteName(x, name)
 		d.fds.n++
 		d.open[x] = struct{}{}

@@ -19,6 +19,7 @@ type task struct {
 type queue struct {
 	tasks []task
 	spare []task
+	vol   *volume
 	file  *file // nil for names
 	busy  bool  // in a run queue or being executed
 	slow  int   // tasks that may take long
@@ -161,6 +162,7 @@ type batch struct {
 	items []item
 	tasks [][]task // of the queues in items
 	syncs bool     // all items are queues that begin with a sync
+	own   bool     // of Appends, not of a worker
 }
 
 func (b *batch) add(it item) {
@@ -193,7 +195,7 @@ func (v *volume) work() {
 		if done.first != nil {
 			d.complete(done.first)
 		}
-		v.finish(&b)
+		d.finish(&b)
 	}
 }
 
@@ -274,12 +276,12 @@ func (q *queue) take() []task {
 
 // finish makes the queues of a batch available again, after the completions have been reported.
 // Otherwise another worker could report later completions first.
-func (v *volume) finish(b *batch) {
+func (d *Disk) finish(b *batch) {
 	var last []*os.File
-	v.disk.mu.Lock()
+	d.mu.Lock()
 	for i, it := range b.items {
 		if f := it.uses(); f != nil {
-			v.disk.unuse(f)
+			d.unuse(f)
 		}
 		if it.q == nil {
 			if f := it.file.unref(); f != nil {
@@ -290,19 +292,22 @@ func (v *volume) finish(b *batch) {
 		clear(b.tasks[i])
 		it.q.spare = b.tasks[i][:0]
 		if len(it.q.tasks) > 0 {
-			v.ready(item{q: it.q})
+			it.q.vol.ready(item{q: it.q})
+			if b.own {
+				it.q.vol.wake()
+			}
 		} else {
 			it.q.busy = false
 		}
 	}
 	if b.syncs {
-		v.syncing = false
+		b.items[0].q.vol.syncing = false
 	}
-	v.disk.mu.Unlock()
+	d.mu.Unlock()
 	clear(b.items)
 	clear(b.tasks)
 	b.items, b.tasks, b.syncs = b.items[:0], b.tasks[:0], false
 	for _, f := range last {
-		v.disk.closeFile(f)
+		d.closeFile(f)
 	}
 }

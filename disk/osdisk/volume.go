@@ -61,7 +61,7 @@ func openVolume(d *Disk, dir string) (*volume, error) {
 		return nil, fmt.Errorf("cannot lock directory %s: %w", dir, err)
 	}
 	v := &volume{disk: d, dir: dir, root: root, lock: lock, files: make(map[fileKey]*file), paths: make(map[string]map[*file]struct{}), durable: make(map[string]bool)}
-	v.cond = sync.NewCond(&d.mu)
+	v.cond, v.names.vol = sync.NewCond(&d.mu), v
 	if err := v.probe(); err != nil {
 		v.close()
 		return nil, fmt.Errorf("directory %s is not writable: %w", dir, err)

@@ -16,7 +16,7 @@ type Options struct {
 	// FrameLimit is the largest frame of an accepted connection; 100 MiB as Kafka's
 	// socket.request.max.bytes.
 	FrameLimit int
-	// ReadAhead is how many bytes of frames a reader may deliver beyond the request window; 64 KiB.
+	// ReadAhead is how many bytes of frames a reader may deliver beyond the request window; 256 KiB.
 	ReadAhead int
 	// OutputPerConn is how many bytes can be queued on an accepted connection before its reader
 	// stops; 8 MiB.
@@ -47,7 +47,7 @@ func (o Options) withDefaults() Options {
 		}
 	}
 	def(&o.FrameLimit, 100<<20)
-	def(&o.ReadAhead, 64<<10)
+	def(&o.ReadAhead, 256<<10)
 	def(&o.OutputPerConn, 8<<20)
 	def(&o.OutputLimit, 1<<30)
 	def64((*int64)(&o.DialTimeout), int64(10*time.Second))
