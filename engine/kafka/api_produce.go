@@ -75,6 +75,8 @@ func handleProduce(r *request) {
 		op.verify()
 	} else if len(op.work) > 0 {
 		r.b.recompress(op)
+	} else {
+		r.submitted()
 	}
 	op.startTimer()
 	op.slotDone()
@@ -83,14 +85,21 @@ func handleProduce(r *request) {
 // delayedProduce returns memory for a produce request: that of the last one, unless a log still has one of
 // its batches.
 func (c *conn) delayedProduce() *delayedProduce {
-	if op := c.produce; op != nil && op.left == 0 && op.r.pins == 0 {
+	if op := c.produce; op != nil && op.reusable() {
 		return op
+	}
+	if c.produce != nil && c.pipeline != nil {
+		if c.produce = exchange(&c.pipeline.produces, c.produce, (*delayedProduce).reusable); c.produce != nil {
+			return c.produce
+		}
 	}
 	op := &delayedProduce{}
 	op.written, op.expired = func() { op.r.unpin(1) }, op.expire
 	c.produce = op
 	return op
 }
+
+func (op *delayedProduce) reusable() bool { return op.left == 0 && op.r.pins == 0 }
 
 // begin initializes the slots and the response.
 func (op *delayedProduce) begin(r *request, req *kmsg.ProduceRequest) {

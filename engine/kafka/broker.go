@@ -63,6 +63,7 @@ type Broker struct {
 	leaderQuota   throttle // bytes sent to followers
 	followerQuota throttle // bytes fetched as a follower
 	listening     bool
+	pipelining    bool // trial.produce.pipelining
 
 	idle                       idleConns
 	handling                   handling
@@ -118,7 +119,7 @@ func New(cfg Config) *Broker {
 	b.newPartitions.b = b
 	b.cleaner.b = b
 	b.listeners, b.interBrokerName = cfg.listenerList(), cfg.interBroker()
-	b.quotas = newQuotas(b.settings)
+	b.quotas, b.pipelining = newQuotas(b.settings), b.settings.bool(configs.ProducePipelining)
 	b.acceptors = make([]acceptor, len(b.listeners))
 	for i := range b.acceptors {
 		b.acceptors[i].b = b

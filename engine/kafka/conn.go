@@ -15,7 +15,7 @@ import (
 )
 
 // conn is an accepted connection. The host delivers the next request only after
-// the response, so requests never overlap, and responses leave in order.
+// the response, so requests overlap only in a pipeline, and responses leave in order.
 type conn struct {
 	b            *Broker
 	id           engine.ConnID
@@ -28,6 +28,7 @@ type conn struct {
 	unaccepted   bool        // not accepted yet, see acceptor
 	firstRequest *engine.Buf // the first request of a waiting connection
 	pause        *pause      // nil: was never throttled
+	pipeline     *pipeline   // nil: no request was pipelined
 	parser       wire.Parser
 	idle         *list.Element // in Broker.idle; nil: never closed for being idle
 	used         clock.Instant // last time that a frame was received or sent
@@ -54,6 +55,10 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 		return
 	}
 	if c.pause != nil && c.pause.holds(buf) {
+		return
+	}
+	if c.pipeline.busy() && !c.pipeline.admits(buf.B) {
+		c.pipeline.next = buf
 		return
 	}
 	c.b.idle.use(c)
@@ -86,6 +91,10 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 		c.refuse(buf, err.Error())
 		return
 	}
+	if !c.enterPipeline(r) && c.pipeline.busy() {
+		r.answered, c.pipeline.next = true, buf // it is decoded again
+		return
+	}
 	c.current = r
 	c.b.metrics.Requests++
 	c.b.handling.add(r)
@@ -95,15 +104,29 @@ func (c *conn) Frame(_ engine.ConnID, buf *engine.Buf) {
 // newRequest returns memory for a request: that of the last one if nobody refers to it any more. Handlers of
 // other APIs than Produce and Fetch may keep their request.
 func (c *conn) newRequest() *request {
-	if r := c.last; r != nil && r.answered && r.pins == 0 && (r.hdr.Key == int16(kmsg.Fetch) || r.hdr.Key == int16(kmsg.Produce)) {
-		return r
+	switch r := c.last; {
+	case r != nil && r.reusable():
+	case r != nil && r.pipelined:
+		c.last = exchange(&c.pipeline.requests, r, (*request).reusable)
+	default:
+		c.last = nil
 	}
-	c.last = new(request)
+	if c.last == nil {
+		c.last = new(request)
+	}
 	return c.last
 }
 
-// refuse ends the connection because of an invalid or unsupported request.
+func (r *request) reusable() bool {
+	return r.answered && r.pins == 0 && (r.hdr.Key == int16(kmsg.Fetch) || r.hdr.Key == int16(kmsg.Produce))
+}
+
+// refuse ends the connection because of an invalid or unsupported request, after the responses to earlier ones.
 func (c *conn) refuse(buf *engine.Buf, why string) {
+	if c.pipeline.busy() {
+		c.pipeline.next = buf
+		return
+	}
 	c.b.h.Logf(engine.Info, "closing connection of %s: %s", c.peer, why)
 	c.b.metrics.RefusedFrames++
 	c.b.h.Release(buf)
@@ -150,6 +173,9 @@ func (c *conn) cleanUp() {
 	}
 	if r := c.current; r != nil {
 		r.abandon()
+	}
+	if c.pipeline != nil {
+		c.pipeline.end()
 	}
 }
 

@@ -107,6 +107,24 @@ func (f files) replace(vol engine.VolumeID, name string, data []byte, done func(
 	})
 }
 
+// create is like replace, for a directory that the caller has just created and syncs later.
+func (f files) create(vol engine.VolumeID, name string, data []byte, done func(error)) {
+	tmp := name + ".tmp"
+	f.do(engine.DiskOp{Kind: engine.OpCreate, Volume: vol, Path: tmp}, func(op *engine.DiskOp) {
+		if op.Err != nil { // the directory may be older
+			f.replace(vol, name, data, done)
+			return
+		}
+		f.fill(vol, op.File, data, func(err error) {
+			if err != nil {
+				done(err)
+				return
+			}
+			f.do(engine.DiskOp{Kind: engine.OpRename, Volume: vol, Path: tmp, NewPath: name}, func(op *engine.DiskOp) { done(op.Err) })
+		})
+	})
+}
+
 // fill appends data to a new file, syncs and closes it.
 func (f files) fill(vol engine.VolumeID, file engine.FileID, data []byte, done func(error)) {
 	if len(data) > 0 {

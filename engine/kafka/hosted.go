@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/internal/replica"
@@ -114,13 +115,20 @@ func (b *Broker) host(tp view.TP, reg *image.Partition) {
 // needs recovery costs more, because each recovery reads with a buffer of 1 MiB. The
 // others mostly wait for syncs, which the disk handles for many logs at once.
 const (
-	maxOpening   = 128
-	recoveryCost = 4
+	maxOpening   = 128 * plainCost
+	batchedCost  = 1 // trial.log.creation.batched
+	plainCost    = 8
+	recoveryCost = 4 * plainCost
 )
 
+func (b *Broker) createsInBatches() bool { return b.settings.bool(configs.BatchedLogCreation) }
+
 func (b *Broker) openingCost(p *hosted) int {
+	if p.created && b.createsInBatches() {
+		return batchedCost
+	}
 	if p.created || p.vol != nowhere && b.volumes[p.vol].clean >= 0 {
-		return 1
+		return plainCost
 	}
 	return recoveryCost
 }
@@ -164,6 +172,8 @@ func (b *Broker) openHosted(p *hosted) {
 	case p.created && b.hasCheckpoints(p.vol, p.dir):
 		// The broker ended after it had deleted a log of the same name, and before it had changed the files.
 		b.removeFromCheckpoints(p.vol, p.dir, func() { b.makeDir(p.vol, p.dir, p.tp.ID, open) })
+	case p.created && b.createsInBatches():
+		b.prepareDir(p.vol, p.dir, p.tp.ID, open)
 	case p.created:
 		b.makeDir(p.vol, p.dir, p.tp.ID, open)
 	case p.rename != "":
@@ -183,6 +193,18 @@ func (b *Broker) makeDir(vol engine.VolumeID, dir string, id image.UUID, done fu
 			return
 		}
 		b.files.replace(vol, dir+"/"+partitionMetaFile, encodePartitionMeta(id), done)
+	})
+}
+
+// prepareDir is like makeDir, but it syncs no directory. The log syncs both of them when it is opened, before it gets
+// records. After a crash before that, the directory or its topic id may be missing, which is no error without records.
+func (b *Broker) prepareDir(vol engine.VolumeID, dir string, id image.UUID, done func(error)) {
+	b.files.do(engine.DiskOp{Kind: engine.OpMkdir, Volume: vol, Path: dir}, func(op *engine.DiskOp) {
+		if op.Err != nil {
+			done(op.Err)
+			return
+		}
+		b.files.create(vol, dir+"/"+partitionMetaFile, encodePartitionMeta(id), done)
 	})
 }
 

@@ -195,6 +195,7 @@ func (op *delayedProduce) submitRecompressed() {
 		}
 		p.part.Produce(&s.w, data, op.acks)
 	}
+	op.r.submitted()
 	op.startTimer()
 	op.r.unpin(1)
 	op.slotDone()

@@ -26,8 +26,9 @@ type request struct {
 	frame   *engine.Buf
 	arrived clock.Instant
 
-	answered bool
-	pins     int // appends that still read from frame
+	answered  bool
+	pipelined bool // it is in the pipeline of its connection, or was
+	pins      int  // appends that still read from frame
 
 	subject       acl.Client
 	byToken       bool                // the client is authenticated with a delegation token
@@ -94,6 +95,10 @@ func (r *request) reply(resp kmsg.Response) {
 		r.sendLater(buf)
 		return
 	}
+	if r.pipelined {
+		r.conn.pipeline.respond(r, buf)
+		return
+	}
 	r.b.h.Send(r.conn.id, buf)
 }
 
@@ -158,7 +163,9 @@ func (r *request) detach() bool {
 		must.Fail("request %d of key %d answered twice", r.hdr.CorrelationID, r.hdr.Key)
 	}
 	r.answered = true
-	r.conn.current = nil
+	if !r.pipelined || r.conn.current == r {
+		r.conn.current = nil
+	}
 	r.b.idle.use(r.conn)
 	r.unpin(0)
 	return !r.conn.closed

@@ -16,7 +16,7 @@ import (
 // has.
 func TestAShutdownDuringTheStartIsClean(t *testing.T) {
 	c := single(t)
-	id := c.createTopic("t", maxOpening+8, 1) // more than are opened at the same time
+	id := c.createTopic("t", maxOpening/plainCost+8, 1) // more than are opened at the same time
 	c.conn(1).call(produceReq("t", id, 0, -1, batch("a")), 9)
 	known := c.broker(1).lifecycle.epoch
 	stop := func() {
@@ -39,7 +39,7 @@ func TestAShutdownDuringTheStartIsClean(t *testing.T) {
 		switch {
 		case b.node == nil:
 			phases["volumes"]++
-		case b.opening > b.openingNow:
+		case b.opening > b.openingNow/plainCost:
 			phases["waiting"]++
 		case b.opening > 0:
 			phases["opening"]++

@@ -69,6 +69,8 @@ func (op *delayedProduce) verify() {
 		}
 		if len(op.work) > 0 {
 			op.r.b.recompress(op)
+		} else {
+			op.r.submitted()
 		}
 		op.startTimer()
 		op.r.unpin(len(asked))

@@ -187,8 +187,10 @@ func (c *Cluster) settings(n *node) map[string]string {
 	if n.meta != "" {
 		own[metadataDir] = n.meta
 	}
-	if _, chosen := own[configs.AwaitTopicChanges]; !chosen {
-		own[configs.AwaitTopicChanges] = "true"
+	for _, name := range []string{configs.AwaitTopicChanges, configs.ProducePipelining, configs.BatchedLogCreation} {
+		if _, chosen := own[name]; !chosen {
+			own[name] = "true"
+		}
 	}
 	if c.cfg.identity != nil {
 		return own // with Kafka's defaults

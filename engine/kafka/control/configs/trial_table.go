@@ -5,7 +5,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 // Prefix is the prefix of the broker settings that Apache Kafka does not have.
 const Prefix = "trial."
 
-// The settings of this engine. Each turns on a behaviour that is safer than Kafka's, or
+// The settings of this engine. Each turns on a behaviour that is safer or faster than Kafka's, or
 // easier for clients.
 const (
 	// AwaitTopicChanges makes brokers respond to CreateTopics, CreatePartitions and
@@ -32,6 +32,12 @@ const (
 	// none. Kafka takes the partition for a deleted one, and completes the transaction without a
 	// marker there.
 	AwaitedMarkers = Prefix + "transaction.markers.awaited"
+	// ProducePipelining starts a produce request before the earlier ones of its connection have
+	// their responses. Kafka handles one request of a connection at a time.
+	ProducePipelining = Prefix + "produce.pipelining"
+	// BatchedLogCreation creates many logs at once, with fewer syncs. A log is still durable before it
+	// gets records.
+	BatchedLogCreation = Prefix + "log.creation.batched"
 )
 
 // trialDefs are the definitions of the settings above. All are off by default, so that a run has
@@ -41,7 +47,9 @@ var trialDefs = []Def{
 	trialSetting(StoredDeletions),
 	trialSetting(FlushTimer),
 	trialSetting(KeptLastLeader),
+	trialSetting(BatchedLogCreation),
 	trialSetting(AwaitedMinISR),
+	trialSetting(ProducePipelining),
 	trialSetting(ShareFromEarliest),
 	trialSetting(AwaitedMarkers),
 }
