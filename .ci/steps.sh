@@ -7,12 +7,14 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export GOGC=${GOGC:-400}
 
 # Most of the time is for compiling. No step needs debug information, and go vet has a step of its own. The flags
-# also hold for the go commands that tests start. Without inlining, the large client libraries that tests use
-# compile in half the time, and our own packages in a quarter less. Those that a simulation spends its time in keep it.
-export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w -gcflags=all=-dwarf=false"
+# also hold for the go commands that tests start. The compiler collects no garbage below 1 GB and has one thread, because
+# other packages keep the cores busy; that saves a third of its time. Without inlining, the large client libraries that tests
+# use compile in half the time, and our own packages in a quarter less. Those that a simulation spends its time in keep it.
+quick='-dwarf=false -d=gcstart=1024 -c=1'
+export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
   trial/{cmd,host}/... trial/sim/{engines,learn,program,promise,report,strimzi}/...; do
-  GOFLAGS+=" '-gcflags=$packages=-dwarf=false -l'"
+  GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
 scratch=$(mktemp -d)
@@ -112,7 +114,7 @@ edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
 # build_on_32_bits builds the command with the compiler flags $1. Go's runtime always needs the optimizer: without
 # inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
 build_on_32_bits() {
-  GOARCH=386 go build -gcflags="all=-dwarf=false $1" -gcflags=runtime=-dwarf=false -gcflags=internal/...=-dwarf=false \
+  GOARCH=386 go build -gcflags="all=$quick $1" -gcflags="runtime=$quick" -gcflags="internal/...=$quick" \
     -o "$scratch/simrun-32" ./cmd/simrun
 }
 
