@@ -26,8 +26,9 @@ status.
 
 simrun edits copies of some files of the installed Go and keeps them in the
 user's cache directory. The first run compiles the standard library again.
-Unlike go test, it runs go vet only if you set -vet. If simrun does not support
-this Go version, the tests run in virtual time as with go test.`,
+Unlike go test, it runs go vet only if you set -vet, and it compiles debug
+information only if you set -gcflags. If simrun does not support this Go
+version, the tests run in virtual time as with go test.`,
 		Example:            "  simrun test ./...\n  simrun test -run TestPayments -count 1 -v ./payments\n  SIM_RUNS=500 simrun test -run TestPayments ./payments",
 		DisableFlagParsing: true, // the flags belong to go test
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,7 +44,7 @@ this Go version, the tests run in virtual time as with go test.`,
 			case err != nil:
 				return asUsage(err)
 			case first:
-				fmt.Fprintln(cmd.ErrOrStderr(), "simrun: compiling the standard library with the deterministic runtime. This happens once for each Go version and takes up to a minute.")
+				fmt.Fprintln(cmd.ErrOrStderr(), "simrun: compiling the standard library with the deterministic runtime. This happens once for each Go version and takes a minute or two.")
 			}
 			return become(run)
 		},
@@ -54,7 +55,7 @@ func newOverlay() *cobra.Command {
 	return &cobra.Command{
 		Use:   "overlay [-tags list] [-overlay file]",
 		Short: "Print the flags that give any go command the deterministic runtime",
-		Long: `overlay prints the flags that 'simrun test' gives to go test, for IDEs and other
+		Long: `overlay prints the flags that select the runtime of 'simrun test', for IDEs and
 test runners. Your own -tags and -overlay, as arguments or in GOFLAGS, are
 combined with them, because the go command uses only the last flag of each name.`,
 		Example:            "  go test $(simrun overlay) ./...\n  GOFLAGS=\"$(simrun overlay -tags integration)\" gotestsum ./...",

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -35,7 +36,7 @@ func TestArgs(args []string) ([]string, error) {
 // Test returns the command go test with args and the deterministic runtime. first is true if
 // nothing was compiled yet with this runtime, so that the command compiles the standard library. Without
 // the flag -vet the command does not run go vet: go test does, and here it would need to analyze the standard
-// library once more. See TestArgs for the error.
+// library once more. Without the flag -gcflags it has those of quickCompile. See TestArgs for the error.
 func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 	p, err := prepare(args)
 	if err != nil {
@@ -43,6 +44,9 @@ func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 	}
 	if !p.vet {
 		p.flags = append(p.flags, "-vet=off")
+	}
+	if !p.gcflags {
+		p.flags = append(p.flags, "-gcflags=all="+quickCompile(p.tool, runtime.GOMAXPROCS(0)))
 	}
 	cmd = exec.Command("go", slices.Concat([]string{"test"}, p.flags, p.rest)...)
 	if p.tool.linked() {
@@ -56,6 +60,21 @@ func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 	return cmd, err == nil, nil
 }
 
+// quickCompile returns flags of the compiler that save CPU time and leave the machine code as it is. With another runtime
+// Go compiles every package again, so these flags cost no hit in the build cache.
+func quickCompile(tool Toolchain, cores int) string {
+	flags := "-dwarf=false" // go test removes debug information from the binaries that it runs
+	// The compiler collects no garbage until its heap has this many MB. It refuses debug settings that it does not know.
+	settings, _ := os.ReadFile(filepath.Join(tool.Root, "src", "cmd", "compile", "internal", "base", "debug.go"))
+	if strings.Contains(string(settings), "\tGCStart ") {
+		flags += " -d=gcstart=512"
+	}
+	if cores <= 4 { // several packages keep these cores busy, and threads within one compiler only add work
+		flags += " -c=1"
+	}
+	return flags
+}
+
 // prepared is what a call of the go command needs.
 type prepared struct {
 	tool    Toolchain
@@ -63,6 +82,7 @@ type prepared struct {
 	flags   []string // that select the runtime
 	rest    []string // arguments of the user
 	vet     bool     // the user has set -vet
+	gcflags bool     // the user has set -gcflags
 }
 
 func prepare(args []string) (p prepared, err error) {
@@ -86,6 +106,7 @@ func prepare(args []string) (p prepared, err error) {
 		}
 	}
 	_, p.vet = own["vet"]
+	_, p.gcflags = own["gcflags"]
 	var more map[string]string
 	if own["overlay"] != "" {
 		if more, err = readOverlay(own["overlay"], dir); err != nil {
@@ -123,7 +144,7 @@ func addTag(list string) string {
 var valueMayBeDashed = []string{"asmflags", "bench", "exec", "gccgoflags", "gcflags", "ldflags", "run", "skip", "toolexec"}
 
 // takeFlags removes -C, -tags and -overlay from arguments of go test, and returns their values by
-// name. It also returns the value of -vet.
+// name. It also returns the values of -vet and -gcflags.
 func takeFlags(args []string) (own map[string]string, rest []string, err error) {
 	own = map[string]string{}
 	for i := 0; i < len(args); i++ {
@@ -140,9 +161,10 @@ func takeFlags(args []string) (own map[string]string, rest []string, err error) 
 			}
 			own[name] = value
 		case slices.Contains(valueMayBeDashed, name) && !hasValue && i+1 < len(args):
+			own[name] = args[i+1]
 			rest = append(rest, args[i], args[i+1])
 			i++
-		case name == "vet":
+		case name == "vet" || name == "gcflags":
 			own[name] = value
 			rest = append(rest, args[i])
 		default:

@@ -105,3 +105,30 @@ func TestVetRunsOnlyIfItIsWanted(t *testing.T) {
 		}
 	}
 }
+
+func TestCompilerFlagsOfTheUserReplaceOurs(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	for _, c := range []struct {
+		goflags, args string
+		ours          bool
+	}{
+		{"-trimpath", "./x", true},
+		{"-trimpath", "./x -args -gcflags=-N", true},
+		{"-trimpath", "-gcflags=all=-N ./x", false},
+		{"-trimpath", "-gcflags -N ./x", false},
+		{"'-gcflags=all=-N -l'", "./x", false},
+	} {
+		t.Setenv("GOFLAGS", c.goflags)
+		cmd, _, err := Test(strings.Fields(c.args))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(cmd.String(), "-gcflags=all=-dwarf=false") != c.ours {
+			t.Errorf("GOFLAGS=%s %s: %v", c.goflags, c.args, cmd.Args)
+		}
+	}
+	if flags := quickCompile(Toolchain{Root: t.TempDir()}, 16); flags != "-dwarf=false" {
+		t.Errorf("an unknown compiler on many cores gets %q", flags)
+	}
+}
