@@ -63,7 +63,7 @@ records of 100 bytes and batches of 16 KiB:
 	f.StringSliceVar(&b.Workloads, "workloads", nil, "the `names` of the workloads (default: all)")
 	f.Var(timeFlag{&b.For}, "for", "how long a measurement runs; latency runs twice and growth four times as long")
 	f.IntVar(&b.Rounds, "rounds", b.Rounds, "measurements of each workload on each target")
-	f.Var(timeFlag{&b.Warm}, "warm", "how long each target runs workloads before the first round (default 1m for Apache Kafka, else 2s or less)")
+	f.Var(timeFlag{&b.Warm}, "warm", "how long each target runs workloads before the first round (default 3m for Apache Kafka, else 2s or less)")
 	f.Lookup("warm").DefValue = ""
 	f.IntVar(&b.Rate, "rate", b.Rate, "records a second of the workload latency")
 	f.IntVar(&b.Partitions, "partitions", b.Partitions, "partitions of the workload partitions")

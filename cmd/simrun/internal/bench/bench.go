@@ -54,7 +54,7 @@ type Options struct {
 
 // DefaultOptions returns the defaults of simrun bench.
 func DefaultOptions() Options {
-	return Options{For: 2 * time.Second, Warm: -1, Wait: time.Minute, Rounds: 3, Rate: 1000, Partitions: 1000, Disk: 2e9,
+	return Options{For: 1500 * time.Millisecond, Warm: -1, Wait: time.Minute, Rounds: 3, Rate: 1000, Partitions: 1000, Disk: 2e9,
 		Prefix: "simrun-bench-", Log: io.Discard, Progress: func(int, int, string) {}}
 }
 

@@ -63,25 +63,23 @@ const (
 	performanceOptions = "-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=15"
 )
 
-// logConfig is for Log4j 1 and 2. Each ignores the keys of the other.
-const logConfig = `log4j.rootLogger=ERROR, out
-log4j.appender.out=org.apache.log4j.ConsoleAppender
-log4j.appender.out.layout=org.apache.log4j.SimpleLayout
-rootLogger=ERROR, out
-appender.out.type=Console
-appender.out.name=out
-`
+// The configs of Log4j 1 and 2. Version 2 refuses the keys of version 1.
+const (
+	log4j1Config = "log4j.rootLogger=ERROR, out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\nlog4j.appender.out.layout=org.apache.log4j.SimpleLayout\n"
+	log4j2Config = "rootLogger.level=ERROR\nrootLogger.appenderRef.out.ref=out\nappender.out.type=Console\nappender.out.name=out\n"
+)
 
 // startKafka starts three nodes of Apache Kafka, each of them a broker and a controller.
 func (t *target) startKafka(ctx context.Context, controllers, set []string) error {
 	logs := filepath.Join(t.dir, "log4j.properties")
+	logOption, logConfig := "-Dlog4j.configuration=file:", log4j1Config
+	if t.release.Log4j2 {
+		logOption, logConfig = "-Dlog4j2.configurationFile=", log4j2Config
+	}
 	if err := os.WriteFile(logs, []byte(logConfig), 0o600); err != nil {
 		return err
 	}
-	common := []string{"-Dlog4j.configuration=file:" + logs, "-cp", strings.Join(t.release.Jars, string(os.PathListSeparator))}
-	if t.release.Log4j2 {
-		common[0] = "-Dlog4j2.configurationFile=" + logs
-	}
+	common := []string{logOption + logs, "-cp", strings.Join(t.release.Jars, string(os.PathListSeparator))}
 	var voters, files []string
 	for i, addr := range controllers {
 		voters = append(voters, fmt.Sprintf("%d@%s", i+1, addr))

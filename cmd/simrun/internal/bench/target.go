@@ -82,7 +82,7 @@ func parseTargets(o *Options, workloads []*Workload) (list []*target, err error)
 // The default times of a warm-up.
 const (
 	shortWarmUp = 2 * time.Second
-	javaWarmUp  = time.Minute
+	javaWarmUp  = 3 * time.Minute // three JVMs may compile on the same few cores
 )
 
 var (

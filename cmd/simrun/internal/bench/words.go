@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"trial/internal/phrase"
 )
@@ -36,6 +37,16 @@ func (r *Result) Setting() string {
 // busy is the share of the machine above which other processes make the figures doubtful.
 const busy = 0.2
 
+// limitedByClients returns the workloads in which the clients needed more CPU time than the brokers of a target.
+func (r *Result) limitedByClients() (names []string) {
+	for _, w := range r.Workloads {
+		if slices.ContainsFunc(r.Cells(w.Name, BrokerCPU), func(c Cell) bool { return r.Cell(w.Name, ClientCPU, c.Target).Median > c.Median }) {
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
 // Notes returns what a reader of the figures must know.
 func (r *Result) Notes() (notes []string) {
 	var verified int64
@@ -56,6 +67,10 @@ func (r *Result) Notes() (notes []string) {
 		case t.Brokers < brokers:
 			notes = append(notes, fmt.Sprintf("%s has only %s, and as many replicas.", t.Name, phrase.Count(t.Brokers, "broker")))
 		}
+	}
+	if names := r.limitedByClients(); names != nil {
+		notes = append(notes, "The clients used more CPU time than the brokers of a target in "+strings.Join(names, ", ")+
+			". These rates understate differences between brokers: compare the CPU time, or the raw workloads.")
 	}
 	if len(loads) > 0 && median(loads) > busy {
 		notes = append(notes, fmt.Sprintf("Other processes used %.0f %% of this machine, so rates may be too low and latencies too high.", 100*median(loads)))
