@@ -37,7 +37,7 @@ func guardAlterShareGroupOffsets(r *request) bool {
 			})
 		}
 		if len(t.Partitions) > 0 {
-			refused = append(refused, t)
+			refused = group.WithAlteredTopic(refused, t)
 		}
 	}
 	r.whenAnswered(func(resp kmsg.Response) {

@@ -164,3 +164,16 @@ func TestAStartOffsetOfAnAdministratorSurvivesTheFirstMember(t *testing.T) {
 	mustBe(t, "results of the deletion", results, map[string]int16{"a": 0, "b": unknownTopic})
 	mustBe(t, "state that is left", fmt.Sprint(w.shares.starts, w.c.groups["g"].(*shareGroup).partitions), "map[] {[] [] []}")
 }
+
+func TestAlteredOffsetsHaveOneEntryForATopic(t *testing.T) {
+	w := newWorld(t)
+	missing := kmsg.AlterShareGroupOffsetsRequestTopic{Topic: "missing", Partitions: make([]kmsg.AlterShareGroupOffsetsRequestTopicPartition, 1)}
+	var sizes []int
+	w.c.AlterShareOffsets(&kmsg.AlterShareGroupOffsetsRequest{GroupID: "g", Topics: []kmsg.AlterShareGroupOffsetsRequestTopic{missing, missing}}, func(r *kmsg.AlterShareGroupOffsetsResponse) {
+		for _, topic := range r.Topics {
+			sizes = append(sizes, len(topic.Partitions))
+		}
+	})
+	w.commit(0)
+	mustBe(t, "partitions of each topic", sizes, []int{2})
+}

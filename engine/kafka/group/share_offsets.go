@@ -78,10 +78,20 @@ func (c *Coordinator) requestedStarts(req *kmsg.AlterShareGroupOffsetsRequest, r
 			topics = topics.plus(ShareTopic{t.ID, t.Name, sortedSet(indexes)})
 		}
 		if exists || len(to.Partitions) > 0 {
-			resp.Topics = append(resp.Topics, to)
+			resp.Topics = WithAlteredTopic(resp.Topics, to)
 		}
 	}
 	return topics, starts
+}
+
+// WithAlteredTopic adds results to those of AlterShareGroupOffsets. A topic has one entry, also if the request repeats it.
+func WithAlteredTopic(list []kmsg.AlterShareGroupOffsetsResponseTopic, t kmsg.AlterShareGroupOffsetsResponseTopic) []kmsg.AlterShareGroupOffsetsResponseTopic {
+	i := slices.IndexFunc(list, func(x kmsg.AlterShareGroupOffsetsResponseTopic) bool { return x.Topic == t.Topic })
+	if i < 0 {
+		return append(list, t)
+	}
+	list[i].Partitions = append(list[i].Partitions, t.Partitions...)
+	return list
 }
 
 // DeleteShareOffsets deletes the state of topics in a share group without members

@@ -120,6 +120,7 @@ func (g *groupScript) shareSession() *step {
 	id := func(s *side) [16]byte { return s.topicID("a-" + g.ns) }
 	if g.IntN(2) == 0 {
 		req := &kmsg.ShareFetchRequest{Version: version, GroupID: group, MemberID: member, ShareSessionEpoch: oneOf[int32](g, 0, 0, 0, 1, -1), MaxBytes: 1000, MaxRecords: 1, BatchSize: 1}
+		req.MaxWaitMillis = 3000 // the leader responds when it has loaded the partition; with 0 that would be a race
 		req.Topics = []kmsg.ShareFetchRequestTopic{{Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: g.Int32N(3)}}}}
 		return &step{req: req, bind: func(s *side) { req.Topics[0].TopicID = id(s) }}
 	}
