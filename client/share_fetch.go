@@ -270,7 +270,8 @@ func readBatch(b record.Batch) (records []record.Record, err error) {
 	if err := b.Check(); err != nil || b.Control() {
 		return nil, err
 	}
-	it, err := b.Iter()
+	plain, err := b.Records(nil)
+	it := b.Walk(plain)
 	for more := err == nil; more; {
 		var r record.Record
 		if more, err = it.Next(&r); more {

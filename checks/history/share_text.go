@@ -26,6 +26,8 @@ func (e *ShareEvent) String() string {
 		return text + member + " is assigned the partition"
 	case ShareDescribed:
 		return text + fmt.Sprintf("n%d describes start offset %d, lag %d", e.Broker, e.Start, e.Lag)
+	case ShareDeletionAsked:
+		text += fmt.Sprintf("an administrator asks n%d for a deletion", e.Broker)
 	case ShareStateInitialized:
 		text += fmt.Sprintf("n%d initializes the state at n%d: state epoch %d, start offset %d", e.Client, e.Broker, e.StateEpoch, e.Start)
 	case ShareStateRead:

@@ -19,6 +19,8 @@ const (
 	ShareAssigned
 	// ShareDescribed: DescribeShareGroupOffsets returned Start and Lag.
 	ShareDescribed
+	// ShareDeletionAsked: an administrator asked to delete the group. With a Topic, it has deleted the offsets of that topic.
+	ShareDeletionAsked
 
 	// The requests to share coordinators. Client is a broker, unless a client imitates one.
 

@@ -19,15 +19,13 @@ type cause struct {
 
 // unjudged are the ranges of API keys whose responses are not checked. Any other API needs rows in causes.
 var unjudged = [][2]kmsg.Key{
-	// Share groups and streams groups, and UnregisterController.
-	{76, 79}, {83, 94},
 	// Telemetry, which Trial's engine does not serve.
 	{kmsg.GetTelemetrySubscriptions, kmsg.PushTelemetry},
 	// Requests between nodes.
 	{kmsg.LeaderAndISR, kmsg.ControlledShutdown}, {kmsg.Vote, kmsg.EndQuorumEpoch}, {kmsg.AlterPartition, kmsg.AlterPartition},
 	{kmsg.Envelope, kmsg.FetchSnapshot}, {kmsg.BrokerRegistration, kmsg.BrokerHeartbeat}, {kmsg.AllocateProducerIDs, kmsg.AllocateProducerIDs},
 	{kmsg.ControllerRegistration, kmsg.ControllerRegistration}, {kmsg.AssignReplicasToDirs, kmsg.AssignReplicasToDirs},
-	{kmsg.UpdateRaftVoter, kmsg.UpdateRaftVoter},
+	{kmsg.UpdateRaftVoter, kmsg.ReadShareGroupStateSummary},
 }
 
 // judged reports whether the responses of an API are checked.
@@ -56,7 +54,16 @@ var (
 	tokens        = slices.Concat(tokenChanges, apis{kmsg.CreateDelegationToken, kmsg.DescribeDelegationToken})
 	voters        = apis{kmsg.AddRaftVoter, kmsg.RemoveRaftVoter}
 
-	coordinatorWrites = slices.Concat(ofMembers, groupRemovals, ofTxns)
+	shareSessions = apis{kmsg.ShareFetch, kmsg.ShareAcknowledge}
+	shareResets   = apis{kmsg.AlterShareGroupOffsets, kmsg.DeleteShareGroupOffsets}
+	shareOffsets  = slices.Concat(shareResets, apis{kmsg.DescribeShareGroupOffsets})
+	streamsBeat   = apis{kmsg.StreamsGroupHeartbeat}
+	otherBeats    = apis{kmsg.ShareGroupHeartbeat, kmsg.StreamsGroupHeartbeat}
+	ofShares      = slices.Concat(shareSessions, shareOffsets, apis{kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe})
+	ofStreams     = apis{kmsg.StreamsGroupHeartbeat, kmsg.StreamsGroupDescribe, kmsg.StreamsGroupTopologyDescriptionUpdate}
+	ofOtherGroups = slices.Concat(ofShares, ofStreams)
+
+	coordinatorWrites = slices.Concat(ofMembers, groupRemovals, ofTxns, otherBeats, shareResets)
 	withTopicNames    = slices.Concat(alterConfigs, creations, apis{
 		kmsg.Produce, kmsg.Metadata, kmsg.DeleteRecords, kmsg.DescribeConfigs, kmsg.DescribeProducers, kmsg.DescribeTopicPartitions,
 	})
@@ -135,6 +142,27 @@ var causes = []cause{
 	{kerr.GroupSubscribedToTopic, apis{kmsg.OffsetDelete}, "a member has joined the group", mayHaveMembers},
 	{kerr.GroupDeletionFailed, apis{kmsg.DeleteGroups}, "it may be a share or streams group", otherGroupType},
 
+	// Share groups and streams groups. The rules S and G12 follow their members and records.
+	{kerr.InvalidGroupID, ofOtherGroups, "the group id is empty", emptyGroupID},
+	{kerr.UnsupportedVersion, ofOtherGroups, "share.version or streams.version is 0, or the broker lacks the plug-in", lacksGroupType},
+	{kerr.GroupMaxSizeReached, otherBeats, "more members have joined than a group may have", otherGroupFull},
+	{kerr.NonEmptyGroup, shareResets, "a member has joined the group", mayHaveMembers},
+	{kerr.InvalidRecordState, shareSessions, "the request acknowledges records", acknowledges},
+	{kerr.InvalidRequest, shareSessions, "the request acknowledges offsets that may not be acquired", acknowledges},
+	{kerr.StreamsInvalidTopology, streamsBeat, "the request has a topology", hasTopology},
+	{kerr.StreamsInvalidTopologyEpoch, streamsBeat, "the request has a topology", hasTopology},
+	{kerr.StreamsTopologyFenced, streamsBeat, "the request has a topology", hasTopology},
+	{kerr.InvalidRequest, streamsBeat, "the request has a topology or tasks, which may differ from the group's", hasTopologyOrTasks},
+	{kerr.FencedInstanceID, streamsBeat, "the request has an instance id", hasInstanceID},
+	{kerr.UnreleasedInstanceID, streamsBeat, "the request has an instance id", hasInstanceID},
+	{kerr.ShareSessionNotFound, shareSessions, "the request does not open a session", continuesSession},
+	{kerr.InvalidShareSessionEpoch, shareSessions, "another request may have used the session", notFollowed},
+	{kerr.GroupIDNotFound, ofOtherGroups, "the group may not exist, or may have another type", notFollowed},
+	{kerr.UnknownMemberID, slices.Concat(otherBeats, ofStreams), "the sender may not be a member", notFollowed},
+	{kerr.FencedMemberEpoch, otherBeats, notCurrent, notFollowed},
+	{kerr.UnknownServerError, slices.Concat(shareSessions, shareOffsets), "a share coordinator has failed, or has no state", notFollowed},
+	{kerr.FencedStateEpoch, shareResets, "the share coordinator has the epoch of an earlier group", notFollowed},
+
 	// Topics, configs and brokers.
 	{kerr.TopicAlreadyExists, apis{kmsg.CreateTopics}, "the topic exists", topicExists},
 	{kerr.TopicDeletionDisabled, apis{kmsg.DeleteTopics}, "delete.topic.enable is false", deletionDisabled},
@@ -176,6 +204,9 @@ var causes = []cause{
 	{kerr.DelegationTokenNotFound, tokenChanges, "the token does not exist", notFollowed},
 	{kerr.DelegationTokenExpired, tokenChanges, "the token has expired", notFollowed},
 	{kerr.DelegationTokenOwnerMismatch, tokenChanges, "the client may not renew the token", notFollowed},
+	{kerr.ControllerIDNotRegistered, apis{kmsg.UnregisterController}, "the controller is not registered", notFollowed},
+	{kerr.InvalidRequest, apis{kmsg.UnregisterController}, "the controller is a voter", notFollowed},
+	{kerr.UnsupportedVersion, apis{kmsg.UnregisterController}, "metadata.version is below 4.4-IV2", notFollowed},
 	{kerr.DuplicateVoter, apis{kmsg.AddRaftVoter}, "the node is a voter", notFollowed},
 	{kerr.VoterNotFound, apis{kmsg.RemoveRaftVoter}, "the node is no voter, or the last one", notFollowed},
 	{kerr.InvalidRequest, voters, "the node cannot be a voter", notFollowed},

@@ -172,7 +172,12 @@ func TestResponses(t *testing.T) {
 		{"an exception", "R3", "", func(b *bench) { b.beat(1, kerr.UnknownServerError.Code) }},
 		{"a denial without an authorizer", "R1", "", func(b *bench) { b.beat(1, kerr.GroupAuthorizationFailed.Code) }},
 		{"an API that is not judged", "", "", func(b *bench) {
-			b.send(&kmsg.ShareFetchRequest{Version: 1})(&kmsg.ShareFetchResponse{ErrorCode: large})
+			b.send(&kmsg.PushTelemetryRequest{})(&kmsg.PushTelemetryResponse{ErrorCode: large})
+		}},
+		{"a wrong state of records that the request does not acknowledge", "R1", "R1", func(b *bench) {
+			b.send(&kmsg.ShareFetchRequest{Version: 1})(&kmsg.ShareFetchResponse{Topics: []kmsg.ShareFetchResponseTopic{
+				{Partitions: []kmsg.ShareFetchResponseTopicPartition{{AcknowledgeErrorCode: kerr.InvalidRecordState.Code}}},
+			}})
 		}},
 
 		{"a member is unknown", "R1", "R1", func(b *bench) { b.join(); b.beat(3, unknown) }},

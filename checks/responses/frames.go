@@ -163,7 +163,7 @@ func (x *exchange) decode(frame []byte) bool {
 			x.resp = &kmsg.ApiVersionsResponse{ErrorCode: code}
 		}
 		return code != 0
-	case !judged(x.key) && x.key != kmsg.StreamsGroupHeartbeat && x.key != kmsg.StreamsGroupDescribe:
+	case !judged(x.key):
 		return false
 	default:
 		x.resp = x.key.Response()
@@ -199,9 +199,6 @@ func (x *exchange) check() {
 		}
 		if x.streams {
 			x.checkStreamsGroups()
-		}
-		if !judged(x.key) {
-			return
 		}
 		if x.changes != nil {
 			x.changes.open--

@@ -116,7 +116,10 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 			x.changes = &g.add(req.MemberID).heartbeats
 		}
 	case *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest, *kmsg.AlterShareGroupOffsetsRequest:
-		x.group(cmp.Or(valueOf[string](x, "Group"), valueOf[string](x, "GroupID"))).types |= otherType
+		g := x.group(x.groupID())
+		if g.types |= otherType; valueOf[int32](x, "MemberEpoch") == 0 {
+			g.joins++
+		}
 		if beat, ok := req.(*kmsg.StreamsGroupHeartbeatRequest); ok {
 			x.taskRequest(beat)
 		}
@@ -176,7 +179,11 @@ func (x *exchange) presentMembers(g *group) []*member {
 	return xslices.Filter(g.members, func(m *member) bool { return x.present(g, m) })
 }
 
-func (r *refusal) groupID() string { return cmp.Or(r.name, valueOf[string](r.exchange, "Group")) }
+func (x *exchange) groupID() string {
+	return cmp.Or(valueOf[string](x, "Group"), valueOf[string](x, "GroupID"), text(valueOf[*string](x, "GroupID")))
+}
+
+func (r *refusal) groupID() string { return cmp.Or(r.name, r.exchange.groupID()) }
 
 // claim is the membership that a request states.
 type claim struct {

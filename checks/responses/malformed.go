@@ -78,6 +78,9 @@ func malformed(r *refusal) bool {
 	case *kmsg.DescribeClusterRequest: // it asks a controller for brokers
 		return req.Version == 0
 	}
+	if slices.Contains(ofOtherGroups, r.key) {
+		return malformedOfOtherGroups(r) || len(r.frame) > math.MaxInt16
+	}
 	return malformedAccess(r)
 }
 

@@ -110,9 +110,9 @@ func (l layouts) of(t reflect.Type) []field {
 	}
 	for i := range t.NumField() {
 		switch f := t.Field(i); f.Name {
-		case "Topic", "TopicID", "Partition", "Group", "TransactionalID", "User", "ResourceName":
+		case "Topic", "TopicID", "Partition", "Group", "GroupID", "TransactionalID", "User", "ResourceName":
 			list = slices.Insert(list, 0, field{i, f.Name})
-		case "ErrorCode":
+		case "ErrorCode", "AcknowledgeErrorCode":
 			list = append(list, field{i, f.Name})
 		default:
 			if f.Type.Kind() == reflect.Slice && f.Type.Elem().Kind() == reflect.Struct && l.of(f.Type.Elem()) != nil {
@@ -142,7 +142,7 @@ func (x *exchange) walk(v reflect.Value, s subject, visit func(int16, subject)) 
 			for i := range value.Len() {
 				x.walk(value.Index(i), s, visit)
 			}
-		case "ErrorCode":
+		case "ErrorCode", "AcknowledgeErrorCode":
 			visit(int16(value.Int()), s)
 		default:
 			s.set(f.name, value)

@@ -171,6 +171,7 @@ type Config struct {
 	Letters     int `plan:"letters" max:"2"`
 	Changes     int `plan:"changes"`
 	Resets      int `plan:"resets"`
+	Shares      int `plan:"shares"` // of a requester
 
 	// DumperSettings and CommonSettings
 	GiveUpMs      int `plan:"give.up.ms" default:"60000"`

@@ -15,6 +15,7 @@ type RequesterSettings struct {
 	Replicas int  // of its topics
 	Old      bool // it adds partitions to transactions itself, as clients before KIP-890 do
 	Configs  bool // it gives its topics configs from Run.TopicConfigs
+	Shares   bool // it also sends the requests of share groups and streams groups, and UnregisterController
 }
 
 // requester sends random requests of every API, in random versions, one at a time. It reads the topics, groups and
@@ -28,6 +29,7 @@ type requester struct {
 	node      int32      // gets it, unless another broker is responsible
 	token     []byte
 	sequences map[sequenceOf]int32
+	queue     queueState
 
 	coordinators int8 // kinds of coordinators that it has looked for, see beginRetried
 }
@@ -47,8 +49,7 @@ func RequesterTopics(node int) []string {
 
 func requesterSuffix(node int) string { return "-random" + strconv.Itoa(node) }
 
-// requesterSends reports whether a requester uses an API. It leaves out share groups, streams groups and
-// UnregisterController, for whose fields package requests has no legal values.
+// requesterSends reports whether a requester uses an API in any theme. The later ones have their own themes.
 func requesterSends(key kmsg.Key) bool {
 	return key < 76 || key == kmsg.AddRaftVoter || key == kmsg.RemoveRaftVoter
 }
@@ -59,6 +60,7 @@ var withoutEffect = []kmsg.Key{
 	kmsg.OffsetForLeaderEpoch, kmsg.DescribeACLs, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListPartitionReassignments,
 	kmsg.DescribeClientQuotas, kmsg.DescribeUserSCRAMCredentials, kmsg.DescribeCluster, kmsg.DescribeProducers, kmsg.DescribeTransactions,
 	kmsg.ListTransactions, kmsg.ConsumerGroupDescribe, kmsg.ListConfigResources, kmsg.DescribeTopicPartitions,
+	kmsg.ShareGroupDescribe, kmsg.DescribeShareGroupOffsets, kmsg.StreamsGroupDescribe,
 }
 
 // transactionsV2 has the first versions with the second part of KIP-890.
@@ -148,6 +150,7 @@ func (w *requester) next() kmsg.Request {
 	requests.Distinct(req)
 	bind(&w.known)
 	w.confine(req)
+	w.confineGroups(req)
 	if w.cfg.Configs {
 		w.setConfigs(req)
 	}
@@ -155,7 +158,11 @@ func (w *requester) next() kmsg.Request {
 }
 
 func (w *requester) chooseTheme() {
-	theme := requests.Choose(requests.Themes, w.rng.Pick)
+	themes := requests.Themes
+	if w.cfg.Shares && w.run.Retries == nil { // a request in a lost session gets a retriable error for ever
+		themes = slices.Concat(themes, groupThemes)
+	}
+	theme := requests.Choose(themes, w.rng.Pick)
 	if theme.Then == nil {
 		theme.Then = []kmsg.Key{kmsg.Metadata}
 		for key := range kmsg.Key(kmsg.MaxKey + 1) {
@@ -188,7 +195,11 @@ func (w *requester) name(letters string) string {
 // route finds the broker for a request. Some requests go to any broker, as those of a client with outdated metadata do.
 func (w *requester) route(req kmsg.Request, send func(node int32)) {
 	find := kmsg.NewPtrFindCoordinatorRequest()
-	id, coordinated := requests.First[string](req, "Group", "Groups")
+	if key := kmsg.Key(req.Key()); key == kmsg.ShareFetch || key == kmsg.ShareAcknowledge {
+		send(w.sessionNode())
+		return
+	}
+	id, coordinated := requests.First[string](req, "Group", "Groups", "GroupID", "GroupIDs")
 	if txn, has := requests.First[string](req, "TransactionalID", "TransactionalIDs"); has && kmsg.Key(req.Key()) != kmsg.TxnOffsetCommit {
 		id, coordinated, find.CoordinatorType = txn, true, 1
 	}
@@ -212,6 +223,7 @@ func (w *requester) route(req kmsg.Request, send func(node int32)) {
 
 func (w *requester) learn(req kmsg.Request, resp kmsg.Response) {
 	w.known.Learn(resp)
+	w.learnGroups(resp)
 	switch resp := resp.(type) {
 	case *kmsg.CreateTopicsResponse, *kmsg.DeleteTopicsResponse, *kmsg.AlterPartitionAssignmentsResponse:
 		w.a.Cluster().RequestUpdate()

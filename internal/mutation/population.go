@@ -23,8 +23,8 @@ var outsideCore = regexp.MustCompile(strings.Join([]string{
 	`/(setup|configs|ondemand)/`, `/(ondemand\w*|moved|applied\w*)\.go$`,
 	// Security is not part of the core.
 	`/(sasl|acl|security)/`, `(access\w*|acls?|sasl|credentials|tokens?|authentication|encryption|login|security)\.go$`,
-	// Share groups and streams groups have no workload.
-	`share|streams|dead_?letter`,
+	// Streams groups have only random requests as their workload.
+	`streams`,
 }, "|"))
 
 // population returns every possible mutant of the packages, in the order of the source.

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
@@ -48,6 +49,10 @@ func shareDecoder(key kmsg.Key) func(*Shares, ShareConn, history.ShareEvent, kms
 		return (*Shares).heartbeat
 	case kmsg.DescribeShareGroupOffsets:
 		return (*Shares).describe
+	case kmsg.DeleteGroups:
+		return (*Shares).deleteGroups
+	case kmsg.DeleteShareGroupOffsets:
+		return (*Shares).deleteOffsets
 	case kmsg.InitializeShareGroupState:
 		return (*Shares).initializeState
 	case kmsg.ReadShareGroupState:
@@ -60,14 +65,18 @@ func shareDecoder(key kmsg.Key) func(*Shares, ShareConn, history.ShareEvent, kms
 	return nil
 }
 
-// IsShareRequest reports whether Shares reads a request. It is cheap.
-func IsShareRequest(frame []byte) bool {
-	return len(frame) >= 8 && int16(frame[1]) >= int16(kmsg.ShareGroupHeartbeat) && shareDecoder(kmsg.Key(binary.BigEndian.Uint16(frame))) != nil
+// Reads reports whether Request reads a frame. DeleteGroups counts only after an event of a share group.
+func (s *Shares) Reads(frame []byte) bool {
+	if len(frame) < 8 {
+		return false
+	}
+	key := kmsg.Key(binary.BigEndian.Uint16(frame))
+	return (key >= kmsg.ShareGroupHeartbeat || len(s.events) > 0) && shareDecoder(key) != nil
 }
 
 // Request handles a request. It ignores those of other APIs.
 func (s *Shares) Request(at clock.Instant, c ShareConn, frame []byte) {
-	if !IsShareRequest(frame) {
+	if !s.Reads(frame) {
 		return
 	}
 	if x, _ := s.pairs.Request(c, frame, func(kmsg.Key) bool { return true }); x != nil { // a broker cannot decode it either
@@ -160,6 +169,42 @@ func (s *Shares) describe(_ ShareConn, e history.ShareEvent, _ kmsg.Request) sha
 						s.events = append(s.events, e)
 					}
 				}
+			}
+		}
+	}
+}
+
+// deleteGroups notes the groups of a request, of whatever type they are.
+func (s *Shares) deleteGroups(_ ShareConn, e history.ShareEvent, request kmsg.Request) shareAnswer {
+	groups, from := request.(*kmsg.DeleteGroupsRequest).Groups, len(s.events)
+	for _, g := range groups {
+		e.Kind, e.Group = history.ShareDeletionAsked, g
+		s.events = append(s.events, e)
+	}
+	return func(at clock.Instant, response kmsg.Response) {
+		s.answered(from, from+len(groups), at, func(_ sharePartition, e *history.ShareEvent) {
+			for _, g := range response.(*kmsg.DeleteGroupsResponse).Groups {
+				if g.Group != e.Group {
+					continue
+				}
+				switch e.Code = g.ErrorCode; e.Code {
+				case 0:
+					e.Outcome = history.OK
+				case kerr.NonEmptyGroup.Code, kerr.GroupIDNotFound.Code, kerr.GroupAuthorizationFailed.Code:
+					e.Outcome = history.Fail
+				}
+			}
+		})
+	}
+}
+
+// deleteOffsets notes the topics whose offsets are deleted. Only the response has their ids.
+func (s *Shares) deleteOffsets(_ ShareConn, e history.ShareEvent, request kmsg.Request) shareAnswer {
+	return func(at clock.Instant, response kmsg.Response) {
+		e.Kind, e.Outcome, e.Done, e.Group = history.ShareDeletionAsked, history.OK, at, request.(*kmsg.DeleteShareGroupOffsetsRequest).GroupID
+		for _, t := range response.(*kmsg.DeleteShareGroupOffsetsResponse).Topics {
+			if e.Topic = t.TopicID; t.ErrorCode == 0 {
+				s.events = append(s.events, e)
 			}
 		}
 	}

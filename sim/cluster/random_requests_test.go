@@ -19,12 +19,14 @@ func TestRandomRequestsOfEveryAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := workload.Parse("requester partitions=3 every.ms=1 request.ms=2000 until.ms=25000")
+	c, err := workload.Parse("requester partitions=3 every.ms=1 request.ms=2000 until.ms=25000 shares=1")
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.Kafka = "4.4"
 	p.Faults, p.Clients = nil, append(p.Clients, Client{Name: "c9", Config: c})
-	for _, name := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "group.initial.rebalance.delay.ms"} {
+	for _, name := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions",
+		"group.initial.rebalance.delay.ms"} {
 		p.Set(name, "1")
 	}
 	sent := map[int16]bool{}
@@ -36,9 +38,9 @@ func TestRandomRequestsOfEveryAPI(t *testing.T) {
 	if r.Failed() {
 		t.Error(r.Sentence())
 	}
-	for _, key := range kafka.DisturbedAPIs() {
-		if excepted := key >= 76 && key <= 79 || key >= 83 && key <= 94; sent[key] == excepted {
-			t.Errorf("%s: sent is %t", kmsg.NameForKey(key), sent[key])
+	for _, key := range append(kafka.DisturbedAPIs(), 76, 77, 78, 79, 88, 89, 90, 91, 92, 93, 94) {
+		if !sent[key] {
+			t.Errorf("%s is not sent", kmsg.NameForKey(key))
 		}
 	}
 	for _, e := range r.Evaluations {

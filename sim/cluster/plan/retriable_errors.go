@@ -26,7 +26,7 @@ const (
 const FollowersOnly = "OFFSET_OUT_OF_RANGE"
 
 // retriableErrors has the errors that Kafka may return for a correct request of each class, and after which the sender
-// tries again. ApiVersions and DescribeLogDirs have none.
+// tries again. ApiVersions and DescribeLogDirs have none. Requests of share groups cannot be refused.
 var retriableErrors = map[string]string{
 	"produce":                 ofLeaders + " NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND REQUEST_TIMED_OUT",
 	"fetch":                   ofReplicas + " UNKNOWN_TOPIC_ID FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH " + FollowersOnly,

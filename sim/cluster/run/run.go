@@ -255,7 +255,7 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 		r.Workload.Recreated(f.Topic, client.TopicID(f.ID), at)
 	}
 	if f, moved := f.(view.LogStartMoved); moved {
-		r.shares.onLogStart(history.TopicID(f.ID), f.Partition, f.To)
+		r.onLogStart(node, &f)
 	}
 	if _, applied := f.(view.MetadataApplied); applied && r.shares.used {
 		r.noteShareSettings(node)

@@ -19,6 +19,7 @@ type shares struct {
 
 	settings []panel.ShareSettings
 	sampled  map[engine.NodeID]shareSample
+	expired  bool                  // retention may have deleted stored states
 	starts   map[checks.Part]int64 // the highest start of each log
 	finished int                   // number of share partitions that awaitShares has seen finished
 	overdue  []panel.ShareKey      // those for which it has waited in vain
@@ -32,7 +33,7 @@ func (r *run) followShares(h *world.Hooks) {
 	h.OnFrame = func(f sim.Frame) {
 		switch {
 		case f.To >= world.FirstClientID:
-		case !f.Response && wiretap.IsShareRequest(f.Data):
+		case !f.Response && s.tap.Reads(f.Data):
 			s.used = true
 			s.tap.Request(f.At, r.shareConn(f.From, f.To, &f), f.Data)
 			r.noteShareSettings(f.To)

@@ -33,6 +33,7 @@ func (r *run) noteShareSettings(node engine.NodeID) {
 	}
 	s.sampled[node] = now
 	l := configs.Lookup{Image: b.Image(), Node: int32(node), Static: r.responses.Static(int32(node))}
+	s.expired = s.expired || r.Other != nil && limitsState(l) // another engine does not report what it deletes
 	for _, g := range s.tap.Groups() {
 		text := func(name string) string { return l.Group(g, configs.Group(name)).Value }
 		next := panel.ShareSettings{
@@ -60,8 +61,21 @@ type shareSample struct {
 	groups      int
 }
 
-// onLogStart notes that a replica has deleted records. Another leader may still have them.
-func (s *shares) onLogStart(id history.TopicID, partition int32, start int64) {
+// limitsState reports whether retention applies to the log of share coordinators.
+func limitsState(l configs.Lookup) bool {
+	return configs.Whole(l.Topic(checks.ShareTopic, configs.Topic("retention.bytes")).Value) >= 0
+}
+
+// onLogStart handles the new start of a log of Trial's own engine.
+func (r *run) onLogStart(node engine.NodeID, f *view.LogStartMoved) {
+	r.shares.noteStart(history.TopicID(f.ID), f.Partition, f.To)
+	if b := r.State(int32(node)); f.Topic == checks.ShareTopic && b != nil && b.Image() != nil {
+		r.shares.expired = r.shares.expired || limitsState(configs.Lookup{Image: b.Image(), Node: int32(node), Static: r.responses.Static(int32(node))})
+	}
+}
+
+// noteStart notes that a replica has deleted records. Another leader may still have them.
+func (s *shares) noteStart(id history.TopicID, partition int32, start int64) {
 	if s.starts == nil {
 		s.starts = map[checks.Part]int64{}
 	}
@@ -78,7 +92,7 @@ func (r *run) shareRun(due []panel.ShareKey, withLogs bool) *panel.Shares {
 	if !s.used && len(due) == 0 {
 		return nil
 	}
-	in := &panel.Shares{Events: s.tap.Events(), Brokers: r.Plan.Brokers, Settings: s.settings, Due: due, At: r.Now(), Logs: map[checks.Part]*panel.ShareLog{}}
+	in := &panel.Shares{Events: s.tap.Events(), Brokers: r.Plan.Brokers, Settings: s.settings, StateExpired: s.expired, Due: due, At: r.Now(), Logs: map[checks.Part]*panel.ShareLog{}}
 	if r.Other != nil {
 		in.Delay = otherEngineDelay
 	}
@@ -111,7 +125,7 @@ func (r *run) logStarts() map[checks.Part]int64 {
 	if r.Other != nil {
 		for e := range r.History.All() {
 			if e.Kind == history.DeleteInvoked || e.Kind == history.DeleteDone {
-				all.onLogStart(e.Topic, e.Partition, e.Offset)
+				all.noteStart(e.Topic, e.Partition, e.Offset)
 			}
 		}
 	}

@@ -73,9 +73,11 @@ func lighten(p *plan.Plan) {
 			c.Rate = min(c.Rate, mostRecords)
 		case workload.Consumer:
 			c.FetchWaitMs = max(c.FetchWaitMs, shortestWaitMs)
+		case workload.Sharer:
+			c.FetchWaitMs, c.ThinkMs = max(c.FetchWaitMs, shortestWaitMs), max(c.ThinkMs, shortestWaitMs)
 		case workload.Lister, workload.Requester:
 			c.EveryMs = max(c.EveryMs, shortestWaitMs)
-		case workload.Transactor, workload.Admin, workload.Operator, workload.Mover, workload.Keeper:
+		case workload.Transactor, workload.Admin, workload.Operator, workload.Mover, workload.Keeper, workload.ShareAdmin:
 			c.EveryMs = max(c.EveryMs, 4*shortestWaitMs)
 		}
 	}

@@ -25,6 +25,9 @@ func shareWorkload(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 4) {
 		compactAnyWorkload(p, s)
 	}
+	if s.Chance(1, 5) {
+		addRequester(p, s)
+	}
 	addShareGroups(p, s)
 }
 
@@ -39,6 +42,11 @@ func addShareGroups(p *plan.Plan, s *engine.Stream) {
 		coordinatorSettings(p, s)
 	}
 	lock := shareSettings(p, s)
+	for i := range p.Clients {
+		if p.Clients[i].Role == workload.Requester {
+			p.Clients[i].Shares = 1
+		}
+	}
 	addShareAdmin(p, s, 1)
 	for range s.Between(2, 4) {
 		addSharer(p, s, 1, lock)
@@ -66,8 +74,14 @@ func shareSettings(p *plan.Plan, s *engine.Stream) (lock int64) {
 	set(group+"heartbeat.interval.ms", 300, 900)
 	set(group+"session.timeout.ms", 2000, 6000)
 	set(group+"initialize.retry.interval.ms", 1000, 5000)
-	if s.Chance(1, 2) {
+	// A snapshot of a share partition is one record, with up to 20 bytes for each lock. It must fit into a segment.
+	const roomForFew, roomForAll = 16_384, 1 << 17
+	segment := p.SettingOr(plan.SegmentBytes, roomForAll)
+	if s.Chance(1, 2) || segment < roomForAll {
 		set(group+"partition.max.record.locks", 100, 200)
+	}
+	if segment < roomForFew {
+		set(plan.SegmentBytes, roomForFew, 2*roomForFew)
 	}
 	if s.Chance(1, 2) {
 		set(group+"delivery.count.limit", 2, 4)

@@ -12,9 +12,13 @@ import (
 	"trial/sim/report/recording"
 )
 
-// Group tells the generations of a consumer group, and why members left.
+// Group tells the generations of a consumer group, and why members left. Of a share group it tells members and deliveries.
 func Group(r *recording.Recording, name string) (Story, error) {
-	list := groups(r)
+	shared := shareGroups(r)
+	if slices.Contains(shared, name) {
+		return shareGroupStory(r, name, mostLines-2), nil
+	}
+	list := append(groups(r), shared...)
 	if len(list) == 0 {
 		return Story{}, fmt.Errorf("the run has no group %q, and no other consumer group", name)
 	}

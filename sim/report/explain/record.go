@@ -71,6 +71,9 @@ func (l *life) steps() {
 	l.replicated()
 	l.read()
 	l.copied()
+	if l.offset >= 0 {
+		l.shareSteps(l.offset)
+	}
 }
 
 // follow finds where a record was sent, and where it was appended.

@@ -125,6 +125,16 @@ var allTerms = map[string]terms{
 	"W28":                  {"Each producer id is assigned once.", "The broker should have got a block of ids that no broker had before."},
 	"W29":                  {"Replicas with all committed records stay eligible as leaders.", "The controller should have kept exactly these replicas in the ELR."},
 
+	"S1": {"A share group skips no record.", "The leader should have kept the record available."},
+	"S2": {"A record that was accepted or rejected is not delivered again.", "The leader should have left the record out."},
+	"S3": {"A record has one holder, until its lock ends.", "The leader should have kept to the lock."},
+	"S4": {"The delivery count rises by one with each delivery, up to the limit.", "The leader should have counted each delivery, and archived the record at the limit."},
+	"S5": {"A share coordinator keeps confirmed writes, and fences earlier leaders.", "The coordinator should have answered from all records of its log."},
+	"S6": {"A share group gets only committed records.", "The leader should have left the record out."},
+	"S7": {"In record-limit mode a fetch acquires at most MaxRecords records.", "The leader should have acquired a part of the batch."},
+	"S8": {"The lag of a share group counts no final record.", "The leader should have stored the number of its final records."},
+	"S9": {"A share group finishes all records after the faults have ended.", "The leader should have delivered the record."},
+
 	"V1":   {"There is an active controller soon after the faults have ended.", "The voters should have elected one."},
 	"V2":   {"Every running broker is registered and unfenced soon after the faults have ended.", "The controller should have unfenced the broker."},
 	"V3":   {"Every partition has a leader while a replica that may lead is running.", "The controller should have elected the in-sync replica when it was back."},

@@ -85,6 +85,8 @@ func (t *teller) account() {
 	}
 	switch {
 	case t.only:
+	case ruleInfo(t.v.Rule).Area == checks.AreaShares:
+		t.shareSteps(t.v.Offset)
 	case t.v.Group != "":
 		t.groupSteps()
 		if t.part.topic == checks.GroupTopic {

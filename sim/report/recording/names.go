@@ -107,7 +107,7 @@ func (r *Recording) identify() {
 		return
 	}
 	r.names.members, r.names.producers = map[string]int32{}, map[producerKey]int32{}
-	for _, q := range r.Requests(0, clock.Instant(1<<62), kmsg.JoinGroup, kmsg.ConsumerGroupHeartbeat, kmsg.InitProducerID) {
+	for _, q := range r.Requests(0, clock.Instant(1<<62), kmsg.JoinGroup, kmsg.ConsumerGroupHeartbeat, kmsg.ShareGroupHeartbeat, kmsg.InitProducerID) {
 		if q.Member != "" {
 			r.names.members[q.Member] = q.From
 		}

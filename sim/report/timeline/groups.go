@@ -9,7 +9,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// groups collects the generations, members and owned partitions of consumer groups.
+// groups collects the generations, members and owned partitions of consumer groups and share groups.
 func (b *builder) groups() {
 	b.doc.Groups = []Group{}
 	of := func(name string) *Group {
@@ -55,6 +55,7 @@ func (b *builder) groups() {
 		g := of(b.r.GroupName(o.group))
 		g.Owned = append(g.Owned, [4]int64{o.from, o.to, int64(o.client), int64(o.partition)})
 	}
+	b.shareGroups(of)
 	slices.SortFunc(b.doc.Groups, func(x, y Group) int { return cmp.Compare(x.Name, y.Name) })
 	for i := range b.doc.Groups {
 		slices.SortStableFunc(b.doc.Groups[i].Owned, func(x, y [4]int64) int { return cmp.Or(cmp.Compare(x[0], y[0]), cmp.Compare(x[3], y[3])) })

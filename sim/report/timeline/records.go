@@ -73,6 +73,7 @@ func (b *builder) records() {
 	for e := range b.events {
 		o.event(e)
 	}
+	o.shareReads()
 	for i := range o.sends {
 		o.sends[i].fate = o.fate(&o.sends[i])
 	}

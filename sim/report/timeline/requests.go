@@ -99,7 +99,9 @@ func (s *subject) concerns(q *recording.Request) bool {
 	}
 	switch {
 	case q.Code != 0:
-	case q.API == "Heartbeat", q.API == "Produce" && strings.Contains(q.Fields, "acks=0"):
+	case q.API == "ShareFetch" && q.Fields == "" && (q.Result == "" || q.Result == "no records"):
+		return false
+	case q.API == "Heartbeat", q.API == "ShareGroupHeartbeat", q.API == "Produce" && strings.Contains(q.Fields, "acks=0"):
 		return false
 	case q.API == "Fetch" && (strings.HasPrefix(q.Result, "no records") || q.Result == "" && q.Answered > 0):
 		return false
@@ -109,6 +111,8 @@ func (s *subject) concerns(q *recording.Request) bool {
 	switch story := &s.b.doc.Story; {
 	case s.client() && from == s.node && story.Partition >= 0 && s.b.partitionNamed(q.Partition) == story.Partition:
 		return true
+	case strings.Contains(q.API, "Share"):
+		return story.Partition >= 0 && s.b.partitionNamed(q.Partition) == story.Partition && (story.Group < 0 || s.b.groupNamed(q.Group) == story.Group)
 	case story.Group >= 0:
 		return s.b.groupNamed(q.Group) == story.Group
 	case story.Partition < 0:

@@ -33,6 +33,8 @@ type group struct {
 	leastLock             clock.Duration
 	everCommitted         bool
 	lost, ended           []*event // fetches and sessions
+	deletions             []*event // that administrators have asked for, and that may have had an effect
+	outdated              bool     // see keepsOldEpoch
 }
 
 func (c *checker) group(id string) *group {
@@ -82,6 +84,8 @@ type partition struct {
 	acquired, acks, assigned, described []*event
 	reads, writes, resets               []*event
 	loads                               []*event // the reads that brokers have completed, by the time of their response
+	absent                              *event   // the last read or write that has found no state
+	fenced                              int      // the initializations that were fenced since the last other one
 	records                             []record // that were delivered or are in the log, by offset
 }
 
@@ -130,11 +134,16 @@ func (c *checker) add(e *event) {
 	case history.ShareSessionEnded:
 		g.ended = append(g.ended, e)
 		return
-	}
-	if e.Outcome == history.Fail {
+	case history.ShareDeletionAsked:
+		if e.Outcome != history.Fail {
+			g.deletions = append(g.deletions, e)
+		}
 		return
 	}
 	p, byBroker := c.partition(Key{e.Group, checks.Part{Topic: e.Topic, Partition: e.Partition}}), e.Client <= c.Brokers
+	if p.noteRefusal(e); e.Outcome == history.Fail {
+		return
+	}
 	switch e.Kind {
 	case history.ShareAcquired:
 		p.acquired = append(p.acquired, e)
@@ -230,15 +239,18 @@ const unanswered = 5 * clock.Second
 // resetBetween reports whether the stored state may have been initialized or deleted between two instants. An administrator
 // does that, and so does a late repetition of the first initialization, which Kafka does not reject.
 func (p *partition) resetBetween(from, to clock.Instant) bool {
-	return slices.ContainsFunc(p.resets, func(e *event) bool {
-		end := e.Done
-		if e.Done == clock.Never {
-			end = e.At.Add(unanswered + p.Delay)
-		} else if e.Outcome != history.OK {
-			end = e.Done.Add(unanswered)
-		}
-		return e.At <= to && end >= from
-	})
+	return slices.ContainsFunc(p.resets, func(e *event) bool { return e.At <= to && p.latestEffect(e) >= from })
+}
+
+// latestEffect returns the last instant at which a share coordinator may have applied a request.
+func (c *checker) latestEffect(e *event) clock.Instant {
+	switch {
+	case e.Done == clock.Never:
+		return e.At.Add(unanswered + c.Delay)
+	case e.Outcome != history.OK:
+		return e.Done.Add(unanswered)
+	}
+	return e.Done
 }
 
 // fail reports a violation at an offset by a broker.

@@ -42,7 +42,7 @@ func (p *partition) checkLags() {
 
 // unfinished returns the offsets that members can get, and that are not final at the latest leader.
 func (p *partition) unfinished() (offsets []int64) {
-	if !p.recovered() {
+	if !p.recovered() || p.outdated || p.deletedLate() {
 		return nil
 	}
 	end := p.log.HW

@@ -26,6 +26,8 @@ type Run struct {
 	Settings []Settings // in the order of time
 	// Delay is how long a broker may take to act on a changed config, or on the end of a connection.
 	Delay clock.Duration
+	// StateExpired means that retention may have deleted stored states: their topic inherits log.retention.bytes.
+	StateExpired bool
 	// Logs are the logs at the end. Without its log, a partition is checked only for what the events show.
 	Logs map[checks.Part]*Log
 	// Due are the share partitions whose records must be final at the time At.
@@ -116,7 +118,7 @@ func newChecker(r *Run, a *checks.Allowances) *checker {
 	f := &c.findings
 	c.skipped, c.again, c.holders, c.counts, c.stored = f.Rule("S1"), f.Rule("S2"), f.Rule("S3"), f.Rule("S4"), f.Rule("S5")
 	c.uncommitted, c.limit, c.lag, c.progress = f.Rule("S6"), f.Rule("S7"), f.Rule("S8"), f.Rule("S9")
-	c.stateLost, c.groupsLost = c.topicLost(checks.ShareTopic), c.topicLost(checks.GroupTopic)
+	c.stateLost, c.groupsLost = r.StateExpired || c.topicLost(checks.ShareTopic), c.topicLost(checks.GroupTopic)
 	for i := range r.Settings {
 		c.group(r.Settings[i].Group).add(&r.Settings[i])
 	}
@@ -125,6 +127,7 @@ func newChecker(r *Run, a *checks.Allowances) *checker {
 	}
 	for _, p := range c.order {
 		p.index()
+		p.outdated = p.outdated || p.keepsOldEpoch()
 	}
 	return c
 }

@@ -1,0 +1,55 @@
+package shares
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/checks/history"
+)
+
+// Nothing orders the requests of a group coordinator to a share coordinator: a retry, or the request of an earlier
+// coordinator, can arrive after its successor. After a deletion by an administrator, Kafka can then stop a group for good.
+
+// noteRefusal follows the refusals of share coordinators.
+func (p *partition) noteRefusal(e *event) {
+	switch e.Kind {
+	case history.ShareStateRead, history.ShareStateWritten:
+		if e.Code == kerr.InvalidRequest.Code {
+			p.absent = e
+		}
+	case history.ShareStateInitialized:
+		if e.Code == kerr.FencedStateEpoch.Code {
+			p.fenced++
+		} else if e.Outcome == history.OK {
+			p.fenced = 0
+		}
+	}
+}
+
+// deletedLate reports whether a deletion of the state has arrived after the initialization that should have followed it. The
+// group coordinator then takes the partition for initialized, and leaders find no state.
+func (p *partition) deletedLate() bool {
+	var last *event
+	for _, e := range p.resets {
+		if e.Kind == history.ShareStateInitialized && e.Outcome == history.OK {
+			last = e
+		}
+	}
+	if last == nil || p.absent == nil || p.absent.Done < last.At {
+		return false
+	}
+	known := slices.ContainsFunc(p.deletions, func(e *event) bool { // then the group coordinator must initialize it again
+		return e.Outcome == history.OK && e.At > last.Done && (e.Topic == history.TopicID{} || e.Topic == p.Topic)
+	})
+	return !known && slices.ContainsFunc(p.resets, func(e *event) bool {
+		return e.Kind == history.ShareStateDeleted && p.latestEffect(e) >= last.At
+	})
+}
+
+// keepsOldEpoch reports whether a deleted group has left a state behind, whose epoch fences the initializations of the next group
+// with that id. They fail for all partitions together. A late retry is fenced, too, but only once.
+func (p *partition) keepsOldEpoch() bool {
+	const repeated = 3
+	return p.fenced >= repeated && slices.ContainsFunc(p.deletions, func(e *event) bool { return e.Topic == history.TopicID{} })
+}
