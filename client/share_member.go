@@ -10,7 +10,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/timers"
-	"trial/internal/xslices"
 )
 
 // shareMember keeps a ShareConsumer in its group (ShareMembershipManager and ShareHeartbeatRequestManager). Members may
@@ -58,7 +57,11 @@ func (m *shareMember) end() {
 }
 
 func (m *shareMember) names() []TopicPartition {
-	return xslices.Map(m.assigned, func(p sharePartition) TopicPartition { return TopicPartition{Topic: p.name, Partition: p.partition} })
+	list := make([]TopicPartition, len(m.assigned))
+	for i, p := range m.assigned {
+		list[i] = TopicPartition{Topic: p.name, Partition: p.partition}
+	}
+	return list
 }
 
 // onPoll makes the member join, also after it has left because of max.poll.interval.ms.

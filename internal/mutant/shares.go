@@ -9,6 +9,7 @@ const (
 	SHR05 = "SHR-05"
 	SHR06 = "SHR-06"
 	SHR07 = "SHR-07"
+	SynS3 = "SYN-S3"
 	SynS4 = "SYN-S4"
 	SynS5 = "SYN-S5"
 	SynS6 = "SYN-S6"

@@ -128,11 +128,12 @@ func checkedRules() []string {
 	all.Observe(&liveness.View{Groups: []liveness.Group{{}}})
 	all.Background().Observe(1, nil, true)
 	all.Background().OnRestart(1, &panel.Restart{})
+	all.Background().OnRetries(0, 0, "", "")
 	h := &history.History{} // the rules of transactions and groups are registered if the history has one
 	h.Add(history.Event{Kind: history.TxnBegun, Txn: 1})
 	h.Add(history.Event{Kind: history.Assigned, Group: 1})
 	var rules []string
-	for _, e := range append(all.End(panel.End{History: h, Quiescent: true}).Evaluations, responses.New(responses.Config{}).Findings().Evaluations()...) {
+	for _, e := range append(all.End(panel.End{History: h, Quiescent: true, Shares: &panel.Shares{}}).Evaluations, responses.New(responses.Config{}).Findings().Evaluations()...) {
 		rules = append(rules, e.Rule)
 	}
 	return rules

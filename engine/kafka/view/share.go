@@ -1,7 +1,5 @@
 package view
 
-import "trial/clock"
-
 // ShareLoaded: the leader of a partition has read the state of a share group. Reset means that no start offset was
 // stored, so Start follows from share.auto.offset.reset.
 type ShareLoaded struct {
@@ -28,8 +26,8 @@ type ShareRecords struct {
 	First, Last int64
 	State       ShareState
 	Deliveries  int16
-	Member      string        // the holder of acquired records
-	Expires     clock.Instant // of its lock, by the clock of the leader; only in a ShareWindow
+	Member      string // the holder of acquired records
+	Expires     int64  // of its lock, in nanoseconds by the clock of the leader; only in a ShareWindow
 }
 
 // ShareCause is why records have changed their state.

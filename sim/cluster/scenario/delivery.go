@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"trial/checks"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
@@ -124,7 +123,7 @@ func DeliveryCases() []DeliveryCase {
 		name    string
 		promise int
 	}{{ShareAtMostOnce, workload.AtMostOnce}, {ShareAtLeastOnce, workload.AtLeastOnce}} {
-		for _, f := range append(slices.Clip(deliveryFaults), deliveryFault{"share-coordinator-killed", "its share coordinator is killed", onLeader(faults.Kill, checks.ShareTopic+"-0")}) {
+		for _, f := range append(slices.Clip(deliveryFaults), deliveryFault{"share-coordinator-killed", "its share coordinator is killed", onLeader(faults.Kill, "__share_group_state-0")}) {
 			list = append(list, DeliveryCase{Key: p.name + "/" + f.key, Promise: p.name, Meets: f.words, promise: p.promise, shares: true, fault: f.fault})
 		}
 	}

@@ -128,7 +128,7 @@ func (x *snapshot) addShared(group string, p *Position) {
 		out := Shared{First: r.First, Last: r.Last, State: string(r.State), Deliveries: int(r.Deliveries)}
 		switch r.State {
 		case view.ShareAcquired:
-			out.Holder, out.Expires = x.w.shareMember(r.Member), us(r.Expires)
+			out.Holder, out.Expires = x.w.shareMember(r.Member), us(clock.Instant(r.Expires))
 		case view.ShareAcknowledged, view.ShareArchived:
 			p.Lag -= r.Last - r.First + 1
 		}

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
@@ -62,7 +60,7 @@ func (s *script) accept(member string) {
 }
 
 func TestRules(t *testing.T) {
-	absent, fenced := kerr.InvalidRequest.Code, kerr.FencedStateEpoch.Code
+	const absent, fenced = invalidRequest, fencedStateEpoch
 	for _, c := range []struct {
 		name, violated string
 		play           func(s *script)

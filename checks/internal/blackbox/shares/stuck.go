@@ -3,23 +3,24 @@ package shares
 import (
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"trial/checks/history"
 )
 
 // Nothing orders the requests of a group coordinator to a share coordinator: a retry, or the request of an earlier
 // coordinator, can arrive after its successor. After a deletion by an administrator, Kafka can then stop a group for good.
 
+// The errors of share coordinators for a missing state, and for an outdated state epoch.
+const invalidRequest, fencedStateEpoch = 42, 124
+
 // noteRefusal follows the refusals of share coordinators.
 func (p *partition) noteRefusal(e *event) {
 	switch e.Kind {
 	case history.ShareStateRead, history.ShareStateWritten:
-		if e.Code == kerr.InvalidRequest.Code {
+		if e.Code == invalidRequest {
 			p.absent = e
 		}
 	case history.ShareStateInitialized:
-		if e.Code == kerr.FencedStateEpoch.Code {
+		if e.Code == fencedStateEpoch {
 			p.fenced++
 		} else if e.Outcome == history.OK {
 			p.fenced = 0

@@ -54,7 +54,7 @@ func (m *Manager) Window(group string, tp TP) (w view.ShareWindow, found bool) {
 		s := &own.spans[i]
 		r := viewOf(s.Batch, "")
 		if s.Status == state.Acquired {
-			r.Member, r.Expires = s.member, s.expires
+			r.Member, r.Expires = s.member, int64(s.expires)
 		}
 		w.Records = append(w.Records, r)
 	}

@@ -103,12 +103,20 @@ func (p *partition) bugSHR07() bool {
 	if !mutant.Enabled || m.id != mutant.SHR07 {
 		return false
 	}
-	m.deadlocked = m.deadlocked || len(p.waiting) > 0 && p.env.Stream("mutant").Chance(1, 100)
+	m.deadlocked = m.deadlocked || len(p.waiting) > 0 && p.env.Stream("mutant").Chance(1, 10)
 	return p.window.bug(mutant.SHR07, m.deadlocked) && m.deadlocked
 }
 
 // bugSHR07Blocks reports whether that deadlock keeps fetches from acquiring records.
 func (w *window) bugSHR07Blocks() bool { return mutant.Enabled && w.mutantState.deadlocked }
+
+// bugSynS3 is SYN-S3: a lock expires after a quarter of its duration.
+func (w *window) bugSynS3(lock clock.Duration) clock.Duration {
+	if w.bug(mutant.SynS3, true) {
+		return lock / 4
+	}
+	return lock
+}
 
 // bugSynS4 is SYN-S4: an expired lock makes its record available, also at the delivery limit.
 func (w *window) bugSynS4(c change) change {

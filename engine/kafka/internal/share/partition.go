@@ -205,7 +205,7 @@ func (p *partition) locate(offset int64, maxBytes int, minOne bool) replica.Fetc
 // acquire acquires records that locate has found in this event. It returns them, and the batches that contain them.
 func (p *partition) acquire(member string, limits Limits, from int64, r *replica.FetchResult) ([]state.Batch, frame.Region) {
 	s := p.group.settings()
-	a := acquisition{Limits: limits, w: &p.window, settings: s, member: member, expires: p.env.Now().Add(s.LockDuration), aborted: r.Aborted}
+	a := acquisition{Limits: limits, w: &p.window, settings: s, member: member, expires: p.env.Now().Add(p.window.bugSynS3(s.LockDuration)), aborted: r.Aborted}
 	a.batches = p.replica.Log().Places(r.Slice, max(p.window.end, r.Slice.Base)+min(limits.MaxRecords, s.MaxLocks))
 	got := a.run(from)
 	if p.changed(); len(got) == 0 {
