@@ -68,6 +68,11 @@ func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
 // KnowsMetadata reports whether the facts still describe one metadata log; see invariant.Checker.Disabled.
 func (p *Panel) KnowsMetadata() bool { return p.invariants.Disabled() == "" }
 
+// TombstoneMissed reports whether a replica of a partition may have deleted records; see invariant.Checker.TombstoneMissed.
+func (p *Panel) TombstoneMissed(partition string) bool {
+	return p.invariants.TombstoneMissed(partition)
+}
+
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 	if p.outside != nil {

@@ -1,12 +1,14 @@
 package workload
 
 import (
+	"slices"
 	"strings"
 
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 )
 
 // KeeperSettings are the settings of a keeper.
@@ -26,6 +28,9 @@ type offsetAdmin struct {
 	adminBase
 	cfg KeeperSettings
 	p   *client.Producer // nil: no transaction is possible yet
+
+	scanned   int64 // events of the history, see committedByMembers
+	committed []targetOffset
 }
 
 type targetOffset struct {
@@ -136,12 +141,27 @@ func (w *offsetAdmin) remove() {
 			ends = append(ends, w.recordCommit(targetOffset{t.Name, t.ID, p}, -1))
 		}
 	}
+	for _, at := range w.committedByMembers() { // they may have newer metadata
+		if !slices.ContainsFunc(all, func(t client.Topic) bool { return t.ID == at.id && at.partition < t.Partitions }) {
+			ends = append(ends, w.recordCommit(at, -1))
+		}
+	}
 	w.a.DeleteGroup(w.group(), func(r client.AdminReply) {
 		for _, end := range ends {
 			end(r.Outcome, r.Code)
 		}
 		w.pause(w.begin)
 	})
+}
+
+// committedByMembers returns the partitions, without their topic names, for which the history has a commit of the group.
+func (w *offsetAdmin) committedByMembers() []targetOffset {
+	for h := w.run.History; w.cfg.Members && w.scanned < h.Len(); w.scanned++ {
+		if e := h.At(w.scanned); e.Kind == history.CommitInvoked && e.Group == int32(w.cfg.Group) {
+			w.committed = xslices.AppendNew(w.committed, targetOffset{id: client.TopicID(e.Topic), partition: e.Partition})
+		}
+	}
+	return w.committed
 }
 
 // inTransaction sets an offset in a transaction, and then, before the transaction ends, the same

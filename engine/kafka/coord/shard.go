@@ -2,6 +2,7 @@ package coord
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -158,7 +159,10 @@ func (s *Shard) load() {
 		}
 		log.Read(slice, s.buf[:slice.Len], func(n int, err error) {
 			if err == nil && s.state == loading {
-				err = s.apply(s.buf[:n])
+				if err = s.apply(s.buf[:n]); err != nil {
+					s.continueLoading(fmt.Errorf("%w: %w", plog.ErrDamaged, err))
+					return
+				}
 				if s.bugOFF06() {
 					return
 				}
@@ -180,6 +184,9 @@ func (s *Shard) continueLoading(err error) {
 	if s.state == loading {
 		s.h.Probe("coord.load.failed")
 		s.h.Logf(engine.Error, "coordinator: cannot load %v: %v", s.part.TP(), err)
+		if errors.Is(err, plog.ErrDamaged) { // so that an intact replica takes over
+			s.part.Damaged(s.next, err)
+		}
 	}
 }
 

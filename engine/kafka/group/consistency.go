@@ -98,13 +98,14 @@ func (g *consumerGroup) inconsistency(c *Coordinator) string {
 func (g *consumerGroup) inconsistentTarget(c *Coordinator) string {
 	ids := g.memberIDs()
 	partitions, targets := map[assign.TopicID]int32{}, map[topicIDPartition]bool{}
-	total, equal := 0, true
+	total, equal, upgraded := 0, true, false
 	var sizes []int
 	for _, id := range ids {
 		m := g.members[id]
 		if m.regex != "" { // its topics can change without a new epoch
 			return ""
 		}
+		upgraded = upgraded || m.classic != nil
 		var subscribed []assign.TopicID
 		for _, name := range m.topicNames {
 			if t, ok := c.env.Topic(name); ok {
@@ -119,6 +120,14 @@ func (g *consumerGroup) inconsistentTarget(c *Coordinator) string {
 			targets[p] = true
 		}
 		sizes, equal = append(sizes, len(g.target[id])), equal && slices.Equal(m.topicNames, g.members[ids[0]].topicNames)
+	}
+	if upgraded {
+		// unordered: it only checks whether there is one
+		for p := range targets {
+			if p.Index >= partitions[p.Topic] { // the leader of a classic group has assigned it, and assignors keep it
+				return ""
+			}
+		}
 	}
 	if len(targets) != total {
 		return "the target assignment lacks a partition"

@@ -122,7 +122,7 @@ func (l *Log) inconsistentEpochs() string {
 
 func (l *Log) inconsistentProducers() string {
 	if l.producers.stale {
-		if l.truncating == 0 && l.queue.job == nil {
+		if l.truncating == 0 && l.queue.job == nil && !l.producers.unreadable {
 			return "the producer state is outdated, and is not being rebuilt"
 		}
 		return ""

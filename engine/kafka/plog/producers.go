@@ -43,6 +43,7 @@ type producers struct {
 	// ended. submittedSince contains the batches that were submitted since. The transaction
 	// indexes are complete for markers below indexed.
 	stale          bool
+	unreadable     bool // the rebuild has found damage, and only another truncation repeats it
 	upto           int64
 	submittedSince []entry
 	indexed        int64

@@ -88,6 +88,7 @@ func (l *Log) truncateOffsets(next int64) {
 			ps.indexed = next
 		}
 		ps.stale, ps.upto, ps.submittedSince, ps.indexed = true, next, nil, min(ps.indexed, next)
+		ps.unreadable = false
 		ps.txns.truncate(next)
 	}
 }
@@ -127,7 +128,10 @@ func (l *Log) rebuildAfterTruncation(err error, done func(error)) {
 		l.endTruncate(err, done)
 		return
 	}
-	l.rebuildProducers(func(err error) { l.endTruncate(err, done) })
+	l.rebuildProducers(func(err error) {
+		l.producers.unreadable = errors.Is(err, ErrDamaged)
+		l.endTruncate(err, done)
+	})
 }
 
 // removeSteps returns the steps that remove the files of a segment, the log file first. If a

@@ -25,7 +25,7 @@ func (p *Plan) setCompaction(t *Topic, c *checks.Topic) {
 		return clock.Ms(p.number(t, key, def))
 	}
 	c.Compacted = slices.Contains(p.policy(t), "compact")
-	if i := slices.IndexFunc(p.Clients, func(c Client) bool { return c.Role == workload.Compacter }); i >= 0 && t.Name != "" {
+	if i := slices.IndexFunc(p.Clients, func(c Client) bool { return c.Role == workload.Compacter }); i >= 0 && t.Name != "" && !c.Compacted {
 		c.Compacted, c.CompactedFrom = true, clock.Instant(clock.Ms(int64(p.Clients[i].StartMs)))
 	}
 	c.MinLag = ms(MinCompactionLag, "log.cleaner.min.compaction.lag.ms", 0)

@@ -79,7 +79,11 @@ func (r *run) inconsistent() bool {
 	if b == nil {
 		return false
 	}
-	why := cmp.Or(kafka.Inconsistency(b), r.leak(id, b))
+	why := kafka.Inconsistency(b)
+	if partition, _, ofGroup := strings.Cut(why, ": group "); ofGroup && r.panel.TombstoneMissed(partition) {
+		why = "" // the coordinator may have loaded removed members, as Kafka's would
+	}
+	why = cmp.Or(why, r.leak(id, b))
 	if why != "" {
 		r.broken(id, why)
 	}
@@ -108,6 +112,10 @@ func (r *run) leak(id engine.NodeID, b *kafka.Broker) string {
 		for _, f := range simdisk.OpenFiles(r.Volume(id, engine.VolumeID(v))) {
 			// A removed segment stays open for file.delete.delay.ms, even if the next compaction takes its name.
 			if name := path.Base(f.Path); strings.Contains(name, ".log") && (!f.Deleted || path.Ext(name) == ".deleted") {
+				continue
+			}
+			// A throttled cleaner notices the deletion of its log only after its pause, which can be long.
+			if path.Ext(f.Path) == ".cleaned" && r.Plan.Setting("log.cleaner.io.max.bytes.per.second") != "" {
 				continue
 			}
 			if n.incarnation == inc && slices.Contains(before, f) {

@@ -320,6 +320,9 @@ func (l *Tracker) Unreadable(b *Losses, h *history.History, d checks.Disk) []che
 			longest := int64(0)
 			for _, n := range p.Last().Replicas {
 				longest = max(longest, end(batches(d, n, p.Name())))
+				for _, s := range bytes.Segments(d, n, p.Name()) { // retention may have left only an empty segment
+					longest = max(longest, s.Base)
+				}
 			}
 			empty.Count += int64(len(xslices.Filter(offsets, func(o int64) bool { return o >= longest })))
 		}

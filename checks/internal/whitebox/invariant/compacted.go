@@ -20,10 +20,12 @@ type cleaned struct {
 	// markerMissed: a replica has records of a transaction, but the leader had removed its marker before that replica
 	// fetched it. There the next marker of the producer decides, so its cleaner may keep other records.
 	markerMissed bool
-	topic        checks.Topic
-	epochMs      int64
-	byKey        map[uint64][]keyedRecord // committed records
-	last         map[int64]lastData
+	// tombstoneMissed: the same has happened to a tombstone, so a replica may keep a deleted record.
+	tombstoneMissed bool
+	topic           checks.Topic
+	epochMs         int64
+	byKey           map[uint64][]keyedRecord // committed records
+	last            map[int64]lastData
 }
 
 // lastData is the last data batch that any leader appended for a producer. It is deleted when a
@@ -216,6 +218,9 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 	if b, err := bytes.Decode(f.Data); err == nil {
 		full := c.original(n, &p.logModel, f.Batch, &b, "copied")
 		r.noteCleaned(full, f.Batch, &b)
+		if o := p.origin(full); o != nil && full != f.Batch {
+			p.cleaned.noteMissedTombstones(r, o, func(offset int64) bool { return r.lacks(o, offset) })
+		}
 		if _, there := bytes.DecodeEndTxn(&b); full.Control && !there {
 			c.noteMissedMarker(p, r, p.origin(full))
 		}
@@ -233,7 +238,23 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 			return
 		}
 		c.noteMissedMarker(p, r, o)
+		p.cleaned.noteMissedTombstones(r, o, func(int64) bool { return true })
 	}
+}
+
+// noteMissedTombstones notes whether a replica does not get a tombstone of a batch, but has got a record of its key.
+func (c *cleaned) noteMissedTombstones(r *replica, o *knownBatch, missed func(offset int64) bool) {
+	for _, t := range o.records {
+		c.tombstoneMissed = c.tombstoneMissed || t.tombstone && missed(t.offset) && slices.ContainsFunc(c.byKey[t.key], func(old keyedRecord) bool {
+			_, got := batchAt(r.log, old.offset)
+			return got && !old.tombstone && old.offset < t.offset
+		})
+	}
+}
+
+// TombstoneMissed reports whether a replica of a partition, such as "t-0", may have records that were deleted while it was away.
+func (c *Checker) TombstoneMissed(name string) bool {
+	return slices.ContainsFunc(c.parts, func(p *partition) bool { return p.name == name && p.cleaned != nil && p.cleaned.tombstoneMissed })
 }
 
 // noteMissedMarker handles a batch that a replica does not get, because the cleaner has removed it. If it is the marker
@@ -325,7 +346,7 @@ func (c *Checker) checkTombstones(n int, p *partition, log *bytes.Log, start int
 		records := []keyedRecord(nil)
 		if o != nil && o.CRC == b.CRC && o.records != nil {
 			records = o.records // no cleaner has changed the batch
-		} else {
+		} else if !seen(b).Control { // the key of a marker is its type, and no tombstone deletes it
 			records = keyedRecords(b)
 		}
 		for _, r := range records {

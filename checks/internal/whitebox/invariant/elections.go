@@ -132,20 +132,32 @@ func (c *Checker) noteEligible(p *partition, was *registration, offset int64) {
 	}
 }
 
+// addedAgain reports whether the log is empty because one reassignment has removed the replica, and another has added it.
+// The controller keeps the last known leader through both (PartitionChangeBuilder.canElectLastKnownLeader).
+func (r *replica) addedAgain() bool {
+	return r.readded && !r.lossy && r.end == 0
+}
+
 // refuseLastKnown is refuseLoss for case C2: ISR and ELR are empty, and the last known leader leads again.
 // The controller cannot distinguish a kill from a power failure, so both remove a replica from the
 // ELR, as does damage that the replica has found. The loss is allowed if at least
 // min.insync.replicas of the replicas with the records left the ELR in this way, and the leader
 // itself has lost the records.
 func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal string) {
+	if r.addedAgain() {
+		return ""
+	}
 	if !r.lossy || r.lost > r.match || r.lostEnd < need {
 		return "the broker is the last known leader, but it has not lost the missing records in a power failure"
 	}
 	if p.topic.FlushEach && !r.wiped {
 		return flushed
 	}
-	crashed, needed := uint64(0), c.lowestMinISR(p)
+	crashed, assigned, lowest := uint64(0), uint64(0), c.lowestMinISR(p)
 	for i := range p.reps {
+		if has(p.reg.replicas, c.id(i)) {
+			assigned |= 1 << i
+		}
 		if o := &p.reps[i]; o.crashed || o.lossy && o.wiped {
 			crashed |= 1 << i
 		}
@@ -155,7 +167,10 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 		if p.cleaned != nil {
 			later |= p.holders(i)
 		}
-		if n := bits.OnesCount64((p.holders(i) | later) & crashed); n < needed {
+		holders := p.holders(i) | later
+		// The cancellation of a reassignment removes the added replicas, even if too few others have the records.
+		needed := min(lowest, max(bits.OnesCount64(holders&(assigned|crashed)), 1))
+		if n := bits.OnesCount64(holders & crashed); n < needed {
 			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have crashed, and at least %d must", n, needed)
 		}
 	}

@@ -67,6 +67,7 @@ type replica struct {
 	// dismissed is the offset after the last partition record without this node among the replicas.
 	begun, dismissed int64
 	dismissedEpoch   int32 // partition epoch of that record
+	readded          bool  // it has deleted records after its removal, and is a replica again
 
 	leading        bool
 	ledSince       clock.Instant // when it began to lead

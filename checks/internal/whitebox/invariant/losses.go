@@ -64,6 +64,9 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 		}
 		l.Cause = fmt.Sprintf("n%d lost offsets [%d,%d) in a %s at %v and became leader again in leader epoch %d as %s",
 			l.Leader, r.lost, r.lostEnd, lossWords[r.lostBy.kind], r.lostBy.at, epoch, as)
+		if c.cfg.ELR && r.addedAgain() {
+			l.Cause = fmt.Sprintf("n%d deleted its log when a reassignment removed it, was added again, and became leader in leader epoch %d as %s", l.Leader, epoch, as)
+		}
 		l.Settings = fmt.Sprintf("min.insync.replicas=%d, %d replicas, no flush after each message", c.lowestMinISR(p), len(p.reg.replicas))
 	}
 	c.losses = append(c.losses, l)

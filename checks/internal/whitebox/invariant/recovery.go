@@ -197,6 +197,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		if r.dismissed > r.begun { // a reassignment removed the old replica, and this is a new one
 			old := *r
 			*r = noReplica()
+			r.readded = old.end > 0 || old.readded
 			r.crashed = old.crashed // its copies of committed records count as lost in a crash (case C2)
 			if old.lossy && old.wiped {
 				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
@@ -258,7 +259,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	}
 	older := r.older(start, found)
 	*r = replica{
-		eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
+		readded: r.readded, eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],

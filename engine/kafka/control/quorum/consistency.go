@@ -43,7 +43,7 @@ func Inconsistency(m *Member) string {
 			return "a follower does not fetch, or has no timeout"
 		}
 	case Unattached:
-		if m.canBecomeCandidate() && !m.timer.Armed() {
+		if m.canBecomeCandidate() && !m.timer.Armed() && !m.syncing { // the voters of a fetched snapshot count when it is applied
 			return "a voter without a leader has no election timeout"
 		}
 	}

@@ -187,7 +187,7 @@ func (m *Member) updateHW() {
 	}
 	ends := make([]int64, 0, len(m.leading.voters))
 	for _, v := range m.leading.voters {
-		if v.ID == m.cfg.NodeID {
+		if v.matches(m.me.ReplicaKey) { // with a new disk, a leader is not the voter that has its id
 			v.end = m.bugCTL01(m.log.Synced())
 		}
 		ends = append(ends, v.end)
@@ -216,7 +216,7 @@ func (m *Member) updateCheckQuorum(v *replicaState) {
 	v.fetchedSinceCheck = true
 	n := 0
 	for _, v := range m.leading.voters {
-		if v.fetchedSinceCheck || v.ID == m.cfg.NodeID {
+		if v.fetchedSinceCheck || v.matches(m.me.ReplicaKey) {
 			n++
 		}
 	}

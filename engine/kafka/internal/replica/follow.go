@@ -203,6 +203,9 @@ func (p *Partition) Refetch(offset int64) {
 	p.finish()
 }
 
+// Damaged reports corrupt records, at or after an offset, that another reader of the log has found.
+func (p *Partition) Damaged(offset int64, err error) { p.env.Damaged(p.tp, offset, err) }
+
 // truncateFully removes all records and restarts the log at start, the log start of the
 // leader.
 func (p *Partition) truncateFully(start int64) {
