@@ -53,7 +53,7 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 		b := &log.Batches[i]
 		if m, is := bytes.DecodeEndTxn(b); is {
 			for _, at := range open[b.ProducerID] {
-				out.Records[at].Aborted = !m.Commit
+				out.Records[at].Aborted, out.Records[at].Marker = !m.Commit, b.Base
 				out.Records[at].Obsolete = out.Records[at].Obsolete || !m.Commit
 			}
 			delete(open, b.ProducerID)
@@ -77,8 +77,11 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 		}
 	}
 	out.Stable = out.End
-	for _, at := range open { // unordered: a minimum
-		out.Stable = min(out.Stable, out.Records[at[0]].Offset)
+	for _, list := range open { // unordered: a minimum
+		out.Stable = min(out.Stable, out.Records[list[0]].Offset)
+		for _, at := range list {
+			out.Records[at].Marker = out.End
+		}
 	}
 	return out
 }

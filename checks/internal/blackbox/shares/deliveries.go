@@ -41,7 +41,7 @@ func (p *partition) checkResponses() {
 			case r.inLog == nil && r.offset < p.log.End && (r.offset < p.log.Start || p.compacted()):
 			case r.inLog == nil || r.inLog.ShareRecord != got[0]:
 				fail(r.offset, "n%d has delivered a record at %s@%d that is not in the final log, so it was not committed", e.Broker, p.name, r.offset)
-			case committed && r.inLog.Aborted:
+			case committed && r.inLog.Aborted && !p.undecided(r):
 				fail(r.offset, "n%d has delivered %s@%d of an aborted transaction, although share.isolation.level is read_committed", e.Broker, p.name, r.offset)
 			}
 			got = got[1:]

@@ -65,6 +65,8 @@ type Log struct {
 type Record struct {
 	history.ShareRecord
 	Aborted bool
+	// Marker is the offset at which its transaction ends: Log.End if that is open, and 0 without one.
+	Marker int64
 	// Obsolete means that compaction may remove it. Another replica may have done so already.
 	Obsolete bool
 }

@@ -81,8 +81,13 @@ func (p *partition) mayBeFinal(r *record, load *event, at clock.Instant, except 
 
 // mayBeGone reports whether a leader may pass a record without an acknowledgement, because it is deleted or aborted.
 func (p *partition) mayBeGone(r *record) bool {
-	return p.log == nil || r.inLog == nil || r.offset < p.log.Start || r.offset >= p.lostFrom || r.inLog.Aborted && p.everCommitted ||
+	return p.log == nil || r.inLog == nil || r.offset < p.log.Start || r.offset >= p.lostFrom || (r.inLog.Aborted || p.undecided(r)) && p.everCommitted ||
 		r.inLog.Obsolete && p.compacted()
+}
+
+// undecided reports whether the transaction of a record may have had another marker, which an allowed loss has removed.
+func (p *partition) undecided(r *record) bool {
+	return r.inLog.Marker > 0 && r.inLog.Marker >= p.lostFrom
 }
 
 func (p *partition) compacted() bool { return p.log.Compacted || p.a.Topic(p.Topic).Compacted }
