@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
+	"trial/internal/timers"
 )
 
 // pipeline has the produce requests of a connection whose responses are not sent yet
@@ -56,7 +57,7 @@ func (c *conn) enterPipeline(r *request) bool {
 	}
 	if c.pipeline == nil {
 		c.pipeline = &pipeline{c: c, window: 1}
-		c.pipeline.timer.Fire = c.pipeline.resume
+		c.pipeline.timer.Class, c.pipeline.timer.Fire = timers.Deferred, c.pipeline.resume
 	}
 	r.pipelined = true
 	c.pipeline.entries = append(c.pipeline.entries, pipelined{r: r})

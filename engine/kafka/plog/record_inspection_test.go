@@ -22,6 +22,10 @@ func TestLargeRecordsAreInspectedAsSmallOnes(t *testing.T) {
 			if (records == nil) != (size > codec.InMemory) {
 				t.Errorf("%d bytes of records in memory for a value of %d", len(records), size)
 			}
+			if largest := int(looks[i].Stats.Largest); largest < size || largest > size+16 {
+				t.Errorf("the largest record has %d bytes, for a value of %d", largest, size)
+			}
+			looks[i].Stats.Largest = 0
 		}
 		if !reflect.DeepEqual(looks[0], looks[1]) || (looks[0].Code != 0) != keyed || looks[0].Stats.NullKeys != 1 {
 			t.Errorf("keyed %v: %+v in memory, %+v as a stream", keyed, looks[0], looks[1])

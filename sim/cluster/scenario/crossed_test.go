@@ -58,7 +58,7 @@ var contents = map[string]func(*plan.Plan) bool{
 	"DeleteRecords":       hasRole(workload.Deleter),
 	"random requests":     hasRole(workload.Requester),
 	"other topics":        hasRole(workload.Admin),
-	"config changes":      hasClient(func(c *plan.Client) bool { return c.Configs != 0 }),
+	"config changes":      hasClient(func(c *plan.Client) bool { return c.Role == workload.Operator && c.Configs != 0 }),
 	"upkeep":              hasClient(func(c *plan.Client) bool { return c.Upkeep != 0 }),
 	"recreation":          (*plan.Plan).Recreates,
 	"reassignment": hasClient(func(c *plan.Client) bool {
