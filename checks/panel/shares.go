@@ -1,6 +1,8 @@
 package panel
 
 import (
+	"crypto/md5"
+
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
@@ -48,7 +50,7 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 		return nil
 	}
 	out := &ShareLog{Start: segments[0].Base, End: max(log.End(0), segments[len(segments)-1].Base)}
-	latest, open := map[string]int{}, map[int64][]int{} // positions of records by key, and by producer id
+	latest, open := map[[md5.Size]byte]int{}, map[int64][]int{} // positions of records by key, and by producer id
 	for i := range log.Batches {
 		b := &log.Batches[i]
 		if m, is := bytes.DecodeEndTxn(b); is {
@@ -62,10 +64,11 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 			continue
 		}
 		if b.Each(func(r bytes.Record) {
-			if before, has := latest[string(r.Key)]; has {
+			key := md5.Sum(r.Key) // the cleaner compares keys in this way
+			if before, has := latest[key]; has {
 				out.Records[before].Obsolete = true
 			}
-			if latest[string(r.Key)] = len(out.Records); b.Transactional() {
+			if latest[key] = len(out.Records); b.Transactional() {
 				open[b.ProducerID] = append(open[b.ProducerID], len(out.Records))
 			}
 			out.Records = append(out.Records, shares.Record{

@@ -173,6 +173,11 @@ func (r *run) restartIdle() bool {
 			restart.Others = append(restart.Others, kept(k)...)
 		}
 	}
+	for _, k := range restart.Before {
+		if r.panel.TombstoneMissed(k.Partition) || r.shares.expired && strings.HasPrefix(k.Partition, checks.ShareTopic+"-") {
+			restart.Incomplete = append(restart.Incomplete, k.Partition)
+		}
+	}
 	work.OnRestart(r.Now(), &restart)
 	return true
 }

@@ -34,6 +34,7 @@ type group struct {
 	everCommitted         bool
 	lost, ended           []*event // fetches and sessions
 	deletions             []*event // that administrators have asked for, and that may have had an effect
+	initializations       []*event // of all partitions
 	outdated              bool     // see keepsOldEpoch
 }
 
@@ -161,6 +162,9 @@ func (c *checker) add(e *event) {
 		p.writes, p.forged = append(p.writes, e), p.forged || !byBroker
 	case history.ShareStateInitialized, history.ShareStateDeleted:
 		p.resets, p.forged = append(p.resets, e), p.forged || !byBroker
+		if e.Kind == history.ShareStateInitialized {
+			p.initializations = append(p.initializations, e)
+		}
 	}
 }
 

@@ -40,8 +40,14 @@ func (p *partition) deletedLate() bool {
 	if last == nil || p.absent == nil || p.absent.Done < last.At {
 		return false
 	}
+	recorded := last.Done // the group coordinator waits for all partitions of the initialization
+	for _, e := range p.initializations {
+		if e.StateEpoch == last.StateEpoch && e.Outcome == history.OK {
+			recorded = max(recorded, e.Done)
+		}
+	}
 	known := slices.ContainsFunc(p.deletions, func(e *event) bool { // then the group coordinator must initialize it again
-		return e.Outcome == history.OK && e.At > last.Done && (e.Topic == history.TopicID{} || e.Topic == p.Topic)
+		return e.Outcome == history.OK && e.At > recorded && (e.Topic == history.TopicID{} || e.Topic == p.Topic)
 	})
 	return !known && slices.ContainsFunc(p.resets, func(e *event) bool {
 		return e.Kind == history.ShareStateDeleted && p.latestEffect(e) >= last.At

@@ -15,6 +15,9 @@ type Restart struct {
 	SyncFailed    bool        // a sync has failed since its last start, so the next one writes unsynced data again
 	Before, After []view.Kept // its replicas
 	Others        []view.Kept // replicas of other brokers afterwards, which may have taken over its coordinators
+	// Incomplete are the partitions whose logs may lack records that a coordinator has applied, as Kafka's may: retention has
+	// deleted them, or compaction has removed a tombstone before a replica got it.
+	Incomplete []string
 }
 
 // OnRestart checks C4.
@@ -47,8 +50,9 @@ func (r *Restart) change(was *view.Kept) string {
 	case is.End != was.End:
 		return ""
 	}
+	reloads := was.Coordinates && !slices.Contains(r.Incomplete, was.Partition)
 	for _, k := range append(r.After[i:i+1:i+1], r.Others...) {
-		if was.Coordinates && k.Coordinates && k.Partition == was.Partition && k.End == was.End {
+		if reloads && k.Coordinates && k.Partition == was.Partition && k.End == was.End {
 			if why := cmp.Or(difference(was.Coordinator, k.Coordinator), lostMembers(was.Groups, k.Groups)); why != "" {
 				return why
 			}

@@ -135,6 +135,7 @@ func (x *exchange) answered(c *conn, resp kmsg.Response) {
 		}
 		x.records(resp)
 		x.groups(resp)
+		x.shares(resp)
 		x.transactions(resp)
 		x.administration(resp)
 		x.changes(resp)

@@ -19,11 +19,7 @@ func (x *exchange) groups(resp kmsg.Response) {
 		x.result(resp.ErrorCode, group(access.Read, x.body.(*kmsg.LeaveGroupRequest).Group))
 	case *kmsg.ConsumerGroupHeartbeatResponse:
 		req := x.body.(*kmsg.ConsumerGroupHeartbeatRequest)
-		needs := []access.Need{group(access.Read, req.Group)}
-		for _, name := range req.SubscribedTopicNames {
-			needs = append(needs, topic(access.Describe, name))
-		}
-		x.result(resp.ErrorCode, needs...)
+		x.result(resp.ErrorCode, membership(req.Group, req.SubscribedTopicNames)...)
 	case *kmsg.OffsetCommitResponse:
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
@@ -47,6 +43,15 @@ func (x *exchange) groups(resp kmsg.Response) {
 	case *kmsg.OffsetDeleteResponse:
 		x.result(resp.ErrorCode, group(access.Delete, x.body.(*kmsg.OffsetDeleteRequest).Group))
 	}
+}
+
+// membership returns the needs of a heartbeat with a subscription.
+func membership(id string, topics []string) []access.Need {
+	needs := []access.Need{group(access.Read, id)}
+	for _, name := range topics {
+		needs = append(needs, topic(access.Describe, name))
+	}
+	return needs
 }
 
 func (x *exchange) offsetFetch(resp *kmsg.OffsetFetchResponse) {

@@ -72,8 +72,13 @@ func (x *exchange) fetch(resp *kmsg.FetchResponse) {
 			x.result(p.ErrorCode, x.topic(access.Read, t.Topic, t.TopicID))
 		}
 	}
-	if bytes > 0 || resp.ThrottleMillis > 0 {
-		x.a.checker.Transferred(&x.Request, x.arrived, x.now, access.ConsumerRate, int64(bytes), resp.ThrottleMillis > 0)
+	x.fetched(bytes, resp.ThrottleMillis)
+}
+
+// fetched checks the quota of a consumer.
+func (x *exchange) fetched(bytes int, throttleMs int32) {
+	if bytes > 0 || throttleMs > 0 {
+		x.a.checker.Transferred(&x.Request, x.arrived, x.now, access.ConsumerRate, int64(bytes), throttleMs > 0)
 	}
 }
 
