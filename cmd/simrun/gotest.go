@@ -3,10 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -26,27 +23,21 @@ status.
 
 simrun edits copies of some files of the installed Go and keeps them in the
 user's cache directory. The first run compiles the standard library again.
-Unlike go test, it runs go vet only if you set -vet, and it compiles debug
-information only if you set -gcflags. If simrun does not support this Go
-version, the tests run in virtual time as with go test.`,
+Unlike go test, it runs go vet only if you set -vet. Unless you set -gcflags, it
+leaves out debug information, and inlining in Trial and large Kafka clients. If
+simrun does not support this Go version, the tests run in virtual time as with
+go test.`,
 		Example:            "  simrun test ./...\n  simrun test -run TestPayments -count 1 -v ./payments\n  SIM_RUNS=500 simrun test -run TestPayments ./payments",
 		DisableFlagParsing: true, // the flags belong to go test
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if wantsHelp(args) {
 				return cmd.Help()
 			}
-			run, first, err := detruntime.Test(args)
-			var unsupported *detruntime.UnsupportedError
-			switch {
-			case errors.As(err, &unsupported):
-				fmt.Fprintf(cmd.ErrOrStderr(), "simrun: no deterministic runtime for this Go version: %d of %d edits do not fit ('simrun overlay' lists them). The tests run in virtual time, but a seed may give another run each time.\n", len(unsupported.Missing), unsupported.Edits)
-				run = exec.Command("go", append([]string{"test"}, args...)...)
-			case err != nil:
-				return asUsage(err)
-			case first:
-				fmt.Fprintln(cmd.ErrOrStderr(), "simrun: compiling the standard library with the deterministic runtime. This happens once for each Go version and takes a minute or two.")
+			status, err := detruntime.RunTests(args, func(note string) { fmt.Fprintln(cmd.ErrOrStderr(), "simrun:", note) })
+			if status != 0 {
+				return errExit(status)
 			}
-			return become(run)
+			return asUsage(err)
 		},
 	}
 }
@@ -98,21 +89,3 @@ func asUsage(err error) error {
 type errExit int
 
 func (e errExit) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
-
-// become replaces this process by a command, so that signals, output and exit status are those of
-// the command. Where the system cannot do that, simrun waits for the command.
-func become(cmd *exec.Cmd) error {
-	if cmd.Err != nil {
-		return cmd.Err
-	}
-	err := syscall.Exec(cmd.Path, cmd.Args, cmd.Environ())
-	if !errors.Is(err, errors.ErrUnsupported) {
-		return fmt.Errorf("%s: %w", cmd.Path, err)
-	}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-	err = cmd.Run()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
-		return errExit(exit.ExitCode())
-	}
-	return err
-}

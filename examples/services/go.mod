@@ -56,4 +56,7 @@ require (
 
 replace trial => ../..
 
-tool trial/cmd/simrun
+tool (
+	trial/cmd/simrun
+	trial/cmd/simtest
+)

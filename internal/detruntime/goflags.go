@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -46,7 +47,11 @@ func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 		p.flags = append(p.flags, "-vet=off")
 	}
 	if !p.gcflags {
-		p.flags = append(p.flags, "-gcflags=all="+quickCompile(p.tool, runtime.GOMAXPROCS(0)))
+		quick := quickCompile(p.tool, runtime.GOMAXPROCS(0))
+		p.flags = append(p.flags, "-gcflags=all="+quick)
+		for _, packages := range notInlined {
+			p.flags = append(p.flags, "-gcflags="+packages+"="+quick+" -l")
+		}
 	}
 	cmd = exec.Command("go", slices.Concat([]string{"test"}, p.flags, p.rest)...)
 	if p.tool.linked() {
@@ -59,6 +64,17 @@ func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 	}
 	return cmd, err == nil, nil
 }
+
+// notInlined are large packages that compile in about half the time without inlining. A run spends little time in each of
+// their functions.
+var notInlined = []string{
+	"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kadm", "github.com/IBM/sarama",
+	module + "/engine/kafka/...", module + "/checks/...", module + "/client/...", module + "/faults", module + "/sim/...",
+	module + "/internal/supervisor",
+}
+
+// module is the path of Trial's module, which a release changes.
+var module = strings.TrimSuffix(reflect.TypeFor[FlagError]().PkgPath(), "/internal/detruntime")
 
 // quickCompile returns flags of the compiler that save CPU time and leave the machine code as it is. With another runtime
 // Go compiles every package again, so these flags cost no hit in the build cache.

@@ -149,6 +149,7 @@ var ImportRules = []ImportRule{
 		Why: "generators make plans; they run nothing"},
 	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"cmd/simrun/internal/input", "cmd/simrun/internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile", "cmd/simrun/internal/explore", "cmd/simrun/internal/metrics", "internal/clientfile", "internal/escape", "internal/xslices"},
 		Third: []string{"software.sslmate.com/src/go-pkcs12"}, Why: "the work of the commands, without their flags"},
+	{Of: []string{"cmd/simtest"}, May: []string{"internal/detruntime", "internal/escape"}, Why: "it must compile quickly"},
 	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"cmd/simrun/internal/...", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/page/pagetest", "internal/phrase", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap", "internal/configfile", "internal/xslices"},
 		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }

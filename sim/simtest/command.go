@@ -7,8 +7,11 @@ import (
 	"strings"
 )
 
-// simrunPackage is the import path of the command simrun.
-const simrunPackage = simulator + "/cmd/simrun"
+// The import paths of the commands.
+const (
+	simrunPackage  = simulator + "/cmd/simrun"
+	simtestPackage = simulator + "/cmd/simtest"
+)
 
 // deterministicTest returns the command that runs tests with the deterministic runtime, as a user can
 // call it in the module of the test.
@@ -18,7 +21,9 @@ func deterministicTest() string {
 	}
 	module := moduleOf(firstDir)
 	switch {
-	case isTool(module):
+	case isTool(module, simtestPackage):
+		return "go tool simtest"
+	case isTool(module, simrunPackage):
 		return "go tool simrun test"
 	case hasSums(module):
 		return "go run " + simrunPackage + " test"
@@ -38,12 +43,12 @@ func moduleOf(dir string) string {
 	}
 }
 
-// isTool reports whether simrun is a tool of a module.
-func isTool(module string) bool {
+// isTool reports whether a command is a tool of a module.
+func isTool(module, command string) bool {
 	text, _ := os.ReadFile(filepath.Join(module, "go.mod"))
 	for l := range strings.Lines(string(text)) {
 		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(l), "tool "))
-		if len(words) > 0 && strings.Trim(words[0], `"`) == simrunPackage {
+		if len(words) > 0 && strings.Trim(words[0], `"`) == command {
 			return true
 		}
 	}

@@ -95,7 +95,7 @@ func TestTheModuleSaysHowToCallSimrun(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if got := isTool(moduleOf(filepath.Join(dir, "deep", "down"))); got != want {
+		if got := isTool(moduleOf(filepath.Join(dir, "deep", "down")), simrunPackage); got != want {
 			t.Errorf("%q: %v", mod, got)
 		}
 	}
