@@ -130,7 +130,8 @@ func Run(ctx context.Context, o Options) (r *Result, err error) {
 	return s.result, ctx.Err()
 }
 
-// warm runs the workloads briefly, again and again, so that a JVM compiles their code.
+// warm runs the workloads again and again, so that a JVM compiles their code. A workload with many partitions runs only once,
+// because their creation and deletion would take most of the time.
 func (s *session) warm(ctx context.Context, t *target) {
 	warm := t.warm
 	if s.Warm >= 0 {
@@ -139,11 +140,13 @@ func (s *session) warm(ctx context.Context, t *target) {
 	if warm >= 10*time.Second {
 		fmt.Fprintf(s.Log, "%s warms up for %v\n", t.Name, warm)
 	}
-	for end, ran := time.Now().Add(warm), true; ran; {
+	const passes = 6
+	length := max(min(s.For, time.Second), warm/time.Duration(passes*len(s.workloads)))
+	for end, ran, first := time.Now().Add(warm), true, true; ran; first = false {
 		ran = false
 		for _, w := range s.workloads {
-			if ctx.Err() == nil && time.Now().Before(end) && t.runs(w) {
-				s.try(ctx, t, w, min(s.For, time.Second))
+			if ctx.Err() == nil && time.Now().Before(end) && t.runs(w) && (first || !w.many) {
+				s.try(ctx, t, w, length)
 				ran = true
 			}
 		}
