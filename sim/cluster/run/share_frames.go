@@ -25,6 +25,14 @@ type shares struct {
 	overdue  []panel.ShareKey      // those for which it has waited in vain
 }
 
+// delivered returns the number of records that brokers have sent to members.
+func (s *shares) delivered() (n int64) {
+	for _, e := range s.tap.Events() {
+		n += int64(len(e.Records))
+	}
+	return n
+}
+
 // followShares lets the tap of share groups see the frames at the brokers. A request counts when it arrives, and a response
 // when it leaves. Only the response to a read of the state counts when it arrives, because the leader then begins to use it.
 func (r *run) followShares(h *world.Hooks) {

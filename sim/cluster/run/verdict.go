@@ -45,7 +45,7 @@ func (r *run) result() Result {
 	if n := int64(r.shares.finished); n > 0 {
 		res.Evaluations = checks.MergeEvaluations(res.Evaluations, []checks.Evaluation{{Rule: "S9", Evaluated: n}})
 	}
-	res.Delivered = report.Stats.Delivered
+	res.Delivered = report.Stats.Delivered + r.shares.delivered()
 	res.Acked, res.AckedOne, res.SentZero = r.acks.acked, r.acks.ackedOne, r.acks.sentZero
 	for i, made := range r.Emptied {
 		if made {
