@@ -22,6 +22,7 @@ type frameReader struct {
 	waiting   bool // the reader waits for a change of the fields above
 
 	// Only the reader uses the following fields.
+	socket socketReader
 	buf    []byte // the part of the stream that was read and not split into frames yet: buf[start:end]
 	start  int
 	end    int
@@ -40,7 +41,7 @@ const (
 )
 
 func (in *frameReader) init(c *Conn, window int) {
-	in.conn, in.window = c, window
+	in.conn, in.socket.conn, in.window = c, c, window
 	in.cond = sync.NewCond(&in.mu)
 }
 
@@ -156,7 +157,7 @@ func (in *frameReader) fill() error {
 		in.end = copy(in.buf, in.buf[in.start:in.end])
 		in.start = 0
 	}
-	n, err := in.conn.nc.Read(in.buf[in.end:])
+	n, err := in.socket.Read(in.buf[in.end:])
 	if n > 0 {
 		full := in.end+n == len(in.buf)
 		in.end += n
@@ -218,7 +219,7 @@ func (in *frameReader) frame(size, have int) (*engine.Buf, error) {
 			b.B = append(b.B, make([]byte, min(size-have, have))...)[:have]
 		}
 		b.B = b.B[:min(size, cap(b.B))]
-		n, err := io.ReadFull(c.nc, b.B[have:])
+		n, err := io.ReadFull(&in.socket, b.B[have:])
 		have += n
 		if err != nil {
 			c.edge.Pool.Put(b)

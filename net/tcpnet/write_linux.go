@@ -20,6 +20,7 @@ type ioState struct {
 	send  func(fd uintptr) bool
 	file  func(fd uintptr) bool
 	bufs  [][]byte
+	msg   message
 	flags int
 	wait  bool
 	piece *piece // region being sent
@@ -53,7 +54,7 @@ func (o *frameQueue) sendmsg(pieces []piece, wait bool) (int, error) {
 func (s *ioState) doSend(fd uintptr) bool {
 	for {
 		var err error
-		s.n, err = unix.SendmsgBuffers(int(fd), s.bufs, nil, nil, s.flags)
+		s.n, err = s.msg.send(fd, s.bufs, s.flags)
 		switch err {
 		case nil:
 			return true
