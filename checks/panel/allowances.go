@@ -54,8 +54,11 @@ func (p *Panel) offsetsKept(h *history.History) map[int32]clock.Duration {
 // Then a transaction may stay open forever, and block its producer and read_committed consumers.
 func (p *Panel) MayLackMarkers(d checks.Disk) bool {
 	losses := p.allLosses(d)
-	return len(losses.Entries) > 0 || losses.QuorumDataLoss != nil || !p.coordinated(d, losses)
+	return len(losses.Entries) > 0 || losses.QuorumDataLoss != nil || !p.coordinated(d, losses) || p.CorruptState()
 }
+
+// CorruptState reports whether a coordinator has loaded a corrupt batch (case F). It may then have any members and timeouts.
+func (p *Panel) CorruptState() bool { return p.invariants.CorruptState() }
 
 // Withheld reports whether read_committed consumers of a partition may wait for an omitted marker
 // (case T).

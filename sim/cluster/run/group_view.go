@@ -17,13 +17,13 @@ import (
 
 // groups returns the consumer groups of the plan's clients, as reported by the running clients.
 // After an allowed loss, transactions may stay open forever. If a transaction marker is missing
-// (loss case T), a group may wait for its offsets forever. In these cases groups and transactional
-// producers are not checked.
+// (loss case T), a group may wait for its offsets forever. A coordinator that has loaded a corrupt batch
+// may have any state. In these cases groups and transactional producers are not checked.
 func (t *watch) groups(now clock.Instant) []liveness.Group {
 	if d, _ := t.checkers.Deadlines(); !t.txnsChecked && now >= d.V3 && t.w.Plan.Transacts() {
 		t.txnsChecked, t.txnsMayHang = true, t.checkers.MayLackMarkers(t.w.Disks())
 	}
-	t.withheld = t.withheld || t.checkers.OffsetsWithheld()
+	t.withheld = t.withheld || t.checkers.OffsetsWithheld() || t.checkers.CorruptState()
 	if t.txnsMayHang || t.withheld {
 		for i := range t.parts {
 			p := &t.parts[i]

@@ -80,8 +80,8 @@ func (r *run) inconsistent() bool {
 		return false
 	}
 	why := kafka.Inconsistency(b)
-	if partition, _, ofGroup := strings.Cut(why, ": group "); ofGroup && r.panel.TombstoneMissed(partition) {
-		why = "" // the coordinator may have loaded removed members, as Kafka's would
+	if partition, _, ofGroup := strings.Cut(why, ": group "); ofGroup && (r.panel.TombstoneMissed(partition) || r.panel.CorruptState()) {
+		why = "" // the coordinator may have loaded removed members or a corrupt batch, as Kafka's would
 	}
 	why = cmp.Or(why, r.leak(id, b))
 	if why != "" {

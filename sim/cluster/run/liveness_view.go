@@ -30,7 +30,7 @@ type watch struct {
 	checkers    *panel.Panel
 	txnsChecked bool // txnsMayHang has been computed; see groups
 	txnsMayHang bool
-	withheld    bool // groups may have waited for offsets of a transaction without a marker
+	withheld    bool // groups may have waited for offsets of a transaction without a marker, or for a corrupt coordinator
 	open        openOperations
 	parts       []partitionWatch
 	index       map[checks.Part]int // in parts

@@ -74,6 +74,7 @@ type Checker struct {
 	assignments    missedAssignments
 	generationLost clock.Instant   // see noteLostGenerations
 	divergent      []checks.EraEnd // see noteDivergentLeader
+	corruptLoads   []checks.EraEnd // see noteCorruptLoad
 
 	followed followedHW
 	newISRs  []newISR
@@ -250,7 +251,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
 		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned}
 	}
-	a.Ends, a.Missed, a.GenerationLost = append(a.Ends, c.divergent...), c.assignments.list(), c.generationLost
+	a.Ends, a.Missed, a.GenerationLost = slices.Concat(a.Ends, c.divergent, c.corruptLoads), c.assignments.list(), c.generationLost
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.

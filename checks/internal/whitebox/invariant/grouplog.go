@@ -177,6 +177,7 @@ func (c *Checker) onGroups(n int, f *view.GroupCoordinatorState) {
 	end := f.End
 	if f.Loaded { // the coordinator writes nothing before it has loaded the whole log
 		end = p.rep(n).end
+		c.noteCorruptLoad(n, p, f.Epoch, end)
 	}
 	want, known := c.replayGroups(p, n, end)
 	if !known {

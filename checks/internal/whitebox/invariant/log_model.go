@@ -120,6 +120,7 @@ type logModel struct {
 	cleaned         *cleaned       // nil: the log is not compacted, so no batch is missing in its middle
 	expired         map[int64]bool // producer ids that some replica has removed after producer.id.expiration.ms
 	expiredReturned bool           // a leader has appended a batch of such a producer since
+	corruptState    bool           // see noteCorruptLoad
 }
 
 func (l *logModel) rep(node int) *replica {
@@ -353,7 +354,7 @@ func (l *logModel) commit(r *replica, epoch int32, to int64) {
 // lossless reports whether no era of the log has ended. Rules that need every record that was ever
 // committed apply only then: those about the content of the log, such as transactions and groups, and
 // about the records that may be missing from it.
-func (l *logModel) lossless() bool { return l.era == 0 }
+func (l *logModel) lossless() bool { return l.era == 0 && !l.corruptState }
 
 // current reports whether a leader of this epoch belongs to the current era. The log of a leader from
 // an ended era may differ from the committed log.

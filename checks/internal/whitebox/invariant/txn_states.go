@@ -276,6 +276,9 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 	if p == nil {
 		return
 	}
+	if by := &p.coordinator; by.node != n || by.incarnation != c.nodes[n].incarnation || by.epoch != f.Epoch { // its first report
+		c.noteCorruptLoad(n, p, f.Epoch, f.End)
+	}
 	c.coordinates(n, p, f)
 	want, known := map[string]*bytes.TxnState{}, true
 	c.replayLog(p, n, f.End, func(o *knownBatch) {
