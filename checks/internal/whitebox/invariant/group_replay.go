@@ -26,6 +26,7 @@ func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) 
 	}
 	g := r.groups
 	g.state.lossy, g.state.lacks = !p.lossless(), r.lacks
+	g.state.missed = p.cleaned != nil && p.cleaned.tombstoneMissed
 	for _, b := range r.log[g.batches:] {
 		if b.Last >= end {
 			break

@@ -30,12 +30,17 @@ type groupsOf struct {
 	groups         map[string]*bytes.GroupRecord              // classic groups
 	consumerGroups map[string]*epochs                         // consumer groups (KIP-848)
 	lossy          bool                                       // an era of the log has ended
+	// missed means that the log may lack the tombstone between two groups with the same id and different types. The later group
+	// then replaces the earlier one.
+	missed bool
 
 	lacks func(o *knownBatch, offset int64) bool // reports whether the replica has the batch without the record at this offset
 }
 
 // epochs are the epochs of a consumer group (KIP-848) and of its members.
 type epochs struct {
+	typ     bytes.GroupType
+	last    int64 // offset of the latest record
 	group   int32
 	members map[string]int32
 	// metadata and current are the latest records of each member.
@@ -81,6 +86,9 @@ func (g *groupsOf) apply(o *knownBatch) {
 	for i := range o.content.groups {
 		r := &o.content.groups[i]
 		k := offsetKey{r.Group, r.At}
+		if e := g.consumerGroups[r.Group]; g.missed && e != nil && !r.IsOffset && e.last < r.RecordAt && !g.lacks(o, r.RecordAt) {
+			delete(g.consumerGroups, r.Group)
+		}
 		switch {
 		case g.lacks(o, r.RecordAt):
 		case !r.IsOffset && r.Removed:
@@ -106,13 +114,17 @@ func (g *groupsOf) apply(o *knownBatch) {
 // applyConsumerGroup applies a record of a consumer group (ConsumerGroup.replay).
 func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 	e := g.consumerGroups[r.Group]
-	if e == nil {
+	if e == nil || g.missed && e.typ != r.Type {
 		if r.Removed {
 			return
 		}
-		e = &epochs{group: 1, members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
+		if g.missed {
+			delete(g.groups, r.Group)
+		}
+		e = &epochs{typ: r.Type, group: 1, members: map[string]int32{}, metadata: map[string]*bytes.ConsumerGroupRecord{}, current: map[string]*bytes.ConsumerGroupRecord{}}
 		g.consumerGroups[r.Group] = e
 	}
+	e.last = r.RecordAt
 	_, member := e.members[r.Member]
 	switch {
 	case r.Kind == bytes.GroupEpochRecord && r.Removed:
