@@ -42,6 +42,9 @@ type memberTimes struct {
 	moved   clock.Instant // when it last was another node than before
 	stored  clock.Instant // when the checker first found it in the committed log; 0: never
 	removed clock.Instant // when a coordinator last removed it; 0: never
+	// session is its session timeout when a coordinator last tried to remove it; 0: unknown. The member may join with another one
+	// before the removal is committed.
+	session clock.Duration
 }
 
 // membersKept is how long the times of a removed member are stored.
@@ -69,6 +72,9 @@ func (c *Checker) onMemberSeen(n int, f *view.GroupMemberSeen) {
 		m.by, m.moved = n, c.now
 	}
 	m.seen = c.now
+	if f.TimedOut {
+		m.session = c.sessionOf(f.Group, f.ID)
+	}
 }
 
 // phaseOn returns the state of a classic group in the running process of a node; nil if it is unknown.

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"slices"
 
 	"trial/clock"
@@ -48,8 +49,10 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 // moves.
 func (c *Checker) onMemberRemoved(n int, f *view.GroupMemberRemoved) {
 	g := c.groupOn(n, f.Group)
-	g.lastChange, c.member(f.Group, f.ID).removed = c.now, c.now
-	if session := c.sessionOf(f.Group, f.ID); f.Why == "expired" && slices.Contains(g.loaded, f.ID) && session > 0 {
+	m := c.member(f.Group, f.ID)
+	session := cmp.Or(m.session, c.sessionOf(f.Group, f.ID))
+	g.lastChange, m.removed, m.session = c.now, c.now, 0
+	if f.Why == "expired" && slices.Contains(g.loaded, f.ID) && session > 0 {
 		c.r.g9.Evaluated++
 		if g.epoch == f.LeaderEpoch && c.now < g.since.Add(session) {
 			c.r.g9.Fail(-1, c.now, []string{f.Group}, "n%d removed member %q from group %q only %v after it had loaded the group, but the session timeout of the member is %v",
