@@ -112,6 +112,9 @@ func (c *Checker) removeLost(n int, e *checks.FaultEvent) {
 		if e.Kind == checks.PowerFail && !r.undeleted(l) { // else the synced records were deleted with the replica
 			c.checkDurable(n, p, from)
 		}
+		if e.Kind == checks.Wipe { // another fault may come before the broker has opened a new log
+			r.synced = min(r.synced, from)
+		}
 		p.removeLost(r, from, e)
 	}
 }
