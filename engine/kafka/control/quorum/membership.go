@@ -55,8 +55,12 @@ func (m *Member) canBecomeCandidate() bool {
 }
 
 // mustFindLeader reports whether a node without a leader asks other nodes for the leader. With
-// static voters a voter need not do so: the leader sends it BeginQuorumEpoch.
-func (m *Member) mustFindLeader() bool { return m.level() > 0 || !m.isVoter() }
+// static voters a voter need not do so: the leader sends it BeginQuorumEpoch. A voter
+// that has lost committed records must ask: they may have removed it from the voters, and it sends
+// no pre-votes, whose responses would name the leader.
+func (m *Member) mustFindLeader() bool {
+	return m.level() > 0 || !m.isVoter() || m.lacksCommittedRecords()
+}
 
 // applyControlRecords processes the control records in batches that were appended to the log.
 func (m *Member) applyControlRecords(batches []byte) {
