@@ -196,6 +196,9 @@ func (f *QuorumDataLoss) in(log []bytes.Batch) bool {
 // QuorumDataLoss returns the committed metadata that the quorum has lost: it is missing in the logs on a
 // majority of the voters' disks. nil if nothing was lost.
 func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
+	// A single voter does not truncate its corrupt log, and cannot start. A voter that it has added in a corrupt batch does not count.
+	alone := func(voters []int32) bool { return len(voters) == 1 && l.cannotStart(voters[0]) }
+	down := len(l.quorumLosses) > 0 && alone(l.voters(d))
 	d = bytes.Intact(d)
 	voters := l.voters(d)
 	for i := range l.quorumLosses {
@@ -205,8 +208,8 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 			return f
 		}
 	}
-	// Only observers may be left with the other log. A single voter does not truncate its corrupt log, and cannot start.
-	if len(l.quorumLosses) > 0 && (len(voters) == 1 && l.cannotStart(voters[0]) || clash(d, l.cfg.Brokers)) {
+	// Only observers may be left with the other log.
+	if len(l.quorumLosses) > 0 && (down || alone(voters) || clash(d, l.cfg.Brokers)) {
 		f := &l.quorumLosses[len(l.quorumLosses)-1]
 		f.without = voters
 		return f
