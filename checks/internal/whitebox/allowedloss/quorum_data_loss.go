@@ -65,6 +65,9 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 		return
 	}
 	slices.SortStableFunc(was, func(a, b bytes.Segment) int { return cmp.Compare(a.Base, b.Base) })
+	if len(was) > 0 {
+		l.lostEnds[e.Node] = end(bytes.DecodeLog(was).Batches)
+	}
 	voters := l.voters(d)
 	if damaged || slices.Contains(voters, e.Node) {
 		l.checkMajority(voters, was, e, d)
@@ -78,16 +81,19 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 // checkMajority is checkQuorumLoss for one set of voters. was is the metadata log that the fault has removed.
 func (l *Tracker) checkMajority(voters []int32, was []bytes.Segment, e *checks.FaultEvent, d checks.Disk) {
 	whole := make([][]bytes.Batch, len(voters)) // without damage, and before volumes were emptied
-	ends := make([]int64, len(voters))
+	ends, hadEnds := make([]int64, len(voters)), make([]int64, len(voters))
 	for i, n := range voters {
 		log := bytes.DecodeLog(was)
 		if n != e.Node || len(was) == 0 {
 			log = bytes.DecodeLog(bytes.Segments(bytes.Intact(d), n, bytes.MetadataDir))
 		}
-		whole[i], ends[i] = log.Batches, log.End(0)
+		whole[i], ends[i], hadEnds[i] = log.Batches, log.End(0), max(log.End(0), l.lostEnds[n])
 	}
-	slices.Sort(ends)
-	f := QuorumDataLoss{Node: e.Node, At: e.At, Seq: e.Seq, End: ends[(len(ends)-1)/2], Of: len(ends), Empty: len(was) > 0}
+	// Voters that were emptied earlier have helped to commit, too. If no log reaches that end, it belongs to an earlier loss.
+	f := QuorumDataLoss{Node: e.Node, At: e.At, Seq: e.Seq, End: majorityEnd(hadEnds), Of: len(ends), Empty: len(was) > 0}
+	if f.End > slices.Max(ends) {
+		f.End = majorityEnd(ends)
+	}
 	if !f.findLast(whole) {
 		return
 	}
@@ -100,6 +106,9 @@ func (l *Tracker) checkMajority(voters []int32, was []bytes.Segment, e *checks.F
 		l.quorumLosses = append(l.quorumLosses, f)
 	}
 }
+
+// majorityEnd returns the highest offset that a majority of the logs reach.
+func majorityEnd(ends []int64) int64 { return slices.Sorted(slices.Values(ends))[(len(ends)-1)/2] }
 
 // storePartitions stores the partitions that may be lost with the metadata. A partition may have several
 // histories, because voters without the metadata may have continued it in another way.

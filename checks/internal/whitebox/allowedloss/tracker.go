@@ -28,12 +28,16 @@ type Tracker struct {
 	damages      []checks.Damage  // all corruptions so far; only the disks show which ones are still there
 	latestVoters []bytes.Voter    // voters by the latest disks, see voters
 
+	lostEnds map[int32]int64 // by node: the end of its metadata log when its volume was last emptied
+
 	pastOf map[checks.Part][]int // indexes in past
 	replay replay                // for past
 }
 
 // New returns a tracker for a run with this configuration.
-func New(cfg checks.Config) *Tracker { return &Tracker{cfg: cfg, emptied: map[string]bool{}} }
+func New(cfg checks.Config) *Tracker {
+	return &Tracker{cfg: cfg, emptied: map[string]bool{}, lostEnds: map[int32]int64{}}
+}
 
 // OnFault handles one event of the fault log, in order. d shows the disks after it.
 func (l *Tracker) OnFault(e *checks.FaultEvent, d checks.Disk) {
