@@ -36,6 +36,7 @@ type assignment struct {
 	why       string // reason for the next change of the position
 
 	resetEpoch     int32 // leader epoch of the last fetch that was out of range, see ResetEpoch
+	resetLagging   bool  // a follower responded to that fetch
 	offset         int64
 	offsetEpoch    int32           // leader epoch of the last record read, -1 unknown
 	leaderEpoch    int32           // leader epoch for which the position was last valid, -1 none

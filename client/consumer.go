@@ -211,6 +211,12 @@ func (k *Consumer) ResetEpoch(topic string, partition int32) int32 {
 	return -1
 }
 
+// ResetByFollower reports whether a follower sent that response. It counts as the leader's if the preferred read
+// replica has expired during the fetch (FetchCollector.handleInitializeErrors).
+func (k *Consumer) ResetByFollower(topic string, partition int32) bool {
+	return k.ResetEpoch(topic, partition) >= 0 && k.find(topic, partition).resetLagging
+}
+
 // PositionEpoch returns the latest leader epoch in which a leader has returned or confirmed the position of a
 // partition, or -1.
 func (k *Consumer) PositionEpoch(topic string, partition int32) int32 {

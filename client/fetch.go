@@ -328,7 +328,7 @@ func (k *Consumer) onFetchError(a *assignment, s *fetchPartition, p *kmsg.FetchR
 	if s.info.Code == codeOffsetOutOfRange {
 		k.h.Probe("client.fetch.out-of-range")
 		k.lostPosition(a, history.WhyReset, ErrNoOffset)
-		a.resetEpoch = s.info.LeaderEpoch
+		a.resetEpoch, a.resetLagging = s.info.LeaderEpoch, s.info.FromFollower
 		return
 	}
 	if wire.SessionError(s.info.Code) && a.fails == 0 {

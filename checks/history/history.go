@@ -163,7 +163,7 @@ type Event struct {
 	Foreign bool
 
 	// Lagging, on a FetchDone: a follower sent the response, and its high watermark may be older than
-	// the leader's.
+	// the leader's. On a Positioned: a follower sent the out-of-range error.
 	Lagging bool
 
 	// Renumbered, on a SendAttempt: the record is resent with a new sequence number, although the

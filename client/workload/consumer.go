@@ -63,6 +63,7 @@ func (w *consumer) onPosition(topic string, id client.TopicID, partition int32, 
 	e := history.Event{
 		Kind: history.Positioned, Session: w.sessions[w.index(topic, partition)], Topic: history.TopicID(id),
 		Partition: partition, Offset: offset, Why: why, LeaderEpoch: w.k.ResetEpoch(topic, partition), Committed: w.cfg.Committed,
+		Lagging: w.k.ResetByFollower(topic, partition),
 	}
 	if w.seeker != nil && why == history.WhySeek {
 		w.seeker.describe(topic, &e)

@@ -348,6 +348,7 @@ func (w *worker) onPosition(topic string, id client.TopicID, partition int32, of
 	}
 	w.add(history.Event{
 		Kind: history.Positioned, Session: o.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: w.k.ResetEpoch(topic, partition), Committed: true,
+		Lagging: w.k.ResetByFollower(topic, partition),
 	})
 }
 

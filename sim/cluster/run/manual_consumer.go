@@ -180,6 +180,7 @@ func (l *consumerProgram) onPosition(topic string, id client.TopicID, partition 
 	l.add(history.Event{
 		Kind: history.Positioned, Session: l.session(topic, partition).id, Topic: history.TopicID(id),
 		Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.c.cfg.ReadCommitted,
+		Lagging: l.k.ResetByFollower(topic, partition),
 	})
 }
 

@@ -270,6 +270,7 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 	}
 	l.add(history.Event{
 		Kind: history.Positioned, Session: p.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.g.cfg.Consumer.ReadCommitted,
+		Lagging: l.k.ResetByFollower(topic, partition),
 	})
 }
 

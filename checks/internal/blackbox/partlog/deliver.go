@@ -205,6 +205,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	c.r.l6.Evaluated++
 	switch {
 	case e.Offset == was || len(p.ends) > 0 || e.Offset < was && p.unknownTo(e.LeaderEpoch, was):
+	case e.Offset < was && e.Lagging: // Java's consumer trusts a follower if its preferred read replica has expired during the fetch
 	case e.Offset < was && p.removed: // offset queries use names, so a new topic may have answered
 	case e.Why == history.WhyReset && p.mayDelete():
 		c.checkReset(p, e, was)
