@@ -12,9 +12,10 @@ import (
 // A coordinator that lost its log (an allowed loss) may assign a producer epoch that was in use before.
 // A partition may then treat batches of the new producer as duplicates of the old one, and respond with
 // the old offsets (KIP-98, ProducerStateEntry). So after the loss, acknowledgements within a
-// transaction do not count if the producer id was in use before the loss. Without such a loss the
-// result is h.
+// transaction do not count if the producer id was in use before the loss. See also
+// withoutSharedNumbers. If all acknowledgements count, the result is h.
 func WithoutUnreliableAcks(h *history.History, a *checks.Allowances) *history.History {
+	h = withoutSharedNumbers(h, func(id history.TopicID) string { return a.Topic(id).Name })
 	lossAt := a.TopicEndedFrom(checks.TxnTopic)
 	if lossAt == math.MaxInt64 || !h.Has(history.TxnReady) {
 		return h

@@ -56,3 +56,35 @@ func TestAcknowledgementsAfterCoordinatorDataLoss(t *testing.T) {
 		t.Errorf("the history itself was changed: %v", got)
 	}
 }
+
+func TestAcknowledgementsOfSharedSequenceNumbers(t *testing.T) {
+	for name, c := range map[string]struct {
+		first     history.Outcome
+		number    int64
+		careful   bool
+		committed bool
+		want      history.Outcome
+	}{
+		"the number of a failed batch": {first: history.Info, number: 4, want: history.Info},
+		"another number":               {first: history.Info, number: 5, want: history.OK},
+		"no batch has failed":          {first: history.OK, number: 4, want: history.OK},
+		"a careful producer":           {first: history.Info, number: 4, careful: true, want: history.OK},
+		"a committed transaction":      {first: history.Info, number: 4, committed: true, want: history.OK},
+	} {
+		h := New()
+		h.Ready(1, "x", 100, 0)
+		n := h.Begin(1)
+		how := In(n)
+		how.Number, how.Careful = 4, c.careful
+		h.Done(h.Send(ID(1, 1), how), c.first, -1)
+		how.Number = c.number
+		op := h.Send(ID(1, 2), how)
+		h.Ack(op, 7)
+		h.End(n, c.committed, history.OK)
+		for e := range WithoutUnreliableAcks(&h.History, allowing()).All() {
+			if e.Kind == history.SendDone && e.Op == op && e.Outcome != c.want {
+				t.Errorf("%s: outcome %v, want %v", name, e.Outcome, c.want)
+			}
+		}
+	}
+}
