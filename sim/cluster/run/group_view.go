@@ -35,6 +35,7 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 		return nil
 	}
 	var list []liveness.Group
+	var unstable []string // see joinTimesOut
 	for i, c := range t.w.Plan.Clients {
 		id := world.FirstClientID + engine.NodeID(i)
 		if c.Role != workload.Worker || !t.w.Running(id) || t.anyRestricted(func(o *plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group }) {
@@ -59,10 +60,22 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
 		name := "g" + strconv.Itoa(c.Group)
+		if is.Generation <= 0 && t.joinTimesOut(&c) {
+			unstable = append(unstable, name)
+		}
 		g := xslices.FindOrAdd(&list, liveness.Group{Name: name, Topics: is.Topics}, func(g *liveness.Group) bool { return g.Name == name })
 		g.Members = append(g.Members, m)
 	}
-	return list
+	return slices.DeleteFunc(list, func(g liveness.Group) bool { return slices.Contains(unstable, g.Name) })
+}
+
+// joinTimesOut reports whether each join of a static member (KIP-848) may time out in an idle cluster, because followers wait
+// for replica.fetch.min.bytes. The coordinator keeps the member, and rejects its retry with UNRELEASED_INSTANCE_ID
+// (GroupMetadataManager.throwIfInstanceIdIsUnreleased). It assigns partitions to that member until its session expires.
+func (t *watch) joinTimesOut(c *plan.Client) bool {
+	p := t.w.Plan
+	return c.Static != 0 && c.Protocol == client.ConsumerProtocol && p.SettingOr("replica.fetch.min.bytes", 1) > 1 &&
+		p.SettingOr("offsets.commit.timeout.ms", 5000) < p.SettingOr("replica.fetch.wait.max.ms", 500)
 }
 
 // mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.
