@@ -86,6 +86,7 @@ var causes = []cause{
 	{kerr.UnknownServerError, nil, "Kafka has no error code for what is wrong with the request", withoutCode},
 	{kerr.UnknownServerError, nil, "an authorizer may not be ready", authorizes},
 	{kerr.UnknownServerError, coordinatorWrites, "a record of the coordinator may be too large for its topic", recordTooLarge},
+	{kerr.UnknownServerError, slices.Concat(join, heartbeat), "the uniform assignor fails for a partition that does not exist", missingAssigned},
 	{kerr.InvalidTopicException, withTopicNames, "the name is invalid or internal, or collides with another", badTopicName},
 	{kerr.PolicyViolation, ofController, "the request may need too many metadata records", tooManyRecords},
 

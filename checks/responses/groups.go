@@ -12,6 +12,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
+	"trial/engine/kafka/control/image"
 	"trial/internal/xslices"
 )
 
@@ -31,9 +32,10 @@ type group struct {
 	firstJoin    clock.Instant
 	instances    map[string]int // number of joins
 	protocolType string
-	common       []string // the protocols that all JoinGroup requests have had, with this type
-	timeoutMs    int64    // the shortest session or rebalance timeout of any request
-	guards       []guard  // joins and departures, by node
+	common       []string         // the protocols that all JoinGroup requests have had, with this type
+	timeoutMs    int64            // the shortest session or rebalance timeout of any request
+	assigned     map[string]int32 // the highest partition of each topic that a leader has assigned
+	guards       []guard          // joins and departures, by node
 	members      []*member
 	application
 }
@@ -56,7 +58,7 @@ const mostMembers = 64
 func (c *Checker) group(id string) *group {
 	g := c.groups[id]
 	if g == nil {
-		g = &group{instances: map[string]int{}, timeoutMs: math.MaxInt32, guards: make([]guard, len(c.nodes))}
+		g = &group{instances: map[string]int{}, assigned: map[string]int32{}, timeoutMs: math.MaxInt32, guards: make([]guard, len(c.nodes))}
 		c.groups[id] = g
 	}
 	return g
@@ -100,6 +102,8 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 			g.timeoutMs = min(g.timeoutMs, int64(req.RebalanceTimeoutMillis))
 		}
 		x.joins(g, classic, req.InstanceID)
+	case *kmsg.SyncGroupRequest:
+		x.group(req.Group).noteAssigned(req.GroupAssignment)
 	case *kmsg.LeaveGroupRequest:
 		x.changes = &x.group(req.Group).guards[x.node]
 	case *kmsg.ConsumerGroupHeartbeatRequest:
@@ -124,6 +128,29 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 			x.taskRequest(beat)
 		}
 	}
+}
+
+func (g *group) noteAssigned(list []kmsg.SyncGroupRequestGroupAssignment) {
+	for i := range list {
+		var a kmsg.ConsumerMemberAssignment
+		if a.ReadFrom(list[i].MemberAssignment) != nil {
+			continue
+		}
+		for _, t := range a.Topics {
+			for _, p := range t.Partitions {
+				g.assigned[t.Topic] = max(g.assigned[t.Topic], p)
+			}
+		}
+	}
+}
+
+// missingAssigned reports whether the leader of a classic group has assigned a partition that its topic lacks. Members keep
+// it when the group is upgraded.
+func missingAssigned(r *refusal) bool {
+	g := r.group(r.groupID())
+	return len(g.assigned) > 0 && g.types&consumer != 0 && r.inImage(func(im *image.Image) bool {
+		return slices.ContainsFunc(im.Topics(), func(t *image.Topic) bool { return int(g.assigned[t.Name]) >= len(t.Partitions) })
+	})
 }
 
 func (x *exchange) groupResponse() {

@@ -177,7 +177,9 @@ func (c *Coordinator) applyHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, id
 	}
 	// A regular expression that matches no topic yet does not change the group epoch.
 	d.maybeBumpEpoch(renamed || rematches && (m.regex == "" || len(d.g.regexes[m.regex].topics) > 0))
-	d.updateTargetAssignment()
+	if r := d.updateTargetAssignment(); r != nil {
+		return nil, r
+	}
 	d.reconcile(id, ownedPartitions(req.Topics), renamed || rematches)
 	return d, nil
 }

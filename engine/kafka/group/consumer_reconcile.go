@@ -109,10 +109,10 @@ func (c *Coordinator) hashTopics(g *consumerGroup) int64 {
 
 // updateTargetAssignment computes the target assignment of the current group epoch, at most once
 // per group.consumer.assignment.interval.ms.
-func (d *draft) updateTargetAssignment() {
+func (d *draft) updateTargetAssignment() *requestError {
 	g := d.g
 	if !d.assignmentDue() {
-		return
+		return nil
 	}
 	in := assign.Group{Topic: func(name string) (assign.Topic, bool) {
 		t, ok := d.c.env.Topic(name)
@@ -131,12 +131,17 @@ func (d *draft) updateTargetAssignment() {
 	}
 	assignor, _ := assign.ByName(g.preferredAssignor(d.c.env.Settings().ConsumerAssignors))
 	target := assignor(in)
+	if target == nil {
+		d.before.checkedMetadata = -1 // a new group epoch is not written
+		return newRequestError(kerr.UnknownServerError, "Failed to compute a new target assignment for epoch %d: Partitions were left unassigned", g.epoch)
+	}
 	for _, m := range in.Members {
 		if had, ok := g.target[m.ID]; !ok || !sameSet(had, target[m.ID]) {
 			d.add(targetAssignmentRecord(g.id, m.ID, target[m.ID]), m.ID)
 		}
 	}
 	d.completeAssignment(d.c.env.WallMs())
+	return nil
 }
 
 // assignmentOrder returns the members in the order in which Kafka passes them to the assignor:

@@ -71,9 +71,16 @@ func (c *Coordinator) joinConsumerGroup(g *consumerGroup, j *joinRequest) {
 		c.downgradeOnJoin(d, j, id, owned)
 		return
 	}
-	d.updateTargetAssignment()
+	if r := d.updateTargetAssignment(); r != nil {
+		j.respondError("", r.code)
+		return
+	}
 	d.reconcile(id, owned, resubscribed)
+	c.writeClassicJoin(g, d, j, id)
+}
 
+// writeClassicJoin writes the changes of a JoinGroup, responds, and starts the timers of the member.
+func (c *Coordinator) writeClassicJoin(g *consumerGroup, d *draft, j *joinRequest, id string) {
 	r := kmsg.NewJoinGroupResponse()
 	r.MemberID, r.Generation, r.ProtocolType, r.Protocol = id, d.g.members[id].epoch, new(consumerType), new(j.protocols[0].name)
 	c.writeDraft(d, func(code int16) {

@@ -56,7 +56,8 @@ type Group struct {
 }
 
 // Assignor computes the assignment of each member, by member id. Topics and partitions have the
-// order in which Kafka writes them, because Kafka's next assignment depends on it.
+// order in which Kafka writes them, because Kafka's next assignment depends on it. The result is
+// nil if Kafka's assignor fails.
 type Assignor func(Group) map[string][]Partition
 
 // Names of Kafka's assignors (group.consumer.assignors).

@@ -136,3 +136,15 @@ func checkOwners(t *rapid.T, all topics, members []Member, got map[string][]Part
 		}
 	}
 }
+
+func TestUniformFailsForAPartitionThatItsTopicLacks(t *testing.T) {
+	for _, others := range []string{"a", "ab"} {
+		for index, fails := range []bool{false, true} {
+			m := newMember("m1", "a")
+			m.Assigned = []Partition{{TopicID{'a'}, int32(index)}}
+			if got := Uniform(newGroup(topics{"a1", "b1"}, m, newMember("m2", others))); (got == nil) != fails {
+				t.Errorf("m1 has a%d, and m2 subscribes to %s: assignment %q, want a failure: %v", index, others, printAssignment(got), fails)
+			}
+		}
+	}
+}

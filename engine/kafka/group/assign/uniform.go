@@ -1,18 +1,31 @@
 package assign
 
-import "trial/internal/javahash"
+import (
+	"slices"
+
+	"trial/internal/javahash"
+)
 
 // Uniform gives all members the same number of partitions, if their subscriptions allow it, and
-// moves as few partitions as possible (UniformAssignor).
+// moves as few partitions as possible (UniformAssignor). It fails if a member has a partition that
+// its topic lacks, which the leader of a classic group may have assigned before an upgrade.
 func Uniform(g Group) map[string][]Partition {
 	s := newGroupSpec(g)
 	switch {
 	case len(s.sizes) == 0:
 		return map[string][]Partition{}
+	case s.hasMissingPartition():
+		return nil
 	case s.homogeneous:
 		return uniformHomogeneous(s)
 	}
 	return uniformHeterogeneous(s)
+}
+
+func (s *groupSpec) hasMissingPartition() bool {
+	return slices.ContainsFunc(s.members, func(m subscriber) bool {
+		return slices.ContainsFunc(m.Assigned, func(p Partition) bool { return m.subscribed[p.Topic] && p.Index >= s.sizes[p.Topic] })
+	})
 }
 
 // unfilledMember is a member that gets more partitions.

@@ -66,9 +66,7 @@ func (u *heterogeneousBuilder) keep(i int) {
 		}
 		u.load[i] += list.Len()
 		for index := range list.All() {
-			if int(index) < len(u.owners[id]) {
-				u.owners[id][index] = i
-			}
+			u.owners[id][index] = i
 		}
 	}
 }
