@@ -154,10 +154,11 @@ func (w *offsetAdmin) remove() {
 	})
 }
 
-// committedByMembers returns the partitions, without their topic names, for which the history has a commit of the group.
+// committedByMembers returns the partitions, without their topic names, for which the history has a commit of the group,
+// also in a transaction.
 func (w *offsetAdmin) committedByMembers() []targetOffset {
 	for h := w.run.History; w.cfg.Members && w.scanned < h.Len(); w.scanned++ {
-		if e := h.At(w.scanned); e.Kind == history.CommitInvoked && e.Group == int32(w.cfg.Group) {
+		if e := h.At(w.scanned); (e.Kind == history.CommitInvoked || e.Kind == history.TxnOffsets) && e.Group == int32(w.cfg.Group) {
 			w.committed = xslices.AppendNew(w.committed, targetOffset{id: client.TopicID(e.Topic), partition: e.Partition})
 		}
 	}
