@@ -42,7 +42,11 @@ func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
 		if f.From > 100 {
 			from = plan.FromClients
 		}
-		seen[int16(binary.BigEndian.Uint16(f.Data))] |= from
+		key := kmsg.Key(binary.BigEndian.Uint16(f.Data))
+		if p.Shares() && (key == kmsg.Produce || key == kmsg.Metadata) {
+			from = plan.FromClients // a broker writes dead letters as a client; generated late faults do not delay these requests
+		}
+		seen[key.Int16()] |= from
 	}}
 }
 
