@@ -43,8 +43,9 @@ func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
 			from = plan.FromClients
 		}
 		key := kmsg.Key(binary.BigEndian.Uint16(f.Data))
-		if p.Shares() && (key == kmsg.Produce || key == kmsg.Metadata) {
-			from = plan.FromClients // a broker writes dead letters as a client; generated late faults do not delay these requests
+		// A broker acts as a client when it writes dead letters, or awaits a topic change. Generated late faults do not delay that.
+		if key == kmsg.Produce && p.Shares() || key == kmsg.Metadata && p.Setting("trial.await.topic.changes") == "true" {
+			from = plan.FromClients
 		}
 		seen[key.Int16()] |= from
 	}}
