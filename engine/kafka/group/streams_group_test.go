@@ -65,6 +65,23 @@ func TestTheOnlyStaticMemberLearnsOfAShutdownOnce(t *testing.T) {
 	mustBe(t, "number of statuses in two heartbeats", []int{len(p.heartbeat().Status), len(p.heartbeat().Status)}, []int{1, 0})
 }
 
+func TestAnEmptyGroupKeepsAShutdownForItsNextMember(t *testing.T) {
+	w := newWorld(t)
+	p := &thread{w: w, id: "m"}
+	w.settle(p)
+	p.restart(epochLeave)
+	req := &kmsg.StreamsGroupHeartbeatRequest{Group: "g", MemberID: "m", MemberEpoch: epochLeave, ShutdownApplication: true}
+	w.c.StreamsHeartbeat(req, Client{}, w.createTopics, func(r *kmsg.StreamsGroupHeartbeatResponse) {
+		mustBe(t, "the sender is no member", r.ErrorCode, kerr.UnknownMemberID.Code)
+	})
+	told := func() bool {
+		return xslices.Find(p.heartbeat().Status, func(s *status) bool { return s.StatusCode == shutdownApplication }) != nil
+	}
+	mustBe(t, "the next member", told(), true)
+	p.restart(epochLeave)
+	mustBe(t, "after the group was empty again", told(), false)
+}
+
 // Compaction can leave an offset as the first record of a group, which then looks like a classic one (KAFKA-20254).
 func TestAStreamsGroupIsLoadedAfterItsOffsets(t *testing.T) {
 	w := newWorld(t)

@@ -285,9 +285,7 @@ func (d streamsEdit) reportTasks(old, m *streamsMember, req *kmsg.StreamsGroupHe
 
 // leave removes a member. A static member that leaves temporarily keeps its tasks until its session expires.
 func (d streamsEdit) leave(req *kmsg.StreamsGroupHeartbeatRequest) *requestError {
-	if !d.g.empty() { // also a member that was fenced can ask for the shutdown
-		d.g.memory.noteShutdown(req)
-	}
+	d.g.memory.noteShutdown(req) // also of a sender that is no member; an empty group tells its next member
 	m, _, r := d.g.findSender(req.MemberID, req.InstanceID, false)
 	switch {
 	case r != nil:

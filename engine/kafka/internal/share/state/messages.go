@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xslices"
 )
 
 // The five APIs have one shape, but kmsg has other types for each. These functions only convert.
@@ -92,8 +94,27 @@ func request(ops []Op) kmsg.Request {
 	return req
 }
 
-// Response returns the response with a result for each operation of a request.
+// Response returns the response to a request, from the results of its operations. As in Kafka, it names each topic
+// and each partition once. A repeated partition has the result of its last operation.
 func Response(req kmsg.Request, ops []Op, results []Result) kmsg.Response {
+	var listed []int
+	topicAt, keyAt := map[[16]byte]int{}, map[Key]int{}
+	for i, op := range ops {
+		if _, seen := topicAt[op.Key.Topic]; !seen {
+			topicAt[op.Key.Topic] = i
+		}
+		if at, seen := keyAt[op.Key]; seen {
+			listed[at] = i
+		} else {
+			keyAt[op.Key], listed = len(listed), append(listed, i)
+		}
+	}
+	slices.SortStableFunc(listed, func(a, b int) int { return topicAt[ops[a].Key.Topic] - topicAt[ops[b].Key.Topic] })
+	return response(req, xslices.Map(listed, func(i int) Op { return ops[i] }), xslices.Map(listed, func(i int) Result { return results[i] }))
+}
+
+// response returns the response with a result for each operation.
+func response(req kmsg.Request, ops []Op, results []Result) kmsg.Response {
 	resp := req.ResponseKind()
 	for i, r := range results {
 		k, newTopic := ops[i].Key, i == 0 || ops[i].Key.Topic != ops[i-1].Key.Topic
@@ -132,7 +153,7 @@ func Response(req kmsg.Request, ops []Op, results []Result) kmsg.Response {
 // Refusal returns the response with one error for all partitions of a request.
 func Refusal(req kmsg.Request, code int16) kmsg.Response {
 	ops := Ops(req)
-	return Response(req, ops, slices.Repeat([]Result{Failed(code)}, len(ops)))
+	return response(req, ops, slices.Repeat([]Result{Failed(code)}, len(ops)))
 }
 
 // resultsOf returns the results in a response, which may be nil.

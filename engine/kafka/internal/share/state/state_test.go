@@ -241,6 +241,23 @@ func TestTheClientBundlesAndRetries(t *testing.T) {
 	}
 }
 
+func TestAResponseNamesEachTopicAndPartitionOnce(t *testing.T) {
+	a0, a1, b0 := Key{Topic: [16]byte{1}}, Key{Topic: [16]byte{1}, Partition: 1}, Key{Topic: [16]byte{2}}
+	ops := []Op{{Key: a0}, {Key: b0}, {Key: a1}, {Key: a0}}
+	resp := Response(read.Request(), ops, []Result{{Code: 1}, {Code: 2}, {Code: 3}, {Code: 4}}).(*kmsg.ReadShareGroupStateResponse)
+	var got [][]int16
+	for _, topic := range resp.Topics {
+		var codes []int16
+		for _, p := range topic.Partitions {
+			codes = append(codes, p.ErrorCode)
+		}
+		got = append(got, codes)
+	}
+	if want := [][]int16{{4, 3}, {2}}; !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("error codes by topic: got %v, want %v", got, want)
+	}
+}
+
 func TestRecordsFollowKafkasSchemas(t *testing.T) {
 	batches := []Batch{{8, 9, Archived, 5}}
 	const batch = " 02 0000000000000008 0000000000000009 04 0005 00 "
