@@ -111,9 +111,9 @@ func (r *shareRequest) reportedByTopic() (topics [][]*sharePart) {
 }
 
 // currentLeader returns the leader for a partition with NOT_LEADER_OR_FOLLOWER, and adds its address to nodes
-// (KIP-951). For other partitions Kafka sends zeros.
-func (r *shareRequest) currentLeader(p *sharePart, nodes *[]kmsg.ShareFetchResponseNodeEndpoint) (id, epoch int32) {
-	if p.Code != kerr.NotLeaderForPartition.Code && p.acked.Code != kerr.NotLeaderForPartition.Code {
+// (KIP-951). For other partitions Kafka sends zeros, also if only the acknowledgements of a fetch have that error.
+func (r *shareRequest) currentLeader(p *sharePart, code int16, nodes *[]kmsg.ShareFetchResponseNodeEndpoint) (id, epoch int32) {
+	if code != kerr.NotLeaderForPartition.Code {
 		return 0, 0
 	}
 	reg := r.b.image.TopicByID(p.Topic).Partition(p.Partition)
@@ -154,7 +154,7 @@ func (r *shareRequest) respondToAcknowledge() {
 		t := kmsg.ShareAcknowledgeResponseTopic{TopicID: parts[0].Topic}
 		for _, p := range parts {
 			out := kmsg.ShareAcknowledgeResponseTopicPartition{Partition: p.Partition, ErrorCode: p.acked.Code, ErrorMessage: p.acked.NullableMessage()}
-			out.CurrentLeader.LeaderID, out.CurrentLeader.LeaderEpoch = r.currentLeader(p, &nodes)
+			out.CurrentLeader.LeaderID, out.CurrentLeader.LeaderEpoch = r.currentLeader(p, p.acked.Code, &nodes)
 			t.Partitions = append(t.Partitions, out)
 		}
 		resp.Topics = append(resp.Topics, t)

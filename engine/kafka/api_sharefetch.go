@@ -169,7 +169,7 @@ func (f *shareFetch) fillResponse(resp *kmsg.ShareFetchResponse) (regions []fram
 			out := kmsg.ShareFetchResponseTopicPartition{
 				Partition: p.Partition, ErrorCode: p.Code, AcknowledgeErrorCode: p.acked.Code, AcknowledgeErrorMessage: p.acked.NullableMessage(),
 			}
-			out.CurrentLeader.LeaderID, out.CurrentLeader.LeaderEpoch = f.currentLeader(p, &resp.NodeEndpoints)
+			out.CurrentLeader.LeaderID, out.CurrentLeader.LeaderEpoch = f.currentLeader(p, p.Code, &resp.NodeEndpoints)
 			for _, b := range p.Acquired {
 				out.AcquiredRecords = append(out.AcquiredRecords, kmsg.ShareFetchResponseTopicPartitionAcquiredRecord{FirstOffset: b.First, LastOffset: b.Last, DeliveryCount: b.Deliveries})
 			}

@@ -168,6 +168,17 @@ func (q queue) restart() {
 	q.Run(clock.Second)
 }
 
+func TestTheFirstResponseOfASessionLeavesNothingToReport(t *testing.T) {
+	x := newQueue(t, "").taker("x")
+	first := x.request(1)
+	first.MaxWaitMillis = 0 // it ends before the partition is loaded
+	for i, req := range []*kmsg.ShareFetchRequest{first, x.request(1)} {
+		if resp := x.conn.call(req, 2).(*kmsg.ShareFetchResponse); resp.ErrorCode != 0 || len(resp.Topics) > 0 {
+			t.Errorf("response %d: %+v, want no error and no partition", i, resp)
+		}
+	}
+}
+
 func TestShareConsumersDivideAPartition(t *testing.T) {
 	q := newQueue(t, "a b c d e f")
 	x, y := q.taker("x"), q.taker("y")

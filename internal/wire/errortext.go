@@ -55,5 +55,5 @@ var errorTexts = map[int16]string{
 	87:  "This record has failed the validation on broker and hence will be rejected.",
 	94:  "Indicates that the either the sender or recipient of a voter-only request is not one of the expected voters.",
 	116: "This controller ID is not known.",
-	124: "The share coordinator rejected the request because the share-group state epoch did not match.",
+	124: "The coordinator rejected the request because the state epoch did not match.",
 }

@@ -97,6 +97,10 @@ func (w *window) checkAcks(member string, acks []Ack, settings *Settings) state.
 			return state.Result{Code: kerr.InvalidRequest.Code, Message: "Batch record not found. The first offset in request is past acquired records."}
 		case a.Last >= w.end:
 			return state.Result{Code: kerr.InvalidRequest.Code, Message: "Batch record not found. The last offset in request is past acquired records."}
+		case other != nil && other.byOffset() && other.locked():
+			return wrongState("Member is not the owner of offset")
+		case other != nil && other.byOffset():
+			return wrongState("The offset cannot be acknowledged. The offset is not acquired.")
 		case other != nil && other.locked():
 			return wrongState("Member is not the owner of batch record")
 		case other != nil, i > 0 && a.First == acks[i-1].Last && a.First >= w.start:
@@ -113,7 +117,7 @@ func (w *window) acknowledge(acks []Ack, settings *Settings, now clock.Instant) 
 	for _, a := range acks {
 		a.runs(func(first, last int64, kind int8) {
 			w.update(first, last, func(s *span) {
-				if kind == Renew {
+				if s.singled = s.singled || len(a.Types) > 1; kind == Renew {
 					s.expires = now.Add(settings.LockDuration)
 				} else {
 					changes = append(changes, s.begin(kind, settings))

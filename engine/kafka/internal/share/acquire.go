@@ -129,6 +129,9 @@ func (a *acquisition) takeAgain(first, last int64) int64 {
 		at = s.Last + 1
 	}
 	if a.taken = append(a.taken, got...); suspect {
+		for _, b := range got {
+			a.w.update(b.First, b.Last, func(s *span) { s.singled = true })
+		}
 		a.room = 0
 	}
 	return last + 1

@@ -158,5 +158,10 @@ func (f *Fetch) Acquire() (list []Fetched, code int16) {
 			list, x.report = append(list, out), out.Code != 0
 		}
 	}
+	if f.args.Epoch == OpeningEpoch { // as in Kafka, the first response leaves nothing to report
+		for _, x := range s.list {
+			x.report = false
+		}
+	}
 	return list, 0
 }

@@ -21,7 +21,8 @@ type window struct {
 // span is a range of offsets with one state.
 type span struct {
 	state.Batch
-	unit unit
+	unit    unit
+	singled bool // its unit was acknowledged with a type for each offset, or delivered in a late attempt
 
 	// Of acquired records:
 	member  string
@@ -38,6 +39,10 @@ func size(b state.Batch) int64 { return b.Last - b.First + 1 }
 
 // locked reports whether the holder can still acknowledge the records, and their lock can expire.
 func (s *span) locked() bool { return s.Status == state.Acquired && !s.storing }
+
+// byOffset reports whether Kafka has a state for each offset of the span's unit, instead of one for all. Only the text of
+// errors depends on that.
+func (s *span) byOffset() bool { return s.singled || size(s.Batch) < s.unit.size }
 
 // restore returns the window for a stored state. Offsets between the batches are available: an earlier
 // leader has delivered them, and nobody has acknowledged them (KAFKA-18494).

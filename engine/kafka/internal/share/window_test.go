@@ -133,6 +133,21 @@ func TestTheLimitAppliesAfterAFailedWrite(t *testing.T) { // KAFKA-19476
 	}
 }
 
+func TestAnErrorNamesABatchOrAnOffset(t *testing.T) {
+	b := newBench(0)
+	b.expect(t, Limits{MaxRecords: 40, BatchSize: 10}, 10, "0-9#1 10-19#1 20-29#1 30-39#1")
+	b.ack(10, 19, Accept)
+	b.ack(20, 21, Accept)
+	b.ack(30, 39, slices.Repeat([]int8{Accept}, 10)...)
+	for offset, want := range map[int64]string{
+		0: "owner of batch record", 10: "The batch is not in the acquired state.", 20: "The offset is not acquired.", 22: "owner of offset", 30: "The offset is not acquired.",
+	} {
+		if got := b.checkAcks("b", []Ack{{offset, offset, []int8{Accept}}}, &b.settings); !strings.HasSuffix(got.Message, want) {
+			t.Errorf("offset %d: got %q, want %q at its end", offset, got.Message, want)
+		}
+	}
+}
+
 func TestWrongAcknowledgements(t *testing.T) {
 	one := []int8{Accept}
 	for _, acks := range [][]Ack{

@@ -157,8 +157,18 @@ func (c *Client) finish(x *call, r Result) {
 			c.pausing++
 			return
 		}
+		r.Message = "Exhausted max retries to complete " + rpcNames[x.API] + " RPC without success."
+	}
+	if r.Code != 0 {
+		r.Message = "Error in " + rpcNames[x.API] + " RPC. " + r.Message
 	}
 	x.done(r)
+}
+
+// rpcNames are Kafka's names of the operations in error messages, which consumers and tools print.
+var rpcNames = map[kmsg.Key]string{
+	kmsg.InitializeShareGroupState: "initialize state", kmsg.ReadShareGroupState: "read state", kmsg.WriteShareGroupState: "write state",
+	kmsg.DeleteShareGroupState: "delete state", kmsg.ReadShareGroupStateSummary: "read state summary",
 }
 
 // LastPause returns the latest time at which a call was between two attempts.

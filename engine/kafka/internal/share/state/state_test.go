@@ -200,6 +200,15 @@ func TestEpochsFenceAcrossFailovers(t *testing.T) {
 	}
 }
 
+func TestAnErrorNamesItsOperation(t *testing.T) {
+	r := newRig(t)
+	r.do(initialize, key, State{StateEpoch: 1})
+	const want = "Error in write state RPC. The coordinator rejected the request because the state epoch did not match."
+	if got := r.do(write, key, State{}); got.Message != want {
+		t.Errorf("got %q, want %q", got.Message, want)
+	}
+}
+
 func TestAnIdleKeyDoesNotPreventPruning(t *testing.T) {
 	r, idle := newRig(t), Key{Group: "idle"}
 	r.do(initialize, idle, State{StartOffset: 7})
