@@ -20,12 +20,13 @@ var alike = map[string]string{
 	"group.coordinator.append.linger.ms": "0", "share.coordinator.append.linger.ms": "0",
 	"group.share.assignment.interval.ms": "0", "group.streams.assignment.interval.ms": "0", "group.streams.initial.rebalance.delay.ms": "0",
 	"group.share.session.timeout.ms": patience, "group.share.max.session.timeout.ms": patience,
+	"group.share.record.lock.duration.ms": patience, "group.share.max.record.lock.duration.ms": patience,
 	"group.streams.session.timeout.ms": patience, "group.streams.max.session.timeout.ms": patience,
 }
 
-// patienceMs is the session timeout and the rebalance timeout in share groups and streams groups. No member may expire
-// while a slow request waits, or before the other broker has loaded its group. The rebalance timeout matters for a member
-// that has not revoked a task at the end of its sequence.
+// patienceMs is the session timeout, the rebalance timeout and the lock duration in share groups and streams groups. No
+// member or lock may expire while a slow request waits, or before the other broker has loaded its group. The rebalance
+// timeout matters for a member that has not revoked a task at the end of its sequence.
 const patienceMs = 3_600_000
 
 var patience = strconv.Itoa(patienceMs)

@@ -46,17 +46,22 @@ func (o offer) String() string {
 // applied to each API.
 func (h *hunt) answers() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d generated requests were compared, in %d runs with different seeds. %d differences were found, for these reasons:\n\n", h.sent.Load(), max(h.runs, 1), h.differing())
+	runs := fmt.Sprintf("with seed %d", h.seed)
+	if h.runs > 1 {
+		runs = fmt.Sprintf("in %d runs with different seeds", h.runs)
+	}
+	fmt.Fprintf(&b, "%d generated requests were compared, %s. %d differences were found, for these reasons:\n\n", h.sent.Load(), runs, h.differing())
 	for i := range reasons {
 		fmt.Fprintf(&b, "%d. %s\n", i+1, reasons[i].why)
 	}
 	if n := len(h.found); n > 0 {
 		fmt.Fprintf(&b, "\n%d kinds of differences have no reason yet.\n", n)
 	}
-	b.WriteString("\n| API | versions here | Kafka 4.4 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
+	const head = "\n| API | versions here | Kafka 4.4 | requests | without an error | explained differences (reason) |\n|---|---|---|---|---|---|\n"
+	b.WriteString(head)
 	l := h.lanes[0]
 	h.rows(&b, "", ranges(&l.trial.link), ranges(&l.kafka.link))
-	b.WriteString("\nRequests to the listener of the controller:\n\n| API | versions here | Kafka 4.4 | requests | explained differences (reason) |\n|---|---|---|---|---|\n")
+	b.WriteString("\nRequests to the listener of the controller:\n" + head)
 	h.rows(&b, toController, ranges(&l.trial.control), ranges(&l.kafka.control))
 	return b.String()
 }
@@ -69,7 +74,7 @@ func (h *hunt) rows(b *strings.Builder, listener string, here, there map[int16]o
 		if t == nil {
 			t = &tally{}
 		}
-		fmt.Fprintf(b, "| %s | %s | %s | %d | %s |\n", kmsg.NameForKey(key), here[key], there[key], t.sent, byReason(t.explained))
+		fmt.Fprintf(b, "| %s | %s | %s | %d | %d | %s |\n", kmsg.NameForKey(key), here[key], there[key], t.sent, t.succeeded, byReason(t.explained))
 	}
 }
 

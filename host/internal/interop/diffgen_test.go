@@ -23,7 +23,9 @@ type step struct {
 	bind    func(*side) // nil: no field depends on the side
 	control bool        // the request is sent to the controller listener
 	sender  role
-	refused bool // Kafka's response has an authorization error
+
+	refused   bool // Kafka's response has an authorization error
+	succeeded bool // it has no error at all
 
 	answered func(*side, kmsg.Response) // may be nil
 }

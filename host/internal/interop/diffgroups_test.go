@@ -2,7 +2,6 @@ package interop
 
 import (
 	"math/rand/v2"
-	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,6 +14,8 @@ type groupScript struct {
 	ns       string
 	topology *kmsg.StreamsGroupHeartbeatRequestTopology
 	told     map[toldKey]told
+	sessions map[toldKey]shareSession
+	hasState bool // shareState has generated an InitializeShareGroupState
 }
 
 type toldKey struct {
@@ -35,7 +36,7 @@ func (g *groupScript) name(letters string) string {
 }
 
 func groupSequence(r *rand.Rand, ns string) (steps []*step) {
-	g := &groupScript{Rand: r, ns: ns, told: map[toldKey]told{}}
+	g := &groupScript{Rand: r, ns: ns, told: map[toldKey]told{}, sessions: map[toldKey]shareSession{}}
 	g.topology = g.newTopology()
 	create := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 60_000}
 	create.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: g.name("a"), NumPartitions: 2, ReplicationFactor: 1}}
@@ -47,6 +48,9 @@ func groupSequence(r *rand.Rand, ns string) (steps []*step) {
 			ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: g.name("g"),
 			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: oneOf(g, "streams.num.standby.replicas", "streams.rack.aware.assignment.tags"), Value: new("1")}},
 		}}}})
+	} else if g.IntN(2) == 0 {
+		steps = append(steps, g.records()...)
+		beat, other = g.shareConsumer, g.shareAdmin
 	}
 	for members := oneOf(g, "m", "mn"); len(steps) < 2*most; {
 		switch n := g.IntN(10); {
@@ -71,64 +75,6 @@ func (g *groupScript) epoch(member string) func(*side) int32 {
 		e := g.told[toldKey{s, member}].epoch
 		return [...]int32{0, -1, -1, -1, -2, max(e-1, 0), e + 1, e}[min(n, 7)]
 	}
-}
-
-func (g *groupScript) shareHeartbeat(member string) *step {
-	req := &kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: g.name("g"), MemberID: member, RackID: oneOf(g, nil, nil, new("r"))}
-	epoch, topics, full := g.epoch(member), []string{g.name("aaab"), g.name("az")}, g.IntN(4) == 0
-	return &step{req: req, bind: func(s *side) {
-		if req.MemberEpoch, req.SubscribedTopicNames = epoch(s), nil; full || req.MemberEpoch == 0 {
-			req.SubscribedTopicNames = topics
-		}
-	}, answered: func(s *side, resp kmsg.Response) {
-		if r := resp.(*kmsg.ShareGroupHeartbeatResponse); r.ErrorCode == 0 {
-			g.told[toldKey{s, member}] = told{epoch: max(r.MemberEpoch, 0)}
-			if r.MemberEpoch > 0 && slices.Contains(req.SubscribedTopicNames, "a-"+g.ns) && s.topicID("a-"+g.ns) != [16]byte{} {
-				s.awaitSharePartitions(req.GroupID, 2)
-			}
-		}
-	}}
-}
-
-// awaitSharePartitions waits until a topic of a share group has n initialized partitions.
-func (l *link) awaitSharePartitions(group string, n int) {
-	poll(func() bool {
-		r, ok := l.ask(&kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{GroupID: group}}}).(*kmsg.DescribeShareGroupOffsetsResponse)
-		return !ok || len(r.Groups[0].Topics) > 0 && len(r.Groups[0].Topics[0].Partitions) >= n
-	})
-}
-
-func (g *groupScript) shareAdmin() *step {
-	if g.IntN(3) == 0 {
-		return g.shareSession()
-	}
-	group, topic := g.name("g"), g.name("aaaz")
-	named := []kmsg.DescribeShareGroupOffsetsRequestGroupTopic{{Topic: topic, Partitions: []int32{0, oneOf[int32](g, 1, 2)}}}
-	return &step{req: oneOf[kmsg.Request](g,
-		&kmsg.ShareGroupDescribeRequest{Version: 1, GroupIDs: []string{group}, IncludeAuthorizedOperations: true},
-		&kmsg.DescribeShareGroupOffsetsRequest{Version: 1, Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{GroupID: group, Topics: oneOf(g, nil, named)}}},
-		&kmsg.DeleteShareGroupOffsetsRequest{GroupID: group, Topics: []kmsg.DeleteShareGroupOffsetsRequestTopic{{Topic: topic}}},
-		&kmsg.AlterShareGroupOffsetsRequest{GroupID: group, Topics: []kmsg.AlterShareGroupOffsetsRequestTopic{
-			{Topic: topic, Partitions: []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: g.Int32N(3), StartOffset: g.Int64N(3) - 1}}},
-		}},
-	)}
-}
-
-// shareSession opens, continues or closes a share session on the empty topic a. TestSharePartitionsAnswerAsKafkas has records.
-func (g *groupScript) shareSession() *step {
-	group, member, version := new(g.name("g")), new(g.name("m")), oneOf[int16](g, 1, 2)
-	id := func(s *side) [16]byte { return s.topicID("a-" + g.ns) }
-	if g.IntN(2) == 0 {
-		req := &kmsg.ShareFetchRequest{Version: version, GroupID: group, MemberID: member, ShareSessionEpoch: oneOf[int32](g, 0, 0, 0, 1, -1), MaxBytes: 1000, MaxRecords: 1, BatchSize: 1}
-		req.MaxWaitMillis = 3000 // the leader responds when it has loaded the partition; with 0 that would be a race
-		req.Topics = []kmsg.ShareFetchRequestTopic{{Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: g.Int32N(3)}}}}
-		return &step{req: req, bind: func(s *side) { req.Topics[0].TopicID = id(s) }}
-	}
-	req := &kmsg.ShareAcknowledgeRequest{Version: version, GroupID: group, MemberID: member, ShareSessionEpoch: oneOf[int32](g, 1, 1, 2, -1)}
-	req.Topics = []kmsg.ShareAcknowledgeRequestTopic{{Partitions: []kmsg.ShareAcknowledgeRequestTopicPartition{{
-		Partition: g.Int32N(3), AcknowledgementBatches: []kmsg.ShareAcknowledgeRequestTopicPartitionAcknowledgementBatch{{AcknowledgeTypes: []int8{1}}},
-	}}}}
-	return &step{req: req, bind: func(s *side) { req.Topics[0].TopicID = id(s) }}
 }
 
 // newTopology reads topic a. Topic b is a changelog, and z is missing or a repartition topic.

@@ -42,6 +42,7 @@ type finding struct {
 // tally counts the requests of one API.
 type tally struct {
 	sent      int
+	succeeded int // responses without an error
 	refused   int // responses with an authorization error
 	explained map[*reason]int
 }
@@ -136,6 +137,9 @@ func (h *hunt) count(st *step, found []difference) {
 		h.tally[name] = c
 	}
 	c.sent++
+	if st.succeeded {
+		c.succeeded++
+	}
 	if st.refused {
 		c.refused++
 	}

@@ -109,7 +109,7 @@ func (l *lane) step(st *step, ns string) (found []difference) {
 		l.pairs.same(fmt.Sprintf("%x", id), fmt.Sprintf("%x", l.trial.topics[name]))
 	}
 	kafka, trial := reader{api, ns, l.pairs.byKafka, true, l.kafka.user.account}.outcome(out[0]), reader{api, ns, l.pairs.byTrial, false, l.kafka.user.account}.outcome(out[1])
-	st.refused = kafka.refuses()
+	st.refused, st.succeeded = kafka.refuses(), out[0].resp != nil && !kafka.fails()
 	if l.log != nil {
 		l.log("%s\n  Kafka %s\n  Trial %s", st, kafka, trial)
 	}
@@ -128,8 +128,8 @@ func (l *lane) await(st *step, out [2]outcome) {
 		if st.answered != nil && out[i].resp != nil {
 			st.answered(s, out[i].resp)
 		}
-		if key := kmsg.Key(st.req.Key()); l.patient && (key == kmsg.ShareGroupHeartbeat || key == kmsg.AlterShareGroupOffsets) {
-			s.awaitNextMetadata() // as a pause: the coordinators go on after the response
+		if l.patient && goesOn(st.req) {
+			s.awaitNextMetadata() // as a pause
 			s.awaitNextMetadata()
 		}
 	}

@@ -22,6 +22,16 @@ func mutates(req kmsg.Request) bool {
 	return false
 }
 
+// goesOn reports whether a broker may still write to a share coordinator after its response: to initialize partitions, or
+// to release the records of a closed session.
+func goesOn(req kmsg.Request) bool {
+	switch kmsg.Key(req.Key()) {
+	case kmsg.ShareGroupHeartbeat, kmsg.AlterShareGroupOffsets, kmsg.ShareFetch, kmsg.ShareAcknowledge:
+		return true
+	}
+	return false
+}
+
 // settleLimit is the time that a broker on a loaded machine may need to apply metadata.
 const settleLimit = 20 * time.Second
 

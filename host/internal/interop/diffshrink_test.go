@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -60,8 +61,11 @@ func parseCut(s string) (c cut, err error) {
 	return c, nil
 }
 
-// shrinkRuns limits the runs for shrinking.
-const shrinkRuns = 60
+// The limits of shrinking. A run with share sessions takes many seconds.
+const (
+	shrinkRuns = 60
+	shrinkTime = 90 * time.Second
+)
 
 // shrinking is the search for a short sequence with the same difference.
 type shrinking struct {
@@ -69,6 +73,7 @@ type shrinking struct {
 	l       *lane
 	index   uint64
 	attempt int
+	began   time.Time
 	best    cut
 	found   *difference
 }
@@ -76,7 +81,7 @@ type shrinking struct {
 // shrink finds a short sequence with the same difference, and returns it with the replay
 // command.
 func (h *hunt) shrink(l *lane, index uint64, d *difference) (*difference, string) {
-	s := &shrinking{h: h, l: l, index: index, attempt: tries, found: d, best: cut{plain: map[int]map[int]bool{}}}
+	s := &shrinking{h: h, l: l, index: index, attempt: tries, began: time.Now(), found: d, best: cut{plain: map[int]map[int]bool{}}}
 	for n := 0; n <= d.step.number; n++ {
 		s.best.steps = append(s.best.steps, n)
 	}
@@ -99,7 +104,7 @@ func (h *hunt) shrink(l *lane, index uint64, d *difference) (*difference, string
 
 // try runs a smaller sequence and keeps it if it shows the same difference.
 func (s *shrinking) try(c cut) bool {
-	if s.attempt > shrinkRuns {
+	if s.attempt > shrinkRuns || time.Since(s.began) > shrinkTime {
 		return false
 	}
 	s.attempt++

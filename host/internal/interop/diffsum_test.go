@@ -19,6 +19,7 @@ type sum struct {
 // counters are those of one API. Explained has the text of a reason as key.
 type counters struct {
 	Sent      int
+	Succeeded int
 	Explained map[string]int `json:",omitempty"`
 }
 
@@ -48,6 +49,7 @@ func (h *hunt) addTo(file string) {
 			h.tally[name] = t
 		}
 		t.sent += c.Sent
+		t.succeeded += c.Succeeded
 		for i := range reasons {
 			if n := c.Explained[reasons[i].why]; n > 0 {
 				t.explained[&reasons[i]] += n
@@ -55,7 +57,7 @@ func (h *hunt) addTo(file string) {
 		}
 	}
 	for name, t := range h.tally { // unordered: each is a separate entry
-		c := counters{Sent: t.sent, Explained: map[string]int{}}
+		c := counters{Sent: t.sent, Succeeded: t.succeeded, Explained: map[string]int{}}
 		for why, n := range t.explained { // unordered: each is a separate entry
 			c.Explained[why.why] = n
 		}

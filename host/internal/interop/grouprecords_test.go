@@ -55,10 +55,13 @@ func TestKafkaAndTrialLoadTheGroupsOfEachOther(t *testing.T) {
 	}
 }
 
-// play sends a sequence to one side.
+// play sends a sequence to one side. It leaves out share sessions, whose end would change the lag of a group.
 func (s *side) play(steps []*step) {
 	s.begin()
 	for _, st := range steps {
+		if key := kmsg.Key(st.req.Key()); key == kmsg.ShareFetch || key == kmsg.ShareAcknowledge {
+			continue
+		}
 		if st.bind != nil {
 			st.bind(s)
 		}
