@@ -45,8 +45,11 @@ var chosen = map[string]bool{
 const lately = requests.SomeTime + 1e10
 
 // fixed are ids that no side has generated: they must be equal.
-var fixed = []string{"", "null", "0", "-1", "00000000000000000000000000000000",
+var fixed = []string{"", "null", "0", "-1", topicIDOf(0), topicIDOf(1), topicIDOf(77),
 	fmt.Sprint(requests.NoProducer), fmt.Sprint(requests.NoProducer + 1), fmt.Sprint(requests.NoProducer + 2)}
+
+// topicIDOf formats one of the topic ids that requests have for topics that do not exist.
+func topicIDOf(last byte) string { return fmt.Sprintf("%x", [16]byte{15: last}) }
 
 // reader converts the responses of one side to trees.
 type reader struct {
