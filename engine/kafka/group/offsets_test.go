@@ -48,10 +48,13 @@ func TestOffsetCommitErrorsArePerPartition(t *testing.T) {
 	w := newWorld(t)
 	w.want("unknown topic", *w.simpleCommit("g", "nope", 0, 1), unknownTopic)
 	w.want("unknown partition", *w.simpleCommit("g", "a", 4, 1), unknownTopic)
-	w.settings.OffsetMetadataMaxBytes = 0
-	w.want("metadata too long", *w.simpleCommit("g", "a", 0, 1), kerr.OffsetMetadataTooLarge.Code)
 	if len(w.log) != 0 || len(w.c.groups) != 0 {
 		t.Errorf("rejected commits left %d records and %d groups", len(w.log), len(w.c.groups))
+	}
+	w.settings.OffsetMetadataMaxBytes = 0
+	w.want("metadata too long", *w.simpleCommit("g", "a", 0, 1), kerr.OffsetMetadataTooLarge.Code)
+	if s, exists := w.c.Inspect("g"); !exists || len(s.Offsets) != 0 {
+		t.Errorf("got %+v, want an empty group, as in Kafka", s)
 	}
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group, req.Generation = 10, "g", -1
