@@ -175,12 +175,24 @@ const (
 	sharePatience = 2 * clock.Minute
 )
 
+// reached returns the sum of the highest offsets that the share partitions have delivered.
+func (s *shares) reached() (sum int64) {
+	highest := map[panel.ShareKey]int64{}
+	for _, e := range s.tap.Events() {
+		k := panel.ShareKey{Group: e.Group, Part: checks.Part{Topic: e.Topic, Partition: e.Partition}}
+		if e.Kind == history.ShareAcquired && e.Last > highest[k] {
+			sum, highest[k] = sum+e.Last-highest[k], e.Last
+		}
+	}
+	return sum
+}
+
 // awaitShares waits until the share groups of the workload have finished all records, or make no progress.
 func (r *run) awaitShares() bool {
 	if !r.Plan.Shares() {
 		return true
 	}
-	fewest, since, step := -1, r.Now(), checkSharesEvery
+	fewest, furthest, since, step := -1, int64(0), r.Now(), checkSharesEvery
 	for {
 		if !r.until(r.Now().Add(step)) {
 			return false
@@ -190,12 +202,14 @@ func (r *run) awaitShares() bool {
 		for _, s := range r.shares.settings {
 			patience = max(patience, sharePatience+s.Lock)
 		}
-		switch {
+		switch reached := r.shares.reached(); {
 		case left == 0:
 			r.shares.finished = len(due)
 			return true
 		case fewest < 0 || left < fewest:
 			fewest, since = left, r.Now()
+		case reached > furthest: // members also need time for records that compaction may remove, and left has none of those
+			furthest, since = reached, r.Now()
 		case r.Now().Sub(since) > patience:
 			r.shares.overdue = due
 			return true

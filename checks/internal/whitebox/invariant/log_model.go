@@ -56,6 +56,7 @@ type replica struct {
 	pending       int64
 	lost, lostEnd int64
 	lossy         bool   // lost and lostEnd are set
+	revertedBy    fault  // a power failure that may have replaced its emptied log by older files
 	lostBy        fault  // the fault that removed the record at lost
 	wiped         bool   // it lost synced records, too: the disk was emptied or damaged
 	damage        damage // noDamage if there is none

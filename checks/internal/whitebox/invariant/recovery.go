@@ -40,6 +40,11 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	case checks.PowerFail:
 		n := c.node(e.Node)
 		c.nodes[n].crashed = true
+		for _, p := range c.parts {
+			if r := p.rep(n); r.mayHaveOldFiles() {
+				r.revertedBy = faultOf(e)
+			}
+		}
 		c.removeLost(n, e)
 		c.down(n)
 	case checks.Wipe:
@@ -256,6 +261,9 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		if least := min(r.end, r.pending, r.damage.keeps); end < least && !r.mayHaveOldFiles() {
 			c.r.w18.Fail(-1, c.now, l.where(end), "n%d recovered %s with log end offset %d, but no record below offset %d was lost", c.id(n), l.name, end, least)
 		}
+	}
+	if r.revertedBy.kind != 0 && end < r.end { // no record is gone, but the log ends earlier
+		r.lose(end, r.revertedBy)
 	}
 	if r.damage.from < r.end && end < r.end {
 		r.removeDamaged(end)
