@@ -213,11 +213,11 @@ type Schedule []Fault
 func (s Schedule) Sorted() Schedule {
 	type placed struct {
 		at clock.Instant
-		f  Fault
+		i  int
 	}
 	list := make([]placed, len(s))
 	for i, f := range s {
-		list[i] = placed{f.At, f}
+		list[i] = placed{f.At, i}
 		if f.Anchored() && i > 0 {
 			list[i].at = max(f.At, list[i-1].at)
 		}
@@ -225,7 +225,7 @@ func (s Schedule) Sorted() Schedule {
 	slices.SortStableFunc(list, func(a, b placed) int { return int(min(1, max(-1, a.at-b.at))) })
 	out := slices.Clone(s)
 	for i := range list {
-		out[i] = list[i].f
+		out[i] = s[list[i].i]
 	}
 	return out
 }

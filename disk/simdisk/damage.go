@@ -56,6 +56,10 @@ func (c *content) restore(p *piece) {
 
 // overwrite is write for a program. If the program writes back damaged bytes that it has read, the damage stays.
 func (c *content) overwrite(pos int64, b []byte) {
+	if len(c.damage) == 0 {
+		c.write(pos, b)
+		return
+	}
 	kept := slices.DeleteFunc(within(c.damage, pos, pos+int64(len(b))), func(d damage) bool {
 		end := d.pos + int64(len(d.intact))
 		return string(c.bytes(d.pos, end)) != string(b[d.pos-pos:end-pos])

@@ -45,8 +45,10 @@ func (b *Broker) listenerLimit(l engine.ListenerID, base string) int64 {
 	if !ok {
 		v, ok = b.static[name]
 	}
-	if n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 32); ok && err == nil {
-		return n
+	if ok {
+		if n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 32); err == nil {
+			return n
+		}
 	}
 	return b.number(base)
 }

@@ -44,10 +44,16 @@ func (t *Table[I, T]) Append(row T) {
 	prefetch.After(t.rows)
 }
 
+// Reserve makes room for n rows in all.
+func (t *Table[I, T]) Reserve(n I) { t.rows = slices.Grow(t.rows, max(int(n-t.Len()), 0)) }
+
 // Extend appends copies of a row until the table has at least n rows.
 func (t *Table[I, T]) Extend(n I, row T) {
+	if n > I(cap(t.rows)) {
+		t.Reserve(max(n, 2*t.Len(), 4))
+	}
 	for t.Len() < n {
-		t.Append(row)
+		t.rows = append(t.rows, row)
 	}
 }
 

@@ -20,9 +20,26 @@ type script struct {
 	done   func(err error)
 }
 
+// step is one operation: of a kind on a path or an open file, or as fill sets it up. Most steps need no fill, and so
+// no memory of their own.
 type step struct {
-	fill  func(op, prev *engine.DiskOp)
-	allow error // this error counts as success
+	kind          engine.DiskOpKind
+	path, newPath string
+	file          *engine.FileID // without a kind it gets the handle that the previous step has returned
+	fill          func(op, prev *engine.DiskOp)
+	allow         error // this error counts as success
+}
+
+func (s *step) setUp(op, prev *engine.DiskOp) {
+	op.Kind, op.Path, op.NewPath = s.kind, s.path, s.newPath
+	switch {
+	case s.fill != nil:
+		s.fill(op, prev)
+	case s.kind == 0:
+		*s.file = prev.File
+	case s.file != nil:
+		op.File = *s.file
+	}
 }
 
 // errAny, as the allowed error of a step, allows every error.
@@ -64,7 +81,7 @@ func (s *script) next() bool {
 	for s.at < len(s.steps) {
 		op := &s.ops[1-s.latest]
 		*op = engine.DiskOp{Volume: s.l.vol, Done: s.onOp}
-		s.steps[s.at].fill(op, &s.ops[s.latest])
+		s.steps[s.at].setUp(op, &s.ops[s.latest])
 		s.at++
 		if op.Kind != 0 {
 			s.latest = 1 - s.latest
@@ -91,28 +108,20 @@ func (s *script) onDone(op *engine.DiskOp) {
 
 // Steps that several scripts use.
 
-func onPath(kind engine.DiskOpKind, path string) step {
-	return step{fill: func(op, _ *engine.DiskOp) { op.Kind, op.Path = kind, path }}
-}
+func onPath(kind engine.DiskOpKind, path string) step { return step{kind: kind, path: path} }
 
 func (s step) allowing(err error) step {
 	s.allow = err
 	return s
 }
 
-func onFile(kind engine.DiskOpKind, file *engine.FileID) step {
-	return step{fill: func(op, _ *engine.DiskOp) { op.Kind, op.File = kind, *file }}
-}
+func onFile(kind engine.DiskOpKind, file *engine.FileID) step { return step{kind: kind, file: file} }
 
-func renamed(from, to string) step {
-	return step{fill: func(op, _ *engine.DiskOp) { op.Kind, op.Path, op.NewPath = engine.OpRename, from, to }}
-}
+func renamed(from, to string) step { return step{kind: engine.OpRename, path: from, newPath: to} }
 
 func truncated(file *engine.FileID, size int64) step {
 	return step{fill: func(op, _ *engine.DiskOp) { op.Kind, op.File, op.Size = engine.OpTruncate, *file, size }}
 }
 
 // keepHandle stores the file handle that the previous step returned.
-func keepHandle(file *engine.FileID) step {
-	return step{fill: func(_, prev *engine.DiskOp) { *file = prev.File }}
-}
+func keepHandle(file *engine.FileID) step { return step{file: file} }

@@ -67,7 +67,11 @@ func (ps *producers) put(p *producer) {
 }
 
 // ids are all producer ids, ascending.
-func (ps *producers) ids() []int64 { return slices.Sorted(maps.Keys(ps.byID)) }
+func (ps *producers) ids() []int64 {
+	ids := slices.AppendSeq(make([]int64, 0, len(ps.byID)), maps.Keys(ps.byID)) // unordered: sorted below
+	slices.Sort(ids)
+	return ids
+}
 
 // noProducerEpoch means that a producer has no epoch yet. Any sequence number may follow it.
 const noProducerEpoch = -1

@@ -57,6 +57,7 @@ func (ps *producers) encode() []byte {
 
 func (p *producer) snapshot() format.Producer {
 	f := format.Producer{ID: p.id, Epoch: p.epoch, CoordinatorEpoch: p.coordinatorEpoch, TxnFirst: p.txnFirst, Timestamp: p.lastMs}
+	f.Batches = slices.Grow(f.Batches, int(p.n))
 	for _, b := range p.batches[:p.n] {
 		f.Batches = append(f.Batches, format.Batch(b))
 	}

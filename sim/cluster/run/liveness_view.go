@@ -159,7 +159,7 @@ func (t *watch) dropClient(client int32) {
 // included.
 func (t *watch) view(idle bool) *liveness.View {
 	t.catchUp()
-	v := &liveness.View{At: t.w.Now()}
+	v := &liveness.View{At: t.w.Now(), Nodes: make([]liveness.Node, 0, t.w.Plan.Brokers), Partitions: make([]liveness.Partition, 0, len(t.parts))}
 	if idle {
 		v.Open = t.open.ops()
 	} else {

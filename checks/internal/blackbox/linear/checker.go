@@ -56,9 +56,7 @@ type positions struct{ appends, lists position }
 // sort fills m.positions.
 func (m *Partitions) sort(p *part, size int64) {
 	m.positions.Truncate(0)
-	for range size {
-		m.positions.Append(positions{position{-1, inf, inf}, position{-1, inf, inf}})
-	}
+	m.positions.Extend(size, positions{position{-1, inf, inf}, position{-1, inf, inf}})
 	for _, n := range p.sends.All() {
 		s := m.sends.At(*n)
 		if s.pos < 0 {

@@ -199,6 +199,7 @@ func (m *Partitions) operations(p *part, d dense, queries bool) *timedList {
 			others.Append(timed{step{latest, d.of(l.value)}, l.inv, l.comp})
 		}
 	} else {
+		others.Reserve(p.deliveries.Len())
 		for _, v := range p.deliveries.All() {
 			// Only the first copy of a record has an index.
 			if p.inFinalLog(v) && m.sends.At(v.send).pos == v.pos {
@@ -234,9 +235,9 @@ func (m *Partitions) merge(d dense, queries bool) {
 	for i := range end {
 		next[i+1] += next[i] + 1
 	}
-	for ops.Truncate(0); ops.Len() < next[end]; {
-		ops.Append(timed{})
-	}
+	ops.Truncate(0)
+	ops.Reserve(next[end] + len(above))
+	ops.Extend(next[end], timed{})
 	m.produces(d, func(o timed) {
 		if queries { // the send is the last operation of its group
 			*ops.At(next[o.index+1] - 1) = o

@@ -109,6 +109,9 @@ func (a *Account) catchUp() {
 	if a.h == nil || a.read == a.h.Len() {
 		return
 	}
+	if a.read == 0 {
+		a.ops.Reserve(a.h.Ops() + 1)
+	}
 	for e := range a.h.From(a.read) {
 		a.read++
 		switch e.Kind {

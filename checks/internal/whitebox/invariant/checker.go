@@ -93,8 +93,8 @@ type Checker struct {
 	configs   dynamicConfigs
 	decided   []decidedImage // images of active controllers that no node has applied yet
 
-	resolved         resolvedConfigs
-	hasBrokerConfigs bool // a dynamic broker config was set at least once
+	resolved    resolvedConfigs
+	configNames []string // of the dynamic configs that were set at least once
 
 	deadlines      deadlines
 	late           latetimers.List

@@ -48,7 +48,9 @@ func (d dynamicConfigs) at(k configKey, end int64) (value string, set bool) {
 }
 
 func (c *Checker) onConfigSet(f *view.ConfigSet) {
-	c.resolved.valid, c.hasBrokerConfigs = false, c.hasBrokerConfigs || !f.Topic
+	if c.resolved.valid = false; !slices.Contains(c.configNames, f.Name) {
+		c.configNames = append(c.configNames, f.Name)
+	}
 	c.configs.set(configKey{f.Topic, f.Resource, f.Name}, configVersion{f.Offset, f.Value, f.Removed})
 }
 
@@ -122,14 +124,16 @@ const (
 // then over its static ones (KafkaConfig, DynamicBrokerConfig). known is false for a value that is not
 // valid.
 func (c *Checker) effective(n int, topic string, end int64, d *inherited) (value int64, known bool) {
-	if v, set := c.configs.at(configKey{true, topic, d.name}, end); set {
-		return parseConfig(v, 1)
+	if slices.Contains(c.configNames, d.name) { // most are never set, and this is quicker than the map
+		if v, set := c.configs.at(configKey{true, topic, d.name}, end); set {
+			return parseConfig(v, 1)
+		}
 	}
 	for level := range 3 {
-		if level < 2 && !c.hasBrokerConfigs {
-			continue
-		}
 		for _, b := range d.from {
+			if level < 2 && !slices.Contains(c.configNames, b.name) {
+				continue
+			}
 			var v string
 			var set bool
 			switch level {

@@ -256,7 +256,7 @@ func (d *Def) Number(value string) int64 { return max(Whole(value), d.minUsed) }
 // List splits a comma-separated value. An empty value gives an empty list.
 func List(v string) []string {
 	var out []string
-	for _, w := range strings.Split(v, ",") {
+	for w := range strings.SplitSeq(v, ",") {
 		if w = strings.TrimSpace(w); w != "" {
 			out = append(out, w)
 		}

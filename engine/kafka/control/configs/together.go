@@ -52,6 +52,11 @@ func (s settings) text(name string) string {
 	return d.Default
 }
 
+func (s settings) has(name string) bool {
+	_, set := s[name]
+	return set
+}
+
 func (s settings) number(name string) int64 { return Whole(s.text(name)) }
 
 // CheckTogether returns the error with which Kafka refuses to start if the broker configs
@@ -86,6 +91,9 @@ func (s settings) groups() string {
 		}
 	}
 	for _, r := range relations {
+		if !s.has(r.a) && !s.has(r.b) {
+			continue // the defaults agree
+		}
 		a, b := s.number(r.a), s.number(r.b)
 		if r.op == atLeast && a < b || r.op == atMost && a > b || r.op == lessThan && a >= b {
 			return fmt.Sprintf("%s must be %s %s", r.a, r.op, r.b)
