@@ -195,7 +195,7 @@ type History struct {
 	ops      int64
 	sessions int32
 	txns     int64
-	kinds    [64]int64 // number of events of each kind
+	kinds    uint64 // bit set of the kinds that were added
 	repeats  repeats
 	again    Event        // the argument of Watch for a repeated record
 	first    int64        // Seq of Events[0]
@@ -241,7 +241,7 @@ func (h *History) store(e *Event) *Event {
 	*added = *e
 	added.Seq = h.first + int64(n)
 	prefetch.At(h.Events[:cap(h.Events)], n+3) // events often come in groups
-	h.kinds[e.Kind]++
+	h.kinds |= 1 << e.Kind
 	return added
 }
 
@@ -260,10 +260,7 @@ const longHistory = 1 << 18 // 48 MB
 func (h *History) Len() int64 { return h.first + int64(len(h.Events)) }
 
 // Has reports whether an event of the kind was added.
-func (h *History) Has(k Kind) bool { return h.kinds[k] > 0 }
-
-// Count returns how many events of the kind were added.
-func (h *History) Count(k Kind) int64 { return h.kinds[k] }
+func (h *History) Has(k Kind) bool { return h.kinds&(1<<k) != 0 }
 
 // NewOp returns a fresh operation id.
 func (h *History) NewOp() int64 { h.ops++; return h.ops }

@@ -1,8 +1,6 @@
 package panel
 
 import (
-	"crypto/md5"
-
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
@@ -50,7 +48,7 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 		return nil
 	}
 	out := &ShareLog{Start: segments[0].Base, End: max(log.End(0), segments[len(segments)-1].Base)}
-	latest, open := map[[md5.Size]byte]int{}, map[int64][]int{} // positions of records by key, and by producer id
+	latest, open := map[uint64]int{}, map[int64][]int{} // positions of records by key, and by producer id
 	for i := range log.Batches {
 		b := &log.Batches[i]
 		if m, is := bytes.DecodeEndTxn(b); is {
@@ -64,7 +62,7 @@ func ReadShareLog(segments []bytes.Segment) *ShareLog {
 			continue
 		}
 		if b.Each(func(r bytes.Record) {
-			key := md5.Sum(r.Key) // the cleaner compares keys in this way
+			key := history.HashKey(r.Key)
 			if before, has := latest[key]; has {
 				out.Records[before].Obsolete = true
 			}

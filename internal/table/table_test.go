@@ -10,7 +10,9 @@ func TestRowsBeyondTheEnd(t *testing.T) {
 	tb.Put(2, "c")
 	tb.Put(-1, "ignored")
 	tb.Insert(0, "a")
+	tb.Reserve(1)
 	tb.Extend(6, "x")
+	tb.Reserve(100)
 	tb.Truncate(9)
 	tb.Truncate(5)
 	var got []string

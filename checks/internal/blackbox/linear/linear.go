@@ -94,7 +94,7 @@ type Partitions struct {
 // Read reads a history.
 func Read(h *history.History, a *checks.Allowances) *Partitions {
 	m := &Partitions{a: a, index: map[checks.Part]int32{}, last: -1, events: h, queries: map[int64]list{}}
-	m.sends.Reserve(int32(h.Count(history.SendInvoked)) + 1)
+	m.sends.Reserve(int32(h.Ops()) + 1) // most operations are sends
 	m.opOf.Reserve(h.Ops() + 1)
 	m.sends.Append(send{})
 	for _, e := range a.Ends {
