@@ -72,6 +72,12 @@ func (r *Result) Notes() (notes []string) {
 		notes = append(notes, "The clients used more CPU time than the brokers of a target in "+strings.Join(names, ", ")+
 			". These rates understate differences between brokers: compare the CPU time, or the raw workloads.")
 	}
+	for _, t := range r.Targets {
+		if share := r.loadInLatency(t.Name); share > saturated {
+			notes = append(notes, fmt.Sprintf("In latency, %s and the clients used %.0f %% of this machine, so records also waited for a core. "+
+				"A lower --rate shows the latency without that.", t.Name, 100*share))
+		}
+	}
 	if len(loads) > 0 && median(loads) > busy {
 		notes = append(notes, fmt.Sprintf("Other processes used %.0f %% of this machine, so rates may be too low and latencies too high.", 100*median(loads)))
 	}
@@ -82,4 +88,21 @@ func (r *Result) Notes() (notes []string) {
 		notes = append(notes, "The benchmark was interrupted, so rounds are missing.")
 	}
 	return notes
+}
+
+// saturated is the share of the machine above which a latency is mostly the time in queues.
+const saturated = 0.8
+
+// loadInLatency returns the share of the machine that a target and the clients have used while its latency was measured.
+func (r *Result) loadInLatency(target string) float64 {
+	var used, available float64
+	for _, s := range r.Samples {
+		if s.Target == target && s.LatencyMs != nil {
+			used, available = used+s.BrokerCPU+s.ClientCPU, available+s.Seconds*float64(r.Machine.Cores)
+		}
+	}
+	if available == 0 {
+		return 0
+	}
+	return used / available
 }

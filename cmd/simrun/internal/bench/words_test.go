@@ -16,3 +16,16 @@ func TestNotesNameWorkloadsThatClientsLimit(t *testing.T) {
 		t.Errorf("the notes are:\n%s", notes)
 	}
 }
+
+func TestNotesNameATargetThatSaturatesTheMachineDuringLatency(t *testing.T) {
+	some := make([]float64, len(Percentiles))
+	r := &Result{Machine: Machine{Cores: 2}, Targets: []Target{{Name: "heavy"}, {Name: "light"}}, Samples: []Sample{
+		{Target: "heavy", Seconds: 2, BrokerCPU: 3, ClientCPU: 0.6, LatencyMs: some},
+		{Target: "light", Seconds: 2, BrokerCPU: 1, ClientCPU: 0.6, LatencyMs: some},
+		{Target: "light", Seconds: 20, BrokerCPU: 39, ClientCPU: 1}, // a workload for throughput should use all cores
+	}}
+	notes := strings.Join(r.Notes(), "\n")
+	if !strings.Contains(notes, "heavy and the clients used 90 %") || strings.Contains(notes, "light and the clients") {
+		t.Errorf("the notes are:\n%s", notes)
+	}
+}
