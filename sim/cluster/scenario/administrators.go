@@ -15,7 +15,7 @@ func drawAdministrators(p *plan.Plan, sc *Scenario, o *Options) {
 	sc.maybe(withGroupChanges, p, drawGroupChanges)
 	sc.maybe(withReassignments, p, func(p *plan.Plan, s *engine.Stream) {
 		if drawMoves(p, s); o.Brokers == 0 && p.Brokers == plan.DefaultBrokers {
-			drawMoreBrokers(p, engine.NewStream(p.Seed, "plan/more-brokers"))
+			sc.maybe(withMoreBrokers, p, drawMoreBrokers)
 		}
 	})
 	if len(o.Set) == 0 && len(o.Topics) == 0 { // they would change what the caller has set
@@ -46,12 +46,10 @@ func drawMoves(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawMoreBrokers adds brokers to half of the plans that reassign partitions. So a partition can move to other brokers
+// drawMoreBrokers adds brokers to a plan that reassigns partitions. So a partition can move to other brokers
 // completely, with its open transactions, producers and groups, while clients still have the old metadata.
+// Such a plan can take twice the time, so the default scenario has none.
 func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 2) {
-		return
-	}
 	for range s.Between(1, 3) {
 		p.Brokers++
 		p.Nodes = append(p.Nodes, plan.Node{ID: p.Brokers, Roles: plan.BrokerOnly, Volumes: p.Node(1).Volumes})

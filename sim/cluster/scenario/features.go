@@ -20,6 +20,7 @@ const (
 	withUpkeep         feature = "upkeep"
 	withGroupChanges   feature = "group-changes"
 	withReassignments  feature = "moves"
+	withMoreBrokers    feature = "more-brokers" // only with reassignments
 	withConfigChanges  feature = "configs"
 	withRecreation     feature = "recreation"
 	withSecondOperator feature = "second-operator"
@@ -41,7 +42,7 @@ const (
 
 var (
 	// usualOdds apply to the features that a scenario does not name.
-	usualOdds = odds{withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3}
+	usualOdds = odds{withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2}
 	// administered are the odds of scenarios that combine their workload with the work of administrators.
 	administered = odds{withReassignments: 5, withConfigChanges: 5, withRecreation: 6, withNewCopies: always, withAdminChanges: always}
 )
