@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -17,6 +18,7 @@ import (
 type sizeCommand struct {
 	write, peak, peakFor, consumer, producer, record, batch string
 	retention, segment, segmentTime                         string
+	measuredCores                                           int
 	disk, diskSpeed, link, costs, target                    string
 	groups, replicas, maxDisks, cores                       int
 	now                                                     int
@@ -63,6 +65,7 @@ A rate counts bytes as they are stored, after compression, or records of the siz
 	f.StringVar(&s.link, "link", "10Gbit/s", "network link of a broker")
 	f.IntVar(&s.cores, "cores", 16, "processor cores of a broker")
 	f.StringVar(&s.costs, "costs", "", "take the processor time from this JSON `result` of simrun bench")
+	f.IntVar(&s.measuredCores, "costs-cores", 0, "the cores of a broker of the running cluster in --costs (default: --cores)")
 	f.StringVar(&s.target, "costs-of", "", "the `name` of the target in --costs (default: the first one)")
 	f.IntVar(&s.now, "partitions", 0, "partitions that the topic has today: show what more of them would do to keys")
 	f.BoolVar(&s.only, "no-simulation", false, "only compute")
@@ -122,8 +125,10 @@ func (s *sizeCommand) size() (sizing.Size, error) {
 }
 
 func (s *sizeCommand) readCosts() (none sizing.Costs, err error) {
-	if s.costs == "" && s.target != "" {
-		return none, usagef("--costs-of needs --costs with a result of simrun bench")
+	if s.costs == "" && (s.target != "" || s.measuredCores != 0) {
+		return none, usagef("--costs-of and --costs-cores need --costs with a result of simrun bench")
+	} else if s.measuredCores < 0 {
+		return none, usagef("--costs-cores must be 1 or more")
 	} else if s.costs == "" {
 		return none, nil
 	}
@@ -131,7 +136,7 @@ func (s *sizeCommand) readCosts() (none sizing.Costs, err error) {
 	if err != nil {
 		return none, usagef("--costs: %w", err)
 	}
-	costs, err := result.Costs(s.target, max(s.cores, 1))
+	costs, err := result.Costs(s.target, cmp.Or(s.measuredCores, max(s.cores, 1)))
 	if err != nil {
 		return none, usagef("--costs %s: %w", s.costs, err)
 	}

@@ -11,7 +11,11 @@ import (
 )
 
 func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) {
-	out.say(0, sizeHeadline(z, sim)+"\n")
+	headline := sizeHeadline(z, sim)
+	if z.Load.Costs.Bound {
+		headline += " The processor time is only an upper bound, because the benchmark has no CPU times."
+	}
+	out.say(0, headline+"\n")
 	table := [][]string{
 		{"partitions", group(int64(z.Partitions)), whyPartitions(z)},
 		{"brokers", group(int64(z.Brokers)), limitedBy(z)},

@@ -29,7 +29,7 @@ func (c Costs) origin() string {
 	}
 	text := fmt.Sprintf("The costs are those of %s in simrun bench: %.2g ms for each batch and %.3g s for each GB. ", c.Target, c.PerBatch*1e3, c.PerByte*1e9)
 	if c.Bound {
-		text += "They are an upper bound: the benchmark had no CPU times, so all --cores of all brokers count as busy, although its one producer may have been the limit. "
+		text += "They are an upper bound: the benchmark had no CPU times, so all --costs-cores of all brokers count as busy, although its one producer may have been the limit. "
 	}
 	return text + fmt.Sprintf("They were measured with replication factor %d", c.Replicas)
 }
