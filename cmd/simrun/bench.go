@@ -154,7 +154,7 @@ func (b *benchCommand) again(cmd *cobra.Command, file string) (err error) {
 	}
 	result, err := bench.Read(file)
 	if err != nil {
-		return usagef("%w; to name a target write --engine or --bootstrap", err)
+		return usagef("%w; for a new benchmark write --workloads, --engine or --bootstrap", err)
 	}
 	if !cmd.Flags().Changed("artifacts") {
 		b.artifacts = ""
@@ -180,10 +180,13 @@ func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
 		out.say(2, out.verdict(fmt.Sprintf("FAIL: %s on %s: %s", f.Workload, f.Target, f.Error)))
 	}
 	if b.artifacts != "" {
-		dir := filepath.Join(b.artifacts, r.Started.Format("2006-01-02-150405"))
+		dir, err := newFolder(filepath.Join(b.artifacts, r.Started.Format("2006-01-02-150405")))
+		if err != nil {
+			return fmt.Errorf("--artifacts: the result is not saved: %w", err)
+		}
 		result, page := filepath.Join(dir, "result.json"), filepath.Join(dir, "result.html")
 		var html strings.Builder
-		if err := cmp.Or(r.WritePage(&html), os.MkdirAll(dir, 0o777), os.WriteFile(result, text, 0o666), os.WriteFile(page, []byte(html.String()), 0o666)); err != nil {
+		if err := cmp.Or(r.WritePage(&html), os.WriteFile(result, text, 0o666), os.WriteFile(page, []byte(html.String()), 0o666)); err != nil {
 			return fmt.Errorf("--artifacts: the result is not saved: %w", err)
 		}
 		fmt.Fprintf(out.w, "JSON: %s\npage: %s\n", result, page)
@@ -192,4 +195,16 @@ func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
 		return errVerdict
 	}
 	return nil
+}
+
+// newFolder creates a folder. It adds a number to a name that exists, because two benchmarks may start in the same second.
+func newFolder(name string) (string, error) {
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+		return "", err
+	}
+	for dir, n := name, 2; ; dir, n = fmt.Sprint(name, "-", n), n+1 {
+		if err := os.Mkdir(dir, 0o777); !errors.Is(err, os.ErrExist) {
+			return dir, err
+		}
+	}
 }

@@ -32,6 +32,10 @@ func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
 	if _, again, _ := simrun(t, "bench", saved[1]); again == "" || !strings.HasPrefix(out, again) {
 		t.Errorf("the saved result prints\n%s", again)
 	}
+	simrun(t, "bench", saved[1], "--artifacts", artifacts) // it has the same start
+	if all, _ := filepath.Glob(filepath.Join(artifacts, "*", "result.json")); len(all) != 2 {
+		t.Errorf("a second result of the same second has no folder of its own: %v", all)
+	}
 	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--costs", saved[1], "--costs-of"}
 	if _, out, errs := simrun(t, append(size, "other")...); !strings.Contains(unbroken(out), "those of other in simrun bench") {
 		t.Errorf("size prints\n%s%s", out, errs)

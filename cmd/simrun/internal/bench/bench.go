@@ -192,7 +192,9 @@ func (s *session) try(ctx context.Context, t *target, w *Workload, d time.Durati
 	m := newMeasurement(ctx, s, t, w, d)
 	err := m.run()
 	if t.ended.Err() != nil { // that explains every other error
-		if err = context.Cause(t.ended); ctx.Err() == nil {
+		if err = context.Cause(t.ended); t.Kind == kindCluster && m.mayExist {
+			fail(fmt.Errorf("%w; topic %s was not deleted", err, m.topic))
+		} else if ctx.Err() == nil {
 			fail(err)
 		}
 		t.failed = s.workloads

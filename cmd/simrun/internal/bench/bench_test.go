@@ -99,6 +99,25 @@ func TestAnInterruptRemovesTheTopic(t *testing.T) {
 	}
 }
 
+func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
+	c, o := running(t)
+	o.Workloads, o.For, o.Rate, o.Wait = []string{"latency"}, time.Hour, 10, 2*time.Second
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		_ = poll(t.Context(), func() (exists bool) {
+			return c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil || exists
+		})
+		c.KillAll()
+	}()
+	r, err := Run(t.Context(), o)
+	must(t, err)
+	<-stopped
+	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0].Error, "has responded for 2s; topic "+o.Prefix) {
+		t.Errorf("failures: %v", r.Failures)
+	}
+}
+
 func TestAFailedWorkloadHasNoFiguresAndOthersContinue(t *testing.T) {
 	c, o := running(t)
 	o.Workloads, o.Rounds, o.TopicConfigs = []string{"acks-1", "100kB"}, 2, map[string]string{"max.message.bytes": "50000"}
@@ -183,7 +202,7 @@ func TestASavedResultHasMediansRangesRatiosAndCosts(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "result.json")
 	text, err := json.Marshal(example())
 	must(t, err)
-	must(t, os.WriteFile(file, text, 0o600))
+	must(t, os.WriteFile(file, []byte("\ufeff"+string(text)+"\r\n"), 0o600)) // as an editor on Windows saves it
 	r, err := Read(file)
 	must(t, err)
 	if got, want := r.Cells(smallBatches, Rate), []Cell{{"a", 200e3, 100e3, 600e3, 0}, {"<b>", 50e3, 25e3, 150e3, 0.25}}; !slices.Equal(got, want) {

@@ -26,7 +26,7 @@ func (r *Result) Costs(name string, cores int) (c Costs, err error) {
 		for _, t := range targets {
 			names = append(names, t.Name)
 		}
-		return c, fmt.Errorf("it has no such cluster; its clusters are: %s", cmp.Or(strings.Join(names, ", "), "none"))
+		return c, fmt.Errorf("it has no such cluster (the floor is no cluster); its clusters are: %s", cmp.Or(strings.Join(names, ", "), "none"))
 	}
 	t := targets[i]
 	var bytes, seconds [2]float64 // of one batch

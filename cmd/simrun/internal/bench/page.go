@@ -47,6 +47,7 @@ type bar struct {
 	Target, Text, Ratio string
 	Range               string
 	Length, From, Span  float64
+	Alone               bool // it has no other bar to be compared with, so the page shows its range as text
 }
 
 func (r *Result) bars(workload, metric string, unit float64) (list []bar) {
@@ -57,7 +58,7 @@ func (r *Result) bars(workload, metric string, unit float64) (list []bar) {
 	percent := func(x float64) float64 { return math.Round(1000*x/most) / 10 }
 	for _, c := range cells {
 		colour := slices.IndexFunc(r.Targets, func(t Target) bool { return t.Name == c.Target })
-		list = append(list, bar{colour, c.Target, Figure(c.Median / unit), Figure(c.Ratio), c.Range(unit), percent(c.Median), percent(c.Min), percent(c.Max - c.Min)})
+		list = append(list, bar{colour, c.Target, Figure(c.Median / unit), Figure(c.Ratio), c.Range(unit), percent(c.Median), percent(c.Min), percent(c.Max - c.Min), len(cells) == 1})
 	}
 	return list
 }
@@ -158,7 +159,7 @@ func (r *Result) latencyPlot() *plot {
 }
 
 func (r *Result) growthPlot() *plot {
-	p, most := &plot{Title: "1,000 records/s as the log grows, in each round"}, 1.0
+	p, most := &plot{Title: "Thousands of records a second as the log grows, in each round"}, 1.0
 	for _, s := range r.Samples {
 		l := line{Colour: slices.IndexFunc(r.Targets, func(t Target) bool { return t.Name == s.Target })}
 		for _, point := range s.Growth {

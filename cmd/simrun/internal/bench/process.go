@@ -37,18 +37,18 @@ func (o *output) String() string {
 	return string(o.text)
 }
 
-// last returns the last lines for an error message, without the frames of Java's stack traces.
+// last returns the last lines for an error message, without the frames of Java's stack traces and simrun's hint at --help.
 func (o *output) last() string {
 	var lines []string
 	for line := range strings.Lines(o.String()) {
-		if !strings.HasPrefix(line, "\t") && strings.TrimSpace(line) != "" {
+		if !strings.HasPrefix(line, "\t") && !strings.HasPrefix(line, "Run '") && strings.TrimSpace(line) != "" {
 			lines = append(lines, fmt.Sprintf("%.300s", strings.TrimSpace(line)))
 		}
 	}
 	if len(lines) == 0 {
 		return "it printed nothing"
 	}
-	return "it printed: " + strings.Join(lines[max(0, len(lines)-4):], "; ")
+	return "it printed: " + strings.Join(lines[max(0, len(lines)-4):], " ")
 }
 
 // spawn starts a process of the target. Its standard input stays open as long as this program runs.

@@ -208,8 +208,10 @@ func Read(path string) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{}
-	if err := json.Unmarshal(text, r); err != nil || r.Format == 0 || len(r.Targets) == 0 {
-		return nil, fmt.Errorf("%s is no JSON result of simrun bench", path)
+	if err := json.Unmarshal([]byte(textfile.Text(string(text))), r); err != nil {
+		return nil, fmt.Errorf("%s is no JSON result of simrun bench: %w", path, err)
+	} else if r.Format == 0 || len(r.Targets) == 0 {
+		return nil, fmt.Errorf("%s is no JSON result of simrun bench: it lacks the format or the targets", path)
 	} else if r.Format != format {
 		return nil, fmt.Errorf("%s has format %d, which needs a newer simrun", path, r.Format)
 	}

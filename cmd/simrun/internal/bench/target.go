@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,13 +39,15 @@ type target struct {
 
 	dir    string // with the data of all its brokers; "" if it is already running
 	procs  []*process
-	ended  context.Context // its cause says which process has ended, and why
+	ended  context.Context // its cause says which process has ended and why, or that the cluster does not respond
 	end    context.CancelCauseFunc
 	addrs  []string
 	props  clients.Properties
 	pool   *clients.Pool
 	admin  *clients.Caller
 	failed []*Workload
+
+	watching sync.WaitGroup // for watch
 }
 
 func (t *target) runs(w *Workload) bool {
@@ -144,7 +147,7 @@ func parseEngine(text string, o *Options) (t *target, err error) {
 func (t *target) start(ctx context.Context, o *Options, dir string) (err error) {
 	t.ended, t.end = context.WithCancelCause(context.Background())
 	if t.Kind == kindCluster {
-		return t.connect(ctx, o.Wait)
+		return t.connect(ctx, o)
 	}
 	if t.dir, err = os.MkdirTemp(dir, t.Kind); err != nil {
 		return err
@@ -212,21 +215,44 @@ const (
 )
 
 // connect finds out quickly why a running cluster cannot be used.
-func (t *target) connect(ctx context.Context, wait time.Duration) (err error) {
+func (t *target) connect(ctx context.Context, o *Options) (err error) {
 	if t.pool, err = clients.Start(t.addrs, t.props, nil); err != nil {
 		return err
 	}
-	found, err := t.pool.Connect(ctx, adminID, adminTimeout, wait)
+	found, err := t.pool.Connect(ctx, adminID, adminTimeout, o.Wait)
 	if err != nil {
 		return err
 	}
 	if t.admin, t.Brokers = found.Caller, len(found.Metadata.Brokers); !found.Versions.Has(kmsg.Metadata, 4) {
 		return errors.New("the benchmark needs the requests of Kafka 0.11 or later")
 	}
-	return nil
+	probe, err := t.pool.Caller(adminID, adminTimeout)
+	if err == nil {
+		t.watching.Go(func() { t.watch(probe, o) })
+	}
+	return err
+}
+
+// watch ends a running cluster as a target when none of its brokers has responded for Options.Wait.
+func (t *target) watch(probe *clients.Caller, o *Options) {
+	for every := min(time.Second, o.Wait); t.ended.Err() == nil; {
+		ctx, cancel := context.WithTimeout(t.ended, o.Wait)
+		slow := time.AfterFunc(5*time.Second, func() { fmt.Fprintf(o.Log, "%s does not respond; the benchmark waits up to %v (--wait)\n", t.Source, o.Wait) })
+		err := poll(ctx, func() bool { _, err := clients.Metadata(ctx, probe, false); return err == nil })
+		slow.Stop()
+		if cancel(); err != nil {
+			t.end(fmt.Errorf("no broker of %s has responded for %v", t.Source, o.Wait))
+		}
+		select {
+		case <-t.ended.Done():
+		case <-time.After(every):
+		}
+	}
 }
 
 func (t *target) stop() {
+	t.end(context.Canceled)
+	t.watching.Wait()
 	if t.pool != nil {
 		t.pool.Close()
 	}

@@ -149,7 +149,11 @@ func (m *measurement) cleanUp(interrupted bool) error {
 	if !m.mayExist || interrupted && t.Kind != kindCluster {
 		return nil
 	}
-	ctx, cancel := t.whileRunning(context.Background(), m.o.Wait)
+	limit := m.o.Wait
+	if interrupted {
+		limit = min(limit, 10*time.Second)
+	}
+	ctx, cancel := t.whileRunning(context.Background(), limit)
 	defer cancel(nil)
 	if err := t.admin.DeleteTopic(ctx, m.topic); err != nil {
 		return fmt.Errorf("topic %s was not deleted: %w", m.topic, err)

@@ -58,14 +58,24 @@ func (r *Result) Notes() (notes []string) {
 		notes = append(notes, "Ratios are to "+r.Targets[0].Name+".")
 	}
 	if verified > 0 {
-		notes = append(notes, Figure(float64(verified)/1e6)+" million records were read and verified.")
+		count := strconv.FormatInt(verified, 10)
+		if verified >= 1e6 {
+			count = Figure(float64(verified)/1e6) + " million"
+		}
+		notes = append(notes, count+" records were read and verified.")
+	}
+	if slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Metric == Memory }) {
+		notes = append(notes, "Memory is the peak of all brokers during a measurement. It includes what they have kept from earlier workloads.")
 	}
 	for _, t := range r.Targets {
 		switch {
 		case t.Kind == kindFloor:
 			notes = append(notes, t.Name+" is no broker: three processes only receive, check, append and pass on the same batches.")
-		case t.Brokers < brokers:
-			notes = append(notes, fmt.Sprintf("%s has only %s, and as many replicas.", t.Name, phrase.Count(t.Brokers, "broker")))
+		case t.Kind == kindCluster:
+			notes = append(notes, fmt.Sprintf("%s is %s, with %s. The cores named above are those of the clients.", t.Name, t.Source, phrase.Count(t.Brokers, "broker")))
+			if t.Brokers < brokers {
+				notes = append(notes, fmt.Sprintf("Its partitions have only %s.", phrase.Count(t.Brokers, "replica")))
+			}
 		}
 	}
 	if names := r.limitedByClients(); names != nil {
@@ -84,11 +94,19 @@ func (r *Result) Notes() (notes []string) {
 	if slices.ContainsFunc(r.Samples, func(s Sample) bool { return s.Seconds < r.Seconds/4 }) {
 		notes = append(notes, "Some measurements reached --disk in less than a quarter of their time.")
 	}
+	if slices.ContainsFunc(r.Samples, func(s Sample) bool { return s.LatencyMs != nil && s.Records < enoughLatencies }) {
+		notes = append(notes, fmt.Sprintf("A round of latency had fewer than %d records, too few for its high percentiles. Raise --for or --rate.", enoughLatencies))
+	}
 	if r.Interrupted {
 		notes = append(notes, "The benchmark was interrupted, so rounds are missing.")
+	} else if slices.ContainsFunc(r.Samples, func(s Sample) bool { return len(r.samples(s.Workload, s.Target)) < r.Rounds }) {
+		notes = append(notes, "Some figures are from fewer rounds, because a measurement has failed.")
 	}
 	return notes
 }
+
+// enoughLatencies is the number of records that the 99.9th percentile needs.
+const enoughLatencies = 1000
 
 // saturated is the share of the machine above which a latency is mostly the time in queues.
 const saturated = 0.8
