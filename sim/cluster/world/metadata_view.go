@@ -19,7 +19,7 @@ type registeredPartition struct {
 // NewestImage returns the committed metadata of the running broker that has applied the most
 // records. It is empty if no broker runs.
 func (w *Cluster) NewestImage() *image.Image {
-	newest := noMetadata
+	newest := image.Empty()
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
 		if b := w.State(k); b != nil {
 			if im := b.Image(); im != nil && im.Offset() > newest.Offset() {
@@ -101,5 +101,3 @@ func (w *Cluster) ControllerImage() *image.Image {
 	}
 	return nil
 }
-
-var noMetadata = image.Empty()

@@ -237,7 +237,9 @@ func (t *target) connect(ctx context.Context, o *Options) (err error) {
 func (t *target) watch(probe *clients.Caller, o *Options) {
 	for every := min(time.Second, o.Wait); t.ended.Err() == nil; {
 		ctx, cancel := context.WithTimeout(t.ended, o.Wait)
-		slow := time.AfterFunc(5*time.Second, func() { fmt.Fprintf(o.Log, "%s does not respond; the benchmark waits up to %v (--wait)\n", t.Source, o.Wait) })
+		slow := time.AfterFunc(5*time.Second, func() {
+			fmt.Fprintf(o.Log, "%s does not respond; the benchmark waits up to %v (--wait)\n", t.Source, o.Wait)
+		})
 		err := poll(ctx, func() bool { _, err := clients.Metadata(ctx, probe, false); return err == nil })
 		slow.Stop()
 		if cancel(); err != nil {
