@@ -4,7 +4,6 @@ package explain
 
 import (
 	"regexp"
-	"strings"
 	"testing"
 
 	"trial/clock"
@@ -38,9 +37,6 @@ func TestExplanationsNameTheCauseOfMutants(t *testing.T) {
 					continue
 				}
 				s := Verdict(r)
-				if strings.Contains(texts(s), " to a consumer, ") {
-					continue // no recorded request matches this fetch; another seed must name its client
-				}
 				if !regexp.MustCompile(cause).MatchString(texts(s)) || s.Should == "" {
 					t.Errorf("seed %d:\n%s", seed, s.Text())
 				}

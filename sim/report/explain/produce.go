@@ -1,23 +1,34 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/report/recording"
 )
 
-// asker names the client whose fetch from an offset the broker of the violation answers.
+// asker names the client whose fetch from an offset the broker of the violation answers. Several clients may wait at
+// that offset; the next response is the one that the broker has just made.
 func (t *teller) asker(offset int64) string {
-	name := "a consumer"
+	name, first := "a consumer", clock.Never
+	asked := map[int32]int64{} // by client; an incremental fetch omits an offset that has not changed
 	for _, q := range t.r.Requests(t.at-requestTime, t.at, kmsg.Fetch) {
-		if q.To == t.v.Node && q.Partition == t.part.name && q.Offset == offset && t.isClient(q.From) && (q.Answered == 0 || q.Answered >= t.at) {
-			name = t.client(q.From)
+		if q.To != t.v.Node || q.Partition != t.part.name || !t.isClient(q.From) {
+			continue
+		}
+		if q.Offset >= 0 {
+			asked[q.From] = q.Offset
+		}
+		answered := cmp.Or(q.Answered, clock.Never)
+		if from, known := asked[q.From]; known && from == offset && answered >= t.at && answered <= first {
+			name, first = t.client(q.From), answered
 		}
 	}
 	return name
