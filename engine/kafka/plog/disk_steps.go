@@ -20,8 +20,8 @@ type script struct {
 	done   func(err error)
 }
 
-// step is one operation: of a kind on a path or an open file, or as fill sets it up. Most steps need no fill, and so
-// no memory of their own.
+// step describes one disk operation. Most steps have a kind, and a path or an open file. The others have the function
+// fill, which costs an allocation.
 type step struct {
 	kind          engine.DiskOpKind
 	path, newPath string

@@ -46,7 +46,7 @@ func drawMoves(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawMoreBrokers adds brokers to a plan that reassigns partitions. So a partition can move to other brokers
+// drawMoreBrokers adds brokers to a plan that reassigns partitions. A partition can then move to other brokers
 // completely, with its open transactions, producers and groups, while clients still have the old metadata.
 // Such a plan can take twice the time, so the default scenario has none.
 func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {

@@ -38,6 +38,13 @@ func running(t *testing.T) (*serve.Cluster, Options) {
 	return c, o
 }
 
+// awaitTopic waits until the cluster has a topic, or ctx ends.
+func awaitTopic(ctx context.Context, c *serve.Cluster) {
+	_ = poll(ctx, func() (exists bool) {
+		return c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil || exists
+	})
+}
+
 // awaitNoTopic waits until the cluster has only internal topics.
 func awaitNoTopic(t *testing.T, c *serve.Cluster) {
 	t.Helper()
@@ -86,9 +93,7 @@ func TestAnInterruptRemovesTheTopic(t *testing.T) {
 	o.Workloads, o.For, o.Rate = []string{"latency"}, time.Hour, 10
 	go func() {
 		defer cancel()
-		_ = poll(ctx, func() (exists bool) { // the test ends ctx
-			return c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil || exists
-		})
+		awaitTopic(ctx, c)
 	}()
 	if r, err := Run(ctx, o); r != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("result %+v, error %v", r, err)
@@ -105,9 +110,7 @@ func TestAClusterThatStopsEndsTheBenchmark(t *testing.T) {
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		_ = poll(t.Context(), func() (exists bool) {
-			return c.Do(1, func(b *kafka.Broker) { exists = len(b.Image().Topics()) > 0 }) != nil || exists
-		})
+		awaitTopic(t.Context(), c)
 		c.KillAll()
 	}()
 	r, err := Run(t.Context(), o)

@@ -37,7 +37,7 @@ func (o *output) String() string {
 	return string(o.text)
 }
 
-// last returns the last lines for an error message, without the frames of Java's stack traces and simrun's hint at --help.
+// last returns the last lines for an error message. It omits the frames of Java's stack traces, and simrun's line about --help.
 func (o *output) last() string {
 	var lines []string
 	for line := range strings.Lines(o.String()) {

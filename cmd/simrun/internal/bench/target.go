@@ -233,7 +233,7 @@ func (t *target) connect(ctx context.Context, o *Options) (err error) {
 	return err
 }
 
-// watch ends a running cluster as a target when none of its brokers has responded for Options.Wait.
+// watch sends Metadata requests to a running cluster. If no broker responds for Options.Wait, it cancels t.ended.
 func (t *target) watch(probe *clients.Caller, o *Options) {
 	for every := min(time.Second, o.Wait); t.ended.Err() == nil; {
 		ctx, cancel := context.WithTimeout(t.ended, o.Wait)
