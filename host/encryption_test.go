@@ -15,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/host/internal/tlsconf/tlstest"
 	"trial/internal/enginetest"
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
 
@@ -77,7 +78,7 @@ func TestPassesTheSuiteOfProgramsWithTLS(t *testing.T) {
 			inner := s.Factory
 			s.Factory = func() engine.Program { return encrypting{inner()} }
 			if len(s.Listeners) == 0 {
-				s.Listeners = []Listener{{Addr: freeAddr(t)}}
+				s.Listeners = []Listener{{Addr: freeport.Addrs(t, 1)[0]}}
 			}
 			for i := range s.Listeners {
 				s.Listeners[i].TLS = m

@@ -2,10 +2,6 @@ package host
 
 import (
 	"context"
-	"fmt"
-	"net"
-	"os"
-	"runtime"
 	"testing"
 	"time"
 
@@ -13,6 +9,7 @@ import (
 
 	"trial/engine"
 	"trial/internal/enginetest"
+	"trial/internal/freeport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -31,7 +28,7 @@ func newHarness(t *testing.T, spec enginetest.Spec) enginetest.Harness {
 		s.Limits.Poison = true
 		s.Limits.FrameLimit = ns.MaxFrame
 		for range ns.Listeners {
-			s.Listeners = append(s.Listeners, Listener{Addr: freeAddr(t)})
+			s.Listeners = append(s.Listeners, Listener{Addr: freeport.Addrs(t, 1)[0]})
 		}
 		for range ns.Volumes {
 			s.Volumes = append(s.Volumes, t.TempDir())
@@ -44,21 +41,6 @@ func newHarness(t *testing.T, spec enginetest.Spec) enginetest.Harness {
 		}
 	})
 	return h
-}
-
-// freeAddr returns an unused address. Where all loopback addresses can be bound, it chooses one
-// that no other process will use while the node is down.
-func freeAddr(t testing.TB) string {
-	ip := "127.0.0.1"
-	if pid := os.Getpid(); runtime.GOOS == "linux" {
-		ip = fmt.Sprintf("127.%d.%d.%d", 64+pid>>16&63, pid>>8&255, pid&255)
-	}
-	l, err := net.Listen("tcp", ip+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 func (h *harness) Addr(n engine.NodeID, l engine.ListenerID) string {

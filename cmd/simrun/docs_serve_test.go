@@ -3,54 +3,27 @@ package main
 import (
 	"bytes"
 	"context"
-	"fmt"
-	"net"
 	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
-
-// freePorts finds n consecutive free ports and returns the address of the first.
-func freePorts(t *testing.T, n int) string {
-	t.Helper()
-	for range 100 {
-		first, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", quietPorts(t, n)[0]))
-		if err != nil {
-			continue
-		}
-		addr := first.Addr().(*net.TCPAddr)
-		free := true
-		for k := 1; k < n; k++ {
-			next, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", addr.Port+k))
-			if free = free && err == nil; err == nil {
-				_ = next.Close()
-			}
-		}
-		_ = first.Close()
-		if free {
-			return addr.String()
-		}
-	}
-	t.Fatalf("no %d free ports in a row", n)
-	return ""
-}
 
 // serve starts brokers, runs client commands against them and stops the brokers.
 func (b *docsRunner) serve(t *testing.T, dir string, brokers, clients []quoted) {
 	t.Helper()
 	var ports *strings.Replacer // replaces the documented addresses by free ones
 	if len(brokers) == 1 && !strings.Contains(brokers[0].cmd, " --peers ") {
-		addr := freePorts(t, 6) // three brokers with two listeners
+		addr := freeport.Addrs(t, 1, 1, 2, 3, 4, 5)[0] // three brokers with two listeners
 		brokers[0].cmd += " --listen " + addr
 		ports = strings.NewReplacer("127.0.0.1:9092", addr)
 	} else {
-		free := quietPorts(t, 3)
-		at := func(k int) string { return fmt.Sprintf("127.0.0.1:%d", free[k]) }
-		ports = strings.NewReplacer("127.0.0.1:9092", at(0), "127.0.0.1:9093", at(1), "127.0.0.1:9094", at(2))
+		free := freeport.Addrs(t, 3, controllerPort)
+		ports = strings.NewReplacer("127.0.0.1:9092", free[0], "127.0.0.1:9093", free[1], "127.0.0.1:9094", free[2])
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"trial/internal/freeport"
 )
 
 // BenchmarkElections kills one of three brokers, each in its own process, and waits until
@@ -58,13 +60,13 @@ type electionBench struct {
 	b     *testing.B
 	f     *fleet
 	n     int
-	ports []int // ports of the metrics, by node, from 1
+	addrs []string // addresses of the metrics, by node, from 1
 }
 
 func newElectionBench(b *testing.B, n int) *electionBench {
-	e := &electionBench{b: b, f: newFleet(b, 3, fastFailureDetection...), n: n, ports: append([]int{0}, quietPorts(b, 3)...)}
-	for _, port := range e.ports {
-		e.f.own = append(e.f.own, fmt.Sprintf("--metrics=127.0.0.1:%d", port))
+	e := &electionBench{b: b, f: newFleet(b, 3, fastFailureDetection...), n: n, addrs: append([]string{""}, freeport.Addrs(b, 3)...)}
+	for _, addr := range e.addrs {
+		e.f.own = append(e.f.own, "--metrics="+addr)
 	}
 	for node := 1; node <= 3; node++ {
 		e.f.start(node)
@@ -116,7 +118,7 @@ func (e *electionBench) metrics(node int) map[string]float64 {
 }
 
 func (e *electionBench) get(node int, path string) io.ReadCloser {
-	resp, err := patient.Get(fmt.Sprintf("http://127.0.0.1:%d%s", e.ports[node], path))
+	resp, err := patient.Get("http://" + e.addrs[node] + path)
 	if err != nil {
 		return nil // the broker is dead or still starting
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/freeport"
 	"trial/internal/lessgc"
 )
 
@@ -33,6 +32,9 @@ func TestMain(m *testing.M) {
 	}()
 	main()
 }
+
+// controllerPort is the distance from the port of a peer to that of its controller.
+const controllerPort = 1000
 
 // fleet is a cluster in which each broker is a process.
 type fleet struct {
@@ -54,10 +56,7 @@ type process struct {
 // newFleet creates a cluster of n brokers. It does not start them.
 func newFleet(t testing.TB, n int, args ...string) *fleet {
 	t.Helper()
-	f := &fleet{t: t, dir: t.TempDir(), procs: make([]*process, n+1)}
-	for _, port := range quietPorts(t, n) {
-		f.peers = append(f.peers, fmt.Sprintf("127.0.0.1:%d", port))
-	}
+	f := &fleet{t: t, dir: t.TempDir(), procs: make([]*process, n+1), peers: freeport.Addrs(t, n, controllerPort)}
 	f.args = append([]string{"serve", "--peers", strings.Join(f.peers, ","), "--data", filepath.Join(f.dir, "data")}, args...)
 	t.Cleanup(func() {
 		for node, p := range f.procs {
@@ -71,31 +70,6 @@ func newFleet(t testing.TB, n int, args ...string) *fleet {
 		}
 	})
 	return f
-}
-
-// quietPorts finds n free ports whose controller ports are free, too. They are below the
-// range that the operating system uses for outgoing connections. Otherwise such a
-// connection could take the port of a broker while the broker is down.
-func quietPorts(t testing.TB, n int) (ports []int) {
-	t.Helper()
-	for range 1000 {
-		port := 10000 + rand.IntN(20000)
-		free := true
-		for _, p := range []int{port, port + 1000} {
-			l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", p))
-			if free = free && err == nil; err == nil {
-				defer l.Close() // keep it open, so that no port is found twice
-			}
-		}
-		if free {
-			ports = append(ports, port)
-		}
-		if len(ports) == n {
-			return ports
-		}
-	}
-	t.Fatalf("no %d free ports", n)
-	return nil
 }
 
 func (f *fleet) log(node int) string { return filepath.Join(f.dir, fmt.Sprintf("log-%d", node)) }

@@ -19,6 +19,7 @@ import (
 
 	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
+	"trial/internal/freeport"
 )
 
 // serve reports the same addresses on standard output and in its file, and removes the file at its end.
@@ -89,7 +90,7 @@ func TestWaitNeedsABroker(t *testing.T) {
 // A client that connects during the start gets its first response when the topics exist.
 func TestWaitEndsWhenTheTopicsExist(t *testing.T) {
 	t.Parallel()
-	addr, data := freePorts(t, 1), t.TempDir()
+	addr, data := freeport.Addrs(t, 1)[0], t.TempDir()
 	found := make(chan error, 1)
 	go func() {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -137,7 +138,7 @@ func TestAServerPropertiesUsesTheJAASFile(t *testing.T) {
 	config, jaas := filepath.Join(dir, "server.properties"), filepath.Join(dir, "jaas.conf")
 	for file, text := range map[string]string{
 		jaas: "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required/* users */ username=b password=a/b user_b=a/b; };",
-		config: "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.bootstrap.servers=" + freePorts(t, 1) + `
+		config: "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.bootstrap.servers=" + freeport.Addrs(t, 1)[0] + `
 listeners=SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0
 listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
 controller.listener.names=CONTROLLER

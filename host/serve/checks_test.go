@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
 
@@ -67,9 +68,7 @@ func TestBrokersThatCannotReplicateSaySo(t *testing.T) {
 
 func TestANodeThatIsNoSuperUserSaysSo(t *testing.T) {
 	t.Parallel()
-	first := start(t, serve.Config{}) // finds a free port
-	first.KillAll()
-	addr := first.Addrs()[0]
+	addr := freeport.Addrs(t, 1)[0]
 	public, private, _ := ed25519.GenerateKey(nil) // never fails
 	self := &x509.Certificate{Subject: pkix.Name{CommonName: "node"}, NotAfter: time.Now().Add(time.Hour)}
 	der, err := x509.CreateCertificate(rand.Reader, self, self, public, private)

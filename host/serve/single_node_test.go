@@ -3,13 +3,11 @@ package serve_test
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,34 +15,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 )
 
-// nextPort is the next port for peersOn. It starts at a random one, because several test processes
-// may run at the same time.
-var nextPort atomic.Int32
-
-func init() { nextPort.Store(20_000 + rand.Int32N(10_000)) }
-
-// peersOn returns peers with free ports. They are below the ports that systems assign to clients
-// and to listeners on port 0, so no other test gets them before the peers start.
+// peersOn returns peers with free ports.
 func peersOn(t *testing.T, n int) []serve.Peer {
 	t.Helper()
-	free := func() int32 {
-		for range 1000 {
-			port := nextPort.Add(1)
-			if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
-				_ = l.Close()
-				return port
-			}
-		}
-		t.Fatal("no free port")
-		return 0
-	}
-	var list []string
-	for range n {
-		list = append(list, fmt.Sprintf("127.0.0.1:%d/%d", free(), free()))
-	}
-	peers, err := serve.ParsePeers(strings.Join(list, ","))
+	peers, err := serve.ParsePeers(strings.Join(freeport.Addrs(t, n, 1000), ",")) // a controller's port is 1000 higher
 	if err != nil {
 		t.Fatal(err)
 	}

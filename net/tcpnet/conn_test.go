@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"trial/engine"
+	"trial/internal/freeport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -463,12 +464,7 @@ func TestShortRegionEndsTheConnection(t *testing.T) {
 }
 
 func TestDialReportsTheReason(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	free := l.Addr().String()
-	l.Close()
+	free := freeport.Addrs(t, 1)[0]
 	e := newEdge(t, Options{DialTimeout: time.Minute}) // no address needs it, unless the machine is busy
 	for addr, want := range map[string]error{
 		free: engine.ErrRefused, "nonsense": engine.ErrBadAddress, "127.0.0.1:port?": engine.ErrBadAddress, "": engine.ErrBadAddress,

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
 
@@ -64,7 +65,7 @@ func (s security) settings() map[string]string {
 
 // startTrial starts a broker of Trial, and returns the address for clients.
 func (s security) startTrial(t *testing.T, clusterID string) string {
-	at, own := freePorts(t, 2), s.settings()
+	at, own := freeport.Addrs(t, 2), s.settings()
 	maps.Copy(own, map[string]string{
 		"process.roles": "broker,controller", "node.id": "1", "controller.quorum.voters": "1@" + at[1], "controller.listener.names": "CONTROLLER",
 		"listeners": "CLIENT://" + at[0] + ",CONTROLLER://" + at[1], "log.dirs": t.TempDir(), "trial.await.topic.changes": "false",

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
 
@@ -66,24 +67,10 @@ func newKafka(t *testing.T, clusterID string, props map[string]string, dirs ...s
 	t.Helper()
 	tier.Java(t)
 	k := &kafka{t: t, dirs: dirs, first: 1, props: props, cluster: clusterID, running: make([]*exec.Cmd, len(dirs))}
-	ports := freePorts(t, 2*len(dirs))
+	ports := freeport.Addrs(t, 2*len(dirs))
 	k.addrs, k.control = ports[:len(dirs)], ports[len(dirs):]
 	t.Cleanup(k.kill)
 	return k
-}
-
-// freePorts returns addresses with free ports.
-func freePorts(t *testing.T, n int) (addrs []string) {
-	t.Helper()
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addrs = append(addrs, l.Addr().String())
-	}
-	return addrs
 }
 
 // config writes the server.properties of a node.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"strconv"
@@ -13,6 +11,7 @@ import (
 	"testing"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 )
 
 // If the environment variable asNode is set, the test binary runs as a node of a cluster.
@@ -65,7 +64,7 @@ type nodes struct {
 
 func startNodes(t *testing.T) *nodes {
 	t.Helper()
-	n := &nodes{t: t, data: t.TempDir(), addrs: quietAddrs(t, 3)}
+	n := &nodes{t: t, data: t.TempDir(), addrs: freeport.Addrs(t, 3, 1000)} // a controller's port is 1000 higher
 	n.peers = strings.Join(n.addrs, ",")
 	t.Cleanup(func() {
 		for node := range n.running {
@@ -76,30 +75,6 @@ func startNodes(t *testing.T) *nodes {
 		n.start(node)
 	}
 	return n
-}
-
-// quietAddrs finds free addresses whose controller ports are free, too. The ports are below
-// the range for outgoing connections. Otherwise such a connection could take the port of a
-// dead broker.
-func quietAddrs(t *testing.T, n int) (addrs []string) {
-	t.Helper()
-	for range 1000 {
-		port, free := 10_000+rand.IntN(20_000), true
-		for _, p := range []int{port, port + 1000} {
-			l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", p))
-			if free = free && err == nil; err == nil {
-				defer l.Close() // keep it open, so that no address is found twice
-			}
-		}
-		if free {
-			addrs = append(addrs, fmt.Sprintf("127.0.0.1:%d", port))
-		}
-		if len(addrs) == n {
-			return addrs
-		}
-	}
-	t.Fatalf("no %d free ports", n)
-	return nil
 }
 
 // start starts a node that is not running.

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 	"trial/internal/tier"
 )
 
@@ -64,7 +65,7 @@ func TestConfigsAreAnsweredAsByKafka(t *testing.T) {
 	}
 	theirs := configAnswers(t, k.addrs[0], strings.NewReplacer(k.addrs[0], "CLIENT", k.control[0], "QUORUM", k.dirs[0], "DIR"))
 	k.stop()
-	ports := freePorts(t, 2)
+	ports := freeport.Addrs(t, 2)
 	for name, v := range file {
 		file[name] = strings.NewReplacer(k.addrs[0], ports[0], k.control[0], ports[1], k.dirs[0], t.TempDir()).Replace(v)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/clients"
+	"trial/internal/freeport"
 	"trial/internal/kafkadist"
 )
 
@@ -39,6 +39,7 @@ type target struct {
 
 	dir    string // with the data of all its brokers; "" if it is already running
 	procs  []*process
+	ports  []*freeport.Port
 	ended  context.Context // its cause says which process has ended and why, or that the cluster does not respond
 	end    context.CancelCauseFunc
 	addrs  []string
@@ -155,9 +156,13 @@ func (t *target) start(ctx context.Context, o *Options, dir string) (err error) 
 	if t.dir, err = filepath.Abs(t.dir); err != nil {
 		return err
 	}
-	addrs, err := freeAddresses(2 * brokers)
-	if err != nil {
-		return err
+	var addrs []string // of the brokers, then of the controllers
+	for range 2 * brokers {
+		p, err := freeport.Reserve()
+		if err != nil {
+			return err
+		}
+		t.ports, addrs = append(t.ports, p), append(addrs, p.Addr())
 	}
 	t.addrs, t.Brokers = addrs[:brokers], brokers
 	ctx, cancel := t.whileRunning(ctx, 3*o.Wait)
@@ -261,17 +266,7 @@ func (t *target) stop() {
 	for _, p := range t.procs {
 		p.kill()
 	}
-}
-
-// freeAddresses returns addresses on loopback whose ports the kernel has chosen.
-func freeAddresses(n int) (addrs []string, err error) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer l.Close()
-		addrs = append(addrs, l.Addr().String())
+	for _, p := range t.ports {
+		p.Release()
 	}
-	return addrs, nil
 }

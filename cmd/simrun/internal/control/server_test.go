@@ -2,7 +2,6 @@ package control
 
 import (
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"trial/host/serve"
+	"trial/internal/freeport"
 )
 
 // fetchText returns the status and the body of a GET request.
@@ -55,13 +55,8 @@ func TestReadyFollowsTheCluster(t *testing.T) {
 
 func TestAControllerBecomesReady(t *testing.T) {
 	t.Parallel()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = free.Close()
 	c := serve.StartTest(t, serve.Config{Data: t.TempDir(), Own: map[string]string{
-		"process.roles": "controller", "node.id": "1", "controller.quorum.bootstrap.servers": free.Addr().String(),
+		"process.roles": "controller", "node.id": "1", "controller.quorum.bootstrap.servers": freeport.Addrs(t, 1)[0],
 		"listeners": "CONTROLLER://127.0.0.1:0", "controller.listener.names": "CONTROLLER",
 	}})
 	for end := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
