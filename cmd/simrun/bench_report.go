@@ -11,7 +11,7 @@ import (
 // benchmark prints the tables of a result.
 func (s *screen) benchmark(r *bench.Result) {
 	s.say(0, r.Setting())
-	loads := [][]string{{"", "k rec/s", "range", "ratio", "MB/s", "CPU s/M", "ratio", "memory MB"}}
+	loads := [][]string{{"", "k rec/s", "range", "ratio", "MB/s", "CPU s/M", "CPU ratio", "memory MB"}}
 	times := [][]string{{"", "ms", "range", "ratio"}}
 	for _, w := range r.Workloads {
 		for i, rate := range r.Cells(w.Name, bench.Rate) {

@@ -45,6 +45,27 @@ func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
 	}
 }
 
+// A running cluster has no CPU times. These three brokers wrote 30 MB in a second, so each core of a broker adds 100 s for a GB.
+func TestSizeCountsAllCoresOfARunningClusterAsBusy(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "result.json")
+	if err := os.WriteFile(file, []byte(`{"format": 1, "targets": [{"name": "cluster", "kind": "cluster", "brokers": 3}], "samples": [
+		{"workload": "acks-all", "target": "cluster", "replicas": 3, "seconds": 1, "batches": 3000, "storedBytes": 30000000},
+		{"workload": "large-batches", "target": "cluster", "replicas": 3, "seconds": 1, "batches": 300, "storedBytes": 30000000}]}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--cores", "8", "--costs", file}
+	for flags, want := range map[string]string{"": "800 s for each GB", "--costs-cores 2": "200 s for each GB"} {
+		_, out, errs := simrun(t, append(size, strings.Fields(flags)...)...)
+		if text := unbroken(out); !strings.Contains(text, want) || !strings.Contains(text, "The processor time is only an upper bound") {
+			t.Errorf("with %q, want %q and the bound:\n%s%s", flags, want, out, errs)
+		}
+	}
+	if code, _, errs := simrun(t, append(size, "--costs-cores", "-1")...); code != exitUsage || !strings.Contains(errs, "must be 1 or more") {
+		t.Errorf("with negative cores: exit %d, %s", code, errs)
+	}
+}
+
 func TestBenchExplainsWrongInput(t *testing.T) {
 	t.Setenv(asCommand, "1")
 	l, err := net.Listen("tcp", "127.0.0.1:0")
