@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/cmd/simrun/internal/compose"
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"trial/cmd/simrun/internal/project"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/engines"
@@ -24,7 +26,7 @@ func withZooKeeper(name string) string {
 
 // readClusters reads files of Strimzi, or one of Compose.
 func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, error) {
-	i := slices.IndexFunc(files, compose.Is)
+	i := slices.IndexFunc(files, project.IsCompose)
 	switch {
 	case i < 0:
 		return strimzi.LoadAll(files...)
@@ -35,8 +37,11 @@ func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, e
 	case len(f.update) > 0 || f.zones != clusterZones:
 		return nil, fmt.Errorf("%s is a Compose file; --update and --zones need the files of Strimzi", files[i].Name)
 	}
-	c, err := compose.Load(files[i], os.LookupEnv)
-	return []*strimzi.Cluster{c}, err
+	c, err := project.ReadCluster(files[i], types.NewMapping(os.Environ()))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", files[i].Name, err)
+	}
+	return []*strimzi.Cluster{c}, nil
 }
 
 // setEngine gives a cluster the engine of --engine. The files decide whether that has ZooKeeper.

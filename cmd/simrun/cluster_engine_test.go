@@ -87,7 +87,7 @@ func TestFilesBecomePlansForAnEngine(t *testing.T) {
 		{bitnami, unstarted(3, 9, kraft), "engine kafka:3.9.0|!elr true|!txn 2"},
 		{bitnami, unstarted(2, 8, zk), "has KRaft"},
 		{bitnami + "  z: {image: zookeeper}", unstarted(3, 9, kraft), "must have one cluster"},
-		{"services: {k: {image: apache/kafka, env_file: k.env}}", unstarted(3, 9, kraft), "service k: env_file is not read"},
+		{"services: {k: {image: apache/kafka, env_file: k.env}}", unstarted(3, 9, kraft), "k.env not found"},
 		{"services: {web: {image: nginx}, empty: }", unstarted(3, 9, kraft), "no service is a broker"},
 	} {
 		got := describeOn(c.text, c.e)

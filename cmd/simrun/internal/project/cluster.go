@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"trial/cmd/simrun/internal/compose"
 	"trial/engine/kafka/control/configs"
 	"trial/host/serve"
 	"trial/internal/xslices"
@@ -74,14 +73,14 @@ func (c *Cluster) advertise(text string) {
 }
 
 // addNode adds a broker or a controller.
-func (c *Cluster) addNode(s *Service, n compose.Container, script string) error {
-	for _, m := range override.FindAllStringSubmatch(script, -1) {
+func (c *Cluster) addNode(s *Service, n node) error {
+	for _, m := range override.FindAllStringSubmatch(s.script(), -1) {
 		if !strings.Contains(m[2], "$") {
 			n.Configs[m[1]] = m[2]
 		}
 	}
-	quorum := configs.List(cmp.Or(n.Configs["zookeeper.connect"], n.Configs["controller.quorum.voters"]))
-	if len(quorum) > 0 && len(c.quorum) > 0 && !slices.ContainsFunc(quorum, func(x string) bool { return slices.Contains(c.quorum, x) }) {
+	quorum := quorumOf(n.Configs)
+	if separate(quorum, c.quorum) {
 		return fmt.Errorf("it belongs to a second cluster, and Trial simulates one; write leave_out: [%s] in %s", s.Name, Extension)
 	}
 	c.quorum = append(c.quorum, quorum...)
@@ -91,22 +90,14 @@ func (c *Cluster) addNode(s *Service, n compose.Container, script string) error 
 	}
 	s.Role = Broker
 	c.Brokers += s.GetScale()
-	if m := beforeKafka4.FindStringSubmatch(n.Release); m != nil {
+	if m := beforeKafka4.FindStringSubmatch(n.version); m != nil {
 		c.OldRelease = m[1] + cmp.Or(m[2], ".0")
 	}
 	c.advertise(n.Configs["advertised.listeners"])
 	c.addConfigs(s, n.Configs)
-	for _, f := range n.Flags {
-		if f.Name != "topic" {
-			continue
-		}
-		t, err := serve.ParseTopic(f.Value)
-		if err != nil {
-			return err
-		}
-		c.addTopics(t)
-	}
-	return nil
+	topics, err := n.topics()
+	c.addTopics(topics...)
+	return err
 }
 
 func (c *Cluster) addConfigs(s *Service, written map[string]string) {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,11 +16,15 @@ import (
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
+
+// compose-go logs each variable that is not set. Trial has notes for that.
+func init() { logrus.SetOutput(io.Discard) }
 
 // Extension is the key of what only Trial needs.
 const Extension = "x-trial"
@@ -38,6 +44,9 @@ type Options struct {
 	Profiles []string
 	// LeaveOut names services that do not run. Keep names those that run although they are tools or create topics.
 	LeaveOut, Keep []string
+
+	// lenient accepts mistakes that concern only the start of containers, such as an undeclared volume or a required variable.
+	lenient bool
 }
 
 // Find returns the files that Compose reads in a directory without -f; none if it has no project.
@@ -61,7 +70,11 @@ func Find(dir string, env map[string]string) (files []string) {
 // Load reads a project.
 func Load(o Options) (*Project, error) {
 	var unset []string
-	model, err := o.load(func(name string) { unset = xslices.AppendNew(unset, name) })
+	model, err := o.load(func(name string, empty bool) {
+		if empty {
+			unset = xslices.AppendNew(unset, name)
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +109,13 @@ func Load(o Options) (*Project, error) {
 	return p, nil
 }
 
-func (o Options) load(onUnset func(name string)) (_ *types.Project, err error) {
+// defaultName stands for the name of the directory, which would make a run depend on where the project is checked out.
+const defaultName = "project"
+
+var requiredVariable = regexp.MustCompile(`\$\{(\w+):?\?[^{}]*\}`)
+
+// load calls onUnset for each variable that is not set. empty says that it has no default.
+func (o Options) load(onUnset func(name string, empty bool)) (_ *types.Project, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // compose-go merges files before it checks their types
 			err = fmt.Errorf("a value has the wrong type (%v); check the file with docker compose config", cause)
@@ -115,16 +134,19 @@ func (o Options) load(onUnset func(name string)) (_ *types.Project, err error) {
 		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: f.Name, Content: text})
 	}
 	return loader.LoadWithContext(context.Background(), details, func(l *loader.Options) {
-		// The name of the directory would make a run depend on where the project is checked out.
 		name := o.Env[consts.ComposeProjectName]
-		l.SetProjectName(cmp.Or(name, "project"), name != "")
+		l.SetProjectName(cmp.Or(name, defaultName), name != "")
 		l.Profiles = append(strings.Fields(strings.ReplaceAll(o.Env[consts.ComposeProfiles], ",", " ")), o.Profiles...)
 		l.SkipResolveEnvironment, l.SkipResolveLabels = true, true
+		l.SkipValidation, l.SkipConsistencyCheck = o.lenient, o.lenient
 		l.Interpolate.Substitute = func(text string, lookup template.Mapping) (string, error) {
 			for name := range template.ExtractVariables(map[string]any{"": text}, template.DefaultPattern) {
-				if _, set := lookup(name); !set && (strings.Contains(text, "${"+name+"}") || strings.Contains(text, "$"+name)) {
-					onUnset(name)
+				if _, set := lookup(name); !set {
+					onUnset(name, strings.Contains(text, "${"+name+"}") || strings.Contains(text, "$"+name))
 				}
+			}
+			if o.lenient {
+				text = requiredVariable.ReplaceAllString(text, "$${$1}")
 			}
 			return template.Substitute(text, lookup)
 		}

@@ -1,5 +1,5 @@
-// Package project reads the Compose files of a project for simrun try. It decides which services Trial replaces, which it
-// leaves out, and which run.
+// Package project reads Compose files. For simrun try it decides which services Trial replaces, which it leaves out, and which
+// run (Load). For simrun run --cluster it translates the brokers to a cluster (ReadCluster).
 //
 // # Invariants
 //
@@ -7,7 +7,7 @@
 //   - no program is started, and no file is written
 //   - Summary names each service that does not run, and each key that has no effect
 //
-// Not here: the keys of x-trial and the machines (try), the images of brokers (compose) and their variables (kafkaenv).
+// Not here: the keys of x-trial and the machines (try), the variables of brokers (kafkaenv), questions about clusters (sim/strimzi).
 package project
 
 import (
@@ -71,11 +71,13 @@ func (s *Service) Env() map[string]string { return s.Environment.ToMapping() }
 
 func (s *Service) words() []string { return slices.Concat(s.Entrypoint, s.Command) }
 
+func (s *Service) script() string { return strings.Join(s.words(), " ") }
+
 func newProject(model *types.Project, o Options) (*Project, error) {
 	p := &Project{model: model, Cluster: Cluster{Configs: map[string]string{}}}
 	for _, name := range slices.Sorted(maps.Keys(model.Services)) {
 		s := &Service{ServiceConfig: model.Services[name]}
-		s.Names, s.Files = p.hostNames(s), p.files(s)
+		s.Names, s.Files = p.hostNames(s), filesOf(model, s)
 		s.readPorts()
 		err := p.assignRole(s, o)
 		if err != nil {
@@ -136,7 +138,7 @@ func portNumber(text string) uint16 {
 	return uint16(n)
 }
 
-func (p *Project) files(s *Service) (list []Mount) {
+func filesOf(model *types.Project, s *Service) (list []Mount) {
 	add := func(source, dir, target string, readOnly bool) {
 		if !strings.HasPrefix(target, "/") {
 			target = dir + target
@@ -151,10 +153,10 @@ func (p *Project) files(s *Service) (list []Mount) {
 		}
 	}
 	for _, c := range s.Configs {
-		add(p.model.Configs[c.Source].File, "/", cmp.Or(c.Target, c.Source), true)
+		add(model.Configs[c.Source].File, "/", cmp.Or(c.Target, c.Source), true)
 	}
 	for _, c := range s.Secrets {
-		add(p.model.Secrets[c.Source].File, "/run/secrets/", cmp.Or(c.Target, c.Source), true)
+		add(model.Secrets[c.Source].File, "/run/secrets/", cmp.Or(c.Target, c.Source), true)
 	}
 	return list
 }

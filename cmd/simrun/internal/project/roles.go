@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"trial/cmd/simrun/internal/compose"
 )
 
 // Role says what becomes of a service.
@@ -37,7 +35,7 @@ func row(role Role, port int, names string) known {
 	return known{regexp.MustCompile(`(^|/)(` + strings.Join(strings.Fields(names), "|") + `)$`), role, port}
 }
 
-// knownImages has the first match for the end of a name without its tag. Package compose knows Kafka and ZooKeeper.
+// knownImages has the first match for the end of a name without its tag. Kafka and ZooKeeper are in kafka_images.go.
 var knownImages = []known{
 	row(Registry, 8081, `(cp-)?schema-registry karapace`),
 	row(Interface, 0, `kafka-ui kafdrop akhq kowl kouncil (redpandadata|vectorized)/console conduktor-(console|platform) cmak kafka-manager
@@ -82,15 +80,16 @@ func (p *Project) assignRole(s *Service, o Options) error {
 		p.assignKnown(s, knownImages[i], kept)
 		return nil
 	}
-	script := strings.Join(s.words(), " ")
-	c, err := compose.Recognize(s.Image, s.Env(), script)
-	if err != nil && c.HasKafka {
+	script := s.script()
+	c, err := s.asNode()
+	if err != nil && c.kafka {
 		return err
 	}
 	isRedpanda := redpanda.MatchString(s.product())
 	effect := interpret(s)
-	switch onlyTopics := effect.complete && (c.HasKafka || len(effect.topics) > 0); {
-	case c.IsZooKeeper || c.HasKafka && strings.Contains(script, "zookeeper-server-start"):
+	slices.SortFunc(effect.topics, func(a, b Topic) int { return strings.Compare(a.Name, b.Name) })
+	switch onlyTopics := effect.complete && (c.kafka || len(effect.topics) > 0); {
+	case c.zooKeeper || c.kafka && strings.Contains(script, "zookeeper-server-start"):
 		s.Role = Controller
 	case onlyTopics && kept:
 	case onlyTopics && len(effect.topics) == 0:
@@ -102,9 +101,9 @@ func (p *Project) assignRole(s *Service, o Options) error {
 		s.Role = Broker
 		p.Cluster.addRedpanda(s, script)
 	// An application can have the variables of a broker from a shared env_file.
-	case c.IsNode && (c.HasKafka || namesKafka.MatchString(s.Name) || namesKafka.MatchString(s.product())):
+	case c.runs && (c.kafka || namesKafka.MatchString(s.Name) || namesKafka.MatchString(s.product())):
 		p.Cluster.addTopics(effect.topics...)
-		return p.Cluster.addNode(s, c, script)
+		return p.Cluster.addNode(s, c)
 	}
 	return nil
 }
@@ -113,7 +112,7 @@ func (p *Project) assignKnown(s *Service, k known, kept bool) {
 	s.Role = k.role
 	switch {
 	case k.role == Database || k.role == Server:
-		if !runsClient.MatchString(strings.Join(s.words(), " ")) {
+		if !runsClient.MatchString(s.script()) {
 			s.Port = cmp.Or(s.Port, k.port)
 		} else if s.Port == 0 {
 			s.Role = Own

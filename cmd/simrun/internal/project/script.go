@@ -25,7 +25,7 @@ import (
 
 // effect is what the command of a service does to the cluster.
 type effect struct {
-	topics []Topic // sorted by name
+	topics []Topic // in the order of their creation
 	// complete says that the command ends, and does nothing else but wait and print.
 	complete bool
 }
@@ -63,8 +63,7 @@ func interpret(s *Service) effect {
 	err := x.run(ctx, outer, `"$@"`, args)
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	topics := slices.SortedFunc(slices.Values(x.cluster.Topics), func(a, b Topic) int { return strings.Compare(a.Name, b.Name) })
-	return effect{topics, err == nil && !x.unknown}
+	return effect{slices.Clone(x.cluster.Topics), err == nil && !x.unknown}
 }
 
 // run interprets a text in a new shell.

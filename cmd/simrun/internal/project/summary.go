@@ -52,7 +52,9 @@ var readKeys = strings.Fields(`name image command entrypoint environment env_fil
 func (p *Project) notSimulated() (list []string) {
 	services := map[string][]string{}
 	for _, s := range p.Running() {
-		for _, key := range slices.Concat(unreadKeys("", s.ServiceConfig), unreadKeys("build.", s.Build), unreadKeys("deploy.", s.Deploy), p.unreadValues(s)) {
+		keys := slices.Concat(keysOf("", s.ServiceConfig), keysOf("build.", s.Build), keysOf("deploy.", s.Deploy))
+		unread := slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(readKeys, key) })
+		for _, key := range append(unread, p.unreadValues(s)...) {
 			services[key] = xslices.AppendNew(services[key], s.Name)
 		}
 	}
@@ -65,16 +67,17 @@ func (p *Project) notSimulated() (list []string) {
 	return list
 }
 
-func unreadKeys(prefix string, config any) (keys []string) {
+// keysOf returns the sorted keys that a part of a service has.
+func keysOf(prefix string, config any) (keys []string) {
 	var values map[string]json.RawMessage
 	text, _ := json.Marshal(config) // the types of compose-go are made for it
 	_ = json.Unmarshal(text, &values)
 	for key, value := range values {
-		if !slices.Contains(readKeys, prefix+key) && string(value) != "{}" && string(value) != "null" {
+		if string(value) != "{}" && string(value) != "null" {
 			keys = append(keys, prefix+key)
 		}
 	}
-	return keys
+	return slices.Sorted(slices.Values(keys))
 }
 
 // unreadValues describes the values of readKeys that have no effect.

@@ -1,4 +1,4 @@
-package compose
+package project
 
 import (
 	"cmp"
@@ -7,9 +7,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"trial/cmd/simrun/internal/kafkaenv"
+	"trial/engine/kafka/control/configs"
+	"trial/host/serve"
 )
 
-// image is what the name of an image says.
+// image is what the name of an image of Kafka or ZooKeeper says.
 type image struct {
 	kafka, zooKeeper bool
 	version          string   // of Apache Kafka; "" if the tag does not say
@@ -66,4 +70,52 @@ func (im image) zooKeeperDirs(env map[string]string) []string {
 	dirs := append(slices.Clone(im.data), "", "")
 	dirs[0], dirs[1] = cmp.Or(env["ZOO_DATA_DIR"], dirs[0]), cmp.Or(env["ZOO_DATA_LOG_DIR"], dirs[1])
 	return slices.DeleteFunc(dirs, func(dir string) bool { return dir == "" })
+}
+
+// node is what the image, the variables and the command of a service say about Kafka.
+type node struct {
+	*kafkaenv.Node
+	image
+	// runs says that it is a broker, a controller or a server of ZooKeeper. Services that create topics or run a client often have
+	// the image of a broker, too.
+	runs bool
+}
+
+var startsBroker = regexp.MustCompile(`kafka-server-start|start-kafka|docker/run|kafka/run\.sh`)
+
+// asNode returns the image even with an error.
+func (s *Service) asNode() (n node, err error) {
+	n.image = imageOf(s.Image)
+	n.Node, err = kafkaenv.Written(s.Env(), n.shipped)
+	if err != nil {
+		return n, err
+	}
+	listens := n.Configs["listeners"]+n.Configs["advertised.listeners"]+n.Configs["advertised.host.name"] != ""
+	n.runs = n.zooKeeper || listens || n.kafka && (s.script() == "" || startsBroker.MatchString(s.script()))
+	return n, nil
+}
+
+// topics returns those of KAFKA_CREATE_TOPICS.
+func (n node) topics() (list []Topic, err error) {
+	for _, f := range n.Flags {
+		if f.Name != "topic" {
+			continue
+		}
+		t, err := serve.ParseTopic(f.Value)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, t)
+	}
+	return list, nil
+}
+
+// quorumOf returns the controllers or the servers of ZooKeeper in the configs of a node.
+func quorumOf(written map[string]string) []string {
+	return configs.List(cmp.Or(written["zookeeper.connect"], written["controller.quorum.voters"]))
+}
+
+// separate reports whether two quorums are known and have no server in common.
+func separate(a, b []string) bool {
+	return len(a) > 0 && len(b) > 0 && !slices.ContainsFunc(a, func(server string) bool { return slices.Contains(b, server) })
 }
