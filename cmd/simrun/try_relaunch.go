@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"trial/cmd/simrun/internal/oci"
 	"trial/cmd/simrun/internal/relaunch"
 	"trial/cmd/simrun/internal/try"
 	"trial/internal/escape"
@@ -93,9 +94,8 @@ func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []st
 }
 
 func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, spec *try.Spec) (*relaunch.Launch, error) {
-	image, chosen := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage), os.Getenv("TRIAL_CONTAINER_ENGINE")
-	engines := xslices.Filter(relaunch.Engines, func(name string) bool { return chosen == "" || name == chosen })
-	engine, err := relaunch.FindEngine(ctx, engines, image, image != localImage)
+	image := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage)
+	engine, err := oci.FindEngine(ctx, os.Getenv("TRIAL_CONTAINER_ENGINE"), image, image != localImage)
 	if err != nil {
 		return nil, usagef("a project of images runs in Trial's own image, but %v. Services with a command in place of an image need no container", err)
 	}

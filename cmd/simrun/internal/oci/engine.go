@@ -31,19 +31,51 @@ var engines = []engine{
 
 func saveArguments(id, file string) []string { return []string{"save", "--output", file, id} }
 
-// ask returns the answer to a quick question, or "" if the engine is missing, fails or hangs.
-func (e engine) ask(ctx context.Context, args ...string) string {
+// chosenEngines returns the engines for a value of Options.Engine.
+func chosenEngines(choice string) ([]engine, error) {
+	chosen := slices.DeleteFunc(slices.Clone(engines), func(e engine) bool { return choice != "" && e.name != choice })
+	if len(chosen) == 0 && choice != noEngine {
+		return nil, fmt.Errorf("there is no container engine %q; write docker, podman, buildah or none", choice)
+	}
+	return chosen, nil
+}
+
+// FindEngine returns the first engine that can run an image. choice is as Options.Engine. With pull the engine need not have the image.
+func FindEngine(ctx context.Context, choice, image string, pull bool) (string, error) {
+	chosen, err := chosenEngines(choice)
+	if err != nil {
+		return "", err
+	} else if strings.HasPrefix(image, "-") {
+		return "", fmt.Errorf("%q is no name of an image", image)
+	}
+	why := errors.New("neither Docker nor Podman works here; start or install one")
+	for _, e := range chosen {
+		if e.name == "buildah" || !e.works(ctx) {
+			continue
+		}
+		if _, has := e.find(ctx, image); has || pull {
+			return e.name, nil
+		}
+		why = fmt.Errorf("%s does not have the image %s; build and load it (docs/guide/broker.md)", e.name, image)
+	}
+	return "", why
+}
+
+func (e engine) works(ctx context.Context) bool {
+	_, ok := e.ask(ctx, "version")
+	return ok
+}
+
+// ask returns the answer to a quick question. ok is false if the engine is missing, fails or hangs.
+func (e engine) ask(ctx context.Context, args ...string) (answer string, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, e.name, args...).Output()
-	if err != nil {
-		return ""
-	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(string(out)), err == nil
 }
 
-// find returns the id of an image, or "".
-func (e engine) find(ctx context.Context, reference string) string {
+// find returns the id of an image.
+func (e engine) find(ctx context.Context, reference string) (id string, ok bool) {
 	return e.ask(ctx, append(slices.Clone(e.inspect), reference)...)
 }
 
@@ -97,7 +129,7 @@ type Build struct {
 // Build lets the first engine that works build an image. Without an engine it gets tag, which may be "".
 // The context must be absolute.
 func (s *Store) Build(ctx context.Context, b Build, title, tag string) (*Image, error) {
-	i := slices.IndexFunc(s.engines, func(e engine) bool { return e.ask(ctx, "version") != "" })
+	i := slices.IndexFunc(s.engines, func(e engine) bool { return e.works(ctx) })
 	if i < 0 && tag != "" {
 		fmt.Fprintf(s.Progress, "no container engine can build %s, so it runs %s\n", title, tag)
 		return s.Get(ctx, tag, "")

@@ -58,13 +58,13 @@ const pullAlways, noEngine = "always", "none"
 
 // Open makes the directory of a store.
 func Open(dir string, o Options) (*Store, error) {
-	chosen := slices.DeleteFunc(slices.Clone(engines), func(e engine) bool { return o.Engine != "" && e.name != o.Engine })
-	if len(chosen) == 0 && o.Engine != noEngine {
-		return nil, fmt.Errorf("there is no container engine %q; write docker, podman, buildah or none", o.Engine)
+	chosen, err := chosenEngines(o.Engine)
+	if err != nil {
+		return nil, err
 	} else if !slices.Contains([]string{"", "missing", pullAlways}, o.Pull) {
 		return nil, fmt.Errorf("there is no pull policy %q; write missing or always", o.Pull)
 	}
-	err := os.MkdirAll(dir, 0o700) // images may be private
+	err = os.MkdirAll(dir, 0o700) // images may be private
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (s *Store) Get(ctx context.Context, reference, dir string) (*Image, error) 
 		return s.pull(ctx, reference, ref)
 	}
 	for _, e := range s.engines {
-		if id := e.find(ctx, reference); id != "" {
+		if id, has := e.find(ctx, reference); has {
 			return s.fromEngine(ctx, e, reference, id)
 		}
 	}

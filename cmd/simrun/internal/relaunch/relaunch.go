@@ -6,12 +6,11 @@
 //   - paths keep their places relative to each other
 //   - no value of the user's variables is in a command line
 //
-// Not here: which trials need this, and which files they read (cmd/simrun).
+// Not here: which engine works (oci), which trials need this, and which files they read (cmd/simrun).
 package relaunch
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os/exec"
@@ -20,9 +19,6 @@ import (
 	"strings"
 	"time"
 )
-
-// Engines are the commands that can run a container, in the order in which they are tried.
-var Engines = []string{"docker", "podman"}
 
 // Launch describes a container. Its paths are absolute paths of the host.
 type Launch struct {
@@ -33,31 +29,6 @@ type Launch struct {
 	// Inherited are the variables of this process, as NAME=VALUE. Set has priority, and must have no secrets.
 	Inherited, Set []string
 	Terminal       bool
-}
-
-// FindEngine returns the first of some engines that works and has an image. With pull it may get the image from its registry.
-func FindEngine(ctx context.Context, engines []string, image string, pull bool) (string, error) {
-	if strings.HasPrefix(image, "-") {
-		return "", fmt.Errorf("%q is no name of an image", image)
-	}
-	why := errors.New("neither Docker nor Podman works here; start or install one")
-	for _, engine := range engines {
-		if answers(ctx, engine, "image", "inspect", image) {
-			return engine, nil
-		} else if !answers(ctx, engine, "version") {
-			continue
-		} else if pull {
-			return engine, nil
-		}
-		why = fmt.Errorf("%s does not have the image %s; build and load it (docs/guide/broker.md)", engine, image)
-	}
-	return "", why
-}
-
-func answers(ctx context.Context, engine string, args ...string) bool {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	return exec.CommandContext(ctx, engine, args...).Run() == nil
 }
 
 var (

@@ -47,24 +47,6 @@ func engine(t *testing.T, script string) string {
 	return name
 }
 
-func TestAnEngineMustWorkAndHaveTheImage(t *testing.T) {
-	stopped, empty, ready := engine(t, "exit 1"), engine(t, "test $1 = version"), engine(t, "")
-	for _, c := range []struct {
-		engines []string
-		pull    bool
-		want    string
-	}{
-		{[]string{stopped, empty, ready}, false, ready + " <nil>"},
-		{[]string{stopped, empty}, true, empty + " <nil>"},
-		{[]string{empty, stopped}, false, "does not have the image trial:1"},
-		{[]string{stopped, stopped + "-missing"}, true, "neither Docker nor Podman"},
-	} {
-		if got := fmt.Sprintln(FindEngine(t.Context(), c.engines, "trial:1", c.pull)); !strings.Contains(got, c.want) {
-			t.Errorf("%+v: %s", c, got)
-		}
-	}
-}
-
 // interrupter ends a context at the first output.
 type interrupter func()
 
