@@ -39,8 +39,8 @@ func descriptorCalls() []row {
 		simulated("inotify_add_watch", free, onFile((*thread).addObserver), notifies),
 		simulated("inotify_rm_watch", free, onFile((*thread).removeObserver), ""),
 		refused("name_to_handle_at open_by_handle_at fanotify_init fanotify_mark", unix.EPERM, "as in a container").with(usual),
-		refused("io_uring_setup io_uring_enter io_uring_register io_setup io_destroy io_submit io_cancel io_getevents io_pgetevents", unix.ENOSYS,
-			"asynchronous I/O; programs use threads or epoll").with(usual),
+		refused("io_uring_setup io_uring_enter io_uring_register", unix.EPERM, "as in a container; programs use threads or epoll").with(usual),
+		refused("io_setup io_destroy io_submit io_cancel io_getevents io_pgetevents", unix.ENOSYS, "asynchronous I/O; programs use threads or epoll").with(usual),
 	}
 }
 
@@ -136,6 +136,6 @@ func attributeCalls() []row {
 		simulated("getxattr lgetxattr fgetxattr", free, attributeCall(unix.SYS_GETXATTR, (*thread).getAttribute), "those of the host's files are not seen"),
 		simulated("listxattr llistxattr flistxattr", free, attributeCall(unix.SYS_LISTXATTR, (*thread).listAttributes), ""),
 		simulated("removexattr lremovexattr fremovexattr", free, attributeCall(unix.SYS_REMOVEXATTR, (*thread).removeAttribute), ""),
-		refused("setxattrat getxattrat listxattrat removexattrat file_getattr file_setattr", unix.ENOSYS, "as before Linux 6.13").with(usual),
+		refused("setxattrat getxattrat listxattrat removexattrat file_getattr file_setattr", unix.ENOSYS, "as before Linux 6.13").with(unnamed),
 	}
 }

@@ -11,7 +11,7 @@ func processCalls() []row {
 	return []row{
 		// Processes and threads.
 		simulated("clone", timed, (*thread).cloneCall, "threads switch only in system calls, and in loops that wait. Namespaces are refused"),
-		simulated("clone3", timed, (*thread).clone3, "namespaces and control groups are refused"),
+		refused("clone3", unix.ENOSYS, "as in a container; the C library uses clone").with(unnamed),
 		simulated("fork", timed, func(t *thread) int64 { return t.clone(cloning{exitSignal: unix.SIGCHLD}) }, ""),
 		simulated("vfork", timed, func(t *thread) int64 {
 			return t.clone(cloning{flags: unix.CLONE_VFORK | unix.CLONE_VM, exitSignal: unix.SIGCHLD})
@@ -151,7 +151,7 @@ func processCalls() []row {
 		refused("perf_event_open bpf userfaultfd keyctl add_key request_key", unix.EPERM, "as in a container").with(usual),
 		refused("landlock_create_ruleset landlock_add_rule landlock_restrict_self", unix.ENOSYS, "as on a kernel without Landlock").with(usual),
 		refused("futex_waitv futex_wake futex_wait futex_requeue statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules "+
-			"open_tree_attr listns rseq_slice_yield uretprobe uprobe", unix.ENOSYS, "newer than Linux 5.15").with(usual),
+			"open_tree_attr listns rseq_slice_yield uretprobe uprobe", unix.ENOSYS, "newer than Linux 5.15").with(unnamed),
 		refused("uselib ustat sysfs _sysctl create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg afs_syscall tuxcall security "+
 			"lookup_dcookie epoll_ctl_old epoll_wait_old vserver", unix.ENOSYS, "obsolete on Linux").with(unnamed),
 	}

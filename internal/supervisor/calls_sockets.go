@@ -18,7 +18,7 @@ func socketCalls() []row {
 
 		simulated("socket", free, (*thread).socket, "there are TCP and UDP over IPv4 and IPv6, Unix sockets, and netlink's lists of interfaces, "+
 			"addresses and routes. As in Docker, a machine's only IPv6 address is ::1, and a name server at 127.0.0.11 knows the names of /etc/hosts. "+
-			"Raw sockets and other protocols, such as MPTCP, are refused"),
+			"Raw sockets and other protocols, such as MPTCP, are refused. Families beyond AF_PACKET give no note"),
 		simulated("socketpair", free, (*thread).socketpair, ""),
 		simulated("bind", free, onSocket((*thread).bind), "ports below 1024 need no privilege, as in Docker"),
 		simulated("listen", restarts, onSocket((*thread).listen), "the backlog limits only connections from the machine itself. A listener on "+

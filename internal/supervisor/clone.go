@@ -5,7 +5,7 @@ package supervisor
 import "golang.org/x/sys/unix"
 
 const newNamespaces = unix.CLONE_NEWNS | unix.CLONE_NEWUSER | unix.CLONE_NEWPID | unix.CLONE_NEWNET | unix.CLONE_NEWIPC |
-	unix.CLONE_NEWUTS | unix.CLONE_NEWCGROUP | unix.CLONE_NEWTIME
+	unix.CLONE_NEWUTS | unix.CLONE_NEWCGROUP
 
 // cloning has the arguments of clone and its relatives.
 type cloning struct {
@@ -21,35 +21,12 @@ func (t *thread) cloneCall() int64 {
 	return t.clone(cloning{flags: uint64(uint32(a[0])) &^ 0xff, exitSignal: unix.Signal(a[0] & 0xff), stack: a[1], parentTID: a[2], pidfd: a[2], childTID: a[cloneChildTID], tls: a[cloneTLS]})
 }
 
-// clone3 reads a struct clone_args.
-func (t *thread) clone3() int64 {
-	if !t.first { // the child of a vfork may have changed the struct
-		return t.clone(t.cloning)
-	}
-	const firstSize, knownSize = 64, 88
-	if t.arg[1] < firstSize {
-		return fail(unix.EINVAL)
-	}
-	b := make([]byte, knownSize)
-	copy(b, t.load(t.required(t.arg[0]), int(min(t.arg[1], knownSize))))
-	word := func(i int) uint64 { return le.Uint64(b[8*i:]) }
-	c := cloning{flags: word(0), pidfd: word(1), childTID: word(2), parentTID: word(3), exitSignal: unix.Signal(word(4)), stack: word(5) + word(6), tls: word(7)}
-	switch {
-	case t.faulted || word(4) > lastSignal:
-		return fail(unix.EINVAL)
-	case c.has(unix.CLONE_CLEAR_SIGHAND): // the C library then uses clone, and resets the handlers itself
-		return fail(unix.ENOSYS)
-	case c.has(unix.CLONE_INTO_CGROUP) || word(9) != 0:
-		return t.refuse("a control group or a chosen id for a process", unix.EPERM)
-	}
-	return t.clone(c)
-}
-
 // clone starts a thread or a process. The kernel's id is replaced wherever the program could see it.
 func (t *thread) clone(c cloning) int64 {
 	switch {
 	case !t.first:
 	case c.has(newNamespaces):
+		t.isFree = true // in a container this call does not reach the supervisor, so it must not be an event
 		return t.refuse("namespaces", unix.EPERM)
 	case c.has(unix.CLONE_THREAD) != c.has(unix.CLONE_FILES):
 		return t.refuse("descriptors that other than all threads of a process share (clone)", unix.EINVAL)

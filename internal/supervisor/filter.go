@@ -5,12 +5,16 @@ package supervisor
 import "golang.org/x/sys/unix"
 
 // filter returns the seccomp program. It stops the thread at every call that needs the supervisor.
+//
+// A seed must give the same run in a container, where Docker's filter fails some calls before the supervisor can see them. So
+// such a call is either refused with Docker's error and is no event, or it gets its result here: of two filters that both
+// return an error, the later one decides.
 func (c *callTable) filter() (program []byte) {
 	add := func(code uint16, jt, jf uint8, k uint32) {
 		program = append(program, bytesOf(&unix.SockFilter{Code: code, Jt: jt, Jf: jf, K: k})...)
 	}
 	const load, equal, ret = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_RET
-	const number, arch, fourthArgument = 0, 4, 40 // offsets in struct seccomp_data
+	const number, arch, firstArgument, fourthArgument = 0, 4, 16, 40 // offsets in struct seccomp_data
 	const noSuchCall = unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)
 	add(load, 0, 0, arch)
 	add(equal, 1, 0, auditArch)
@@ -25,6 +29,17 @@ func (c *callTable) filter() (program []byte) {
 			add(ret, 0, 0, unix.SECCOMP_RET_ERRNO|uint32(e.errno))
 		}
 	}
+	answer := func(nr uint32, test uint16, first uint32, no unix.Errno) {
+		add(equal, 0, 4, nr)
+		add(load, 0, 0, firstArgument)
+		add(test, 0, 1, first)
+		add(ret, 0, 0, unix.SECCOMP_RET_ERRNO|uint32(no))
+		add(load, 0, 0, number)
+	}
+	const fixedAddresses = 0x40000 // ADDR_NO_RANDOMIZE
+	answer(unix.SYS_PERSONALITY, equal, fixedAddresses, 0)
+	answer(unix.SYS_SOCKET, equal, unix.AF_DECnet, unix.EAFNOSUPPORT)
+	answer(unix.SYS_SOCKET, unix.BPF_JMP|unix.BPF_JGT, unix.AF_PACKET, unix.EAFNOSUPPORT)
 	add(equal, 0, 3, unix.SYS_MMAP)
 	add(load, 0, 0, fourthArgument)
 	add(unix.BPF_JMP|unix.BPF_JSET, 1, 0, unix.MAP_SHARED)

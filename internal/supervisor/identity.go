@@ -38,8 +38,8 @@ func (t *thread) getrandom() int64 {
 }
 
 func (t *thread) personality() int64 {
-	const query, fixedAddresses = 0xffff_ffff, 0x40000
-	if persona := uint32(t.arg[0]); persona != query && persona&^fixedAddresses != 0 {
+	const query = 0xffff_ffff
+	if persona := uint32(t.arg[0]); persona != query && persona != 0 {
 		return t.refuse("another personality than that of Linux", unix.EPERM)
 	}
 	return 0
