@@ -44,14 +44,8 @@ func (m *Machine) baseVariables() []string {
 	return Inherited()
 }
 
-// quickJava saves processor time of JVMs, most of which is for their starts. They get only the quick compiler, and use it later,
-// because each compilation costs five stops. Their threads for cleaning up do not wake without work. Their archives of classes
-// stay at the addresses for which they were made.
-const quickJava = "-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:CompileThresholdScaling=5 " +
-	"-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=0 -XX:GuaranteedSafepointInterval=0 -XX:ArchiveRelocationMode=0"
-
-// Environment returns the variables for a program of the machine. own has priority over all others, and java has further options
-// for JVMs in virtual time.
+// Environment returns the variables for a program of the machine. own has priority over all others, and java has the options for
+// an archive of classes in virtual time.
 func (m *Machine) Environment(java string, own ...string) (env []string) {
 	// Python would keep its output in a buffer, which a kill loses.
 	all := append(m.baseVariables(), "HOSTNAME="+m.name, "PWD="+m.computer.dir(), "PYTHONUNBUFFERED=1")
@@ -75,8 +69,8 @@ func (m *Machine) Environment(java string, own ...string) (env []string) {
 	if m.Service.Root != nil {
 		hideFeatures(values)
 	}
-	if name := "JAVA_TOOL_OPTIONS"; !inRealTime { // those of the user come last, so they have priority
-		values[name] = strings.TrimSpace(quickJava + " " + java + " " + values[name])
+	if !inRealTime {
+		m.addJavaOptions(values, java)
 	}
 	// A run must not depend on whether a variable was inherited or given, so the order is fixed.
 	for _, name := range slices.Sorted(maps.Keys(values)) {

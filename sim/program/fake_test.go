@@ -192,3 +192,5 @@ func exits(codes ...int) func(*fakeProcess) {
 		}
 	}
 }
+
+func (c *fakeComputer) file(name string) string { return "/files/" + name }

@@ -9,9 +9,10 @@ var featureMasks = []struct {
 	separator      string // "" if the variable has one value
 }{
 	{"GLIBC_TUNABLES", "glibc.cpu.hwcaps=-AVX512F,-AVX512CD,-AVX512BW,-AVX512DQ,-AVX512VL,-RTM", ":"},
-	{"JAVA_TOOL_OPTIONS", "-XX:UseAVX=2", " "},
+	{toolOptions, "-XX:UseAVX=2", " "},
 	{"OPENSSL_ia32cap", "~0x4000000000000000:~0xd0270000", ""},
 	{"DOTNET_EnableAVX512F", "0", ""},
+	{"DOTNET_EnableAVX512", "0", ""}, // its name since .NET 10
 }
 
 // hideFeatures adds the masks to variables. The settings of the user have priority.

@@ -80,7 +80,7 @@ const CAFile = "ca.pem"
 func (m *Machine) File(name string) string { return m.computer.file(name) }
 
 func (m *Machine) files() map[string][]byte {
-	files := map[string][]byte{CAFile: m.w.authority.PEM()}
+	files := map[string][]byte{CAFile: m.w.authority.PEM(), javaFlagsFile: []byte(javaFlags)}
 	for name, content := range m.Service.Files {
 		files[name] = content
 	}
@@ -164,7 +164,7 @@ func (m *Machine) boot() {
 
 func (m *Machine) print(stream int, text string) {
 	l := Line{m.w.Now(), m.name, stream, strings.TrimSuffix(text, "\r")}
-	if strings.HasPrefix(text, JavaGreeting) {
+	if IsJavaGreeting(text) {
 		return
 	}
 	m.printed = m.printed || m.Service.ReadyLine.MatchString(l.Text)

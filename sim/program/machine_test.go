@@ -182,7 +182,7 @@ func TestEnvironment(t *testing.T) {
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Port: 8080})
 	env := m.Environment("-Xshare:on", "REPLACED=own", "KAFKA_BROKER=own")
 	for _, want := range []string{"KEPT=1", "REPLACED=own", "KAFKA_BROKER=own", "PORT=8080", "HOSTNAME=app", "PWD=/work", "KAFKA_BROKERS=" + m.Brokers(),
-		"JAVA_TOOL_OPTIONS=" + quickJava + " -Xshare:on -Xmx1g"} {
+		"JAVA_TOOL_OPTIONS=" + quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " -Xmx1g", "JDK_JAVA_OPTIONS=-Xshare:on"} {
 		if !slices.Contains(env, want) {
 			t.Errorf("%s is missing", want)
 		}

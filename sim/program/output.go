@@ -20,9 +20,6 @@ func (l Line) String() string {
 	return fmt.Sprintf("%8.3fs %s %c %s", l.At.Truncate(time.Millisecond).Seconds(), l.Machine, "*||"[l.Stream], l.Text)
 }
 
-// JavaGreeting begins the line in which a JVM repeats the options that Trial has given it.
-const JavaGreeting = "Picked up JAVA_TOOL_OPTIONS"
-
 // World.Output has at most keptLines and keptBytes. At either limit it drops the older half, except for the first lines.
 const (
 	keptLines, keptBytes    = 200_000, 16 << 20

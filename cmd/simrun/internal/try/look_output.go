@@ -46,7 +46,7 @@ func (o *redactedOutput) pass(i int) {
 	if text, ok := strings.CutSuffix(line, "\r\n"); ok {
 		line = text + "\n"
 	}
-	if line != "" && !strings.HasPrefix(line, program.JavaGreeting) {
+	if line != "" && !program.IsJavaGreeting(line) {
 		_, _ = io.WriteString(o.to[i], o.redaction.text(line)) // as fmt.Print does
 	}
 }

@@ -1,0 +1,38 @@
+package program
+
+import (
+	"regexp"
+	"strings"
+)
+
+// quickJava saves processor time of JVMs, most of which is for their starts. They get only the quick compiler, and use it later,
+// because each compilation costs five stops. Their threads for cleaning up do not wake without work. Their archives of classes
+// stay at the addresses for which they were made.
+//
+// Java 8 exits at an unknown option in a variable. So the newer options are in a file of flags, which Java 8 does not read if a
+// variable names it. Newer JVMs read it first, even without the launcher, so all options of the user have priority.
+const (
+	quickJava = "-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions " +
+		"-XX:GuaranteedSafepointInterval=0"
+	javaFlags     = "+UnlockDiagnosticVMOptions\nCompileThresholdScaling=5\nAsyncDeflationInterval=0\nArchiveRelocationMode=0\n"
+	javaFlagsFile = "java.flags"
+)
+
+// Each JVM reads toolOptions. Only the command java of Java 9 and newer reads launcherOptions, which has priority.
+const toolOptions, launcherOptions = "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"
+
+// ownArchive matches the options by which a user decides about archives of classes.
+var ownArchive = regexp.MustCompile(`-Xshare|SharedArchive|ArchiveClassesAtExit|-XX:AOT`)
+
+// addJavaOptions puts Trial's options before those of the user, which so have priority.
+func (m *Machine) addJavaOptions(values map[string]string, archive string) {
+	if archive != "" && !ownArchive.MatchString(values[toolOptions]) {
+		values[launcherOptions] = strings.TrimSpace(archive + " " + values[launcherOptions])
+	}
+	values[toolOptions] = strings.TrimSpace(quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " " + values[toolOptions])
+}
+
+// IsJavaGreeting reports whether a JVM repeats in a line the options that Trial has given it.
+func IsJavaGreeting(line string) bool {
+	return strings.HasPrefix(line, "Picked up "+toolOptions) || strings.HasPrefix(line, "NOTE: Picked up "+launcherOptions)
+}
