@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/phrase"
 )
 
@@ -24,7 +24,7 @@ func newCollect() *cobra.Command {
 		Use:   "collect FILE|FOLDER|- ...",
 		Short: "Merge the output of hunts on several machines into one report",
 		Long: `collect reads what "simrun hunt --json" and "simrun run --json" have printed, on any
-number of machines, and prints one report: the failures by rule, the quickest to
+number of machines, and prints one rep: the failures by rule, the quickest to
 find first, each with its smallest plan. Lines of other programs are skipped, and
 so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
 or if a part is missing or incomplete.`,
@@ -87,7 +87,7 @@ func printCollected(out *screen, r *hunt.Report) {
 		}
 		switch {
 		case f.Try != nil:
-			out.command(2, "replay", replayService(new(try.Spec), f.Try)) // the hunt has hidden the secrets
+			out.command(2, "replay", serviceLine(f.Try).Text(new(spec.Spec))) // the hunt has hidden the secrets
 		case f.File != "":
 			out.command(2, "replay", replayFile(f.File, f.Engine))
 		case f.Plan != "":

@@ -12,6 +12,8 @@ import (
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/cmd/simrun/internal/parallel"
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
 	"trial/sim/cluster/plan"
 )
@@ -30,31 +32,30 @@ func checkServiceFlags(f *pflag.FlagSet) error {
 func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	ctx, stop := interruptible(cmd)
 	defer stop()
-	spec, err := unlessInterrupted(ctx, h.readService)
+	trial, err := unlessInterrupted(ctx, h.readService)
 	if err != nil {
 		return err
 	}
 	o := try.Options{
 		FirstSeed: found.FirstSeed(), Jobs: parallel.Workers(h.jobs), ShrinkRuns: tryShrinkRuns, Patience: tryPatience,
-		Command: command("simrun try"), Artifacts: cmp.Or(h.corpus, tryArtifacts),
-		Replay: func(seed uint64, faults, _ string) string { return replayService(spec, h.serviceRun(seed, faults)) },
+		Options: report.Options{Artifacts: cmp.Or(h.corpus, tryArtifacts), Line: serviceLine(h.serviceRun(0, ""))},
 	}
-	if _, why := try.Prepare(spec, &o); why != nil {
+	if _, why := try.Prepare(trial, &o); why != nil {
 		return usagef("--try needs virtual time: %w", why)
 	}
 	status := startStatus(cmd.ErrOrStderr(), h.seeds, "runs")
 	o.Progress = func(_ int, doing string) { status.does(doing) }
 	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), status}
 	out.start()
-	seeds := try.OpenSeeds(ctx, spec, o)
-	err = hunt.RunSeeds(ctx, found, seeds.Run, func(x try.SeedRun) error { return out.serviceRan(ctx, spec, seeds, x) })
+	seeds := try.OpenSeeds(ctx, trial, o)
+	err = hunt.RunSeeds(ctx, found, seeds.Run, func(x try.SeedRun) error { return out.serviceRan(ctx, trial, seeds, x) })
 	all, unreported := seeds.Close(ctx)
 	status.end()
 	if err := cmp.Or(err, unreported); err != nil {
 		return err
 	}
-	if spec.OtherEngine() {
-		h.engine = spec.Engine
+	if trial.OtherEngine() {
+		h.engine = trial.Engine
 	}
 	notes := cmd.OutOrStdout()
 	if h.json {
@@ -65,27 +66,37 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	return out.exit(ctx.Err() != nil)
 }
 
-func (h *huntCommand) readService() (*try.Spec, error) {
-	spec, err := try.ReadFile(h.service)
+func (h *huntCommand) readService() (*spec.Spec, error) {
+	trial, err := spec.ReadFile(h.service)
 	if err != nil {
 		return nil, err
 	}
-	return spec, cmp.Or(chooseEngine(spec, h.plan.engine, false), spec.Complete())
+	return trial, cmp.Or(chooseEngine(trial, h.plan.engine, false), trial.Complete())
 }
 
 func (h *huntCommand) serviceRun(seed uint64, faults string) *hunt.ServiceRun {
 	return &hunt.ServiceRun{File: h.service, Engine: h.plan.engine, Seed: shortSeed(seed), Faults: faults}
 }
 
+// serviceLine returns the replay line for a run of a hunt.
+func serviceLine(r *hunt.ServiceRun) report.Line {
+	line := report.Line{Command: command("simrun try"), Flags: []report.Flag{{Name: "file", Value: r.File}}, Faults: r.Faults}
+	line.Seed, _ = plan.ParseSeed(r.Seed) // a hunt has written it
+	if r.Engine != "" {
+		line.Flags = append(line.Flags, report.Flag{Name: "engine", Value: r.Engine})
+	}
+	return line
+}
+
 // serviceRan counts and prints a run. It shrinks the first failure of each kind at once.
-func (r *huntReport) serviceRan(ctx context.Context, spec *try.Spec, seeds *try.Seeds, x try.SeedRun) error {
+func (r *huntReport) serviceRan(ctx context.Context, trial *spec.Spec, seeds *try.Seeds, x try.SeedRun) error {
 	seeds.Add(x)
 	if x.Interrupted {
 		return nil
 	}
 	h := r.hunt
 	first := h.Count(true, x.Kind)
-	verdict, _, _ := strings.Cut(cmp.Or(x.Kind, string(try.Pass)), " ")
+	verdict, _, _ := strings.Cut(cmp.Or(x.Kind, string(report.Pass)), " ")
 	if r.json {
 		r.object(passJSON{Shard: r.shards.shard, Seed: plan.SeedString(x.Seed), Hash: x.Hash, Verdict: verdict})
 	}
@@ -99,7 +110,7 @@ func (r *huntReport) serviceRan(ctx context.Context, spec *try.Spec, seeds *try.
 	}
 	if r.json {
 		o := failureJSON{Type: "failure", Kind: x.Kind, Rule: verdict, Reason: verdict + ": " + rep.Failure, Runs: h.Runs, CPUSeconds: h.CPUSeconds(), Try: r.serviceRun(rep.Seed, faults)}
-		o.Try.File, o.Try.Engine = spec.Hide(o.Try.File), spec.Hide(o.Try.Engine)
+		o.Try.File, o.Try.Engine = trial.Hide(o.Try.File), trial.Hide(o.Try.Engine)
 		if file := rep.Artifacts["output"]; file != "" {
 			o.Logs = filepath.Dir(file)
 		}
@@ -114,9 +125,9 @@ func (r *huntReport) serviceRan(ctx context.Context, spec *try.Spec, seeds *try.
 }
 
 // serviceNotes says what the runs have left out, and where an interrupt has found the hunt.
-func serviceNotes(r *try.Report) string {
+func serviceNotes(r *report.Report) string {
 	switch {
-	case r.Verdict == try.Interrupted:
+	case r.Verdict == report.Interrupted:
 		return r.Text()
 	case len(r.Shortfalls) > 0:
 		return "INCOMPLETE: " + strings.Join(r.Shortfalls, "; ") + "\n" + r.Remarks()

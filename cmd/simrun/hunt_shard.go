@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/spec"
 	"trial/sim/cluster/scenario"
 )
 
@@ -65,9 +65,9 @@ func (h *huntCommand) printManifest(ctx context.Context, w io.Writer, flags *pfl
 		job.Jobs = h.jobs
 	}
 	if _, err := os.Stat(h.service); err == nil { // else the file is only in the image
-		spec, err := try.ReadFile(h.service)
+		trial, err := spec.ReadFile(h.service)
 		if err == nil {
-			job.Images, err = spec.PinImages(ctx)
+			job.Images, err = trial.PinImages(ctx)
 		}
 		if err != nil {
 			return err

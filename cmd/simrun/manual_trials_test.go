@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/tier"
 )
 
@@ -80,18 +80,18 @@ func TestTrialsOfTheManualAreValid(t *testing.T) {
 	for _, m := range manualTrials(t) {
 		t.Run(m.name, func(t *testing.T) {
 			m.example(t)
-			spec, err := try.ReadFile(m.write(t.TempDir()))
+			trial, err := spec.ReadFile(m.write(t.TempDir()))
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, s := range spec.Services { // this tier has no servers
+			for _, s := range trial.Services { // this tier has no servers
 				s.Command[0] = testBinary()
 				if s.HealthCommand != nil {
 					s.HealthCommand[0] = testBinary()
 				}
 			}
-			if err := spec.Complete(); err != nil || len(spec.Notes) > 0 {
-				t.Errorf("%v, with the notes %q", err, spec.Notes)
+			if err := trial.Complete(); err != nil || len(trial.Notes) > 0 {
+				t.Errorf("%v, with the notes %q", err, trial.Notes)
 			}
 		})
 	}
@@ -118,7 +118,7 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 			}
 			file := m.write(dir)
 			runs := [][]string{{"--rounds", strconv.Itoa(tier.Runs(t, 5, 5, 5))}}
-			if slices.ContainsFunc(fatal(try.ReadFile(file)).Services, func(s *try.Service) bool { return s.Name == "db" }) {
+			if slices.ContainsFunc(fatal(spec.ReadFile(file)).Services, func(s *spec.Service) bool { return s.Name == "db" }) {
 				runs = append(runs, []string{"--faults", "0s power db for 1s / 5s power db for 1s / 5s kill db for 1s / 5s stop db for 1s"})
 			}
 			for _, flags := range runs {

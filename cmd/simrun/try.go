@@ -12,16 +12,17 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/hunt"
 	"trial/cmd/simrun/internal/parallel"
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -34,7 +35,7 @@ const exitStuck = 3
 const defaultTrial = "trial.yaml"
 
 // The defaults of simrun try, which hunt --try has, too.
-const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, try.DefaultArtifacts
+const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, spec.DefaultArtifacts
 
 type tryCommand struct {
 	oneLine
@@ -45,10 +46,12 @@ type tryCommand struct {
 	summary                          jobSummary
 	test                             frameworkTest
 	artifacts                        string // the flag; a test has a folder in it
-	trial                            *try.Spec
+	trial                            *spec.Spec
 	rounds                           int
 	json, init                       bool
 	situations                       []string
+	replayed                         []string // the names of the flags that a replay line has
+	found                            []string // the names of those for which short runs have found a value
 }
 
 func newTry() *cobra.Command {
@@ -90,22 +93,24 @@ simulation cannot continue, and 130 after an interrupt.`,
 	t.oneLine.flags(f)
 	f.StringVar(&t.loadCommand, loadCommandFlag, "", "your own `command` as the load, such as a smoke test; Trial repeats it on machines that faults spare")
 	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
-	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
-	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
-	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
-	f.StringSliceVar(&t.situations, "situations", nil, "the `list` of situations to try: likely (the default), all, or families such as pairs")
-	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
 	f.StringVar(&t.engine, "engine", "", engineUsage)
-	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
-	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
-	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
-	f.BoolVar(&t.Verify, "verify", false, "repeat each run cold, and name the first difference")
-	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run, not from a copy")
 	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
 	f.DurationVar(&t.Patience, "patience", tryPatience, "how long a thread may compute without a system call")
 	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
 	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "the `folder` for the timeline and the output of a failure; \"\" for none")
 	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the output of the last run in that folder also after a pass")
+	f.VisitAll(func(f *pflag.Flag) { t.replayed = append(t.replayed, f.Name) }) // the flags so far describe the trial, and the others the search
+	t.replayed = append(t.replayed, "test")
+	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
+	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
+	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
+	f.StringSliceVar(&t.situations, "situations", nil, "the `list` of situations to try: likely (the default), all, or families such as pairs")
+	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
+	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
+	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
+	f.BoolVar(&t.Verify, "verify", false, "repeat each run cold, and name the first difference")
+	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run, not from a copy")
 	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
 	t.look.flags(f)
 	f.BoolVar(&t.json, "json", false, "print the result as JSON")
@@ -119,8 +124,8 @@ simulation cannot continue, and 130 after an interrupt.`,
 func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	ctx, stop := interruptible(cmd)
 	defer stop()
-	if spec := t.projectToRelaunch(cmd, args); spec != nil {
-		return t.relaunch(ctx, cmd, args, spec)
+	if trial := t.projectToRelaunch(cmd, args); trial != nil {
+		return t.relaunch(ctx, cmd, args, trial)
 	}
 	if t.init {
 		return t.writeDraft(ctx, cmd, args)
@@ -131,19 +136,19 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	err = t.read(ctx, cmd, args)
 	if errors.Is(err, errInterrupted) {
-		return t.print(cmd, try.NotStarted(), 0)
+		return t.print(cmd, report.NotStarted(), 0)
 	} else if err != nil {
 		return err
 	}
-	spec := t.trial
-	rounds, why := try.Prepare(spec, &t.Options)
+	trial := t.trial
+	rounds, why := try.Prepare(trial, &t.Options)
 	if question != nil {
 		return t.ask(ctx, cmd, *question)
 	}
 	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
-		spec.Notes = append(spec.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
+		trial.Notes = append(trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
 	}
-	if t.RealTime && spec.ComposeFiles != nil {
+	if t.RealTime && trial.ComposeFiles != nil {
 		return usagef("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
 	if t.Verify && t.RealTime {
@@ -153,8 +158,8 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if t.json {
 		out = cmd.ErrOrStderr()
 	}
-	fmt.Fprint(out, spec.DescribeProject())
-	fmt.Fprintf(out, "%s, in %s\n", spec.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
+	fmt.Fprint(out, trial.DescribeProject())
+	fmt.Fprintf(out, "%s, in %s\n", trial.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
 	if why != nil {
 		fmt.Fprintf(out, "%v\n", why)
 	}
@@ -166,12 +171,12 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		status.set(rounds, "")
 		status.does(doing)
 	}
-	report, err := try.Run(ctx, spec, t.Options)
+	rep, err := try.Run(ctx, trial, t.Options)
 	status.end()
 	if err != nil {
 		return err
 	}
-	return t.print(cmd, report, time.Since(begun))
+	return t.print(cmd, rep, time.Since(begun))
 }
 
 // read sets the trial and its options from the command line.
@@ -184,25 +189,25 @@ func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string
 	if err != nil {
 		return err
 	}
-	t.trial, err = unlessInterrupted(ctx, func() (*try.Spec, error) { return t.spec(cmd, args) })
+	t.trial, err = unlessInterrupted(ctx, func() (*spec.Spec, error) { return t.spec(cmd, args) })
 	if err != nil {
 		return err
 	}
 	return t.options(cmd, args)
 }
 
-// findTopics sets --in and --out for a command without them, so that a replay line has them.
+// findTopics completes --in and --out for a command without them.
 func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []string) error {
-	needsOut := t.calls+t.lines == "" && !slices.Equal(t.promises, []string{try.Name(try.SameResult)})
+	needsOut := t.calls+t.lines == "" && !slices.Equal(t.promises, []string{spec.Name(spec.SameResult)})
 	if t.loadCommand != "" || cmd.ArgsLenAtDash() != 0 || len(args) == 0 || len(t.in) > 0 && (t.out != "" || !needsOut) {
 		return nil
 	} else if err := t.options(cmd, args); err != nil {
 		return err
 	}
-	found, err := try.FindTopics(ctx, try.Topics{In: t.in, Out: t.out}, needsOut, t.Options, func(x try.Topics) (*try.Spec, error) {
+	found, err := try.FindTopics(ctx, try.Topics{In: t.in, Out: t.out}, needsOut, t.Options, func(x try.Topics) (*spec.Spec, error) {
 		probe := *t
 		probe.in, probe.out, probe.topics, probe.faults, probe.situations = x.In, x.Out, slices.Concat(t.topics, x.Other), "none", nil
-		return unlessInterrupted(ctx, func() (*try.Spec, error) { return probe.spec(cmd, args) })
+		return unlessInterrupted(ctx, func() (*spec.Spec, error) { return probe.spec(cmd, args) })
 	})
 	if ctx.Err() != nil {
 		return errInterrupted
@@ -210,43 +215,42 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 		return err
 	}
 	var flags []string
-	set := func(name, value string) {
-		flags, err = append(flags, "--"+name, value), cmp.Or(err, cmd.Flags().Set(name, value))
+	show := func(name string, values ...string) {
+		for _, value := range values {
+			flags, t.found = append(flags, "--"+name, value), append(t.found, name)
+		}
 	}
-	if len(t.in) == 0 {
-		set("in", found.In[0])
-	}
+	show("in", found.In[len(t.in):]...)
 	if t.out != found.Out {
-		set("out", found.Out)
+		show("out", found.Out)
 	}
-	for _, name := range found.Other {
-		set("topic", name)
-	}
+	show("topic", found.Other...)
+	t.in, t.out, t.topics = found.In, found.Out, append(t.topics, found.Other...)
 	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", shellLine(flags))
-	return err
+	return nil
 }
 
 // tryErrors give the verdicts their exit codes.
-var tryErrors = map[try.Verdict]error{try.Fail: errVerdict, try.Broken: errVerdict, try.Stuck: errExit(exitStuck), try.Interrupted: errInterrupted}
+var tryErrors = map[report.Verdict]error{report.Fail: errVerdict, report.Broken: errVerdict, report.Stuck: errExit(exitStuck), report.Interrupted: errInterrupted}
 
 // print writes the file first, because the terminal may be gone.
-func (t *tryCommand) print(cmd *cobra.Command, report *try.Report, took time.Duration) error {
-	t.test.conclude(report, t.Artifacts)
-	t.summary.report = report
-	unsaved := t.junit.write(func(w io.Writer) error { return report.WriteJUnit(w, took) })
+func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
+	t.test.conclude(rep, t.Artifacts)
+	t.summary.report = rep
+	unsaved := t.junit.write(func(w io.Writer) error { return rep.WriteJUnit(w, took) })
 	var err error
 	if t.json {
 		out := json.NewEncoder(cmd.OutOrStdout())
 		out.SetEscapeHTML(false)
-		err = out.Encode(newReportJSON(report))
+		err = out.Encode(newReportJSON(rep))
 	} else {
-		_, err = fmt.Fprint(cmd.OutOrStdout(), t.oneLine.forTerminal(t.trial, *report).Text())
+		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal().Text())
 	}
-	return cmp.Or(unsaved, tryErrors[report.Verdict], err)
+	return cmp.Or(unsaved, tryErrors[rep.Verdict], err)
 }
 
 // spec returns the trial of the flags and the command, or of a file.
-func (t *tryCommand) spec(cmd *cobra.Command, args []string) (spec *try.Spec, err error) {
+func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
 	dash := cmd.ArgsLenAtDash()
 	switch given := t.oneLine.given(cmd.Flags()); {
 	case dash > 0 || dash < 0 && (len(args) > 1 || len(args) == 1 && (given != "" || t.file != "")):
@@ -254,43 +258,43 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (spec *try.Spec, er
 	case dash == 0 && len(args) > 0 && t.file != "":
 		return nil, usagef("give either a file or a command")
 	case dash == 0 && len(args) > 0:
-		spec, err = t.oneLine.spec(args)
+		trial, err = t.oneLine.spec(args)
 	case given != "":
 		return nil, usagef("--%s needs a command after --, as in: simrun try --in orders --out invoices -- java -jar billing.jar", given)
 	default:
-		spec, err = readTrial(cmp.Or(t.file, strings.Join(args, "")))
+		trial, err = readTrial(cmp.Or(t.file, strings.Join(args, "")))
 	}
 	if err != nil {
 		return nil, err
 	}
-	if cmd.Flags().Changed("rounds") && (t.rounds < 1 || t.rounds > try.MostRounds) {
-		return nil, usagef("--rounds must be from 1 to %d; --faults none runs without any", try.MostRounds)
+	if cmd.Flags().Changed("rounds") && (t.rounds < 1 || t.rounds > spec.MostRounds) {
+		return nil, usagef("--rounds must be from 1 to %d; --faults none runs without any", spec.MostRounds)
 	}
 	if len(t.situations) > 0 { // flags replace the choice of a file
-		spec.Situations, spec.SituationsPlace, spec.Rounds = t.situations, "--situations", 0
+		trial.Situations, trial.SituationsPlace, trial.Rounds = t.situations, "--situations", 0
 	} else if t.rounds > 0 || t.faults != "" {
-		spec.Situations = nil
+		trial.Situations = nil
 	}
-	spec.Rounds = cmp.Or(t.rounds, spec.Rounds)
+	trial.Rounds = cmp.Or(t.rounds, trial.Rounds)
 	if t.faults != "" {
-		spec.Faults, spec.FaultsPlace = t.faults, "--faults"
+		trial.Faults, trial.FaultsPlace = t.faults, "--faults"
 	}
-	if err := t.setLoadCommand(cmd.Flags(), spec); err != nil {
+	if err := t.setLoadCommand(cmd.Flags(), trial); err != nil {
 		return nil, err
 	}
-	if err := chooseEngine(spec, t.engine, t.RealTime); err != nil {
+	if err := chooseEngine(trial, t.engine, t.RealTime); err != nil {
 		return nil, err
 	}
-	return spec, spec.Complete()
+	return trial, trial.Complete()
 }
 
 // chooseEngine lets --engine replace the engine of the file.
-func chooseEngine(spec *try.Spec, flag string, realTime bool) error {
+func chooseEngine(trial *spec.Spec, flag string, realTime bool) error {
 	if flag != "" {
-		spec.Engine, spec.EnginePlace = flag, "--engine"
+		trial.Engine, trial.EnginePlace = flag, "--engine"
 	}
-	if realTime && spec.OtherEngine() {
-		return usagef("%s: other engines run only in virtual time; leave out --real-time, or give --engine trial", spec.EnginePlace)
+	if realTime && trial.OtherEngine() {
+		return usagef("%s: other engines run only in virtual time; leave out --real-time, or give --engine trial", trial.EnginePlace)
 	}
 	return nil
 }
@@ -312,57 +316,37 @@ func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
 		return usagef("--keep-output needs a folder; leave out --artifacts, or name one")
 	}
 	t.Jobs, t.Outputs = parallel.Workers(t.Jobs), []string{t.junit.name, t.summary.file(), t.artifacts}
-	t.Command = command("simrun try")
-	t.Replay = func(seed uint64, faults, recorded string) string {
-		return tryReplayLine(t.trial, cmd, args, seed, faults, recorded)
-	}
+	t.Line = t.replayLine(cmd, args)
 	return nil
 }
 
-// notReplayed are the flags that a replay line replaces or does not need.
-var notReplayed = []string{"faults", "rounds", "situations", "keep-going", "seed", "jobs", "shrink-runs", "verify", "cold", "recorded", "json", "junit", "futures",
-	"summary", "test-command", "attached"}
-
-func tryReplayLine(spec *try.Spec, cmd *cobra.Command, args []string, seed uint64, faults, recorded string) string {
-	var words []string
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		switch list, isList := f.Value.(pflag.SliceValue); {
-		case !f.Changed || slices.Contains(notReplayed, f.Name):
-		case isList:
-			for _, value := range list.GetSlice() {
-				if f.Name == "env" {
-					value = storedVariable(value)
-				}
-				words = append(words, "--"+f.Name, value)
-			}
-		case f.NoOptDefVal != "" && f.Value.String() == f.NoOptDefVal:
-			words = append(words, "--"+f.Name)
-		case f.NoOptDefVal != "":
-			words = append(words, "--"+f.Name+"="+f.Value.String())
-		default:
-			words = append(words, "--"+f.Name, f.Value.String())
-		}
-	})
-	var rest []string
-	if recorded != "" {
-		rest = append(rest, "--recorded", recorded)
-	}
+// replayLine returns the flags that describe the trial, with the topics that short runs have found, and the arguments.
+func (t *tryCommand) replayLine(cmd *cobra.Command, args []string) report.Line {
+	line := report.Line{Command: command("simrun try"), Args: args}
 	if cmd.ArgsLenAtDash() >= 0 {
-		rest = append(rest, "--")
+		line.Args = append([]string{"--"}, args...)
 	}
-	return tryLine(spec, words, strconv.FormatUint(seed, 10), faults, append(rest, args...))
+	for _, name := range t.replayed {
+		if f := cmd.Flags().Lookup(name); f != nil && (f.Changed || slices.Contains(t.found, name)) {
+			line.Flags = append(line.Flags, flagsOf(f)...)
+		}
+	}
+	return line
 }
 
-// replayService returns the replay line for a run of a hunt.
-func replayService(spec *try.Spec, r *hunt.ServiceRun) string {
-	var rest []string
-	if r.Engine != "" {
-		rest = []string{"--engine", r.Engine}
+// flagsOf returns a flag as a command line has it. A list has one for each value.
+func flagsOf(f *pflag.Flag) []report.Flag {
+	like := report.Flag{Name: f.Name, Value: f.Value.String()}
+	switch {
+	case f.Name == "env":
+		like.Form = report.Variable
+	case f.NoOptDefVal != "" && like.Value == f.NoOptDefVal:
+		like.Form = report.Bare
+	case f.NoOptDefVal != "":
+		like.Form = report.Joined
 	}
-	return tryLine(spec, []string{"--file", r.File}, r.Seed, r.Faults, rest)
-}
-
-// tryLine returns the command that repeats a run, without the secrets that the spec knows.
-func tryLine(spec *try.Spec, flags []string, seed, faults string, rest []string) string {
-	return command("simrun try") + " " + spec.ShellLine(slices.Concat(flags, []string{"--seed", seed, "--faults", faults}, rest))
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		return xslices.Map(list.GetSlice(), func(value string) report.Flag { return report.Flag{Name: f.Name, Value: value, Form: like.Form} })
+	}
+	return []report.Flag{like}
 }

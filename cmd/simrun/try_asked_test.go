@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
 	"trial/internal/tier"
 )
@@ -98,17 +100,17 @@ func TestAnInterruptedTrialLeavesItsOutput(t *testing.T) {
 	dir := t.TempDir()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 1, partitions: 1, load: try.Load{Rate: 10}}
-	spec := fatal(flags.spec([]string{"sh", "-c", "echo warming up; sleep 1; while :; do :; done"}))
-	fatal(0, spec.Complete())
-	o := try.Options{FirstSeed: 1, Patience: time.Hour, Artifacts: dir}
+	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 1, partitions: 1, load: spec.Load{Rate: 10}}
+	trial := fatal(flags.spec([]string{"sh", "-c", "echo warming up; sleep 1; while :; do :; done"}))
+	fatal(0, trial.Complete())
+	o := try.Options{FirstSeed: 1, Patience: time.Hour, Options: report.Options{Artifacts: dir}}
 	o.Progress = func(_ int, note string) {
 		if strings.Contains(note, "at 1.") && strings.Contains(note, "on app-1 is busy") {
 			interrupt()
 		}
 	}
-	fatal(try.Prepare(spec, &o))
-	r := fatal(try.Run(ctx, spec, o))
+	fatal(try.Prepare(trial, &o))
+	r := fatal(try.Run(ctx, trial, o))
 	expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 of 20 rounds have passed", `at 1\.\ds of virtual time`, "is busy", `app-1 \| warming up`)
 	expect(t, 0, string(fatal(os.ReadFile(filepath.Join(dir, "output.log")))), 0, "warming up")
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/report"
 	"trial/internal/tier"
 )
 
@@ -116,7 +116,7 @@ func TestTryKeepsSecretsOutOfItsFiles(t *testing.T) {
 	t.Setenv("DB_PASSWORD", "secret-one")
 	t.Setenv("OTHER", "maybe-private")
 	_, replayed, _ := simrun(t, args("-e", "DB_PASSWORD", "-e", "OTHER", "--json")...)
-	var first, second try.Report
+	var first, second report.Report
 	fatal(0, json.Unmarshal([]byte(inJSON), &first))
 	fatal(0, json.Unmarshal([]byte(replayed), &second))
 	if first.Hash != second.Hash || first.Replay != second.Replay {

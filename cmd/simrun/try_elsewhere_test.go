@@ -12,7 +12,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 )
 
 func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
@@ -21,7 +22,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	dir := t.TempDir()
 	code, output := tryService(t, "--out,invoices,--artifacts,"+dir, "commit-first")
 	expect(t, code, output, exitFail, "found by: app: kill after commit")
-	var record try.Record
+	var record report.Record
 	fatal(0, json.Unmarshal(fatal(os.ReadFile(dir+"/run.json")), &record))
 	if record.Origin.Architecture != runtime.GOARCH {
 		t.Errorf("%+v", record.Origin)
@@ -38,7 +39,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 		{harmless, harmless, record.Origin.Kind, exitPass, `cannot be repeated exactly.*"occurredAgain":false.*has not occurred again .* with 4 seeds`},
 	} {
 		other := record
-		other.Faults, other.Origin = c.given, try.Origin{Architecture: "s390x", Kind: c.kind, Situation: record.Origin.Situation, Faults: c.found}
+		other.Faults, other.Origin = c.given, report.Origin{Architecture: "s390x", Kind: c.kind, Situation: record.Origin.Situation, Faults: c.found}
 		fatal(0, os.WriteFile(dir+"/run.json", fatal(json.Marshal(other)), 0o666))
 		code, output = tryService(t, "--out,invoices,--json,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
 		expect(t, code, output, c.code, c.want)
@@ -72,7 +73,7 @@ func TestTryStartsItselfInItsImage(t *testing.T) {
 
 	// In the container only the cache has the image.
 	fatal(0, os.RemoveAll("image"))
-	t.Setenv(try.HandoverVariable, handover)
+	t.Setenv(spec.HandoverVariable, handover)
 	code, _, stderr = simrun(t, "try")
 	expect(t, code, stderr, exitUsage, `no\s+user\s+"eve"`)
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
 	"trial/sim/promise"
 )
@@ -21,7 +21,7 @@ type oneLine struct {
 	groupConfigs, unless               []string
 	out, calls, lines, deadLetter      string
 	by, as                             string
-	load                               try.Load
+	load                               spec.Load
 	loadCommand                        string
 	replicas, partitions, port         int
 	within                             time.Duration
@@ -60,7 +60,7 @@ func (o *oneLine) flags(f *pflag.FlagSet) {
 // given returns the name of one of these flags that was given, or "".
 func (o *oneLine) given(f *pflag.FlagSet) string { return firstGiven(f, o.names...) }
 
-func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
+func (o *oneLine) spec(args []string) (s *spec.Spec, err error) {
 	if o.replicas < 1 || o.partitions < 1 || o.partitions > 1000 || o.load.Rate <= 0 {
 		return nil, usagef("--replicas and --rate must be above 0, and --partitions from 1 to 1000")
 	}
@@ -72,13 +72,13 @@ func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
 			return nil, usagef("--volume %s: programs see your files at their own paths, so name only the directory, as in --volume data", dir)
 		}
 	}
-	service := &try.Service{Place: "the command", Name: "app", Command: args, Replicas: o.replicas, Volumes: o.volumes, Port: o.port}
+	service := &spec.Service{Place: "the command", Name: "app", Command: args, Replicas: o.replicas, Volumes: o.volumes, Port: o.port}
 	if len(args) == 1 && strings.Contains(args[0], " ") && !exists(args[0]) {
-		if service.Command, err = try.SplitCommand(args[0]); err != nil {
+		if service.Command, err = spec.SplitCommand(args[0]); err != nil {
 			return nil, usagef("%v", err)
 		}
 	}
-	s = &try.Spec{Services: []*try.Service{service}, Registry: o.registry}
+	s = &spec.Spec{Services: []*spec.Service{service}, Registry: o.registry}
 	for _, v := range o.env {
 		switch value, set := os.LookupEnv(v); {
 		case strings.Contains(v, "="):
@@ -90,8 +90,8 @@ func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
 		}
 	}
 	for _, name := range slices.Concat(o.in, o.topics, []string{o.out, o.deadLetter}) {
-		if name != "" && !slices.ContainsFunc(s.Topics, func(t try.Topic) bool { return t.Name == name }) {
-			s.Topics = append(s.Topics, try.Topic{Place: "a topic", Name: name, Partitions: o.partitions})
+		if name != "" && !slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return t.Name == name }) {
+			s.Topics = append(s.Topics, spec.Topic{Place: "a topic", Name: name, Partitions: o.partitions})
 		}
 	}
 	for _, topic := range o.in {
@@ -108,45 +108,17 @@ func (o *oneLine) spec(args []string) (s *try.Spec, err error) {
 	return s, err
 }
 
-// storedVariable returns a value of --env for a replay line that files keep. If it may be a secret, only its name is left, and
-// the replay takes it from the environment.
-func storedVariable(v string) string {
-	name, value, _ := strings.Cut(v, "=")
-	if stored, _ := try.ShowVariable(name, value); !stored {
-		return name
-	}
-	return v
-}
-
-// forTerminal returns a report whose replay line has the values of --env again, except the secret ones.
-func (o *oneLine) forTerminal(s *try.Spec, r try.Report) *try.Report {
-	for _, v := range o.env {
-		name, value, _ := strings.Cut(v, "=")
-		stored, shown := try.ShowVariable(name, value)
-		switch {
-		case stored || r.Replay == "":
-		case shown:
-			short, whole := " --env "+shellLine([]string{name})+" ", " --env "+s.ShellLine([]string{v})+" "
-			r.Replay, r.Look = strings.Replace(r.Replay, short, whole, 1), strings.Replace(r.Look, short, whole, 1)
-		default:
-			r.Notes = append(slices.Clip(r.Notes), "the replay takes "+name+" from your environment, because it may be a secret")
-		}
-	}
-	r.Others = xslices.Map(r.Others, func(other *try.Report) *try.Report { return o.forTerminal(s, *other) })
-	return &r
-}
-
 // groupConfig matches a value of --group-config. The name of a group may have colons, and so may a value.
 var groupConfig = regexp.MustCompile(`^(.+?):([a-z][a-z.]*)=(.*)$`)
 
-func (o *oneLine) parseGroups() (groups []try.Group, err error) {
+func (o *oneLine) parseGroups() (groups []spec.Group, err error) {
 	for _, text := range o.groupConfigs {
 		m := groupConfig.FindStringSubmatch(text)
 		if m == nil {
 			return nil, usagef("--group-config %q: write the group, a colon and the config, as in billing:share.delivery.count.limit=3", text)
 		}
-		fresh := try.Group{Place: "--group-config", Name: m[1], Configs: map[string]string{}}
-		xslices.FindOrAdd(&groups, fresh, func(g *try.Group) bool { return g.Name == m[1] }).Configs[m[2]] = m[3]
+		fresh := spec.Group{Place: "--group-config", Name: m[1], Configs: map[string]string{}}
+		xslices.FindOrAdd(&groups, fresh, func(g *spec.Group) bool { return g.Name == m[1] }).Configs[m[2]] = m[3]
 	}
 	return groups, nil
 }
@@ -156,8 +128,8 @@ func exists(file string) bool {
 	return err == nil
 }
 
-func (o *oneLine) parsePromises() (all []*try.Promise, err error) {
-	like := try.Promise{Place: "--promise", Topic: o.out, DeadLetter: o.deadLetter, Within: o.within, Unless: o.unless}
+func (o *oneLine) parsePromises() (all []*spec.Promise, err error) {
+	like := spec.Promise{Place: "--promise", Topic: o.out, DeadLetter: o.deadLetter, Within: o.within, Unless: o.unless}
 	if o.calls != "" {
 		like.Calls = &o.calls
 	}
@@ -166,23 +138,23 @@ func (o *oneLine) parsePromises() (all []*try.Promise, err error) {
 			return nil, usagef("--lines: %v", err)
 		}
 	}
-	for flag, to := range map[*string]*try.Selector{&o.by: &like.By, &o.as: &like.As} {
+	for flag, to := range map[*string]*spec.Selector{&o.by: &like.By, &o.as: &like.As} {
 		if *flag != "" {
-			if *to, err = try.ParseSelector(*flag); err != nil {
+			if *to, err = spec.ParseSelector(*flag); err != nil {
 				return nil, usagef("--by and --as: %v", err)
 			}
 		}
 	}
 	var kinds []promise.Kind
 	for _, name := range o.promises {
-		kind, err := try.ParseKind(name)
+		kind, err := spec.ParseKind(name)
 		if err != nil {
 			return nil, usagef("--promise: %v", err)
 		}
 		kinds = append(kinds, kind)
 	}
 	namesEffects := o.out+o.calls+o.lines != "" // only a load command can do without, and then the default is same-result
-	if namesEffects && !slices.ContainsFunc(kinds, try.HasEffects) && !slices.Contains(kinds, try.SameResult) {
+	if namesEffects && !slices.ContainsFunc(kinds, spec.HasEffects) && !slices.Contains(kinds, spec.SameResult) {
 		kinds = slices.Insert(kinds, 0, promise.AtLeastOnce)
 	}
 	if o.within != 0 && !slices.Contains(kinds, promise.Within) {
@@ -190,11 +162,11 @@ func (o *oneLine) parsePromises() (all []*try.Promise, err error) {
 	}
 	sources := o.in
 	if len(sources) == 0 { // the load is a command
-		sources = []string{try.Requests}
+		sources = []string{spec.Requests}
 	}
 	for _, kind := range kinds {
 		for i, from := range sources {
-			if p := like; i == 0 || try.HasEffects(kind) {
+			if p := like; i == 0 || spec.HasEffects(kind) {
 				p.Kind, p.From = kind, from
 				all = append(all, &p)
 			}

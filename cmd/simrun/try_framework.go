@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/report"
 	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 )
@@ -81,23 +81,23 @@ func (t *tryCommand) joinTest(replay string) error {
 	t.test.replayed = true
 	t.seed, t.faults = seed, faults
 	t.situations, t.KeepGoing = nil, false
-	if record := try.RecordIn(t.test.folder(t.artifacts)); t.artifacts != "" && exists(record) {
+	if record := report.RecordIn(t.test.folder(t.artifacts)); t.artifacts != "" && exists(record) {
 		t.Recorded = record
 	}
 	return nil
 }
 
 // conclude adds to a report what replayVariable has done, and saves its text in dir, or beside the files of its run.
-func (f *frameworkTest) conclude(report *try.Report, dir string) {
+func (f *frameworkTest) conclude(rep *report.Report, dir string) {
 	switch {
 	case f.name == "":
 		return
-	case f.replayed && report.Verdict == try.Pass:
-		report.Shortfalls = append(report.Shortfalls, replayVariable+" has limited the trial to one run")
+	case f.replayed && rep.Verdict == report.Pass:
+		rep.Shortfalls = append(rep.Shortfalls, replayVariable+" has limited the trial to one run")
 	case !f.replayed && os.Getenv(replayVariable) != "":
-		report.Notes = append(report.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
+		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
 	}
-	if output := report.Artifacts["output"]; output != "" {
+	if output := rep.Artifacts["output"]; output != "" {
 		dir = filepath.Dir(output)
 	}
 	if dir == "" {
@@ -105,17 +105,17 @@ func (f *frameworkTest) conclude(report *try.Report, dir string) {
 	}
 	err := os.MkdirAll(dir, 0o777)
 	if err == nil {
-		err = replaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(report.Text())))
+		err = replaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.Text())))
 	}
 	if err != nil {
-		report.Notes = append(report.Notes, "the report cannot be saved: "+err.Error())
+		rep.Notes = append(rep.Notes, "the report cannot be saved: "+err.Error())
 	}
 }
 
 // reportJSON is the output of simrun try --json. With Text, no package for another language needs to format a report.
 type reportJSON struct {
-	*try.Report
+	*report.Report
 	Text string `json:"text"`
 }
 
-func newReportJSON(r *try.Report) reportJSON { return reportJSON{r, escape.Text(r.Text())} }
+func newReportJSON(r *report.Report) reportJSON { return reportJSON{r, escape.Text(r.Text())} }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
 )
 
@@ -18,7 +19,7 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	if t.file != "" {
 		files = append([]string{t.file}, args...)
 	} else if len(args) == 0 {
-		files = try.ComposeFiles()
+		files = spec.ComposeFiles()
 	}
 	switch {
 	case exists(defaultTrial):
@@ -28,31 +29,31 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	case t.RealTime:
 		return usagef("--init needs virtual time; leave out --real-time")
 	}
-	spec, err := try.ReadProject(files...)
+	trial, err := spec.ReadProject(files...)
 	if err != nil {
 		return err
 	}
-	err = cmp.Or(t.setLoadCommand(cmd.Flags(), spec), t.options(cmd, args))
+	err = cmp.Or(t.setLoadCommand(cmd.Flags(), trial), t.options(cmd, args))
 	if err != nil {
 		return err
 	}
 	var load []string
 	if t.loadCommand != "" {
-		load = spec.Loads[0].Command
+		load = trial.Loads[0].Command
 	}
-	seen, early := try.Survey(ctx, spec, t.Options)
+	seen, early := try.Survey(ctx, trial, t.Options)
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
-	err = os.WriteFile(defaultTrial, []byte(spec.Draft(seen, load)), 0o666)
+	err = os.WriteFile(defaultTrial, []byte(trial.Draft(seen, load)), 0o666)
 	if err != nil {
 		return err
 	}
 	out := cmd.OutOrStdout()
-	fmt.Fprint(out, spec.DescribeProject())
+	fmt.Fprint(out, trial.DescribeProject())
 	if early != nil {
 		fmt.Fprintf(out, "the first run has not shown what all services do: %s\n", strings.TrimSpace(early.Error()))
 	}
-	fmt.Fprintf(out, "wrote %s; follow its comments, and then run: %s\n", defaultTrial, t.Command)
+	fmt.Fprintf(out, "wrote %s; follow its comments, and then run: %s\n", defaultTrial, t.Line.Command)
 	return nil
 }

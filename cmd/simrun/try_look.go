@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"trial/cmd/simrun/internal/look"
 	"trial/cmd/simrun/internal/try"
 )
 
@@ -37,7 +38,7 @@ func (l *lookFlags) flags(f *pflag.FlagSet) {
 }
 
 // question returns nil if none of the flags is given.
-func (l *lookFlags) question(f *pflag.FlagSet) (*try.Question, error) {
+func (l *lookFlags) question(f *pflag.FlagSet) (*look.Question, error) {
 	switch given := firstGiven(f, lookFlagNames...); {
 	case given == "":
 		return nil, nil
@@ -51,9 +52,9 @@ func (l *lookFlags) question(f *pflag.FlagSet) (*try.Question, error) {
 	if other := firstGiven(f, "verify", "junit", "summary", "attached", "situations", "rounds", "keep-going"); other != "" {
 		return nil, usagef("--at looks at one run and gives no verdict; leave out --%s", other)
 	}
-	q := &try.Question{On: l.on, Command: strings.TrimSpace(l.exec), Limit: l.limit}
+	q := &look.Question{On: l.on, Command: strings.TrimSpace(l.exec), Limit: l.limit}
 	for _, text := range l.at {
-		at, err := try.ParseMoment(text)
+		at, err := look.ParseMoment(text)
 		if err != nil {
 			return nil, usagef("--at: %v", err)
 		}
@@ -73,7 +74,7 @@ func firstGiven(f *pflag.FlagSet, names ...string) string {
 }
 
 // ask runs the command of a question. Its error has the first status that is not 0.
-func (t *tryCommand) ask(ctx context.Context, cmd *cobra.Command, q try.Question) error {
+func (t *tryCommand) ask(ctx context.Context, cmd *cobra.Command, q look.Question) error {
 	status := startStatus(cmd.ErrOrStderr(), len(q.At), "moments")
 	p := &answerPrinter{stdout: cmd.OutOrStdout(), stderr: cmd.ErrOrStderr(), json: t.json, silence: sync.OnceFunc(status.end)}
 	defer p.silence()
@@ -110,18 +111,18 @@ type answerPrinter struct {
 
 // commandJSON is a line of --at with --json.
 type commandJSON struct {
-	try.Answer
+	look.Answer
 	Stdout string   `json:"stdout"`
 	Stderr string   `json:"stderr"`
 	Notes  []string `json:"notes,omitempty"`
 }
 
 var stateRemarks = map[string]string{
-	try.Paused: " (paused; it responds to the command all the same)",
-	try.Down:   " (down: its program does not run, and it has kept only its volumes)",
+	look.Paused: " (paused; it responds to the command all the same)",
+	look.Down:   " (down: its program does not run, and it has kept only its volumes)",
 }
 
-func (p *answerPrinter) begin(a *try.Answer) (stdout, stderr io.Writer) {
+func (p *answerPrinter) begin(a *look.Answer) (stdout, stderr io.Writer) {
 	p.silence()
 	if p.json {
 		return &p.out, &p.errs
@@ -138,7 +139,7 @@ func (p *answerPrinter) note(text string) {
 	}
 }
 
-func (p *answerPrinter) end(a *try.Answer) {
+func (p *answerPrinter) end(a *look.Answer) {
 	if p.json {
 		out := json.NewEncoder(p.stdout)
 		out.SetEscapeHTML(false)

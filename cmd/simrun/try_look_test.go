@@ -9,7 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/look"
+	"trial/cmd/simrun/internal/report"
 	"trial/sim/report/timeline"
 )
 
@@ -51,10 +52,10 @@ func TestACommandSeesTheStateOfItsMoment(t *testing.T) {
 		t.Fatalf("exit code %d:\n%s", code, output)
 	}
 	var rows []int
-	for i, state := range []string{try.Running, try.Paused, try.Running, try.Down, try.Running} {
+	for i, state := range []string{look.Running, look.Paused, look.Running, look.Down, look.Running} {
 		a := answers[i]
 		counts := strings.Fields(a.Stdout)
-		if a.State != state || len(counts) != 2 || counts[0] != counts[1] || a.Stderr != "app-1 [hidden DB_PASSWORD]\n" || (a.Status != 0) != (state == try.Down) {
+		if a.State != state || len(counts) != 2 || counts[0] != counts[1] || a.Stderr != "app-1 [hidden DB_PASSWORD]\n" || (a.Status != 0) != (state == look.Down) {
 			t.Fatalf("at %s: %+v", moments[i], a)
 		}
 		rows = append(rows, fatal(strconv.Atoi(counts[0])))
@@ -128,7 +129,7 @@ func TestAServiceThatStandsStillShowsItsStacksAndOutput(t *testing.T) {
 	needVirtualTime(t)
 	t.Parallel()
 	_, output := tryService(t, "--out,invoices,--faults,calm,--within,5s,--json,-e,DB_PASSWORD=hunter2hunter2,--artifacts,"+t.TempDir(), "hangs")
-	var r try.Report
+	var r report.Report
 	fatal(0, json.NewDecoder(strings.NewReader(output)).Decode(&r))
 	expect(t, 0, r.Text(), 0, `the threads of app-\d`, `goroutine 1: sync.Mutex.Lock`, `lockTwice \(try_services_test.go:\d+\)`,
 		`look: +simrun try --at end --on app-\d --shell --in orders`)

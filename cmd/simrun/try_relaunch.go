@@ -18,7 +18,8 @@ import (
 
 	"trial/cmd/simrun/internal/oci"
 	"trial/cmd/simrun/internal/relaunch"
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/escape"
 	"trial/internal/xslices"
 )
@@ -36,34 +37,34 @@ const (
 var releaseImage string
 
 // projectToRelaunch returns the trial if it must run in Trial's image. It returns nil for wrong input, which the caller then reports.
-func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *try.Spec {
+func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
 	wanted := runtime.GOOS != "linux" || os.Getenv(runInVariable) != ""
-	if !wanted || os.Getenv(try.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 || t.oneLine.given(cmd.Flags()) != "" {
+	if !wanted || os.Getenv(spec.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 || t.oneLine.given(cmd.Flags()) != "" {
 		return nil
 	}
 	files := args
 	if t.file != "" {
 		files = append([]string{t.file}, args...)
 	}
-	var spec *try.Spec
+	var trial *spec.Spec
 	var err error
 	switch {
 	case t.init && len(files) > 0:
-		spec, err = try.ReadProject(files...)
+		trial, err = spec.ReadProject(files...)
 	case len(files) <= 1:
-		spec, err = readTrial(strings.Join(files, ""))
+		trial, err = readTrial(strings.Join(files, ""))
 	}
-	if err != nil || spec == nil || !spec.OnlyImages() {
+	if err != nil || trial == nil || !trial.OnlyImages() {
 		return nil
 	}
-	return spec
+	return trial
 }
 
 // relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
-func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, spec *try.Spec) error {
-	l, err := unlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, spec) })
+func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
+	l, err := unlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, trial) })
 	if errors.Is(err, errInterrupted) {
-		return t.print(cmd, try.NotStarted(), 0)
+		return t.print(cmd, report.NotStarted(), 0)
 	} else if err != nil {
 		return err
 	}
@@ -93,13 +94,13 @@ func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []st
 	return errExit(status)
 }
 
-func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, spec *try.Spec) (*relaunch.Launch, error) {
+func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, trial *spec.Spec) (*relaunch.Launch, error) {
 	image := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage)
 	engine, err := oci.FindEngine(ctx, os.Getenv("TRIAL_CONTAINER_ENGINE"), image, image != localImage)
 	if err != nil {
 		return nil, usagef("a project of images runs in Trial's own image, but %v. Services with a command in place of an image need no container", err)
 	}
-	images, cache, err := spec.HandOverImages()
+	images, cache, err := trial.HandOverImages()
 	if err != nil {
 		return nil, err
 	}
@@ -109,13 +110,13 @@ func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []st
 	}
 	home, _ := os.UserHomeDir() // for ~ in the files
 	l := &relaunch.Launch{Engine: engine, Image: image, Dir: dir, Args: relaunchArguments(flags, args), Inherited: os.Environ(),
-		Set: []string{try.HandoverVariable + "=" + images, programVariable + "=" + program, "TRIAL_CACHE=" + innerPath(cache),
+		Set: []string{spec.HandoverVariable + "=" + images, programVariable + "=" + program, "TRIAL_CACHE=" + innerPath(cache),
 			summaryVariable + "=" + innerPath(t.summary.file()), "HOME=" + innerPath(home), "PWD=" + innerPath(dir)}}
 	if t.artifacts != "" && !filepath.IsLocal(t.artifacts) {
 		err = os.MkdirAll(t.artifacts, 0o777)
 	}
 	l.Mounts = slices.Concat(mountsOf(true, dir, cache, t.artifacts, filepath.Dir(t.junit.name), t.summary.file()),
-		mountsOf(false, append(spec.Inputs(), t.Recorded, repositoryOf(dir))...))
+		mountsOf(false, append(trial.Inputs(), t.Recorded, repositoryOf(dir))...))
 	return l, err
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/try"
+	"trial/cmd/simrun/internal/report"
 	"trial/internal/escape"
 )
 
@@ -21,8 +21,8 @@ const longestSummary = 64 << 10
 
 // jobSummary is the Markdown file of a CI job, to which each trial appends its result.
 type jobSummary struct {
-	name   string      // "" for none
-	report *try.Report // nil until the trial has one
+	name   string         // "" for none
+	report *report.Report // nil until the trial has one
 }
 
 // add gives a command the flag. An error before the report is a result, too.

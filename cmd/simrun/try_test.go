@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
 	"trial/internal/tier"
 	"trial/sim/report/timeline"
@@ -58,9 +60,9 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	common := []string{"try", "--in", "orders", "--out", "invoices", "--artifacts", dir + "/files", "--json"}
-	run := func(flags ...string) (r try.Report) {
+	run := func(flags ...string) (r report.Report) {
 		code, stdout, stderr := simrun(t, slices.Concat(common, flags, []string{"--", testBinary(), serviceFlag, "commit-first"})...)
-		if err := json.Unmarshal([]byte(stdout), &r); err != nil || code != exitFail || r.Verdict != try.Fail {
+		if err := json.Unmarshal([]byte(stdout), &r); err != nil || code != exitFail || r.Verdict != report.Fail {
 			t.Fatalf("exit code %d, %v:\n%s%s", code, err, stdout, stderr)
 		}
 		return r
@@ -83,7 +85,7 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 	if again := run(append(replay, "--verify")...); again.Hash != first.Hash || again.Failure != first.Failure || !slices.Contains(again.Notes, "this run is the recorded one, bit for bit") {
 		t.Errorf("%s\nand then\n%s", first.Text(), again.Text())
 	}
-	var record try.Record
+	var record report.Record
 	fatal(0, json.Unmarshal(fatal(os.ReadFile(m[3])), &record))
 	record.Hash, record.Files[testBinary()], record.Host["Linux"] = "0x1", "other", "2.6"
 	fatal(0, os.WriteFile(m[3], fatal(json.Marshal(record)), 0o666))
@@ -94,19 +96,19 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 func TestTryKeepsAFailureIfShrinkingIsInterrupted(t *testing.T) {
 	needVirtualTime(t)
 	t.Parallel()
-	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 2, partitions: 4, load: try.Load{Rate: 10}}
-	spec := fatal(flags.spec([]string{testBinary(), serviceFlag, "commit-first"}))
-	fatal(0, spec.Complete())
+	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 2, partitions: 4, load: spec.Load{Rate: 10}}
+	trial := fatal(flags.spec([]string{testBinary(), serviceFlag, "commit-first"}))
+	fatal(0, trial.Complete())
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	o := try.Options{FirstSeed: 1, ShrinkRuns: 5, Replay: func(_ uint64, faults, _ string) string { return faults }}
+	o := try.Options{FirstSeed: 1, ShrinkRuns: 5}
 	o.Progress = func(_ int, note string) {
 		if strings.Contains(note, "shrinking") {
 			interrupt()
 		}
 	}
-	fatal(try.Prepare(spec, &o))
-	r, err := try.Run(ctx, spec, o)
+	fatal(try.Prepare(trial, &o))
+	r, err := try.Run(ctx, trial, o)
 	if err != nil {
 		t.Fatal(err)
 	}

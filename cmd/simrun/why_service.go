@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/try"
 	"trial/sim/promise"
 )
@@ -78,21 +79,20 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 		return errInterrupted
 	case err != nil:
 		return err
-	case cause.Report.Verdict == try.Pass:
+	case cause.Report.Verdict == report.Pass:
 		out.say(0, out.verdict("pass: no failure to explain"))
 		fmt.Fprint(out.w, cause.Report.Remarks())
-	case cause.Report.Verdict == try.Stuck:
+	case cause.Report.Verdict == report.Stuck:
 		fmt.Fprint(out.w, cause.Report.Text())
 	default:
-		t.printCause(out, cause)
+		printCause(out, cause)
 	}
 	return tryErrors[cause.Report.Verdict]
 }
 
-func (t *tryCommand) printCause(out *screen, c *try.Cause) {
-	c.Report.Look = c.Look
-	report, turn := t.oneLine.forTerminal(t.trial, *c.Report), &c.Turn
-	fmt.Fprintf(out.w, "FAIL: %s\n%s\n", report.Failure, report.Remarks())
+func printCause(out *screen, c *try.Cause) {
+	rep, turn := c.Report.ForTerminal(), &c.Turn
+	fmt.Fprintf(out.w, "FAIL: %s\n%s\n", rep.Failure, rep.Remarks())
 	if turn.After.At == 0 {
 		out.say(0, fromTheStart(turn)+" The cause is in the code, or in the load.")
 		return
@@ -104,5 +104,5 @@ func (t *tryCommand) printCause(out *screen, c *try.Cause) {
 		fmt.Fprintf(out.w, "\nThe last events until then:%s\n", promise.Steps(c.Events))
 	}
 	printTallies(out, turn)
-	fmt.Fprintf(out.w, "\nlook: %s\n", report.Look)
+	fmt.Fprintf(out.w, "\nlook: %s\n", rep.Look)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
-	"trial/cmd/simrun/internal/result"
+	"trial/cmd/simrun/internal/result/compare"
 )
 
 // Item is a record, a request, a call or a row.
@@ -20,9 +20,9 @@ type Item struct {
 	Header func(name string) string `expr:"header"`
 }
 
-// NewItem parses a value as result.Parse does.
+// NewItem parses a value as compare.Parse does.
 func NewItem(key, value string, header func(string) string) Item {
-	return Item{key, withNumbers(result.Parse(value)), header}
+	return Item{key, withNumbers(compare.Parse(value)), header}
 }
 
 func withNumbers(value any) any {

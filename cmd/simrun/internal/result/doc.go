@@ -1,8 +1,5 @@
-// Package result compares what services have produced in two runs with the same load.
+// Package result checks the promises about all that the services of a run have produced: same-result, sum, count, always and
+// judge. It reads topics and databases, and compares them with references, which are runs without faults.
 //
-// A Result has parts, such as a topic or a table, and each part is a bag of rows. Rows need no key. Two rows are alike if their
-// fields are equal after times and generated ids are masked, and a comparison counts the rows that are alike. A Model, which is
-// learned from runs without faults, says which fields and counts vary anyway.
-//
-// Not here: how a result is read, and which runs are compared.
+// Not here: the comparison of two results (compare), and how a reference gets its world (try).
 package result

@@ -10,7 +10,6 @@ import (
 
 	"trial/internal/supervisor"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 )
 
 // beginning has what a run depends on before its first round, beside the spec.
@@ -101,38 +100,27 @@ func (t *trial) execute(ctx context.Context, a attempt) outcome {
 }
 
 // allFrom is all in a branch of a snapshot, or cold if that is nil.
-func (r *run) allFrom(snapshot *supervisor.Snapshot) {
+func (r *run) allFrom(snapshot *supervisor.Snapshot) (o outcome) {
 	if snapshot == nil {
-		r.all()
-		return
+		return r.all()
 	}
-	r.out.void = snapshot.Run(r.ctx, func(b *supervisor.Branch) {
-		r.branch = b
-		r.all()
+	o = r.a.outcome()
+	void := snapshot.Run(r.Ctx, func(b *supervisor.Branch) {
+		r.Branch = b
+		o = r.all()
 	})
-}
-
-// branchingDriver is the driver of each engine that engines.Load returns.
-type branchingDriver interface {
-	InBranch(*plan.Engine, *supervisor.Branch) *plan.Engine
-}
-
-// inBranch makes the brokers of another engine a part of the run's branch.
-func (r *run) inBranch(e *plan.Engine) *plan.Engine {
-	if e == nil || r.branch == nil {
-		return e
-	}
-	return e.Driver.(branchingDriver).InBranch(e, r.branch)
+	o.void = void
+	return o
 }
 
 // branchPoint ends what all runs of a seed have in common. Nothing before it may depend on the rest of the attempt.
 func (r *run) branchPoint() {
-	r.await(time.Second, r.world.Steady) // a cold run waits, too, because it must have the same hash
-	if !r.over() {
-		r.out.err = r.branch.Point(r.world.Hash())
-		r.out.branched = r.branch.IsCopy()
+	r.Await(time.Second, r.Programs.Steady) // a cold run waits, too, because it must have the same hash
+	if !r.Over() {
+		r.Err = r.Branch.Point(r.Programs.Hash())
+		r.branched = r.Branch.IsCopy()
 	}
-	if r.out.branched {
-		r.warm.point.Store(int64(r.now()))
+	if r.branched {
+		r.trial.warm.point.Store(int64(r.Now()))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/tier"
 	"trial/sim/service"
 )
@@ -99,21 +100,21 @@ func (x example) warmTrial(t testing.TB) *trial {
 			t.Fatal(err)
 		}
 	}
-	spec, err := ReadFile(name)
+	described, err := spec.ReadFile(name)
 	if err == nil {
-		err = spec.Complete()
+		err = described.Complete()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	o := Options{FirstSeed: 1, Patience: time.Minute}
-	_, err = Prepare(spec, &o)
-	tr := newTrial(t.Context(), spec, o)
+	_, err = Prepare(described, &o)
+	tr := newTrial(t.Context(), described, o)
 	t.Cleanup(tr.warm.release)
 	tr.prepare(t.Context(), true)
 	calm := tr.execute(t.Context(), attempt{seed: 1, branch: true})
-	if err != nil || calm.failed() || !tr.branches() {
-		t.Fatalf("%v, %v, %+v, %q", err, calm.err, calm.failure, tr.warm.coldNotes())
+	if err != nil || calm.Failed() || !tr.branches() {
+		t.Fatalf("%v, %v, %+v, %q", err, calm.Err, calm.Failure, tr.warm.coldNotes())
 	}
 	return tr
 }
@@ -122,7 +123,7 @@ func (x example) warmTrial(t testing.TB) *trial {
 func (x example) attempt(t *testing.T, tr *trial, i int) attempt {
 	actions := []string{"power", "pause", "stop", "kill"}
 	text := fmt.Sprintf("0.%03ds %s %s for 1s", 100+i%900, actions[i/len(x.targets)%len(actions)], x.targets[i%len(x.targets)])
-	schedule, err := service.ParseSchedule(text, tr.spec.checkFault)
+	schedule, err := service.ParseSchedule(text, tr.spec.CheckFault)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,11 +153,11 @@ func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
 				var branch, cold outcome
 				a := x.attempt(t, tr, i)
 				addCPU(&ofCold, func() { cold = tr.executeFrom(t.Context(), a, nil) })
-				hashes[cold.hash] = true
+				hashes[cold.Hash] = true
 				for k := i; k < x.branches; k += schedules {
 					addCPU(&ofBranches, func() { branch = tr.execute(t.Context(), a) })
-					if !branch.branched || branch.hash != cold.hash || branch.verdict() != cold.verdict() || cold.err != nil {
-						t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.schedule, branch.hash, branch.err, cold.hash, cold.err, tr.warm.coldNotes())
+					if !branch.branched || branch.Hash != cold.Hash || branch.Verdict() != cold.Verdict() || cold.Err != nil {
+						t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.schedule, branch.Hash, branch.Err, cold.Hash, cold.Err, tr.warm.coldNotes())
 					}
 				}
 			}
@@ -220,8 +221,8 @@ func TestBranchesOfExamplesDoNotAddUpInMemory(t *testing.T) {
 			of500 = peak{max(of500.kb, kb), max(of500.descriptors, descriptors)}
 		}
 		o := tr.execute(t.Context(), a)
-		if !o.branched || o.failed() {
-			t.Fatalf("%v: %v, %+v", a.schedule, o.err, o.failure)
+		if !o.branched || o.Failed() {
+			t.Fatalf("%v: %v, %+v", a.schedule, o.Err, o.Failure)
 		}
 		if i < 50 {
 			of50 = of500

@@ -3,6 +3,7 @@ package try
 import (
 	"testing"
 
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/supervisor"
 	"trial/sim/program"
 )
@@ -12,29 +13,29 @@ func tickingTrial(t *testing.T, o Options) (*trial, attempt) {
 	if why := program.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
-	spec := &Spec{Dir: t.TempDir(), Faults: "1s kill app-1 for 1s", Topics: []Topic{{Name: "orders", Partitions: 1}},
-		Services: []*Service{{Name: "app", Command: []string{"sh", "-c", "while sleep 30; do echo tick; done"}}}}
-	err := spec.Complete()
+	described := &spec.Spec{Dir: t.TempDir(), Faults: "1s kill app-1 for 1s", Topics: []spec.Topic{{Name: "orders", Partitions: 1}},
+		Services: []*spec.Service{{Name: "app", Command: []string{"sh", "-c", "while sleep 30; do echo tick; done"}}}}
+	err := described.Complete()
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := newTrial(t.Context(), spec, o)
+	tr := newTrial(t.Context(), described, o)
 	t.Cleanup(tr.warm.release)
-	return tr, attempt{seed: 1, schedule: spec.schedule, branch: true}
+	return tr, attempt{seed: 1, schedule: described.Schedule, branch: true}
 }
 
 func TestABranchHasTheOutcomeOfItsColdRun(t *testing.T) {
 	off, a := tickingTrial(t, Options{Cold: true})
 	cold := off.execute(t.Context(), a)
-	if cold.branched || off.branches() || cold.rounds != 1 {
-		t.Fatalf("with Cold: branched %v, %d rounds, %v, %+v", cold.branched, cold.rounds, cold.err, cold.failure)
+	if cold.branched || off.branches() || cold.Rounds != 1 {
+		t.Fatalf("with Cold: branched %v, %d rounds, %v, %+v", cold.branched, cold.Rounds, cold.Err, cold.Failure)
 	}
 	tr := newTrial(t.Context(), off.spec, Options{Verify: true})
 	defer tr.warm.release()
 	tr.execute(t.Context(), attempt{seed: 1, branch: true, page: true})
 	o := tr.verified(t.Context(), a)
-	if !o.branched || !tr.branches() || o.err != nil || o.hash != cold.hash || len(o.output) != len(cold.output) {
-		t.Errorf("branched %v, %x, cold %x, %v, %q", o.branched, o.hash, cold.hash, o.err, tr.warm.coldNotes())
+	if !o.branched || !tr.branches() || o.Err != nil || o.Hash != cold.Hash || len(o.Output) != len(cold.Output) {
+		t.Errorf("branched %v, %x, cold %x, %v, %q", o.branched, o.Hash, cold.Hash, o.Err, tr.warm.coldNotes())
 	}
 }
 
@@ -43,8 +44,8 @@ func TestAVoidBranchIsRepeatedColdWithANote(t *testing.T) {
 	tr.execute(t.Context(), a)
 	tr.spec.Topics[0].Partitions++ // the beginning differs now
 	o := tr.verified(t.Context(), a)
-	if o.branched || tr.branches() || o.err != nil || o.rounds != 1 || len(tr.warm.coldNotes()) != 1 {
-		t.Errorf("branched %v, %d rounds, %v, %q", o.branched, o.rounds, o.err, tr.warm.coldNotes())
+	if o.branched || tr.branches() || o.Err != nil || o.Rounds != 1 || len(tr.warm.coldNotes()) != 1 {
+		t.Errorf("branched %v, %d rounds, %v, %q", o.branched, o.Rounds, o.Err, tr.warm.coldNotes())
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"trial/cmd/simrun/internal/load"
+	"trial/cmd/simrun/internal/spec"
+	"trial/cmd/simrun/internal/world"
 	"trial/faults"
 	"trial/sim/promise"
 	"trial/sim/service"
@@ -13,13 +16,10 @@ import (
 // Records cost most of the processor time of a run. So a brief round, as that of a situation, has the full load only near the
 // beginnings of its faults.
 
-// briefPrefix marks such rounds in the value of --faults.
-const briefPrefix = "brief:"
-
 // The times of a brief round.
 const (
-	nearFault = 2 * time.Second // has the full load, before and after the beginning of a fault
-	nearMove  = 5 * time.Second // after one that moves partitions: the other members notice it with their next heartbeats
+	// nearMove has the full load after a fault that moves partitions: the other members notice it with their next heartbeats.
+	nearMove = 5 * time.Second
 	// After longOutage without a new fault, the trickle has a record only in each slowTrickle.
 	longOutage, slowTrickle = 15 * time.Second, 5 * time.Second
 	// lastLoad follows the recovery. It shows a partition that nobody reads any more, and a producer that has died.
@@ -28,18 +28,18 @@ const (
 
 // playBriefly runs a brief round, until its records have their effects.
 func (r *run) playBriefly(round service.Round) {
-	if slices.ContainsFunc(r.spec.Loads, func(l *Load) bool { return l.size() < plenty }) {
+	if slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Size() < plenty }) {
 		r.round(round) // it spreads the few records
 	} else {
 		r.briefRound(round)
 	}
-	if r.spec.promises(promise.Within) { // further records would move its deadline
-		r.settle(false)
+	if r.Spec.Promised(promise.Within) { // further records would move its deadline
+		r.effects.Settle(false)
 	}
-	r.waits = "waits until the groups have settled"
-	r.await(settleLimit, func() bool { return r.ready() && r.witness.Settled(r.now()) })
-	r.sendFor(lastLoad)
-	r.settle(r.spec.mindsRepeats())
+	r.Waits = "waits until the groups have settled"
+	r.Await(world.SettleLimit, func() bool { return r.Ready() && r.Witness.Settled(r.Now()) })
+	r.traffic.SendFor(lastLoad)
+	r.effects.Settle(r.Spec.MindsRepeats())
 }
 
 // plenty is a number of records that is enough for a brief round.
@@ -47,48 +47,42 @@ const plenty = 300
 
 func (r *run) briefRound(round service.Round) {
 	r.beginRound(round)
-	for trickled := r.now(); r.faultsLast(); {
+	for trickled := r.Now(); r.faultsLast(); {
 		if r.isNearFault() {
-			r.sendFor(trickle)
+			r.traffic.SendFor(trickle)
 			continue
 		}
-		if now := r.now(); now < r.lastStrike()+longOutage || now >= r.injector.Until || now >= trickled+slowTrickle {
+		if now := r.Now(); now < r.lastStrike()+longOutage || now >= r.Injector.Until || now >= trickled+slowTrickle {
 			trickled = now
-			for k := range r.spec.Loads {
-				r.sendOne(k)
+			for k := range r.Spec.Loads {
+				r.traffic.SendOne(k)
 			}
 		}
-		r.sleep(trickle)
+		r.Sleep(trickle)
 	}
 	r.endRound()
 }
 
-// sendFor sends the full load for a time.
-func (r *run) sendFor(d time.Duration) {
-	r.sendLoad(r.now()+d, (*Load).size)
-	r.sleep(d)
-}
-
 func (r *run) isNearFault() bool {
-	return slices.ContainsFunc(r.injector.Injections, func(in *rounds.Injection) bool {
-		after := nearFault
+	return slices.ContainsFunc(r.Injector.Injections, func(in *rounds.Injection) bool {
+		after := load.NearFault
 		switch {
 		case in.Action == faults.Stop || in.Action == service.AddReplica:
 			after = nearMove
 		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
-			after = nearFault / 4 // the records only wait
+			after = load.NearFault / 4 // the records only wait
 		}
-		if in.AwaitsMoment() && len(r.out.faults) == 0 {
+		if in.AwaitsMoment() && len(r.Faults) == 0 {
 			return true
 		}
-		return in.Due-nearFault < r.now() && r.now() < in.Due+after
+		return in.Due-load.NearFault < r.Now() && r.Now() < in.Due+after
 	})
 }
 
 // lastStrike returns when the latest fault has begun, or else the round.
 func (r *run) lastStrike() time.Duration {
-	last := r.begins[len(r.begins)-1]
-	for _, f := range r.out.faults {
+	last := r.Begins[len(r.Begins)-1]
+	for _, f := range r.Faults {
 		last = max(last, time.Duration(f.At))
 	}
 	return last

@@ -2,15 +2,19 @@ package try
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/gob"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/kafkadist"
 	"trial/internal/supervisor"
 )
@@ -100,4 +104,41 @@ func (c cache) trim() {
 			_ = os.Remove(filepath.Join(c.dir, f.Name()))
 		}
 	}
+}
+
+// makeArchives returns the class archives of the JVMs: those of the cache, or else those of a run that makes them.
+func (t *trial) makeArchives(ctx context.Context) (map[string][]byte, outcome) {
+	key, err := t.archiveKey()
+	cached := err == nil && t.cache.dir != "" && t.spec.LoadedEngine == nil // the files of another engine are not in the view of the host
+	if cached {
+		e, found := t.cache.get(key)
+		if found && e.Host.Holds(t.hidden) {
+			return e.Archives, outcome{}
+		}
+	}
+	e, o := observe(ctx, t, attempt{seed: 1, makesArchives: true}, func(r *run) cacheEntry {
+		r.begin()
+		r.playSingle()
+		r.Enter("the JVMs write the archives of their classes")
+		archives := r.CollectArchives()
+		return cacheEntry{Host: r.Programs.HostView(), Archives: archives}
+	})
+	if cached && !o.Failed() && !o.Interrupted && e.Host != nil {
+		t.cache.put(key, e)
+	}
+	return e.Archives, o
+}
+
+// archiveKey returns a checksum of all that the run for the archives depends on, beside the files that its programs see. Another
+// load or variable may give another archive. With that one a replay would depend on the cache.
+func (t *trial) archiveKey() (string, error) {
+	self, err := os.Open("/proc/self/exe")
+	if err != nil {
+		return "", err
+	}
+	defer self.Close()
+	h := sha256.New()
+	fmt.Fprintf(h, "%s %q %d %d %#v\n", spec.Checksum(self), report.DescribeHost(), os.Getuid(), t.epoch.UnixNano(), t.habits)
+	err = t.spec.WriteInputs(h)
+	return fmt.Sprintf("%x", h.Sum(nil)[:16]), err
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"trial/cmd/simrun/internal/spec"
 )
 
 func entryOf(b byte) cacheEntry {
@@ -67,13 +69,12 @@ func TestArchivesDependOnAllButTheSearch(t *testing.T) {
 	}{
 		"faults":    {func(x *trial) { x.spec.Faults, x.spec.Rounds, x.o.FirstSeed = "crashes", 3, 7 }, true},
 		"the cache": {func(*trial) { t.Setenv("TRIAL_CACHE", "other") }, true},
-		"command":   {func(x *trial) { x.spec.Services[1].Command = []string{"java"} }, false},
-		"load":      {func(x *trial) { x.spec.Loads[0].templates = []template{{value: textPart("v")}} }, false},
-		"date":      {func(x *trial) { x.epoch = defaultDate }, false},
+		"command":   {func(x *trial) { x.spec.Services[0].Command = []string{"java"} }, false},
+		"load":      {func(x *trial) { x.spec.Loads[0].Templates = []spec.Template{{Value: spec.TextPart("v")}} }, false},
+		"date":      {func(x *trial) { x.epoch = spec.DefaultDate }, false},
 		"variable":  {func(*trial) { t.Setenv("PROFILE_OF_THE_TEST", "other") }, false},
 	} {
-		tr := &trial{spec: withDatabase("all")}
-		tr.spec.Loads = []*Load{{Topic: "orders"}}
+		tr := &trial{spec: stand{}.spec(t)}
 		before, _ := tr.archiveKey()
 		x.change(tr)
 		after, err := tr.archiveKey()

@@ -1,14 +1,10 @@
-// Package try puts programs in any language on trial: it runs replicas of them beside a simulated cluster, sends records,
-// injects faults, and checks promises. It is the work of simrun try.
+// Package try puts programs in any language on trial. It has the kinds of runs, and their order. It is the work of simrun try.
 //
-// A run is one life of the cluster. It begins with some records and no fault. Then come rounds: records and a few faults, the end
-// of all faults, and a check. A start of a JVM costs more than a round, so one run has many. A failure is shrunk from its round.
+// A run is one life of the cluster. It begins with some records and no fault. Then come its rounds: records and a few faults, the
+// end of all faults, and a check. Each situation is one round in a run of its own, which starts from a copy of the programs.
+// Random rounds share a run. A failure is shrunk from its round.
 //
-// # Invariants
+// In virtual time the result depends on neither the number of processors nor their load.
 //
-//   - in virtual time the result depends on neither the number of processors nor their load
-//   - a record counts as lost only when nothing has moved for longer than all timeouts that the clients have announced
-//   - generated faults never let Kafka lose an acknowledged record of a topic with three replicas
-//
-// Not here: machines and their network (sim/program), promises and stories (sim/promise), flags (cmd/simrun).
+// Not here: the description (spec), the parts of a run (world, load, effect, result), reports (report), flags (cmd/simrun).
 package try

@@ -1,21 +1,14 @@
 package try
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
+	"trial/cmd/simrun/internal/report"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
 )
-
-// goesOn reports whether the search continues after a failure. Without faults, each further run would fail in the same way.
-func (t *trial) goesOn(o *outcome) bool {
-	return t.o.KeepGoing && o.verdict() == Fail && o.rounds > 0
-}
-
-func (t *trial) endsSearch(o *outcome) bool { return o.failed() && !t.goesOn(o) }
 
 // mistake tells failures apart.
 type mistake struct {
@@ -24,9 +17,9 @@ type mistake struct {
 }
 
 func (t *trial) mistakeOf(o *outcome, rounds service.Schedule) mistake {
-	m, setting := mistake{key: o.failure.key}, t.spec.setting(false)
-	if o.failure.check != nil {
-		m.advice = o.failure.check.Mistake()
+	m, setting := mistake{key: o.Failure.Key}, t.spec.Setting(false)
+	if o.Failure.Check != nil {
+		m.advice = o.Failure.Check.Mistake()
 	}
 	for _, f := range slices.Concat(rounds...) {
 		m.families = xslices.AppendNew(m.families, setting.FamilyOf(f))
@@ -44,19 +37,19 @@ func (m mistake) explains(other mistake) bool {
 type finding struct {
 	mistake
 	outcome
-	report *Report
+	report *report.Report
 }
 
 // distinct shrinks the failures that no earlier one explains. Of two with the same mistake it keeps the one that needs less.
-func (t *trial) distinct(ctx context.Context) (list []finding) {
+func (x *search) distinct() (list []finding) {
 	known := func(m mistake) bool { return slices.ContainsFunc(list, func(f finding) bool { return f.explains(m) }) }
-	for _, o := range t.found {
-		if n := o.blamedRound(); known(t.mistakeOf(&o, o.schedule[n-1:n])) {
+	for _, o := range x.found {
+		if n := o.BlamedRound(); known(x.mistakeOf(&o, o.Schedule[n-1:n])) {
 			continue
 		}
-		f := finding{report: t.newReport()}
-		f.outcome = t.shrink(ctx, f.report, o)
-		f.mistake = t.mistakeOf(&f.outcome, f.schedule[:f.rounds])
+		f := finding{report: x.newReport()}
+		f.outcome = x.shrink(x.ctx, f.report, o)
+		f.mistake = x.mistakeOf(&f.outcome, f.Schedule[:f.Rounds])
 		if !known(f.mistake) {
 			list = append(slices.DeleteFunc(list, func(old finding) bool { return f.explains(old.mistake) }), f)
 		}
@@ -64,23 +57,22 @@ func (t *trial) distinct(ctx context.Context) (list []finding) {
 	return list
 }
 
-// concludeEach completes a report with the first mistake, and adds a report for each other one. last has ended the search.
-func (t *trial) concludeEach(ctx context.Context, rep *Report, last outcome) error {
-	list := t.distinct(ctx)
+// concludeEach completes a report with the first mistake, and adds a report for each other one.
+func (x *search) concludeEach() error {
+	rep, list := x.rep, x.distinct()
 	first := list[0].report
 	rep.KeptGoing, rep.Before, rep.ShrinkRuns, list[0].report = true, first.Before, first.ShrinkRuns, rep
 	rep.Notes = append(rep.Notes, first.Notes...)
-	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(t.found), "run"), phrase.Count(len(list), "distinct mistake")))
-	if v := last.verdict(); v != Pass {
-		end := &Report{}
-		t.describeEnd(end, &last)
-		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", v, end.Failure))
+	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.found), "run"), phrase.Count(len(list), "distinct mistake")))
+	if v := x.last.Verdict(); v != report.Pass {
+		why, _ := report.Ending(x.spec, &x.last.Run)
+		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", v, why))
 	}
 	for _, f := range list {
-		if err := t.conclude(f.report, f.outcome); err != nil {
+		if err := x.conclude(f.report, f.outcome); err != nil {
 			return err
 		}
 	}
-	rep.Others = xslices.Map(list[1:], func(f finding) *Report { return f.report })
+	rep.Others = xslices.Map(list[1:], func(f finding) *report.Report { return f.report })
 	return nil
 }

@@ -3,17 +3,20 @@ package try
 import (
 	"testing"
 
+	"trial/cmd/simrun/internal/world"
 	"trial/sim/service"
 )
 
 func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
 	tr := &trial{spec: stand{}.spec(t)}
 	of := func(key, faults string) mistake {
-		schedule, err := service.ParseSchedule(faults, tr.spec.checkFault)
+		schedule, err := service.ParseSchedule(faults, tr.spec.CheckFault)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return tr.mistakeOf(&outcome{failure: &failure{key: key}}, schedule)
+		var o outcome
+		o.Failure = &world.Failure{Key: key}
+		return tr.mistakeOf(&o, schedule)
 	}
 	known := of("lost", "1s kill app-1 for 1s")
 	for name, c := range map[string]struct {

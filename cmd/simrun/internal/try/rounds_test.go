@@ -5,21 +5,25 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"trial/cmd/simrun/internal/load"
+	"trial/cmd/simrun/internal/report"
+	"trial/cmd/simrun/internal/spec"
+	"trial/cmd/simrun/internal/world"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/promise"
-	"trial/sim/report/recording"
 )
 
 // stand is a trial whose programs only sleep. In their place a simulated client copies the records from orders to invoices.
 type stand struct {
 	faults string
-	load   Load
+	load   spec.Load
 	lines  int // of the file of the load
 	kind   promise.Kind
 	within time.Duration
@@ -28,7 +32,7 @@ type stand struct {
 	work func(key string) ([]string, time.Duration)
 }
 
-func (s stand) spec(t *testing.T) *Spec {
+func (s stand) spec(t *testing.T) *spec.Spec {
 	dir := t.TempDir()
 	if s.lines > 0 {
 		s.load.File = "orders.jsonl"
@@ -37,47 +41,49 @@ func (s stand) spec(t *testing.T) *Spec {
 		}
 	}
 	s.load.Topic = "orders"
-	spec := &Spec{Dir: dir, Faults: cmp.Or(s.faults, "calm"), Loads: []*Load{&s.load}, Topics: []Topic{{Name: "orders", Partitions: 1}, {Name: "invoices", Partitions: 1}},
-		Services: []*Service{{Name: "app", Command: []string{"sleep", "1000000"}}},
-		Promises: []*Promise{{Kind: cmp.Or(s.kind, promise.AtLeastOnce), Topic: "invoices", Within: s.within, Unless: s.unless}}}
-	if err := spec.Complete(); err != nil {
+	described := &spec.Spec{Dir: dir, Faults: cmp.Or(s.faults, "calm"), Loads: []*spec.Load{&s.load}, Topics: []spec.Topic{{Name: "orders", Partitions: 1}, {Name: "invoices", Partitions: 1}},
+		Services: []*spec.Service{{Name: "app", Command: []string{"sleep", "1000000"}}},
+		Promises: []*spec.Promise{{Kind: cmp.Or(s.kind, promise.AtLeastOnce), Topic: "invoices", Within: s.within, Unless: s.unless}}}
+	if err := described.Complete(); err != nil {
 		t.Fatal(err)
 	}
-	return spec
+	return described
 }
 
-func (s stand) run(t *testing.T) *run {
+// played is a run of a stand that has ended.
+type played struct {
+	*run
+	ended outcome
+}
+
+func (s stand) run(t *testing.T) (p played) {
 	if why := program.VirtualTime(); why != nil {
 		t.Skip(why)
 	}
-	spec := s.spec(t)
-	a := attempt{seed: 1, schedule: spec.schedule, brief: spec.brief}
-	r := &run{trial: newTrial(t.Context(), spec, Options{Patience: time.Minute}), ctx: t.Context(), a: a, out: outcome{attempt: a}, epoch: defaultDate,
-		services: map[string]*program.Service{}}
-	done := make(chan error)
-	go func() { done <- s.play(r) }() // the supervisor keeps its thread
-	if err := cmp.Or(<-done, r.out.err); err != nil {
-		t.Fatal(err)
+	tr := newTrial(t.Context(), s.spec(t), Options{Patience: time.Minute})
+	_, p.ended = observe(t.Context(), tr, attempt{seed: 1, schedule: tr.spec.Schedule}, func(r *run) bool {
+		p.run = r
+		r.Abort(s.play(r))
+		return true
+	})
+	if p.ended.Err != nil {
+		t.Fatal(p.ended.Err)
 	}
-	return r
+	return p
 }
 
 func (s stand) play(r *run) error {
-	if err := r.open(&recording.Recording{}); err != nil {
-		return err
-	}
-	defer r.world.Close()
-	writer, err := r.stage.Producer("writer")
+	writer, err := r.Stage.Producer("writer")
 	if err != nil {
 		return err
 	}
-	worker, err := promise.NewReader(r.stage, "worker", func(x promise.Record) {
+	worker, err := promise.NewReader(r.Stage, "worker", func(x promise.Record) {
 		keys, after := []string{x.Key}, time.Duration(0)
 		if s.work != nil {
 			keys, after = s.work(x.Key)
 		}
 		for _, key := range keys {
-			r.world.At(x.At+after, func() { writer.Send("invoices", 0, []byte(key), []byte("invoice")) })
+			r.At(x.At+after, func() { writer.Send("invoices", 0, []byte(key), []byte("invoice")) })
 		}
 	})
 	if err != nil {
@@ -87,11 +93,10 @@ func (s stand) play(r *run) error {
 	var refresh func()
 	refresh = func() {
 		worker.Refresh()
-		r.world.At(r.now()+10*time.Second, refresh)
+		r.At(r.Now()+10*time.Second, refresh)
 	}
 	refresh()
 	r.play()
-	r.sumUp()
 	return nil
 }
 
@@ -108,29 +113,29 @@ func except(odd string, after time.Duration, effects ...string) func(string) ([]
 func TestARunJudgesTheEffectsOfEachRound(t *testing.T) {
 	for name, c := range map[string]struct {
 		stand
-		verdict Verdict
+		verdict report.Verdict
 		passed  int
 		text    string
 	}{
-		"all is done":             {stand{kind: promise.Once}, Pass, 2, ""},
-		"an effect is slow":       {stand{work: except("rec-30", 35*time.Second, "rec-30")}, Pass, 2, ""},
-		"it is too slow":          {stand{work: except("rec-30", 35*time.Second, "rec-30"), kind: promise.Within, within: 5 * time.Second}, Fail, 0, "not in invoices 5s after"},
-		"a loss in round 2":       {stand{work: except("rec-130", 0)}, Fail, 1, `"rec-130".* is not in invoices`},
-		"a loss that is allowed":  {stand{work: except("rec-130", 0), kind: promise.AtMostOnce}, Pass, 2, ""},
-		"a repetition":            {stand{work: except("rec-30", 0, "rec-30", "rec-30"), kind: promise.Once}, Fail, 0, `"rec-30".* more than once`},
-		"an allowed repetition":   {stand{work: except("rec-30", 0, "rec-30", "rec-30")}, Pass, 2, ""},
-		"no record has an effect": {stand{work: func(string) ([]string, time.Duration) { return nil, 0 }}, Broken, 0, "none of 20 records from orders has reached invoices"},
-		"no effect has an id":     {stand{work: func(string) ([]string, time.Duration) { return []string{"x"}, 0 }}, Broken, 0, "no effect has the id of a record"},
+		"all is done":             {stand{kind: promise.Once}, report.Pass, 2, ""},
+		"an effect is slow":       {stand{work: except("rec-30", 35*time.Second, "rec-30")}, report.Pass, 2, ""},
+		"it is too slow":          {stand{work: except("rec-30", 35*time.Second, "rec-30"), kind: promise.Within, within: 5 * time.Second}, report.Fail, 0, "not in invoices 5s after"},
+		"a loss in round 2":       {stand{work: except("rec-130", 0)}, report.Fail, 1, `"rec-130".* is not in invoices`},
+		"a loss that is allowed":  {stand{work: except("rec-130", 0), kind: promise.AtMostOnce}, report.Pass, 2, ""},
+		"a repetition":            {stand{work: except("rec-30", 0, "rec-30", "rec-30"), kind: promise.Once}, report.Fail, 0, `"rec-30".* more than once`},
+		"an allowed repetition":   {stand{work: except("rec-30", 0, "rec-30", "rec-30")}, report.Pass, 2, ""},
+		"no record has an effect": {stand{work: func(string) ([]string, time.Duration) { return nil, 0 }}, report.Broken, 0, "none of 20 records from orders has reached invoices"},
+		"no effect has an id":     {stand{work: func(string) ([]string, time.Duration) { return []string{"x"}, 0 }}, report.Broken, 0, "no effect has the id of a record"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c.faults = "calm / calm"
-			o := c.run(t).out
-			if o.verdict() != c.verdict || o.passed != c.passed {
-				t.Fatalf("%s after %d rounds, want %s after %d: %+v", o.verdict(), o.passed, c.verdict, c.passed, o.failure)
+			o := c.run(t).ended
+			if o.Verdict() != c.verdict || o.Passed != c.passed {
+				t.Fatalf("%s after %d rounds, want %s after %d: %+v", o.Verdict(), o.Passed, c.verdict, c.passed, o.Failure)
 			}
-			if o.failure != nil {
-				match(t, o.failure.text, c.text)
+			if o.Failure != nil {
+				match(t, o.Failure.Text, c.text)
 			}
 		})
 	}
@@ -138,11 +143,11 @@ func TestARunJudgesTheEffectsOfEachRound(t *testing.T) {
 
 func TestAFurtherEffectIsCountedAndBreaksNoPromise(t *testing.T) {
 	t.Parallel()
-	o := stand{kind: promise.Once, work: except("rec-30", 0, "rec-30", "ghost")}.run(t).out
-	if o.failed() || o.strays != 1 {
-		t.Fatalf("%+v, %d strays", o.failure, o.strays)
+	o := stand{kind: promise.Once, work: except("rec-30", 0, "rec-30", "ghost")}.run(t).ended
+	if o.Failed() || o.Effects.Strays != 1 {
+		t.Fatalf("%+v, %d strays", o.Failure, o.Effects.Strays)
 	}
-	match(t, o.strayNotes[0], `^1 effect in invoices belongs to no record.*key "ghost"`)
+	match(t, o.Effects.StrayNotes[0], `^1 effect in invoices belongs to no record.*key "ghost"`)
 }
 
 func TestEachLineOfAFileIsSentOnce(t *testing.T) {
@@ -152,15 +157,15 @@ func TestEachLineOfAFileIsSentOnce(t *testing.T) {
 	}{
 		{stand{lines: 1, faults: "none"}, 1},
 		{stand{lines: 8, faults: "none"}, 1},
-		{stand{lines: 333, faults: "calm", load: Load{Rate: 7}}, 14 + 54},
+		{stand{lines: 333, faults: "calm", load: spec.Load{Rate: 7}}, 14 + 54},
 		{stand{lines: 60, faults: "calm / calm"}, 60},
 	} {
 		t.Run(fmt.Sprint(c.lines), func(t *testing.T) {
 			t.Parallel()
 			c.kind = promise.Once
 			r := c.run(t)
-			if want := []loadCount{{c.lines, c.inRounds}}; r.out.failed() || !slices.Equal(r.out.loads, want) || len(r.flows[0].log.Effects) != c.lines {
-				t.Errorf("%+v: %v, want %v; %d effects", r.out.failure, r.out.loads, want, len(r.flows[0].log.Effects))
+			if want := []load.LoadCount{{Sent: c.lines, InRounds: c.inRounds}}; r.Failed() || !slices.Equal(r.ended.Load.Loads, want) || len(r.effects.Logs()[0].Effects) != c.lines {
+				t.Errorf("%+v: %v, want %v; %d effects", r.Failure, r.ended.Load.Loads, want, len(r.effects.Logs()[0].Effects))
 			}
 		})
 	}
@@ -168,17 +173,17 @@ func TestEachLineOfAFileIsSentOnce(t *testing.T) {
 
 func TestALossInTheRestOfAFileIsFound(t *testing.T) {
 	t.Parallel()
-	o := stand{lines: 200, faults: "none", work: except("rec-200", 0)}.run(t).out
-	if o.verdict() != Fail || !o.inRemainder || o.faultsText() != noFaults {
-		t.Errorf("%s: %+v", o.verdict(), o.failure)
+	o := stand{lines: 200, faults: "none", work: except("rec-200", 0)}.run(t).ended
+	if o.Verdict() != report.Fail || !o.Load.InRemainder || o.FaultsText() != spec.NoFaults {
+		t.Errorf("%s: %+v", o.Verdict(), o.Failure)
 	}
 }
 
 func TestEachFaultHappensOrHasAReason(t *testing.T) {
 	t.Parallel()
-	r := stand{load: Load{Rate: 1}, faults: "1s kill app-1 for 3s; 2s kill app-1, app-2 for 1s; 5s pause app-2 for 3s; 6s pause app-2 for 1s; 25s kill n1 for 1s / " +
+	r := stand{load: spec.Load{Rate: 1}, faults: "1s kill app-1 for 3s; 2s kill app-1, app-2 for 1s; 5s pause app-2 for 3s; 6s pause app-2 for 1s; 25s kill n1 for 1s / " +
 		"1s kill app-1 after commit for 1s; 1s stall app-2 for 1s; after 2 acks of orders-0: cut n1 | n2 for 1s; 1s late end-txn from clients for 1s"}.run(t)
-	happened := xslices.Map(r.out.faults, func(f promise.Fault) string { return f.Text })
+	happened := xslices.Map(r.Faults, func(f promise.Fault) string { return f.Text })
 	if want := []string{"kill app-1 for 3s", "kill app-1, app-2 for 1s", "pause app-2 for 3s", "kill n1 for 1s", "cut n1 | n2 for 1s", "kill app-1 for 1s"}; !slices.Equal(happened, want) {
 		t.Errorf("%q, want %q", happened, want)
 	}
@@ -189,10 +194,17 @@ func TestEachFaultHappensOrHasAReason(t *testing.T) {
 		"round 2 did not happen: app-2: its program was idle",
 		"round 2 did not happen",
 	}
-	if !slices.EqualFunc(r.out.skipped, want, func(f SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
-		t.Errorf("%q", xslices.Map(r.out.skipped, SkippedFault.String))
+	if !slices.EqualFunc(r.Skipped, want, func(f world.SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
+		t.Errorf("%q", xslices.Map(r.Skipped, world.SkippedFault.String))
 	}
-	if causes := r.injector.Causes(r.out.faults[3:5]); len(causes) != 2 || causes[0].Index != 4 || causes[1].Round != 2 || causes[1].Index != 2 {
+	if causes := r.Injector.Causes(r.Faults[3:5]); len(causes) != 2 || causes[0].Index != 4 || causes[1].Round != 2 || causes[1].Index != 2 {
 		t.Errorf("%+v", causes)
+	}
+}
+
+func match(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
+		t.Errorf("want %q in:\n%s", patterns, text)
 	}
 }

@@ -1,8 +1,7 @@
 package try
 
 import (
-	"slices"
-
+	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
@@ -19,9 +18,9 @@ type usage struct {
 // usage returns that of each service so far.
 func (r *run) usage() map[string]usage {
 	all := map[string]usage{}
-	for _, v := range r.spec.Services {
-		u := usage{calls: rounds.Calls(r.stage, v.machines(), r.peerOf)}
-		for _, m := range r.services[v.Name].Machines() {
+	for _, v := range r.Spec.Services {
+		u := usage{calls: rounds.Calls(r.Stage, v.Machines(), r.peerOf)}
+		for _, m := range r.Services[v.Name].Machines() {
 			files := m.VolumeUse()
 			u.writes, u.syncs = u.writes+files.Writes, u.syncs+files.Syncs
 		}
@@ -32,7 +31,7 @@ func (r *run) usage() map[string]usage {
 
 // peerOf lets all machines of a service count as its first one.
 func (r *run) peerOf(node string) string {
-	if m := r.machine(node); m != nil {
+	if m := r.Machine(node); m != nil {
 		return m.Service.Names[0]
 	}
 	return node
@@ -40,9 +39,9 @@ func (r *run) peerOf(node string) string {
 
 // drawMap returns what the services have done since the first record.
 func (r *run) drawMap() *service.Map {
-	m, used := &service.Map{Events: r.spec.harmlessEvents()}, r.usage()
-	for _, v := range r.spec.Services {
-		if !v.single && !v.fragile && !r.hasCompleted(v) {
+	m, used := &service.Map{Events: r.Spec.HarmlessEvents()}, r.usage()
+	for _, v := range r.Spec.Services {
+		if !v.Single && !v.Fragile && !r.HasCompleted(v) {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))
 		}
 	}
@@ -50,10 +49,10 @@ func (r *run) drawMap() *service.Map {
 }
 
 // mapOf describes a service. Each restart repeats the calls and syncs of the start, so after faults only new kinds of them count.
-func (r *run) mapOf(v *Service, start, now usage) service.Service {
-	isNew := func(before, after int) bool { return after > before && (before == 0 || r.out.rounds == 0) }
-	s := rounds.Survey(r.witness.Tap, v.Name, v.machines())
-	s.Alone = v.runsAlone()
+func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
+	isNew := func(before, after int) bool { return after > before && (before == 0 || r.Rounds == 0) }
+	s := rounds.Survey(r.Witness.Tap, v.Name, v.Machines())
+	s.Alone = v.RunsAlone()
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
 	if isNew(start.syncs, now.syncs) {
 		s.Steps = append(s.Steps, faults.SyncRequest)
@@ -64,30 +63,10 @@ func (r *run) mapOf(v *Service, start, now usage) service.Service {
 			before = old.Count
 		}
 		if isNew(before, c.Count) {
-			peer := service.NewPeer(c.Peer, c.Count-before, r.traffic.sent)
-			peer.Refuses = c.Peer == endpointNode
+			peer := service.NewPeer(c.Peer, c.Count-before, r.traffic.Sent)
+			peer.Refuses = c.Peer == spec.EndpointNode
 			s.Peers = append(s.Peers, peer)
 		}
 	}
 	return s
-}
-
-// keepsIn returns the dependencies and volumes that the service of a machine has used before the faults.
-func (r *run) keepsIn(machine string) (names []string) {
-	if r.out.seen == nil {
-		return nil
-	}
-	s := xslices.Find(r.out.seen.Services, func(s *service.Service) bool { return slices.Contains(s.Machines, machine) })
-	if s == nil {
-		return nil
-	}
-	for _, p := range s.Peers {
-		if m := r.machine(p.Name); m != nil && m.Service.Dependency {
-			names = append(names, p.Name)
-		}
-	}
-	if s.WritesFiles {
-		names = append(names, "its volume")
-	}
-	return names
 }

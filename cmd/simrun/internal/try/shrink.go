@@ -3,18 +3,20 @@ package try
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"trial/cmd/simrun/internal/report"
 	"trial/sim/service"
 )
 
 // shrink returns the run of the smallest schedule that it finds, or o if that is no failure under faults.
-func (t *trial) shrink(ctx context.Context, rep *Report, o outcome) outcome {
-	if o.failure == nil || o.schedule == nil || o.verdict() == Stuck {
+func (t *trial) shrink(ctx context.Context, rep *report.Report, o outcome) outcome {
+	if o.Failure == nil || o.Schedule == nil || o.Verdict() == report.Stuck {
 		return o
 	}
-	found := service.Failure{Schedule: o.schedule[:o.rounds], Round: o.failure.round, Suspects: o.failure.causes}
+	found := service.Failure{Schedule: o.Schedule[:o.Rounds], Round: o.Failure.Round, Suspects: o.Failure.Causes}
 	rep.Before = found.Schedule.Count()
-	if t.o.RealTime || t.spec.schedule != nil || o.rounds == 0 {
+	if t.o.RealTime || t.spec.Schedule != nil || o.Rounds == 0 {
 		return t.again(ctx, o)
 	}
 	defer func() {
@@ -26,32 +28,46 @@ func (t *trial) shrink(ctx context.Context, rep *Report, o outcome) outcome {
 	rep.ShrinkRuns = runs
 	if best.String() != found.Schedule.String() {
 		t.progress(0, "the shrunk failure runs again")
-		small := t.execute(ctx, attempt{seed: o.seed, schedule: best, brief: o.brief, branch: true, page: true})
-		if o.failsLike(&small) {
-			small.origin = t.originOf(&o)
+		small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: true})
+		if o.FailsLike(&small.Outcome) {
+			small.Origin = report.OriginOf(t.spec, &o.Run)
 			return small
 		}
 	}
 	return t.again(ctx, o)
 }
 
-func (o *outcome) failsLike(other *outcome) bool {
-	return other.failure != nil && other.failure.key == o.failure.key
-}
-
 // runner runs the candidates for shrinking a failure, on several processors.
 func (t *trial) runner(ctx context.Context, found *outcome) service.Runner {
 	done := 0
 	return func(candidates []service.Schedule) (runs, rounds int, fails bool) {
-		outcomes := t.inOrder(ctx, len(candidates), func(ctx context.Context, i int) outcome {
+		outcomes := slices.Collect(t.inOrder(ctx, len(candidates), func(ctx context.Context, i int) outcome {
 			t.progress(0, fmt.Sprintf("a run has failed; shrinking tries run %d", done+i+1))
-			return t.execute(ctx, attempt{seed: found.seed, schedule: candidates[i], brief: found.brief, branch: true, hasty: true, short: !found.inRemainder})
-		}, found.failsLike)
+			return t.execute(ctx, attempt{seed: found.Seed, schedule: candidates[i], brief: found.Brief, branch: true, hasty: true, short: !found.Load.InRemainder})
+		}, func(o *outcome) bool { return found.FailsLike(&o.Outcome) }))
 		if len(outcomes) == 0 {
 			return 0, 0, false
 		}
 		done += len(outcomes)
 		last := &outcomes[len(outcomes)-1]
-		return len(outcomes), last.rounds, found.failsLike(last)
+		return len(outcomes), last.Rounds, found.FailsLike(&last.Outcome)
 	}
+}
+
+// again repeats a failed run for its timeline, unless it has one.
+func (t *trial) again(ctx context.Context, o outcome) outcome {
+	if o.Failure == nil || o.attempt.page || ctx.Err() != nil {
+		return o
+	}
+	a := o.attempt
+	a.page, a.branch, a.onRound, a.schedule = true, true, nil, a.schedule[:o.Rounds]
+	t.progress(0, "a run has failed, and is repeated for its timeline")
+	second := t.execute(ctx, a)
+	if ctx.Err() != nil {
+		return o
+	} else if second.Failure == nil || second.Failure.Key != o.Failure.Key {
+		o.Notes = append(o.Notes, "the failure has not repeated in a second run; --verify names the first difference")
+		return o
+	}
+	return second
 }

@@ -3,10 +3,11 @@ package try
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"trial/cmd/simrun/internal/load"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
 	"trial/sim/promise"
 	"trial/sim/service"
@@ -16,12 +17,12 @@ func TestEventsChangeTheLoad(t *testing.T) {
 	t.Parallel()
 	r := stand{faults: "1s burst for 0.2s / 1s large-records for 1s / 0s silence for 9s / 1s add-partitions / " +
 		"1s repeated-record; 2s tombstone; 3s malformed-record; 4s oversized-record"}.run(t)
-	if r.out.failed() || len(r.out.skipped) > 0 {
-		t.Fatalf("%+v %v", r.out.failure, r.out.skipped)
+	if r.Failed() || len(r.Skipped) > 0 {
+		t.Fatalf("%+v %v", r.Failure, r.Skipped)
 	}
 	count := func(round int, is func(promise.Record) bool) int {
-		return xslices.Count(r.traffic.records, func(s sentRecord) bool {
-			return s.OK() && s.at >= r.begins[round] && (round == r.out.rounds || s.at < r.begins[round+1]) && is(s.record())
+		return xslices.Count(r.traffic.Records, func(s load.SentRecord) bool {
+			return s.OK() && s.At >= r.Begins[round] && (round == r.Rounds || s.At < r.Begins[round+1]) && is(s.Record())
 		})
 	}
 	all := func(promise.Record) bool { return true }
@@ -41,8 +42,8 @@ func TestEventsChangeTheLoad(t *testing.T) {
 			t.Errorf("%s: %d records, want %d", what, n[0], n[1])
 		}
 	}
-	if covered := len(r.traffic.acked["orders"]); covered != len(r.traffic.records)-4 {
-		t.Errorf("the promise covers %d of %d records, but odd ones may be skipped", covered, len(r.traffic.records))
+	if covered := len(r.traffic.Acked["orders"]); covered != len(r.traffic.Records)-4 {
+		t.Errorf("the promise covers %d of %d records, but odd ones may be skipped", covered, len(r.traffic.Records))
 	}
 }
 
@@ -54,13 +55,13 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		"the default load": {stand{}, nil},
 		"a deadline":       {stand{kind: promise.Within, within: time.Minute}, []string{"burst"}},
 		"an order":         {stand{kind: promise.InOrderByKey}, []string{"add-partitions"}},
-		"keys that repeat": {stand{load: Load{Keys: 3}}, []string{"add-partitions"}},
-		"no JSON":          {stand{load: Load{Value: "order {{id}}"}}, []string{"oversized-record", "large-records"}},
+		"keys that repeat": {stand{load: spec.Load{Keys: 3}}, []string{"add-partitions"}},
+		"no JSON":          {stand{load: spec.Load{Value: "order {{id}}"}}, []string{"oversized-record", "large-records"}},
 		"a file":           {stand{lines: 3}, []string{"add-partitions", "repeated-record", "tombstone", "malformed-record", "oversized-record", "burst", "large-records"}},
 	} {
 		var lacks []string
 		for _, event := range service.Events() {
-			if !slices.Contains(c.spec(t).harmlessEvents(), event) {
+			if !slices.Contains(c.spec(t).HarmlessEvents(), event) {
 				lacks = append(lacks, string(event))
 			}
 		}
@@ -78,34 +79,18 @@ func TestARoundCountsOnlyIfItsFaultsHaveMetRecords(t *testing.T) {
 		"no record was unfinished at that moment":        {faults: "15s kill app-1 for 0.1s", lines: 5},
 		"the services sent no such request in that time": {faults: "brief: 1s refuse call at endpoint with 503 for 1s"},
 	} {
-		if got := s.run(t).out.missed; got != want {
+		if got := s.run(t).ended.missed; got != want {
 			t.Errorf("%s: %q, want %q", s.faults, got, want)
 		}
 	}
-}
-
-func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
-	rep := &Report{Verdict: Pass, Map: &service.Map{Services: []service.Service{{Name: "app", Reads: []string{"orders"}}}}, Situations: service.Coverage{
-		{Family: service.Ends, Name: "first", Result: service.Occurred},
-		{Family: service.Pairs, Name: "second", Result: service.NotReached, Why: "no moment"},
-		{Family: service.OddInput, Name: "tombstone", Result: service.Failed, Replay: "simrun try"},
-		{Family: service.Load, Name: "last", Result: service.NotTried},
-	}}
-	match(t, rep.Text(), `(?s)map: +app reads orders\ncovered: +1 of 3 situations .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\)\n`+
-		`never reached: second, because no moment\nnot tried: 1 more.*odd input: after one tombstone`)
-	var file strings.Builder
-	if err := rep.WriteJUnit(&file, 0); err != nil {
-		t.Fatal(err)
-	}
-	match(t, file.String(), `(?s)tests="3" failures="0" errors="0" skipped="2".*situations: replica-ends.*situations: pairs.*second: not reached: no moment`)
 }
 
 func TestABriefRoundHasFewRecordsAndSomeAfterTheRecovery(t *testing.T) {
 	t.Parallel()
 	const text = "brief: 1s cut app-1 | n1 for 100s; 2s add-replica app"
 	r := stand{faults: text}.run(t)
-	after := xslices.Count(r.traffic.times, func(at time.Duration) bool { return at > r.injector.Until })
-	if r.out.failed() || r.out.faultsText() != text || r.out.records > 150 || after < 15 || !r.machine("app-3").Running() {
-		t.Errorf("%s: %d records, %d after the fault; %+v", r.out.faultsText(), r.out.records, after, r.out.failure)
+	after := xslices.Count(r.traffic.Times, func(at time.Duration) bool { return at > r.Injector.Until })
+	if r.Failed() || r.ended.FaultsText() != text || r.ended.Load.Records > 150 || after < 15 || !r.Machine("app-3").Running() {
+		t.Errorf("%s: %d records, %d after the fault; %+v", r.ended.FaultsText(), r.ended.Load.Records, after, r.Failure)
 	}
 }

@@ -46,7 +46,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	a.trace = func(e supervisor.Event) { events = append(events, newEvent(e)) }
 	a.onVoid = func() { events = nil }
 	first := t.execute(ctx, a)
-	first.trace, first.onVoid = nil, nil
+	first.attempt.trace, first.attempt.onVoid = nil, nil
 	if ctx.Err() != nil {
 		return first
 	}
@@ -61,8 +61,8 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 		}
 	}
 	second := t.execute(ctx, a)
-	if second.interrupted && !first.failed() {
-		first.interrupted, first.where = true, second.where
+	if second.Interrupted && !first.Failed() {
+		first.Interrupted, first.Where = true, second.Where
 	}
 	if ctx.Err() != nil {
 		return first
@@ -70,7 +70,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	if differs == nil && n < len(events) {
 		differs = []event{events[n], {}}
 	}
-	if first.err != nil || second.err != nil || differs == nil && first.hash == second.hash {
+	if first.Err != nil || second.Err != nil || differs == nil && first.Hash == second.Hash {
 		return first
 	}
 	text := fmt.Sprintf("two runs of seed %d differ, after %d equal system calls", a.seed, n)
@@ -80,7 +80,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	if first.branched {
 		text += "\nThe first run is a branch, and the second is cold. With --cold both are cold."
 	}
-	first.failure, first.err = nil, fmt.Errorf("%s\nA program may use the instruction rdrand, or a file of this computer that has changed. The runs have ended at %s and %s",
-		text, promise.When(first.virtual), promise.When(second.virtual))
+	first.Failure, first.Err = nil, fmt.Errorf("%s\nA program may use the instruction rdrand, or a file of this computer that has changed. The runs have ended at %s and %s",
+		text, promise.When(first.Virtual), promise.When(second.Virtual))
 	return first
 }

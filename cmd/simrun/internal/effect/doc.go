@@ -1,0 +1,7 @@
+// Package effect follows each acknowledged record of a run to its effects: records, calls of the endpoint, lines and rows. It
+// waits for them, and checks the promises about them.
+//
+// A record counts as lost only when nothing has moved for longer than all timeouts that the clients have announced.
+//
+// Not here: the comparison of records with effects and its story (sim/promise), and promises about a whole result (result).
+package effect

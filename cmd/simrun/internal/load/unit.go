@@ -1,0 +1,111 @@
+package load
+
+import (
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/promise"
+)
+
+// sendFollowers sends the other units of the entity of u.
+func (t *Traffic) sendFollowers(u unit) {
+	for k, l := range t.Spec.Loads {
+		if t.Spec.Leader(l) != t.Spec.Loads[u.load] {
+			continue
+		}
+		t.requests++
+		t.At(t.Now()+l.After, func() {
+			t.requests--
+			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now()})
+		})
+	}
+}
+
+// exemptIncomplete calls OnIncomplete if a part of the entity of u was not acknowledged.
+func (t *Traffic) exemptIncomplete(u *unit) {
+	if t.Spec.Loads[u.load].Entity == "" || t.refused == 0 {
+		return
+	}
+	parts := xslices.Filter(t.units, func(o *unit) bool { return o.number == u.number })
+	if !slices.ContainsFunc(parts, func(o *unit) bool { return o.result == unitRefused || o.result == unitUnknown }) {
+		return
+	}
+	for _, o := range parts {
+		for _, x := range o.records {
+			t.OnIncomplete(x)
+		}
+	}
+}
+
+// unit is what a load sends as a whole: a record, a request, a sequence of steps, or an execution of a command.
+type unit struct {
+	load, index int // it is the index-th of Spec.Loads[load]
+	number      int // in the run; its placeholders follow from it
+	// at is when it was sent, and ended when it got its result.
+	at, ended time.Duration
+	result    unitResult
+	why       string // it is no success
+	// records are its acknowledged records and requests, which a story can follow.
+	records promise.Records
+}
+
+// unitResult is what the sender of a unit knows about it.
+type unitResult int
+
+const (
+	unitPending unitResult = iota
+	unitAcked
+	unitRefused // it cannot have an effect
+	unitUnknown // it may have all of its effects, some, or none
+)
+
+// SendOne sends the next unit of the k-th load.
+func (t *Traffic) SendOne(k int) {
+	if t.counts[k] >= t.Spec.Loads[k].Size() || t.Now() < t.silentUntil || t.Spec.Leader(t.Spec.Loads[k]) != nil {
+		return
+	}
+	if c := t.commander(k); c == nil || c.isDue(t.Now()) {
+		t.sendNext(k)
+	}
+}
+
+// sendNext is sendOne without its conditions.
+func (t *Traffic) sendNext(k int) {
+	u := unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.Now()}
+	t.sendUnit(u)
+	t.sendFollowers(u)
+}
+
+// sendUnit sends a unit now. That of another run gets the same content again.
+func (t *Traffic) sendUnit(like unit) {
+	l := t.Spec.Loads[like.load]
+	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at}
+	t.units, t.Times = append(t.units, u), append(t.Times, t.Now())
+	t.counts[u.load], t.Sent = max(t.counts[u.load], u.index+1), max(t.Sent, u.number)
+	switch {
+	case l.IsCommand():
+		t.sendCommand(t.commander(u.load), u)
+	case l.Steps != nil:
+		t.sendSteps(l, u)
+	case l.Request != "":
+		t.sendRequest(l, u)
+	default:
+		t.sendRecord(l, u)
+	}
+}
+
+// endUnit gives a unit its result. why is the reason of one that is no success.
+func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
+	u.result, u.ended = result, t.Now()
+	if result != unitAcked {
+		t.refused++
+		t.Refusal, u.why = why, why
+	}
+	t.exemptIncomplete(u)
+}
+
+// acknowledge adds a record of a unit to those that promises cover.
+func (t *Traffic) acknowledge(u *unit, source string, x promise.Record) {
+	u.records, t.Acked[source] = append(u.records, x), append(t.Acked[source], x)
+}

@@ -1,0 +1,120 @@
+package report
+
+import (
+	"cmp"
+	"encoding/xml"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/escape"
+	"trial/sim/service"
+)
+
+// The elements of JUnit XML.
+type (
+	junitSuite struct {
+		Name     string      `xml:"name,attr"`
+		Tests    int         `xml:"tests,attr"`
+		Failures int         `xml:"failures,attr"`
+		Errors   int         `xml:"errors,attr"`
+		Skipped  int         `xml:"skipped,attr"`
+		Time     string      `xml:"time,attr"`
+		Cases    []junitCase `xml:"testcase"`
+		Out      string      `xml:"system-out"`
+	}
+	junitCase struct {
+		Name    string        `xml:"name,attr"`
+		Class   string        `xml:"classname,attr"`
+		Failure *junitProblem `xml:"failure"`
+		Error   *junitProblem `xml:"error"`
+		Skipped *junitProblem `xml:"skipped"`
+	}
+	junitProblem struct {
+		Message string `xml:"message,attr"`
+		Text    string `xml:",chardata"`
+	}
+)
+
+// WriteJUnit writes the report as JUnit XML, with a case for each promise. A failure ends the trial, so the other promises are skipped.
+// Each shortfall of a pass is a skipped case, too.
+func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
+	const name = "simrun try"
+	headline, _, _ := strings.Cut(escape.Text(r.Failure), "\n")
+	if r.Verdict == Interrupted {
+		headline = "the trial was interrupted: " + headline
+	}
+	problem := &junitProblem{headline, escape.Text(r.Text())}
+	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds()), Out: problem.Text}
+	for _, p := range r.Promises {
+		c := junitCase{Name: p, Class: name}
+		if p == r.Promise {
+			c.Failure, suite.Failures = problem, suite.Failures+1
+		} else if r.Verdict != Pass {
+			c.Skipped, suite.Skipped = &junitProblem{Message: "the trial has ended early"}, suite.Skipped+1
+		}
+		suite.Cases = append(suite.Cases, c)
+	}
+	if r.Verdict == Pass {
+		suite.skip(r, name)
+	}
+	if c := (junitCase{Name: cmp.Or(r.Promise, "the services run"), Class: name}); r.Verdict == Stuck || r.Verdict == Interrupted {
+		c.Error = problem
+		suite.Cases, suite.Errors = append(suite.Cases, c), 1
+	} else if r.Verdict != Pass && suite.Failures == 0 {
+		c.Failure = problem
+		suite.Cases, suite.Failures = append(suite.Cases, c), 1
+	}
+	for i, other := range r.Others {
+		headline, _, _ := strings.Cut(escape.Text(other.Failure), "\n")
+		c := junitCase{Name: fmt.Sprintf("%s (mistake %d)", other.Promise, i+2), Class: name, Failure: &junitProblem{headline, escape.Text(other.Text())}}
+		suite.Cases, suite.Failures = append(suite.Cases, c), suite.Failures+1
+	}
+	suite.addFamilies(r, name)
+	suite.Tests = len(suite.Cases)
+	text, err := xml.MarshalIndent(struct {
+		XMLName xml.Name   `xml:"testsuites"`
+		Suite   junitSuite `xml:"testsuite"`
+	}{Suite: suite}, "", "  ")
+	if err == nil {
+		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	}
+	return err
+}
+
+// skip adds a case for each shortfall.
+func (s *junitSuite) skip(r *Report, class string) {
+	faults := r.skippedGiven()
+	for i, text := range r.Shortfalls {
+		if i == 0 && faults != nil { // the one about faults is the first
+			text += ": " + strings.Join(faults, "; ")
+		}
+		c := junitCase{Name: fmt.Sprintf("all is tried as asked (%d)", i+1), Class: class, Skipped: &junitProblem{Message: escape.Text(text)}}
+		s.Cases, s.Skipped = append(s.Cases, c), s.Skipped+1
+	}
+}
+
+// addFamilies adds a case for each family of which a situation was tried. The failure itself is in the case of its promise.
+func (s *junitSuite) addFamilies(r *Report, class string) {
+	for _, f := range service.Families {
+		own := r.Situations.In(f)
+		if own.Tried() == 0 {
+			continue
+		}
+		c, failed := junitCase{Name: "situations: " + string(f), Class: class}, own.With(service.Failed)
+		var problems []string
+		for _, x := range slices.Concat(failed, own.With(service.NotReached)) {
+			problems = append(problems, strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", x.Name, x.Result, x.Why), ": "))
+		}
+		problem := &junitProblem{Message: escape.Text(strings.Join(problems, "; "))}
+		switch {
+		case r.Verdict == Fail && len(failed) > 0 && !failed[0].Apart():
+			c.Failure, s.Failures = problem, s.Failures+1
+		case len(failed) > 0 || len(own.With(service.Occurred)) == 0:
+			c.Skipped, s.Skipped = problem, s.Skipped+1
+		}
+		s.Cases = append(s.Cases, c)
+	}
+}

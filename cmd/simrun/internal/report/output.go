@@ -1,0 +1,49 @@
+package report
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/cmd/simrun/internal/spec"
+	"trial/internal/xslices"
+	"trial/sim/program"
+)
+
+func lastSpeaker(output []program.Line) []string {
+	for _, l := range slices.Backward(output) {
+		if l.Stream != 0 {
+			return []string{l.Machine}
+		}
+	}
+	return nil
+}
+
+// A report has shownLines of a machine, each with at most shownBytes.
+const shownLines, shownBytes = 15, 1000
+
+// stackFrame matches the lines of Java and Node that would push the message of an exception out of a report.
+var stackFrame = regexp.MustCompile(`^\s+(at \S|\.\.\. \d+ )`)
+
+// lastLines returns the end of a machine's output. Of a stack trace it has only the first line.
+func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
+	var lines []program.Line
+	inTrace := false
+	for _, l := range output {
+		if l.Machine != machine {
+			continue
+		}
+		frame := stackFrame.MatchString(l.Text)
+		if !frame || !inTrace {
+			lines = append(lines, l)
+		}
+		inTrace = frame
+	}
+	return xslices.Map(lines[max(len(lines)-shownLines, 0):], func(l program.Line) string {
+		l.Text = s.Hide(l.Text)
+		if len(l.Text) > shownBytes {
+			l.Text = strings.ToValidUTF8(l.Text[:shownBytes], "") + "..."
+		}
+		return l.String()
+	})
+}

@@ -1,0 +1,152 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+)
+
+// Text returns the report for people.
+func (r *Report) Text() string {
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	for _, s := range r.Runs {
+		if !s.Failed && !s.Interrupted && s.Situation == "" {
+			line("%s", s)
+		}
+	}
+	switch r.Verdict {
+	case Pass:
+		line("PASS: %s%s", strings.Join(r.Promises, "; "), r.but())
+	case Interrupted:
+		line("INTERRUPTED: %s", r.Failure)
+	case Broken:
+		line("FAIL: the service does not work even without faults: %s", r.Failure)
+	case Stuck:
+		line("STUCK: %s", r.Failure)
+	default:
+		line("FAIL: %s", r.Failure)
+	}
+	if r.Should != "" {
+		line("  right: %s", r.Should)
+	}
+	if r.Verdict == Fail || len(r.Faults) > 0 {
+		line("%s", r.faultsHead())
+	}
+	for _, f := range r.Faults {
+		line("  %s", f)
+	}
+	if len(r.Output) > 0 {
+		line("the end of the output:\n%s", strings.Join(r.Output, "\n"))
+	}
+	for _, text := range r.Stacks {
+		line("%s", text)
+	}
+	b.WriteString(r.comparedText() + r.coverageText() + r.Remarks())
+	if r.Verdict == Pass || r.RealTime {
+		line("assumed:  %s", strings.Join(r.Assumptions, "; "))
+	}
+	for _, field := range [][2]string{{"rerun:", r.Rerun}, {"replay:", r.Replay}, {"look:", r.Look}, {"hash:", r.Hash}, {"timeline:", r.Artifacts["timeline"]}, {"output:", r.Artifacts["output"]},
+		{"stacks:", r.Artifacts["stacks"]}, {"page:", r.Artifacts["situations"]}} {
+		if field[1] != "" {
+			line("%-9s %s", field[0], field[1])
+		}
+	}
+	for i, other := range r.Others {
+		b.WriteString(fmt.Sprintf("\nMistake %d of %d:\n", i+2, len(r.Others)+1) + other.Text())
+	}
+	return b.String()
+}
+
+// Remarks returns the lines of Text with the given faults that were skipped, and with the notes.
+func (r *Report) Remarks() string {
+	var b strings.Builder
+	for _, text := range r.skippedGiven() {
+		b.WriteString("skipped:  " + text + "\n")
+	}
+	for _, note := range r.Notes {
+		b.WriteString("note:     " + note + "\n")
+	}
+	return b.String()
+}
+
+func (r *Report) skippedGiven() (list []string) {
+	for _, f := range r.SkippedFaults {
+		if f.Given {
+			list = xslices.AppendNew(list, f.String()) // each seed of a hunt has the same faults
+		}
+	}
+	return list
+}
+
+// but returns what a pass has left out, as the end of its line.
+func (r *Report) but() string {
+	if len(r.Shortfalls) == 0 {
+		return ""
+	}
+	return " (INCOMPLETE: " + strings.Join(r.Shortfalls, "; ") + ")"
+}
+
+func (s Summary) String() string {
+	records := phrase.Count(s.Records, "record")
+	if s.NotAccepted > 0 {
+		records += fmt.Sprintf(" (%d not accepted)", s.NotAccepted)
+	}
+	text := fmt.Sprintf("seed %d: %s, %s, %s, %v", s.Seed, phrase.Count(s.Rounds, "round"), phrase.Count(s.Faults, "fault"), records,
+		(time.Duration(s.VirtualMs) * time.Millisecond).Round(time.Second))
+	if s.Hash != "" {
+		text += " of virtual time, hash " + s.Hash
+	}
+	return text
+}
+
+func (r *Report) faultsHead() string {
+	switch n := len(r.Faults); {
+	case n == 0:
+		return "It fails without any fault."
+	case r.ShrinkRuns > 0 && n < r.Before:
+		return fmt.Sprintf("%s shrunk to %d in %s:", phrase.Count(r.Before, "fault"), n, phrase.Count(r.ShrinkRuns, "run"))
+	case r.ShrinkRuns > 0 && n > 1:
+		return fmt.Sprintf("%s; %s found no fewer that fail in the same way:", phrase.Count(n, "fault"), phrase.Count(r.ShrinkRuns, "run"))
+	default:
+		return phrase.Count(n, "fault") + ":"
+	}
+}
+
+// coverageText returns the lines of Text about the map and the situations.
+func (r *Report) coverageText() (text string) {
+	if r.Map == nil {
+		return ""
+	}
+	for _, x := range r.Situations.With(service.Failed) {
+		if !x.Apart() {
+			text += fmt.Sprintf("found by: %s (%s)\n", x.Name, x.Family)
+		}
+	}
+	if r.Verdict == Pass || r.KeptGoing {
+		text += r.Situations.Text(r.Map, func(name string) string { return "--situations " + name })
+	}
+	return text
+}
+
+func (r *Report) situationsPage() ([]byte, error) {
+	headline, _, _ := strings.Cut(r.Failure, "\n")
+	return rounds.Page{Verdict: string(r.Verdict), Headline: headline, Promises: r.Promises, Assumptions: r.Assumptions, Map: r.Map, Situations: r.Situations}.HTML()
+}
+
+// comparedText returns the lines of Text about the promise same-result.
+func (r *Report) comparedText() string {
+	var b strings.Builder
+	if len(r.Compared) > 0 {
+		b.WriteString("compared: " + strings.Join(r.Compared, ", ") + "\n")
+	}
+	for _, text := range r.LeftOut {
+		b.WriteString("left out: " + text + "\n")
+	}
+	return b.String()
+}

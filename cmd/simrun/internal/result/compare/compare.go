@@ -1,0 +1,192 @@
+package compare
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// How is the way in which a row differs.
+type How string
+
+// The ways.
+const (
+	Changed  How = "changed"
+	Missing  How = "missing"
+	Added    How = "added"
+	Repeated How = "repeated"
+)
+
+// Difference is the first row of a part that differs.
+type Difference struct {
+	Part Part
+	How  How
+	// Row is of the run with faults, unless it is Missing. Was is what a Changed row is without faults.
+	Row, Was Row
+	// Fields are those that have Changed.
+	Fields []string
+
+	compared    []string
+	alike, rows [2]int // with faults, and without
+}
+
+// Compare returns the differences between the result of a run with faults and that of one without. A part that only the former has,
+// such as a topic for retries, is none.
+func (m *Model) Compare(got, want Result) (list []Difference) {
+	for _, p := range Parts(want) {
+		if m.compares(p) {
+			list = append(list, m.differ(p, got[p], want[p], m.fields(p, want[p]), true)...)
+		}
+	}
+	return list
+}
+
+// CompareBetween is Compare for a load of which some inputs may have had their effects, all or in part. least is the result
+// without these inputs, and most the one with them. It requires the rows of least, in the parts to which the inputs add rows, and
+// in the fields that they do not change.
+func (m *Model) CompareBetween(got, least, most Result) (list []Difference) {
+	for _, p := range Parts(least) {
+		if !m.compares(p) || len(most[p]) <= len(least[p]) {
+			continue
+		}
+		fields, _ := choose(m.fields(p, least[p]), func(fields []string) bool {
+			return len(classify(least[p], fields).beyond(classify(most[p], fields), !m.varies[p].counts)) == 0
+		})
+		list = append(list, m.differ(p, got[p], least[p], fields, false)...)
+	}
+	return list
+}
+
+// differ returns at most one difference. Unless exact is set, got may have any further rows.
+func (m *Model) differ(p Part, got, want []Row, fields []string, exact bool) []Difference {
+	counted := !m.varies[p].counts
+	has, wants := classify(got, fields), classify(want, fields)
+	lacking := wants.members(wants.beyond(has, counted))
+	novel := has.members(has.beyond(wants, false))
+	surplus := has.members(slices.DeleteFunc(slices.Clone(has.order), func(key string) bool { return len(has.rows[key]) <= len(wants.rows[key]) }))
+	d := Difference{Part: p, compared: fields, rows: [2]int{len(got), len(want)}}
+	switch {
+	case len(lacking) > 0:
+		d.How, d.Row = Missing, rarest(lacking, has.members(wants.beyond(has, counted)), fields)
+		now := sameEntity(d.Row, want, surplus, fields)
+		if now == nil && exact {
+			now = nearest(d.Row, novel, fields)
+		}
+		if now != nil && (len(novel) > 0 || len(got) == len(want)) {
+			d.How, d.Row, d.Was, d.Fields = Changed, now, d.Row, differing(now, d.Row, fields)
+		}
+	case exact && len(novel) > 0:
+		d.How, d.Row = Added, novel[0]
+	case exact && m.rules.Once && counted && len(surplus) > 0:
+		d.How, d.Row = Repeated, rarest(surplus, want, fields)
+	default:
+		return nil
+	}
+	key := classify([]Row{d.Row}, fields).order[0]
+	d.alike = [2]int{len(has.rows[key]), len(wants.rows[key])}
+	return []Difference{d}
+}
+
+// rarest returns the first of the rows whose ids the others lack most.
+func rarest(rows, others []Row, fields []string) Row {
+	scores := make([]int, len(rows))
+	for _, f := range fields {
+		own, theirs := frequencies(rows, f), frequencies(others, f)
+		for i, r := range rows {
+			if r[f].hasID && theirs[r[f].raw] < own[r[f].raw] {
+				scores[i]++
+			}
+		}
+	}
+	return rows[slices.Index(scores, slices.Max(scores))]
+}
+
+// sameEntity returns the candidate that has the value by which a row is known among all, or nil.
+func sameEntity(row Row, all, candidates []Row, fields []string) Row {
+	if len(fields) == 0 || frequencies(all, fields[0])[row[fields[0]].raw] > 1 {
+		return nil
+	}
+	others := func(r Row) bool { return r[fields[0]].raw != row[fields[0]].raw }
+	return nearest(row, slices.DeleteFunc(slices.Clone(candidates), others), fields)
+}
+
+// nearest returns the candidate that differs in the fewest fields, or nil. It has no other ids of the load.
+func nearest(row Row, candidates []Row, fields []string) (best Row) {
+	fewest := len(fields) + 1
+	for _, r := range candidates {
+		changed := differing(r, row, fields)
+		otherID := slices.ContainsFunc(changed, func(f string) bool { return loadID.FindString(r[f].raw) != loadID.FindString(row[f].raw) })
+		if len(changed) > 0 && len(changed) < fewest && !otherID {
+			best, fewest = r, len(changed)
+		}
+	}
+	return best
+}
+
+func differing(a, b Row, fields []string) []string {
+	return slices.DeleteFunc(slices.Clone(fields), func(f string) bool { return a[f].masked == b[f].masked })
+}
+
+// Text returns the difference as a sentence. hide removes secrets from a value.
+func (d Difference) Text(hide func(string) string) string {
+	show := func(r Row, fields []string, named bool) string {
+		const most = 4
+		var parts []string
+		for _, f := range fields {
+			c, has := r[f]
+			switch {
+			case len(parts) == most:
+			case has && named:
+				parts = append(parts, strings.Replace(f, KeyField, "key", 1)+" "+c.shown(hide))
+			case has:
+				parts = append(parts, c.shown(hide))
+			case slices.Contains(d.Fields, f):
+				parts = append(parts, "no "+f)
+			}
+		}
+		return strings.Join(parts, ", ")
+	}
+	noun := "record"
+	if other, ok := map[Kind]string{Table: "row", Calls: "call"}[d.Part.Kind]; ok {
+		noun = other
+	}
+	subject := "a " + noun
+	same := slices.DeleteFunc(slices.Clone(d.compared), func(f string) bool { return slices.Contains(d.Fields, f) })
+	if name := show(d.Row, same, true); name != "" {
+		subject = fmt.Sprintf("the %s (%s)", noun, name)
+	}
+	sizes := fmt.Sprintf("The number of %ss is %d, and %d without faults", noun, d.rows[0], d.rows[1])
+	switch d.How {
+	case Changed:
+		return fmt.Sprintf("in %v, %s has %s, and %s without faults", d.Part, subject, show(d.Row, d.Fields, true), show(d.Was, d.Fields, len(d.Fields) > 1))
+	case Added:
+		return fmt.Sprintf("in %v, %s exists only with faults. %s", d.Part, subject, sizes)
+	case Repeated:
+		return fmt.Sprintf("in %v, %s is repeated. %s", d.Part, subject, sizes)
+	}
+	if d.alike[1] > 1 {
+		subject += ", or one like it,"
+	}
+	return fmt.Sprintf("in %v, %s is missing. %s", d.Part, subject, sizes)
+}
+
+// Words returns those of the fields that identify the row.
+func (d Difference) Words() (words []string) {
+	for _, f := range d.compared {
+		if !slices.Contains(d.Fields, f) {
+			words = append(words, Words(d.Row[f].raw)...)
+		}
+	}
+	return words
+}
+
+// Ignore returns the names for Rules.Ignore that hide the difference.
+func (d Difference) Ignore() (names []string) {
+	for _, f := range d.Fields {
+		names = append(names, d.Part.Name+"."+f)
+	}
+	if names == nil {
+		return []string{d.Part.Name}
+	}
+	return names
+}

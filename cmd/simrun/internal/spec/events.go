@@ -1,0 +1,59 @@
+package spec
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/faults"
+	"trial/sim/promise"
+	"trial/sim/service"
+)
+
+// whyNotEvent returns why the loads cannot have an event, or "".
+func (s *Spec) whyNotEvent(event faults.Action) string {
+	switch {
+	case event == service.Silence || event == service.AddReplica:
+		return ""
+	case !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
+		return "it needs a load for a topic that has no end; write {{id}} into the records of a file"
+	case event == service.LargeRecords || event == service.OversizedRecord:
+		if !slices.ContainsFunc(s.Loads, s.CanPad) {
+			return "it needs records whose value is a JSON object, and is not their id"
+		}
+	}
+	return ""
+}
+
+// IsEndless reports whether the load makes records for a topic without end.
+func (l *Load) IsEndless() bool { return l.Topic != "" && !l.Finite }
+
+// CanPad reports whether spaces in the values of a load change neither their meaning nor their ids.
+func (s *Spec) CanPad(l *Load) bool {
+	x := l.Record(0, 1, time.Time{})
+	byValue := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.By.Text == "value" })
+	return l.IsEndless() && l.ValueFormat.schema == nil && !byValue && isObject(x.Value) && (l.OwnKeys || GeneratedID.MatchString(x.Value.Text))
+}
+
+func isObject(value Part) bool {
+	return !value.binary && strings.HasSuffix(value.Text, "}") && json.Valid([]byte(value.Text))
+}
+
+// Padded returns a JSON object with spaces before its end. It returns other values as they are.
+func Padded(value Part, size int) Part {
+	if isObject(value) {
+		value.Text = strings.TrimSuffix(value.Text, "}") + strings.Repeat(" ", max(size-len(value.Text), 0)) + "}"
+	}
+	return value
+}
+
+// HarmlessEvents returns the events that cannot break the promises of a correct service, apart from odd input.
+func (s *Spec) HarmlessEvents() []faults.Action {
+	// New partitions move keys, which breaks their order, and the state that a service keeps for them.
+	movesKeys := s.Promised(promise.InOrderByKey) || slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic != "" && (!l.OwnKeys || l.Entity != "") })
+	timed := s.Promised(promise.Within) // the user has chosen its deadline for the rate of the load
+	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
+		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || event == service.Burst && timed
+	})
+}

@@ -1,0 +1,196 @@
+package spec
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/service"
+)
+
+// longestRound limits the times of faults.
+const longestRound = clock.Hour
+
+// machineActions are the faults of one side that can hit a machine of a service. The faults of links can hit any node.
+var machineActions = append(faults.VolumeActions(),
+	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late)
+
+func (s *Spec) brokerNames() (names []string) {
+	for k := range s.Brokers {
+		names = append(names, plan.NodeName(int32(k+1)))
+	}
+	return names
+}
+
+// MachineNames returns the machines of all services.
+func (s *Spec) MachineNames() (names []string) {
+	for _, v := range s.Services {
+		names = append(names, v.Machines()...)
+	}
+	return names
+}
+
+// CheckFault returns an error for a given fault that can happen in no run.
+func (s *Spec) CheckFault(line string, f faults.Fault) error {
+	one, brokers, clients := faults.Schedule{f}, s.brokerNames(), append(s.MachineNames(), EndpointNode)
+	if s.Registry {
+		clients = append(clients, RegistryNode)
+	}
+	var partitions []string
+	for _, t := range s.Topics {
+		for p := range t.Partitions {
+			partitions = append(partitions, plan.PartitionName(t.Name, int32(p)))
+		}
+	}
+	if service.IsEvent(f) {
+		return s.checkEvent(line, f)
+	}
+	if (f.Request.When != "" || f.Action == faults.Stall) && (len(f.Left) != 1 || !slices.Contains(s.MachineNames(), f.Left[0].Node)) {
+		return fmt.Errorf("fault %q: its first target must be one of the machines %s", line, phrase.List(s.MachineNames(), "or"))
+	}
+	if err := cmp.Or(faults.Check(one, brokers, clients), faults.CheckAnchors(one, brokers, append(clients, LoadNode, ReaderNode), partitions),
+		faults.CheckFiles(one, plan.FileKindNames()), faults.CheckTimers(one, plan.TimerClassNames())); err != nil {
+		return err
+	}
+	err := cmp.Or(s.checkAction(f), s.checkVolumes(f), checkClass(f))
+	for _, t := range slices.Concat(f.Left, f.Right) {
+		err = cmp.Or(err, s.checkTarget(t))
+	}
+	if err != nil {
+		return fmt.Errorf("fault %q: %w", line, err)
+	}
+	return nil
+}
+
+func (s *Spec) checkEvent(line string, f faults.Fault) error {
+	why := s.whyNotEvent(f.Action)
+	if f.Action == service.AddReplica {
+		if v := s.Service(f.Left[0].Node); v == nil || v.Single {
+			why = "it needs the name of a service with replicas, as in: add-replica " + s.Services[len(s.Services)-1].Name
+		}
+	}
+	if f.At.Add(f.For) > clock.Instant(longestRound) {
+		why = roundTooLong
+	}
+	if why != "" {
+		return fmt.Errorf("fault %q: %s", line, why)
+	}
+	return nil
+}
+
+const roundTooLong = "a round may take at most an hour"
+
+// atEndpoint reports whether a fault makes the endpoint respond with errors.
+func atEndpoint(f faults.Fault) bool {
+	return f.Action == faults.Refuse && slices.Equal(f.Left, []faults.Target{{Node: EndpointNode}})
+}
+
+func (s *Spec) checkAction(f faults.Fault) error {
+	machines := s.MachineNames()
+	guest := xslices.Find(f.Left, func(t *faults.Target) bool { return s.isGuest(*t) })
+	switch {
+	case f.At.Add(f.For+f.Request.Within) > clock.Instant(longestRound):
+		return errors.New(roundTooLong)
+	case f.Action == faults.ClockAhead || f.Action == faults.ClockBack:
+		return errors.New("no clock can be set during a trial; --date chooses the day for all machines")
+	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
+		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
+	case guest != nil && !atEndpoint(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
+		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, "+
+			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
+	}
+	return nil
+}
+
+// isGuest reports whether a target stands for other nodes than brokers.
+func (s *Spec) isGuest(t faults.Target) bool {
+	return !slices.Contains(append(s.brokerNames(), faults.Leader, faults.Follower, faults.Controller, faults.Rest, faults.Zone), t.Node)
+}
+
+// volumeTargets returns the targets that need the volumes of a service for a fault.
+func (s *Spec) volumeTargets(f faults.Fault) []faults.Target {
+	if f.Request.Kind != faults.SyncRequest && !slices.Contains(faults.VolumeActions(), f.Action) {
+		return nil
+	}
+	return xslices.Filter(f.Left, s.isGuest)
+}
+
+func (s *Spec) checkVolumes(f faults.Fault) error {
+	for _, t := range s.volumeTargets(f) {
+		hasVolumes := slices.ContainsFunc(s.Services, func(v *Service) bool {
+			return len(v.Volumes) > 0 && (t.Node == faults.Service || t.Node == faults.Everyone || slices.Contains(v.Machines(), t.Node))
+		})
+		if t.Volumes != 0 {
+			return errors.New("the volumes of a service fail together; name only its machine")
+		} else if !hasVolumes {
+			return fmt.Errorf("%v has no volume; name the directory of its files in trial.yaml, as in volumes: [data]", t)
+		}
+	}
+	return nil
+}
+
+// checkTarget leaves a topic that the spec does not have to the run, because a service may create it.
+func (s *Spec) checkTarget(t faults.Target) error {
+	if t.Node == faults.Zone {
+		return fmt.Errorf("the cluster has no zones; name brokers, as in %s", strings.Join(s.brokerNames(), ", "))
+	} else if t.Node != faults.Leader && t.Node != faults.Follower {
+		return nil
+	}
+	name, partition := plan.SplitPartition(t.Of)
+	switch topic := xslices.Find(s.Topics, func(t *Topic) bool { return t.Name == name }); {
+	case topic == nil:
+	case int(partition) >= topic.Partitions:
+		return fmt.Errorf("there is no partition %s; the last one of the topic is %s", t.Of, plan.PartitionName(name, int32(topic.Partitions-1)))
+	case t.Node == faults.Follower && topic.Replicas == 1:
+		return fmt.Errorf("topic %s has one replica, so it has no follower; write leader of %s", name, t.Of)
+	}
+	return nil
+}
+
+func checkClass(f faults.Fault) error {
+	if atEndpoint(f) {
+		return checkEndpointRefusal(f.Class, f.Error)
+	} else if f.Action == faults.Refuse {
+		return plan.CheckRefusal(f.Class, f.Error)
+	}
+	known := append(xslices.Map(plan.HoldClasses, func(c plan.HoldClass) string { return c.Name }), plan.ReplicationClass, plan.QuorumFetchClass)
+	if f.Class != "" && !slices.Contains(known, strings.TrimSuffix(f.Class, "-answer")) {
+		return fmt.Errorf("there is no class of messages %q; write a request such as produce, fetch or offset-commit, or its responses, as in produce-answer", f.Class)
+	}
+	return nil
+}
+
+// CheckRealTime returns an error for what needs virtual time.
+func (s *Spec) CheckRealTime() error {
+	if all := s.withImages(); len(all) > 0 {
+		return all[0].Errorf("service %s has an image, and images need virtual time", all[0].Name)
+	}
+	if len(s.Situations) > 0 {
+		return s.SituationsPlace.Errorf("situations need virtual time, because some take many minutes")
+	}
+	for _, f := range slices.Concat(s.Schedule...) {
+		if len(s.volumeTargets(f)) > 0 {
+			return s.FaultsPlace.Errorf("fault %q: Trial sees the writes and syncs of a service only in virtual time", service.WithTime(f))
+		}
+		if f.Action == faults.Stall {
+			return s.FaultsPlace.Errorf("fault %q: a single thread can be delayed only in virtual time; write pause, which stops the whole machine", service.WithTime(f))
+		}
+	}
+	return s.checkResultsInRealTime()
+}
+
+// checkEndpointRefusal checks the class and the error of a refuse at the endpoint.
+func checkEndpointRefusal(class, status string) error {
+	if n, _ := strconv.Atoi(status); !slices.Contains(service.CallClasses, class) || (n < 400 || n > 599) && status != service.NoResponse {
+		return fmt.Errorf("the endpoint refuses %s with a status from 400 to 599 or with %s, as in: refuse call at endpoint with 503 for 3s", phrase.List(service.CallClasses, "or"), service.NoResponse)
+	}
+	return nil
+}

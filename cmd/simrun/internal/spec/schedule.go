@@ -1,0 +1,91 @@
+package spec
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"trial/faults"
+	"trial/internal/phrase"
+	"trial/sim/program"
+	"trial/sim/service"
+)
+
+// NoFaults is the kind that selects only the first run.
+const NoFaults = "none"
+
+func (s *Spec) completeFaults() error {
+	words := strings.FieldsFunc(s.Faults, func(r rune) bool { return strings.ContainsRune(", \n", r) })
+	if len(words) == 0 {
+		words = []string{service.AllFaults}
+	}
+	known := append(slices.Clone(service.FaultKinds), NoFaults)
+	if slices.Contains(known, words[0]) || len(words) == 1 && words[0] != service.Calm {
+		for _, word := range words {
+			if !slices.Contains(known, word) {
+				return s.FaultsPlace.Errorf("there is no kind of faults %q; write %s, or faults such as \"3s kill %s for 1s\"",
+					word, phrase.List(known, "or"), s.Services[len(s.Services)-1].Machines()[0])
+			}
+		}
+		s.Kinds = slices.DeleteFunc(words, func(word string) bool { return word == NoFaults })
+		return nil
+	}
+	text, brief := strings.CutPrefix(strings.TrimSpace(s.Faults), BriefPrefix)
+	schedule, err := service.ParseSchedule(text, s.CheckFault)
+	if err != nil {
+		return s.FaultsPlace.Errorf("%v", err)
+	}
+	s.Schedule, s.Brief = schedule, brief
+	return nil
+}
+
+// Setting returns what generated faults may hit.
+func (s *Spec) Setting(realTime bool) *service.Setting {
+	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, Coarse: realTime, ReplicaLag: s.cluster.ReplicaLag}
+	x.Possible = func(f faults.Fault) bool { return s.engineRefuses(f) == "" }
+	for _, v := range s.Services {
+		switch {
+		case v.Spared || v.Restart == program.Never:
+			x.Spared = append(x.Spared, v.Machines()...)
+		case v.Fragile: // it is only a peer of the others
+		case v.Single:
+			x.Dependencies = append(x.Dependencies, v.Machines()...)
+		default:
+			x.Machines = append(x.Machines, v.Machines()...)
+		}
+	}
+	for _, t := range s.Topics {
+		unclean := slices.ContainsFunc(s.cluster.Topics, func(c service.Topic) bool { return c.Name == t.Name && c.Unclean })
+		x.Topics = append(x.Topics, service.Topic{Name: t.Name, Partitions: t.Partitions, Unclean: unclean})
+	}
+	if slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.Calls != nil }) {
+		x.Endpoint = EndpointNode
+	}
+	return x
+}
+
+// BriefPrefix marks rounds in the value of --faults that have the full load only near the beginnings of their faults.
+const BriefPrefix = "brief:"
+
+// FaultsText returns the value of --faults for a schedule.
+func FaultsText(s service.Schedule, brief bool) string {
+	if brief && len(s) > 0 {
+		return BriefPrefix + " " + s.String()
+	}
+	return cmp.Or(s.String(), NoFaults)
+}
+
+// completeSituations checks Spec.Situations.
+func (s *Spec) completeSituations() error {
+	if err := s.Situations.Check(); err != nil {
+		return s.SituationsPlace.Errorf("%v", err)
+	}
+	switch {
+	case len(s.Situations) == 0:
+	case len(s.Kinds) == 0:
+		return s.SituationsPlace.Errorf("situations have their own faults, so the faults may only be kinds, such as crashes")
+	case s.Rounds > 0:
+		return s.SituationsPlace.Errorf("each situation is one round, so leave out the number of rounds")
+	}
+	return nil
+}

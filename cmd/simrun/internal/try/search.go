@@ -1,0 +1,188 @@
+package try
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strings"
+	"sync"
+
+	"trial/cmd/simrun/internal/report"
+	"trial/internal/xslices"
+	"trial/sim/service"
+)
+
+// shortHistory is the number of random rounds after the likely situations.
+const shortHistory = 4
+
+// historyRounds returns the number of random rounds that follow the situations, in one life. Some mistakes need a history, or
+// faults that no list has.
+func (t *trial) historyRounds() int {
+	switch {
+	case slices.Contains(t.spec.Situations, service.WholeList):
+		return t.perSeed
+	case slices.Contains(t.spec.Situations, service.LikelyList):
+		return min(t.perSeed, shortHistory)
+	}
+	return 0
+}
+
+// search runs the attempts of a trial, and adds them to its report.
+type search struct {
+	*trial
+	ctx        context.Context
+	rep        *report.Report
+	situations *service.Search // nil for random or given faults
+	// last is the run that has ended the search, or else the first one that was interrupted, or else the last one.
+	last  outcome
+	found []outcome // the failures after which the search has gone on
+}
+
+// all runs the services without faults, and then with the situations, the random rounds or the given faults.
+func (x *search) all() {
+	s := x.spec
+	x.last = x.prepare(x.ctx, s.Schedule != nil || x.o.RealTime && s.Rounds > 0)
+	if s.Rounds == 0 || x.last.Failed() || x.last.Interrupted {
+		x.rep.Add(&x.last.Run)
+	} else {
+		x.rep.Cover(&x.last.Run)
+		x.rep.Rounds = 0
+		x.progress(0, "")
+		x.withFaults()
+	}
+	x.replayForeign()
+}
+
+func (x *search) withFaults() {
+	s, seed := x.spec, x.o.FirstSeed
+	switch {
+	case len(s.Situations) > 0:
+		x.explore()
+	case s.Schedule != nil:
+		x.try([]attempt{{seed: seed, schedule: s.Schedule, page: true}})
+	default:
+		var lives []attempt
+		for left := s.Rounds; left > 0; left, seed = left-x.perSeed, seed+1 {
+			lives = append(lives, attempt{seed: seed, schedule: s.Setting(x.o.RealTime).Draw(seed, min(x.perSeed, left)), page: x.o.RealTime})
+		}
+		x.try(lives)
+	}
+}
+
+// explore tries the situations that the run without faults suggests.
+func (x *search) explore() {
+	e := &service.Search{Setting: x.spec.Setting(false), Map: x.last.Seen, Seed: x.o.FirstSeed, Selection: x.spec.Situations}
+	x.situations = e
+	attemptOf := func(s service.Situation) attempt {
+		return attempt{seed: e.Seed, schedule: service.Schedule{s.Round}, situation: &s, brief: true, branch: true}
+	}
+	goOn := x.try(xslices.Map(e.First(), attemptOf))
+	if goOn {
+		var life []attempt
+		if n := x.historyRounds(); n > 0 {
+			life = []attempt{{seed: e.Seed, schedule: e.Setting.History(e.Seed, n), branch: true}}
+		}
+		x.try(append(life, xslices.Map(e.Second(), attemptOf)...))
+	}
+	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
+}
+
+// try runs attempts side by side, until one ends the search. It reports whether the search continues.
+func (x *search) try(attempts []attempt) bool {
+	for _, a := range attempts {
+		x.rep.Rounds += len(a.schedule)
+	}
+	work := func(ctx context.Context, i int) outcome {
+		a := attempts[i]
+		a.onRound = func() { x.progress(1, "") }
+		return x.verified(ctx, a)
+	}
+	ended := 0
+	for o := range x.inOrder(x.ctx, len(attempts), work, func(o *outcome) bool { return o.Failed() && !x.goesOn(o) && !x.isApart(o) }) {
+		ended++
+		x.note(&o)
+		if x.isApart(&o) {
+			x.rep.Rounds--
+			continue
+		}
+		x.rep.Add(&o.Run)
+		if x.goesOn(&o) {
+			x.found = append(x.found, o)
+		} else if o.Failed() || !x.last.Interrupted {
+			x.last = o
+		}
+	}
+	x.last.Interrupted = !x.last.Failed() && (x.last.Interrupted || ended < len(attempts))
+	return !x.last.Failed() && !x.last.Interrupted
+}
+
+// goesOn reports whether the search continues after a failure. Without faults, each further run would fail in the same way.
+func (x *search) goesOn(o *outcome) bool {
+	return x.o.KeepGoing && o.Verdict() == report.Fail && o.Rounds > 0
+}
+
+// isApart reports whether a run has ended badly in a situation that is not required. That is no verdict about the service.
+func (x *search) isApart(o *outcome) bool {
+	return o.Failed() && o.Rounds > 0 && o.Situation != nil && !x.situations.Selection.Requires(*o.Situation)
+}
+
+// note adds what a run has shown about its situation and about the map.
+func (x *search) note(o *outcome) {
+	switch {
+	case o.Situation == nil || o.Interrupted || o.Rounds == 0:
+	case o.Failed():
+		failure, _ := report.Ending(x.spec, &o.Run)
+		headline, _, _ := strings.Cut(failure, "\n")
+		x.situations.Failed(*o.Situation, headline, x.o.Line.Of(&o.Run).Text(x.spec))
+	default:
+		x.situations.Passed(*o.Situation, o.missed)
+		x.situations.Map.Join(o.Seen)
+	}
+}
+
+// inOrder calls work for 0 to n-1 on several processors. It yields the outcomes up to the first one for which last is true,
+// whichever has ended first. After the end of ctx it yields those that have begun.
+func (t *trial) inOrder(ctx context.Context, n int, work func(context.Context, int) outcome, last func(*outcome) bool) iter.Seq[outcome] {
+	return func(yield func(outcome) bool) {
+		ctx, cancel := context.WithCancel(ctx)
+		var all sync.WaitGroup
+		defer all.Wait() // no program outlives the loop
+		defer cancel()
+		results, slots := make([]chan outcome, n), make(chan struct{}, max(t.o.Jobs, 1))
+		for i := range results {
+			results[i] = make(chan outcome, 1)
+		}
+		needless, enough := context.WithCancel(ctx) // later runs cannot matter
+		defer enough()
+		all.Go(func() {
+			for i := range n {
+				select {
+				case slots <- struct{}{}:
+				case <-needless.Done():
+				}
+				if needless.Err() != nil {
+					close(results[i])
+					return
+				}
+				all.Go(func() {
+					o := work(ctx, i)
+					if last(&o) {
+						enough()
+					}
+					results[i] <- o
+					<-slots
+				})
+			}
+		})
+		for _, next := range results {
+			o, begun := <-next
+			if !begun {
+				return
+			}
+			more := yield(o)
+			if !more || last(&o) {
+				return
+			}
+		}
+	}
+}

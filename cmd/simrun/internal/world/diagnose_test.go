@@ -1,0 +1,36 @@
+package world
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/supervisor"
+	"trial/sim/promise"
+)
+
+func TestOnlyVersionsThatKafkaHasRemovedAreTooOld(t *testing.T) {
+	got := removedVersions(map[kmsg.Key]int16{kmsg.Produce: 2, kmsg.Fetch: 4, kmsg.ListOffsets: 0, kmsg.Metadata: 0, 9999: 0})
+	if want := []string{"Produce v2", "ListOffsets v0"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestRefusalsExcuseOnlyAServiceThatDoesNotWork(t *testing.T) {
+	all := []supervisor.Refusal{{Machine: "db", What: "a"}, {Machine: "app-2", What: "b"}, {Machine: "app-1", What: "b"}}
+	for _, c := range []struct {
+		f    Failure
+		want []supervisor.Refusal
+	}{
+		{Failure{}, all[:2]},
+		{Failure{Key: string(promise.NoCrashLoop), Promise: "no-crash-loop", Suspect: []string{"app-1"}}, []supervisor.Refusal{all[2], all[0]}},
+		{Failure{Worked: true}, nil},
+		{Failure{Promise: "once", Suspect: []string{"app-1"}}, nil},
+		{Failure{Key: string(promise.NoEndlessRebalancing), Promise: "no-endless-rebalancing"}, nil},
+	} {
+		if got := refusalsBefore(&c.f, all); !slices.Equal(got, c.want) {
+			t.Errorf("%+v: %v, want %v", c.f, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,10 @@
+// Package world opens the cluster and the machines of one run of a trial. It lets their time pass, and keeps how the run has
+// ended. It also says why a service does not start.
+//
+// # Invariants
+//
+//   - the first failure or error ends a run; each later wait returns at once, so callers need not check after each step
+//   - only Doing and Abandoned may be called by other goroutines
+//
+// Not here: what a run sends (load), what it checks (effect, result), and in which order (try).
+package world

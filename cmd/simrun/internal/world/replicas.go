@@ -1,0 +1,49 @@
+package world
+
+import (
+	"slices"
+	"time"
+
+	"trial/sim/promise"
+	"trial/sim/service/rounds"
+)
+
+// WatchReplicas notes which replicas are members of groups before the faults.
+func (w *World) WatchReplicas() *rounds.Replicas {
+	replicas := &rounds.Replicas{Tap: w.Witness.Tap, Running: func(name string) bool { return w.Machine(name).Running() }}
+	for _, v := range w.Spec.Services {
+		replicas.Watch(w.Now(), v.Name, v.Machines())
+	}
+	return replicas
+}
+
+// CheckReplicas waits until each of them acts as a member again, or has ended.
+func (w *World) CheckReplicas(replicas *rounds.Replicas) {
+	began, limit := w.Now(), replicas.Limit()
+	if w.Hasty {
+		limit = SettleLimit
+	}
+	w.Waits = "waits until each replica is in its group again"
+	w.Await(limit, func() bool { return len(replicas.Silent(began)) == 0 })
+	w.Waits = ""
+	dead, text := replicas.Dead(began, w.Now())
+	if text == "" {
+		return
+	}
+	round := w.Rounds
+	for round > 1 && w.Begins[round] > w.Witness.Tap.UseOf(dead.Machine).Member {
+		round--
+	}
+	w.Fail(Failure{Key: rounds.ReplicasWork + " " + dead.Service, Promise: rounds.ReplicasWork, Text: text, Round: round, Suspect: []string{dead.Machine},
+		Should: dead.Machine + " should have joined its group again, or have ended so that it is restarted"})
+}
+
+// Rests reports whether the groups have settled, and no program has crashed or rebalanced recently.
+func (w *World) Rests() bool {
+	now, churn := w.Now(), w.Witness.Tap.Churn()
+	crashed := slices.ContainsFunc(w.Crashes(), func(c promise.Crash) bool { return c.At > now-SettleLimit })
+	return !crashed && w.Witness.Settled(now) && (len(churn) == 0 || churn[len(churn)-1].At < now-2*promise.Heartbeats)
+}
+
+// SettleLimit is how long the next round waits for groups to settle, if no effect is missing.
+const SettleLimit = time.Minute
