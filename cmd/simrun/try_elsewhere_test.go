@@ -59,6 +59,13 @@ func TestTryStartsItselfInItsImage(t *testing.T) {
 	code, _, stderr := simrun(t, "try")
 	expect(t, code, stderr, exitUsage, `neither\s+Docker\s+nor\s+Podman`)
 
+	fatal(0, os.WriteFile(bin+"/podman", []byte("#!/bin/sh\necho 4.15.0"), 0o755))
+	code, _, stderr = simrun(t, "try")
+	expect(t, code, unbroken(stderr), exitUsage, "the kernel of podman is too old.*this is 4.15.0")
+	if cached := fatal(os.ReadDir(os.Getenv("TRIAL_CACHE"))); len(cached) > 0 {
+		t.Errorf("before the refusal the cache has got %v", cached)
+	}
+
 	fatal(0, os.WriteFile(bin+"/podman", []byte("#!/bin/sh\necho \"$@\"; test $1 != run"), 0o755))
 	code, stdout, _ := simrun(t, "try", "--situations", "pairs,likely", "--artifacts", outside+"/files", "trial.yaml")
 	handover := "app=" + fatal(image.ConfigName()).String()

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
-	"slices"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -34,20 +32,13 @@ func checkHost() error {
 
 func (k hostKernel) check() error {
 	const smallSpace = 1 << 39 // the other choice of a kernel for arm64 with pages of 4 KiB
-	switch {
-	case slices.Compare(versionOf(k.release), versionOf(oldestLinux)) < 0:
-		return fmt.Errorf("virtual time on %s needs Linux %s or newer, and this is %s", runtime.GOARCH, oldestLinux, k.release)
+	switch why := CheckRelease(k.release); {
+	case why != nil:
+		return why
 	case k.pageSize != pageSize:
 		return fmt.Errorf("virtual time needs a kernel with pages of 4 KiB, and this one has %d KiB", k.pageSize>>10)
 	case k.mapsAt < smallSpace:
 		return errors.New("virtual time needs a kernel with addresses of at least 48 bits, and this one has 39")
 	}
 	return nil
-}
-
-// versionOf returns the first two numbers of a release of Linux.
-func versionOf(release string) []int {
-	var major, minor int
-	_, _ = fmt.Sscanf(release, "%d.%d", &major, &minor)
-	return []int{major, minor}
 }

@@ -7,9 +7,6 @@ import (
 )
 
 const (
-	// oldestLinux has brought SECCOMP_FILTER_FLAG_SPEC_ALLOW.
-	oldestLinux = "4.17"
-
 	auditArch   = unix.AUDIT_ARCH_X86_64
 	elfMachine  = elf.EM_X86_64
 	machineName = "x86_64"

@@ -8,9 +8,6 @@ import (
 )
 
 const (
-	// oldestLinux has brought PR_SET_TSC to this processor.
-	oldestLinux = "6.12"
-
 	auditArch   = unix.AUDIT_ARCH_AARCH64
 	elfMachine  = elf.EM_AARCH64
 	machineName = "aarch64"

@@ -1,9 +1,11 @@
 package oci
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,24 +14,30 @@ import (
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
+	"trial/internal/supervisor"
 )
 
 // engine is a command that builds and keeps images. The command knows the user's contexts and sockets.
 type engine struct {
 	name           string
 	inspect, build []string
-	save           func(id, file string) []string
+	// kernel is the field of info with the release of Linux. It is "" if the engine cannot run Trial's image.
+	kernel string
+	// save returns the arguments that write an archive to a file or to the standard output.
+	save func(id, file string) []string
 }
 
 var engines = []engine{
-	{"docker", []string{"image", "inspect", "--format", "{{.Id}}"}, []string{"build"}, saveArguments},
-	{"podman", []string{"image", "inspect", "--format", "{{.Id}}"}, []string{"build", "--format", "docker"}, saveArguments},
+	{"docker", []string{"image", "inspect", "--format", "{{.Id}}"}, []string{"build"}, "{{.KernelVersion}}", saveArguments},
+	{"podman", []string{"image", "inspect", "--format", "{{.Id}}"}, []string{"build", "--format", "docker"}, "{{.Host.Kernel}}", saveArguments},
 	// The format of OCI has no HEALTHCHECK. Without --layers each build would give another image.
-	{"buildah", []string{"inspect", "--type", "image", "--format", "{{.FromImageID}}"}, []string{"build", "--format", "docker", "--layers"},
-		func(id, file string) []string { return []string{"push", id, dockerArchive + ":" + file} }},
+	{"buildah", []string{"inspect", "--type", "image", "--format", "{{.FromImageID}}"}, []string{"build", "--format", "docker", "--layers"}, "",
+		func(id, file string) []string { return []string{"push", "--quiet", id, dockerArchive + ":" + file} }},
 }
 
-func saveArguments(id, file string) []string { return []string{"save", "--output", file, id} }
+// saveArguments names no file, because Docker's snap cannot use the hidden folders of a home, such as the cache.
+func saveArguments(id, _ string) []string { return []string{"save", id} }
 
 // chosenEngines returns the engines for a value of Options.Engine.
 func chosenEngines(choice string) ([]engine, error) {
@@ -48,17 +56,29 @@ func FindEngine(ctx context.Context, choice, image string, pull bool) (string, e
 	} else if strings.HasPrefix(image, "-") {
 		return "", fmt.Errorf("%q is no name of an image", image)
 	}
-	why := errors.New("neither Docker nor Podman works here; start or install one")
+	var reasons []string
 	for _, e := range chosen {
-		if e.name == "buildah" || !e.works(ctx) {
+		if e.kernel == "" || !e.works(ctx) {
 			continue
 		}
-		if _, has := e.find(ctx, image); has || pull {
+		why := e.canRun(ctx, image, pull)
+		if why == nil {
 			return e.name, nil
 		}
-		why = fmt.Errorf("%s does not have the image %s; build and load it (docs/guide/broker.md)", e.name, image)
+		reasons = append(reasons, why.Error())
 	}
-	return "", why
+	return "", errors.New(cmp.Or(strings.Join(reasons, ". "), "neither Docker nor Podman works here; start or install one"))
+}
+
+func (e engine) canRun(ctx context.Context, image string, pull bool) error {
+	release, known := e.ask(ctx, "info", "--format", e.kernel)
+	if why := supervisor.CheckRelease(release); known && why != nil {
+		return fmt.Errorf("the kernel of %s is too old: %w. Docker Desktop 4.61 has Linux 6.12; in Colima or Podman, upgrade the virtual machine", e.name, why)
+	}
+	if _, has := e.find(ctx, image); !has && !pull {
+		return fmt.Errorf("%s does not have the image %s; build and load it (docs/guide/broker.md)", e.name, image)
+	}
+	return nil
 }
 
 func (e engine) works(ctx context.Context) bool {
@@ -79,14 +99,16 @@ func (e engine) find(ctx context.Context, reference string) (id string, ok bool)
 	return e.ask(ctx, append(slices.Clone(e.inspect), reference)...)
 }
 
-// run returns an error with the end of the output.
-func (e engine) run(ctx context.Context, args ...string) error {
+// run returns an error with the end of the output. stdout may be nil.
+func (e engine) run(ctx context.Context, stdin string, stdout io.Writer, args ...string) error {
 	const quotedLines = 20
+	var out strings.Builder
 	cmd := exec.CommandContext(ctx, e.name, args...)
 	cmd.Env = append(os.Environ(), "BUILDX_NO_DEFAULT_ATTESTATIONS=1") // they give each build another id
-	out, err := cmd.CombinedOutput()
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), cmp.Or[io.Writer](stdout, &out), &out
+	err := cmd.Run()
 	if err != nil {
-		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		return fmt.Errorf("%s %s: %w\n%s", e.name, args[0], err, strings.Join(lines[max(len(lines)-quotedLines, 0):], "\n"))
 	}
 	return nil
@@ -103,77 +125,19 @@ func (s *Store) fromEngine(ctx context.Context, e engine, title, id string) (*Im
 		return nil, err
 	}
 	defer os.RemoveAll(work)
-	file := filepath.Join(work, "image.tar")
-	err = e.run(ctx, e.save(id, file)...)
+	file, err := os.Create(filepath.Join(work, "image.tar"))
 	if err != nil {
 		return nil, err
 	}
-	source, err := tarball.ImageFromPath(file, nil)
+	// With a pipe in place of the file, the snap needs no right to it.
+	err = e.run(ctx, "", struct{ io.Writer }{file}, e.save(id, file.Name())...)
+	err = errors.Join(err, file.Close())
+	if err != nil {
+		return nil, err
+	}
+	source, err := tarball.ImageFromPath(file.Name(), nil)
 	if err != nil {
 		return nil, err
 	}
 	return s.add(source, title, id, "")
-}
-
-// Build is the key build of Compose.
-type Build struct {
-	Context    string
-	Dockerfile string // relative to Context
-	Inline     string // the text of the Dockerfile
-	Target     string
-	Args       []string // NAME=value
-	// Without is a folder that the build does not see, although the context may have it.
-	Without string
-}
-
-// Build lets the first engine that works build an image. Without an engine it gets tag, which may be "".
-// The context must be absolute.
-func (s *Store) Build(ctx context.Context, b Build, title, tag string) (*Image, error) {
-	i := slices.IndexFunc(s.engines, func(e engine) bool { return e.works(ctx) })
-	if i < 0 && tag != "" {
-		fmt.Fprintf(s.Progress, "no container engine can build %s, so it runs %s\n", title, tag)
-		return s.Get(ctx, tag, "")
-	} else if i < 0 {
-		return nil, errors.New("build needs Docker, Podman or Buildah, and none works here; start or install one, or name a built image")
-	}
-	if info, err := os.Stat(b.Context); err != nil || !info.IsDir() {
-		return nil, fmt.Errorf("the context %s of its build is no directory", b.Context)
-	}
-	e := s.engines[i]
-	work, err := s.workDir()
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(work)
-	flags, err := b.prepare(e, work)
-	if err != nil {
-		return nil, err
-	}
-	fmt.Fprintf(s.Progress, "building %s with %s\n", title, e.name)
-	idFile := filepath.Join(work, "id")
-	err = e.run(ctx, slices.Concat(e.build, flags, b.arguments(tag, idFile))...)
-	if err != nil {
-		return nil, err
-	}
-	id, err := os.ReadFile(idFile)
-	if err != nil {
-		return nil, err
-	}
-	return s.fromEngine(ctx, e, title, strings.TrimSpace(string(id)))
-}
-
-func (b Build) arguments(tag, idFile string) (args []string) {
-	add := func(flag, value string) {
-		if value != "" {
-			args = append(args, "--"+flag+"="+value)
-		}
-	}
-	add("iidfile", idFile)
-	add("file", b.Dockerfile)
-	add("target", b.Target)
-	add("tag", tag)
-	for _, arg := range b.Args {
-		add("build-arg", arg)
-	}
-	return append(args, b.Context)
 }

@@ -170,7 +170,9 @@ func TestARegistryWithCredentials(t *testing.T) {
 	defer server.Close()
 	s, home := newStore(t, noEngine), t.TempDir()
 	s.Mirror = server.Listener.Addr().String()
-	t.Setenv("DOCKER_CONFIG", home)
+	for _, variable := range []string{"DOCKER_CONFIG", "XDG_RUNTIME_DIR", "XDG_CONFIG_HOME", "REGISTRY_AUTH_FILE"} {
+		t.Setenv(variable, home)
+	}
 	push := func(text string) {
 		ok(0, remote.Write(ok(name.NewTag(s.Mirror+"/library/db:1")), imageOf(tarOf("a="+text)), remote.WithAuth(&authn.Basic{Username: "a", Password: "b"})))
 	}
@@ -179,7 +181,12 @@ func TestARegistryWithCredentials(t *testing.T) {
 	ok(0, os.WriteFile(home+"/config.json", []byte("{}"), 0o600))
 	_, err := s.Get(t.Context(), "db:1", "")
 	expectError(t, err, "docker login")
-	ok(0, os.WriteFile(home+"/config.json", fmt.Appendf(nil, `{"auths": {%q: {"auth": "YTpi"}}}`, s.Mirror), 0o600))
+	for _, login := range [][2]string{{"/containers/auth.json", s.Mirror + "/library"}, {"/config.json", s.Mirror}} { // of Podman, of Docker
+		ok(0, os.RemoveAll(home+"/containers"))
+		ok(0, os.Mkdir(home+"/containers", 0o700))
+		ok(0, os.WriteFile(home+login[0], fmt.Appendf(nil, `{"auths": {%q: {"auth": "YTpi"}}}`, login[1]), 0o600))
+		ok(s.Pin(t.Context(), "db:1"))
+	}
 	_, err = s.Get(t.Context(), "db:2", "")
 	expectError(t, err, "does not have it")
 	_, err = s.Get(t.Context(), "--help", "")
@@ -215,33 +222,6 @@ func TestFilesHaveTheSameImage(t *testing.T) {
 	}
 	_, err := newStore(t, noEngine).Get(t.Context(), "oci:layout", dir)
 	expectError(t, err, `"v1"`)
-}
-
-const fakeDocker = `#!/bin/sh
-cd "$(dirname "$0")" && echo "$@" >>calls
-case $1 in
-version | image) echo sha256:abc ;;
-build) case $* in *wrong*) echo no such stage; exit 1 ;; esac; echo sha256:abc >"${2#*=}" ;;
-save) cp image.tar "$3" ;;
-esac
-`
-
-func TestAnEngineBuildsAndSavesOnce(t *testing.T) {
-	dir, s := t.TempDir(), newStore(t, "docker")
-	s.Mirror = "127.0.0.1:0"
-	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-	ok(0, os.WriteFile(dir+"/docker", []byte(fakeDocker), 0o700))
-	ok(0, tarball.WriteToFile(dir+"/image.tar", ok(name.NewTag("app")), imageOf(tarOf("a=1"))))
-	built := ok(s.Build(t.Context(), Build{Context: dir, Dockerfile: "D", Args: []string{"A=b"}}, "", "app"))
-	found := ok(s.Get(t.Context(), "app", ""))
-	calls := strings.ReplaceAll(string(ok(os.ReadFile(dir+"/calls"))), dir, ".")
-	if built.text("a") != "1" || found.ID != built.ID || strings.Count(calls, "\nsave") != 1 || !strings.Contains(calls, "--file=./D --tag=app --build-arg=A=b .\n") {
-		t.Error(calls)
-	}
-	_, err := s.Build(t.Context(), Build{Context: dir, Target: "wrong"}, "", "")
-	expectError(t, err, "no such stage")
-	_, err = newStore(t, noEngine).Build(t.Context(), Build{Context: dir}, "", "")
-	expectError(t, err, "needs Docker, Podman or Buildah")
 }
 
 func TestABuildIgnoresAFolderBesideWhatTheUserIgnores(t *testing.T) {

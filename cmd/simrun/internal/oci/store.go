@@ -88,15 +88,28 @@ func (s *Store) Get(ctx context.Context, reference, dir string) (*Image, error) 
 	if s.Pull == pullAlways {
 		return s.pull(ctx, reference, ref)
 	}
+	var unusable error
 	for _, e := range s.engines {
-		if id, has := e.find(ctx, reference); has {
-			return s.fromEngine(ctx, e, reference, id)
+		id, has := e.find(ctx, reference)
+		if !has {
+			continue
 		}
+		im, err := s.fromEngine(ctx, e, reference, id)
+		if err == nil || ctx.Err() != nil {
+			return im, err
+		}
+		// An engine may have the image for another processor, or without the layers that it had unpacked before the pull.
+		unusable = errors.Join(unusable, fmt.Errorf("the copy in %s cannot be used: %w", e.name, err))
+		fmt.Fprintf(s.Progress, "%s: the copy in %s cannot be used: %v\n", reference, e.name, err)
 	}
 	if im := s.recall(ref.Name()); im != nil {
 		return im, nil
 	}
-	return s.pull(ctx, reference, ref)
+	im, err := s.pull(ctx, reference, ref)
+	if err != nil {
+		return nil, errors.Join(unusable, err)
+	}
+	return im, nil
 }
 
 // note is what the cache keeps of an image beside its layers.
