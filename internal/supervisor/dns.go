@@ -20,7 +20,10 @@ const nameLifetime = 600
 
 // hosts returns the text of /etc/hosts.
 func (m *Machine) hosts() string {
-	const own = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n"
+	own := "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n"
+	if m.cfg.Hostname != "" { // other replicas may have this name, too
+		own += m.cfg.IP.String() + " " + m.cfg.Hostname + "\n"
+	}
 	if m.cfg.Hosts == nil {
 		return own
 	}

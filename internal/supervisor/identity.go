@@ -10,7 +10,7 @@ const memorySize = 4 << 30
 func (t *thread) uname() int64 {
 	var u unix.Utsname
 	copy(u.Sysname[:], "Linux")
-	copy(u.Nodename[:len(u.Nodename)-1], t.p.m.name)
+	copy(u.Nodename[:len(u.Nodename)-1], t.p.m.hostname())
 	copy(u.Release[:], "5.15.0")
 	copy(u.Version[:], "#1")
 	copy(u.Machine[:], machineName)

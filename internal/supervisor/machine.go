@@ -17,8 +17,10 @@ import (
 // MachineConfig describes a machine.
 type MachineConfig struct {
 	Name string
-	IP   netip.Addr
-	Net  Network
+	// Hostname is what programs take for the name of the machine. The default is Name.
+	Hostname string
+	IP       netip.Addr
+	Net      Network
 	// Hosts returns the lines of /etc/hosts for the other machines.
 	Hosts func() string
 	// Home is the home directory of the user that runs the programs.
@@ -68,6 +70,8 @@ func (s *Supervisor) NewMachine(cfg MachineConfig) *Machine {
 	_ = s.guard(m.mount) // Start and Step report a failure
 	return m
 }
+
+func (m *Machine) hostname() string { return cmp.Or(m.cfg.Hostname, m.name) }
 
 func (m *Machine) randomBytes(n int) []byte {
 	b := make([]byte, n)

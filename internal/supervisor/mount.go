@@ -3,6 +3,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -34,6 +35,9 @@ var (
 	mounted = []*fileSystem{procFS, sysFS, cgroupFS, devFS, shmFS}
 )
 
+// firstTmpfs is the device of the first entry of Root.Tmpfs.
+const firstTmpfs = 0x50
+
 // isSynthetic reports whether an inode is in /proc or /sys, where files have no size, and programs make none.
 func (in *inode) isSynthetic() bool {
 	return in.system == procFS || in.system == sysFS || in.system == cgroupFS
@@ -53,6 +57,7 @@ func (m *Machine) mount() {
 	if m.hasRoot() {
 		m.root = m.inodeOf(m.cfg.Root.Files, "/")
 		m.bindMounts()
+		m.generated("/.dockerenv", func(*thread) string { return "" }) // programs choose their hosts by it
 	} else {
 		m.root = m.newInode(unix.S_IFDIR | 0o755)
 		m.root.host, m.root.plain, m.root.links = "/", true, 1
@@ -74,6 +79,9 @@ func (m *Machine) mount() {
 		})
 	}
 	m.mountVolumes()
+	if m.hasRoot() {
+		m.emptyTmpfsInVolumes()
+	}
 	for _, d := range m.disks {
 		d.attach()
 	}
@@ -128,6 +136,11 @@ func (m *Machine) mountPoints() []*inode {
 		roots = append(roots, m.directory(system.at))
 	}
 	roots = append(roots, m.volumes...)
+	for _, t := range cmp.Or(m.cfg.Root, &Root{}).Tmpfs {
+		if dir := m.directory(t.Target); !slices.Contains(roots, dir) {
+			roots = append(roots, dir)
+		}
+	}
 	for _, d := range m.disks {
 		roots = append(roots, d.root)
 	}

@@ -15,11 +15,11 @@ func decimal[T int | int64 | uint64](n T) string { return fmt.Sprint(n) }
 // systemFiles makes the files in which programs look up their machine. They are the same on every host.
 func (m *Machine) systemFiles() {
 	for _, f := range [][2]string{
-		{"/etc/hostname", m.name + "\n"},
+		{"/etc/hostname", m.hostname() + "\n"},
 		{"/etc/passwd", fmt.Sprintf("root:x:0:0::/root:/bin/sh\napp:x:%d:%[1]d::%s:/bin/sh\nnobody:x:65534:65534::/nonexistent:/usr/sbin/nologin\n",
 			userID, cmp.Or(m.cfg.Home, "/"))},
 		{"/etc/group", fmt.Sprintf("root:x:0:\napp:x:%d:\nnogroup:x:65534:\n", userID)},
-		{"/proc/sys/kernel/hostname", m.name + "\n"},
+		{"/proc/sys/kernel/hostname", m.hostname() + "\n"},
 		{"/proc/sys/kernel/random/boot_id", uuid(words(numberOf(m.name)*0x9e3779b97f4a7c15, uint64(m.s.wall())*0x9e3779b97f4a7c15))},
 	} {
 		if isAccounts := f[0] == "/etc/passwd" || f[0] == "/etc/group"; !isAccounts || !m.hasRoot() {

@@ -81,13 +81,39 @@ func (m *Machine) bindMounts() {
 		m.detach(in, mount.Target)
 		points[path.Clean(mount.Target)] = in
 	}
+	for i, t := range m.cfg.Root.Tmpfs {
+		points[path.Clean(t.Target)] = m.newTmpfs(i)
+	}
 	for _, name := range slices.Sorted(maps.Keys(points)) {
-		dir := m.directory(path.Dir(name))
-		f, no := m.walk(nil, dir, path.Base(name), true)
-		if no != 0 || f.isDots() {
-			f = found{dir: dir, name: path.Base(name)}
+		m.mountAt(name, points[name])
+	}
+}
+
+// mountAt puts a file or directory at a path. It follows a link there.
+func (m *Machine) mountAt(name string, in *inode) {
+	dir := m.directory(path.Dir(name))
+	f, no := m.walk(nil, dir, path.Base(name), true)
+	if no != 0 || f.isDots() {
+		f = found{dir: dir, name: path.Base(name)}
+	}
+	f.dir.put(f.name, in)
+}
+
+// newTmpfs returns the empty directory of an entry of Root.Tmpfs.
+func (m *Machine) newTmpfs(index int) *inode {
+	t := m.cfg.Root.Tmpfs[index]
+	in := m.newInode(unix.S_IFDIR | t.Mode)
+	in.system = &fileSystem{"tmpfs", t.Target, unix.TMPFS_MAGIC, firstTmpfs + uint64(index)}
+	in.guarded, in.owner = true, &owner{t.UID, t.GID}
+	return in
+}
+
+// emptyTmpfsInVolumes replaces each tmpfs that mountVolumes has kept with the volume around it.
+func (m *Machine) emptyTmpfsInVolumes() {
+	for i, t := range m.cfg.Root.Tmpfs {
+		if old := m.directory(t.Target); old.parent != nil && old.parent.volume {
+			old.parent.put(old.name, m.newTmpfs(i))
 		}
-		f.dir.put(f.name, points[name])
 	}
 }
 

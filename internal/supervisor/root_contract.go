@@ -4,6 +4,7 @@ package supervisor
 type Root struct {
 	Files  *RootFile
 	Mounts []Mount
+	Tmpfs  []Tmpfs
 	// User runs each command that Machine.Start starts.
 	User User
 	// Init gives the machine an init process. Without one its first process has the id 1.
@@ -25,6 +26,13 @@ type RootFile struct {
 type Mount struct {
 	Source string // absolute, and without links
 	Target string
+}
+
+// Tmpfs is a file system in memory, which is empty at each start.
+type Tmpfs struct {
+	Target   string
+	Mode     uint32 // the permission bits of its directory
+	UID, GID uint32
 }
 
 // User has the ids of a process.

@@ -120,6 +120,30 @@ func TestAMachineRunsAnImage(t *testing.T) {
 	}
 }
 
+func TestAContainerHasItsTmpfsAndHostname(t *testing.T) {
+	root := newRoot(t)
+	root.Tmpfs = []Tmpfs{{Target: "/new/open", Mode: 0o1777}, {Target: "/app", Mode: 0o700, UID: 70}, {Target: "/app/modules/cache", Mode: 0o755}}
+	root.Mounts[0].Target = "/app/mounted"
+	c := newContainer(t, root, nil)
+	defer c.Close()
+	c.m.cfg.Hostname = "worker7"
+	for _, x := range [][2]string{
+		{"stat -c '%a %u' /app; stat -f -c %T /app /app/modules /app/modules/cache; cat /app/mounted/b", "700 70|tmpfs|ext2/ext3|tmpfs|b|"},
+		{"setpriv --reuid 5 sh -c 'echo 1 >/new/open/a; echo >/app/a'; cat /new/open/a /app/a", "1|"},
+		{"cd /app; echo 1 >a; echo 2 >modules/a; echo 3 >modules/cache/a; cat a modules/a modules/cache/a", "1|2|3|"},
+		{"cd /app; cat a modules/a modules/cache/a /new/open/a", "2|"},
+		{"while read a b c d; do case $b in /new*) echo $b $c; esac; done </proc/mounts", "/new/open tmpfs|"},
+		{"ls /.dockerenv; cat /etc/hostname; while read ip name; do test \"$name\" = worker7 && echo $ip; done </etc/hosts", "/.dockerenv|worker7|10.0.0.1|"},
+	} {
+		ok(0, c.start("sh", "-c", "exec 2>/dev/null; "+x[0]))
+		c.pass(time.Minute)
+		if c.output != x[1] {
+			t.Errorf("%s: %q, want %q", x[0], c.output, x[1])
+		}
+		c.m.PowerFail()
+	}
+}
+
 func TestProcess1GetsOnlySignalsThatItHandles(t *testing.T) {
 	root := newRoot(t)
 	c := newContainer(t, root, nil)

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -48,7 +49,7 @@ func (m *Machine) baseVariables() []string {
 // an archive of classes in virtual time.
 func (m *Machine) Environment(java string, own ...string) (env []string) {
 	// Python would keep its output in a buffer, which a kill loses.
-	all := append(m.baseVariables(), "HOSTNAME="+m.name, "PWD="+m.computer.dir(), "PYTHONUNBUFFERED=1")
+	all := append(m.baseVariables(), "HOSTNAME="+cmp.Or(m.hostname(), m.name), "PWD="+m.computer.dir(), "PYTHONUNBUFFERED=1")
 	for _, name := range BrokerVariables {
 		if !m.Service.KnowsBrokers {
 			all = append(all, name+"="+m.Brokers())

@@ -41,6 +41,15 @@ func TestAllJVMsKnowTheOptionsThatTheyRead(t *testing.T) {
 	}
 }
 
+func TestOnlyTheFirstMachinesHaveTheGivenHostnames(t *testing.T) {
+	m, _ := newFakeWorld(t).start(&Service{Name: "app", Hostnames: []string{"worker7"}})
+	first := valueIn(m.Environment(""), "HOSTNAME")
+	m.Replica++
+	if second := valueIn(m.Environment(""), "HOSTNAME"); first != "worker7" || second != "app" {
+		t.Error(first, second)
+	}
+}
+
 func TestEachReleaseOfDotNetIsAskedToHideAVX512(t *testing.T) {
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Root: &supervisor.Root{}})
 	for _, name := range []string{"DOTNET_EnableAVX512F", "DOTNET_EnableAVX512"} {

@@ -25,6 +25,8 @@ type Service struct {
 	Name  string
 	Names []string // of its machines
 	Dir   string   // the working directory, absolute
+	// Hostnames are the host names of the first machines, in virtual time. Further machines have their own names.
+	Hostnames []string
 	// Root, unless it is nil, has the files of an image. Its machines need virtual time, and get no variables of this process.
 	Root *supervisor.Root
 	// Command returns the arguments and the environment for a machine.
@@ -92,6 +94,14 @@ func (w *World) AddMachine(s *Service, name string) (*Machine, error) {
 	}
 	s.machines = append(s.machines, m)
 	return m, nil
+}
+
+// hostname returns the entry of Service.Hostnames, or "".
+func (m *Machine) hostname() string {
+	if m.Replica > len(m.Service.Hostnames) {
+		return ""
+	}
+	return m.Service.Hostnames[m.Replica-1]
 }
 
 // Serve makes a job a service that is ready while it runs.

@@ -76,7 +76,7 @@ type virtualComputer struct {
 func (v *virtual) add(m *Machine) (computer, error) {
 	home, _ := os.UserHomeDir() // programs look for their libraries there
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home, Files: map[string][]byte{}}
-	cfg.AtSync, cfg.Root = m.atSync, m.Service.Root
+	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Service.Root, m.hostname()
 	for name, content := range m.files() {
 		cfg.Files[path.Join(filesAt, name)] = content
 	}

@@ -45,6 +45,10 @@ type Service struct {
 	Published map[uint16]uint16
 	// Files are its bind mounts, configs and secrets.
 	Files []Mount
+	// InMemory has its tmpfs of both forms.
+	InMemory []Tmpfs
+
+	unreadOptions []string // of InMemory
 }
 
 // Mount is a file or directory of the host in a container.
@@ -79,7 +83,10 @@ func newProject(model *types.Project, o Options) (*Project, error) {
 		s := &Service{ServiceConfig: model.Services[name]}
 		s.Names, s.Files = p.hostNames(s), filesOf(model, s)
 		s.readPorts()
-		err := p.assignRole(s, o)
+		err := s.readTmpfs()
+		if err == nil {
+			err = p.assignRole(s, o)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("service %s: %w", name, err)
 		}

@@ -49,6 +49,8 @@ func TestRoles(t *testing.T) {
 		"x: {build: ., " + listens + "}":                                        Own,
 		"x: {image: postgres, command: psql -f a}":                              Own,
 		"x: {image: 'localhost:5000/postgres:17'}":                              Database,
+		"x: {image: postgres, tmpfs: [/tmp, /var/run/postgresql]}":              Database,
+		"x: {image: postgres, tmpfs: /var/lib/postgresql/data}":                 Server,
 		"mysql: {build: .}":                                                     Database,
 		"x: {image: 'redis:7@sha256:0a'}":                                       Server,
 		"x: {image: apache/kafka}":                                              Broker,
@@ -167,6 +169,8 @@ func TestWrongFiles(t *testing.T) {
 		"services: {a: {image: '${TAG:?set it}'}}":                   "set it",
 		"services: {a: {image: x, depends_on: [b]}}":                 `"b"`,
 		"services: {a: {image: x, profiles: [dev]}}":                 "COMPOSE_PROFILES to dev",
+		"services: {a: {image: x, tmpfs: [cache]}}":                  "absolute path",
+		"services: {a: {image: x, tmpfs: ['/a:mode=rw']}}":           "mode=1777",
 		"include: [compose.yaml]":                                    "cycle",
 		"services: {a: " + broker("x") + ", b: " + broker("y") + "}": "second cluster",
 	} {

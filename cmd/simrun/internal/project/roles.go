@@ -110,6 +110,9 @@ func (p *Project) assignRole(s *Service, o Options) error {
 
 func (p *Project) assignKnown(s *Service, k known, kept bool) {
 	s.Role = k.role
+	if k.role == Database && s.mayKeepDataInMemory() {
+		s.Role = Server
+	}
 	switch {
 	case k.role == Database || k.role == Server:
 		if !runsClient.MatchString(s.script()) {

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -80,6 +81,9 @@ func keysOf(prefix string, config any) (keys []string) {
 	return slices.Sorted(slices.Values(keys))
 }
 
+// HostAliases are the names at which containers reach the published ports.
+var HostAliases = []string{"host.docker.internal", "host.containers.internal"}
+
 // unreadValues describes the values of readKeys that have no effect.
 func (p *Project) unreadValues(s *Service) (list []string) {
 	add := func(applies bool, text string) {
@@ -89,11 +93,19 @@ func (p *Project) unreadValues(s *Service) (list []string) {
 	}
 	add(!slices.Contains([]string{"", "host", "bridge"}, s.NetworkMode), "network_mode")
 	add(slices.ContainsFunc(s.Ports, func(p types.ServicePortConfig) bool { return p.Protocol == "udp" }), "UDP ports")
-	for host := range s.ExtraHosts {
-		add(host != "host.docker.internal", "extra_hosts")
+	add(!slices.Contains([]string{"", types.PullPolicyMissing, types.PullPolicyIfNotPresent, types.PullPolicyBuild}, s.PullPolicy), "pull_policy")
+	add(s.Deploy != nil && !slices.Contains([]string{"", "replicated"}, s.Deploy.Mode), "deploy.mode")
+	for _, option := range s.unreadOptions {
+		add(true, "the option "+option+" of tmpfs")
+	}
+	for host, addresses := range s.ExtraHosts {
+		add(!slices.Contains(HostAliases, host) || !slices.Equal(addresses, []string{"host-gateway"}), "extra_hosts")
 	}
 	for _, network := range s.Networks {
-		add(network != nil && network.Ipv4Address+network.Ipv6Address != "", "fixed addresses")
+		add(network != nil && network.Ipv4Address+network.Ipv6Address+network.MacAddress != "", "fixed addresses")
+		for _, key := range keysOf("networks.", network) {
+			add(!slices.Contains([]string{"networks.aliases", "networks.ipv4_address", "networks.ipv6_address", "networks.mac_address"}, key), key)
+		}
 	}
 	for _, c := range s.Configs {
 		add(p.model.Configs[c.Source].File == "", "configs without a file")
@@ -102,7 +114,13 @@ func (p *Project) unreadValues(s *Service) (list []string) {
 		add(p.model.Secrets[c.Source].File == "", "secrets without a file")
 	}
 	for _, v := range s.Volumes {
+		declared := p.model.Volumes[v.Source]
 		add(isSocket(v.Source), "mounted sockets")
+		add(!slices.Contains([]string{types.VolumeTypeBind, types.VolumeTypeVolume, types.VolumeTypeTmpfs}, v.Type), "volumes of the type "+v.Type)
+		add(v.ReadOnly && !isSocket(v.Source), "the refusal of writes to read-only volumes")
+		add(v.Volume != nil && v.Volume.NoCopy, "volume.nocopy")
+		add(v.Volume != nil && v.Volume.Subpath != "", "volume.subpath")
+		add(bool(declared.External) || len(declared.DriverOpts) > 0 || cmp.Or(declared.Driver, "local") != "local", "the content of the volume "+v.Source)
 		add(v.Type == types.VolumeTypeVolume && p.isShared(v.Source), "the sharing of the volume "+v.Source)
 		add(v.Type == types.VolumeTypeBind && !v.ReadOnly && p.isShared(v.Source), "the sharing of writes to bind mounts")
 	}

@@ -202,7 +202,7 @@ func (s *Service) change(v value) {
 func (s *Service) changeImage(c *Service) {
 	old, now := cmp.Or(s.Container, &Container{}), c.Container
 	now.User, now.WorkingDir, now.Mounts = cmp.Or(now.User, old.User), cmp.Or(now.WorkingDir, old.WorkingDir), slices.Concat(old.Mounts, now.Mounts)
-	now.Init, now.NoHealthCheck = now.Init || old.Init, old.NoHealthCheck
+	now.Init, now.NoHealthCheck, now.Tmpfs = now.Init || old.Init, old.NoHealthCheck, old.Tmpfs
 	if now.Image == "" && now.Build == nil {
 		now.Image, now.Build = old.Image, old.Build
 	}

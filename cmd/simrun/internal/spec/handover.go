@@ -26,7 +26,7 @@ func (s *Spec) OnlyImages() bool {
 func (s *Spec) HandOverImages() (images, cache string, err error) {
 	store, err := openImages()
 	if err == nil {
-		err = s.applyPins()
+		err = s.chooseImages()
 	}
 	if err != nil {
 		return "", "", err

@@ -31,7 +31,7 @@ func (s *Spec) PinImages(ctx context.Context) (string, error) {
 	}
 	store, err := openImages()
 	if err == nil {
-		err = s.applyPins()
+		err = s.chooseImages()
 	}
 	if err != nil {
 		return "", err

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/oci"
+	"trial/cmd/simrun/internal/project"
 	"trial/internal/kafkadist"
 	"trial/internal/supervisor"
 	"trial/internal/xslices"
@@ -32,6 +33,7 @@ type Container struct {
 	User       string // NAME or ID, and optionally :GROUP
 	WorkingDir string // a path in the image
 	Mounts     []Mount
+	Tmpfs      []supervisor.Tmpfs
 	// Init gives the signals of the program their default actions, which they do not have for process 1.
 	Init bool
 	// NoHealthCheck disables the image's HEALTHCHECK.
@@ -92,7 +94,7 @@ func (s *Spec) completeImages() error {
 	if err != nil {
 		return services[0].Errorf("%v", err)
 	}
-	err = s.applyPins()
+	err = s.chooseImages()
 	if err != nil {
 		return err
 	}
@@ -120,6 +122,21 @@ func (s *Spec) completeImages() error {
 	return nil
 }
 
+// chooseImages applies the pins. It refuses an image that cannot run, before any other is pulled or built.
+func (s *Spec) chooseImages() error {
+	err := s.applyPins()
+	if err != nil {
+		return err
+	}
+	for _, v := range s.withImages() {
+		why := project.CheckImage(v.Container.Image, slices.Concat(v.Container.Entrypoint, v.Command))
+		if why != nil {
+			return v.Errorf("service %s cannot run: %v; give it the image of another database, or leave it out", v.Name, why)
+		}
+	}
+	return nil
+}
+
 func (s *Spec) getImage(store *oci.Store, v *Service) (*oci.Image, error) {
 	c := v.Container
 	if id := v.handedOver(); id != "" {
@@ -140,7 +157,7 @@ func (v *Service) adopt(im *oci.Image) error {
 	if err != nil {
 		return err
 	}
-	c.image, c.Root = im, &supervisor.Root{Files: im.Files, User: user, Init: c.Init}
+	c.image, c.Root = im, &supervisor.Root{Files: im.Files, User: user, Init: c.Init, Tmpfs: c.Tmpfs}
 	c.env = append([]string{"PATH=" + containerPath, "HOME=" + home}, config.Env...)
 	switch {
 	case c.Entrypoint != nil:
@@ -155,7 +172,10 @@ func (v *Service) adopt(im *oci.Image) error {
 	}
 	v.Dir, v.Grace = path.Join("/", cmp.Or(c.WorkingDir, config.WorkingDir)), cmp.Or(v.Grace, containerGrace)
 	for _, dir := range slices.Sorted(maps.Keys(config.Volumes)) {
-		v.Volumes = xslices.AppendNew(v.Volumes, path.Join("/", dir))
+		dir = path.Join("/", dir)
+		if !slices.ContainsFunc(c.Tmpfs, func(t supervisor.Tmpfs) bool { return t.Target == dir }) {
+			v.Volumes = xslices.AppendNew(v.Volumes, dir)
+		}
 	}
 	v.adoptHealthCheck(im)
 	if v.StopSignal.Number == 0 && config.StopSignal != "" {

@@ -49,6 +49,39 @@ func specWithKeys(t *testing.T, keys string) *Spec {
 	return s
 }
 
+func readCompose(t *testing.T, services string) *Spec {
+	file := filepath.Join(t.TempDir(), "compose.yaml")
+	_ = os.WriteFile(file, []byte("services: {"+services+"}\nx-trial: {load: [topic: a]}"), 0o600)
+	s, err := ReadProject(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestATmpfsReplacesAVolumeOfTheImage(t *testing.T) {
+	serveImage(t)
+	s := readCompose(t, "app: {image: shop, tmpfs: /data, x-trial: {user: '8'}}")
+	err := s.Complete()
+	if v := s.Services[0]; err != nil || len(v.Volumes) > 0 || len(v.Container.Root.Tmpfs) != 1 {
+		t.Errorf("%v: the volumes %v, and %+v", err, v.Volumes, v.Container)
+	}
+}
+
+func TestSQLServerIsRefusedBeforeAnyPull(t *testing.T) {
+	serveImage(t)
+	s := readCompose(t, "app: {image: shop}, db: {image: 'mssql/server:2022'}")
+	_, _, handover := s.HandOverImages()
+	for _, err := range []error{handover, s.Complete()} {
+		if !strings.Contains(fmt.Sprint(err), "service db cannot run: SQL Server") {
+			t.Error(err)
+		}
+	}
+	if pulled, _ := filepath.Glob(os.Getenv("TRIAL_CACHE") + "/images/*"); len(pulled) > 0 {
+		t.Errorf("the cache has %v", pulled)
+	}
+}
+
 func TestAServiceAndItsImageAreMerged(t *testing.T) {
 	serveImage(t)
 	for keys, want := range map[string]string{

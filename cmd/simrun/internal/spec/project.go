@@ -11,6 +11,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"trial/cmd/simrun/internal/project"
+	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
 )
@@ -97,6 +98,9 @@ func containerOf(c *project.Service) *Container {
 	x := &Container{Image: c.Image, Entrypoint: c.Entrypoint, User: c.User, WorkingDir: c.WorkingDir, Init: orZero(c.Init)}
 	if b := c.Build; b != nil {
 		x.Build = &Build{Context: b.Context, Dockerfile: b.Dockerfile, Inline: b.DockerfileInline, Target: b.Target, Args: assignments(b.Args.ToMapping())}
+	}
+	for _, t := range c.InMemory {
+		x.Tmpfs = append(x.Tmpfs, supervisor.Tmpfs(t))
 	}
 	for _, f := range c.Files {
 		x.Mounts = append(x.Mounts, Mount{Source: f.Source, Target: f.Target, ReadOnly: f.ReadOnly})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/cmd/simrun/internal/project"
 	"trial/cmd/simrun/internal/spec"
 	"trial/sim/program"
 )
@@ -16,7 +17,7 @@ func (w *World) addProjectNames() {
 	}
 	at := func(host string, port uint16) program.Endpoint { return program.Endpoint{Host: host, Port: port} }
 	registry := at(spec.RegistryNode, spec.RegistryPort)
-	programs.Alias(program.Localhost, "host.docker.internal", "host.containers.internal")
+	programs.Alias(program.Localhost, project.HostAliases...)
 	programs.Alias(program.Cluster, p.Cluster.Hosts...)
 	for _, port := range p.Cluster.LocalPorts {
 		programs.Publish(port, program.Cluster)

@@ -31,6 +31,9 @@ func (w *World) AddServices() error {
 		}
 		if c := v.Composed; c != nil {
 			s.GuessedPort, s.OwnLocalhost, s.KnowsBrokers = v.GuessedPort, c.NetworkMode != "host", w.Spec.Project.Cluster.Brokers > 0
+			if c.Hostname != "" { // replicas beyond those of the file stand for production, where names differ
+				s.Hostnames = slices.Repeat([]string{c.Hostname}, min(c.GetScale(), len(s.Names)))
+			}
 		}
 		if v.ReadyCommand != nil {
 			s.ReadyCommand = func(m *program.Machine) []string { return w.Spec.Expand(m, v.ReadyCommand) }
