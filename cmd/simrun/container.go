@@ -16,6 +16,7 @@ import (
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/kafkaenv"
 	"trial/host/serve"
+	"trial/internal/textfile"
 )
 
 func newContainer() *cobra.Command {
@@ -74,7 +75,7 @@ func containerNode(config string, required bool) (*kafkaenv.Node, error) {
 	}
 	defer free.Close()
 	return kafkaenv.Translate(kafkaenv.Container{
-		Env: os.Environ(), Mounted: mounted, Hostname: hostname, ReadFile: os.ReadFile, ControllerPort: free.Addr().(*net.TCPAddr).Port,
+		Env: os.Environ(), Mounted: mounted, Hostname: hostname, ReadFile: textfile.ReadSmall, ControllerPort: free.Addr().(*net.TCPAddr).Port,
 	})
 }
 

@@ -21,6 +21,7 @@ import (
 	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
 	"trial/internal/configfile"
+	"trial/internal/textfile"
 )
 
 // serveCommand runs a real cluster.
@@ -149,7 +150,7 @@ func (s *serveCommand) configure(cmd *cobra.Command) error {
 		for _, w := range warnings {
 			s.cfg.Logger.Warn(w)
 		}
-		if err := kafkaenv.AddJAAS(s.properties, s.cfg.Settings, os.Getenv("KAFKA_OPTS"), os.ReadFile); err != nil {
+		if err := kafkaenv.AddJAAS(s.properties, s.cfg.Settings, os.Getenv("KAFKA_OPTS"), textfile.ReadSmall); err != nil {
 			return input.Wrong(err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"trial/host/internal/tlsconf"
+	"trial/internal/textfile"
 )
 
 // encryption reads the configs of TLS. Those of librdkafka are translated to Java's.
@@ -94,11 +95,11 @@ func (c *configs) pem(prefix string) (string, error) {
 		}
 	}
 	for _, name := range files {
-		data, err := os.ReadFile(name)
+		data, err := textfile.ReadSmall(name)
 		if err != nil {
 			return "", fmt.Errorf("%s.location: %w", prefix, err)
 		}
-		text += string(data) + "\n"
+		text += textfile.Text(string(data)) + "\n"
 	}
 	if !strings.Contains(text, "-----BEGIN ") {
 		return "", fmt.Errorf("%s.location: %s is not in the format PEM", prefix, path)

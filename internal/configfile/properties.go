@@ -12,14 +12,15 @@ package configfile
 import (
 	"bytes"
 	"fmt"
-	"os"
 
 	"github.com/magiconair/properties"
+
+	"trial/internal/textfile"
 )
 
 // Read reads a server.properties in Java's syntax, as Kafka does (Utils.loadProps).
 func Read(path string) (map[string]string, error) {
-	data, err := os.ReadFile(path)
+	data, err := textfile.ReadSmall(path)
 	if err != nil {
 		return nil, err
 	}
@@ -30,17 +31,13 @@ func Read(path string) (map[string]string, error) {
 	return set, err
 }
 
-// parse parses the content of a properties file. It skips a byte order mark, which some editors add.
+// parse parses the content of a properties file. Unlike Java, it also accepts UTF-16 and a byte order mark.
 func parse(path string, data []byte, encoding properties.Encoding) (map[string]string, error) {
-	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) || bytes.IndexByte(data[:min(len(data), 2)], 0) >= 0 {
-		return nil, fmt.Errorf("%s is a file in UTF-16: save it as UTF-8", path)
+	if bytes.IndexByte(data, 0) >= 0 { // Text converts UTF-16
+		encoding = properties.UTF8
 	}
-	for _, end := range []string{"\r\n", "\r"} { // after a backslash the library accepts only \n
-		data = bytes.ReplaceAll(data, []byte(end), []byte("\n"))
-	}
-	data = append(data, '\n') // a backslash may be the last character
 	loader := properties.Loader{Encoding: encoding, DisableExpansion: true}
-	p, err := loader.LoadBytes(bytes.TrimPrefix(data, []byte("\ufeff")))
+	p, err := loader.LoadBytes([]byte(textfile.Text(string(data)) + "\n")) // a backslash may be the last character
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/magiconair/properties"
+
+	"trial/internal/textfile"
 )
 
 // provider returns the value of a placeholder.
@@ -113,7 +115,7 @@ func (a allowedPaths) read(path string) ([]byte, error) {
 			return nil, noValue("the file is not in allowed.paths")
 		}
 	}
-	f, err := os.Open(path)
+	f, err := textfile.Open(path)
 	if err != nil {
 		return nil, err
 	}

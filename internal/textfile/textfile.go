@@ -4,6 +4,7 @@
 //
 //   - a file in UTF-8 without byte order mark and with line feeds is returned unchanged
 //   - lines keep their numbers
+//   - Read ends, also for a device or a named pipe
 //
 // Not here: the meaning of the lines (the callers).
 package textfile
@@ -22,6 +23,10 @@ func Text(data string) string {
 		data = wide(data[2:], binary.LittleEndian)
 	case strings.HasPrefix(data, "\xfe\xff"):
 		data = wide(data[2:], binary.BigEndian)
+	case isWideASCII(data, 1):
+		data = wide(data, binary.LittleEndian)
+	case isWideASCII(data, 0):
+		data = wide(data, binary.BigEndian)
 	default:
 		data = strings.TrimPrefix(data, "\xef\xbb\xbf")
 	}
@@ -29,6 +34,20 @@ func Text(data string) string {
 		return data
 	}
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(data)
+}
+
+// isWideASCII reports whether a text begins with four characters of ASCII in UTF-16, without a byte order mark. zero is the
+// position of the first byte that is 0 then.
+func isWideASCII(data string, zero int) bool {
+	if len(data) < 8 {
+		return false
+	}
+	for i := range 8 {
+		if (data[i] == 0) != (i%2 == zero) {
+			return false
+		}
+	}
+	return true
 }
 
 func wide(data string, order binary.ByteOrder) string {

@@ -3,12 +3,12 @@ package simtest
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 
 	"trial/faults"
+	"trial/internal/textfile"
 	"trial/sim/cluster"
 	"trial/sim/service"
 )
@@ -89,11 +89,11 @@ func (a *attempt) parseChoice(words []string) (is bool, err error) {
 }
 
 func readPlan(file string) (attempt, error) {
-	b, err := os.ReadFile(file)
+	text, err := textfile.ReadText(file, "a plan", 16*textfile.MiB)
 	if err != nil {
 		return attempt{}, err
 	}
-	a, err := parsePlan(string(b))
+	a, err := parsePlan(text)
 	if err != nil {
 		return a, fmt.Errorf("%s: %w", file, err)
 	}

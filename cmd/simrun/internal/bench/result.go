@@ -3,7 +3,6 @@ package bench
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -198,17 +197,12 @@ const largestResult = 256 << 20
 
 // Read reads a result from its JSON.
 func Read(path string) (*Result, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	text, err := textfile.ReadAll(f, path, largestResult)
+	text, err := textfile.ReadText(path, "a result", largestResult)
 	if err != nil {
 		return nil, err
 	}
 	r := &Result{}
-	if err := json.Unmarshal([]byte(textfile.Text(string(text))), r); err != nil {
+	if err := json.Unmarshal([]byte(text), r); err != nil {
 		return nil, fmt.Errorf("%s is no JSON result of simrun bench: %w", path, err)
 	} else if r.Format == 0 || len(r.Targets) == 0 {
 		return nil, fmt.Errorf("%s is no JSON result of simrun bench: it lacks the format or the targets", path)

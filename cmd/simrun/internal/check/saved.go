@@ -17,6 +17,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/textfile"
 	"trial/sim/report/timeline"
 )
 
@@ -139,7 +140,7 @@ func (s *Saved) write(artifacts string) (path string, err error) {
 
 // Read reads a saved history, compressed or not.
 func Read(path string) (*Saved, error) {
-	f, err := os.Open(path)
+	f, err := textfile.Open(path)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,10 @@ type avroField struct {
 }
 
 func (s *Schema) readAvro() error {
-	_, err := avro.Parse(s.text)
+	err := checkJSON(s.text)
+	if err == nil {
+		_, err = avro.Parse(s.text)
+	}
 	if err != nil {
 		return fmt.Errorf("it is no Avro schema: %w", err)
 	}
@@ -102,9 +105,13 @@ func (p *avroParser) parseObject(raw map[string]any, space string) *avroType {
 
 // append encodes the value of the field with a name.
 func (t *avroType) append(b []byte, name string, value any, g *generator, depth int) (_ []byte, err error) {
-	err = g.enter(depth)
+	err = g.enter(t, value, depth)
 	if err != nil {
 		return nil, err
+	}
+	defer g.leave()
+	if isAbsent(value) && t.kind == "fixed" && t.node.Size > mostBytes {
+		return nil, g.grow(0, t.node.Size)
 	} else if isAbsent(value) {
 		value = t.generate(name, g, depth)
 	}
@@ -134,9 +141,10 @@ func (t *avroType) append(b []byte, name string, value any, g *generator, depth 
 		if n, isNumber := value.(json.Number); isNumber && t.kind == "string" && depth == 0 { // a key such as {{n}}
 			value = n.String()
 		}
+		before := len(b)
 		b, err = t.leaf.AppendEncode(b, value)
 		if err == nil {
-			return b, nil
+			return b, g.grow(0, len(b)-before)
 		}
 	}
 	return nil, t.misfit(name, value)
@@ -203,7 +211,9 @@ func (t *avroType) appendUnion(b []byte, name string, value any, g *generator, d
 		out, err := branch.append(binary.AppendVarint(b, int64(i)), name, value, g, depth)
 		if err == nil {
 			return out, nil
-		} else if branch.kind == "record" && object != nil {
+		} else if g.isFull() {
+			return nil, err
+		} else if isAbsent(value) || branch.kind == "record" && object != nil {
 			why = err
 		}
 	}
@@ -245,25 +255,26 @@ func generateLeaf(n *avro.SchemaNode, name string, g *generator) any {
 	case n.Type == "enum" && len(n.Symbols) > 0:
 		return n.Symbols[g.choice(len(n.Symbols))]
 	case n.Type == "fixed":
-		return make([]byte, min(n.Size, largestSchema))
+		return make([]byte, n.Size)
 	case n.Type == "null":
 		return nil
 	}
 	return g.number(name, n.Type == "long" && n.LogicalType == "")
 }
 
-func parseAvro(s source, cache *avro.SchemaCache) (*avro.Schema, error) {
-	for _, other := range s.imports {
-		_, err := parseAvro(other, cache)
+func parseAvro(s source) (schema *avro.Schema, err error) {
+	var cache avro.SchemaCache
+	for _, file := range s.files() {
+		schema, err = cache.Parse(file.text)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return cache.Parse(s.text)
+	return schema, nil
 }
 
 func avroDecoder(s source) decoder {
-	schema, err := parseAvro(s, &avro.SchemaCache{})
+	schema, err := parseAvro(s)
 	if err != nil {
 		return nil
 	}

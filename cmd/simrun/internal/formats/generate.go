@@ -3,6 +3,7 @@ package formats
 import (
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -36,21 +37,48 @@ type generator struct {
 	all     bool // there is no template, so it also fills fields that are optional
 	strings int
 	values  int
+	bytes   int   // of generated strings and fixed values
+	checks  int   // see affords
+	open    []any // the schemas whose values it is generating below fullDepth
 }
 
 // Recursive types end, because lists and optional fields stay empty below fullDepth. The other limits are for those that cannot.
-const fullDepth, mostDepth, mostValues = 4, 100, 1_000_000
+const fullDepth, mostDepth, mostValues, mostBytes = 4, 100, 1_000_000, 16 << 20
 
-var errEndless = errors.New("the record is nested too deeply, or its schema has no end")
+var (
+	errEndless  = errors.New("the record is nested too deeply, or its schema has no end; a type that contains itself needs an alternative, such as null")
+	errTooLarge = errors.New("a record would have more than a million values or 16 MiB")
+)
 
-// enter counts a value.
-func (g *generator) enter(depth int) error {
-	g.values++
-	if depth > mostDepth || g.values > mostValues {
-		return errEndless
+// grow counts a part of the record.
+func (g *generator) grow(values, bytes int) error {
+	g.values, g.bytes = g.values+min(values, mostValues+1), g.bytes+min(bytes, mostBytes+1)
+	if g.isFull() {
+		return errTooLarge
 	}
 	return nil
 }
+
+func (g *generator) isFull() bool { return g.values > mostValues || g.bytes > mostBytes }
+
+// enter counts a value of a schema. Unless it fails, leave must follow. Below fullDepth each value of a schema is generated in
+// the same way, so one that contains another one has no end.
+func (g *generator) enter(schema, value any, depth int) error {
+	if !isAbsent(value) || depth < fullDepth {
+		schema = nil
+	}
+	err := g.grow(1, 0)
+	switch {
+	case err != nil:
+		return err
+	case depth > mostDepth || schema != nil && slices.Contains(g.open, schema):
+		return errEndless
+	}
+	g.open = append(g.open, schema)
+	return nil
+}
+
+func (g *generator) leave() { g.open = g.open[:len(g.open)-1] }
 
 var (
 	idName   = regexp.MustCompile(`(^|_)id$|Id$|ID$`)

@@ -50,13 +50,9 @@ func compile(name string, find func(name string) (string, error)) (protoreflect.
 
 // find returns the text of the source or of one of its imports.
 func (s source) find(name string) (string, error) {
-	if name == s.name {
-		return s.text, nil
-	}
-	for _, other := range s.imports {
-		text, err := other.find(name)
-		if err == nil {
-			return text, nil
+	for _, file := range slices.Backward(s.files()) {
+		if file.name == name {
+			return file.text, nil
 		}
 	}
 	return "", os.ErrNotExist
@@ -74,13 +70,19 @@ func findAbove(dir, name string) (string, error) {
 	return findAbove(filepath.Dir(dir), name)
 }
 
-func importsOf(f protoreflect.FileDescriptor, dir string) (list []source) {
+// importsOf reads each file once. known has those that it has read.
+func importsOf(f protoreflect.FileDescriptor, dir string, known map[string]source) (list []source) {
 	for i := range f.Imports().Len() {
 		other := f.Imports().Get(i)
-		text, err := findAbove(dir, other.Path())
-		if err == nil { // every client has the standard files
-			list = append(list, source{other.Path(), text, sr.TypeProtobuf, importsOf(other, dir)})
+		name := other.Path()
+		if _, has := known[name]; !has {
+			text, err := findAbove(dir, name)
+			if err != nil { // every client has the standard files
+				continue
+			}
+			known[name] = source{name, text, sr.TypeProtobuf, importsOf(other, dir, known)}
 		}
+		list = append(list, known[name])
 	}
 	return list
 }
@@ -119,10 +121,13 @@ func (s *Schema) readProtobuf(file, message string) error {
 		return fmt.Errorf("it has no message %q; it has %s", message, cmp.Or(phrase.List(names, "and"), "none"))
 	}
 	header, _ := new(sr.ConfluentHeader).AppendEncode(nil, 0, indexOf(all[i])) // it never fails
-	s.imports = importsOf(f, dir)
+	s.imports = importsOf(f, dir, map[string]source{})
 	s.encode = func(value any, g *generator) ([]byte, error) {
 		if isAbsent(value) {
 			value = generateMessage(all[i], g, 0)
+		}
+		if g.isFull() {
+			return nil, errTooLarge
 		}
 		m := dynamicpb.NewMessage(all[i])
 		err := protojson.Unmarshal([]byte(jsonText(value)), m)
@@ -138,6 +143,10 @@ func generateMessage(m protoreflect.MessageDescriptor, g *generator, depth int) 
 	object := map[string]any{}
 	for i := range m.Fields().Len() {
 		f := m.Fields().Get(i)
+		err := g.grow(1, len(f.Name()))
+		if err != nil { // the caller reports it
+			return nil
+		}
 		if one := f.ContainingOneof(); one != nil && one.Fields().Get(g.choice(one.Fields().Len())).Number() != f.Number() || f.IsMap() {
 			continue
 		}

@@ -25,37 +25,45 @@ func NewRegistry() *Registry { return &Registry{srfake.NewRegistry(), map[int]de
 
 // Add registers a schema, and its imports under their names. It returns its id.
 func (r *Registry) Add(subject string, s *Schema) (id int, err error) {
-	id, _, err = r.add(subject, s.source)
-	return id, err
+	files, versions := s.files(), map[string]int{}
+	for i, file := range files {
+		schema, name := sr.Schema{Schema: file.text, Type: file.kind}, file.name
+		for _, other := range file.imports {
+			schema.References = append(schema.References, sr.SchemaReference{Name: other.name, Subject: other.name, Version: versions[other.name]})
+		}
+		if i == len(files)-1 {
+			name = subject
+		}
+		id, versions[name], err = r.fake.RegisterSchema(name, schema)
+		if err != nil {
+			return 0, err
+		}
+	}
+	return id, nil
 }
 
 // AddText registers the text of a file without compiling it.
 func (r *Registry) AddText(subject, file, text string) error {
-	_, _, err := r.add(subject, source{text: text, kind: kindOf(file)})
+	_, err := r.Add(subject, &Schema{source: sourceIn(file, text)})
 	return err
-}
-
-func (r *Registry) add(subject string, s source) (id, version int, err error) {
-	schema := sr.Schema{Schema: s.text, Type: s.kind}
-	for _, other := range s.imports {
-		_, version, err = r.add(other.name, other)
-		if err != nil {
-			return 0, 0, err
-		}
-		schema.References = append(schema.References, sr.SchemaReference{Name: other.name, Subject: other.name, Version: version})
-	}
-	return r.fake.RegisterSchema(subject, schema)
 }
 
 // rootName is what Confluent's registry calls a Protobuf file that no other one imports.
 const rootName = "default"
 
-func (r *Registry) sourceOf(name string, schema sr.Schema, depth int) source {
+// sourceOf resolves each reference once. known has those that it has met.
+func (r *Registry) sourceOf(name string, schema sr.Schema, known map[sr.SchemaReference]source) source {
 	s := source{name: name, text: schema.Schema, kind: schema.Type}
 	for _, ref := range schema.References {
-		if other, found := r.fake.GetSchema(ref.Subject, ref.Version); found && depth < mostDepth {
-			s.imports = append(s.imports, r.sourceOf(ref.Name, other.Schema, depth+1))
+		other, found := r.fake.GetSchema(ref.Subject, ref.Version)
+		if !found {
+			continue
 		}
+		if _, met := known[ref]; !met {
+			known[ref] = source{name: ref.Name} // it ends a cycle
+			known[ref] = r.sourceOf(ref.Name, other.Schema, known)
+		}
+		s.imports = append(s.imports, known[ref])
 	}
 	return s
 }
@@ -74,7 +82,7 @@ func (r *Registry) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 		body, schema := r.ask(q)
 		parsed, _ := parseJSON(string(body))
 		if object, isObject := parsed.(map[string]any); isObject && schema.Type == sr.TypeProtobuf {
-			object["schema"] = serialized(r.sourceOf(rootName, schema, 0))
+			object["schema"] = serialized(r.sourceOf(rootName, schema, map[sr.SchemaReference]source{}))
 			w.Header().Set("Content-Type", "application/vnd.schemaregistry.v1+json")
 			fmt.Fprint(w, jsonText(object))
 			return
@@ -107,7 +115,7 @@ func (r *Registry) decoder(id int) decoder {
 		return d
 	}
 	_, schema := r.ask(httptest.NewRequest(http.MethodGet, fmt.Sprint("/schemas/ids/", id), nil))
-	switch s := r.sourceOf(rootName, schema, 0); {
+	switch s := r.sourceOf(rootName, schema, map[sr.SchemaReference]source{}); {
 	case s.text == "":
 	case s.kind == sr.TypeAvro:
 		r.decoders[id] = avroDecoder(s)

@@ -5,6 +5,7 @@
 //
 //   - equal input gives equal bytes and equal text, also for maps
 //   - it reads only local files, whatever a schema refers to
+//   - the work for a record is limited, whatever a schema requires
 //
 // Not here: placeholders, and the server of the registry (cmd/simrun/internal/try).
 package formats
@@ -13,13 +14,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"trial/internal/textfile"
+	"trial/internal/xslices"
 )
 
 // Schema encodes records. Several goroutines may use it.
@@ -36,12 +37,40 @@ type source struct {
 	imports    []source
 }
 
-// Text returns all texts of the schema, so that checksums can cover it.
-func (s *Schema) Text() string { return fmt.Sprint(s.source) }
+// files returns the source after all that it refers to, each of them once.
+func (s source) files() (list []source) {
+	seen := map[string]bool{}
+	var add func(source)
+	add = func(s source) {
+		for _, other := range s.imports {
+			if !seen[other.name] {
+				seen[other.name] = true
+				add(other)
+			}
+		}
+		list = append(list, s)
+	}
+	add(s)
+	return list
+}
 
-// kindOf returns the type of the schema in a file, by its extension.
-func kindOf(file string) sr.SchemaType {
-	return map[string]sr.SchemaType{".json": sr.TypeJSON, ".proto": sr.TypeProtobuf}[filepath.Ext(file)]
+// Text returns all texts of the schema, so that checksums can cover it.
+func (s *Schema) Text() string {
+	return strings.Join(xslices.Map(s.files(), func(file source) string { return fmt.Sprintln(file.name, file.kind, file.text) }), "")
+}
+
+// sourceIn returns the schema in the text of a file. Its type follows from the extension; a record of Avro may also be in .json.
+func sourceIn(file, text string) source {
+	kind := map[string]sr.SchemaType{".json": sr.TypeJSON, ".proto": sr.TypeProtobuf}[strings.ToLower(filepath.Ext(file))]
+	if kind != sr.TypeProtobuf {
+		text = withoutComments(text)
+	}
+	var top struct{ Type string }
+	_ = json.Unmarshal([]byte(text), &top) // the parsers report errors
+	if top.Type == "record" {
+		kind = sr.TypeAvro
+	}
+	return source{name: filepath.Base(file), text: text, kind: kind}
 }
 
 // Read reads a schema. message selects one of a .proto file; the default is the first.
@@ -50,16 +79,13 @@ func Read(file, message string) (*Schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Schema{source: source{name: filepath.Base(file), text: text, kind: kindOf(file)}}
-	var top struct{ Type string }
-	_ = json.Unmarshal([]byte(text), &top) // the parsers below report errors
+	s := &Schema{source: sourceIn(file, text)}
 	switch {
 	case s.kind == sr.TypeProtobuf:
 		err = s.readProtobuf(file, message)
 	case message != "":
 		err = errors.New("only a .proto file has messages to select from")
-	case s.kind == sr.TypeAvro || top.Type == "record":
-		s.kind = sr.TypeAvro
+	case s.kind == sr.TypeAvro:
 		err = s.readAvro()
 	default:
 		err = s.readJSON()
@@ -69,15 +95,7 @@ func Read(file, message string) (*Schema, error) {
 
 const largestSchema = 4 << 20
 
-func readText(file string) (string, error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	data, err := textfile.ReadAll(f, file, largestSchema)
-	return textfile.Text(string(data)), err
-}
+func readText(file string) (string, error) { return textfile.ReadText(file, "a schema", largestSchema) }
 
 // Encode returns the framed record for a template in JSON. Other text stands for a string, and "" for a generated record.
 func (s *Schema) Encode(id int, template string, sample Sample) ([]byte, error) {

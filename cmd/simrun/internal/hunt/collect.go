@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -82,7 +81,7 @@ func (c *collector) read(name string, stdin io.Reader) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		f, err := os.Open(path)
+		f, err := textfile.Open(path)
 		if err != nil {
 			return err
 		}
@@ -115,8 +114,10 @@ func (c *collector) lines(r io.Reader) error {
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
 		return fmt.Errorf("%s: %w", c.input, textfile.TooLarge("a line", maxLine))
+	} else if lines.Err() != nil {
+		return fmt.Errorf("%s: %w", c.input, lines.Err())
 	}
-	return lines.Err()
+	return nil
 }
 
 // anyLine has the fields of all objects that hunt and run print.

@@ -17,12 +17,7 @@ import (
 // of file for the error.
 func read(stdin io.Reader, name, what string, limit int) ([]byte, error) {
 	if name != "-" {
-		f, err := os.Open(name)
-		if err != nil {
-			return nil, err
-		}
-		defer f.Close()
-		stdin = f
+		return textfile.Read(name, what, limit)
 	}
 	data, err := textfile.ReadAll(stdin, what, limit)
 	if err != nil {
@@ -98,14 +93,14 @@ func Secret(flag, file, variable string) (string, error) {
 	if file == "" {
 		return strings.TrimSpace(os.Getenv(variable)), nil
 	}
-	f, err := os.Open(file)
+	f, err := textfile.Open(file)
 	if err != nil {
 		return "", Errorf("%s: %w", flag, err)
 	}
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
 	if err != nil {
-		return "", Errorf("%s: %w", flag, err)
+		return "", Errorf("%s %s: %w", flag, file, err)
 	}
 	secret := strings.TrimSpace(textfile.Text(string(data)))
 	if secret == "" || len(data) > maxSecret {
