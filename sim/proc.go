@@ -28,6 +28,7 @@ type proc struct {
 	jobs    *jobTask // free list
 
 	numTimers uint64
+	held      func(*timerTask) bool // nil before Freeze
 }
 
 // A connection id is a running number above connBits bits, which are the index in
@@ -83,7 +84,7 @@ func (p *proc) deliver(v *work) bool {
 		return p.deliverEnd(v.end)
 	case workTimer:
 		t := v.timer
-		if t.gen != v.gen {
+		if t.gen != v.gen || p.held != nil && p.held(t) {
 			return false
 		}
 		n.serve(0)

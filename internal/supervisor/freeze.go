@@ -74,6 +74,12 @@ func (p *Process) noteSignal(info siginfo) {
 	}
 }
 
+// OfFrozenProgram implements Freezable.
+func (s *socket) OfFrozenProgram() bool {
+	f := s.m.frozen
+	return f != nil && slices.ContainsFunc(s.m.processes, func(p *Process) bool { return p.id == s.owner && p.session <= f.lastID })
+}
+
 // findSocket returns a TCP socket of any machine with a local and a remote port for which is returns true, or nil. Addresses do
 // not tell, because localhost reaches other machines, too.
 func (s *Supervisor) findSocket(local, remote uint16, is func(*socket) bool) *socket {

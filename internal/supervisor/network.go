@@ -76,6 +76,13 @@ type Path struct {
 	Latency   time.Duration
 }
 
+// Freezable is a Peer that is a socket of a machine.
+type Freezable interface {
+	Peer
+	// OfFrozenProgram reports whether it belongs to a program from before Supervisor.Freeze, and not to a visitor.
+	OfFrozenProgram() bool
+}
+
 // Prober is a Conn that faults can reach. Keepalive and TCP_USER_TIMEOUT never end another one.
 type Prober interface {
 	Conn

@@ -188,8 +188,14 @@ func (n *Node) Connect(to string, p supervisor.Peer) supervisor.Conn {
 
 func (n *Node) connect(from, to string, p supervisor.Peer) *link {
 	l := n.newLink(p)
+	host, _, _ := net.SplitHostPort(to)
+	toBroker := slices.Contains(n.w.brokers, host)
+	if socket, ok := p.(supervisor.Freezable); ok && toBroker && socket.OfFrozenProgram() {
+		l.forget() // the attempt gets no response
+		return l
+	}
 	n.do(func() { l.wire.Dial(to) })
-	if host, _, _ := net.SplitHostPort(to); slices.Contains(n.w.brokers, host) {
+	if toBroker {
 		l.wire.Framing, l.kafka = guest.Kafka, &kafkaLink{broker: to}
 	} else {
 		l.wire.Callee = host

@@ -78,9 +78,11 @@ func (w *World) allMachines() (all []*Machine) {
 }
 
 // Freeze ends a run in virtual time, and keeps the state of its machines for Visit and Stacks. No program starts or ends any
-// more, and no function of At is called. A thread continues only if a visit wakes it. The brokers go on, so that they can respond.
+// more, and no function of At is called. A thread continues only if a visit wakes it, and then reaches no broker. The brokers
+// respond to visits, but their faults stay and their timeouts do not expire.
 func (w *World) Freeze() {
 	w.frozen, w.OnLine = true, nil
+	run.Freeze(w.live.Stage())
 	w.computers.(steerable).Freeze()
 	for _, m := range w.allMachines() {
 		m.computer = frozenComputer{m.computer.(visitable)}
@@ -151,10 +153,9 @@ func (m *Machine) Visit(v Visit) (supervisor.Status, error) {
 	return supervisor.Status{}, err
 }
 
-// reconnect gives the network back to this machine if it is down and to all that are paused, and keeps further faults away.
+// reconnect gives the network back to this machine if it is down and to all that are paused.
 func (m *Machine) reconnect() error {
 	w, stage := m.w, m.w.live.Stage()
-	w.Quiet()
 	if !stage.Up(m.name) {
 		w.live.StartGuest(m.index)
 	}

@@ -30,3 +30,9 @@ func Diverge(s *Stage, future uint64) { s.run.Diverge(future) }
 
 // Quiet drops the faults of a stage that have not begun, and those that it gets until the next Calm.
 func Quiet(s *Stage) { s.inj.Quiet() }
+
+// Freeze ends a stage, and keeps its state for an inspection; see world.Cluster.Freeze. No rule is checked any more.
+func Freeze(s *Stage) {
+	s.inj.Quiet()
+	s.run.Freeze()
+}

@@ -115,12 +115,16 @@ func (w *Cluster) guestNames() []string {
 	return xslices.Map(w.Guests, func(g Guest) string { return g.Name })
 }
 
-// At calls f at a given time, between two events. It also stores the time for NextFault.
+// At calls f at a given time, between two events, unless the cluster is frozen by then. It also stores the time for NextFault.
 func (t Target) At(at clock.Instant, f func()) {
 	if i, _ := slices.BinarySearch(t.faultTimes, at); len(t.Guests) > 0 {
 		t.faultTimes = slices.Insert(t.faultTimes, i, at)
 	}
-	t.World.At(at, f)
+	t.World.At(at, func() {
+		if !t.frozen {
+			f()
+		}
+	})
 }
 
 // NextFault returns the time of the next change that the fault schedule makes: a fault without a trigger

@@ -48,6 +48,7 @@ type Cluster struct {
 	Setup         *Setup
 	Operator      *Operator
 	faultTimes    []clock.Instant // when the fault schedule changes something; sorted, empty without guests
+	frozen        bool            // see Freeze
 	ManualClients []*ManualClient // clients of a Stage, on reserved nodes
 	Triggers      TriggerEvents
 	Committed     Committed // the owner of the run adds the facts
