@@ -60,6 +60,7 @@ var (
 	completeMetadata = []Need{{MetadataLog, Complete}}
 	trustedGroups    = []Need{{MetadataLog, Shortened}, {GroupLog, Shortened}}
 	completeGroups   = []Need{{MetadataLog, Shortened}, {GroupLog, Complete}}
+	workingGroups    = []Need{{MetadataLog, Complete}, {GroupLog, Shortened}}
 	trustedTxns      = []Need{{MetadataLog, Shortened}, {TxnLog, Shortened}}
 )
 

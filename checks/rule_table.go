@@ -282,7 +282,7 @@ var ruleTable = []RuleInfo{
 	{Code: "V5", Name: "produce or fetch requests fail", Area: AreaProgress, Needs: completeMetadata,
 		Promise: "Produce and fetch requests succeed. A response counts also if its batch has expired in flight, as in an overloaded cluster. If a send of an idempotent producer has failed, the limit is twice `delivery.timeout.ms` ([reason](kafka.md#the-simulated-producer)). A send to a deleted topic may block its producer for `max.block.ms`",
 		Source:  "", Packages: []string{"liveness"}},
-	{Code: "V7", Name: "consumer group does not read all records", Area: AreaProgress, Needs: completeMetadata,
+	{Code: "V7", Name: "consumer group does not read all records", Area: AreaProgress, Needs: workingGroups,
 		Promise: "All members of a consumer group are in one generation, and each partition is read by one of them. The group reads all records that existed when the faults ended",
 		Source:  "`session.timeout.ms`, `max.poll.interval.ms`, `transaction.timeout.ms`", Packages: []string{"liveness"}},
 	{Code: "V8", Name: "client operation without an end", Area: AreaProgress, Needs: completeMetadata,

@@ -96,7 +96,7 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 			continue
 		case readers != 1:
 			return fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)
-		case position < c.backlog[p.Name].end && !p.Withheld && !outdated && !c.read[g.Name+" "+p.Name]:
+		case position < c.backlog[p.Name].end && !p.Withheld && !p.AfterLoss && !outdated && !c.read[g.Name+" "+p.Name]:
 			return fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)
 		}
 		c.read[g.Name+" "+p.Name] = true // the next reader may start again at the committed offset

@@ -119,3 +119,19 @@ func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 		}
 	}
 }
+
+func TestAfterALossAPartitionNeedsAnOwnerButNoProgress(t *testing.T) {
+	for _, owned := range []bool{false, true} {
+		checker := New(heal, checks.Timeouts{})
+		v := gathering(heal, 4)
+		v.Partitions[0].AfterLoss = true
+		if !owned {
+			v.Groups[0].Members[0].Reads = nil
+		}
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		if checker.Observe(v); checker.Findings().Failed() == owned {
+			t.Errorf("owned %v: %v", owned, checker.Findings().Violations())
+		}
+	}
+}

@@ -63,6 +63,8 @@ type Partition struct {
 	Added        bool  // it may have been created after a group was formed
 	// Withheld says that read_committed consumers may wait for an omitted marker (case T).
 	Withheld bool
+	// AfterLoss says that groups need not read to its end: an allowed loss may have removed that, or has left a transaction open.
+	AfterLoss bool
 	// CommittedOnly says that all its consumers use read_committed, so they wait for open transactions.
 	CommittedOnly bool
 	// Damaged is the latest time at which the partition was fully replicated although a disk had damage

@@ -30,7 +30,7 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 		p.outside.addTo(&a)
 	}
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
-	if p.progress != nil && losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses) {
+	if p.progress != nil && losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses, "__") {
 		a.Recovered = cmp.Or(p.recovery, p.progress).Deadlines().V3
 	}
 	return a
@@ -50,11 +50,11 @@ func (p *Panel) offsetsKept(h *history.History) map[int32]clock.Duration {
 	return kept
 }
 
-// TransactionsEnd reports whether each transaction must end. That needs coordinators with leaders, and complete logs: a
-// loss can remove a marker or a decision. An open transaction blocks its producer and read_committed consumers.
-func (p *Panel) TransactionsEnd(d checks.Disk) bool {
+// Coordinators reports whether all coordinators of groups, and all of transactions, can have a leader.
+func (p *Panel) Coordinators(d checks.Disk) (groups, txns bool) {
 	losses := p.allLosses(d)
-	return p.logsAfter(losses).Complete() && p.coordinated(d, losses)
+	known := p.logsAfter(losses)[checks.MetadataLog] == checks.Complete
+	return known && p.coordinated(d, losses, checks.GroupTopic), known && p.coordinated(d, losses, checks.TxnTopic)
 }
 
 // Withheld reports whether read_committed consumers of a partition may wait for an omitted marker
@@ -73,13 +73,13 @@ func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
 	return p.invariants.MissedAssignment(client)
 }
 
-// coordinated reports whether every partition of the coordinators' topics can have a leader.
+// coordinated reports whether every partition of the coordinators' topics with a prefix can have a leader.
 // Otherwise (case Q) transactions may stay open, and groups may have no coordinator for a
 // rebalance.
-func (p *Panel) coordinated(d checks.Disk, losses *allowedloss.Losses) bool {
+func (p *Panel) coordinated(d checks.Disk, losses *allowedloss.Losses, prefix string) bool {
 	for i := range losses.Metadata.Partitions {
 		k := &losses.Metadata.Partitions[i]
-		if last := k.Last(); strings.HasPrefix(k.TopicName, "__") && (last.Leader < 0 || p.losses.Stuck(k.Name(), last.Leader, last.Replicas, d)) {
+		if last := k.Last(); strings.HasPrefix(k.TopicName, prefix) && (last.Leader < 0 || p.losses.Stuck(k.Name(), last.Leader, last.Replicas, d)) {
 			return false
 		}
 	}

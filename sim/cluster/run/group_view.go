@@ -5,11 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/checks"
 	"trial/checks/liveness"
 	"trial/client"
 	"trial/client/workload"
-	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
@@ -19,26 +17,9 @@ import (
 )
 
 // groups returns the consumer groups of the plan's clients, as reported by the running clients.
-// After an allowed loss, transactions may stay open forever. If a transaction marker is missing
-// (loss case T), a group may wait for its offsets forever. A coordinator that has loaded a corrupt batch
-// may have any state. In these cases groups and transactional producers are not checked.
-func (t *watch) groups(now clock.Instant) []liveness.Group {
-	if d, _ := t.checkers.Deadlines(); !t.txnsChecked && now >= d.V3 && t.w.Plan.Transacts() {
-		t.txnsChecked, t.txnsMayHang = true, !t.checkers.TransactionsEnd(t.w.Disks())
-	}
-	logs := t.checkers.Logs()
-	if t.w.Other != nil && !logs.Complete() { // a loss stays, and the wait for the deadline would cost as much as the whole run
-		t.txnsChecked, t.txnsMayHang = true, true
-	}
-	t.withheld = t.withheld || t.checkers.OffsetsWithheld() || max(logs[checks.GroupLog], logs[checks.TxnLog]) == checks.Untrusted
-	if t.txnsMayHang || t.withheld {
-		for i := range t.parts {
-			p := &t.parts[i]
-			p.producers = slices.DeleteFunc(p.producers, func(c liveness.Producer) bool {
-				k := int(c.Client) - int(world.FirstClientID)
-				return k >= 0 && k < len(t.w.Plan.Clients) && t.w.Plan.Clients[k].TxnID != 0
-			})
-		}
+// It leaves out those that a loss may block.
+func (t *watch) groups() []liveness.Group {
+	if t.losses.noGroups {
 		return nil
 	}
 	var list []liveness.Group
@@ -53,7 +34,7 @@ func (t *watch) groups(now clock.Instant) []liveness.Group {
 			continue
 		}
 		is := p.Membership()
-		if !t.mayJoin(&c) || t.outputOffline(c.Group) {
+		if !t.mayJoin(&c) || t.outputOffline(c.Group) || t.groupMayBeBlocked(c.Group) {
 			continue
 		}
 		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}

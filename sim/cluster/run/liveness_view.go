@@ -27,14 +27,12 @@ type watch struct {
 	cursor int64 // number of history events processed so far
 	healed bool
 
-	checkers    *panel.Panel
-	txnsChecked bool // txnsMayHang has been computed; see groups
-	txnsMayHang bool
-	withheld    bool // groups may have waited for offsets of a transaction without a marker, or for a corrupt coordinator
-	open        openOperations
-	parts       []partitionWatch
-	index       map[checks.Part]int // in parts
-	last        int                 // index of the latest result of part
+	checkers *panel.Panel
+	losses   lossEffects
+	open     openOperations
+	parts    []partitionWatch
+	index    map[checks.Part]int // in parts
+	last     int                 // index of the latest result of part
 	// blocked is the latest time at which a client waited for the metadata of a deleted topic; see noteBlocked.
 	blocked map[int32]clock.Instant
 	audit   *audit.Audit   // nil if the plan has no users, ACLs or quotas
@@ -43,15 +41,17 @@ type watch struct {
 
 // partitionWatch is the state of the clients of a partition.
 type partitionWatch struct {
-	topic     history.TopicID
-	partition int32
-	producers []liveness.Producer // clients that have sent after the fault phase
-	read      clock.Instant
-	atEnd     clock.Instant
-	ends      logEnds
-	segments  int           // segment files of the replicas outside the ISR
-	latent    bool          // in the last view the partition was healthy except for undetected corruption
-	corruptAt clock.Instant // time of the latest such view or, after the detection, of the view after it
+	topic       history.TopicID
+	partition   int32
+	producers   []liveness.Producer // clients that have sent after the fault phase
+	transactors []int32             // clients that have sent in a transaction
+	shortened   bool                // by an allowed loss
+	read        clock.Instant
+	atEnd       clock.Instant
+	ends        logEnds
+	segments    int           // segment files of the replicas outside the ISR
+	latent      bool          // in the last view the partition was healthy except for undetected corruption
+	corruptAt   clock.Instant // time of the latest such view or, after the detection, of the view after it
 }
 
 // sent records a send after the fault phase.
@@ -100,6 +100,10 @@ func (t *watch) catchUp() {
 		case history.SendInvoked:
 			checked := !healing && e.Client < int32(world.FirstSpareID) // sends of manual clients are not checked: their caller may not read the topic
 			t.open.begin(e, "send", checked)
+			if e.Txn != 0 {
+				p := t.part(e.Topic, e.Partition)
+				p.transactors = xslices.AppendNew(p.transactors, e.Client)
+			}
 			if checked {
 				t.part(e.Topic, e.Partition).sent(e.Client, e.At)
 			}
@@ -160,12 +164,13 @@ func (t *watch) dropClient(client int32) {
 func (t *watch) view(idle bool) *liveness.View {
 	t.catchUp()
 	v := &liveness.View{At: t.w.Now(), Nodes: make([]liveness.Node, 0, t.w.Plan.Brokers), Partitions: make([]liveness.Partition, 0, len(t.parts))}
+	im := t.w.NewestImage()
 	if idle {
 		v.Open = t.open.ops()
 	} else {
-		v.Groups = t.groups(v.At)
+		t.noteLosses(v.At, im)
+		v.Groups = t.groups()
 	}
-	im := t.w.NewestImage()
 	if t.w.Plan.Recreates() {
 		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
 		for i := range v.Open { // the timeouts of a send begin when it is no longer blocked
@@ -188,18 +193,20 @@ func (t *watch) view(idle bool) *liveness.View {
 		v.Nodes = append(v.Nodes, n)
 	}
 	t.noteEnds(im, replicas)
-	consumers := mustDeliver(t.w.Plan.Clients, t.txnsMayHang) && !t.anyRestricted(func(c *plan.Client) bool { return c.Role == workload.Consumer })
+	restricted := t.anyRestricted(func(c *plan.Client) bool { return c.Role == workload.Consumer })
 	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
 			c := t.part(history.TopicID(topic.ID), int32(i))
 			e := &c.ends
 			read := c.read
-			if !consumers || t.w.Plan.PartitionAdded(topic.Name, i) {
+			if restricted || !mustDeliver(t.w.Plan.Clients, t.mayStayOpen(c)) || t.w.Plan.PartitionAdded(topic.Name, i) {
 				read = v.At // no consumer of the plan reads this partition
 			}
 			name := topic.Name + "-" + strconv.Itoa(i)
-			c.producers = slices.DeleteFunc(c.producers, func(k liveness.Producer) bool { return t.restricted(engine.NodeID(k.Client)) })
+			c.producers = slices.DeleteFunc(c.producers, func(k liveness.Producer) bool {
+				return t.restricted(engine.NodeID(k.Client)) || t.mayBeBlocked(k.Client)
+			})
 			for k := range c.producers {
 				c.producers[k].Stall = t.stall(c.producers[k].Client) + t.blockedFor(c.producers[k].Client)
 			}
@@ -213,8 +220,9 @@ func (t *watch) view(idle bool) *liveness.View {
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.checkers.Stuck(name, p.Leader, p.Replicas, t.w.Disks()), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
-				Ahead:    slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
-				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
+				AfterLoss: c.shortened || t.mayStayOpen(c),
+				Withheld:  t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 		}
 	}

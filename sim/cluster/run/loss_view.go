@@ -1,0 +1,74 @@
+package run
+
+import (
+	"slices"
+
+	"trial/checks"
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine/kafka/control/image"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// lossEffects says which progress allowed losses may prevent. No effect ends during a run.
+type lossEffects struct {
+	asked           bool // it is known whether the coordinators have leaders
+	noGroups        bool // no group needs to work
+	txnsMayHang     bool // any transaction may stay open
+	offsetsWithheld bool // a transactional commit of offsets may stay pending (loss case T)
+}
+
+// noteLosses updates the effects of losses, also those on each partition.
+func (t *watch) noteLosses(now clock.Instant, im *image.Image) {
+	e, logs := &t.losses, t.checkers.Logs()
+	if d, _ := t.checkers.Deadlines(); !e.asked && now >= d.V3 && t.w.Plan.Transacts() {
+		groups, txns := t.checkers.Coordinators(t.w.Disks())
+		e.asked, e.noGroups, e.txnsMayHang = true, e.noGroups || !groups, e.txnsMayHang || !groups || !txns
+	}
+	if t.w.Other != nil && !logs.Complete() { // its losses are known less exactly, and a wait for the deadline costs as much as the run
+		e.noGroups, e.txnsMayHang = true, true
+	}
+	e.noGroups = e.noGroups || !logs.Allow("V7")
+	e.txnsMayHang = e.txnsMayHang || max(logs[checks.GroupLog], logs[checks.TxnLog]) != checks.Complete
+	e.offsetsWithheld = e.offsetsWithheld || t.checkers.OffsetsWithheld()
+	if logs[checks.DataLog] == checks.Complete {
+		return
+	}
+	for i := range t.parts {
+		p := &t.parts[i]
+		if topic := im.TopicByID(image.UUID(p.topic)); topic != nil && !p.shortened {
+			p.shortened = t.checkers.ReplicaLogs(plan.PartitionName(topic.Name, p.partition)) != checks.Complete
+		}
+	}
+}
+
+// mayStayOpen reports whether a transaction may stay open in a partition, because a loss has removed its marker or its decision.
+func (t *watch) mayStayOpen(p *partitionWatch) bool {
+	return len(p.transactors) > 0 && (p.shortened || t.losses.txnsMayHang)
+}
+
+// mayBeBlocked reports whether a client of the plan may wait for the end of one of its transactions forever.
+func (t *watch) mayBeBlocked(client int32) bool {
+	i := int(client) - int(world.FirstClientID)
+	if i < 0 || i >= len(t.w.Plan.Clients) {
+		return false
+	}
+	c := &t.w.Plan.Clients[i]
+	if c.Role == workload.Worker && c.Promise != workload.ExactlyOnce || c.Role != workload.Worker && c.TxnID == 0 {
+		return false
+	}
+	return t.losses.txnsMayHang || t.losses.offsetsWithheld ||
+		slices.ContainsFunc(t.parts, func(p partitionWatch) bool { return p.shortened && slices.Contains(p.transactors, client) })
+}
+
+// groupMayBeBlocked reports whether a client that commits for a group may be blocked. It then misses rebalances, and the other
+// members wait for its pending offsets.
+func (t *watch) groupMayBeBlocked(group int) bool {
+	for i := range t.w.Plan.Clients {
+		if t.w.Plan.Clients[i].Group == group && t.mayBeBlocked(int32(world.FirstClientID)+int32(i)) {
+			return true
+		}
+	}
+	return false
+}
