@@ -302,7 +302,8 @@ func newDocsRunner(t *testing.T) *docsRunner {
 	return b
 }
 
-// workspace returns a temporary, writable directory with the files of the repository.
+// workspace returns a temporary, writable directory with the files of the repository. It lacks what git ignores, such as the files
+// that the same commands have left there.
 func (b *docsRunner) workspace(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -314,7 +315,11 @@ func (b *docsRunner) workspace(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ignored, _ := exec.Command("git", "-C", abs, "ls-files", "--others", "--ignored", "--exclude-standard", "--directory").Output() // an archive has no git
 	for _, e := range entries {
+		if lines := strings.Split(string(ignored), "\n"); slices.Contains(lines, e.Name()) || slices.Contains(lines, e.Name()+"/") {
+			continue
+		}
 		if err := os.Symlink(filepath.Join(abs, e.Name()), filepath.Join(dir, e.Name())); err != nil {
 			t.Fatal(err)
 		}

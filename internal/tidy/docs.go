@@ -28,8 +28,8 @@ var (
 func (t *Tree) Documents() ([]string, error) {
 	docs := []string{"README.md", "CONTRIBUTING.md"}
 	err := filepath.WalkDir(filepath.Join(t.Root, "docs"), func(p string, d fs.DirEntry, err error) error {
-		if err == nil && strings.HasSuffix(p, ".md") {
-			rel, _ := filepath.Rel(t.Root, p)
+		rel, _ := filepath.Rel(t.Root, p)
+		if err == nil && strings.HasSuffix(p, ".md") && !t.ignores(filepath.ToSlash(rel)) {
 			docs = append(docs, filepath.ToSlash(rel))
 		}
 		return err
@@ -84,9 +84,10 @@ func (t *Tree) unknown(doc, line string, exported map[string][]string) []string 
 	return bad
 }
 
+// has reports whether the project has a path. What git ignores does not count, because only some checkouts have it.
 func (t *Tree) has(rel string) bool {
 	_, err := os.Stat(filepath.Join(t.Root, rel))
-	return err == nil
+	return err == nil && !t.ignores(rel)
 }
 
 // unlisted reports the packages that the map of packages does not have in backticks, alone or in a group.

@@ -14,6 +14,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -40,8 +41,8 @@ type Tree struct {
 	Files []*File
 }
 
-// Load parses every Go file below root, including tests. It skips nested modules
-// and the directories that the go command skips.
+// Load parses every Go file below root, including tests. It skips nested modules,
+// and the directories that the go command or git ignores.
 func Load(root string) (*Tree, error) {
 	t := &Tree{Root: root, Fset: token.NewFileSet()}
 	err := filepath.WalkDir(root, func(p string, d fs.DirEntry, err error) error {
@@ -52,7 +53,7 @@ func Load(root string) (*Tree, error) {
 		rel = filepath.ToSlash(rel)
 		if d.IsDir() {
 			name := d.Name()
-			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || nestedModule(p)) {
+			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || nestedModule(p) || t.ignores(rel)) {
 				return filepath.SkipDir
 			}
 			return nil
@@ -71,6 +72,28 @@ func Load(root string) (*Tree, error) {
 		return nil
 	})
 	return t, err
+}
+
+// ignores reports whether a .gitignore has a path or one of its directories. It needs no git, which an archive of the source
+// lacks, and knows the patterns that this project uses: no ! and no **.
+func (t *Tree) ignores(rel string) bool {
+	names := strings.Split(path.Clean(rel), "/")
+	for i := range names {
+		text, _ := os.ReadFile(filepath.Join(t.Root, path.Join(names[:i]...), ".gitignore"))
+		for line := range strings.Lines(string(text)) {
+			pattern := strings.TrimSuffix(strings.TrimSpace(line), "/")
+			for last := i; last < len(names); last++ {
+				subject := names[last]
+				if strings.Contains(pattern, "/") {
+					subject = path.Join(names[i : last+1]...)
+				}
+				if found, _ := path.Match(strings.TrimPrefix(pattern, "/"), subject); found {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 func nestedModule(dir string) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 
 	"trial/internal/tier"
 
@@ -260,5 +261,27 @@ func Now() int64 {
 				t.Errorf("%s: nobody said %q; said was:\n%s", name, w, all)
 			}
 		}
+	}
+}
+
+// The commands of the README leave such files in a clone.
+func TestFilesThatGitIgnoresChangeNoResult(t *testing.T) {
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		".gitignore":            {Data: []byte("/billing\n/dist/\n")},
+		"README.md":             {Data: []byte("`dist/python`\n./billing")},
+		"CONTRIBUTING.md":       {},
+		"docs/.gitignore":       {Data: []byte("simrun-*/\r\n")},
+		"docs/simrun-try/a.md":  {Data: []byte("[a](missing.md)")},
+		"billing":               {},
+		"dist/broken/broken.go": {Data: []byte("no Go")},
+		"main.go":               {Data: []byte("package main")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	bad, err := load(t, dir).Documents()
+	if want := "README.md:2: ./billing: no such path"; err != nil || strings.Join(bad, "\n") != want {
+		t.Errorf("%q, %v; want %q", bad, err, want)
 	}
 }
