@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -21,11 +23,28 @@ func withoutComments(text string) string {
 	})
 }
 
-// checkJSON returns an error with the line of the first mistake.
+// checkJSON returns an error with the line of the first mistake. It also refuses what the compilers need too much time or memory
+// for: a number above the range of a double, and deep nesting.
 func checkJSON(text string) error {
-	err := json.Unmarshal([]byte(text), new(json.RawMessage))
+	var value any
+	err := json.Unmarshal([]byte(text), &value)
 	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("line %d: %w", 1+strings.Count(text[:max(wrong.Offset-1, 0)], "\n"), err)
+	} else if err == nil && depthOf(value) > mostLevels {
+		return fmt.Errorf("it has more than %d levels", mostLevels)
 	}
 	return err
+}
+
+const mostLevels = 500
+
+func depthOf(value any) (depth int) {
+	list, _ := value.([]any)
+	if object, ok := value.(map[string]any); ok {
+		list = slices.Collect(maps.Values(object))
+	}
+	for _, inner := range list {
+		depth = max(depth, 1+depthOf(inner))
+	}
+	return depth
 }

@@ -77,6 +77,8 @@ func TestWrongSchemas(t *testing.T) {
 	for name, c := range map[string][2]string{
 		"endless.avsc": {`{"type":"record","name":"A","fields":[{"name":"a","type":"A"}]}`, "no end"},
 		"text.avsc":    {"order", "no Avro schema"},
+		"deep.json":    {strings.Repeat(`{"items":`, 9000) + "{}" + strings.Repeat("}", 9000), "500 levels"},
+		"number.json":  {`{"minimum":1e900000}`, "1e900000"},
 		"refers.json":  {`{"$ref":"other.json"}`, "must be one file"},
 		"lacks.proto":  {`syntax = "proto3"; import "no/such.proto";`, "neither beside"},
 	} {

@@ -94,12 +94,12 @@ func Load(o Options) (*Project, error) {
 		}
 		if slices.Contains(o.LeaveOut, name) { // its files need not exist
 			s.EnvFiles = nil
-			model.Services[name] = s
 		}
-	}
-	model, err = model.WithServicesEnvironmentResolved(false)
-	if err != nil {
-		return nil, err
+		s.Environment, err = resolveEnvironment(&s, model.Environment)
+		if err != nil {
+			return nil, err
+		}
+		model.Services[name] = s
 	}
 	p, err := newProject(model, o)
 	if err != nil {
@@ -137,6 +137,7 @@ func (o Options) load(onUnset func(name string, empty bool)) (_ *types.Project, 
 		name := o.Env[consts.ComposeProjectName]
 		l.SetProjectName(cmp.Or(name, defaultName), name != "")
 		l.Profiles = append(strings.Fields(strings.ReplaceAll(o.Env[consts.ComposeProfiles], ",", " ")), o.Profiles...)
+		l.ResourceLoaders = append(l.ResourceLoaders, endlessFiles(details.WorkingDir))
 		l.SkipResolveEnvironment, l.SkipResolveLabels = true, true
 		l.SkipValidation, l.SkipConsistencyCheck = o.lenient, o.lenient
 		l.Interpolate.Substitute = func(text string, lookup template.Mapping) (string, error) {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"trial/cmd/simrun/internal/spec"
+	"trial/internal/textfile"
 	"trial/internal/xslices"
 )
 
@@ -116,9 +117,9 @@ func differing(a, b map[string]string) []string {
 
 // ReadRecord reads the file of a record.
 func ReadRecord(name string) (r Record, err error) {
-	text, err := os.ReadFile(name)
+	text, err := textfile.ReadText(name, "a record", 64*textfile.MiB)
 	if err == nil {
-		err = json.Unmarshal(text, &r)
+		err = json.Unmarshal([]byte(text), &r)
 	}
 	return r, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -48,16 +47,11 @@ func newReader(name string) (*reader, error) {
 
 // open returns the content of a file.
 func (r *reader) open(name string) (value, error) {
-	f, err := os.Open(name)
+	text, err := textfile.ReadText(name, "this file", largestSpec)
 	if err != nil {
 		return value{}, input.Wrong(err)
 	}
-	defer f.Close()
-	data, err := textfile.ReadAll(f, name, largestSpec)
-	if err != nil {
-		return value{}, input.Wrong(err)
-	}
-	doc, err := onlyDocument(name, textfile.Text(string(data)))
+	doc, err := onlyDocument(name, text)
 	if err != nil {
 		return value{}, err
 	}

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -293,16 +292,11 @@ func (l *Load) Size() int {
 }
 
 func (s *Spec) readFile(at Place, name string) (string, error) {
-	f, err := os.Open(s.path(name))
+	text, err := textfile.ReadText(s.path(name), "this file", largestFile)
 	if err != nil {
 		return "", at.Errorf("%v", err)
 	}
-	defer f.Close()
-	data, err := textfile.ReadAll(f, name, largestFile)
-	if err != nil {
-		return "", at.Errorf("%v", err)
-	}
-	return textfile.Text(string(data)), nil
+	return text, nil
 }
 
 // Record returns the i-th record of the load, which is the n-th of the run.

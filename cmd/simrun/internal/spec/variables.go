@@ -17,7 +17,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"trial/cmd/simrun/internal/input"
-	"trial/internal/textfile"
+	"trial/cmd/simrun/internal/project"
 	"trial/internal/xslices"
 )
 
@@ -56,19 +56,13 @@ var dotEnvError = regexp.MustCompile(`^line (\d+): (unexpected character ".*?"|[
 
 // readFile reads a file of variables. In a raw one, quotes and $ have no meaning.
 func (vs *variables) readFile(name string, raw bool, lookup dotenv.LookupFn) (map[string]string, error) {
-	f, err := os.Open(name)
+	text, err := project.ReadEnvFile(name)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	data, err := textfile.ReadAll(f, name, largestSpec)
-	if err != nil {
-		return nil, err
-	}
-	text := textfile.Text(string(data)) + "\n"
 	var values map[string]string
 	if raw {
-		values = parseRaw(text, lookup)
+		values = project.ParseRaw(text, lookup)
 	} else {
 		values, err = vs.parse(name, text, lookup)
 	}
@@ -104,20 +98,6 @@ func (vs *variables) parse(file, text string, lookup dotenv.LookupFn) (map[strin
 		}
 	}
 	return values, err
-}
-
-func parseRaw(text string, lookup dotenv.LookupFn) map[string]string {
-	values := map[string]string{}
-	for line := range strings.SplitSeq(text, "\n") {
-		name, value, given := strings.Cut(strings.TrimLeft(line, " \t"), "=")
-		if !given {
-			value, given = lookup(name)
-		}
-		if given && name != "" && name[0] != '#' {
-			values[name] = value
-		}
-	}
-	return values
 }
 
 // assignments returns variables as NAME=VALUE, sorted by name.

@@ -39,8 +39,8 @@ type entry struct {
 	value
 }
 
-// mostNodes limits how far aliases expand.
-const mostNodes = 1_000_000
+// mostNodes limits how far aliases expand. A long text counts as one node for each bytesOfNode.
+const mostNodes, bytesOfNode = 1_000_000, 64
 
 // value is a node of the file.
 type value struct {
@@ -61,9 +61,9 @@ func (v value) child(n *yaml.Node) value {
 	if n.Kind == yaml.AliasNode {
 		v.Node = n.Alias
 	}
-	v.r.nodes++
+	v.r.nodes += 1 + len(v.Value)/bytesOfNode
 	if v.r.nodes > mostNodes {
-		v.failf("aliases expand to more than %d values, or to themselves", mostNodes)
+		v.failf("aliases expand to more than %d values or %d MB, or to themselves", mostNodes, mostNodes*bytesOfNode/1_000_000)
 	}
 	return v
 }
