@@ -46,7 +46,7 @@ func newHunt() *cobra.Command {
 		Use:   "hunt",
 		Short: "Search for failures for a time, and keep what was found",
 		Long: `hunt runs new seeds, and with --guided also plans that it changes near rare
-situations. It prints each new failure with its plan, shrinks it at the end, and
+features. It prints each new failure with its plan, shrinks it at the end, and
 says how much no run has tested. With --corpus a later hunt continues where this
 one has ended.
 
@@ -78,7 +78,7 @@ at the requests that earlier runs have shown. With --try it tests your services.
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
 	f.BoolVar(&h.unreached, "unreached", false, "at the end, list the rare situations and the rules that no run has tested")
-	f.BoolVar(&h.guided, "guided", false, "also change plans near rare situations that earlier runs reached")
+	f.BoolVar(&h.guided, "guided", false, "also change plans near rare features that earlier runs reached")
 	h.shards.register(f)
 	return cmd
 }
@@ -148,7 +148,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 	case h.service != "":
 		return o, checkServiceFlags(cmd.Flags())
 	case other && h.guided:
-		return o, usagef("--guided needs the rare situations inside Trial's own engine; leave it out with --engine")
+		return o, usagef("--guided needs the features inside Trial's own engine; leave it out with --engine")
 	case other && h.shards.manifest: // the engine is in the image, and need not be here
 		flags.engine, flags.rounds = "", 0
 	}

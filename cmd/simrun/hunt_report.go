@@ -117,7 +117,7 @@ func (r *huntReport) Ran(t *explore.Trial, res *run.Result, wall time.Duration, 
 func (r *huntReport) Progress() {
 	h := r.hunt
 	done := h.Runs
-	note := fmt.Sprintf("%d situations, %d plans kept", len(h.Search.Known()), len(h.Search.Kept()))
+	note := fmt.Sprintf("%d features, %d plans kept", len(h.Search.Known()), len(h.Search.Kept()))
 	if r.seeds == 0 {
 		done = int(min(time.Since(h.Start), r.time) / time.Second)
 		note = fmt.Sprintf("%d runs, %s", h.Runs, note)

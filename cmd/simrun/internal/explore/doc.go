@@ -1,7 +1,7 @@
 // Package explore chooses plans by what earlier runs reached. The coverage of a run is
-// its set of situations: rare events and their counts, two events shortly after each other on one
+// its set of features: rare events and their counts, two events shortly after each other on one
 // node or partition, and events and requests during a fault. A Search keeps plans that reached
-// something new, and changes them near rare situations.
+// something new, and changes them near rare features.
 //
 // # Invariants
 //

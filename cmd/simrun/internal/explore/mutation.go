@@ -11,9 +11,9 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// mutation changes a plan near an instant at which it reaches a rare situation. Each changed plan gets a new
+// mutation changes a plan near an instant at which it reaches a rare feature. Each changed plan gets a new
 // seed. With the old one, a run repeats an earlier run up to the first changed fault, and such a repetition
-// finds no bug. The faults that led to the situation stay, so it often occurs again.
+// finds no bug. The faults that led to the feature stay, so it often occurs again.
 //
 // It knows no kind of fault: it moves, copies and combines faults that were generated for plans of the
 // same scenario.
@@ -85,7 +85,7 @@ func (m *mutation) removeForeign() {
 	})
 }
 
-// choose chooses a kind of change. Those that found more new situations at the same cost are more frequent.
+// choose chooses a kind of change. Those that found more new features at the same cost are more frequent.
 func (m *mutation) choose() int {
 	var weights [len(changes)]int64
 	total := int64(0)
@@ -102,7 +102,7 @@ func (m *mutation) choose() int {
 	panic("unreachable")
 }
 
-// soon returns an instant near the situation: mostly shortly after it, sometimes before it.
+// soon returns an instant near the feature: mostly shortly after it, sometimes before it.
 func (m *mutation) soon() clock.Instant {
 	d := clock.Duration(m.draw.N(int64([...]clock.Duration{20 * clock.Millisecond, 300 * clock.Millisecond, 3 * clock.Second}[m.draw.Pick(3)]))) + 1
 	at := m.at.Add(d)
@@ -130,7 +130,7 @@ func (m *mutation) put(list faults.Schedule, at clock.Instant) {
 	}
 }
 
-// at1 aims a fault at the node of the situation, if it affects one broker.
+// at1 aims a fault at the node of the feature, if it affects one broker.
 func (m *mutation) at1(f faults.Fault) faults.Fault {
 	if m.node == 0 || m.node >= world.FirstClientID || len(f.Left) != 1 || f.Left[0].Node == faults.Rest || f.Left[0].Node == faults.Everyone {
 		return f
@@ -181,7 +181,7 @@ func (m *mutation) add() bool {
 	return true
 }
 
-// diverge keeps the faults up to the situation. Those after it are from a new plan.
+// diverge keeps the faults up to the feature. Those after it are from a new plan.
 func (m *mutation) diverge() bool {
 	p, ok := m.generated()
 	if !ok {
@@ -228,7 +228,7 @@ func (m *mutation) joinFaults(list faults.Schedule) bool {
 	return true
 }
 
-// near returns the index of a fault before or soon after the situation, or -1.
+// near returns the index of a fault before or soon after the feature, or -1.
 func (m *mutation) near() int {
 	end := 0
 	for end < len(m.p.Faults) && m.p.Faults[end].At <= m.at.Add(2*clock.Second) {
@@ -240,7 +240,7 @@ func (m *mutation) near() int {
 	return end - 1 - m.draw.Pick(min(end, 4))
 }
 
-// edit changes a fault near the situation, and undoes the change if the result is not valid.
+// edit changes a fault near the feature, and undoes the change if the result is not valid.
 func (m *mutation) edit(f func(*faults.Fault) bool) bool {
 	i := m.near()
 	if i < 0 {
@@ -352,7 +352,7 @@ func (m *mutation) surround() bool {
 	return true
 }
 
-// shorten ends the fault phase soon after the situation and the new faults, because a shorter run costs
+// shorten ends the fault phase soon after the feature and the new faults, because a shorter run costs
 // less. Changes that are planned for later must still happen.
 func (m *mutation) shorten() {
 	end := max(m.at, m.lastNear()).Add(clock.Ms(m.draw.Between(1000, 6000)))
@@ -374,7 +374,7 @@ func (m *mutation) shorten() {
 	}
 }
 
-// lastNear returns the end of the last fault that begins within a few seconds after the situation.
+// lastNear returns the end of the last fault that begins within a few seconds after the feature.
 func (m *mutation) lastNear() clock.Instant {
 	end := m.at
 	for _, f := range m.p.Faults {

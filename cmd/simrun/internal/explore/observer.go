@@ -24,13 +24,13 @@ const (
 	recentEvents = 3
 )
 
-// Observer collects the situations of one run.
+// Observer collects the features of one run.
 type Observer struct {
 	events     []event
 	numbers    map[string]uint16 // of the events, by name
 	reached    map[key]struct{}
-	situations []Situation
-	keys       []key // of the situations
+	features   []Feature
+	keys       []key // of the features
 	nodes      []node
 	partitions map[partition]*history
 	joined     map[[2]string]string
@@ -74,10 +74,10 @@ func (o *Observer) Options() run.RunOptions {
 	return run.RunOptions{OnFact: o.onFact, OnMetadata: o.onMetadata, OnProbe: o.onProbe, OnFault: o.onFault, OnFrame: o.onFrame}
 }
 
-// Situations returns what the run reached, in the order of time.
-func (o *Observer) Situations() []Situation { return o.situations }
+// Features returns what the run reached, in the order of time.
+func (o *Observer) Features() []Feature { return o.features }
 
-// Name returns the readable name of the i-th situation.
+// Name returns the readable name of the i-th feature.
 func (o *Observer) Name(i int) string { return o.describe(o.keys[i]) }
 
 func (o *Observer) number(name string) uint16 {
@@ -95,7 +95,7 @@ func (o *Observer) reach(k key, at clock.Instant, on engine.NodeID) {
 		return
 	}
 	o.reached[k] = struct{}{}
-	o.situations = append(o.situations, Situation{o.hash(k), at, on})
+	o.features = append(o.features, Feature{o.hash(k), at, on})
 	o.keys = append(o.keys, k)
 }
 

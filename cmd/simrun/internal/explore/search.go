@@ -31,7 +31,7 @@ type Search struct {
 	kept    []Kept
 	known   map[uint64]*Known
 	list    []*Known        // in the order of their discovery
-	failed  map[uint64]bool // situations of runs that failed
+	failed  map[uint64]bool // features of runs that failed
 	yields  [2]yield        // of new seeds and of changed plans
 	changed []yield         // of each kind of change
 
@@ -41,11 +41,11 @@ type Search struct {
 
 // Kept is a plan of the corpus.
 type Kept struct {
-	Plan   plan.Plan // empty after Forget, if the plan is the example of no situation
+	Plan   plan.Plan // empty after Forget, if the plan is the example of no feature
 	Events int64     // of its run: the measure of its cost
 }
 
-// Known is a situation that a run has reached.
+// Known is a feature that a run has reached.
 type Known struct {
 	ID    uint64
 	Name  string
@@ -86,7 +86,7 @@ func NewSearch(o Options) *Search {
 	return &Search{o: o, choices: engine.NewStream(o.First, "hunt"), known: map[uint64]*Known{}, failed: map[uint64]bool{}, changed: make([]yield, len(changes))}
 }
 
-// Run runs a plan and observes its situations. It may be called in parallel.
+// Run runs a plan and observes its features. It may be called in parallel.
 func Run(p plan.Plan) (run.Result, *Observer) {
 	o := NewObserver()
 	return run.Run(p, o.Options()), o
@@ -148,13 +148,13 @@ func (s *Search) draw(seed uint64, o scenario.Options) (plan.Plan, error) {
 	return scenario.Draw(seed, o)
 }
 
-// Done adds the result of a plan. It returns the number of new situations, and whether the plan is now
+// Done adds the result of a plan. It returns the number of new features, and whether the plan is now
 // part of the corpus. Plans that fail are not: the search would find the same failure again and again.
 func (s *Search) Done(t *Trial, r *run.Result, seen *Observer) (found int, kept bool) {
 	at := len(s.kept)
 	good := r.Verdict == run.Pass
 	kept = good && t.Origin == Stored
-	for i, x := range seen.Situations() {
+	for i, x := range seen.Features() {
 		k := s.known[x.ID]
 		if k == nil {
 			if !s.failed[x.ID] {
@@ -190,9 +190,9 @@ func (s *Search) Done(t *Trial, r *run.Result, seen *Observer) (found int, kept 
 	return found, kept
 }
 
-// replace makes a new plan the example of all situations that it reaches at lower cost.
+// replace makes a new plan the example of all features that it reaches at lower cost.
 func (s *Search) replace(at int, seen *Observer) {
-	for _, x := range seen.Situations() {
+	for _, x := range seen.Features() {
 		if k := s.known[x.ID]; s.kept[at].Events < s.kept[k.Plan].Events {
 			k.Plan, k.At, k.Node = at, x.At, x.Node
 		}
@@ -202,7 +202,7 @@ func (s *Search) replace(at int, seen *Observer) {
 // Kept returns the plans of the corpus. The caller must not change them.
 func (s *Search) Kept() []Kept { return s.kept }
 
-// Forget releases the memory of plans that are no longer the example of any situation.
+// Forget releases the memory of plans that are no longer the example of any feature.
 func (s *Search) Forget() {
 	used := make([]bool, len(s.kept))
 	for _, k := range s.list {
@@ -215,10 +215,10 @@ func (s *Search) Forget() {
 	}
 }
 
-// Known returns the situations in the order of their discovery. The caller must not change them.
+// Known returns the features in the order of their discovery. The caller must not change them.
 func (s *Search) Known() []*Known { return s.list }
 
-// Restore adds a plan of an earlier hunt with the situations of which it is the example.
+// Restore adds a plan of an earlier hunt with the features of which it is the example.
 func (s *Search) Restore(k Kept, examples []Known) {
 	for _, x := range examples {
 		if s.known[x.ID] != nil {
@@ -231,7 +231,7 @@ func (s *Search) Restore(k Kept, examples []Known) {
 	s.kept = append(s.kept, k)
 }
 
-// yield measures how many new situations a kind of plan finds at which cost. Events stand for time,
+// yield measures how many new features a kind of plan finds at which cost. Events stand for time,
 // because the search must not depend on the speed of the machine.
 type yield struct{ runs, found, events int64 }
 
@@ -250,7 +250,7 @@ func (y *yield) add(found, events int64) {
 	y.events += events
 }
 
-// rate returns the number of new situations for a million events. Without results it is that of a run with
+// rate returns the number of new features for a million events. Without results it is that of a run with
 // 50 in 20,000 events.
 func (y *yield) rate() int64 { return (y.found + 50) * 1_000_000 / (y.events + 20_000) }
 
@@ -263,10 +263,10 @@ func (s *Search) changedShare() int64 {
 	return max(leastShare, min(100-leastShare, 100*b.rate()/(a.rate()+b.rate()+1)))
 }
 
-// tournament is the number of situations of which one is chosen.
+// tournament is the number of features of which one is chosen.
 const tournament = 12
 
-// pick chooses a rare situation that a cheap plan reaches, and that a fault can still influence. Situations
+// pick chooses a rare feature that a cheap plan reaches, and that a fault can still influence. Features
 // near which many plans were tried have a lower chance (AFLFast, Böhme et al. 2016).
 func (s *Search) pick() *Known {
 	var best *Known
@@ -283,7 +283,7 @@ func (s *Search) pick() *Known {
 	return best
 }
 
-// change returns a kept plan with changes near a rare situation.
+// change returns a kept plan with changes near a rare feature.
 func (s *Search) change() (Trial, bool) {
 	if len(s.list) == 0 {
 		return Trial{}, false

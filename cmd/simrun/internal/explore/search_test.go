@@ -23,18 +23,18 @@ func TestObserverDoesNotChangeTheRun(t *testing.T) {
 		t.Errorf("hash %#x with an observer, %#x without", observed.Hash, plain.Hash)
 	}
 	names := map[string]bool{}
-	for i, s := range seen.Situations() {
+	for i, s := range seen.Features() {
 		if names[seen.Name(i)] {
-			t.Errorf("two situations have the name %q", seen.Name(i))
+			t.Errorf("two features have the name %q", seen.Name(i))
 		}
 		names[seen.Name(i)] = true
-		if i > 0 && s.At < seen.Situations()[i-1].At {
-			t.Errorf("%q comes after a later situation", seen.Name(i))
+		if i > 0 && s.At < seen.Features()[i-1].At {
+			t.Errorf("%q comes after a later feature", seen.Name(i))
 		}
 	}
 	for _, want := range []string{"leader", "broker unfenced", "quorum role candidate to leader"} {
 		if !names[want] {
-			t.Errorf("%q is missing in %d situations", want, len(names))
+			t.Errorf("%q is missing in %d features", want, len(names))
 		}
 	}
 }

@@ -25,7 +25,7 @@ type Config struct {
 
 // Reporter learns what a hunt finds. The goroutine that calls Run makes all calls.
 type Reporter interface {
-	// Ran reports a run, which has reached found new situations.
+	// Ran reports a run, which has reached found new features.
 	Ran(t *explore.Trial, r *run.Result, wall time.Duration, found int)
 	// Found reports the first run with a kind of failure.
 	Found(*Failure)

@@ -9,14 +9,14 @@ import (
 	"trial/engine"
 )
 
-// Situation is a rare situation that a run reached.
-type Situation struct {
+// Feature is a rare event, or a rare pair of events, that a run reached.
+type Feature struct {
 	ID   uint64 // equal in all runs
 	At   clock.Instant
 	Node engine.NodeID // where it occurred first
 }
 
-// sort is the kind of a situation.
+// sort is the kind of a feature.
 type sort uint8
 
 const (
@@ -27,7 +27,7 @@ const (
 	request                     // a request that a node receives while a fault affects it or the sender
 )
 
-// key identifies a situation within a run: its sort and up to three numbers.
+// key identifies a feature within a run: its sort and up to three numbers.
 type key uint64
 
 func keyOf(s sort, a, b, c uint16) key {
@@ -45,7 +45,7 @@ const (
 	atSender // the fault affects the sender
 )
 
-// hash returns the id of a situation. It depends on names alone, because their numbers differ between runs.
+// hash returns the id of a feature. It depends on names alone, because their numbers differ between runs.
 func (o *Observer) hash(k key) uint64 {
 	s, a, b, c := k.parts()
 	h := uint64(s)*0x9e3779b97f4a7c15 + uint64(c)
@@ -77,7 +77,7 @@ func fnv(s string) uint64 {
 	return h
 }
 
-// describe returns the readable name of a situation.
+// describe returns the readable name of a feature.
 func (o *Observer) describe(k key) string {
 	s, a, b, c := k.parts()
 	switch s {
