@@ -34,6 +34,7 @@ the same way if it breaks the same promise in the same way, with any record.`,
 	cmd.Flags().IntVar(&futures, "futures", serviceFutures, "futures to try for each time")
 	t.command().Flags().VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(notForWhy, f.Name) {
+			f.Hidden = f.Hidden || slices.Contains([]string{"init", "real-time", "keep-output"}, f.Name) // they have no use here
 			cmd.Flags().AddFlag(f)
 		}
 	})
@@ -76,6 +77,9 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	out := newScreen(cmd.OutOrStdout())
 	switch {
 	case ctx.Err() != nil:
+		if err == nil && cause.Report.Verdict != report.Interrupted { // only the cause is not known
+			fmt.Fprint(out.w, cause.Report.ForTerminal().Text())
+		}
 		return errInterrupted
 	case err != nil:
 		return err

@@ -54,6 +54,20 @@ func (c Coverage) In(f Family) Coverage {
 // Tried returns the number of situations that have had a run.
 func (c Coverage) Tried() int { return len(c) - len(c.With(NotTried)) }
 
+// Gap says why a search without a failure has shown nothing, or is "". Odd input counts only if nothing else was tried.
+func (c Coverage) Gap() string {
+	if others := Coverage(xslices.Filter(c, func(r Result) bool { return r.Family != OddInput })); others.Tried() > 0 {
+		c = others
+	}
+	switch {
+	case c.Tried() == 0:
+		return "no situation was tried, because none of those selected fits the services"
+	case len(c.With(Occurred)) == 0:
+		return fmt.Sprintf("no situation has occurred, of %d that were tried", c.Tried())
+	}
+	return ""
+}
+
 // Tally counts the situations of a family by their results.
 type Tally struct {
 	Family     Family `json:"family"`

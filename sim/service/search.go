@@ -2,7 +2,9 @@ package service
 
 import (
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -37,32 +39,59 @@ func (s Selection) Requires(x Situation) bool {
 	return x.Family != OddInput || slices.Contains(s, string(OddInput))
 }
 
-// Search hands out situations, and keeps their results. The caller runs each from a healthy state: first those of First, and then
-// those of Second. It joins what the runs show to the Map.
+// shortHistory is the number of random rounds after the likely situations.
+const shortHistory = 4
+
+// HistoryRounds returns how many random rounds of a life with so many follow the situations.
+func (s Selection) HistoryRounds(life int) int {
+	switch {
+	case slices.Contains(s, WholeList):
+		return life
+	case slices.Contains(s, LikelyList):
+		return min(life, shortHistory)
+	}
+	return 0
+}
+
+// Search hands out situations, and keeps their results. It is the same for programs and for Go tests.
 type Search struct {
 	Setting   *Setting
-	Map       *Map
+	Map       *Map // of a run without faults; the runs that pass add to it
 	Seed      uint64
 	Selection Selection
 	Coverage  Coverage
-
-	apart []Situation // that are not required
 }
 
-// First returns the required situations that the run without faults suggests, the likeliest first.
-func (s *Search) First() []Situation {
-	list := s.admit(s.Setting.Situations(s.Map, s.Seed, false))
-	s.apart = slices.DeleteFunc(slices.Clone(list), s.Selection.Requires)
-	return xslices.Filter(list, s.Selection.Requires)
+// Stage is a part of a search whose runs do not depend on each other.
+type Stage struct {
+	Situations []Situation
+	// History says that the runs with random faults belong to this stage. Some mistakes need a history, or faults that no list has.
+	History bool
+	// Optional says that the verdict is known: no situation of this stage is required.
+	Optional bool
 }
 
-// Second returns the situations of the steps that faults have added to the map, another try of those that were not reached, and
-// those that are not required.
-func (s *Search) Second() []Situation {
-	all := s.Setting.Situations(s.Map, s.Seed, true)
-	added := s.admit(all)
-	missed := xslices.Filter(all, func(x Situation) bool { return s.Coverage.Of(x).Result == NotReached })
-	return slices.Concat(added, missed, s.apart)
+// Stages yields the likeliest situations first, then those that their runs suggest and another try of those that were not reached,
+// and last those that are not required. The caller runs each situation from a healthy state, and calls Passed or Failed.
+func (s *Search) Stages() iter.Seq[Stage] {
+	return func(yield func(Stage) bool) {
+		var optional []Situation
+		required := func(list []Situation) []Situation {
+			optional = append(optional, slices.DeleteFunc(slices.Clone(list), s.Selection.Requires)...)
+			return xslices.Filter(list, s.Selection.Requires)
+		}
+		more := yield(Stage{Situations: required(s.admit(s.Setting.Situations(s.Map, s.Seed, false)))})
+		if !more {
+			return
+		}
+		all := s.Setting.Situations(s.Map, s.Seed, true)
+		added := required(s.admit(all))
+		missed := xslices.Filter(all, func(x Situation) bool { return s.Coverage.Of(x).Result == NotReached })
+		more = yield(Stage{Situations: append(added, missed...), History: true})
+		if more {
+			yield(Stage{Situations: optional, Optional: true})
+		}
+	}
 }
 
 // admit adds the situations that the coverage does not have yet, and returns those of them that are selected.
@@ -79,8 +108,11 @@ func (s *Search) admit(all []Situation) (selected []Situation) {
 	return selected
 }
 
-// Passed notes a run that has kept its promises. missed says why its situation has not occurred, or is "".
-func (s *Search) Passed(x Situation, missed string) {
+// Passed notes a run that has kept its promises. missed says why its situation has not occurred, or is "". seen may be nil.
+func (s *Search) Passed(x Situation, missed string, seen *Map) {
+	if seen != nil {
+		s.Map.Join(seen)
+	}
 	r := s.Coverage.Of(x)
 	r.Faults, r.Result, r.Why = x.Round.String(), Occurred, missed
 	if missed != "" {
@@ -90,10 +122,11 @@ func (s *Search) Passed(x Situation, missed string) {
 
 // Failed notes a run that has failed. A situation that is not required gets no other report, so its result keeps the headline of
 // the failure and the replay line.
-func (s *Search) Failed(x Situation, headline, replay string) {
+func (s *Search) Failed(x Situation, failure, replay string) {
 	r := s.Coverage.Of(x)
 	r.Faults, r.Result, r.Why = x.Round.String(), Failed, ""
 	if !s.Selection.Requires(x) {
-		r.Why, r.Replay = headline, replay
+		r.Why, _, _ = strings.Cut(failure, "\n")
+		r.Replay = replay
 	}
 }

@@ -10,28 +10,49 @@ import (
 func TestASearchTriesAgainWhatItHasNotReached(t *testing.T) {
 	setting, m := shop(AllFaults)
 	s := &Search{Setting: setting, Map: m, Seed: 1, Selection: Selection{LikelyList}}
-	list := s.First()
-	for _, x := range list {
-		s.Passed(x, "")
-	}
-	s.Passed(list[0], "no moment")
-	m.Join(&Map{Services: []Service{{Name: "app", Peers: []Peer{{Name: "cache", Calls: 1}}}}})
+	var missed Situation
 	var again, added, odd int
-	for _, x := range s.Second() {
-		switch f := x.Round[0]; {
-		case x.Name == list[0].Name && f.Left[0] != list[0].Round[0].Left[0] && f.Request.Within == longWait:
-			again++
-		case strings.Contains(x.Name, "cache"):
-			added++
-		case x.Family == OddInput:
-			odd++
-			s.Failed(x, "it crashes", "simrun try")
-		default:
-			t.Errorf("%s is tried again: %v", x.Name, x.Round)
+	for stage := range s.Stages() {
+		for _, x := range stage.Situations {
+			switch f := x.Round[0]; {
+			case stage.Optional && x.Family == OddInput:
+				odd++
+				s.Failed(x, "it crashes", "simrun try")
+			case stage.Optional || x.Family == OddInput:
+				t.Errorf("%s is in the wrong stage", x.Name)
+			case missed.Name == "":
+				missed = x
+				s.Passed(x, "no moment", &Map{Services: []Service{{Name: "app", Peers: []Peer{{Name: "cache", Calls: 1}}}}})
+			case !stage.History:
+				s.Passed(x, "", nil)
+			case x.Name == missed.Name && f.Left[0] != missed.Round[0].Left[0] && f.Request.Within == longWait:
+				again++
+			case strings.Contains(x.Name, "cache"):
+				added++
+			default:
+				t.Errorf("%s is tried again: %v", x.Name, x.Round)
+			}
 		}
 	}
 	if again != 1 || added == 0 || odd != 4 || xslices.Count(s.Coverage, Result.Apart) != odd {
 		t.Errorf("%d again, %d added, %d odd: %v", again, added, odd, s.Coverage.Tallies())
+	}
+}
+
+func TestASearchInWhichNothingOccurredHasAGap(t *testing.T) {
+	missed, odd := Result{Family: Ends, Result: NotReached}, Result{Family: OddInput, Result: Occurred}
+	for _, c := range []struct {
+		Coverage
+		want string
+	}{
+		{Coverage{{Family: Ends, Result: NotTried}}, "no situation was tried, because none of those selected fits the services"},
+		{Coverage{missed, missed, odd}, "no situation has occurred, of 2 that were tried"},
+		{Coverage{missed, {Family: Pairs, Result: Occurred}}, ""},
+		{Coverage{odd}, ""},
+	} {
+		if got := c.Gap(); got != c.want {
+			t.Errorf("%v: %q, want %q", c.Coverage, got, c.want)
+		}
 	}
 }
 

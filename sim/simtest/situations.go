@@ -23,22 +23,18 @@ const (
 	AllSituations    = service.WholeList
 )
 
-// search runs the situations of a test of Live, and then its seeds. each runs some inputs as subtests.
+// search runs the situations of a test of Live, and its seeds. each runs some inputs as subtests.
 func (r *runner) search(t *testing.T, each func(*testing.T, []input)) {
 	t.Helper()
 	seeds := r.inputs(t)
-	if r.cfg.Situations != "" && os.Getenv(envShrunk)+os.Getenv(envPlan) == "" {
-		r.situations(t, seeds[0], each)
-		if r.cfg.Faults == NoFaults || r.over {
-			return
-		}
+	if r.cfg.Situations == "" || os.Getenv(envShrunk)+os.Getenv(envPlan) != "" {
+		each(t, seeds)
+		return
 	}
-	each(t, seeds)
-}
-
-// situations runs a seed without faults, and then once for each situation that this run suggests.
-func (r *runner) situations(t *testing.T, seed input, each func(*testing.T, []input)) {
-	t.Helper()
+	seed := seeds[0]
+	if r.cfg.Faults == NoFaults {
+		seeds = nil
+	}
 	seed.must(t)
 	s := &situationSearch{r: r, base: seed}
 	s.Seed, s.Selection = seed.plan.Seed, strings.Fields(strings.ReplaceAll(r.cfg.Situations, ",", " "))
@@ -49,12 +45,20 @@ func (r *runner) situations(t *testing.T, seed input, each func(*testing.T, []in
 	calm := s.input("without faults", nil)
 	calm.judge = s.begin
 	each(t, []input{calm})
-	if s.Map == nil {
+	if s.Map == nil { // that run has failed, or -run selects a seed
+		if !r.over {
+			each(t, seeds)
+		}
 		return
 	}
-	each(t, xslices.Map(s.First(), s.inputOf))
-	if !r.over {
-		each(t, xslices.Map(s.Second(), s.inputOf))
+	for stage := range s.Stages() {
+		each(t, xslices.Map(stage.Situations, s.inputOf))
+		if stage.History && !r.over {
+			each(t, seeds)
+		}
+		if r.over {
+			break
+		}
 	}
 	s.conclude(t)
 }
@@ -98,15 +102,13 @@ func (s *situationSearch) inputOf(x service.Situation) input {
 	in.judge = func(o *outcome) (report bool) {
 		switch {
 		case o.skipped || o.key() == clientLock:
-			s.Passed(x, "its run was skipped")
+			s.Passed(x, "its run was skipped", nil)
 		case o.key() != "":
-			headline, _, _ := strings.Cut(o.fails[0].text, "\n")
-			s.Failed(x, headline, s.r.line(in.replay))
+			s.Failed(x, o.fails[0].text, s.r.line(in.replay))
 			s.r.over = s.r.over || s.Selection.Requires(x)
 			return s.Selection.Requires(x)
 		default:
-			s.Passed(x, o.survey.Missed)
-			s.Map.Join(&service.Map{Services: o.survey.Services})
+			s.Passed(x, o.survey.Missed, &service.Map{Services: o.survey.Services})
 		}
 		return true
 	}
@@ -120,8 +122,8 @@ func (s *situationSearch) conclude(t *testing.T) {
 	if !t.Failed() {
 		page.Verdict = "pass"
 		t.Log("\n" + escape.Text(s.Coverage.Text(s.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })))
-		if len(s.Coverage.With(service.Occurred)) == 0 {
-			t.Error("no situation has occurred, so they test nothing: start a service, and send records for some seconds, as with SendEvery")
+		if gap := s.Coverage.Gap(); gap != "" {
+			t.Error(gap + ": start a service, and send records for some seconds, as with SendEvery")
 		}
 	}
 	if !kept() {

@@ -33,7 +33,8 @@ func (t *Tracker) Settle(thorough bool) {
 			continue
 		}
 		settled := t.Witness.Settled(now)
-		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Hasty || t.tolerates()}
+		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Hasty || t.tolerates(),
+			Limit: t.WaitLimit}
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil)
 		}

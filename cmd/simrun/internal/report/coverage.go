@@ -87,8 +87,8 @@ func (c *coverage) report(rep *Report) {
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
 		rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("of %s, %s", phrase.Count(c.faults, "given fault"), text))
-	case rep.Map != nil && rep.Verdict == Pass && rep.Situations.Tried() == 0:
-		rep.Shortfalls = append(rep.Shortfalls, "no situation was tried, because none of those selected fits the services")
+	case rep.Map != nil && rep.Verdict == Pass && rep.Situations.Gap() != "":
+		rep.Shortfalls = append(rep.Shortfalls, rep.Situations.Gap())
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
 		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))

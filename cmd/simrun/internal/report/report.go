@@ -117,6 +117,9 @@ const LeastRoundRecords = 50
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
 		spec: s, options: o}
+	if len(s.Situations) > 0 { // the first run decides their number
+		rep.Rounds = 0
+	}
 	rep.Assumptions = []string{"the brokers are Trial's, and a pass is no proof"}
 	rep.Assumptions = append(rep.Assumptions, s.ProjectAssumptions()...)
 	if s.LoadedEngine != nil {
@@ -146,9 +149,21 @@ func NotStarted() *Report {
 
 // Add adds a run.
 func (r *Report) Add(o *Run) {
-	r.Runs, r.RoundsPassed = append(r.Runs, o.Summary()), r.RoundsPassed+o.Passed
+	r.Runs, r.RoundsPassed = append(r.Runs, o.Summary()), r.RoundsPassed+r.passedOf(o)
 	r.Cover(o)
 	r.noteShareGroups(o)
+}
+
+// passedOf returns the rounds of a run that are known to have passed. The checks at its end belong to its last round, and the
+// comparison of the result to all.
+func (r *Report) passedOf(o *Run) int {
+	switch {
+	case o.Verdict() == Pass:
+		return o.Passed
+	case r.spec.SameResult() != nil:
+		return 0
+	}
+	return max(min(o.Passed, len(o.Schedule)-1), 0)
 }
 
 // Cover adds only the notes and the limits of a run.

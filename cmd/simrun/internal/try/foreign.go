@@ -40,6 +40,7 @@ func (x *search) replayForeign() {
 	how := "with the given faults"
 	if attempts := x.attemptsLike(from); !x.last.Failed() && len(attempts) > 0 {
 		x.progress(0, "the given faults have passed on this processor; the situation of the failure follows")
+		x.rep.Rounds += len(attempts) * len(attempts[0].schedule)
 		x.try(attempts)
 		if x.last.Failed() {
 			how = fmt.Sprintf("%s with seed %d", whereFound(from), x.last.Seed)

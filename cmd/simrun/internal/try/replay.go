@@ -167,6 +167,9 @@ func Why(ctx context.Context, s *spec.Spec, o Options, options why.Options) (*Ca
 		other := t.execute(ctx, t.replayWith(look.Future(b)))
 		return found.FailsLike(&other.Outcome)
 	}, options)
+	if ctx.Err() != nil {
+		return c, nil
+	}
 	for _, e := range look.EventsAt(&found.Outcome, c.Turn) {
 		e.Text = s.Hide(e.Text)
 		c.Events = append(c.Events, e)

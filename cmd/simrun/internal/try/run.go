@@ -27,6 +27,8 @@ type attempt struct {
 	hasty  bool // see world.Config
 	short  bool // the lines of files that the rounds do not send are left out
 	page   bool // a failure gets a timeline
+	// optional says that the run cannot change the verdict, so its waits have a limit.
+	optional bool
 	// instead, if it is not nil, replaces the rounds and the checks; see observe.
 	instead       func(*run) any
 	makesArchives bool
@@ -106,9 +108,15 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 	return o
 }
 
+// optionalWait keeps a service that retries a record for ever from costing more than all other runs.
+const optionalWait = 2 * time.Minute
+
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Patience: t.o.Patience, Hidden: t.hidden,
 		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace}
+	if a.optional {
+		c.WaitLimit = optionalWait
+	}
 	return &run{World: world.New(ctx, c), trial: t, a: a}
 }
 

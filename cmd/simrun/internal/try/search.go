@@ -2,30 +2,16 @@ package try
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"sync"
 
 	"trial/cmd/simrun/internal/report"
+	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
 )
-
-// shortHistory is the number of random rounds after the likely situations.
-const shortHistory = 4
-
-// historyRounds returns the number of random rounds that follow the situations, in one life. Some mistakes need a history, or
-// faults that no list has.
-func (t *trial) historyRounds() int {
-	switch {
-	case slices.Contains(t.spec.Situations, service.WholeList):
-		return t.perSeed
-	case slices.Contains(t.spec.Situations, service.LikelyList):
-		return min(t.perSeed, shortHistory)
-	}
-	return 0
-}
 
 // search runs the attempts of a trial, and adds them to its report.
 type search struct {
@@ -46,7 +32,6 @@ func (x *search) all() {
 		x.rep.Add(&x.last.Run)
 	} else {
 		x.rep.Cover(&x.last.Run)
-		x.rep.Rounds = 0
 		x.progress(0, "")
 		x.withFaults()
 	}
@@ -73,47 +58,48 @@ func (x *search) withFaults() {
 func (x *search) explore() {
 	e := &service.Search{Setting: x.spec.Setting(false), Map: x.last.Seen, Seed: x.o.FirstSeed, Selection: x.spec.Situations}
 	x.situations = e
-	attemptOf := func(s service.Situation) attempt {
-		return attempt{seed: e.Seed, schedule: service.Schedule{s.Round}, situation: &s, brief: true, branch: true}
-	}
-	goOn := x.try(xslices.Map(e.First(), attemptOf))
-	if goOn {
-		var life []attempt
-		if n := x.historyRounds(); n > 0 {
-			life = []attempt{{seed: e.Seed, schedule: e.Setting.History(e.Seed, n), branch: true}}
+	history := e.Selection.HistoryRounds(x.perSeed)
+	x.rep.Rounds = history
+	for stage := range e.Stages() {
+		attempts := xslices.Map(stage.Situations, func(s service.Situation) attempt {
+			return attempt{seed: e.Seed, schedule: service.Schedule{s.Round}, situation: &s, brief: true, branch: true, optional: stage.Optional}
+		})
+		if !stage.Optional {
+			x.rep.Rounds += len(attempts)
 		}
-		x.try(append(life, xslices.Map(e.Second(), attemptOf)...))
+		if stage.History && history > 0 { // the longest run begins first
+			attempts = slices.Insert(attempts, 0, attempt{seed: e.Seed, schedule: e.Setting.History(e.Seed, history), branch: true})
+		}
+		x.try(attempts)
+		if x.last.Failed() || x.last.Interrupted {
+			break
+		}
 	}
 	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
 }
 
-// try runs attempts side by side, until one ends the search. It reports whether the search continues.
-func (x *search) try(attempts []attempt) bool {
-	for _, a := range attempts {
-		x.rep.Rounds += len(a.schedule)
-	}
+// try runs attempts side by side, until one ends the search.
+func (x *search) try(attempts []attempt) {
 	work := func(ctx context.Context, i int) outcome {
 		a := attempts[i]
 		a.onRound = func() { x.progress(1, "") }
 		return x.verified(ctx, a)
 	}
-	ended := 0
-	for o := range x.inOrder(x.ctx, len(attempts), work, func(o *outcome) bool { return o.Failed() && !x.goesOn(o) && !x.isApart(o) }) {
-		ended++
-		x.note(&o)
-		if x.isApart(&o) {
-			x.rep.Rounds--
-			continue
+	left := len(attempts)
+	for o := range x.inOrder(x.ctx, len(attempts), work, func(o *outcome) bool { return o.Failed() && !o.attempt.optional && !x.goesOn(o) }) {
+		if !o.Interrupted {
+			left--
 		}
-		x.rep.Add(&o.Run)
-		if x.goesOn(&o) {
-			x.found = append(x.found, o)
-		} else if o.Failed() || !x.last.Interrupted {
-			x.last = o
-		}
+		x.add(o)
 	}
-	x.last.Interrupted = !x.last.Failed() && (x.last.Interrupted || ended < len(attempts))
-	return !x.last.Failed() && !x.last.Interrupted
+	switch {
+	case left == 0 || x.last.Failed():
+	case attempts[0].optional:
+		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s with odd input", phrase.Count(left, "situation")))
+	default:
+		x.last.Interrupted = true
+	}
+	x.last.Interrupted = x.last.Interrupted && !x.last.Failed()
 }
 
 // goesOn reports whether the search continues after a failure. Without faults, each further run would fail in the same way.
@@ -121,22 +107,27 @@ func (x *search) goesOn(o *outcome) bool {
 	return x.o.KeepGoing && o.Verdict() == report.Fail && o.Rounds > 0
 }
 
-// isApart reports whether a run has ended badly in a situation that is not required. That is no verdict about the service.
-func (x *search) isApart(o *outcome) bool {
-	return o.Failed() && o.Rounds > 0 && o.Situation != nil && !x.situations.Selection.Requires(*o.Situation)
-}
-
-// note adds what a run has shown about its situation and about the map.
-func (x *search) note(o *outcome) {
+// add adds a run to the coverage and to the report. An optional one counts only if it has passed.
+func (x *search) add(o outcome) {
 	switch {
 	case o.Situation == nil || o.Interrupted || o.Rounds == 0:
 	case o.Failed():
 		failure, _ := report.Ending(x.spec, &o.Run)
-		headline, _, _ := strings.Cut(failure, "\n")
-		x.situations.Failed(*o.Situation, headline, x.o.Line.Of(&o.Run).Text(x.spec))
+		x.situations.Failed(*o.Situation, failure, x.o.Line.Of(&o.Run).Text(x.spec))
 	default:
-		x.situations.Passed(*o.Situation, o.missed)
-		x.situations.Map.Join(o.Seen)
+		x.situations.Passed(*o.Situation, o.missed, o.Seen)
+	}
+	if o.attempt.optional && (o.Failed() || o.Interrupted) {
+		return
+	}
+	x.rep.Add(&o.Run)
+	switch {
+	case o.attempt.optional:
+		x.rep.Rounds++
+	case x.goesOn(&o):
+		x.found = append(x.found, o)
+	case o.Failed() || !x.last.Interrupted:
+		x.last = o
 	}
 }
 

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,7 +20,7 @@ func (w *World) WatchReplicas() *rounds.Replicas {
 
 // CheckReplicas waits until each of them acts as a member again, or has ended.
 func (w *World) CheckReplicas(replicas *rounds.Replicas) {
-	began, limit := w.Now(), replicas.Limit()
+	began, limit := w.Now(), cmp.Or(w.WaitLimit, replicas.Limit())
 	if w.Hasty {
 		limit = SettleLimit
 	}

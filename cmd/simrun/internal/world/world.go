@@ -30,9 +30,11 @@ type Config struct {
 	Epoch    time.Time // the wall clock at the start of the cluster
 	RealTime bool
 	// Hasty ends the waits for missing effects early. Shrinking uses it, and confirms its result without it.
-	Hasty    bool
-	Patience time.Duration
-	Hidden   []string // files that programs do not see
+	Hasty bool
+	// WaitLimit, if it is not 0, ends each wait for a service so long after its last progress.
+	WaitLimit time.Duration
+	Patience  time.Duration
+	Hidden    []string // files that programs do not see
 	// Archives has the class archives of JVMs, by service. With makesArchives the JVMs write them; see collectArchives.
 	Archives      map[string][]byte
 	MakesArchives bool
