@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -38,7 +39,7 @@ const defaultTrial = "trial.yaml"
 const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, spec.DefaultArtifacts
 
 type tryCommand struct {
-	oneLine
+	trialFlags
 	try.Options
 	look                             lookFlags
 	file, faults, seed, date, engine string
@@ -75,8 +76,9 @@ localhost:9092. It has your environment and reads your files, but what it writes
 belongs to its simulated machine.
 
 A file in the style of Compose describes several services, their load and their
-promises (docs/guide/programs.md). Without arguments, try reads trial.yaml, or
-else the Compose file of the project (docs/guide/projects.md).
+promises (docs/guide/programs.md). Flags change its values. Without arguments,
+try reads trial.yaml, or else the Compose file of the project
+(docs/guide/projects.md).
 
 With --at, a replay line stops at moments of its run, and runs a command or a
 shell on its machines (docs/guide/failures.md).
@@ -90,8 +92,7 @@ simulation cannot continue, and 130 after an interrupt.`,
 	}
 	f := cmd.Flags()
 	f.SortFlags = false
-	t.oneLine.flags(f)
-	f.StringVar(&t.loadCommand, loadCommandFlag, "", "your own `command` as the load, such as a smoke test; Trial repeats it on machines that faults spare")
+	t.trialFlags.flags(f)
 	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
 	f.StringVar(&t.engine, "engine", "", engineUsage)
 	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
@@ -198,15 +199,15 @@ func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string
 
 // findTopics completes --in and --out for a command without them.
 func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []string) error {
-	needsOut := t.calls+t.lines == "" && !slices.Equal(t.promises, []string{spec.Name(spec.SameResult)})
-	if t.loadCommand != "" || cmd.ArgsLenAtDash() != 0 || len(args) == 0 || len(t.in) > 0 && (t.out != "" || !needsOut) {
+	needsOut := t.Calls+t.Lines == "" && !slices.Equal(t.Promises, []string{spec.Name(spec.SameResult)})
+	if t.LoadCommand != "" || cmd.ArgsLenAtDash() != 0 || len(args) == 0 || len(t.In) > 0 && (t.Out != "" || !needsOut) {
 		return nil
 	} else if err := t.options(cmd, args); err != nil {
 		return err
 	}
-	found, err := try.FindTopics(ctx, try.Topics{In: t.in, Out: t.out}, needsOut, t.Options, func(x try.Topics) (*spec.Spec, error) {
+	found, err := try.FindTopics(ctx, try.Topics{In: t.In, Out: t.Out}, needsOut, t.Options, func(x try.Topics) (*spec.Spec, error) {
 		probe := *t
-		probe.in, probe.out, probe.topics, probe.faults, probe.situations = x.In, x.Out, slices.Concat(t.topics, x.Other), "none", nil
+		probe.In, probe.Out, probe.Topics, probe.faults, probe.situations = x.In, x.Out, slices.Concat(t.Topics, x.Other), "none", nil
 		return unlessInterrupted(ctx, func() (*spec.Spec, error) { return probe.spec(cmd, args) })
 	})
 	if ctx.Err() != nil {
@@ -220,12 +221,12 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 			flags, t.found = append(flags, "--"+name, value), append(t.found, name)
 		}
 	}
-	show("in", found.In[len(t.in):]...)
-	if t.out != found.Out {
+	show("in", found.In[len(t.In):]...)
+	if t.Out != found.Out {
 		show("out", found.Out)
 	}
 	show("topic", found.Other...)
-	t.in, t.out, t.topics = found.In, found.Out, append(t.topics, found.Other...)
+	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
 	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", shellLine(flags))
 	return nil
 }
@@ -249,21 +250,36 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 	return cmp.Or(unsaved, tryErrors[rep.Verdict], err)
 }
 
-// spec returns the trial of the flags and the command, or of a file.
-func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
-	dash := cmd.ArgsLenAtDash()
-	switch given := t.oneLine.given(cmd.Flags()); {
-	case dash > 0 || dash < 0 && (len(args) > 1 || len(args) == 1 && (given != "" || t.file != "")):
+// describe returns the trial of the command or of the file, with the changes of the flags that describe it.
+func (t *tryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+	dash, given := cmd.ArgsLenAtDash(), t.trialFlags.given(cmd.Flags())
+	isCommand := len(args) > 1 || len(args) == 1 && (t.file != "" || given != "" && !mayBeTrialFile(args[0]))
+	switch {
+	case dash > 0 || dash < 0 && isCommand:
 		return nil, usagef("write -- before the command, as in: simrun try --in orders --out invoices -- %s", shellLine(args))
 	case dash == 0 && len(args) > 0 && t.file != "":
 		return nil, usagef("give either a file or a command")
 	case dash == 0 && len(args) > 0:
-		trial, err = t.oneLine.spec(args)
-	case given != "":
-		return nil, usagef("--%s needs a command after --, as in: simrun try --in orders --out invoices -- java -jar billing.jar", given)
+		trial, err = spec.OfCommand(args)
 	default:
 		trial, err = readTrial(cmp.Or(t.file, strings.Join(args, "")))
 	}
+	if err != nil {
+		return nil, err
+	}
+	return trial, t.trialFlags.apply(cmd.Flags(), trial)
+}
+
+// mayBeTrialFile tells a file from a program whose -- is missing.
+func mayBeTrialFile(name string) bool {
+	info, err := os.Stat(name)
+	isPlain := err == nil && filepath.Ext(name) == "" && info.Mode()&0o111 == 0
+	return isPlain || slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name)))
+}
+
+// spec returns the complete trial.
+func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+	trial, err = t.describe(cmd, args)
 	if err != nil {
 		return nil, err
 	}
@@ -278,9 +294,6 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, 
 	trial.Rounds = cmp.Or(t.rounds, trial.Rounds)
 	if t.faults != "" {
 		trial.Faults, trial.FaultsPlace = t.faults, "--faults"
-	}
-	if err := t.setLoadCommand(cmd.Flags(), trial); err != nil {
-		return nil, err
 	}
 	if err := chooseEngine(trial, t.engine, t.RealTime); err != nil {
 		return nil, err

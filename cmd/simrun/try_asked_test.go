@@ -100,8 +100,9 @@ func TestAnInterruptedTrialLeavesItsOutput(t *testing.T) {
 	dir := t.TempDir()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 1, partitions: 1, load: spec.Load{Rate: 10}}
-	trial := fatal(flags.spec([]string{"sh", "-c", "echo warming up; sleep 1; while :; do :; done"}))
+	flags := spec.Flags{In: []string{"orders"}, Out: "invoices", Replicas: 1, Partitions: 1}
+	trial := fatal(spec.OfCommand([]string{"sh", "-c", "echo warming up; sleep 1; while :; do :; done"}))
+	fatal(0, flags.Apply(trial))
 	fatal(0, trial.Complete())
 	o := try.Options{FirstSeed: 1, Patience: time.Hour, Options: report.Options{Artifacts: dir}}
 	o.Progress = func(_ int, note string) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,16 +30,20 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	case t.RealTime:
 		return usagef("--init needs virtual time; leave out --real-time")
 	}
+	unwritten := slices.DeleteFunc(append([]string{"faults", "rounds", "situations", "engine"}, t.trialFlags.names...), func(name string) bool { return name == "load-command" })
+	if name := firstGiven(cmd.Flags(), unwritten...); name != "" {
+		return usagef("--init does not write --%s into the file; leave it out, and give it to the trial", name)
+	}
 	trial, err := spec.ReadProject(files...)
 	if err != nil {
 		return err
 	}
-	err = cmp.Or(t.setLoadCommand(cmd.Flags(), trial), t.options(cmd, args))
+	err = cmp.Or(t.trialFlags.apply(cmd.Flags(), trial), t.options(cmd, args))
 	if err != nil {
 		return err
 	}
 	var load []string
-	if t.loadCommand != "" {
+	if t.LoadCommand != "" {
 		load = trial.Loads[0].Command
 	}
 	seen, early := try.Survey(ctx, trial, t.Options)

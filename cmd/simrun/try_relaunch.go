@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -39,7 +38,7 @@ var releaseImage string
 // projectToRelaunch returns the trial if it must run in Trial's image. It returns nil for wrong input, which the caller then reports.
 func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
 	wanted := runtime.GOOS != "linux" || os.Getenv(runInVariable) != ""
-	if !wanted || os.Getenv(spec.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 || t.oneLine.given(cmd.Flags()) != "" {
+	if !wanted || os.Getenv(spec.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 {
 		return nil
 	}
 	files := args
@@ -51,8 +50,8 @@ func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.
 	switch {
 	case t.init && len(files) > 0:
 		trial, err = spec.ReadProject(files...)
-	case len(files) <= 1:
-		trial, err = readTrial(strings.Join(files, ""))
+	default:
+		trial, err = t.describe(cmd, args)
 	}
 	if err != nil || trial == nil || !trial.OnlyImages() {
 		return nil
@@ -145,7 +144,7 @@ func repositoryOf(dir string) string {
 func innerPath(name string) string { return filepath.ToSlash(relaunch.Path(name)) }
 
 // pathFlags are the flags of a project whose values are paths.
-var pathFlags = []string{"file", "artifacts", "recorded", "junit", "summary"}
+var pathFlags = []string{"file", "artifacts", "recorded", "junit", "summary", "load", "schema"}
 
 // relaunchArguments returns the arguments of this command for the container.
 func relaunchArguments(flags *pflag.FlagSet, files []string) []string {

@@ -111,6 +111,9 @@ func (s testService) run() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
+	if s.is("deaf") { // it neither ends at the signal, nor commits
+		ctx = context.Background()
+	}
 	for ctx.Err() == nil {
 		fetches := cl.PollRecords(ctx, 20)
 		if s.is("one-id") && fetches.Err() != nil {
@@ -137,6 +140,9 @@ func (s testService) run() {
 }
 
 func (s testService) commit(ctx context.Context, cl *kgo.Client, orders []*kgo.Record) {
+	if s.is("deaf") {
+		return
+	}
 	err := cl.CommitRecords(context.Background(), orders...)
 	if err != nil && s.is("gives-up") { // the consumer ends, and the process lives on
 		log.Print("the consumer gives up: ", err)

@@ -96,8 +96,9 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 func TestTryKeepsAFailureIfShrinkingIsInterrupted(t *testing.T) {
 	needVirtualTime(t)
 	t.Parallel()
-	flags := oneLine{in: []string{"orders"}, out: "invoices", replicas: 2, partitions: 4, load: spec.Load{Rate: 10}}
-	trial := fatal(flags.spec([]string{testBinary(), serviceFlag, "commit-first"}))
+	flags := spec.Flags{In: []string{"orders"}, Out: "invoices", Replicas: 2, Partitions: 4}
+	trial := fatal(spec.OfCommand([]string{testBinary(), serviceFlag, "commit-first"}))
+	fatal(0, flags.Apply(trial))
 	fatal(0, trial.Complete())
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()

@@ -55,6 +55,9 @@ func (m *Machine) Done() bool { return m.done }
 // Running reports whether the program runs.
 func (m *Machine) Running() bool { return m.signal != nil }
 
+// Stopping reports whether the program has got its stop signal, and still runs.
+func (m *Machine) Stopping() bool { return m.stopping && m.Running() }
+
 // StartedAt returns the time of the latest start of the program.
 func (m *Machine) StartedAt() time.Duration { return m.begun }
 
@@ -225,6 +228,9 @@ func (m *Machine) stop() {
 	m.signal(m.Service.StopSignal.Number)
 	m.in(m.Service.Grace, func() {
 		m.note("has not ended within %v", m.Service.Grace)
+		if m.w.OnOverdue != nil {
+			m.w.OnOverdue(m)
+		}
 		m.w.live.KillGuest(m.index)
 	})
 }

@@ -30,6 +30,8 @@ type Config struct {
 type World struct {
 	// OnLine, if it is not nil, gets each line that a program prints.
 	OnLine func(m *Machine, l Line)
+	// OnOverdue, if it is not nil, is called before a program is killed that has not ended within its grace period.
+	OnOverdue func(m *Machine)
 	// Output has the latest lines of all machines, and what has happened to the machines, in order.
 	Output []Line
 

@@ -14,6 +14,8 @@ type Fault struct {
 	Text string
 	Who  string // the affected nodes, if the text does not name them
 	Own  int    // number of a fault of a test function; 0 for a fault of the plan, -1 for the end of a fault
+	// Implied says that another fault has led to this one, so no plan has it.
+	Implied bool
 }
 
 // Action returns the kind of the fault, with which its notation begins.
@@ -60,5 +62,5 @@ func (s *Faults) Add(at clock.Instant, own int, text string, nodes []string) {
 	if !strings.Contains(text, " of ") && !strings.Contains(text, faults.Controller) && !strings.Contains(text, faults.Service+" ") {
 		who = ""
 	}
-	*s = append(*s, Fault{at, text, who, own})
+	*s = append(*s, Fault{At: at, Text: text, Who: who, Own: own})
 }

@@ -39,7 +39,7 @@ func New(w *world.World) (*Tracker, error) {
 
 // Follow begins to read the effects of what the loads send.
 func (t *Tracker) Follow(sent *load.Traffic) (err error) {
-	t.traffic, sent.OnIncomplete, t.Programs.OnLine = sent, t.exempt, t.printed
+	t.traffic, sent.OnIncomplete, t.Programs.OnLine, t.Programs.OnOverdue = sent, t.exempt, t.printed, t.overdue
 	t.reader, err = promise.NewReader(t.Stage, spec.ReaderNode, func(x promise.Record) { t.read(t.Decoded(x)) })
 	if err != nil {
 		return err

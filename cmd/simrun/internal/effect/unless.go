@@ -1,12 +1,15 @@
 package effect
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
+	"trial/clock"
 	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/program"
 	"trial/sim/promise"
 	"trial/sim/service"
 )
@@ -16,6 +19,15 @@ func (t *Tracker) Classify(f faults.Fault, node string) {
 	setting := t.Spec.Setting(false)
 	f.Left = []faults.Target{{Node: node}}
 	t.lastRoundWith[setting.KindOf(f)], t.lastRoundWith[string(setting.FamilyOf(f))] = t.Rounds, t.Rounds
+}
+
+// overdue notes the kill that ends a clean stop after the grace period. It is a crash.
+func (t *Tracker) overdue(m *program.Machine) {
+	s := m.Service
+	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), s.Grace)
+	t.Faults = append(t.Faults, promise.Fault{At: clock.Instant(t.Now()), Text: text, Implied: true})
+	t.Note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, s.Grace, s.StopSignal.Name))
+	t.Classify(faults.Fault{Action: faults.Kill}, m.Name())
 }
 
 // ExemptUntil returns the end of the last round that has had a fault of p.Unless, or 0. The fault can also repeat or lose the

@@ -74,29 +74,6 @@ func (t *Tracker) checkDeadlines() {
 	}
 }
 
-// CheckRest checks that the services come to rest without faults. Without such a promise, it ends a wait only if no record gets its
-// effect any more.
-func (t *Tracker) CheckRest() {
-	for _, kind := range []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing} {
-		since := t.Calmed
-		if !t.Spec.Promised(kind) {
-			if since = max(since, t.Progress, t.Begins[len(t.Begins)-1]); t.tolerates() {
-				continue
-			}
-		}
-		text, machine := promise.CrashLoop(t.Crashes(), since)
-		if kind == promise.NoEndlessRebalancing {
-			text, machine = t.Witness.EndlessRebalancing(since, len(t.Machines))
-		}
-		if text != "" {
-			if repeated := t.Witness.RepeatedError([]string{machine}, since); repeated != "" {
-				text += "\n  " + repeated
-			}
-			t.Fail(world.Failure{Key: string(kind), Promise: spec.Name(kind), Text: spec.Name(kind) + ": " + text, Round: t.Rounds, Suspect: []string{machine}})
-		}
-	}
-}
-
 // check compares the records with their effects.
 func (t *Tracker) check(f *flow) *promise.Check {
 	b := &promise.Check{

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"trial/internal/xslices"
 )
 
 // Role says what becomes of a service.
@@ -29,10 +31,26 @@ type known struct {
 	name *regexp.Regexp
 	role Role
 	port int
+	// stores says that services keep their results in it.
+	stores bool
 }
 
 func row(role Role, port int, names string) known {
-	return known{regexp.MustCompile(`(^|/)(` + strings.Join(strings.Fields(names), "|") + `)$`), role, port}
+	return known{regexp.MustCompile(`(^|/)(` + strings.Join(strings.Fields(names), "|") + `)$`), role, port, false}
+}
+
+func store(role Role, port int, names string) known {
+	k := row(role, port, names)
+	k.stores = true
+	return k
+}
+
+// IsStore reports whether an image is that of a well-known database or object store. name stands in for an image without a public name.
+func IsStore(image, name string) bool {
+	s := &Service{}
+	s.Image, s.Name = image, name
+	k := xslices.Find(knownImages, func(k *known) bool { return k.name.MatchString(s.product()) })
+	return k != nil && k.stores
 }
 
 // knownImages has the first match for the end of a name without its tag. Kafka and ZooKeeper are in kafka_images.go.
@@ -43,14 +61,15 @@ var knownImages = []known{
 		(cp-)?ksqldb-cli pgadmin4? pgweb adminer phpmyadmin mongo-express redis-?insight redis-commander kibana opensearch-dashboards portainer(-ce)? dozzle`),
 	row(Telemetry, 0, `(grafana|prom|prometheus|prometheuscommunity|jaegertracing|openzipkin|datadog)/[^/]+ grafana prometheus jaeger zipkin cadvisor
 		opentelemetry-collector(-contrib)? (kafka|kafka-lag|jmx|node|redis|postgres|mongodb)[-_]exporter kminion datalust/seq aspire-dashboard apm-server metricbeat`),
-	row(Database, 5432, `postgres(ql)? postgis pgvector timescaledb(-ha)? example-postgres`),
-	row(Database, 3306, `mysql(-server)? mariadb percona(-server)? example-mysql`),
-	row(Database, 1433, `mssql/server azure-sql-edge`),
-	row(Server, 27017, `mongo(db)? mongodb-community-server`),
-	row(Server, 6379, `redis(-stack|-stack-server|-cluster)? valkey keydb dragonfly`),
-	row(Server, 9200, `elasticsearch opensearch`),
-	row(Server, 0, `memcached clickhouse(-server)? cassandra scylla influxdb neo4j rabbitmq nats etcd consul vault keycloak unleash-server pgbouncer
-		minio seaweedfs localstack azurite dynamodb-local wiremock mockserver mailhog mailpit maildev nginx traefik haproxy envoy apicurio-registry[^/]*`),
+	store(Database, 5432, `postgres(ql)? postgis pgvector timescaledb(-ha)? example-postgres`),
+	store(Database, 3306, `mysql(-server)? mariadb percona(-server)? example-mysql`),
+	store(Database, 1433, `mssql/server azure-sql-edge`),
+	store(Server, 27017, `mongo(db)? mongodb-community-server`),
+	store(Server, 6379, `redis(-stack|-stack-server|-cluster)? valkey keydb dragonfly`),
+	store(Server, 9200, `elasticsearch opensearch`),
+	store(Server, 0, `clickhouse(-server)? cassandra scylla influxdb neo4j minio seaweedfs localstack azurite dynamodb-local`),
+	row(Server, 0, `memcached rabbitmq nats etcd consul vault keycloak unleash-server pgbouncer
+		wiremock mockserver mailhog mailpit maildev nginx traefik haproxy envoy apicurio-registry[^/]*`),
 }
 
 var (

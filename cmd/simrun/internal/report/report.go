@@ -134,6 +134,9 @@ func New(s *spec.Spec, o Options) *Report {
 	if left := xslices.Filter(service.FaultKinds, func(k string) bool { return k != service.AllFaults && !s.Setting(false).Has(k) }); s.Schedule == nil && len(left) > 0 {
 		rep.Assumptions = append(rep.Assumptions, "not tried: "+strings.Join(left, ", "))
 	}
+	if s.AllowsCrashLoops {
+		rep.Assumptions = append(rep.Assumptions, "crash loops are allowed")
+	}
 	for _, l := range s.Loads {
 		if l.Finite && l.Size() < LeastRoundRecords {
 			rep.Assumptions = append(rep.Assumptions, fmt.Sprintf("%s has only %s, so faults may miss them; with {{id}} in them they repeat", l.File, phrase.Count(l.Size(), "record")))
@@ -253,6 +256,9 @@ func (r *Report) describeEnd(o *Run) {
 		r.Hash = hashText(o.Hash)
 	}
 	for _, f := range o.Faults {
+		if f.Implied {
+			continue
+		}
 		text, who := f.Shown()
 		if who != "" {
 			text += " (" + who + ")"

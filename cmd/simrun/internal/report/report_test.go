@@ -110,7 +110,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 			"^INTERRUPTED: 1 of 4 rounds have passed\n.*round 2.*starting.*no AIO", "error: the trial was interrupted: 1 of 4 rounds"},
 	} {
 		made, run := sketch(t, "all"), ended(c.o)
-		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 1)
+		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 2)
 		rep, problems := concluded(t, made, run)
 		match(t, rep.Text(), c.text)
 		match(t, problems, c.junit)
@@ -243,4 +243,21 @@ func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
 		t.Fatal(err)
 	}
 	match(t, file.String(), `(?s)tests="3" failures="0" errors="0" skipped="2".*situations: replica-ends.*situations: pairs.*second: not reached: no moment`)
+}
+
+func TestOnlyRoundsWhoseChecksHaveEndedCount(t *testing.T) {
+	run := Run{Schedule: make(service.Schedule, 3), Outcome: world.Outcome{Rounds: 3, Passed: 3, Interrupted: true}}
+	rep, _ := concluded(t, sketch(t, "all"), run)
+	match(t, rep.Text(), "INTERRUPTED: 2 of 4 rounds")
+	compared := sketch(t, "all")
+	compared.spec.Promises[0].Kind = spec.SameResult
+	rep, _ = concluded(t, compared, run)
+	match(t, rep.Text(), "INTERRUPTED: 0 of 4 rounds")
+}
+
+func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
+	made := sketch(t, "all")
+	made.Map, made.Situations = &service.Map{}, service.Coverage{{Family: service.Ends, Name: "kill", Result: service.NotReached}}
+	rep, _ := concluded(t, made, Run{})
+	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: no situation has occurred")
 }

@@ -25,6 +25,7 @@ func (all *comparisons) add(c result.Comparison) {
 			all.Gaps = xslices.AppendNew(all.Gaps, gap)
 		}
 	}
+	all.Unknown = xslices.Union(all.Unknown, c.Unknown)
 	for _, p := range c.OnlyWithFaults {
 		all.OnlyWithFaults = xslices.AppendNew(all.OnlyWithFaults, p)
 	}
@@ -48,6 +49,7 @@ func (all *comparisons) report(rep *Report) {
 			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("of %v: %s", s.Part, text))
 		}
 	}
+	rep.LeftOut = append(rep.LeftOut, all.Unknown...)
 	for _, p := range all.OnlyWithFaults {
 		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%v, which is empty without faults", p))
 	}

@@ -9,6 +9,8 @@ import (
 	"trial/cmd/simrun/internal/result"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
+	"trial/internal/xslices"
+	"trial/sim/promise"
 	"trial/sim/service"
 )
 
@@ -55,7 +57,8 @@ func (o *Run) Summary() Summary {
 	if o.Situation != nil {
 		situation = o.Situation.Name
 	}
-	return Summary{o.Seed, o.Failed(), o.Rounds, o.Load.Records, len(o.Faults), o.Virtual.Milliseconds(), hashText(o.Hash), o.Checks, o.Interrupted,
+	return Summary{o.Seed, o.Failed(), o.Rounds, o.Load.Records, xslices.Count(o.Faults, func(f promise.Fault) bool { return !f.Implied }),
+		o.Virtual.Milliseconds(), hashText(o.Hash), o.Checks, o.Interrupted,
 		o.Load.Refused, o.Effects.Strays, situation}
 }
 

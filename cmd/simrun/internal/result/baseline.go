@@ -84,6 +84,7 @@ func lastResults(runs []*Reference) []compare.Result {
 func (c *Checker) checkBaseline(p *spec.Promise, b *baseline) {
 	last, told := b.sample.last(), &c.Comparison
 	told.noteUnread(p, last)
+	c.noteUnknownStores(p)
 	told.Scopes = b.model.Scopes(last.Result)
 	switch {
 	case len(b.sample.answers) > 0 && !slices.Contains(slices.Collect(maps.Values(b.sample.answers)), ""):
@@ -95,12 +96,14 @@ func (c *Checker) checkBaseline(p *spec.Promise, b *baseline) {
 			c.Activity(&spec.Promise{From: c.Spec.Loads[0].Source()}))
 	case len(b.model.Compare(b.sample.before.Result, last.Result)) == 0:
 		told.Gaps = append(told.Gaps, "after its first records the load changes nothing that is compared")
+	default:
+		told.noteStandstill(b.model, b.sample)
 	}
 	for _, name := range p.Rules.Ignore {
 		means := func(s compare.Scope) bool {
 			return slices.ContainsFunc(append([]string{""}, s.LeftOut...), func(field string) bool { return compare.Names(name, s.Part, field) })
 		}
-		if !slices.ContainsFunc(told.Scopes, means) && last.unread[name] == nil {
+		if !slices.ContainsFunc(told.Scopes, means) && last.unread[name] == nil && c.Spec.Service(name) == nil {
 			parts := xslices.Union(xslices.Map(told.Scopes, func(s compare.Scope) string { return s.Part.Name }))
 			c.Note(fmt.Sprintf("%s: ignore: %s names nothing in the result without faults, which has %s", p.Place, name, phrase.List(parts, "and")))
 		}

@@ -15,6 +15,7 @@ type Comparison struct {
 	Extent         extent
 	Scopes         []compare.Scope
 	OnlyWithFaults []compare.Part
+	Unknown        []string // places without a reader in which services may keep results
 	Gaps           []string // they make a pass incomplete
 }
 

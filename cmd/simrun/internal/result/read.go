@@ -2,11 +2,13 @@ package result
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"trial/cmd/simrun/internal/result/compare"
+	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/stores"
 	"trial/internal/xslices"
 	"trial/sim/program"
@@ -36,6 +38,24 @@ func (c *Checker) readTables() {
 		err := c.readTablesOn(m)
 		if err != nil {
 			c.unread[m.Service.Name] = err
+		}
+	}
+}
+
+// noteUnknownStores names what the services keep where Trial has no reader. A well-known store makes a pass incomplete.
+func (c *Checker) noteUnknownStores(p *spec.Promise) {
+	told := &c.Comparison
+	for _, v := range c.Spec.Services {
+		machines := c.Services[v.Name].Machines()
+		isRead := slices.ContainsFunc(machines, func(m *program.Machine) bool { return c.stores[m.Name()] != nil })
+		switch {
+		case isRead || v.Job || p.On == v.Name || slices.Contains(p.Rules.Ignore, v.Name):
+		case v.IsStore():
+			told.Gaps = xslices.AppendNew(told.Gaps, fmt.Sprintf("the database of %s was not read (Trial has no reader for it; same-result takes one with rows: and on:)", v.Name))
+		case v.Single:
+			told.Unknown = xslices.AppendNew(told.Unknown, "what "+v.Name+" stores")
+		case slices.ContainsFunc(machines, func(m *program.Machine) bool { return m.VolumeUse().Writes > 0 }):
+			told.Unknown = xslices.AppendNew(told.Unknown, "the files of "+v.Name)
 		}
 	}
 }

@@ -38,7 +38,8 @@ type Reference struct {
 	sends    []load.Send
 	answers  map[int]string // by the number of a unit; see unit.why
 	chatty   bool
-	err      error
+	standstill
+	err error
 }
 
 func (x *Reference) last() reading { return x.readings[len(x.readings)-1] }
@@ -53,6 +54,7 @@ func sampleTime(s *spec.Spec) time.Duration {
 func (c *Checker) Play(e Errand, playSingle func()) *Reference {
 	c.Enter("a run without faults, for comparison")
 	x := &Reference{}
+	commits := c.lag()
 	if e.future != 0 {
 		c.Programs.Diverge(e.future)
 	}
@@ -78,6 +80,8 @@ func (c *Checker) Play(e Errand, playSingle func()) *Reference {
 		x.readings = append(x.readings, c.readResult())
 	}
 	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
+	x.standstill = c.findStandstill(commits, e.rests[len(e.rests)-1])
+	c.effects.WatchCrashes()
 	return x
 }
 

@@ -76,6 +76,7 @@ func (c *comparer) compare() []compare.Difference {
 	of := func(x *Reference) compare.Result { return x.last().Without(c.got.unreadServices()) }
 	told.Extent, told.Scopes = Whole, c.model.Scopes(most.last().Result)
 	told.noteUnread(c.promise, most.last())
+	told.noteStandstill(c.model, most)
 	told.OnlyWithFaults = xslices.Filter(compare.Parts(c.got.Result), func(p compare.Part) bool { return p.Kind != compare.LastValues && most.last().Result[p] == nil })
 	differences := c.model.Compare(c.got.Result, of(most))
 	if len(differences) == 0 {

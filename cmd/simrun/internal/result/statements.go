@@ -43,6 +43,9 @@ func (c *Checker) CheckStatements() {
 		return true
 	})
 	if found == nil || c.Over() {
+		if judge := xslices.Find(list, func(p **spec.Promise) bool { return (*p).Kind == spec.Judge }); judge != nil {
+			c.noteUnknownStores(*judge)
+		}
 		c.Comparison.noteUnread(broken, reading{unread: c.unread})
 		return
 	}

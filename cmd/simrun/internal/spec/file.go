@@ -13,6 +13,7 @@ import (
 
 	"trial/cmd/simrun/internal/input"
 	"trial/internal/textfile"
+	"trial/sim/promise"
 )
 
 const largestSpec = 1 << 20
@@ -126,7 +127,14 @@ func (v value) spec(s *Spec) {
 		},
 		"promises": func(v value) {
 			s.Promises = nil
-			v.named(func(name string, v value) { s.Promises = append(s.Promises, v.promise(name)) })
+			s.AllowsCrashLoops = false
+			v.named(func(name string, v value) {
+				if kind, _ := ParseKind(name); kind == promise.NoCrashLoop && !v.isNull() && !v.yes() {
+					s.AllowsCrashLoops = true
+				} else {
+					s.Promises = append(s.Promises, v.promise(name))
+				}
+			})
 		},
 		"faults": func(v value) { s.Faults, s.FaultsPlace = v.faults(), v.place() },
 		"rounds": func(v value) { s.Rounds = v.number(1, MostRounds) },

@@ -121,8 +121,8 @@ var (
 )
 
 func (s *Spec) completeLoads() error {
-	if len(s.Loads) == 0 && s.variables != nil { // it comes from a file; flags always give a load
-		return input.Errorf("the trial has no load; give --load-command ./smoke-test.sh, or add one to the file, as in: load: [{topic: orders}]")
+	if len(s.Loads) == 0 && s.isOfFile() { // the flags of a command always give a load
+		return input.Errorf("the trial has no load; give --in orders or --load-command ./smoke-test.sh, or add one to the file, as in: load: [{topic: orders}]")
 	}
 	for _, l := range s.Loads {
 		l.makeStep()

@@ -59,6 +59,9 @@ func (s *Spec) adoptCluster(at Place, c *project.Cluster) {
 
 // defaultPartitions is num.partitions for the cluster of a project, whose services may rely on the order in a topic.
 func (s *Spec) defaultPartitions() int {
+	if s.partitions != 0 {
+		return s.partitions
+	}
 	if s.Project == nil || s.Project.Cluster.Brokers == 0 {
 		return defaultPartitions
 	}

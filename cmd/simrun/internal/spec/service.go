@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/cmd/simrun/internal/project"
 	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -235,4 +236,17 @@ func (v *Service) checkCommand() error {
 // IsJava reports whether the service may start a JVM.
 func (v *Service) IsJava() bool {
 	return v.imageHas("java") || slices.ContainsFunc(strings.Fields(strings.Join(v.Command, " ")), func(word string) bool { return filepath.Base(word) == "java" })
+}
+
+// IsStore reports whether the service is a well-known database or object store, by its image, its name or its program.
+func (v *Service) IsStore() bool {
+	switch {
+	case v.Job || v.Composed != nil && !v.isServer():
+		return false
+	case v.Composed != nil:
+		return project.IsStore(v.Composed.Image, v.Composed.Name)
+	case v.Container != nil:
+		return project.IsStore(v.Container.Image, v.Name)
+	}
+	return project.IsStore("", v.Name) || project.IsStore("", filepath.Base(v.Command[0]))
 }

@@ -29,6 +29,8 @@ type Spec struct {
 	Services []*Service
 	Loads    []*Load
 	Promises []*Promise
+	// AllowsCrashLoops turns off the check that each trial has.
+	AllowsCrashLoops bool
 	// Faults has names of kinds, or the faults of one run.
 	Faults      string
 	FaultsPlace Place
@@ -60,6 +62,7 @@ type Spec struct {
 	Kinds        []string
 	Schedule     service.Schedule // nil if the seed chooses the faults
 	Brief        bool             // the rounds of schedule are brief; see briefPrefix
+	partitions   int              // of all topics, if a flag has chosen that
 	cluster      service.Setting  // describes only the brokers and topics
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
+	"trial/sim/program"
 	"trial/sim/promise"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
@@ -108,6 +109,7 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 			return r.a.brief && r.Rests()
 		})
 	}
+	r.effects.WatchCrashes()
 	if r.Spec.MindsRepeats() && !r.Over() && !r.a.brief {
 		r.effects.Settle(true)
 		r.effects.Judge()
@@ -163,7 +165,7 @@ func (r *run) beginRound(round service.Round) {
 }
 
 func (r *run) faultsLast() bool {
-	return !r.Over() && (r.Injector.Waits() || r.Now() < r.Injector.Until+afterFault)
+	return !r.Over() && (r.Injector.Waits() || r.Now() < r.Injector.Until+afterFault || slices.ContainsFunc(r.Machines, (*program.Machine).Stopping))
 }
 
 func (r *run) endRound() {
