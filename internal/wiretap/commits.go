@@ -83,16 +83,17 @@ func (t *Tap) txnOffsetCommit(c *conn, at time.Duration, request kmsg.Request) a
 
 // offsetFetch notes the committed offsets that a client received.
 func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) answer {
+	req := request.(*kmsg.OffsetFetchRequest)
 	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.OffsetFetchResponse)
 		looked := func(group string, p Partition, offset int64, code int16) {
 			if code == 0 {
-				t.add(at, c.client, p, history.Event{Kind: history.GroupOffset, Group: t.group(group), Offset: offset})
+				t.add(at, c.client, p, history.Event{Kind: history.GroupOffset, Group: t.group(group), Offset: offset, Committed: req.RequireStable})
 			}
 		}
 		for _, rt := range resp.Topics {
 			for _, rp := range rt.Partitions {
-				looked(request.(*kmsg.OffsetFetchRequest).Group, Partition{rt.Topic, int(rp.Partition)}, rp.Offset, rp.ErrorCode)
+				looked(req.Group, Partition{rt.Topic, int(rp.Partition)}, rp.Offset, rp.ErrorCode)
 			}
 		}
 		for _, rg := range resp.Groups {

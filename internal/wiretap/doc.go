@@ -1,7 +1,8 @@
 // Package wiretap reads the Kafka frames between clients and brokers. Pairs finds the request of each response, for every
 // reader of frames. Tap writes the history of external clients: which records a client sent, which ones were
 // acknowledged to it, which machine received a record, and which group member committed an offset. It works for every
-// client library, because it needs only the frames. Shares writes the history of share groups. None is safe for concurrent use.
+// client library, because it needs only the frames. Shares writes the history of share groups. Stores reads the statements
+// that clients send to PostgreSQL, MySQL and Redis. None is safe for concurrent use.
 //
 // # Invariants
 //

@@ -20,6 +20,7 @@ type Batch struct {
 	Sent    time.Duration
 
 	Answered time.Duration // when the response arrived; 0 without one
+	Dropped  time.Duration // when its connection was closed without a response; 0 if it was not
 	Code     int16         // error code in the response
 	Offset   int64         // of the first record; -1 if it is not known
 	Acked    time.Duration // when its records were acknowledged; 0 if they were not
@@ -107,6 +108,7 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1}
 			if data.Transactional() && data.ProducerID() >= 0 {
 				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
+				b.Txn.Coordinator = t.useBy(c).TxnCoordinator
 			}
 			if t.invoke(c, b, data); t.KeepBatches {
 				b.data, t.sent = data, append(t.sent, b)
@@ -115,6 +117,9 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 		}
 	}
 	t.lastMove = at
+	if req.Acks != 0 {
+		c.inFlight = append(slices.DeleteFunc(c.inFlight, func(b *Batch) bool { return b.Answered > 0 }), batches...)
+	}
 	return func(at time.Duration, resp kmsg.Response) { t.produced(at, batches, resp.(*kmsg.ProduceResponse)) }
 }
 

@@ -19,13 +19,16 @@ type Tap struct {
 	//   - Delivered, with Label, LeaderEpoch and Committed, but without Record
 	//   - Positioned, if a machine requests records from an offset that does not follow the last ones
 	//   - FetchDone, if an open transaction at Offset keeps later records from a read_committed consumer
-	//   - ListDone for the earliest and latest offset, and GroupOffset for a response with a committed offset
+	//   - ListDone for the earliest and latest offset, and GroupOffset for a response with a committed offset. It is
+	//     Committed if the request has asked to wait for open transactions (require_stable)
 	//   - CommitInvoked and CommitDone; in a transaction they have its Txn, and the result is that of the transaction
 	//   - Assigned, Revoked and Lost. These and the commits have the member id in Why
 	History history.History
 	// Shares has what the clients observed of share groups. PartitionOf and MachineOf translate its ids.
 	Shares Shares
-	// KeepBatches keeps the batches for SentBatches and AckedBatches.
+	// Stores has the statements that clients have sent to databases.
+	Stores Stores
+	// KeepBatches keeps the batches for SentBatches and AckedBatches, and the statements of Stores.
 	KeepBatches bool
 	// OnResponse, if not nil, is called after each frame that a client receives.
 	OnResponse func(at clock.Instant)
@@ -77,8 +80,9 @@ func New() *Tap {
 
 // conn is a connection of a client node to the broker with an address.
 type conn struct {
-	client int32
-	broker string
+	client   int32
+	broker   string
+	inFlight []*Batch // and some that have got their responses since
 }
 
 // answer handles the response to a request. It is nil if the response does not matter.
@@ -86,7 +90,7 @@ type answer func(at time.Duration, resp kmsg.Response)
 
 // Opened starts a connection from a client node, which is the machine with this name, to the address of a broker.
 func (t *Tap) Opened(id int, client int32, machine, broker string) {
-	t.conns[id], t.machines[client] = &conn{client, broker}, machine
+	t.conns[id], t.machines[client] = &conn{client: client, broker: broker}, machine
 }
 
 // Sent decodes a request.
@@ -138,6 +142,13 @@ func (t *Tap) Received(at time.Duration, id int, frame []byte) (step Step) {
 // Closed ends a connection. Its open requests get no response.
 func (t *Tap) Closed(at time.Duration, id int) {
 	t.Shares.Closed(clock.Instant(at), t.shareConn(id))
+	if c := t.conns[id]; c != nil {
+		for _, b := range c.inFlight {
+			if b.Answered == 0 {
+				b.Dropped = at
+			}
+		}
+	}
 	delete(t.conns, id)
 	t.pairs.Close(id)
 }

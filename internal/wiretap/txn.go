@@ -1,6 +1,7 @@
 package wiretap
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -22,8 +23,11 @@ const (
 // Txn is a transaction of one producer id.
 type Txn struct {
 	State TxnState
+	Asked time.Duration // when the client first requested the commit; 0 if it has not
 	Ended time.Duration // when the client learned that it is committed or aborted
 	Code  int16         // error code in the last response to its commit
+	// Coordinator is the address of the broker that had got the last request of the machine about a transaction.
+	Coordinator string
 
 	number  int64    // in the history
 	batches []*Batch // acknowledged by the leaders of their partitions
@@ -58,7 +62,7 @@ func (t *Tap) Txn(e *history.Event) *Txn {
 	return t.txns[e.Txn-1]
 }
 
-func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) answer {
+func (t *Tap) endTxn(_ *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.EndTxnRequest)
 	k := txnKey{req.ProducerID, req.ProducerEpoch}
 	x := t.open[k]
@@ -66,7 +70,7 @@ func (t *Tap) endTxn(_ *conn, _ time.Duration, request kmsg.Request) answer {
 		return nil
 	}
 	if req.Commit {
-		x.State = TxnEnding
+		x.State, x.Asked = TxnEnding, cmp.Or(x.Asked, at)
 	}
 	return func(at time.Duration, resp kmsg.Response) {
 		code := resp.(*kmsg.EndTxnResponse).ErrorCode

@@ -10,20 +10,21 @@ import (
 
 // Use is what a machine has asked of the brokers.
 type Use struct {
-	Reads, Writes []string // topics
-	Names         []string // the topics that it has asked for, also those that do not exist
-	Groups        []string
-	Transactional bool
-	Requests      map[kmsg.Key]int   // how many it has sent
-	Oldest        map[kmsg.Key]int16 // the lowest version of these
-	Steps         []Step
-	Library       string        // as its client names itself
-	Session       time.Duration // that it has asked its group for; 0 if the broker decides
-	Rebalance     time.Duration // how long its group waits for its next poll
-	Transaction   time.Duration // the timeout of its transactions
-	Coordinator   string        // the address of the broker that has got its last request as a member
-	Leaders       []string      // the addresses of the brokers that have got its records
-	Member        time.Duration // when it has last acted as a member of a group
+	Reads, Writes  []string // topics
+	Names          []string // the topics that it has asked for, also those that do not exist
+	Groups         []string
+	Transactional  bool
+	Requests       map[kmsg.Key]int   // how many it has sent
+	Oldest         map[kmsg.Key]int16 // the lowest version of these
+	Steps          []Step
+	Library        string        // as its client names itself
+	Session        time.Duration // that it has asked its group for; 0 if the broker decides
+	Rebalance      time.Duration // how long its group waits for its next poll
+	Transaction    time.Duration // the timeout of its transactions
+	Coordinator    string        // the address of the broker that has got its last request as a member
+	TxnCoordinator string        // likewise, for its last request about a transaction
+	Leaders        []string      // the addresses of the brokers that have got its records
+	Member         time.Duration // when it has last acted as a member of a group
 }
 
 // UseOf returns what a machine has asked of the brokers so far.
@@ -111,8 +112,10 @@ func (t *Tap) noteUse(c *conn, at time.Duration, request kmsg.Request) {
 		member(req.Group)
 	case *kmsg.InitProducerIDRequest:
 		if req.TransactionalID != nil {
-			u.Transaction = longer(u.Transaction, req.TransactionTimeoutMillis)
+			u.Transaction, u.TxnCoordinator = longer(u.Transaction, req.TransactionTimeoutMillis), c.broker
 		}
+	case *kmsg.EndTxnRequest:
+		u.TxnCoordinator = c.broker
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		u.Rebalance = longer(u.Rebalance, req.RebalanceTimeoutMillis)
 		member(req.Group, req.SubscribedTopicNames...)

@@ -2,10 +2,13 @@ package guest
 
 import (
 	"syscall"
+	"time"
 
 	"trial/engine"
 	"trial/internal/supervisor"
+	"trial/internal/wiretap"
 	"trial/sim"
+	"trial/sim/cluster/run"
 )
 
 // Receiver gets what the network tells a link, within events of its node.
@@ -28,7 +31,8 @@ type Link struct {
 	to     Receiver
 	id     engine.ConnID // 0 without a connection
 	opened bool
-	inCall bool // it has written since the last data arrived
+	store  *wiretap.StoreConn // nil until there is data of calls
+	inCall bool               // it has written since the last data arrived
 }
 
 // NewLink returns a link that Dial or Accept connects.
@@ -48,10 +52,26 @@ func (l *Link) ID() engine.ConnID { return l.id }
 
 // Send sends a message. It needs an event of the node.
 func (l *Link) Send(m Message) {
+	l.tap(m, (*wiretap.StoreConn).Sent)
 	h := l.n.host()
 	b := h.Buf(l.Framing.Size(m))
 	b.B = l.Framing.encode(b.B, m)
 	h.Send(l.id, b)
+}
+
+// tap shows the tap of the run the data of calls to other nodes, which may be statements for a database.
+func (l *Link) tap(m Message, read func(*wiretap.StoreConn, time.Duration, []byte)) {
+	if l.Callee == "" || m.Kind != Data {
+		return
+	}
+	if l.store == nil {
+		tap := run.TapOf(l.n.stage)
+		if !tap.KeepBatches || l.Callee == l.n.name() {
+			return
+		}
+		l.store = tap.Stores.Open(l.n.name(), l.Callee)
+	}
+	read(l.store, time.Duration(l.n.stage.Now()), m.Data)
 }
 
 // Close ends the connection after the messages that were sent. It needs an event of the node.
@@ -83,7 +103,9 @@ func (h handler) Opened(engine.ConnID) {
 func (h handler) Frame(id engine.ConnID, b *engine.Buf) {
 	host := h.l.n.host()
 	host.Unmute(id) // a guest decides itself when it reads the next request
-	h.l.to.Received(h.l.Framing.decode(b.B))
+	m := h.l.Framing.decode(b.B)
+	h.l.tap(m, (*wiretap.StoreConn).Received)
+	h.l.to.Received(m)
 	host.Release(b)
 }
 
