@@ -119,6 +119,7 @@ type files struct {
 
 	volumeFaults []*volumeFault
 	volumeUse    VolumeUse
+	volumeWrites []volumeWrite
 
 	segments []*segment
 }

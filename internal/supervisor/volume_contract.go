@@ -32,3 +32,9 @@ type VolumeUse struct {
 	Writes int // system calls; writes through a mapping are not seen
 	Syncs  int // of files, of directories and of all volumes
 }
+
+// FileWrite is a write to a file in a volume.
+type FileWrite struct {
+	At   time.Duration
+	Path string
+}

@@ -5,6 +5,7 @@ package supervisor
 import (
 	"path"
 	"slices"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -27,6 +28,37 @@ func (m *Machine) BreakVolumes(fault VolumeFault) (end func() (met bool)) {
 
 // VolumeUse returns how often the programs have written and synced the volumes.
 func (m *Machine) VolumeUse() VolumeUse { return m.volumeUse }
+
+// volumeWrite has the inode, so that a file that is renamed after its write gets its final name.
+type volumeWrite struct {
+	at time.Duration
+	in *inode
+}
+
+// keptWrites is the number of the latest writes that VolumeWrites returns at least.
+const keptWrites = 1 << 12
+
+func (m *Machine) countWrite(in *inode) {
+	if !in.volume {
+		return
+	}
+	m.volumeUse.Writes++
+	w, n := volumeWrite{m.s.Now().Truncate(time.Millisecond), in}, len(m.volumeWrites)
+	if n > 0 && m.volumeWrites[n-1] == w {
+		return
+	} else if n == 2*keptWrites {
+		m.volumeWrites = slices.Delete(m.volumeWrites, 0, keptWrites)
+	}
+	m.volumeWrites = append(m.volumeWrites, w)
+}
+
+// VolumeWrites returns the latest writes to the volumes, in order. Those to one file in one millisecond count once.
+func (m *Machine) VolumeWrites() (list []FileWrite) {
+	for _, w := range m.volumeWrites {
+		list = append(list, FileWrite{w.at, w.in.path()})
+	}
+	return list
+}
 
 func (m *Machine) volumesAreFull() bool {
 	return slices.ContainsFunc(m.volumeFaults, func(f *volumeFault) bool { return f.Failure == Full })

@@ -87,7 +87,7 @@ func (t *thread) writeOffset(arg int, offset int64, flags uint64) int64 {
 }
 
 func (t *thread) beforeWrite(d *diskFile, at, n int64) {
-	t.p.m.volumeUse.Writes += when(d.inode.volume, 1)
+	t.p.m.countWrite(d.inode)
 	d.inode.data.willChange()
 	t.reserve(d.inode, n)
 	t.p.m.preserve(d.inode, at, n)

@@ -11,6 +11,7 @@ import (
 type volumes interface {
 	BreakVolumes(supervisor.VolumeFault) (end func() (met bool))
 	VolumeUse() supervisor.VolumeUse
+	VolumeWrites() []supervisor.FileWrite
 }
 
 // volumeFailures has the effect of each of faults.VolumeActions.
@@ -33,6 +34,14 @@ func (m *Machine) VolumeUse() supervisor.VolumeUse {
 		return v.VolumeUse()
 	}
 	return supervisor.VolumeUse{}
+}
+
+// VolumeWrites returns the latest writes of the machine to its volumes. In real time there are none.
+func (m *Machine) VolumeWrites() []supervisor.FileWrite {
+	if v, ok := m.computer.(volumes); ok {
+		return v.VolumeWrites()
+	}
+	return nil
 }
 
 // BreakVolumes implements world.GuestVolumes.
