@@ -44,7 +44,7 @@ func TestTryJudgesShareConsumers(t *testing.T) {
 		}},
 		{"rejects", one + "--faults,none", "reject", exitFail, []string{"app-1 rejected it", "the group should have a dead-letter topic"}},
 		{"releases", one + "--faults,none", "release", exitFail, []string{"delivery 1 went to app-1, and at .* app-1 released it", "archived it, because delivery 5 was the last one"}},
-		{"letters that the promise lacks", one + letters + "--faults,none", "reject", exitFail, []string{"began to write a dead letter", "should name the dead-letter topic"}},
+		{"letters that the promise lacks", one + letters + "--faults,none", "reject", exitFail, []string{"began to write a dead letter", "only if the promise names the dead-letter topic"}},
 		{"letters", one + letters + "--dead-letter,dlq.orders,--promise,once,--faults,none", "release", exitPass, []string{"PASS", "Kafka's default is latest"}},
 		{"faults use up the deliveries", one + "--group-config,g:share.delivery.count.limit=2,--faults,2s kill app-1 before send for 1s; 2.5s kill app-1 before send for 0.5s", "", exitPass, []string{
 			"PASS", "Faults used up the deliveries",

@@ -134,7 +134,7 @@ func TestTryChecksPromises(t *testing.T) {
 		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", exitPass, []string{"PASS"}},
 		"too slow":             {out + "--faults,calm,--within,10s", "slow", exitFail, []string{"not in invoices 10s after the faults"}},
 		"nobody reads it":      {out + "--faults,8s kill app-1 for 0.1s,--within,1s", "", exitFail, []string{"was the last member that got orders-", "no consumer received it", "began a rebalance, which has not ended"}},
-		"a crash of its own":   {out + "--faults,calm", "commit-first poison", exitFail, []string{"not in invoices", "the end of the output", "cannot parse the order"}},
+		"a crash of its own":   {out + "--faults,calm", "commit-first poison", exitFail, []string{"not in invoices", "from the output", "cannot parse the order"}},
 		"slow":                 {out + "--faults,calm", "slow", exitPass, []string{"PASS"}},
 		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", exitPass, []string{"PASS"}},
 		"a retry topic":        {out + none + ",--topic,retries", "retry", exitFail, []string{`key "rec-7"`, `sent retries-\d@\d`, `does not read retries-\d@\d again`, "without any fault"}},
@@ -192,7 +192,7 @@ func TestTryReadsAFile(t *testing.T) {
 		code       int
 		want       []string
 	}{
-		"an early response": {apiFile, "early", exitFail, []string{`client sent request \d+ to api-1, which answered with status 200`, "no machine sent a record with its id to orders", "fault: kill api-1"}},
+		"an early response": {apiFile, "early", exitFail, []string{`client sent request \d+ to api-1, which answered with status 200`, "fault: kill api-1", "no machine sent a record with its id to orders", "right: api-1 should have answered only"}},
 		"a late response":   {apiFile, "", exitPass, []string{"PASS: at-least-once from requests to orders"}},
 		"no sync":           {rowsFile, "", exitFail, []string{`at-least-once \(rows\)`, "no effect", "fault: power db-1", "db-1 .*should have kept"}},
 		"a sync":            {rowsFile, "sync", exitPass, []string{"PASS"}},

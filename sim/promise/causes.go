@@ -1,55 +1,16 @@
 package promise
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"trial/checks/history"
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
 )
 
-// A commit past an unfinished record has many causes, and each needs other advice. The calls of the service, its group and its
-// habits tell them apart.
-
-// Call is a request of a service to Trial's endpoint.
-type Call struct {
-	At      time.Duration
-	Machine string
-	Status  int    // 0 if it got no response
-	Key     string // its Idempotency-Key
-	Effect  bool
-}
-
-// calls tells how the endpoint has treated the calls for the record.
-func (s *recordStory) calls(r Record) {
-	if s.check.Calls == nil {
-		return
-	}
-	all := s.check.Calls(r.ID())
-	effects, refused := xslices.Filter(all, func(c Call) bool { return c.Effect }), xslices.Filter(all, func(c Call) bool { return c.Status/100 != 2 })
-	if len(effects) > 1 && effects[0].Key != effects[1].Key {
-		s.should = advise("%s should have sent the same Idempotency-Key in each call for %s, but the keys differ", effects[1].Machine, r.place())
-	}
-	if len(refused) == 0 {
-		return
-	}
-	last := refused[len(refused)-1]
-	if last.Status == 0 {
-		s.tell(last.At, "%s called the endpoint for it, which never responded", last.Machine)
-		s.should = cmp.Or(s.should, advise("%s should have had a timeout for the call, and have repeated it", last.Machine))
-		return
-	}
-	s.tell(last.At, "the endpoint has refused %s for it, the last one with status %d", phrase.Count(len(refused), "call"), last.Status)
-	if len(effects) == 0 {
-		s.should = advise("%s should have repeated the call until its status was 2xx, and have committed %s only then", last.Machine, r.place())
-	}
-}
-
-// revoked explains a commit with which a member gave up its partitions. It does nothing for other commits.
-func (s *recordStory) revoked(r Record, commit, next *ClientEvent) {
+// revoked tells the rebalance during which a member has committed and given up the partition. It does nothing for other commits.
+func (s *recordStory) revoked(commit, next *ClientEvent) {
 	if next == nil || next.Machine == commit.Machine || next.At > commit.At+Heartbeats {
 		return
 	}
@@ -57,38 +18,31 @@ func (s *recordStory) revoked(r Record, commit, next *ClientEvent) {
 		if e.kind == rebalanced && e.group == s.group && commit.At-Heartbeats < e.at && e.at <= commit.At {
 			s.during(next.Machine, e.at, e.at)
 			s.tell(e.at, "group %s began a rebalance, which took the partition from %s", s.group, commit.Machine)
-			s.should = advise("%s should have finished %s when its partition was revoked, or have committed at most offset %d", commit.Machine, r.place(), r.Offset)
 			return
 		}
 	}
 }
 
-// outbox explains the loss of a record by a service that has a store, and usually commits before its output exists.
-func (s *recordStory) outbox(r Record, commit *ClientEvent) {
-	if s.check.Output == "" || s.check.KeepsIn == nil {
+// unordered tells other records with the id of r that are in other partitions of its topic.
+func (s *recordStory) unordered(r Record) {
+	others := xslices.Filter(s.copies(s.check.record, true), func(x Record) bool {
+		return r.sent != nil && x.Topic == r.Topic && x.Partition != r.Partition && x.acked() && x.sent.sum != r.sent.sum
+	})
+	if len(others) == 0 || len(others) > 2 { // many are those of a key, not of a record
 		return
 	}
-	stores, effects := s.check.KeepsIn(commit.Machine), s.firstEffects()
-	finished, early := 0, 0
-	for _, x := range s.records {
-		effect, has := effects[x.ID()]
-		if !has || x.Topic != r.Topic || x.Partition != r.Partition || x.Offset > r.Offset {
-			continue
-		}
-		finished++
-		if past := s.next(0, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Offset > x.Offset }); past != nil && past.At+readDelay < effect.At {
-			early++
+	for _, x := range others {
+		s.sent(x)
+		if got := s.deliveries(Records{x}); len(got) > 0 {
+			s.tell(got[0].At, "%s received %s", got[0].Machine, x.place())
 		}
 	}
-	if len(stores) > 0 && 2*early > finished {
-		s.should = advise("%s usually commits before a record is in %s. If it keeps an outbox in %s, its relay should have sent %s, also if "+
-			"that row was stored late or was claimed before. If not, it should have committed at most offset %d",
-			commit.Machine, s.check.Output, phrase.List(stores, "or"), r.place(), r.Offset)
+	keys := ""
+	if r.Key == "" && others[0].Key == "" {
+		keys = " have no key, and"
 	}
+	s.fact("%v and %v have the same id. They%s are in different partitions, so Kafka keeps no order between them", r, others[0], keys)
 }
-
-// readDelay is how much later than its producer Trial may see a record of the output.
-const readDelay = 10 * time.Millisecond
 
 // loadEvents tells the events of the load during which the record was sent.
 func (s *recordStory) loadEvents(r Record) {
@@ -115,7 +69,12 @@ func (s *recordStory) diverged(r Record) bool {
 		s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
 		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.act(next.At, "%s continued at offset %d", next.Machine, next.Offset)
-		s.should = advise("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)
+		moved := s.last(next.At, func(x *ClientEvent) bool {
+			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1
+		})
+		if next.Machine == old.Machine && moved == nil { // its client knew the leader epoch of its position
+			s.should = advise("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)
+		}
 		return true
 	}
 	return false

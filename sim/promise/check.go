@@ -2,6 +2,7 @@ package promise
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"time"
 
@@ -52,6 +53,10 @@ type Check struct {
 	// KeepsIn returns the databases and volumes that a machine uses, and Calls the calls for a record. Each may be nil.
 	KeepsIn func(machine string) []string
 	Calls   func(id string) []Call
+	// Wrote returns the writes of a machine to its volumes, each with the path of its file. It may be nil.
+	Wrote func(machine string) []Printed
+	// Excess is by how much a wrong number of a result is too high. It is negative if that is too low, and nil if it is not known.
+	Excess *big.Rat
 
 	Others  bool   // records are sent that Sent does not have
 	Unknown bool   // an effect may belong to no record
@@ -71,18 +76,24 @@ type Check struct {
 
 	lines  []storyLine
 	group  string // of the service
-	worker string
+	work   work
 	should advice
 }
 
 // Record returns the record for which the promise does not hold. Its topic is empty if the failure concerns no single record.
 func (b *Check) Record() Record { return b.record }
 
-// Should returns what the service should have done, if the story shows it.
+// Should returns what the service should have done, if the run proves it.
 func (b *Check) Should() string { return b.should.text }
 
-// Mistake identifies what the story shows to be wrong, without its records and machines. It is "" if Should is.
-func (b *Check) Mistake() string { return b.should.form }
+// Mistake identifies what the story shows to be wrong, without its records and machines. For a lost record that is the step at which
+// it was lost, because only some runs with a mistake prove an advice.
+func (b *Check) Mistake() string {
+	if i := slices.IndexFunc(b.lines, func(l storyLine) bool { return l.wrong }); i >= 0 && b.Missing() {
+		return b.lines[i].form
+	}
+	return b.should.form
+}
 
 // advice says what a service should have done.
 type advice struct {
@@ -95,6 +106,7 @@ func advise(format string, args ...any) advice { return advice{format, fmt.Sprin
 // Broken looks for a record whose effects are wrong. It sets Key and Text if it finds one.
 func (b *Check) Broken() bool {
 	byID := map[string][]Effect{}
+	b.Effects = b.spread()
 	b.Effects, b.spared = b.withLetters(), nil
 	for _, x := range b.Effects {
 		byID[x.ID] = append(byID[x.ID], x)
@@ -177,7 +189,7 @@ func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string]
 			continue
 		}
 		ids[id] = true
-		if x := byID[id]; wrong(len(x)) {
+		if x := own(byID[id]); wrong(len(x)) {
 			if len(x) == 0 && b.excused != nil && b.excused(r) {
 				b.spared = append(b.spared, r)
 				continue
@@ -197,6 +209,9 @@ func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string]
 			what = "accepted requests"
 		}
 		b.Text = fmt.Sprintf("%s: %d of %d %s %s. The first is %v", b.Title, bad, len(ids), what, many, b.record)
+	}
+	if len(b.at) > 1 && slices.ContainsFunc(b.at, b.isShared) {
+		b.Text += ". An effect with several ids counts for each of them"
 	}
 	if len(b.at) > 1 && len(ids) < len(b.Records) {
 		b.Text += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",

@@ -4,7 +4,8 @@
 //
 // # Invariants
 //
-//   - a story has only what frames, facts of the brokers, faults and the output of programs show
+//   - a story has only what frames, statements, facts of the brokers, faults and the output of programs show
+//   - advice needs a premise that the run proves; without one the story says what is not known
 //   - a record with an unknown outcome may have an effect or none
 //   - so may a record that a share group has archived because of faults
 //

@@ -15,6 +15,8 @@ type Effect struct {
 	At      time.Duration
 	Machine string // "" if it is not known
 	Letter  string // of a dead letter that a broker has written: the Place of its record, which counts in place of ID
+	// Mention means that the effect has ID only beside the id of the record that it is about.
+	Mention bool
 
 	n      int     // position in its log
 	record *Record // if the effect is a record in a topic
@@ -30,16 +32,21 @@ type Log struct {
 	added   int
 }
 
-// Add adds an effect.
-func (l *Log) Add(x Effect) {
-	x.n = l.added
+// Add adds an effect. With several ids it is one output, row, call or line, so its parts have no order.
+func (l *Log) Add(parts ...Effect) {
+	for _, x := range parts {
+		x.n = l.added
+		l.Effects = append(l.Effects, x)
+	}
 	l.added++
-	l.Effects = append(l.Effects, x)
 }
 
 // AddRecord adds a record that a Reader has received, as the effect of the record with an id.
-func (l *Log) AddRecord(id string, r Record) {
-	l.Add(Effect{ID: id, At: r.At, Letter: LetterFor(r), record: &r})
+func (l *Log) AddRecord(id string, r Record) { l.Add(EffectOf(id, r)) }
+
+// EffectOf returns a record that a Reader has received as the effect of the record with an id.
+func EffectOf(id string, r Record) Effect {
+	return Effect{ID: id, At: r.At, Letter: LetterFor(r), record: &r}
 }
 
 // attribute gives effects that are records the machine and the time of the request that has written them. An attempt whose

@@ -40,6 +40,11 @@ func field(text, path string) string {
 			return ""
 		}
 	}
+	return unquoted(raw)
+}
+
+// unquoted returns the content of a string, and any other value as it is.
+func unquoted(raw json.RawMessage) string {
 	var s string
 	if json.Unmarshal(raw, &s) == nil {
 		return s

@@ -48,12 +48,15 @@ type laneEffect struct {
 // follow checks one lane. It keeps the first wrong effect of all lanes.
 func (b *Check) follow(rs Records, byID map[string][]Effect) {
 	var all []laneEffect
+	bundled := slices.ContainsFunc(rs, func(r Record) bool { return !slices.ContainsFunc(byID[r.ID()], isOwn) }) // else mentions only refer
 	for i, r := range rs {
 		for _, x := range byID[r.ID()] {
-			all = append(all, laneEffect{x, i})
+			if bundled || isOwn(x) {
+				all = append(all, laneEffect{x, i})
+			}
 		}
 	}
-	slices.SortFunc(all, func(a, b laneEffect) int { return cmp.Compare(a.n, b.n) })
+	slices.SortStableFunc(all, func(a, b laneEffect) int { return cmp.Compare(a.n, b.n) })
 	last := laneEffect{at: -1}
 	for _, x := range all {
 		if x.at > last.at+1 {
@@ -76,11 +79,15 @@ func (b *Check) misplace(rs Records, last, x laneEffect, byID map[string][]Effec
 		b.wrongOrder(rs[x.at], skipped, []Effect{x.Effect, byID[skipped.ID()][0]}, "%s came before %s", rs[x.at].place(), skipped.place())
 		return
 	}
-	b.wrongOrder(rs[x.at], rs[last.at], []Effect{x.Effect, last.Effect}, "%s came directly after %s, without %s between them", rs[x.at].place(), rs[last.at].place(), skipped.place())
+	other, effect := rs[last.at], last.Effect
+	if i := slices.IndexFunc(byID[skipped.ID()], func(y Effect) bool { return y.n > x.n }); i >= 0 { // it shows why that record was late
+		other, effect = skipped, byID[skipped.ID()][i]
+	}
+	b.wrongOrder(rs[x.at], other, []Effect{x.Effect, effect}, "%s came directly after %s, without %s between them", rs[x.at].place(), rs[last.at].place(), skipped.place())
 }
 
 func (b *Check) wrongOrder(r, other Record, pair []Effect, format string, args ...any) {
-	if b.before == nil || pair[0].n < b.at[0].n {
+	if b.before == nil || cmp.Or(cmp.Compare(pair[0].n, b.at[0].n), cmp.Compare(pair[0].ID, b.at[0].ID)) < 0 {
 		b.record, b.before, b.at, b.Text = r, &other, pair, fmt.Sprintf(format, args...)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/internal/phrase"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -31,10 +32,7 @@ func (s *recordStory) lost(r Record) {
 		s.lostInShareGroup(r, stopped)
 		return
 	}
-	past := func(e *ClientEvent) bool { // the group may not read the record again
-		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.Err == 0 && !e.Txn.Uncommitted()
-	}
-	got, commit := s.last(forever, received(r)), s.next(0, past)
+	got, commit := s.last(forever, received(r)), s.next(0, passes(r))
 	if got == nil {
 		until := forever
 		if commit != nil {
@@ -45,43 +43,107 @@ func (s *recordStory) lost(r Record) {
 		}
 		return
 	}
-	commit = cmp.Or(s.next(got.At, past), commit) // an earlier one did not reach the coordinator
+	commit = s.next(got.At, passes(r)) // an earlier one has not kept the record from coming
 	deliveries := xslices.Filter(s.events, received(r))
-	interrupted := s.earlier(deliveries)
+	s.earlier(deliveries)
 	s.receipt(got, len(deliveries) > 1)
+	s.unordered(r)
 	s.work = work{got.Machine, got.At, forever}
-	if commit != nil && commit.At >= got.At {
+	if commit != nil {
 		s.work.to = commit.At
 	}
-	if s.written(r) {
+	lostByBrokers := s.written(r)
+	if lostByBrokers {
 		return
 	}
+	s.wrote(got.Machine, got.At, min(s.work.to, s.firstEnd(got.Machine, got.At)))
 	if commit == nil {
-		s.hit(got.Machine, got.At, forever)
-		s.crashed(got.Machine, got.At, forever)
-		s.thrownOut(got.Machine, got.At, forever)
-		if s.group != "" {
-			s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
-		}
-		return
+		s.kept(r, got)
+	} else {
+		s.passed(r, got, commit)
 	}
-	s.act(commit.At, "%s committed offset %d, so the group does not read %s again%s%s", commit.Machine, commit.Offset, r.place(), s.doneAt(r, commit), s.regular(commit))
-	s.should = advise("%s should have committed at most offset %d, because %s was not finished", commit.Machine, r.Offset, r.place())
-	next := s.next(commit.At+1, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
-	end := forever
+}
+
+// passes matches the commits after which a group may not read a record again.
+func passes(r Record) func(*ClientEvent) bool {
+	return func(e *ClientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.Err == 0 && !e.Txn.Uncommitted() && (e.Txn == nil || e.Txn.Code == 0)
+	}
+}
+
+// release returns a commit as the release of its records. In a transaction that is the end of the transaction.
+func (e *ClientEvent) release() release {
+	if e.Txn != nil {
+		return release{e.Machine, max(e.Txn.Asked, e.Txn.Ended), e.Done}
+	}
+	return release{e.Machine, e.At, e.Done}
+}
+
+// kept tells what has happened to the last machine that got a record, which no commit has passed since.
+func (s *recordStory) kept(r Record, got *ClientEvent) {
+	s.hit(got.Machine, got.At, forever)
+	s.crashed(got.Machine, got.At, forever)
+	s.thrownOut(got.Machine, got.At, forever)
+	if s.group != "" {
+		s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
+	}
+	s.standsStill(got.Machine, got.At)
+	if stores := s.unreadStores(got.Machine); len(stores) > 0 {
+		s.doubt("what %s has kept of it in %s", got.Machine, phrase.List(stores, "or"))
+	}
+}
+
+// passed tells the commit that has passed a record after its last delivery, and blames it if the work was still going on.
+func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
+	own, id := commit.release(), s.check.record.ID()
+	next, end := s.next(commit.At+1, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset }), forever
 	if next != nil {
 		end = next.At
+	}
+	s.hit(commit.Machine, got.At, end)
+	s.crashed(commit.Machine, got.At, end)
+	did := fmt.Sprintf("%s committed offset %d", commit.Machine, commit.Offset)
+	isStored := slices.ContainsFunc(s.statementsWith(id), func(x *wiretap.Statement) bool { return x.Took() && x.Txn.Ended <= own.at })
+	if commit.Done == 0 && (next == nil || next.Offset < commit.Offset) {
+		did = fmt.Sprintf("%s sent a commit of offset %d, and did not learn the result", commit.Machine, commit.Offset)
+	} else if !isStored {
+		did += fmt.Sprintf(", so the group does not read %s again", r.place())
+	}
+	if isStored {
+		s.tell(own.at, "%s", did) // the statements tell what has become of it
+		s.stored(id)
+		return
+	}
+	if early, others := s.tooEarly(r, own, min(end, s.firstEnd(commit.Machine, got.At)), s.commitsOf(r.Topic)); early {
+		s.act(own.at, commitForm, did, s.doneAt(r, commit)+s.regular(commit))
+		s.should = advise("%s should have committed at most offset %d, because %s was not finished%s", commit.Machine, r.Offset, r.place(), habit(others, "commit"))
+	} else {
+		s.act(own.at, commitForm, did, s.doneAtTheEnd(r, commit))
+		if !doneBy(s.writes(r, id), own.at) {
+			s.doubtRelease(got.Machine, "commit")
+		}
+	}
+	if next != nil {
 		s.tell(next.At, "%s began to read the partition at offset %d", next.Machine, next.Offset)
 	}
-	faults, crashed := s.hit(commit.Machine, got.At, end), s.crashed(commit.Machine, got.At, end)
-	if interrupted != "" && faults == 0 && !crashed { // nothing has kept the last receiver from its work
-		s.should = advise("%s should have processed %s when it came again, because %s had not finished it. If the service marks records as done, "+
-			"it must not do so before their effect", commit.Machine, r.place(), interrupted)
-	} else if faults == 0 && !crashed {
-		s.revoked(r, commit, next)
-	}
-	s.outbox(r, commit)
+	s.revoked(commit, next)
 	s.thrownOut(commit.Machine, got.At, end)
+}
+
+// commitForm is the form of the line with the commit that has passed a lost record.
+const commitForm = "%s%s"
+
+// commitsOf returns a function that finds the first confirmed commit of the group past a record of a topic.
+func (s *recordStory) commitsOf(topic string) func(Record) (release, bool) {
+	commits := s.w.ClientEvents(func(k history.Kind, p wiretap.Partition) bool { return k == history.CommitInvoked && p.Topic == topic })
+	return func(x Record) (release, bool) {
+		for _, e := range commits {
+			if e.Group == s.group && e.in.Number == x.Partition && e.Done > 0 && passes(x)(e) {
+				return e.release(), true
+			}
+		}
+		return release{}, false
+	}
 }
 
 // undelivered explains why no consumer has got a record.
@@ -130,30 +192,47 @@ func (s *recordStory) missing(r Record) bool {
 	return true
 }
 
-// doneAt says which records had their effect when the group committed past them. It tells a commit before
-// the work from one that skips unfinished records.
-func (s *recordStory) doneAt(r Record, commit *ClientEvent) string {
-	if s.check.Untimed {
-		return ""
-	}
+// covered returns the records from r on that a commit has passed.
+func (s *recordStory) covered(r Record, commit *ClientEvent) Records {
+	return xslices.Filter(s.records, func(x Record) bool {
+		return x.Topic == r.Topic && x.Partition == r.Partition && r.Offset <= x.Offset && x.Offset < commit.Offset
+	})
+}
+
+// lastDone returns the place of the last of some records that had its effect at a time, or "".
+func (s *recordStory) lastDone(records Records, at time.Duration) (place string) {
 	first := s.firstEffects()
-	all, done := 0, ""
-	for _, x := range s.records {
-		if x.Topic != r.Topic || x.Partition != r.Partition || x.Offset < r.Offset || x.Offset >= commit.Offset {
-			continue
-		}
-		all++
-		if did, ok := first[x.ID()]; ok && did.At <= commit.At {
-			done = x.place()
+	for _, x := range records {
+		if did, has := first[x.ID()]; has && did.At <= at {
+			place = x.place()
 		}
 	}
-	switch {
+	return place
+}
+
+// doneAt says which records had their effect at a commit that was too early. It tells a commit before the work from one that skips
+// unfinished records.
+func (s *recordStory) doneAt(r Record, commit *ClientEvent) string {
+	all := s.covered(r, commit)
+	switch done := s.lastDone(all, commit.At); {
+	case len(all) <= 1 || s.check.Untimed:
+		return ". At that time it was not finished"
 	case done != "":
 		return fmt.Sprintf(". At that time %s was not finished, but %s was", r.place(), done)
-	case all <= 1:
-		return ". At that time it was not finished"
 	}
-	return fmt.Sprintf(". At that time none of the %d records from offset %d on was finished", all, r.Offset)
+	return fmt.Sprintf(". At that time none of the %d records from offset %d on was finished", len(all), r.Offset)
+}
+
+// doneAtTheEnd says whether the later records that a commit has passed have their effects.
+func (s *recordStory) doneAtTheEnd(r Record, commit *ClientEvent) string {
+	all := s.covered(r, commit)
+	switch done := s.lastDone(all, forever); {
+	case len(all) <= 1:
+		return ""
+	case done != "":
+		return fmt.Sprintf(". The later record %s has its effect", done)
+	}
+	return fmt.Sprintf(". None of the %d records from offset %d on has an effect", len(all), r.Offset)
 }
 
 // regular says how often a machine commits, if it does so at regular times. The frames do not show whether
@@ -242,7 +321,9 @@ func (s *recordStory) unread(r Record) {
 	s.tell(owner.At, "%s was the last member that got %s-%d", owner.Machine, r.Topic, r.Partition)
 	s.work = work{owner.Machine, max(owner.At, r.At-recently), forever}
 	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)
+	s.crashed(owner.Machine, max(owner.At, r.At-recently), forever)
 	s.thrownOut(owner.Machine, owner.At, forever)
+	s.standsStill(owner.Machine, r.At)
 	if g := s.w.groups[s.group]; g.rebalancing > 0 && len(g.members) > 0 {
 		s.tell(g.rebalancing, "group %s began a rebalance, which has not ended", s.group)
 	}
@@ -280,7 +361,8 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		case e.kind == becameLeader && (e.node != leader || allowed != nil && e.at > from) && !gone:
 			gone = true
 			s.act(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
-			s.lines[len(s.lines)-1].wrong = !s.early(r.sent)
+			early := allowed == nil && s.early(r.sent) // acks=all does not prevent an allowed loss
+			s.lines[len(s.lines)-1].wrong = !early
 			s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 			if allowed != nil {
 				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)

@@ -59,6 +59,7 @@ type sending struct {
 	producer  string
 	headers   map[string]string
 	tombstone bool             // of a simulated producer: it has a key and no value
+	timestamp int64            // of a record in a batch
 	sum       history.Label    // of its key and value
 	id        history.RecordID // 0 until a simulated producer has got it
 	attempts  int32            // of a simulated producer; each attempt of another client is a record of its own
@@ -127,7 +128,7 @@ func OfBatch(b *wiretap.Batch) Records {
 			offset += int64(r.Index)
 		}
 		s := sent
-		s.id, s.headers, s.sum = r.ID, headerMap(r.Headers), history.ContentLabel(r.Key, r.Value)
+		s.id, s.timestamp, s.headers, s.sum = r.ID, r.Timestamp, headerMap(r.Headers), history.ContentLabel(r.Key, r.Value)
 		out = append(out, Record{
 			Topic: b.Topic, Partition: b.Number, Offset: offset, Key: string(r.Key), Value: string(r.Value), At: b.Acked,
 			sent: &s,

@@ -22,57 +22,90 @@ func (s *recordStory) repeated(b *Check) {
 			s.sent(r)
 		}
 	}
+	var again redelivery
 	if first.record != nil && second.record != nil && retried(first.record.sent, second.record.sent) && cause(all, first, nil) == cause(all, second, nil) {
 		s.copied(b.record, nil, *first.record, *second.record)
-	} else if !s.twice(b.record, all, first, second) && !b.record.IsRequest() {
+	} else if cause(all, second, nil) != nil {
+		again = s.twice(b.record, all, first, second)
+	} else if !b.record.IsRequest() {
 		s.unrelated(b.record, second)
 	}
+	if first.Machine != "" {
+		s.hit(first.Machine, first.At, second.At)
+		s.crashed(first.Machine, first.At, second.At)
+	}
+	late := first.record != nil && s.txnCommit(*first.record)
 	if b.Untimed && second.record == nil {
 		s.tell(second.At, "the %s have it %d times", b.Name, len(b.at))
 	} else {
 		s.did(first, b.Name, "first") // after a delivery at the same time
 		s.did(second, b.Name, "second")
 	}
-	s.lines[len(s.lines)-1].wrong = !slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.wrong })
+	s.lines[len(s.lines)-1].wrong = !s.hasAct()
+	if second.record != nil {
+		s.txnCommit(*second.record)
+	}
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
 	if s.should.text == "" && len(written) == 1 && b.record.Offset >= 0 {
-		s.should = s.againstRepetition(b.record, first, second)
+		s.should = s.againstRepetition(b.record, first, second, again, late)
 	}
 }
 
-// againstRepetition returns what would have prevented the second effect of a record that is in the log once.
-func (s *recordStory) againstRepetition(r Record, first, second Effect) advice {
+// redelivery is a second delivery of a record to its group, which has led to the second effect. It is zero if the run does not show one.
+type redelivery struct {
+	*ClientEvent
+	lookup      *ClientEvent // the response with the committed offset from which the machine began, or nil
+	uncommitted bool         // no offset above the record was committed by then
+}
+
+// againstRepetition returns what would have prevented the second effect of a record that is in the log once, if the run shows it.
+// late says that the transaction of the first effect was committed after its machine had lost the partition.
+func (s *recordStory) againstRepetition(r Record, first, second Effect, again redelivery, late bool) advice {
 	who := cmp.Or(second.Machine, "The service")
-	if second.record == nil {
-		return advise("%s should have recognised %s, which had its effect already", who, r.place())
+	if first.record == nil || second.record == nil {
+		if again.ClientEvent == nil || !doneBy(s.writes(r, r.ID()), again.At) {
+			return advice{}
+		}
+		return advise("%s should have given %s no effect when it came again, because it had one already", who, r.place())
 	}
-	var txn *wiretap.Txn // of the first effect
-	if first.record != nil {
-		txn = first.record.sent.txn
-	}
-	commits := s.w.ClientEvents(func(k history.Kind, p wiretap.Partition) bool {
-		return k == history.CommitInvoked && p.Topic == r.Topic && p.Number == r.Partition
-	})
+	txn, other := first.record.sent.txn, second.record.sent.txn
+	offset := s.last(forever, func(e *ClientEvent) bool { return txn != nil && e.Txn == txn && e.Offset > r.Offset && e.Err == 0 })
 	switch {
-	case txn == nil && second.record.sent.txn == nil:
-		return advise("%s should have written its output and its offsets in one transaction", who)
-	case txn == nil || second.record.sent.txn == nil:
+	case (txn == nil) != (other == nil):
 		return advise("The service should have written all its output in its transactions, but one of the two records was in none")
-	case txn == second.record.sent.txn:
+	case txn != nil && txn == other:
 		return advise("%s should have written the output once. Both records are in the same transaction", who)
-	case !slices.ContainsFunc(commits, func(e *ClientEvent) bool { return e.Txn != nil }):
+	case again.ClientEvent == nil || again.shared || s.group == "":
+	case txn == nil && again.uncommitted && !s.usesStores(who):
+		return advise("%s should have written its output and its offsets in one transaction", who)
+	case txn == nil:
+	case offset == nil && s.last(forever, func(e *ClientEvent) bool { return e.Txn != nil }) == nil && again.uncommitted:
 		return advise("%s should have added its offsets to the transaction of its output (sendOffsetsToTransaction)", first.Machine)
-	case !slices.ContainsFunc(commits, func(e *ClientEvent) bool { return e.Txn == txn && e.Offset > r.Offset }):
+	case offset == nil && again.uncommitted:
 		return advise("%s should have committed offset %d together with the first output, which was committed without it", first.Machine, r.Offset+1)
+	case offset == nil:
+	case txn.State == wiretap.TxnCommitted && !again.uncommitted:
+		return advise("%s should not have written the output for %s again, because the first one was committed together with its offset", who, r.place())
+	case again.lookup == nil:
+	case offset.At < again.lookup.At && !again.lookup.Committed:
+		return advise("%s should have waited for the offsets of the open transaction, but its client did not ask for stable offsets (KIP-447)", again.Machine)
+	case late && offset.At > again.lookup.At && offset.Why == "":
+		return advise("%s should have sent its member id with the offsets, so that the group refuses them after a rebalance (KIP-447)", first.Machine)
 	}
-	return advise("%s should not have written the output for %s again, because the first one was committed together with its offset", who, r.place())
+	return advice{}
 }
 
-// twice tells the deliveries that led to two effects of the record r. It returns false if there are none.
-func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) bool {
+// usesStores reports whether a machine keeps anything outside Kafka, which a transaction of Kafka would not cover.
+func (s *recordStory) usesStores(machine string) bool {
+	return s.check.KeepsIn != nil && len(s.check.KeepsIn(machine)) > 0 ||
+		slices.ContainsFunc(s.w.Tap.Stores.Statements, func(x *wiretap.Statement) bool { return x.Machine == machine })
+}
+
+// twice tells the deliveries that led to two effects of the record r.
+func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (found redelivery) {
 	again := cause(all, second, nil)
 	if again == nil {
-		return false
+		return found
 	}
 	got := cmp.Or(cause(all, first, again), again)
 	s.about(got.record)
@@ -90,12 +123,13 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) boo
 		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
 	case member != s.asMember(again.Machine):
 		s.delivered(got, r)
-		s.tell(again.At, "%s received it%s. The two machines are not in one group, so both get every record", again.Machine, s.asMember(again.Machine))
+		s.tell(again.At, "%s received it%s. The two machines are not in one group", again.Machine, s.asMember(again.Machine))
 	case got.shared:
 		s.delivered(got, r)
 		s.tell(again.At, "%s received it again (delivery %d)", again.Machine, again.deliveries)
 		s.redelivered(got.record, got.ClientEvent, again.ClientEvent)
 		s.hit(got.Machine, got.At, again.At)
+		found.ClientEvent = again.ClientEvent
 	default:
 		deliveries := slices.DeleteFunc(xslices.Filter(s.events, received(got.record)), func(e *ClientEvent) bool { return e.At > again.At })
 		if len(deliveries) > 2 && got.record.place() == r.place() {
@@ -104,12 +138,15 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) boo
 			s.delivered(got, r)
 		}
 		s.receipt(again.ClientEvent, true)
-		s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
+		found = s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
 		s.hit(got.Machine, got.At, again.At)
 		s.crashed(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
-	return true
+	if got.Machine == again.Machine && first.At > again.At && !s.check.Untimed { // both effects may be of the second delivery
+		return redelivery{}
+	}
+	return found
 }
 
 // copied explains why a topic has two records, a and b, for the record r.
@@ -121,7 +158,10 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 		s.tell(x.at, "%s sent it more than once, and the broker did not recognise the retry", x.producer)
 	case retried(x, y):
 		s.hit(x.broker, x.at, y.at)
-		s.should = advise("%s should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)", x.producer)
+		s.fact("the producer of %s has no idempotence", x.producer)
+		if x.timestamp == y.timestamp && s.firstEnd(x.producer, x.at) > y.at { // idempotence covers only the retries of the client library
+			s.should = advise("%s should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)", x.producer)
+		}
 	case a.Topic != r.Topic: // a service has passed the record on twice
 		before := slices.DeleteFunc(slices.Clone(all), func(d *delivery) bool { return d.record.Topic == a.Topic || d.record.Topic == b.Topic })
 		s.twice(r, before, Effect{At: x.at, Machine: x.producer}, Effect{At: y.at, Machine: y.producer})
@@ -159,7 +199,7 @@ func (s *recordStory) did(x Effect, name, which string) {
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
-func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) {
+func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery {
 	began := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
 	until := again.At
 	if began != nil {
@@ -169,25 +209,42 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) {
 	if c := s.w.Tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
 		why = ". " + c + " was the coordinator of the group"
 	}
-	tried := s.last(until, func(e *ClientEvent) bool {
-		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.At >= got.At
-	})
 	looked := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
+	found, known := redelivery{ClientEvent: again, uncommitted: true}, until // known is when the machine learned where to begin
+	if looked != nil && looked.At >= got.At {
+		found.lookup, known = looked, looked.At
+	}
+	past := func(e *ClientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.At >= got.At
+	}
+	tried := cmp.Or(s.last(known, func(e *ClientEvent) bool { return past(e) && 0 < e.Done && e.Done <= known }), s.last(known, past))
 	switch {
-	case tried != nil && tried.Txn != nil && tried.Err == 0 && tried.Done == 0:
-		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
 	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
+		found.uncommitted = false
 		s.tell(until, "%s went back to offset %d without asking a group for the offset", again.Machine, startOf(began, again))
 	case tried == nil:
 		s.unsaved = fmt.Sprintf(" without committing offset %d", r.Offset+1)
 		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
 	case tried.Err != 0:
 		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
-	case tried.Done == 0 || tried.Done > until:
-		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.Tap.Coordinator(s.group, tried.At))
-	default:
+	case 0 < tried.Done && tried.Done <= known:
+		found.uncommitted = false
 		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s", again.Machine, startOf(began, again), tried.Machine, tried.Offset, When(tried.At))
+	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:
+		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
+	case tried.Txn != nil:
+		s.tell(tried.At, "%s added offset %d to its transaction", tried.Machine, tried.Offset)
+		state := "before the commit of that transaction was confirmed"
+		if tried.Txn.Asked > until {
+			state = "while that transaction was open"
+		}
+		s.tell(until, "%s began at offset %d, %s", again.Machine, startOf(began, again), state)
+	case tried.Done > 0:
+		s.tell(tried.At, "%s sent a commit of offset %d, which was confirmed only at %s", tried.Machine, tried.Offset, When(tried.Done))
+	default:
+		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.Tap.Coordinator(s.group, tried.At))
 	}
+	return found
 }
 
 func startOf(began, received *ClientEvent) int64 {
@@ -202,8 +259,9 @@ func (s *recordStory) misplaced(b *Check) {
 	to := max(b.at[0].At, b.at[1].At)
 	late := ""
 	for i, r := range []Record{b.record, *b.before} {
+		x, id := b.at[i], r.ID()
 		s.about(r)
-		if got := cause(s.reaching(r, b.at[i]), b.at[i], nil); got != nil {
+		if got := cause(s.reaching(r, x), x, nil); got != nil {
 			if s.about(got.record); got.record.place() != r.place() {
 				s.sent(got.record)
 			}
@@ -211,28 +269,37 @@ func (s *recordStory) misplaced(b *Check) {
 			s.tell(got.At, "%s received %s%s", got.Machine, r.place(), s.asMember(got.Machine))
 			s.thrownOut(got.Machine, got.At, to)
 		}
+		if attempts := xslices.Filter(s.outputs(id), func(a Record) bool { return a.sent.at <= x.At }); slices.ContainsFunc(attempts, func(a Record) bool { return !a.acked() }) {
+			s.attempts(attempts)
+		}
+		if i > 0 {
+			s.statements(id) // surroundings tells those of the first record
+		}
+		if b.Untimed && x.record == nil {
+			continue
+		}
 		did := "effect of " + r.place()
-		if m := b.at[i].Machine; m != "" {
-			did = m + " processed " + r.place()
-			if now := s.owner(b.at[i].At); now != nil && now.Machine != m && !now.shared {
+		if x.Machine != "" {
+			did = x.Machine + " processed " + r.place()
+			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
 				did += ", although it had lost the partition to " + now.Machine
-				if i == 0 {
-					late = m
-					s.should = advise("%s should have stopped its work on %s-%d when it lost the partition", m, r.Topic, r.Partition)
-				}
+				late = x.Machine
+				s.should = advise("%s should have stopped its work on %s-%d when it lost the partition", x.Machine, r.Topic, r.Partition)
 			}
 		}
-		s.tell(b.at[i].At, "%s", did)
+		s.tell(x.At, "%s", did)
 		s.lines[len(s.lines)-1].wrong = i == 0
 	}
 	if s.shares() {
 		s.should = advise("The service should read as a consumer group. A share group keeps no order, also for records with the same key")
 		return
 	}
-	if s.should.text == "" && b.record.Offset > b.before.Offset {
-		s.should = advise("The service should have finished the earlier records with this key before %s", b.record.place())
-	}
 	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
+}
+
+// owned reports whether a machine has had the partition at or before a time.
+func (s *recordStory) owned(machine string, at time.Duration) bool {
+	return s.last(at, func(e *ClientEvent) bool { return e.Kind == history.Assigned && e.Machine == machine }) != nil
 }
 
 // owner returns the last assignment of the partition before a time, or nil.

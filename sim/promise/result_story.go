@@ -1,7 +1,8 @@
 package promise
 
 import (
-	"math"
+	"cmp"
+	"math/big"
 	"regexp"
 	"slices"
 	"time"
@@ -9,20 +10,25 @@ import (
 	"trial/internal/xslices"
 )
 
-// A wrong sum or row does not say which record has caused it. Its words, such as an account, lead to the records that may have.
+// A wrong sum or row does not say which record has caused it. Its words, such as an account, lead to the records and statements that
+// concern it. The story tells what is unusual about these, and names no cause.
 
-// ExplainResult adds to Text the story of the record that has most likely caused a wrong result. words are those of the result.
-// missing says that it does not exist. Records must be those of the load.
+// ExplainResult adds to Text what has happened to the records and statements that concern a wrong result. words are those of the
+// result. missing says that it does not exist. Records must be those of the load.
 func (b *Check) ExplainResult(w *Witness, faults Faults, words []string, missing bool) {
-	s := &recordStory{w: w, losses: w.stage.AllowedLosses(), faults: faults, all: b.Sent(), check: b}
+	b.explainResult(b.newStory(w, faults), words, missing)
+}
+
+func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
 	word, own := rarestWord(words, b.Records)
+	id := rarestWords(b.Records)
 	b.IDs = wordsOf
 	if missing && len(own) == 1 && !isNumber.MatchString(word) {
 		b.record = own.By(func(r Record) string {
 			if slices.Contains(wordsOf(r), word) {
 				return word
 			}
-			return ""
+			return id(r)
 		})[0]
 		for _, x := range s.all { // they tell the service from other readers of the record
 			if x.Topic == b.Output {
@@ -32,30 +38,102 @@ func (b *Check) ExplainResult(w *Witness, faults Faults, words []string, missing
 		b.tell(s)
 		return
 	}
-	candidates := xslices.Filter(s.all, Record.acked)
-	if _, related := rarestWord(words, candidates); related != nil {
-		candidates = related
-	}
-	all := s.deliveries(xslices.Filter(candidates, func(r Record) bool { return !isChangelog(r.Topic) }))
-	if last, found := b.firstSilent(s.all); found {
+	last, silent := b.firstSilent(s.all)
+	if silent {
 		s.silent(last)
-	} else if got, again := firstRedelivery(all); got != nil && !missing {
-		b.record, b.at = got.record, []Effect{{At: got.At, Machine: got.Machine}, {At: again.At, Machine: again.Machine}}
-		b.Text += "\n  The likely cause is " + b.record.String() + ", which was received twice:"
-		s.sent(b.record)
-		s.twice(b.record, []*delivery{got, again}, b.at[0], b.at[1])
-	} else if got := nearestToFault(all, faults); got != nil {
-		b.record, b.at = got.record, []Effect{{At: got.At, Machine: got.Machine}}
-		b.Text += "\n  The cause may be " + b.record.String() + ", which was received nearest to a fault:"
-		s.about(b.record)
-		s.delivered(got, Record{})
-		s.work = work{got.Machine, got.At, got.At + recently}
-		s.hit(got.Machine, got.At, s.work.to)
-		s.crashed(got.Machine, got.At, s.work.to)
-	} else {
+		b.conclude(s)
 		return
 	}
-	b.conclude(s)
+	candidates := Records(xslices.Filter(s.all, func(r Record) bool { return r.acked() && !isChangelog(r.Topic) })).By(id)
+	word, related := rarestWord(words, candidates)
+	if related != nil {
+		candidates = related
+	}
+	all := s.deliveries(candidates)
+	exact := xslices.Filter(all, func(d *delivery) bool { return related != nil && b.hasExcess(d.record) })
+	got, again := firstRedelivery(exact)
+	if got == nil {
+		got, again = firstRedelivery(all)
+	}
+	repeats := got != nil && !missing && (b.Excess == nil || b.Excess.Sign() > 0) // a repetition adds
+	first, second, overlap := s.overlapping(word)
+	switch near := cmp.Or(nearestToFault(single(exact), s.faults), nearestToFault(single(all), s.faults)); {
+	case overlap && !(repeats && b.hasExcess(got.record)):
+		s.overlap(word, first, second)
+		return
+	case repeats:
+		s.receivedTwice(got, again)
+	case related != nil && near != nil:
+		s.nearFault(near, word)
+	default:
+		b.Text += "\n  not known: which input has caused this"
+		return
+	}
+	s.doubt("whether this record has caused the wrong result")
+	s.surroundings()
+	s.should = advice{}
+	b.write(s)
+}
+
+// hasExcess reports whether a record contains the number by which the result is wrong.
+func (b *Check) hasExcess(r Record) bool {
+	return b.Excess != nil && slices.ContainsFunc(anyNumber.FindAllStringSubmatch(r.Value, -1), func(match []string) bool {
+		n, ok := new(big.Rat).SetString(match[1])
+		return ok && n.Cmp(new(big.Rat).Abs(b.Excess)) == 0
+	})
+}
+
+// introduce makes a record the subject of the story, with a sentence about it.
+func (s *recordStory) introduce(r Record, what string) {
+	b := s.check
+	b.record = r
+	b.Text += "\n  " + r.String() + " " + what
+	if b.hasExcess(r) {
+		b.Text += ". It contains the number by which the result is wrong"
+	}
+	b.Text += ":"
+}
+
+func (s *recordStory) receivedTwice(got, again *delivery) {
+	b := s.check
+	s.introduce(got.record, "was received twice")
+	b.at = []Effect{{At: got.At, Machine: got.Machine}, {At: again.At, Machine: again.Machine}}
+	s.sent(b.record)
+	s.twice(b.record, []*delivery{got, again}, b.at[0], b.at[1])
+}
+
+func (s *recordStory) nearFault(got *delivery, word string) {
+	r := got.record
+	s.introduce(r, "has "+word+", and was received near a fault")
+	s.check.at = []Effect{{At: got.At, Machine: got.Machine}}
+	s.about(r)
+	s.delivered(got, Record{})
+	s.work = work{got.Machine, got.At, got.At + recently}
+	if commit := s.next(got.At, passes(r)); commit != nil && commit.Done > 0 {
+		s.tell(commit.release().at, "%s committed offset %d", commit.Machine, commit.Offset)
+	}
+	if attempts := s.outputs(r.ID()); len(attempts) > 0 {
+		s.attempts(attempts)
+	}
+	s.hit(got.Machine, got.At, s.work.to)
+	s.crashed(got.Machine, got.At, s.work.to)
+}
+
+// overlap tells two updates of a database that have begun with the same values.
+func (s *recordStory) overlap(word string, first, second update) {
+	s.check.Text += "\n  Two updates with " + word + " have read the same value, each before the other was committed:"
+	for _, u := range []update{first, second} {
+		s.statement(u.read, word)
+		s.statement(u.write, word)
+		s.lines[len(s.lines)-1].wrong = u == second
+		s.storeTxnEnd(u.write)
+	}
+	from, to := min(first.read.Sent, second.read.Sent), second.write.Txn.Ended
+	s.hit(first.write.Machine, from, to)
+	s.hit(second.write.Machine, from, to)
+	s.work = work{second.write.Machine, from, to}
+	s.doubt("whether these updates explain the whole difference")
+	s.check.write(s)
 }
 
 // firstSilent looks for writers of the topics in Lacking that stopped sending long before the load ended. It returns the last
@@ -65,7 +143,7 @@ func (b *Check) firstSilent(sent Records) (last Record, found bool) {
 	var writers []string
 	for _, x := range sent {
 		service := serviceOf(x.Producer())
-		if x.At >= latest[service].At {
+		if latest[service].sent == nil || x.sent.at >= latest[service].sent.at {
 			latest[service] = x
 		}
 		if slices.Contains(b.Lacking, x.Topic) {
@@ -74,7 +152,7 @@ func (b *Check) firstSilent(sent Records) (last Record, found bool) {
 	}
 	for _, service := range writers {
 		x := latest[service]
-		if slices.ContainsFunc(b.Records, func(input Record) bool { return input.At > x.At+recently }) && (!found || x.At < last.At) {
+		if slices.ContainsFunc(b.Records, func(input Record) bool { return input.At > x.sent.at+recently }) && (!found || x.sent.at < last.sent.at) {
 			last, found = x, true
 		}
 	}
@@ -83,7 +161,7 @@ func (b *Check) firstSilent(sent Records) (last Record, found bool) {
 
 // silent tells what has happened to a machine around and after its last record, and its last error message.
 func (s *recordStory) silent(last Record) {
-	const forever = time.Duration(math.MaxInt64)
+	last.At = last.sent.at
 	b, machine := s.check, last.Producer()
 	b.record, b.at = last, []Effect{{At: last.At, Machine: machine}}
 	b.Text += "\n  " + machine + " has sent no record after " + When(last.At) + ", although the load went on:"
@@ -102,8 +180,9 @@ func (s *recordStory) silent(last Record) {
 }
 
 var (
-	anyWord  = regexp.MustCompile(`[\pL\pN]+(?:[-_][\pL\pN]+)*`)
-	isNumber = regexp.MustCompile(`^\d+$`)
+	anyWord   = regexp.MustCompile(`[\pL\pN]+(?:[-_][\pL\pN]+)*`)
+	anyNumber = regexp.MustCompile(`(?:^|[^\pL\pN_-])-?(\d+(?:\.\d+)?)\b`)
+	isNumber  = regexp.MustCompile(`^\d+$`)
 )
 
 func wordsOf(r Record) []string { return anyWord.FindAllString(r.Key+" "+r.Value, -1) }
@@ -132,6 +211,26 @@ func rarestWord(words []string, records Records) (rarest string, with Records) {
 	return rarest, with
 }
 
+// rarestWords returns a function for the id of a record: its word with a letter that the fewest inputs have. The id is "" if many have it.
+func rarestWords(inputs Records) func(Record) string {
+	const most = 3 // the steps of one load may have the same id
+	counts := map[string]int{}
+	for _, r := range inputs {
+		for _, word := range xslices.Union(wordsOf(r)) {
+			counts[word]++
+		}
+	}
+	return func(r Record) (id string) {
+		least := most + 1
+		for _, word := range wordsOf(r) {
+			if n := counts[word]; 0 < n && n < least && !isNumber.MatchString(word) {
+				id, least = word, n
+			}
+		}
+		return id
+	}
+}
+
 var replicaNumber = regexp.MustCompile(`-\d+$`)
 
 func serviceOf(machine string) string { return replicaNumber.ReplaceAllString(machine, "") }
@@ -140,7 +239,7 @@ func serviceOf(machine string) string { return replicaNumber.ReplaceAllString(ma
 func firstRedelivery(all []*delivery) (got, again *delivery) {
 	first := map[[2]string]*delivery{}
 	for _, d := range all {
-		key := [2]string{d.record.place(), serviceOf(d.Machine)}
+		key := d.reader()
 		if first[key] != nil {
 			return first[key], d
 		}
@@ -148,6 +247,18 @@ func firstRedelivery(all []*delivery) (got, again *delivery) {
 	}
 	return nil, nil
 }
+
+// single returns the deliveries of the records that a service has received only once.
+func single(all []*delivery) []*delivery {
+	counts := map[[2]string]int{}
+	for _, d := range all {
+		counts[d.reader()]++
+	}
+	return xslices.Filter(all, func(d *delivery) bool { return counts[d.reader()] == 1 })
+}
+
+// reader identifies the deliveries of one record to the replicas of one service.
+func (d *delivery) reader() [2]string { return [2]string{d.record.place(), serviceOf(d.Machine)} }
 
 // nearestToFault returns the delivery that is nearest to the beginning of a fault, or nil if none is near.
 func nearestToFault(all []*delivery, faults Faults) (nearest *delivery) {

@@ -1,6 +1,8 @@
 package promise
 
 import (
+	"fmt"
+	"hash/crc32"
 	"regexp"
 	"strings"
 	"testing"
@@ -29,11 +31,13 @@ type scene struct {
 	check  Check
 	epoch  int16 // of the transactional producer; 0 without transactions
 	frames int32
+	stores map[string]*wiretap.StoreConn // by machine
+	silent bool                          // brokers do not respond
 }
 
 func newScene(t *testing.T, keys ...string) *scene {
 	s := &scene{t: t, w: &Witness{Tap: wiretap.New(), groups: map[string]groupState{}}, conns: map[string]int{}, ends: map[string]int64{}, keys: keys, topic: "in"}
-	s.w.Tap.KeepBatches = true
+	s.w.Tap.KeepBatches, s.stores = true, map[string]*wiretap.StoreConn{}
 	s.w.Tap.AddTopic("in", [16]byte{1})
 	s.w.Tap.AddTopic("out", [16]byte{2})
 	for _, key := range keys {
@@ -44,14 +48,30 @@ func newScene(t *testing.T, keys ...string) *scene {
 
 func (s *scene) exchange(machine string, version int16, req kmsg.Request, resp kmsg.Response) {
 	if s.conns[machine] == 0 {
-		s.conns[machine] = len(s.conns) + 1
-		s.w.Tap.Opened(s.conns[machine], int32(100+s.conns[machine]), machine, "n1:9092")
+		s.conns[machine] = int(s.frames) + 1
+		s.w.Tap.Opened(s.conns[machine], int32(crc32.ChecksumIEEE([]byte(machine))%1000), machine, "n1:9092")
 	}
 	s.now, s.frames = s.now+time.Second, s.frames+1
 	req.SetVersion(version)
 	resp.SetVersion(version)
 	s.w.Tap.Sent(s.now, s.conns[machine], wire.AppendRequest(nil, req, s.frames, nil))
-	s.w.Tap.Received(s.now+time.Millisecond, s.conns[machine], wire.AppendResponse(nil, s.frames, resp))
+	if !s.silent {
+		s.w.Tap.Received(s.now+time.Millisecond, s.conns[machine], wire.AppendResponse(nil, s.frames, resp))
+	}
+}
+
+// unanswered sends the output of a record, and gets no response.
+func (s *scene) unanswered(machine string, offset int64) {
+	s.silent = true
+	s.produce(machine, "out", s.keys[offset])
+	s.silent = false
+}
+
+// disconnect closes the connection of a machine.
+func (s *scene) disconnect(machine string) {
+	s.now += time.Second
+	s.w.Tap.Closed(s.now, s.conns[machine])
+	s.conns[machine] = 0
 }
 
 func (s *scene) batch(offset int64, key string, epoch int16) []byte {
@@ -102,14 +122,43 @@ func (s *scene) commit(machine string, offset int64, code int16) {
 		&kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetCommitResponseTopicPartition{{ErrorCode: code}}}}})
 }
 
-// endTxn commits the transaction, with an offset unless that is negative.
-func (s *scene) endTxn(machine string, offset int64) {
+// addOffset adds an offset to the transaction, unless it is negative.
+func (s *scene) addOffset(machine string, offset int64) {
 	if offset >= 0 {
 		topics := []kmsg.TxnOffsetCommitRequestTopic{{Topic: s.topic, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: offset}}}}
 		s.exchange(machine, 3, &kmsg.TxnOffsetCommitRequest{Group: "g", MemberID: machine, ProducerID: 5, ProducerEpoch: s.epoch, Topics: topics},
 			&kmsg.TxnOffsetCommitResponse{Topics: []kmsg.TxnOffsetCommitResponseTopic{{Topic: s.topic, Partitions: []kmsg.TxnOffsetCommitResponseTopicPartition{{}}}}})
 	}
+}
+
+// endTxn commits the transaction, with an offset unless that is negative.
+func (s *scene) endTxn(machine string, offset int64) {
+	s.addOffset(machine, offset)
 	s.exchange(machine, 3, &kmsg.EndTxnRequest{ProducerID: 5, ProducerEpoch: s.epoch, Commit: true}, &kmsg.EndTxnResponse{})
+}
+
+// assign gives the partition to a machine, which asks for its committed offset.
+func (s *scene) assign(machine string, stable bool) {
+	owned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: s.topic, Partitions: []int32{0}}}}
+	s.exchange(machine, 3, &kmsg.SyncGroupRequest{Group: "g", MemberID: machine}, &kmsg.SyncGroupResponse{MemberAssignment: owned.AppendTo(nil)})
+	s.exchange(machine, 7, &kmsg.OffsetFetchRequest{Group: "g", RequireStable: stable},
+		&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetFetchResponseTopicPartition{{}}}}})
+}
+
+// redis sends a command to db. An empty reply does not arrive.
+func (s *scene) redis(machine, reply string, words ...string) {
+	if s.stores[machine] == nil {
+		s.stores[machine] = s.w.Tap.Stores.Open(machine, "db")
+	}
+	command := fmt.Appendf(nil, "*%d\r\n", len(words))
+	for _, word := range words {
+		command = fmt.Appendf(command, "$%d\r\n%s\r\n", len(word), word)
+	}
+	s.now += time.Second
+	s.stores[machine].Sent(s.now, command)
+	if reply != "" {
+		s.stores[machine].Received(s.now+time.Millisecond, []byte(reply+"\r\n"))
+	}
 }
 
 func (s *scene) fault(text string, lasts time.Duration) {
@@ -129,7 +178,7 @@ func (s *scene) broken(kind Kind) *Check {
 	if !b.Broken() {
 		s.t.Fatalf("%s holds", kind)
 	}
-	b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: b.Sent(), check: &b})
+	b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: b.Sent(), check: &b, now: s.now, running: func(string) bool { return true }})
 	return &b
 }
 

@@ -35,10 +35,7 @@ func (s *recordStory) lostInShareGroup(r Record, stopped bool) {
 	}
 	switch end := last.end; {
 	case end.Cause == view.ShareAccepted:
-		unfinished := map[bool]string{false: ". At that time it was not finished"}[s.check.Untimed]
-		s.act(last.acknowledged(), "%s accepted it, so the group does not deliver it again%s", last.machine, unfinished)
-		s.should = advise("%s should have accepted %s only when it was finished. Without explicit acknowledgements, the next poll accepts a record", last.machine, r.place())
-		s.hitFirst(last.machine, last.at)
+		s.accepted(r, last)
 	case end.Cause == view.ShareRejected:
 		s.act(last.acknowledged(), "%s rejected it, so the group does not deliver it again", last.machine)
 		s.archived(r, last)
@@ -53,6 +50,32 @@ func (s *recordStory) lostInShareGroup(r Record, stopped bool) {
 		s.ended(last)
 		s.act(last.ended, "no member of share group %s has acquired it since", s.group)
 	}
+}
+
+// accepted tells the acceptance of a record without an effect, and blames it if the work was still going on.
+func (s *recordStory) accepted(r Record, last attempt) {
+	life := s.w.shareLife()
+	acceptance := func(x Record) (release, bool) {
+		all := life.attempts(s.group, x)
+		i := slices.IndexFunc(all, func(a attempt) bool { return a.end.Cause == view.ShareAccepted })
+		if i < 0 {
+			return release{}, false
+		}
+		return release{all[i].machine, all[i].acknowledged(), all[i].ended}, true
+	}
+	const text = "%s accepted it, so the group does not deliver it again%s"
+	own := release{last.machine, last.acknowledged(), last.ended}
+	if early, others := s.tooEarly(r, own, s.firstEnd(last.machine, last.at), acceptance); early {
+		s.act(own.at, text, last.machine, ". At that time it was not finished")
+		s.should = advise("%s should have accepted %s only when it was finished%s. Without explicit acknowledgements, the next poll accepts a record",
+			last.machine, r.place(), habit(others, "acceptance"))
+	} else {
+		s.act(own.at, text, last.machine, "")
+		if !doneBy(s.writes(r, s.check.record.ID()), own.at) {
+			s.doubtRelease(last.machine, "acceptance")
+		}
+	}
+	s.hitFirst(last.machine, last.at)
 }
 
 // hitFirst tells the first fault of a machine since a time. Later ones cannot have interrupted its work on a record.
@@ -74,10 +97,12 @@ func (a attempt) acknowledged() time.Duration {
 
 // archived tells what has become of the dead letter of a record.
 func (s *recordStory) archived(r Record, last attempt) {
-	s.should = advise("%s should have finished %s, or the group should have a dead-letter topic (errors.deadletterqueue.topic.name)", last.machine, r.place())
-	if last.end.State == view.ShareArchiving {
+	switch {
+	case last.end.State == view.ShareArchiving:
 		s.tell(last.ended, "%s began to write a dead letter, but the promise has found none", last.node)
-		s.should = advise("The promise should name the dead-letter topic of the group, and that topic should have errors.deadletterqueue.group.enable=true")
+		s.doubt("whether the letter was written. It counts only if the promise names the dead-letter topic of the group")
+	case s.w.engine == nil: // the frames do not show whether a group has such a topic
+		s.should = advise("%s should have finished %s, or the group should have a dead-letter topic (errors.deadletterqueue.topic.name)", last.machine, r.place())
 	}
 }
 
@@ -96,7 +121,7 @@ func (s *recordStory) neverAcquired(r Record) {
 	}
 	s.tell(r.At, "no member of share group %s acquired it", s.group)
 	if s.w.engine != nil {
-		s.tell(r.At, "a new share group skips the records that exist already, unless it has the group config share.auto.offset.reset=earliest")
+		s.doubt("where the group began. A new share group skips older records, unless it has the config share.auto.offset.reset=earliest")
 	}
 }
 
@@ -130,11 +155,11 @@ func (s *recordStory) ended(a attempt) {
 
 // briefly tells an earlier delivery in one line.
 func (s *recordStory) briefly(a attempt) {
-	how := "its lock was lost with the leader"
+	how := ""
 	if a.how() != "" {
-		how = "at " + When(a.ended) + " " + a.how()
+		how = ", and at " + When(a.ended) + " " + a.how()
 	}
-	s.detail(a.at, "delivery %d went to %s, and %s", a.deliveries, a.machine, how)
+	s.detail(a.at, "delivery %d went to %s%s", a.deliveries, a.machine, how)
 }
 
 // redelivered explains why a share group has delivered a record again.

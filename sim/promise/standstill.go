@@ -1,9 +1,18 @@
 package promise
 
-import "slices"
+import (
+	"slices"
+	"time"
 
-// Worker returns the machine that had the record last, after Explain. It is "" if the story names none.
-func (b *Check) Worker() string { return b.worker }
+	"trial/checks/history"
+	"trial/internal/wiretap"
+)
+
+// Work returns the machine that had the record last and the time of its work on it, after Explain. The machine is "" if the story
+// names none.
+func (b *Check) Work() (machine string, from, to time.Duration) {
+	return b.work.machine, b.work.from, min(b.work.to, b.work.from+recently)
+}
 
 // Missing reports whether the promise is broken because its record has no effect.
 func (b *Check) Missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
@@ -17,4 +26,37 @@ func (b *Check) MissingToTheEnd() bool {
 		}
 	}
 	return false
+}
+
+// longIdle is more than a working machine needs for a record, a reconnection or a rebalance.
+const longIdle = 30 * time.Second
+
+// standsStill tells that a machine lives, but has made no progress although it has had a record to process since a time.
+func (s *recordStory) standsStill(machine string, since time.Duration) {
+	last := s.lastProgress(machine)
+	if last == 0 || last > since+longIdle || s.now < max(last, since)+longIdle || !s.running(machine) || !s.check.MissingToTheEnd() {
+		return
+	}
+	s.fact("%s still runs at %s, but has sent no record and committed no new offset since %s", machine, When(s.now), When(last))
+}
+
+// lastProgress returns when a machine has last sent a record, committed a new offset or had an effect; 0 if it never has.
+func (s *recordStory) lastProgress(machine string) (last time.Duration) {
+	for _, x := range s.all {
+		if x.sent.producer == machine {
+			last = max(last, x.sent.at)
+		}
+	}
+	for _, x := range s.effects {
+		if x.Machine == machine {
+			last = max(last, x.At)
+		}
+	}
+	offsets := map[wiretap.Partition]int64{}
+	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
+		if e.Done > 0 && e.Machine == machine && e.Offset != offsets[e.in] {
+			last, offsets[e.in] = max(last, e.At), e.Offset
+		}
+	}
+	return last
 }

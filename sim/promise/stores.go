@@ -1,12 +1,13 @@
 package promise
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"trial/faults"
 	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // vanished tells that a record had its effect, which is gone. It returns false if the effect was never seen.
@@ -16,29 +17,55 @@ func (s *recordStory) vanished(r Record) bool {
 		return false
 	}
 	s.act(at, "its effect was in %s, and later it was gone", s.check.Name)
-	if hit := s.hitStores(at); hit != "" {
-		s.should = advise("%s should have kept the effect, in a volume and synced", hit)
+	ended := s.endedStores(at)
+	changed := slices.ContainsFunc(s.statementsWith(r.ID()), func(x *wiretap.Statement) bool { return x.Writes && x.Sent >= at })
+	if ended != "" && !changed {
+		s.should = advise("%s should have kept the effect, in a volume and synced", ended)
 	}
 	return true
 }
 
-// doubtStores tells the faults of the stores. A power failure may have destroyed an effect before anyone looked for it, and then
-// the commit was right.
+// doubtStores tells the faults of the stores. One may have destroyed an effect before anyone looked for it.
 func (s *recordStory) doubtStores(r Record) {
-	hit := s.hitStores(r.At)
+	ended := s.endedStores(r.At)
 	power := slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.cause.Action() == faults.Power })
-	if hit != "" && power && s.should.text != "" {
-		s.should.text += fmt.Sprintf("; or %s had the effect, and should have kept it", hit)
+	if ended != "" && power && s.should.text == "" {
+		s.doubt("whether %s had the effect, and lost it in the power failure", ended)
 	}
 }
 
-// hitStores tells the faults of the stores since a time, and names those machines.
-func (s *recordStory) hitStores(from time.Duration) string {
-	var hit []string
+// endedStores tells the faults of the stores since a time, and names the machines whose programs have ended.
+func (s *recordStory) endedStores(from time.Duration) string {
+	var ended []string
 	for _, machine := range s.check.Stores {
-		if s.hit(machine, from, forever) > 0 {
-			hit = append(hit, machine)
+		s.hit(machine, from, forever)
+		if s.firstEnd(machine, from) != forever {
+			ended = append(ended, machine)
 		}
 	}
-	return phrase.List(hit, "or")
+	return phrase.List(ended, "or")
+}
+
+// wrote tells the writes of a machine to its volume between two times. A service may keep its position there, and not in its group.
+func (s *recordStory) wrote(machine string, from, to time.Duration) {
+	const mostFiles = 2
+	if s.check.Wrote == nil {
+		return
+	}
+	writes := xslices.Filter(s.check.Wrote(machine), func(w Printed) bool { return from < w.At && w.At <= to })
+	if len(writes) == 0 {
+		return
+	}
+	var files []string
+	for _, w := range writes {
+		files = xslices.AppendNew(files, w.Text)
+	}
+	if n := len(files) - mostFiles; n > 0 {
+		files = append(files[:mostFiles], phrase.Count(n, "other file"))
+	}
+	until := ""
+	if last := writes[len(writes)-1].At; last > writes[0].At {
+		until = ", until " + When(last)
+	}
+	s.tell(writes[0].At, "%s wrote to its volume%s: %s", machine, until, phrase.List(files, "and"))
 }

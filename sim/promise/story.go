@@ -13,6 +13,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/sim/report/explain"
 )
 
@@ -29,25 +30,32 @@ type recordStory struct {
 	events  []*ClientEvent // of the partition
 	group   string         // the consumer group of the service; "" if there is none
 	lines   []storyLine
-	work    work   // its machine is empty if none has got the record
-	should  advice // what the service should have done instead of the wrong act
-	unsaved string // what a machine had not committed when it left the group
+	work    work          // its machine is empty if none has got the record
+	should  advice        // what the service should have done instead of the wrong act
+	unsaved string        // what a machine had not committed when it left the group
+	now     time.Duration // the end of the story
+	running func(machine string) bool
+	facts   []string // that have no time
+	doubts  []string // what the run does not show
+
+	byOutputID map[string]Records // see outputs
 }
 
 type storyLine struct {
 	at    time.Duration
 	text  string
-	less  bool  // left out if the story is too long
-	fault bool  // before other lines of the same time
-	cause Fault // if fault is set
-	wrong bool  // what the service did wrong, or where the record was lost
+	form  string // the text without its records and machines
+	less  bool   // left out if the story is too long
+	fault bool   // before other lines of the same time
+	cause Fault  // if fault is set
+	wrong bool   // what the service did wrong, or where the record was lost
 }
 
 // longest is the number of lines from which a story leaves out details.
 const longest = 9
 
 func (s *recordStory) tell(at time.Duration, format string, args ...any) {
-	l := storyLine{at: at, text: fmt.Sprintf(format, args...)}
+	l := storyLine{at: at, text: fmt.Sprintf(format, args...), form: format}
 	s.lines = append(slices.DeleteFunc(s.lines, func(x storyLine) bool { return x.at == l.at && x.text == l.text }), l)
 }
 
@@ -55,6 +63,20 @@ func (s *recordStory) tell(at time.Duration, format string, args ...any) {
 func (s *recordStory) act(at time.Duration, format string, args ...any) {
 	s.tell(at, format, args...)
 	s.lines[len(s.lines)-1].wrong = true
+}
+
+func (s *recordStory) hasAct() bool {
+	return slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.wrong })
+}
+
+// fact tells what is true of the whole run.
+func (s *recordStory) fact(format string, args ...any) {
+	s.facts = xslices.AppendNew(s.facts, fmt.Sprintf(format, args...))
+}
+
+// doubt tells what the run does not show.
+func (s *recordStory) doubt(format string, args ...any) {
+	s.doubts = xslices.AppendNew(s.doubts, fmt.Sprintf(format, args...))
 }
 
 func (s *recordStory) detail(at time.Duration, format string, args ...any) {
@@ -81,6 +103,12 @@ func (s *recordStory) String() string {
 	var b strings.Builder
 	for _, l := range s.lines {
 		fmt.Fprintf(&b, "\n  %*s  %s", width, When(l.at), l.text)
+	}
+	for _, text := range s.facts {
+		b.WriteString("\n  " + text)
+	}
+	for _, text := range s.doubts {
+		b.WriteString("\n  not known: " + text)
 	}
 	return b.String()
 }
@@ -200,6 +228,8 @@ func (s *recordStory) sent(r Record) {
 		what += refused + m.err
 	case m.txn != nil && m.txn.State != wiretap.TxnCommitted:
 		what += ", in " + unfinished(m.txn)
+	case m.txn != nil && m.outcome == history.OK:
+		what += ", in a transaction"
 	case m.acks == 0:
 		what += ", and did not ask for a response (acks=0)"
 	case m.outcome == history.OK && m.acks == 1:
@@ -254,8 +284,8 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 const mostDeliveries = 5
 
 // earlier tells the deliveries of a record before the last one of a list, and what has happened to each receiver until the
-// next delivery. It returns the last machine whose work a fault or a crash has interrupted, or "".
-func (s *recordStory) earlier(all []*ClientEvent) (interrupted string) {
+// next delivery.
+func (s *recordStory) earlier(all []*ClientEvent) {
 	last := len(all) - 1
 	for i, got := range all[:last] {
 		if i == mostDeliveries {
@@ -264,13 +294,11 @@ func (s *recordStory) earlier(all []*ClientEvent) (interrupted string) {
 		}
 		s.receipt(got, i > 0)
 		until := all[i+1].At
-		faults, crashed := s.hit(got.Machine, got.At, until), s.crashed(got.Machine, got.At, until)
-		if faults > 0 || crashed {
-			interrupted = got.Machine
-		}
+		s.hit(got.Machine, got.At, until)
+		s.crashed(got.Machine, got.At, until)
 		s.thrownOut(got.Machine, got.At, until)
+		s.wrote(got.Machine, got.At, min(until, s.firstEnd(got.Machine, got.At)))
 	}
-	return interrupted
 }
 
 func (s *recordStory) receipt(got *ClientEvent, again bool) {

@@ -28,18 +28,6 @@ func suspects(t *testing.T, b *Check, want ...string) {
 	}
 }
 
-func TestACommitBeforeTheWorkIsBlamed(t *testing.T) {
-	s := started(t)
-	s.fault("kill app-1 for 1s", time.Second)
-	s.fetch("app-1", 1)
-	s.commit("app-1", 2, 0)
-	s.fault("kill app-10 for 1s", time.Second)
-	s.fault("kill app-1 after commit for 1s", time.Second)
-	b := s.broken(AtLeastOnce)
-	tells(t, b, `in-0@1 \(key "b"`, "app-1 received it as a member of group g", "committed offset 2.*it was not finished", "right: app-1 should have committed at most offset 1")
-	suspects(t, b, "kill app-1 after commit for 1s")
-}
-
 func TestARedeliveryThatIsSkippedShowsTheFirstAttempt(t *testing.T) {
 	s := started(t)
 	s.fetch("app-1", 1)
@@ -48,11 +36,8 @@ func TestARedeliveryThatIsSkippedShowsTheFirstAttempt(t *testing.T) {
 	s.commit("app-2", 2, 0)
 	b := s.broken(AtLeastOnce)
 	tells(t, b, "app-1 received it as", "fault: kill app-1 before send", "app-2 received it again", "app-2 committed offset 2",
-		"right: app-2 should have processed in-0@1 when it came again, because app-1 had not finished it")
+		"no machine sent a record with its id to out", "not known: whether app-2 was still working on it", "right: $")
 	suspects(t, b, "kill app-1 before send for 1s")
-
-	s.fault("kill app-2 for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "kill app-1", "kill app-2", "right: app-2 should have committed at most")
 }
 
 func TestManyDeliveriesAreCounted(t *testing.T) {
@@ -146,7 +131,11 @@ func TestARepetitionShowsWhyTheOffsetWasNotCommitted(t *testing.T) {
 		s.write("app-2", 1)
 		s.commit("app-2", 2, 0)
 		b := s.broken(Once)
-		tells(t, b, "more than once", "app-1 received it", want, "app-2 received it again", "app-2 sent out-0@2", "right: app-2 should have written its output and its offsets in one transaction")
+		right := "right: app-2 should have written its output and its offsets in one transaction"
+		if strings.HasPrefix(want, "although") { // a transaction would have committed the same offset
+			right = "right: $"
+		}
+		tells(t, b, "more than once", "app-1 received it", want, "app-2 received it again", "app-2 sent out-0@2", right)
 	}
 }
 
@@ -184,11 +173,13 @@ func TestAnEffectThatAStoreHasLostIsNotBlamedOnTheCommit(t *testing.T) {
 	seen := s.now
 	s.check.Stores = []string{"db"}
 	s.fault("kill db for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "fault: kill db", "was not finished$")
+	tells(t, s.broken(AtLeastOnce), "fault: kill db", "skipped it\nright: $")
 	s.fault("power db for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "fault: power db", "; or db had the effect, and should have kept it")
+	tells(t, s.broken(AtLeastOnce), "fault: power db", "not known: whether db had the effect, and lost it in the power failure", "right: $")
 	s.check.LastSeen = map[string]time.Duration{"b": seen}
 	tells(t, s.broken(AtLeastOnce), "later it was gone", "right: db should have kept the effect")
+	s.redis("app-2", ":1", "DEL", "row:b")
+	tells(t, s.broken(AtLeastOnce), "later it was gone", `app-2 sent to db: DEL with \(row:b\)`, "right: $")
 }
 
 func TestARecordThatNobodyGotShowsWhereTheReaderBegan(t *testing.T) {
@@ -222,21 +213,7 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 		t.Fatal("the order is accepted")
 	}
 	b.tell(&recordStory{w: s.w, records: b.Records, all: s.w.Sent(), check: b})
-	tells(t, b, "in-0@1 came before in-0@0", "app-1 processed in-0@1", "app-1 processed in-0@0", "right: .*finished the earlier records with this key before in-0@1")
-}
-
-func TestAnEarlyResponseIsBlamedOnItsMachine(t *testing.T) {
-	s := newScene(t)
-	s.fault("kill api-1 for 1s", time.Second)
-	s.fault("kill api-2 for 1s", time.Second)
-	q := Request{Number: 7, From: "client", To: "api-2", Body: "x", Sent: 1, Answered: 2, Status: 202}
-	b := &Check{Kind: AtLeastOnce, Records: Records{q.Record()}}
-	if !b.Broken() {
-		t.Fatal("the loss is accepted")
-	}
-	b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, check: b})
-	tells(t, b, "client sent request 7 to api-2, which answered with status 202", "right: api-2 should have answered only when its work was durable")
-	suspects(t, b, "kill api-2 for 1s")
+	tells(t, b, "in-0@1 came before in-0@0", "app-1 processed in-0@1", "app-1 processed in-0@0", "right: $")
 }
 
 func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {

@@ -34,6 +34,7 @@ func (s *recordStory) surroundings() {
 	w := s.work
 	s.loadEvents(r)
 	s.calls(r)
+	s.statements(r.ID())
 	for _, x := range s.w.spans { // faults that were in progress when the machine got the record
 		if w.machine != "" && x.from < w.from && w.from < x.to {
 			s.hit(w.machine, x.from, x.from)
@@ -61,8 +62,8 @@ func (s *recordStory) surroundings() {
 const lingering = time.Minute
 
 // during tells the faults of a machine that were in progress between two times. Without one, it tells the latest fault whose
-// effect may have lasted.
-func (s *recordStory) during(machine string, from, to time.Duration) {
+// effect may have lasted. It returns false if there is none.
+func (s *recordStory) during(machine string, from, to time.Duration) bool {
 	for _, since := range []time.Duration{from, from - lingering} {
 		told := 0
 		for _, f := range slices.Backward(s.faults) {
@@ -73,9 +74,10 @@ func (s *recordStory) during(machine string, from, to time.Duration) {
 			}
 		}
 		if told > 0 {
-			return
+			return true
 		}
 	}
+	return false
 }
 
 // crashed tells the first end of a machine's program between two times that no fault has caused. It returns false without one.
@@ -88,23 +90,28 @@ func (s *recordStory) crashed(machine string, from, to time.Duration) bool {
 }
 
 // The report of a record has at most mostPrinted lines of output, each with at most longestPrinted bytes.
-const mostPrinted, longestPrinted = 2, 160
+const mostPrinted, longestPrinted = 2, 300
 
 func (s *recordStory) printed(w work, id string) {
 	for _, l := range telling(s.check.Printed(w.machine), w.from, w.to, id) {
-		text := l.Text
-		if s.check.Hide != nil {
-			text = s.check.Hide(text)
-		}
-		if len(text) > longestPrinted {
-			text = strings.ToValidUTF8(text[:longestPrinted], "") + "..."
-		}
 		times := ""
 		if l.times > 1 {
 			times = fmt.Sprintf(" %d lines like this", l.times)
 		}
-		s.tell(l.At, "%s printed%s: %s", w.machine, times, text)
+		s.tell(l.At, "%s printed%s: %s", w.machine, times, s.shorten(l.Text, longestPrinted))
 	}
+}
+
+// shorten returns a text of a program without secrets, and with at most some bytes. It cuts the middle, because a line of a log ends
+// with its message, and a statement with its condition.
+func (s *recordStory) shorten(text string, most int) string {
+	if s.check.Hide != nil {
+		text = s.check.Hide(text)
+	}
+	if len(text) > most {
+		text = text[:most/2] + "..." + text[len(text)-most/2:]
+	}
+	return strings.ToValidUTF8(text, "")
 }
 
 // alike stands for the lines of output that differ only in their numbers.
@@ -126,7 +133,8 @@ func withoutNumbers(text string) string {
 }
 
 // telling selects the lines between two times that may explain a failure: those that name the record, those with words for
-// trouble, and those of a kind that the machine has not printed before. Indented lines belong to stack traces.
+// trouble, and those of a kind that the machine has not printed before. A line that names the record may be earlier.
+// Indented lines belong to stack traces.
 func telling(lines []Printed, from, to time.Duration, id string) (found []*alike) {
 	word, before, kinds := wholeWord(id), map[string]bool{}, map[string]*alike{}
 	weigh := func(is bool, weight int) int {
@@ -140,7 +148,8 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 			continue
 		}
 		kind := withoutNumbers(l.Text)
-		if l.At < from {
+		named := id != "" && strings.Contains(l.Text, id) && word.MatchString(l.Text)
+		if l.At < from && !named {
 			before[kind] = true
 			continue
 		}
@@ -150,7 +159,7 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 			kinds[kind], found = a, append(found, a)
 		}
 		a.times++
-		if id != "" && !a.named && strings.Contains(l.Text, id) && word.MatchString(l.Text) {
+		if named && !a.named {
 			a.Printed, a.named, a.weight = l, true, a.weight+2
 		}
 	}

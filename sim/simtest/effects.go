@@ -118,12 +118,13 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	for e.c.Now() < from+d && late() {
 		e.c.judge(e.c.live.sleep(min(step, from+d-e.c.Now())))
 	}
-	defer e.c.own()()
-	e.c.live.timed = true
-	b := e.compare(promise.Within, of)
-	b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
-	b.Late = fmt.Sprintf(" %v after the faults", d)
-	e.report(b)
+	e.report(func() *promise.Check {
+		e.c.live.timed = true
+		b := e.compare(promise.Within, of)
+		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
+		b.Late = fmt.Sprintf(" %v after the faults", d)
+		return b
+	})
 }
 
 func (e *Effects) check(p promise.Kind, of Records) {
@@ -132,8 +133,7 @@ func (e *Effects) check(p promise.Kind, of Records) {
 	if len(of) > 0 {
 		e.c.judge(e.await(of, p != promise.AtLeastOnce))
 	}
-	defer e.c.own()()
-	e.report(e.compare(p, of))
+	e.report(func() *promise.Check { return e.compare(p, of) })
 }
 
 func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
@@ -146,7 +146,11 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
 	}
 	if t := e.topic; t != nil {
-		b.Output, b.IDs = t.name, func(r Record) []string { return []string{t.id(r)} }
+		b.Output, b.IDs = t.name, func(r Record) []string {
+			id := t.id(r)
+			elements, _ := promise.Elements(id)
+			return append(elements, id)
+		}
 	}
 	e.c.mu.Lock()
 	e.c.live.saw.Excuse(b, e.c.script.story)
@@ -158,37 +162,47 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 	return b
 }
 
-// report fails the test if a promise is broken.
-func (e *Effects) report(b *promise.Check) {
-	c, where := e.c, e.c.where()
+// violated returns the check that compare makes, or nil if its promise holds.
+func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
+	c := e.c
+	defer c.own()()
+	b := compare()
 	if s := c.live.situation; s != nil {
 		s.work = append(s.work, rounds.WorkOn(b.Records, b.Effects)...)
 	}
 	switch {
-	case len(b.Records) > 0:
-		if !b.Broken() {
-			if _, note := b.Excused(); note != "" {
-				c.line("%s: %s", b.Title, note)
-			}
-			return
-		}
-		c.mu.Lock()
-		faults := c.script.story
-		c.mu.Unlock()
-		b.Explain(c.live.saw, faults)
-		if c.live.found == nil && b.Record().Topic != "" {
-			c.live.found = b
-		}
-		for _, f := range b.Suspects() {
-			c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
-		}
-	case c.cfg.Idle:
-		return
-	default:
+	case len(b.Records) == 0 && !c.cfg.Idle:
 		b.Key = string(b.Kind) + ": no records"
 		b.Text = b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
-		b.Explain(c.live.saw, nil)
+		return b
+	case len(b.Records) > 0 && b.Broken():
+		return b
 	}
+	if _, note := b.Excused(); note != "" {
+		c.line("%s: %s", b.Title, note)
+	}
+	return nil
+}
+
+// report fails the test if the promise of the check that compare makes is broken.
+func (e *Effects) report(compare func() *promise.Check) {
+	c, b := e.c, e.violated(compare)
+	if b == nil {
+		return
+	}
+	b.Crashes = crashesOf(c.hosted())
+	defer c.own()()
+	c.mu.Lock()
+	faults := c.script.story
+	c.mu.Unlock()
+	b.Explain(c.live.saw, faults)
+	if c.live.found == nil && b.Record().Topic != "" {
+		c.live.found = b
+	}
+	for _, f := range b.Suspects() {
+		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
+	}
+	where := c.where()
 	c.failed(failure{b.Key + " " + where, c.now(), where + ": " + b.Text})
 }
 
@@ -206,7 +220,10 @@ func (e *Effects) await(of Records, repetitions bool) error {
 	for {
 		now, all, left := e.c.Now(), e.all(), len(missing)
 		for _, x := range all[seen:] {
-			delete(missing, cmp.Or(ids[x.Letter], x.ID))
+			elements, _ := promise.Elements(x.ID)
+			for _, id := range append(elements, cmp.Or(ids[x.Letter], x.ID)) {
+				delete(missing, id)
+			}
 		}
 		seen = len(all)
 		if len(missing) < left {

@@ -33,6 +33,7 @@ type topicEffects struct {
 //
 //	c.Topic("invoices", simtest.Field("order")).Once(c.Acked("orders").By(simtest.Key))
 //
+// An id that is a JSON array, such as ["a","b"], makes the record an effect of each element, unless a record has that id itself.
 // The consumer runs on the node reader-TOPIC, with - in place of dots.
 func (c *LiveCluster) Topic(name string, id func(Record) string) *Effects {
 	c.script.call(c.Cluster, "Topic %s", name)

@@ -58,17 +58,21 @@ type hosted interface {
 // NoCrashLoop reports a failure if a machine crashes again and again after Calm. It watches the services for three minutes.
 func (c *LiveCluster) NoCrashLoop() {
 	c.rests(promise.NoCrashLoop, func(services []hosted) string {
-		var crashes []promise.Crash
-		for _, s := range services {
-			for _, e := range s.Exits() {
-				if e.Err != nil {
-					crashes = append(crashes, promise.Crash{At: e.At, Machine: e.Machine, Why: e.Err.Error()})
-				}
-			}
-		}
-		text, _ := promise.CrashLoop(crashes, c.live.calmed)
+		text, _ := promise.CrashLoop(crashesOf(services), c.live.calmed)
 		return text
 	})
+}
+
+// crashesOf returns the failures of services that no fault has caused. The caller must not own the simulation.
+func crashesOf(services []hosted) (crashes []promise.Crash) {
+	for _, s := range services {
+		for _, e := range s.Exits() {
+			if e.Err != nil {
+				crashes = append(crashes, promise.Crash{At: e.At, Machine: e.Machine, Why: e.Err.Error()})
+			}
+		}
+	}
+	return crashes
 }
 
 // NoEndlessRebalancing reports a failure if a group rebalances again and again after Calm, or if machines keep fencing each other

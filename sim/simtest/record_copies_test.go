@@ -50,7 +50,7 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 			consume(c, "bills", e.Add)
 		}, `shop sent orders-0@0, which was acknowledged at T
 			billing sent bills-0@0, in a transaction that it aborted at T
-			billing sent bills-0@2, which was acknowledged at T
+			billing sent bills-0@2, in a transaction
 			app received bills-0@0, so it does not read with isolation.level=read_committed
 			app received bills-0@2
 			first effect in parcels

@@ -108,7 +108,7 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 			act++
 		}
 	}
-	if act != 1 || s.Should != "billing-1 should have committed at most offset 1, because orders-0@1 was not finished" {
+	if act != 1 || s.Should != "" { // the work on the pear had ended, so the commit is not to blame
 		t.Errorf("steps %+v, should %q", s.Steps, s.Should)
 	}
 	wrong := 0

@@ -23,13 +23,11 @@ type endpoint struct {
 	calls    []endpointCall
 }
 
-// endpointCall is a call with the beginning of its body, in which a story looks for the id of its record.
+// endpointCall is a call with its target and its body, in which a story looks for the id of its record.
 type endpointCall struct {
 	promise.Call
-	path, body string
+	path, target, body string
 }
-
-const keptOfCall = 1024
 
 // longestCall is how long a correct client may wait for a response. It is the default of Node's fetch, and is not on the wire.
 const longestCall = 5 * time.Minute
@@ -37,7 +35,7 @@ const longestCall = 5 * time.Minute
 // callsFor returns the calls of a promise that have the id of a record.
 func (e *endpoint) callsFor(f *flow, id string) (list []promise.Call) {
 	for _, c := range e.calls {
-		if strings.HasPrefix(c.path, *f.Calls) && slices.Contains(f.ids(promise.Text(c.At, c.path, c.body, nil)), id) {
+		if strings.HasPrefix(c.path, *f.Calls) && slices.Contains(f.ids(promise.Text(c.At, c.target, c.body, nil)), id) {
 			list = append(list, c.Call)
 		}
 	}
@@ -74,8 +72,8 @@ func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(
 		}
 		key := q.Header.Get("Idempotency-Key")
 		effect := result.afterEffect && (key == "" || !e.keys[q.URL.Path+" "+key])
-		e.calls = append(e.calls, endpointCall{promise.Call{At: t.Now(), Machine: from, Status: result.status, Key: key, Effect: effect}, q.URL.Path,
-			string(body[:min(len(body), keptOfCall)])})
+		e.calls = append(e.calls, endpointCall{promise.Call{At: t.Now(), Machine: from, Status: result.status, Key: key, Effect: effect}, q.URL.Path, targetOf(q),
+			string(body)})
 		if effect {
 			e.keys[q.URL.Path+" "+key] = true
 			t.called(from, q, body)

@@ -1,11 +1,9 @@
 package effect
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -96,16 +94,21 @@ func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
 	}
 }
 
+// targetOf returns the path and the query of a call, without escapes.
+func targetOf(q *http.Request) string {
+	target, err := url.QueryUnescape(q.RequestURI)
+	if err != nil {
+		return q.RequestURI
+	}
+	return target
+}
+
 func (t *Tracker) called(from string, q *http.Request, body []byte) {
 	headers := map[string]string{}
 	for name, values := range q.Header {
 		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
 	}
-	target, err := url.QueryUnescape(q.RequestURI)
-	if err != nil {
-		target = q.RequestURI
-	}
-	call := promise.Text(t.Now(), target, string(body), headers)
+	call := promise.Text(t.Now(), targetOf(q), string(body), headers)
 	if t.Spec.Promised(spec.ResultKinds...) {
 		t.Outputs.Calls = append(t.Outputs.Calls, call)
 	}
@@ -153,19 +156,24 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 		} else if !f.known[ids[0]] {
 			f.unmatched = append(f.unmatched, x)
 		}
-		for _, id := range ids {
-			repeated := f.reach(id, x.end)
+		var parts []promise.Effect
+		listed := isList(x.Record, ids)
+		for i, id := range ids {
+			part := promise.Effect{ID: id, At: x.At, Machine: x.machine}
+			if x.inTopic {
+				part = promise.EffectOf(id, x.Record)
+			}
+			part.Mention = i > 0 && !listed && f.As.ID == nil
+			repeated := f.reach(part, x.end)
 			if repeated {
 				continue
-			} else if x.inTopic {
-				f.log.AddRecord(id, x.Record)
-			} else {
-				f.log.Add(promise.Effect{ID: id, At: x.At, Machine: x.machine})
 			}
+			parts = append(parts, part)
 			progress = progress || f.missing[id] || f.known[id] && !f.has[id] && f.Rows == nil
 			f.has[id] = true
 			delete(f.missing, id)
 		}
+		f.log.Add(parts...)
 	}
 	for _, x := range f.covered(t)[f.acked:] {
 		id, place := f.by.ID(x), promise.Place(x)
@@ -178,60 +186,6 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 	}
 	f.seen, f.acked = early, len(f.covered(t))
 	return progress
-}
-
-// ids returns the ids of the records that have caused an effect. Without "as" it tries the selector of the records, the key and
-// the value, and then looks for ids anywhere in them. If none is known, it returns what the effect has in their place.
-func (f *flow) ids(x promise.Record) []string {
-	if id, known := f.places[promise.LetterFor(x)]; known {
-		return []string{id}
-	}
-	if f.As.ID != nil {
-		return []string{f.As.ID(x)}
-	}
-	for _, id := range []string{f.by.ID(x), x.Key, x.Value} {
-		if f.known[id] {
-			return []string{id}
-		}
-	}
-	for _, text := range []string{x.Key, x.Value} {
-		if ids := f.mentions(text); ids != nil {
-			return ids
-		}
-	}
-	return []string{cmp.Or(x.Key, x.Value)}
-}
-
-var (
-	token  = regexp.MustCompile(`[\pL\pN]+(?:[-_.:][\pL\pN]+)*`)
-	letter = regexp.MustCompile(`\pL`)
-)
-
-// mentions returns the known ids that a text has as words or as parts of words, such as rec-7 in invoice-rec-7. A number could
-// be an amount or an offset, so it does not count.
-func (f *flow) mentions(text string) (ids []string) {
-	const mostParts = 12
-	for _, word := range token.FindAllString(text, -1) {
-		edges := []int{-1}
-		for i, c := range word {
-			if strings.ContainsRune("-_.:", c) && len(edges) < mostParts {
-				edges = append(edges, i)
-			}
-		}
-		edges = append(edges, len(word))
-		longest := ""
-		for i, from := range edges {
-			for _, to := range edges[i+1:] {
-				if id := word[from+1 : to]; len(id) > len(longest) && f.known[id] && letter.MatchString(id) {
-					longest = id
-				}
-			}
-		}
-		if longest != "" && !slices.Contains(ids, longest) {
-			ids = append(ids, longest)
-		}
-	}
-	return ids
 }
 
 // query runs the commands of all promises with rows, on each machine of their service. It returns the first error.

@@ -118,7 +118,8 @@ func TestLinesAreEffectsOfTheirService(t *testing.T) {
 func TestEffectsAreMatchedByWholeIDs(t *testing.T) {
 	f := &flow{Promise: &spec.Promise{}, by: spec.Selector{ID: promise.Key}, known: map[string]bool{"rec-1": true, "rec-12": true, "7": true}}
 	for effect, want := range map[[2]string]string{
-		{"rec-1", "after rec-12"}:         "rec-1",
+		{"rec-1", "after rec-12"}:         "rec-1 rec-12",
+		{"", "rec-1_rec-12"}:              "rec-1 rec-12",
 		{"invoice-rec-12", ""}:            "rec-12",
 		{"", `["rec-12","rec-1"]`}:        "rec-12 rec-1",
 		{"", "charged rec-123, amount 7"}: "charged rec-123, amount 7",

@@ -82,11 +82,10 @@ func (t *Tracker) check(f *flow) *promise.Check {
 		HowToMatch: fmt.Sprintf("The id of a record is its %s. Select another one with \"by\", and that of an effect with \"as\". A number within a text does not count as an id, because it may be an amount", f.by.Text),
 		HowToCount: `select another id with "by"`,
 	}
-	b.KeepsIn = t.KeepsIn
+	t.Inform(b)
 	if f.Calls != nil {
 		b.Calls = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
 	}
-	b.Dependencies, b.Crashes, b.Printed, b.Hide = t.Dependencies, t.Crashes(), t.PrintedBy, t.Spec.Hide
 	t.leaveOutExempt(f, b)
 	t.Witness.Excuse(b, t.Faults)
 	if f.HasOneEnd() { // its log has no repeats

@@ -19,8 +19,9 @@ type selection struct {
 }
 
 type reachedEnd struct {
-	id  string
-	end int
+	id      string
+	end     int
+	mention bool
 }
 
 // WrongFormula ends the run if an expression has failed for a record.
@@ -67,13 +68,14 @@ func (t *Tracker) readEnd(f *flow, x promise.Record) {
 }
 
 // reach notes that a record has come to an end. It reports whether that is an allowed repeat.
-func (f *flow) reach(id string, end int) (repeated bool) {
+func (f *flow) reach(x promise.Effect, end int) (repeated bool) {
 	if !f.HasOneEnd() {
 		return false
 	} else if f.reached == nil {
 		f.reached = map[reachedEnd]bool{}
 	}
-	repeated, f.reached[reachedEnd{id, end}] = f.reached[reachedEnd{id, end}], true
+	key := reachedEnd{x.ID, end, x.Mention}
+	repeated, f.reached[key] = f.reached[key], true
 	return repeated
 }
 

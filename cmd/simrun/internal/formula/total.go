@@ -31,6 +31,14 @@ func (t *Total) Allows(n *big.Rat) bool {
 	return new(big.Rat).Sub(&t.least, &t.slack).Cmp(n) <= 0 && n.Cmp(new(big.Rat).Add(&t.most, &t.slack)) <= 0
 }
 
+// Excess returns by how much a sum that is not allowed is too high. It is negative if the sum is too low.
+func (t *Total) Excess(n *big.Rat) *big.Rat {
+	if n.Cmp(&t.least) < 0 {
+		return new(big.Rat).Sub(n, &t.least)
+	}
+	return new(big.Rat).Sub(n, &t.most)
+}
+
 func (t *Total) String() string {
 	if t.least.Cmp(&t.most) == 0 {
 		return Decimal(&t.least)

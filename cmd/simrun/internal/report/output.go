@@ -19,6 +19,17 @@ func lastSpeaker(output []program.Line) []string {
 	return nil
 }
 
+// onTrial returns the output without that of dependencies.
+func onTrial(s *spec.Spec, output []program.Line) []program.Line {
+	var dependencies []string
+	for _, v := range s.Services {
+		if v.Single {
+			dependencies = append(dependencies, v.Machines()...)
+		}
+	}
+	return xslices.Filter(output, func(l program.Line) bool { return !slices.Contains(dependencies, l.Machine) })
+}
+
 // A report has shownLines of a machine, each with at most shownBytes.
 const shownLines, shownBytes = 15, 1000
 

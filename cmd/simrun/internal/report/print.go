@@ -42,7 +42,7 @@ func (r *Report) Text() string {
 		line("  %s", f)
 	}
 	if len(r.Output) > 0 {
-		line("the end of the output:\n%s", strings.Join(r.Output, "\n"))
+		line("from the output:\n%s", strings.Join(r.Output, "\n"))
 	}
 	for _, text := range r.Stacks {
 		line("%s", text)

@@ -242,8 +242,10 @@ func (r *Report) describeEnd(o *Run) {
 			strings.Join(r.Refused[:min(len(r.Refused), mostRefusals)], "\n  also refused: "), f.Text)
 	default:
 		r.Promise, r.Failure, r.Should, suspects = f.Promise, f.Text, f.Should, f.Suspect
-		if r.Verdict == Fail && o.Rounds == 0 && suspects == nil {
-			suspects = lastSpeaker(o.Output)
+		if x := f.Excerpt; x.Machine != "" {
+			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
+		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && f.Check == nil {
+			suspects = lastSpeaker(onTrial(r.spec, o.Output))
 		}
 	}
 	for _, machine := range suspects {

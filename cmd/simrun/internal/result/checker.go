@@ -78,6 +78,7 @@ func (c *Checker) awaitResult(holds func() bool) {
 
 // resultCheck returns a check that is ready for ExplainResult.
 func (c *Checker) resultCheck(headline string) *promise.Check {
-	return &promise.Check{Name: "the result", Text: headline, Records: c.traffic.Inputs(), Sent: c.traffic.EverySent, Untimed: true,
-		Dependencies: c.Dependencies, Crashes: c.Crashes(), Printed: c.PrintedBy, Hide: c.Spec.Hide}
+	b := &promise.Check{Name: "the result", Text: headline, Records: c.traffic.Inputs(), Sent: c.traffic.EverySent, Untimed: true}
+	c.Inform(b)
+	return b
 }

@@ -167,6 +167,7 @@ func (c *Checker) storyOf(headline string, d compare.Difference, all []compare.D
 			b.Stores = append(b.Stores, name)
 		}
 	}
+	b.Excess = d.Excess()
 	b.ExplainResult(c.Witness, c.Faults, d.Words(), d.How == compare.Missing)
 	return b
 }

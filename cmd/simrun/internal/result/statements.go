@@ -19,8 +19,9 @@ import (
 
 // objection says why a statement does not hold.
 type objection struct {
-	text  string
-	words []string // by which its record can be found
+	text   string
+	words  []string // by which its record can be found
+	excess *big.Rat // by how much a total is too high; nil for other objections
 }
 
 // CheckStatements checks the statements when the services have come to rest. One may hold only later, as a sum does.
@@ -54,9 +55,8 @@ func (c *Checker) CheckStatements() {
 		return
 	}
 	b := c.resultCheck(spec.Name(broken.Kind) + ": " + found.text)
-	if len(c.Faults) > 0 {
-		b.ExplainResult(c.Witness, c.Faults, found.words, false)
-	}
+	b.Excess = found.excess
+	b.ExplainResult(c.Witness, c.Faults, found.words, false)
 	c.FailWith(broken, broken.String(), b)
 }
 
@@ -75,7 +75,7 @@ func (c *Checker) object(p *spec.Promise) *objection {
 	for _, x := range items {
 		if !c.effects.Meets(p, p.Each, x) {
 			content := c.Spec.Hide(strings.TrimSpace(x.Key + " " + x.Value))
-			return &objection{fmt.Sprintf("%s is false in %s for %.300s", p.Each.Text, p.In, content), compare.Words(content)}
+			return &objection{fmt.Sprintf("%s is false in %s for %.300s", p.Each.Text, p.In, content), compare.Words(content), nil}
 		}
 	}
 	return nil
@@ -145,9 +145,9 @@ func (c *Checker) objectToTotals(p *spec.Promise) *objection {
 			have := slices.Concat(c.effects.Outputs.Topics, slices.Sorted(maps.Keys(c.tables)))
 			return &objection{text: fmt.Sprintf("%s has nothing. The services have written to %s", p.In, cmp.Or(phrase.List(have, "and"), "no topic or table"))}
 		case total == nil:
-			return &objection{fmt.Sprintf("%s is not in %s, but its inputs give %v", key, p.In, want[key]), compare.Words(key)}
+			return &objection{fmt.Sprintf("%s is not in %s, but its inputs give %v", key, p.In, want[key]), compare.Words(key), want[key].Excess(new(big.Rat))}
 		default:
-			return &objection{fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), p.In, want[key]), compare.Words(key)}
+			return &objection{fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), p.In, want[key]), compare.Words(key), want[key].Excess(total)}
 		}
 	}
 	return nil

@@ -1,13 +1,13 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -39,9 +39,25 @@ func refusalsBefore(f *Failure, all []supervisor.Refusal) []supervisor.Refusal {
 	return list
 }
 
-// Dependencies returns the machines that a machine may need for its work: those of other services that have a port or that it
+// Inform gives a check what its story needs to know about the machines.
+func (w *World) Inform(b *promise.Check) {
+	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.KeepsIn, w.Crashes(), w.printedBy, w.wrote, w.Spec.Hide
+}
+
+// wrote returns the writes of a machine to its volumes.
+func (w *World) wrote(machine string) []promise.Printed {
+	m := w.Machine(machine)
+	if m == nil {
+		return nil
+	}
+	return xslices.Map(m.VolumeWrites(), func(x supervisor.FileWrite) promise.Printed {
+		return promise.Printed{At: x.At, Text: strings.TrimPrefix(x.Path, m.Service.Dir+"/")}
+	})
+}
+
+// dependencies returns the machines that a machine may need for its work: those of other services that have a port or that it
 // depends on, and Trial's own servers.
-func (w *World) Dependencies(machine string) []string {
+func (w *World) dependencies(machine string) []string {
 	names, m := []string{spec.EndpointNode, spec.RegistryNode}, w.Machine(machine)
 	if m == nil {
 		return nil
@@ -67,8 +83,8 @@ func (w *World) Crashes() (crashes []promise.Crash) {
 	return crashes
 }
 
-// PrintedBy returns the output of a machine's programs.
-func (w *World) PrintedBy(machine string) (lines []promise.Printed) {
+// printedBy returns the output of a machine's programs.
+func (w *World) printedBy(machine string) (lines []promise.Printed) {
 	for _, l := range w.Programs.Output {
 		if l.Machine == machine && l.Stream != 0 {
 			lines = append(lines, promise.Printed{At: l.At, Text: l.Text})
@@ -87,14 +103,21 @@ func (w *World) OnTrial() (names []string) {
 	return names
 }
 
-// crashedSince returns the first machine whose program has failed by itself since a time. No frame shows why, but its output may.
-func (w *World) crashedSince(at time.Duration) []string {
-	for _, c := range w.Crashes() {
-		if c.At >= at {
-			return []string{c.Machine}
-		}
+// excerptOf selects the output that belongs to the failure of a check. That is the output before a crash since its record, best of
+// the machine that had the record. Without faults it is also the output during the work on the record.
+func (w *World) excerptOf(b *promise.Check) Excerpt {
+	machine, from, to := b.Work()
+	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= b.Record().At })
+	if own := xslices.Filter(crashes, func(c promise.Crash) bool { return c.Machine == machine }); len(own) > 0 {
+		crashes = own
 	}
-	return nil
+	if len(crashes) > 0 {
+		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
+		return Excerpt{Machine: first.Machine, From: min(from, b.Record().At), To: first.At}
+	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.Faults) == 0 {
+		return Excerpt{machine, from, to}
+	}
+	return Excerpt{}
 }
 
 // Activity tells how far the programs have come.
@@ -120,7 +143,7 @@ func (w *World) farthest(f *spec.Promise) string {
 	case w.Witness.Unread(f.From):
 		return "The programs have connected to the brokers, but do not read all partitions of " + f.From
 	case slices.Contains(written, f.Topic):
-		return "The programs have sent records to " + f.Topic + ", but these were refused, or their transaction was not committed"
+		return "The programs have sent records to " + f.Topic + ", but a read_committed consumer has got none of them"
 	case len(written) > 0:
 		return "The programs have written to " + phrase.List(written, "and")
 	}
@@ -140,7 +163,8 @@ func (w *World) noteLostFiles() {
 			}
 		}
 		if len(lost) > 0 {
-			w.Note(fmt.Sprintf("%s has lost files at a restart, as a container does: %s. If they survive in production, name their directory as a volume",
+			w.Note(fmt.Sprintf("at a restart %s has lost what it had written outside its volumes, as a container does: %s. "+
+				"If it needs that, and keeps it in production, name the directory as a volume",
 				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
 			return
 		}

@@ -86,6 +86,7 @@ type Failure struct {
 	Round   int      // in which the record was sent; 0 is before the faults
 	Suspect []string // the machines whose output may tell more
 	Check   *promise.Check
+	Excerpt Excerpt         // that belongs to the story of Check
 	Causes  []service.Place // the faults that its text names
 	Worked  bool            // the service has had effects, although no promise could be checked
 	OfRule  bool            // of the brokers
@@ -96,6 +97,12 @@ type Failure struct {
 // FailsLike reports whether another run has the same kind of failure as this one.
 func (o *Outcome) FailsLike(other *Outcome) bool {
 	return other.Failure != nil && other.Failure.Key == o.Failure.Key
+}
+
+// Excerpt is the output of a machine between two times.
+type Excerpt struct {
+	Machine  string
+	From, To time.Duration
 }
 
 // Steps returns the story of a failure, if it has one.
@@ -120,7 +127,8 @@ func (f *Failure) WrongAct() (at time.Duration, ok bool) {
 func (f *Failure) Machines(s *spec.Spec) (list []string) {
 	var named []string
 	if f.Check != nil {
-		named = append(named, f.Check.Worker())
+		worker, _, _ := f.Check.Work()
+		named = append(named, worker, f.Excerpt.Machine)
 	}
 	named = append(named, f.Suspect...)
 	for _, v := range s.Services {
@@ -153,6 +161,6 @@ func (w *World) FailWith(p *spec.Promise, key string, b *promise.Check) {
 	for ; b.Record().Topic != "" && round > 0 && w.Begins[round] > b.Record().At; round-- {
 	}
 	w.Fail(Failure{Key: key, Promise: p.String(), Text: b.Text, Should: b.Should(), Round: round, Check: b,
-		Suspect: w.crashedSince(b.Record().At), Causes: w.Injector.Causes(b.Suspects())})
+		Excerpt: w.excerptOf(b), Causes: w.Injector.Causes(b.Suspects())})
 	w.noteLostFiles()
 }

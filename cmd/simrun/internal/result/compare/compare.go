@@ -2,6 +2,7 @@ package compare
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 )
@@ -74,6 +75,7 @@ func (m *Model) differ(p Part, got, want []Row, fields []string, exact bool) []D
 		}
 		if now != nil && (len(novel) > 0 || len(got) == len(want)) {
 			d.How, d.Row, d.Was, d.Fields = Changed, now, d.Row, differing(now, d.Row, fields)
+			d.preferLast(got, want)
 		}
 	case exact && len(novel) > 0:
 		d.How, d.Row = Added, novel[0]
@@ -85,6 +87,23 @@ func (m *Model) differ(p Part, got, want []Row, fields []string, exact bool) []D
 	key := classify([]Row{d.Row}, fields).order[0]
 	d.alike = [2]int{len(has.rows[key]), len(wants.rows[key])}
 	return []Difference{d}
+}
+
+// preferLast compares the last records instead, if several differ from the changed one only in its changed fields. Of a series such
+// as running totals, two other records need not belong together, so the higher one could be that of the lower total.
+func (d *Difference) preferLast(got, want []Row) {
+	last := func(rows []Row) Row {
+		for _, r := range slices.Backward(rows) {
+			if !slices.ContainsFunc(differing(r, d.Row, d.compared), func(f string) bool { return !slices.Contains(d.Fields, f) }) {
+				return r
+			}
+		}
+		return nil
+	}
+	now, was := last(got), last(want)
+	if changed := differing(now, was, d.compared); d.Part.Kind == Topic && len(changed) > 0 {
+		d.Row, d.Was, d.Fields = now, was, changed
+	}
 }
 
 // rarest returns the first of the rows whose ids the others lack most.
@@ -178,6 +197,30 @@ func (d Difference) Words() (words []string) {
 		}
 	}
 	return words
+}
+
+// Excess returns by how much a number of a changed row is higher than without faults; of several numbers the one that is lowest. It
+// is nil if no number has changed.
+func (d Difference) Excess() (least *big.Rat) {
+	for _, f := range d.Fields {
+		got, isNumber := number(d.Row[f].raw)
+		want, wasNumber := number(d.Was[f].raw)
+		if !isNumber || !wasNumber {
+			continue
+		}
+		if excess := new(big.Rat).Sub(got, want); least == nil || excess.Cmp(least) < 0 {
+			least = excess
+		}
+	}
+	return least
+}
+
+// number reads a decimal number. One with an exponent could need any amount of memory.
+func number(text string) (*big.Rat, bool) {
+	if strings.Trim(text, "-.0123456789") != "" {
+		return nil, false
+	}
+	return new(big.Rat).SetString(text)
 }
 
 // Ignore returns the names for Rules.Ignore that hide the difference.

@@ -1,0 +1,100 @@
+package effect
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/sim/promise"
+)
+
+// ids returns the ids of the records that have caused an effect. Without "as" the first one is that of the selector of the records,
+// the key or the value, if that is known. Those anywhere in the key and the value follow. If none is known, ids returns what the
+// effect has in their place.
+func (f *flow) ids(x promise.Record) (ids []string) {
+	if id, known := f.places[promise.LetterFor(x)]; known {
+		return []string{id}
+	}
+	if f.As.ID != nil {
+		return f.selected(f.As.ID(x))
+	}
+	whole := []string{f.by.ID(x), x.Key, x.Value}
+	if i := slices.IndexFunc(whole, func(id string) bool { return f.known[id] }); i >= 0 {
+		ids = append(ids, whole[i])
+	}
+	ids = f.mentions(ids, x.Key, x.Value)
+	if ids == nil {
+		return []string{cmp.Or(x.Key, x.Value)}
+	}
+	return ids
+}
+
+// selected returns the ids in what "as" has selected: the text itself, or those in the elements of a JSON array.
+func (f *flow) selected(text string) (ids []string) {
+	elements, _ := promise.Elements(text)
+	for _, e := range elements {
+		if f.known[e] {
+			ids = append(ids, e)
+		} else {
+			ids = f.mentions(ids, e)
+		}
+	}
+	if ids == nil || f.known[text] {
+		return []string{text}
+	}
+	return ids
+}
+
+var (
+	token  = regexp.MustCompile(`[\pL\pN]+(?:[-_.:][\pL\pN]+)*`)
+	letter = regexp.MustCompile(`\pL`)
+)
+
+// mentions adds the known ids that texts have as words or as parts of words, such as rec-7 in invoice-rec-7. A number could
+// be an amount or an offset, so it does not count.
+func (f *flow) mentions(ids []string, texts ...string) []string {
+	const mostParts = 12 // of one id
+	added := map[string]bool{}
+	for _, id := range ids {
+		added[id] = true
+	}
+	for _, word := range token.FindAllString(strings.Join(texts, " "), -1) {
+		edges := []int{-1}
+		for i, c := range word {
+			if strings.ContainsRune("-_.:", c) {
+				edges = append(edges, i)
+			}
+		}
+		edges = append(edges, len(word))
+		for from := 0; from < len(edges)-1; from++ {
+			for to := min(from+mostParts, len(edges)-1); to > from; to-- { // the longest id that begins here
+				id := word[edges[from]+1 : edges[to]]
+				if !f.known[id] || !letter.MatchString(id) {
+					continue
+				}
+				if !added[id] {
+					ids, added[id] = append(ids, id), true
+				}
+				from = to - 1
+				break
+			}
+		}
+	}
+	return ids
+}
+
+// isList reports whether an effect has its ids as equals: in an array, or without words between them. Otherwise it is about the
+// first one, as {"id":"rec-2","after":"rec-1"} is, and only mentions the others.
+func isList(x promise.Record, ids []string) bool {
+	if len(ids) < 2 {
+		return false
+	}
+	text := x.Value
+	if strings.Contains(x.Key, ids[0]) {
+		text = x.Key
+	}
+	before, rest, _ := strings.Cut(text, ids[0])
+	between, _, both := strings.Cut(rest, ids[1])
+	return both && (strings.Count(before, "[") > strings.Count(before, "]") || !letter.MatchString(between))
+}

@@ -1,0 +1,175 @@
+package promise
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"trial/checks/history"
+	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// written tells the attempts to write the output of a record, which a reader has not got. It returns true if the brokers
+// have lost the output.
+func (s *recordStory) written(r Record) bool {
+	id := s.check.record.ID()
+	if others := s.forwarded(r, id); len(others) > 0 {
+		s.sent(others[len(others)-1])
+	}
+	attempts := s.outputs(id)
+	if len(attempts) == 0 {
+		s.unwritten()
+		return false
+	}
+	last := attempts[len(attempts)-1]
+	s.attempts(attempts)
+	if last.acked() && last.sent.batch != nil && last.sent.batch.Reused() {
+		s.act(last.sent.answered, "%s used the sequence number of this batch for other records, too. A broker acknowledges both batches, and stores only the first", last.sent.producer)
+		s.should = advise("the client library of %s should have given each batch its own sequence numbers", last.sent.producer)
+		return true
+	}
+	if !last.acked() {
+		s.unacknowledged(last, r.At)
+	}
+	group, events := s.group, s.events
+	defer func() { s.group, s.events = group, events }()
+	s.about(last)
+	return last.acked() && s.lostByBrokers(last)
+}
+
+// attempts tells the first and the last attempt to send an output.
+func (s *recordStory) attempts(all Records) {
+	last := len(all) - 1
+	s.sent(all[0])
+	if last > 1 {
+		s.tell(all[1].sent.at, "%s followed, until %s", phrase.Count(last-1, "more attempt"), When(all[last-1].sent.at))
+	}
+	s.sent(all[last])
+}
+
+// unwritten tells that no output was sent, and whether the other outputs of the machine were held up when it got the record.
+func (s *recordStory) unwritten() {
+	if s.check.Output == "" {
+		return
+	}
+	s.fact("no machine sent a record with its id to %s", s.check.Output)
+	w := s.work
+	for _, x := range s.all {
+		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {
+			s.sent(x)
+			s.lines[len(s.lines)-1].text += ". That is the output of another record"
+			s.during(m.broker, m.at, m.at)
+			return
+		}
+	}
+}
+
+// unacknowledged tells what has followed the last attempt to send an output. The input has been there since a time.
+func (s *recordStory) unacknowledged(last Record, since time.Duration) {
+	m := last.sent
+	if m.broker != "" {
+		s.hit(m.broker, since-recently, m.at+time.Second)
+	}
+	if m.txn != nil {
+		s.openTxn(m)
+		return
+	} else if m.acks == 0 {
+		return
+	}
+	ended := s.firstEnd(m.producer, m.at)
+	i := slices.IndexFunc(s.all, func(x Record) bool {
+		return x.Topic == last.Topic && x.Partition == last.Partition && x.sent.producer == m.producer && x.acked() && m.end() <= x.sent.at && x.sent.at < ended
+	})
+	if i >= 0 {
+		s.act(s.all[i].sent.at, "%s had given that output up: without a restart it went on with %s, and never sent the output again", m.producer, s.all[i].place())
+	} else if ended == forever && m.end() != forever {
+		s.act(m.end(), "%s never sent that output again, although no fault or crash ended it", m.producer)
+	}
+}
+
+// openTxn tells the faults of the coordinator of a transaction that has not ended.
+func (s *recordStory) openTxn(m *sending) {
+	if m.txn.State != wiretap.TxnOpen && m.txn.State != wiretap.TxnEnding {
+		return
+	}
+	coordinator, _, _ := strings.Cut(m.txn.Coordinator, ":")
+	if coordinator != "" && s.during(coordinator, m.at, max(m.at, m.txn.Asked)) {
+		s.fact("%s was the last transaction coordinator that %s had used before this transaction", coordinator, m.producer)
+	}
+}
+
+// txnCommit tells the commit of the transaction of an output that a reader has got. It reports whether another machine had the
+// partition of the input by then.
+func (s *recordStory) txnCommit(output Record) (late bool) {
+	m := output.sent
+	if m.txn == nil || m.txn.Asked == 0 {
+		return false
+	}
+	at, text := m.txn.Ended, m.producer+" committed the transaction of "+output.place()
+	if m.txn.State != wiretap.TxnCommitted {
+		at, text = m.txn.Asked, m.producer+" asked to commit the transaction of "+output.place()+", and did not learn the result"
+	}
+	now := s.owner(m.txn.Asked)
+	if !s.owned(m.producer, m.at) || now.Machine == m.producer || now.shared {
+		s.tell(at, "%s", text)
+		return false
+	}
+	s.act(at, "%s, although group %s had given the partition to %s at %s", text, s.group, now.Machine, When(now.At))
+	return true
+}
+
+// Call is a request of a service to Trial's endpoint.
+type Call struct {
+	At      time.Duration
+	Machine string
+	Status  int    // 0 if it got no response
+	Key     string // its Idempotency-Key
+	Effect  bool
+}
+
+func (s *recordStory) callsFor(id string) []Call {
+	if s.check.Calls == nil {
+		return nil
+	}
+	return s.check.Calls(id)
+}
+
+// calls tells how the endpoint has treated the calls for the record.
+func (s *recordStory) calls(r Record) {
+	all := s.callsFor(r.ID())
+	effects, failed := xslices.Filter(all, func(c Call) bool { return c.Effect }), xslices.Filter(all, func(c Call) bool { return c.Status/100 != 2 })
+	if len(effects) > 1 && effects[0].Key != effects[1].Key && len(s.check.at) > 1 && s.check.before == nil {
+		s.should = advise("%s should have sent the same Idempotency-Key in each call for %s, but the keys differ", effects[1].Machine, r.place())
+	}
+	if last := len(failed) - 1; last >= 0 {
+		s.failedCall(failed[0])
+		if last > 1 {
+			s.tell(failed[1].At, "%s failed, until %s", phrase.Count(last-1, "more call"), When(failed[last-1].At))
+		}
+		s.failedCall(failed[last])
+	}
+	switch {
+	case s.check.Calls == nil || !s.check.Missing() || len(effects) > 0:
+	case len(all) == 0:
+		s.fact("the endpoint got no call for it")
+	default:
+		s.fact("the endpoint got no call for it after %s", When(all[len(all)-1].At))
+	}
+}
+
+func (s *recordStory) failedCall(c Call) {
+	did := "refused the call"
+	if c.Effect {
+		did = "executed the call, but responded"
+	}
+	switch {
+	case c.Status != 0:
+		s.tell(c.At, "%s called the endpoint for it, which %s with status %d", c.Machine, did, c.Status)
+	case c.Effect:
+		s.tell(c.At, "%s called the endpoint for it, which executed the call, but never responded", c.Machine)
+	default:
+		s.tell(c.At, "%s called the endpoint for it, which never responded", c.Machine)
+	}
+}

@@ -1,0 +1,218 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// hasID reports whether one of some texts has an id, also as a part of a name such as done:rec-7. An id without a letter could be
+// an amount, so no text has it.
+func hasID(id string, texts ...string) bool {
+	inWord := func(r rune, _ int) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	if !strings.ContainsFunc(id, unicode.IsLetter) {
+		return false
+	}
+	for _, text := range texts {
+		for from := 0; ; from++ {
+			i := strings.Index(text[from:], id)
+			if i < 0 {
+				break
+			}
+			from += i
+			if !inWord(utf8.DecodeLastRuneInString(text[:from])) && !inWord(utf8.DecodeRuneInString(text[from+len(id):])) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// names reports whether the client has put an id into a statement.
+func names(x *wiretap.Statement, id string) bool { return hasID(id, x.Text) || hasID(id, x.Args...) }
+
+// statementsWith returns the statements that name an id or have returned it. The command that prints the rows of a promise returns
+// all ids, so with it only statements that write count for their results.
+func (s *recordStory) statementsWith(id string) []*wiretap.Statement {
+	return xslices.Filter(s.w.Tap.Stores.Statements, func(x *wiretap.Statement) bool {
+		return names(x, id) || (x.Writes || !slices.Contains(s.check.Stores, x.Machine)) && hasID(id, x.Values...)
+	})
+}
+
+// mostStatements is the number of statements with one id that a story tells.
+const mostStatements = 6
+
+// statements tells the statements with an id, the other writes of their transactions, and the faults of their machines in between.
+func (s *recordStory) statements(id string) {
+	all := s.statementsWith(id)
+	shown := all
+	if left := len(all) - mostStatements; left > 1 {
+		const first = mostStatements / 2
+		shown = slices.Concat(all[:first], all[first+left:])
+		s.tell(all[first].Sent, "%s had %s, until %s", phrase.Count(left, "more statement"), id, When(all[first+left-1].Sent))
+	}
+	for i, x := range shown {
+		s.statement(x, id)
+		if i+1 < len(shown) {
+			s.hit(x.Machine, x.Sent, shown[i+1].Sent)
+		} else if s.check.Missing() && !s.hasAct() {
+			s.lines[len(s.lines)-1].wrong = true
+		}
+		for _, other := range s.otherWrites(x, all) {
+			s.statement(other, id)
+		}
+		s.storeTxnEnd(x)
+	}
+}
+
+// otherWrites returns the first writes in the transaction of a statement that are not in a list.
+func (s *recordStory) otherWrites(x *wiretap.Statement, told []*wiretap.Statement) []*wiretap.Statement {
+	const most = 2
+	list := xslices.Filter(s.w.Tap.Stores.Statements, func(y *wiretap.Statement) bool {
+		return x.Txn != nil && y.Txn == x.Txn && y.Writes && !slices.Contains(told, y)
+	})
+	if len(list) > most { // they are those of other records
+		return nil
+	}
+	return list
+}
+
+// The limits of a statement in a story.
+const longestStatement, longestValue, mostValues = 200, 40, 6
+
+func (s *recordStory) statement(x *wiretap.Statement, id string) {
+	text := fmt.Sprintf("%s sent to %s: %s", x.Machine, x.Server, s.shorten(strings.Join(strings.Fields(x.Text), " "), longestStatement))
+	if len(x.Args) > 0 {
+		text += " with " + s.values(x.Args, id)
+	}
+	switch {
+	case x.Unread:
+	case x.Answered == 0:
+		text += "; no response arrived"
+	case x.Err != "":
+		text += "; it failed: " + s.shorten(x.Err, longestStatement)
+	case len(x.Values) > 0:
+		text += "; it returned " + s.values(x.Values, id)
+	case x.Changed >= 0:
+		text += "; it changed " + phrase.Count(x.Changed, "row")
+	case !x.Writes || !x.Txn.Explicit:
+		text += "; it returned nothing"
+	}
+	if x.Took() && x.Changed > 0 && !x.Txn.Explicit {
+		text += ", and was committed"
+	}
+	s.tell(x.Sent, "%s", text)
+}
+
+// values formats parameters or results. Of many it shows the first ones, or those from the id on.
+func (s *recordStory) values(all []string, id string) string {
+	from := 0
+	if i := slices.IndexFunc(all, func(v string) bool { return hasID(id, v) }); i >= mostValues {
+		from = i
+	}
+	to := min(len(all), from+mostValues)
+	list := xslices.Map(all[from:to], func(v string) string {
+		v = strings.Join(strings.Fields(v), " ")
+		if !utf8.ValidString(v) || strings.ContainsFunc(v, unicode.IsControl) {
+			return "binary data"
+		}
+		return s.shorten(v, longestValue)
+	})
+	if from > 0 {
+		list = slices.Insert(list, 0, "...")
+	}
+	if to < len(all) {
+		list = append(list, "...")
+	}
+	return "(" + strings.Join(list, ", ") + ")"
+}
+
+var commitStatement = regexp.MustCompile(`(?i)^\s*(commit|end|exec)\b`)
+
+// storeTxnEnd tells how the transaction of a statement that writes has ended, unless its response says so.
+func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
+	x := of.Txn
+	switch {
+	case !of.Writes || x == nil || x.Last.Unread || !x.Explicit && (x.Committed || of.Err != ""):
+	case x.Committed:
+		s.tell(x.Ended, "%s committed the transaction of %s", of.Server, of.Machine)
+	case x.Ended > 0:
+		s.tell(x.Ended, "%s rolled back the transaction of %s", of.Server, of.Machine)
+	case x.Last.Answered == 0 && commitStatement.MatchString(x.Last.Text):
+		s.tell(x.Last.Sent, "%s asked %s to commit the transaction; no response arrived", of.Machine, of.Server)
+	default:
+		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), "%s never asked %s to commit this transaction", of.Machine, of.Server)
+	}
+}
+
+// stored tells what has happened after the last statement with the id of a record that has no effect. It returns false without one.
+func (s *recordStory) stored(id string) bool {
+	all := s.statementsWith(id)
+	if len(all) == 0 {
+		return false
+	}
+	last := all[len(all)-1]
+	s.work = work{last.Machine, last.Sent, min(last.Sent+recently, s.firstEnd(last.Machine, last.Sent))}
+	s.hit(last.Machine, last.Sent, s.work.to)
+	s.crashed(last.Machine, last.Sent, s.work.to)
+	if !s.w.Tap.Stores.Partial {
+		s.fact("no statement after that of %s had %s", When(last.Sent), id)
+	}
+	return true
+}
+
+// update is a read of a database, and the write that has followed it.
+type update struct{ read, write *wiretap.Statement }
+
+// overlapping returns two committed updates that name a word, and whose equal reads have returned the same values, each before the
+// other update was committed.
+func (s *recordStory) overlapping(word string) (first, second update, found bool) {
+	var open []*wiretap.Statement // reads without a write
+	var updates []update
+	for _, x := range s.w.Tap.Stores.Statements {
+		if !names(x, word) {
+			continue
+		} else if !x.Writes {
+			open = append(open[max(len(open)-mostCompared, 0):], x)
+			continue
+		}
+		i := lastIndex(open, func(read *wiretap.Statement) bool {
+			return read.Machine == x.Machine && read.Answered > 0 && (read.Txn == x.Txn || !read.Txn.Explicit)
+		})
+		if i < 0 {
+			continue
+		}
+		u := update{open[i], x}
+		open = slices.Delete(open, i, i+1)
+		if !x.Took() || len(u.read.Values) == 0 {
+			continue
+		}
+		if k := lastIndex(updates, u.overlaps); k >= 0 {
+			return updates[k], u, true
+		}
+		updates = append(updates, u)
+	}
+	return first, second, false
+}
+
+func (u update) overlaps(v update) bool {
+	return u.read.Text == v.read.Text && slices.Equal(u.read.Args, v.read.Args) && slices.Equal(u.read.Values, v.read.Values) &&
+		u.read.Sent < v.write.Txn.Ended && v.read.Sent < u.write.Txn.Ended
+}
+
+func lastIndex[T any](list []T, is func(T) bool) int {
+	for i, x := range slices.Backward(list) {
+		if is(x) {
+			return i
+		}
+	}
+	return -1
+}

@@ -1,0 +1,198 @@
+package promise
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// A commit, an acceptance in a share group and the response to a request all release a record: it does not come again. A missing
+// effect does not show that the release was too early, because the service may have dropped the record, or stored it. So a release
+// is blamed only if the run shows that the work was still going on.
+
+// write is an attempt of a machine to give a record its effect or to pass it on: an output, a call, a statement or a line.
+type write struct {
+	machine  string // "" if it is not known
+	from, to time.Duration
+	done     bool // it has succeeded
+}
+
+// release is the step after which a record does not come again.
+type release struct {
+	machine       string
+	at, confirmed time.Duration
+}
+
+// end returns until when an attempt to send a record was in progress.
+func (m *sending) end() time.Duration {
+	switch {
+	case m.txn != nil && m.txn.Ended > 0:
+		return m.txn.Ended
+	case m.answered > 0 || m.acks == 0 || m.batch == nil:
+		return max(m.at, m.answered)
+	}
+	return cmp.Or(m.batch.Dropped, forever)
+}
+
+// outputs returns the attempts to write a record with an id to the topic of the effects.
+func (s *recordStory) outputs(id string) Records {
+	if s.byOutputID == nil {
+		s.byOutputID = map[string]Records{}
+		for _, x := range s.all {
+			if x.Topic != s.check.Output {
+				continue
+			}
+			for _, id := range s.check.IDs(x) {
+				s.byOutputID[id] = append(s.byOutputID[id], x)
+			}
+		}
+	}
+	return s.byOutputID[id]
+}
+
+// forwarded returns the attempts to pass the record r, which has an id, on to another topic than that of the effects.
+func (s *recordStory) forwarded(r Record, id string) Records {
+	return xslices.Filter(s.all, func(x Record) bool {
+		return x.Topic != r.Topic && x.Topic != s.check.Output && r.sent != nil && x.sent.at >= r.sent.at && hasID(id, x.Key, x.Value)
+	})
+}
+
+// writes returns what machines have done for the record r, which has an id.
+func (s *recordStory) writes(r Record, id string) (all []write) {
+	for _, x := range slices.Concat(s.outputs(id), s.forwarded(r, id)) {
+		all = append(all, write{x.sent.producer, x.sent.at, x.sent.end(), x.acked() || x.sent.acks == 0})
+	}
+	for _, c := range s.callsFor(id) {
+		all = append(all, write{c.Machine, c.At, c.At, c.Effect})
+	}
+	for _, x := range s.statementsWith(id) {
+		w := write{x.Machine, x.Sent, max(x.Sent, x.Answered), x.Took()}
+		if w.done {
+			w.to = x.Txn.Ended
+		}
+		all = append(all, w)
+	}
+	for _, x := range s.effects {
+		if x.ID == id && x.record == nil && !s.check.Untimed {
+			all = append(all, write{x.Machine, x.At, x.At, true})
+		}
+	}
+	return all
+}
+
+// doneBy reports whether one of the writes had succeeded at a time.
+func doneBy(writes []write, at time.Duration) bool {
+	return slices.ContainsFunc(writes, func(w write) bool { return w.done && w.to <= at })
+}
+
+// lag returns how long the machine still worked on a record after its release; 0 if the record was safe by then.
+func (x release) lag(writes []write) (longest time.Duration) {
+	if doneBy(writes, x.at) {
+		return 0
+	}
+	for _, w := range writes {
+		if w.machine == x.machine || w.machine == "" {
+			longest = max(longest, w.to-x.at)
+		}
+	}
+	return longest
+}
+
+// mostCompared limits the other records whose releases a story examines.
+const mostCompared = 200
+
+// tooEarly reports whether the run shows that a machine has released the record r during its work on it. Either it went on with
+// r afterwards. Or it did so with other records, and was interrupted within the time that these needed; others is their number.
+// releaseOf returns the release of another record, and false if it has none.
+func (s *recordStory) tooEarly(r Record, own release, interrupted time.Duration, releaseOf func(Record) (release, bool)) (early bool, others int) {
+	writes := s.writes(r, s.check.record.ID())
+	if own.machine == "" || doneBy(writes, own.at) || len(s.unreadStores(own.machine)) > 0 {
+		return false, 0
+	} else if own.lag(writes) > 0 {
+		return true, 0
+	} else if interrupted == forever {
+		return false, 0
+	}
+	var longest time.Duration
+	for _, x := range s.neighbours(r) {
+		id, hasID := foreignID(x, s.check.record)
+		released, found := releaseOf(x)
+		if !hasID || id == "" || !found {
+			continue
+		}
+		if lag := released.lag(s.writes(x, id)); lag > 0 {
+			others, longest = others+1, max(longest, min(lag, recently))
+		}
+	}
+	return others > 0 && interrupted <= max(own.at, own.confirmed)+2*longest, others
+}
+
+// neighbours returns the other records of the topic of r that were sent nearest to it.
+func (s *recordStory) neighbours(r Record) (near Records) {
+	from := s.all
+	if r.IsRequest() {
+		from = s.check.Records
+	}
+	for _, x := range from {
+		if x.Topic == r.Topic && x.Offset >= 0 && x.place() != r.place() && x.sent != nil && x.acked() {
+			near = append(near, x)
+		}
+	}
+	slices.SortStableFunc(near, func(a, b Record) int { return cmp.Compare((a.At - r.At).Abs(), (b.At - r.At).Abs()) })
+	return near[:min(len(near), mostCompared)]
+}
+
+// habit returns the end of an advice that rests on other records.
+func habit(others int, release string) string {
+	if others == 0 {
+		return ""
+	}
+	return ". The work on " + phrase.Count(others, "other record") + " also went on after the " + release
+}
+
+// unreadStores returns the volumes and databases of a machine in which it may have kept a record unseen.
+func (s *recordStory) unreadStores(machine string) []string {
+	if s.check.KeepsIn == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.check.KeepsIn(machine)), func(store string) bool {
+		isFor := func(x *wiretap.Statement) bool { return serviceOf(x.Server) == serviceOf(store) }
+		return slices.ContainsFunc(s.neighbours(s.check.record), func(x Record) bool {
+			id, _ := foreignID(x, s.check.record)
+			return slices.ContainsFunc(s.statementsWith(id), isFor)
+		})
+	})
+}
+
+// doubtRelease says what the run does not show about a record that a machine has released without its effect.
+func (s *recordStory) doubtRelease(machine, release string) {
+	if stores := s.unreadStores(machine); len(stores) > 0 {
+		s.doubt("whether %s was still working on it at the %s, had dropped or skipped it, or had kept it in %s", machine, release, phrase.List(stores, "or"))
+		return
+	}
+	s.doubt("whether %s was still working on it at the %s, or had dropped or skipped it", machine, release)
+}
+
+// endings are the faults that end the processes of a machine.
+var endings = []faults.Action{faults.Kill, faults.Power, faults.Stop}
+
+// firstEnd returns when a fault or a crash first ended the program of a machine since a time; forever if none did.
+func (s *recordStory) firstEnd(machine string, from time.Duration) time.Duration {
+	first, word := forever, wholeWord(machine)
+	for _, f := range s.faults {
+		if at := time.Duration(f.At); f.Own >= 0 && at >= from && slices.Contains(endings, f.Action()) && word.MatchString(f.Text+" "+f.Who) {
+			first = min(first, at)
+		}
+	}
+	for _, c := range s.check.Crashes {
+		if c.Machine == machine && c.At >= from {
+			first = min(first, c.At)
+		}
+	}
+	return first
+}

@@ -1,0 +1,96 @@
+package promise
+
+import (
+	"testing"
+	"time"
+)
+
+// hasty returns a scene in which app-1 has committed record a before its output, and has committed record b.
+func hasty(t *testing.T) *scene {
+	s := newScene(t, "a", "b")
+	s.fetch("app-1", 0)
+	s.commit("app-1", 1, 0)
+	s.write("app-1", 0)
+	s.fault("kill app-1 for 1s", time.Second)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	return s
+}
+
+const undecided = "not known: whether app-1 was still working on it at the commit"
+
+func TestAMissingEffectDoesNotBlameTheCommit(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.fault("kill app-1 after commit for 1s", time.Second)
+	tells(t, s.broken(AtLeastOnce), "committed offset 2, so the group does not read in-0@1 again\n", "no machine sent a record with its id to out", undecided, "right: $")
+}
+
+func TestCommitsBeforeTheWorkAreBlamedIfThatIsInterrupted(t *testing.T) {
+	s := hasty(t)
+	unproven := s.broken(AtLeastOnce)
+	tells(t, unproven, undecided, "right: $")
+	s.fault("kill app-1 after commit for 1s", time.Second)
+	s.fault("kill app-10 for 1s", time.Second)
+	b := s.broken(AtLeastOnce)
+	tells(t, b, "app-1 received it as a member of group g", "committed offset 2.*it was not finished",
+		"right: app-1 should have committed at most offset 1.*The work on 1 other record also went on after the commit")
+	suspects(t, b, "kill app-1 after commit for 1s")
+	if b.Mistake() != unproven.Mistake() {
+		t.Errorf("the proof makes it another mistake: %q and %q", b.Mistake(), unproven.Mistake())
+	}
+
+	s = hasty(t)
+	s.now += time.Minute // the work would have ended long before
+	s.fault("kill app-1 for 1s", time.Second)
+	tells(t, s.broken(AtLeastOnce), undecided, "right: $")
+}
+
+func TestACommitIsBlamedWhileTheOutputIsInFlight(t *testing.T) {
+	for want, closes := range map[string]bool{"right: app-1 should have committed at most offset 1, because in-0@1 was not finished$": false, "right: $": true} {
+		s := started(t)
+		s.fetch("app-1", 1)
+		s.unanswered("app-1", 1)
+		if closes {
+			s.disconnect("app-1")
+		}
+		s.commit("app-1", 2, 0)
+		tells(t, s.broken(AtLeastOnce), "and received no response", want)
+	}
+}
+
+func TestACommitIsNotBlamedIfTheRecordMayBeStored(t *testing.T) {
+	s := hasty(t)
+	s.fault("kill app-1 for 1s", time.Second)
+	s.check.KeepsIn = func(string) []string { return []string{"its volume"} }
+	s.check.Wrote = func(string) []Printed {
+		return []Printed{{0, "old"}, {s.now - 1500*time.Millisecond, "state/1"}, {s.now, "later"}}
+	}
+	tells(t, s.broken(AtLeastOnce), "app-1 wrote to its volume: state/1\n", "or had kept it in its volume\nright: $")
+}
+
+func TestACommitWithoutAResponseIsNotCalledCommitted(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.silent = true
+	s.commit("app-1", 2, 0)
+	tells(t, s.broken(AtLeastOnce), "app-1 sent a commit of offset 2, and did not learn the result\n")
+}
+
+func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
+	s := newScene(t, "a", "b")
+	lost := func() *Check {
+		q := Request{Number: 7, From: "client", To: "api-2", Key: "b", Sent: 2 * time.Second, Answered: 2 * time.Second, Status: 202}
+		b := &Check{Kind: AtLeastOnce, Records: Records{q.Record()}.By(Key), Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
+		b.Broken()
+		b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: s.w.Sent()[2:], check: b})
+		return b
+	}
+	s.fault("kill api-1 for 1s", time.Second)
+	tells(t, lost(), "client sent request 7 to api-2, which answered with status 202", "not known: whether api-2 was still working on it at the response", "right: $")
+	s.unanswered("api-2", 1)
+	s.fault("kill api-2 for 1s", time.Second)
+	tells(t, lost(), "right: api-2 should have answered only when its work was durable")
+	suspects(t, lost(), "kill api-2 for 1s")
+}
