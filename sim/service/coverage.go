@@ -18,8 +18,13 @@ type Result struct {
 	Fault   string `json:"fault,omitempty"`
 	Step    string `json:"step,omitempty"`
 
-	Why    string `json:"why,omitempty"`    // it was not reached, or odd input has failed
-	Replay string `json:"replay,omitempty"` // of odd input that has failed
+	// Advisory says that its failure is only a warning.
+	Advisory bool `json:"advisory,omitempty"`
+
+	Why string `json:"why,omitempty"` // it was not reached, or the first line of a warning
+	// Story and Replay are the rest of a warning.
+	Story  string `json:"story,omitempty"`
+	Replay string `json:"replay,omitempty"`
 }
 
 // The values of Result.Result.
@@ -54,9 +59,9 @@ func (c Coverage) In(f Family) Coverage {
 // Tried returns the number of situations that have had a run.
 func (c Coverage) Tried() int { return len(c) - len(c.With(NotTried)) }
 
-// Gap says why a search without a failure has shown nothing, or is "". Odd input counts only if nothing else was tried.
+// Gap says why a search without a failure has shown nothing, or is "". Advisory situations count only if nothing else was tried.
 func (c Coverage) Gap() string {
-	if others := Coverage(xslices.Filter(c, func(r Result) bool { return r.Family != OddInput })); others.Tried() > 0 {
+	if others := Coverage(xslices.Filter(c, func(r Result) bool { return !r.Advisory })); others.Tried() > 0 {
 		c = others
 	}
 	switch {
@@ -85,8 +90,8 @@ func (c Coverage) Tallies() []Tally {
 	})
 }
 
-// mostMissed is the number of situations that Text names as not reached.
-const mostMissed = 5
+// Text names so many situations that were not reached, and has the stories of so many warnings.
+const mostMissed, mostStories = 5, 5
 
 // Text says in a few lines what was covered. option returns how the user selects a list or a family.
 func (c Coverage) Text(m *Map, option func(name string) string) string {
@@ -116,8 +121,16 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	if n := len(c.With(NotTried)); n > 0 {
 		line("not tried", "%d more; %s tries them", n, option(WholeList))
 	}
-	for _, r := range xslices.Filter(c, Result.Apart) {
-		line("odd input", "after one %s: %s\n          %s makes this a failure. Replay: %s", strings.ReplaceAll(r.Name, "-", " "), r.Why, option(string(r.Family)), r.Replay)
+	for i, r := range xslices.Filter(c, Result.Apart) {
+		where := r.Name
+		if r.Family == OddInput {
+			where = "odd input: after one " + strings.ReplaceAll(r.Name, "-", " ")
+		}
+		line("warning", "%s: %s", where, r.Why)
+		if r.Story != "" && i < mostStories {
+			b.WriteString(r.Story + "\n")
+		}
+		fmt.Fprintf(&b, "  %s makes this a failure. Replay: %s\n", option(string(r.Family)), r.Replay)
 	}
 	return b.String()
 }

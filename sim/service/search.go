@@ -34,9 +34,9 @@ func (s Selection) has(x Situation) bool {
 	return slices.Contains(s, WholeList) || slices.Contains(s, string(x.Family)) || x.Likely() && slices.Contains(s, LikelyList)
 }
 
-// Requires reports whether the failure of a situation fails the trial. That of odd input does so only if its family is named.
+// Requires reports whether the failure of a situation fails the trial. That of an advisory one does so only if its family is named.
 func (s Selection) Requires(x Situation) bool {
-	return x.Family != OddInput || slices.Contains(s, string(OddInput))
+	return !x.Advisory || slices.Contains(s, string(x.Family))
 }
 
 // shortHistory is the number of random rounds after the likely situations.
@@ -100,7 +100,8 @@ func (s *Search) admit(all []Situation) (selected []Situation) {
 		if s.Coverage.Of(x) != nil {
 			continue
 		}
-		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Round.String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step})
+		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Round.String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step,
+			Advisory: !s.Selection.Requires(x)})
 		if s.Selection.has(x) {
 			selected = append(selected, x)
 		}
@@ -120,13 +121,13 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 	}
 }
 
-// Failed notes a run that has failed. A situation that is not required gets no other report, so its result keeps the headline of
+// Failed notes a run that has failed. A situation that is not required gets no other report, so its result keeps the text of
 // the failure and the replay line.
 func (s *Search) Failed(x Situation, failure, replay string) {
 	r := s.Coverage.Of(x)
 	r.Faults, r.Result, r.Why = x.Round.String(), Failed, ""
 	if !s.Selection.Requires(x) {
-		r.Why, _, _ = strings.Cut(failure, "\n")
+		r.Why, r.Story, _ = strings.Cut(failure, "\n")
 		r.Replay = replay
 	}
 }

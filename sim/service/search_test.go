@@ -15,10 +15,10 @@ func TestASearchTriesAgainWhatItHasNotReached(t *testing.T) {
 	for stage := range s.Stages() {
 		for _, x := range stage.Situations {
 			switch f := x.Round[0]; {
-			case stage.Optional && x.Family == OddInput:
+			case stage.Optional && x.Advisory:
 				odd++
 				s.Failed(x, "it crashes", "simrun try")
-			case stage.Optional || x.Family == OddInput:
+			case stage.Optional || x.Advisory:
 				t.Errorf("%s is in the wrong stage", x.Name)
 			case missed.Name == "":
 				missed = x
@@ -34,13 +34,13 @@ func TestASearchTriesAgainWhatItHasNotReached(t *testing.T) {
 			}
 		}
 	}
-	if again != 1 || added == 0 || odd != 4 || xslices.Count(s.Coverage, Result.Apart) != odd {
+	if again != 1 || added == 0 || odd < 5 || xslices.Count(s.Coverage, Result.Apart) != odd {
 		t.Errorf("%d again, %d added, %d odd: %v", again, added, odd, s.Coverage.Tallies())
 	}
 }
 
 func TestASearchInWhichNothingOccurredHasAGap(t *testing.T) {
-	missed, odd := Result{Family: Ends, Result: NotReached}, Result{Family: OddInput, Result: Occurred}
+	missed, odd := Result{Family: Ends, Result: NotReached}, Result{Family: OddInput, Result: Occurred, Advisory: true}
 	for _, c := range []struct {
 		Coverage
 		want string

@@ -25,7 +25,7 @@ const (
 	Sequences  Family = "sequences"
 	Load       Family = "load"
 	Operations Family = "operations"
-	OddInput   Family = "odd-input" // a correct service need not survive these
+	OddInput   Family = "odd-input"
 )
 
 // Families has all families.
@@ -38,7 +38,9 @@ type Situation struct {
 	Round  Round
 	// Service is the one that it was listed for, or "". Fault and Step are those of a single fault at a step.
 	Service, Fault, Step string
-	rank                 rank
+	// Advisory says that a failure is only a warning, unless the user requires the family.
+	Advisory bool
+	rank     rank
 }
 
 // rank orders situations by how often they show a mistake.
@@ -123,17 +125,22 @@ type lister struct {
 	secondTry bool
 }
 
-// add adds a situation, if its faults are allowed. In them {A} and {B} stand for two replicas of the service, and {all} for all. Times count from a
-// moment within the load.
-func (l *lister) add(r rank, family Family, name, format string, args ...any) {
+// require adds a situation that every correct service survives, if its faults are allowed. In them {A} and {B} stand for two replicas
+// of the service, and {all} for all. Times count from a moment within the load.
+func (l *lister) require(r rank, family Family, name, format string, args ...any) {
 	l.addAs(Situation{Family: family, Name: name, rank: r}, fmt.Sprintf(format, args...))
+}
+
+// advise is require for a situation that a correct service need not survive.
+func (l *lister) advise(r rank, family Family, name, format string, args ...any) {
+	l.addAs(Situation{Family: family, Name: name, rank: r, Advisory: true}, fmt.Sprintf(format, args...))
 }
 
 // longWait is longer than the usual intervals of commits and flushes. That of Kafka Connect is a minute.
 const longWait = 65 * clock.Second
 
-// addAt adds a single fault at a step. In its format %v stands for the moment.
-func (l *lister) addAt(r rank, family Family, fault string, step faults.RequestFault, format string) {
+// requireAt adds a single fault at a step. In its format %v stands for the moment.
+func (l *lister) requireAt(r rank, family Family, fault string, step faults.RequestFault, format string) {
 	l.addAs(Situation{Family: family, Name: fmt.Sprint(fault, " ", step), Fault: fault, Step: step.String(), rank: r}, "0s "+fmt.Sprintf(format, step))
 }
 

@@ -11,7 +11,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The table of situations. Each function has rows of one family: for one service, or for all together.
+// The table of situations. Each function has rows for one service, or for all together. A row stays although a library fails in it.
 var (
 	serviceRows = []func(*lister){
 		(*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
@@ -31,22 +31,22 @@ func (l *lister) ends() {
 			if fetch || m.Skip > 0 { // the moment before a later call is nearly that after the previous one
 				kill = rankIf(after)
 			}
-			l.addAt(kill, Ends, "kill", m, "kill {A} %v for 1s")
-			l.addAt(rankIf(after && fetch), Ends, "clean stop", m, "stop {A} %v for 1s")
-			l.addAt(rankIf(after && keeps && !fetch && m.Skip == 0 || m.Kind == faults.SyncRequest), Ends, "power failure", m, "power {A} %v for 2s")
-			l.addAt(rankIf(!after && !fetch && m.Skip == 0), Ends, "pause beyond the session", m, "pause {A} %v for "+l.of.beyondSession().String())
+			l.requireAt(kill, Ends, "kill", m, "kill {A} %v for 1s")
+			l.requireAt(rankIf(after && fetch), Ends, "clean stop", m, "stop {A} %v for 1s")
+			l.requireAt(rankIf(after && keeps && !fetch && m.Skip == 0 || m.Kind == faults.SyncRequest), Ends, "power failure", m, "power {A} %v for 2s")
+			l.requireAt(rankIf(!after && !fetch && m.Skip == 0), Ends, "pause beyond the session", m, "pause {A} %v for "+l.of.beyondSession().String())
 			if !after && m.Skip > 0 { // the other replicas overtake an open transaction
-				l.addAt(rankIf(m.Skip < 4), Ends, "short pause", m, "pause {A} %v for 4s")
+				l.requireAt(rankIf(m.Skip < 4), Ends, "short pause", m, "pause {A} %v for 4s")
 			}
 			if !after && commit && l.of.TransactionMs > 0 {
-				l.addAt(likely, Ends, "pause beyond the transaction timeout", m, "pause {A} %v for "+beyond(clock.Ms(l.of.TransactionMs)+expiryCheck).String())
+				l.requireAt(likely, Ends, "pause beyond the transaction timeout", m, "pause {A} %v for "+beyond(clock.Ms(l.of.TransactionMs)+expiryCheck).String())
 			}
 		}
 	}
-	l.add(rankIf(len(l.of.Groups) == 0 || len(l.of.Machines) == 1), Ends, "clean stop", "1s stop {A} for 1s")
-	l.add(rare, Ends, "kill", "1s kill {A} for 3s")
-	l.add(likely, Ends, "power failure", "2s power {A} for 3s")
-	l.add(likely, Ends, "one thread stalls", "0s stall {A} for 12s")
+	l.require(rankIf(len(l.of.Groups) == 0 || len(l.of.Machines) == 1), Ends, "clean stop", "1s stop {A} for 1s")
+	l.require(rare, Ends, "kill", "1s kill {A} for 3s")
+	l.require(likely, Ends, "power failure", "2s power {A} for 3s")
+	l.require(likely, Ends, "one thread stalls", "0s stall {A} for 12s")
 }
 
 // pairs takes an output away for longer than the interval of automatic commits, and then ends the same replica.
@@ -56,21 +56,21 @@ func (l *lister) pairs() {
 		if !o.main {
 			kill = rare
 		}
-		l.add(kill, Pairs, o.name+", and then the replica is killed", "%s for 9s; 6.5s kill {A} for 1s", o.fault)
-		l.add(rankIf(o.main), Pairs, o.name+", and then the replica is stopped", "%s for 45s; 6.5s stop {A} for 1s", o.fault)
-		l.add(rankIf(o.main), Pairs, o.name+", and then the partitions move", "%s for 14s; 6.5s stop {B} for 1s", o.fault)
+		l.require(kill, Pairs, o.name+", and then the replica is killed", "%s for 9s; 6.5s kill {A} for 1s", o.fault)
+		l.require(rankIf(o.main), Pairs, o.name+", and then the replica is stopped", "%s for 45s; 6.5s stop {A} for 1s", o.fault)
+		l.require(rankIf(o.main), Pairs, o.name+", and then the partitions move", "%s for 14s; 6.5s stop {B} for 1s", o.fault)
 		if l.of.CommitsSeldom {
-			l.add(rankIf(o.main), Pairs, o.name+" for a minute, and then the replica is killed", "%s for 65s; 62s kill {A} for 1s", o.fault)
+			l.require(rankIf(o.main), Pairs, o.name+" for a minute, and then the replica is killed", "%s for 65s; 62s kill {A} for 1s", o.fault)
 		}
 	}
 	if l.of.has(faults.SendRequest) {
 		// A cut may also take the input away, if that has the same leader. The reset drops the records that are held.
-		l.add(first, Pairs, "its records do not arrive, and then the replica is killed", "0s hold produce from {A} for 7s; 6.5s reset {A} | rest; 6.5s kill {A} for 1s")
-		l.add(rare, Pairs, "brokers refuse records, and then the replica is killed", "0s refuse produce at rest with any for 8s; 6.5s kill {A} for 1s")
+		l.require(first, Pairs, "its records do not arrive, and then the replica is killed", "0s hold produce from {A} for 7s; 6.5s reset {A} | rest; 6.5s kill {A} for 1s")
+		l.require(rare, Pairs, "brokers refuse records, and then the replica is killed", "0s refuse produce at rest with any for 8s; 6.5s kill {A} for 1s")
 	}
 	for _, p := range l.of.Peers {
 		if p.Refuses { // any replica may have that call
-			l.add(first, Pairs, p.Name+" refuses one call, and then the replicas are killed", "0s refuse one-call at %s with 503 for 8s; 6.5s kill {all} for 1s", p.Name)
+			l.require(first, Pairs, p.Name+" refuses one call, and then the replicas are killed", "0s refuse one-call at %s with 503 for 8s; 6.5s kill {all} for 1s", p.Name)
 		}
 	}
 }
@@ -82,56 +82,57 @@ func (l *lister) peersRefuse() {
 		}
 		for _, status := range []int{503, 429, 500} {
 			name := fmt.Sprint(p.Name, " responds with ", status)
-			l.add(first, Refusals, name, "0s refuse call at %s with %d for 3s", p.Name, status)
-			l.add(rankIf(status == 500), Refusals, name+" after the effect", "0s refuse call-answer at %s with %d for 3s", p.Name, status)
-			l.add(rankIf(status == 503), Refusals, name+" for minutes", "0s refuse call at %s with %d for %v", p.Name, status, l.of.beyondRetries())
+			l.require(first, Refusals, name, "0s refuse call at %s with %d for 3s", p.Name, status)
+			l.require(rankIf(status == 500), Refusals, name+" after the effect", "0s refuse call-answer at %s with %d for 3s", p.Name, status)
+			l.require(rankIf(status == 503), Refusals, name+" for minutes", "0s refuse call at %s with %d for %v", p.Name, status, l.of.beyondRetries())
 		}
-		l.add(likely, Refusals, p.Name+" refuses one call and its retries", "0s refuse one-call at %s with 503 for 5s", p.Name)
-		l.add(rare, PeerFails, p.Name+" never responds to a call", "0s refuse one-call at %s with %s for 2s", p.Name, NoResponse)
+		l.require(likely, Refusals, p.Name+" refuses one call and its retries", "0s refuse one-call at %s with 503 for 5s", p.Name)
+		l.require(rare, PeerFails, p.Name+" never responds to a call", "0s refuse one-call at %s with %s for 2s", p.Name, NoResponse)
 	}
 }
 
 func (l *lister) brokersRefuse() {
 	for _, class := range l.classes(decisive, frequent) {
 		if plan.CheckRefusal(class, faults.AnyError) == nil {
-			l.add(rankIf(slices.Contains(decisive, class)), Refusals, "retriable errors for "+class, "0s refuse %s at rest with any for 6s", class)
+			l.require(rankIf(slices.Contains(decisive, class)), Refusals, "retriable errors for "+class, "0s refuse %s at rest with any for 6s", class)
 		}
 	}
 	for _, class := range l.classes(starting) {
-		l.add(rare, Refusals, "a loading coordinator refuses "+class+" after a restart",
+		l.require(rare, Refusals, "a loading coordinator refuses "+class+" after a restart",
 			"0s refuse %s at rest with COORDINATOR_LOAD_IN_PROGRESS for 20s; 0s stop {A} for 1s", class)
+		l.advise(rare, Refusals, "retriable errors for "+class+" after a restart", "0s refuse %s at rest with any for 20s; 0s stop {A} for 1s", class)
 	}
 }
 
 // volumesRefuse has no power failure after a failed sync: Linux has dropped the pages then, and even databases do not survive that.
 func (l *lister) volumesRefuse() {
 	if l.of.WritesFiles {
-		l.add(likely, Refusals, "its volume is full", "0s fulldisk {A} for 8s")
-		l.add(likely, Refusals, "a write to its volume fails", "0s failappend {A} for 8s")
-		l.add(rare, Pairs, "its volume is full, and then the replica is killed", "0s fulldisk {A} for 7s; 6.5s kill {A} for 1s")
+		l.require(likely, Refusals, "its volume is full", "0s fulldisk {A} for 8s")
+		l.require(likely, Refusals, "a write to its volume fails", "0s failappend {A} for 8s")
+		l.require(rare, Pairs, "its volume is full, and then the replica is killed", "0s fulldisk {A} for 7s; 6.5s kill {A} for 1s")
 	}
 	if l.of.has(faults.SyncRequest) {
-		l.add(likely, Refusals, "a sync of its volume fails", "0s failsync {A} for 8s")
-		l.add(rare, PeerFails, "its volume is slow", "0s slowsync {A} by 2s for 8s")
+		l.require(likely, Refusals, "a sync of its volume fails", "0s failsync {A} for 8s")
+		l.require(rare, PeerFails, "its volume is slow", "0s slowsync {A} by 2s for 8s")
 	}
 }
 
 func (l *lister) peersFail() {
 	for _, p := range l.peers() {
-		l.add(likely, PeerFails, "responses of "+p.Name+" are lost", "0s clog %[1]s > {A} for 2s; 1.9s reset {A} | %[1]s", p.Name)
-		l.add(likely, PeerFails, p.Name+" is slower than a timeout", "0s clog %s > {A} for 35s", p.Name)
-		l.add(rare, PeerFails, p.Name+" is slow", "0s slow {A} | %s by 0.4s for 6s", p.Name)
-		l.add(likely, PeerFails, p.Name+" is away briefly", "0s cut {A} | %s for 12s", p.Name)
-		l.add(likely, PeerFails, p.Name+" is away for minutes", "0s cut {A} | %s for %v", p.Name, l.of.beyondRetries())
+		l.require(likely, PeerFails, "responses of "+p.Name+" are lost", "0s clog %[1]s > {A} for 2s; 1.9s reset {A} | %[1]s", p.Name)
+		l.require(likely, PeerFails, p.Name+" is slower than a timeout", "0s clog %s > {A} for 35s", p.Name)
+		l.require(rare, PeerFails, p.Name+" is slow", "0s slow {A} | %s by 0.4s for 6s", p.Name)
+		l.require(likely, PeerFails, p.Name+" is away briefly", "0s cut {A} | %s for 12s", p.Name)
+		l.require(likely, PeerFails, p.Name+" is away for minutes", "0s cut {A} | %s for %v", p.Name, l.of.beyondRetries())
 		for _, m := range p.steps()[1:] {
 			m.When = faults.Before
-			l.addAt(likely, PeerFails, "the connection breaks", m, "reset {A} | "+p.Name+" %v")
+			l.requireAt(likely, PeerFails, "the connection breaks", m, "reset {A} | "+p.Name+" %v")
 		}
 		if slices.Contains(l.Dependencies, p.Name) {
-			l.add(first, PeerFails, p.Name+" is killed", "0s kill %s for 5s", p.Name)
-			l.add(likely, PeerFails, p.Name+" loses power", "2s power %s for 2s", p.Name)
-			l.add(likely, PeerFails, p.Name+" restarts", "0s stop %s for 3s", p.Name)
-			l.add(likely, PeerFails, p.Name+" is down for a minute", "0s kill %s for 70s", p.Name)
+			l.require(first, PeerFails, p.Name+" is killed", "0s kill %s for 5s", p.Name)
+			l.require(likely, PeerFails, p.Name+" loses power", "2s power %s for 2s", p.Name)
+			l.require(likely, PeerFails, p.Name+" restarts", "0s stop %s for 3s", p.Name)
+			l.require(likely, PeerFails, p.Name+" is down for a minute", "0s kill %s for 70s", p.Name)
 		}
 	}
 }
@@ -142,29 +143,29 @@ func (l *lister) linksFail() {
 	}
 	session := l.of.beyondSession()
 	for _, class := range l.classes(decisive, frequent) {
-		l.add(rankIf(slices.Contains(decisive, class)), PeerFails, "responses to "+class+" are lost", "0s hold %s-answer from rest for 6s; 5.9s reset {all} | rest", class)
-		l.add(rare, PeerFails, class+" is held briefly", "0s hold %s from {A} for 6s", class)
-		l.add(rare, PeerFails, class+" is held beyond the session", "0s hold %s from {A} for %v", class, session)
+		l.require(rankIf(slices.Contains(decisive, class)), PeerFails, "responses to "+class+" are lost", "0s hold %s-answer from rest for 6s; 5.9s reset {all} | rest", class)
+		l.require(rare, PeerFails, class+" is held briefly", "0s hold %s from {A} for 6s", class)
+		l.require(rare, PeerFails, class+" is held beyond the session", "0s hold %s from {A} for %v", class, session)
 	}
-	l.add(likely, PeerFails, "all brokers are away beyond the session", "0s cut {A} | rest for %v", session)
-	l.add(rare, PeerFails, "all brokers are away briefly", "0s cut {A} | rest for 12s")
-	l.add(rare, PeerFails, "all brokers are slow", "0s slow {A} | rest by 0.4s for 6s")
+	l.require(likely, PeerFails, "all brokers are away beyond the session", "0s cut {A} | rest for %v", session)
+	l.require(rare, PeerFails, "all brokers are away briefly", "0s cut {A} | rest for 12s")
+	l.require(rare, PeerFails, "all brokers are slow", "0s slow {A} | rest by 0.4s for 6s")
 	if c := l.of.Coordinator; c != "" {
-		l.add(likely, PeerFails, "the coordinator is killed", "0s kill %s for 12s", c)
-		l.add(rare, PeerFails, "the coordinator is away beyond the session", "0s cut {A} | %s for %v", c, session)
+		l.require(likely, PeerFails, "the coordinator is killed", "0s kill %s for 12s", c)
+		l.require(rare, PeerFails, "the coordinator is away beyond the session", "0s cut {A} | %s for %v", c, session)
 	}
 	// Some partitions fall behind the others. A service that also writes to that broker stops as a whole.
 	if others := l.plainBrokers(); len(others) > 0 && len(l.of.Reads) > 0 {
-		l.add(rankIf(len(l.of.Leaders) == 0), PeerFails, "one broker is away for minutes", "0s cut {all} | %s for %v", others[0], beyond(3*clock.Minute))
+		l.require(rankIf(len(l.of.Leaders) == 0), PeerFails, "one broker is away for minutes", "0s cut {all} | %s for %v", others[0], beyond(3*clock.Minute))
 	}
 	delivery := beyond(clock.Ms(l.of.DeliveryMs))
 	if len(l.of.Leaders) > 0 {
-		l.add(likely, PeerFails, "its records do not arrive within the delivery timeout", "0s hold produce from {A} for %[1]v; %[1]v reset {A} | rest", delivery)
+		l.require(likely, PeerFails, "its records do not arrive within the delivery timeout", "0s hold produce from {A} for %[1]v; %[1]v reset {A} | rest", delivery)
 	}
 	for i, name := range l.of.leaders() {
-		l.add(rare, PeerFails, name+" is away beyond the delivery timeout", "0s cut {A} | %s for %v", name, delivery)
+		l.require(rare, PeerFails, name+" is away beyond the delivery timeout", "0s cut {A} | %s for %v", name, delivery)
 		if l.Brokers >= 3 { // it takes records that no other replica gets, until it is replaced
-			l.add(rankIf(i == 0), PeerFails, name+" is cut off from the other brokers", "0s cut %s | rest for 15s", name)
+			l.require(rankIf(i == 0), PeerFails, name+" is cut off from the other brokers", "0s cut %s | rest for 15s", name)
 		}
 	}
 }
@@ -172,19 +173,19 @@ func (l *lister) linksFail() {
 func (l *lister) brokersFail() {
 	for _, t := range l.Topics {
 		leader := "leader of " + plan.PartitionName(t.Name, int32(l.Pick(t.Partitions)))
-		l.add(likely, PeerFails, "a leader of "+t.Name+" is killed", "0s kill %s for 12s", leader)
-		l.add(rare, PeerFails, "a leader of "+t.Name+" restarts", "0s stop %s for 3s", leader)
-		l.add(rare, PeerFails, "a leader of "+t.Name+" is paused", "0s pause %s for 14s", leader)
+		l.require(likely, PeerFails, "a leader of "+t.Name+" is killed", "0s kill %s for 12s", leader)
+		l.require(rare, PeerFails, "a leader of "+t.Name+" restarts", "0s stop %s for 3s", leader)
+		l.require(rare, PeerFails, "a leader of "+t.Name+" is paused", "0s pause %s for 14s", leader)
 	}
 	var restarts []string
 	for k, name := range l.brokers() {
-		l.add(rare, PeerFails, name+" is killed briefly", "0s kill %s for 2s", name)
+		l.require(rare, PeerFails, name+" is killed briefly", "0s kill %s for 2s", name)
 		restarts = append(restarts, fmt.Sprintf("%ds stop %s for 1s", 5*k, name))
 	}
 	// The cluster itself does not promise to work without its quorum, and client libraries may hang then.
-	l.add(rare, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
-	l.add(rare, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))
-	l.add(likely, Sequences, "a rolling restart of brokers", "%s", strings.Join(restarts[:min(len(restarts), 3)], "; "))
+	l.advise(likely, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
+	l.require(rare, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))
+	l.require(likely, Sequences, "a rolling restart of brokers", "%s", strings.Join(restarts[:min(len(restarts), 3)], "; "))
 }
 
 // uncleanElections shortens a log below the position of its consumers, and fills it again while they are paused. The silence lets
@@ -195,7 +196,7 @@ func (l *lister) uncleanElections() {
 	}
 	at := func(seconds int64) clock.Duration { return beyond(l.ReplicaLag*3/2) + clock.Ms(1000*seconds) } // after the ISR has shrunk
 	for _, name := range l.plainBrokers() {
-		l.add(likely, Sequences, "an unclean election replaces "+name+" while the replicas are paused",
+		l.require(likely, Sequences, "an unclean election replaces "+name+" while the replicas are paused",
 			"0s hold replication-answer from %[1]s for %[2]v; %[3]v silence for 5s; %[4]v pause {all} for 30s; %[4]v kill %[1]s for 35s; %[5]v burst for 1s",
 			name, at(25), at(0), at(4), at(24))
 	}
@@ -203,25 +204,25 @@ func (l *lister) uncleanElections() {
 
 func (l *lister) sequences() {
 	session := l.of.beyondSession()
-	l.add(likely, Sequences, "a rolling restart", "0s stop {A} for 1s; 3s stop {B} for 1s")
-	l.add(rare, Sequences, "each replica is killed", "0s kill {A} for 1s; 3s kill {B} for 1s")
-	l.add(rare, Sequences, "a kill during the start after a stop", "0s stop {A} for 0.5s; 4s kill {A} for 1s")
-	l.add(rare, Sequences, "all replicas lose power", "2s power {all} for 2s")
-	l.add(rare, Sequences, "each replica is paused beyond the session", "0s pause {A} for %[1]v; %[2]v pause {B} for %[1]v", session, beyond(beyond(session)))
+	l.require(likely, Sequences, "a rolling restart", "0s stop {A} for 1s; 3s stop {B} for 1s")
+	l.require(rare, Sequences, "each replica is killed", "0s kill {A} for 1s; 3s kill {B} for 1s")
+	l.require(rare, Sequences, "a kill during the start after a stop", "0s stop {A} for 0.5s; 4s kill {A} for 1s")
+	l.require(rare, Sequences, "all replicas lose power", "2s power {all} for 2s")
+	l.require(rare, Sequences, "each replica is paused beyond the session", "0s pause {A} for %[1]v; %[2]v pause {B} for %[1]v", session, beyond(beyond(session)))
 	if steps := l.steps(); len(steps) > 0 {
 		m := steps[0]
 		m.When, m.Within = faults.After, session+longWait
-		l.add(likely, Sequences, "a kill during the recovery from a kill", "1s kill {A} for 1s; 2.1s kill {A} %v for 1s", m)
+		l.require(likely, Sequences, "a kill during the recovery from a kill", "1s kill {A} for 1s; 2.1s kill {A} %v for 1s", m)
 	}
 	if len(l.of.Requests) > 0 {
-		l.add(likely, Sequences, "a start while all brokers are away", "0s kill {A} for 1s; 0.5s cut {A} | rest for 70s")
+		l.require(likely, Sequences, "a start while all brokers are away", "0s kill {A} for 1s; 0.5s cut {A} | rest for 70s")
 	}
 	for _, p := range l.peers() {
-		l.add(rankIf(!p.Refuses), Sequences, "a start while "+p.Name+" is away", "0s stop {A} for 1s; 0.5s cut {A} | %s for 40s", p.Name)
+		l.require(rankIf(!p.Refuses), Sequences, "a start while "+p.Name+" is away", "0s stop {A} for 1s; 0.5s cut {A} | %s for 40s", p.Name)
 	}
 	if l.of.has(faults.JoinRequest) {
-		l.add(first, Sequences, "partitions move away and come back", "0s stop {B} for 4s")
-		l.add(likely, Sequences, "a kill during a rebalance", "0s stop {B} for 4s; 0s kill {A} after join for 1s")
+		l.require(first, Sequences, "partitions move away and come back", "0s stop {B} for 4s")
+		l.require(likely, Sequences, "a kill during a rebalance", "0s stop {B} for 4s; 0s kill {A} after join for 1s")
 	}
 }
 
@@ -234,33 +235,33 @@ func (l *lister) backlog() {
 	if len(l.of.Machines) == 1 {
 		down = "0s stop {A} for 8s"
 	}
-	l.add(first, Load, "a backlog after downtime", "%s; 4s burst for 1.5s", down)
-	l.add(rare, Load, "a long backlog", "%s; 2s burst for 5s", down)
-	l.add(rare, Load, "a backlog of large records", "%s; 0s large-records for 8s", down)
-	l.add(rare, Load, "a kill during a burst", "0s burst for 0.2s; 0.15s kill {A} for 1s")
-	l.add(likely, Load, "a clean stop during a burst", "0s burst for 0.3s; 0.25s stop {A} for 1s")
+	l.require(first, Load, "a backlog after downtime", "%s; 4s burst for 1.5s", down)
+	l.require(rare, Load, "a long backlog", "%s; 2s burst for 5s", down)
+	l.require(rare, Load, "a backlog of large records", "%s; 0s large-records for 8s", down)
+	l.require(rare, Load, "a kill during a burst", "0s burst for 0.2s; 0.15s kill {A} for 1s")
+	l.require(likely, Load, "a clean stop during a burst", "0s burst for 0.3s; 0.25s stop {A} for 1s")
 	if t := xslices.Find(l.Topics, func(t *Topic) bool { return slices.Contains(l.of.Reads, t.Name) }); t != nil {
-		l.add(likely, Load, "a leader moves during a burst", "0s burst for 0.2s; 0.15s stop leader of %s for 3s", plan.PartitionName(t.Name, 0))
+		l.require(likely, Load, "a leader moves during a burst", "0s burst for 0.2s; 0.15s stop leader of %s for 3s", plan.PartitionName(t.Name, 0))
 	}
-	l.add(rare, Load, "a kill during large records", "0s large-records for 4s; 2s kill {A} for 1s")
+	l.require(rare, Load, "a kill during large records", "0s large-records for 4s; 2s kill {A} for 1s")
 	for _, o := range l.outages() {
-		l.add(rare, Load, o.name+" during a burst", "%s for 12s; 1s burst for 2s", o.fault)
+		l.require(rare, Load, o.name+" during a burst", "%s for 12s; 1s burst for 2s", o.fault)
 	}
 	for _, p := range l.peers() {
-		l.add(rare, Load, p.Name+" is slow during a burst", "0s slow {A} | %s by 0.4s for %v; 0s burst for 1s", p.Name, l.of.beyondRetries())
+		l.require(rare, Load, p.Name+" is slow during a burst", "0s slow {A} | %s by 0.4s for %v; 0s burst for 1s", p.Name, l.of.beyondRetries())
 	}
 }
 
 func (l *lister) loads() {
-	l.add(likely, Load, "large records", "0s large-records for 3s")
-	l.add(rare, Load, "a burst", "0s burst for 3s")
-	l.add(likely, Load, "a long silence", "0s silence for %v", beyond(idleConnection))
+	l.require(likely, Load, "large records", "0s large-records for 3s")
+	l.require(rare, Load, "a burst", "0s burst for 3s")
+	l.require(likely, Load, "a long silence", "0s silence for %v", beyond(idleConnection))
 }
 
 func (l *lister) operations() {
-	l.add(likely, Operations, "a replica is removed, and added again later", "0s stop {B} for %v", l.of.beyondSession())
+	l.require(likely, Operations, "a replica is removed, and added again later", "0s stop {B} for %v", l.of.beyondSession())
 	if len(l.of.Groups) > 0 && len(l.of.Machines) > 1 { // other services may rely on the number of their replicas
-		l.add(likely, Operations, "a replica is added", "0s add-replica %s", l.of.Name)
+		l.require(likely, Operations, "a replica is added", "0s add-replica %s", l.of.Name)
 	}
 	// Clients notice new partitions after minutes, or at a restart. The records of new ones have no committed offset. Kafka Streams
 	// refuses them, because its internal topics keep their sizes.
@@ -268,14 +269,14 @@ func (l *lister) operations() {
 	switch {
 	case len(l.of.Reads) != 1 || slices.ContainsFunc(l.of.Writes, internal):
 	case len(l.of.Groups) == 0: // it may be meant for fixed partitions
-		l.add(rare, Operations, "partitions are added", "0s add-partitions")
+		l.require(rare, Operations, "partitions are added", "0s add-partitions")
 	case l.of.has(faults.JoinRequest):
-		l.add(likely, Operations, "partitions are added", "0s add-partitions; 5s stop {all} for 1s")
+		l.require(likely, Operations, "partitions are added", "0s add-partitions; 5s stop {all} for 1s")
 	}
 }
 
 func (l *lister) oddInput() {
 	for _, odd := range []faults.Action{RepeatedRecord, MalformedRecord, Tombstone, OversizedRecord} {
-		l.add(likely, OddInput, string(odd), "0s %s", odd)
+		l.advise(likely, OddInput, string(odd), "0s %s", odd)
 	}
 }

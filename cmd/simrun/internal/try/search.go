@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"sync"
 
 	"trial/cmd/simrun/internal/report"
@@ -20,8 +21,9 @@ type search struct {
 	rep        *report.Report
 	situations *service.Search // nil for random or given faults
 	// last is the run that has ended the search, or else the first one that was interrupted, or else the last one.
-	last  outcome
-	found []outcome // the failures after which the search has gone on
+	last   outcome
+	found  []outcome // the failures after which the search has gone on
+	warned []outcome // those of advisory situations that may need fewer faults
 }
 
 // all runs the services without faults, and then with the situations, the random rounds or the given faults.
@@ -75,6 +77,10 @@ func (x *search) explore() {
 			break
 		}
 	}
+	for _, o := range x.warned {
+		small, _ := x.smallest(x.ctx, o)
+		x.noteFailed(*o.Situation, &small)
+	}
 	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
 }
 
@@ -95,7 +101,7 @@ func (x *search) try(attempts []attempt) {
 	switch {
 	case left == 0 || x.last.Failed():
 	case attempts[0].optional:
-		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s with odd input", phrase.Count(left, "situation")))
+		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s", phrase.Count(left, "advisory situation")))
 	default:
 		x.last.Interrupted = true
 	}
@@ -109,11 +115,13 @@ func (x *search) goesOn(o *outcome) bool {
 
 // add adds a run to the coverage and to the report. An optional one counts only if it has passed.
 func (x *search) add(o outcome) {
+	if o.attempt.optional && o.Schedule.Count() > 1 && o.Verdict() == report.Fail {
+		x.warned = append(x.warned, o)
+	}
 	switch {
 	case o.Situation == nil || o.Interrupted || o.Rounds == 0:
 	case o.Failed():
-		failure, _ := report.Ending(x.spec, &o.Run)
-		x.situations.Failed(*o.Situation, failure, x.o.Line.Of(&o.Run).Text(x.spec))
+		x.noteFailed(*o.Situation, &o)
 	default:
 		x.situations.Passed(*o.Situation, o.missed, o.Seen)
 	}
@@ -129,6 +137,14 @@ func (x *search) add(o outcome) {
 	case o.Failed() || !x.last.Interrupted:
 		x.last = o
 	}
+}
+
+// noteFailed gives a situation the failure of a run, with the end of the output that belongs to it.
+func (x *search) noteFailed(s service.Situation, o *outcome) {
+	const lines = 4
+	failure, output := report.Ending(x.spec, &o.Run)
+	text := strings.Join(append([]string{failure}, output[max(len(output)-lines, 0):]...), "\n")
+	x.situations.Failed(s, text, x.o.Line.Of(&o.Run).Text(x.spec))
 }
 
 // inOrder calls work for 0 to n-1 on several processors. It yields the outcomes up to the first one for which last is true,

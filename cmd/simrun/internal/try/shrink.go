@@ -14,27 +14,32 @@ func (t *trial) shrink(ctx context.Context, rep *report.Report, o outcome) outco
 	if o.Failure == nil || o.Schedule == nil || o.Verdict() == report.Stuck {
 		return o
 	}
-	found := service.Failure{Schedule: o.Schedule[:o.Rounds], Round: o.Failure.Round, Suspects: o.Failure.Causes}
-	rep.Before = found.Schedule.Count()
+	rep.Before = o.Schedule[:o.Rounds].Count()
 	if t.o.RealTime || t.spec.Schedule != nil || o.Rounds == 0 {
 		return t.again(ctx, o)
 	}
-	defer func() {
-		if ctx.Err() != nil {
-			rep.Notes = append(rep.Notes, "shrinking was interrupted, so fewer faults may be enough")
-		}
-	}()
-	best, runs := service.Shrink(found, t.o.ShrinkRuns, t.runner(ctx, &o))
-	rep.ShrinkRuns = runs
-	if best.String() != found.Schedule.String() {
-		t.progress(0, "the shrunk failure runs again")
-		small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: true})
-		if o.FailsLike(&small.Outcome) {
-			small.Origin = report.OriginOf(t.spec, &o.Run)
-			return small
-		}
+	o, rep.ShrinkRuns = t.smallest(ctx, o)
+	o = t.again(ctx, o)
+	if ctx.Err() != nil {
+		rep.Notes = append(rep.Notes, "shrinking was interrupted, so fewer faults may be enough")
 	}
-	return t.again(ctx, o)
+	return o
+}
+
+// smallest returns a run with fewer faults that fails in the same way, or else o. It also returns the number of candidates.
+func (t *trial) smallest(ctx context.Context, o outcome) (outcome, int) {
+	found := service.Failure{Schedule: o.Schedule[:o.Rounds], Round: o.Failure.Round, Suspects: o.Failure.Causes}
+	best, runs := service.Shrink(found, t.o.ShrinkRuns, t.runner(ctx, &o))
+	if best.String() == found.Schedule.String() {
+		return o, runs
+	}
+	t.progress(0, "the shrunk failure runs again")
+	small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: !o.attempt.optional, optional: o.attempt.optional})
+	if !o.FailsLike(&small.Outcome) {
+		return o, runs
+	}
+	small.Origin = report.OriginOf(t.spec, &o.Run)
+	return small, runs
 }
 
 // runner runs the candidates for shrinking a failure, on several processors.
