@@ -87,7 +87,7 @@ services:
   debug: {image: x, profiles: [debug]}
   web: {image: x, env_file: absent, links: ["app:back"]}`,
 		"docker-compose.override.yml": `services: {app: {ports: !override ["8000:80"], environment: {A: $UNSET, B: "${OTHER:-b}", TAG: }}}`,
-		"base.yaml":                   `services: {base: {image: "app:${TAG}", privileged: true, deploy: {resources: {limits: {memory: 1G}}}}}`,
+		"base.yaml":                   `services: {base: {image: "app:${TAG}", privileged: true, deploy: {resources: {limits: {memory: 1G, cpus: 2}}}}}`,
 		"kafka.yaml": `
 services:
   kafka:
@@ -112,7 +112,7 @@ services:
 	want := []string{
 		"app:2[api api.example app back shop] map[8000:80] map[A: B:b TAG:2]", "[inner] [9094]",
 		"replaced by the simulated cluster: kafka", "with the configs: auto.create.topics.enable=false", "without: log.segment.bytes=1000 (not valid in Kafka 4), ssl.key.password",
-		"left out as you ask: web", "left out by their profiles: debug", "not simulated: deploy.resources (app), privileged (app)",
+		"left out as you ask: web", "left out by their profiles: debug", "not simulated: deploy.resources.limits.cpus (app), privileged (app)",
 		"variables that are not set: UNSET",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

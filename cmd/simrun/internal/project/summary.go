@@ -47,7 +47,7 @@ var readKeys = strings.Fields(`name image command entrypoint environment env_fil
 	depends_on healthcheck restart scale stop_signal stop_grace_period ports expose networks links hostname container_name profiles extends
 	labels label_file annotations logging attach develop pull_policy extra_hosts network_mode
 	build build.context build.dockerfile build.dockerfile_inline build.target build.args build.labels build.tags build.cache_from build.cache_to
-	deploy deploy.replicas deploy.mode deploy.labels`)
+	deploy deploy.replicas deploy.mode deploy.labels deploy.resources mem_limit mem_reservation`)
 
 // notSimulated returns keys, each with its services.
 func (p *Project) notSimulated() (list []string) {
@@ -95,6 +95,12 @@ func (p *Project) unreadValues(s *Service) (list []string) {
 	add(slices.ContainsFunc(s.Ports, func(p types.ServicePortConfig) bool { return p.Protocol == "udp" }), "UDP ports")
 	add(!slices.Contains([]string{"", types.PullPolicyMissing, types.PullPolicyIfNotPresent, types.PullPolicyBuild}, s.PullPolicy), "pull_policy")
 	add(s.Deploy != nil && !slices.Contains([]string{"", "replicated"}, s.Deploy.Mode), "deploy.mode")
+	if s.Deploy != nil {
+		for _, key := range keysOf("deploy.resources.limits.", s.Deploy.Resources.Limits) {
+			add(key != "deploy.resources.limits.memory", key)
+		}
+		add(s.Deploy.Resources.Reservations != nil && len(s.Deploy.Resources.Reservations.Devices) > 0, "deploy.resources.reservations.devices")
+	}
 	for _, option := range s.unreadOptions {
 		add(true, "the option "+option+" of tmpfs")
 	}

@@ -179,6 +179,9 @@ func (s *Service) change(v value) {
 	if c.Port != 0 {
 		s.Port, s.GuessedPort = c.Port, false
 	}
+	if has("mem_limit") || has("mem-limit") || c.MemoryLimit != 0 { // 0 takes the limit away
+		s.MemoryLimit = c.MemoryLimit
+	}
 	if has("depends_on") {
 		s.DependsOn = c.DependsOn
 	}

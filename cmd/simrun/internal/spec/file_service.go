@@ -22,6 +22,7 @@ func (v value) service(name string) *Service {
 	var entrypoint, command, health, environment, envFile, volumes value
 	keep := func(to *value) func(value) { return func(v value) { *to = v } }
 	replicas := func(v value) { s.Replicas = v.number(1, mostMachines) }
+	resources := func(v value) { v.resources(s) }
 	v.fields("a service", fields{
 		"entrypoint": keep(&entrypoint), "command": keep(&command), "healthcheck": keep(&health),
 		"environment": keep(&environment), "env_file": keep(&envFile), "volumes": keep(&volumes),
@@ -30,7 +31,8 @@ func (v value) service(name string) *Service {
 		"build":       func(v value) { s.container().Build = v.build() },
 		"user":        func(v value) { s.container().User = v.text() },
 		"init":        func(v value) { s.container().Init = v.yes() },
-		"deploy":      func(v value) { v.fields("deploy", fields{"replicas": replicas}) },
+		"mem_limit":   func(v value) { v.memoryLimit(s) },
+		"deploy":      func(v value) { v.fields("deploy", fields{"replicas": replicas, "resources": resources}) },
 		"working_dir": func(v value) { s.Dir = v.text() },
 		"port":        func(v value) { s.Port = v.number(1, 65535) },
 		"depends_on": func(v value) {

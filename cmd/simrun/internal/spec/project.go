@@ -76,6 +76,10 @@ func composedService(at Place, c *project.Service) (v *Service, err error) {
 	if c.StopGracePeriod != nil {
 		v.Grace = max(time.Duration(*c.StopGracePeriod), 1)
 	}
+	v.MemoryLimit, err = memoryLimitOf(at, c)
+	if err != nil {
+		return nil, err
+	}
 	if c.StopSignal != "" {
 		v.StopSignal, err = program.ParseSignal(c.StopSignal)
 		if err != nil {

@@ -36,7 +36,8 @@ type Service struct {
 	ReadyCommand  []string
 	HealthCommand []string
 	Health        program.HealthCheck
-	Spared        bool // generated faults do not hit it
+	MemoryLimit   int64 // of each machine, in bytes; 0 for none
+	Spared        bool  // generated faults do not hit it
 	// Container is not nil if the machines run an image. Command then replaces the image's CMD and may be nil, and Dir is not used.
 	Container *Container
 
