@@ -1,15 +1,16 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/types"
-
 	"trial/cmd/simrun/internal/project"
+	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/engines"
@@ -37,7 +38,11 @@ func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, e
 	case len(f.update) > 0 || f.zones != clusterZones:
 		return nil, fmt.Errorf("%s is a Compose file; --update and --zones need the files of Strimzi", files[i].Name)
 	}
-	c, err := project.ReadCluster(files[i], types.NewMapping(os.Environ()))
+	env, err := spec.ComposeVariables(filepath.Dir(files[i].Name))
+	if err != nil && bytes.Contains(files[i].Data, []byte("$")) { // else .env may belong to another tool
+		return nil, err
+	}
+	c, err := project.ReadCluster(files[i], env)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", files[i].Name, err)
 	}

@@ -99,6 +99,16 @@ func TestFilesBecomePlansForAnEngine(t *testing.T) {
 	}
 }
 
+func TestAClusterHasTheVariablesOfDotEnv(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for dotEnv, want := range map[string]string{"TRIAL_NODES=3": "k-1 to 3", "TRIAL_NODES='3": ".env:1: "} {
+		fatal(0, os.WriteFile(".env", []byte(dotEnv), 0o600))
+		if got := describeOn("services: {k: {image: apache/kafka, scale: $TRIAL_NODES}}", unstarted(3, 9, plan.FromKRaft)); !strings.Contains(got, want) {
+			t.Errorf("%s: want %s in\n%s", dotEnv, want, got)
+		}
+	}
+}
+
 func TestFilesAndStoriesNameTheEngineThatTheyNeed(t *testing.T) {
 	for args, want := range map[string]string{
 		"run --cluster " + oldCompose:                                       "as in --engine kafka:",

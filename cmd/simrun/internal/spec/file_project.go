@@ -17,6 +17,12 @@ import (
 // ComposeFiles returns the files that Docker Compose reads in the current directory.
 func ComposeFiles() []string { return project.Find(".", newVariables(".").all()) }
 
+// ComposeVariables returns the variables for the Compose files of a directory. With an error, some of .env may be missing.
+func ComposeVariables(dir string) (map[string]string, error) {
+	vs := newVariables(dir)
+	return vs.all(), vs.err
+}
+
 // all returns the variables of this process and of .env.
 func (vs *variables) all() map[string]string { return types.NewMapping(os.Environ()).Merge(vs.dotEnv) }
 

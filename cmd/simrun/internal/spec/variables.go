@@ -3,7 +3,6 @@ package spec
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -14,15 +13,11 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	interpolation "github.com/compose-spec/compose-go/v2/template"
-	"github.com/sirupsen/logrus"
 
 	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/project"
 	"trial/internal/xslices"
 )
-
-// compose-go logs each variable that is not set. Trial has notes for that, with the file and the line.
-func init() { logrus.SetOutput(io.Discard) }
 
 // variables has what the values of a file refer to. As in Compose, these are the variables of this process, and then those
 // of the file .env beside it.
