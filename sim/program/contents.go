@@ -4,6 +4,7 @@ package program
 type contents interface {
 	Programs() []string
 	VolumeFiles(header string) []string
+	ReadDir(path string) map[string][]byte
 }
 
 // Programs returns the paths of the programs that run on the machine. In real time they are not known.
@@ -19,6 +20,14 @@ func (m *Machine) Programs() []string {
 func (m *Machine) VolumeFiles(header string) []string {
 	if c, ok := m.computer.(contents); ok {
 		return c.VolumeFiles(header)
+	}
+	return nil
+}
+
+// ReadDir returns the files that programs have written below a directory, by their relative paths. In real time they are not known.
+func (m *Machine) ReadDir(path string) map[string][]byte {
+	if c, ok := m.computer.(contents); ok {
+		return c.ReadDir(path)
 	}
 	return nil
 }

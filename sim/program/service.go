@@ -33,7 +33,7 @@ type Service struct {
 	Command func(m *Machine) (args, env []string)
 	// Volumes are the directories whose files outlast a restart. They may be relative to Dir.
 	Volumes []string
-	// Files are further files, by name; see Machine.File.
+	// Files are further files, by name; see Machine.File. In virtual time a name may also be an absolute path.
 	Files map[string][]byte
 	// Port is the port at which other machines reach the service, or 0.
 	Port    int

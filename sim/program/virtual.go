@@ -78,7 +78,10 @@ func (v *virtual) add(m *Machine) (computer, error) {
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home, Files: map[string][]byte{}}
 	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Service.Root, m.hostname()
 	for name, content := range m.files() {
-		cfg.Files[path.Join(filesAt, name)] = content
+		if !path.IsAbs(name) {
+			name = path.Join(filesAt, name)
+		}
+		cfg.Files[name] = content
 	}
 	for _, dir := range m.Service.Volumes {
 		if !path.IsAbs(dir) {

@@ -248,3 +248,35 @@ func TestABuildIgnoresAFolderBesideWhatTheUserIgnores(t *testing.T) {
 		}
 	}
 }
+
+func TestBytecodeOfPython(t *testing.T) {
+	const lib = "usr/local/lib/python3.13/"
+	s, sources := newStore(t, noEngine), tarOf(lib+"os.py=12345", lib+"abc.py", lib+"re.py")
+	slim := ok(s.add(imageOf(sources), "", "", ""))
+	full := ok(s.add(imageOf(sources, tarOf(lib+"__pycache__/os.pyc", lib+"__pycache__/abc.pyc")), "", "", ""))
+	venv := ok(s.add(imageOf(tarOf(lib+"site-packages/a.py")), "", "", ""))
+	if !slim.LacksBytecode() || full.LacksBytecode() || venv.LacksBytecode() {
+		t.Error(slim.LacksBytecode(), full.LacksBytecode(), venv.LacksBytecode())
+	}
+	open := &Image{Files: OpenForBytecode(slim.Files)}
+	if open.walk(lib+"__pycache__", false).Mode&0o777 != 0o777 || open.text(lib+"os.py") != "12345" || slim.walk(lib+"__pycache__", false) != nil {
+		t.Error("only the copy must have a directory for bytecode")
+	}
+	header := func(time, size byte) []byte { return []byte{8: time, 12: size, 15: 0} }
+	for _, c := range []struct {
+		name     string
+		bytecode []byte
+		want     bool
+	}{
+		{"os.cpython-313.opt-1.pyc", header(0, 5), true},
+		{"os.cpython-313.pyc", header(1, 5), false},
+		{"os.cpython-313.pyc", header(0, 6), false},
+		{"os.cpython-313.pyc", nil, false},
+		{"os.cpython-313.pyc.1234", header(0, 5), false},
+		{"mounted.cpython-313.pyc", header(0, 5), false},
+	} {
+		if slim.HasSourceOf("/"+lib+"__pycache__/"+c.name, c.bytecode) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}

@@ -20,7 +20,7 @@ type Run struct {
 	Schedule  service.Schedule
 	Situation *service.Situation // the source of the schedule; nil for random or given faults
 	Brief     bool
-	Archived  bool   // its JVMs have used class archives
+	Archived  bool   // its programs have used archives of classes or bytecode
 	Origin    Origin // of a failure that was shrunk
 
 	world.Outcome

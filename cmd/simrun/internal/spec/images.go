@@ -42,6 +42,8 @@ type Container struct {
 	image *oci.Image
 	Root  *supervisor.Root `json:"-"`
 	env   []string         // of the image
+	// lacksBytecode says that each start of Python would compile its standard library.
+	lacksBytecode bool
 }
 
 // Build is the key build of Compose.
@@ -159,6 +161,7 @@ func (v *Service) adopt(im *oci.Image) error {
 	}
 	c.image, c.Root = im, &supervisor.Root{Files: im.Files, User: user, Init: c.Init, Tmpfs: c.Tmpfs}
 	c.env = append([]string{"PATH=" + containerPath, "HOME=" + home}, config.Env...)
+	c.lacksBytecode = im.LacksBytecode()
 	switch {
 	case c.Entrypoint != nil:
 		v.Command = slices.Concat(c.Entrypoint, v.Command)
@@ -249,6 +252,19 @@ func (v *Service) imageHas(name string) bool {
 		}
 	}
 	return false
+}
+
+// LacksBytecode reports whether the image of a service has Python without the bytecode of its standard library.
+func (v *Service) LacksBytecode() bool { return v.Container != nil && v.Container.lacksBytecode }
+
+// FilesForBytecode returns the files of the image for the run that writes its bytecode.
+func (v *Service) FilesForBytecode() *supervisor.RootFile {
+	return oci.OpenForBytecode(v.Container.image.Files)
+}
+
+// HasSourceOf is oci.Image.HasSourceOf for the image of a service.
+func (v *Service) HasSourceOf(name string, bytecode []byte) bool {
+	return v.Container.image.HasSourceOf(name, bytecode)
 }
 
 // DefaultArtifacts is the usual folder for the files of a run.

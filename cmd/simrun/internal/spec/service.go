@@ -234,6 +234,9 @@ func (v *Service) checkCommand() error {
 	return nil
 }
 
+// NeedsArchive reports whether the service starts faster with classes or bytecode from an earlier run.
+func (v *Service) NeedsArchive() bool { return v.IsJava() || v.LacksBytecode() }
+
 // IsJava reports whether the service may start a JVM.
 func (v *Service) IsJava() bool {
 	return v.imageHas("java") || slices.ContainsFunc(strings.Fields(strings.Join(v.Command, " ")), func(word string) bool { return filepath.Base(word) == "java" })

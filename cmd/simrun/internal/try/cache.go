@@ -15,11 +15,12 @@ import (
 
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
+	"trial/cmd/simrun/internal/world"
 	"trial/internal/kafkadist"
 	"trial/internal/supervisor"
 )
 
-// cache keeps the class archives of services between calls. Only speed depends on it, so its errors are not reported. Calls need no
+// cache keeps the archives of services between calls. Only speed depends on it, so its errors are not reported. Calls need no
 // lock: an entry is one file, which gets its name when it is complete, and has a checksum.
 type cache struct {
 	dir   string // "" if there is none
@@ -29,7 +30,7 @@ type cache struct {
 // cacheEntry is the result of a run, with the files of the host on which it depends.
 type cacheEntry struct {
 	Host     supervisor.HostView
-	Archives map[string][]byte
+	Archives map[string]world.Archive
 }
 
 const cacheLimit = 512 << 20
@@ -106,8 +107,8 @@ func (c cache) trim() {
 	}
 }
 
-// makeArchives returns the class archives of the JVMs: those of the cache, or else those of a run that makes them.
-func (t *trial) makeArchives(ctx context.Context) (map[string][]byte, outcome) {
+// makeArchives returns the archives: those of the cache, or else those of a run that makes them.
+func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, outcome) {
 	key, err := t.archiveKey()
 	cached := err == nil && t.cache.dir != "" && t.spec.LoadedEngine == nil // the files of another engine are not in the view of the host
 	if cached {
@@ -119,7 +120,7 @@ func (t *trial) makeArchives(ctx context.Context) (map[string][]byte, outcome) {
 	e, o := observe(ctx, t, attempt{seed: 1, makesArchives: true}, func(r *run) cacheEntry {
 		r.begin()
 		r.playSingle()
-		r.Enter("the JVMs write the archives of their classes")
+		r.Enter("the programs write the archives of their classes and bytecode")
 		archives := r.CollectArchives()
 		return cacheEntry{Host: r.Programs.HostView(), Archives: archives}
 	})

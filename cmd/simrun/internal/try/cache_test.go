@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
+	"trial/cmd/simrun/internal/world"
 )
 
 func entryOf(b byte) cacheEntry {
-	return cacheEntry{Archives: map[string][]byte{"app": bytes.Repeat([]byte{b}, 10_000)}}
+	return cacheEntry{Archives: map[string]world.Archive{"app": {"a": bytes.Repeat([]byte{b}, 10_000)}}}
 }
 
 func TestTheCacheDropsWhatWasUsedLeastRecently(t *testing.T) {
@@ -24,7 +25,7 @@ func TestTheCacheDropsWhatWasUsedLeastRecently(t *testing.T) {
 	}
 	c.get("used")
 	c.put("third", entryOf(1))
-	c.put("huge", cacheEntry{Archives: map[string][]byte{"app": make([]byte, c.limit)}})
+	c.put("huge", cacheEntry{Archives: map[string]world.Archive{"app": {"a": make([]byte, c.limit)}}})
 	for key, want := range map[string]bool{"used": true, "unused": false, "third": true, "huge": false} {
 		if _, got := c.get(key); got != want {
 			t.Errorf("the cache has %s: %v", key, got)
@@ -39,7 +40,7 @@ func TestTheCacheServesOnlyWholeEntries(t *testing.T) {
 		calls.Go(func() {
 			c.put("key", entryOf(i))
 			e, ok := c.get("key")
-			if got := e.Archives["app"]; ok && !bytes.Equal(got, entryOf(got[0]).Archives["app"]) {
+			if got := e.Archives["app"]["a"]; ok && !bytes.Equal(got, entryOf(got[0]).Archives["app"]["a"]) {
 				t.Error("an entry is mixed")
 			}
 		})

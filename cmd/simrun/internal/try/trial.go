@@ -15,6 +15,7 @@ import (
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/result"
 	"trial/cmd/simrun/internal/spec"
+	"trial/cmd/simrun/internal/world"
 	"trial/sim/program"
 	"trial/sim/service"
 )
@@ -49,9 +50,9 @@ type trial struct {
 	epoch    time.Time
 	cache    cache
 	hidden   []string
-	archives map[string][]byte  // by service
-	habits   map[int]load.Habit // by load
-	perSeed  int                // rounds
+	archives map[string]world.Archive // by service
+	habits   map[int]load.Habit       // by load
+	perSeed  int                      // rounds
 	notes    []string
 
 	interrupt  <-chan struct{} // of the whole trial
@@ -69,7 +70,7 @@ func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
 		}
 	}
-	if !o.RealTime && slices.ContainsFunc(s.Services, (*spec.Service).IsJava) {
+	if !o.RealTime && slices.ContainsFunc(s.Services, (*spec.Service).NeedsArchive) {
 		t.cache = openCache()
 		t.hidden = append(t.hidden, t.cache.dir)
 	}
@@ -156,12 +157,12 @@ func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 	return play()
 }
 
-// prepare makes the class archives. Then it runs the services without faults, which tells soon whether they work at all. Each
+// prepare makes the archives. Then it runs the services without faults, which tells soon whether they work at all. Each
 // run begins without faults, so a single one needs no such run before it.
 func (t *trial) prepare(ctx context.Context, single bool) (calm outcome) {
 	t.progress(0, "the first run has no faults")
 	t.studyCommands(ctx)
-	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).IsJava) {
+	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).NeedsArchive) {
 		archives, made := t.makeArchives(ctx)
 		if made.Interrupted {
 			return made

@@ -46,9 +46,8 @@ func (w *World) AddServices() error {
 		for _, d := range v.DependsOn {
 			s.After = append(s.After, program.Need{Service: w.Services[d.Name], Condition: d.Condition, Optional: d.Optional})
 		}
-		if archive := w.Archives[v.Name]; archive != nil {
-			s.Files = map[string][]byte{archiveName: archive}
-		} else if w.MakesArchives && v.IsJava() {
+		s.Files = w.Archives[v.Name]
+		if w.MakesArchives && v.IsJava() {
 			s.Names, s.Volumes = s.Names[:1], append(slices.Clone(s.Volumes), archiveVolume)
 		}
 		if err := w.Programs.Add(s); err != nil {
@@ -207,7 +206,7 @@ func (w *World) Environment(v *spec.Service, m *program.Machine) []string {
 			own = append(own, name+"={{registry}}")
 		}
 	}
-	return m.Environment(w.javaOptions(v, m), w.Spec.Expand(m, slices.Concat(own, v.ImageVariables(), v.Env))...)
+	return m.Environment(w.javaOptions(v, m), w.Spec.Expand(m, slices.Concat(own, v.ImageVariables(), v.Env, w.pythonVariables(v)))...)
 }
 
 // rootOf returns the files of a service's machines, or nil for those of the host.
@@ -217,6 +216,9 @@ func (w *World) rootOf(v *spec.Service) *supervisor.Root {
 	}
 	root := *v.Container.Root
 	root.Init = root.Init || w.MakesArchives && v.IsJava() // the stop signal must also reach a JVM below a shell
+	if w.MakesArchives && v.LacksBytecode() {
+		root.Files = v.FilesForBytecode()
+	}
 	return &root
 }
 

@@ -35,8 +35,8 @@ type Config struct {
 	WaitLimit time.Duration
 	Patience  time.Duration
 	Hidden    []string // files that programs do not see
-	// Archives has the class archives of JVMs, by service. With makesArchives the JVMs write them; see collectArchives.
-	Archives      map[string][]byte
+	// Archives are by service. With MakesArchives the programs write them; see CollectArchives.
+	Archives      map[string]Archive
 	MakesArchives bool
 	Recorded      bool               // the cluster keeps what a timeline needs
 	Branch        *supervisor.Branch // nil in a cold run
