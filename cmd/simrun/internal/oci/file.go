@@ -33,6 +33,9 @@ func ParseFile(reference string) (f File, ok bool) {
 
 // open returns an archive, which may be compressed with gzip.
 func (f File) open() (io.ReadCloser, error) {
+	if info, err := os.Stat(f.Path); err == nil && !info.Mode().IsRegular() { // it is read several times
+		return nil, fmt.Errorf("%s is no regular file; save the archive in one", f.Path)
+	}
 	file, err := os.Open(f.Path)
 	if err != nil {
 		return nil, err

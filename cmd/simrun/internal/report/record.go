@@ -117,6 +117,9 @@ func differing(a, b map[string]string) []string {
 
 // ReadRecord reads the file of a record.
 func ReadRecord(name string) (r Record, err error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // it is read several times
+		return r, fmt.Errorf("%s is no regular file", name)
+	}
 	text, err := textfile.ReadText(name, "a record", 64*textfile.MiB)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &r)
