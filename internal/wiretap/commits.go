@@ -105,3 +105,14 @@ func (t *Tap) offsetFetch(c *conn, _ time.Duration, request kmsg.Request) answer
 		}
 	}
 }
+
+// Committed returns the offset that each group has committed last in a partition, by the name of the group.
+func (t *Tap) Committed(p Partition) map[string]int64 {
+	all := map[string]int64{}
+	for k, next := range t.offsets { // unordered: the result is a map
+		if k.p == p {
+			all[t.Group(&history.Event{Group: k.group})] = next - 1
+		}
+	}
+	return all
+}

@@ -14,6 +14,8 @@ const (
 	Burst           faults.Action = "burst"            // BurstRate more records in a second
 	LargeRecords    faults.Action = "large-records"    // each has LargeSize bytes
 	Silence         faults.Action = "silence"          // no record is sent
+	EndLoad         faults.Action = "end-load"         // no record is sent until the promises are checked
+	EndHalfLoad     faults.Action = "end-half-load"    // the same for half of the keys
 	AddPartitions   faults.Action = "add-partitions"   // each topic of the load gets two more
 	AddReplica      faults.Action = "add-replica"      // the service that is its target gets one more
 	RepeatedRecord  faults.Action = "repeated-record"  // the latest record is sent again
@@ -33,7 +35,7 @@ const (
 
 var (
 	lasting = []faults.Action{Burst, LargeRecords, Silence}
-	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord}, lasting...)
+	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad}, lasting...)
 )
 
 // Events returns all events.

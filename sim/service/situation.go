@@ -217,7 +217,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 	switch kind := s.KindOf(f); {
 	case f.Action == AddPartitions || f.Action == AddReplica:
 		return Operations
-	case slices.Contains(lasting, f.Action):
+	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad:
 		return Load
 	case IsEvent(f):
 		return OddInput

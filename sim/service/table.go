@@ -17,6 +17,7 @@ var (
 		(*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
 		(*lister).peersFail, (*lister).linksFail,
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,
+		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores,
 	}
 	sharedRows = []func(*lister){(*lister).brokersFail, (*lister).loads, (*lister).oddInput}
 )

@@ -13,10 +13,11 @@ import (
 
 // survey is what a run tells the search of situations.
 type survey struct {
-	Services []service.Service
-	Events   []faults.Action // that the load allows
-	Healthy  time.Duration   // a time at which the services work, and most of the load is still to come
-	Missed   string          // see rounds.Injector.Missed
+	Services  []service.Service
+	Events    []faults.Action // that the load allows
+	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
+	Missed    string          // see rounds.Injector.Missed
+	Misplaced []string        // see promise.Witness.Misplaced
 }
 
 // situation is the state of a run that has one.
@@ -114,6 +115,7 @@ func (c *Cluster) endSituation() {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
+		c.live.survey.Misplaced = c.live.saw.Misplaced(s.Injections[0].Due)
 		c.live.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
 }

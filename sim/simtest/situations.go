@@ -66,9 +66,10 @@ func (r *runner) search(t *testing.T, each func(*testing.T, []input)) {
 // situationSearch runs each situation as a subtest.
 type situationSearch struct {
 	service.Search
-	r     *runner
-	base  input          // without faults
-	start clock.Duration // of each situation in its run
+	r        *runner
+	base     input          // without faults
+	warnings []string       // of the first run that has any
+	start    clock.Duration // of each situation in its run
 }
 
 func (s *situationSearch) input(name string, round service.Round) input {
@@ -109,6 +110,9 @@ func (s *situationSearch) inputOf(x service.Situation) input {
 			return s.Selection.Requires(x)
 		default:
 			s.Passed(x, o.survey.Missed, &service.Map{Services: o.survey.Services})
+			if s.warnings == nil {
+				s.warnings = xslices.Map(o.survey.Misplaced, func(text string) string { return "warning:  " + text + "\n  Replay: " + s.r.line(in.replay) + "\n" })
+			}
 		}
 		return true
 	}
@@ -121,7 +125,7 @@ func (s *situationSearch) conclude(t *testing.T) {
 	page := rounds.Page{Verdict: "fail", Promises: []string{"those of " + t.Name()}, Assumptions: []string{"a pass is no proof"}, Map: s.Map, Situations: s.Coverage}
 	if !t.Failed() {
 		page.Verdict = "pass"
-		t.Log("\n" + escape.Text(s.Coverage.Text(s.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })))
+		t.Log("\n" + escape.Text(s.Coverage.Text(s.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })+strings.Join(s.warnings, "")))
 		if gap := s.Coverage.Gap(); gap != "" {
 			t.Error(gap + ": start a service, and send records for some seconds, as with SendEvery")
 		}

@@ -2,12 +2,14 @@ package effect
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/phrase"
+	"trial/internal/wiretap"
 	"trial/sim/promise"
 	"trial/sim/service/rounds"
 )
@@ -16,6 +18,7 @@ import (
 // repetitions.
 func (t *Tracker) Settle(thorough bool) {
 	begun, recovered := t.Now(), time.Duration(0)
+	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
 	q := querying{every: 2 * time.Second}
 	defer func() { t.Waits = "" }()
 	for ; !t.Over(); t.Sleep(2 * world.Tick) {
@@ -38,6 +41,11 @@ func (t *Tracker) Settle(thorough bool) {
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil)
 		}
+		if t.Brisk && missing > 0 && now >= max(t.Progress, asked)+Silence {
+			asked, certain = now, t.committedPast()
+		}
+		early := certain && asked > t.Progress && !wait.Hasty
+		wait.Hasty = wait.Hasty || early
 		last, end := wait.End(now, missing == 0)
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
 			t.Waits += fmt.Sprintf("; the timeouts of the clients allow %v more, and the promise within sets a limit", (end - now).Round(time.Minute))
@@ -52,9 +60,27 @@ func (t *Tracker) Settle(thorough bool) {
 		} else if waited && q.err != nil {
 			t.Broken(nil, "the command for the rows has failed: %v", q.err)
 		} else if waited && t.Progress <= now {
+			t.Unconfirmed = t.Unconfirmed || early
 			return
 		}
 	}
+}
+
+// committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
+// the record can then give it an effect.
+func (t *Tracker) committedPast() bool {
+	for _, f := range t.flows {
+		for _, x := range f.covered(t.traffic) {
+			if !f.missing[f.by.ID(x)] {
+				continue
+			}
+			offsets := slices.Collect(maps.Values(t.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition})))
+			if len(offsets) == 0 || slices.Min(offsets) <= x.Offset {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // awaited says what settle waits for.

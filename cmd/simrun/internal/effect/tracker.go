@@ -92,7 +92,8 @@ type Totals struct {
 	Uses       Uses
 	Strays     int
 	StrayNotes []string
-	Excused    string // a note about records that a share group has archived because of faults
+	Misplaced  []string // see promise.Witness.Misplaced
+	Excused    string   // a note about records that a share group has archived because of faults
 }
 
 // Totals returns those of the run so far.
@@ -100,6 +101,9 @@ func (t *Tracker) Totals() Totals {
 	all := Totals{Exempt: t.countExempt(), Uses: t.Uses, Excused: t.excused}
 	if t.Err == nil && (t.Failure == nil || t.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
+	}
+	if len(t.Faults) > 0 && len(t.traffic.Grown) == 0 && !t.Hasty {
+		all.Misplaced = t.Witness.Misplaced(time.Duration(t.Faults[0].At))
 	}
 	return all
 }

@@ -13,6 +13,7 @@ import (
 // loadChanges has the events of the load that last.
 type loadChanges struct {
 	silentUntil, largeUntil, burstUntil time.Duration
+	ending                              ending
 	Grown                               map[string]int32 // the new numbers of partitions, by topic
 }
 
@@ -22,6 +23,8 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 	switch in.Action {
 	case service.Silence:
 		t.silentUntil = end
+	case service.EndLoad, service.EndHalfLoad:
+		t.ending = ending{event: in.Action, ended: map[string]bool{}}
 	case service.LargeRecords:
 		t.largeUntil = end
 	case service.Burst:

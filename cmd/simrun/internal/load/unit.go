@@ -65,7 +65,9 @@ func (t *Traffic) SendOne(k int) {
 	if t.counts[k] >= t.Spec.Loads[k].Size() || t.Now() < t.silentUntil || t.Spec.Leader(t.Spec.Loads[k]) != nil {
 		return
 	}
-	if c := t.commander(k); c == nil || c.isDue(t.Now()) {
+	if t.hasEnded(k) {
+		t.skip(k)
+	} else if c := t.commander(k); c == nil || c.isDue(t.Now()) {
 		t.sendNext(k)
 	}
 }

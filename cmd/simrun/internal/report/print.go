@@ -69,6 +69,9 @@ func (r *Report) Remarks() string {
 	for _, text := range r.skippedGiven() {
 		b.WriteString("skipped:  " + text + "\n")
 	}
+	for _, text := range r.Warnings {
+		b.WriteString("warning:  " + text + "\n")
+	}
 	for _, note := range r.Notes {
 		b.WriteString("note:     " + note + "\n")
 	}

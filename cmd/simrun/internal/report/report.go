@@ -84,6 +84,8 @@ type Report struct {
 	KeptGoing bool      `json:"keptGoing,omitempty"`
 	Others    []*Report `json:"others,omitempty"`
 
+	// Warnings are about records in wrong places. Those of advisory situations are in Situations.
+	Warnings    []string `json:"warnings,omitempty"`
 	Notes       []string `json:"notes,omitempty"`
 	Assumptions []string `json:"assumptions"`
 
@@ -155,6 +157,9 @@ func (r *Report) Add(o *Run) {
 	r.Runs, r.RoundsPassed = append(r.Runs, o.Summary()), r.RoundsPassed+r.passedOf(o)
 	r.Cover(o)
 	r.noteShareGroups(o)
+	if len(r.Warnings) == 0 { // the first run that has any is enough
+		r.Warnings = xslices.Map(o.Effects.Misplaced, func(text string) string { return text + "\n  Replay: " + r.options.Line.Of(o).Text(r.spec) })
+	}
 }
 
 // passedOf returns the rounds of a run that are known to have passed. The checks at its end belong to its last round, and the

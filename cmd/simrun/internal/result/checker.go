@@ -51,6 +51,11 @@ func (c *Checker) Check() {
 		c.effects.Settle(true)
 		c.effects.Judge()
 	}
+	c.CheckSoFar()
+}
+
+// CheckSoFar checks them for the load so far.
+func (c *Checker) CheckSoFar() {
 	c.CheckStatements()
 	if p := c.Spec.SameResult(); p != nil && !c.Over() {
 		c.checkSameResult(p)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"trial/checks/history"
 	"trial/cmd/simrun/internal/effect"
 	"trial/cmd/simrun/internal/result/compare"
 	"trial/cmd/simrun/internal/spec"
@@ -24,25 +23,11 @@ type standstill struct {
 	further *reading
 }
 
-// lag has, for each group that commits, the records that it has not committed.
-type lag map[string]promise.Records
+// lag has, for each group that commits, a topic with records that it has not committed, or "".
+type lag map[string]string
 
-// lag returns that of now. It leaves out transactions, because a consumer need not commit past those that were aborted.
+// lag returns that of now. It leaves out transactions that are not committed, because a consumer need not commit past those.
 func (c *Checker) lag() lag {
-	type place struct {
-		topic     string
-		partition int
-	}
-	committed := map[string]map[place]int64{}
-	for _, e := range c.Witness.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
-		if e.Err == 0 && !e.Txn.Uncommitted() {
-			if committed[e.Group] == nil {
-				committed[e.Group] = map[place]int64{}
-			}
-			p := c.Witness.Tap.Partition(&e.Event)
-			committed[e.Group][place{p.Topic, p.Number}] = e.Offset
-		}
-	}
 	written := c.traffic.Inputs()
 	for _, b := range c.Witness.Tap.AckedBatches() {
 		if c.Machine(b.Machine) != nil && !b.Txn.Uncommitted() {
@@ -50,25 +35,28 @@ func (c *Checker) lag() lag {
 		}
 	}
 	all := lag{}
-	for group, offsets := range committed {
-		all[group] = xslices.Filter(written, func(x promise.Record) bool {
-			next, reads := offsets[place{x.Topic, x.Partition}]
-			return reads && x.Offset >= next
-		})
+	for _, x := range written {
+		for group, next := range c.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition}) {
+			if _, known := all[group]; x.Offset >= next {
+				all[group] = x.Topic
+			} else if !known {
+				all[group] = ""
+			}
+		}
 	}
 	return all
 }
 
 // findStandstill follows the last reading of a reference. before is the lag before its load, and rest the time that its result takes.
 func (c *Checker) findStandstill(before lag, rest time.Duration) (s standstill) {
-	prompt := xslices.Filter(slices.Sorted(maps.Keys(before)), func(group string) bool { return len(before[group]) == 0 })
+	prompt := xslices.Filter(slices.Sorted(maps.Keys(before)), func(group string) bool { return before[group] == "" })
 	for end := c.Now() + longestRest; len(prompt) > 0 && !c.Over(); c.effects.Watch(effect.Silence) {
 		now := c.lag()
-		group := xslices.Find(prompt, func(group *string) bool { return len(now[*group]) > 0 })
+		group := xslices.Find(prompt, func(group *string) bool { return now[*group] != "" })
 		if group == nil {
 			break
 		} else if c.Now() >= end {
-			s.uncommitted = fmt.Sprintf("group %s does not commit all records of %s", *group, now[*group][0].Topic)
+			s.uncommitted = fmt.Sprintf("group %s does not commit all records of %s", *group, now[*group])
 			break
 		}
 	}

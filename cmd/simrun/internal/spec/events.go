@@ -14,8 +14,11 @@ import (
 // whyNotEvent returns why the loads cannot have an event, or "".
 func (s *Spec) whyNotEvent(event faults.Action) string {
 	switch {
-	case event == service.Silence || event == service.AddReplica:
+	case event == service.Silence || event == service.AddReplica || event == service.EndLoad:
 		return ""
+	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
+		return "it needs a load without an end whose keys repeat, as with keys: 10"
+	case event == service.EndHalfLoad:
 	case !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
 		return "it needs a load for a topic that has no end; write {{id}} into the records of a file"
 	case event == service.LargeRecords || event == service.OversizedRecord:
@@ -28,6 +31,9 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 
 // IsEndless reports whether the load makes records for a topic without end.
 func (l *Load) IsEndless() bool { return l.Topic != "" && !l.Finite }
+
+// RepeatsKeys reports whether the load has no end, and sends each key again and again.
+func (l *Load) RepeatsKeys() bool { return !l.Finite && (!l.OwnKeys || l.Keys > 0) }
 
 // CanPad reports whether spaces in the values of a load change neither their meaning nor their ids.
 func (s *Spec) CanPad(l *Load) bool {

@@ -6,9 +6,7 @@ import (
 
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
-	"trial/cmd/simrun/internal/world"
 	"trial/faults"
-	"trial/sim/promise"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 )
@@ -20,9 +18,9 @@ import (
 const (
 	// nearMove has the full load after a fault that moves partitions: the other members notice it with their next heartbeats.
 	nearMove = 5 * time.Second
-	// After longOutage without a new fault, the trickle has a record only in each slowTrickle.
-	longOutage, slowTrickle = 15 * time.Second, 5 * time.Second
-	// lastLoad follows the recovery. It shows a partition that nobody reads any more, and a producer that has died.
+	// After longOutage without a new fault, the pauses of the trickle grow: each is a third of the time since that fault.
+	longOutage = 15 * time.Second
+	// lastLoad follows the first check. It shows a partition that nobody reads any more, and a producer that has died.
 	lastLoad = 1500 * time.Millisecond
 )
 
@@ -33,11 +31,11 @@ func (r *run) playBriefly(round service.Round) {
 	} else {
 		r.briefRound(round)
 	}
-	if r.Spec.Promised(promise.Within) { // further records would move its deadline
-		r.effects.Settle(false)
-	}
-	r.Waits = "waits until the groups have settled"
-	r.Await(world.SettleLimit, func() bool { return r.Ready() && r.Witness.Settled(r.Now()) })
+	// Further records could replace stale state or flush a buffer, so the promises are checked without them first.
+	r.effects.Settle(false)
+	r.effects.Judge()
+	r.results.CheckSoFar()
+	r.traffic.Resume()
 	r.traffic.SendFor(lastLoad)
 	r.effects.Settle(r.Spec.MindsRepeats())
 }
@@ -52,7 +50,7 @@ func (r *run) briefRound(round service.Round) {
 			r.traffic.SendFor(trickle)
 			continue
 		}
-		if now := r.Now(); now < r.lastStrike()+longOutage || now >= r.Injector.Until || now >= trickled+slowTrickle {
+		if now := r.Now(); now < r.lastStrike()+longOutage || now >= r.Injector.Until || now >= trickled+(now-r.lastStrike())/3 {
 			trickled = now
 			for k := range r.Spec.Loads {
 				r.traffic.SendOne(k)

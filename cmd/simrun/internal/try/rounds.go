@@ -87,6 +87,7 @@ func (r *run) passRound() {
 }
 
 func (r *run) playRemainder() {
+	r.traffic.Resume()
 	sent := r.traffic.SendRemainder(func() {
 		r.effects.Update()
 		r.effects.CheckRest()
@@ -154,6 +155,7 @@ func (r *run) round(round service.Round) {
 
 func (r *run) beginRound(round service.Round) {
 	r.Rounds++
+	r.traffic.Resume()
 	if x := r.a.situation; x != nil {
 		r.Enter(x.Name)
 	} else {

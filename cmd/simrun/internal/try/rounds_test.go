@@ -22,12 +22,13 @@ import (
 
 // stand is a trial whose programs only sleep. In their place a simulated client copies the records from orders to invoices.
 type stand struct {
-	faults string
-	load   spec.Load
-	lines  int // of the file of the load
-	kind   promise.Kind
-	within time.Duration
-	unless []string
+	faults  string
+	load    spec.Load
+	lines   int // of the file of the load
+	kind    promise.Kind
+	within  time.Duration
+	unless  []string
+	byValue bool // work gets the value of a record in place of its key
 	// work returns the keys of the effects of a record, and when they follow. The default is its own key, at once.
 	work func(key string) ([]string, time.Duration)
 }
@@ -78,6 +79,9 @@ func (s stand) play(r *run) error {
 		return err
 	}
 	worker, err := promise.NewReader(r.Stage, "worker", func(x promise.Record) {
+		if s.byValue {
+			x.Key = x.Value
+		}
 		keys, after := []string{x.Key}, time.Duration(0)
 		if s.work != nil {
 			keys, after = s.work(x.Key)

@@ -25,9 +25,10 @@ type attempt struct {
 	branch bool
 	brief  bool // the rounds are as short as they can be
 	hasty  bool // see world.Config
+	brisk  bool // see world.Config
 	short  bool // the lines of files that the rounds do not send are left out
 	page   bool // a failure gets a timeline
-	// optional says that the run cannot change the verdict, so its waits have a limit.
+	// optional says that the run cannot change the verdict, and its failure is a warning.
 	optional bool
 	// instead, if it is not nil, replaces the rounds and the checks; see observe.
 	instead       func(*run) any
@@ -112,9 +113,9 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 const optionalWait = 2 * time.Minute
 
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
-	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Patience: t.o.Patience, Hidden: t.hidden,
+	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Brisk: a.brisk, Patience: t.o.Patience, Hidden: t.hidden,
 		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace}
-	if a.optional {
+	if a.optional && a.situation != nil && a.situation.Family == service.OddInput {
 		c.WaitLimit = optionalWait
 	}
 	return &run{World: world.New(ctx, c), trial: t, a: a}
@@ -133,14 +134,14 @@ func (r *run) all() outcome {
 			o.observed = r.a.instead(r)
 		}
 		r.sumUp(&o)
-		if judged && r.Detour == nil && !r.RealTime && !r.Hasty {
+		if judged && r.Detour == nil && !r.RealTime && !r.Hasty && !r.Unconfirmed {
 			o.Stacks = look.TakeStacks(r.World)
 		}
 		r.Arrive()
 	}
 	if r.Ctx.Err() != nil {
 		r.Err, r.Interrupted = nil, r.Failure == nil
-	} else if judged && r.Err == nil && !(r.Hasty && r.Failure != nil) {
+	} else if judged && r.Err == nil && !((r.Hasty || r.Unconfirmed) && r.Failure != nil) {
 		r.CheckBrokers()
 		if r.Failure != nil && r.a.page {
 			o.Timeline = report.Timeline(r.World, r.traffic.EverySent(), r.effects.Logs())

@@ -89,6 +89,13 @@ func (x *search) try(attempts []attempt) {
 	work := func(ctx context.Context, i int) outcome {
 		a := attempts[i]
 		a.onRound = func() { x.progress(1, "") }
+		a.brisk = !a.page && !a.optional // a run for a page is its own confirmation
+		o := x.verified(ctx, a)
+		if !o.Unconfirmed {
+			return o
+		}
+		a.brisk, a.page, a.branch, a.onRound = false, true, true, nil
+		x.progress(0, "a record seems lost; the run is repeated with longer waits")
 		return x.verified(ctx, a)
 	}
 	left := len(attempts)

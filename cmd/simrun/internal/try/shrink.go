@@ -34,11 +34,12 @@ func (t *trial) smallest(ctx context.Context, o outcome) (outcome, int) {
 		return o, runs
 	}
 	t.progress(0, "the shrunk failure runs again")
-	small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: !o.attempt.optional, optional: o.attempt.optional})
+	small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: !o.attempt.optional, optional: o.attempt.optional,
+		situation: o.attempt.situation})
 	if !o.FailsLike(&small.Outcome) {
 		return o, runs
 	}
-	small.Origin = report.OriginOf(t.spec, &o.Run)
+	small.Situation, small.Origin = nil, report.OriginOf(t.spec, &o.Run)
 	return small, runs
 }
 

@@ -3,10 +3,13 @@ package try
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"trial/cmd/simrun/internal/load"
+	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
 	"trial/sim/promise"
@@ -61,7 +64,7 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 	} {
 		var lacks []string
 		for _, event := range service.Events() {
-			if !slices.Contains(c.spec(t).HarmlessEvents(), event) {
+			if !slices.Contains(c.spec(t).HarmlessEvents(), event) && event != service.EndHalfLoad {
 				lacks = append(lacks, string(event))
 			}
 		}
@@ -92,5 +95,35 @@ func TestABriefRoundHasFewRecordsAndSomeAfterTheRecovery(t *testing.T) {
 	after := xslices.Count(r.traffic.Times, func(at time.Duration) bool { return at > r.Injector.Until })
 	if r.Failed() || r.ended.FaultsText() != text || r.ended.Load.Records > 150 || after < 15 || !r.Machine("app-3").Running() {
 		t.Errorf("%s: %d records, %d after the fault; %+v", r.ended.FaultsText(), r.ended.Load.Records, after, r.Failure)
+	}
+}
+
+func TestPromisesAreCheckedBeforeLaterRecordsRepairTheDamage(t *testing.T) {
+	t.Parallel()
+	var held []string // the effect of a record comes only with the next one
+	work := func(key string) ([]string, time.Duration) {
+		if n, _ := strconv.Atoi(strings.TrimPrefix(key, "rec-")); n <= 20 {
+			return []string{key}, 0
+		}
+		done := held
+		held = []string{key}
+		return done, 0
+	}
+	o := stand{faults: "brief: 1s end-load", work: work}.run(t).ended
+	if o.Verdict() != report.Fail || o.Load.Records > 31 {
+		t.Errorf("%s after %d records", o.Verdict(), o.Load.Records)
+	}
+}
+
+func TestTheLoadEndsForHalfOfTheKeysUntilTheCheck(t *testing.T) {
+	t.Parallel()
+	r := stand{faults: "brief: 0s end-half-load; 1s cut app-1 | n1 for 9s", load: spec.Load{Keys: 4, Value: "{{id}}"}, byValue: true}.run(t)
+	keys := func(from, to time.Duration) int {
+		sent := xslices.Filter(r.traffic.Records, func(s load.SentRecord) bool { return from <= s.At && s.At < to })
+		return len(xslices.Union(xslices.Map(sent, func(s load.SentRecord) string { return s.Record().Key })))
+	}
+	end := r.Injector.Until + afterFault
+	if during, after := keys(r.Begins[1]+1, end), keys(end, r.Now()); r.Failed() || during != 2 || after != 4 {
+		t.Errorf("%d keys during the fault, and %d after the check: %+v", during, after, r.Failure)
 	}
 }

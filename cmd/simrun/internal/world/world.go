@@ -31,6 +31,8 @@ type Config struct {
 	RealTime bool
 	// Hasty ends the waits for missing effects early. Shrinking uses it, and confirms its result without it.
 	Hasty bool
+	// Brisk is Hasty for the records that no group can read again. A search uses it, and confirms a failure without it.
+	Brisk bool
 	// WaitLimit, if it is not 0, ends each wait for a service so long after its last progress.
 	WaitLimit time.Duration
 	Patience  time.Duration
