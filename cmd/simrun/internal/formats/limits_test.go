@@ -130,7 +130,9 @@ func TestSchemasWithoutAnEndAreRefused(t *testing.T) {
 // Each file imports both files of the next level, so there are 2^60 paths to the last ones.
 func TestEachImportIsReadOnce(t *testing.T) {
 	const head = `syntax = "proto3";`
-	imports := func(level int) string { return fmt.Sprintf(`%s import "a%d.proto"; import "b%[2]d.proto";`, head, level) }
+	imports := func(level int) string {
+		return fmt.Sprintf(`%s import "a%d.proto"; import "b%[2]d.proto";`, head, level)
+	}
 	files := []string{"order.proto", imports(0) + "message A { string id = 1; }", "a60.proto", head, "b60.proto", head}
 	for i := range 60 {
 		files = append(files, fmt.Sprintf("a%d.proto", i), imports(i+1), fmt.Sprintf("b%d.proto", i), imports(i+1))
