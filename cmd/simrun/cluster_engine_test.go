@@ -86,6 +86,7 @@ func TestFilesBecomePlansForAnEngine(t *testing.T) {
 		{bitnami, unstarted(4, 1, kraft), "k-1 to 3: broker and controller, 1 volume, persistent|elr true|txn 2|files have Kafka 3.9"},
 		{bitnami, unstarted(3, 9, kraft), "engine kafka:3.9.0|!elr true|!txn 2"},
 		{bitnami, unstarted(2, 8, zk), "has KRaft"},
+		{"services: {k: {image: apache/kafka, ports: [$TRIAL_NO_PORT], enviroment: {A: b}}}", unstarted(3, 9, kraft), "k.enviroment|TRIAL_NO_PORT|!k.ports"},
 		{bitnami + "  z: {image: zookeeper}", unstarted(3, 9, kraft), "must have one cluster"},
 		{"services: {k: {image: apache/kafka, env_file: k.env}}", unstarted(3, 9, kraft), "k.env not found"},
 		{"services: {web: {image: nginx}, empty: }", unstarted(3, 9, kraft), "no service is a broker"},

@@ -43,7 +43,7 @@ func ReadCluster(f strimzi.File, env map[string]string) (*strimzi.Cluster, error
 	if err != nil {
 		return nil, err
 	}
-	fillEmptyServices(&doc)
+	hideUnusedKeys(&doc)
 	var unset []string
 	o := Options{Files: []File{{f.Name, &doc}}, Env: env, Profiles: []string{"*"}, lenient: true}
 	model, err := o.load(func(name string, _ bool) { unset = xslices.AppendNew(unset, name) })
@@ -73,13 +73,28 @@ func ReadCluster(f strimzi.File, env map[string]string) (*strimzi.Cluster, error
 	return x.Cluster()
 }
 
-// fillEmptyServices gives a mapping to each service without a value, which compose-go would refuse.
-func fillEmptyServices(doc *yaml.Node) {
+// usedKeys are those that a cluster or a script for its topics depends on.
+var usedKeys = strings.Fields(`<< extends image hostname scale environment env_file volumes stop_grace_period deploy
+	command entrypoint working_dir configs secrets`)
+
+const hiddenKey = "x-unused-"
+
+// hideUnusedKeys makes extensions of the other keys of services. So compose-go neither refuses their values, such as a port from a
+// variable that is not set, nor drops a key that it does not know. It would also refuse a service without a value.
+func hideUnusedKeys(doc *yaml.Node) {
 	var file struct{ Services yaml.Node }
 	_ = doc.Decode(&file) // compose-go reports a wrong file
-	for _, n := range file.Services.Content {
-		if n.ShortTag() == "!!null" {
-			*n = yaml.Node{Kind: yaml.MappingNode}
+	for n, service := range file.Services.Content {
+		if n%2 == 0 || file.Services.Content[n-1].Value == "<<" {
+			continue
+		}
+		if service.ShortTag() == "!!null" {
+			*service = yaml.Node{Kind: yaml.MappingNode}
+		}
+		for i := 0; service.Kind == yaml.MappingNode && i < len(service.Content); i += 2 {
+			if key := service.Content[i]; !slices.Contains(usedKeys, key.Value) && !strings.HasPrefix(key.Value, "x-") {
+				key.Value = hiddenKey + key.Value
+			}
 		}
 	}
 }
@@ -218,7 +233,13 @@ var neutralKeys = strings.Fields(`name image hostname scale environment env_file
 
 // unreadOfNode returns the keys of a node's service that may change a verdict.
 func (s *Service) unreadOfNode() []string {
-	keys := slices.DeleteFunc(keysOf("", s.ServiceConfig), func(key string) bool { return slices.Contains(neutralKeys, key) })
+	keys := keysOf("", s.ServiceConfig)
+	for _, name := range slices.Sorted(maps.Keys(s.Extensions)) {
+		if key, hidden := strings.CutPrefix(name, hiddenKey); hidden {
+			keys = append(keys, key)
+		}
+	}
+	keys = slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(neutralKeys, key) })
 	if slices.ContainsFunc(keysOf("", s.Deploy), func(key string) bool { return key != "replicas" }) {
 		keys = append(keys, "deploy")
 	}
