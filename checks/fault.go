@@ -25,7 +25,7 @@ const (
 	Reset                          // connections between Node and Peer were reset
 	DiskFail                       // an append, sync or read of Node failed or was incomplete
 	Corrupt                        // stored bytes of Node were corrupted: Lost
-	Skew                           // Node's clock was changed
+	Skew                           // Node's clock was changed; without a node, all wall clocks have jumped by By
 	Operate                        // an administrative operation: preferred leader election, reassignment, topic change
 	HealAll                        // the fault phase ended
 	Wipe                           // volumes of Node were replaced by empty ones: Lost
@@ -57,7 +57,7 @@ type FaultEvent struct {
 	// Hit is the operation on a file with which the fault began, such as "the rename of quorum-state"; "" for
 	// most faults.
 	Hit string
-	// Timer and By say that timers of a class fire up to By later, for Slow and Recovered; 0 for other faults.
+	// Timer and By say that timers of a class fire up to By later, for Slow and Recovered. Skew has By, too.
 	Timer engine.TimerClass
 	By    clock.Duration
 	// Damaged says that the process has ended by itself because of a corrupt log, for Kill.

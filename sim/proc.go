@@ -195,7 +195,7 @@ func (p *proc) Incarnation() engine.Incarnation { return p.inc }
 func (p *proc) Now() clock.Instant              { return p.n.drift.toLocal(p.w.tl.Now()) }
 
 func (p *proc) WallMs() int64 {
-	return p.w.opt.EpochMs + p.w.tl.Now().Add(p.n.wall).Ms()
+	return p.w.opt.EpochMs + p.w.tl.Now().Add(p.w.jumped+p.n.wall).Ms()
 }
 
 func (p *proc) Stream(name string) *engine.Stream {

@@ -24,6 +24,8 @@ type World struct {
 	byID     map[engine.NodeID]*node
 	runnable []*node // nodes that have events and are free
 
+	jumped clock.Duration // see JumpClocks
+
 	hash    uint64
 	events  uint64
 	last    last

@@ -288,7 +288,7 @@ func (p *Panel) End(e End) *Report {
 		stuck := func(name string, leader int32, replicas []int32) bool {
 			return p.losses.Stuck(name, leader, replicas, e.Disk)
 		}
-		found = append(found, converge.Check(e.At, bytes.Intact(e.Disk), p.replicas(losses, seen.History, stuck), e.Images))
+		found = append(found, converge.Check(e.At, bytes.Intact(e.Disk), p.replicas(losses, seen.History, a.Jumps.Until(e.At), stuck), e.Images))
 	}
 	r := &Report{Losses: losses, Allowances: a, Allowed: seen.Allowed, Stats: seen.Stats, Logs: logs, WhyUntrusted: p.invariants.WhyUntrusted()}
 	if !e.NoSearch {
@@ -319,7 +319,7 @@ func external(e *End, logs checks.LogStates, a checks.Allowances) *checks.Findin
 
 // replicas returns the logs that must be equal: every partition on its replicas, and the metadata
 // log on all brokers.
-func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, stuck func(name string, leader int32, replicas []int32) bool) []converge.Group {
+func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, jumped clock.Duration, stuck func(name string, leader int32, replicas []int32) bool) []converge.Group {
 	list := []converge.Group{{Dir: bytes.MetadataDir, Nodes: p.cfg.Brokers, Growing: true}}
 	for i := range b.Metadata.Partitions {
 		part := &b.Metadata.Partitions[i]
@@ -327,7 +327,7 @@ func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, stuck func(n
 		if !b.Metadata.Removed(part.Key.Topic) && last.Leader >= 0 && !stuck(part.Name(), last.Leader, last.Replicas) {
 			g := converge.Group{Dir: part.Name(), Nodes: last.Replicas, Start: p.invariants.DivergedBelow(part.Key), Growing: part.TopicName == checks.GroupTopic || part.TopicName == checks.TxnTopic || part.TopicName == checks.ShareTopic}
 			if t := p.cfg.Topic(part.TopicName); t.Compacted {
-				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs, Replaced: replaced(h, b, part.Key, g.Growing)}
+				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs + jumped.Ms(), Replaced: replaced(h, b, part.Key, g.Growing)}
 			}
 			list = append(list, g)
 		}

@@ -164,6 +164,15 @@ func (t *Timeline) Mute(obsolete func(Task) bool) {
 	}
 }
 
+// Each calls f for all tasks, also for suspended ones. f may move them.
+func (t *Timeline) Each(f func(Task)) {
+	for _, task := range t.tasks {
+		if task != nil {
+			f(task)
+		}
+	}
+}
+
 type muted struct{}
 
 // Fire does nothing.

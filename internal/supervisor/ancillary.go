@@ -157,7 +157,7 @@ func (s *socket) describe(c *ancillary, m *message) {
 			c.add(level, kind, data)
 		}
 	}
-	if at := uint64(s.m.s.epoch + m.at); s.kind != unix.SOCK_STREAM || s.isTCP() {
+	if at := uint64(s.m.offset(unix.CLOCK_REALTIME) + m.at); s.kind != unix.SOCK_STREAM || s.isTCP() {
 		seconds, nanoseconds := at/uint64(second), at%uint64(second)
 		add(unix.SOL_SOCKET, unix.SO_TIMESTAMP, unix.SCM_TIMESTAMP, words(seconds, nanoseconds/uint64(micro)))
 		add(unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, unix.SCM_TIMESTAMPNS, words(seconds, nanoseconds))

@@ -31,7 +31,7 @@ func (t *thread) changeInode(change func(in *inode) unix.Errno) func(*inode) int
 		if no != 0 {
 			return fail(no)
 		}
-		in.ctime = t.s.wall()
+		in.ctime = t.p.m.wall()
 		in.notify(unix.IN_ATTRIB)
 		return 0
 	}
@@ -93,7 +93,7 @@ func (t *thread) touch(at uint64, unit int64) func(*inode) int64 {
 	return t.changeInode(func(in *inode) unix.Errno {
 		for i, to := range [...]*int64{&in.atime, &in.mtime} {
 			if v := given[i]; v.Nsec == unix.UTIME_NOW {
-				*to = t.s.wall()
+				*to = t.p.m.wall()
 			} else if v.Nsec != unix.UTIME_OMIT {
 				*to = min(max(v.Sec, math.MinInt32), math.MaxInt64/second-1)*second + v.Nsec
 			}

@@ -12,15 +12,16 @@ func isWall(clock int) bool {
 	return clock == unix.CLOCK_REALTIME || clock == unix.CLOCK_REALTIME_COARSE || clock == unix.CLOCK_REALTIME_ALARM || clock == unix.CLOCK_TAI
 }
 
-// offset returns what a clock that follows the virtual time shows at the start of the run.
-func (s *Supervisor) offset(clock uint64) int64 {
+// offset returns by how much a clock of the machine is ahead of the virtual time.
+func (m *Machine) offset(clock uint64) int64 {
 	if isWall(int(int32(clock))) {
-		return s.epoch
+		return m.s.epoch + m.s.jumped + m.skew
 	}
-	return uptime
+	return uptime + m.s.jumped
 }
 
-func (s *Supervisor) wall() int64 { return s.epoch + s.now }
+func (m *Machine) wall() int64      { return m.offset(unix.CLOCK_REALTIME) + m.s.now }
+func (m *Machine) monotonic() int64 { return m.offset(unix.CLOCK_MONOTONIC) + m.s.now }
 
 // cpuClock returns the processor time that a clock shows, or nil if it is another clock. A negative clock has the id of a thread or a process.
 func (t *thread) cpuClock(clock int) *int64 {
@@ -44,7 +45,7 @@ func (t *thread) readClock(clock int) (ns int64, ok bool) {
 	if used := t.cpuClock(clock); used != nil {
 		return *used, true
 	}
-	return t.s.now + t.s.offset(uint64(clock)), clock >= 0 && clock <= unix.CLOCK_BOOTTIME_ALARM || clock == unix.CLOCK_TAI
+	return t.s.now + t.p.m.offset(uint64(clock)), clock >= 0 && clock <= unix.CLOCK_BOOTTIME_ALARM || clock == unix.CLOCK_TAI
 }
 
 // charge adds virtual time to the processor time of the thread. That is the time of its calls and readings of the clock, and of
@@ -71,13 +72,13 @@ func (t *thread) clockGettime() int64 {
 func (t *thread) gettimeofday() int64 {
 	t.rest()
 	t.store64(t.arg[1], 0)
-	return t.storeTime(t.arg[0], t.s.wall(), micro)
+	return t.storeTime(t.arg[0], t.p.m.wall(), micro)
 }
 
 func (t *thread) time() int64 {
 	t.rest()
-	t.store64(t.arg[0], uint64(t.s.wall()/second))
-	return t.s.wall() / second
+	t.store64(t.arg[0], uint64(t.p.m.wall()/second))
+	return t.p.m.wall() / second
 }
 
 func (t *thread) clockGetres() int64 {
@@ -92,7 +93,7 @@ func (t *thread) adjustClock(at uint64) int64 {
 	if t.load32(t.required(at)) != 0 {
 		return t.refuse("a change of the clock", unix.EPERM)
 	}
-	t.store(at, bytesOf(&unix.Timex{Status: unix.STA_PLL, Precision: 1, Tick: 10_000, Time: unix.NsecToTimeval(t.s.wall())}))
+	t.store(at, bytesOf(&unix.Timex{Status: unix.STA_PLL, Precision: 1, Tick: 10_000, Time: unix.NsecToTimeval(t.p.m.wall())}))
 	return unix.TIME_OK
 }
 
@@ -102,7 +103,7 @@ const tick = 10 * milli
 func (t *thread) times() int64 {
 	t.rest()
 	t.store64(t.arg[0], uint64(t.p.cpu/tick), 0, uint64(t.p.childrenCPU/tick), 0)
-	return (t.s.now + uptime) / tick
+	return t.p.m.monotonic() / tick
 }
 
 func (t *thread) getrusage() int64 {
@@ -121,20 +122,25 @@ func (t *thread) storeUsage(at uint64, cpu int64) {
 }
 
 // instant returns the time of the run for a duration, or for an absolute value of a clock.
-func (s *Supervisor) instant(d int64, absolute bool, clock uint64) int64 {
+func (m *Machine) instant(d int64, absolute bool, clock uint64) int64 {
 	switch {
 	case d >= never:
 		return never
 	case absolute:
-		return d - s.offset(clock)
+		return d - m.offset(clock)
 	}
-	return min(s.now+d, never)
+	return min(m.s.now+d, never)
+}
+
+// setDeadline ends the call after a duration, or at an absolute value of a clock.
+func (t *thread) setDeadline(d int64, absolute bool, clock uint64) {
+	t.deadline, t.followsWall = t.p.m.instant(d, absolute, clock), absolute && isWall(int(int32(clock)))
 }
 
 // waitAtMost sets the deadline of the call, when its handler runs for the first time.
 func (t *thread) waitAtMost(d int64) {
 	if t.first {
-		t.deadline = t.s.instant(d, false, 0)
+		t.setDeadline(d, false, 0)
 	}
 }
 
@@ -173,7 +179,7 @@ func (t *thread) sleep(clock, flags, at, left uint64) int64 {
 		} else if t.cpuClock(int(int32(clock))) != nil {
 			return t.refuse("a sleep by a clock of processor time", unix.EINVAL)
 		}
-		t.deadline = t.s.instant(t.loadTime(t.required(at), 1), absolute, clock)
+		t.setDeadline(t.loadTime(t.required(at), 1), absolute, clock)
 		if t.deadline < t.s.now+20*micro { // a loop with such sleeps is a poll
 			t.stalled = max(t.stalled, t.deadline)
 			return t.yield()

@@ -34,7 +34,7 @@ func (t *thread) timerfd() int64 {
 		return fail(unix.EINVAL)
 	}
 	c := &counter{}
-	c.f, c.timer = &file{object: c}, t.s.newInterval(uint64(clock), nil, func(times int64) { c.add(uint64(times)) })
+	c.f, c.timer = &file{object: c}, t.p.m.newInterval(uint64(clock), nil, func(times int64) { c.add(uint64(times)) })
 	return t.descriptor(c.f, flags)
 }
 

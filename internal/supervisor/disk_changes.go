@@ -51,7 +51,7 @@ func (t *thread) changeFile(in *inode, op *engine.DiskOp, next func() int64) int
 		return blocked
 	}
 	op.File = in.handle
-	in.modified(t.s.wall()) // as on Linux, a write that fails sets the time, too
+	in.modified(t.p.m.wall()) // as on Linux, a write that fails sets the time, too
 	return t.operate(in.disk, op, nil, next)
 }
 

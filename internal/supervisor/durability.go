@@ -60,7 +60,7 @@ type change struct {
 
 // change edits directories. The caller settles the inodes that have lost a name.
 func (m *Machine) change(edits ...edit) {
-	c, now := change{at: m.s.now}, m.s.wall()
+	c, now := change{at: m.s.now}, m.wall()
 	for _, e := range edits {
 		old := e.dir.put(e.name, e.to)
 		c.undo = append(c.undo, edit{e.dir, e.name, old})

@@ -91,7 +91,7 @@ func (t *thread) futexWait(key futexKey, bits uint32, absolute bool) int64 {
 			return fail(unix.EAGAIN)
 		}
 		clock := when[uint64](t.arg[1]&futexRealtime == 0, unix.CLOCK_MONOTONIC)
-		t.deadline = t.s.instant(t.loadTime(t.arg[3], 1), absolute, clock)
+		t.setDeadline(t.loadTime(t.arg[3], 1), absolute, clock)
 		if t.expired() {
 			t.rest()
 			return fail(unix.ETIMEDOUT)

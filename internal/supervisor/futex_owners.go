@@ -27,7 +27,7 @@ func (t *thread) lockFutex(key futexKey, waits bool, clock uint64) int64 {
 		return fail(unix.ESRCH)
 	}
 	t.store32(at, word|futexWaiters)
-	t.deadline = t.s.instant(t.loadTime(t.arg[3], 1), true, clock)
+	t.setDeadline(t.loadTime(t.arg[3], 1), true, clock)
 	t.futex.bits, t.futex.locks = allBits, true
 	t.enterFutex(key)
 	return t.awaitFutex()

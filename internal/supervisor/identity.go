@@ -20,7 +20,7 @@ func (t *thread) uname() int64 {
 }
 
 func (t *thread) sysinfo() int64 {
-	info := unix.Sysinfo_t{Uptime: (t.s.now + uptime) / second, Totalram: memorySize, Freeram: memorySize / 2, Procs: uint16(len(t.p.m.processes)), Unit: 1}
+	info := unix.Sysinfo_t{Uptime: t.p.m.monotonic() / second, Totalram: memorySize, Freeram: memorySize / 2, Procs: uint16(len(t.p.m.processes)), Unit: 1}
 	t.store(t.required(t.arg[0]), bytesOf(&info))
 	return 0
 }

@@ -126,7 +126,7 @@ type files struct {
 
 func (m *Machine) newInode(mode uint32) *inode {
 	m.numbers++
-	in := &inode{mode: mode, number: m.numbers, times: allTimes(m.s.wall())}
+	in := &inode{mode: mode, number: m.numbers, times: allTimes(m.wall())}
 	if in.isDir() {
 		in.entries = map[string]*inode{}
 	}

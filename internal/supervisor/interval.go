@@ -7,6 +7,7 @@ import "golang.org/x/sys/unix"
 // interval is a timer of a program, which may repeat.
 type interval struct {
 	s        *Supervisor
+	m        *Machine
 	timer    timer
 	clock    uint64
 	cpu      *int64 // the processor time that it counts; nil if it counts virtual time
@@ -14,11 +15,13 @@ type interval struct {
 	period   int64
 	overruns int64 // of its latest expiry
 	expired  func(times int64)
+
+	followsWall bool // due is a value of the wall clock
 }
 
-func (s *Supervisor) newInterval(clock uint64, cpu *int64, expired func(times int64)) *interval {
-	v := &interval{s: s, clock: clock, cpu: cpu, expired: expired}
-	v.timer.fire = v.fire
+func (m *Machine) newInterval(clock uint64, cpu *int64, expired func(times int64)) *interval {
+	v := &interval{s: m.s, m: m, clock: clock, cpu: cpu, expired: expired}
+	v.timer.fire, v.timer.of = v.fire, v
 	return v
 }
 
@@ -61,7 +64,7 @@ func (v *interval) set(first, period int64, absolute bool) {
 	case v.cpu != nil:
 		v.due = min(first+when(!absolute, *v.cpu), never)
 	default:
-		v.due = v.s.instant(first, absolute, v.clock)
+		v.due, v.followsWall = v.m.instant(first, absolute, v.clock), absolute && isWall(int(int32(v.clock)))
 	}
 	v.arm()
 }
@@ -94,7 +97,7 @@ func (p *Process) itimer(which int) *interval {
 	}
 	id := -1 - which
 	if p.timers[id] == nil {
-		p.timers[id] = p.m.s.newInterval(unix.CLOCK_MONOTONIC, when(which != unix.ITIMER_REAL, &p.cpu), func(int64) {
+		p.timers[id] = p.m.newInterval(unix.CLOCK_MONOTONIC, when(which != unix.ITIMER_REAL, &p.cpu), func(int64) {
 			p.signal(siginfo{signal: int32(signals[which]), code: sentByKernel})
 		})
 	}
@@ -126,7 +129,7 @@ func (t *thread) timerCreate() int64 {
 		return fail(unix.EINVAL)
 	}
 	p.timerIDs++
-	p.timers[id] = t.s.newInterval(uint64(clock), t.cpuClock(clock), func(times int64) {
+	p.timers[id] = t.p.m.newInterval(uint64(clock), t.cpuClock(clock), func(times int64) {
 		queue, target := &p.signals, p.m.thread(to)
 		if notify == notifyThread && target != nil {
 			queue = &target.signalQueue

@@ -44,6 +44,7 @@ type Machine struct {
 	cfg    MachineConfig
 	name   string
 	index  int
+	skew   int64 // see SetClock
 	random *rand.ChaCha8
 	files
 	sockets

@@ -20,7 +20,7 @@ func (m *Machine) systemFiles() {
 			userID, cmp.Or(m.cfg.Home, "/"))},
 		{"/etc/group", fmt.Sprintf("root:x:0:\napp:x:%d:\nnogroup:x:65534:\n", userID)},
 		{"/proc/sys/kernel/hostname", m.hostname() + "\n"},
-		{"/proc/sys/kernel/random/boot_id", uuid(words(numberOf(m.name)*0x9e3779b97f4a7c15, uint64(m.s.wall())*0x9e3779b97f4a7c15))},
+		{"/proc/sys/kernel/random/boot_id", uuid(words(numberOf(m.name)*0x9e3779b97f4a7c15, uint64(m.wall())*0x9e3779b97f4a7c15))},
 	} {
 		if isAccounts := f[0] == "/etc/passwd" || f[0] == "/etc/group"; !isAccounts || !m.hasRoot() {
 			m.generated(f[0], func(*thread) string { return f[1] })
@@ -31,12 +31,12 @@ func (m *Machine) systemFiles() {
 	}
 	m.generated("/proc/sys/kernel/random/uuid", func(*thread) string { return uuid(m.randomBytes(16)) })
 	m.generated("/proc/uptime", func(*thread) string {
-		up := (m.s.now + uptime) / tick
+		up := m.monotonic() / tick
 		return fmt.Sprintf("%d.%02d %[1]d.%02[2]d\n", up/100, up%100)
 	})
 	m.generated("/proc/stat", func(*thread) string {
-		idle := fmt.Sprintf(" 0 0 0 %d 0 0 0 0 0 0\n", (m.s.now+uptime)/tick)
-		return fmt.Sprintf("cpu %scpu0%[1]sintr 0\nctxt 0\nbtime %d\nprocesses %d\nprocs_running 1\nprocs_blocked 0\n", idle, (m.s.epoch-uptime)/second, m.lastID)
+		idle := fmt.Sprintf(" 0 0 0 %d 0 0 0 0 0 0\n", m.monotonic()/tick)
+		return fmt.Sprintf("cpu %scpu0%[1]sintr 0\nctxt 0\nbtime %d\nprocesses %d\nprocs_running 1\nprocs_blocked 0\n", idle, (m.wall()-m.monotonic())/second, m.lastID)
 	})
 	m.generated("/proc/loadavg", func(*thread) string {
 		return fmt.Sprintf("0.00 0.00 0.00 1/%d %d\n", len(m.processes), m.firstID()+m.lastID-1)

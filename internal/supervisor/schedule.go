@@ -77,6 +77,8 @@ type call struct {
 	child    *thread // of clone
 	io       diskWait
 
+	followsWall bool // its deadline is a value of the wall clock
+
 	foundEmpty bool // its wait for an epoll instance has timed out, and nothing has happened since
 }
 

@@ -91,7 +91,7 @@ func (t *thread) semop(timeout uint64) int64 {
 			return blocked
 		}
 	}
-	s.values, s.users, s.undo[t.p], s.used = values, users, undo, t.s.wall()/second
+	s.values, s.users, s.undo[t.p], s.used = values, users, undo, t.p.m.wall()/second
 	s.changed()
 	return 0
 }

@@ -32,6 +32,9 @@ const quickClocks = unix.CLOCK_BOOTTIME_ALARM + 1
 // setFor makes the page show the clocks of a thread.
 func (c *clockPage) setFor(t *thread) {
 	c.now, c.tid = uptime+t.s.now, int64(t.id)
+	for clock := range uint64(quickClocks) {
+		c.offsets[clock] = t.p.m.offset(clock) - uptime
+	}
 	c.offsets[unix.CLOCK_PROCESS_CPUTIME_ID], c.offsets[unix.CLOCK_THREAD_CPUTIME_ID] = t.p.cpu-c.now, t.cpu-c.now
 }
 

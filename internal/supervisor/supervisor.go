@@ -46,6 +46,7 @@ type Supervisor struct {
 	cfg      Config
 	epoch    int64
 	now      int64
+	jumped   int64 // see Jump
 	rand     *rand.Rand
 	odds     int // a thread that could continue is replaced at one of so many system calls
 	shared   shared
@@ -84,9 +85,6 @@ func New(cfg Config) (*Supervisor, error) {
 	s.odds = 4 << (2 * s.rand.IntN(3))
 	if s.shared, err = newShared(); err != nil {
 		return nil, err
-	}
-	for clock := range uint64(quickClocks) {
-		s.shared.clock.offsets[clock] = s.offset(clock) - uptime
 	}
 	s.memory = newHostMemory("")
 	cfg.Branch.join(s)

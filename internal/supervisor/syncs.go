@@ -95,7 +95,7 @@ func (t *thread) syncMapped(from, to uint64) int64 {
 		}
 		from = wholePages(m.at + m.size)
 		if in, ok := m.memory.(*inode); ok && in.isMapped {
-			in.modified(t.s.wall())
+			in.modified(t.p.m.wall())
 			return t.syncInode(in, func() int64 { return t.syncMapped(from, to) })
 		}
 	}

@@ -10,6 +10,7 @@ type timer struct {
 	order uint64
 	place int // 1 + index in the heap; 0 if it is not set
 	fire  func()
+	of    *interval // nil unless it is a timer of a program
 }
 
 // timers is ordered by time, and then by the order of the calls of set.

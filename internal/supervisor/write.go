@@ -35,7 +35,7 @@ func (t *thread) readFile(offset int64, spans ...span) int64 {
 // accessed sets the time of the last read, as the mount option relatime does.
 func (t *thread) accessed(d *diskFile) {
 	const day = 24 * 3600 * second
-	in, now := d.inode, t.s.wall()
+	in, now := d.inode, t.p.m.wall()
 	if in.counts && d.f.status&unix.O_NOATIME == 0 && (in.atime <= max(in.mtime, in.ctime) || in.atime < now-day) {
 		in.atime = now
 	}
@@ -91,7 +91,7 @@ func (t *thread) beforeWrite(d *diskFile, at, n int64) {
 	d.inode.data.willChange()
 	t.reserve(d.inode, n)
 	t.p.m.preserve(d.inode, at, n)
-	d.inode.modified(t.s.wall())
+	d.inode.modified(t.p.m.wall())
 	d.inode.dropPrivileges()
 	d.notify(unix.IN_MODIFY)
 }
@@ -211,7 +211,7 @@ func (t *thread) resize(in *inode, size int64) unix.Errno {
 		return no
 	}
 	in.reserved, in.reservedTo = min(in.reserved, size), min(in.reservedTo, size)
-	in.modified(t.s.wall())
+	in.modified(t.p.m.wall())
 	return 0
 }
 
@@ -307,7 +307,7 @@ func (t *thread) fallocate(f *file) int64 {
 	}
 	t.reserve(in, 0)
 	t.p.m.preserveFilled(in, at, at+n)
-	in.modified(t.s.wall())
+	in.modified(t.p.m.wall())
 	in.notify(unix.IN_MODIFY)
 	return fail(in.data.punch(at, n))
 }

@@ -24,6 +24,7 @@ type kafkaLink struct {
 	frames  guest.Splitter
 	pairs   wiretap.Pairs[struct{}, struct{}]
 	ending  bool // the client writes no more
+	beforeJump
 }
 
 // largestRequest is Kafka's socket.request.max.bytes. A broker closes the connection after a larger size.
@@ -59,6 +60,7 @@ func (l *link) writeKafka(b []byte) {
 }
 
 func (l *link) request(frame []byte) {
+	l.noteHeartbeat(frame)
 	_, _ = l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true }) // the broker handles a broken one
 	l.send(guest.Message{Data: frame})
 }
@@ -95,7 +97,9 @@ func (l *link) deliver(b []byte) {
 		out := server.Encrypt(b)
 		b = slices.Clone(out.Next(out.Len()))
 	}
-	if len(b) > 0 {
+	if w := l.n.w; w.jumping && !w.frozen && l.n.machine != nil {
+		l.kafka.kept = append(l.kafka.kept, b...)
+	} else if len(b) > 0 {
 		l.peer.Data(b)
 	}
 	if server != nil && server.Err() != nil {

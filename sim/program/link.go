@@ -140,6 +140,7 @@ func (l *link) Close(reset bool) {
 
 // end closes the connection, and tells the peer.
 func (l *link) end(err syscall.Errno) {
+	l.passKept()
 	peer := l.peer
 	l.Close(false)
 	peer.Ended(err)

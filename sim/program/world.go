@@ -50,6 +50,7 @@ type World struct {
 	output    outputState
 	notes     []string
 	frozen    bool // see Freeze
+	jumping   bool // see Jump
 	err       error
 }
 

@@ -33,6 +33,8 @@ func (s *recordStory) surroundings() {
 	r := s.check.record
 	w := s.work
 	s.loadEvents(r)
+	s.clocks()
+	s.expired()
 	s.calls(r)
 	s.statements(r.ID())
 	for _, x := range s.w.spans { // faults that were in progress when the machine got the record

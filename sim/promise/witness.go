@@ -19,10 +19,11 @@ import (
 // Witness collects what explains a lost, repeated or misplaced effect: the history of the user's clients, and
 // events of the brokers that concern whole partitions or group members.
 type Witness struct {
-	Tap      *wiretap.Tap
-	stage    *cluster.Stage
-	engine   *plan.Engine // nil for Trial's own
-	events   []brokerEvent
+	Tap    *wiretap.Tap
+	stage  *cluster.Stage
+	engine *plan.Engine // nil for Trial's own
+	events []brokerEvent
+	expiry
 	groups   map[string]groupState
 	shares   sharing
 	spans    []span        // of the faults that end by themselves
@@ -114,6 +115,7 @@ func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	e := brokerEvent{at: time.Duration(at), node: node}
 	w.group(e.at, f)
 	w.shares.fact(e.at, node, f)
+	w.expiry.fact(e.at, node, f)
 	switch f := f.(type) {
 	case view.BecameLeader:
 		e.kind, e.topic, e.partition, e.offset = becameLeader, f.Topic, int(f.Partition), f.Start

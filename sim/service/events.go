@@ -35,7 +35,8 @@ const (
 
 var (
 	lasting = []faults.Action{Burst, LargeRecords, Silence}
-	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad}, lasting...)
+	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
+		FastForward, MonthEnd}, lasting...)
 )
 
 // Events returns all events.
@@ -51,6 +52,9 @@ func ParseEntry(line string) (faults.Fault, error) {
 		return faults.ParseFault(line)
 	}
 	f := faults.Fault{Action: faults.Action(words[1])}
+	if Jumps(f) {
+		return parseJumps(line, words)
+	}
 	at, err := clock.Parse(words[0])
 	f.At = clock.Instant(at)
 	lasts, example := slices.Contains(lasting, f.Action), ""

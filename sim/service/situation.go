@@ -26,10 +26,11 @@ const (
 	Load       Family = "load"
 	Operations Family = "operations"
 	OddInput   Family = "odd-input"
+	Time       Family = "time"
 )
 
 // Families has all families.
-var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, OddInput}
+var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, OddInput}
 
 // Situation is one round that a service should survive.
 type Situation struct {
@@ -126,7 +127,7 @@ type lister struct {
 }
 
 // require adds a situation that every correct service survives, if its faults are allowed. In them {A} and {B} stand for two replicas
-// of the service, and {all} for all. Times count from a moment within the load.
+// of the service, {others} for all but {A}, and {all} for all. Times count from a moment within the load.
 func (l *lister) require(r rank, family Family, name, format string, args ...any) {
 	l.addAs(Situation{Family: family, Name: name, rank: r}, fmt.Sprintf(format, args...))
 }
@@ -155,6 +156,8 @@ func (l *lister) addAs(x Situation, text string) {
 		if n == 1 && strings.Contains(text, "{B}") {
 			return
 		}
+		others := slices.Delete(slices.Clone(machines), replica%n, replica%n+1)
+		text = strings.ReplaceAll(text, "{others}", strings.Join(others, ", "))
 		text = strings.NewReplacer("{A}", machines[replica%n], "{B}", machines[(replica+1)%n], "{all}", strings.Join(machines, ", ")).Replace(text)
 		x.Service, x.Name = l.of.Name, l.of.Name+": "+x.Name
 	}
@@ -215,6 +218,8 @@ func (s *Setting) KindOf(f faults.Fault) string {
 // FamilyOf returns the family that a fault belongs to by itself. So it is never Pairs or Sequences.
 func (s *Setting) FamilyOf(f faults.Fault) Family {
 	switch kind := s.KindOf(f); {
+	case ChangesClocks(f):
+		return Time
 	case f.Action == AddPartitions || f.Action == AddReplica:
 		return Operations
 	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad:

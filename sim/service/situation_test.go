@@ -57,19 +57,21 @@ func TestSituationsFollowTheMap(t *testing.T) {
 		change     func(*Setting, *Map)
 		has, lacks string
 	}{
-		"each call for a record": {func(*Setting, *Map) {}, "before call 3 to db for 4s", "call 4"},
-		"the session":            {func(*Setting, *Map) {}, "before commit for 18s", "for 53s"},
-		"Java's timeout":         {func(_ *Setting, m *Map) { m.Services[0].DeliveryMs = DeliveryTimeout("apache-kafka-java").Ms() }, "| n1 for 128s", "for 308s"},
-		"no records are sent":    {func(_ *Setting, m *Map) { m.Services[0].Steps = m.Services[0].Steps[:2] }, "after fetch", "send"},
-		"one replica":            {func(_ *Setting, m *Map) { m.Services[0].Machines = []string{"app-1"} }, "burst", "app-2"},
-		"a spared database":      {func(s *Setting, _ *Map) { s.Dependencies, s.Spared = nil, []string{"db"} }, "| endpoint", "| db"},
-		"a spared service":       {func(s *Setting, _ *Map) { s.Machines = nil }, "kill leader", "app-"},
-		"a load with an end":     {func(_ *Setting, m *Map) { m.Events = []faults.Action{Silence} }, "silence", "burst"},
-		"unclean elections":      {func(s *Setting, _ *Map) { s.Topics[0].Unclean = true }, "hold replication-answer from n2", "replication-answer from n1"},
-		"a changelog":            {func(_ *Setting, m *Map) { m.Services[0].Writes = []string{"g-sums-changelog"} }, "add-replica app", "add-partitions"},
-		"another engine":         {func(s *Setting, _ *Map) { s.Possible = func(f faults.Fault) bool { return f.Action != faults.Hold } }, "cut", "hold"},
-		"only deployments":       {func(s *Setting, _ *Map) { s.Kinds = []string{Deployments} }, "stop db", "kill"},
-		"only crashes":           {func(s *Setting, _ *Map) { s.Kinds = []string{Crashes} }, "power", "leader"},
+		"each call for a record":  {func(*Setting, *Map) {}, "before call 3 to db for 4s", "call 4"},
+		"the session":             {func(*Setting, *Map) {}, "before commit for 18s", "for 53s"},
+		"Java's timeout":          {func(_ *Setting, m *Map) { m.Services[0].DeliveryMs = DeliveryTimeout("apache-kafka-java").Ms() }, "| n1 for 128s", "for 308s"},
+		"no records are sent":     {func(_ *Setting, m *Map) { m.Services[0].Steps = m.Services[0].Steps[:2] }, "after fetch", "send"},
+		"one replica":             {func(_ *Setting, m *Map) { m.Services[0].Machines = []string{"app-1"} }, "burst", "app-2"},
+		"a spared database":       {func(s *Setting, _ *Map) { s.Dependencies, s.Spared = nil, []string{"db"} }, "| endpoint", "| db"},
+		"a spared service":        {func(s *Setting, _ *Map) { s.Machines = nil }, "kill leader", "app-"},
+		"a load with an end":      {func(_ *Setting, m *Map) { m.Events = []faults.Action{Silence} }, "silence", "burst"},
+		"unclean elections":       {func(s *Setting, _ *Map) { s.Topics[0].Unclean = true }, "hold replication-answer from n2", "replication-answer from n1"},
+		"a changelog":             {func(_ *Setting, m *Map) { m.Services[0].Writes = []string{"g-sums-changelog"} }, "add-replica app", "add-partitions"},
+		"another engine":          {func(s *Setting, _ *Map) { s.Possible = func(f faults.Fault) bool { return f.Action != faults.Hold } }, "cut", "hold"},
+		"only deployments":        {func(s *Setting, _ *Map) { s.Kinds = []string{Deployments} }, "stop db", "kill"},
+		"commits without a group": {func(_ *Setting, m *Map) { m.Services[0].Groups = nil }, "fast-forward by 561600s", "add-replica"},
+		"no jumps":                {func(_ *Setting, m *Map) { m.Events = []faults.Action{Silence} }, "clockahead db", "fast-forward"},
+		"only crashes":            {func(s *Setting, _ *Map) { s.Kinds = []string{Crashes} }, "power", "leader"},
 	} {
 		s, m := shop(AllFaults)
 		c.change(s, m)
@@ -82,8 +84,9 @@ func TestSituationsFollowTheMap(t *testing.T) {
 
 func TestAWrongEventGetsAnExample(t *testing.T) {
 	for line, want := range map[string]string{
-		"1s add-replica": "2s add-replica app",
-		"1s burst":       "2s burst for 3s", "1s tombstone for 1s": "as in: 2s tombstone", "soon silence for 1s": "2s silence for 3s", "1s burst for 10m": "at most 100s",
+		"1s add-replica": "2s add-replica app", "1s fast-forward for 1m": "2s fast-forward by 192h for 2m", "1s month-end by 1h": "2s month-end for 2m",
+		"1s month-end for 5s": "at least 20s", "1s fast-forward by 9999h for 1m": "at most 2160h",
+		"1s burst": "2s burst for 3s", "1s tombstone for 1s": "as in: 2s tombstone", "soon silence for 1s": "2s silence for 3s", "1s burst for 10m": "at most 100s",
 	} {
 		if _, err := ParseEntry(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", line, err, want)

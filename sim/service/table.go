@@ -18,8 +18,9 @@ var (
 		(*lister).peersFail, (*lister).linksFail,
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,
 		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores,
+		(*lister).longTimes, (*lister).wrongClocks,
 	}
-	sharedRows = []func(*lister){(*lister).brokersFail, (*lister).loads, (*lister).oddInput}
+	sharedRows = []func(*lister){(*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).oddInput}
 )
 
 // ends ends or pauses a replica before each step, and before it gets the response.

@@ -43,6 +43,7 @@ type Cluster struct {
 	Workload      *workload.Run
 	History       *history.History
 	EpochMs       int64 // wall clock at the start
+	Jumps         checks.Jumps
 	Guests        []Guest
 	Other         Brokers // nil with Trial's own engine
 	Setup         *Setup

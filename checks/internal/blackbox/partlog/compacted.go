@@ -36,14 +36,14 @@ func (c *checker) mayReopen(p *part, txn int64) bool {
 
 // old reports whether min.compaction.lag.ms of a record had passed at the given time. Kafka compares
 // timestamps in milliseconds.
-func old(t *checks.Topic, sent, at clock.Instant) bool {
-	return sent.Ms()+t.MinLag.Ms() <= at.Ms()
+func (c *checker) old(t *checks.Topic, sent, at clock.Instant) bool {
+	return c.a.Jumps.Wall(sent).Ms()+t.MinLag.Ms() <= c.a.Jumps.Wall(at).Ms()
 }
 
 // expired reports whether a tombstone may have been deleted at the given time. The log cleaner keeps it
 // for delete.retention.ms after the first cleaning.
-func expired(t *checks.Topic, sent, at clock.Instant) bool {
-	return sent.Ms()+t.MinLag.Ms()+t.DeleteRetention.Ms() <= at.Ms()
+func (c *checker) expired(t *checks.Topic, sent, at clock.Instant) bool {
+	return c.a.Jumps.Wall(sent).Ms()+t.MinLag.Ms()+t.DeleteRetention.Ms() <= c.a.Jumps.Wall(at).Ms()
 }
 
 // above reports whether a record may be in the log above an offset. Each attempt may have written one
@@ -86,9 +86,9 @@ func (c *checker) compacted(p *part, pos int32, offset int64) bool {
 		o := c.ops.At(k)
 		switch {
 		case k != pos && !c.above(p, k, offset):
-		case o.tombstone && expired(&p.topic, o.since, at):
+		case o.tombstone && c.expired(&p.topic, o.since, at):
 			return true
-		case !old(&p.topic, o.since, at):
+		case !c.old(&p.topic, o.since, at):
 		case c.anywhere(k, later(k)):
 			return true
 		case k == pos:
@@ -133,7 +133,7 @@ func (c *checker) goneBy(p *part, pos int32, offset int64, seen *history.Event) 
 	if seen.At < p.topic.CompactedFrom {
 		return false
 	}
-	if o := c.ops.At(pos); o.key == 0 || c.aborted(p, pos) || o.tombstone && expired(&p.topic, o.since, seen.At) {
+	if o := c.ops.At(pos); o.key == 0 || c.aborted(p, pos) || o.tombstone && c.expired(&p.topic, o.since, seen.At) {
 		return true
 	}
 	same := p.keys[c.ops.At(pos).key]
@@ -141,7 +141,7 @@ func (c *checker) goneBy(p *part, pos int32, offset int64, seen *history.Event) 
 	next, _ := slices.BinarySearch(same, pos)
 	replaces := func(k int32) bool {
 		o := c.ops.At(k)
-		return o.inv < seen.Seq && c.above(p, k, offset) && old(&p.topic, o.since, seen.At)
+		return o.inv < seen.Seq && c.above(p, k, offset) && c.old(&p.topic, o.since, seen.At)
 	}
 	return slices.ContainsFunc(same[next:], replaces) || slices.ContainsFunc(same[:next], replaces)
 }

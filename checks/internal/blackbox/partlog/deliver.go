@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"trial/checks/history"
-	"trial/clock"
 )
 
 func (c *checker) onDelivered(e *history.Event) {
@@ -111,8 +110,8 @@ func (c *checker) intact(p *part, e *history.Event, o *op) {
 	if o.ms == 0 {
 		return
 	}
-	sent := o.at
-	passed := clock.Duration(e.At).Ms() - clock.Duration(sent).Ms()
+	sent := c.a.Jumps.Wall(o.at)
+	passed := c.a.Jumps.Wall(e.At).Ms() - sent.Ms()
 	from := o.ms // the time of the send
 	if epoch := c.a.EpochMs; epoch != 0 {
 		from = epoch + sent.Ms()

@@ -30,6 +30,9 @@ import (
 // Account computes allowed deletions from a history. It reads new events only when it is queried, so it
 // costs nothing in a run without deletions.
 type Account struct {
+	// Jumps count for the age of records.
+	Jumps checks.Jumps
+
 	h       *history.History
 	epochMs int64 // checks.Config.EpochMs
 	first   int64 // checks.Config.FirstOffset
@@ -254,7 +257,7 @@ func (a *Account) onDeleted(e *history.Event) {
 func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64, sent Sent, at clock.Instant) bool {
 	a.catchUp()
 	// The clocks of leader and producer both have a resolution of one millisecond.
-	expired := keep.ByTime && at.Sub(sent.At) > keep.Time-clock.Millisecond
+	expired := keep.ByTime && a.Jumps.Wall(at).Sub(a.Jumps.Wall(sent.At)) > keep.Time-clock.Millisecond
 	p := a.parts[key]
 	if p == nil {
 		return expired // all its records were sent to a deleted topic with the same name (case R)

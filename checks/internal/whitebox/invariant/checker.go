@@ -48,6 +48,7 @@ type Checker struct {
 	disk     checks.Disk      // the disks without their damage; nil: no access, see ReadFrom
 	rawDisk  checks.Disk      // the disks as the brokers read them
 	gone     *removal.Account // nil: deletions from the front of a log are not checked, see Follow
+	jumps    checks.Jumps
 	f        checks.Findings
 	r        rules
 	nodes    []node
@@ -247,6 +248,7 @@ func (p *partition) member(id int32) bool {
 // AddTo adds to the allowances what only facts show: the topics and partitions that brokers have had, and the
 // weaknesses of Kafka that the run has reached.
 func (c *Checker) AddTo(a *checks.Allowances) {
+	a.Jumps = c.jumps
 	for _, p := range c.parts {
 		key := p.part()
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}

@@ -98,7 +98,7 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 	if c.now < log.topic.CompactedFrom {
 		return fmt.Sprintf("the record at offset %d, but the topic was not compacted yet", r.offset)
 	}
-	now := log.epochMs + c.now.Ms()
+	now := log.epochMs + c.jumps.Wall(c.now).Ms()
 	old := func(ms int64) bool { return log.topic.MinLag == 0 || ms+log.topic.MinLag.Ms() <= now }
 	expired := now >= r.ms+(log.topic.MinLag+log.topic.DeleteRetention).Ms()
 	if log.topic.FreeTimes { // the cleaner counts from its first cleaning, which was at any time of the run
@@ -124,7 +124,7 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 // whyMarkerKept returns why the marker of a transaction must still be there; "" if it may be missing.
 // A marker stays as long as a tombstone with the same timestamp.
 func (c *Checker) whyMarkerKept(log *cleaned, o *knownBatch) string {
-	if o.content == nil || o.content.end == nil || o.producer.TimestampMs+log.topic.DeleteRetention.Ms() <= log.epochMs+c.now.Ms() {
+	if o.content == nil || o.content.end == nil || o.producer.TimestampMs+log.topic.DeleteRetention.Ms() <= log.epochMs+c.jumps.Wall(c.now).Ms() {
 		return ""
 	}
 	return fmt.Sprintf("the transaction marker at offset %d, but delete.retention.ms has not passed", o.Base)

@@ -147,7 +147,7 @@ func (c *Checker) checkOpenTxns() {
 }
 
 func (c *Checker) startOf(t *txnID) clock.Instant {
-	return clock.Instant(clock.Ms(t.StartMs - c.cfg.EpochMs))
+	return clock.Instant(clock.Ms(t.StartMs - c.cfg.EpochMs)).Add(-c.jumps.Until(c.now))
 }
 
 // onTimeoutDeferred extends the deadline if a slow disk delays the write for which the coordinator waits.
@@ -181,6 +181,6 @@ func (c *Checker) isLate(t *txnID) bool {
 		t.touched = c.now
 	}
 	c.r.v12.Evaluated++
-	from := max(c.startOf(t).Add(clock.Ms(int64(t.TimeoutMs))+c.cfg.ClockSkew), t.touched, by.since, n.since)
+	from := max(c.startOf(t).Add(clock.Ms(int64(t.TimeoutMs))+c.cfg.ClockSkew), t.touched, by.since, n.since, c.jumps.Last())
 	return c.now > c.late.Deadline(n.id, timers.TxnTimeout, from.Add(c.deadlines.abortTxn), deadlineSlack)
 }

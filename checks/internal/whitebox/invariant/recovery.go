@@ -22,6 +22,10 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	c.subject = subject{node: e.Node}
 	defer func() { c.subject = subject{} }()
 	c.late.OnFault(e)
+	c.jumps.OnFault(e)
+	if c.gone != nil {
+		c.gone.Jumps = c.jumps
+	}
 	if e.Node != 0 {
 		c.nodes[c.node(e.Node)].activity.onFault(e)
 		c.nodes[c.node(e.Node)].noteDamagedSnapshots(e)

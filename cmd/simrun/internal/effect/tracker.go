@@ -28,6 +28,7 @@ type Tracker struct {
 	CallsHangUntil time.Duration  // when the last call without a response should have timed out
 	lastRoundWith  map[string]int // by kind and family of faults
 	excused        string         // see Totals
+	expiry         expiry
 }
 
 // New adds the endpoint to a world. Follow comes next.
@@ -94,11 +95,12 @@ type Totals struct {
 	StrayNotes []string
 	Misplaced  []string // see promise.Witness.Misplaced
 	Excused    string   // a note about records that a share group has archived because of faults
+	Expired    string   // a note about records that retention has deleted
 }
 
 // Totals returns those of the run so far.
 func (t *Tracker) Totals() Totals {
-	all := Totals{Exempt: t.countExempt(), Uses: t.Uses, Excused: t.excused}
+	all := Totals{Exempt: t.countExempt(), Uses: t.Uses, Excused: t.excused, Expired: t.expiry.note()}
 	if t.Err == nil && (t.Failure == nil || t.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
 	}
@@ -125,6 +127,9 @@ func (t *Tracker) Update() (missing int) {
 		if f.update(t.traffic) {
 			t.Progress = t.Now()
 		}
+	}
+	t.followRetention()
+	for _, f := range t.flows {
 		missing += len(f.missing)
 	}
 	return missing

@@ -111,7 +111,7 @@ func (t *Traffic) startQueued(c *commander) {
 	}
 	x := &execution{unit: c.queue[0], on: c.free[0], begun: t.Now(), batches: len(t.Witness.Tap.SentBatches())}
 	c.queue, c.free, c.running, c.next = c.queue[1:], c.free[1:], append(c.running, x), t.Now()+c.Gap()
-	values := c.Values(x.index, x.number, t.Epoch.Add(x.at))
+	values := c.Values(x.index, x.number, t.timeOf(x.unit))
 	filled := func(texts []string) []string {
 		return xslices.Map(texts, func(text string) string { return spec.Fill(text, values) })
 	}

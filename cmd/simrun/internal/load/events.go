@@ -25,6 +25,9 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 		t.silentUntil = end
 	case service.EndLoad, service.EndHalfLoad:
 		t.ending = ending{event: in.Action, ended: map[string]bool{}}
+	case service.FastForward, service.MonthEnd:
+		t.silentUntil = max(t.silentUntil, end)
+		t.FastForward(in.Fault)
 	case service.LargeRecords:
 		t.largeUntil = end
 	case service.Burst:
@@ -93,7 +96,7 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 	l, x := t.Spec.Loads[k], t.latest[k]
 	if kind != service.RepeatedRecord {
 		t.Sent++
-		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.Now()})
+		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.Now(), jumped: t.Jumped()})
 	}
 	switch kind {
 	case service.Tombstone:

@@ -27,7 +27,7 @@ func (t *Traffic) Sends() (list []Send) {
 		records[s.unit] = s
 	}
 	for _, u := range t.units[t.warmUnits:] {
-		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at, After: u.at - t.warmAt, partition: -1}
+		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: u.at - t.warmAt, partition: -1}
 		if s, ok := records[u]; ok && t.Spec.Loads[u.load].Topic != "" {
 			x.partition, x.large = int(s.Partition), len(s.Value) == service.LargeSize
 		}
@@ -93,7 +93,8 @@ func (t *Traffic) Resend(s Send) {
 	if s.large {
 		t.largeUntil = t.Now() + 1
 	}
-	t.sendUnit(unit{load: s.load, index: s.index, number: s.Number, at: cmp.Or(s.stamp, t.Now())})
+	stamp := cmp.Or(s.stamp, t.Now()+t.Jumped())
+	t.sendUnit(unit{load: s.load, index: s.index, number: s.Number, at: t.Now(), jumped: stamp - t.Now()})
 }
 
 // Answers returns, by the number of each unit, why it is no success; "" if it is one.
@@ -107,6 +108,9 @@ func (t *Traffic) Answers() map[int]string {
 
 // MarkWarm notes that the units so far are those that each run of the seed has sent.
 func (t *Traffic) MarkWarm() { t.warmAt, t.warmUnits = t.Now(), len(t.units) }
+
+// WarmAt returns the time of MarkWarm.
+func (t *Traffic) WarmAt() time.Duration { return t.warmAt }
 
 // Doubtful returns the numbers of the units since the branch point whose result differs from that in the Answers of another run,
 // or that have a record which was given up.

@@ -82,7 +82,7 @@ func (s *sequence) schedule() {
 
 // fill replaces the placeholders of a text. escape keeps a value of a response from ending its string or its part of a path.
 func (s *sequence) fill(text string, escape func(string) string) string {
-	own := s.l.Values(s.u.index, s.u.number, s.t.Epoch.Add(s.u.at))
+	own := s.l.Values(s.u.index, s.u.number, s.t.timeOf(s.u))
 	return spec.Fill(text, func(name string) (string, bool) {
 		plain, typed := strings.CutSuffix(name, spec.AsJSON)
 		switch value := s.values[plain]; {

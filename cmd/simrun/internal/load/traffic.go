@@ -168,7 +168,7 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 
 func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 	to := t.Services[l.Service].Pick(u.index)
-	x := l.Record(u.index, u.number, t.Epoch.Add(u.at))
+	x := l.Record(u.index, u.number, t.timeOf(u))
 	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.Now()}
 	for _, h := range x.Headers {
 		q.Headers[h.Name] = h.Value.Text
@@ -177,7 +177,7 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 		x.Value = spec.Part{}
 	}
 	t.requests, t.Tried[spec.Requests] = t.requests+1, append(t.Tried[spec.Requests], q.Record())
-	t.Request(to, spec.Fill(l.Request, l.Values(u.index, u.number, t.Epoch.Add(u.at))), x, func(resp world.Response, err error) {
+	t.Request(to, spec.Fill(l.Request, l.Values(u.index, u.number, t.timeOf(u))), x, func(resp world.Response, err error) {
 		status := resp.Status
 		t.requests--
 		q.Answered, q.Status = t.Now(), status
@@ -245,11 +245,11 @@ func (t *Traffic) SendFor(d time.Duration) {
 
 // recordOf returns the record of a unit as it is sent.
 func (t *Traffic) recordOf(l *spec.Load, u *unit) spec.Template {
-	return t.encode(l, u, l.Record(u.index, u.number, t.Epoch.Add(u.at)))
+	return t.encode(l, u, l.Record(u.index, u.number, t.timeOf(u)))
 }
 
 func (t *Traffic) encode(l *spec.Load, u *unit, x spec.Template) spec.Template {
-	x, err := l.Encoded(x, u.index, u.number, t.Epoch.Add(u.at))
+	x, err := l.Encoded(x, u.index, u.number, t.timeOf(u))
 	t.Abort(err)
 	return x
 }

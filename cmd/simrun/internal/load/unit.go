@@ -17,7 +17,7 @@ func (t *Traffic) sendFollowers(u unit) {
 		t.requests++
 		t.At(t.Now()+l.After, func() {
 			t.requests--
-			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now()})
+			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now(), jumped: t.Jumped()})
 		})
 	}
 }
@@ -44,11 +44,15 @@ type unit struct {
 	number      int // in the run; its placeholders follow from it
 	// at is when it was sent, and ended when it got its result.
 	at, ended time.Duration
+	jumped    time.Duration // how far the time in its content is ahead of at
 	result    unitResult
 	why       string // it is no success
 	// records are its acknowledged records and requests, which a story can follow.
 	records promise.Records
 }
+
+// timeOf returns the time that a unit has in its content.
+func (t *Traffic) timeOf(u *unit) time.Time { return t.Epoch.Add(u.at + u.jumped) }
 
 // unitResult is what the sender of a unit knows about it.
 type unitResult int
@@ -74,7 +78,7 @@ func (t *Traffic) SendOne(k int) {
 
 // sendNext is sendOne without its conditions.
 func (t *Traffic) sendNext(k int) {
-	u := unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.Now()}
+	u := unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.Now(), jumped: t.Jumped()}
 	t.sendUnit(u)
 	t.sendFollowers(u)
 }
@@ -82,7 +86,7 @@ func (t *Traffic) sendNext(k int) {
 // sendUnit sends a unit now. That of another run gets the same content again.
 func (t *Traffic) sendUnit(like unit) {
 	l := t.Spec.Loads[like.load]
-	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at}
+	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at, jumped: like.jumped}
 	t.units, t.Times = append(t.units, u), append(t.Times, t.Now())
 	t.counts[u.load], t.Sent = max(t.counts[u.load], u.index+1), max(t.Sent, u.number)
 	switch {

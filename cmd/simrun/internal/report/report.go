@@ -160,6 +160,12 @@ func (r *Report) Add(o *Run) {
 	if len(r.Warnings) == 0 { // the first run that has any is enough
 		r.Warnings = xslices.Map(o.Effects.Misplaced, func(text string) string { return text + "\n  Replay: " + r.options.Line.Of(o).Text(r.spec) })
 	}
+	if o.Jumps {
+		r.Assumptions = xslices.AppendNew(r.Assumptions, "days pass as jumps of all clocks")
+	}
+	if o.Effects.Expired != "" {
+		r.Notes = xslices.AppendNew(r.Notes, o.Effects.Expired)
+	}
 }
 
 // passedOf returns the rounds of a run that are known to have passed. The checks at its end belong to its last round, and the

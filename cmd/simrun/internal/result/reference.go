@@ -13,6 +13,7 @@ import (
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
+	"trial/faults"
 	"trial/internal/xslices"
 )
 
@@ -29,6 +30,8 @@ type Errand struct {
 	rests []time.Duration
 	// chatty says that the services never fall silent, so it does not wait for that.
 	chatty bool
+	jumps  []faults.Fault
+	skew   time.Duration // of the clocks of all machines
 }
 
 // Reference is the outcome of an errand.
@@ -63,7 +66,7 @@ func (c *Checker) Play(e Errand, playSingle func()) *Reference {
 		playSingle()
 		c.traffic.SendFor(sampleTime(c.Spec))
 	}
-	var span time.Duration
+	span := c.changeClocks(e)
 	for _, s := range e.sends {
 		span = max(span, s.After)
 		c.At(c.Now()+s.After, func() { c.traffic.Resend(s) })

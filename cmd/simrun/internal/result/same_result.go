@@ -103,14 +103,14 @@ func (c *comparer) compare() []compare.Difference {
 }
 
 // doubtful returns the numbers of the units that may have all of their effects, some, or none: they got another answer than in the
-// reference, or a share group has archived them because of faults.
+// reference, or retention has deleted them, or a share group has archived them because of faults.
 func (c *Checker) doubtful(ref *Reference) map[int]bool {
 	b := &promise.Check{Kind: promise.AtLeastOnce, Records: c.traffic.Inputs().By(promise.Place)}
 	c.Witness.Excuse(b, c.Faults)
 	b.Broken()
 	archived, _ := b.Excused()
 	return c.traffic.Doubtful(ref.answers, func(x promise.Record) bool {
-		return slices.ContainsFunc(archived, func(y promise.Record) bool { return promise.Place(x) == y.ID() })
+		return c.effects.HasExpired(x) || slices.ContainsFunc(archived, func(y promise.Record) bool { return promise.Place(x) == y.ID() })
 	})
 }
 
@@ -119,9 +119,11 @@ func (c *Checker) doubtful(ref *Reference) map[int]bool {
 func (c *comparer) confirm(waited time.Duration) []compare.Difference {
 	sends := c.traffic.Sends()
 	c.errand.sends, c.errand.rests = sends, []time.Duration{max(waited, longestRest)}
+	c.errand.jumps = c.jumps()
 	differences := c.compare()
 	runs := []*Reference{c.refer(c.errand)}
-	for _, e := range []Errand{{Seed: c.Seed, future: 1, sends: load.Rushed(c.Spec, sends)}, {Seed: c.Seed + 1, sends: load.Packed(c.Spec, sends)}} {
+	others := []Errand{{Seed: c.Seed, future: 1, sends: load.Rushed(c.Spec, sends)}, {Seed: c.Seed + 1, sends: load.Packed(c.Spec, sends)}}
+	for _, e := range append(c.skewedErrands(sends), others...) {
 		if len(differences) == 0 {
 			break
 		}

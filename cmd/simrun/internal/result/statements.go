@@ -63,6 +63,9 @@ func (c *Checker) CheckStatements() {
 // object returns nil if a statement holds now.
 func (c *Checker) object(p *spec.Promise) *objection {
 	switch {
+	case (p.Kind == spec.Judge || p.Whole != nil) && slices.ContainsFunc(c.traffic.Inputs(), c.effects.HasExpired):
+		c.Note(fmt.Sprintf("%v was not checked where retention had deleted inputs", p))
+		return nil
 	case p.Kind == spec.Judge:
 		return c.askJudge(p)
 	case p.Whole != nil:
@@ -163,7 +166,7 @@ func (c *Checker) totals(p *spec.Promise) map[string]*formula.Total {
 	for _, x := range c.traffic.Acked[p.From] {
 		if c.effects.Meets(p, p.Where, x) {
 			key, amount := c.keyed(p, p.Group, p.Amount, x)
-			add(key, amount, true)
+			add(key, amount, !c.effects.HasExpired(x))
 		}
 	}
 	for _, x := range c.traffic.Unacknowledged(p.From) { // it may be malformed, so an error only leaves it out

@@ -64,7 +64,7 @@ func (s *Spec) putOnEngine(p *cluster.Plan) error {
 
 // engineRefuses returns why the brokers cannot have a fault, or "".
 func (s *Spec) engineRefuses(f faults.Fault) string {
-	if service.IsEvent(f) || atEndpoint(f) {
+	if service.IsEvent(f) || atEndpoint(f) || service.SetsClock(f) {
 		return ""
 	}
 	return (&plan.Plan{Engine: s.LoadedEngine}).EngineRefuses(&f)

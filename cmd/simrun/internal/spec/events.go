@@ -14,6 +14,10 @@ import (
 // whyNotEvent returns why the loads cannot have an event, or "".
 func (s *Spec) whyNotEvent(event faults.Action) string {
 	switch {
+	case service.Jumps(faults.Fault{Action: event}):
+		if s.OtherEngine() {
+			return "the clocks of other brokers cannot jump; write silence, which takes its whole time"
+		}
 	case event == service.Silence || event == service.AddReplica || event == service.EndLoad:
 		return ""
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):

@@ -17,11 +17,11 @@ import (
 )
 
 // longestRound limits the times of faults.
-const longestRound = clock.Hour
+const longestRound = 2 * clock.Hour
 
 // machineActions are the faults of one side that can hit a machine of a service. The faults of links can hit any node.
 var machineActions = append(faults.VolumeActions(),
-	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late)
+	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late, faults.ClockAhead, faults.ClockBack)
 
 func (s *Spec) brokerNames() (names []string) {
 	for k := range s.Brokers {
@@ -86,7 +86,10 @@ func (s *Spec) checkEvent(line string, f faults.Fault) error {
 	return nil
 }
 
-const roundTooLong = "a round may take at most an hour"
+const roundTooLong = "a round may take at most two hours; for longer times write, for example, fast-forward by 24h for 1m"
+
+// largestClockError is the most by which the clock of a machine may be wrong. same-result masks no earlier times.
+const largestClockError = 24 * clock.Hour
 
 // atEndpoint reports whether a fault makes the endpoint respond with errors.
 func atEndpoint(f faults.Fault) bool {
@@ -99,12 +102,14 @@ func (s *Spec) checkAction(f faults.Fault) error {
 	switch {
 	case f.At.Add(f.For+f.Request.Within) > clock.Instant(longestRound):
 		return errors.New(roundTooLong)
-	case f.Action == faults.ClockAhead || f.Action == faults.ClockBack:
-		return errors.New("no clock can be set during a trial; --date chooses the day for all machines")
+	case service.SetsClock(f) && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return !slices.Contains(machines, t.Node) }):
+		return errors.New("only the clock of a service's machine can be wrong, such as that of " + machines[0] + "; --date chooses the day for all")
+	case service.SetsClock(f) && f.By > largestClockError:
+		return errors.New("a clock can be wrong by at most 24h")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
 	case guest != nil && !atEndpoint(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
-		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, "+
+		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, clockahead, clockback, "+
 			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
 	}
 	return nil
@@ -179,6 +184,9 @@ func (s *Spec) CheckRealTime() error {
 	for _, f := range slices.Concat(s.Schedule...) {
 		if len(s.volumeTargets(f)) > 0 {
 			return s.FaultsPlace.Errorf("fault %q: Trial sees the writes and syncs of a service only in virtual time", service.WithTime(f))
+		}
+		if service.ChangesClocks(f) {
+			return s.FaultsPlace.Errorf("fault %q: clocks can be changed only in virtual time", service.WithTime(f))
 		}
 		if f.Action == faults.Stall {
 			return s.FaultsPlace.Errorf("fault %q: a single thread can be delayed only in virtual time; write pause, which stops the whole machine", service.WithTime(f))

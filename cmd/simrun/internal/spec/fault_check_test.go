@@ -37,7 +37,8 @@ func TestAFaultThatCannotHappenIsRefused(t *testing.T) {
 		"1s failsync letters of n1 for 1s":                      "no kind of file",
 		"when n4 leads orders-0: kill n1 for 1s":                "n4",
 		"1s kill n1 after commit for 1s":                        "one of the machines db, app-1 or app-2",
-		"3599s kill app-1 for 2s":                               "at most an hour",
+		"7199s kill app-1 for 2s":                               "at most two hours",
+		"1s clockback app-1 by 25h for 2s":                      "at most 24h",
 		"1s kill app-1 for 1s / calm / 1s losedisk db for 0.5s": brokers,
 	} {
 		if _, err := givenFaults(text); err == nil || !strings.HasPrefix(err.Error(), "--faults: ") || !strings.Contains(err.Error(), want) {

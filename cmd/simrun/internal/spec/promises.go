@@ -233,7 +233,8 @@ func (p *Promise) HasOneEnd() bool { return p.Ends != nil && p.Kind == promise.A
 // mean the same as the situation that they come from.
 var exceptions = []string{
 	service.Crashes, service.Deployments, service.Network, service.Brokers,
-	string(service.Ends), string(service.PeerFails), string(service.Refusals), string(service.Load), string(service.Operations), string(service.OddInput),
+	string(service.Ends), string(service.PeerFails), string(service.Refusals), string(service.Load), string(service.Operations), string(service.Time),
+	string(service.OddInput),
 }
 
 func (p *Promise) checkUnless() error {

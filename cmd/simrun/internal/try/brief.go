@@ -67,6 +67,8 @@ func (r *run) isNearFault() bool {
 		switch {
 		case in.Action == faults.Stop || in.Action == service.AddReplica:
 			after = nearMove
+		case service.ChangesClocks(in.Fault): // what matters comes at its end
+			after += time.Duration(in.For)
 		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
 			after = load.NearFault / 4 // the records only wait
 		}

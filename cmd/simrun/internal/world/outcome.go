@@ -22,8 +22,9 @@ import (
 type Outcome struct {
 	Hash    uint64
 	Virtual time.Duration
-	Rounds  int // that have begun
-	Passed  int // rounds
+	Jumps   bool // the clocks have jumped
+	Rounds  int  // that have begun
+	Passed  int  // rounds
 	Faults  promise.Faults
 	Skipped []SkippedFault
 	Seen    *service.Map // before the faults, and in a run that passes also during them
@@ -46,6 +47,7 @@ type Outcome struct {
 // SumUp completes the outcome with the state of the programs and the faults.
 func (w *World) SumUp() {
 	w.Hash, w.Virtual, w.Files, w.Shares = w.Programs.Hash(), w.Now(), w.Programs.HostFiles(), w.Witness.UsesShareGroups()
+	w.Jumps = w.Jumped() > 0
 	w.Output, w.Limits, w.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.skippedFaults(!w.Over())
 	if f := w.Failure; f != nil {
 		f.Refusals = refusalsBefore(f, w.Programs.Refusals())

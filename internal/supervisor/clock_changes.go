@@ -1,0 +1,50 @@
+//go:build linux && (amd64 || arm64)
+
+package supervisor
+
+import (
+	"slices"
+	"time"
+)
+
+// afterJump is the longest time from a jump to the end of a wait whose deadline the jump has passed. Data that arrives with the
+// jump is then read before any timeout is noticed.
+const afterJump = second
+
+// Jump advances the wall clocks and the monotonic clocks of all machines, while the virtual time stays. Waits and timers of
+// programs end so much earlier, and a timer that repeats expires once for the whole jump.
+func (s *Supervisor) Jump(by time.Duration) {
+	s.jumped += int64(by)
+	for _, m := range s.machines {
+		m.moveDeadlines(func(at int64, _ bool) int64 { return min(at, max(at-int64(by), s.now+afterJump)) })
+	}
+}
+
+// SetClock sets how far the wall clock of the machine is ahead. As on Linux, a wait for an absolute value of that clock follows it.
+func (m *Machine) SetClock(ahead time.Duration) {
+	step := int64(ahead) - m.skew
+	m.skew = int64(ahead)
+	m.moveDeadlines(func(at int64, followsWall bool) int64 { return min(at-when(followsWall, step), never-1) })
+}
+
+// moveDeadlines changes the deadlines of all waits and timers of the machine's programs.
+func (m *Machine) moveDeadlines(moved func(at int64, followsWall bool) int64) {
+	for _, p := range m.processes {
+		for _, t := range p.threads {
+			if p.ended || !t.inCall || t.deadline == never || t.io.waits {
+				continue
+			}
+			old := t.deadline
+			t.deadline = moved(old, t.followsWall)
+			if t.timer.place != 0 && t.timer.at == old && t.deadline != old {
+				m.s.timers.set(&t.timer, t.deadline)
+			}
+		}
+	}
+	for _, x := range slices.Clone(m.s.timers.heap) {
+		if v := x.of; v != nil && v.m == m && v.cpu == nil && v.due < never {
+			v.due = moved(v.due, v.followsWall)
+			v.arm()
+		}
+	}
+}

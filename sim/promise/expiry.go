@@ -1,0 +1,142 @@
+package promise
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/faults"
+	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+	"trial/sim/cluster/run"
+	"trial/sim/service"
+)
+
+// expiry has what the brokers have deleted because of its age.
+type expiry struct {
+	deletions      []Deletion
+	expiredOffsets []expiredOffsets
+	expiredIDs     []expiredID
+}
+
+// Deletion is the removal of the records of a partition below an offset.
+type Deletion struct {
+	At time.Duration
+	wiretap.Partition
+	Below int64
+}
+
+type expiredOffsets struct {
+	at          time.Duration
+	node, group string
+	partitions  []view.TP
+}
+
+// expiredID is a transactional id.
+type expiredID struct {
+	at       time.Duration
+	node, id string
+}
+
+func (x *expiry) fact(at time.Duration, node string, f engine.Fact) {
+	switch f := f.(type) {
+	case view.LogStartMoved:
+		p := wiretap.Partition{Topic: f.Topic, Number: int(f.Partition)}
+		if !strings.HasPrefix(f.Topic, "__") && f.To > 0 {
+			x.deletions = append(x.deletions, Deletion{at, p, f.To})
+		}
+	case view.GroupOffsetsRemoved:
+		if f.Why == "expiry" {
+			x.expiredOffsets = append(x.expiredOffsets, expiredOffsets{at, node, f.Group, slices.Clone(f.Partitions)})
+		}
+	case view.TxnChanged:
+		if f.Removed {
+			x.expiredIDs = append(x.expiredIDs, expiredID{at, node, f.Txn.ID})
+		}
+	}
+}
+
+// Deletions returns those of all replicas so far, without internal topics.
+func (w *Witness) Deletions() []Deletion { return w.deletions }
+
+// Unfinished returns the records that were deleted before each group that commits offsets for their topic had passed them. If the
+// readers of a topic commit nothing, all its deleted records count.
+func (w *Witness) Unfinished(records Records, deletions []Deletion) Records {
+	commits := w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked })
+	groups, byPartition := map[string][]string{}, map[wiretap.Partition][]*ClientEvent{}
+	for _, e := range commits {
+		groups[e.in.Topic], byPartition[e.in] = xslices.AppendNew(groups[e.in.Topic], e.Group), append(byPartition[e.in], e)
+	}
+	return xslices.Filter(records, func(r Record) bool {
+		p := wiretap.Partition{Topic: r.Topic, Number: r.Partition}
+		d := xslices.Find(deletions, func(d *Deletion) bool { return d.Partition == p && 0 <= r.Offset && r.Offset < d.Below })
+		if d == nil || !w.Tap.Reads(p) {
+			return false
+		}
+		lags := func(group string) bool {
+			return !slices.ContainsFunc(byPartition[p], func(e *ClientEvent) bool { return e.Group == group && e.At <= d.At && passes(r)(e) })
+		}
+		return len(groups[r.Topic]) == 0 || slices.ContainsFunc(groups[r.Topic], lags)
+	})
+}
+
+// clocks tells the jumps of all clocks, and the faults of single ones.
+func (s *recordStory) clocks() {
+	for _, f := range s.faults {
+		entry, err := service.ParseEntry("0s " + f.Text)
+		if err != nil || !service.ChangesClocks(entry) {
+			continue
+		}
+		at, end := time.Duration(f.At), f.At.Add(entry.For)
+		if service.SetsClock(entry) {
+			s.tell(at, "fault: %s", f.Text)
+		} else {
+			jumps := run.JumpsOf(s.w.stage)
+			s.tell(at, "no record was sent until %s, and all clocks jumped by %s%s", When(time.Duration(end)), longTime(jumps.Until(end)-jumps.Until(f.At)),
+				map[bool]string{true: ", to the last second of a month"}[entry.Action == service.MonthEnd])
+		}
+		l := &s.lines[len(s.lines)-1]
+		l.fault, l.cause = true, f
+	}
+}
+
+// longTime formats a duration in days and hours, if it has any.
+func longTime(d clock.Duration) string {
+	hours := int64((d + clock.Hour/2) / clock.Hour)
+	switch {
+	case d < clock.Hour:
+		return d.String()
+	case hours < 24:
+		return phrase.Count(hours, "hour")
+	case hours%24 == 0:
+		return phrase.Count(hours/24, "day")
+	}
+	return phrase.Count(hours/24, "day") + " and " + phrase.Count(hours%24, "hour")
+}
+
+// expired tells what the brokers have deleted of the group, the transactional ids and the partition of the story.
+func (s *recordStory) expired() {
+	if len(s.events) == 0 {
+		return
+	}
+	in := s.events[0].in
+	for _, x := range s.w.expiredOffsets {
+		if x.group == s.group && slices.ContainsFunc(x.partitions, func(p view.TP) bool { return p.Topic == in.Topic && int(p.Partition) == in.Number }) {
+			s.tell(x.at, "the offset of group %s for %s-%d expired, and %s deleted it (offsets.retention.minutes)", x.group, in.Topic, in.Number, x.node)
+			break
+		}
+	}
+	if ids := s.w.expiredIDs; len(ids) > 0 {
+		s.tell(ids[0].at, "the transactional id %q expired, and %s deleted it (transactional.id.expiration.ms)", ids[0].id, ids[0].node)
+	}
+	d := xslices.Find(s.w.deletions, func(d *Deletion) bool { return d.Partition == in })
+	jumps := func(f Fault) bool { return service.Jumps(faults.Fault{Action: f.Action()}) }
+	if d != nil && slices.ContainsFunc(s.faults, jumps) {
+		s.detail(d.At, "the records of %s-%d below offset %d were deleted (retention or DeleteRecords)", in.Topic, in.Number, d.Below)
+	}
+}
