@@ -57,6 +57,8 @@ type Check struct {
 	Wrote func(machine string) []Printed
 	// Excess is by how much a wrong number of a result is too high. It is negative if that is too low, and nil if it is not known.
 	Excess *big.Rat
+	// Got and Want are the words of the fields that differ in a wrong result: with faults, and without them.
+	Got, Want []string
 
 	Others  bool   // records are sent that Sent does not have
 	Unknown bool   // an effect may belong to no record

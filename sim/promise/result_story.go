@@ -49,6 +49,10 @@ func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
 	if related != nil {
 		candidates = related
 	}
+	if older, newer, found := b.outdated(word); found && related != nil {
+		s.overwritten(older, newer, word)
+		return
+	}
 	all := s.deliveries(candidates)
 	exact := xslices.Filter(all, func(d *delivery) bool { return related != nil && b.hasExcess(d.record) })
 	got, again := firstRedelivery(exact)

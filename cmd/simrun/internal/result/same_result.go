@@ -170,6 +170,7 @@ func (c *Checker) storyOf(headline string, d compare.Difference, all []compare.D
 		}
 	}
 	b.Excess = d.Excess()
+	b.Got, b.Want = d.Changes()
 	b.ExplainResult(c.Witness, c.Faults, d.Words(), d.How == compare.Missing)
 	return b
 }

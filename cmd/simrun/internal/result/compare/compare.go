@@ -199,6 +199,14 @@ func (d Difference) Words() (words []string) {
 	return words
 }
 
+// Changes returns the words of the fields that have changed: with faults, and without them.
+func (d Difference) Changes() (got, want []string) {
+	for _, f := range d.Fields {
+		got, want = append(got, Words(d.Row[f].raw)...), append(want, Words(d.Was[f].raw)...)
+	}
+	return got, want
+}
+
 // Excess returns by how much a number of a changed row is higher than without faults; of several numbers the one that is lowest. It
 // is nil if no number has changed.
 func (d Difference) Excess() (least *big.Rat) {
