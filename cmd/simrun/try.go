@@ -97,6 +97,7 @@ simulation cannot continue, and 130 after an interrupt.`,
 	f.StringVar(&t.engine, "engine", "", engineUsage)
 	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
 	f.DurationVar(&t.Patience, "patience", tryPatience, "how long a thread may compute without a system call")
+	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "give each wait of a program its exact length, and slow down no loop; this takes longer")
 	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
 	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "the `folder` for the timeline and the output of a failure; \"\" for none")
 	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the output of the last run in that folder also after a pass")

@@ -34,6 +34,9 @@ func init() {
 
 type testService []string
 
+// givenUp makes the service drop its records.
+var givenUp atomic.Bool
+
 func (s testService) is(word string) bool { return slices.Contains(s, word) }
 
 // second returns the topic that the service both writes and reads.
@@ -70,6 +73,9 @@ func (s testService) client() *kgo.Client {
 		pool.AppendCertsFromPEM(fatal(os.ReadFile(os.Getenv("CA"))))
 		opts = append(opts, kgo.DialTLSConfig(&tls.Config{RootCAs: pool}))
 	}
+	if s.is("one-session") {
+		opts = append(opts, kgo.OnPartitionsLost(func(context.Context, *kgo.Client, map[string][]int32) { givenUp.Store(true) }))
+	}
 	if s.is("one-id") {
 		opts = append(opts, kgo.InstanceID("the-same"))
 	}
@@ -85,6 +91,19 @@ func (s testService) run() {
 	case s.is("count"):
 		for n := 1; n != 0; n++ {
 		}
+	case s.is("impatient"): // it measures time by counting its timeouts, and cannot bear a slow host
+		go func() {
+			for {
+				begun := time.Now()
+				for range 10 {
+					time.Sleep(200 * time.Millisecond)
+				}
+				if time.Since(begun) > 3*time.Second {
+					log.Print("the host is too slow")
+					givenUp.Store(true)
+				}
+			}
+		}()
 	case s.is("rows"):
 		text, _ := os.ReadFile("data/rows")
 		fmt.Print(string(text))
@@ -166,6 +185,8 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 	out := &kgo.Record{Topic: "invoices", Key: order.Key, Value: order.Value, Headers: order.Headers}
 	poison := strings.HasSuffix(string(order.Key), "7")
 	switch {
+	case givenUp.Load():
+		return
 	case s.is("slow"):
 		time.Sleep(time.Second)
 	case s.is("counts"):

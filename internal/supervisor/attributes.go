@@ -76,6 +76,7 @@ func (in *inode) dropPrivileges() {
 func (t *thread) touch(at uint64, unit int64) func(*inode) int64 {
 	given := [2]unix.Timespec{{Nsec: unix.UTIME_NOW}, {Nsec: unix.UTIME_NOW}}
 	valid := true
+	t.p.m.Stir()
 	for i := range uint64(when(at != 0, 2)) {
 		if unit == second {
 			given[i] = unix.Timespec{Sec: int64(t.load64(at + 8*i))}

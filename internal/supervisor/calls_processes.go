@@ -44,8 +44,8 @@ func processCalls() []row {
 		refused("rseq", unix.ENOSYS, "the C library does without").with(unnamed),
 
 		// Locks.
-		simulated("futex", restarts, (*thread).futexCall, "requeueing to a lock with priority inheritance is refused. Short timeouts of "+
-			"librdkafka's broker threads grow like those of poll"),
+		simulated("futex", restarts, (*thread).futexCall, "requeueing to a lock with priority inheritance is refused. A timeout may end late; see "+
+			"[the shortcuts](#shortcuts)"),
 		passed("set_robust_list membarrier", ""),
 		simulated("get_robust_list", free, (*thread).getRobustList, ""),
 		simulated("semget", free, (*thread).semget, ""),

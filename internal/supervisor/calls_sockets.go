@@ -6,9 +6,7 @@ import "golang.org/x/sys/unix"
 
 // socketCalls are the rows of the calls for sockets, and of those that move data or wait for it.
 func socketCalls() []row {
-	const stretched = "after 50 timeouts of up to 5 ms in a row, with no read or write between them, such a timeout takes 20 ms, as on a busy " +
-		"host. In a service's thread that has had 200 of those, the n-th timeout in a row takes at least n/2 ms, up to 20. " +
-		"A ready file still ends the wait at once, and a wait without files keeps its length"
+	const stretched = "a timeout may end late; see [the shortcuts](#shortcuts)"
 	return []row{
 		simulated("read", restarts, func(t *thread) int64 { return t.read(0, span{t.arg[1], t.arg[2]}) }, ""),
 		simulated("readv", restarts, withVector((*thread).read), ""),

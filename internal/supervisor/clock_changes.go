@@ -29,6 +29,7 @@ func (m *Machine) SetClock(ahead time.Duration) {
 
 // moveDeadlines changes the deadlines of all waits and timers of the machine's programs.
 func (m *Machine) moveDeadlines(moved func(at int64, followsWall bool) int64) {
+	m.Stir()
 	for _, p := range m.processes {
 		for _, t := range p.threads {
 			if p.ended || !t.inCall || t.deadline == never || t.io.waits {

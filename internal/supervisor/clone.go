@@ -70,6 +70,7 @@ func (t *thread) startChild(c cloning) int64 {
 	} else {
 		t.child = t.p.m.newProcess(real, t.p)
 		t.child.p.adopted(t, c)
+		t.forked()
 	}
 	child := t.child
 	if args != t.arg {

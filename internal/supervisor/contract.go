@@ -113,3 +113,21 @@ type Activity struct {
 	Call             string  // the latest system call of that thread
 	Share            float64 // of the real time, from 0 to 1
 }
+
+// Leeway says how late the threads of a machine may be at present.
+type Leeway struct {
+	// Late is a delay that breaks no known deadline, such as that of a heartbeat.
+	Late time.Duration
+	// Records is the number of records that the machine has received and not finished.
+	Records int
+	// Between these times a heartbeat is about to be missed, so nothing may be late.
+	PunctualFrom, PunctualUntil time.Duration
+}
+
+// Limit returns when something happens that is due at one time, and would be late until another.
+func (l Leeway) Limit(due, late time.Duration) time.Duration {
+	if due < l.PunctualUntil {
+		late = min(late, l.PunctualFrom)
+	}
+	return max(due, late)
+}

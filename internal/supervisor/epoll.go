@@ -121,6 +121,7 @@ func (t *thread) epollWait(timeout int64, mask, maskSize uint64) int64 {
 	if no != 0 {
 		return fail(no)
 	}
+	t.epoll = t.int(0)
 	var out []byte
 	var ready []*watched
 	next := 0
@@ -135,7 +136,6 @@ func (t *thread) epollWait(timeout int64, mask, maskSize uint64) int64 {
 		if t.first && timeout == 0 {
 			t.addShortcut()
 		}
-		t.foundEmpty = !t.first && t.expired()
 		t.waitFor(e.f)
 		return t.polled(0)
 	}

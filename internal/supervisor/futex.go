@@ -96,7 +96,9 @@ func (t *thread) futexWait(key futexKey, bits uint32, absolute bool) int64 {
 			t.rest()
 			return fail(unix.ETIMEDOUT)
 		}
-		t.deadline = t.s.now + t.futexLength(t.deadline-t.s.now)
+		if t.polledFutex(t.arg[0]) {
+			t.lengthenPoll()
+		}
 		t.futex.bits = bits
 		t.enterFutex(key)
 	}
@@ -107,6 +109,7 @@ func (t *thread) futexWait(key futexKey, bits uint32, absolute bool) int64 {
 func (t *thread) awaitFutex() int64 {
 	switch {
 	case t.futex.woken:
+		t.wokenAt(t.arg[0])
 		return 0
 	case t.expired():
 		t.leaveFutex()

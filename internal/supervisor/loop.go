@@ -12,7 +12,8 @@ import (
 )
 
 // Calls for files take no time, so a loop of them keeps virtual time almost still. Long work, such as the import of a large
-// library, differs from such a loop by reaching new files. A thread that only repeats its calls ends the run after Config.Patience.
+// library, differs from such a loop by reaching new files. A thread that only repeats its calls is slowed down, or, without that
+// shortcut, ends the run after Config.Patience.
 const (
 	// loopFrom is the number of calls without time in a row from which on they are compared.
 	loopFrom = 100
@@ -74,11 +75,20 @@ func (t *thread) noteCheapCall() {
 	clear(l.nrs)
 }
 
+// loopRest returns how long a thread rests that has made more than mostFree calls without time.
+func (t *thread) loopRest() int64 {
+	const least = 10 * milli
+	if m, excess := t.p.m, (t.loop.repeats-mostFree)/freeBetweenRests; m.slowsLoops() && excess > 0 {
+		return least + m.leeway().delay(int64(excess))
+	}
+	return least
+}
+
 // checkLoop ends the run if the thread has repeated its calls for too long. It is called some times in each real second.
 func (t *thread) checkLoop() {
 	l, patience := &t.loop, t.s.cfg.Patience
 	switch {
-	case l.repeats == 0:
+	case l.repeats == 0 || t.p.m.slowsLoops():
 	case l.checked == 0:
 		l.checked, l.cpu = l.repeats, cpuTime(t.real)
 	case cpuTime(t.real)-l.cpu+time.Duration(l.repeats-l.checked)*stopCosts >= patience:

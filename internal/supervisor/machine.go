@@ -36,6 +36,8 @@ type MachineConfig struct {
 	Root *Root
 	// Files are further files, by their absolute paths.
 	Files map[string][]byte
+	// Leeway, unless it is nil, allows further shortcuts: polls that are longer than idleWait, and slow loops.
+	Leeway func() Leeway
 }
 
 // Machine is a simulated computer with processes, files and sockets.
@@ -61,11 +63,16 @@ type Machine struct {
 	stall  stall
 	frozen *frozen // nil before Freeze
 	busy   struct{ calls, at int64 }
+
+	quiet     quiet
+	busySince int64           // from then on it has had records in progress
+	progress  int64           // when it was last made
+	written   map[uint32]bool // checksums of the latest data
 }
 
 // NewMachine adds a machine on which nothing runs.
 func (s *Supervisor) NewMachine(cfg MachineConfig) *Machine {
-	m := &Machine{s: s, cfg: cfg, name: cfg.Name, index: len(s.machines), futexes: map[futexKey][]*thread{}, sockets: newSockets(),
+	m := &Machine{s: s, cfg: cfg, name: cfg.Name, index: len(s.machines), futexes: map[futexKey][]*thread{}, sockets: newSockets(), written: map[uint32]bool{},
 		random: rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, s.cfg.Seed, " ", cfg.Name)))}
 	s.machines = append(s.machines, m)
 	_ = s.guard(m.mount) // Start and Step report a failure
@@ -89,6 +96,7 @@ func (m *Machine) Start(c Command) (p *Process, err error) {
 	t := m.newProcess(l.real, nil)
 	p, t.name = t.p, l.name
 	p.exited = c.Exited
+	m.Progress()
 	return p, m.s.guard(func() {
 		t.takeOver()
 		p.exe, p.cwd = t.executable(l.exe), m.directory(c.Dir)

@@ -31,6 +31,13 @@ type Conn interface {
 	Close(reset bool)
 }
 
+// Chatty is a Conn that may carry heartbeats and numbered requests. Its data is then neither news nor progress by itself: the
+// caller reads it, and calls Machine.Stir and Machine.Progress.
+type Chatty interface {
+	Conn
+	IsChatty() bool
+}
+
 // Peer is the receiving side of a TCP connection.
 type Peer interface {
 	// Opened is called when a Dial has succeeded.

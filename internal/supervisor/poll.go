@@ -3,6 +3,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"slices"
 
 	"golang.org/x/sys/unix"
@@ -62,10 +63,10 @@ func (t *thread) beginPoll(timeout int64, hasFiles bool, mask, maskSize uint64) 
 	if mask != 0 && maskSize != 8 {
 		return unix.EINVAL
 	}
-	if t.first && hasFiles {
-		timeout = t.pollLength(timeout)
-	}
 	t.waitAtMost(timeout)
+	if t.first && hasFiles {
+		t.lengthenPoll()
+	}
 	t.maskWhileWaiting(mask)
 	return when(t.faulted, unix.EFAULT)
 }
@@ -86,7 +87,8 @@ func (t *thread) polled(n int) int64 {
 // storeRest tells the program how much of its timeout is left when a call returns.
 func (t *thread) storeRest(at uint64, unit int64, found int) {
 	if t.deadline != never && (found > 0 || t.expired() || t.pending != 0) {
-		t.scatter(words(uint64(max(t.deadline-t.s.now, 0)/second), uint64(max(t.deadline-t.s.now, 0)%second/unit)), span{at, 16})
+		left := max(cmp.Or(t.due, t.deadline)-t.s.now, 0)
+		t.scatter(words(uint64(left/second), uint64(left%second/unit)), span{at, 16})
 	}
 }
 

@@ -45,10 +45,13 @@ type thread struct {
 	timer    timer
 
 	call
-	idle      int // polls and yields in a row that had no result
-	timeouts  int // short waits in a row that had no result
-	longPolls int // short waits that were made longer
-	free      int // calls in a row that took no time
+	idle      int                // polls and yields in a row that had no result
+	timeouts  int                // short waits in a row that had no result
+	free      int                // calls in a row that took no time
+	polledAt  [mostPolled]uint64 // see wokenAt
+	epoll     int                // the descriptor of the instance for which it has waited last
+	debt      debt
+	forksPaid int64 // see forked
 	spin      spin
 	loop      loop
 	clearTID  uint64 // see set_tid_address
@@ -68,7 +71,9 @@ type call struct {
 	named    string // the latest string that it has loaded
 	nr       uint64
 	arg      [6]uint64
+	began    int64
 	deadline int64
+	due      int64  // the deadline that the program has asked for, if its poll has been made longer
 	done     int    // bytes that it has moved so far
 	data     []byte // that it has written
 	waitMask *sigset
@@ -78,8 +83,6 @@ type call struct {
 	io       diskWait
 
 	followsWall bool // its deadline is a value of the wall clock
-
-	foundEmpty bool // its wait for an epoll instance has timed out, and nothing has happened since
 }
 
 func (t *thread) wake() {
@@ -106,6 +109,7 @@ func (t *thread) rest() {
 		d := micro << min(t.idle-2, 11)
 		t.charge(d)
 		t.park(t.s.now + d)
+		t.waited(d)
 	}
 }
 
@@ -126,8 +130,8 @@ func (s *Supervisor) pick() *thread {
 		case t.p.stopped:
 			t.park(never)
 			t.p.held = append(t.p.held, t)
-		case t.stalled > s.now:
-			t.park(t.stalled)
+		case max(t.stalled, t.debt.until) > s.now:
+			t.park(max(t.stalled, t.debt.until))
 		default:
 			return t
 		}
@@ -142,20 +146,29 @@ const mostFree, freeBetweenRests = 50_000, 100
 // call without time and its execution by the kernel.
 func (s *Supervisor) step(t *thread) {
 	if t.inCall {
+		if t.due != 0 && t.due <= s.now { // else signals could keep a poll from ever timing out
+			t.deadline = t.due
+		}
 		s.serve(t)
-		if t.inCall || !t.isReady || t.p.stopped {
-			t.foundEmpty = false
+		if !t.inCall {
+			t.waited(s.now - t.began)
+		}
+		if t.inCall || !t.isReady || t.p.stopped || t.debt.until > s.now {
 			return
 		}
+	}
+	if t.stillSpins() {
+		t.spun()
+		return
 	}
 	s.shared.clock.limit = uptime + s.now + slice
 	for s.run(t) {
 		t.getRegs(&t.regs)
-		t.call = call{inCall: true, first: true, deadline: never}
+		t.call = call{inCall: true, first: true, began: s.now, deadline: never}
 		t.nr, t.arg = t.regs.call()
 		if t.free > mostFree && t.free%freeBetweenRests == 0 {
 			t.free++
-			t.park(s.now + 10*milli)
+			t.park(s.now + t.loopRest())
 			return
 		}
 		s.serve(t)
@@ -177,8 +190,8 @@ func (s *Supervisor) run(t *thread) bool {
 	c := s.shared.clock
 	c.setFor(t)
 	t.setHints()
-	t.foundEmpty = false
 	s.activity.begin(t)
+	t.p.turns++
 	turn := turn{t: t}
 	for sig := unix.Signal(0); ; {
 		s.checkHealth(t)
@@ -246,14 +259,16 @@ func (s *Supervisor) serve(t *thread) {
 		return
 	}
 	t.loop = loop{}
-	s.record(t, ret)
+	sum := crc32.ChecksumIEEE(t.data)
+	s.record(t, ret, sum)
+	t.noteEffect(sum)
 	t.noteProgress()
 	t.p.m.worked(t)
 }
 
 // record adds a call to the hash. Addresses are left out, since they depend on the size of the environment.
-func (s *Supervisor) record(t *thread, ret int64) {
-	for _, v := range [...]uint64{uint64(s.now), uint64(t.p.m.index), uint64(t.id), t.nr, uint64(ret), uint64(crc32.ChecksumIEEE(t.data))} {
+func (s *Supervisor) record(t *thread, ret int64, sum uint32) {
+	for _, v := range [...]uint64{uint64(s.now), uint64(t.p.m.index), uint64(t.id), t.nr, uint64(ret), uint64(sum)} {
 		s.hash = (s.hash ^ v) * 0x9e3779b97f4a7c15
 		s.hash ^= s.hash >> 29
 	}

@@ -15,6 +15,7 @@ var shells = []string{"sh", "dash", "bash", "ash", "zsh"}
 // first, and the shell only when they have ended. Otherwise it would die, and its machine with it, before they could stop cleanly.
 // A shell that is process 1 ignores the signal, as in a container.
 func (p *Process) SignalService(sig syscall.Signal) {
+	p.m.Progress()
 	_ = p.m.s.guard(func() { p.signalService(siginfo{signal: int32(sig), code: sentByKill, pid: initID, uid: userID}) }) // Step reports a failure
 }
 

@@ -5,16 +5,22 @@ package supervisor
 import (
 	"slices"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
-// Two frequent calls mostly do nothing: the wake-up of a futex without a waiter, which glibc makes after each wait for a condition,
-// and the look at an epoll instance directly after its timeout, which libuv makes. A shortcut answers them inside the process.
+// Three frequent calls mostly do nothing, so a shortcut answers them inside the process:
+//
+//   - the wake-up of a futex without a waiter, which glibc makes after each wait for a condition
+//   - the look at an epoll instance without events, which event loops make between their tasks
+//   - on amd64, the repetition of a read that has emptied its file, by which programs make sure that they have all data
 //
 // The first such call stops as usual. The supervisor then replaces an instruction before that for the system call by a jump to
 // a stub in the shared pages. The stub leads to a routine that reads the hints. It continues behind the instruction for the system
-// call with the result 0, or else at that instruction.
+// call with the result, or else at that instruction.
 //
-// A call is also a point at which another thread may run. So a shortcut is closed while one of the machine is ready.
+// A call is also a point at which another thread may run. So a shortcut is closed while one of the machine is ready. A
+// repeated read needs no such point, since the first read has had one.
 
 // hints tell the routines what the supervisor would answer in this turn.
 type hints struct {
@@ -22,12 +28,17 @@ type hints struct {
 	emptyEpoll int32 // the descriptor of an instance without events, or -1
 	waiters    int32
 	awaited    [256]uint64 // the addresses of the futexes that have waiters
+	looks      int32       // that are still answered for emptyEpoll; on arm64 only one is
+	emptied    [3]uint64   // the number, the descriptor and the third argument of a read that would fail with EAGAIN
 }
+
+// mostLooks ends a series of looks at an empty instance, because a loop of them must stop, and rest.
+const mostLooks = 8
 
 // The places of the shortcuts in the shared pages. The hints are not beside the code, because a write to a page with code is slow.
 const (
 	routinesOff = 0x940
-	stubsOff    = 0xb00
+	stubsOff    = 0xbc0
 	mostStubs   = (clockOff - stubsOff) / stubSize
 	hintsOff    = clockOff + 0x100
 )
@@ -37,15 +48,28 @@ func (s *shared) hints() *hints { return (*hints)(unsafe.Pointer(&s.mem[hintsOff
 // setHints is called before each turn.
 func (t *thread) setHints() {
 	s, p, h := t.s, t.p, t.s.shared.hints()
-	h.until, h.emptyEpoll = 0, -1
+	h.until, h.emptyEpoll, h.emptied[0] = 0, -1, noCall
+	if s.cfg.Shortcuts && t.hasEmptied() {
+		h.emptied = [...]uint64{t.nr, t.arg[0], t.arg[2]}
+	}
 	if !s.cfg.Shortcuts || len(p.awaited) > len(h.awaited) || t.mayBeReplaced() {
 		return
 	}
 	h.until = min(s.shared.clock.limit, uptime+s.timers.next()-callTakes)
 	h.waiters = int32(copy(h.awaited[:], p.awaited))
-	if t.foundEmpty {
-		h.emptyEpoll = int32(t.arg[0])
+	if e, ok := objectOf[*epoll](p.files[t.epoll]); ok && t.idle == 0 && e.events() == 0 {
+		h.emptyEpoll, h.looks = int32(t.epoll), mostLooks
 	}
+}
+
+// hasEmptied reports whether the latest call of the thread has read the last data of a file that does not wait.
+func (t *thread) hasEmptied() bool {
+	if t.done == 0 || t.nr != unix.SYS_READ && t.nr != unix.SYS_RECVMSG {
+		return false
+	}
+	f := t.file(0)
+	s, isSocket := objectOf[*socket](f) // with SO_RCVLOWAT it may have data, but no event
+	return f != nil && f.nonblock && f.events()&^unix.POLLOUT == 0 && (!isSocket || len(s.in) == 0)
 }
 
 // mayBeReplaced reports whether another thread of the machine could run after the next call of this one.

@@ -4,6 +4,8 @@ import "golang.org/x/sys/unix"
 
 const stubSize, jumpReach, routineEntry = 32, 1 << 27, routinesOff + 0x100
 
+const shortensReads = false
+
 // site is the code of a system call in a program.
 type site struct {
 	at   uint64 // of the instruction for the system call

@@ -134,31 +134,3 @@ func TestShortcutsAreClosedWhereAnotherThreadCouldRun(t *testing.T) {
 		t.Error("open before a stall")
 	}
 }
-
-func TestOnlyIdlePollingGetsLonger(t *testing.T) {
-	for _, x := range []struct {
-		name       string
-		shortcuts  bool
-		length     func(*thread, int64) int64
-		idle, anew int64 // after many timeouts; the tenth one after data
-	}{
-		{"node", false, (*thread).pollLength, idleWait, milli},
-		{"node", true, (*thread).pollLength, idleWait, 5 * milli},
-		{"rdk:broker2", true, (*thread).futexLength, idleWait, 5 * milli},
-		{"rdk:broker2", false, (*thread).futexLength, milli, milli},
-		{"java", true, (*thread).futexLength, milli, milli},
-	} {
-		th := &thread{s: &Supervisor{cfg: Config{Shortcuts: x.shortcuts}}, name: x.name}
-		nth := func(n int) (length int64) {
-			th.timeouts = 0
-			for range n {
-				length = x.length(th, milli)
-			}
-			return length
-		}
-		got := []int64{nth(idleTimeouts), nth(idleTimeouts + habitualPolls), x.length(th, 6*milli), nth(1), nth(10)}
-		if want := []int64{milli, x.idle, 6 * milli, milli, x.anew}; !slices.Equal(got, want) {
-			t.Errorf("%s, shortcuts %v: %v, want %v", x.name, x.shortcuts, got, want)
-		}
-	}
-}

@@ -22,7 +22,7 @@ const (
 	// An inspection follows a thread for so many instructions. The long one takes a tenth of a second, so it comes later.
 	shortLoop, longLoop = 200, 4000
 	longLoopFrom        = 8 // stops of a turn
-	// mostSpins limits a spin to about ten virtual seconds.
+	// After mostSpins, which take about ten virtual seconds, a spin is slowed down, or else ends the run.
 	mostSpins = 1000
 )
 
@@ -104,6 +104,7 @@ type spin struct {
 	state  string // at which the thread was left; "" if it does not spin
 	period int    // instructions
 	times  int    // that it was found in this loop
+	turns  int64  // of its process, at the latest of those times
 }
 
 // turn is the time from the continuation of a thread to its next system call.
@@ -220,10 +221,21 @@ func (t *thread) inspect(status unix.WaitStatus, longest int) (_ unix.WaitStatus
 	return status, false
 }
 
+// stillSpins reports whether nothing can have ended the loop of a thread since it was found there.
+func (t *thread) stillSpins() bool {
+	p := t.p
+	alone := t.spin.turns == p.turns && len(p.mappings) == 0 && !p.sharesMemory
+	return t.spin.state != "" && alone && t.pending|p.signals.pending == 0 && p.m.slowsLoops()
+}
+
 // spun lets a thread sleep that waits in a loop.
 func (t *thread) spun() {
-	t.spin.times++
-	if t.spin.times > mostSpins {
+	m := t.p.m
+	t.spin.times, t.spin.turns = t.spin.times+1, t.p.turns
+	if excess := t.spin.times - mostSpins; excess > 0 && m.slowsLoops() {
+		t.park(t.s.now + 10*milli + m.leeway().delay(int64(excess)))
+		return
+	} else if excess > 0 {
 		t.getRegs(&t.regs)
 		t.stuck("Let the loop sleep, or wait with a lock. "+inRealTime, "has spun for 10 s in a loop without a system call, %s", t.place(t.regs.pc()))
 	}

@@ -185,6 +185,7 @@ func (s *socket) Opened() {
 	if s.state == connecting || s.peer != nil {
 		s.state = connected
 		s.established()
+		s.m.Stir()
 		s.f.changed()
 	}
 }
@@ -200,6 +201,9 @@ func (s *socket) Data(b []byte) {
 	}
 	s.arrived(message{data: b})
 	s.heard, s.probes = s.m.s.now, 0
+	if !s.isChatty() {
+		s.m.Stir()
+	}
 	if !s.silent && s.buffered >= s.receiveBuffer() {
 		s.silent = true
 		s.conn.SetReading(false)
@@ -233,6 +237,7 @@ func (s *socket) Ended(err syscall.Errno) {
 		return
 	}
 	s.stopTimers()
+	s.m.Stir()
 	switch {
 	case s.state != connected && s.state != connecting:
 	case s.family == unix.AF_UNIX:

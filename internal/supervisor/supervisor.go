@@ -32,8 +32,10 @@ type Config struct {
 	Patience time.Duration
 	// Hidden are paths of the host that programs do not see.
 	Hidden []string
-	// Shortcuts saves stops of threads that have no work; see hints and pollLength. A seed has another run with it.
+	// Shortcuts saves stops of threads that have no work; see hints, lengthenPoll and waited. A seed has another run with it.
 	Shortcuts bool
+	// Punctual gives each poll exactly its timeout, also after idleTimeouts.
+	Punctual bool
 	// Trace, if it is not nil, gets all events of the hash.
 	Trace func(Event)
 	// Branch, if it is not nil, makes the run share its beginning with others.
@@ -57,7 +59,9 @@ type Supervisor struct {
 	machines []*Machine
 	ready    []*thread
 	last     *thread
-	served   *thread // whose call is being handled
+	served   *thread   // whose call is being handled
+	progress int64     // when it was last made anywhere
+	delayed  []*thread // see waited
 	memory   *hostMemory
 	timers   timers
 	watch    watch

@@ -55,6 +55,7 @@ func (t *thread) writeWith(f *file, offset int64, flags uint64, spans []span) in
 	} else if !ok || !d.writes || !d.inode.isRegular() || n == 0 || t.faulted {
 		return native
 	}
+	t.p.m.Stir()
 	in, at, limit := d.inode, offset, t.sizeLimit(d.inode)
 	flags |= f.status
 	if in.volume || limit < largestSize { // only they need the position

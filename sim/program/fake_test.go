@@ -194,3 +194,4 @@ func exits(codes ...int) func(*fakeProcess) {
 }
 
 func (c *fakeComputer) file(name string) string { return "/files/" + name }
+func (c *fakeComputer) tell(news)               {}

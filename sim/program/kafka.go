@@ -23,7 +23,9 @@ type kafkaLink struct {
 	tls     *tlsend.Server // nil if the client does not speak TLS
 	frames  guest.Splitter
 	pairs   wiretap.Pairs[struct{}, struct{}]
-	ending  bool // the client writes no more
+	ending  bool   // the client writes no more
+	holds   int    // the number of the latest hold
+	held    func() // delivers the empty response to a fetch; see hold
 	beforeJump
 }
 
@@ -61,13 +63,21 @@ func (l *link) writeKafka(b []byte) {
 
 func (l *link) request(frame []byte) {
 	l.noteHeartbeat(frame)
-	_, _ = l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true }) // the broker handles a broken one
+	x, _ := l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true }) // the broker handles a broken one
+	if m := l.n.machine; m != nil && x != nil {
+		m.pace.noteRequest(x.Request, l.n.w.Now())
+	}
+	l.n.later(l.release)
 	l.send(guest.Message{Data: frame})
 }
 
 func (l *link) response(frame []byte) {
-	step := l.n.w.tap.Received(l.n.w.clusterTime(), l.number, frame)
+	w := l.n.w
+	before := w.tap.LastMove()
+	step := w.tap.Received(w.clusterTime(), l.number, frame)
+	moved := w.tap.LastMove() != before
 	l.n.later(func() {
+		l.release()
 		alive := l.n.survives(func() { l.wire.Arriving(step) })
 		if !alive {
 			return
@@ -76,8 +86,18 @@ func (l *link) response(frame []byte) {
 		if x != nil && l.n.translate != nil {
 			frame = translated(x, frame, l.n.translate)
 		}
-		l.deliver(guest.Sized(frame))
-		l.endIfAnswered()
+		l.kafka.held = func() {
+			l.deliver(guest.Sized(frame))
+			l.endIfAnswered()
+		}
+		if m := l.n.machine; m != nil && x != nil {
+			m.noteResponse(x.Response, moved)
+		}
+		if d := l.holdFor(x); d > 0 {
+			l.hold(d)
+		} else {
+			l.release()
+		}
 	})
 }
 

@@ -110,6 +110,9 @@ func (l *link) Probe() (p supervisor.Probe) {
 	return p
 }
 
+// IsChatty implements supervisor.Chatty.
+func (l *link) IsChatty() bool { return l.kafka != nil }
+
 // SetReading implements supervisor.Conn.
 func (l *link) SetReading(on bool) { l.n.later(func() { l.wire.SetReading(on) }) }
 
@@ -120,6 +123,7 @@ func (l *link) CloseWrite() {
 		return
 	}
 	l.kafka.ending = true
+	l.n.later(l.release)
 	l.n.later(l.endIfAnswered)
 }
 
@@ -206,6 +210,7 @@ func (l *link) segment(m guest.Message) {
 // Closed implements guest.Receiver.
 func (l *link) Closed(err error) {
 	l.n.later(func() {
+		l.release()
 		l.forget()
 		if l.peer != nil {
 			l.peer.Ended(l.wire.Errno(err))

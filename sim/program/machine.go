@@ -26,6 +26,7 @@ type Machine struct {
 	Lost []string
 
 	computer computer
+	pace     pace
 	signal   func(syscall.Signal) // nil while the program does not run
 	begun    time.Duration
 	backOff  guest.BackOff
@@ -147,6 +148,7 @@ func (m *Machine) boot() {
 		return
 	}
 	m.note("starts")
+	m.pace = pace{}
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
 	args, env := s.Command(m)
 	signal, err := m.computer.start(supervisor.Command{Args: args, Env: env, Dir: s.Dir, Output: m.print, Exited: func(status supervisor.Status) {

@@ -239,3 +239,4 @@ func (c *realComputer) port() int                              { return c.listen
 func (c *realComputer) file(name string) string                { return filepath.Join(c.folder.root, name) }
 func (c *realComputer) readFile(string) []byte                 { return nil }
 func (c *realComputer) waiting() []string                      { return nil }
+func (c *realComputer) tell(news)                              {}

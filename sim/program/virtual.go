@@ -22,12 +22,13 @@ type virtual struct {
 }
 
 func newVirtual(w *World, seed uint64, cfg Config) (computers, error) {
-	s, err := supervisor.New(supervisor.Config{Seed: seed, Epoch: cfg.Epoch, Patience: cfg.Patience, Hidden: cfg.Hidden, Shortcuts: true, Trace: cfg.Trace,
-		Branch: cfg.Branch})
+	s, err := supervisor.New(supervisor.Config{Seed: seed, Epoch: cfg.Epoch, Patience: cfg.Patience, Hidden: cfg.Hidden, Trace: cfg.Trace,
+		Branch: cfg.Branch, Shortcuts: cfg.Shortcuts != NoShortcuts, Punctual: cfg.Shortcuts == NoShortcuts})
 	if err != nil {
 		return nil, err
 	}
 	s.AdvanceTo(w.clusterTime())
+	w.idle = idle{on: cfg.Shortcuts == AllShortcuts, within: cfg.Within}
 	cfg.Go(s.Watch)
 	return &virtual{w: w, Supervisor: s}, nil
 }
@@ -77,6 +78,9 @@ func (v *virtual) add(m *Machine) (computer, error) {
 	home, _ := os.UserHomeDir() // programs look for their libraries there
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home, Files: map[string][]byte{}}
 	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Service.Root, m.hostname()
+	if v.w.idle.on {
+		cfg.Leeway = m.leeway
+	}
 	for name, content := range m.files() {
 		if !path.IsAbs(name) {
 			name = path.Join(filesAt, name)
@@ -116,4 +120,14 @@ func (c virtualComputer) listens() bool {
 
 func (c virtualComputer) visit(command supervisor.Command, write func(int, []byte)) (visitor, error) {
 	return c.Visit(command, write)
+}
+
+func (c virtualComputer) tell(n news) {
+	c.Stir()
+	switch n {
+	case progress:
+		c.Progress()
+	case workElsewhere:
+		c.m.w.computers.(*virtual).Progress()
+	}
 }

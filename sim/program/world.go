@@ -22,6 +22,10 @@ type Config struct {
 	Hidden   []string
 	Trace    func(supervisor.Event)
 	Branch   *supervisor.Branch
+	// Shortcuts says how much the run saves while programs wait.
+	Shortcuts Shortcuts
+	// Within, unless it is zero, is the shortest time in which the caller expects work to be done.
+	Within time.Duration
 	// Go runs a function in a goroutine that has real time. The default is the go statement.
 	Go func(func())
 }
@@ -48,6 +52,7 @@ type World struct {
 	sending   []*link // whose peers wait for Drained
 	links     int
 	output    outputState
+	idle      idle
 	notes     []string
 	frozen    bool // see Freeze
 	jumping   bool // see Jump
@@ -87,6 +92,8 @@ type computer interface {
 	file(name string) string
 	readFile(path string) []byte
 	waiting() []string
+	// tell passes news to the programs.
+	tell(news)
 }
 
 // Open adds programs to a run. In virtual time it locks the goroutine to its thread for good. The caller ends with Close.
@@ -164,6 +171,7 @@ func (w *World) later(f func()) { w.queue = append(w.queue, f) }
 func (w *World) sync(now time.Duration) error {
 	for again := true; again && w.err == nil; {
 		w.fail(w.live.Advance(max(clock.Instant(now), w.live.Stage().Now())))
+		w.followNews()
 		again = len(w.queue) > 0
 		for i := 0; i < len(w.queue) && w.err == nil; i++ {
 			w.queue[i]()

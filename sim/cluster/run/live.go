@@ -21,6 +21,7 @@ import (
 type Live struct {
 	s       *Stage
 	checked clock.Instant // time of the last check
+	dozing  []func()      // they end the delays of Doze
 }
 
 // maxGuests is the number of node ids for guests.

@@ -102,6 +102,7 @@ type run struct {
 	o            RunOptions
 	panel        *panel.Panel
 	responses    *responses.Checker
+	faultEvents  int64        // entries of the fault log
 	audit        *audit.Audit // nil: the rules of access are not checked
 	tap          *wiretap.Tap // nil unless the run is a Live
 	corrupted    []string     // with a tap: the files that faults have corrupted
@@ -232,6 +233,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 
 // onFaultEvent passes an entry of the fault log to the checkers.
 func (r *run) onFaultEvent(e checks.FaultEvent) {
+	r.faultEvents++
 	r.panel.OnFault(&e, r.Disks())
 	r.inspection.onFault(&e)
 	r.responses.OnFault(&e)

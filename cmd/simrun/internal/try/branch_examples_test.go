@@ -58,6 +58,7 @@ const withPostgres = `services:
 
 var examples = []example{
 	{"Python", "python", withPip, inPython, []string{"app-1", "n1"}, 50},
+	{"Asyncio", "python", withPip + " aiokafka==0.15.0", "services: {app: {command: venv/bin/python billing_asyncio.py}}" + invoices, []string{"app-1"}, 2},
 	{"Java", "java", withMaven, "services: {app: {command: java -cp 'target/*' BillingFixed}}" + invoices, []string{"app-1", "n1"}, 50},
 	{"PostgreSQL", "python", withPip + " 'psycopg[binary]'", withPostgres, []string{"db", "app-1"}, 50},
 	{"ApacheKafka", "python", withPip, inPython + "\nkafka: {engine: 'kafka:4.4.0'}", []string{"n1", "app-1"}, 5},
@@ -86,8 +87,8 @@ func (x example) built(t testing.TB) string {
 	return cmd.Dir
 }
 
-// warmTrial returns a trial whose warm state exists.
-func (x example) warmTrial(t testing.TB) *trial {
+// trial returns a trial that has not begun.
+func (x example) trial(t testing.TB, o Options) *trial {
 	tier.Need(t, tier.Full, "it needs other languages")
 	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	t.Setenv("PATH", strings.Join(append(postgres, os.Getenv("PATH")), ":"))
@@ -107,14 +108,23 @@ func (x example) warmTrial(t testing.TB) *trial {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{FirstSeed: 1, Patience: time.Minute}
+	o.FirstSeed, o.Patience = 1, time.Minute
 	_, err = Prepare(described, &o)
+	if err != nil {
+		t.Fatal(err)
+	}
 	tr := newTrial(t.Context(), described, o)
 	t.Cleanup(tr.warm.release)
+	return tr
+}
+
+// warmTrial returns a trial whose warm state exists.
+func (x example) warmTrial(t testing.TB) *trial {
+	tr := x.trial(t, Options{})
 	tr.prepare(t.Context(), true)
 	calm := tr.execute(t.Context(), attempt{seed: 1, branch: true})
-	if err != nil || calm.Failed() || !tr.branches() {
-		t.Fatalf("%v, %v, %+v, %q", err, calm.Err, calm.Failure, tr.warm.coldNotes())
+	if calm.Failed() || !tr.branches() {
+		t.Fatalf("%v, %+v, %q", calm.Err, calm.Failure, tr.warm.coldNotes())
 	}
 	return tr
 }

@@ -139,7 +139,7 @@ func (t *trial) archiveKey() (string, error) {
 	}
 	defer self.Close()
 	h := sha256.New()
-	fmt.Fprintf(h, "%s %q %d %d %#v\n", spec.Checksum(self), report.DescribeHost(), os.Getuid(), t.epoch.UnixNano(), t.habits)
+	fmt.Fprintf(h, "%s %q %d %d %#v %v\n", spec.Checksum(self), report.DescribeHost(), os.Getuid(), t.epoch.UnixNano(), t.habits, t.o.NoShortcuts)
 	err = t.spec.WriteInputs(h)
 	return fmt.Sprintf("%x", h.Sum(nil)[:16]), err
 }

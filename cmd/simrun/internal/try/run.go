@@ -29,7 +29,8 @@ type attempt struct {
 	short  bool // the lines of files that the rounds do not send are left out
 	page   bool // a failure gets a timeline
 	// optional says that the run cannot change the verdict, and its failure is a warning.
-	optional bool
+	optional    bool
+	noShortcuts bool // it needs a cold run
 	// instead, if it is not nil, replaces the rounds and the checks; see observe.
 	instead       func(*run) any
 	makesArchives bool
@@ -44,10 +45,11 @@ type attempt struct {
 type outcome struct {
 	report.Run
 	attempt  attempt
-	observed any    // by attempt.instead
-	missed   string // see rounds.Injector.Missed
-	branched bool   // its rounds have run in a copy
-	void     error  // the branch was not exact, so nothing else counts
+	observed any           // by attempt.instead
+	missed   string        // see rounds.Injector.Missed
+	took     time.Duration // of real time
+	branched bool          // its rounds have run in a copy
+	void     error         // the branch was not exact, so nothing else counts
 }
 
 func (a attempt) outcome() outcome {
@@ -87,7 +89,7 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 		o.Interrupted = true
 		return o
 	}
-	r := t.newRun(ctx, a)
+	r, begun := t.newRun(ctx, a), time.Now()
 	t.reporter.change(func(p *reporter) { p.active = append(p.active, r.World) })
 	defer t.reporter.change(func(p *reporter) {
 		p.active = slices.DeleteFunc(p.active, func(w *world.World) bool { return w == r.World })
@@ -103,6 +105,7 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 			o.Outcome = r.Abandoned()
 		}
 	}
+	o.took = time.Since(begun)
 	if o.Interrupted {
 		o.Where, o.Busy = r.Doing()
 	}
@@ -114,11 +117,15 @@ const optionalWait = 2 * time.Minute
 
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Brisk: a.brisk, Patience: t.o.Patience, Hidden: t.hidden,
-		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace}
-	if a.optional && a.situation != nil && a.situation.Family == service.OddInput {
+		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace, NoShortcuts: a.noShortcuts || t.o.NoShortcuts}
+	if a.noShortcuts || a.optional && a.situation != nil && a.situation.Family == service.OddInput {
 		c.WaitLimit = optionalWait
 	}
-	return &run{World: world.New(ctx, c), trial: t, a: a}
+	r := &run{World: world.New(ctx, c), trial: t, a: a}
+	if t.trace != nil {
+		r.Trace = func(e supervisor.Event) { t.trace(r, e) }
+	}
+	return r
 }
 
 // all opens the world, plays the attempt in it, and closes it.

@@ -9,8 +9,13 @@ import (
 	"trial/sim/service"
 )
 
-// shrink returns the run of the smallest schedule that it finds, or o if that is no failure under faults.
+// shrink returns the run that the report of a run shows.
 func (t *trial) shrink(ctx context.Context, rep *report.Report, o outcome) outcome {
+	return t.withoutShortcuts(ctx, t.shrunk(ctx, rep, o))
+}
+
+// shrunk returns the run of the smallest schedule that it finds, or o if that is no failure under faults.
+func (t *trial) shrunk(ctx context.Context, rep *report.Report, o outcome) outcome {
 	if o.Failure == nil || o.Schedule == nil || o.Verdict() == report.Stuck {
 		return o
 	}

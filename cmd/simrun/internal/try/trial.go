@@ -16,6 +16,7 @@ import (
 	"trial/cmd/simrun/internal/result"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
+	"trial/internal/supervisor"
 	"trial/sim/program"
 	"trial/sim/service"
 )
@@ -23,13 +24,14 @@ import (
 // Options say how a spec is tried.
 type Options struct {
 	report.Options
-	FirstSeed  uint64
-	Jobs       int
-	Verify     bool
-	Cold       bool // no run starts from a copy
-	ShrinkRuns int
-	Patience   time.Duration
-	Date       time.Time // the wall clock at the start; zero for the default
+	FirstSeed   uint64
+	Jobs        int
+	Verify      bool
+	Cold        bool // no run starts from a copy
+	NoShortcuts bool // see program.NoShortcuts
+	ShrinkRuns  int
+	Patience    time.Duration
+	Date        time.Time // the wall clock at the start; zero for the default
 	// Outputs are files that the caller writes. Programs see neither these nor Artifacts, so that they do not change a replay.
 	Outputs []string
 	// PreferSituations tries the likely situations in virtual time, unless the spec has rounds or faults of its own.
@@ -54,6 +56,8 @@ type trial struct {
 	habits   map[int]load.Habit       // by load
 	perSeed  int                      // rounds
 	notes    []string
+	// trace, if it is not nil, gets the system calls of all runs.
+	trace func(*run, supervisor.Event)
 
 	interrupt  <-chan struct{} // of the whole trial
 	reporter   reporter

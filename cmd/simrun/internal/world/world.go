@@ -25,10 +25,11 @@ import (
 
 // Config is what a world depends on.
 type Config struct {
-	Spec     *spec.Spec
-	Seed     uint64
-	Epoch    time.Time // the wall clock at the start of the cluster
-	RealTime bool
+	Spec        *spec.Spec
+	Seed        uint64
+	Epoch       time.Time // the wall clock at the start of the cluster
+	RealTime    bool
+	NoShortcuts bool
 	// Hasty ends the waits for missing effects early. Shrinking uses it, and confirms its result without it.
 	Hasty bool
 	// Brisk is Hasty for the records that no group can read again. A search uses it, and confirms a failure without it.
@@ -123,13 +124,27 @@ func (w *World) Open(host rounds.Host) (err error) {
 	if err != nil {
 		return err
 	}
-	w.Programs, err = program.Open(w.Live, program.Config{Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch})
+	w.Programs, err = program.Open(w.Live, w.programsConfig())
 	if err != nil {
 		return err
 	}
 	w.publish()
 	w.client, err = w.Programs.AddNode(spec.ClientNode)
 	return err
+}
+
+func (w *World) programsConfig() program.Config {
+	c := program.Config{Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
+		Shortcuts: program.AllShortcuts}
+	if w.NoShortcuts {
+		c.Shortcuts = program.NoShortcuts
+	}
+	for _, p := range w.Spec.Promises {
+		if p.Within > 0 && (c.Within == 0 || p.Within < c.Within) {
+			c.Within = p.Within
+		}
+	}
+	return c
 }
 
 // Close ends all processes.
