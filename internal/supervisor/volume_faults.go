@@ -43,16 +43,17 @@ func (m *Machine) countWrite(in *inode) {
 		return
 	}
 	m.volumeUse.Writes++
-	w, n := volumeWrite{m.s.Now().Truncate(time.Millisecond), in}, len(m.volumeWrites)
-	if n > 0 && m.volumeWrites[n-1] == w {
-		return
+	w, n := volumeWrite{m.s.Now(), in}, len(m.volumeWrites)
+	if n > 0 && m.volumeWrites[n-1].in == in && m.volumeWrites[n-1].at/time.Millisecond == w.at/time.Millisecond {
+		m.volumeWrites = m.volumeWrites[:n-1]
 	} else if n == 2*keptWrites {
 		m.volumeWrites = slices.Delete(m.volumeWrites, 0, keptWrites)
 	}
 	m.volumeWrites = append(m.volumeWrites, w)
 }
 
-// VolumeWrites returns the latest writes to the volumes, in order. Those to one file in one millisecond count once.
+// VolumeWrites returns the latest writes to the volumes, in order.
+// Of successive writes to one file in one millisecond it has the last.
 func (m *Machine) VolumeWrites() (list []FileWrite) {
 	for _, w := range m.volumeWrites {
 		list = append(list, FileWrite{w.at, w.in.path()})

@@ -27,7 +27,7 @@ func TestTheCallsOfARecordAreTold(t *testing.T) {
 func TestACommitDuringARebalanceIsNamed(t *testing.T) {
 	s := started(t)
 	s.fetch("app-1", 1)
-	s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now, group: "g"})
+	s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now + time.Second/2, group: "g"})
 	s.commit("app-1", 2, 0)
 	s.commit("app-2", 2, 0)
 	s.fetchWith("app-2", 2, s.holding(2, "c"))

@@ -123,10 +123,10 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 			s.doubtRelease(got.Machine, "commit")
 		}
 	}
-	if next != nil {
+	if next != nil && (next.Offset == commit.Offset || s.should.text != "") {
 		s.tell(next.At, "%s began to read the partition at offset %d", next.Machine, next.Offset)
 	}
-	s.revoked(commit, next)
+	s.revoked(got, commit, next)
 	s.thrownOut(commit.Machine, got.At, end)
 }
 

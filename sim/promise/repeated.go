@@ -136,6 +136,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 			s.earlier(deliveries)
 		} else {
 			s.delivered(got, r)
+			s.wrote(got.Machine, got.At, min(again.At, s.firstEnd(got.Machine, got.At)))
 		}
 		s.receipt(again.ClientEvent, true)
 		found = s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)

@@ -163,10 +163,36 @@ func (s *recordStory) stored(id string) bool {
 	s.work = work{last.Machine, last.Sent, min(last.Sent+recently, s.firstEnd(last.Machine, last.Sent))}
 	s.hit(last.Machine, last.Sent, s.work.to)
 	s.crashed(last.Machine, last.Sent, s.work.to)
+	if s.check.Output != "" && !slices.ContainsFunc(all, func(x *wiretap.Statement) bool { return hasID(id, x.Values...) }) {
+		for _, x := range all {
+			s.readers(x)
+		}
+	}
 	if !s.w.Tap.Stores.Partial {
-		s.fact("no statement after that of %s had %s", When(last.Sent), id)
+		s.fact("no statement after that of %s had %s in its text, parameters or result", When(last.Sent), id)
 	}
 	return true
+}
+
+var insertedTable = regexp.MustCompile(`(?i)\binsert\s+into\s+([^\s(]+)`)
+
+// readers tells who has read the table of a committed insert without getting its row: the last statement that has returned other rows
+// while the transaction was open, and the first one after it.
+func (s *recordStory) readers(insert *wiretap.Statement) {
+	table := insertedTable.FindStringSubmatch(insert.Text)
+	if table == nil || !insert.Took() {
+		return
+	}
+	reads := xslices.Filter(s.w.Tap.Stores.Statements, func(x *wiretap.Statement) bool {
+		isRead := !x.Writes || len(x.Values) > 0
+		return isRead && x.Server == insert.Server && x.Sent >= insert.Sent && x.Txn != insert.Txn && hasID(table[1], x.Text)
+	})
+	if i := lastIndex(reads, func(x *wiretap.Statement) bool { return x.Sent < insert.Txn.Ended && len(x.Values) > 0 }); i >= 0 {
+		s.statement(reads[i], "")
+	}
+	if i := slices.IndexFunc(reads, func(x *wiretap.Statement) bool { return x.Sent >= insert.Txn.Ended }); i >= 0 {
+		s.statement(reads[i], "")
+	}
 }
 
 // update is a read of a database, and the write that has followed it.

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/internal/wiretap"
 )
 
 func TestAnIDIsAWordOrAPartOfAName(t *testing.T) {
@@ -31,7 +33,7 @@ func TestTheStatementsOfALostRecordAreTold(t *testing.T) {
 	s.check.Hide = strings.NewReplacer("hunter2", "[hidden]").Replace
 	b := s.broken(AtLeastOnce)
 	tells(t, b, `app-1 sent to db: RPUSH with \(outbox, b, \[hidden\]\)\n`, "db committed the transaction of app-1", "app-1 committed offset 2",
-		`relay-1 sent to db: LPOP with \(outbox\); it returned \(b\)`, "fault: kill relay-1", "no statement after that of 12.000s had b\nright: $")
+		`relay-1 sent to db: LPOP with \(outbox\); it returned \(b\)`, "fault: kill relay-1", "no statement after that of 12.000s had b in its text, parameters or result\nright: $")
 	omits(t, b, "other")
 	for _, step := range b.Steps() {
 		if step.Wrong != strings.Contains(step.Text, "LPOP") {
@@ -55,6 +57,23 @@ func TestTheEndOfADatabasesTransactionIsTold(t *testing.T) {
 		s.redis("app-1", end[0], end[1])
 		tells(t, s.broken(AtLeastOnce), "SET with", want)
 	}
+}
+
+func TestTheReadersThatHaveMissedARowAreTold(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	begun, txn := s.now+time.Second, &wiretap.StoreTxn{Explicit: true, Committed: true, Ended: s.now + 4*time.Second}
+	txn.Last = &wiretap.Statement{Machine: "app-1", Server: "db", Sent: begun, Answered: begun, Text: "insert into outbox(id) values ('b')", Writes: true, Changed: 1, Txn: txn}
+	read := func(after time.Duration, table, cursor string, rows ...string) *wiretap.Statement {
+		return &wiretap.Statement{Machine: "relay-1", Server: "db", Sent: begun + after, Answered: begun + after, Text: "select id from " + table + " where n > ?",
+			Args: []string{cursor}, Values: rows, Changed: -1, Txn: &wiretap.StoreTxn{Committed: true}}
+	}
+	s.w.Tap.Stores.Statements = []*wiretap.Statement{txn.Last, read(time.Second, "outbox", "1", "c"), read(4*time.Second, "other", "0"), read(5*time.Second, "outbox", "3")}
+	s.now += time.Minute
+	s.commit("app-1", 2, 0)
+	b := s.broken(AtLeastOnce)
+	tells(t, b, "insert into outbox", `with \(1\); it returned \(c\)`, "db committed the transaction", `with \(3\); it returned nothing`)
+	omits(t, b, "other")
 }
 
 // wrongSum tells the story of a total of the key acct that is too high by some amount.

@@ -52,7 +52,7 @@ func (s *recordStory) wrote(machine string, from, to time.Duration) {
 	if s.check.Wrote == nil {
 		return
 	}
-	writes := xslices.Filter(s.check.Wrote(machine), func(w Printed) bool { return from < w.At && w.At <= to })
+	writes := xslices.Filter(s.check.Wrote(machine), func(w Printed) bool { return from <= w.At && w.At <= to })
 	if len(writes) == 0 {
 		return
 	}
@@ -64,7 +64,7 @@ func (s *recordStory) wrote(machine string, from, to time.Duration) {
 		files = append(files[:mostFiles], phrase.Count(n, "other file"))
 	}
 	until := ""
-	if last := writes[len(writes)-1].At; last > writes[0].At {
+	if last := writes[len(writes)-1].At; When(last) != When(writes[0].At) {
 		until = ", until " + When(last)
 	}
 	s.tell(writes[0].At, "%s wrote to its volume%s: %s", machine, until, phrase.List(files, "and"))

@@ -54,7 +54,7 @@ func (r *Replicas) Dead(since, now time.Duration) (dead Replica, text string) {
 	for _, x := range r.Silent(since) {
 		if slices.ContainsFunc(r.members, func(y Replica) bool { return y.Service == x.Service && r.acted(y.Machine, now-promise.Heartbeats) }) {
 			return x, fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults\n"+
-				"  Before the faults all replicas of %s were members. Now the others do its work",
+				"  Before the faults all replicas of %s were members. Another one is a member now",
 				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second), x.Service)
 		}
 	}
