@@ -93,7 +93,8 @@ func (p *Producer) send(topic string, partition int, key, value string) *Sent {
 
 // add notes a record that was passed to the client.
 func (p *Producer) add(topic, key, value string, s *cluster.Sent) *Sent {
-	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: p.c.Now(), s: s}
+	at := time.Duration(p.c.stage.Now()) // during an event of the cluster, the clock of the goroutines may be ahead
+	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: at, s: s}
 	p.sent = append(p.sent, m)
 	return m
 }
