@@ -45,7 +45,10 @@ func (s *recordStory) lostInShareGroup(r Record, stopped bool) {
 		s.archived(r, last)
 	case last.ended == 0:
 		s.hit(last.machine, last.at, forever)
-		s.act(last.at, "no member has accepted it since")
+		if a := last.ack; a != nil {
+			s.tell(time.Duration(a.At), "%s asked to %v it", last.machine, a.Ack)
+		}
+		s.act(last.at, "no leader has reported an end of this delivery, or a later one")
 	default:
 		s.ended(last)
 		s.act(last.ended, "no member of share group %s has acquired it since", s.group)
