@@ -23,7 +23,7 @@ func processCalls() []row {
 		simulated("wait4", restarts, (*thread).wait4, ""),
 		simulated("waitid", restarts, (*thread).waitid, ""),
 		simulated("pidfd_open", free, (*thread).pidfdOpen, ""),
-		simulated("getpid", free, func(t *thread) int64 { return int64(t.p.id) }, "the first process of a machine has the id 100, not 1"),
+		simulated("getpid", free, (*thread).getpid, "the first process of a machine has the id 100, not 1"),
 		simulated("gettid", free, (*thread).gettid, ""),
 		simulated("getppid", free, func(t *thread) int64 { return int64(t.p.parentID()) }, ""),
 		simulated("getpgrp", free, func(t *thread) int64 { return int64(t.p.group) }, ""),

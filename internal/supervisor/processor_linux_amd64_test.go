@@ -27,7 +27,7 @@ func epollsLikeLibc() []func(a, b, c, d, e uintptr) int {
 	return []func(a, b, c, d, e uintptr) int{likeLibc(unix.SYS_EPOLL_WAIT, ""), likeLibc(unix.SYS_EPOLL_PWAIT, "\x8b\x7c\x24\x08")}
 }
 
-var _ = addGuests(map[string]func(){"emptied": emptiedGuest})
+var _ = addGuests(map[string]func(){"emptied": emptiedGuest, "pid": pidGuest})
 
 // emptiedGuest reads a pipe until it is empty, with the instructions of glibc's read.
 func emptiedGuest() {
@@ -64,6 +64,22 @@ func TestTheReadOfAnEmptiedFileNeedsNoStop(t *testing.T) {
 	}
 	if stops[0]-stops[1] < repeats*2/3 {
 		t.Errorf("%d stops without shortcuts, and %d with them", stops[0], stops[1])
+	}
+}
+
+func pidGuest() {
+	getpid, wrong := likeLibc(unix.SYS_GETPID, ""), 0
+	for range 100 * mostFree { // as stops they would take ten virtual minutes
+		wrong += when(getpid(0, 0, 0, 0, 0) != firstAfterInit, 1)
+	}
+	fmt.Println(wrong)
+}
+
+func TestGetpidNeedsNoStop(t *testing.T) {
+	l := newLab(t, Config{Shortcuts: true, Patience: time.Second}, newDir(t))
+	defer l.Close()
+	if got := l.run("pid"); got != "0\n" || l.Now() > time.Second {
+		t.Errorf("%q after %v", got, l.Now())
 	}
 }
 

@@ -9,11 +9,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Three frequent calls mostly do nothing, so a shortcut answers them inside the process:
+// Some frequent calls mostly do nothing, so a shortcut answers them inside the process:
 //
 //   - the wake-up of a futex without a waiter, which glibc makes after each wait for a condition
 //   - the look at an epoll instance without events, which event loops make between their tasks
 //   - on amd64, the repetition of a read that has emptied its file, by which programs make sure that they have all data
+//   - on amd64, getpid, which asyncio calls at each use of its event loop
 //
 // The first such call stops as usual. The supervisor then replaces an instruction before that for the system call by a jump to
 // a stub in the shared pages. The stub leads to a routine that reads the hints. It continues behind the instruction for the system
@@ -29,7 +30,8 @@ type hints struct {
 	waiters    int32
 	awaited    [256]uint64 // the addresses of the futexes that have waiters
 	looks      int32       // that are still answered for emptyEpoll; on arm64 only one is
-	emptied    [3]uint64   // the number, the descriptor and the third argument of a read that would fail with EAGAIN
+	pid        int32
+	emptied    [3]uint64 // the number, the descriptor and the third argument of a read that would fail with EAGAIN
 }
 
 // mostLooks ends a series of looks at an empty instance, because a loop of them must stop, and rest.
@@ -38,7 +40,7 @@ const mostLooks = 8
 // The places of the shortcuts in the shared pages. The hints are not beside the code, because a write to a page with code is slow.
 const (
 	routinesOff = 0x940
-	stubsOff    = 0xbc0
+	stubsOff    = 0xc40
 	mostStubs   = (clockOff - stubsOff) / stubSize
 	hintsOff    = clockOff + 0x100
 )
@@ -48,7 +50,7 @@ func (s *shared) hints() *hints { return (*hints)(unsafe.Pointer(&s.mem[hintsOff
 // setHints is called before each turn.
 func (t *thread) setHints() {
 	s, p, h := t.s, t.p, t.s.shared.hints()
-	h.until, h.emptyEpoll, h.emptied[0] = 0, -1, noCall
+	h.until, h.emptyEpoll, h.emptied[0], h.pid = 0, -1, noCall, int32(p.id)
 	if s.cfg.Shortcuts && t.hasEmptied() {
 		h.emptied = [...]uint64{t.nr, t.arg[0], t.arg[2]}
 	}
@@ -70,6 +72,13 @@ func (t *thread) hasEmptied() bool {
 	f := t.file(0)
 	s, isSocket := objectOf[*socket](f) // with SO_RCVLOWAT it may have data, but no event
 	return f != nil && f.nonblock && f.events()&^unix.POLLOUT == 0 && (!isSocket || len(s.in) == 0)
+}
+
+func (t *thread) getpid() int64 {
+	if hasAllRoutines {
+		t.addShortcut()
+	}
+	return int64(t.p.id)
 }
 
 // mayBeReplaced reports whether another thread of the machine could run after the next call of this one.

@@ -11,9 +11,10 @@ import (
 const routineSize, stubSize, jumpReach = 0x80, 16, 1 << 31
 
 // shortCalls are the calls that have a routine.
-var shortCalls = []uint64{unix.SYS_FUTEX, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT, unix.SYS_READ, unix.SYS_RECVMSG}
+var shortCalls = []uint64{unix.SYS_FUTEX, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT, unix.SYS_READ, unix.SYS_RECVMSG, unix.SYS_GETPID}
 
-const shortensReads = true
+// hasAllRoutines says that reads and getpid have shortcuts, too.
+const hasAllRoutines = true
 
 // site is the code of a system call in a program.
 type site struct {
@@ -72,6 +73,12 @@ func (s *shared) assembleRoutine(nr uint64) (entry int) {
 	a.op(0x41, 0xff, 0xe3)                             // jmp r11
 
 	entry = len(a.image)
+	answer := func() { a.op(0x49, 0x83, 0xc3, 2, 0x41, 0xff, 0xe3) } // jmp r11 + 2
+	if nr == unix.SYS_GETPID {
+		a.rel(hintsOff+int(unsafe.Offsetof(hints{}.pid)), 0x8b, 0x05) // mov eax, [pid]
+		answer()
+		return entry
+	}
 	if nr != unix.SYS_READ && nr != unix.SYS_RECVMSG {
 		a.rel(now, 0x48, 0x8b, 0x05)   // mov rax, [now]
 		a.rel(until, 0x48, 0x3b, 0x05) // cmp rax, [until]
@@ -122,6 +129,6 @@ func (s *shared) assembleRoutine(nr uint64) (entry int) {
 	a.op(le.AppendUint32([]byte{0xb8}, uint32(callTakes))...)          // mov eax, callTakes
 	a.rel(now, 0x48, 0x01, 0x05)                                       // add [now], rax
 	a.op(le.AppendUint32([]byte{0x48, 0xc7, 0xc0}, uint32(result))...) // mov rax, result
-	a.op(0x49, 0x83, 0xc3, 2, 0x41, 0xff, 0xe3)                        // jmp r11 + 2
+	answer()
 	return entry
 }

@@ -4,7 +4,8 @@ import "golang.org/x/sys/unix"
 
 const stubSize, jumpReach, routineEntry = 32, 1 << 27, routinesOff + 0x100
 
-const shortensReads = false
+// hasAllRoutines says that reads and getpid have no shortcuts here.
+const hasAllRoutines = false
 
 // site is the code of a system call in a program.
 type site struct {

@@ -18,7 +18,7 @@ func (t *thread) incomplete(f *file, no unix.Errno, flags uint64, timeout int) i
 	case t.done > 0:
 		return int64(t.done)
 	case no == unix.EAGAIN:
-		if t.first && (t.nr == unix.SYS_READ || t.nr == unix.SYS_RECVMSG) && shortensReads {
+		if t.first && (t.nr == unix.SYS_READ || t.nr == unix.SYS_RECVMSG) && hasAllRoutines {
 			t.addShortcut()
 		}
 		t.rest()
