@@ -208,6 +208,7 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	}
 	found, err := try.FindTopics(ctx, try.Topics{In: t.In, Out: t.Out}, needsOut, t.Options, func(x try.Topics) (*spec.Spec, error) {
 		probe := *t
+		probe.Previous = ""
 		probe.In, probe.Out, probe.Topics, probe.faults, probe.situations = x.In, x.Out, slices.Concat(t.Topics, x.Other), "none", nil
 		return unlessInterrupted(ctx, func() (*spec.Spec, error) { return probe.spec(cmd, args) })
 	})

@@ -1,2 +1,2 @@
-// Package projects has whole projects with a Compose file and images. Each has a mistake that simrun try finds.
+// Package projects has whole projects, with a Compose file or a manifest. Each has a mistake that simrun try finds.
 package projects

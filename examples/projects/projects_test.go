@@ -70,3 +70,30 @@ func TestEachProjectFailsAndItsCorrectionPasses(t *testing.T) {
 		})
 	}
 }
+
+func TestTheReceiptsHaveOneMistakeOfEachKind(t *testing.T) {
+	dir, simrun := t.TempDir(), filepath.Join(t.TempDir(), "simrun")
+	err := os.CopyFS(dir, os.DirFS("receipts"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run(t, "go", "build", "-o", simrun, "trial/cmd/simrun")
+	run(t, "python3", "-m", "venv", filepath.Join(dir, "venv"))
+	run(t, filepath.Join(dir, "venv/bin/pip"), "install", "-q", "-r", "receipts/requirements.txt")
+	signs := map[string]string{"release": "KeyError: 'cents'", "probe": "its liveness probe has failed", "memory": "memory limit"}
+	for _, x := range []struct{ fixed, left string }{{"probe,memory", "release"}, {"release,memory", "probe"}, {"release,probe", "memory"}, {"release,probe,memory", ""}} {
+		t.Run(x.fixed, func(t *testing.T) {
+			cmd := exec.CommandContext(t.Context(), simrun, "try")
+			cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "FIXED="+x.fixed), t.Output()
+			out, err := cmd.Output()
+			if x.left == "" && err != nil {
+				t.Errorf("the corrections do not pass: %v\n%s", err, out)
+			}
+			for mistake, sign := range signs { // unordered: separate checks
+				if found := strings.Contains(string(out), sign); found != (mistake == x.left) {
+					t.Errorf("the mistake %q is reported: %v\n%s", mistake, found, out)
+				}
+			}
+		})
+	}
+}

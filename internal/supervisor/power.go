@@ -11,6 +11,13 @@ func (m *Machine) Kill() (lost []string) {
 	return lost
 }
 
+// Install replaces the Root, the Files and the paths of the volumes, on a machine without processes. The volumes keep their files, in the order
+// of their paths.
+func (m *Machine) Install(root *Root, files map[string][]byte, volumes []string) {
+	m.cfg.Root, m.cfg.Files, m.cfg.Volumes = root, files, volumes
+	_ = m.s.guard(m.mount) // Start reports a failure
+}
+
 // PowerFail is Kill, and also loses a part of what was not synced. It returns the number of files and directory entries that
 // have changed by that.
 func (m *Machine) PowerFail() (changes int) {

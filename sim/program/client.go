@@ -35,7 +35,7 @@ type Task struct {
 // pick returns the replica of a service that the task reaches at localhost.
 func (t Task) pick(s *Service) *Machine {
 	for _, m := range s.machines {
-		if slices.Contains(t.Prefers, m.name) && m.ready && !m.stopping {
+		if slices.Contains(t.Prefers, m.name) && m.Available() {
 			return m
 		}
 	}

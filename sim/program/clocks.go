@@ -77,6 +77,7 @@ func (w *World) Jump(by time.Duration) {
 }
 
 func (w *World) jumpNow(by time.Duration) {
+	w.jumpedAt = w.Now()
 	run.Jump(w.live.Stage(), clock.Duration(by))
 	w.computers.(jumper).Jump(by)
 	w.jumping = false

@@ -39,7 +39,7 @@ func Inherited() []string {
 
 // baseVariables returns the variables that have the lowest priority.
 func (m *Machine) baseVariables() []string {
-	if m.Service.Root != nil {
+	if m.Release().Root != nil {
 		return []string{"PYTHONDONTWRITEBYTECODE=1"} // in a mounted folder a power failure would tear that cache
 	}
 	return Inherited()
@@ -59,7 +59,7 @@ func (m *Machine) Environment(java string, own ...string) (env []string) {
 		all = append(all, fmt.Sprint("PORT=", port), fmt.Sprint("SERVER_PORT=", port))
 	}
 	_, inRealTime := m.w.computers.(*realTime)
-	if !inRealTime && m.Service.Root == nil {
+	if !inRealTime && m.Release().Root == nil {
 		all = append(all, "USER=app", "TZ=UTC")
 	}
 	values := map[string]string{}
@@ -67,7 +67,7 @@ func (m *Machine) Environment(java string, own ...string) (env []string) {
 		name, value, _ := strings.Cut(x, "=")
 		values[name] = value
 	}
-	if m.Service.Root != nil {
+	if m.Release().Root != nil {
 		hideFeatures(values)
 	}
 	if !inRealTime {

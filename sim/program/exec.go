@@ -44,7 +44,7 @@ func (m *Machine) startCommand(args []string, done func(lines []string, err erro
 	x := &execution{done: done}
 	m.executions = append(slices.DeleteFunc(m.executions, func(x *execution) bool { return x.finished }), x)
 	_, env := m.Service.Command(m)
-	c := supervisor.Command{Args: args, Env: env, Dir: m.Service.Dir}
+	c := supervisor.Command{Args: args, Env: env, Dir: m.Release().Dir}
 	c.Output = func(stream int, text string) {
 		if m.w.countOutput(m.w.Now(), m.name, text) {
 			x.print(stream, text)
@@ -53,7 +53,7 @@ func (m *Machine) startCommand(args []string, done func(lines []string, err erro
 	c.Exited = func(status supervisor.Status) { m.later(func() { x.exited(args[0], status) }) }
 	var err error
 	x.signal, err = m.computer.start(c)
-	if err != nil && m.Service.Root != nil { // as in Docker, a health check fails if the image lacks its program
+	if err != nil && m.Release().Root != nil { // as in Docker, a health check fails if the image lacks its program
 		x.signal = func(syscall.Signal) {}
 		m.later(func() { x.finish(err) })
 	} else if err != nil {

@@ -32,6 +32,12 @@ func (h HealthCheck) Longest() time.Duration {
 	return h.StartPeriod + h.StartInterval + time.Duration(h.Retries+1)*(h.Interval+h.Timeout)
 }
 
+// AsProbe returns the check as a probe of Kubernetes.
+func (h HealthCheck) AsProbe(command []string) *Probe {
+	h = h.withDefaults()
+	return &Probe{Action: Action{Kind: ExecAction, Command: command}, InitialDelay: h.StartPeriod, Period: h.Interval, Timeout: h.Timeout, Failures: h.Retries}
+}
+
 // Health is the result of the checks since the last start of a machine.
 type Health int
 

@@ -168,6 +168,9 @@ func (m *Machine) mayBeLate() time.Duration {
 		return 0
 	}
 	late := latest
+	if p := m.Release().Probes.Liveness; p != nil { // it may check when the program has last polled
+		late = min(late, p.withDefaults().Period/lateShare)
+	}
 	for _, timeout := range []time.Duration{m.pace.session, m.pace.shortest, m.w.idle.within / lateShare} {
 		if timeout > 0 {
 			late = min(late, timeout/lateShare)

@@ -39,6 +39,15 @@ type Machine struct {
 	// wasReady and wasHealthy stay set.
 	wasReady, wasHealthy bool
 	executions           []*execution
+	paused               bool
+	probes               probeState
+	ailing               bool          // a probe has failed, and the liveness probe has not succeeded since
+	restartAt            time.Duration // after the latest crash
+	// previous says that the machine has Service.Previous, and nextPrevious that its next start has.
+	previous, nextPrevious bool
+	// replacing says that a rollout has stopped the machine and will start it, and removed that one has stopped it for good.
+	replacing, removed bool
+	stopAsked          bool // by a rollout, and the stop has not begun
 }
 
 // probeEvery is the time between two checks whether a machine is ready.
@@ -85,7 +94,7 @@ func (m *Machine) File(name string) string { return m.computer.file(name) }
 
 func (m *Machine) files() map[string][]byte {
 	files := map[string][]byte{CAFile: m.w.authority.PEM(), javaFlagsFile: []byte(javaFlags)}
-	for name, content := range m.Service.Files {
+	for name, content := range m.Release().Files {
 		files[name] = content
 	}
 	return files
@@ -143,15 +152,18 @@ func (m *Machine) boot() {
 		m.note("does not start, because its dependency %s has failed", need.Name)
 		m.done = true
 		return
-	case need != nil:
+	case need != nil || m.awaitsTurn():
 		m.in(probeEvery, m.boot)
 		return
 	}
+	m.install()
+	m.w.Stir()
 	m.note("starts")
 	m.pace = pace{}
+	m.restartAt = min(m.restartAt, m.w.Now())
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
 	args, env := s.Command(m)
-	signal, err := m.computer.start(supervisor.Command{Args: args, Env: env, Dir: s.Dir, Output: m.print, Exited: func(status supervisor.Status) {
+	signal, err := m.computer.start(supervisor.Command{Args: args, Env: env, Dir: m.Release().Dir, Output: m.print, Exited: func(status supervisor.Status) {
 		m.later(func() { m.exited(status) })
 	}})
 	if err != nil {
@@ -160,6 +172,7 @@ func (m *Machine) boot() {
 	}
 	m.signal = signal
 	if !s.Job {
+		m.beginProbes()
 		m.probe()
 	}
 	if s.HealthCommand != nil {
@@ -183,8 +196,8 @@ func (m *Machine) print(stream int, text string) {
 func (m *Machine) probe() {
 	s := m.Service
 	again := func() { m.whileRunning(probeEvery+(m.w.Now()-m.begun)/8, m.probe) }
-	switch {
-	case !m.printed || m.awaitsPort():
+	switch probe, _ := m.AwaitsProbe(); {
+	case !m.printed || probe != "" || m.awaitsPort():
 		again()
 	case s.ReadyCommand != nil:
 		m.Exec(s.ReadyCommand(m), func(_ []string, err error) {
@@ -215,26 +228,59 @@ func (m *Machine) becomeReady() {
 func (m *Machine) pause(on bool) {
 	if m.Running() {
 		m.note("%s", map[bool]string{true: "is paused", false: "continues"}[on])
+		m.paused = on
 		m.computer.pause(on)
 	}
 }
 
 // stop asks the program to end. It is killed if it takes too long.
 func (m *Machine) stop() {
+	m.stopAsked = false
 	if !m.Running() {
 		m.leave()
 		return
 	}
-	m.note("gets %s", m.Service.StopSignal.Name)
+	if m.probes.verdict != "" { // the stop has begun, and now it is the caller who starts the machine again
+		m.Exits, m.probes.verdict = append(m.Exits, Exit{At: m.w.Now(), Cause: m.probes.verdict}), ""
+		return
+	}
+	m.terminate(m.Service.Grace)
+}
+
+// leastGrace is the time that a program has after a hook that has used up the grace period.
+const leastGrace = 2 * time.Second
+
+// terminate runs the hook preStop, and sends the stop signal. The grace period is for both.
+func (m *Machine) terminate(grace time.Duration) {
 	m.stopping = true
-	m.signal(m.Service.StopSignal.Number)
-	m.in(m.Service.Grace, func() {
-		m.note("has not ended within %v", m.Service.Grace)
-		if m.w.OnOverdue != nil {
-			m.w.OnOverdue(m)
+	signal := func(left time.Duration) {
+		m.note("gets %s", m.Service.StopSignal.Name)
+		m.signal(m.Service.StopSignal.Number)
+		m.in(left, func() { m.overdue(grace) })
+	}
+	hook, end := m.Release().Probes.PreStop, m.w.Now()+grace
+	if hook == nil {
+		signal(grace)
+		return
+	}
+	m.note("runs its preStop hook")
+	m.act(hook, grace, func(err error) {
+		if err != nil {
+			m.note("its preStop hook has failed: %v", err)
 		}
-		m.w.live.KillGuest(m.index)
+		signal(max(end-m.w.Now(), leastGrace))
 	})
+}
+
+func (m *Machine) overdue(grace time.Duration) {
+	m.note("has not ended within %v", grace)
+	if m.w.OnOverdue != nil {
+		m.w.OnOverdue(m, grace)
+	}
+	m.w.live.KillGuest(m.index)
+	if m.probes.verdict != "" {
+		m.restartAfter(supervisor.Status{Signal: syscall.SIGKILL})
+	}
 }
 
 // killed is called when a fault has ended the node.
@@ -248,6 +294,7 @@ func (m *Machine) killed() {
 // end kills what is left of the machine's programs.
 func (m *Machine) end() {
 	executions := m.executions
+	m.paused = false
 	m.signal, m.ready, m.health, m.executions = nil, m.ready && m.done, Undecided, nil
 	m.Lost = slices.Compact(slices.Sorted(slices.Values(append(m.Lost, m.computer.kill()...))))
 	for _, x := range executions {
@@ -270,12 +317,12 @@ func (m *Machine) leave() {
 }
 
 // restarts reports whether the program starts again after its last exit.
-func (m *Machine) restarts(status supervisor.Status) bool {
+func (m *Machine) restarts(e Exit) bool {
 	switch s := m.Service; s.Restart {
 	case Never:
 		return false
 	case OnFailure:
-		return !status.OK() && (s.MostRestarts == 0 || len(m.Exits) <= s.MostRestarts)
+		return e.Failed() && (s.MostRestarts == 0 || len(m.Exits) <= s.MostRestarts)
 	}
 	return true
 }
@@ -283,18 +330,24 @@ func (m *Machine) restarts(status supervisor.Status) bool {
 func (m *Machine) exited(status supervisor.Status) {
 	m.note("has ended: %v", status)
 	m.leave()
-	if m.stopping {
-		return
+	if !m.stopping || m.probes.verdict != "" {
+		m.restartAfter(status)
 	}
+}
+
+// restartAfter notes an exit that no fault has caused, and applies the restart policy.
+func (m *Machine) restartAfter(status supervisor.Status) {
 	now := m.w.Now()
-	m.Exits = append(m.Exits, Exit{now, status})
-	if !m.restarts(status) {
+	e := Exit{now, status, m.probes.verdict}
+	m.Exits, m.probes.verdict = append(m.Exits, e), ""
+	if !m.restarts(e) {
 		m.done = true
-		if status.OK() {
+		if !e.Failed() {
 			m.becomeReady()
 		}
 		return
 	}
 	wait := m.backOff.Failed(now - m.begun)
+	m.restartAt = now + wait
 	m.w.later(func() { m.in(wait, func() { m.w.live.StartGuest(m.index) }) }) // after leave has ended this life
 }

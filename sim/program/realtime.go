@@ -231,6 +231,7 @@ func (c *realComputer) listens() bool {
 }
 
 func (c *realComputer) powerFail() int                         { return 0 }
+func (c *realComputer) install()                               {}
 func (c *realComputer) sync()                                  {}
 func (c *realComputer) dir() string                            { return c.folder.work }
 func (c *realComputer) stall(int, time.Duration, func(string)) {}

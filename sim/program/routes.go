@@ -84,7 +84,23 @@ func (n *Node) Dial(from, to netip.AddrPort, p supervisor.Peer) supervisor.Conn 
 	case end.Host == "" || end.Host == Localhost || end.Host == n.name:
 		return nil
 	}
-	return n.connect(fmt.Sprint(source, ":", from.Port()), fmt.Sprint(end.Host, ":", end.Port), p)
+	return n.connect(fmt.Sprint(source, ":", from.Port()), n.balance(end), p)
+}
+
+// balance returns the address for a connection. In place of a withdrawn machine, another service reaches an available one, as through
+// a Service of Kubernetes. If there is none, it gets port 0, at which nothing listens.
+func (n *Node) balance(end Endpoint) string {
+	i := slices.IndexFunc(n.w.nodes, func(x *Node) bool { return x.name == end.Host })
+	if i >= 0 && n.machine != nil {
+		if m := n.w.nodes[i].machine; m != nil && m.Service != n.machine.Service && m.Withdrawn() {
+			m = m.Service.Pick(n.w.links)
+			end.Host = m.name
+			if m.Withdrawn() {
+				end.Port = 0
+			}
+		}
+	}
+	return fmt.Sprint(end.Host, ":", end.Port)
 }
 
 // hostAt returns the node or the special target that has an address for n, or "".

@@ -2,6 +2,7 @@ package program
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"time"
@@ -61,13 +62,25 @@ type Service struct {
 	// KnowsBrokers leaves out the BrokerVariables.
 	KnowsBrokers bool
 
-	machines []*Machine
-	needed   bool // by another service
+	Probes Probes
+	// Arguments completes the command of an action for a machine.
+	Arguments func(m *Machine, command []string) []string
+	// AsPod gives the restarts after crashes the back-off of the kubelet.
+	AsPod bool
+	// Previous, unless it is nil, is the release with which the machines start. A Rollout changes it as Strategy says.
+	Previous *Release
+	Strategy Strategy
+
+	onPrevious bool // for further machines
+	added      int  // machines, also those that were removed
+	machines   []*Machine
+	needed     bool // by another service
 }
 
 // Add starts a service.
 func (w *World) Add(s *Service) (err error) {
 	s.Grace, s.StopSignal = cmp.Or(s.Grace, guest.StopGrace), cmp.Or(s.StopSignal, terminate)
+	s.onPrevious = s.Previous != nil
 	for _, n := range s.After {
 		n.needed = true
 	}
@@ -84,7 +97,7 @@ func (w *World) Add(s *Service) (err error) {
 // AddMachine starts a further replica of a service, with empty volumes.
 func (w *World) AddMachine(s *Service, name string) (*Machine, error) {
 	m := &Machine{Node: &Node{w: w, name: name}, Service: s, Replica: len(s.machines) + 1}
-	m.machine = m
+	m.machine, m.previous, m.nextPrevious, m.backOff.OfKubelet = m, s.onPrevious, s.onPrevious, s.AsPod
 	err := w.add(m.Node, !s.Dependency)
 	if err == nil {
 		m.computer, err = w.computers.add(m)
@@ -92,9 +105,12 @@ func (w *World) AddMachine(s *Service, name string) (*Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.machines = append(s.machines, m)
+	s.machines, s.added = append(s.machines, m), s.added+1
 	return m, nil
 }
+
+// NextName returns the name for a further machine.
+func (s *Service) NextName() string { return fmt.Sprint(s.Name, "-", s.added+1) }
 
 // hostname returns the entry of Service.Hostnames, or "".
 func (m *Machine) hostname() string {
@@ -120,10 +136,9 @@ func (s *Service) Ready() bool {
 	return !slices.ContainsFunc(s.machines, func(m *Machine) bool { return !m.Ready() })
 }
 
-// Pick returns the n-th machine in turn that is ready and does not stop, as a load balancer does. If there is none, it
-// returns any.
+// Pick returns the n-th machine in turn that is available, as a load balancer does. If there is none, it returns any.
 func (s *Service) Pick(n int) *Machine {
-	ready := slices.DeleteFunc(slices.Clone(s.machines), func(m *Machine) bool { return !m.ready || m.stopping })
+	ready := slices.DeleteFunc(slices.Clone(s.machines), func(m *Machine) bool { return !m.Available() })
 	if len(ready) == 0 {
 		ready = s.machines
 	}
@@ -134,4 +149,16 @@ func (s *Service) Pick(n int) *Machine {
 type Exit struct {
 	At     time.Duration
 	Status supervisor.Status
+	// Cause says why a probe has stopped the program, or is "".
+	Cause string
+}
+
+// Failed reports whether the exit is a crash.
+func (e Exit) Failed() bool { return e.Cause != "" || !e.Status.OK() }
+
+func (e Exit) String() string {
+	if e.Cause != "" {
+		return "a stop, because " + e.Cause
+	}
+	return e.Status.String()
 }

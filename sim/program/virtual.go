@@ -76,24 +76,38 @@ type virtualComputer struct {
 
 func (v *virtual) add(m *Machine) (computer, error) {
 	home, _ := os.UserHomeDir() // programs look for their libraries there
-	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home, Files: map[string][]byte{}}
-	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Service.Root, m.hostname()
+	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home}
+	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Release().Root, m.hostname()
+	cfg.Files, cfg.Volumes = m.filesByPath(), m.volumePaths()
 	if v.w.idle.on {
 		cfg.Leeway = m.leeway
 	}
+	return virtualComputer{m, v.NewMachine(cfg)}, nil
+}
+
+func (m *Machine) filesByPath() map[string][]byte {
+	files := map[string][]byte{}
 	for name, content := range m.files() {
 		if !path.IsAbs(name) {
 			name = path.Join(filesAt, name)
 		}
-		cfg.Files[name] = content
+		files[name] = content
 	}
+	return files
+}
+
+func (m *Machine) volumePaths() (paths []string) {
 	for _, dir := range m.Service.Volumes {
 		if !path.IsAbs(dir) {
-			dir = path.Join(m.Service.Dir, dir)
+			dir = path.Join(m.Release().Dir, dir)
 		}
-		cfg.Volumes = append(cfg.Volumes, dir)
+		paths = append(paths, dir)
 	}
-	return virtualComputer{m, v.NewMachine(cfg)}, nil
+	return paths
+}
+
+func (c virtualComputer) install() {
+	c.Install(c.m.Release().Root, c.m.filesByPath(), c.m.volumePaths())
 }
 
 func (c virtualComputer) start(command supervisor.Command) (func(syscall.Signal), error) {

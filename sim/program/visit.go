@@ -124,7 +124,7 @@ func (m *Machine) Visit(v Visit) (supervisor.Status, error) {
 	x := &visiting{Visit: v}
 	x.restart(w.Now())
 	_, env := m.Service.Command(m)
-	c := supervisor.Command{Args: v.Args, Env: append(env, v.Env...), Dir: m.Service.Dir, Exited: func(s supervisor.Status) { x.status = &s }}
+	c := supervisor.Command{Args: v.Args, Env: append(env, v.Env...), Dir: m.Release().Dir, Exited: func(s supervisor.Status) { x.status = &s }}
 	var err error
 	x.visitor, err = m.computer.(frozenComputer).visit(c, func(stream int, b []byte) {
 		for line := range strings.Lines(string(b)) {

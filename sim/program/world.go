@@ -35,7 +35,11 @@ type World struct {
 	// OnLine, if it is not nil, gets each line that a program prints.
 	OnLine func(m *Machine, l Line)
 	// OnOverdue, if it is not nil, is called before a program is killed that has not ended within its grace period.
-	OnOverdue func(m *Machine)
+	OnOverdue func(m *Machine, grace time.Duration)
+	// OnSurge, if it is not nil, gets each machine that a rollout adds.
+	OnSurge func(m *Machine)
+	// Changes has what rollouts and probes have done, in order.
+	Changes []Change
 	// Output has the latest lines of all machines, and what has happened to the machines, in order.
 	Output []Line
 
@@ -51,6 +55,11 @@ type World struct {
 	queue     []func()
 	sending   []*link // whose peers wait for Drained
 	links     int
+	calls     int           // of actions
+	stirredAt time.Duration // see Stir
+	jumpedAt  time.Duration // see Jump
+	rollouts  []*rollout
+	rolledAt  time.Duration // the latest step of a rollout
 	output    outputState
 	idle      idle
 	notes     []string
@@ -79,6 +88,8 @@ type computer interface {
 	powerFail() int
 	// sync makes all changes in volumes durable.
 	sync()
+	// install gives a machine without processes the files of its release. The volumes stay.
+	install()
 	// dir returns the working directory as the programs see it.
 	dir() string
 	pause(on bool)

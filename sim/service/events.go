@@ -43,11 +43,14 @@ var (
 func Events() []faults.Action { return slices.Clone(events) }
 
 // IsEvent reports whether an entry of a round is an event.
-func IsEvent(f faults.Fault) bool { return slices.Contains(events, f.Action) }
+func IsEvent(f faults.Fault) bool { return slices.Contains(events, f.Action) || OfPlatform(f) }
 
 // ParseEntry parses a fault or an event.
 func ParseEntry(line string) (faults.Fault, error) {
 	words := strings.Fields(line)
+	if len(words) >= 2 && OfPlatform(faults.Fault{Action: faults.Action(words[1])}) {
+		return parsePlatform(line, words)
+	}
 	if len(words) < 2 || !slices.Contains(events, faults.Action(words[1])) {
 		return faults.ParseFault(line)
 	}

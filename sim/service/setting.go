@@ -31,8 +31,9 @@ type Setting struct {
 	Controller   bool           // faults can find the controller
 	Kinds        []string       // of faults; see FaultKinds
 	// Coarse says that no single thread can be delayed, and that no random fault should take minutes.
-	Coarse bool
-	Spared []string // machines that no generated fault may hit
+	Coarse   bool
+	Spared   []string // machines that no generated fault may hit
+	Deployed []Deployment
 	// Possible, unless it is nil, reports whether the run can have a fault.
 	Possible func(faults.Fault) bool
 }

@@ -52,7 +52,9 @@ func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 // would cost runs, and tell nothing about the mistake.
 func (s *shrinker) simplify() {
 	const mostCandidates = 200
-	alike := func(a, b faults.Fault) bool { return a.At == b.At && a.For == b.For }
+	alike := func(a, b faults.Fault) bool {
+		return a.At == b.At && a.For == b.For && (!IsRollout(b) || slices.Equal(a.Left, b.Left))
+	}
 	faults.Shrink(faults.Schedule(s.best[0]), mostCandidates, func(c faults.Schedule) bool {
 		if !slices.EqualFunc(Round(c), s.best[0], alike) {
 			return false

@@ -30,7 +30,7 @@ const (
 )
 
 // Families has all families.
-var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, OddInput}
+var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, Releases, Probes, OddInput}
 
 // Situation is one round that a service should survive.
 type Situation struct {
@@ -179,7 +179,7 @@ func (l *lister) addAs(x Situation, text string) {
 
 // allows reports whether a fault is of a selected kind, and possible.
 func (l *lister) allows(f faults.Fault) bool {
-	if IsEvent(f) {
+	if IsEvent(f) && !OfPlatform(f) {
 		return l.Has(AllFaults) && slices.Contains(l.Events, f.Action) && (f.Action != AddReplica || !l.of.Alone)
 	}
 	return l.Has(l.KindOf(f)) && (l.Possible == nil || l.Possible(f))
@@ -201,6 +201,8 @@ var CallClasses = []string{EachCall, CallAnswer, OneCall}
 // KindOf returns the kind of faults that a fault belongs to. It is AllFaults for one that has no kind of its own.
 func (s *Setting) KindOf(f faults.Fault) string {
 	switch {
+	case IsRollout(f):
+		return Deployments
 	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Refuse && slices.Contains(CallClasses, f.Class):
 		return AllFaults
 	case f.Right != nil || f.Action == faults.Hold:
@@ -220,6 +222,10 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 	switch kind := s.KindOf(f); {
 	case ChangesClocks(f):
 		return Time
+	case IsRollout(f):
+		return Releases
+	case f.Action == WatchLiveness:
+		return Probes
 	case f.Action == AddPartitions || f.Action == AddReplica:
 		return Operations
 	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad:

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
 )
@@ -14,7 +15,8 @@ func shop(kinds ...string) (*Setting, *Map) {
 		Groups: []string{"g"}, Coordinator: "n1", Leaders: []string{"n1", "n2"},
 		Steps:    []faults.RequestKind{faults.JoinRequest, faults.FetchRequest, faults.SendRequest, faults.CommitRequest},
 		Requests: []string{"fetch", "produce", "offset-commit"}, Peers: []Peer{{Name: "db", Calls: 3}, {Name: "endpoint", Calls: 1, Refuses: true}}}
-	return &Setting{Machines: app.Machines, Dependencies: []string{"db"}, Topics: []Topic{{Name: "orders", Partitions: 4}}, Brokers: 3, Kinds: kinds},
+	return &Setting{Machines: app.Machines, Dependencies: []string{"db"}, Topics: []Topic{{Name: "orders", Partitions: 4}}, Brokers: 3, Kinds: kinds,
+			Deployed: []Deployment{{Service: "app", Previous: true, Rolls: true, Liveness: 31 * clock.Second}}},
 		&Map{Services: []Service{app}, Events: Events()}
 }
 

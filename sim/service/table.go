@@ -19,8 +19,9 @@ var (
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,
 		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores,
 		(*lister).longTimes, (*lister).wrongClocks,
+		(*lister).mixedReleases, (*lister).liveness,
 	}
-	sharedRows = []func(*lister){(*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).oddInput}
+	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).oddInput}
 )
 
 // ends ends or pauses a replica before each step, and before it gets the response.

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
@@ -33,22 +31,6 @@ func DiskQuestion() Question { return Question{Key: diskKey, Name: "disk space"}
 type WriteRate struct {
 	Topic          string
 	BytesPerSecond float64
-}
-
-var quantityForm = regexp.MustCompile(`^(\d*\.?\d+(?:[eE]\+?\d{1,2})?)(?:([kKMGTPE])(i?))?$`)
-
-// quantity returns the bytes of a quantity of Kubernetes, such as 100Gi, or 0 if it is none.
-func quantity(s string) float64 {
-	m := quantityForm.FindStringSubmatch(s)
-	if m == nil {
-		return 0
-	}
-	n, _ := strconv.ParseFloat(m[1], 64) // the form is that of a number
-	base := 1000.0
-	if m[3] != "" {
-		base = 1024
-	}
-	return n * math.Pow(base, map[string]float64{"k": 1, "K": 1, "M": 2, "G": 3, "T": 4, "P": 5, "E": 6}[m[2]])
 }
 
 // stored is a topic as the question about disks needs it.

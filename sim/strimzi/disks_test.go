@@ -36,11 +36,3 @@ func TestWhetherADiskFills(t *testing.T) {
 		}
 	}
 }
-
-func TestQuantitiesOfKubernetes(t *testing.T) {
-	for text, want := range map[string]float64{"1Ki": 1024, "1.5Ti": 1.5 * (1 << 40), "500M": 5e8, "1e9": 1e9, "123": 123, "100GB": 0, "": 0} { // unordered: separate cases
-		if got := quantity(text); got != want {
-			t.Errorf("%q: %v, want %v", text, got, want)
-		}
-	}
-}

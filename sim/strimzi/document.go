@@ -1,15 +1,11 @@
 package strimzi
 
 import (
-	"errors"
-	"io"
-	"regexp"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/textfile"
+	"trial/internal/kubeyaml"
 )
 
 // documents parses a file into YAML documents or JSON values, and returns their resources.
@@ -18,11 +14,7 @@ func (r *reader) documents(f File) []value {
 	if !ok {
 		return nil
 	}
-	docs, isJSON := jsonValues(text)
-	var err error
-	if !isJSON {
-		docs, err = yamlDocuments(text)
-	}
+	docs, err := kubeyaml.Documents(text)
 	if err != nil {
 		r.notYAML(f.Name, text, err)
 	}
@@ -39,54 +31,14 @@ func (r *reader) documents(f File) []value {
 	return out
 }
 
-// plainText returns the text of a file. Like kubectl it accepts bytes that are not UTF-8, as in a comment
-// in an old code page. Files that were joined by cat can have a byte order mark at the start of any line.
-func plainText(data []byte) string {
-	return strings.ReplaceAll(strings.ToValidUTF8(textfile.Text(string(data)), "\ufffd"), "\n\ufeff", "\n")
-}
-
-// yamlDocuments returns the documents before the first syntax error.
-func yamlDocuments(text string) (docs []*yaml.Node, err error) {
-	dec := yaml.NewDecoder(strings.NewReader(text))
-	for {
-		var n yaml.Node
-		if err := dec.Decode(&n); errors.Is(err, io.EOF) {
-			return docs, nil
-		} else if err != nil {
-			return docs, err
-		}
-		docs = append(docs, n.Content...)
-	}
-}
-
-var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-
-// notYAML reports a file that is not valid YAML. It names the line, and explains templates and the
-// characters that some editors and web pages insert.
+// notYAML reports a file that is not valid YAML.
 func (r *reader) notYAML(file, text string, err error) {
-	e := &Error{File: file, Reason: "this is not valid YAML: " + yamlLine.ReplaceAllString(err.Error(), "")}
-	if m := yamlLine.FindStringSubmatch(err.Error()); m != nil {
-		e.Line, _ = strconv.Atoi(m[1])
+	m := kubeyaml.Explain(text, err, useOfRendered)
+	if e := (&Error{file, m.Line, m.Reason}); m.Template {
+		r.unrendered(e)
+	} else {
+		r.errs = append(r.errs, e)
 	}
-	n := 0
-	for line := range strings.Lines(text) {
-		n++
-		switch indent := line[:len(line)-len(strings.TrimLeft(line, " \t\u00a0"))]; {
-		case hasAction(line) && r.template(file, n, line):
-			return
-		case strings.Contains(indent, "\t"):
-			e.Reason = "there is a tab before the first word; YAML requires spaces"
-		case strings.Contains(line, "\u00a0"):
-			e.Reason = "there is a no-break space (U+00A0), probably copied from a web page or a word processor; YAML requires ordinary spaces"
-		case strings.HasPrefix(line, "```"):
-			e.Reason = "``` marks code in Markdown; remove such lines"
-		default:
-			continue
-		}
-		e.Line = n
-		break
-	}
-	r.errs = append(r.errs, e)
 }
 
 // items adds a resource. A List, the output of kubectl get for several resources, is

@@ -6,6 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"trial/internal/kubeyaml"
 	"trial/internal/textfile"
 )
 
@@ -14,7 +15,7 @@ const MaxBytes = 32 * textfile.MiB
 
 // Further limits for all files together. They keep the reader below 1 GB of memory and a few seconds.
 const (
-	maxValues    = 1_500_000 // as estimated by admit
+	maxValues    = kubeyaml.MostValues
 	maxRepeated  = 1_000_000 // values that aliases add; nested aliases multiply
 	maxDepth     = 100
 	maxResources = 20_000 // also the length of a list
@@ -28,8 +29,7 @@ type usage struct {
 	anchors                            []*yaml.Node // those that contain the current node of checkTree
 }
 
-// admit returns the text of a file, or false if it cannot be parsed within the limits. The parser needs
-// about 200 bytes for each value and comment, so they are counted before, by their punctuation.
+// admit returns the text of a file, or false if it cannot be parsed within the limits.
 func (r *reader) admit(f File) (string, bool) {
 	u := &r.used
 	if u.bytes > MaxBytes || u.values > maxValues {
@@ -39,17 +39,8 @@ func (r *reader) admit(f File) (string, bool) {
 		r.errs = append(r.errs, &Error{File: f.Name, Reason: textfile.TooLarge("all Strimzi files together", MaxBytes).Error()})
 		return "", false
 	}
-	text := plainText(f.Data)
-	for i := range len(text) {
-		switch text[i] {
-		case ':', ',', '[', '{', '?', '#':
-			u.values++
-		case '-':
-			if i+1 < len(text) && (text[i+1] <= ' ' || text[i+1] > '~') { // white space, also that of Unicode
-				u.values++
-			}
-		}
-	}
+	text := kubeyaml.Text(f.Data)
+	u.values += kubeyaml.Values(text)
 	if u.values > maxValues {
 		r.errs = append(r.errs, &Error{File: f.Name, Reason: fmt.Sprintf("it is too large: the limit for all Strimzi files together is %d values", maxValues)})
 	}
@@ -84,7 +75,7 @@ func (v value) checkTree(n, via *yaml.Node, depth int) bool {
 		return false
 	case n.Kind == yaml.AliasNode:
 		return v.checkTree(n.Alias, v.node, depth)
-	case isAction(n):
+	case kubeyaml.IsAction(n):
 		return !v.r.template(v.file, n.Line, "{{ }}")
 	}
 	if n.Anchor != "" {

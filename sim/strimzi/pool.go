@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/internal/kubeyaml"
 	"trial/sim/cluster"
 )
 
@@ -129,7 +130,7 @@ func (l *loader) readVolume(list []volume, v value, kind string, numbered bool) 
 		vol.storage, size = cluster.Persistent, v.at("size")
 		used = append(used, "size")
 	}
-	if vol.size = quantity(size.scalar()); vol.size == 0 && size.node != nil {
+	if vol.size = kubeyaml.Quantity(size.scalar()); vol.size == 0 && size.node != nil {
 		l.warn("%s%s is %q, which is no size for Kubernetes; write it as in 100Gi", size.of, size.path, size.scalar())
 	}
 	fields := v.open(append(used, "deleteClaim"))

@@ -2,42 +2,25 @@ package strimzi
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"trial/internal/kubeyaml"
 )
 
 const (
-	renderHelm      = "render it first, as in: helm template NAME CHART | simrun run --cluster -"
-	renderKustomize = "render it first, as in: kubectl kustomize FOLDER | simrun run --cluster -"
+	useOfRendered   = "| simrun run --cluster -"
+	renderHelm      = kubeyaml.RenderHelm + useOfRendered
+	renderKustomize = kubeyaml.RenderKustomize + useOfRendered
 )
-
-// placeholders are the marks of templates. A variable differs from a reference to a config provider,
-// which has a colon that is not part of a default as in ${NAME:-3}.
-var placeholders = []struct {
-	mark   *regexp.Regexp
-	advice string
-}{
-	{regexp.MustCompile(`\{%|<%`), "this is a template; render it first, with the tool that deploys it"},
-	{regexp.MustCompile(`\{\{`), "this is a template, as of Helm or Jinja; " + renderHelm},
-	{regexp.MustCompile(`\$\{[\w.]+(:?[-=?][^}]*)?\}|\$\(\w+\)|^\$\w+$`),
-		"this is a template with variables; render it first, as in: envsubst < FILE | simrun run --cluster -"},
-}
 
 // template reports whether a text has a placeholder. If so, the user gets the advice to render the file.
 func (r *reader) template(file string, line int, text string) bool {
-	if !strings.ContainsAny(text, "{%$") {
-		return false
+	advice := kubeyaml.Advice(text, useOfRendered)
+	if advice != "" {
+		r.unrendered(&Error{file, line, advice})
 	}
-	for _, p := range placeholders {
-		if p.mark.MatchString(text) {
-			r.unrendered(&Error{file, line, p.advice})
-			return true
-		}
-	}
-	return false
+	return advice != ""
 }
 
 // unrendered reports a file that a tool must render. The first such error replaces all others, because
@@ -46,17 +29,6 @@ func (r *reader) unrendered(e *Error) {
 	if r.errs = append(r.errs, e); r.advice == nil {
 		r.advice = e
 	}
-}
-
-var action = regexp.MustCompile(`^[^#"']*(\{\{|\{%|<%|\$\{)|\{\{-? *(\.|include |if |range )`)
-
-// hasAction reports whether a line has a placeholder that can break the syntax of YAML. Those in quotes
-// and comments are mostly meant for other programs, such as the texts of Prometheus's alerts.
-func hasAction(line string) bool { return strings.ContainsAny(line, "{%") && action.MatchString(line) }
-
-// isAction reports whether a node is {{ ... }}, which YAML reads as a mapping whose key is a mapping.
-func isAction(n *yaml.Node) bool {
-	return n.Kind == yaml.MappingNode && len(n.Content) > 0 && n.Content[0].Kind == yaml.MappingNode
 }
 
 // inputOfTool reports whether a document tells Helm, Kustomize or OpenShift how to make resources.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
+
+	"trial/internal/kubeyaml"
 )
 
 const plainFiles = kafkaYAML + `    version: 4.3.0
@@ -67,7 +69,7 @@ func asJSON(t *testing.T, text string) string {
 		}
 		return n.Value
 	}
-	docs, _ := yamlDocuments(text)
+	docs, _ := kubeyaml.Documents(text)
 	var out bytes.Buffer
 	for _, n := range docs {
 		line := strings.Replace(print(n), `"metadata":{`, `"metadata":{"annotations":{"a":"\ud83d\ude00\/"},"creationTimestamp":null,`, 1)

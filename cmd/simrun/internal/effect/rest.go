@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"slices"
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
@@ -20,6 +21,9 @@ func (t *Tracker) CheckRest() {
 	}
 }
 
+// podCrashes is enough for six crashes with the longest back-off of the kubelet.
+const podCrashes = 30 * time.Minute
+
 // WatchCrashes ends each run that has had crashes. It waits until they have stopped, and fails if they do not. Crashes in the first
 // minute after the faults do not count, because a correct service may exit until its dependencies have recovered.
 func (t *Tracker) WatchCrashes() {
@@ -27,15 +31,20 @@ func (t *Tracker) WatchCrashes() {
 		return
 	}
 	t.Waits = "watches for further crashes"
-	t.Await(longestBacklog+promise.RestTime, func() bool {
+	limit := longestBacklog + promise.RestTime
+	if slices.ContainsFunc(t.Spec.Services, (*spec.Service).IsPod) {
+		limit += podCrashes
+	}
+	t.Await(limit, func() bool {
 		t.checkRest(promise.NoCrashLoop, max(t.Calmed, t.Begins[0])+world.SettleLimit)
 		return t.Rests() || t.Now() > t.lastCrash()+promise.RestTime
 	})
 	t.Waits = ""
 }
 
-// lastCrash returns when a program has last failed by itself, or 0.
+// lastCrash returns when a program has last failed by itself, or 0. A pod counts until its back-off and its probe have recovered.
 func (t *Tracker) lastCrash() (at time.Duration) {
+	at = t.Programs.Unsettled()
 	for _, c := range t.Crashes() {
 		at = max(at, c.At)
 	}

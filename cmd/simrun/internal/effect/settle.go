@@ -39,7 +39,7 @@ func (t *Tracker) Settle(thorough bool) {
 		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Hasty || t.tolerates(),
 			Limit: t.WaitLimit}
 		if missing > 0 {
-			wait.Active = max(wait.Active, t.CallsHangUntil)
+			wait.Active = max(wait.Active, t.CallsHangUntil, t.Programs.Unsettled())
 		}
 		if t.Brisk && missing > 0 && now >= max(t.Progress, asked)+Silence {
 			asked, certain = now, t.committedPast()

@@ -22,11 +22,11 @@ func (t *Tracker) Classify(f faults.Fault, node string) {
 }
 
 // overdue notes the kill that ends a clean stop after the grace period. It is a crash.
-func (t *Tracker) overdue(m *program.Machine) {
+func (t *Tracker) overdue(m *program.Machine, grace time.Duration) {
 	s := m.Service
-	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), s.Grace)
+	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), grace)
 	t.Faults = append(t.Faults, promise.Fault{At: clock.Instant(t.Now()), Text: text, Implied: true})
-	t.Note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, s.Grace, s.StopSignal.Name))
+	t.Note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, grace, s.StopSignal.Name))
 	t.Classify(faults.Fault{Action: faults.Kill}, m.Name())
 }
 

@@ -23,6 +23,8 @@ import (
 // Errand is what a reference does in place of rounds.
 type Errand struct {
 	Seed, future uint64
+	// Previous keeps the services on their previous releases.
+	Previous bool
 	// sample makes it send a load of its own.
 	sample bool
 	sends  []load.Send

@@ -18,11 +18,12 @@ import (
 // comparer compares the result of a run with those of its references.
 type comparer struct {
 	*Checker
-	promise *spec.Promise
-	base    *baseline
-	model   *compare.Model
-	errand  Errand
-	got     reading
+	promise  *spec.Promise
+	base     *baseline
+	model    *compare.Model
+	errand   Errand
+	got      reading
+	releases []compare.Result // of the new and the previous releases, after a rollout
 }
 
 // checkSameResult first compares with one cheap reference. A difference counts only if it outlasts the timeouts of the clients,
@@ -42,6 +43,12 @@ func (c *Checker) checkSameResult(p *spec.Promise) {
 	}
 	x := &comparer{Checker: c, promise: p, base: b, model: b.model}
 	x.errand = Errand{Seed: c.Seed, sends: load.Packed(c.Spec, c.traffic.Sends()), rests: []time.Duration{b.rest}, chatty: b.chatty}
+	if c.Rolled && c.Spec.HasPrevious() {
+		known := x.learnReleases()
+		if !known {
+			return
+		}
+	}
 	sent := c.Now()
 	c.effects.Watch(b.rest)
 	var differences []compare.Difference
@@ -57,6 +64,24 @@ func (c *Checker) checkSameResult(p *spec.Promise) {
 	if len(differences) > 0 && !c.Over() {
 		x.report(differences)
 	}
+}
+
+// learnReleases leaves out of the comparison what differs between the releases without faults. After a rollout, the result has parts
+// of both. It reports whether both references have passed.
+func (c *comparer) learnReleases() bool {
+	previous := c.errand
+	previous.Previous = true
+	for _, e := range []Errand{c.errand, previous} {
+		x := c.refer(e)
+		if x.err != nil {
+			c.Comparison.noteFailed(x.err)
+			return false
+		}
+		c.releases = append(c.releases, x.last().Result)
+	}
+	c.model = compare.Learn(c.promise.Rules, c.base.results, c.releases)
+	c.Note("after a rollout, same-result compares only what both releases write alike")
+	return true
 }
 
 // mayReadMore reports whether a database could not be read that can be read without faults.
@@ -129,7 +154,7 @@ func (c *comparer) confirm(waited time.Duration) []compare.Difference {
 		}
 		e.rests, e.chatty = []time.Duration{longestRest}, c.base.chatty
 		runs = append(runs, c.refer(e))
-		c.model = compare.Learn(c.promise.Rules, c.base.results, lastResults(alike(runs[0], runs[1:]...)))
+		c.model = compare.Learn(c.promise.Rules, c.base.results, c.releases, lastResults(alike(runs[0], runs[1:]...)))
 		differences = c.compare()
 	}
 	return differences

@@ -34,6 +34,9 @@ func (s *Spec) RecordVariables(format int) map[string]string {
 		all = append(slices.Clone(s.variables.ofFiles), all...)
 		for _, v := range s.Services {
 			all = append(all, v.Env...)
+			for _, x := range cmp.Or(v.Previous, &Service{}).ownEnv {
+				all = append(all, "previous."+x)
+			}
 		}
 	}
 	for _, v := range all {
@@ -72,14 +75,14 @@ func (s *Spec) RecordImages() map[string]ImageRecord {
 	images := map[string]ImageRecord{}
 	for _, v := range s.withImages() {
 		c := v.Container
-		images[v.Name] = ImageRecord{Name: c.Image, ID: c.image.ID, Digest: c.image.Digest}
+		images[v.ReleaseName()] = ImageRecord{Name: c.Image, ID: c.image.ID, Digest: c.image.Digest}
 	}
 	return images
 }
 
 // inherited returns the variables of this process on which a run depends.
 func (s *Spec) inherited() []string {
-	if n := len(s.withImages()); n > 0 && n == len(s.Services) && !slices.ContainsFunc(s.Loads, (*Load).IsCommand) {
+	if n := len(s.withImages()); n > 0 && n == len(s.releases()) && !slices.ContainsFunc(s.Loads, (*Load).IsCommand) {
 		return nil
 	}
 	return program.Inherited()
@@ -96,7 +99,7 @@ func (s *Spec) WriteInputs(h io.Writer) error {
 			}
 		}
 	}
-	for _, v := range s.Services {
+	for _, v := range s.releases() {
 		fmt.Fprintf(h, "%q\n", WithVariables(slices.Concat(v.Command, v.HealthCommand), nil))
 	}
 	calm := *s

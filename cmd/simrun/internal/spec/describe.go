@@ -19,6 +19,9 @@ func (s *Spec) Describe() string {
 		if !v.Single && !v.RunsAlone() {
 			services[len(services)-1] = phrase.Count(v.Replicas, "replica") + " of " + v.Name
 		}
+		if v.Previous != nil {
+			services[len(services)-1] += " (in two releases)"
+		}
 	}
 	faults := "no faults"
 	if s.Schedule != nil {

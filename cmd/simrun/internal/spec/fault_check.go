@@ -72,6 +72,9 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 
 func (s *Spec) checkEvent(line string, f faults.Fault) error {
 	why := s.whyNotEvent(f.Action)
+	if service.OfPlatform(f) {
+		why = s.whyNotOnPlatform(f)
+	}
 	if f.Action == service.AddReplica {
 		if v := s.Service(f.Left[0].Node); v == nil || v.Single {
 			why = "it needs the name of a service with replicas, as in: add-replica " + s.Services[len(s.Services)-1].Name
@@ -192,7 +195,7 @@ func (s *Spec) CheckRealTime() error {
 			return s.FaultsPlace.Errorf("fault %q: a single thread can be delayed only in virtual time; write pause, which stops the whole machine", service.WithTime(f))
 		}
 	}
-	return s.checkResultsInRealTime()
+	return cmp.Or(s.checkPlatformInRealTime(), s.checkResultsInRealTime())
 }
 
 // checkEndpointRefusal checks the class and the error of a refuse at the endpoint.

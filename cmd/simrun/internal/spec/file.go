@@ -73,6 +73,9 @@ func (r *reader) finish() (*Spec, error) {
 	for _, e := range r.services {
 		r.addService(e)
 	}
+	for _, v := range s.Services {
+		r.readPlatform(v)
+	}
 	s.linkProject()
 	s.Notes = append(s.Notes, s.variables.notes...)
 	if len(s.Services) == 0 {

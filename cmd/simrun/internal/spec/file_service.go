@@ -23,7 +23,7 @@ func (v value) service(name string) *Service {
 	keep := func(to *value) func(value) { return func(v value) { *to = v } }
 	replicas := func(v value) { s.Replicas = v.number(1, mostMachines) }
 	resources := func(v value) { v.resources(s) }
-	v.fields("a service", fields{
+	v.fields("a service", withPlatformKeys(fields{
 		"entrypoint": keep(&entrypoint), "command": keep(&command), "healthcheck": keep(&health),
 		"environment": keep(&environment), "env_file": keep(&envFile), "volumes": keep(&volumes),
 		"replicas":    replicas,
@@ -49,7 +49,7 @@ func (v value) service(name string) *Service {
 				"port":    func(v value) { s.Port = v.number(1, 65535) },
 			})
 		},
-	})
+	}))
 	s.Env = serviceEnvironment(environment, envFile)
 	volume := value.volume
 	if s.Container != nil {

@@ -31,6 +31,7 @@ type Flags struct {
 	// Of the services on trial.
 	Replicas, Port int
 	Env, Volumes   []string
+	Previous       string
 	// Of the cluster.
 	Topics, GroupConfigs []string
 	Partitions           int
@@ -92,7 +93,8 @@ func (f *Flags) changeServices(s *Spec) error {
 	for _, x := range []struct {
 		flag          Place
 		given, forOne bool
-	}{{"--replicas", f.Replicas != 0, false}, {"--env", f.Env != nil, false}, {"--port", f.Port != 0, true}, {"--volume", f.Volumes != nil, true}} {
+	}{{"--replicas", f.Replicas != 0, false}, {"--env", f.Env != nil, false}, {"--port", f.Port != 0, true}, {"--volume", f.Volumes != nil, true},
+		{"--previous", f.Previous != "", true}} {
 		if x.given && len(own) == 0 {
 			return x.flag.Errorf("the file has only dependencies and jobs; write the value there, for the service that you mean")
 		} else if x.given && x.forOne && len(own) > 1 {
@@ -122,6 +124,9 @@ func (f *Flags) changeServices(s *Spec) error {
 		})
 		v.Env, v.templates, v.Volumes = append(v.Env, env...), append(v.templates, env...), append(v.Volumes, f.Volumes...)
 		v.Replicas, v.Port, v.GuessedPort = cmp.Or(f.Replicas, v.Replicas), cmp.Or(f.Port, v.Port), v.GuessedPort && f.Port == 0
+	}
+	if f.Previous != "" {
+		return own[0].setPrevious(f.Previous)
 	}
 	return nil
 }

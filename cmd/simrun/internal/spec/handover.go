@@ -40,20 +40,20 @@ func (s *Spec) HandOverImages() (images, cache string, err error) {
 		if err != nil {
 			return "", "", v.imageError(err)
 		}
-		pairs = append(pairs, v.Name+"="+im.ID)
+		pairs = append(pairs, v.ReleaseName()+"="+im.ID)
 	}
 	cache, err = kafkadist.CacheDir()
 	return strings.Join(pairs, ","), cache, err
 }
 
 func (v *Service) imageError(err error) error {
-	return v.Errorf("%s of service %s: %v", strings.TrimSpace("the image "+v.Container.Image), v.Name, err)
+	return v.Errorf("%s of service %s: %v", strings.TrimSpace("the image "+v.Container.Image), v.ReleaseName(), err)
 }
 
 // handedOver returns the ID that HandoverVariable has for a service, or "".
 func (v *Service) handedOver() string {
 	for pair := range strings.SplitSeq(os.Getenv(HandoverVariable), ",") {
-		if id, ok := strings.CutPrefix(pair, v.Name+"="); ok {
+		if id, ok := strings.CutPrefix(pair, v.ReleaseName()+"="); ok {
 			return id
 		}
 	}
@@ -67,6 +67,9 @@ func (s *Spec) Inputs() []string {
 		for _, m := range v.Container.Mounts {
 			named = append(named, m.Source)
 		}
+	}
+	for _, v := range s.Services {
+		named = append(named, v.Manifest)
 	}
 	for _, l := range s.LoadsAndSteps() {
 		named = append(named, l.File, l.Dir, l.KeyFormat.File, l.ValueFormat.File)

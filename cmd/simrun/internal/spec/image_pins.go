@@ -14,11 +14,17 @@ const pinsVariable = "TRIAL_IMAGES"
 func (s *Spec) applyPins() error {
 	for pin := range strings.FieldsFuncSeq(os.Getenv(pinsVariable), func(r rune) bool { return r == ',' }) {
 		name, image, _ := strings.Cut(pin, "=")
-		v := s.Service(name)
+		v := s.Service(strings.TrimSuffix(name, previousSuffix))
+		if v != nil && v.Name != name {
+			v = v.Previous
+		}
 		if v == nil || v.Container == nil || image == "" {
 			return Place(pinsVariable).Errorf("%q does not name a service with an image; write SERVICE=IMAGE, as in db=postgres:17", pin)
 		}
 		v.Container.Image, v.Container.Build = image, nil
+		if p := v.Previous; p != nil && !p.ownImage {
+			p.Container.Image, p.Container.Build = image, nil
+		}
 	}
 	return nil
 }
@@ -48,7 +54,7 @@ func (s *Spec) PinImages(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", v.Errorf("the pods must pull the image %s of service %s: %v", image, v.Name, err)
 		}
-		pins = append(pins, v.Name+"="+pinned)
+		pins = append(pins, v.ReleaseName()+"="+pinned)
 	}
 	return strings.Join(pins, ","), nil
 }

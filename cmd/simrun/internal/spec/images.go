@@ -73,7 +73,7 @@ func openImages() (*oci.Store, error) {
 // withImages returns the services that have an image. Those with a build come first, because others may name their tags.
 func (s *Spec) withImages() []*Service {
 	var built, others []*Service
-	for _, v := range s.Services {
+	for _, v := range s.releases() {
 		if v.Container != nil && v.Container.Build != nil {
 			built = append(built, v)
 		} else if v.Container != nil {
@@ -149,7 +149,7 @@ func (s *Spec) getImage(store *oci.Store, v *Service) (*oci.Image, error) {
 	b := *c.Build
 	b.Context = s.path(b.Context)
 	b.Without, _ = filepath.Abs(DefaultArtifacts) // else COPY . . gives the replay of a failure another image
-	return store.Build(context.Background(), b, v.Name, c.Image)
+	return store.Build(context.Background(), b, v.ReleaseName(), c.Image)
 }
 
 // adopt merges the configuration of an image into a service, by the rules of Docker.

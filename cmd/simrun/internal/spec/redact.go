@@ -95,7 +95,7 @@ func escapedBytes(text string) string {
 // findSecrets collects the secrets of all variables that programs, commands or the file may have got.
 func (s *Spec) findSecrets() {
 	var public, variables []string
-	for _, v := range s.Services {
+	for _, v := range s.releases() {
 		public, variables = append(public, v.Name, filepath.Base(v.Command[0])), append(variables, v.Env...)
 	}
 	for _, t := range s.Topics {

@@ -45,6 +45,7 @@ type Service struct {
 	Job        bool
 	shellStays bool // its command is a script whose shell gets the signals
 	ofProject
+	Platform
 }
 
 // Dependency is an entry of depends_on.
@@ -194,12 +195,17 @@ func (s *Spec) completeService(v *Service) error {
 		if args == nil {
 			continue
 		}
-		c := supervisor.Command{Args: WithVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir}
-		if _, err := supervisor.LookPath(c); err != nil {
+		if err := v.findProgram(args); err != nil {
 			return v.Errorf("%s", strings.Join(append([]string{err.Error()}, s.Notes...), "\n"))
 		}
 	}
 	return v.checkCommand()
+}
+
+// findProgram returns an error if the host does not have the program of a command.
+func (v *Service) findProgram(args []string) error {
+	_, err := supervisor.LookPath(supervisor.Command{Args: WithVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir})
+	return err
 }
 
 // NoteShells names the services whose shell gets the signals in real time. In virtual time its commands get them.
@@ -235,7 +241,9 @@ func (v *Service) checkCommand() error {
 }
 
 // NeedsArchive reports whether the service starts faster with classes or bytecode from an earlier run.
-func (v *Service) NeedsArchive() bool { return v.IsJava() || v.LacksBytecode() }
+func (v *Service) NeedsArchive() bool {
+	return v.IsJava() || v.LacksBytecode() || v.Previous != nil && v.Previous.NeedsArchive()
+}
 
 // IsJava reports whether the service may start a JVM.
 func (v *Service) IsJava() bool {

@@ -111,7 +111,7 @@ func (s *Spec) Complete() error {
 	}
 	s.Registry = s.Registry || s.hasFormats()
 	s.Brokers, s.Takes = cmp.Or(s.Brokers, defaultBrokers), cmp.Or(s.Takes, defaultTakes)
-	for _, step := range []func() error{s.completeImages, s.completeServices, s.completeLoads, s.completePromises, s.completeTopics, s.readSchemas, s.completeFaults, s.completeSituations} {
+	for _, step := range []func() error{s.completeImages, s.completeServices, s.completePlatform, s.completeLoads, s.completePromises, s.completeTopics, s.readSchemas, s.completeFaults, s.completeSituations} {
 		if err := step(); err != nil {
 			return err
 		}

@@ -51,6 +51,8 @@ type value struct {
 	// literal says that $ is no variable here.
 	literal bool
 	inStep  bool // of a load
+	// ignored is not nil in a manifest. It collects the unknown fields. As for kubectl, the last of two equal keys counts there.
+	ignored *[]string
 }
 
 // literalFields are for data and regular expressions.
@@ -138,6 +140,7 @@ func (v value) raw() string {
 func (v value) number(least, most int) int {
 	n, err := strconv.Atoi(v.text())
 	if err != nil || n < least || n > most {
+		v.checkRendered()
 		v.failf("%q is no number from %d to %d", v.text(), least, most)
 	}
 	return n
@@ -212,6 +215,8 @@ func (v value) pairsBelow(depth int, hidden map[string]bool, f func(key string, 
 		switch name := key.raw(); {
 		case key.ShortTag() == "!!merge":
 			x.items(func(x value) { merged = append(merged, x) })
+		case own[name] && v.ignored != nil:
+			f(name, x)
 		case own[name]:
 			key.failf("%s stands twice", name)
 		case !hidden[name]:
@@ -255,6 +260,9 @@ func (v value) fields(of string, known fields) {
 		x.literal = x.literal || slices.Contains(literalFields, key)
 		read, ok := known[strings.ReplaceAll(key, "-", "_")]
 		switch {
+		case v.ignored != nil && (x.isNull() || !ok && x.isEmpty()):
+		case v.ignored != nil && !ok:
+			v.ignore(key)
 		case read != nil:
 			read(x)
 		case ok || strings.HasPrefix(key, "x-"):

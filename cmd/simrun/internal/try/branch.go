@@ -17,6 +17,7 @@ type beginning struct {
 	seed     uint64
 	epoch    int64
 	archives int
+	previous bool // see staysOnPrevious
 }
 
 // warmState is the world of a beginning just before the first round.
@@ -87,7 +88,7 @@ func (t *trial) branches() bool {
 // execute runs an attempt. Several goroutines may call it.
 func (t *trial) execute(ctx context.Context, a attempt) outcome {
 	if a.branch && !t.o.Cold && !t.o.RealTime {
-		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives)})
+		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a)})
 		o := t.executeFrom(ctx, a, snapshot)
 		t.warm.noteCold(cmp.Or(snapshot.Err(), o.void))
 		if o.void == nil {

@@ -62,7 +62,7 @@ func (r *run) briefRound(round service.Round) {
 }
 
 func (r *run) isNearFault() bool {
-	return slices.ContainsFunc(r.Injector.Injections, func(in *rounds.Injection) bool {
+	return r.isNearRollout() || slices.ContainsFunc(r.Injector.Injections, func(in *rounds.Injection) bool {
 		after := load.NearFault
 		switch {
 		case in.Action == faults.Stop || in.Action == service.AddReplica:
@@ -79,9 +79,10 @@ func (r *run) isNearFault() bool {
 	})
 }
 
-// lastStrike returns when the latest fault has begun, or else the round.
+// lastStrike returns when the latest fault or step of a rollout has begun, or else the round.
 func (r *run) lastStrike() time.Duration {
-	last := r.Begins[len(r.Begins)-1]
+	_, last := r.Programs.Rolling()
+	last = max(last, r.Begins[len(r.Begins)-1])
 	for _, f := range r.Faults {
 		last = max(last, time.Duration(f.At))
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -121,7 +122,8 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 		r.begin()
 		r.playSingle()
 		r.Enter("the programs write the archives of their classes and bytecode")
-		archives := r.CollectArchives()
+		archives := r.CollectArchives(r.Spec.Services)
+		maps.Copy(archives, r.archives)
 		return cacheEntry{Host: r.Programs.HostView(), Archives: archives}
 	})
 	if cached && !o.Failed() && !o.Interrupted && e.Host != nil {

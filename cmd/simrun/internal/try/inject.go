@@ -5,6 +5,7 @@ import (
 
 	"trial/faults"
 	"trial/sim/promise"
+	"trial/sim/service"
 	"trial/sim/service/rounds"
 )
 
@@ -22,6 +23,7 @@ func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 			in.Explain("%s: in real time a power failure is only a kill, and loses no data", node)
 		}
 	}
+	h.Programs.Stir()
 	h.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
 	h.effects.Classify(f, node)
 	return true
@@ -29,4 +31,10 @@ func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 
 func (h host) Requests(class string) int { return h.effects.Requests(class) }
 
-func (h host) Cause(in *rounds.Injection) { h.traffic.Cause(in) }
+func (h host) Cause(in *rounds.Injection) {
+	if service.OfPlatform(in.Fault) {
+		h.causeOnPlatform(in)
+	} else {
+		h.traffic.Cause(in)
+	}
+}

@@ -25,9 +25,15 @@ const (
 // begin starts the services, and requires that they work with the first records.
 func (r *run) begin() {
 	r.start()
-	r.Enter("the first records")
+	r.AwaitLiveness()
 	r.Begins = append(r.Begins, r.Now())
-	r.atStart = r.usage()
+	r.firstRecords()
+	r.upgrade()
+}
+
+func (r *run) firstRecords() {
+	r.Enter("the first records")
+	r.atStart, r.sentAtStart = r.usage(), r.traffic.Sent
 	r.traffic.SendLoad(r.Now()+firstLoad, r.firstShare)
 	r.Sleep(firstLoad)
 	r.effects.Settle(false)
@@ -100,7 +106,9 @@ func (r *run) playRemainder() {
 
 func (r *run) lastChecks(replicas *rounds.Replicas) {
 	r.Enter("the last checks")
+	r.AwaitRollout(r.effects.CheckRest)
 	if len(r.Faults) > 0 {
+		r.CheckAvailable()
 		r.CheckReplicas(replicas)
 	}
 	if r.Spec.Promised(promise.NoCrashLoop, promise.NoEndlessRebalancing) {
@@ -174,6 +182,7 @@ func (r *run) endRound() {
 	if r.Over() {
 		return
 	}
+	r.Programs.ForgetCrashes()
 	err := r.Live.Calm()
 	if err == nil {
 		r.Calmed = r.Injector.Until

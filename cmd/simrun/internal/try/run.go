@@ -34,6 +34,7 @@ type attempt struct {
 	// instead, if it is not nil, replaces the rounds and the checks; see observe.
 	instead       func(*run) any
 	makesArchives bool
+	previous      bool // the services keep their previous releases
 
 	detour  *world.Detour
 	trace   func(supervisor.Event)
@@ -63,10 +64,12 @@ type run struct {
 	effects *effect.Tracker
 	results *result.Checker
 
-	trial    *trial
-	a        attempt
-	branched bool
-	atStart  map[string]usage // before the first record
+	trial       *trial
+	a           attempt
+	branched    bool
+	atStart     map[string]usage // before the first record of the release
+	sentAtStart int
+	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 }
 
 // observe runs a function in place of the rounds of an attempt, and returns its value. That is zero if the run has not got so far.
@@ -180,7 +183,7 @@ func (r *run) open() error {
 // playErrand runs a reference of this run.
 func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
 	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.Seed && r.a.branch // other seeds would push these warm states out
-	x, o := observe(r.Ctx, r.trial, attempt{seed: e.Seed, branch: isWarm}, func(other *run) *result.Reference {
+	x, o := observe(r.Ctx, r.trial, attempt{seed: e.Seed, branch: isWarm, previous: e.Previous}, func(other *run) *result.Reference {
 		other.warmUp()
 		return other.results.Play(e, other.playSingle)
 	})

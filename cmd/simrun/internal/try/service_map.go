@@ -63,7 +63,7 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 			before = old.Count
 		}
 		if isNew(before, c.Count) {
-			peer := service.NewPeer(c.Peer, c.Count-before, r.traffic.Sent)
+			peer := service.NewPeer(c.Peer, c.Count-before, r.traffic.Sent-r.sentAtStart)
 			peer.Refuses = c.Peer == spec.EndpointNode
 			s.Peers = append(s.Peers, peer)
 		}

@@ -23,7 +23,7 @@ func (w *World) javaOptions(v *spec.Service, m *program.Machine) string {
 	switch {
 	case w.MakesArchives && v.IsJava():
 		return "-XX:ArchiveClassesAtExit=" + archiveVolume + "/" + classesName
-	case w.Archives[v.Name][classesName] != nil:
+	case w.Archives[v.ReleaseName()][classesName] != nil:
 		return "-Xlog:cds*=off -XX:SharedArchiveFile=" + m.File(classesName)
 	}
 	return ""
@@ -52,11 +52,13 @@ func bytecodeOf(v *spec.Service, m *program.Machine) Archive {
 	return archive
 }
 
-// CollectArchives returns the archives by service. It stops the JVMs, which then write their classes.
-func (w *World) CollectArchives() map[string]Archive {
+// CollectArchives returns the archives of the releases that some services run, by spec.Service.ReleaseName.
+// It stops the JVMs, which then write their classes.
+func (w *World) CollectArchives(services []*spec.Service) map[string]Archive {
 	archives := map[string]Archive{}
-	for _, v := range slices.Backward(w.Spec.Services) {
+	for _, v := range slices.Backward(services) {
 		m := w.Services[v.Name].Machines()[0]
+		v = v.On(m)
 		archive := bytecodeOf(v, m)
 		if v.IsJava() && m.Running() && w.Stage.Stop(m.Name()) == nil {
 			w.Await(time.Minute, func() bool { return !m.Running() })
@@ -65,7 +67,7 @@ func (w *World) CollectArchives() map[string]Archive {
 			}
 		}
 		if len(archive) > 0 {
-			archives[v.Name] = archive
+			archives[v.ReleaseName()] = archive
 		}
 	}
 	return archives

@@ -51,7 +51,7 @@ func (w *World) wrote(machine string) []promise.Printed {
 		return nil
 	}
 	return xslices.Map(m.VolumeWrites(), func(x supervisor.FileWrite) promise.Printed {
-		return promise.Printed{At: x.At, Text: strings.TrimPrefix(x.Path, m.Service.Dir+"/")}
+		return promise.Printed{At: x.At, Text: strings.TrimPrefix(x.Path, m.Release().Dir+"/")}
 	})
 }
 
@@ -75,8 +75,8 @@ func (w *World) dependencies(machine string) []string {
 func (w *World) Crashes() (crashes []promise.Crash) {
 	for _, m := range w.Machines {
 		for _, e := range m.Exits {
-			if !e.Status.OK() {
-				crashes = append(crashes, promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()})
+			if e.Failed() {
+				crashes = append(crashes, promise.Crash{At: e.At, Machine: m.Name(), Why: e.String()})
 			}
 		}
 	}

@@ -40,6 +40,9 @@ func (w *World) skippedFaults(complete bool) (list []SkippedFault) {
 
 // changed gives a power failure its effect on the files of a machine.
 func (w *World) changed(e checks.FaultEvent) {
+	if w.Programs != nil {
+		w.Programs.Stir()
+	}
 	if e.Kind == checks.PowerFail {
 		if m := w.Machine(w.Stage.NodeName(engine.NodeID(e.Node))); m != nil {
 			m.PowerFailed()
@@ -49,7 +52,7 @@ func (w *World) changed(e checks.FaultEvent) {
 
 // AddReplica gives a service another machine.
 func (w *World) AddReplica(s *program.Service) {
-	m, err := w.Programs.AddMachine(s, fmt.Sprint(s.Name, "-", len(s.Machines())+1))
+	m, err := w.Programs.AddMachine(s, s.NextName())
 	if err != nil {
 		w.Invalid(err)
 		return

@@ -137,6 +137,10 @@ type clientConn struct {
 // Request sends a request to a machine. done gets the response.
 func (w *World) Request(to *program.Machine, line string, x spec.Template, done func(resp Response, err error)) {
 	c := &clientConn{done: done}
+	if to.Withdrawn() { // as by a Service of Kubernetes without endpoints
+		w.At(w.Now(), func() { done(Response{}, syscall.ECONNREFUSED) })
+		return
+	}
 	addr := fmt.Sprint(to.Name(), ":", to.Service.Port)
 	headers := http.Header{"Content-Type": {"application/json"}, "Connection": {"close"}, "Host": {fmt.Sprint("localhost:", to.Service.Port)},
 		"Content-Length": {fmt.Sprint(len(x.Value.Text))}}

@@ -61,7 +61,7 @@ func (w *World) AwaitProject() {
 // KeepRunning lets the services that have not turned out to be jobs restart after any exit.
 func (w *World) KeepRunning() {
 	for _, v := range w.Spec.Services {
-		if v.MayComplete {
+		if v.MayComplete && !w.HasCompleted(v) {
 			w.Services[v.Name].Restart = program.Always
 		}
 		if w.HasCompleted(v) {

@@ -43,6 +43,7 @@ func (w *World) CheckReplicas(replicas *rounds.Replicas) {
 func (w *World) Rests() bool {
 	now, churn := w.Now(), w.Witness.Tap.Churn()
 	crashed := slices.ContainsFunc(w.Crashes(), func(c promise.Crash) bool { return c.At > now-SettleLimit })
+	crashed = crashed || w.Programs.Unsettled() > max(now-SettleLimit, 0)
 	return !crashed && w.Witness.Settled(now) && (len(churn) == 0 || churn[len(churn)-1].At < now-2*promise.Heartbeats)
 }
 

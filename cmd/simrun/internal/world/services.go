@@ -27,7 +27,7 @@ func (w *World) AddServices() error {
 		s.Root = w.rootOf(v)
 		s.Command = func(m *program.Machine) ([]string, []string) {
 			env := w.Environment(v, m)
-			return spec.WithVariables(w.Spec.Expand(m, v.Command), env), env
+			return spec.WithVariables(w.Spec.Expand(m, v.On(m).Command), env), env
 		}
 		if c := v.Composed; c != nil {
 			s.GuessedPort, s.OwnLocalhost, s.KnowsBrokers = v.GuessedPort, c.NetworkMode != "host", w.Spec.Project.Cluster.Brokers > 0
@@ -40,14 +40,18 @@ func (w *World) AddServices() error {
 		}
 		if v.HealthCommand != nil {
 			s.HealthCommand = func(m *program.Machine) []string {
-				return spec.WithVariables(w.Spec.Expand(m, v.HealthCommand), w.Environment(v, m))
+				if own := v.On(m).HealthCommand; own != nil {
+					return s.Arguments(m, own)
+				}
+				return s.Arguments(m, v.HealthCommand)
 			}
 		}
 		for _, d := range v.DependsOn {
 			s.After = append(s.After, program.Need{Service: w.Services[d.Name], Condition: d.Condition, Optional: d.Optional})
 		}
 		s.Files = w.Archives[v.Name]
-		if w.MakesArchives && v.IsJava() {
+		w.addPlatform(s, v)
+		if w.MakesArchives && (v.IsJava() || v.Previous != nil && v.Previous.IsJava()) {
 			s.Names, s.Volumes = s.Names[:1], append(slices.Clone(s.Volumes), archiveVolume)
 		}
 		if err := w.Programs.Add(s); err != nil {
@@ -61,7 +65,7 @@ func (w *World) AddServices() error {
 
 // AwaitReady waits until all machines are ready. It ends the run if one of them does not get there.
 func (w *World) AwaitReady() {
-	limit := StartLimit
+	limit := StartLimit + w.probeTime()
 	for _, v := range w.Spec.Services {
 		if v.HealthCommand != nil {
 			limit += v.Health.Longest()
@@ -124,7 +128,7 @@ func (w *World) CheckStarts() {
 			w.Broken([]string{m.Name()}, "%s", trouble(m))
 		case m.Done() || w.Progress > 0 || s.MostRestarts > 0:
 		case s.Job && n >= mostAttempts, !s.Job && n >= mostStarts && w.failsAlone(m):
-			w.Broken([]string{m.Name()}, "%s has ended at each of its %d starts, last with %v", m.Name(), n, m.Exits[n-1].Status)
+			w.Broken([]string{m.Name()}, "%s has ended at each of its %d starts, last with %v", m.Name(), n, m.Exits[n-1])
 		}
 	}
 }
@@ -164,7 +168,7 @@ func trouble(m *program.Machine) string {
 	case m.Service.Job && n == 1:
 		return fmt.Sprintf("the job %s has failed: %v", m.Name(), m.Exits[0].Status)
 	default:
-		return fmt.Sprintf("%s has ended with %v after %s, and its restart policy allows no more", m.Name(), m.Exits[n-1].Status, phrase.Count(m.Starts, "start"))
+		return fmt.Sprintf("%s has ended with %v after %s, and its restart policy allows no more", m.Name(), m.Exits[n-1], phrase.Count(m.Starts, "start"))
 	}
 }
 
@@ -180,6 +184,9 @@ func notReady(m *program.Machine) string {
 		return fmt.Sprintf("it waits until %s %s", need.Name, conditionWords[need.Condition])
 	} else if s.Job {
 		return "it must end, because it is a job"
+	}
+	if probe, last := m.AwaitsProbe(); last != nil && probe != "" {
+		return fmt.Sprintf("it must pass its %s probe; the last result: %v", probe, last)
 	}
 	var wants []string
 	for _, w := range []struct {
@@ -200,6 +207,7 @@ func notReady(m *program.Machine) string {
 
 // Environment returns the variables of a machine.
 func (w *World) Environment(v *spec.Service, m *program.Machine) []string {
+	v = v.On(m)
 	own := []string{spec.EndpointVariable + "={{endpoint}}"}
 	for _, name := range spec.RegistryVariables {
 		if w.Spec.Registry {

@@ -64,6 +64,7 @@ type World struct {
 	Begins   []time.Duration // of the first records, and of each round
 	Calmed   time.Duration   // when the last fault has ended
 	Progress time.Duration   // when a record last got its effect
+	Rolled   bool            // a round has had a rollout
 	Waits    string          // for what, as the user is told
 
 	client   *program.Node
@@ -199,6 +200,7 @@ func (w *World) Sleep(d time.Duration) { w.Await(d, func() bool { return false }
 func (w *World) Fail(f Failure) {
 	if !w.Over() {
 		f.At = w.Now()
+		f.Text += w.changesText(&f)
 		w.Failure = &f
 	}
 }

@@ -1,4 +1,4 @@
-package strimzi
+package kubeyaml
 
 import (
 	"encoding/json"

@@ -1,0 +1,110 @@
+// Package kubeyaml parses the files that kubectl accepts, and recognizes templates that a tool must render first.
+//
+// Not here: what the resources mean (sim/strimzi, cmd/simrun/internal/spec).
+package kubeyaml
+
+import (
+	"errors"
+	"io"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"trial/internal/textfile"
+)
+
+// Text returns the text of a file. Like kubectl it accepts bytes that are not UTF-8, as in a comment in an old code page. Files that
+// were joined by cat can have a byte order mark at the start of any line.
+func Text(data []byte) string {
+	return strings.ReplaceAll(strings.ToValidUTF8(textfile.Text(string(data)), "\ufffd"), "\n\ufeff", "\n")
+}
+
+// MostValues keeps the parser below 1 GB of memory. It needs about 200 bytes for each value and comment.
+const MostValues = 1_500_000
+
+// Values estimates the number of values and comments of a text by its punctuation.
+func Values(text string) (n int) {
+	for i := range len(text) {
+		switch text[i] {
+		case ':', ',', '[', '{', '?', '#':
+			n++
+		case '-':
+			if i+1 < len(text) && (text[i+1] <= ' ' || text[i+1] > '~') { // white space, also that of Unicode
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// Documents returns the JSON objects of a text, or else its YAML documents before the first syntax error.
+func Documents(text string) (docs []*yaml.Node, err error) {
+	if objects, isJSON := jsonValues(text); isJSON {
+		return objects, nil
+	}
+	for dec := yaml.NewDecoder(strings.NewReader(text)); ; {
+		var n yaml.Node
+		err := dec.Decode(&n)
+		if errors.Is(err, io.EOF) {
+			return docs, nil
+		} else if err != nil {
+			return docs, err
+		}
+		docs = append(docs, n.Content...)
+	}
+}
+
+// Mistake says why a text is not valid YAML.
+type Mistake struct {
+	Line     int // 0 if it is not known
+	Reason   string
+	Template bool // the text must be rendered
+}
+
+var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+
+// Explain describes an error of Documents. It knows templates, and the characters that some editors and web pages insert. use is as
+// for Advice.
+func Explain(text string, err error, use string) Mistake {
+	n := 0
+	for line := range strings.Lines(text) {
+		n++
+		switch indent := line[:len(line)-len(strings.TrimLeft(line, " \t\u00a0"))]; {
+		case hasAction(line) && Advice(line, use) != "":
+			return Mistake{n, Advice(line, use), true}
+		case strings.Contains(indent, "\t"):
+			return Mistake{Line: n, Reason: "there is a tab before the first word; YAML requires spaces"}
+		case strings.Contains(line, "\u00a0"):
+			return Mistake{Line: n, Reason: "there is a no-break space (U+00A0), probably copied from a web page or a word processor; YAML requires ordinary spaces"}
+		case strings.HasPrefix(line, "```"):
+			return Mistake{Line: n, Reason: "``` marks code in Markdown; remove such lines"}
+		}
+	}
+	m := Mistake{Reason: "this is not valid YAML: " + yamlLine.ReplaceAllString(err.Error(), "")}
+	if found := yamlLine.FindStringSubmatch(err.Error()); found != nil {
+		m.Line, _ = strconv.Atoi(found[1])
+	}
+	return m
+}
+
+var quantityForm = regexp.MustCompile(`^(\d*\.?\d+(?:[eE]\+?\d{1,2})?)(?:m|([kKMGTPE])(i?))?$`)
+
+// Quantity returns the value of a quantity, such as 100Gi, or 0 if it is none.
+func Quantity(s string) float64 {
+	m := quantityForm.FindStringSubmatch(s)
+	if m == nil {
+		return 0
+	}
+	n, _ := strconv.ParseFloat(m[1], 64) // the form is that of a number
+	if strings.HasSuffix(s, "m") {
+		return n / 1000
+	}
+	base := 1000.0
+	if m[3] != "" {
+		base = 1024
+	}
+	return n * math.Pow(base, map[string]float64{"k": 1, "K": 1, "M": 2, "G": 3, "T": 4, "P": 5, "E": 6}[m[2]])
+}

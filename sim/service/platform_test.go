@@ -1,0 +1,48 @@
+package service
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestReceiversComeFirst(t *testing.T) {
+	m := Map{Services: []Service{
+		{Name: "shop", Writes: []string{"orders"}, Peers: []Peer{{Name: "prices-1"}}},
+		{Name: "billing", Reads: []string{"orders", "retries"}, Writes: []string{"invoices", "retries"}},
+		{Name: "prices", Machines: []string{"prices-1"}},
+		{Name: "mail", Reads: []string{"invoices"}},
+	}}
+	if got := m.ReceiversFirst(); !slices.Equal(got, []string{"mail", "billing", "prices", "shop"}) {
+		t.Error(got)
+	}
+}
+
+func TestOnlyARunThatRollsForwardFirstStaysOnThePreviousRelease(t *testing.T) {
+	for text, want := range map[string]bool{ // unordered: separate cases
+		"1s kill app-1 for 1s; 2s roll-forward app, api": true, "1s roll-halfway app": true, "calm / 1s roll-forward": false, "9s roll-forward; 1s roll-back": false,
+	} {
+		if s := parse(t, text); s.StaysOnPrevious() != want || s.String() != text {
+			t.Errorf("%s is read as %v, and stays: %v", text, s, !want)
+		}
+	}
+	for _, line := range []string{"1s roll-forward for 3s", "1s roll-halfway", "1s watch-liveness app", "soon roll-back"} {
+		if _, err := ParseEntry(line); err == nil || !strings.Contains(err.Error(), "write it as in: 2s ") {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestOnlyRollingForwardIsRequired(t *testing.T) {
+	s, m := shop(AllFaults)
+	for _, x := range s.Situations(m, 1, false) {
+		text := x.Round.String()
+		if advisory := x.Family == Probes || strings.Contains(text, string(RollBack)); (x.Family == Probes || x.Family == Releases) && x.Advisory != advisory {
+			t.Errorf("%s is advisory: %v", text, x.Advisory)
+		}
+	}
+	s.Deployed = nil
+	if slices.ContainsFunc(s.Situations(m, 1, false), func(x Situation) bool { return slices.ContainsFunc(x.Round, OfPlatform) }) {
+		t.Error("a service without a description of its platform has situations for it")
+	}
+}
