@@ -18,7 +18,7 @@ func fileCalls() []row {
 
 func descriptorCalls() []row {
 	const opens = "files of the host can be read and written, and the host keeps its own; /proc and /sys have only what runtimes and ps read, " +
-		"with fixed figures for memory; there are no terminals; O_DIRECT needs no alignment"
+		"with fixed figures for memory unless the machine has a limit; there are no terminals; O_DIRECT needs no alignment"
 	const notifies = "no events for pread, mappings and named pipes"
 	return []row{
 		simulated("open", free|restarts, func(t *thread) int64 { return t.open(t.cwd(0), t.arg[1], t.arg[2]) }, opens),
@@ -69,7 +69,7 @@ func contentCalls() []row {
 		harmless("sync_file_range", "it makes nothing durable, as on Linux").by(onFile((*thread).syncRange)),
 		harmless("readahead", "files are in memory").by(onFile(func(_ *thread, f *file) int64 { return when(!f.inKernel(), fail(unix.EINVAL)) })),
 		refused("cachestat", unix.ENOSYS, "as before Linux 6.5").with(usual),
-		simulated("mmap", free, (*thread).mapShared,
+		simulated("mmap", free, (*thread).mmap,
 			"private memory is passed to the kernel; a mapping of a file of the host does not show later writes"),
 		simulated("mremap", free, (*thread).remap, ""),
 		simulated("shmget", free, (*thread).shmget, ""),

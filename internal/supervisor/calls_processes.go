@@ -123,7 +123,8 @@ func processCalls() []row {
 
 		// Memory.
 		simulated("brk", free, (*thread).brk, ""),
-		passed("mprotect munmap madvise mincore pkey_alloc pkey_free pkey_mprotect", ""),
+		passed("mprotect munmap mincore pkey_alloc pkey_free pkey_mprotect", ""),
+		passed("madvise", "with a memory limit, MADV_FREE frees the pages at once").by((*thread).madvise),
 		harmless("mlock mlock2 munlock mlockall munlockall", "a machine has no swap"),
 		refused("get_mempolicy set_mempolicy set_mempolicy_home_node mbind migrate_pages move_pages", unix.ENOSYS, "as on a kernel without NUMA").with(unnamed),
 		refused("mseal map_shadow_stack", unix.ENOSYS, "the C library does without").with(unnamed),

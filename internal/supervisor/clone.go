@@ -71,6 +71,7 @@ func (t *thread) startChild(c cloning) int64 {
 		t.child = t.p.m.newProcess(real, t.p)
 		t.child.p.adopted(t, c)
 		t.forked()
+		t.child.p.inheritMemory()
 	}
 	child := t.child
 	if args != t.arg {

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"errors"
 	"fmt"
+	"math"
 	"syscall"
 	"time"
 
@@ -25,13 +26,21 @@ type Command struct {
 type Status struct {
 	Code   int
 	Signal syscall.Signal // 0 if it has exited by itself
+	// OverLimit is set if the process was killed because its machine has used too much memory.
+	OverLimit
 }
+
+// OverLimit has the bytes of memory that a machine has used when it was killed, and those that it may use.
+type OverLimit struct{ Used, Limit int64 }
 
 // OK reports whether the process has exited with status 0.
 func (s Status) OK() bool { return s == Status{} }
 
 func (s Status) String() string {
-	if s.Signal != 0 {
+	if s.Limit != 0 {
+		tenths := func(bytes int64) float64 { return math.Ceil(float64(bytes)/(1<<20)*10) / 10 }
+		return fmt.Sprintf("killed at its memory limit of %v MB, with %v MB in use", tenths(s.Limit), tenths(s.Used))
+	} else if s.Signal != 0 {
 		return fmt.Sprintf("signal %d (%v)", int(s.Signal), s.Signal)
 	}
 	return fmt.Sprintf("exit status %d", s.Code)

@@ -23,7 +23,7 @@
 //   - each answer of the kernel passes the tape, so a branch has the hash of its cold run
 //   - no system call reaches the kernel by default: a call without a row is refused
 //   - a call that succeeds without its effect, or that is refused, is noted (Ignored, Refused)
-//   - the processes and files of a machine have limits (capacity.go, space.go)
+//   - the processes and files of a machine have limits (capacity.go, space.go), and so may its memory (memory_limit.go)
 //   - no byte reaches a real network, and no file of the host changes
 //   - calls that only use files take no time and choose no thread, so a cache such as __pycache__ does not change a run;
 //     the exceptions are syncs, and calls that wait for a Disk

@@ -153,7 +153,7 @@ func (t *thread) executed(file, name string, beside *binaryFile) {
 		return id >= 0
 	})
 	p.threads, p.exe = []*thread{t}, t.executable(file)
-	p.hasExecuted, p.exitSignal = true, unix.SIGCHLD
+	p.hasExecuted, p.exitSignal, p.inherited = true, unix.SIGCHLD, 0
 	t.name, t.urgent, t.clearTID = name[:min(len(name), longestName)], false, 0
 	p.beginProgram()
 	t.loaded(beside)

@@ -110,6 +110,7 @@ func (p *Process) raise(sig unix.Signal) {
 
 // poke writes to memory that may be read-only.
 func (t *thread) poke(at uint64, b []byte) {
+	t.p.noteWrite(len(b), 1)
 	t.s.tape.do(func() {
 		_, err := unix.PtracePokeText(t.real, uintptr(at), b)
 		check(err)

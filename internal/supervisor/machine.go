@@ -38,6 +38,8 @@ type MachineConfig struct {
 	Files map[string][]byte
 	// Leeway, unless it is nil, allows further shortcuts: polls that are longer than idleWait, and slow loops.
 	Leeway func() Leeway
+	// MemoryLimit, unless it is 0, is the number of bytes above which all processes are killed; see memory_limit.go.
+	MemoryLimit int64
 }
 
 // Machine is a simulated computer with processes, files and sockets.
@@ -62,6 +64,7 @@ type Machine struct {
 	held   []*thread // ready, but paused
 	stall  stall
 	frozen *frozen // nil before Freeze
+	room   int64   // bytes that the processes may touch before their memory is counted again
 	busy   struct{ calls, at int64 }
 
 	quiet     quiet
@@ -106,6 +109,7 @@ func (m *Machine) Start(c Command) (p *Process, err error) {
 				t.syscall(unix.SYS_CLOSE, uint64(fd))
 			}
 		}
+		t.limitMemory()
 		t.installFilter()
 		t.standardFiles(c)
 	})

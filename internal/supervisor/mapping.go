@@ -29,8 +29,11 @@ func (p *Process) addMapping(m mapping) {
 	p.mappings = append(slices.DeleteFunc(p.mappings, func(o mapping) bool { return m.at <= o.at && o.at+o.size <= m.at+m.size }), m)
 }
 
-// mapShared is mmap with MAP_SHARED.
-func (t *thread) mapShared() int64 {
+// mmap follows shared memory. It gets private memory only on a machine with a limit.
+func (t *thread) mmap() int64 {
+	if t.arg[3]&unix.MAP_SHARED == 0 {
+		return native
+	}
 	var memory any = new(byte)
 	d, ok := objectOf[*diskFile](t.file(4))
 	isFile := ok && t.arg[3]&unix.MAP_ANONYMOUS == 0 && d.inode.isRegular()

@@ -72,6 +72,7 @@ func (t *thread) gather(b []byte, spans ...span) int {
 }
 
 func (t *thread) scatter(b []byte, spans ...span) (n int) {
+	t.p.noteWrite(len(b), len(spans))
 	t.s.tape.ask(askCount, bytesOf(&n), func() { n = t.move(unix.SYS_PROCESS_VM_WRITEV, b, spans) })
 	return n
 }

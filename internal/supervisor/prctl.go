@@ -28,7 +28,7 @@ var prctlOptions = options{call: "prctl", other: refused("", unix.EINVAL, "as on
 	{unix.PR_CAPBSET_READ, simulated("PR_CAPBSET_READ", free, (*thread).readBounding, "")},
 	{unix.PR_GET_SECUREBITS, simulated("PR_GET_SECUREBITS", free, settingOr(0), "")},
 	{unix.PR_GET_SECCOMP, simulated("PR_GET_SECCOMP", free, settingOr(0), "")},
-	{unix.PR_SET_THP_DISABLE, passed("PR_SET_THP_DISABLE", "")},
+	{unix.PR_SET_THP_DISABLE, passed("PR_SET_THP_DISABLE", "with a memory limit, huge pages stay off").by((*thread).setHugePages)},
 	{unix.PR_GET_THP_DISABLE, passed("PR_GET_THP_DISABLE", "")},
 	{unix.PR_SET_PTRACER, harmless("PR_SET_PTRACER", "no program can trace another")},
 	{unix.PR_SET_VMA, refused("PR_SET_VMA", unix.EINVAL, "names of memory regions, as on Linux 5.15").with(unnamed)},

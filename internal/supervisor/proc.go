@@ -29,6 +29,9 @@ func (m *Machine) systemFiles() {
 	for _, f := range fixedFiles {
 		m.generated(f[0], func(*thread) string { return f[1] + "\n" })
 	}
+	if m.isLimited() {
+		m.limitFiles()
+	}
 	m.generated("/proc/sys/kernel/random/uuid", func(*thread) string { return uuid(m.randomBytes(16)) })
 	m.generated("/proc/uptime", func(*thread) string {
 		up := m.monotonic() / tick
@@ -60,7 +63,7 @@ func uuid(b []byte) string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x\n", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
-// fixedFiles have a path, and a text without its last line feed. The machine has one processor, and its cgroup has no limits.
+// fixedFiles have a path, and a text without its last line feed. The machine has one processor, and limitFiles may replace those of its cgroup.
 var fixedFiles = [][2]string{
 	{"/proc/cpuinfo", cpuInfo()},
 	{"/proc/meminfo", fmt.Sprintf("MemTotal: %d kB\nMemFree: %[2]d kB\nMemAvailable: %[2]d kB\nBuffers: 0 kB\nCached: 0 kB\nSwapCached: 0 kB\n"+

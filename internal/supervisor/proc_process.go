@@ -17,7 +17,7 @@ type procSettings struct {
 	oomScore, coreFilter int64
 }
 
-// The sizes that /proc has for each process, because the real ones differ between runs.
+// The sizes that /proc has for each process of a machine without a limit, because the real ones differ between runs.
 const virtualSize, residentSize = 256 << 20, 64 << 20
 
 // procInode returns an entry of a directory in /proc, which exists only while it is used.
@@ -121,14 +121,20 @@ var taskFiles = []struct {
 	{"smaps", task.rollupText},
 	{"smaps_rollup", task.rollupText},
 	{"stat", task.statText},
-	{"statm", func(task) string { return fmt.Sprintln(virtualSize/pageSize, residentSize/pageSize, 0, 0, 0, 0, 0) }},
+	{"statm", task.pagesText},
 	{"status", task.statusText},
 }
 
+func (t task) pagesText() string {
+	virtual, resident := t.p.shownSizes()
+	return fmt.Sprintln(virtual/pageSize, resident/pageSize, 0, 0, 0, 0, 0)
+}
+
 // rollupText describes all memory as one region.
-func (task) rollupText() string {
+func (t task) rollupText() string {
+	virtual, resident := t.p.shownSizes()
 	return fmt.Sprintf("00400000-%x ---p 00000000 00:00 0 [rollup]\nSize: %d kB\nRss: %d kB\nPss: %[3]d kB\nShared_Clean: 0 kB\nShared_Dirty: 0 kB\n"+
-		"Private_Clean: 0 kB\nPrivate_Dirty: %[3]d kB\nAnonymous: %[3]d kB\nAnonHugePages: 0 kB\nSwap: 0 kB\n", stackTop, virtualSize>>10, residentSize>>10)
+		"Private_Clean: 0 kB\nPrivate_Dirty: %[3]d kB\nAnonymous: %[3]d kB\nAnonHugePages: 0 kB\nSwap: 0 kB\n", stackTop, virtual>>10, resident>>10)
 }
 
 func (t task) directory(parent *inode) *inode {
@@ -296,11 +302,12 @@ func (t task) signalSets() (blocked, ignored, caught sigset) {
 func (t task) statusText() string {
 	p := t.p
 	blocked, ignored, caught := t.signalSets()
+	virtual, resident := p.shownSizes()
 	return fmt.Sprintf("Name:\t%s\nUmask:\t%04o\nState:\t%s\nTgid:\t%d\nNgid:\t0\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n",
 		t.comm(), p.umask, t.state(), p.id, t.id, p.parentID()) +
 		p.idLines() + fmt.Sprintf("FDSize:\t%d\nGroups:\t\n", (len(p.files)/64+1)*64) +
 		fmt.Sprintf("VmPeak:\t%8d kB\nVmSize:\t%8[1]d kB\nVmLck:\t%8[3]d kB\nVmHWM:\t%8[2]d kB\nVmRSS:\t%8[2]d kB\nRssAnon:\t%8[2]d kB\nRssFile:\t%8[3]d kB\n"+
-			"RssShmem:\t%8[3]d kB\nVmData:\t%8[2]d kB\nVmSwap:\t%8[3]d kB\n", virtualSize>>10, residentSize>>10, 0) +
+			"RssShmem:\t%8[3]d kB\nVmData:\t%8[2]d kB\nVmSwap:\t%8[3]d kB\n", virtual>>10, resident>>10, 0) +
 		fmt.Sprintf("Threads:\t%d\nSigBlk:\t%016x\nSigIgn:\t%016x\nSigCgt:\t%016x\n", len(p.threads), blocked, ignored, caught) +
 		fmt.Sprintf("CapInh:\t%016x\nCapPrm:\t%016x\nCapEff:\t%016x\nCpus_allowed:\t1\nCpus_allowed_list:\t0\nMems_allowed_list:\t0\n", p.inheritable, p.permitted, p.effective) +
 		"voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n"
@@ -314,9 +321,10 @@ func (t task) statText() string {
 		cpu = p.cpuTime()
 	}
 	blocked, ignored, caught := t.signalSets()
+	virtual, resident := p.shownSizes()
 	return fmt.Sprintf("%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 %d 0 0 0 20 0 %d 0 %d %d %d %d 0 0 %d 0 0 0 %d %d %d 0 0 0 %d%s\n",
 		t.id, t.comm(), t.state()[0], p.parentID(), p.group, p.session, cpu/tick, len(p.threads), (uptime+p.inProc.started)/tick,
-		virtualSize, residentSize/pageSize, uint64(unlimited), stackTop-1<<16, blocked&low, ignored&low, caught&low, unix.SIGCHLD, strings.Repeat(" 0", 14))
+		virtual, resident/pageSize, uint64(unlimited), stackTop-1<<16, blocked&low, ignored&low, caught&low, unix.SIGCHLD, strings.Repeat(" 0", 14))
 }
 
 // limitNames has the names and units of the resources in order.

@@ -21,6 +21,9 @@ type Process struct {
 	sharesMemory   bool      // with its parent, until it executes a program
 	heapEnd        uint64
 	resident       int64 // bytes of memory, when they were last measured
+	inherited      int64 // bytes that it has shared with its parent at first, if the machine has a limit
+	faults         int64 // of the real process, at its last stop
+	overLimit      OverLimit
 	limits         limits
 	settings       map[uint64]uint64 // of prctl, by the option that reads them
 	openFiles
@@ -147,7 +150,7 @@ func (p *Process) end(status unix.WaitStatus) {
 		f()
 	}
 	if p.exited != nil {
-		p.exited(Status{Code: max(status.ExitStatus(), 0), Signal: max(status.Signal(), 0)})
+		p.exited(Status{Code: max(status.ExitStatus(), 0), Signal: max(status.Signal(), 0), OverLimit: p.overLimit})
 	}
 }
 

@@ -66,7 +66,7 @@ func (t *thread) nextStop(request int, sig unix.Signal) unix.WaitStatus {
 	}
 	t.resume(request, sig)
 	for {
-		if id, status := wait(which); id == t.real || id < 0 {
+		if id, status := t.p.wait(which); id == t.real || id < 0 {
 			return status
 		}
 	}
@@ -105,10 +105,23 @@ func (t *thread) newChild() int {
 }
 
 // wait returns the next stop or the end of a thread. It returns -1 if there is no such thread.
-func wait(id int) (int, unix.WaitStatus) {
+func wait(id int) (int, unix.WaitStatus) { return waitWithUsage(id, nil) }
+
+// wait is the function wait for a thread of this process.
+func (p *Process) wait(id int) (int, unix.WaitStatus) {
+	if !p.m.isLimited() {
+		return wait(id)
+	}
+	var usage unix.Rusage
+	got, status := waitWithUsage(id, &usage)
+	p.noteFaults(&usage)
+	return got, status
+}
+
+func waitWithUsage(id int, usage *unix.Rusage) (int, unix.WaitStatus) {
 	for {
 		status := unix.WaitStatus(unix.SIGKILL)
-		got, _, no := unix.Syscall6(unix.SYS_WAIT4, uintptr(id), uintptr(unsafe.Pointer(&status)), unix.WALL|unix.WNOTHREAD, 0, 0, 0)
+		got, _, no := unix.Syscall6(unix.SYS_WAIT4, uintptr(id), uintptr(unsafe.Pointer(&status)), unix.WALL|unix.WNOTHREAD, uintptr(unsafe.Pointer(usage)), 0, 0)
 		if no != unix.EINTR {
 			return int(got), status
 		}

@@ -163,6 +163,10 @@ func (s *Supervisor) step(t *thread) {
 	}
 	s.shared.clock.limit = uptime + s.now + slice
 	for s.run(t) {
+		killed := t.p.m.enforceLimit()
+		if killed {
+			return
+		}
 		t.getRegs(&t.regs)
 		t.call = call{inCall: true, first: true, began: s.now, deadline: never}
 		t.nr, t.arg = t.regs.call()

@@ -23,12 +23,13 @@ import (
 
 // story is a run of a guest with a branch point.
 type story struct {
-	t     *testing.T
-	dir   string
-	guest string
-	seed  uint64
-	step  int        // before which the branch point is; 0 for the time at which the guest prints "point"
-	after func(*lab) // is called at the branch point
+	t      *testing.T
+	dir    string
+	guest  string
+	seed   uint64
+	memory int64      // the limit of the machine
+	step   int        // before which the branch point is; 0 for the time at which the guest prints "point"
+	after  func(*lab) // is called at the branch point
 }
 
 // ending is what must be equal in a branch and in its cold run.
@@ -36,14 +37,15 @@ type ending struct {
 	output, err string
 	hash        uint64
 	steps       int
+	status      Status
 }
 
 func (s story) play(b *Branch) (e ending) {
-	l := newLab(s.t, Config{Seed: s.seed, Shortcuts: true, Branch: b}, s.dir)
+	l := newLimitedLab(s.t, Config{Seed: s.seed, Shortcuts: true, Branch: b}, s.dir, s.memory)
 	defer l.Close()
 	ended, passed := false, false
 	_, err := l.m.Start(Command{Args: self(s.guest).Args, Env: []string{"PATH=/usr/bin:/bin"}, Dir: s.dir,
-		Output: func(_ int, line string) { e.output += line + "\n" }, Exited: func(Status) { ended = true }})
+		Output: func(_ int, line string) { e.output += line + "\n" }, Exited: func(status Status) { ended, e.status = true, status }})
 	for ; err == nil && !ended && l.Next() < 2*time.Hour; e.steps++ {
 		due := s.step > 0 && e.steps >= s.step && l.Obstacle() == nil || strings.Contains(e.output, "point\n")
 		if due && !passed {

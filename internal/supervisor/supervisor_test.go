@@ -43,11 +43,14 @@ func newDir(t *testing.T) string {
 	return dir
 }
 
-func newLab(t *testing.T, cfg Config, dir string) *lab {
+func newLab(t *testing.T, cfg Config, dir string) *lab { return newLimitedLab(t, cfg, dir, 0) }
+
+func newLimitedLab(t *testing.T, cfg Config, dir string, memory int64) *lab {
 	cfg.Epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	s := ok(New(cfg))
 	go s.Watch()
-	m := s.NewMachine(MachineConfig{Name: "m", IP: netip.MustParseAddr("10.0.0.1"), Net: noNetwork{}, Hosts: func() string { return "" }, Volumes: []string{dir + "/data"}})
+	m := s.NewMachine(MachineConfig{Name: "m", IP: netip.MustParseAddr("10.0.0.1"), Net: noNetwork{}, Hosts: func() string { return "" }, Volumes: []string{dir + "/data"},
+		MemoryLimit: memory})
 	return &lab{s, t, m, dir}
 }
 

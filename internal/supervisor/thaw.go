@@ -44,6 +44,7 @@ func (s *Supervisor) thaw(w *worldImage) {
 		})
 		first.perform(unix.SYS_SETPGID) // see relatives
 		im.giveThreads(first)
+		p.forgetFaults()
 	}
 }
 
