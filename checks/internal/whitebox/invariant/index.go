@@ -9,14 +9,15 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// checkEvery limits the cost: one of this many fetch responses is compared with the files.
-const checkEvery = 64
+// checkEvery limits the cost: one of this many fetch responses is compared with the files. A comparison reads the whole
+// segment, so the number grows by as much for each longSegment bytes before the records.
+const checkEvery, longSegment = 64, 1 << 20
 
 // checkPosition checks W20 for a fetch: the position at which the engine found the records is the one
 // that a scan of the segment from its first byte finds. While a compacted segment replaces others, the
 // engine may have read the new segment or an old one.
 func (c *Checker) checkPosition(n int, p *partition, f *view.FetchServed) {
-	if c.served++; c.disk == nil || c.served%checkEvery != 0 || p.rep(n).damaged() {
+	if c.served++; c.disk == nil || int64(c.served)%(checkEvery*(1+f.Pos/longSegment)) != 0 || p.rep(n).damaged() {
 		return
 	}
 	if v := p.rep(n).volume; v > 0 && slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 != v }) {

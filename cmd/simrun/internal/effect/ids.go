@@ -59,7 +59,8 @@ func (f *flow) mentions(ids []string, texts ...string) []string {
 	for _, id := range ids {
 		added[id] = true
 	}
-	for _, word := range token.FindAllString(strings.Join(texts, " "), -1) {
+	words := strings.Fields(strings.Join(texts, " ")) // the expression is slow for the spaces of a large record
+	for _, word := range token.FindAllString(strings.Join(words, " "), -1) {
 		edges := []int{-1}
 		for i, c := range word {
 			if strings.ContainsRune("-_.:", c) {
