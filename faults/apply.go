@@ -264,6 +264,9 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 		in.breakVolumes(f, v)
 		return false // it counts when it affects an operation
 	}
+	if f.Action == Deny {
+		return in.deny(f, n)
+	}
 	if !w.Up(n) {
 		in.skip(f, []string{n}, "its process is down already")
 		return false

@@ -48,6 +48,7 @@ const (
 	Hold         Action = "hold"         // requests or responses of one class from a node are delayed until For has passed
 	Late         Action = "late"         // the next message of one class from a node arrives only after another change, at the latest after For
 	Refuse       Action = "refuse"       // a node responds to half of the requests of one class with a retriable error for For
+	Deny         Action = "deny"         // the brokers withdraw a permission of a client for For
 )
 
 // actionSyntax describes the parts that a fault of an action has.
@@ -101,6 +102,7 @@ var actionSyntaxes = [...]actionSyntax{
 	{action: Late, sides: 1, hasDuration: true, hasDelay: true, hasClass: true, hasChange: true},
 	{action: Refuse, sides: 1, hasDuration: true, hasClass: true, hasError: true},
 	{action: Stall, sides: 1, hasDuration: true},
+	{action: Deny, sides: 1, hasDuration: true},
 }
 
 func syntaxOf(a Action) (actionSyntax, bool) {
@@ -128,8 +130,11 @@ func (a Action) affectsDisks() bool { s, _ := syntaxOf(a); return s.affectsDisks
 
 // preposition is the word between the class of requests and the targets.
 func (a Action) preposition() string {
-	if a == Refuse {
+	switch a {
+	case Refuse:
 		return "at"
+	case Deny:
+		return "to"
 	}
 	return "from"
 }
@@ -144,7 +149,7 @@ type Fault struct {
 	Steps  []Step        // its trigger: the fault is injected when the last condition is met
 	Before Event         // the fault is skipped if this has happened after the last event of Steps; What is "" without it
 	Action Action
-	Class  string     // of Hold, Late and Refuse: the class of requests, as the simulation names it
+	Class  string     // of Hold, Late and Refuse: the class of requests, as the simulation names it. Of Deny: the permission
 	Error  string     // of Refuse: the name of the error
 	File   FileFault  // the operation on a file with which the fault begins, if any
 	Timer  TimerFault // the timer with which the fault begins, if any
@@ -157,13 +162,16 @@ type Fault struct {
 
 	Request RequestFault // the moment of a client with which the fault begins, if any
 	Thread  string       // of Stall, in the log: the name of the thread that was delayed
+	Topic   string       // of Deny: the only topic that it concerns, if any
 }
 
 // String returns the fault without its time or trigger, in the form that Parse reads.
 func (f Fault) String() string {
 	var b strings.Builder
 	b.WriteString(string(f.Action))
-	if f.Class != "" {
+	if f.Topic != "" {
+		b.WriteString(" " + f.Class + " of " + f.Topic + " " + f.Action.preposition())
+	} else if f.Class != "" {
 		b.WriteString(" " + f.Class + " " + f.Action.preposition())
 	}
 	if f.File.Kind != "" && f.File.When == "" {

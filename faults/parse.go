@@ -116,6 +116,11 @@ func (p *parser) fault(f *Fault) (err error) {
 			return fmt.Errorf("%s needs a request class and a node, as in: %s heartbeat from n1 for 4s", f.Action, f.Action)
 		}
 	}
+	if f.Action == Deny {
+		if err := p.permission(f); err != nil {
+			return err
+		}
+	}
 	if sh.hasTimer {
 		if err := p.timerClass(f); err != nil {
 			return err

@@ -35,6 +35,11 @@ func (in *Injector) refuse(f Fault, n string) bool {
 	if w, ok := in.world.(Refuser); ok {
 		end, why = w.Refuse(n, f.Class, f.Error, f.At.Add(f.For))
 	}
+	return in.lastUntilEnd(f, n, end, why)
+}
+
+// lastUntilEnd logs a fault that the world has begun, and schedules its end. If end is nil, it logs why the fault is skipped.
+func (in *Injector) lastUntilEnd(f Fault, n string, end func(), why string) bool {
 	if end == nil {
 		in.skip(f, []string{n}, why)
 		return false

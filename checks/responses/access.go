@@ -15,6 +15,7 @@ import (
 // authorizes is true for another engine, whose description may configure an authorizer.
 func authorizes(r *refusal) bool { return r.cfg.Authorizer || otherEngine(r) }
 
+func wasDenied(r *refusal) bool       { return r.cfg.Denied != nil && r.cfg.Denied(r.client) }
 func lacksAuthorizer(r *refusal) bool { return !r.cfg.Authorizer }
 func duringLogin(r *refusal) bool     { return r.cfg.Logins || slices.Contains(logins, r.key) }
 

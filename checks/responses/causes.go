@@ -71,6 +71,7 @@ var (
 
 const (
 	byAuthorizer = "the cluster has an authorizer" // A2 checks its decision
+	byDenial     = "a fault has withdrawn a permission of the client"
 	byRelease    = "the broker is another release or implementation"
 	notTheHolder = "the producer id and epoch may not be the current ones of the transactional id"
 	notInTxn     = "the transaction may not be open, or may lack the partition"
@@ -185,6 +186,8 @@ var causes = []cause{
 	// Access.
 	{kerr.TopicAuthorizationFailed, nil, byAuthorizer, authorizes},
 	{kerr.GroupAuthorizationFailed, nil, byAuthorizer, authorizes},
+	{kerr.TopicAuthorizationFailed, nil, byDenial, wasDenied},
+	{kerr.GroupAuthorizationFailed, nil, byDenial, wasDenied},
 	{kerr.ClusterAuthorizationFailed, nil, byAuthorizer, authorizes},
 	{kerr.TransactionalIDAuthorizationFailed, nil, byAuthorizer, authorizes},
 	{kerr.DelegationTokenAuthorizationFailed, tokens, byAuthorizer, authorizes},

@@ -35,6 +35,8 @@ type Config struct {
 	Buggify    bool  // nodes may repeat their requests without a fault
 	EpochMs    int64 // wall clock at the start
 	ClientName func(id int32) string
+	// Denied reports whether a fault has withdrawn a permission of a client; nil: none has.
+	Denied func(client int32) bool
 	// LostGroups reports whether the logs of group coordinators may have lost committed records; nil: they have not.
 	LostGroups func() bool
 	State      State // nil for an engine other than Trial's own

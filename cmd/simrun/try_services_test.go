@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -76,6 +77,7 @@ func (s testService) client() *kgo.Client {
 	if s.is("one-session") {
 		opts = append(opts, kgo.OnPartitionsLost(func(context.Context, *kgo.Client, map[string][]int32) { givenUp.Store(true) }))
 	}
+	opts = append(opts, s.login()...)
 	if s.is("one-id") {
 		opts = append(opts, kgo.InstanceID("the-same"))
 	}
@@ -189,6 +191,11 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 		return
 	case s.is("slow"):
 		time.Sleep(time.Second)
+	case s.is("hoards"):
+		hoard = append(hoard, bytes.Repeat(order.Value, 10))
+	case s.is("skips-errors"):
+		cl.ProduceSync(context.Background(), out)
+		return
 	case s.is("counts"):
 		textAt("store:7000/add")
 	case s.is("hangs") && string(order.Key) == "rec-50":

@@ -87,8 +87,22 @@ func (b *Broker) updateAuthorizer(im *image.Image) {
 // permitted reports whether the client may use an operation on a resource. It is for filters of lists, and for
 // permissions that have an alternative.
 func (r *request) permitted(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
-	return r.b.authorizer == nil || r.b.authorizer.Allows(r.subject, op, typ, name)
+	return !r.b.cfg.Denials.Deny(r.subject, op, typ, name) && (r.b.authorizer == nil || r.b.authorizer.Allows(r.subject, op, typ, name))
 }
+
+// guarded reports whether the client may lack a permission.
+func (r *request) guarded() bool { return r.b.authorizer != nil || r.b.cfg.Denials.Concern(r.subject) }
+
+// authorizer returns that of the broker, or one that allows all.
+func (r *request) authorizer() *acl.Authorizer {
+	if r.b.authorizer == nil {
+		return acl.New(nil, nil, true)
+	}
+	return r.b.authorizer
+}
+
+// accessHash changes with the metadata and with the denials.
+func (b *Broker) accessHash() uint64 { return b.image.Hash() + b.cfg.Denials.Changes() }
 
 // allowed is like permitted, and logs a refusal, as Kafka's kafka.authorizer.logger does.
 func (r *request) allowed(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {
@@ -129,7 +143,7 @@ func (r *request) allowedCluster(op kmsg.ACLOperation) bool {
 // authorizedOperations returns the operations that the client may use on a resource, as responses
 // show them (KIP-430).
 func (r *request) authorizedOperations(typ kmsg.ACLResourceType, name string) int32 {
-	return r.b.authorizer.AllowedOperations(r.subject, typ, name)
+	return r.authorizer().AllowedOperations(r.subject, typ, name)
 }
 
 // refuse answers the whole request with one error. A produce request without a response closes the

@@ -40,7 +40,7 @@ func guardProduce(r *request) bool {
 // deniesFetch reports whether the client of a fetch request must not read a topic. A follower needs
 // permission for the cluster instead.
 func (f *delayedFetch) deniesFetch(topic string) bool {
-	if f.b.authorizer == nil {
+	if !f.r.guarded() {
 		return false
 	}
 	if f.follower >= 0 {

@@ -14,7 +14,7 @@ func guardInitProducerID(r *request) bool {
 	if req.TransactionalID != nil {
 		return r.allowedTransaction(kmsg.ACLOperationWrite, *req.TransactionalID) || r.refuse(kerr.TransactionalIDAuthorizationFailed)
 	}
-	return r.b.authorizer.AllowsAny(r.subject, kmsg.ACLOperationWrite, kmsg.ACLResourceTypeTopic) ||
+	return r.authorizer().AllowsAny(r.subject, kmsg.ACLOperationWrite, kmsg.ACLResourceTypeTopic) ||
 		r.allowedCluster(kmsg.ACLOperationIdempotentWrite) || r.refuse(kerr.ClusterAuthorizationFailed)
 }
 

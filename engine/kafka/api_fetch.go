@@ -281,7 +281,7 @@ func (f *delayedFetch) sessionSlot(p *session.Part, args *replica.FetchArgs, sam
 		s = &fetchSlot{}
 		p.Read = s
 	}
-	if same && s.of != nil && s.metadata == f.b.image.Hash() && s.part != nil && s.hosted.phase == online {
+	if same && s.of != nil && s.metadata == f.b.accessHash() && s.part != nil && s.hosted.phase == online {
 		s.args.ToEnd, s.corrupt = false, false
 		if s.sameArgs = s.params == p.FetchParams; !s.sameArgs {
 			s.setParams(p.FetchParams)
@@ -297,7 +297,7 @@ func (f *delayedFetch) sessionSlot(p *session.Part, args *replica.FetchArgs, sam
 
 // fill prepares a slot for a partition.
 func (f *delayedFetch) fill(s *fetchSlot, key session.Key, ask session.FetchParams, args *replica.FetchArgs) {
-	*s = fetchSlot{key: key, args: *args, metadata: f.b.image.Hash()}
+	*s = fetchSlot{key: key, args: *args, metadata: f.b.accessHash()}
 	s.setParams(ask)
 	if n := len(f.slots); n > 0 && f.slots[n-1] != s && f.slots[n-1].ofTopic(&key) {
 		s.topic, s.code = f.slots[n-1].topic, f.slots[n-1].topicCode

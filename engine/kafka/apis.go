@@ -17,7 +17,7 @@ type api struct {
 	// advertised range holds its oldest version (KAFKA-18659).
 	advertised int16
 	handle     func(r *request)
-	guard      guard              // called only if there is an authorizer
+	guard      guard              // called only if the client may lack a permission
 	enabled    func(*Broker) bool // nil: always
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"trial/engine"
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/sasl"
@@ -33,6 +34,8 @@ type Config struct {
 	// Certificate is for hosts that do not encrypt, as in the simulator. It returns the name in the certificate of a connection
 	// that has sent a request; "" without a certificate. It may be nil.
 	Certificate func(engine.ConnID) string
+	// Denials are for the faults of the simulator. They may be nil.
+	Denials *acl.Denials
 	// InterBroker is the name of the listener at which brokers connect to each other
 	// (inter.broker.listener.name); empty: the first one.
 	InterBroker string

@@ -17,7 +17,7 @@ import (
 type idleSlots struct {
 	session  *session.Session // nil: no slot is idle
 	epoch    int32            // of the session after the last request
-	metadata uint64           // hash of the image with which the slots were prepared
+	metadata uint64           // the accessHash with which the slots were prepared
 	reviewAt clock.Instant    // from then on a request reads all partitions again
 	lastAt   clock.Instant    // when the last request arrived
 
@@ -33,7 +33,7 @@ type idleSlots struct {
 func (f *delayedFetch) continueSession(req *kmsg.FetchRequest, args *replica.FetchArgs) bool {
 	q, now := &f.idle, f.b.h.Now()
 	if q.session == nil || q.session != f.session || f.epoch != session.Next(q.epoch) || f.args != *args || now >= q.reviewAt ||
-		q.metadata != f.b.image.Hash() || len(req.ForgottenTopics) > 0 || f.session.Len() != len(q.all) || f.b.disturbances != nil {
+		q.metadata != f.b.accessHash() || len(req.ForgottenTopics) > 0 || f.session.Len() != len(q.all) || f.b.disturbances != nil {
 		return false
 	}
 	for _, s := range q.changed { // their wake-ups may come later
@@ -64,7 +64,7 @@ func (f *delayedFetch) reviewed() {
 		return
 	}
 	q, now := &f.idle, f.b.h.Now()
-	q.session, q.epoch, q.metadata, q.reviewAt, q.lastAt = f.session, f.epoch, f.b.image.Hash(), now.Add(clock.Ms(wire.ReviewMs)), now
+	q.session, q.epoch, q.metadata, q.reviewAt, q.lastAt = f.session, f.epoch, f.b.accessHash(), now.Add(clock.Ms(wire.ReviewMs)), now
 	q.all = append(q.all[:0], f.slots...)
 }
 

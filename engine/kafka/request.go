@@ -60,7 +60,7 @@ func (r *request) start() {
 		r.refuse(kerr.UnsupportedVersion)
 		return
 	}
-	if r.b.authorizer != nil && !r.api.guard(r) {
+	if r.guarded() && !r.api.guard(r) {
 		return
 	}
 	r.api.handle(r)

@@ -27,6 +27,9 @@ type kafkaLink struct {
 	holds   int    // the number of the latest hold
 	held    func() // delivers the empty response to a fetch; see hold
 	beforeJump
+
+	login    *login // nil unless one is in progress
+	rejected bool   // a login has failed
 }
 
 // largestRequest is Kafka's socket.request.max.bytes. A broker closes the connection after a larger size.
@@ -62,6 +65,13 @@ func (l *link) writeKafka(b []byte) {
 }
 
 func (l *link) request(frame []byte) {
+	if l.kafka.rejected {
+		return
+	}
+	answered := l.logIn(frame)
+	if answered {
+		return
+	}
 	l.noteHeartbeat(frame)
 	x, _ := l.kafka.pairs.Request(struct{}{}, frame, func(kmsg.Key) bool { return true }) // the broker handles a broken one
 	if m := l.n.machine; m != nil && x != nil {

@@ -19,6 +19,7 @@ import (
 type Node struct {
 	// OnRefuse, if it is not nil, makes the server of the node respond with errors; see faults.Refuser.
 	OnRefuse func(class, errorName string) (end func())
+	logins
 
 	w       *World
 	name    string

@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"regexp"
 	"slices"
 	"time"
@@ -43,6 +44,10 @@ type Service struct {
 	MostRestarts int
 	StopSignal   Signal        // SIGTERM if it is zero
 	Grace        time.Duration // from StopSignal to SIGKILL; 30 seconds if it is zero
+	// MemoryLimit, unless it is zero, is the number of bytes above which a machine is killed. It needs virtual time.
+	MemoryLimit int64
+	// Passwords, if it is not nil, returns what may be the password with which a machine logs in to brokers.
+	Passwords func(m *Machine) iter.Seq[string]
 	// After are the conditions for the first start.
 	After []Need
 	// A machine is ready when it listens at Port, has printed ReadyLine, and ReadyCommand has succeeded on it, as far as these

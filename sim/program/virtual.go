@@ -79,6 +79,7 @@ func (v *virtual) add(m *Machine) (computer, error) {
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home}
 	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Release().Root, m.hostname()
 	cfg.Files, cfg.Volumes = m.filesByPath(), m.volumePaths()
+	cfg.MemoryLimit = m.Service.MemoryLimit
 	if v.w.idle.on {
 		cfg.Leeway = m.leeway
 	}

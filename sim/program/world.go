@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/engine/kafka/sasl"
 	"trial/internal/supervisor"
 	"trial/internal/tlsend"
 	"trial/internal/wiretap"
@@ -17,6 +18,7 @@ import (
 type Config struct {
 	Epoch    time.Time // the wall clock at the start of the cluster
 	RealTime bool
+	Users    []User // of the brokers
 	// Patience, Hidden, Trace and Branch are those of the supervisor.
 	Patience time.Duration
 	Hidden   []string
@@ -47,6 +49,8 @@ type World struct {
 	tap       *wiretap.Tap
 	authority *tlsend.Authority
 	brokers   []string
+	users     []User
+	scram     map[scramKey]sasl.ScramCredential
 	computers computers
 	nodes     []*Node
 	services  []*Service
@@ -110,6 +114,7 @@ type computer interface {
 // Open adds programs to a run. In virtual time it locks the goroutine to its thread for good. The caller ends with Close.
 func Open(live *cluster.Live, cfg Config) (w *World, err error) {
 	w = newWorld(live)
+	w.users = cfg.Users
 	if cfg.Go == nil {
 		cfg.Go = func(f func()) { go f() }
 	}
@@ -123,7 +128,7 @@ func Open(live *cluster.Live, cfg Config) (w *World, err error) {
 
 func newWorld(live *cluster.Live) *World {
 	p := live.Stage().Plan()
-	w := &World{live: live, tap: run.TapOf(live.Stage()), brokers: p.BrokerNames(), routes: map[Endpoint]Endpoint{}}
+	w := &World{live: live, tap: run.TapOf(live.Stage()), brokers: p.BrokerNames(), routes: map[Endpoint]Endpoint{}, scram: map[scramKey]sasl.ScramCredential{}}
 	w.authority = tlsend.NewAuthority(p.Seed, slices.Concat(w.brokers, brokerAliases, []string{"localhost", "127.0.0.1"}))
 	return w
 }

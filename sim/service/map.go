@@ -34,6 +34,8 @@ type Service struct {
 	Library       string               `json:"library,omitempty"`     // as it names itself to brokers
 	Coordinator   string               `json:"coordinator,omitempty"` // before the faults
 	Leaders       []string             `json:"leaders,omitempty"`     // the brokers that get its records then
+	LogsIn        bool                 `json:"logsIn,omitempty"`      // with SASL
+	MemoryLimit   int64                `json:"memoryLimit,omitempty"` // in bytes
 	// CommitsSeldom says that the first seconds had no commit.
 	CommitsSeldom bool `json:"commitsSeldom,omitempty"`
 	Timeouts

@@ -203,7 +203,7 @@ func (s *Setting) KindOf(f faults.Fault) string {
 	switch {
 	case IsRollout(f):
 		return Deployments
-	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Refuse && slices.Contains(CallClasses, f.Class):
+	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || f.Action == faults.Refuse && slices.Contains(CallClasses, f.Class):
 		return AllFaults
 	case f.Right != nil || f.Action == faults.Hold:
 		return Network
@@ -232,7 +232,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return Load
 	case IsEvent(f):
 		return OddInput
-	case f.Action == faults.Refuse || slices.Contains(faults.VolumeActions(), f.Action):
+	case f.Action == faults.Refuse || f.Action == faults.Deny || slices.Contains(faults.VolumeActions(), f.Action):
 		return Refusals
 	case (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
 		return Ends

@@ -16,8 +16,8 @@ type Timeouts struct {
 
 // deliveryTimeouts says for how long the producers of a library retry by default. The key is its name in ApiVersions.
 var deliveryTimeouts = map[string]clock.Duration{
-	"apache-kafka-java": 120 * clock.Second, // delivery.timeout.ms
-	"sarama":            125 * clock.Second, // four attempts, each with a network timeout of 30 s
+	javaLibrary: 120 * clock.Second, // delivery.timeout.ms
+	"sarama":    125 * clock.Second, // four attempts, each with a network timeout of 30 s
 }
 
 // DeliveryTimeout returns a timeout that is not on the wire. Libraries that the table lacks get librdkafka's message.timeout.ms,
@@ -50,3 +50,6 @@ func (t Timeouts) beyondSession() clock.Duration {
 func (t Timeouts) beyondRetries() clock.Duration {
 	return beyond(max(clock.Ms(t.PollMs), 2*clock.Minute))
 }
+
+// javaLibrary is the name that the clients of Apache Kafka tell the brokers.
+const javaLibrary = "apache-kafka-java"

@@ -91,7 +91,9 @@ func (s *situationSearch) begin(o *outcome) (report bool) {
 	if kind := string(s.r.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
 		s.Setting.Kinds = []string{kind}
 	}
-	s.Setting.Possible = func(f faults.Fault) bool { return f.Action != faults.Stall && !service.SetsClock(f) }
+	s.Setting.Possible = func(f faults.Fault) bool {
+		return f.Action != faults.Stall && !service.SetsClock(f) && (f.Action != faults.Deny || !s.base.plan.Audited())
+	}
 	for _, v := range s.Map.Services {
 		s.Setting.Machines = append(s.Setting.Machines, v.Machines...)
 	}

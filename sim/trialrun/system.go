@@ -143,7 +143,7 @@ func (s *System) supports(a faults.Action) bool {
 		return false
 	case faults.Stall: // its nodes have no threads
 		return false
-	case faults.Refuse: // it needs to know the errors of the protocol
+	case faults.Refuse, faults.Deny: // they need to know the errors of the protocol
 		return false
 	case faults.ClockAhead, faults.ClockBack: // the checkers would have to allow for them
 		return false

@@ -127,7 +127,7 @@ const (
 var (
 	actionNeeds = map[faults.Action]string{
 		faults.LateTimer: needsTimers, faults.Refuse: needsRefusals, faults.ClockAhead: needsClocks, faults.ClockBack: needsClocks,
-		faults.Rot: needsRepair, faults.Misdirect: needsRepair,
+		faults.Rot: needsRepair, faults.Misdirect: needsRepair, faults.Deny: needsRefusals,
 	}
 	eventNeeds = map[faults.Happening]string{
 		faults.TimerFiring: needsTimers, faults.RecoveryStart: needsRecovery, faults.RecoveryEnd: needsLogs, faults.Vote: needsKRaft,

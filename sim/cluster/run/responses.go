@@ -1,6 +1,8 @@
 package run
 
 import (
+	"slices"
+
 	"trial/checks/responses"
 	"trial/clock"
 	"trial/engine"
@@ -18,6 +20,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 		Nodes: p.Brokers, Settings: []map[string]string{p.BrokerSettings()}, ClusterID: world.ClusterID, EpochMs: epochMs,
 		Buggify: p.Buggify, Logins: p.Secured(), Authorizer: p.Authorizes(), Prepared: p.Start != plan.Start{},
 		ClientName: func(id int32) string { return r.NodeName(engine.NodeID(id)) },
+		Denied:     func(id int32) bool { return slices.Contains(r.Denied, engine.NodeID(id)) },
 		LostGroups: func() bool { return !r.panel.Logs().Allow("G12") },
 	}
 	for _, u := range p.Updates {

@@ -16,6 +16,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/engine/kafka/acl"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
 	"trial/internal/xslices"
@@ -87,6 +88,9 @@ type Cluster struct {
 	newPasswords map[string]string // see NotePassword
 	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
 	Refusing bool
+	// Denied has the clients that a deny fault has hit.
+	Denied  []engine.NodeID
+	denials acl.Denials
 
 	clockFaults map[engine.NodeID]int // how often the wall clock of a node was set
 
@@ -190,7 +194,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 		cfg := kafka.Config{
 			ControllerOnly: node.Roles == plan.ControllerOnly, Rack: node.Rack,
 			NodeID: id, ClusterID: ClusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
-			Release:   p.Release(),
+			Release: p.Release(), Denials: &w.denials,
 			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
 			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
 		}

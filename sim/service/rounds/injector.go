@@ -134,7 +134,7 @@ func (j *Injector) hit(in *Injection, s cluster.Struck) {
 		return
 	}
 	in.Hits.Add(s.At, 0, promise.TextOf(f), s.Nodes)
-	if class := strings.TrimSuffix(f.Class, "-answer"); class != "" && class != plan.ReplicationClass {
+	if class := strings.TrimSuffix(f.Class, "-answer"); class != "" && class != plan.ReplicationClass && f.Action != faults.Deny {
 		before := j.Host.Requests(class)
 		j.Host.At(time.Duration(s.At.Add(f.For)), func() { in.idle = j.Host.Requests(class) == before })
 	}

@@ -53,20 +53,23 @@ type Traffic struct {
 func New(w *world.World) (t *Traffic, err error) {
 	t = &Traffic{World: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
-	t.producer, err = w.Stage.Producer(spec.LoadNode)
+	t.producer, err = w.Stage.Producer(spec.LoadNode, func(c *client.ProducerConfig) { c.BufferMemory = service.MostBacklog })
 	return t, err
 }
 
 // SentRecord is a record of a load, or odd input.
 type SentRecord struct {
 	*cluster.Sent
-	At   time.Duration
-	unit *unit
+	At    time.Duration
+	unit  *unit
+	value string // all its promise.Records share it
 }
 
 // Record returns it as promises see it.
 func (s SentRecord) Record() promise.Record {
-	return promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, nil)
+	r := promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, nil)
+	r.Value = s.value
+	return r
 }
 
 // burst is the number of records that are sent at once, in each group of twice as many. Services make other mistakes with
@@ -162,6 +165,7 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 		headers = append(headers, client.Header{Key: h.Name, Value: h.Value.Bytes()})
 	}
 	s := SentRecord{Sent: t.producer.SendWithHeaders(l.Topic, t.partitionFor(l), x.Key.Bytes(), x.Value.Bytes(), headers), At: t.Now(), unit: u}
+	s.value = string(s.Value)
 	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.Decoded(s.Record()))
 	return s
 }

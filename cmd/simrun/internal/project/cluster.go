@@ -18,6 +18,7 @@ type Cluster struct {
 	Brokers int               // of the file
 	Configs map[string]string // that apply to Trial's brokers
 	Topics  []Topic
+	Users   []User
 	// OldRelease is that of the image, if it has versions of requests that Kafka 4 has removed (KIP-896).
 	OldRelease string
 	// Hosts are the names in advertised listeners, and LocalPorts the ports of those at localhost.
@@ -43,6 +44,8 @@ var (
 	hostName     = regexp.MustCompile(`^[\w.-]*[A-Za-z][\w.-]*$`)
 	// ofWiring matches the configs that only connect the containers, and those that services cannot notice.
 	ofWiring = regexp.MustCompile(`^(zookeeper|confluent|metrics?|jmx|log4j|advertised|kraft)\.|^(port|host\.name|cluster\.id|enable\.kraft)$|\.num\.partitions$`)
+	// ofLogins matches the configs that addUsers reads, and those that choose mechanisms. Each port has all of them.
+	ofLogins = regexp.MustCompile(`(^|\.)sasl\.(jaas\.config|enabled\.mechanisms|mechanism\..*)$`)
 	// ofSecurity matches the configs that would lock out Trial's own clients.
 	ofSecurity    = regexp.MustCompile(`^(ssl|sasl|security|authorizer|delegation|listener|super|allow)\.`)
 	ofReplication = regexp.MustCompile(`replication\.factor$|min\.isr$|^min\.insync\.replicas$`)
@@ -95,6 +98,7 @@ func (c *Cluster) addNode(s *Service, n node) error {
 	}
 	c.advertise(n.Configs["advertised.listeners"])
 	c.addConfigs(s, n.Configs)
+	c.addUsers(s)
 	topics, err := n.topics()
 	c.addTopics(topics...)
 	return err
@@ -103,7 +107,7 @@ func (c *Cluster) addNode(s *Service, n node) error {
 func (c *Cluster) addConfigs(s *Service, written map[string]string) {
 	for _, key := range slices.Sorted(maps.Keys(written)) {
 		switch value := written[key]; {
-		case value == "" || configs.Place(key) || ofWiring.MatchString(key):
+		case value == "" || configs.Place(key) || ofWiring.MatchString(key) || ofLogins.MatchString(key):
 		case configs.Setting(key) == nil || ofSecurity.MatchString(key):
 			c.ignored = xslices.AppendNew(c.ignored, key)
 		case configs.Setting(key).Check(value) != nil: // older releases have wider ranges
@@ -113,9 +117,6 @@ func (c *Cluster) addConfigs(s *Service, written map[string]string) {
 		default:
 			c.Configs[key] = value
 		}
-	}
-	if protocols := written["advertised.listeners"] + written["listener.security.protocol.map"]; strings.Contains(protocols, "SASL_") {
-		c.ignored = xslices.AppendNew(c.ignored, "SASL")
 	}
 	if slices.ContainsFunc(s.Files, func(m Mount) bool { return strings.HasSuffix(m.Target, ".properties") }) {
 		c.ignored = xslices.AppendNew(c.ignored, "mounted properties")

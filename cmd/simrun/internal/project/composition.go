@@ -127,7 +127,7 @@ func (s *Service) addTopicsTo(x *strimzi.Composition, n node) error {
 		return err == nil
 	})
 	creates := len(effect.topics) > 0 || strings.Contains(s.script(), "kafka-topics") && strings.Contains(s.script(), "--create")
-	followed := effect.complete && len(valid) > 0 && len(valid) == len(effect.topics)
+	followed := effect.complete && !effect.setsACLs && effect.users == nil && len(valid) > 0 && len(valid) == len(effect.topics)
 	if creates && !followed && !n.runs { // the command of a node is always named
 		x.Unread = append(x.Unread, s.Name+".command")
 	}

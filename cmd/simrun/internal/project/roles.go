@@ -20,7 +20,7 @@ const (
 	Broker                 // Trial's brokers replace it
 	Controller             // or a server of ZooKeeper
 	Registry               // Trial's schema registry replaces it
-	TopicMaker             // its topics exist from the start
+	TopicMaker             // its topics and users exist from the start
 	Interface              // a tool for people
 	Telemetry
 	Unwanted // the user leaves it out
@@ -107,11 +107,15 @@ func (p *Project) assignRole(s *Service, o Options) error {
 	isRedpanda := redpanda.MatchString(s.product())
 	effect := interpret(s)
 	slices.SortFunc(effect.topics, func(a, b Topic) int { return strings.Compare(a.Name, b.Name) })
+	p.Cluster.Users = append(p.Cluster.Users, effect.users...)
+	if effect.setsACLs {
+		p.Cluster.ignored = xslices.AppendNew(p.Cluster.ignored, "ACLs")
+	}
 	switch onlyTopics := effect.complete && (c.kafka || len(effect.topics) > 0); {
 	case c.zooKeeper || c.kafka && strings.Contains(script, "zookeeper-server-start"):
 		s.Role = Controller
 	case onlyTopics && kept:
-	case onlyTopics && len(effect.topics) == 0:
+	case onlyTopics && len(effect.topics)+len(effect.users) == 0 && !effect.setsACLs:
 		s.Role = Interface
 	case onlyTopics:
 		s.Role = TopicMaker

@@ -26,6 +26,9 @@ import (
 // effect is what the command of a service does to the cluster.
 type effect struct {
 	topics []Topic // in the order of their creation
+	users  []User
+	// setsACLs says that it calls kafka-acls.
+	setsACLs bool
 	// complete says that the command ends, and does nothing else but wait and print.
 	complete bool
 }
@@ -34,10 +37,11 @@ type effect struct {
 type script struct {
 	service *Service
 
-	mu      sync.Mutex
-	cluster Cluster
-	calls   int
-	unknown bool
+	mu       sync.Mutex
+	cluster  Cluster
+	calls    int
+	unknown  bool
+	setsACLs bool
 }
 
 // The limits of a script. Only a loop without any command needs that of time.
@@ -63,7 +67,7 @@ func interpret(s *Service) effect {
 	err := x.run(ctx, outer, `"$@"`, args)
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return effect{slices.Clone(x.cluster.Topics), err == nil && !x.unknown}
+	return effect{slices.Clone(x.cluster.Topics), slices.Clone(x.cluster.Users), x.setsACLs, err == nil && !x.unknown}
 }
 
 // run interprets a text in a new shell.

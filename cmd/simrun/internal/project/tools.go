@@ -22,7 +22,15 @@ const failed = interp.ExitStatus(1)
 // tool does what a program would do beside a cluster that is ready. It returns errNotFollowed for an unknown one.
 func (x *script) tool(h interp.HandlerContext, name string, args []string) error {
 	line := strings.Join(append([]string{name}, args...), " ")
+	addsUsers := x.noteUsers(args)
 	switch {
+	case name == "kafka-configs" && addsUsers:
+		return nil
+	case name == "kafka-acls":
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.setsACLs = true
+		return nil
 	case slices.Contains(waiting, name), line == "tail -f /dev/null", strings.HasPrefix(line, "rpk cluster info"):
 		return nil
 	case name == "kafka-topics":

@@ -21,7 +21,7 @@ const longestRound = 2 * clock.Hour
 
 // machineActions are the faults of one side that can hit a machine of a service. The faults of links can hit any node.
 var machineActions = append(faults.VolumeActions(),
-	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late, faults.ClockAhead, faults.ClockBack)
+	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late, faults.Deny, faults.ClockAhead, faults.ClockBack)
 
 func (s *Spec) brokerNames() (names []string) {
 	for k := range s.Brokers {
@@ -109,10 +109,12 @@ func (s *Spec) checkAction(f faults.Fault) error {
 		return errors.New("only the clock of a service's machine can be wrong, such as that of " + machines[0] + "; --date chooses the day for all")
 	case service.SetsClock(f) && f.By > largestClockError:
 		return errors.New("a clock can be wrong by at most 24h")
+	case f.Action == faults.Deny && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return t.Node != faults.Service && !slices.Contains(machines, t.Node) }):
+		return errors.New("only the machine of a service can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
 	case guest != nil && !atEndpoint(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
-		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, clockahead, clockback, "+
+		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, deny, clockahead, clockback, "+
 			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
 	}
 	return nil
@@ -168,6 +170,8 @@ func checkClass(f faults.Fault) error {
 		return checkEndpointRefusal(f.Class, f.Error)
 	} else if f.Action == faults.Refuse {
 		return plan.CheckRefusal(f.Class, f.Error)
+	} else if f.Action == faults.Deny { // the parser knows the permissions
+		return nil
 	}
 	known := append(xslices.Map(plan.HoldClasses, func(c plan.HoldClass) string { return c.Name }), plan.ReplicationClass, plan.QuorumFetchClass)
 	if f.Class != "" && !slices.Contains(known, strings.TrimSuffix(f.Class, "-answer")) {

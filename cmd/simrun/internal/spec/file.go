@@ -148,6 +148,7 @@ func (v value) spec(s *Spec) {
 		"endpoint": func(v value) { v.fields("endpoint", fields{"takes": func(v value) { s.Takes = v.duration() }}) },
 		"kafka": func(v value) {
 			v.fields("kafka", fields{"brokers": func(v value) { s.Brokers = v.number(1, mostBrokers) }, "config": func(v value) { s.Configs = v.texts() },
+				"users":   func(v value) { v.users(s) },
 				"release": func(v value) { s.Release = v.text() },
 				"engine":  func(v value) { s.Engine, s.EnginePlace = s.engineInFile(v.text()), v.place() }})
 		},

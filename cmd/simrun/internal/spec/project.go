@@ -47,6 +47,12 @@ func (s *Spec) adoptCluster(at Place, c *project.Cluster) {
 	}
 	s.Configs = types.Mapping(s.Configs).Clone().Merge(c.Configs)
 	s.Registry = s.Registry || len(c.RegistryPorts) > 0
+	own := s.Users
+	for _, u := range c.Users {
+		if !slices.ContainsFunc(own, func(x program.User) bool { return x.Name == u.Name }) {
+			s.Users = append(s.Users, program.User{Name: u.Name, Password: u.Password, Plain: !u.Scram, Scram: u.Scram})
+		}
+	}
 	for _, t := range c.Topics {
 		if !slices.ContainsFunc(s.Topics, func(own Topic) bool { return own.Name == t.Name }) {
 			s.Topics = append(s.Topics, Topic{Place: at, Name: t.Name})

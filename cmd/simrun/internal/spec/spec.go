@@ -15,6 +15,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/program"
 	"trial/sim/promise"
 	"trial/sim/service"
 )
@@ -24,6 +25,7 @@ type Spec struct {
 	Brokers  int
 	Release  string            // see cluster.Plan.Kafka
 	Configs  map[string]string // of the brokers
+	Users    []program.User    // of the brokers
 	Topics   []Topic
 	Groups   []Group
 	Services []*Service

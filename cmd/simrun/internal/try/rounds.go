@@ -118,6 +118,7 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 			return r.a.brief && r.Rests()
 		})
 	}
+	r.CheckMemory()
 	r.effects.WatchCrashes()
 	if r.Spec.MindsRepeats() && !r.Over() && !r.a.brief {
 		r.effects.Settle(true)

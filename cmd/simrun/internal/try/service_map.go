@@ -1,10 +1,13 @@
 package try
 
 import (
+	"slices"
+
 	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
+	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 )
@@ -53,6 +56,7 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 	isNew := func(before, after int) bool { return after > before && (before == 0 || r.Rounds == 0) }
 	s := rounds.Survey(r.Witness.Tap, v.Name, v.Machines())
 	s.Alone = v.RunsAlone()
+	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
 	if isNew(start.syncs, now.syncs) {
 		s.Steps = append(s.Steps, faults.SyncRequest)

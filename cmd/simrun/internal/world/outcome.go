@@ -52,7 +52,9 @@ func (w *World) SumUp() {
 	if f := w.Failure; f != nil {
 		f.Refusals = refusalsBefore(f, w.Programs.Refusals())
 		w.noteOldClients()
+		w.noteLogins()
 	}
+	w.noteMemory()
 }
 
 // CheckBrokers ends the cluster, and checks its rules. A violation replaces the failure of a promise, which it may have caused.

@@ -24,7 +24,7 @@ func (w *World) AddServices() error {
 	for _, v := range w.Spec.Services {
 		s := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
 			Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health}
-		s.Root = w.rootOf(v)
+		s.Root, s.MemoryLimit, s.Passwords = w.rootOf(v), v.MemoryLimit, w.passwords
 		s.Command = func(m *program.Machine) ([]string, []string) {
 			env := w.Environment(v, m)
 			return spec.WithVariables(w.Spec.Expand(m, v.On(m).Command), env), env

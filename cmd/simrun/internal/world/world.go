@@ -135,7 +135,7 @@ func (w *World) Open(host rounds.Host) (err error) {
 }
 
 func (w *World) programsConfig() program.Config {
-	c := program.Config{Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
+	c := program.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
 		Shortcuts: program.AllShortcuts}
 	if w.NoShortcuts {
 		c.Shortcuts = program.NoShortcuts
