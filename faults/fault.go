@@ -163,12 +163,16 @@ type Fault struct {
 	Request RequestFault // the moment of a client with which the fault begins, if any
 	Thread  string       // of Stall, in the log: the name of the thread that was delayed
 	Topic   string       // of Deny: the only topic that it concerns, if any
+	Detail  string       // of an event of a service's load: the words after the action
 }
 
 // String returns the fault without its time or trigger, in the form that Parse reads.
 func (f Fault) String() string {
 	var b strings.Builder
 	b.WriteString(string(f.Action))
+	if f.Detail != "" {
+		b.WriteString(" " + f.Detail)
+	}
 	if f.Topic != "" {
 		b.WriteString(" " + f.Class + " of " + f.Topic + " " + f.Action.preposition())
 	} else if f.Class != "" {

@@ -187,7 +187,7 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 	out := &kgo.Record{Topic: "invoices", Key: order.Key, Value: order.Value, Headers: order.Headers}
 	poison := strings.HasSuffix(string(order.Key), "7")
 	switch {
-	case givenUp.Load():
+	case givenUp.Load(), s.is("inputs") && !s.accepts(order):
 		return
 	case s.is("slow"):
 		time.Sleep(time.Second)

@@ -168,7 +168,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
 	{Of: []string{"cmd/simrun/internal/world"}, May: []string{"cmd/simrun/internal/project", "cmd/simrun/internal/formats", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "checks", "clock", "engine", "engine/kafka", "faults", "internal/supervisor", "sim", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "it runs machines, and knows neither the load nor its effects"},
-	{Of: []string{"cmd/simrun/internal/load"}, May: []string{"cmd/simrun/internal/exchange", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "client", "faults", "internal/supervisor", "sim/cluster", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
+	{Of: []string{"cmd/simrun/internal/load"}, May: []string{"cmd/simrun/internal/exchange", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "client", "clock", "faults", "internal/supervisor", "sim/cluster", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Why: "it sends, and checks no promise"},
 	{Of: []string{"cmd/simrun/internal/effect"}, May: []string{"cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/spec", "cmd/simrun/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Why: "it knows one run"},

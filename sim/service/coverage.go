@@ -2,8 +2,10 @@ package service
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"trial/faults"
 	"trial/internal/xslices"
 )
 
@@ -123,8 +125,11 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	}
 	for i, r := range xslices.Filter(c, Result.Apart) {
 		where := r.Name
+		if slices.Contains(events, faults.Action(r.Name)) {
+			where = "after one " + strings.ReplaceAll(r.Name, "-", " ")
+		}
 		if r.Family == OddInput {
-			where = "odd input: after one " + strings.ReplaceAll(r.Name, "-", " ")
+			where = "odd input: " + where
 		}
 		line("warning", "%s: %s", where, r.Why)
 		if r.Story != "" && i < mostStories {

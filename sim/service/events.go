@@ -24,6 +24,14 @@ const (
 	OversizedRecord faults.Action = "oversized-record" // a record with OversizedSize bytes
 )
 
+// The events that vary the input within what its description allows.
+const (
+	VariedRecord     faults.Action = "varied-record"     // one more record or request, with a Variation
+	HotKey           faults.Action = "hot-key"           // all records and requests have the same {{key}}, several at once
+	ConcurrentCopies faults.Action = "concurrent-copies" // some records or requests are sent twice at once
+	ReversedParts    faults.Action = "reversed-parts"    // one more entity, with its last part first
+)
+
 // The sizes of events. An oversized record fits the default limit of a broker, but not that of librdkafka.
 const (
 	BurstRate     = 1000
@@ -34,9 +42,9 @@ const (
 )
 
 var (
-	lasting = []faults.Action{Burst, LargeRecords, Silence}
+	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey}
 	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
-		FastForward, MonthEnd}, lasting...)
+		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts}, lasting...)
 )
 
 // Events returns all events.
@@ -60,9 +68,15 @@ func ParseEntry(line string) (faults.Fault, error) {
 	}
 	at, err := clock.Parse(words[0])
 	f.At = clock.Instant(at)
+	if f.Action == VariedRecord && err == nil && at >= 0 {
+		return parseVariedRecord(f, line)
+	}
 	lasts, example := slices.Contains(lasting, f.Action), ""
 	if lasts {
 		example = " for 3s"
+	}
+	if f.Action == VariedRecord {
+		example = " with amount=0"
 	}
 	if f.Action == AddReplica {
 		example = " app"
@@ -76,8 +90,8 @@ func ParseEntry(line string) (faults.Fault, error) {
 	switch {
 	case err != nil || at < 0 || lasts && f.For <= 0 || !lasts && len(words) > 2 || f.Action == AddReplica && f.Left == nil:
 		return f, fmt.Errorf("fault %q: write it as in: 2s %s%s", line, f.Action, example)
-	case f.Action == Burst && f.For > LongestBurst:
-		return f, fmt.Errorf("fault %q: a burst lasts at most %v", line, LongestBurst)
+	case (f.Action == Burst || f.Action == HotKey) && f.For > LongestBurst:
+		return f, fmt.Errorf("fault %q: a %s lasts at most %v", line, f.Action, LongestBurst)
 	}
 	return f, nil
 }

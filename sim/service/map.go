@@ -15,6 +15,8 @@ type Map struct {
 	Services []Service `json:"services"`
 	// Events are those that the load can have without breaking a correct service.
 	Events []faults.Action `json:"-"`
+	// Inputs are the variations of records that the load allows.
+	Inputs []Input `json:"-"`
 }
 
 // Service is what the machines of one service have done.

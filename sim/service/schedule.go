@@ -48,9 +48,9 @@ func (s Schedule) Count() (n int) {
 
 // ParseSchedule reads what String returns; a line feed may replace a semicolon. check gets each fault with its text.
 func ParseSchedule(text string, check func(line string, f faults.Fault) error) (s Schedule, err error) {
-	for round := range strings.SplitSeq(text, "/") {
+	for _, round := range splitOutsideQuotes(text, "/") {
 		var r Round
-		for _, line := range strings.FieldsFunc(round, func(r rune) bool { return r == ';' || r == '\n' }) {
+		for _, line := range splitOutsideQuotes(round, ";\n") {
 			line = strings.TrimSpace(line)
 			if line == "" || line == Calm {
 				continue
@@ -67,4 +67,20 @@ func ParseSchedule(text string, check func(line string, f faults.Fault) error) (
 		s = append(s, r)
 	}
 	return s, nil
+}
+
+// splitOutsideQuotes splits a text at each of some characters, except in double quotes. A varied record may have any text there.
+func splitOutsideQuotes(text, separators string) (parts []string) {
+	from, quoted := 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\' && quoted:
+			i++
+		case c == '"':
+			quoted = !quoted
+		case !quoted && strings.IndexByte(separators, c) >= 0:
+			parts, from = append(parts, text[from:i]), i+1
+		}
+	}
+	return append(parts, text[from:])
 }

@@ -41,6 +41,7 @@ func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 			s.repeat(withoutOneRound)
 		}
 	}
+	s.repeat(withFewerVariedRecords)
 	s.repeat(withoutOneFault)
 	if len(s.best) == 1 {
 		s.simplify()
@@ -136,6 +137,30 @@ func withoutOneFault(s Schedule) (candidates []Schedule) {
 	for n, r := range s {
 		for i := range r {
 			candidates = append(candidates, slices.Concat(s[:n], Schedule{slices.Concat(r[:i], r[i+1:])}, s[n+1:]))
+		}
+	}
+	return candidates
+}
+
+// withFewerVariedRecords returns the schedules with one half of the varied records of a round, and then those without a quarter. A
+// round has dozens of them, and mostly one matters.
+func withFewerVariedRecords(s Schedule) (candidates []Schedule) {
+	for n, r := range s {
+		count := xslices.Count(r, func(f faults.Fault) bool { return f.Action == VariedRecord })
+		for _, parts := range []int{2, 4} {
+			for part := parts - 1; part >= 0 && count > parts; part-- {
+				var kept Round
+				k := 0
+				for _, f := range r {
+					if f.Action != VariedRecord || k*parts/count != part {
+						kept = append(kept, f)
+					}
+					if f.Action == VariedRecord {
+						k++
+					}
+				}
+				candidates = append(candidates, slices.Concat(s[:n], Schedule{kept}, s[n+1:]))
+			}
 		}
 	}
 	return candidates

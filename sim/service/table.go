@@ -22,7 +22,7 @@ var (
 		(*lister).longTimes, (*lister).wrongClocks,
 		(*lister).mixedReleases, (*lister).liveness,
 	}
-	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).oddInput}
+	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).inputs, (*lister).oddInput}
 )
 
 // ends ends or pauses a replica before each step, and before it gets the response.

@@ -138,7 +138,7 @@ func (e *Effects) check(p promise.Kind, of Records) {
 
 func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 	b := &promise.Check{
-		Name: e.name, Title: e.name + "." + string(p), Kind: p, Records: of, Effects: e.all(), Others: len(e.c.stage.Plan().Clients) > 0,
+		Name: e.name, Title: e.name + "." + string(p), Kind: p, Records: e.c.withoutVaried(of), Effects: e.all(), Others: len(e.c.stage.Plan().Clients) > 0,
 		Sent:       e.c.everySent,
 		HowToCount: "select another id with Acked(...).By(...)",
 	}
@@ -196,6 +196,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 	faults := c.script.story
 	c.mu.Unlock()
 	b.Explain(c.live.saw, faults)
+	c.tellVaried(b)
 	if c.live.found == nil && b.Record().Topic != "" {
 		c.live.found = b
 	}

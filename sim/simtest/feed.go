@@ -1,10 +1,13 @@
 package simtest
 
 import (
+	"slices"
 	"strings"
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/promise"
 	"trial/sim/service"
 )
 
@@ -20,7 +23,55 @@ type feed struct {
 type pair struct{ key, value string }
 
 // feedEvents are the events that a feed can have.
-var feedEvents = []faults.Action{service.Burst, service.Silence, service.RepeatedRecord, service.Tombstone, service.MalformedRecord, service.OversizedRecord}
+var feedEvents = []faults.Action{service.Burst, service.Silence, service.RepeatedRecord, service.Tombstone, service.MalformedRecord, service.OversizedRecord,
+	service.VariedRecord}
+
+// feedInputs returns the variations of a feed. The test owns its keys and values, so only timestamps vary. Go tests do not shrink
+// warnings, so each variation has its own situation.
+func feedInputs() []service.Input {
+	list := service.TimeInputs(service.Timestamp)
+	for i, name := range []string{"a timestamp that is out of order", "a timestamp that is late", "a timestamp that is ahead"} {
+		list[i].Situation = name
+	}
+	return list
+}
+
+// vary sends the next record now, with another timestamp.
+func (f *feed) vary(v service.Variation) varied {
+	f.latest, f.left = f.left[0], f.left[1:]
+	f.p.due--
+	sent := f.p.p.SendSkewed(f.topic, -1, keyBytes(f.latest.key), []byte(f.latest.value), nil, v.Shift)
+	return varied{f.p, f.p.add(f.topic, f.latest.key, f.latest.value, sent), v}
+}
+
+// varied is a record of a feed that a service may drop.
+type varied struct {
+	p    *Producer
+	sent *Sent
+	service.Variation
+}
+
+// withoutVaried returns the records that the checks of effects cover.
+func (c *Cluster) withoutVaried(all Records) Records {
+	s := c.live.situation
+	if s == nil {
+		return all
+	}
+	return xslices.Filter(all, func(r Record) bool {
+		return !slices.ContainsFunc(s.varied, func(v varied) bool {
+			x := v.sent.s
+			return x.Topic == r.Topic && int(x.Partition) == r.Partition && x.Offset == r.Offset
+		})
+	})
+}
+
+// tellVaried adds the varied records to the text of a broken promise.
+func (c *Cluster) tellVaried(b *promise.Check) {
+	if s := c.live.situation; s != nil {
+		all := xslices.Map(s.varied, func(v varied) promise.Varied { return promise.Varied{Record: simulated(v.p, v.sent), How: v.How()} })
+		b.Text = promise.TellVaried(b.Text, all, b.Record(), c.Now())
+	}
+}
 
 // due is called at the planned time of each record.
 func (f *feed) due() {

@@ -27,6 +27,7 @@ type situation struct {
 	replicas rounds.Replicas
 	work     []rounds.Work // that the checks of effects have shown
 	odd      bool          // a record was sent that no check knows
+	varied   []varied
 }
 
 // beginSituation schedules a round whose times count from the start of the run.
@@ -75,8 +76,17 @@ func (s *situation) Cause(in *rounds.Injection) {
 		in.Explain("no load of SendEvery could have this event")
 		return
 	}
+	v := service.VariationOf(in.Fault)
+	if in.Action == service.VariedRecord && v.Field != service.Timestamp {
+		in.Explain("the test owns the values of its records, so only %s can vary", service.Timestamp)
+		return
+	}
 	for _, f := range feeds {
-		f.change(in.Fault)
+		if in.Action == service.VariedRecord {
+			s.varied = append(s.varied, f.vary(v))
+		} else {
+			f.change(in.Fault)
+		}
 	}
 	s.odd = s.odd || in.For == 0
 }

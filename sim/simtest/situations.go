@@ -85,7 +85,7 @@ func (s *situationSearch) begin(o *outcome) (report bool) {
 		s.r.over = true
 		return true
 	}
-	s.Map, s.start = &service.Map{Services: o.survey.Services, Events: o.survey.Events}, clock.Duration(o.survey.Healthy)
+	s.Map, s.start = &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}, clock.Duration(o.survey.Healthy)
 	s.Setting = service.SettingOf(&s.base.plan)
 	s.Setting.Kinds = []string{service.AllFaults}
 	if kind := string(s.r.cfg.Faults); slices.Contains(service.FaultKinds, kind) {

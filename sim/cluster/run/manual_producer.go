@@ -34,7 +34,8 @@ type Sent struct {
 	Attempts int32
 	At       clock.Instant // time of the result
 
-	txn int64 // number of its transaction in the history; 0: none
+	txn  int64          // number of its transaction in the history; 0: none
+	skew clock.Duration // of its timestamp
 }
 
 // Done reports whether the send has ended, also with an unknown outcome.
@@ -113,8 +114,13 @@ func (p *Producer) Send(topic string, partition int32, key, value []byte) *Sent 
 
 // SendWithHeaders is Send for a record with headers, which only guests can read.
 func (p *Producer) SendWithHeaders(topic string, partition int32, key, value []byte, headers []client.Header) *Sent {
+	return p.SendSkewed(topic, partition, key, value, headers, 0)
+}
+
+// SendSkewed is SendWithHeaders for a record whose timestamp is later than the time of its sending, or earlier if skew is negative.
+func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, headers []client.Header, skew clock.Duration) *Sent {
 	m := p.newRecord(topic, partition, key, value)
-	m.Headers = headers
+	m.Headers, m.skew = headers, skew
 	l, _ := p.node.Program.(*producerProgram)
 	if l == nil || !p.node.Call(func() { l.take(m) }) {
 		p.done(m, p.node.Cluster.Now(), history.Fail, -1, ErrDown)
@@ -248,7 +254,7 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 	}
 	l.counter++
 	m.Record = history.MakeID(l.instance, l.counter)
-	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, TimestampMs: l.h.WallMs()}
+	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, TimestampMs: l.h.WallMs() + m.skew.Ms()}
 	e := history.Event{Txn: m.txn}
 	if l.p.node.Cluster.SharesTopics() {
 		msg.Value, msg.Headers = m.Value, m.Headers

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
 	"trial/internal/xslices"
@@ -56,6 +57,7 @@ func (t *Tracker) ExemptUntil(p *spec.Promise) time.Duration {
 
 // leaveOutExempt removes the records for which a promise need not hold from its check, with their effects.
 func (t *Tracker) leaveOutExempt(f *flow, b *promise.Check) {
+	t.exemptCopies(f)
 	if len(f.Unless)+len(f.exempt) == 0 {
 		return
 	}
@@ -67,6 +69,23 @@ func (t *Tracker) leaveOutExempt(f *flow, b *promise.Check) {
 	}
 	b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return !f.exempt[x.ID()] })
 	b.Effects = xslices.Filter(b.Effects, func(x promise.Effect) bool { return !f.exempt[x.ID] })
+}
+
+// exemptCopies takes the records that the load has sent twice out of a promise. Those with concurrent copies stay if the service has
+// removed the copy that came later.
+func (t *Tracker) exemptCopies(f *flow) {
+	for _, c := range xslices.Filter(t.traffic.Copies, func(c load.Copies) bool { return c.Source == f.From }) {
+		effects := 0
+		for _, x := range c.Control() {
+			effects += xslices.Count(f.log.Effects, func(e promise.Effect) bool { return e.ID == f.by.ID(x) && !e.Mention })
+			f.leaveOut(x)
+		}
+		for _, x := range c.Raced() {
+			if effects != 1 {
+				f.leaveOut(x)
+			}
+		}
+	}
 }
 
 // ExemptCount says how many rounds a promise with Unless has been checked in.

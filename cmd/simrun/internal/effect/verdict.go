@@ -37,9 +37,12 @@ func (t *Tracker) CheckWorks() {
 }
 
 // Judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
-// as broken only when it still is so after all has come to rest.
+// as broken only when it still is so after all has come to rest. So does one after concurrent copies, because the effect of the later
+// copy decides whether they count.
 func (t *Tracker) Judge() {
-	if slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Kind == promise.InOrderByKey && t.check(f).Broken() }) {
+	if slices.ContainsFunc(t.flows, func(f *flow) bool {
+		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && t.check(f).Broken()
+	}) {
 		t.Settle(true)
 	}
 	for _, f := range t.flows {

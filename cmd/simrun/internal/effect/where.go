@@ -24,9 +24,9 @@ type reachedEnd struct {
 	mention bool
 }
 
-// WrongFormula ends the run if an expression has failed for a record.
+// WrongFormula ends the run if an expression has failed for a record, unless a varied one may be the reason.
 func (t *Tracker) WrongFormula(p *spec.Promise, x promise.Record, err error) {
-	if hide := t.Spec.Hide; err != nil && !t.Over() {
+	if hide := t.Spec.Hide; err != nil && !t.Over() && !t.traffic.HasVaried() {
 		t.Err = p.Errorf("%s. The item is%s", hide(err.Error()), promise.Content(hide(x.Key), hide(x.Value)))
 	}
 }

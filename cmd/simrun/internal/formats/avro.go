@@ -45,6 +45,7 @@ func (s *Schema) readAvro() error {
 	p := avroParser{named: map[string]*avroType{}, err: err}
 	root := p.parse(raw, "")
 	s.encode = func(value any, g *generator) ([]byte, error) { return root.append(nil, "", value, g, 0) }
+	s.allowed = root.allowed
 	return p.err
 }
 
@@ -130,11 +131,21 @@ func (t *avroType) append(b []byte, name string, value any, g *generator, depth 
 		if len(list) > 0 {
 			b = binary.AppendVarint(b, int64(len(list)))
 		}
+		items, entries := []any{}, map[string]any{}
 		for i := 0; i < len(list) && err == nil; i++ {
 			if isObject {
 				b = append(binary.AppendVarint(b, int64(len(keys[i]))), keys[i]...)
 			}
 			b, err = t.inner[0].append(b, name, list[i], g, depth+1)
+			if isObject {
+				entries[keys[i]] = g.last
+			} else {
+				items = append(items, g.last)
+			}
+		}
+		g.last = items
+		if isObject {
+			g.last = entries
 		}
 		return append(b, 0), err
 	case t.leaf != nil && (value == nil) == (t.kind == "null"):
@@ -144,6 +155,7 @@ func (t *avroType) append(b []byte, name string, value any, g *generator, depth 
 		before := len(b)
 		b, err = t.leaf.AppendEncode(b, value)
 		if err == nil {
+			g.last = plainLeaf(value)
 			return b, g.grow(0, len(b)-before)
 		}
 	}
@@ -173,6 +185,7 @@ func (t *avroType) appendRecord(b []byte, object map[string]any, g *generator, d
 			return nil, fmt.Errorf("%s has no field %q; it has %s", t.name, name, phrase.List(names, "and"))
 		}
 	}
+	whole := map[string]any{}
 	for _, f := range t.fields {
 		value := member(object, f.name)
 		if isAbsent(value) && !g.all {
@@ -182,7 +195,9 @@ func (t *avroType) appendRecord(b []byte, object map[string]any, g *generator, d
 		if err != nil {
 			return nil, err
 		}
+		whole[f.name] = g.last
 	}
+	g.last = whole
 	return b, nil
 }
 

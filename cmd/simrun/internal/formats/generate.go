@@ -40,6 +40,7 @@ type generator struct {
 	bytes   int   // of generated strings and fixed values
 	checks  int   // see affords
 	open    []any // the schemas whose values it is generating below fullDepth
+	last    any   // the value that was encoded last, with what was generated for it
 }
 
 // Recursive types end, because lists and optional fields stay empty below fullDepth. The other limits are for those that cannot.

@@ -39,8 +39,10 @@ func (s *Schema) readJSON() error {
 		if err != nil {
 			return nil, err
 		}
+		g.last = value
 		return []byte(jsonText(value)), validate(root, value, g)
 	}
+	s.allowed = func(path []string) Allowed { return allowedInJSON(root, path) }
 	return err
 }
 

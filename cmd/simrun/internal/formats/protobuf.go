@@ -134,8 +134,10 @@ func (s *Schema) readProtobuf(file, message string) error {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", names[i], err)
 		}
+		g.last = m
 		return proto.MarshalOptions{Deterministic: true}.MarshalAppend(slices.Clone(header[idBytes:]), m)
 	}
+	s.allowed = func(path []string) Allowed { return allowedInMessage(all[i], path) }
 	return nil
 }
 

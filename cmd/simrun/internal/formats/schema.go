@@ -27,7 +27,8 @@ import (
 type Schema struct {
 	source
 	// encode gets decoded JSON, in which absent{} stands for what it must generate.
-	encode func(value any, g *generator) ([]byte, error)
+	encode  func(value any, g *generator) ([]byte, error)
+	allowed func(path []string) Allowed
 }
 
 // source is the text of a schema, with those that it refers to.
@@ -99,15 +100,19 @@ func readText(file string) (string, error) { return textfile.ReadText(file, "a s
 
 // Encode returns the framed record for a template in JSON. Other text stands for a string, and "" for a generated record.
 func (s *Schema) Encode(id int, template string, sample Sample) ([]byte, error) {
-	value, err := parseJSON(template)
-	if template == "" {
-		value = absent{}
-	} else if err != nil {
-		value = template
-	}
-	payload, err := s.encode(value, &generator{Sample: sample, all: template == ""})
+	payload, err := s.encode(valueOf(template), &generator{Sample: sample, all: template == ""})
 	header, _ := new(sr.ConfluentHeader).AppendEncode(nil, id, nil) // it never fails
 	return append(header, payload...), err
+}
+
+func valueOf(template string) any {
+	value, err := parseJSON(template)
+	if template == "" {
+		return absent{}
+	} else if err != nil {
+		return template
+	}
+	return value
 }
 
 // parseJSON keeps all digits of numbers.

@@ -36,6 +36,14 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 		t.addPartitions(in)
 	case service.AddReplica:
 		t.AddReplica(t.Services[in.Left[0].Node])
+	case service.VariedRecord:
+		t.sendVaried(service.VariationOf(in.Fault))
+	case service.HotKey:
+		t.beginHotKey(end)
+	case service.ConcurrentCopies:
+		t.sendCopies()
+	case service.ReversedParts:
+		t.sendReversed()
 	default:
 		t.sendOdd(in.Action)
 	}
@@ -79,15 +87,22 @@ func (t *Traffic) addPartitions(in *rounds.Injection) {
 
 // partitionFor returns the partition for the next record of a load, or -1 to choose it by the key. The producer of the load would
 // notice new partitions only after minutes.
-func (t *Traffic) partitionFor(l *spec.Load) int32 {
+func (t *Traffic) partitionFor(l *spec.Load, u *unit) int32 {
+	if u != nil && u.partition > 0 {
+		return u.partition - 1
+	}
 	if count := t.Grown[l.Topic]; count > 0 {
 		return int32(t.Sent) % count
 	}
-	// One partition gets a long backlog, unless a join or the reference of a result needs each key in its own one.
-	if t.Now() < t.burstUntil && t.Sent%2 == 0 && l.OwnKeys && len(t.Spec.Loads) == 1 && t.Spec.SameResult() == nil {
+	if t.Now() < t.burstUntil && t.Sent%2 == 0 && t.mayPlace(l) { // one partition gets a long backlog
 		return 0
 	}
 	return -1
+}
+
+// mayPlace reports whether a record may go to any partition. A join or the reference of a result needs each key in its own one.
+func (t *Traffic) mayPlace(l *spec.Load) bool {
+	return l.OwnKeys && len(t.Spec.Loads) == 1 && t.Spec.SameResult() == nil
 }
 
 // sendOdd sends a record that no promise covers: a service may skip it.

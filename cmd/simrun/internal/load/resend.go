@@ -18,6 +18,7 @@ type Send struct {
 	After               time.Duration // the branch point
 	partition           int           // of a record, or -1
 	large               bool
+	variation           service.Variation // if its Field is not ""
 }
 
 // Sends returns the units since the branch point that may have had an effect.
@@ -27,9 +28,12 @@ func (t *Traffic) Sends() (list []Send) {
 		records[s.unit] = s
 	}
 	for _, u := range t.units[t.warmUnits:] {
-		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: u.at - t.warmAt, partition: -1}
+		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: max(u.at-t.warmAt, 0), partition: -1}
 		if s, ok := records[u]; ok && t.Spec.Loads[u.load].Topic != "" {
 			x.partition, x.large = int(s.Partition), len(s.Value) == service.LargeSize
+		}
+		if u.change != nil && !u.loose {
+			x.variation = u.change.Variation
 		}
 		if u.result != unitRefused {
 			list = append(list, x)
@@ -94,7 +98,11 @@ func (t *Traffic) Resend(s Send) {
 		t.largeUntil = t.Now() + 1
 	}
 	stamp := cmp.Or(s.stamp, t.Now()+t.Jumped())
-	t.sendUnit(unit{load: s.load, index: s.index, number: s.Number, at: t.Now(), jumped: stamp - t.Now()})
+	u := unit{load: s.load, index: s.index, number: s.Number, at: t.Now(), jumped: stamp - t.Now()}
+	if s.variation.Field != "" {
+		u.change, _ = t.Spec.ChangeFor(s.variation) // the other run has had it
+	}
+	t.sendUnit(u)
 }
 
 // Answers returns, by the number of each unit, why it is no success; "" if it is one.
@@ -117,6 +125,9 @@ func (t *Traffic) WarmAt() time.Duration { return t.warmAt }
 func (t *Traffic) Doubtful(answers map[int]string, givenUp func(promise.Record) bool) map[int]bool {
 	numbers := map[int]bool{}
 	for _, u := range t.units[t.warmUnits:] {
+		if u.loose {
+			continue
+		}
 		if u.result != unitRefused && u.why != answers[u.number] || slices.ContainsFunc(u.records, givenUp) {
 			numbers[u.number] = true
 		}

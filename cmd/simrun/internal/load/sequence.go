@@ -40,6 +40,7 @@ type sequence struct {
 	began   time.Duration   // the current step
 	written bool            // a step may have had an effect
 	last    promise.Request // stands for the unit in promises
+	noted   *spec.Load      // the latest step that noteVaried has got
 }
 
 // A step with Until is repeated in each pollEvery, by default for pollLimit.
@@ -82,7 +83,11 @@ func (s *sequence) schedule() {
 
 // fill replaces the placeholders of a text. escape keeps a value of a response from ending its string or its part of a path.
 func (s *sequence) fill(text string, escape func(string) string) string {
-	own := s.l.Values(s.u.index, s.u.number, s.t.timeOf(s.u))
+	part := s.l
+	if s.next < len(s.l.Steps) {
+		part = s.step()
+	}
+	own := s.t.valuesOf(part, s.u)
 	return spec.Fill(text, func(name string) (string, bool) {
 		plain, typed := strings.CutSuffix(name, spec.AsJSON)
 		switch value := s.values[plain]; {
@@ -118,6 +123,7 @@ func (s *sequence) send() {
 	for _, h := range step.Templates[0].Headers {
 		x.Headers = append(x.Headers, spec.Header{h.Name, s.fillPart(h.Value)})
 	}
+	x = s.t.changed(step, s.u, x)
 	switch {
 	case step.Topic != "":
 		s.awaitRecord(s.t.produce(step, s.t.encode(step, s.u, x), s.u))
@@ -142,7 +148,7 @@ func (s *sequence) awaitRecord(sent SentRecord) {
 }
 
 func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
-	t, to := s.t, s.t.Services[step.Service].Pick(s.u.index)
+	t, to := s.t, s.t.Services[step.Service].Pick(s.u.index+s.u.replica)
 	if step.Value == "" && step.Reads() {
 		x.Value = spec.Part{}
 	}
@@ -153,6 +159,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 	if len(s.cookies) > 0 {
 		x.Headers = append(x.Headers, spec.Header{"Cookie", spec.TextPart(strings.Join(slices.Sorted(maps.Values(s.cookies)), "; "))})
 	}
+	s.noteVaried(q)
 	t.Request(to, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {
 		for _, c := range resp.Cookies {
 			s.cookies[c.Name] = c.Name + "=" + c.Value
@@ -167,6 +174,15 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 			s.fail(resultOfRequest(0, err), err)
 		}
 	})
+}
+
+// noteVaried keeps the request of the current step for a story, if it is varied.
+func (s *sequence) noteVaried(q promise.Request) {
+	if s.noted != s.step() { // a step with Until repeats its request
+		s.noted = s.step()
+		q.Number, q.From, q.Sent = s.u.number, spec.ClientNode, s.t.Now()
+		s.t.noteVaried(s.step(), s.u, q.Record)
+	}
 }
 
 // objection returns why a response is no success of the step, or nil.
@@ -255,6 +271,7 @@ func (s *sequence) sendSQL(step *spec.Load) {
 	}
 	sql := s.fill(step.SQL, strings.NewReplacer(escapes...).Replace)
 	q := promise.Request{To: m.Name(), Body: sql}
+	s.noteVaried(q)
 	if store.Kind == stores.MySQL { // psql makes a transaction by itself
 		sql = "begin; " + strings.TrimRight(sql, "; \n") + "\n; commit"
 	}

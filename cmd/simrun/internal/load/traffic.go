@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/client"
+	"trial/clock"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/phrase"
@@ -26,6 +27,7 @@ type Traffic struct {
 	// OnIncomplete gets the records of an entity of which a part was not acknowledged. A service may rightly wait for that part.
 	OnIncomplete func(promise.Record)
 	loadChanges
+	variations
 
 	producer    *cluster.Producer
 	commanders  []*commander
@@ -53,6 +55,7 @@ type Traffic struct {
 func New(w *world.World) (t *Traffic, err error) {
 	t = &Traffic{World: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
+	t.optionalIDs, w.Amend = map[string]bool{}, t.tellVaried
 	t.producer, err = w.Stage.Producer(spec.LoadNode, func(c *client.ProducerConfig) { c.BufferMemory = service.MostBacklog })
 	return t, err
 }
@@ -155,7 +158,10 @@ func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 		x.Value = spec.Padded(x.Value, service.LargeSize)
 	}
 	s := t.produce(l, x, u)
-	t.latest[u.load], t.open = x, append(t.open, s)
+	t.open = append(t.open, s)
+	if u.change == nil {
+		t.latest[u.load] = x
+	}
 }
 
 // produce sends a record to the topic of a load. u is nil for odd input.
@@ -164,15 +170,20 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 	for _, h := range x.Headers {
 		headers = append(headers, client.Header{Key: h.Name, Value: h.Value.Bytes()})
 	}
-	s := SentRecord{Sent: t.producer.SendWithHeaders(l.Topic, t.partitionFor(l), x.Key.Bytes(), x.Value.Bytes(), headers), At: t.Now(), unit: u}
+	var skew clock.Duration
+	if u != nil {
+		skew = u.change.Skew(l)
+	}
+	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, t.partitionFor(l, u), x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.Now(), unit: u}
 	s.value = string(s.Value)
+	t.noteVaried(l, u, s.Record)
 	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.Decoded(s.Record()))
 	return s
 }
 
 func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
-	to := t.Services[l.Service].Pick(u.index)
-	x := l.Record(u.index, u.number, t.timeOf(u))
+	to := t.Services[l.Service].Pick(u.index + u.replica)
+	x := t.recordOf(l, u)
 	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.Now()}
 	for _, h := range x.Headers {
 		q.Headers[h.Name] = h.Value.Text
@@ -181,7 +192,8 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 		x.Value = spec.Part{}
 	}
 	t.requests, t.Tried[spec.Requests] = t.requests+1, append(t.Tried[spec.Requests], q.Record())
-	t.Request(to, spec.Fill(l.Request, l.Values(u.index, u.number, t.timeOf(u))), x, func(resp world.Response, err error) {
+	t.noteVaried(l, u, q.Record)
+	t.Request(to, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
 		status := resp.Status
 		t.requests--
 		q.Answered, q.Status = t.Now(), status
@@ -222,7 +234,11 @@ func (t *Traffic) Collect() {
 		}
 		for _, b := range all[t.batches[i]:] {
 			if slices.ContainsFunc(t.Spec.Promises, func(p *spec.Promise) bool { return p.From == b.Topic }) {
-				to[b.Topic] = append(to[b.Topic], xslices.Map(promise.OfBatch(b), t.Decoded)...)
+				records := xslices.Map(promise.OfBatch(b), t.Decoded)
+				if i == 1 {
+					records = slices.DeleteFunc(records, t.comesFromOptional)
+				}
+				to[b.Topic] = append(to[b.Topic], records...)
 			}
 		}
 		t.batches[i] = len(all)
@@ -249,7 +265,7 @@ func (t *Traffic) SendFor(d time.Duration) {
 
 // recordOf returns the record of a unit as it is sent.
 func (t *Traffic) recordOf(l *spec.Load, u *unit) spec.Template {
-	return t.encode(l, u, l.Record(u.index, u.number, t.timeOf(u)))
+	return t.encode(l, u, t.changed(l, u, l.RecordWith(u.index, t.valuesOf(l, u))))
 }
 
 func (t *Traffic) encode(l *spec.Load, u *unit, x spec.Template) spec.Template {

@@ -14,10 +14,8 @@ func (t *Traffic) sendFollowers(u unit) {
 		if t.Spec.Leader(l) != t.Spec.Loads[u.load] {
 			continue
 		}
-		t.requests++
-		t.At(t.Now()+l.After, func() {
-			t.requests--
-			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now(), jumped: t.Jumped()})
+		t.later(l.After, func() {
+			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now(), jumped: t.Jumped(), twist: u.twist})
 		})
 	}
 }
@@ -49,6 +47,7 @@ type unit struct {
 	why       string // it is no success
 	// records are its acknowledged records and requests, which a story can follow.
 	records promise.Records
+	twist
 }
 
 // timeOf returns the time that a unit has in its content.
@@ -69,6 +68,9 @@ func (t *Traffic) SendOne(k int) {
 	if t.counts[k] >= t.Spec.Loads[k].Size() || t.Now() < t.silentUntil || t.Spec.Leader(t.Spec.Loads[k]) != nil {
 		return
 	}
+	if t.Now() < t.hotUntil && t.Spec.CanHaveHotKey(t.Spec.Loads[k]) {
+		return
+	}
 	if t.hasEnded(k) {
 		t.skip(k)
 	} else if c := t.commander(k); c == nil || c.isDue(t.Now()) {
@@ -78,17 +80,20 @@ func (t *Traffic) SendOne(k int) {
 
 // sendNext is sendOne without its conditions.
 func (t *Traffic) sendNext(k int) {
-	u := unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.Now(), jumped: t.Jumped()}
+	u := t.next(k, twist{})
 	t.sendUnit(u)
 	t.sendFollowers(u)
 }
 
 // sendUnit sends a unit now. That of another run gets the same content again.
-func (t *Traffic) sendUnit(like unit) {
+func (t *Traffic) sendUnit(like unit) *unit {
 	l := t.Spec.Loads[like.load]
-	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at, jumped: like.jumped}
+	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at, jumped: like.jumped, twist: like.twist}
 	t.units, t.Times = append(t.units, u), append(t.Times, t.Now())
-	t.counts[u.load], t.Sent = max(t.counts[u.load], u.index+1), max(t.Sent, u.number)
+	t.Sent = max(t.Sent, u.number)
+	if !u.optional { // it takes no line of a file
+		t.counts[u.load] = max(t.counts[u.load], u.index+1)
+	}
 	switch {
 	case l.IsCommand():
 		t.sendCommand(t.commander(u.load), u)
@@ -99,19 +104,29 @@ func (t *Traffic) sendUnit(like unit) {
 	default:
 		t.sendRecord(l, u)
 	}
+	return u
 }
 
 // endUnit gives a unit its result. why is the reason of one that is no success.
 func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
 	u.result, u.ended = result, t.Now()
 	if result != unitAcked {
+		u.why = why
+	}
+	if result != unitAcked && !u.optional {
 		t.refused++
-		t.Refusal, u.why = why, why
+		t.Refusal = why
 	}
 	t.exemptIncomplete(u)
 }
 
-// acknowledge adds a record of a unit to those that promises cover.
+// acknowledge adds a record of a unit to those that promises cover, unless the unit is optional.
 func (t *Traffic) acknowledge(u *unit, source string, x promise.Record) {
+	if u.optional {
+		if u.change != nil && t.Spec.Loads[u.load].Finite { // it may have the id of its line
+			t.OnIncomplete(x)
+		}
+		return
+	}
 	u.records, t.Acked[source] = append(u.records, x), append(t.Acked[source], x)
 }

@@ -72,7 +72,7 @@ func (c *Checker) askJudge(p *spec.Promise) *objection {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && exit.ExitCode() == 1 && shown(reason) != "" {
 		return &objection{shown(reason), compare.Words(shown(reason)), nil}
-	} else if err != nil {
+	} else if err != nil && !c.traffic.HasVaried() { // it need not be able to read a varied record
 		c.Abort(p.Errorf("the judge must end within %v, with status 0, or with status 1 after printing what is wrong: %v\n  %s",
 			longestJudgement, cmp.Or(ctx.Err(), err), shown(errs)))
 	}

@@ -93,7 +93,8 @@ func (c *comparer) mayReadMore() bool {
 
 // compare compares with the reference of the errand, and notes how far that was possible.
 func (c *comparer) compare() []compare.Difference {
-	most, told := c.refer(c.errand), &c.Comparison
+	loose := c.traffic.Loose()
+	most, told := c.refer(c.errand.without(loose.Numbers)), &c.Comparison
 	if most.err != nil {
 		told.noteFailed(most.err)
 		return nil
@@ -103,6 +104,9 @@ func (c *comparer) compare() []compare.Difference {
 	told.noteUnread(c.promise, most.last())
 	told.noteStandstill(c.model, most)
 	told.OnlyWithFaults = xslices.Filter(compare.Parts(c.got.Result), func(p compare.Part) bool { return p.Kind != compare.LastValues && most.last().Result[p] == nil })
+	if len(loose.Numbers) > 0 && !c.traffic.HasOddInput() {
+		return c.compareOthers(loose, most)
+	}
 	differences := c.model.Compare(c.got.Result, of(most))
 	if len(differences) == 0 {
 		return nil
@@ -114,8 +118,7 @@ func (c *comparer) compare() []compare.Difference {
 	if len(doubtful) == 0 {
 		return differences
 	}
-	sure := c.errand
-	sure.sends = xslices.Filter(sure.sends, func(s load.Send) bool { return !doubtful[s.Number] })
+	sure := c.errand.without(doubtful)
 	least := c.refer(sure)
 	if least.err != nil {
 		told.noteFailed(least.err)

@@ -66,6 +66,8 @@ func (c *Checker) object(p *spec.Promise) *objection {
 	case (p.Kind == spec.Judge || p.Whole != nil) && slices.ContainsFunc(c.traffic.Inputs(), c.effects.HasExpired):
 		c.Note(fmt.Sprintf("%v was not checked where retention had deleted inputs", p))
 		return nil
+	case c.isUndecided(p):
+		return nil
 	case p.Kind == spec.Judge:
 		return c.askJudge(p)
 	case p.Whole != nil:
@@ -76,7 +78,9 @@ func (c *Checker) object(p *spec.Promise) *objection {
 	items := xslices.Filter(c.items(p, p.In), func(x promise.Record) bool { return c.effects.Meets(p, p.Where, x) })
 	c.effects.Uses.Note(p, len(items) > 0)
 	for _, x := range items {
-		if !c.effects.Meets(p, p.Each, x) {
+		holds, err := p.Each.Holds(effect.ItemOf(x))
+		c.effects.WrongFormula(p, x, err)
+		if !holds && err == nil {
 			content := c.Spec.Hide(strings.TrimSpace(x.Key + " " + x.Value))
 			return &objection{fmt.Sprintf("%s is false in %s for %.300s", p.Each.Text, p.In, content), compare.Words(content), nil}
 		}
@@ -93,10 +97,10 @@ func (c *Checker) objectToWhole(p *spec.Promise) *objection {
 		}
 		return read[name]
 	}})
-	if err != nil {
+	if err != nil && !c.traffic.HasVaried() {
 		c.Abort(p.Errorf("%s", c.Spec.Hide(err.Error())))
 	}
-	if holds {
+	if holds || err != nil {
 		return nil
 	}
 	sizes := []string{phrase.Count(len(c.traffic.Inputs()), "input")}

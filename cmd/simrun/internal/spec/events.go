@@ -1,19 +1,35 @@
 package spec
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/promise"
 	"trial/sim/service"
 )
 
 // whyNotEvent returns why the loads cannot have an event, or "".
 func (s *Spec) whyNotEvent(event faults.Action) string {
+	needs := func(can func(*Load) bool, what string) string {
+		if slices.ContainsFunc(s.Loads, can) {
+			return ""
+		}
+		return "it needs " + what
+	}
 	switch {
+	case event == service.VariedRecord: // see ChangeFor
+		return ""
+	case event == service.HotKey:
+		return needs(s.CanHaveHotKey, "a load with keys: and a single template")
+	case event == service.ConcurrentCopies:
+		return needs((*Load).CanCopy, "a load of single records or writing requests that has no end and no entity")
+	case event == service.ReversedParts:
+		return needs(s.CanReverse, "loads with the same entity:")
 	case service.Jumps(faults.Fault{Action: event}):
 		if s.OtherEngine() {
 			return "the clocks of other brokers cannot jump; write silence, which takes its whole time"
@@ -39,6 +55,26 @@ func (l *Load) IsEndless() bool { return l.Topic != "" && !l.Finite }
 // RepeatsKeys reports whether the load has no end, and sends each key again and again.
 func (l *Load) RepeatsKeys() bool { return !l.Finite && (!l.OwnKeys || l.Keys > 0) }
 
+// CanHaveHotKey reports whether the description says that the keys of a load repeat, in any order. Lines of a file may have an order.
+func (s *Spec) CanHaveHotKey(l *Load) bool {
+	return l.Keys > 0 && len(l.Templates) == 1 && !l.Finite && !l.IsCommand() && s.Leader(l) == nil
+}
+
+// CanCopy reports whether each unit of the load is one write that depends on no other.
+func (l *Load) CanCopy() bool {
+	return (l.Topic != "" || l.Request != "" && !l.Reads()) && !l.Finite && l.Entity == ""
+}
+
+// CanReverse reports whether a load is the first part of an entity, and has no end.
+func (s *Spec) CanReverse(l *Load) bool { return l.Entity != "" && s.Leader(l) == nil && !l.Finite }
+
+// PartsOf returns the loads with the entity of a load, in the order in which they send.
+func (s *Spec) PartsOf(l *Load) []*Load {
+	parts := xslices.Filter(s.Loads, func(o *Load) bool { return o.Entity == l.Entity })
+	slices.SortStableFunc(parts, func(a, b *Load) int { return cmp.Compare(a.After, b.After) })
+	return parts
+}
+
 // CanPad reports whether spaces in the values of a load change neither their meaning nor their ids.
 func (s *Spec) CanPad(l *Load) bool {
 	x := l.Record(0, 1, time.Time{})
@@ -62,8 +98,10 @@ func Padded(value Part, size int) Part {
 func (s *Spec) HarmlessEvents() []faults.Action {
 	// New partitions move keys, which breaks their order, and the state that a service keeps for them.
 	movesKeys := s.Promised(promise.InOrderByKey) || slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic != "" && (!l.OwnKeys || l.Entity != "") })
-	timed := s.Promised(promise.Within) // the user has chosen its deadline for the rate of the load
+	timed := s.Promised(promise.Within)                     // the user has chosen its deadline for the rate of the load
+	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
-		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || event == service.Burst && timed
+		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys ||
+			(event == service.Burst || event == service.HotKey) && timed || event == service.ConcurrentCopies && !counted
 	})
 }

@@ -75,6 +75,12 @@ func (s *Spec) checkEvent(line string, f faults.Fault) error {
 	if service.OfPlatform(f) {
 		why = s.whyNotOnPlatform(f)
 	}
+	if f.Action == service.VariedRecord {
+		_, err := s.ChangeFor(service.VariationOf(f))
+		if err != nil {
+			why = err.Error()
+		}
+	}
 	if f.Action == service.AddReplica {
 		if v := s.Service(f.Left[0].Node); v == nil || v.Single {
 			why = "it needs the name of a service with replicas, as in: add-replica " + s.Services[len(s.Services)-1].Name

@@ -300,8 +300,11 @@ func (s *Spec) readFile(at Place, name string) (string, error) {
 }
 
 // Record returns the i-th record of the load, which is the n-th of the run.
-func (l *Load) Record(i, n int, now time.Time) Template {
-	t, values := l.Templates[i%len(l.Templates)], l.Values(i, n, now)
+func (l *Load) Record(i, n int, now time.Time) Template { return l.RecordWith(i, l.Values(i, n, now)) }
+
+// RecordWith returns the i-th record of the load with some values for its placeholders.
+func (l *Load) RecordWith(i int, values func(string) (string, bool)) Template {
+	t := l.Templates[i%len(l.Templates)]
 	r := Template{Key: t.Key.fill(values), Value: t.Value.fill(values)}
 	for _, h := range t.Headers {
 		r.Headers = append(r.Headers, Header{h.Name, h.Value.fill(values)})

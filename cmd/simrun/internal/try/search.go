@@ -59,7 +59,7 @@ func (x *search) withFaults() {
 // explore tries the situations that the run without faults suggests.
 func (x *search) explore() {
 	e := &service.Search{Setting: x.spec.Setting(false), Map: x.last.Seen, Seed: x.o.FirstSeed, Selection: x.spec.Situations}
-	x.situations = e
+	e.Map.Inputs, x.situations = x.spec.Variations(), e
 	history := e.Selection.HistoryRounds(x.perSeed)
 	x.rep.Rounds = history
 	for stage := range e.Stages() {

@@ -54,7 +54,8 @@ func (t *trial) runner(ctx context.Context, found *outcome) service.Runner {
 	return func(candidates []service.Schedule) (runs, rounds int, fails bool) {
 		outcomes := slices.Collect(t.inOrder(ctx, len(candidates), func(ctx context.Context, i int) outcome {
 			t.progress(0, fmt.Sprintf("a run has failed; shrinking tries run %d", done+i+1))
-			return t.execute(ctx, attempt{seed: found.Seed, schedule: candidates[i], brief: found.Brief, branch: true, hasty: true, short: !found.Load.InRemainder})
+			return t.execute(ctx, attempt{seed: found.Seed, schedule: candidates[i], brief: found.Brief, branch: true, hasty: true, short: !found.Load.InRemainder,
+				optional: found.attempt.optional, situation: found.attempt.situation}) // a failure names the limit of its wait
 		}, func(o *outcome) bool { return found.FailsLike(&o.Outcome) }))
 		if len(outcomes) == 0 {
 			return 0, 0, false

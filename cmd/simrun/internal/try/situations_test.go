@@ -11,6 +11,7 @@ import (
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
+	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/promise"
 	"trial/sim/service"
@@ -63,8 +64,9 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		"a file":           {stand{lines: 3}, []string{"add-partitions", "repeated-record", "tombstone", "malformed-record", "oversized-record", "burst", "large-records"}},
 	} {
 		var lacks []string
+		described := []faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts} // see TestEventsOfInputFollowTheDescription
 		for _, event := range service.Events() {
-			if !slices.Contains(c.spec(t).HarmlessEvents(), event) && event != service.EndHalfLoad {
+			if !slices.Contains(c.spec(t).HarmlessEvents(), event) && !slices.Contains(described, event) && event != service.EndHalfLoad {
 				lacks = append(lacks, string(event))
 			}
 		}

@@ -66,6 +66,8 @@ type World struct {
 	Progress time.Duration   // when a record last got its effect
 	Rolled   bool            // a round has had a rollout
 	Waits    string          // for what, as the user is told
+	// Amend, unless it is nil, adds to the text of a failure. Its check may be nil.
+	Amend func(text string, b *promise.Check) string
 
 	client   *program.Node
 	admin    *cluster.Admin // see adminClient
@@ -201,6 +203,9 @@ func (w *World) Fail(f Failure) {
 	if !w.Over() {
 		f.At = w.Now()
 		f.Text += w.changesText(&f)
+		if w.Amend != nil {
+			f.Text = w.Amend(f.Text, f.Check)
+		}
 		w.Failure = &f
 	}
 }

@@ -1,0 +1,66 @@
+package service
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"trial/clock"
+	"trial/internal/xslices"
+)
+
+func TestAVariationIsReadAsItIsPrinted(t *testing.T) {
+	for want, v := range map[string]Variation{
+		`with a.0.b="x; y / \" for 1s"`:       {Field: "a.0.b", Value: `"x; y / \" for 1s"`},
+		`in "POST /orders" without "a;\n\"b"`: {In: "POST /orders", Field: "a;\n\"b"},
+		"in orders with at 150m ahead":        {In: "orders", Field: "at", Shift: 150 * clock.Minute},
+		"with (timestamp) 48h late":           {Field: Timestamp, Shift: -48 * clock.Hour},
+		"with {{ms}} 10s late":                {Field: "{{ms}}", Shift: -10 * clock.Second},
+	} {
+		text := "1s varied-record " + v.String() + "; 2s tombstone / calm"
+		if s := parse(t, text); v.String() != want || VariationOf(s[0][0]) != v || s.String() != text {
+			t.Errorf("%s is printed as %v, and read as %v", want, v, s)
+		}
+	}
+	for _, how := range []string{"", "with a", "with a=text", "with a 0s late", "with a 1d ahead", "with (timestamp)=0", "without a for 1s"} {
+		if _, err := ParseEntry("1s varied-record " + how); err == nil || !strings.Contains(err.Error(), "as in: 2s varied-record with amount=0") {
+			t.Errorf("%q: %v", how, err)
+		}
+	}
+}
+
+func manyInputs(n int) (list []Input) {
+	for i := range n {
+		list = append(list, Input{Variation: Variation{Field: fmt.Sprint("f", i), Value: "0"}, Situation: UnusualValues})
+	}
+	return list
+}
+
+func variedRows(seed uint64, inputs []Input) []Situation {
+	s, m := shop(AllFaults)
+	m.Inputs = inputs
+	return xslices.Filter(s.Situations(m, seed, false), func(x Situation) bool { return x.Round[0].Action == VariedRecord })
+}
+
+func TestEachVariationIsInOneSituation(t *testing.T) {
+	inputs := append(manyInputs(60), Input{Variation{Field: "note"}, ValidValues, true, false}, Input{Variation{Field: "at"}, MissingValues, false, true})
+	rows := variedRows(1, inputs)
+	got := xslices.Map(rows, func(x Situation) string { return fmt.Sprint(x.Name, ": ", len(x.Round), x.Likely(), x.Advisory) })
+	want := "[unusual values: 48 true true values that the schema allows: 1 true false more missing values, part 1: 1 false true more unusual values, part 1: 12 false true]"
+	if fmt.Sprint(got) != want {
+		t.Error(got)
+	}
+	fields := func(r Round) string { return fmt.Sprint(xslices.Map(r, VariationOf)) }
+	if fields(variedRows(2, inputs)[0].Round) == fields(rows[0].Round) {
+		t.Error("another seed must choose other fields")
+	}
+}
+
+func TestShrinkingHalvesVariedRecords(t *testing.T) {
+	f := Failure{Schedule: Schedule{variedRows(1, manyInputs(48))[0].Round}, Round: 1}
+	for most, needed := range map[int][]string{12: {"f47="}, 8: {"f0="}, 40: {"f3=", "f40="}} {
+		if got, runs := Shrink(f, 100, failsWith(needed...)); got.Count() != len(needed) || runs > most {
+			t.Errorf("%q: %v after %d runs", needed, got, runs)
+		}
+	}
+}
