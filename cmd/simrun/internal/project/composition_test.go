@@ -24,7 +24,7 @@ func TestAClusterHasTheFilesThatComposeReads(t *testing.T) {
 	}
 	f := strimzi.File{Name: filepath.Join(dir, "shop.yaml"), Data: []byte(`include: [kafka.yaml]
 services:
-  app: {image: x, env_file: absent, depends_on: [gone], environment: {TOKEN: "${TOKEN:?set it}"}}
+  app: {image: x, volumes: ["${TOKEN}:/data"], env_file: absent, depends_on: [gone], environment: {TOKEN: "${TOKEN:?set it}"}}
   init: {image: apache/kafka, command: [bash, -c, "for t in b a; do kafka-topics.sh --create --topic $$t --partitions 5; done"]}`)}
 	c, err := ReadCluster(f, map[string]string{"TAG": "3.9.0"})
 	if err != nil || !IsCompose(f) {

@@ -146,10 +146,14 @@ func (o Options) load(onUnset func(name string, empty bool)) (_ *types.Project, 
 					onUnset(name, strings.Contains(text, "${"+name+"}") || strings.Contains(text, "$"+name))
 				}
 			}
-			if o.lenient {
-				text = requiredVariable.ReplaceAllString(text, "$${$1}")
+			if !o.lenient {
+				return template.Substitute(text, lookup)
 			}
-			return template.Substitute(text, lookup)
+			result, err := template.Substitute(requiredVariable.ReplaceAllString(text, "$${$1}"), lookup)
+			if strings.HasPrefix(text, "$") && strings.HasPrefix(result, ":/") { // a volume whose source is not set
+				result = "unset" + result
+			}
+			return result, err
 		}
 	})
 }
