@@ -53,7 +53,7 @@ func (c *coverage) add(o *Run) {
 		c.loads = make([]load.LoadCount, len(o.Load.Loads))
 	}
 	for k, n := range o.Load.Loads {
-		c.loads[k] = load.LoadCount{max(c.loads[k].Sent, n.Sent), max(c.loads[k].InRounds, n.InRounds)}
+		c.loads[k] = load.LoadCount{Sent: max(c.loads[k].Sent, n.Sent), InRounds: max(c.loads[k].InRounds, n.InRounds)}
 	}
 	if o.Load.Refused > 0 && len(o.Faults) == 0 {
 		c.refused = cmp.Or(c.refused, fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
@@ -98,6 +98,7 @@ func (c *coverage) report(rep *Report) {
 	if rep.Verdict != Pass {
 		return
 	}
+	rep.Undescribed = s.Undescribed()
 	c.reportExempt(rep)
 	c.results.report(rep)
 	c.results.reportCalls(rep, s)

@@ -48,6 +48,9 @@ func (r *Report) Text() string {
 		line("%s", text)
 	}
 	b.WriteString(r.comparedText() + r.coverageText() + r.Remarks())
+	if len(r.Undescribed) > 0 {
+		line("not described: %s", strings.Join(r.Undescribed, ", "))
+	}
 	if r.Verdict == Pass || r.RealTime {
 		line("assumed:  %s", strings.Join(r.Assumptions, "; "))
 	}

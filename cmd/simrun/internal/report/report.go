@@ -55,6 +55,8 @@ type Report struct {
 	Compared []string `json:"compared,omitempty"`
 	LeftOut  []string `json:"leftOut,omitempty"`
 
+	// Undescribed has, for a pass, the parts of production that the trial lacks, each with the key that adds it.
+	Undescribed []string `json:"undescribed,omitempty"`
 	// Only with situations.
 	Map        *service.Map     `json:"map,omitempty"`
 	Situations service.Coverage `json:"situations,omitempty"`

@@ -264,3 +264,14 @@ func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
 	rep, _ := concluded(t, made, Run{})
 	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: no situation has occurred")
 }
+
+func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
+	rep, _ := concluded(t, sketch(t, "none"), Run{})
+	match(t, rep.Text(), `\nnot described: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
+	made := sketch(t, "none")
+	made.spec.Service("app").MemoryLimit, made.spec.Loads[0].Keys = 1<<30, 3
+	rep, _ = concluded(t, made, Run{})
+	if text := strings.Join(rep.Undescribed, ", "); strings.Contains(text, "mem_limit") || strings.Contains(text, "keys:") {
+		t.Error(text)
+	}
+}

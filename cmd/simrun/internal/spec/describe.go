@@ -79,3 +79,30 @@ func (s *Spec) ProjectAssumptions() (list []string) {
 	}
 	return list
 }
+
+// Undescribed returns the parts of production that the spec leaves out, each with the key that adds it.
+func (s *Spec) Undescribed() (list []string) {
+	service := func(has func(*Service) bool) bool {
+		return slices.ContainsFunc(s.Services, func(v *Service) bool { return !v.Single && has(v) })
+	}
+	// The user's own command chooses its input.
+	load := func(has func(*Load) bool) bool {
+		return slices.ContainsFunc(s.LoadsAndSteps(), func(l *Load) bool { return l.IsCommand() || has(l) })
+	}
+	for _, d := range []struct {
+		described bool
+		text      string
+	}{
+		{service(func(v *Service) bool { return v.Previous != nil }), "an earlier release (previous:)"},
+		{service(func(v *Service) bool { return v.Probes.Liveness != nil || v.Probes.Readiness != nil }), "probes (livenessProbe: or manifest:)"},
+		{service(func(v *Service) bool { return v.MemoryLimit > 0 }), "a memory limit (mem_limit:)"},
+		{load(func(l *Load) bool { return !l.OwnKeys || l.Keys > 0 }), "keys that repeat (keys:)"},
+		{load((*Load).HasTimes), "event times ({{time}} in a value)"},
+		{load(func(l *Load) bool { return l.Topic == "" || l.ValueFormat.File != "" }), "optional fields and ranges (schema:)"},
+	} {
+		if !d.described {
+			list = append(list, d.text)
+		}
+	}
+	return list
+}
