@@ -6,13 +6,22 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"os/exec"
 	"os/signal"
+	"regexp"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/layout"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/static"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -21,7 +30,8 @@ const podFlag = "-pod"
 
 func init() {
 	if len(os.Args) > 1 && os.Args[1] == podFlag {
-		testService(os.Args[2:]).runPod(os.Getenv("RELEASE"))
+		inFile, _ := os.ReadFile("release")
+		testService(os.Args[2:]).runPod(os.Getenv("RELEASE") + string(inFile))
 		os.Exit(0)
 	}
 }
@@ -74,8 +84,37 @@ func TestTryRunsTheNewReleaseOnTheStateOfThePreviousOne(t *testing.T) {
 	t.Parallel()
 	code, stdout, stderr := simrun(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
 		"--faults", "none", "--", testBinary(), podFlag, "strict")
-	expect(t, code, stdout+stderr, exitFail, "FAIL: no-crash-loop", "app-1 and app-2 began to run the previous release", "began to run the new release",
+	expect(t, code, stdout+stderr, exitFail, "FAIL: rollout: .* app-1 does not get ready", "app-1 and app-2 began to run the previous release", "began to run the new release",
 		`release "2" finds the state of "1"`, "--previous RELEASE=1")
+}
+
+// writeReleaseImage writes an image with the file /release, and with the libraries of the test binary.
+func writeReleaseImage(t *testing.T, release string) {
+	fatal(0, os.WriteFile("release", []byte(release), 0o644))
+	libraries, _ := exec.Command("ldd", testBinary()).Output() // it fails for a static binary
+	args := append([]string{"-chf-", "release"}, regexp.MustCompile(`/\S+\.so\S*`).FindAllString(string(libraries), -1)...)
+	layer := static.NewLayer(fatal(exec.Command("tar", args...).Output()), types.OCIUncompressedLayer)
+	base := fatal(mutate.ConfigFile(empty.Image, &v1.ConfigFile{OS: "linux", Architecture: runtime.GOARCH, Config: v1.Config{Cmd: []string{"/app", podFlag}}}))
+	fatal(0, fatal(layout.Write("image"+release, empty.Index)).AppendImage(fatal(mutate.AppendLayers(base, layer))))
+	fatal(0, os.MkdirAll("folder"+release, 0o755))
+	fatal(0, os.Rename("release", "folder"+release+"/release"))
+}
+
+func TestTryKeepsVolumesWhenTheImageOrTheFolderChanges(t *testing.T) {
+	needVirtualTime(t)
+	t.Chdir(t.TempDir())
+	t.Setenv("TRIAL_CACHE", t.TempDir())
+	writeReleaseImage(t, "1")
+	writeReleaseImage(t, "2")
+	for _, keys := range []string{
+		"image: 'oci:image2', previous: {image: 'oci:image1'}, volumes: [/data, '" + testBinary() + ":/app:ro']",
+		"command: " + testBinary() + " " + podFlag + ", working_dir: folder2, previous: {working_dir: folder1}, volumes: [data]",
+	} {
+		fatal(0, os.WriteFile("trial.yaml", []byte("services: {app: {replicas: 1, livenessProbe: {httpGet: {port: 8080}}, "+keys+"}}\nload: {topic: orders}\npromises: ["+allInvoices+"]"), 0o644))
+		code, stdout, stderr := simrun(t, "try", "--faults", "brief: 1s roll-back", "--keep-output", "--verify")
+		output, _ := os.ReadFile("simrun-try/output.log")
+		expect(t, code, stdout+stderr+string(output), 0, `"1" finds the state of ""`, `"2" finds the state of "1"`, `"1" finds the state of "2"`)
+	}
 }
 
 func TestTryComparesWhatBothReleasesWriteAlike(t *testing.T) {

@@ -4,7 +4,7 @@ import os
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
-from worker import Fields, subscribe, work
+from worker import Fields, assigned, subscribe, work
 
 FIXED = os.environ.get("FIXED", "").split(",")
 
@@ -15,7 +15,7 @@ consumer = subscribe(8_000 if "memory" in FIXED else 1_000_000)
 class Health(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         # The mistake: a healthy consumer has no partitions during a rebalance.
-        self.send_response_only(200 if "probe" in FIXED or consumer.assignment() else 503)
+        self.send_response_only(200 if "probe" in FIXED or assigned.is_set() else 503)
         self.end_headers()
 
 

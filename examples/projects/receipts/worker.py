@@ -10,12 +10,13 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Produ
 
 Fields = dict[str, int]
 BROKERS = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+assigned = threading.Event()
 
 
 def subscribe(prefetch_kb: int) -> Consumer:
     group = {"group.id": "receipts", "auto.offset.reset": "earliest", "enable.auto.offset.store": False}
     consumer = Consumer({**BROKERS, **group, "queued.max.messages.kbytes": prefetch_kb})
-    consumer.subscribe(["orders", "priced"])
+    consumer.subscribe(["orders", "priced"], on_assign=lambda *_: assigned.set(), on_revoke=lambda *_: assigned.clear())
     return consumer
 
 

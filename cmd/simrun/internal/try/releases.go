@@ -49,7 +49,7 @@ func (r *run) changeReleases() {
 		r.archives = r.CollectArchives(services)
 	}
 	r.Programs.Roll(list...)
-	r.AwaitRollout(r.effects.CheckRest)
+	r.AwaitRollout()
 	r.AwaitLiveness()
 	r.Waits = "waits until they are in their groups again"
 	r.Await(joinLimit, func() bool {

@@ -106,7 +106,7 @@ func (r *run) playRemainder() {
 
 func (r *run) lastChecks(replicas *rounds.Replicas) {
 	r.Enter("the last checks")
-	r.AwaitRollout(r.effects.CheckRest)
+	r.AwaitRollout()
 	if len(r.Faults) > 0 {
 		r.CheckAvailable()
 		r.CheckReplicas(replicas)

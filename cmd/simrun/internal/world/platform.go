@@ -76,13 +76,21 @@ func (w *World) Roll(list []program.Rollout) {
 	follow()
 }
 
+// mostRolloutCrashes ends the wait for a new machine early, because each start costs processor time.
+const mostRolloutCrashes = 6
+
 // rolloutCheck is the name of the check that each rollout ends.
 const rolloutCheck = "rollout"
 
-// AwaitRollout waits until no rollout is in progress. It ends the run if one has failed or stalled. It calls check meanwhile.
-func (w *World) AwaitRollout(check func()) {
+// AwaitRollout waits until no rollout is in progress. It ends the run if one has failed or stalled.
+func (w *World) AwaitRollout() {
 	stuck := func(m *program.Machine, last time.Duration) bool {
-		return m.Failed() || w.Now() > max(last, w.Calmed)+stepTime(m)+StartLimit
+		since := last
+		if w.Rounds > 0 { // it may exit until its dependencies have recovered
+			since = max(last, w.Calmed+SettleLimit)
+		}
+		crashes := xslices.Count(m.Exits, func(e program.Exit) bool { return e.At >= since })
+		return m.Failed() || crashes >= mostRolloutCrashes || w.Now() > max(last, w.Calmed)+stepTime(m)+StartLimit
 	}
 	w.Waits = "waits until the rollout has ended"
 	for !w.Over() {
@@ -93,7 +101,6 @@ func (w *World) AwaitRollout(check func()) {
 			w.Fail(Failure{Key: rolloutCheck + " " + m.Service.Name, Promise: rolloutCheck, Round: w.Rounds, Suspect: []string{m.Name()},
 				Text: fmt.Sprintf("%s: it has not advanced since %s, because %s", rolloutCheck, promise.When(last), holdsRollout(m))})
 		}
-		check()
 		w.Sleep(Tick)
 	}
 	w.Waits = ""
