@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/report"
+	"trial/sim/promise"
 )
 
 // The runs without shortcuts may take so much real time, and so many times as long as the run that has failed. A loop without
@@ -31,7 +32,8 @@ func (t *trial) withoutShortcuts(ctx context.Context, o outcome) outcome {
 	note := plainRunEnded
 	for i := range uint64(plainSeeds) {
 		plain := t.execute(limited, attempt{seed: o.Seed + i, schedule: o.Schedule, brief: o.Brief, short: !o.Load.InRemainder, noShortcuts: true})
-		if ctx.Err() != nil || plain.Failure != nil && plain.Failure.Promise == o.Failure.Promise {
+		isLoop := o.Failure.Key == string(promise.NoCrashLoop) // with the back-off of a pod, the limited wait for its records ends first
+		if ctx.Err() != nil || plain.Failure != nil && (plain.Failure.Promise == o.Failure.Promise || isLoop) {
 			return o
 		} else if plain.Interrupted || plain.Err != nil {
 			break
