@@ -7,16 +7,18 @@ import (
 	"time"
 )
 
-// afterJump is the longest time from a jump to the end of a wait whose deadline the jump has passed. Data that arrives with the
-// jump is then read before any timeout is noticed.
-const afterJump = second
+// A wait whose deadline a jump has passed ends between these times after it. Data that arrives with the jump is then read before
+// another thread notices a timeout.
+const soonAfterJump, lateAfterJump = 100 * milli, second
 
 // Jump advances the wall clocks and the monotonic clocks of all machines, while the virtual time stays. Waits and timers of
 // programs end so much earlier, and a timer that repeats expires once for the whole jump.
 func (s *Supervisor) Jump(by time.Duration) {
 	s.jumped += int64(by)
 	for _, m := range s.machines {
-		m.moveDeadlines(func(at int64, _ bool) int64 { return min(at, max(at-int64(by), s.now+afterJump)) })
+		m.moveDeadlines(func(at int64, _ bool) int64 {
+			return max(min(at, s.now+lateAfterJump), at-int64(by), s.now+soonAfterJump)
+		})
 	}
 }
 

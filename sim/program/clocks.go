@@ -12,12 +12,11 @@ import (
 )
 
 // A client that sees its clock jump would find that its requests and its session have timed out. So the network keeps all responses
-// of the brokers until each member of a group has one to its heartbeat. The clocks then jump, and the responses arrive at once.
+// of the brokers until each open request and the next heartbeat of each member have one. The clocks then jump, and the responses
+// arrive at once.
 const (
 	// LongestJump is the longest time from the call of Jump to the jump. Members send a heartbeat at least each 5 s by default.
 	LongestJump = 5500 * time.Millisecond
-	// fetchWait is a little longer than the default of fetch.max.wait.ms.
-	fetchWait = 600 * time.Millisecond
 	// beatsInSession is the number of heartbeats that a client should send within its session timeout.
 	beatsInSession = 3
 	jumpPoll       = 100 * time.Millisecond
@@ -60,12 +59,13 @@ func (w *World) Jump(by time.Duration) {
 			longest = min(longest, session/beatsInSession+jumpPoll)
 		}
 	}
-	awaitsHeartbeat := func(l *link) bool {
-		return l.kafka != nil && l.kafka.heartbeat > max(begun-2*LongestJump, 0) && len(l.kafka.kept) == 0
+	awaitsResponse := func(l *link) bool {
+		k := l.kafka
+		return k != nil && len(k.kept) == 0 && (k.pairs.Open() > 0 || k.heartbeat > max(begun-2*LongestJump, 0))
 	}
 	var try func()
 	try = func() {
-		waits := slices.ContainsFunc(w.nodes, func(n *Node) bool { return slices.ContainsFunc(n.links, awaitsHeartbeat) })
+		waits := slices.ContainsFunc(w.nodes, func(n *Node) bool { return slices.ContainsFunc(n.links, awaitsResponse) })
 		if waits && w.Now()+jumpPoll <= begun+longest {
 			w.At(w.Now()+jumpPoll, try)
 		} else {
@@ -73,7 +73,7 @@ func (w *World) Jump(by time.Duration) {
 		}
 	}
 	w.jumping = true
-	w.At(begun+fetchWait, try)
+	w.At(begun+jumpPoll, try)
 }
 
 func (w *World) jumpNow(by time.Duration) {
