@@ -172,7 +172,7 @@ var ImportRules = []ImportRule{
 		Why: "it sends, and checks no promise"},
 	{Of: []string{"cmd/simrun/internal/effect"}, May: []string{"cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/spec", "cmd/simrun/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Why: "it knows one run"},
-	{Of: []string{"cmd/simrun/internal/result"}, May: []string{"cmd/simrun/internal/effect", "cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/result/compare", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "clock", "faults", "sim/service", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
+	{Of: []string{"cmd/simrun/internal/result"}, May: []string{"cmd/simrun/internal/effect", "cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/result/compare", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Why: "it asks for other runs, and starts none"},
 	{Of: []string{"cmd/simrun/internal/look"}, May: []string{"cmd/simrun/internal/input", "cmd/simrun/internal/spec", "cmd/simrun/internal/stacks", "cmd/simrun/internal/world", "clock", "internal/escape", "internal/supervisor", "sim/cluster", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/promise", "sim/service/..."},
 		Why: "it gets a world at a moment"},
