@@ -80,7 +80,7 @@ func TestTheReceiptsHaveOneMistakeOfEachKind(t *testing.T) {
 	run(t, "go", "build", "-o", simrun, "trial/cmd/simrun")
 	run(t, "python3", "-m", "venv", filepath.Join(dir, "venv"))
 	run(t, filepath.Join(dir, "venv/bin/pip"), "install", "-q", "-r", "receipts/requirements.txt")
-	signs := map[string]string{"release": "KeyError: 'cents'", "probe": "its liveness probe has failed", "memory": "memory limit"}
+	signs := map[string]string{"release": "KeyError: 'cents'", "probe": "its liveness probe has failed", "memory": "killed at its memory limit"}
 	for _, x := range []struct{ fixed, left string }{{"probe,memory", "release"}, {"release,memory", "probe"}, {"release,probe", "memory"}, {"release,probe,memory", ""}} {
 		t.Run(x.fixed, func(t *testing.T) {
 			cmd := exec.CommandContext(t.Context(), simrun, "try")
