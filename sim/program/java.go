@@ -18,6 +18,15 @@ const (
 	javaFlagsFile = "java.flags"
 )
 
+// javaFlags returns the file of flags. A JVM that may add compiler threads reads the memory in use after each compilation, which is
+// dear on a machine with a limit.
+func (m *Machine) javaFlags() string {
+	if m.Service.MemoryLimit > 0 {
+		return javaFlags + "-UseDynamicNumberOfCompilerThreads\n"
+	}
+	return javaFlags
+}
+
 // Each JVM reads toolOptions. Only the command java of Java 9 and newer reads launcherOptions, which has priority.
 const toolOptions, launcherOptions = "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"
 

@@ -93,7 +93,7 @@ const CAFile = "ca.pem"
 func (m *Machine) File(name string) string { return m.computer.file(name) }
 
 func (m *Machine) files() map[string][]byte {
-	files := map[string][]byte{CAFile: m.w.authority.PEM(), javaFlagsFile: []byte(javaFlags)}
+	files := map[string][]byte{CAFile: m.w.authority.PEM(), javaFlagsFile: []byte(m.javaFlags())}
 	for name, content := range m.Release().Files {
 		files[name] = content
 	}
