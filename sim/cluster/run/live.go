@@ -21,7 +21,6 @@ import (
 type Live struct {
 	s       *Stage
 	checked clock.Instant // time of the last check
-	dozing  []func()      // they end the delays of Doze
 }
 
 // maxGuests is the number of node ids for guests.
@@ -149,6 +148,18 @@ func (l *Live) Advance(at clock.Instant) error {
 	}
 	return l.s.err
 }
+
+// Changes returns two numbers. The first grows with each operation of a simulated client, and the second whenever a fault begins
+// or ends.
+func (l *Live) Changes() (operations, faultEvents int64) {
+	return l.s.run.History.Ops(), l.s.run.faultEvents
+}
+
+// Doze is world.Cluster.Doze.
+func (l *Live) Doze(most clock.Duration) { l.s.run.Doze(most) }
+
+// Wake ends Doze.
+func (l *Live) Wake() { l.s.run.Wake() }
 
 // Call runs f as an event of a guest. It returns false if the guest is not running.
 func (l *Live) Call(guest int, f func(h engine.Host)) bool {

@@ -95,6 +95,8 @@ type Cluster struct {
 	clockFaults map[engine.NodeID]int // how often the wall clock of a node was set
 
 	messageWatches []*messageWatch
+
+	dozing []func() // they end the delays of Doze
 }
 
 func brokerAddr(id int32) string     { return plan.NodeName(id) + clientPort }
