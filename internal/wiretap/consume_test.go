@@ -288,3 +288,18 @@ func TestTheFetchOfAReplicaIsNoDelivery(t *testing.T) {
 		want(t, events(tap, "t", 2))
 	}
 }
+
+func TestRecordsAreUnfinishedAtTheirOwnerUntilTheCommit(t *testing.T) {
+	tap := New()
+	a := connect(t, tap, "a", 1)
+	a.rebalance(nil, 2)
+	a.send(11, fetch(0, -1, 0))(fetched(0, batch(0, 0, record.None, nil, "x", "y", "z")))
+	received := tap.Unfinished('a')
+	commit := &kmsg.OffsetCommitRequest{Group: "g", MemberID: "a",
+		Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: 2, Offset: 2}}}}}
+	a.send(8, commit)(&kmsg.OffsetCommitResponse{
+		Topics: []kmsg.OffsetCommitResponseTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitResponseTopicPartition{{Partition: 2}}}}})
+	if left, other := tap.Unfinished('a'), tap.Unfinished('b'); received != 3 || left != 1 || other != 0 {
+		t.Errorf("%d, after the commit %d, and %d at another machine", received, left, other)
+	}
+}
