@@ -27,45 +27,7 @@ func epollsLikeLibc() []func(a, b, c, d, e uintptr) int {
 	return []func(a, b, c, d, e uintptr) int{likeLibc(unix.SYS_EPOLL_WAIT, ""), likeLibc(unix.SYS_EPOLL_PWAIT, "\x8b\x7c\x24\x08")}
 }
 
-var _ = addGuests(map[string]func(){"emptied": emptiedGuest, "pid": pidGuest})
-
-// emptiedGuest reads a pipe until it is empty, with the instructions of glibc's read.
-func emptiedGuest() {
-	page := ok(unix.Mmap(-1, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_PRIVATE|unix.MAP_ANON))
-	copy(page, "\x89\x44\x24\x08\x48\x89\xde\x48\x89\xca"+"\x8b\x7c\x24\x08\x31\xc0"+syscallCode+"\xc3") // [rsp+8], rsi, rdx = eax, rbx, rcx
-	closure := new(&page[0])
-	call := *(*func(a, b, c uintptr) int)(unsafe.Pointer(&closure))
-	read := func(fd, n int) int { return call(uintptr(fd), uintptr(unsafe.Pointer(&futexWords)), uintptr(n)) }
-	var pipe, other [2]int
-	ok(0, unix.Pipe2(pipe[:], unix.O_NONBLOCK))
-	ok(0, unix.Pipe2(other[:], unix.O_NONBLOCK))
-	put := func(p [2]int, text string) { ok(unix.Write(p[1], []byte(text))) }
-	sum := 0
-	for range repeats {
-		put(pipe, "abc")
-		sum += read(pipe[0], 2) + read(pipe[0], 2) - read(pipe[0], 2)
-	}
-	put(pipe, "a")
-	put(other, "ab")
-	fmt.Println(sum/repeats, read(pipe[0], 2), read(other[0], 2))
-	put(pipe, "a")
-	ok(0, unix.Close(pipe[1]))
-	fmt.Println(read(pipe[0], 2), read(pipe[0], 2))
-}
-
-func TestTheReadOfAnEmptiedFileNeedsNoStop(t *testing.T) {
-	var stops [2]int
-	for i, shortcuts := range []bool{false, true} {
-		l := newLab(t, Config{Shortcuts: shortcuts, Trace: func(e Event) { stops[i] += when(e.Call == "read", 1) }}, newDir(t))
-		if got, want := l.run("emptied"), "14 1 2\n1 0\n"; got != want {
-			t.Errorf("shortcuts %v: %q, want %q", shortcuts, got, want)
-		}
-		l.Close()
-	}
-	if stops[0]-stops[1] < repeats*2/3 {
-		t.Errorf("%d stops without shortcuts, and %d with them", stops[0], stops[1])
-	}
-}
+var _ = addGuests(map[string]func(){"pid": pidGuest})
 
 func pidGuest() {
 	getpid, wrong := likeLibc(unix.SYS_GETPID, ""), 0

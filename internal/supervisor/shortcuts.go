@@ -5,23 +5,19 @@ package supervisor
 import (
 	"slices"
 	"unsafe"
-
-	"golang.org/x/sys/unix"
 )
 
 // Some frequent calls mostly do nothing, so a shortcut answers them inside the process:
 //
 //   - the wake-up of a futex without a waiter, which glibc makes after each wait for a condition
 //   - the look at an epoll instance without events, which event loops make between their tasks
-//   - on amd64, the repetition of a read that has emptied its file, by which programs make sure that they have all data
 //   - on amd64, getpid, which asyncio calls at each use of its event loop
 //
 // The first such call stops as usual. The supervisor then replaces an instruction before that for the system call by a jump to
 // a stub in the shared pages. The stub leads to a routine that reads the hints. It continues behind the instruction for the system
 // call with the result, or else at that instruction.
 //
-// A call is also a point at which another thread may run. So a shortcut is closed while one of the machine is ready. A
-// repeated read needs no such point, since the first read has had one.
+// A call is also a point at which another thread may run. So a shortcut is closed while one of the machine is ready.
 
 // hints tell the routines what the supervisor would answer in this turn.
 type hints struct {
@@ -31,7 +27,6 @@ type hints struct {
 	awaited    [256]uint64 // the addresses of the futexes that have waiters
 	looks      int32       // that are still answered for emptyEpoll; on arm64 only one is
 	pid        int32
-	emptied    [3]uint64 // the number, the descriptor and the third argument of a read that would fail with EAGAIN
 }
 
 // mostLooks ends a series of looks at an empty instance, because a loop of them must stop, and rest.
@@ -40,7 +35,7 @@ const mostLooks = 8
 // The places of the shortcuts in the shared pages. The hints are not beside the code, because a write to a page with code is slow.
 const (
 	routinesOff = 0x940
-	stubsOff    = 0xc40
+	stubsOff    = 0xb40
 	mostStubs   = (clockOff - stubsOff) / stubSize
 	hintsOff    = clockOff + 0x100
 )
@@ -50,10 +45,7 @@ func (s *shared) hints() *hints { return (*hints)(unsafe.Pointer(&s.mem[hintsOff
 // setHints is called before each turn.
 func (t *thread) setHints() {
 	s, p, h := t.s, t.p, t.s.shared.hints()
-	h.until, h.emptyEpoll, h.emptied[0], h.pid = 0, -1, noCall, int32(p.id)
-	if s.cfg.Shortcuts && t.hasEmptied() {
-		h.emptied = [...]uint64{t.nr, t.arg[0], t.arg[2]}
-	}
+	h.until, h.emptyEpoll, h.pid = 0, -1, int32(p.id)
 	if !s.cfg.Shortcuts || len(p.awaited) > len(h.awaited) || t.mayBeReplaced() {
 		return
 	}
@@ -64,18 +56,8 @@ func (t *thread) setHints() {
 	}
 }
 
-// hasEmptied reports whether the latest call of the thread has read the last data of a file that does not wait.
-func (t *thread) hasEmptied() bool {
-	if t.done == 0 || t.nr != unix.SYS_READ && t.nr != unix.SYS_RECVMSG {
-		return false
-	}
-	f := t.file(0)
-	s, isSocket := objectOf[*socket](f) // with SO_RCVLOWAT it may have data, but no event
-	return f != nil && f.nonblock && f.events()&^unix.POLLOUT == 0 && (!isSocket || len(s.in) == 0)
-}
-
 func (t *thread) getpid() int64 {
-	if hasAllRoutines {
+	if shortensGetpid {
 		t.addShortcut()
 	}
 	return int64(t.p.id)

@@ -11,16 +11,14 @@ import (
 const routineSize, stubSize, jumpReach = 0x80, 16, 1 << 31
 
 // shortCalls are the calls that have a routine.
-var shortCalls = []uint64{unix.SYS_FUTEX, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT, unix.SYS_READ, unix.SYS_RECVMSG, unix.SYS_GETPID}
+var shortCalls = []uint64{unix.SYS_FUTEX, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT, unix.SYS_GETPID}
 
-// hasAllRoutines says that reads and getpid have shortcuts, too.
-const hasAllRoutines = true
+const shortensGetpid = true
 
 // site is the code of a system call in a program.
 type site struct {
 	nr, at uint64 // of the instruction for the system call
-	load   string // an instruction before it that the stub executes, or ""
-	size   int    // of the instructions for the number and that one
+	load   string // an instruction between that for the number and it, or ""
 }
 
 func (t *thread) siteAt(at uint64) (site, bool) {
@@ -32,16 +30,11 @@ func (t *thread) siteAt(at uint64) (site, bool) {
 func parseSite(code string, nr, at uint64) (s site, ok bool) {
 	const loadFirst = "\x8b\x7c\x24" // mov edi, [rsp + one byte]
 	s = site{nr: nr, at: at}
-	number := string(le.AppendUint32([]byte{0xb8}, uint32(nr))) // mov eax, nr
 	if last := code[len(code)-4:]; strings.HasPrefix(last, loadFirst) {
 		s.load = last
 	}
-	known := number + s.load
-	if load := code[len(code)-6 : len(code)-2]; nr == 0 && strings.HasPrefix(load, loadFirst) {
-		s.load, known = load, load+"\x31\xc0" // xor eax, eax is too short for a jump
-	}
-	s.size = len(known)
-	before, ok := strings.CutSuffix(code, known)
+	number := string(le.AppendUint32([]byte{0xb8}, uint32(nr))) // mov eax, nr
+	before, ok := strings.CutSuffix(code, number+s.load)
 	mayBePrefix := before[len(before)-1]&0xf0 == 0x40 // of another register
 	return s, ok && !mayBePrefix
 }
@@ -55,9 +48,9 @@ func (t *thread) writeStub(of site, off int) {
 }
 
 func (t *thread) leadToStub(from site, stub uint64) {
-	const jumpSize = 5
-	first := from.at - uint64(from.size)
-	t.poke(first, le.AppendUint32([]byte{0xe9}, uint32(stub-first-jumpSize))) // jmp stub
+	const numberSize = 5 // of mov eax, NUMBER
+	next := from.at - uint64(len(from.load))
+	t.poke(next-numberSize, le.AppendUint32([]byte{0xe9}, uint32(stub-next))) // jmp stub
 }
 
 // assembleRoutine writes the routine of a call, and returns the offset of its entry. It uses only rax, rcx and r11, which a system
@@ -73,30 +66,15 @@ func (s *shared) assembleRoutine(nr uint64) (entry int) {
 	a.op(0x41, 0xff, 0xe3)                             // jmp r11
 
 	entry = len(a.image)
-	answer := func() { a.op(0x49, 0x83, 0xc3, 2, 0x41, 0xff, 0xe3) } // jmp r11 + 2
 	if nr == unix.SYS_GETPID {
 		a.rel(hintsOff+int(unsafe.Offsetof(hints{}.pid)), 0x8b, 0x05) // mov eax, [pid]
-		answer()
+		a.op(0x49, 0x83, 0xc3, 2, 0x41, 0xff, 0xe3)                   // jmp r11 + 2
 		return entry
 	}
-	if nr != unix.SYS_READ && nr != unix.SYS_RECVMSG {
-		a.rel(now, 0x48, 0x8b, 0x05)   // mov rax, [now]
-		a.rel(until, 0x48, 0x3b, 0x05) // cmp rax, [until]
-		stopIf(notLess)
-	}
-	var result int64
+	a.rel(now, 0x48, 0x8b, 0x05)   // mov rax, [now]
+	a.rel(until, 0x48, 0x3b, 0x05) // cmp rax, [until]
+	stopIf(notLess)
 	switch nr {
-	case unix.SYS_READ, unix.SYS_RECVMSG:
-		emptied := hintsOff + int(unsafe.Offsetof(hints{}.emptied))
-		a.op(le.AppendUint32([]byte{0xb8}, uint32(nr))...) // mov eax, nr
-		a.rel(emptied, 0x48, 0x3b, 0x05)                   // cmp rax, [emptied]
-		stopIf(notEqual)
-		a.rel(emptied+8, 0x3b, 0x3d) // cmp edi, [emptied+8]
-		stopIf(notEqual)
-		a.rel(emptied+16, 0x48, 0x3b, 0x15) // cmp rdx, [emptied+16]
-		stopIf(notEqual)
-		a.rel(emptied, 0x48, 0xf7, 0x15) // not [emptied]: a loop of such calls must stop, and rest
-		result = fail(unix.EAGAIN)
 	case unix.SYS_FUTEX:
 		a.op(0x81, 0xfe, futexOpWake|futexPrivate, 0, 0, 0) // cmp esi, FUTEX_WAKE_PRIVATE
 		stopIf(notEqual)
@@ -126,9 +104,8 @@ func (s *shared) assembleRoutine(nr uint64) (entry int) {
 		a.rel(hintsOff+int(unsafe.Offsetof(hints{}.looks)), 0xff, 0x0d) // dec [looks]
 		stopIf(negative)
 	}
-	a.op(le.AppendUint32([]byte{0xb8}, uint32(callTakes))...)          // mov eax, callTakes
-	a.rel(now, 0x48, 0x01, 0x05)                                       // add [now], rax
-	a.op(le.AppendUint32([]byte{0x48, 0xc7, 0xc0}, uint32(result))...) // mov rax, result
-	answer()
+	a.op(le.AppendUint32([]byte{0xb8}, uint32(callTakes))...) // mov eax, callTakes
+	a.rel(now, 0x48, 0x01, 0x05)                              // add [now], rax
+	a.op(0x31, 0xc0, 0x49, 0x83, 0xc3, 2, 0x41, 0xff, 0xe3)   // eax = 0; jmp r11 + 2
 	return entry
 }

@@ -4,8 +4,7 @@ import "golang.org/x/sys/unix"
 
 const stubSize, jumpReach, routineEntry = 32, 1 << 27, routinesOff + 0x100
 
-// hasAllRoutines says that reads and getpid have no shortcuts here.
-const hasAllRoutines = false
+const shortensGetpid = false
 
 // site is the code of a system call in a program.
 type site struct {

@@ -18,9 +18,6 @@ func (t *thread) incomplete(f *file, no unix.Errno, flags uint64, timeout int) i
 	case t.done > 0:
 		return int64(t.done)
 	case no == unix.EAGAIN:
-		if t.first && (t.nr == unix.SYS_READ || t.nr == unix.SYS_RECVMSG) && hasAllRoutines {
-			t.addShortcut()
-		}
 		t.rest()
 	case no == unix.EPIPE && flags&unix.MSG_NOSIGNAL == 0:
 		t.signal(siginfo{signal: int32(unix.SIGPIPE), pid: int32(t.p.id)})
