@@ -80,10 +80,10 @@ func (h *huntCommand) serviceRun(seed uint64, faults string) *hunt.ServiceRun {
 
 // serviceLine returns the replay line for a run of a hunt.
 func serviceLine(r *hunt.ServiceRun) report.Line {
-	line := report.Line{Command: command("simrun try"), Flags: []report.Flag{{Name: "file", Value: r.File}}, Faults: r.Faults}
+	line := report.Line{Command: command("simrun try"), Flags: []report.Flag{{Name: "file", Value: r.File}}, Faults: r.Faults, Hex: true}
 	line.Seed, _ = plan.ParseSeed(r.Seed) // a hunt has written it
 	if r.Engine != "" {
-		line.Flags = append(line.Flags, report.Flag{Name: "engine", Value: r.Engine})
+		line.Args = []string{"--engine", r.Engine}
 	}
 	return line
 }

@@ -93,6 +93,7 @@ func (l *link) response(frame []byte) {
 			return
 		}
 		x, _ := l.kafka.pairs.Response(struct{}{}, frame)
+		frame = w.withoutEarlyCoordinator(x, frame)
 		if x != nil && l.n.translate != nil {
 			frame = translated(x, frame, l.n.translate)
 		}

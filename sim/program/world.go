@@ -47,6 +47,7 @@ type World struct {
 
 	live      *cluster.Live
 	tap       *wiretap.Tap
+	firstLoad firstLoad
 	authority *tlsend.Authority
 	brokers   []string
 	users     []User
@@ -115,6 +116,7 @@ type computer interface {
 func Open(live *cluster.Live, cfg Config) (w *World, err error) {
 	w = newWorld(live)
 	w.users = cfg.Users
+	w.watchCoordinators()
 	if cfg.Go == nil {
 		cfg.Go = func(f func()) { go f() }
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ type Line struct {
 	Command string // the words before the flags, ready for a shell
 	Flags   []Flag // that describe the trial
 	Seed    uint64
+	Hex     bool // the seed is written as hunts print it
 	Faults  string
 	// Recorded is the file with the Record of the run, or "".
 	Recorded string
@@ -64,7 +66,11 @@ func (l Line) text(s *spec.Spec, onTerminal bool) string {
 			words = append(words, name, f.Value)
 		}
 	}
-	words = append(words, "--seed", strconv.FormatUint(l.Seed, 10), "--faults", l.Faults)
+	seed := strconv.FormatUint(l.Seed, 10)
+	if l.Hex {
+		seed = fmt.Sprintf("%#x", l.Seed)
+	}
+	words = append(words, "--seed", seed, "--faults", l.Faults)
 	if l.Recorded != "" {
 		words = append(words, "--recorded", l.Recorded)
 	}
