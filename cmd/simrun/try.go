@@ -263,6 +263,8 @@ func (t *tryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Sp
 		return nil, usagef("give either a file or a command")
 	case dash == 0 && len(args) > 0:
 		trial, err = spec.OfCommand(args)
+	case given != "" && t.file == "" && len(args) == 0 && !exists(defaultTrial) && len(spec.ComposeFiles()) == 0:
+		return nil, usagef("--%s needs a command after --, or a file, as in: simrun try --in orders --out invoices -- java -jar billing.jar", given)
 	default:
 		trial, err = readTrial(cmp.Or(t.file, strings.Join(args, "")))
 	}

@@ -27,10 +27,11 @@ const (
 	Operations Family = "operations"
 	OddInput   Family = "odd-input"
 	Time       Family = "time"
+	Limits     Family = "limits" // of memory and of permissions
 )
 
 // Families has all families.
-var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, Releases, Probes, OddInput}
+var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, Releases, Probes, Limits, OddInput}
 
 // Situation is one round that a service should survive.
 type Situation struct {

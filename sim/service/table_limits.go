@@ -15,7 +15,7 @@ import (
 func (l *lister) permissions() {
 	if len(l.of.Writes) > 0 {
 		if slices.Contains(l.of.Requests, "share-fetch") { // its group archives a record after a few attempts
-			l.advise(rare, Refusals, "it may not write for a minute", "0s deny write to {A} for 60s")
+			l.advise(rare, Limits, "it may not write for a minute", "0s deny write to {A} for 60s")
 		} else {
 			l.require(first, Refusals, "it may not write for a minute", "0s deny write to {A} for 60s")
 			l.require(rare, Refusals, "no replica may write for a minute", "0s deny write to {all} for 60s")
@@ -23,21 +23,21 @@ func (l *lister) permissions() {
 	}
 	if len(l.of.Writes) > 1 { // a correct service may send the record to another topic
 		for _, topic := range l.of.Writes {
-			l.advise(rare, Refusals, "it may not write to "+topic, "0s deny write of %s to {A} for 60s", topic)
+			l.advise(rare, Limits, "it may not write to "+topic, "0s deny write of %s to {A} for 60s", topic)
 		}
 	}
 	if len(l.of.Reads) > 0 {
 		brief := "0s deny read to {A} for 6s"
 		if len(l.of.Groups) > 0 {
 			brief += "; 8s deny group to {A} for 6s"
-			l.advise(rare, Refusals, "no replica may use its group for a minute", "0s deny group to {all} for 60s")
+			l.advise(rare, Limits, "no replica may use its group for a minute", "0s deny group to {all} for 60s")
 		}
-		l.advise(likely, Refusals, "it may not consume for some seconds", "%s", brief)
-		l.advise(rare, Refusals, "no replica may read for a minute", "0s deny read to {all} for 60s")
+		l.advise(likely, Limits, "it may not consume for some seconds", "%s", brief)
+		l.advise(rare, Limits, "no replica may read for a minute", "0s deny read to {all} for 60s")
 	}
 	if l.of.LogsIn { // open connections would stay
-		l.advise(likely, Refusals, "its password is wrong for a minute", "0s deny login to {A} for 60s; 0.1s reset {A} | rest")
-		l.advise(rare, Refusals, "a start with a wrong password", "0s deny login to {all} for 60s; 0s stop {A} for 1s")
+		l.advise(likely, Limits, "its password is wrong for a minute", "0s deny login to {A} for 60s; 0.1s reset {A} | rest")
+		l.advise(rare, Limits, "a start with a wrong password", "0s deny login to {all} for 60s; 0s stop {A} for 1s")
 	}
 }
 
@@ -65,6 +65,6 @@ func (l *lister) memory() {
 		stalls += "; 5s clog " + p.Name + " > " + first + " for 20s"
 	}
 	fills := limit <= MostBacklog || l.of.Library == javaLibrary
-	l.advise(rankIf(fills), Load, "a backlog beyond its memory while its outputs stall", "%s%s", backlog, stalls)
-	l.advise(rare, Load, "a backlog beyond its memory after downtime", "%s; 0s stop %s for 12s", backlog, first)
+	l.advise(rankIf(fills), Limits, "a backlog beyond its memory while its outputs stall", "%s%s", backlog, stalls)
+	l.advise(rare, Limits, "a backlog beyond its memory after downtime", "%s; 0s stop %s for 12s", backlog, first)
 }
