@@ -86,7 +86,7 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 		{"a record that the second service skipped", func(c *LiveCluster, e *Effects) {
 			bill(c, "order 1", commit)
 			consume(c, "bills", e.Add, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
-		}, `billing sent bills-0@0, which was acknowledged at T
+		}, `billing sent bills-0@0, in a transaction
 			app began to read the partition at offset 2`},
 		{"an open transaction", func(c *LiveCluster, e *Effects) {
 			open := c.TransactionalProducer("open", "open-1")

@@ -121,7 +121,7 @@ func (s *sequence) send() {
 	step := s.step()
 	x := spec.Template{Key: s.fillPart(step.Templates[0].Key), Value: s.fillPart(step.Templates[0].Value)}
 	for _, h := range step.Templates[0].Headers {
-		x.Headers = append(x.Headers, spec.Header{h.Name, s.fillPart(h.Value)})
+		x.Headers = append(x.Headers, spec.Header{Name: h.Name, Value: s.fillPart(h.Value)})
 	}
 	x = s.t.changed(step, s.u, x)
 	switch {
@@ -157,7 +157,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 		q.Headers[h.Name] = h.Value.Text
 	}
 	if len(s.cookies) > 0 {
-		x.Headers = append(x.Headers, spec.Header{"Cookie", spec.TextPart(strings.Join(slices.Sorted(maps.Values(s.cookies)), "; "))})
+		x.Headers = append(x.Headers, spec.Header{Name: "Cookie", Value: spec.TextPart(strings.Join(slices.Sorted(maps.Values(s.cookies)), "; "))})
 	}
 	s.noteVaried(q)
 	t.Request(to, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {

@@ -15,7 +15,7 @@ import (
 
 // Future returns the detour that gives a run another future.
 func Future(b cluster.Branch) world.Detour {
-	return world.Detour{time.Duration(b.At), func(w *world.World) {
+	return world.Detour{At: time.Duration(b.At), Take: func(w *world.World) {
 		w.Programs.Diverge(b.Future)
 		if b.Quiet {
 			w.Programs.Quiet()
