@@ -72,7 +72,7 @@ func (s *Spec) ChangeFor(v service.Variation) (*Change, error) {
 	}
 	switch {
 	case labels == nil:
-		return nil, errors.New("a command makes its own records; it needs a load with topic:, request:, steps: or sql:")
+		return nil, errors.New("a command makes its own records; it needs a load with topic:, request:, steps: or sql: in its place")
 	case v.In != "" && !slices.Contains(labels, v.In):
 		return nil, fmt.Errorf("there is no load for %q; write %s", v.In, phrase.List(xslices.Map(labels, Quoted), "or"))
 	}
