@@ -83,7 +83,7 @@ func inWrongTopic(before, after Records) string {
 func inWrongPartition(before, after Records, partitions func(topic string) int) string {
 	keyed := map[string]Records{}
 	for _, x := range before {
-		if x.Key != "" {
+		if x.Key != "" && !isChangelog(x.Topic) { // the task chooses the partition of a changelog
 			keyed[x.Topic] = append(keyed[x.Topic], x)
 		}
 	}

@@ -13,7 +13,7 @@ func TestARecordInAWrongPlaceIsNoticed(t *testing.T) {
 	const invoice, mail = `{"id":1,"cents":2}`, `{"to":"a"}`
 	var before Records
 	for i := range fewestKeys {
-		before = append(before, record("invoices", fmt.Sprint(i), invoice, 0), record("mails", "one", mail, i))
+		before = append(before, record("invoices", fmt.Sprint(i), invoice, 0), record("mails", "one", mail, i), record("sums-changelog", fmt.Sprint(i), "1", 0))
 	}
 	for _, c := range []struct {
 		x    Record
@@ -23,6 +23,7 @@ func TestARecordInAWrongPlaceIsNoticed(t *testing.T) {
 		{record("invoices", "new", `{"id":1,"retried":true}`, 0), ""},
 		{record("dead", "new", invoice, 1), ""},
 		{record("mails", "one", mail, 1), ""},
+		{record("sums-changelog", "new", "1", 1), ""},
 		{record("invoices", "new", invoice, 1), "a record is in a wrong partition: at 0.000s app-1 wrote invoices-"},
 		{record("mails", "new", invoice, 0), "a record may be in a wrong topic: at 0.000s app-1 wrote mails-"},
 	} {

@@ -15,6 +15,8 @@ type loadChanges struct {
 	silentUntil, largeUntil, burstUntil time.Duration
 	ending                              ending
 	Grown                               map[string]int32 // the new numbers of partitions, by topic
+	// Placed says that a record went to another partition than its key chooses.
+	Placed bool
 }
 
 // Cause begins an event of the load.

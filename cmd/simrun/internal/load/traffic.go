@@ -174,7 +174,9 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 	if u != nil {
 		skew = u.change.Skew(l)
 	}
-	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, t.partitionFor(l, u), x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.Now(), unit: u}
+	partition := t.partitionFor(l, u)
+	t.Placed = t.Placed || partition >= 0
+	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.Now(), unit: u}
 	s.value = string(s.Value)
 	t.noteVaried(l, u, s.Record)
 	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.Decoded(s.Record()))
