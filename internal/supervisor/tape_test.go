@@ -38,7 +38,7 @@ func TestAReplayGetsTheAnswersWithoutAsking(t *testing.T) {
 
 // A handler that asks the kernel itself would get another answer in a replay.
 func TestOnlyOneLayerUsesTheKernel(t *testing.T) {
-	layer := regexp.MustCompile(`^(kernel|ptrace|memory|content|pages|shared|host\w*|spin|capacity|image\w*|thaw|puppet|\w+_test)\.go$`)
+	layer := regexp.MustCompile(`^(kernel|ptrace|memory|content|pages|shared|host\w*|spin|capacity|snapshot_(descriptors|mappings|process|world)|thaw|puppet|\w+_test)\.go$`)
 	call := regexp.MustCompile(`\b(os|unix|syscall)\.[A-Z][a-z]\w*\(|\.proc\(`)
 	harmless := regexp.MustCompile(`\.(Errno|Signal\w*|WaitStatus|Cmsg\w+|NsecTo\w+|Mkdev|Major|Minor|Getpid|Getrlimit)\(`)
 	for _, name := range slices.DeleteFunc(ok(filepath.Glob("*.go")), layer.MatchString) {
