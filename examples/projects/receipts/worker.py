@@ -35,7 +35,7 @@ def work(consumer: Consumer, price: Callable[[Fields], Fields], receipt: Callabl
         if record is None or record.error():
             continue
         topic, step = ("priced", price) if record.topic() == "orders" else ("receipts", receipt)
-        producer.produce(topic, json.dumps(step(json.loads(record.value()))), record.key(), on_delivery=delivered)
+        producer.produce(topic, json.dumps(step(json.loads(record.value() or b""))), record.key(), on_delivery=delivered)
         producer.flush()
         try:
             consumer.store_offsets(record)
