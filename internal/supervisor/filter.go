@@ -20,17 +20,17 @@ func (c *callTable) filter(limitsMemory bool) (program []byte) {
 	add(equal, 1, 0, auditArch)
 	add(ret, 0, 0, noSuchCall)
 	add(load, 0, 0, number)
-	stopIf := func(nr, argument uint32, test uint16, value uint32) {
+	returnIf := func(nr, argument uint32, test uint16, value, action uint32) {
 		add(equal, 0, 4, nr)
 		add(load, 0, 0, argument)
 		add(test, 0, 1, value)
-		add(ret, 0, 0, unix.SECCOMP_RET_TRACE)
+		add(ret, 0, 0, action)
 		add(load, 0, 0, number)
 	}
 	if limitsMemory {
-		stopIf(unix.SYS_MMAP, secondArgument, unix.BPF_JMP|unix.BPF_JGE, largeMapping)
-		stopIf(unix.SYS_MUNMAP, secondArgument, unix.BPF_JMP|unix.BPF_JGE, largeMapping)
-		stopIf(unix.SYS_MADVISE, thirdArgument, equal, unix.MADV_FREE)
+		returnIf(unix.SYS_MMAP, secondArgument, unix.BPF_JMP|unix.BPF_JGE, largeMapping, unix.SECCOMP_RET_TRACE)
+		returnIf(unix.SYS_MUNMAP, secondArgument, unix.BPF_JMP|unix.BPF_JGE, largeMapping, unix.SECCOMP_RET_TRACE)
+		returnIf(unix.SYS_MADVISE, thirdArgument, equal, unix.MADV_FREE, unix.SECCOMP_RET_TRACE)
 	}
 	for nr := range c {
 		if e := &c[nr]; e.class == classPassed {
@@ -42,11 +42,7 @@ func (c *callTable) filter(limitsMemory bool) (program []byte) {
 		}
 	}
 	answer := func(nr uint32, test uint16, first uint32, no unix.Errno) {
-		add(equal, 0, 4, nr)
-		add(load, 0, 0, firstArgument)
-		add(test, 0, 1, first)
-		add(ret, 0, 0, unix.SECCOMP_RET_ERRNO|uint32(no))
-		add(load, 0, 0, number)
+		returnIf(nr, firstArgument, test, first, unix.SECCOMP_RET_ERRNO|uint32(no))
 	}
 	const fixedAddresses = 0x40000 // ADDR_NO_RANDOMIZE
 	answer(unix.SYS_PERSONALITY, equal, fixedAddresses, 0)

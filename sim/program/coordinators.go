@@ -1,6 +1,7 @@
 package program
 
 import (
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
@@ -40,7 +41,8 @@ func (w *World) withoutEarlyCoordinator(x *wiretap.Exchange[struct{}], frame []b
 	if w.firstLoad.loaded == nil || w.firstLoad.done || x == nil {
 		return frame
 	}
-	const ofGroup, notAvailable = 0, 15 // COORDINATOR_NOT_AVAILABLE
+	const ofGroup = 0
+	notAvailable := kerr.CoordinatorNotAvailable.Code
 	resp, isLookup := x.Response.(*kmsg.FindCoordinatorResponse)
 	if _, faults := w.live.Changes(); !isLookup || faults > 0 || x.Request.(*kmsg.FindCoordinatorRequest).CoordinatorType != ofGroup {
 		return frame

@@ -234,14 +234,12 @@ func (m *Machine) AwaitsLiveness() bool {
 // Unsettled returns the latest time at which a pod is known to be in trouble, or 0. That is the end of its back-off after a crash,
 // or the present until its liveness probe succeeds again.
 func (w *World) Unsettled() (at time.Duration) {
-	for _, s := range w.services {
-		for _, m := range s.machines {
-			if s.AsPod && !m.done {
-				at = max(at, m.restartAt)
-			}
-			if m.ailing && !m.done {
-				at = max(at, w.Now())
-			}
+	for _, m := range w.allMachines() {
+		if m.Service.AsPod && !m.done {
+			at = max(at, m.restartAt)
+		}
+		if m.ailing && !m.done {
+			at = max(at, w.Now())
 		}
 	}
 	return at
@@ -249,11 +247,9 @@ func (w *World) Unsettled() (at time.Duration) {
 
 // ForgetCrashes resets the back-off of all pods. It would keep them down for minutes after the faults that have made them crash.
 func (w *World) ForgetCrashes() {
-	for _, s := range w.services {
-		for _, m := range s.machines {
-			if s.AsPod {
-				m.backOff.Reset()
-			}
+	for _, m := range w.allMachines() {
+		if m.Service.AsPod {
+			m.backOff.Reset()
 		}
 	}
 }
