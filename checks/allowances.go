@@ -19,7 +19,7 @@ type Allowances struct {
 	Migrating            []int32
 	OffsetsKept          map[int32]clock.Duration // by group
 	Timeouts             Timeouts
-	// Jumps make records older than the times of the history say.
+	// Jumps advance the wall clocks but not the times in the history, so they add to the age of a record.
 	Jumps Jumps
 	// ShortSnapshots is true if a producer snapshot keeps only the last batch of each producer, as in Apache Kafka.
 	// A restarted leader then cannot recognize the retry of an earlier batch (loss case H).

@@ -19,7 +19,7 @@ const (
 )
 
 // javaFlags returns the file of flags. A JVM that may add compiler threads reads the memory in use after each compilation, which is
-// dear on a machine with a limit.
+// costly on a machine with a limit.
 func (m *Machine) javaFlags() string {
 	if m.Service.MemoryLimit > 0 {
 		return javaFlags + "-UseDynamicNumberOfCompilerThreads\n"

@@ -76,7 +76,7 @@ func TestTheReadersThatHaveMissedARowAreTold(t *testing.T) {
 	omits(t, b, "other")
 }
 
-// wrongSum tells the story of a total of the key acct that is too high by some amount.
+// wrongSum explains a sum for the key "acct" that is too high by excess, or too low if excess is negative.
 func (s *scene) wrongSum(excess *big.Rat) *Check {
 	b := &Check{Text: "sum", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Excess: excess}
 	b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, []string{"acct"}, false)

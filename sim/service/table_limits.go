@@ -11,7 +11,7 @@ import (
 
 // permissions withdraws those that the service uses. It may exit until they are back. Most clients give up a consumer without its
 // permissions and leave the rest to an operator, so only the rows for writing are required. The likely rows hit one replica,
-// because restarts are dear.
+// because restarts cost much CPU time.
 func (l *lister) permissions() {
 	if len(l.of.Writes) > 0 {
 		if slices.Contains(l.of.Requests, "share-fetch") { // its group archives a record after a few attempts

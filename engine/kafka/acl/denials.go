@@ -14,7 +14,7 @@ type Denial struct {
 	Name      string // of the resource; "" for all
 }
 
-// Denials are faults of a simulation. They apply at all brokers at once, also without an authorizer. A nil value has none.
+// Denials are the permissions that faults have withdrawn. All brokers enforce them, also without an authorizer. Nil denies nothing.
 type Denials struct {
 	list    []*Denial
 	changes uint64

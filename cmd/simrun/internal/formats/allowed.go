@@ -97,7 +97,7 @@ func allowedInJSON(root *jsonschema.Schema, path []string) (a Allowed) {
 	return a
 }
 
-// withParts returns some schemas, which may be nil, with those that they refer to or combine.
+// withParts returns the schemas of a list, and all that they reach through $ref, allOf, anyOf and oneOf. It skips nil.
 func withParts(list []*jsonschema.Schema) (all []*jsonschema.Schema) {
 	seen := map[*jsonschema.Schema]bool{nil: true}
 	for i := 0; i < len(list); i++ {

@@ -169,7 +169,7 @@ func (t *Traffic) leadOf(x *execution) time.Duration {
 const writeAfterFault, writeBeforeEnd = 200 * time.Millisecond, 20 * time.Millisecond
 
 // AimCommands starts each command so that its work meets the first fault of a round. A test may sleep for most of its time, and
-// may run only once. The round begins when aimCommands returns.
+// may run only once. The round begins when AimCommands returns.
 func (t *Traffic) AimCommands(round service.Round) {
 	var aim, wait time.Duration
 	if len(round) > 0 {

@@ -78,7 +78,7 @@ func (t *Traffic) SendOne(k int) {
 	}
 }
 
-// sendNext is sendOne without its conditions.
+// sendNext is SendOne without its conditions.
 func (t *Traffic) sendNext(k int) {
 	u := t.next(k, twist{})
 	t.sendUnit(u)

@@ -108,7 +108,7 @@ func (t *Traffic) follow(varied *unit) {
 	t.sendUnit(u)
 }
 
-// valuesOf returns the placeholders of a unit for its load, or for one of its steps.
+// valuesOf returns a function that looks up the value of a placeholder, such as {{id}}, for u. l is its load, or a step of that.
 func (t *Traffic) valuesOf(l *spec.Load, u *unit) func(string) (string, bool) {
 	return u.change.Values(l, l.Values(u.index, u.number, t.timeOf(u)))
 }

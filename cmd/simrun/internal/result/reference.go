@@ -49,7 +49,7 @@ type Reference struct {
 
 func (x *Reference) last() reading { return x.readings[len(x.readings)-1] }
 
-// sampleTime returns how long a sample sends.
+// sampleTime returns how long a run sends its own load, if its Errand has sample set.
 func sampleTime(s *spec.Spec) time.Duration {
 	const least, units = 4 * time.Second, 10
 	return max(least, units*slices.Min(xslices.Map(s.Loads, (*spec.Load).Gap)))

@@ -130,7 +130,7 @@ func (s *Spec) addPromises(kind promise.Kind, old, models []*Promise) {
 	}
 }
 
-// changeKeys gives the promises the values of the flags.
+// changeKeys applies --by, --as, --dead-letter, --within and --unless to the promises of a spec.
 func (f *Flags) changeKeys(s *Spec, like *Promise) error {
 	flag := firstSet("--by", f.By, "--as", f.As, "--dead-letter", f.DeadLetter)
 	if f.Within != 0 {
