@@ -125,7 +125,7 @@ func (v *Volume) recount() {
 		used += ino.alloc
 		ino.links = 0
 	}
-	v.inodes = v.inodes[:0]
+	v.inodes, v.keptInodes = v.inodes[:0], 0
 	v.walk(v.root, "", func(_ string, ino *inode) {
 		ino.links, ino.named = 1, 0
 		if ino.alloc = ino.data.size; ino.sparse() {

@@ -63,6 +63,7 @@ type Volume struct {
 
 	root        *inode
 	inodes      []*inode // every file and directory that has a name or a handle, or may get its name back
+	keptInodes  int      // their number after forget has looked at them
 	nameChanges []nameChange
 	names       queue
 
@@ -175,23 +176,6 @@ func (v *Volume) grow(ino *inode, end int64) int64 {
 	v.charge(end - ino.alloc)
 	ino.alloc = end
 	return end
-}
-
-// forget removes inodes that no power failure can restore.
-func (v *Volume) forget() {
-	if len(v.nameChanges) > 0 || len(v.inodes) < 64 {
-		return
-	}
-	kept := v.inodes[:0]
-	for _, ino := range v.inodes {
-		if ino.links > 0 || ino.open > 0 {
-			kept = append(kept, ino)
-		} else {
-			v.retire(&ino.data)
-		}
-	}
-	clear(v.inodes[len(kept):])
-	v.inodes = kept
 }
 
 // draw returns a random duration for an operation on n bytes.

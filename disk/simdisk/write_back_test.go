@@ -1,6 +1,7 @@
 package simdisk
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 
@@ -35,5 +36,28 @@ func TestWriteBackFreesDeletedFiles(t *testing.T) {
 	before := len(b.v.inodes)
 	if WriteBack(b.v); before != 200 || len(b.v.inodes) != 0 {
 		t.Errorf("the volume keeps %d files before and %d after, want 200 and 0", before, len(b.v.inodes))
+	}
+}
+
+func TestAnUnsyncedDirectoryKeepsOnlyItsOwnDeletedFiles(t *testing.T) {
+	b := newBench(1)
+	createAndRemove := func(name string) *inode {
+		b.Do(&engine.DiskOp{Kind: engine.OpClose, File: b.create(t, name)})
+		f := b.v.lookup(name)
+		b.Do(&engine.DiskOp{Kind: engine.OpRemove, Path: name})
+		return f
+	}
+	b.Do(&engine.DiskOp{Kind: engine.OpMkdir, Path: "unsynced"})
+	var restorable []*inode
+	for i := range 1000 {
+		if i%100 == 0 {
+			restorable = append(restorable, createAndRemove("unsynced/file"))
+		}
+		createAndRemove("file")
+		b.Do(&engine.DiskOp{Kind: engine.OpSyncDir, Path: "."})
+	}
+	lost := slices.ContainsFunc(restorable, func(f *inode) bool { return !slices.Contains(b.v.inodes, f) })
+	if lost || len(b.v.inodes) > 3*fewInodes {
+		t.Errorf("the volume keeps %d files; it lacks one that a power failure can restore: %v", len(b.v.inodes), lost)
 	}
 }
