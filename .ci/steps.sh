@@ -12,6 +12,7 @@ export GOGC=${GOGC:-400}
 # use compile in half the time, and our own packages in a quarter less. Those that a simulation spends its time in keep it.
 quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
+GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
   trial/{cmd,host}/... trial/sim/{engines,learn,program,promise,report,strimzi}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
