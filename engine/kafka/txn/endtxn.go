@@ -45,6 +45,7 @@ func (c *Coordinator) EndTxn(req *kmsg.EndTxnRequest, done func(*kmsg.EndTxnResp
 	case req.Version > 4:
 		c.endTransactionV2(e, -1)
 	default:
+		c.emitOldEnd(e.name)
 		c.endTransactionV1(e)
 	}
 }

@@ -48,6 +48,13 @@ func (c *Coordinator) emitProducerConfirmed(name string, next producer) {
 	}
 }
 
+// emitOldEnd emits a fact if an EndTxn request from before KIP-890 meets a transaction of the new protocol.
+func (c *Coordinator) emitOldEnd(name string) {
+	if t := c.txns[name]; c.env.Observed() && t.state == ongoing && t.clientVersion >= 2 {
+		c.env.Emit(view.TxnProtocolsMixed{ID: name, StartMs: t.startMs})
+	}
+}
+
 // emitRejected emits a fact if the code ends the work of a producer.
 func (c *Coordinator) emitRejected(name string, sender producer, code int16) {
 	if c.env.Observed() && (code == kerr.ProducerFenced.Code || code == kerr.InvalidProducerIDMapping.Code) {

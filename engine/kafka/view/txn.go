@@ -68,6 +68,13 @@ type TxnEndConfirmed struct {
 	ProducerEpoch int16
 }
 
+// TxnProtocolsMixed: a producer has added partitions with a request of transaction.version 2, and ends the transaction with an older
+// one. Its producer epoch then stays (TransactionVersion.transactionVersionForEndTxn).
+type TxnProtocolsMixed struct {
+	ID      string
+	StartMs int64 // of the transaction
+}
+
 // TxnProducerRejected: a coordinator answers a producer with PRODUCER_FENCED or INVALID_PRODUCER_ID_MAPPING, after which the
 // producer cannot continue. The fields are those of TxnEndConfirmed, with the producer id and epoch of the request.
 type TxnProducerRejected struct {
@@ -95,6 +102,7 @@ type TxnMarkerLeftOut struct {
 func (TxnMarkerLeftOut) FactName() string { return "txn-marker-left-out" }
 
 func (TxnEndConfirmed) FactName() string     { return "txn-told" }
+func (TxnProtocolsMixed) FactName() string   { return "txn-protocols-mixed" }
 func (TxnProducerRejected) FactName() string { return "txn-producer-rejected" }
 func (TxnEndStarted) FactName() string       { return "txn-end-started" }
 func (TxnTimeoutDeferred) FactName() string  { return "txn-timeout-deferred" }

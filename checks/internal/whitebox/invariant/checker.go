@@ -442,6 +442,10 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.TxnEndConfirmed:
 		c.coordinated()
 		c.onTxnProducer(n, &f)
+	case view.TxnProtocolsMixed:
+		if t := c.txns.ids[f.ID]; t != nil {
+			t.mixedMs = f.StartMs
+		}
 	case view.TxnProducerRejected:
 		c.coordinated()
 		c.onProducerRejected(n, &f)

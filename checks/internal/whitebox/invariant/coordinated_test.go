@@ -216,6 +216,22 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			w.goes(ongoing, 0, soloA)
 			w.goes(toCommit, 0, soloA)
 		})},
+		{name: "an old EndTxn keeps the producer epoch", cfg: single(), events: tell(func(w *world) {
+			w.version = 2
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			w.fact(1, view.TxnProtocolsMixed{ID: "x", StartMs: 900})
+			w.version = 0
+			w.goes(toCommit, 0, soloA)
+		})},
+		{name: "T9 only an earlier transaction had an old EndTxn", cfg: single(), want: []string{"T9"}, events: tell(func(w *world) {
+			w.version = 2
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			w.fact(1, view.TxnProtocolsMixed{ID: "x", StartMs: 800})
+			w.version = 0
+			w.goes(toCommit, 0, soloA)
+		})},
 		{name: "T9 an earlier producer id returns", cfg: single(), want: []string{"T9"}, events: tell(func(w *world) { w.goes(empty, 0); w.goesAs(6, empty, 0); w.goes(empty, 0) })},
 		{name: "T9 a transaction is aborted too early", cfg: single(), want: []string{"T9"}, events: tell(func(w *world) {
 			w.goes(empty, 0)

@@ -79,6 +79,12 @@ type txnID struct {
 	tried      clock.Instant // when a coordinator last began to end its transaction; 0: never
 	idleScans  int           // see checkApplied
 	timedOutMs int64         // when its transaction last exceeded its timeout, by the clock of the coordinator's node
+	mixedMs    int64         // the start of its latest transaction with view.TxnProtocolsMixed
+}
+
+// mustRenewEpoch reports whether a decision must increase the producer epoch. That follows from the request that ends the transaction.
+func (t *txnID) mustRenewEpoch(decision *bytes.TxnState) bool {
+	return decision.ClientVersion >= 2 || t.ClientVersion >= 2 && t.mixedMs != t.StartMs
 }
 
 func (t *txnID) has(p *partition) bool {
@@ -202,7 +208,7 @@ func (c *Checker) mayBecome(t *txnID, now *bytes.TxnState) string {
 	case t.State == bytes.TxnOngoing && now.State == bytes.TxnOngoing && !includes(now.Partitions, t.Partitions),
 		t.State == bytes.TxnOngoing && now.State != bytes.TxnOngoing && !slices.Equal(now.Partitions, t.Partitions):
 		return "partitions are missing"
-	case t.State == bytes.TxnOngoing && isPrepared(now) && t.ClientVersion >= 2 && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
+	case t.State == bytes.TxnOngoing && isPrepared(now) && t.mustRenewEpoch(now) && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
 		return epochKept + ", so a late request can be added to the next transaction (KIP-890)"
 	case t.timedOutMs > 0 && now.State == bytes.TxnPrepareAbort && now.UpdatedMs == t.timedOutMs && now.ProducerEpoch == t.ProducerEpoch && now.ProducerEpoch < math.MaxInt16:
 		return "the transaction was aborted after its timeout, but " + epochKept + ", so the producer is not fenced"
