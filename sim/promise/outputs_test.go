@@ -74,6 +74,39 @@ func TestTheLateCommitOfAZombieIsTold(t *testing.T) {
 	}
 }
 
+func TestAMemberThatGotAnOutdatedOffsetIsNotBlamed(t *testing.T) {
+	s := started(t)
+	s.anonymous = true
+	s.assign("app-1", false)
+	s.fetch("app-1", 1)
+	s.assign("app-2", false)
+	s.epoch = 1
+	s.write("app-1", 1)
+	s.endTxn("app-1", 2)
+	s.assign("app-2", false) // the response lacks that commit
+	s.fetch("app-2", 1)
+	s.epoch = 2
+	s.write("app-2", 1)
+	s.endTxn("app-2", 2)
+	tells(t, s.broken(Once), "although app-1 had committed offset 2", "right: The client should have sent its member id")
+}
+
+func TestAZombieThatWritesLastIsToldFirst(t *testing.T) {
+	s := started(t)
+	s.anonymous = true
+	s.assign("app-1", false)
+	s.fetch("app-1", 1)
+	s.fault("pause app-1 for 9s", 9*time.Second)
+	s.assign("app-2", false)
+	s.fetch("app-2", 1)
+	for i, machine := range []string{"app-2", "app-1"} {
+		s.epoch = int16(i + 1)
+		s.write(machine, 1)
+		s.endTxn(machine, 2)
+	}
+	tells(t, s.broken(Once), "app-1 received it as", "fault: pause app-1", "app-2 received it again", "right: app-1 should have sent its member id")
+}
+
 func TestTwoOutputsOfOneDeliveryNeedNoTransaction(t *testing.T) {
 	s := started(t)
 	s.fetch("app-1", 1)

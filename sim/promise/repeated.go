@@ -22,11 +22,16 @@ func (s *recordStory) repeated(b *Check) {
 			s.sent(r)
 		}
 	}
+	// The story follows the deliveries. A zombie has the first delivery, but may have the second effect.
+	early, later := first, second
+	if isZombie(all, first, second) {
+		early, later = second, first
+	}
 	var again redelivery
 	if first.record != nil && second.record != nil && retried(first.record.sent, second.record.sent) && cause(all, first, nil) == cause(all, second, nil) {
 		s.copied(b.record, nil, *first.record, *second.record)
 	} else if cause(all, second, nil) != nil {
-		again = s.twice(b.record, all, first, second)
+		again = s.twice(b.record, all, early, later)
 	} else if !b.record.IsRequest() {
 		s.unrelated(b.record, second)
 	}
@@ -44,13 +49,23 @@ func (s *recordStory) repeated(b *Check) {
 		s.did(second, b.Name, "second")
 	}
 	s.lines[len(s.lines)-1].wrong = !s.hasAct()
-	if second.record != nil {
-		s.txnCommit(*second.record)
+	secondLate := second.record != nil && s.txnCommit(*second.record)
+	if early.record == second.record {
+		late = secondLate
 	}
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
 	if s.should.text == "" && len(written) == 1 && b.record.Offset >= 0 {
-		s.should = s.againstRepetition(b.record, first, second, again, late)
+		s.should = s.againstRepetition(b.record, early, later, again, late)
 	}
+}
+
+// isZombie reports whether the second output is in a transaction of a machine that got the record before that of the first output.
+func isZombie(all []*delivery, first, second Effect) bool {
+	if second.record == nil || second.record.sent.txn == nil || first.Machine == second.Machine {
+		return false
+	}
+	x, y := cause(all, first, nil), cause(all, second, nil)
+	return x != nil && y != nil && y.At < x.At
 }
 
 // redelivery is a second delivery of a record to its group, which has led to the second effect. It is zero if the run does not show one.
@@ -87,6 +102,10 @@ func (s *recordStory) againstRepetition(r Record, first, second Effect, again re
 	case offset == nil && again.uncommitted:
 		return advise("%s should have committed offset %d together with the first output, which was committed without it", first.Machine, r.Offset+1)
 	case offset == nil:
+	case late && !again.uncommitted && again.lookup != nil && again.lookup.Offset <= r.Offset: // the response was on its way during the commit
+		if offset.Why == "" && !again.lookup.Committed {
+			return advise("The client should have sent its member id with the offsets, and have asked for stable offsets (KIP-447)")
+		}
 	case txn.State == wiretap.TxnCommitted && !again.uncommitted:
 		return advise("%s should not have written the output for %s again, because the first one was committed together with its offset", who, r.place())
 	case again.lookup == nil:

@@ -33,6 +33,8 @@ type scene struct {
 	frames int32
 	stores map[string]*wiretap.StoreConn // by machine
 	silent bool                          // brokers do not respond
+
+	anonymous bool // transactions send their offsets without a member id
 }
 
 func newScene(t *testing.T, keys ...string) *scene {
@@ -126,7 +128,11 @@ func (s *scene) commit(machine string, offset int64, code int16) {
 func (s *scene) addOffset(machine string, offset int64) {
 	if offset >= 0 {
 		topics := []kmsg.TxnOffsetCommitRequestTopic{{Topic: s.topic, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: offset}}}}
-		s.exchange(machine, 3, &kmsg.TxnOffsetCommitRequest{Group: "g", MemberID: machine, ProducerID: 5, ProducerEpoch: s.epoch, Topics: topics},
+		member := machine
+		if s.anonymous {
+			member = ""
+		}
+		s.exchange(machine, 3, &kmsg.TxnOffsetCommitRequest{Group: "g", MemberID: member, ProducerID: 5, ProducerEpoch: s.epoch, Topics: topics},
 			&kmsg.TxnOffsetCommitResponse{Topics: []kmsg.TxnOffsetCommitResponseTopic{{Topic: s.topic, Partitions: []kmsg.TxnOffsetCommitResponseTopicPartition{{}}}}})
 	}
 }
