@@ -70,6 +70,9 @@ func (l *lister) pairs() {
 	if l.of.has(faults.SendRequest) {
 		// A cut may also take the input away, if that has the same leader. The reset drops the records that are held.
 		l.require(first, Pairs, "its records do not arrive, and then the replica is killed", "0s hold produce from {A} for 7s; 6.5s reset {A} | rest; 6.5s kill {A} for 1s")
+		// A listener may commit all that was received when its partitions are revoked.
+		l.require(rankIf(len(l.of.Groups) > 0), Pairs, "its records do not arrive during a rebalance, and then the replica is killed",
+			"0s hold produce from {A} for 9s; 1s stop {B} for 1s; 8.5s reset {A} | rest; 8.5s kill {A} for 1s")
 		l.require(rare, Pairs, "brokers refuse records, and then the replica is killed", "0s refuse produce at rest with any for 8s; 6.5s kill {A} for 1s")
 	}
 	for _, p := range l.of.Peers {
