@@ -102,6 +102,10 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 		{"a kill before the retry", "", "enable.auto.offset.store", func(s *scene) { s.catch(29, 5, 7); s.trail.Ended = 31 * time.Second }},
 		{"a kill after the commit", swallowed, "", func(s *scene) { s.catch(29, 5, 7); commit(s); s.trail.Ended = 31 * time.Second }},
 		{"a database commits", "", "no line of your code", func(s *scene) { s.call(30, 9, 7, "c.commit").Receiver = "sqlite3.Connection" }},
+		{"an unknown framework commits", "", `^the commit came from other\.Loop\W*$`, func(s *scene) {
+			e := s.call(30, 9, -1, "KafkaConsumer.commitAsync")
+			e.Frames, e.Library = nil, "other.Loop"
+		}},
 		{"an offset is stored", "acknowledgement:6", "", func(s *scene) { s.call(21, 6, 7, "c.store_offsets"); s.call(22, 8, 8, "c.store_offsets") }},
 		{"two lines commit", "", "^$", func(s *scene) { s.call(29, 8, -1, "c.commit"); s.call(30, 9, -1, "c.commit") }},
 		{"the commit is muted", "", "^$", func(s *scene) {
@@ -189,6 +193,16 @@ func TestASettingIsFoundInEachSpelling(t *testing.T) {
 	s := newScene()
 	if _, text := describe(s.Story(s.trail), Project{Loaded: []File{{"app", []string{`Consumer({"enable.auto.commit": False})`}}}}); text != "" {
 		t.Errorf("automatic commits are off, but the report has %q", text)
+	}
+}
+
+func TestTheDefaultsOfAClientAreNotBlamedBelowAFramework(t *testing.T) {
+	for source, blamed := range map[string]bool{`Consumer(settings)`: true, `Stream.from_kafka("orders")`: false} {
+		s := newScene()
+		_, text := describe(s.Story(s.trail), Project{Loaded: []File{{"app", []string{source}}}})
+		if !strings.Contains(text, "no line of your code") || strings.Contains(text, "enable.auto.commit") != blamed {
+			t.Errorf("%s: %q", source, text)
+		}
 	}
 }
 

@@ -178,6 +178,9 @@ func (x *inquiry) release() []Finding {
 		f.Text, f.Places = "the "+words.noun+" came from here", places(role, e.Frames)
 	case e != nil:
 		f.Behaviour, f.Proven = x.behaviour(machine, words.setting, e.Library), true
+		if e.Library != "" && f.Behaviour.isAutoCommit() { // the table lacks the framework that has called the client
+			f.Text, f.Behaviour = "the "+words.noun+" came from "+e.Library, nil
+		}
 	case asked:
 		return nil
 	default:

@@ -14,6 +14,9 @@ type Behaviour struct {
 	sources *regexp.Regexp // the names of files in the languages of the library
 }
 
+// isAutoCommit reports whether a behaviour is the automatic commit of a client, which most frameworks turn off.
+func (b *Behaviour) isAutoCommit() bool { return b != nil && slices.Contains(b.options, autoCommit) }
+
 // option is a setting as programs write it. Its fields are regular expressions, in which a dot stands for any separator or none.
 type option struct {
 	name         string

@@ -26,7 +26,13 @@ var (
 	configFile = regexp.MustCompile(`\.(properties|ya?ml|conf|toml|ini|env)$|(^|/)(appsettings|config)[\w.]*\.json$`)
 	comment    = regexp.MustCompile(`^\s*(#|//|/\*|\*|import\b|from\b.*\bimport\b)`)
 	usesKafka  = regexp.MustCompile(`(?i)kafka|consum|subscri|faust|kgo|sarama`)
+	ownClient  = regexp.MustCompile(`(?i)consumer`)
 )
+
+// lacks reports whether the service has loaded files, and no line of them matches.
+func (p Project) lacks(pattern *regexp.Regexp) bool {
+	return len(p.Loaded) > 0 && !slices.ContainsFunc(p.Loaded, func(x File) bool { return slices.ContainsFunc(x.Lines, pattern.MatchString) })
+}
 
 // IsConfig reports whether a file has settings instead of code.
 func IsConfig(path string) bool { return configFile.MatchString(path) }
@@ -44,7 +50,7 @@ func (f *Finding) Locate(p Project) bool {
 	if b == nil {
 		return true
 	}
-	if !f.Proven && len(p.Loaded) > 0 && !slices.ContainsFunc(p.Loaded, func(x File) bool { return slices.ContainsFunc(x.Lines, usesKafka.MatchString) }) {
+	if !f.Proven && p.lacks(usesKafka) {
 		return false
 	}
 	lines, prevented := b.search(p.Loaded, true)
@@ -56,6 +62,9 @@ func (f *Finding) Locate(p Project) bool {
 	}
 	if prevented && !f.Proven {
 		return len(f.Places) > 0 // a library has a method that commits
+	}
+	if !f.Proven && len(lines) == 0 && b.isAutoCommit() && p.lacks(ownClient) {
+		return f.Text != "" // a framework has made the consumer, with settings that the run does not show
 	}
 	f.Text = strings.TrimPrefix(f.Text+". "+b.Text, ". ")
 	if len(lines) <= mostSettings {
