@@ -59,6 +59,14 @@ func (t Thread) weight() int {
 	return int(t.origin())
 }
 
+// depth orders the threads that are only in libraries. One that is stuck in its work has more frames than one that waits for work.
+func (t Thread) depth() int {
+	if t.origin() != Library {
+		return 0
+	}
+	return xslices.Count(t.Frames, func(f Frame) bool { return f.Origin == Library })
+}
+
 // telling returns the innermost frames of the most telling origin, after the call that they wait in.
 func (t Thread) telling() []Frame {
 	origin := t.origin()
@@ -83,7 +91,9 @@ func Summary(threads []Thread) (lines []string) {
 		same := func(g *group) bool { return g.State == t.State && slices.Equal(g.Frames, t.Frames) }
 		xslices.FindOrAdd(&groups, group{Thread: t}, same).count++
 	}
-	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(b.weight(), a.weight()) })
+	slices.SortStableFunc(groups, func(a, b group) int {
+		return cmp.Or(cmp.Compare(b.weight(), a.weight()), cmp.Compare(b.depth(), a.depth()))
+	})
 	left := len(threads)
 	for i, g := range groups {
 		if i == mostThreads || g.weight() < min(groups[0].weight(), int(Own)) {

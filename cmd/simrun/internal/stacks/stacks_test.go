@@ -70,3 +70,14 @@ func TestSummaryHasTheThreadsThatTellMost(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleThreadsOfLibrariesHideNoWorker(t *testing.T) {
+	var threads []Thread
+	for _, name := range strings.Fields("a b c d e f") {
+		threads = append(threads, Thread{Name: name, Frames: []Frame{{name, Library}}})
+	}
+	threads = append(threads, Thread{Name: "task", Frames: []Frame{{"retry", Library}, {"put", Library}}})
+	if got := Summary(threads); got[0] != "  task" {
+		t.Error(got)
+	}
+}
