@@ -45,20 +45,25 @@ func drawDifficult(p *plan.Plan, s *engine.Stream, fixed bool) {
 		edge = sizes[s.Pick(len(sizes))]
 	}
 	for i := range p.Clients {
-		switch c := &p.Clients[i]; c.Role {
-		case workload.Producer, workload.Worker, workload.Transactor:
+		switch c := &p.Clients[i]; {
+		case writes(c.Role):
 			if s.Chance(2, 3) {
 				c.Difficult = kinds
 			}
 			if c.Role == workload.Producer && s.Chance(1, 2) {
 				c.EdgeBytes = edge
 			}
-		case workload.Consumer:
+		case c.Role == workload.Consumer:
 			if edge > 0 && s.Chance(1, 2) {
 				c.PartitionBytes = edge
 			}
 		}
 	}
+}
+
+// writes reports whether clients of a role write records, which can have difficult data.
+func writes(role workload.Role) bool {
+	return role == workload.Producer || role == workload.Worker || role == workload.Transactor
 }
 
 // limits returns the limits for the size of a batch that are below 32 KiB.

@@ -80,6 +80,9 @@ func situationCluster(p *plan.Plan, s *engine.Stream) {
 		c, err := workload.Parse(line[1] + " request.ms=1000 retry.ms=150 reconnect.ms=400 metadata.age.ms=10000")
 		must.Hold(err == nil, "a client of the scenario is wrong: %v", err)
 		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+		if writes(c.Role) && line[0] != situation.BurstClient {
+			c.Difficult = workload.DifficultKeys | workload.DifficultValues | workload.DifficultHeaders
+		}
 		switch {
 		case c.Role == workload.Worker:
 			c.Assignor = assignor
@@ -131,6 +134,9 @@ func varySituationCluster(p *plan.Plan, o *Options) {
 	}
 	for i := range p.Clients {
 		c := &p.Clients[i]
+		if c.Difficult != 0 && every(3, 2) { // not always, because a time that is ahead delays retention
+			c.Difficult |= workload.DifficultTimes
+		}
 		if c.Role == workload.Worker && c.KeepMs == 0 && every(3, 0) {
 			c.Static = 1
 		}
