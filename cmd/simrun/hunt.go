@@ -36,6 +36,9 @@ type huntCommand struct {
 	service   string
 
 	engine string // its name; "" for Trial's own
+
+	// oneSearch says that the runs of a service follow from each other, so they are no independent samples.
+	oneSearch bool
 }
 
 const defaultHunt = 10 * time.Minute

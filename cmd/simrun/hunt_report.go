@@ -72,6 +72,7 @@ type (
 		Logs       string           `json:"logs,omitempty"`     // the directory with the output of other engines and of services
 		Try        *hunt.ServiceRun `json:"try,omitempty"`      // in place of a plan
 		Occurred   []string         `json:"occurred,omitempty"` // the situations of a derived plan
+		Weakness   string           `json:"weakness,omitempty"` // of an older release
 	}
 	summaryJSON struct {
 		progressJSON
@@ -177,7 +178,7 @@ func (r *huntReport) Found(f *hunt.Failure) {
 func replayOf(f *hunt.Failure) string { return replayFile(f.File, f.Plan.Engine) }
 
 func newFailureJSON(f *hunt.Failure) failureJSON {
-	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), "", f.Logs, nil, timedNames(f.Occurred)}
+	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), "", f.Logs, nil, timedNames(f.Occurred), f.Weakness}
 	if f.Shrunk != nil {
 		o.Shrunk = f.Shrunk.String()
 	}
@@ -222,13 +223,19 @@ func (r *huntReport) summary(interrupted bool) {
 		return
 	}
 	w := r.screen
-	result := fmt.Sprintf("%s in %s", capital(kinds(r.failing())), times(h.Runs, "run"))
+	weak := xslices.Count(h.Failures, func(f *hunt.Failure) bool { return f.Weakness != "" })
+	result := fmt.Sprintf("%s in %s", capital(kinds(r.failing()-weak)), times(h.Runs, "run"))
 	if r.service != "" { // each failure was printed in full
 		w.say(0, result+", with the brokers of "+cmp.Or(r.engine, "Trial")+".")
-		w.say(0, boundText(h.Failed, h.Fresh))
+		if !r.oneSearch {
+			w.say(0, boundText(h.Failed, h.Fresh))
+		}
 		return
 	} else if interrupted {
 		result += " until the hunt was interrupted"
+	}
+	if weak > 0 {
+		result += fmt.Sprintf(", apart from %d of the release's known weaknesses", weak)
 	}
 	w.say(0, "\n"+result+".")
 	covered := h.Search.Covered()
@@ -240,7 +247,11 @@ func (r *huntReport) summary(interrupted bool) {
 			w.say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.File))
 			continue
 		}
-		w.say(4, fmt.Sprintf("  %s %s: %s", times(f.Times, "time"), f.Rule, strings.TrimPrefix(f.Kind, f.Rule+" ")))
+		what := f.Rule + ": " + strings.TrimPrefix(f.Kind, f.Rule+" ")
+		if f.Weakness != "" {
+			what = "a known weakness: " + f.Weakness
+		}
+		w.say(4, "  "+times(f.Times, "time")+" "+what)
 		if w.command(4, "replay", replayOf(f)); f.Logs != "" {
 			w.say(8, "    logs: "+f.Logs)
 		}

@@ -47,6 +47,7 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	o.Progress = func(_ int, doing string) { status.does(doing) }
 	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), status}
 	out.start()
+	out.oneSearch = len(trial.Situations) > 0
 	seeds := try.OpenSeeds(ctx, trial, o)
 	err = hunt.RunSeeds(ctx, found, seeds.Choose, func(x try.SeedRun) error { return out.serviceRan(ctx, trial, seeds, x) })
 	all, unreported := seeds.Close(ctx)

@@ -40,8 +40,9 @@ type Failure struct {
 	situations []situation.Situation
 
 	// Only on another engine.
-	Logs   string // directory
-	result *run.Result
+	Weakness string // the known weakness of the release that can explain it, as a sentence
+	Logs     string // directory
+	result   *run.Result
 }
 
 // Count counts a run with its kind of failure, or "". A fresh run has a new seed, without other changes. The first run of a kind
@@ -92,18 +93,14 @@ func (h *Hunt) done(o *outcome) error {
 
 // judge counts a run, and records its failure.
 func (h *Hunt) judge(t *explore.Trial, r *run.Result, seen *explore.Observer) error {
-	kind, remark, file, known := "", "", "", false
+	kind, weakness, file, known := "", "", "", false
 	if t.Origin == explore.Stored {
 		file, known = h.files.failureOf(&t.Plan)
 	}
 	switch {
 	case r.Verdict == run.Empty && (t.Origin == explore.Changed || t.Origin == explore.Joined): // the changes left clients no time to write
-	case r.Failed() && t.Plan.Scenario == scenario.Situations && t.Plan.Engine != nil:
-		h.leadWithNews(r)
-		remark = newerGuarantee(&t.Plan, r.First())
-		kind = explore.FailureKind(r) + remark
 	case r.Failed():
-		kind = explore.FailureKind(r)
+		kind, weakness = h.kindOf(r)
 	case known:
 		h.Failures = append(h.Failures, &Failure{Kind: "passes " + file, Plan: t.Plan, File: file, Known: true, Fixed: true})
 	}
@@ -111,7 +108,8 @@ func (h *Hunt) judge(t *explore.Trial, r *run.Result, seen *explore.Observer) er
 	if f == nil {
 		return nil
 	}
-	f.Rule, f.Reason, f.Plan, f.File, f.Known = r.First(), r.Sentence()+remark, t.Plan, file, known
+	f.Rule, f.Reason, f.Plan, f.File, f.Known = r.First(), r.Sentence()+remark(weakness), t.Plan, file, known
+	f.Weakness = weakness
 	if t.Situations != nil {
 		f.situations, f.Occurred = t.Situations, seen.Occurred()
 		f.Others = xslices.Filter(r.Rules(), func(rule string) bool { return rule != f.Rule })
@@ -130,9 +128,23 @@ func (h *Hunt) judge(t *explore.Trial, r *run.Result, seen *explore.Observer) er
 	return nil
 }
 
-// unshrunk returns the number of failures that are new.
+// kindOf returns the kind of a failed run, and its weakness or "". It may put another violation first.
+func (h *Hunt) kindOf(r *run.Result) (kind, weakness string) {
+	if r.Plan.Engine != nil && r.Plan.Scenario == scenario.Situations || weaknessOf(r, r.First()) != "" {
+		h.leadWithNews(r)
+	}
+	weakness = weaknessOf(r, r.First())
+	for _, f := range h.Failures {
+		if weakness != "" && f.Weakness == weakness {
+			return f.Kind, weakness
+		}
+	}
+	return explore.FailureKind(r) + remark(weakness), weakness
+}
+
+// unshrunk returns the number of failures for whose shrinking the search ends early.
 func (h *Hunt) unshrunk() int {
-	return xslices.Count(h.Failures, func(f *Failure) bool { return !f.Known && f.Shrunk == nil })
+	return xslices.Count(h.Failures, func(f *Failure) bool { return !f.Known && f.Weakness == "" && f.Shrunk == nil })
 }
 
 // Limits on the runs for shrinking without a time limit: for one failure, and for all.
@@ -148,6 +160,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 	if len(list) == 0 {
 		return
 	}
+	slices.SortStableFunc(list, func(a, b *Failure) int { return strings.Compare(a.Weakness, b.Weakness) }) // weaknesses get the time that is left
 	budget := cluster.ShrinkBudget
 	if h.end.IsZero() {
 		budget = max(shrinkMin, min(shrinkOne, shrinkAll/len(list)))
@@ -157,7 +170,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		ctx, cancel = context.WithDeadline(ctx, h.end)
 		defer cancel()
 	}
-	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(len(list))
+	share := time.Until(h.end) * time.Duration(parallel.Workers(h.cfg.Jobs)) / time.Duration(max(h.unshrunk(), 1))
 	parallel.InOrder(context.Background(), len(list), h.cfg.Jobs, func(i int) *Failure { // after Ctrl-C each ends with its best plan
 		f, begun := *list[i], time.Now()
 		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }
@@ -177,7 +190,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 			f.result = &res
 		}
 		if f.Attempts = isolating + used; res.Failed() {
-			f.Shrunk, f.Reason = &best, res.Sentence()+newerGuarantee(&best, f.Rule)
+			f.Shrunk, f.Reason = &best, res.Sentence()+remark(f.Weakness)
 		}
 		return &f
 	}, func(f *Failure) {
