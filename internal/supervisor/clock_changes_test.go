@@ -3,15 +3,17 @@
 package supervisor
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"runtime"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-var _ = addGuests(map[string]func(){"waits an hour": waitsAnHourGuest})
+var _ = addGuests(map[string]func(){"waits an hour": waitsAnHourGuest, "has a timer wheel": timerWheelGuest})
 
 // waitsAnHourGuest waits in the way that its argument names, and prints how far its clocks have advanced.
 func waitsAnHourGuest() {
@@ -29,6 +31,35 @@ func waitsAnHourGuest() {
 		ok(unix.Read(fd, make([]byte, 8)))
 	}
 	fmt.Println(time.Since(begun).Round(time.Minute), time.Now().Round(0).Sub(begun.Round(0)).Round(time.Minute))
+}
+
+// timerWheelGuest sleeps until each next tick, and skips none.
+func timerWheelGuest() {
+	runtime.LockOSThread()
+	for next := time.Now(); ; next = next.Add(100 * time.Millisecond) {
+		var now unix.Timespec
+		_ = unix.ClockGettime(unix.CLOCK_REALTIME, &now)
+		if left := unix.NsecToTimespec(next.UnixNano() - now.Nano()); left.Sec >= 0 {
+			_ = unix.Nanosleep(&left, nil)
+		}
+	}
+}
+
+func TestAThreadThatRepeatsMissedTicksIsNoticed(t *testing.T) {
+	for by, want := range map[time.Duration]bool{time.Minute: false, 24 * time.Hour: true} {
+		l := newLab(t, Config{}, newDir(t))
+		var got error
+		l.timers.set(&timer{fire: func() { l.Jump(by) }}, second+50*milli)
+		l.timers.set(&timer{fire: func() {
+			got = l.CatchingUp()
+			l.Interrupt()
+		}}, 15*second)
+		_, err := l.try("has a timer wheel")
+		if !errors.Is(err, ErrInterrupted) || (got != nil) != want {
+			t.Errorf("after a jump by %v: %v; the run ended with %v", by, got, err)
+		}
+		l.Close()
+	}
 }
 
 func TestWaitsFollowTheirClocks(t *testing.T) {

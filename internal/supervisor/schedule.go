@@ -36,6 +36,7 @@ type thread struct {
 	name      string
 	label     *label
 	cpu       int64 // see charge
+	cpuAtJump int64 // when a jump last shortened its wait; 0 if it has begun a wait with a deadline since
 	regs      registers
 	changed   bool // regs must be written before the thread continues
 	isReady   bool
@@ -258,6 +259,9 @@ func (s *Supervisor) serve(t *thread) {
 	}
 	if ret == blocked {
 		t.idle, t.free = 0, 0
+		if first && t.deadline != never {
+			t.cpuAtJump = 0
+		}
 		t.park(t.deadline)
 		return
 	}

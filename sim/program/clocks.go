@@ -88,6 +88,14 @@ func (w *World) jumpNow(by time.Duration) {
 	}
 }
 
+// CatchingUp returns an error if a jump still keeps a thread busy, so that its program may not work as in real time.
+func (w *World) CatchingUp() error {
+	if s, ok := w.computers.(supervised); ok {
+		return s.CatchingUp()
+	}
+	return nil
+}
+
 // HasClock implements world.GuestClock.
 func (g process) HasClock() bool {
 	if g.machine == nil {

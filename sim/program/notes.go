@@ -15,6 +15,7 @@ type supervised interface {
 	HostView() supervisor.HostView
 	Interrupt()
 	Obstacle() error
+	CatchingUp() error
 }
 
 // Notes returns sentences about what programs have met here and would not meet on real machines.

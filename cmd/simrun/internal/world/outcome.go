@@ -165,8 +165,12 @@ func (o *Outcome) BlamedRound() int {
 	return cmp.Or(o.Failure.Round, o.Rounds)
 }
 
-// FailWith ends the run with a check that has its story.
+// FailWith ends the run with a check that has its story. An effect that a jump of the clocks may have delayed gives no verdict.
 func (w *World) FailWith(p *spec.Promise, key string, b *promise.Check) {
+	if err := w.Programs.CatchingUp(); err != nil && b.Missing() && !w.Over() {
+		w.Err = fmt.Errorf("effects are missing, but there is no verdict about the service: %w", err)
+		return
+	}
 	round := w.Rounds
 	for ; b.Record().Topic != "" && round > 0 && w.Begins[round] > b.Record().At; round-- {
 	}
