@@ -90,14 +90,15 @@ typed_pages() (
   cd internal/page && npm ci --no-audit --no-fund && npx tsc --noEmit
 )
 
-# The types of the example for Node and of the agent, with the compiler that typed_pages has installed.
+# The types of the examples for Node and of the agent, with the compiler that typed_pages has installed.
 typed_node() (
-  local page=$PWD/internal/page/node_modules examples=$PWD/examples
-  cp -r examples/programs/node "$scratch" && cd "$scratch/node" && npm install --no-audit --no-fund &&
-    "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" ./*.mjs &&
-    "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" "$OLDPWD"/sim/program/agents/*.cjs &&
-    cp -r "$examples/findings/kafkajs" "$scratch" && cd "$scratch/kafkajs" && npm install --no-audit --no-fund &&
-    "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --module nodenext --types node --typeRoots "$page/@types" ./*.cjs
+  local root=$PWD page=$PWD/internal/page/node_modules file
+  typed() { "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" "$@"; }
+  installed() { cp -r "$1" "$scratch" && cd "$scratch/${1##*/}" && npm install --no-audit --no-fund --ignore-scripts; }
+  installed examples/programs/node && typed ./*.mjs && typed "$root"/sim/program/agents/*.cjs || return
+  for file in "$root"/examples/findings/*/package.json; do
+    installed "${file%/*}" && typed --skipLibCheck ./*.cjs || return
+  done
 )
 
 python_tools() {

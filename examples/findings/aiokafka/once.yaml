@@ -1,5 +1,5 @@
 services:
   app:
-    command: python3 billing_aiokafka.py
+    command: python3 billing_aiokafka.py transactions
 load: {topic: orders}
 promises: [once: {topic: invoices}]

@@ -1,5 +1,5 @@
 services:
   app:
-    command: sarama
+    command: sarama transactions
 load: {topic: orders}
 promises: [once: {topic: invoices}]

@@ -1,0 +1,5 @@
+services:
+  app:
+    command: java Billing classic transactions
+load: {topic: orders}
+promises: [once: {topic: invoices}]

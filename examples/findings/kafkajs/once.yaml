@@ -1,0 +1,5 @@
+services:
+  app:
+    command: node once.cjs
+load: {topic: orders}
+promises: [once: {topic: invoices}]

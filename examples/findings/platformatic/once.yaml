@@ -1,0 +1,5 @@
+services:
+  app:
+    command: node billing.cjs transactions
+load: {topic: orders}
+promises: [once: {topic: invoices}]

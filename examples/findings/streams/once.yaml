@@ -1,0 +1,5 @@
+services:
+  app:
+    command: java Billing
+load: {topic: orders}
+promises: [once: {topic: invoices}]
