@@ -125,6 +125,7 @@ func (v *Volume) recount() {
 		used += ino.alloc
 		ino.links = 0
 	}
+	clear(v.inodes) // or the rest of the array keeps deleted files in memory
 	v.inodes, v.keptInodes = v.inodes[:0], 0
 	v.walk(v.root, "", func(_ string, ino *inode) {
 		ino.links, ino.named = 1, 0

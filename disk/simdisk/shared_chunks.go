@@ -41,6 +41,9 @@ func (c *content) share(known map[uint32][]byte) {
 			known[sum] = bytes.Clone(chunk)
 		}
 		c.chunks[i] = known[sum]
+		if c.lent == 0 || i > 0 {
+			spare(chunk)
+		}
 		c.sharing.sums = append(c.sharing.sums, sum)
 	}
 	c.lent, c.outgrown = 0, nil

@@ -61,3 +61,18 @@ func TestAnUnsyncedDirectoryKeepsOnlyItsOwnDeletedFiles(t *testing.T) {
 		t.Errorf("the volume keeps %d files; it lacks one that a power failure can restore: %v", len(b.v.inodes), lost)
 	}
 }
+
+func TestAPowerFailureLeavesNoPointerToDeletedFiles(t *testing.T) {
+	b := newBench(1)
+	for range 10 {
+		b.create(t, "file")
+		b.Do(&engine.DiskOp{Kind: engine.OpRemove, Path: "file"})
+	}
+	b.Do(&engine.DiskOp{Kind: engine.OpSyncDir, Path: "."})
+	b.v.PowerFail()
+	for _, list := range [][]*inode{b.v.inodes, b.v.handles} {
+		if slices.ContainsFunc(list[:cap(list)], func(f *inode) bool { return f != nil }) {
+			t.Error("a deleted file stays in memory")
+		}
+	}
+}

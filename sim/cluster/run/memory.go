@@ -40,7 +40,7 @@ func (r *run) writeBackAll() {
 // Most runs end before shareFrom, and need too little memory for sharing to pay.
 const (
 	shareFrom  = clock.Instant(2 * clock.Minute)
-	shareEvery = 20 * clock.Second
+	shareEvery = 10 * clock.Second
 )
 
 // shareFiles lets the equal files of replicas share their memory.
