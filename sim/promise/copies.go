@@ -3,10 +3,10 @@ package promise
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/sim/service"
 )
 
 // The record that a check names need not be the one that caused an effect. A retry or an aborted transaction leaves a
@@ -151,7 +151,7 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
 		return k == history.Positioned || k == history.Assigned
 	}) {
-		if isChangelog(e.in.Topic) || e.Kind == history.Assigned && !e.shared {
+		if service.IsChangelog(e.in.Topic) || e.Kind == history.Assigned && !e.shared {
 			continue
 		}
 		read[e.in.Topic] = true
@@ -178,12 +178,6 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		r, s.records = next, nil
 	}
 	return r, false
-}
-
-// isChangelog reports whether a topic backs a state store of Kafka Streams, Faust or Quix Streams. It is read only to restore the
-// store, so it passes no record on.
-func isChangelog(topic string) bool {
-	return strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__")
 }
 
 // source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.

@@ -79,18 +79,18 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 		s.blameSetting(m.producer, WeakAcks)
 		return
 	}
-	ended := s.firstEnd(m.producer, m.at)
+	ended, repeated := s.firstEnd(m.producer, m.at), len(s.outputs(s.check.record.ID())) > 1
 	i := slices.IndexFunc(s.all, func(x Record) bool {
 		return x.Topic == last.Topic && x.Partition == last.Partition && x.sent.producer == m.producer && x.acked() && m.end() <= x.sent.at && x.sent.at < ended
 	})
 	if i >= 0 {
 		s.act(s.all[i].sent.at, "%s had given that output up: without a restart it went on with %s, and never sent the output again", m.producer, s.all[i].place())
-	} else if ended == forever && m.end() != forever {
+	} else if ended == forever && m.end() != forever && (!repeated || m.end()+recently < s.now) { // or else it may still be trying
 		s.act(m.end(), "%s never sent that output again, although no fault or crash ended it", m.producer)
 	} else {
 		return
 	}
-	if m.outcome != history.Fail || len(s.outputs(s.check.record.ID())) > 1 { // no timeout helps against an error that is not retried
+	if m.outcome != history.Fail || repeated { // no timeout helps against an error that is not retried
 		s.blameSetting(m.producer, DeliveryTimeout)
 	}
 }

@@ -114,3 +114,15 @@ func TestTwoOutputsOfOneDeliveryNeedNoTransaction(t *testing.T) {
 	s.write("app-1", 1)
 	tells(t, s.broken(Once), "received it only once", "right: $")
 }
+
+func TestAProducerThatStillTriesHasNotGivenUp(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	for range 2 {
+		s.unanswered("app-1", 1)
+		s.disconnect("app-1")
+	}
+	omits(t, s.broken(AtLeastOnce), "never sent")
+	s.now += time.Minute
+	tells(t, s.broken(AtLeastOnce), "never sent that output again")
+}

@@ -12,6 +12,7 @@ import (
 
 	"trial/client"
 	"trial/internal/xslices"
+	"trial/sim/service"
 )
 
 // partitioners are the defaults of the clients: those of Java, of librdkafka and of Sarama.
@@ -83,7 +84,7 @@ func inWrongTopic(before, after Records) string {
 func inWrongPartition(before, after Records, partitions func(topic string) int) string {
 	keyed := map[string]Records{}
 	for _, x := range before {
-		if x.Key != "" && !isChangelog(x.Topic) { // the task chooses the partition of a changelog
+		if x.Key != "" && !service.IsChangelog(x.Topic) { // the task chooses the partition of a changelog
 			keyed[x.Topic] = append(keyed[x.Topic], x)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/service"
 )
 
 // A wrong sum or row does not say which record has caused it. Its words, such as an account, lead to the records and statements that
@@ -44,7 +45,7 @@ func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
 		b.conclude(s)
 		return
 	}
-	candidates := Records(xslices.Filter(s.all, func(r Record) bool { return r.acked() && !isChangelog(r.Topic) })).By(id)
+	candidates := Records(xslices.Filter(s.all, func(r Record) bool { return r.acked() && !service.IsChangelog(r.Topic) })).By(id)
 	word, related := rarestWord(words, candidates)
 	if related != nil {
 		candidates = related

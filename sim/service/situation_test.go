@@ -68,6 +68,7 @@ func TestSituationsFollowTheMap(t *testing.T) {
 		"a spared service":        {func(s *Setting, _ *Map) { s.Machines = nil }, "kill leader", "app-"},
 		"a load with an end":      {func(_ *Setting, m *Map) { m.Events = []faults.Action{Silence} }, "silence", "burst"},
 		"unclean elections":       {func(s *Setting, _ *Map) { s.Topics[0].Unclean = true }, "hold replication-answer from n2", "replication-answer from n1"},
+		"a changelog of Quix":     {func(_ *Setting, m *Map) { m.Services[0].Writes = []string{"changelog__g--sums"} }, "add-replica app", "add-partitions"},
 		"a changelog":             {func(_ *Setting, m *Map) { m.Services[0].Writes = []string{"g-sums-changelog"} }, "add-replica app", "add-partitions"},
 		"another engine":          {func(s *Setting, _ *Map) { s.Possible = func(f faults.Fault) bool { return f.Action != faults.Hold } }, "cut", "hold"},
 		"only deployments":        {func(s *Setting, _ *Map) { s.Kinds = []string{Deployments} }, "stop db", "kill"},

@@ -270,11 +270,10 @@ func (l *lister) operations() {
 	if len(l.of.Groups) > 0 && len(l.of.Machines) > 1 { // other services may rely on the number of their replicas
 		l.require(likely, Operations, "a replica is added", "0s add-replica %s", l.of.Name)
 	}
-	// Clients notice new partitions after minutes, or at a restart. The records of new ones have no committed offset. Kafka Streams
-	// refuses them, because its internal topics keep their sizes.
-	internal := func(topic string) bool { return strings.HasSuffix(topic, "-changelog") }
+	// Clients notice new partitions after minutes, or at a restart. The records of new ones have no committed offset. A framework
+	// with a state store refuses them, because its changelog keeps its size.
 	switch {
-	case len(l.of.Reads) != 1 || slices.ContainsFunc(l.of.Writes, internal):
+	case len(l.of.Reads) != 1 || slices.ContainsFunc(l.of.Writes, IsChangelog):
 	case len(l.of.Groups) == 0: // it may be meant for fixed partitions
 		l.require(harsh, Operations, "partitions are added", "0s add-partitions")
 	case l.of.has(faults.JoinRequest):

@@ -55,6 +55,12 @@ func (l *lister) stalledLoads() {
 	}
 }
 
+// IsChangelog reports whether a topic backs a state store of Kafka Streams, Faust or Quix Streams. It is read only to restore the
+// store, so it passes no record on.
+func IsChangelog(topic string) bool {
+	return strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__")
+}
+
 // restores builds much state, and moves it over slow links. The partitions come back, or the replica is killed, during the restore.
 func (l *lister) restores() {
 	readsBack := slices.ContainsFunc(l.of.Writes, func(topic string) bool {
