@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"trial/checks"
-	"trial/client/workload"
-	"trial/faults"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -42,12 +40,15 @@ func rulesOf(areas ...checks.Area) (codes []string) {
 }
 
 func delaysTxnOffsets(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.Class == "txn-offsets" })
+	for _, f := range p.Faults {
+		if f.Class == "txn-offsets" {
+			return true
+		}
+	}
+	return false
 }
 
-func deletesRecords(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Deleter })
-}
+func deletesRecords(p *plan.Plan) bool { return p.Sends(plan.HoldClass{Name: "delete-records"}) }
 
 // weaknessOf returns the weakness of a run's release that can have violated a rule, as a sentence, or "".
 func weaknessOf(r *run.Result, rule string) string {
