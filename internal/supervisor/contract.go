@@ -73,6 +73,8 @@ type Disk struct {
 	// Start passes an operation to the volume. The caller of Step calls its Done later, between two steps, unless the
 	// node has ended.
 	Start func(op *engine.DiskOp)
+	// Refused, unless it is nil, is called when a call fails without an operation, because the volume is offline.
+	Refused func()
 }
 
 // Event is a system call that the run depends on.

@@ -22,6 +22,8 @@ type diskLab struct {
 	v     *simdisk.Volume
 	fault func(*simdisk.Volume) // for the step "fault" of a script
 	ended bool
+
+	refused int // calls of Disk.Refused
 }
 
 func (*diskLab) DiskDone(op *engine.DiskOp)                           { op.Done(op) }
@@ -31,6 +33,7 @@ func newDiskLab(t *testing.T, seed uint64) *diskLab {
 	l := &diskLab{lab: newLab(t, Config{Seed: seed}, "/lab")}
 	l.v = simdisk.New(&l.tl, l, simdisk.Config{Seed: seed, Climate: simdisk.DefaultClimate()})
 	l.m.cfg.Disks = []Disk{{Path: "/disk", Volume: l.v, Start: func(op *engine.DiskOp) { l.v.Start(op, clock.Instant(l.Now())) }}}
+	l.m.cfg.Disks[0].Refused = func() { l.refused++ }
 	l.m.MountDisks()
 	return l
 }
@@ -140,6 +143,16 @@ func TestProgramsMeetTheFaultsOfAVolume(t *testing.T) {
 			l.expect("open f,write ab,fault,"+c.script, "2;"+c.want)
 			l.expectEqualSides()
 		})
+	}
+}
+
+func TestAnOpenOnAnOfflineDiskIsReported(t *testing.T) {
+	l := newDiskLab(t, 1)
+	defer l.Close()
+	l.fault = func(v *simdisk.Volume) { v.SetOffline(true) }
+	l.expect("open f,write ab,fault,open f", "2;EIO;")
+	if l.refused != 1 {
+		t.Errorf("%d reports, want 1", l.refused)
 	}
 }
 

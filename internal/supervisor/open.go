@@ -142,6 +142,9 @@ func (t *thread) openExisting(f found, flags uint64) int64 {
 	case in.kind() == unix.S_IFSOCK || in.kind() == 0:
 		return fail(unix.ENXIO)
 	case in.disk != nil && in.disk.Volume.Offline():
+		if in.disk.Refused != nil {
+			in.disk.Refused()
+		}
 		return fail(unix.EIO)
 	case in.disk != nil && flags&unix.O_TRUNC != 0:
 		return t.resizeOnDisk(in, 0, func() int64 { return t.openInode(f, flags) })

@@ -59,11 +59,14 @@ func (b *brokers) newNode(id int32, first, upgrade *software) *node {
 		}
 	}
 	for i, path := range v.Volumes {
-		volume := b.w.Volume(n.node(), engine.VolumeID(i))
+		index := engine.VolumeID(i)
+		volume := b.w.Volume(n.node(), index)
 		if b.w.Plan.FileSystem == plan.Ext4 {
 			simdisk.UseJournal(volume)
 		}
-		cfg.Disks = append(cfg.Disks, supervisor.Disk{Path: path, Index: engine.VolumeID(i), Volume: volume, Start: func(op *engine.DiskOp) { n.disk(engine.VolumeID(i), op) }})
+		cfg.Disks = append(cfg.Disks, supervisor.Disk{Path: path, Index: index, Volume: volume,
+			Start:   func(op *engine.DiskOp) { n.disk(index, op) },
+			Refused: func() { n.post(func() { n.noteDiskError(index, engine.ErrOffline) }) }})
 	}
 	n.machine = b.s.NewMachine(cfg)
 	return n
@@ -78,6 +81,14 @@ func (n *node) post(f func()) {
 	}
 }
 
+// noteDiskError takes the first error of a disk as a reason for the process to end.
+func (n *node) noteDiskError(volume engine.VolumeID, err error) {
+	if err != nil && !n.diskFailed {
+		n.diskFailed = true
+		n.h.Emit(view.VolumeOffline{Volume: int32(volume), Reason: err.Error()})
+	}
+}
+
 func (n *node) disk(volume engine.VolumeID, op *engine.DiskOp) {
 	n.post(func() {
 		done, path := op.Done, op.Path
@@ -85,10 +96,7 @@ func (n *node) disk(volume engine.VolumeID, op *engine.DiskOp) {
 			path = n.b.w.Volume(n.node(), volume).Path(op)
 		}
 		op.Done = func(op *engine.DiskOp) {
-			if op.Err != nil && !n.diskFailed {
-				n.diskFailed = true
-				n.h.Emit(view.VolumeOffline{Volume: int32(volume), Reason: op.Err.Error()})
-			}
+			n.noteDiskError(volume, op.Err)
 			n.b.seen.Wrote(n.id, path, op)
 			n.b.wake()
 			op.Done = done
