@@ -37,7 +37,7 @@ type huntCommand struct {
 
 	engine string // its name; "" for Trial's own
 
-	// oneSearch says that the runs of a service follow from each other, so they are no independent samples.
+	// oneSearch says that each run is chosen from the results of earlier ones, so the runs are not independent samples.
 	oneSearch bool
 }
 

@@ -60,7 +60,7 @@ func (m *Machine) liveThreads() iter.Seq[*thread] {
 	}
 }
 
-// hasDeadline reports whether a thread waits until a time on a clock of its machine.
+// hasDeadline reports whether a thread is blocked in a system call with a timeout, other than disk I/O.
 func (t *thread) hasDeadline() bool { return t.inCall && t.deadline != never && !t.io.waits }
 
 // SetClock sets how far the wall clock of the machine is ahead. As on Linux, a wait for an absolute value of that clock follows it.

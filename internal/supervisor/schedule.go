@@ -36,7 +36,7 @@ type thread struct {
 	name      string
 	label     *label
 	cpu       int64 // see charge
-	cpuAtJump int64 // when a jump last shortened its wait; 0 if it has begun a wait with a deadline since
+	cpuAtJump int64 // the value of cpu when a clock jump last shortened its wait; its next wait with a timeout resets it to 0
 	regs      registers
 	changed   bool // regs must be written before the thread continues
 	isReady   bool

@@ -88,7 +88,7 @@ func (w *World) jumpNow(by time.Duration) {
 	}
 }
 
-// CatchingUp returns an error if a jump still keeps a thread busy, so that its program may not work as in real time.
+// CatchingUp returns an error if a thread has been busy since a clock jump. The timers of its program may then be late.
 func (w *World) CatchingUp() error {
 	if s, ok := w.computers.(supervised); ok {
 		return s.CatchingUp()

@@ -271,7 +271,7 @@ func (l *lister) operations() {
 		l.require(likely, Operations, "a replica is added", "0s add-replica %s", l.of.Name)
 	}
 	// Clients notice new partitions after minutes, or at a restart. The records of new ones have no committed offset. A framework
-	// with a state store refuses them, because its changelog keeps its size.
+	// with a state store refuses to start, because its changelog topic keeps the old partition count.
 	switch {
 	case len(l.of.Reads) != 1 || slices.ContainsFunc(l.of.Writes, IsChangelog):
 	case len(l.of.Groups) == 0: // it may be meant for fixed partitions

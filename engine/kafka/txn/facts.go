@@ -48,7 +48,7 @@ func (c *Coordinator) emitProducerConfirmed(name string, next producer) {
 	}
 }
 
-// emitOldEnd emits a fact if an EndTxn request from before KIP-890 meets a transaction of the new protocol.
+// emitOldEnd emits a fact if EndTxn of version 4 or lower arrives for an open transaction of transaction.version 2 (KIP-890).
 func (c *Coordinator) emitOldEnd(name string) {
 	if t := c.txns[name]; c.env.Observed() && t.state == ongoing && t.clientVersion >= 2 {
 		c.env.Emit(view.TxnProtocolsMixed{ID: name, StartMs: t.startMs})

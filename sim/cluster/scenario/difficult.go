@@ -61,7 +61,7 @@ func drawDifficult(p *plan.Plan, s *engine.Stream, fixed bool) {
 	}
 }
 
-// writes reports whether clients of a role write records, which can have difficult data.
+// writes reports whether clients of a role produce records.
 func writes(role workload.Role) bool {
 	return role == workload.Producer || role == workload.Worker || role == workload.Transactor
 }

@@ -82,7 +82,7 @@ type txnID struct {
 	mixedMs    int64         // the start of its latest transaction with view.TxnProtocolsMixed
 }
 
-// mustRenewEpoch reports whether a decision must increase the producer epoch. That follows from the request that ends the transaction.
+// mustRenewEpoch reports whether PrepareCommit or PrepareAbort must bump the producer epoch. The version of EndTxn decides that.
 func (t *txnID) mustRenewEpoch(decision *bytes.TxnState) bool {
 	return decision.ClientVersion >= 2 || t.ClientVersion >= 2 && t.mixedMs != t.StartMs
 }

@@ -142,7 +142,7 @@ func (h *Hunt) kindOf(r *run.Result) (kind, weakness string) {
 	return explore.FailureKind(r) + remark(weakness), weakness
 }
 
-// unshrunk returns the number of failures for whose shrinking the search ends early.
+// unshrunk returns the number of new failures that wait for shrinking, without known weaknesses. The hunt reserves time for them.
 func (h *Hunt) unshrunk() int {
 	return xslices.Count(h.Failures, func(f *Failure) bool { return !f.Known && f.Weakness == "" && f.Shrunk == nil })
 }

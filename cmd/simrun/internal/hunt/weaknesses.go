@@ -8,8 +8,8 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// weakness is a known flaw of the older releases of Kafka. It can fail most runs, each in other words. So a hunt counts all of them
-// as one kind, and goes on to look for others.
+// weakness is a known flaw of the older releases of Kafka. It can fail most runs, with different messages. A hunt counts those
+// runs as one kind of failure, and continues its search.
 type weakness struct {
 	lacks     string                // what has corrected it
 	fixed     [2]int                // the first release without it
@@ -22,7 +22,7 @@ const lacksKIP890 = "the transactions of KIP-890"
 
 var weaknesses = []weakness{
 	{lacksKIP890, [2]int{4, 0}, func(p *plan.Plan) bool { return p.Txn == 2 }, rulesOf(checks.AreaTransactions), []string{"L3", "G3", "V7"}},
-	// A late offset of a transaction stays pending, so its group cannot read on.
+	// The offset of a late TxnOffsetCommit stays pending, which blocks its group.
 	{lacksKIP890, [2]int{3, 7}, delaysTxnOffsets, []string{"G3", "V7"}, nil},
 	{"the eligible leader replicas of KIP-966", [2]int{4, 0}, func(p *plan.Plan) bool { return p.ELR },
 		rulesOf(checks.AreaLog, checks.AreaLinearizability), rulesOf(checks.AreaTransactions, checks.AreaGroups)},
@@ -64,7 +64,7 @@ func weaknessOf(r *run.Result, rule string) string {
 	return ""
 }
 
-// remark returns the end of the kind and of the reason of a failure with a weakness.
+// remark returns the suffix that names a weakness in Failure.Kind and Failure.Reason.
 func remark(weakness string) string {
 	if weakness == "" {
 		return ""
@@ -72,7 +72,7 @@ func remark(weakness string) string {
 	return " (" + weakness + ")"
 }
 
-// leadWithNews puts the violation first that tells most: one that the hunt has not reported yet, and then one that is no weakness.
+// leadWithNews moves one violation to the front. It prefers one that the hunt has not reported, and then one that is no known weakness.
 func (h *Hunt) leadWithNews(r *run.Result) {
 	rank := func(rule string) (n int) {
 		weakness := weaknessOf(r, rule)

@@ -1,4 +1,4 @@
-// Watermill copies orders to invoices with the router of Watermill, which delivers an order again after an error.
+// Watermill copies orders to invoices with Watermill's router. An order is delivered again if publishing its invoice fails.
 package main
 
 import (
