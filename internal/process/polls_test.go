@@ -67,12 +67,15 @@ func TestFewPollsTakeNoTime(t *testing.T) {
 	})
 }
 
+// The goroutines that start a bubble must wait before it follows the seed. They are late in only a few of many bubbles.
 func TestStacksShowWhoWaitsForItsTurn(t *testing.T) {
-	inBubble(t, 1, func(t *testing.T) {
-		go func() {}()
-		stacks := make([]byte, 1<<20)
-		if all := string(stacks[:runtime.Stack(stacks, true)]); strings.Count(all, "[queued, synctest bubble") != 1 {
-			t.Error(all)
-		}
-	})
+	stacks := make([]byte, 1<<20)
+	for range 2000 {
+		inBubble(t, 1, func(t *testing.T) {
+			go func() {}()
+			if all := string(stacks[:runtime.Stack(stacks, true)]); strings.Count(all, "[queued, synctest bubble") != 1 {
+				t.Fatal(all)
+			}
+		})
+	}
 }

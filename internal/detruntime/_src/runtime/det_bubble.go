@@ -37,6 +37,9 @@ func detStart(seed uint64, random int32) {
 	if b == nil {
 		panic("detStart: the calling goroutine is not in a synctest bubble")
 	}
+	for !b.detStartersWait(gp) {
+		Gosched()
+	}
 	d := &b.det
 	lock(&d.mu)
 	d.rng = ^seed
@@ -49,6 +52,21 @@ func detStart(seed uint64, random int32) {
 	if !traceEnabled() { // a trace identifies goroutines by number
 		gp.goid = detFirstGoid
 	}
+}
+
+// detStartersWait reports whether the goroutines that have started gp wait by now. On a busy machine their threads can
+// be late. They would then run without the token, and the root would fire timers beside its holder.
+func (b *synctestBubble) detStartersWait(gp *g) bool {
+	waits := func(o *g) bool {
+		return o == gp || readgstatus(o)&^_Gscan == _Gwaiting && o.waitreason.isIdleInSynctest()
+	}
+	if !waits(b.root) || !waits(b.main) {
+		return false
+	}
+	lock(&b.mu)
+	parked := b.active == 0
+	unlock(&b.mu)
+	return parked
 }
 
 // detOf returns the state of gp's bubble, or nil if gp is in none that is deterministic.
