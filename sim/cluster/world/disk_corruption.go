@@ -78,12 +78,14 @@ func (t Target) Rot(node string, vs faults.Volumes, sparing bool) (flip func(), 
 // bytes after an earlier corruption, since no reader reaches them.
 func isDetectable(before, after []byte) bool {
 	hit, end := false, 0
+	// The next append begins with the zeros of its base offset. They can complete a batch that the end of the file has cut.
+	grown := slices.Concat(after, make([]byte, 8))
 	for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: before}}).Batches {
 		end = b.Pos + b.Len
 		if string(before[b.Pos:end]) == string(after[b.Pos:end]) {
 			continue
 		}
-		if _, err := bytes.Decode(after[b.Pos:]); err == nil {
+		if _, err := bytes.Decode(grown[b.Pos:]); err == nil {
 			return false
 		}
 		hit = true
