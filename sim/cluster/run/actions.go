@@ -40,7 +40,7 @@ func (s *Stage) advance(at clock.Instant) bool {
 	for {
 		next := min(at, (r.Now()/clock.Instant(slice)+1)*clock.Instant(slice))
 		onTime := next%clock.Instant(slice) == 0
-		if !r.RunUntil(next) || onTime && (r.panel.Failed() || r.overLimit()) {
+		if !r.RunUntil(next) || onTime && (r.stopped() || r.overLimit()) {
 			s.err = s.why()
 			return false
 		}

@@ -72,6 +72,7 @@ type RunOptions struct {
 	unpacked int           // the argument of history.Pack; 0: no event is packed
 	record   bool          // the trigger events
 	guests   []world.Guest // of a Live run
+	toEnd    bool          // the run continues after a violation of a white-box rule
 	epochMs  int64         // wall clock at the start of a Live run
 
 	// OnFrame is called before a node receives a request or a response.
@@ -426,7 +427,7 @@ func triggerOf(f faults.Fault) string {
 func (r *run) until(at clock.Instant) bool {
 	for r.Now() < at {
 		next := min(at, r.Now().Add(slice))
-		if !r.RunUntil(next) || r.panel.Failed() || r.overLimit() || r.inconsistent() {
+		if !r.RunUntil(next) || r.stopped() || r.overLimit() || r.inconsistent() {
 			return false
 		}
 		r.writeBack()
@@ -441,6 +442,9 @@ func (r *run) until(at clock.Instant) bool {
 	}
 	return true
 }
+
+// stopped reports whether a violation of a white-box rule has ended the run.
+func (r *run) stopped() bool { return r.panel.Failed() && !r.o.toEnd }
 
 func (r *run) overLimit() bool {
 	if r.o.Until > 0 && int64(r.Events()) >= r.o.Until {

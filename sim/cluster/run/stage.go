@@ -136,7 +136,7 @@ func (s *Stage) check() bool {
 	if r.Frozen() && r.Violation() == nil { // the rules do not hold for brokers whose timeouts never expire
 		return true
 	}
-	if r.Violation() != nil || r.panel.Failed() || r.overLimit() {
+	if r.Violation() != nil || r.stopped() || r.overLimit() {
 		s.err = s.why()
 		return false
 	}
