@@ -61,6 +61,9 @@ type KnownPartition struct {
 	Stuck bool
 	// StateExpired means that a producer wrote to the partition after its state had expired (cases H and I).
 	StateExpired bool
+	// Surplus is the offset below which retention.bytes permits deletion, if the history cannot show that. Records that were
+	// sent to a deleted topic may fill a new one with its name (case R).
+	Surplus int64
 }
 
 // LeaderEpoch is one leader epoch of a partition.
@@ -75,7 +78,7 @@ type Damage struct {
 	Partition string // its name
 	Seq       int64  // number of history events before the fault
 	Until     int64  // if not 0, the first history event that the damage no longer explains
-	Offsets   Range  // of the corrupt batches
+	Offsets   Range  // of the corrupt batches, and of the gap that compaction has left before them
 	// Misplaced are the offsets at which a corrupt batch now appears to be intact. Its checksum covers neither its
 	// base offset nor its leader epoch.
 	Misplaced Range
@@ -94,7 +97,7 @@ type MissedAssignment struct {
 }
 
 // LaggingOffset is a committed offset that a new coordinator has returned before its high watermark had reached that of
-// the previous one. A later commit may have been acknowledged already.
+// the previous one, or after a replica has missed a tombstone. A later commit or deletion may have been acknowledged already.
 type LaggingOffset struct {
 	At        clock.Instant
 	Partition string // its name

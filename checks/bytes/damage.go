@@ -66,3 +66,13 @@ func Damaged(d checks.Disk, node int32, dir string) (list []Damage) {
 	}
 	return list
 }
+
+// EndBefore returns the end of the last batch below an offset, or 0. Compaction may have left a gap between the two.
+func EndBefore(log []Segment, offset int64) (end int64) {
+	EachBatch(log, func(b *Batch) {
+		if b.Last < offset {
+			end = b.Last + 1
+		}
+	})
+	return end
+}

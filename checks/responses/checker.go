@@ -59,7 +59,8 @@ type Checker struct {
 	txns    map[string]*txn
 	codecs  codecs
 
-	rebalanceMs map[string]int64 // by group, see noteRebalanceTimeout
+	rebalanceMs map[string]int64 // by group, see noteDeadlines
+	lastLeave   map[string]clock.Instant
 
 	faulted, skewed bool
 	corrupted       bool          // a fault has changed stored bytes
@@ -88,7 +89,7 @@ func New(cfg Config) *Checker {
 	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
 	c.g12, c.g13 = c.findings.Rule("G12"), c.findings.Rule("G13")
 	c.r4, c.v16 = c.findings.Rule("R4"), c.findings.Rule("V16")
-	c.rebalanceMs = map[string]int64{}
+	c.rebalanceMs, c.lastLeave = map[string]int64{}, map[string]clock.Instant{}
 	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
 	return c
 }

@@ -11,15 +11,18 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// noteRebalanceTimeout keeps the longest rebalance timeout that a member of each group has requested.
-func (c *Checker) noteRebalanceTimeout(req kmsg.Request) {
-	if r, ok := req.(*kmsg.JoinGroupRequest); ok {
+// noteDeadlines keeps for each group the longest rebalance timeout that a member has requested, and the latest LeaveGroup.
+func (c *Checker) noteDeadlines(req kmsg.Request, now clock.Instant) {
+	switch r := req.(type) {
+	case *kmsg.LeaveGroupRequest:
+		c.lastLeave[r.Group] = now
+	case *kmsg.JoinGroupRequest:
 		ms := r.RebalanceTimeoutMillis
 		if r.Version == 0 || ms < 0 {
 			ms = r.SessionTimeoutMillis
 		}
 		c.rebalanceMs[r.Group] = max(c.rebalanceMs[r.Group], int64(ms))
-	} else if r, ok := req.(*kmsg.ConsumerGroupHeartbeatRequest); ok {
+	case *kmsg.ConsumerGroupHeartbeatRequest:
 		c.rebalanceMs[r.Group] = max(c.rebalanceMs[r.Group], int64(r.RebalanceTimeoutMillis))
 	}
 }
@@ -57,6 +60,9 @@ func (c *Checker) checkWait(now clock.Instant, node int32, f *view.RequestWaited
 	n, limit := c.pace.Of(node), clock.Ms(ms)+pace.Slack
 	if f.ReadsDisk && n.Slow(now.Add(-limit)) {
 		return // the read may wait for an operation that began during the fault
+	}
+	if kmsg.Key(f.Key) == kmsg.SyncGroup && c.lastLeave[f.Group] > now.Add(-clock.Ms(f.WaitedMs+1)) {
+		return // Kafka does not answer the SyncGroup of a member that has left
 	}
 	c.v16.Evaluated++
 	if min(clock.Ms(f.WaitedMs), n.UsualFor(now)) > limit {

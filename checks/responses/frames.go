@@ -109,7 +109,7 @@ func (x *exchange) onArrival() {
 	}
 	req := x.request()
 	x.groupRequest(req)
-	x.noteRebalanceTimeout(req)
+	x.noteDeadlines(req, x.arrived)
 	x.txnRequest(req)
 	x.codecs.onRequest(req)
 	if x.changes != nil {

@@ -102,7 +102,7 @@ func (r *request) authorizer() *acl.Authorizer {
 }
 
 // accessHash changes with the metadata and with the denials.
-func (b *Broker) accessHash() uint64 { return b.image.Hash() + b.cfg.Denials.Changes() }
+func (b *Broker) accessHash() uint64 { return b.accessImage.Hash() + b.cfg.Denials.Changes() }
 
 // allowed is like permitted, and logs a refusal, as Kafka's kafka.authorizer.logger does.
 func (r *request) allowed(op kmsg.ACLOperation, typ kmsg.ACLResourceType, name string) bool {

@@ -102,7 +102,9 @@ func (b *Broker) owedReplica(o *view.Owed, p *hosted) {
 	}
 	if f := p.future; f != nil {
 		w := view.Work{What: "complete the move to", Of: b.volumes[f.vol].name, Step: f.log.End() + int64(f.stage)}
-		if f.pause.Armed() {
+		if b.cleaner.current == p {
+			w.WaitMs = b.cleaner.needsMs()
+		} else if f.pause.Armed() {
 			w.WaitMs = 1000 * int64(len(f.buf)) / max(b.number("replica.alter.log.dirs.io.max.bytes.per.second"), 1)
 		}
 		o.Add(w)
@@ -119,15 +121,22 @@ func (b *Broker) owedReplica(o *view.Owed, p *hosted) {
 // segmentCleaningMs is the time for the syncs with which a compaction replaces one segment.
 const segmentCleaningMs = 250
 
+// needsMs returns how long the current compaction may take. It reads a log twice, and writes it once. Its throttle may also
+// pause it for the bytes of the log before it.
+func (c *cleaner) needsMs() int64 {
+	p, pace := c.current, &c.work.Pace
+	if p == nil {
+		return 0
+	}
+	return pace.Left(c.b.h.Now()).Ms() + 3000*p.log.Size()/max(pace.PerSecond, 1) + segmentCleaningMs*int64(p.log.Segments())
+}
+
 // owed lists the next compaction. Logs wait for each other, so the progress of any one counts.
 func (c *cleaner) owed(o *view.Owed) {
 	b := c.b
-	w := view.Work{What: "complete a compaction", Files: c.busy}
+	w := view.Work{What: "complete a compaction", Files: c.busy, WaitMs: c.needsMs()}
 	for _, p := range b.parts.list {
 		w.Step += p.cleaned
-	}
-	if p := c.current; p != nil { // it reads a log twice, and writes it once
-		w.WaitMs = 3000*p.log.Size()/max(c.work.Pace.PerSecond, 1) + segmentCleaningMs*int64(p.log.Segments())
 	}
 	if c.busy {
 		o.Add(w)

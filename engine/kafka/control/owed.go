@@ -13,7 +13,10 @@ func (n *Node) Owed(o *view.Owed) {
 	n.q.Owed(o)
 	applied := n.apply.image.Offset()
 	o.If(n.apply.busy || n.apply.transaction || applied < n.q.HW(), "apply committed metadata", applied)
-	o.If(n.emit.busy || n.emit.bytes >= n.cfg.SnapshotBytes && n.cfg.MaxIdleInterval > 0, "write a metadata snapshot", n.emit.id.End)
+	o.If(n.emit.busy, "write a metadata snapshot", n.emit.id.End)
+	if n.emit.bytes >= n.cfg.SnapshotBytes && n.cfg.MaxIdleInterval > 0 { // only the next record starts one
+		o.Add(view.Work{What: "begin a metadata snapshot", Step: n.emit.id.End, WaitMs: n.cfg.MaxIdleInterval.Ms()})
+	}
 	o.If(n.reg.inFlight, "register as a controller", 0)
 	for _, ch := range n.channels {
 		if len(ch.calls) > 0 {

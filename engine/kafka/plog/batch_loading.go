@@ -214,18 +214,29 @@ func (s *segment) uncachedRegion(offset int64) (from, to int64) {
 	return from, end
 }
 
-// openFile opens the file of a segment that has no handle yet.
+// openFile opens the file of a segment that has no handle yet. The new handle is closed at once if another reader
+// was faster, or if the log has closed its files meanwhile.
 func (l *Log) openFile(s *segment, done func(err error)) {
 	if s.file != 0 {
 		done(nil)
 		return
 	}
+	keep := step{fill: func(op, opened *engine.DiskOp) {
+		if s.file != 0 || l.closesFiles {
+			op.Kind, op.File = engine.OpClose, opened.File
+		} else {
+			s.file = opened.File
+		}
+	}}
 	l.run(func(err error) {
 		if err != nil && !s.removed && l.readable() == nil {
 			l.fail(err)
 		}
+		if err == nil && l.closesFiles {
+			err = ErrClosed
+		}
 		done(err)
-	}, onPath(engine.OpOpen, l.segmentPath(s.base)), keepHandle(&s.file))
+	}, onPath(engine.OpOpen, l.segmentPath(s.base)), keep)
 }
 
 // batchReader reads the batches in a part of a segment's file.

@@ -174,6 +174,7 @@ type checker struct {
 	started  map[int32]int64           // event of the last start of each client
 	commits  map[int64]int64           // transactions with an acknowledged commit -> event of the acknowledgement
 	faulty   bool
+	logs     checks.LogStates
 	seq      int64
 	ev       *history.Event
 	limit    int64 // an offset at or above it is impossible
@@ -191,7 +192,7 @@ func Check(h *history.History, a *checks.Allowances) *Result {
 	res := &Result{}
 	f := &res.Findings
 	c := &checker{
-		h: h, a: a, removals: removal.New(h, a.EpochMs, 0), faulty: a.Faulty(),
+		h: h, a: a, removals: removal.New(h, a.EpochMs, 0), faulty: a.Faulty(), logs: a.LogStates(),
 		res: res, index: map[checks.Part]int32{}, last: -1, controls: map[int32]control{}, queries: map[int64]*query{}, again: map[int32][]int64{}, started: map[int32]int64{}, commits: map[int64]int64{},
 		r: rules{f.Rule("L1"), f.Rule("L2"), f.Rule("L3"), f.Rule("L4"), f.Rule("L5"), f.Rule("L6"), f.Rule("L7"),
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
@@ -246,6 +247,7 @@ func (c *checker) part(topic history.TopicID, partition int32) int32 {
 		i = int32(len(c.parts))
 		c.index[key] = i
 		t := c.a.Topic(topic)
+		c.removals.Allow(key, c.a.Partitions[key].Surplus)
 		c.parts = append(c.parts, part{
 			KnownPartition: c.a.Partitions[key], key: key, name: c.a.Name(key), topic: t.Topic, removed: t.Removed, maxAcked: -1, weakMax: -1,
 		})

@@ -27,11 +27,11 @@ func (c *checker) aborted(p *part, pos int32) bool {
 	return txn != 0 && (c.commits[txn] == 0 || c.mayReopen(p, txn))
 }
 
-// mayReopen reports whether a partition may lack a commit marker, which was never written or was lost. The
-// transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
+// mayReopen reports whether a partition may lack a commit marker, which was never written or was lost,
+// perhaps with the decision in the log of the coordinator. The transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
 // its records then, although they had already replaced older records.
 func (c *checker) mayReopen(p *part, txn int64) bool {
-	return txn != 0 && (len(p.ends) > 0 || slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
+	return txn != 0 && (len(p.ends) > 0 || c.logs[checks.TxnLog] != checks.Complete || slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
 }
 
 // old reports whether min.compaction.lag.ms of a record had passed at the given time. Kafka compares

@@ -72,6 +72,7 @@ type part struct {
 	recs          table.Table[int64, rec] // indexed by offset, from first on
 	unplacedBytes int64                   // bytes of records that may be in the log at unknown offsets
 	largest       int64                   // bytes of the largest record
+	surplus       int64                   // see Allow
 	deletions     []deletion
 	// below has the sum of recs below each offset, as far as it was needed since these recs changed.
 	below        table.Table[int64, sum]
@@ -156,16 +157,8 @@ func (a *Account) catchUp() {
 // maxRecords is an upper bound for the number of records that were sent. Larger counters and offsets are invalid.
 func (a *Account) maxRecords() int64 { return a.h.Len()*16 + 1<<20 }
 
-// Appended adds a batch to the size of a recreated topic. Producers may have sent its records to the deleted topic
-// with the same name (case R). These records still count for retention.bytes of the new topic.
-func (a *Account) Appended(key checks.Part, base, last int64, bytes int) {
-	p := a.partOf(key)
-	if last < base || last-p.first > a.maxRecords() {
-		return
-	}
-	p.recs.Extend(last+1-p.first, rec{})
-	p.largest, p.guess = max(p.largest, int64(bytes)/(last-base+1)+1), 0
-}
+// Allow permits the deletion of the records below an offset. See checks.KnownPartition.Surplus.
+func (a *Account) Allow(key checks.Part, surplus int64) { a.partOf(key).surplus = surplus }
 
 func (a *Account) part(e *history.Event) *part {
 	return a.partOf(checks.Part{Topic: e.Topic, Partition: e.Partition})
@@ -204,6 +197,7 @@ func (a *Account) place(o *op, offset int64) {
 	if *p.recs.At(offset) == (rec{o.sent, o.bytes}) {
 		return
 	}
+	p.unplacedBytes += p.recs.At(offset).bytes // a lost record has counted for retention.bytes
 	*p.recs.At(offset) = rec{o.sent, o.bytes}
 	p.below.Truncate(offset + 1)
 	p.guess = 0
@@ -250,7 +244,7 @@ func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64
 			return true
 		}
 	}
-	return expired || keep.BySize && a.bytesAfter(p, offset-p.first) >= keep.Bytes
+	return expired || 0 <= offset && offset < p.surplus || keep.BySize && a.bytesAfter(p, offset-p.first) >= keep.Bytes
 }
 
 // bytesAfter is an upper bound for the bytes in the log after an offset.

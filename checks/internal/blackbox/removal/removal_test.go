@@ -22,7 +22,7 @@ func TestRecordsForADeletedTopicExpire(t *testing.T) {
 func TestRecordsForADeletedTopicCountForTheSizeOfTheNewOne(t *testing.T) {
 	a := New(&history.History{}, 0, 0)
 	key, keep := checks.Part{Topic: history.TopicID{8}}, checks.Retention{BySize: true, Bytes: 1000}
-	a.Appended(key, 0, 19, 2000)
+	a.Allow(key, 10)
 	for offset, want := range map[int64]bool{5: true, 15: false} {
 		if got := a.MayBeGone(key, keep, offset, Sent{}, 0); got != want {
 			t.Errorf("the record at offset %d may be gone: %v, want %v", offset, got, want)

@@ -20,7 +20,9 @@ func (l *Tracker) AddTo(a *checks.Allowances, b *Losses, d checks.Disk) {
 	for id, t := range a.Topics { // unordered: it fills a map
 		for n := range t.Partitions {
 			key := checks.Part{Topic: id, Partition: n}
-			a.Partitions[key] = checks.KnownPartition{StateExpired: a.Partitions[key].StateExpired}
+			if _, known := a.Partitions[key]; !known {
+				a.Partitions[key] = checks.KnownPartition{}
+			}
 		}
 	}
 	for key, k := range a.Partitions { // unordered: each entry is changed alone

@@ -38,7 +38,7 @@ func (l *Tracker) damaged(e *checks.FaultEvent, d checks.Disk) {
 			for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: whole}}).Batches {
 				if b.Pos < to && from < b.Pos+b.Len {
 					if h.Offsets.To == 0 {
-						h.Offsets.From = b.Base
+						h.Offsets.From = bytes.EndBefore(bytes.Segments(bytes.Intact(d), e.Node, h.Partition), b.Base)
 					}
 					h.Offsets.To = b.Last + 1
 					h.Misplaced = misplacedAt(&b, from, to, f.After)

@@ -253,7 +253,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 	for _, p := range c.parts {
 		key := p.part()
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
-		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned}
+		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus}
 	}
 	a.Ends, a.Missed, a.GenerationLost = slices.Concat(a.Ends, c.divergent, c.corruptLoads), c.assignments.list(), c.generationLost
 }

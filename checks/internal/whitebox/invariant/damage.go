@@ -52,16 +52,11 @@ func (c *Checker) readDamage(n int, l *logModel) {
 }
 
 // endBefore returns the end of the last stored batch before a damage.
-func (c *Checker) endBefore(n int, l *logModel, h *bytes.Damage) (end int64) {
+func (c *Checker) endBefore(n int, l *logModel, h *bytes.Damage) int64 {
 	if l.cleaned == nil {
 		return h.Offsets.From
 	}
-	bytes.EachBatch(bytes.Segments(oneVolume{c.disk, h.File.Volume}, c.id(n), l.name), func(b *bytes.Batch) {
-		if b.Last < h.Offsets.From {
-			end = b.Last + 1
-		}
-	})
-	return end
+	return bytes.EndBefore(bytes.Segments(oneVolume{c.disk, h.File.Volume}, c.id(n), l.name), h.Offsets.From)
 }
 
 func (r *replica) damaged() bool { return r.damage != noDamage }

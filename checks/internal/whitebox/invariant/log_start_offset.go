@@ -9,6 +9,23 @@ import (
 // Follow tells the checker which records may be deleted from the front of a log.
 func (c *Checker) Follow(a *removal.Account) { c.gone = a }
 
+// retained has the latest batches of leaders, as far as retention.bytes must keep them.
+type retained struct {
+	batches []retainedBatch
+	bytes   int64
+	surplus int64 // see checks.KnownPartition
+}
+
+type retainedBatch struct{ end, bytes int64 }
+
+func (r *retained) add(end, bytes, limit int64) {
+	r.batches, r.bytes = append(r.batches, retainedBatch{end, bytes}), r.bytes+bytes
+	for len(r.batches) > 0 && r.bytes-r.batches[0].bytes >= limit {
+		first := r.batches[0]
+		r.batches, r.bytes, r.surplus = r.batches[1:], r.bytes-first.bytes, max(r.surplus, first.end)
+	}
+}
+
 // onStart checks a log start offset that increases: it is not above the high watermark (W6), and
 // the records below it may be deleted (W3).
 func (c *Checker) onStart(n int, f *view.LogStartMoved) {

@@ -72,8 +72,9 @@ type partition struct {
 
 	uncommittedGenerations []view.Batch // see noteUncommitted
 
-	highestStart int64 // highest log start offset that a replica had
-	recreated    bool  // a deleted partition had the same name
+	highestStart int64    // highest log start offset that a replica had
+	recreated    bool     // a deleted partition had the same name
+	retained     retained // if it is recreated
 
 	changedAt clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
 

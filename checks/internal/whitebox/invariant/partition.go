@@ -54,8 +54,9 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	if f.AsLeader {
 		p.expiredReturned = p.expiredReturned || !f.Control && p.expired[f.Producer.ID]
 		c.checkSequence(n, p, p.producerState(r), f)
-		if p.recreated && c.gone != nil {
-			c.gone.Appended(p.part(), f.Base, f.Last, len(f.Data))
+		if p.recreated && p.topic.Retention.BySize && c.gone != nil {
+			p.retained.add(f.Last+1, int64(len(f.Data)), p.topic.Retention.Bytes)
+			c.gone.Allow(p.part(), p.retained.surplus)
 		}
 	}
 	p.push(r, f.Batch)

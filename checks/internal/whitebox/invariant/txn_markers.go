@@ -57,8 +57,8 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 	default:
 		t := &openTxn{first: o.Base, epoch: o.producer.Epoch}
 		p.txns.open[id] = t
-		if l, left := p.txns.left[id]; left && o.LeaderEpoch < l.leaderEpoch {
-			// The records were appended before the partition lost its leader. So they belong to the
+		if l, left := p.txns.left[id]; left && (o.LeaderEpoch < l.leaderEpoch || t.epoch <= l.epoch && c.whyHanging(p, id, t) != "") {
+			// The records were appended or verified before the partition lost its leader. So they belong to the
 			// transaction whose marker was omitted.
 			t.unmarked = true
 		} else if p.isComplete() && c.txnsComplete() {
@@ -78,22 +78,25 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 // it, and read_committed consumers wait forever.
 func (c *Checker) checkOpened(p *partition, id int64, o *openTxn) {
 	c.r.t4.Evaluated++
-	fail := func(why string) {
+	if why := c.whyHanging(p, id, o); why != "" {
 		o.reported = true
 		c.r.t4.Fail(-1, c.now, p.where(o.first), "a transaction of producer id %d (producer epoch %d) is open in %s from offset %d on, but no coordinator will end it: %s",
 			id, o.epoch, p.name, o.first, why)
 	}
-	t := c.txns.byProducer[id]
-	switch {
+}
+
+func (c *Checker) whyHanging(p *partition, id int64, o *openTxn) string {
+	switch t := c.txns.byProducer[id]; {
 	case t == nil:
-		fail("no coordinator has this producer id")
+		return "no coordinator has this producer id"
 	case t.ProducerID != id || t.State != bytes.TxnOngoing && !t.prepared() || !t.has(p):
-		fail("the committed state of " + t.ID + " is (" + showTxn(&t.TxnState) + ")")
+		return "the committed state of " + t.ID + " is (" + showTxn(&t.TxnState) + ")"
 	case t.State == bytes.TxnOngoing && t.ProducerEpoch != o.epoch:
-		fail("the coordinator has another transaction (" + showTxn(&t.TxnState) + ")")
+		return "the coordinator has another transaction (" + showTxn(&t.TxnState) + ")"
 	case t.prepared() && p.txns.marked[id].order > t.decided && p.txns.marked[id].epoch >= t.ProducerEpoch: // else it repeats an earlier marker
-		fail("the log already has the marker for (" + showTxn(&t.TxnState) + ")")
+		return "the log already has the marker for (" + showTxn(&t.TxnState) + ")"
 	}
+	return ""
 }
 
 // checkContinued checks T4 for later records of a transaction. Records with another producer epoch

@@ -25,11 +25,10 @@ func (c *Checker) OnSettled(at clock.Instant, settled bool) {
 const responseLimit = 2 * clock.Second
 
 // replicationWaits returns how much longer a request may take because followers wait for replica.fetch.min.bytes. A small write
-// then needs up to three fetches. An acknowledgement with a dead letter has three writes in sequence: the state, the dead
-// letter, and the state again (KIP-1191). A transactional commit has two: the partition of the transaction, and the offsets (KIP-890).
-func (n *node) replicationWaits(api string) clock.Duration {
-	const fetches = 3
-	writes := map[string]clock.Duration{"ShareAcknowledge": 3, "TxnOffsetCommit": 2}[api]
+// then needs up to three fetches. A request has up to three writes in sequence (KIP-1191), or waits behind
+// those of others on a connection between brokers.
+func (n *node) replicationWaits() clock.Duration {
+	const writes, fetches = 3, 3
 	least, _ := strconv.ParseInt(n.static["replica.fetch.min.bytes"], 10, 64) // 0 if it is not set
 	if least <= 1 {
 		return 0
@@ -56,7 +55,7 @@ func (c *Checker) onRequestWaits(n int, f *view.RequestWaits) {
 	if node.waiting = node.incarnation; c.settled == 0 || node.Halted() {
 		return
 	}
-	if c.now > max(since, c.settled).Add(responseLimit+node.replicationWaits(f.API)+node.topicWait(f.API)) {
+	if c.now > max(since, c.settled).Add(responseLimit+node.replicationWaits()+node.topicWait(f.API)) {
 		node.unanswered, node.waiting = since, 0
 		c.r.v13.Fail(-1, c.now, []string{nodeName(node.id)}, "n%d has not completed the %s request that arrived at %v, although the cluster has been settled since %v",
 			node.id, f.API, since, c.settled)

@@ -32,6 +32,9 @@ func (p *Pace) Wait(now clock.Instant, bytes int64) clock.Duration {
 	return wait
 }
 
+// Left returns the rest of the latest wait.
+func (p *Pace) Left(now clock.Instant) clock.Duration { return max(p.since.Sub(now), 0) }
+
 // durationOf returns how long this number of bytes takes at the configured rate.
 func (p *Pace) durationOf(bytes int64) clock.Duration {
 	hi, lo := bits.Mul64(uint64(bytes%p.PerSecond), uint64(clock.Second))

@@ -9,6 +9,13 @@ func (p *Partition) recordLeaderHW(hw int64) { p.maxLeaderHW = max(p.maxLeaderHW
 // newer records, and the truncation removes these. That requires an election from outside the
 // ISR, or a leader that has lost records. Kafka leaves such a replica as it is, different from
 // the others. Here it fetches the complete log again.
+//
+// After a crash Cleaned is an upper bound, which may cover uncommitted records. A replica that can be elected must not
+// give up its log for that.
 func (p *Partition) missesCompactedValues(to int64) bool {
-	return p.log.Config().Keyed && to < p.log.End() && to < max(p.maxLeaderHW, p.hw, p.log.Cleaned())
+	compacted := max(p.maxLeaderHW, p.hw)
+	if !p.electable {
+		compacted = max(compacted, p.log.Cleaned())
+	}
+	return p.log.Config().Keyed && to < min(p.log.End(), compacted)
 }

@@ -115,6 +115,7 @@ func (p *Partition) becomeFollower(reg Registration) {
 	p.role = RoleFollower
 	p.leaderID, p.leaderEpoch, p.partitionEpoch = reg.Leader, reg.LeaderEpoch, reg.PartitionEpoch
 	p.replicas = reg.Replicas
+	p.electable = slices.Contains(reg.ISR, p.self) || slices.Contains(reg.ELR, p.self)
 	p.dropFollowers()
 	p.isr.clear(p.h)
 	if !newEpoch {

@@ -45,6 +45,7 @@ type Partition struct {
 
 	hw           int64
 	maxLeaderHW  int64      // the highest high watermark that leaders have sent
+	electable    bool       // as a follower it is in the ISR or the ELR
 	start        int64      // log start offset in the last fact
 	deletedBelow int64      // leader only: records below it may be deleted permanently
 	followers    []follower // leader only, in the order of replicas
