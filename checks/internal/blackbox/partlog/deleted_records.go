@@ -53,7 +53,7 @@ func (c *checker) firstRequired(p *part, from, to int64, e *history.Event) (offs
 // from the log. A replica that then started with an empty log has no state of the producer and accepts
 // the retry (case H).
 func (c *checker) copyDeleted(p *part, o *op) bool {
-	return p.mayDelete() && o.attempts > 1 && p.changes() > 0 && c.mayBeDeleted(p, o.first, o, c.ev.At)
+	return p.mayDelete() && o.attempts > 1 && (p.changes() > 0 || p.Moved) && c.mayBeDeleted(p, o.first, o, c.ev.At)
 }
 
 // deletion is an acknowledged DeleteRecords request.

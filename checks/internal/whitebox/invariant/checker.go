@@ -141,21 +141,14 @@ type applied struct {
 type rules struct {
 	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, w28, w29, v11, v12, v13 *checks.Rule
 
-	coordinatorRules
+	t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule
 }
-
-// coordinatorRules are nil until a coordinator emits a fact. A run without coordinators does not
-// list them.
-type coordinatorRules struct{ t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule }
 
 func newRules(f *checks.Findings) rules {
 	return rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
 		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
-		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V11"), f.Rule("V12"), f.Rule("V13"), coordinatorRules{}}
-}
-
-func newCoordinatorRules(f *checks.Findings) coordinatorRules {
-	return coordinatorRules{f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
+		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V11"), f.Rule("V12"), f.Rule("V13"),
+		f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
 }
 
 // New returns a checker for a run with this configuration.
@@ -181,9 +174,7 @@ func (c *Checker) AddExternalClient() { c.external = true }
 // Mute ends all checks. The checker still follows the logs and the metadata, to decide which losses are allowed. It
 // no longer follows coordinators.
 func (c *Checker) Mute() {
-	unread := new(checks.Findings)
-	c.muted, c.r = true, newRules(unread)
-	c.r.coordinatorRules = newCoordinatorRules(unread)
+	c.muted, c.r = true, newRules(new(checks.Findings))
 }
 
 // node returns the index of a node. Sets of nodes have 64 bits, so indexes end at 63.
@@ -253,7 +244,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 	for _, p := range c.parts {
 		key := p.part()
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
-		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus}
+		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus, Moved: p.partialLed}
 	}
 	a.Ends, a.Missed, a.GenerationLost = slices.Concat(a.Ends, c.divergent, c.corruptLoads), c.assignments.list(), c.generationLost
 }
@@ -367,13 +358,6 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 	}
 }
 
-// coordinated registers the rules for coordinators.
-func (c *Checker) coordinated() {
-	if c.r.t4 == nil {
-		c.r.coordinatorRules = newCoordinatorRules(&c.f)
-	}
-}
-
 func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	if c.muted {
 		if f, left := f.(view.TxnMarkerLeftOut); left {
@@ -384,39 +368,30 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	c.overdue()
 	switch f := f.(type) {
 	case view.TxnCoordinatorState:
-		c.coordinated()
 		c.onTxns(n, &f)
 	case view.GroupCoordinatorState:
-		c.coordinated()
 		c.onGroups(n, &f)
 	case view.GroupPendingMemberRemoved:
 		c.onPendingMemberRemoved(n, &f)
 	case view.GroupMemberConfirmed:
-		c.coordinated()
 		c.onMemberConfirmed(n, &f)
 	case view.GroupHeartbeatRefused:
-		c.coordinated()
 		c.onHeartbeatRefused(n, &f)
 	case view.GroupOffsetsFetched:
-		c.coordinated()
 		c.onOffsetFetch(n, &f)
 	case view.GroupRemovalRefused:
 		c.onRemovalRefused(n, &f)
 	case view.GroupWriteConfirmed:
-		c.coordinated()
 		c.onConfirmed(n, &f)
 	case view.GroupFull:
 		c.groupOn(n, f.Group).refusedMember = true
 	case view.GroupJoinReceived:
 		c.onJoinAsked(n, &f)
 	case view.GroupRebalanceStarted:
-		c.coordinated()
 		c.onRebalance(n, &f)
 	case view.GroupFormed:
-		c.coordinated()
 		c.onFormed(n, &f)
 	case view.GroupMemberRemoved:
-		c.coordinated()
 		c.onMemberRemoved(n, &f)
 	case view.GroupPhaseChanged:
 		c.onPhase(n, &f)
@@ -425,39 +400,30 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.GroupMemberChanged:
 		c.groupOn(n, f.Group).kip848 = true
 	case view.GroupAssigned:
-		c.coordinated()
 		c.onGroupAssigned(n, &f)
 	case view.GroupOffsetsRemoved:
-		c.coordinated()
 		c.onOffsetsRemoved(n, &f)
 	case view.GroupOffsetsCommitted:
-		c.coordinated()
 		c.onOffsets(n, &f)
 	case view.LastStableOffsetMoved:
-		c.coordinated()
 		c.onStable(n, &f)
 	case view.TxnChanged:
-		c.coordinated()
 		c.onTxnChanged(n, &f)
 	case view.TxnEndConfirmed:
-		c.coordinated()
 		c.onTxnProducer(n, &f)
 	case view.TxnProtocolsMixed:
 		if t := c.txns.ids[f.ID]; t != nil {
 			t.mixedMs = f.StartMs
 		}
 	case view.TxnProducerRejected:
-		c.coordinated()
 		c.onProducerRejected(n, &f)
 	case view.TxnEndStarted:
 		c.onTxnEndStarted(&f)
 	case view.TxnTimeoutDeferred:
 		c.onTimeoutDeferred(n, &f)
 	case view.TxnMarkerLeftOut:
-		c.coordinated()
 		c.onMarkerLeftOut(n, &f)
 	case view.TxnTimedOut:
-		c.coordinated()
 		c.onTxnTimedOut(n, &f)
 	}
 }

@@ -386,9 +386,7 @@ func (w *world) frontGone() {
 	w.fact(2, view.HWMoved{TP: tp, To: 3, End: 3})
 	w.fact(2, view.LogStartMoved{TP: tp, To: 1})
 	w.isr(1, 0, 1, 3)
-	w.OnKill(w.at, 2)
-	w.OnRestart(w.at, 2)
-	w.inc[2]++
+	w.killAndStart(2)
 }
 
 func TestStorageRules(t *testing.T) {
@@ -403,17 +401,13 @@ func TestStorageRules(t *testing.T) {
 		}},
 		{name: "W18 an append in progress may have been kept", events: func(w *world) {
 			w.append(0, 1)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 2, Batches: []view.Batch{batch(0, 0), batch(1, 0)}, Epochs: []view.EpochStart{{}}})
 		}},
 		{name: "W18 a kill loses a completed append", want: []string{"W18"}, events: func(w *world) {
 			w.append(0, 1)
 			w.append(0, 1)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{}}})
 		}},
 		{name: "W18 allowed: deleted records are missing after the log start offset was lost", events: func(w *world) {
@@ -437,9 +431,7 @@ func TestStorageRules(t *testing.T) {
 			w.reopen(2, false)
 			w.fact(2, view.HWMoved{TP: tp, To: 3, End: 3})
 			w.fact(2, view.LogStartMoved{TP: tp, To: 3})
-			w.OnKill(w.at, 2)
-			w.OnRestart(w.at, 2)
-			w.inc[2]++
+			w.killAndStart(2)
 			w.fact(2, view.LogOpened{TP: tp})
 		}},
 		{name: "W18 allowed: a power failure removed the files of a log that had restarted at 3", events: func(w *world) {
@@ -466,9 +458,7 @@ func TestStorageRules(t *testing.T) {
 		{name: "W18 a second recovery adds records", want: []string{"W18"}, events: func(w *world) {
 			w.OnKill(w.at, 1)
 			w.reopen(1, false)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{}}})
 		}},
 		{name: "W18 allowed: a replica switches to a complete copy", events: func(w *world) {
@@ -552,9 +542,7 @@ func TestStorageRules(t *testing.T) {
 		}},
 		{name: "W19 the leader epoch cache differs from the log", want: []string{"W19"}, events: func(w *world) {
 			w.append(0, 1)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{Epoch: 3}}})
 		}},
 	})
@@ -584,6 +572,8 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	for _, e := range w.Findings().Evaluations() {
 		switch e.Rule {
 		case "W29", "V13": // see TestEligibleLeaderReplicas and TestASettledClusterCompletesRequests
+			continue
+		case "T4", "T6", "T9", "G1", "G2", "G5", "G8", "G9", "G10", "G11": // they need coordinators
 			continue
 		case "W28": // see TestProducerIDsAreAssignedOnce
 			continue

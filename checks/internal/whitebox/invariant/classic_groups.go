@@ -79,7 +79,6 @@ func (c *Checker) overdue() {
 }
 
 func (c *Checker) notStarted(n int, group string, g *groupState) {
-	c.coordinated()
 	c.failAs(subject{node: c.id(n), group: group}, c.r.g8, []string{group}, "n%d did not start the generation after %d of group %q, but all members had joined at %v",
 		c.id(n), g.generation, group, g.lastChange)
 }

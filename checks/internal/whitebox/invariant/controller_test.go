@@ -110,9 +110,7 @@ func TestControllerRules(t *testing.T) {
 			w.fact(3, view.QuorumRole{Role: "leader", Epoch: 6, Leader: 3, Vote: 3})
 		}},
 		{name: "W14 a leader leads its epoch again after a restart", want: []string{"W14"}, events: func(w *world) {
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.QuorumOpened{Epoch: 1, Vote: 1, End: w.meta, Batches: slices.Clone(w.Checker.meta.rep(0).log)})
 			w.fact(1, view.QuorumRole{Role: "leader", Epoch: 1, Leader: 1, Vote: 1})
 		}},

@@ -32,9 +32,7 @@ func TestAFollowerDiffersBelowTheLogStartOfItsLeader(t *testing.T) {
 		{name: "it deletes them at once", events: deletes(1, 2, 0)},
 		{name: "a crash restores them", events: func(w *world) {
 			deletes(1, 2, 0)(w)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			log := w.part().rep(w.node(1)).log
 			w.fact(1, view.LogOpened{TP: tp, End: 2, HW: 2, Batches: log, Epochs: epochsOf(log)})
 		}},

@@ -187,9 +187,7 @@ func TestDamageThatRecoveryDoesNotRead(t *testing.T) {
 				pos = 61
 			}
 			w.corrupt(1, bytestest.Path("t-0"), before, pos)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			if c.opened.TP = tp; c.opened.Start > 0 {
 				clear(w.files.Disk)
 			}

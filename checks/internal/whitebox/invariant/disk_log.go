@@ -49,21 +49,3 @@ func (c *Checker) readLog(n int, p *partition, f *view.LogOpened) []view.Batch {
 	}
 	return append(stored[:unread], f.Batches...)
 }
-
-// restored reports whether a broker has opened the log that it had begun to delete, or a part of it.
-func (c *Checker) restored(n int, p *partition, f *view.LogOpened) bool {
-	r := p.rep(n)
-	if !r.mayHaveOldFiles() {
-		return false
-	}
-	if len(f.Batches) > 0 {
-		first := p.origin(f.Batches[0]) // the new log has at most an append that the broker could not report
-		return f.Start != r.start || first != nil && first.copies&(1<<n) != 0
-	}
-	hasProducers := func(file checks.FileRef) bool {
-		_, _, segment := bytes.SplitPath(file.Path)
-		_, snapshot := bytes.ProducerSnapshotAt(file.Path)
-		return (segment || snapshot) && file.Size > 0
-	}
-	return f.Start != r.start && (c.disk == nil || slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), hasProducers))
-}

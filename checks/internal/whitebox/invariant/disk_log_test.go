@@ -24,9 +24,7 @@ func stored(from, to int64, value string) (data []byte, log []view.Batch) {
 func (w *world) restartWith(data []byte, f view.LogOpened) {
 	w.files.Disk[2] = map[string][]byte{fmt.Sprintf("t-0/%020d.log", f.Start): data}
 	w.ReadFrom(w.files)
-	w.OnKill(w.at, 2)
-	w.OnRestart(w.at, 2)
-	w.inc[2]++
+	w.killAndStart(2)
 	if f.TP = tp; f.End > f.Start {
 		f.Epochs = []view.EpochStart{{Start: f.Start}}
 	}
@@ -52,17 +50,16 @@ func TestACrashDuringTheDeletionOfALog(t *testing.T) {
 	old, oldLog := stored(3, 5, "a")
 	fresh, freshLog := stored(8, 9, "a")
 	for _, c := range []struct {
-		name    string
-		to      int64 // where the new log begins
-		synced  bool
-		data    []byte
-		opened  view.LogOpened
-		partial bool
-		want    []string
+		name   string
+		to     int64 // where the new log begins
+		synced bool
+		data   []byte
+		opened view.LogOpened
+		want   []string
 	}{
-		{name: "the old log is back", to: 8, data: old, opened: view.LogOpened{Start: 3, End: 5}, partial: true},
-		{name: "the old log is back at the same start", to: 3, data: old, opened: view.LogOpened{Start: 3, End: 5}, partial: true},
-		{name: "the old log is back, with all records below its start", to: 8, data: old, opened: view.LogOpened{Start: 5, End: 5}, partial: true},
+		{name: "the old log is back", to: 8, data: old, opened: view.LogOpened{Start: 3, End: 5}},
+		{name: "the old log is back at the same start", to: 3, data: old, opened: view.LogOpened{Start: 3, End: 5}},
+		{name: "the old log is back, with all records below its start", to: 8, data: old, opened: view.LogOpened{Start: 5, End: 5}},
 		{name: "only the old start is back", to: 8, opened: view.LogOpened{Start: 3, End: 3}},
 		{name: "no file is left", to: 8},
 		{name: "the new log is empty", to: 8, opened: view.LogOpened{Start: 8, End: 8}},
@@ -82,9 +79,6 @@ func TestACrashDuringTheDeletionOfALog(t *testing.T) {
 			w.restartWith(c.data, c.opened)
 			if got := w.broken(t); !slices.Equal(got, c.want) {
 				t.Errorf("rules %v, want %v", got, c.want)
-			}
-			if got := w.part().rep(w.node(2)).partial; got != c.partial {
-				t.Errorf("the producer state is unknown: %v, want %v", got, c.partial)
 			}
 		})
 	}

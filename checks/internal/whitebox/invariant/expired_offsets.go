@@ -44,7 +44,6 @@ func (c *Checker) checkDeletedGroups(n int, p *partition, o *knownBatch) {
 	if !known {
 		return
 	}
-	c.coordinated()
 	for _, id := range deleted {
 		if log.groups[id] != nil || log.consumerGroups[id] != nil {
 			continue // the batch replaces it by a group with the other protocol

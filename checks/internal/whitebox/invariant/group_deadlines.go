@@ -158,7 +158,6 @@ func (c *Checker) OnMemberLeft(now clock.Instant, f *history.MemberLeft) {
 	if c.now = now; c.muted || now.Sub(f.Since) > membersKept {
 		return
 	}
-	c.coordinated()
 	c.r.g11.Evaluated++
 	if m := c.member(f.Group, f.ID); m.removed == 0 || m.removed < f.Since {
 		c.failAs(subject{group: f.Group}, c.r.g11, []string{f.Group}, "member %q of group %q was closed without an error, but no coordinator has removed it since %v, when its client began to close it", f.ID, f.Group, f.Since)
@@ -171,7 +170,6 @@ func (c *Checker) OnMemberExpelled(now clock.Instant, f *history.MemberExpelled)
 	if c.now = now; c.muted {
 		return
 	}
-	c.coordinated()
 	c.r.g11.Evaluated++
 	m := c.member(f.Group, f.ID)
 	// A paused client gets its partitions long after they were sent, and a rejection may be on its way by then.

@@ -100,7 +100,6 @@ func (c *Checker) servedCommitted(n int, p *partition, r *replica, f *view.Fetch
 		if !t.aborted || t.last < max(f.From, f.Asked) || t.first >= f.End {
 			continue
 		}
-		c.coordinated()
 		c.r.t6.Evaluated++
 		if !f.Lists(t.producer, t.first) {
 			c.r.t6.Fail(-1, c.now, p.where(t.first), "n%d returned records of %s from offset %d to %d to a read_committed consumer, but the response does not list the aborted transaction of producer id %d from offset %d to its marker at offset %d",

@@ -150,9 +150,6 @@ func (c *Checker) lacksMarker(chosen func(topic, name string) bool) bool {
 			return true
 		}
 	}
-	if c.r.t4 == nil {
-		return false // no coordinator has emitted a fact
-	}
 	for _, p := range c.parts {
 		if len(p.txns.left) == 0 || !chosen(p.topic.Name, p.name) {
 			continue

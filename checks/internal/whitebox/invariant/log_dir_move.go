@@ -18,7 +18,7 @@ func (c *Checker) onMoved(n int, f *view.ReplicaMoved) {
 		c.r.w18.Fail(-1, c.now, p.where(min(f.End, r.end)), "n%d switched to a copy of %s on volume %d with log end offset %d, but its log on volume %d has log end offset %d",
 			c.id(n), p.name, f.To, f.End, f.From, r.end)
 	}
-	r.copied, r.copiedAt, r.producers, r.volume = r.start, c.now, nil, f.To+1
+	r.partial, r.copiedAt, r.producers, r.volume = r.start > 0, c.now, nil, f.To+1
 }
 
 // onCopyContinues checks W1 for the copy of a log on another volume: its last record has the same leader epoch as that
@@ -41,33 +41,6 @@ func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
 // after a crash the original has deleted records again. The log start offset then increases, and so do the
 // high watermark and the first record that the producer state covers.
 func (c *Checker) justCopied(r *replica) bool { return r.copiedAt > 0 && r.copiedAt == c.now }
-
-// copyMayHave reports whether a copy on another volume may have this state of a producer; nil stands for none. The copy never
-// had the batches and markers that were deleted when it began. It began at or below r.copied.
-func (p *partition) copyMayHave(r *replica, id int64, state *view.Producer) bool {
-	var own []*knownBatch
-	deleted := 0
-	for _, b := range r.log {
-		if o := p.origin(b); o != nil && o.known && o.producer.ID == id {
-			if own = append(own, o); b.Base < r.copied {
-				deleted++
-			}
-		}
-	}
-	if state == nil {
-		return deleted > 0 && deleted == len(own)
-	}
-	for ; deleted > 0; deleted-- {
-		m := producerState{byID: map[int64]*producer{}}
-		for _, o := range own[deleted:] {
-			m.note(o.Batch, &o.producer, o.content)
-		}
-		if m.has(state) {
-			return true
-		}
-	}
-	return false
-}
 
 // neverCopied returns a function that reports whether a copy on another volume lacks a batch of the reference log, because
 // compaction had removed it from the original. W17 checks that removal.
@@ -93,7 +66,7 @@ func (c *Checker) placed(n int, p *partition, f *view.LogOpened) {
 	}
 	r := p.rep(n)
 	if r.volume > 0 && r.volume != f.Volume+1 {
-		r.copied = f.Start
+		r.partial = true
 	}
 	r.volume = f.Volume + 1
 }

@@ -23,19 +23,18 @@ func (s *shelf) Read(int32, checks.FileRef) []byte { return nil }
 
 // A process may end after the last step of a move, before it has reported the move.
 func TestAVolumeChangeWithoutAFact(t *testing.T) {
-	for volume, want := range []int64{0, 2} {
+	for volume, want := range []bool{false, true} {
 		w := newWorld(checks.Config{})
 		s := &shelf{}
 		w.ReadFrom(s)
+		w.fact(2, view.LogSynced{TP: tp, End: 2})
 		opened := view.LogOpened{TP: tp, Start: 2, End: 2}
 		w.fact(2, opened)
 		s.volume, opened.Volume = int32(volume), int32(volume)
-		w.OnKill(w.at, 2)
-		w.OnRestart(w.at, 2)
-		w.inc[2]++
+		w.killAndStart(2)
 		w.fact(2, opened)
-		if got := w.part().rep(w.node(2)).copied; got != want {
-			t.Errorf("on volume %d it is a copy from %d on, want %d", volume, got, want)
+		if got := w.part().rep(w.node(2)).partial; got != want {
+			t.Errorf("on volume %d it is a copy: %v, want %v", volume, got, want)
 		}
 	}
 }

@@ -82,8 +82,7 @@ type replica struct {
 	hwGiven        bool           // it has followed the leader's high watermark since the last role change, truncation or restart
 	admitted       int64          // broker epoch in which it last proved that it has all committed records; -1 none
 	synced         int64          // durable end of the log, as the broker reports it
-	copied         int64          // its producer state may lack the batches below this offset, for example in a copy on another volume
-	copiedAt       clock.Instant  // when it switched to that copy
+	copiedAt       clock.Instant  // when it switched to a copy on another volume
 	volume         int32          // 1 + the volume of the log; 0 unknown
 	cleanedBatches []cleanedBatch // batches that compaction has changed
 	// eligibleEarly: the replica is in the ELR because of a new min.insync.replicas that its leader may
@@ -92,8 +91,8 @@ type replica struct {
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
 	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
-	// partial: a crash has restored a log that the broker had begun to delete, perhaps without its producer snapshots.
-	// The producer state below its start is unknown until the whole log is deleted again.
+	// partial: the files may be of another log, with other batches below the start offset. That is a copy on another volume,
+	// or a log that the broker had begun to delete. It ends when the whole log is deleted again.
 	partial bool
 }
 
@@ -123,6 +122,7 @@ type logModel struct {
 	cleaned         *cleaned        // nil: the log is not compacted, so no batch is missing in its middle
 	expired         map[int64]bool  // producer ids that some replica has removed after producer.id.expiration.ms
 	expiredReturned bool            // a leader has appended a batch of such a producer since
+	partialLed      bool            // a partial replica has appended as the leader
 	state           checks.LogState // see Checker.lower
 }
 

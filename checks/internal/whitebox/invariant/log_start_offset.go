@@ -41,7 +41,7 @@ func (c *Checker) onStart(n int, f *view.LogStartMoved) {
 	}
 	r.start, p.highestStart = max(r.start, f.To), max(p.highestStart, f.To)
 	if c.justCopied(r) {
-		r.copied = r.start
+		r.partial, r.producers = true, nil
 	}
 	p.follow(r)
 	if c.followed.p != nil {

@@ -41,6 +41,22 @@ func atOnce(w *world, brokers ...view.BrokerRegistered) {
 	})
 }
 
+// returnAsLeader restarts a crashed broker, and elects it as the only member of the ISR.
+func (w *world) returnAsLeader(n, epoch int32) {
+	w.reopen(n, false)
+	w.broker(n, 50, true, false)
+	w.broker(n, 50, false, false)
+	w.isr(n, epoch, n)
+	w.lead(n, epoch)
+}
+
+// killAndStart begins the next incarnation of a broker, which has not opened its log yet.
+func (w *world) killAndStart(n int32) {
+	w.OnKill(w.at, n)
+	w.OnRestart(w.at, n)
+	w.inc[n]++
+}
+
 func TestLossesThatTheConfigurationPermits(t *testing.T) {
 	unclean := checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1, Unclean: true}}}
 	clean := checks.Config{Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 1}}}
@@ -58,6 +74,12 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		b := w.append(0, 1)
 		w.advance(1, 0, 2, 1)
 		w.ack(1, 0, b, 1)
+	}
+	diesAlone := func(w *world) {
+		alone(w)
+		w.OnKill(w.at, 1)
+		w.isr(-1, 1, 1)
+		w.broker(1, 1, true, true)
 	}
 	behind := func(w *world) { // n3 lacks a record, and n1 is the last member of the ISR
 		w.replicated(1, 0, 2, 3)
@@ -79,21 +101,14 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		w.OnPower(w.at, 1, loss(w, 1, 1))
 		w.isr(-1, 1, 1)
 		w.broker(1, 1, true, false)
-		w.reopen(1, false)
-		w.broker(1, 50, true, false)
-		w.broker(1, 50, false, false)
-		w.isr(1, 2, 1)
-		w.lead(1, 2)
+		w.returnAsLeader(1, 2)
 		if w.append(2, 1); w.part().needed() == 1 {
 			w.advance(1, 2, 2, 1)
 		}
 	}
 	run(t, []testCase{
 		{name: "D unclean election without a live replica", loses: "D in 2 from 1", cfg: unclean, events: func(w *world) {
-			alone(w)
-			w.OnKill(w.at, 1)
-			w.isr(-1, 1, 1)
-			w.broker(1, 1, true, true)
+			diesAlone(w)
 			elected(w, 2)
 		}},
 		{name: "D no live replica at the election, but one returns before the new leader applies it", cfg: unclean, events: func(w *world) {
@@ -134,10 +149,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.ack(1, 0, b, 1)
 		}},
 		{name: "D the elected broker applies only its next, clean election", loses: "D in 4 from 1", cfg: unclean, events: func(w *world) {
-			alone(w)
-			w.OnKill(w.at, 1)
-			w.isr(-1, 1, 1)
-			w.broker(1, 1, true, true)
+			diesAlone(w)
 			w.isr(2, 2, 2)
 			w.isr(-1, 3, 2)
 			w.isr(2, 4, 2)
@@ -172,10 +184,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.lead(3, 2)
 		}},
 		{name: "D the topic does not permit it", cfg: clean, want: []string{"W2"}, events: func(w *world) {
-			alone(w)
-			w.OnKill(w.at, 1)
-			w.isr(-1, 1, 1)
-			w.broker(1, 1, true, true)
+			diesAlone(w)
 			elected(w, 2)
 		}},
 		{name: "D an in-sync replica is alive", cfg: unclean, want: []string{"W2"}, events: func(w *world) {
@@ -200,9 +209,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		{name: "F the last in-sync replica truncates its log at damage, although it has flushed", cfg: flushing, loses: "F in 2 from 1 to 2", events: func(w *world) {
 			alone(w)
 			w.rot(1, 0, 1)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{}}})
 			w.isr(1, 2, 1)
 			w.lead(1, 2)
@@ -243,10 +250,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.lead(3, 2)
 		}},
 		{name: "D the log of the second leader begins above the records of the first", cfg: unclean, loses: "D in 2 from 1, D in 4 from 1", events: func(w *world) {
-			alone(w)
-			w.OnKill(w.at, 1)
-			w.isr(-1, 1, 1)
-			w.broker(1, 1, true, true)
+			diesAlone(w)
 			elected(w, 2) // n2 commits another record at offset 1
 			w.Mute()      // the next events leave out what the other rules need
 			w.reopen(1, false)
@@ -261,11 +265,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))
 			w.isr(-1, 1)
-			w.reopen(1, false)
-			w.broker(1, 50, true, false)
-			w.broker(1, 50, false, false)
-			w.isr(1, 2, 1)
-			w.lead(1, 2)
+			w.returnAsLeader(1, 2)
 		}},
 		{name: "a muted checker allows the same losses", cfg: clean, loses: "C3 in 2 from 1 to 2", events: func(w *world) {
 			w.Mute()
@@ -284,9 +284,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			}},
 		{name: "killed without a power failure: no record may be lost", cfg: clean, want: []string{"W18", "W2", "W3"}, events: func(w *world) {
 			alone(w)
-			w.OnKill(w.at, 1)
-			w.OnRestart(w.at, 1)
-			w.inc[1]++
+			w.killAndStart(1)
 			w.fact(1, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{batch(0, 0)}, Epochs: []view.EpochStart{{}}})
 			w.isr(1, 2, 1)
 			w.lead(1, 2)
@@ -313,18 +311,10 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.fact(2, view.HWMoved{TP: tp, LeaderEpoch: 1, To: 1, End: 1, Leader: true, MaximalISR: []int32{1, 2}, MinISR: 3})
 		}},
 		{name: "C2 the last known leader leads again", loses: "C2 in 2 from 1 to 2", cfg: elr, events: func(w *world) {
-			w.replicated(1, 0, 2, 3)
-			w.isr(1, 0, 1)
-			b := w.append(0, 1)
-			w.advance(1, 0, 2, 1)
-			w.ack(1, 0, b, 1)
+			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))
 			w.isr(-1, 1)
-			w.reopen(1, false)
-			w.broker(1, 50, true, false)
-			w.broker(1, 50, false, false)
-			w.isr(1, 2, 1)
-			w.lead(1, 2)
+			w.returnAsLeader(1, 2)
 		}},
 		{name: "C2 a replica that got the records after their commit counts as crashed", loses: "C2 in 2 from 0 to 1", cfg: two, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
@@ -336,11 +326,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(1, 0, 1)
 			w.OnPower(w.at, 1, loss(w, 1, 0))
 			w.isr(-1, 1)
-			w.reopen(1, false)
-			w.broker(1, 50, true, false)
-			w.broker(1, 50, false, false)
-			w.isr(1, 2, 1)
-			w.lead(1, 2)
+			w.returnAsLeader(1, 2)
 		}},
 		{name: "C2 a replica with corrupt records counts as crashed", loses: "C2 in 3 from 0 to 1", cfg: two, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
@@ -354,11 +340,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.truncate(1, view.Truncated{To: 0, End: 1, LeaderEpoch: 1})
 			w.OnPower(w.at, 2, loss(w, 2, 0))
 			w.isr(-1, 2)
-			w.reopen(2, false)
-			w.broker(2, 50, true, false)
-			w.broker(2, 50, false, false)
-			w.isr(2, 3, 2)
-			w.lead(2, 3)
+			w.returnAsLeader(2, 3)
 		}},
 		{name: "not C2: no other replica crashed", cfg: two, want: []string{"W2"}, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
@@ -369,18 +351,10 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(1, 0, 1)
 			w.OnPower(w.at, 1, loss(w, 1, 0))
 			w.isr(-1, 1)
-			w.reopen(1, false)
-			w.broker(1, 50, true, false)
-			w.broker(1, 50, false, false)
-			w.isr(1, 2, 1)
-			w.lead(1, 2)
+			w.returnAsLeader(1, 2)
 		}},
 		{name: "C2 another broker leads", cfg: elr, want: []string{"W2"}, events: func(w *world) {
-			w.replicated(1, 0, 2, 3)
-			w.isr(1, 0, 1)
-			b := w.append(0, 1)
-			w.advance(1, 0, 2, 1)
-			w.ack(1, 0, b, 1)
+			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))
 			w.isr(-1, 1)
 			w.isr(2, 2, 2)

@@ -53,6 +53,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	}
 	if f.AsLeader {
 		p.expiredReturned = p.expiredReturned || !f.Control && p.expired[f.Producer.ID]
+		p.partialLed = p.partialLed || r.partial
 		c.checkSequence(n, p, p.producerState(r), f)
 		if p.recreated && p.topic.Retention.BySize && c.gone != nil {
 			p.retained.add(f.Last+1, int64(len(f.Data)), p.topic.Retention.Bytes)

@@ -76,11 +76,11 @@ func (p *producer) next() int32 {
 // producerState returns the producer state after all batches of a replica's log, including those that
 // were deleted from its front; nil if the producer of a batch is unknown.
 func (p *partition) producerState(r *replica) *producerState {
-	if p.cleaned != nil || r.partial {
+	if p.cleaned != nil || r.partial && r.producers == nil {
 		return nil // a copy of a compacted log has less producer state than the original
 	}
 	if r.producers == nil {
-		r.producers = &producerState{byID: map[int64]*producer{}, complete: r.copied == 0 && (r.start == 0 || len(r.log) > 0 && r.log[0].Base == 0)}
+		r.producers = &producerState{byID: map[int64]*producer{}, complete: r.start == 0 || len(r.log) > 0 && r.log[0].Base == 0}
 		for _, b := range r.log {
 			if o := p.origin(b); o != nil && o.known {
 				r.producers.note(b, &o.producer, o.content)
@@ -116,12 +116,15 @@ func (c *Checker) readProducers(n int, p *partition, found []view.Batch) {
 	}
 }
 
-// onProducers checks W16: the producer state of a log results from all its batches. Exceptions: a
-// producer that has expired on some replica, and a copy on another volume, see copyMayHave.
+// onProducers checks W16: the producer state of a log results from all its batches. It skips a
+// producer that has expired on some replica.
 func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	m := p.producerState(r)
+	if m == nil && r.partial && p.cleaned == nil && f.End == r.end {
+		m = p.adoptDeleted(r, f)
+	}
 	if m == nil || f.End != r.end {
 		return
 	}
@@ -131,13 +134,11 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 			id, p.name, c.id(n), f.End, fmt.Sprintf(format, args...))
 		r.producers = reportedState(f, m.complete) // continue with the state of the engine
 	}
-	seen, incomplete := 0, false
+	seen := 0
 	for i := range f.Producers {
 		g := &f.Producers[i]
 		switch want := m.byID[g.ID]; {
 		case p.expired[g.ID]:
-		case want != nil && !m.has(g) && p.copyMayHave(r, g.ID, g):
-			incomplete = true
 		case want == nil:
 			fail(g.ID, "%s, but its log has no batch of this producer", spans(g.Epoch, g.Batches))
 			return
@@ -161,23 +162,34 @@ func (c *Checker) onProducers(n int, f *view.ProducerStates) {
 	}
 	for _, id := range unseen {
 		if !p.expired[id] && !slices.ContainsFunc(f.Producers, func(g view.Producer) bool { return g.ID == id }) {
-			if !p.copyMayHave(r, id, nil) {
-				fail(id, "no state, but its log has %s", spans(m.byID[id].epoch, m.byID[id].batches()))
-				return
-			}
-			incomplete = true
+			fail(id, "no state, but its log has %s", spans(m.byID[id].epoch, m.byID[id].batches()))
+			return
 		}
-	}
-	if incomplete {
-		r.producers = reportedState(f, false)
 	}
 }
 
-// has reports whether a producer has the state that the engine reports.
-func (m *producerState) has(g *view.Producer) bool {
-	p := m.byID[g.ID]
-	return p != nil && p.epoch == g.Epoch && slices.Equal(p.batches(), g.Batches) && p.lastMs == g.TimestampMs &&
-		(m.unknownMarker || p.txnFirst == g.TxnFirst && p.coordinator == g.CoordinatorEpoch)
+// adoptDeleted makes the producer state of a partial replica. It takes the effect of deleted batches from the broker, because Kafka
+// promises nothing about them, and applies the others. It returns nil if the producer of a batch is unknown.
+func (p *partition) adoptDeleted(r *replica, f *view.ProducerStates) *producerState {
+	m := reportedState(f, false)
+	for _, s := range m.byID { // unordered: each producer is independent
+		s.n = len(slices.DeleteFunc(s.batches(), func(b view.ProducerSpan) bool { return b.Base >= r.start }))
+		if s.txnFirst >= r.start {
+			s.txnFirst = -1
+		}
+	}
+	for _, b := range r.log {
+		o := p.origin(b)
+		switch {
+		case b.Base < r.start:
+		case o == nil || !o.known:
+			return nil
+		default:
+			m.note(b, &o.producer, o.content)
+		}
+	}
+	r.producers = m
+	return m
 }
 
 // reportedState returns the producer state that the engine has reported.

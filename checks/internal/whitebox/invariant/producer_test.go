@@ -77,9 +77,7 @@ func TestProducerStateOfALog(t *testing.T) {
 		{name: "producer state stays after the records were deleted, also after a restart", events: func(w *world) {
 			sent(w, 2, 7, 2)
 			sent(w, 2, 8, 1)
-			w.OnKill(w.at, 2)
-			w.OnRestart(w.at, 2)
-			w.inc[2]++
+			w.killAndStart(2)
 			w.fact(2, view.LogOpened{TP: tp, Start: 2, End: 3, Batches: []view.Batch{batch(2, 0)}, Epochs: []view.EpochStart{{Start: 2}}})
 			w.remembers(2, known(7, 0, 1, 0), known(8, 0, 0, 2))
 		}},
@@ -172,9 +170,7 @@ func TestProducersOfUnreportedBatchesAreReadFromTheDisk(t *testing.T) {
 	disk := bytestest.Disk{}
 	disk.Put(2, "t-0", raw)
 	w.ReadFrom(disk)
-	w.OnKill(w.at, 2)
-	w.OnRestart(w.at, 2)
-	w.inc[2]++
+	w.killAndStart(2)
 	crc := uint32(raw[17])<<24 | uint32(raw[18])<<16 | uint32(raw[19])<<8 | uint32(raw[20])
 	w.fact(2, view.LogOpened{TP: tp, End: 1, Batches: []view.Batch{{CRC: crc}}, Epochs: []view.EpochStart{{}}})
 	w.remembers(2) // wrong: the batch has a producer

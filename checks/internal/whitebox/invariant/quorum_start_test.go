@@ -25,9 +25,7 @@ func TestSnapshotsOfTheMetadataLog(t *testing.T) {
 			w.fact(3, view.QuorumAppended{Batch: b})
 			w.fact(3, view.QuorumSynced{End: w.meta})
 			w.fact(3, view.QuorumHW{Epoch: 1, From: w.meta - 1, To: w.meta})
-			w.OnKill(w.at, 3)
-			w.OnRestart(w.at, 3)
-			w.inc[3]++
+			w.killAndStart(3)
 			w.fact(3, view.QuorumOpened{Start: w.meta - 1, End: w.meta, Epoch: 1, Vote: -1, Batches: []view.Batch{b}})
 		}},
 		{name: "allowed: a log without records after a snapshot is on an emptied disk", events: lagging(func(w *world) {
@@ -52,9 +50,7 @@ func TestSnapshotsOfTheMetadataLog(t *testing.T) {
 			w.fact(3, view.QuorumRestored{End: w.meta - 2, Epoch: 1})
 		}},
 		{name: "W18 the start of the log is missing after a restart, but was not deleted", want: []string{"W18"}, events: func(w *world) {
-			w.OnKill(w.at, 3)
-			w.OnRestart(w.at, 3)
-			w.inc[3]++
+			w.killAndStart(3)
 			w.fact(3, view.QuorumOpened{Start: w.meta, End: w.meta, Epoch: 1, Vote: -1})
 		}},
 	})

@@ -212,7 +212,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	} else {
 		f.Batches = c.readLog(n, p, f)
 	}
-	r.partial = f.Start > 0 && (r.partial || c.restored(n, p, f))
+	r.partial = f.Start > 0 && (r.partial || r.mayHaveOldFiles())
 	c.checkGaps(n, p, f.Batches)
 	c.recovered(n, &p.logModel, r, f.Start, f.End, f.Batches, f.Clean, c.r.w1)
 	c.readProducers(n, p, f.Batches)
@@ -262,7 +262,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		readded: r.readded, eligibleEarly: r.eligibleEarly, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
-		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, copied: r.copied, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
+		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end), fetched: r.fetched[:0],
 	}
 	for _, b := range found {
 		clash.Evaluated++

@@ -20,7 +20,7 @@ func (c *Checker) checkProducerSnapshots() {
 	for _, p := range c.parts {
 		for n := range p.reps {
 			r := &p.reps[n]
-			if p.cleaned != nil || !r.open || r.partial || r.copied > 0 || r.damaged() || len(r.log) == 0 || !p.reg.known || !has(p.reg.replicas, c.id(n)) {
+			if p.cleaned != nil || !r.open || r.partial || r.damaged() || len(r.log) == 0 || !p.reg.known || !has(p.reg.replicas, c.id(n)) {
 				continue
 			}
 			var newest checks.FileRef

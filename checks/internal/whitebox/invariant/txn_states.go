@@ -120,9 +120,6 @@ func (c *Checker) onCommitted(p *partition, from int64) {
 	for i := p.committedAt(from); i < p.committed.Len(); i++ {
 		o := p.committed.At(i)
 		c.txns.order++
-		if o.content != nil || o.producer.Transactional {
-			c.coordinated()
-		}
 		switch {
 		case p.topic.Name != checks.TxnTopic:
 			c.onTxnBatch(p, o)
