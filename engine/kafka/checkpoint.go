@@ -200,10 +200,23 @@ func (b *Broker) writeCheckpoint(v *volume, c *checkpoint, done func()) {
 		if done != nil {
 			done()
 		}
-		again := c.nextCallbacks
-		c.nextCallbacks = nil
-		for _, f := range again {
-			b.writeCheckpoint(v, c, f)
+		b.writeForWaiting(v, c)
+	})
+}
+
+// writeForWaiting serves all callers that came during a write with one more write. With a write for each one, the queue of a
+// slow disk would grow for as long as the offsets change.
+func (b *Broker) writeForWaiting(v *volume, c *checkpoint) {
+	waiting := c.nextCallbacks
+	if len(waiting) == 0 {
+		return
+	}
+	c.nextCallbacks = nil
+	b.writeCheckpoint(v, c, func() {
+		for _, done := range waiting {
+			if done != nil {
+				done()
+			}
 		}
 	})
 }

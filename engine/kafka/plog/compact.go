@@ -161,7 +161,12 @@ func (r *compaction) endIfStale(err error) bool {
 		}
 	}
 	r.newSegment = nil
-	l.run(func(error) { r.done(r.nextOnError, err) }, steps...)
+	l.run(func(notRemoved error) {
+		if notRemoved != nil && l.usable() == nil {
+			l.fail(notRemoved)
+		}
+		r.done(r.nextOnError, err)
+	}, steps...)
 	return true
 }
 

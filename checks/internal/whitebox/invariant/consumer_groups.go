@@ -178,29 +178,35 @@ func (c *Checker) onMemberOffsets(n int, p *partition, f *view.GroupOffsetsCommi
 	if !p.isComplete() || last >= 0 && p.reached[last].epoch > f.LeaderEpoch { // or an old coordinator that has not applied the leader change yet
 		return
 	}
-	g := p.consumerGroups[f.Group]
 	c.r.g5.Evaluated++
-	m, o := g.current[f.Member], &f.Offsets[0]
-	if m == nil || f.Generation > m.Epoch {
-		c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q in epoch %d, with offset %d of %s-%d, for group %q, but the log of the group has no such member",
-			c.id(n), f.Member, f.Generation, o.Offset, o.Topic, o.Partition, f.Group)
+	why := whyOutdated(p.consumerGroups, f)
+	if why == "" {
 		return
 	}
-	if f.Generation == m.Epoch {
-		return
+	// The coordinator also decides by its uncommitted records.
+	if log, known := c.replayGroups(p, n, p.rep(n).end); !known || whyOutdated(log.consumerGroups, f) != "" {
+		c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q%s", c.id(n), f.Member, why)
 	}
-	for i := range f.Offsets {
-		o = &f.Offsets[i]
+}
+
+// whyOutdated describes a commit that a state of the groups does not permit; "" if it does.
+func whyOutdated(groups consumerGroups, f *view.GroupOffsetsCommitted) string {
+	m := groups.current(f.Group, f.Member)
+	for _, o := range f.Offsets {
 		had := func(h bytes.OwnedPartition) bool {
 			// The topics of a task are not decoded, so any task with this index counts.
 			return (h.Topic == o.ID || m.Type == bytes.StreamsGroup) && h.Partition == o.Partition && h.Since <= f.Generation
 		}
-		if !slices.ContainsFunc(m.Has, had) && !slices.ContainsFunc(m.Revoking, had) {
-			c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q, which is in epoch %d, with offset %d of %s-%d, for group %q in epoch %d, but the member did not own the partition in that epoch",
-				c.id(n), f.Member, m.Epoch, o.Offset, o.Topic, o.Partition, f.Group, f.Generation)
-			return
+		switch {
+		case m == nil || f.Generation > m.Epoch:
+			return fmt.Sprintf(" in epoch %d, with offset %d of %s-%d, for group %q, but the log of the group has no such member",
+				f.Generation, o.Offset, o.Topic, o.Partition, f.Group)
+		case f.Generation < m.Epoch && !slices.ContainsFunc(m.Has, had) && !slices.ContainsFunc(m.Revoking, had):
+			return fmt.Sprintf(", which is in epoch %d, with offset %d of %s-%d, for group %q in epoch %d, but the member did not own the partition in that epoch",
+				m.Epoch, o.Offset, o.Topic, o.Partition, f.Group, f.Generation)
 		}
 	}
+	return ""
 }
 
 // sessionOf returns the session timeout of a member, by the committed log and the configuration; 0

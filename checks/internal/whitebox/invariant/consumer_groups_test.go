@@ -146,6 +146,12 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 			w.modern(bytes.GroupEpochRecord, "", nil)
 			w.epoch(1)
 		})},
+		{name: "a commit of a member whose record is not committed", cfg: cfg(), events: tell(func(w *world) {
+			w.epoch(1)
+			w.uncommitted = true
+			w.holds("a", 1, nil, nil)
+			commit(w, "a", 1, 0)
+		})},
 		{name: "G5 a commit without a member", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); commit(w, "a", 1, 0) })},
 		{name: "G5 a commit with a future epoch", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); w.holds("a", 1, nil, nil); commit(w, "a", 2, 0) })},
 		{name: "G5 a commit for a partition that the member did not own then", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); w.holds("a", 3, held{0: 3}, nil); commit(w, "a", 2, 0) })},

@@ -51,7 +51,9 @@ func (w *world) solo(tp view.TP, b *encode.Builder) {
 		TP: tp, Batch: view.Batch{Base: raw.BaseOffset(), Last: raw.LastOffset(), LeaderEpoch: epoch, CRC: raw.CRC(), Control: raw.Control()}, AsLeader: true, Data: view.Raw(raw),
 		Producer: view.ProducerBatch{ID: raw.ProducerID(), Epoch: raw.ProducerEpoch(), First: raw.BaseSequence(), Last: raw.LastSequence(), Transactional: raw.Transactional(), TimestampMs: raw.MaxTimestamp()},
 	})
-	w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: epoch, From: r.hw, To: r.end, End: r.end, Leader: true, MaximalISR: []int32{1}, MinISR: 1})
+	if !w.uncommitted {
+		w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: epoch, From: r.hw, To: r.end, End: r.end, Leader: true, MaximalISR: []int32{1}, MinISR: 1})
+	}
 }
 
 // writes commits one record of producer 5 in a transaction.

@@ -24,6 +24,8 @@ type world struct {
 
 	version            int16 // transaction.version of transactions
 	startMs, timeoutMs int32 // of transactions, added to the usual values
+
+	uncommitted bool // solo does not commit
 }
 
 func newWorld(cfg checks.Config) *world {

@@ -208,7 +208,7 @@ func (m *Member) fetchResponse(req *kmsg.FetchRequest) (*kmsg.FetchResponse, *km
 	p := &f.partition[0]
 	*p = kmsg.NewFetchResponseTopicPartition()
 	p.HighWatermark, p.LogStartOffset, p.RecordBatches = m.hw, m.log.Start(), []byte{}
-	p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = m.Leader(), m.epoch
+	p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = m.Leader(), m.toldEpoch()
 	f.topic[0] = kmsg.FetchResponseTopic{Topic: TopicName, TopicID: TopicID, Partitions: f.partition[:]}
 	f.response = kmsg.FetchResponse{Version: req.Version, Topics: f.topic[:]}
 	return &f.response, p

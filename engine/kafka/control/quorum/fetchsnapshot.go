@@ -33,7 +33,7 @@ func (m *Member) onFetchSnapshot(c Responder, req *kmsg.FetchSnapshotRequest) {
 		p := kmsg.NewFetchSnapshotResponseTopicPartition()
 		p.Partition, p.ErrorCode, p.Position, p.Bytes = asked.Partition, code, asked.Position, data
 		p.SnapshotID.EndOffset, p.SnapshotID.Epoch = id.End, id.Epoch
-		p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = m.Leader(), m.epoch
+		p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = m.Leader(), m.toldEpoch()
 		if code == 0 {
 			p.Size = s.Bytes
 		}

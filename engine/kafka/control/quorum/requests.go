@@ -95,6 +95,15 @@ func (m *Member) notReady(c Responder, req kmsg.Request) {
 	c.Respond(resp)
 }
 
+// toldEpoch is the epoch for responses. An epoch that this node has begun must be durable first, as in Kafka. Otherwise a
+// crash could leave observers in an epoch that no voter has, and they would never follow the leader.
+func (m *Member) toldEpoch() int32 {
+	if m.vote.ID == m.cfg.NodeID && m.Leader() < 0 {
+		return m.store.durable.Epoch
+	}
+	return m.epoch
+}
+
 func (m *Member) sameCluster(id *string) bool { return id == nil || *id == m.cfg.ClusterID }
 
 // onBegin handles BeginQuorumEpoch: a leader announces its epoch.
@@ -124,7 +133,7 @@ func (m *Member) onBegin(c Responder, req *kmsg.BeginQuorumEpochRequest) {
 				out.ErrorCode = kerr.InvalidVoterKey.Code
 			}
 		}
-		out.LeaderID, out.LeaderEpoch = m.Leader(), m.epoch
+		out.LeaderID, out.LeaderEpoch = m.Leader(), m.toldEpoch()
 		t := kmsg.NewBeginQuorumEpochResponseTopic()
 		t.Topic, t.Partitions = TopicName, append(t.Partitions, out)
 		resp.Topics = append(resp.Topics, t)
@@ -157,7 +166,7 @@ func (m *Member) onEnd(c Responder, req *kmsg.EndQuorumEpochRequest) {
 			}
 			m.leaderEnded(p, controllerAddr(at))
 		}
-		out.LeaderID, out.LeaderEpoch = m.Leader(), m.epoch
+		out.LeaderID, out.LeaderEpoch = m.Leader(), m.toldEpoch()
 		t := kmsg.NewEndQuorumEpochResponseTopic()
 		t.Topic, t.Partitions = TopicName, append(t.Partitions, out)
 		resp.Topics = append(resp.Topics, t)

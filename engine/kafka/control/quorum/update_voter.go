@@ -94,7 +94,7 @@ func (m *Member) onVoterUpdateResponse(resp kmsg.Response) bool {
 func (m *Member) onUpdateVoter(c Responder, req *kmsg.UpdateRaftVoterRequest) {
 	resp := req.ResponseKind().(*kmsg.UpdateRaftVoterResponse)
 	resp.ErrorCode = m.updateVoter(req)
-	resp.CurrentLeader.LeaderID, resp.CurrentLeader.LeaderEpoch = m.Leader(), m.epoch
+	resp.CurrentLeader.LeaderID, resp.CurrentLeader.LeaderEpoch = m.Leader(), m.toldEpoch()
 	if host, port, known := m.endpoint(); known {
 		resp.CurrentLeader.Host, resp.CurrentLeader.Port = host, int32(port)
 	}
