@@ -89,6 +89,9 @@ func (l *Tracker) Losses(elections []checks.Loss, d checks.Disk) *Losses {
 	}
 	b := &Losses{Entries: slices.Clone(elections), Metadata: ReadMetadata(d, nodes)}
 	if f != nil {
+		if len(l.quorumLosses) > 0 { // a later fault may have removed the evidence of the first loss
+			f.Seq = min(f.Seq, l.quorumLosses[0].Seq)
+		}
 		b.addQuorumLoss(f, l.past)
 		b.past = l.past
 	}

@@ -92,11 +92,16 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 
 // noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
 // It returns other records than the committed ones in that range (case S).
+// If its first batch is corrupt, it may lack the first leader epochs, and cannot see whether followers diverge there (case F).
 func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
+	note := func(from, to int64, why string) {
+		c.divergent = append(c.divergent, checks.EraEnd{Part: p.part(), Epoch: f.LeaderEpoch, Offset: from, Ranges: []checks.Range{{From: from, To: to}}, Case: why})
+	}
 	if r.differed > f.LogStart {
-		c.divergent = append(c.divergent, checks.EraEnd{
-			Part: p.part(), Epoch: f.LeaderEpoch, Offset: r.differsFrom, Ranges: []checks.Range{{From: r.differsFrom, To: r.differed}}, Case: checks.CaseRestoredRecords,
-		})
+		note(r.differsFrom, r.differed, checks.CaseRestoredRecords)
+	}
+	if len(f.Epochs) > 0 && f.Epochs[0].Start > max(f.LogStart, r.damage.from) {
+		note(f.LogStart, f.Epochs[0].Start, checks.CaseCorruption)
 	}
 }
 
