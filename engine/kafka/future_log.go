@@ -226,7 +226,7 @@ func (f *futureLog) copy() {
 func (f *futureLog) read(s plog.Slice) {
 	own := f.p.log
 	f.busy, f.nearlyCaughtUp = true, s.Next == own.End()
-	if epoch, any := f.log.LastEpoch(); any && f.b.h.Observed() {
+	if epoch, any := f.log.LastEpoch(); any && f.log.Start() < f.log.End() && f.b.h.Observed() {
 		f.b.h.Emit(view.CopyContinues{TP: f.p.tp, End: f.log.End(), LastEpoch: epoch})
 	}
 	f.buf = slices.Grow(f.buf[:0], s.Len)[:s.Len]
