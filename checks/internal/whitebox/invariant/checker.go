@@ -308,6 +308,10 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onRequestWaits(n, &f)
 	case view.ReplicaDirs:
 		c.onReplicaDirs(n, &f)
+	case view.LogCleaned:
+		if l := c.part(&f.TP).cleaned; l != nil {
+			l.reached = max(l.reached, f.To)
+		}
 	case view.LogSynced:
 		c.onLogSynced(n, &f)
 	case view.LogStartMoved:

@@ -22,6 +22,7 @@ type cleaned struct {
 	markerMissed bool
 	// replicas is Untrusted if the same has happened to a tombstone, so that a replica may keep a deleted record.
 	replicas checks.LogState
+	reached  int64 // the highest offset up to which a replica was compacted
 	topic    checks.Topic
 	epochMs  int64
 	byKey    map[uint64][]keyedRecord // committed records

@@ -53,6 +53,9 @@ func (c *Checker) lower(l *logModel, to checks.LogState) {
 // shorten ends an era of a partition.
 func (c *Checker) shorten(p *partition, to int64, epoch int32) {
 	p.endEra(to, epoch)
+	if p.cleaned != nil && 0 < to && to < p.cleaned.reached { // the lost records had replaced some of the rest
+		p.cleaned.replicas = checks.Untrusted
+	}
 	if epoch > 0 { // nothing was committed before the first leader
 		c.lower(&p.logModel, checks.Shortened)
 	}
