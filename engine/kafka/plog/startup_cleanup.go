@@ -15,8 +15,9 @@ import (
 //   - .deleted, .cleaned and .tmp files are removed, and so are index files without a segment
 //   - .swap files replace the segments from which they were made. They are removed instead if
 //     there is a .cleaned file at or below their offset: then the segment was being split
+//   - the indexes of a segment with any .swap file are rebuilt
 func (l *Log) cleanUpFiles(files []engine.DirEntry, done func(files []engine.DirEntry, err error)) {
-	var steps []step
+	steps := l.distrustIndexes(files)
 	least := int64(math.MaxInt64) // lowest offset of the .cleaned files
 	for _, f := range files {
 		if base, suffix, ok := format.ParseSegmentName(f.Name); ok && strings.HasSuffix(suffix, format.Cleaned) {
@@ -28,7 +29,7 @@ func (l *Log) cleanUpFiles(files []engine.DirEntry, done func(files []engine.Dir
 		base, suffix, ok := format.ParseSegmentName(f.Name)
 		switch {
 		case !ok || f.Dir:
-		case strings.HasSuffix(suffix, format.Swap) && base < least:
+		case suffix == format.Log+format.Swap && base < least:
 			swaps = append(swaps, f)
 		case strings.HasSuffix(suffix, format.Swap), strings.HasSuffix(suffix, format.Cleaned), strings.HasSuffix(suffix, format.Deleted),
 			strings.HasSuffix(suffix, tempSuffix),
@@ -57,6 +58,26 @@ func (l *Log) cleanUpFiles(files []engine.DirEntry, done func(files []engine.Dir
 	}, steps...)
 }
 
+// distrustIndexes returns the steps that make the log rebuild the indexes of the segments with a .swap file. Any of the renames
+// may be missing, so an index may belong to the old segment or to the new one. The transaction index is emptied and not
+// removed, because a segment without one has no aborted transactions.
+func (l *Log) distrustIndexes(files []engine.DirEntry) (steps []step) {
+	last := int64(-1)
+	for _, f := range files {
+		base, suffix, ok := format.ParseSegmentName(f.Name)
+		if !ok || f.Dir || base == last || !strings.HasSuffix(suffix, format.Swap) || !hasLog(files, base) {
+			continue
+		}
+		last = base
+		for _, index := range []string{format.Index, format.TimeIndex} {
+			steps = append(steps, onPath(engine.OpRemove, l.path(format.SegmentName(base, index))).allowing(engine.ErrNotExist))
+		}
+		steps = append(steps, l.writeSmallFile(format.SegmentName(base, format.TxnIndex), nil, true)...)
+		steps = append(steps, onPath(engine.OpSyncDir, l.dir))
+	}
+	return steps
+}
+
 func hasLog(files []engine.DirEntry, base int64) bool {
 	name := format.SegmentName(base, format.Log)
 	swap := name + format.Swap
@@ -73,11 +94,7 @@ func (l *Log) finishSwaps(files, swaps []engine.DirEntry, done func(err error)) 
 			l.run(done, l.swapSteps(files, swaps, from, to)...)
 			return
 		}
-		base, suffix, _ := format.ParseSegmentName(swaps[i].Name)
-		if suffix != format.Log+format.Swap {
-			next(i + 1)
-			return
-		}
+		base, _, _ := format.ParseSegmentName(swaps[i].Name)
 		from, to = min(from, base), max(to, base)
 		s := &segment{base: base, size: swaps[i].Size}
 		l.run(func(err error) {
@@ -109,7 +126,8 @@ func (l *Log) swapSteps(files, swaps []engine.DirEntry, from, to int64) []step {
 	steps := []step{onPath(engine.OpSyncDir, l.dir)}
 	for _, f := range files {
 		base, suffix, ok := format.ParseSegmentName(f.Name)
-		if ok && !f.Dir && base >= from && base < to && suffix != format.Snapshot && !slices.ContainsFunc(swaps, func(s engine.DirEntry) bool { return s.Name == f.Name }) {
+		isNew := hasLog(swaps, base) && (suffix == format.Log+format.Swap || suffix == format.TxnIndex)
+		if ok && !f.Dir && base >= from && base < to && suffix != format.Snapshot && !isNew {
 			steps = append(steps, onPath(engine.OpRemove, l.path(f.Name)).allowing(engine.ErrNotExist))
 		}
 	}

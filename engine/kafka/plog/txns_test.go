@@ -335,3 +335,25 @@ func TestCompactionFollowsTransactions(t *testing.T) {
 		t.Errorf("after a restart: %s", d)
 	}
 }
+
+// Any subset of the renames of a compaction may survive. The indexes must belong to the segment that is there afterwards.
+func TestAbortedTransactionsOutlastAnInterruptedCompaction(t *testing.T) {
+	cfg := Config{Gaps: true, Keyed: true}
+	for run := range 200 {
+		b := start(t, Config{SegmentBytes: 400, Gaps: true, Keyed: true, FlushMessages: 1})
+		b.put(batch(1, 300), 0)
+		b.put(transactional(1, 0, 0, 1), 0)
+		b.end(marker(1, 0, false, 0), 1)
+		for range 3 { // a segment each
+			b.put(batch(1, 300), 0)
+		}
+		b.h.settle()
+		b.l.SetConfig(cfg)
+		known := Known{Recovery: b.l.RecoveryPoint()}
+		b.l.Compact(&Compactor{Keys: clean.NewOffsetMap(1<<20, clean.One)}, b.l.Dirt(-1, 4).Dirty(b.h.wallMs), func(int64, error) {})
+		for range run / 2 {
+			b.h.step()
+		}
+		reopenKnowing(t, b.h.crash(run%2 == 0), known, cfg).aborted(0, 6, Aborted{Producer: 1, First: 1, Last: 2, LastStable: 3})
+	}
+}

@@ -150,13 +150,14 @@ type dump struct {
 
 // session is one assignment of a partition to a member.
 type session struct {
-	partition int32         // index + 1; 0: not in a group
-	since     int64         // event of its assignment
-	joined    clock.Instant // when the member asked to join that generation; 0 unknown
-	ready     bool          // the position is known
-	next      int64         // next offset after the last delivery
-	done      int64         // the application has processed everything below
-	resetFrom int64         // position before an offset reset or a truncation; the member may still process older records that it had fetched
+	generation int32         // in which it began
+	partition  int32         // index + 1; 0: not in a group
+	since      int64         // event of its assignment
+	joined     clock.Instant // when the member asked to join that generation; 0 unknown
+	ready      bool          // the position is known
+	next       int64         // next offset after the last delivery
+	done       int64         // the application has processed everything below
+	resetFrom  int64         // position before an offset reset or a truncation; the member may still process older records that it had fetched
 }
 
 // Check checks the history and returns the findings. A history without groups has no findings and no

@@ -62,7 +62,7 @@ func (c *checker) onCommit(e *history.Event) {
 	g, m := c.group(e.Group), c.member(e.Group, e.Client)
 	c.checkComplete(g)
 	a := commitRequest{partition: i, at: -1, txn: e.Txn, seq: e.Seq, offset: e.Offset, newer: never, fenced: m.fenced, member: e.Generation > 0, unsettled: e.Why == history.WhyUnsettled}
-	if a.member && s.newest > e.Generation && !g.renews && !c.ownedDeleted(s, e.Generation) {
+	if a.member && s.newest > e.Generation && !g.renews && !c.ownedDeleted(s, cmp.Or(c.session(e.Session).generation, e.Generation)) {
 		a.newer = s.seq
 	}
 	a.owned = slices.ContainsFunc(s.owners, func(o owner) bool { return o.client == e.Client })
@@ -348,7 +348,7 @@ func (c *checker) sameName(s *groupPartition) []int32 {
 
 // ownedDeleted reports whether a deleted topic with the same name was still assigned in this generation. The consumer
 // protocol assigns by topic id, but clients fetch and commit by name (KIP-848). So the owner of the deleted partition
-// may commit for the new one, until it has revoked it and got the next member epoch.
+// may commit for the new one, until it has revoked it. The generation is that in which its session began.
 func (c *checker) ownedDeleted(s *groupPartition, generation int32) bool {
 	return slices.ContainsFunc(c.sameName(s), func(i int32) bool {
 		o := &c.partitions[i]

@@ -96,7 +96,7 @@ func (c *checker) onAssigned(e *history.Event) {
 		c.owned[e.Client] = append(c.owned[e.Client], i)
 	}
 	if x := c.session(e.Session); x.partition == 0 {
-		*x = session{partition: i + 1, since: g.queriedAfter(e), joined: clock.Instant(e.Timestamp)}
+		*x = session{generation: e.Generation, partition: i + 1, since: g.queriedAfter(e), joined: clock.Instant(e.Timestamp)}
 		if former || g.renews { // generations cannot be compared
 			x.since = c.firstEventAt(clock.Instant(e.Timestamp), e.Seq)
 		}

@@ -36,7 +36,7 @@ func TestOffsetsOfARecreatedTopic(t *testing.T) {
 	}
 }
 
-// The owner of a deleted partition reads and commits the new partition with the same name, until its next member epoch.
+// The owner of a deleted partition reads and commits the new partition with the same name, until it revokes it.
 func TestCommitOfTheOwnerOfADeletedTopic(t *testing.T) {
 	commit := func(generation int32) func(h *H) {
 		return func(h *H) {
@@ -50,5 +50,10 @@ func TestCommitOfTheOwnerOfADeletedTopic(t *testing.T) {
 		}
 	}
 	run(t, testCase{name: "in the generation in which it had the deleted topic", deleted: history.TopicID{21}, events: commit(2)})
+	run(t, testCase{name: "in the same session", deleted: history.TopicID{21}, events: func(h *H) {
+		commit(2)(h)
+		h.Commit(3, 5, history.OK)
+		h.Events[len(h.Events)-2].Session = 2
+	}})
 	run(t, testCase{name: "in a later generation", want: "G5", deleted: history.TopicID{21}, events: commit(3)})
 }

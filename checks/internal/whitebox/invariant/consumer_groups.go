@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine/kafka/view"
@@ -210,13 +211,17 @@ func whyOutdated(groups consumerGroups, f *view.GroupOffsetsCommitted) string {
 }
 
 // sessionOf returns the session timeout of a member, by the committed log and the configuration; 0
-// if it is unknown.
-func (c *Checker) sessionOf(group, member string) clock.Duration {
+// if it is unknown. After a loss, the log of node n counts.
+func (c *Checker) sessionOf(n int, group, member string) clock.Duration {
 	for _, p := range c.parts {
-		if g := p.consumerGroups[group]; g != nil && g.metadata[member] != nil && g.metadata[member].Type == bytes.ConsumerGroup {
+		log := groupsOf{groups: p.generations, consumerGroups: p.consumerGroups}
+		if !p.isComplete() && p.topic.Name == checks.GroupTopic {
+			log, _ = c.replayGroups(p, n, p.rep(n).end)
+		}
+		if g := log.consumerGroups[group]; g != nil && g.metadata[member] != nil && g.metadata[member].Type == bytes.ConsumerGroup {
 			return cmp.Or(clock.Ms(int64(max(g.metadata[member].SessionMs, 0))), c.cfg.ConsumerSession) // only a classic member has its own
 		}
-		if r := p.generations[group]; r != nil {
+		if r := log.groups[group]; r != nil {
 			for i := range r.Members {
 				if r.Members[i].ID == member {
 					return clock.Ms(int64(r.Members[i].SessionMs))

@@ -129,6 +129,13 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 			w.modern(bytes.GroupMemberRecord, "a", member)
 			gone(w, "a")
 		})},
+		{name: "the record with its session timeout is lost", cfg: cfg(), events: tell(func(w *world) {
+			w.modern(bytes.GroupMemberRecord, "a", member)
+			p := w.Checker.part(&groupAt)
+			p.truncateLog(p.rep(w.node(1)), 0)
+			w.shorten(p, 0, 1)
+			gone(w, "a")
+		})},
 		{name: "a member has joined with a shorter session timeout", cfg: cfg(), events: tell(func(w *world) {
 			w.modern(bytes.GroupMemberRecord, "a", member)
 			w.fact(1, view.GroupMemberSeen{Group: "g", ID: "a", SessionMs: 1})

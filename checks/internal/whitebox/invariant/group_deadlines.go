@@ -71,7 +71,7 @@ func (c *Checker) onMemberSeen(n int, f *view.GroupMemberSeen) {
 	}
 	m.seen = c.now
 	if f.TimedOut { // the member may join with a longer timeout before its removal is committed
-		c.groupOn(n, f.Group).noteSession(f.ID, c.sessionOf(f.Group, f.ID))
+		c.groupOn(n, f.Group).noteSession(f.ID, c.sessionOf(n, f.Group, f.ID))
 	} else if f.SessionMs > 0 {
 		c.groupOn(n, f.Group).noteSession(f.ID, clock.Ms(int64(f.SessionMs)))
 	}
@@ -146,7 +146,7 @@ func (c *Checker) checkSession(p *partition, group, id string, from clock.Instan
 	}
 	from = max(from, m.seen, m.stored, p.coordinator.since, n.Since)
 	c.r.v12.Evaluated++
-	if session := c.sessionOf(group, id); session > 0 && n.Overdue(c.now, timers.GroupSession, from, session) {
+	if session := c.sessionOf(p.coordinator.node, group, id); session > 0 && n.Overdue(c.now, timers.GroupSession, from, session) {
 		c.failAs(subject{node: n.id, group: group}, c.r.v12, []string{group}, "n%d, coordinator of %s, has not removed member %q from group %q, although it has received no request from it since %v (session timeout: %v)",
 			n.id, p.name, id, group, from, session)
 		m.seen = c.now

@@ -50,7 +50,7 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 	if f.Loaded && (f.Assigns || !assigned) { // otherwise the group was converted from a consumer group, and later facts may still refer to that
 		g.since, g.loaded = c.now, map[string]clock.Duration{}
 		for _, id := range g.members {
-			g.loaded[id] = c.sessionOf(f.Group, id)
+			g.loaded[id] = c.sessionOf(n, f.Group, id)
 		}
 	}
 }
@@ -61,7 +61,7 @@ func (c *Checker) onFormed(n int, f *view.GroupFormed) {
 func (c *Checker) onMemberRemoved(n int, f *view.GroupMemberRemoved) {
 	g := c.groupOn(n, f.Group)
 	g.lastChange, c.member(f.Group, f.ID).removed = c.now, c.now
-	g.noteSession(f.ID, c.sessionOf(f.Group, f.ID)) // the loaded records may not have been committed at first
+	g.noteSession(f.ID, c.sessionOf(n, f.Group, f.ID)) // the loaded records may not have been committed at first
 	if session := g.loaded[f.ID]; f.Why == "expired" && session > 0 {
 		c.r.g9.Evaluated++
 		if g.epoch == f.LeaderEpoch && c.now < g.since.Add(session) {
