@@ -266,9 +266,7 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 			h.Dump(At(a, 0))
 		}},
 		{name: "L6a skipped record", want: []string{"L6"}, events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Deliver(1, 0, a, 0)
 			h.Deliver(1, 2, c, 0)
 			h.Dump(At(a, 0), At(b, 0), At(c, 0))
@@ -281,9 +279,7 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 			h.Dump(At(a, 0), At(b, 0))
 		}},
 		{name: "L6a allowed: seek", events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Deliver(1, 0, a, 0)
 			h.Position(1, 2, history.WhySeek)
 			h.Deliver(1, 2, c, 0)
@@ -336,9 +332,7 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 			h.Dump(At(a, 0))
 		}},
 		{name: "L6 allowed: auto.offset.reset=latest skips records", events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Deliver(1, 0, a, 0)
 			h.Position(1, 2, history.WhyLatest)
 			h.Deliver(1, 2, c, 0)
@@ -579,4 +573,10 @@ func TestOneLaterBatchAllowsADuplicateOnlyAfterALeaderOfKafkaHasRestarted(t *tes
 			t.Errorf("%s: broken rules %v, want %v", name, got, c.want)
 		}
 	}
+}
+
+func sendABC(h *H) {
+	h.Sent(a, All, 0)
+	h.Sent(b, All, 1)
+	h.Sent(c, All, 2)
 }

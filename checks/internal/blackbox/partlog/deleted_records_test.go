@@ -42,16 +42,12 @@ func TestRetentionMustPermitDeletions(t *testing.T) {
 			h.Dump(Hole, At(b, 0))
 		}},
 		{name: "a gap after the first record", topic: tenSeconds, want: []string{"L3"}, events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Later(11 * clock.Second)
 			h.Dump(At(a, 0), Hole, At(c, 0))
 		}},
 		{name: "enough bytes after it", topic: bySize, events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Dump(Hole, At(b, 0), At(c, 0))
 		}},
 		{name: "too few bytes after it", topic: bySize, want: []string{"L3"}, events: func(h *H) {
@@ -66,9 +62,7 @@ func TestRetentionMustPermitDeletions(t *testing.T) {
 			h.Dump(Hole, At(b, 0))
 		}},
 		{name: "more records are missing than were deleted", want: []string{"L3"}, events: func(h *H) {
-			h.Sent(a, All, 0)
-			h.Sent(b, All, 1)
-			h.Sent(c, All, 2)
+			sendABC(h)
 			h.Delete(1, 1, 0)
 			h.Dump(Hole, Hole, At(c, 0))
 		}},
@@ -195,9 +189,7 @@ func TestEarliestOffsetsWithRetention(t *testing.T) {
 	keep := checks.Topic{Retention: checks.Retention{ByTime: true, Time: 10 * clock.Second}}
 	earliest := func(h *H, offset int64, epoch int32) { h.Told(h.Query(-2, false), offset, epoch) }
 	fill := func(h *H) {
-		h.Sent(a, All, 0)
-		h.Sent(b, All, 1)
-		h.Sent(c, All, 2)
+		sendABC(h)
 	}
 	for _, s := range []testCase{
 		{name: "too early", topic: keep, want: []string{"L8"}, events: func(h *H) {
@@ -234,9 +226,7 @@ func TestEarliestOffsetsWithRetention(t *testing.T) {
 func TestOutOfRangeResetsNeedRetention(t *testing.T) {
 	keep := checks.Topic{Retention: checks.Retention{ByTime: true, Time: 10 * clock.Second}}
 	fill := func(h *H) {
-		h.Sent(a, All, 0)
-		h.Sent(b, All, 1)
-		h.Sent(c, All, 2)
+		sendABC(h)
 		h.Position(1, 0, history.WhyStart)
 	}
 	for _, s := range []testCase{

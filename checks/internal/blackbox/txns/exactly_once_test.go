@@ -43,11 +43,12 @@ func (w *worker) take(commit bool, out history.Outcome, offset int64, there bool
 	w.End(n, commit, out)
 }
 
-// end writes the final reads and the committed offset of the group.
-func (w *worker) end(offset int64) {
+// end writes the final reads and the committed offset of the group. The input has x, y and more.
+func (w *worker) end(offset int64, more ...Slot) {
+	input := append([]Slot{At(x, 0), At(y, 0)}, more...)
 	w.Partition = 0
-	w.Dump(At(x, 0), At(y, 0))
-	w.DumpCommitted(At(x, 0), At(y, 0))
+	w.Dump(input...)
+	w.DumpCommitted(input...)
 	w.Partition = 1
 	w.Dump(w.log...)
 	w.DumpCommitted(w.rc...)
@@ -95,55 +96,28 @@ func TestExactlyOnce(t *testing.T) {
 			w.take(true, history.OK, 1, true, x)
 			w.end(1)
 		}},
-		{name: "processed twice", want: "T8", message: "group 3 processed record 2/1 in t-0 at offset 0 twice: transaction 1 wrote record 1/1 in t-1 at offset 0 for it, and transaction 2 wrote record 1/2 in t-1 at offset 1", events: func(h *H) {
-			w := newWorker(h)
-			w.take(true, history.OK, 1, true, x)
-			w.take(true, history.OK, 2, true, x, y)
-			w.end(2)
-		}},
+		{name: "processed twice", want: "T8", message: "group 3 processed record 2/1 in t-0 at offset 0 twice: transaction 1 wrote record 1/1 in t-1 at offset 0 for it, and transaction 2 wrote record 1/2 in t-1 at offset 1", events: takeTwice},
 		{name: "processed twice, because the topic was created again", events: func(h *H) {
 			h.Add(history.Event{Kind: history.DumpEnd, Topic: history.TopicID{0xde}, Why: "deleted"})
-			w := newWorker(h)
-			w.take(true, history.OK, 1, true, x)
-			w.take(true, history.OK, 2, true, x, y)
-			w.end(2)
+			takeTwice(h)
 		}},
 		{name: "processed twice, because an administrator has set the offset back", events: func(h *H) { takeAgain(h, history.OK, 0) }},
 		{name: "processed twice, because an administrator has deleted the offset", events: func(h *H) { takeAgain(h, history.Info, -1) }},
 		{name: "processed twice, but the change of the administrator was rejected", want: "T8", events: func(h *H) { takeAgain(h, history.Fail, 0) }},
 		{name: "processed twice, but the administrator has set a higher offset", want: "T8", events: func(h *H) { takeAgain(h, history.OK, 1) }},
-		{name: "processed twice after an allowed loss", ends: []checks.EraEnd{{Part: offsets, Epoch: 1}}, events: func(h *H) {
-			w := newWorker(h)
-			w.take(true, history.OK, 1, true, x)
-			w.take(true, history.OK, 2, true, x, y)
-			w.end(2)
-		}},
+		{name: "processed twice after an allowed loss", ends: []checks.EraEnd{{Part: offsets, Epoch: 1}}, events: takeTwice},
 		{name: "processed twice, because it is in the log twice", events: func(h *H) {
 			w := newWorker(h)
 			w.take(true, history.OK, 1, true, x)
 			w.at[x] = 2
 			w.take(true, history.OK, 3, true, y, x)
-			w.Partition = 0
-			w.Dump(At(x, 0), At(y, 0), At(x, 0))
-			w.DumpCommitted(At(x, 0), At(y, 0), At(x, 0))
-			w.Partition = 1
-			w.Dump(w.log...)
-			w.DumpCommitted(w.rc...)
-			w.Partition = 0
-			w.Final(3)
+			w.end(3, At(x, 0))
 		}},
 		{name: "processed once, but it is in the log twice", want: "T8", message: "group 3 has committed offset 3 of t-0, but no committed transaction contains an output for record 2/1", events: func(h *H) {
 			w := newWorker(h)
 			w.take(true, history.OK, 1, true, x)
 			w.take(true, history.OK, 3, true, y)
-			w.Partition = 0
-			w.Dump(At(x, 0), At(y, 0), At(x, 0))
-			w.DumpCommitted(At(x, 0), At(y, 0), At(x, 0))
-			w.Partition = 1
-			w.Dump(w.log...)
-			w.DumpCommitted(w.rc...)
-			w.Partition = 0
-			w.Final(3)
+			w.end(3, At(x, 0))
 		}},
 		{name: "not processed", want: "T8", message: "group 3 has committed offset 2 of t-0, but no committed transaction contains an output for record 2/2 in t-0 at offset 1", events: func(h *H) {
 			w := newWorker(h)
@@ -176,4 +150,11 @@ func TestExactlyOnce(t *testing.T) {
 	} {
 		run(t, s)
 	}
+}
+
+func takeTwice(h *H) {
+	w := newWorker(h)
+	w.take(true, history.OK, 1, true, x)
+	w.take(true, history.OK, 2, true, x, y)
+	w.end(2)
 }

@@ -156,16 +156,12 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 		})},
 		{name: "T4 the next transaction starts before the marker of the previous one", cfg: single(), want: []string{"T4"}, events: tell(func(w *world) {
 			w.version = 2
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.goes(toCommit, 1, soloA)
 			w.writes(soloA, 1, 0)
 		})},
 		{name: "T6 a marker contradicts the decision", cfg: single(), want: []string{"T6"}, events: tell(func(w *world) {
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.goes(toAbort, 0, soloA)
 			w.marks(soloA, 0, true, 0)
 		})},
@@ -193,9 +189,7 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 		})},
 		{name: "W16 a producer is removed too early after its transaction", cfg: single(), want: []string{"W16"}, events: tell(func(w *world) {
 			w.version = 2
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.goes(toCommit, 1, soloA)
 			w.marks(soloA, 1, true, 0)
 			w.fact(1, view.ProducersExpired{TP: soloA, IDs: []int64{5}, NowMs: 1999, AfterMs: 1000})
@@ -278,4 +272,10 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			knows(w, view.Txn{ID: "x", ProducerID: 5, NextID: -1, ProducerEpoch: 1, State: "Empty", TimeoutMs: 100, StartMs: 900, UpdatedMs: 1000})
 		})},
 	})
+}
+
+func (w *world) opensFirstTxn() {
+	w.goes(empty, 0)
+	w.goes(ongoing, 0, soloA)
+	w.writes(soloA, 0, 0)
 }

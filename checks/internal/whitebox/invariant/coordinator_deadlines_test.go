@@ -107,9 +107,7 @@ func TestQueriesByTimestampFindOnlyVisibleRecords(t *testing.T) {
 	found := func(isolation string, offset int64) func(w *world) {
 		return func(w *world) {
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.fact(1, view.OffsetFound{TP: soloA, Isolation: isolation, Offset: offset})
 		}
 	}

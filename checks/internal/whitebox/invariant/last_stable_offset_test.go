@@ -11,9 +11,7 @@ func TestReadCommittedConsumers(t *testing.T) {
 	tell := func(f func(w *world)) func(w *world) {
 		return func(w *world) {
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.goes(toAbort, 0, soloA)
 			w.marks(soloA, 0, false, 3)
 			w.goes(aborted, 0)
@@ -62,9 +60,7 @@ func TestATransactionThatLacksRecordsMustBeAborted(t *testing.T) {
 	lost := func(end int8, commit bool) func(w *world) {
 		return func(w *world) {
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			b := w.Checker.part(&soloA).rep(w.node(1)).log[0]
 			b.CRC++
 			w.fact(1, view.ProduceAcked{TP: soloA, Batch: b, Acks: -1, HW: 1, MaximalISR: []int32{1}, MinISR: 1, Duplicate: true})

@@ -71,9 +71,7 @@ func TestOmittedMarkers(t *testing.T) {
 		{name: "the previous leader had appended the marker", cfg: single(), events: func(w *world) {
 			w.version = 2
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.gone()
 			w.goes(toAbort, 1, soloA)
 			w.fact(1, leavesOut(1, 1))
@@ -100,9 +98,7 @@ func TestOmittedMarkers(t *testing.T) {
 		}},
 		{name: "T6 an earlier coordinator omitted the marker", cfg: single(), want: []string{"T6"}, events: func(w *world) {
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.gone()
 			w.goes(toAbort, 0, soloA)
 			f := leavesOut(0, 1)

@@ -18,9 +18,7 @@ func TestProducerSnapshots(t *testing.T) {
 	has := func(list ...bytes.SnapshotProducer) func(w *world) {
 		return func(w *world) {
 			w.alone()
-			w.goes(empty, 0)
-			w.goes(ongoing, 0, soloA)
-			w.writes(soloA, 0, 0)
+			w.opensFirstTxn()
 			w.writes(soloA, 0, 1)
 			w.checkProducerSnapshot(w.node(1), w.Checker.part(&soloA), 1, list)
 		}
