@@ -43,7 +43,7 @@ func (w *Cluster) watchMetadata() {
 				w.BeforeRename(node, vol, from, to)
 			}
 			if dir, base, ok := bytes.SplitPath(from); ok && dir == bytes.MetadataDir && strings.HasSuffix(to, deletedSuffix) {
-				if data, err := vol.ReadFile(from); err == nil {
+				if data, err := readUndamaged(vol, from); err == nil {
 					w.archive.add(bytes.Segment{Base: base, Path: from, Data: data})
 				}
 			}
@@ -55,7 +55,7 @@ func (w *Cluster) watchMetadata() {
 // remove it, this is the only copy.
 func (w *Cluster) KeepMetadata(vol *simdisk.Volume, path string) {
 	if dir, base, ok := bytes.SplitPath(path); ok && dir == bytes.MetadataDir {
-		if data, err := vol.ReadFile(path); err == nil {
+		if data, err := readUndamaged(vol, path); err == nil {
 			w.archive.removed = append(w.archive.removed, bytes.Segment{Base: base, Path: path, Data: data})
 		}
 	}
@@ -190,11 +190,19 @@ func (w *Cluster) metadataSegments(end int64) (out []bytes.Segment) {
 	w.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) {
 		for _, f := range vol.SnapshotOf(bytes.MetadataDir) {
 			if _, base, ok := bytes.SplitPath(f.Path); ok && base < end {
-				if data, err := vol.ReadFile(f.Path); err == nil {
+				if data, err := readUndamaged(vol, f.Path); err == nil {
 					out = append(out, bytes.Segment{Base: base, Path: f.Path, Data: data})
 				}
 			}
 		}
 	})
 	return out
+}
+
+// readUndamaged reads a file without its corruption, which may have hit every copy of a committed batch.
+func readUndamaged(vol *simdisk.Volume, path string) ([]byte, error) {
+	if data := vol.ReadIntact(path); data != nil {
+		return data, nil
+	}
+	return vol.ReadFile(path)
 }
