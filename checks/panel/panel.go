@@ -161,7 +161,8 @@ func (p *Panel) AddTransactions(longest clock.Duration) {
 func (p *Panel) Observe(v *liveness.View) {
 	if p.progress != nil {
 		p.progress.Observe(v)
-		p.invariants.OnSettled(v.At, p.progress.Settled())
+		stuck := func(k liveness.Partition) bool { return k.MayBeOffline && k.Leader >= 0 && k.HW < k.LEO } // its writes wait for their timeouts
+		p.invariants.OnSettled(v.At, p.progress.Settled() && !slices.ContainsFunc(v.Partitions, stuck))
 	}
 }
 
