@@ -156,21 +156,22 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 	if p.topic.FlushEach && !r.wiped {
 		return flushed
 	}
+	// A new replica gets only the batches that retention and compaction have left. It counts for the earlier ones, too.
+	holders := uint64(0)
 	crashed, assigned, lowest := uint64(0), uint64(0), c.lowestMinISR(p)
 	for i := range p.reps {
 		if has(p.reg.replicas, c.id(i)) {
 			assigned |= 1 << i
 		}
+		if &p.reps[i] == r {
+			holders |= 1 << i
+		}
 		if o := &p.reps[i]; o.crashed || o.lossy && o.wiped {
 			crashed |= 1 << i
 		}
 	}
-	later := uint64(0) // a new replica of a compacted log gets only the batches that have replaced earlier ones
 	for first, i := p.committedAt(r.match), p.committed.Len()-1; i >= first; i-- {
-		if p.cleaned != nil {
-			later |= p.holders(i)
-		}
-		holders := p.holders(i) | later
+		holders |= p.holders(i)
 		// The cancellation of a reassignment removes the added replicas, even if too few others have the records.
 		needed := min(lowest, max(bits.OnesCount64(holders&(assigned|crashed)), 1))
 		if n := bits.OnesCount64(holders & crashed); n < needed {

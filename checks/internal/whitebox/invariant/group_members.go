@@ -16,7 +16,8 @@ type groupState struct {
 	epoch      int32 // leader epoch of the coordinator's partition
 	generation int32
 	members    []string
-	kip848     bool // consumer group (KIP-848): each member has its own epoch
+	joining    []string // new members that wait for the next generation; Kafka accepts their commits
+	kip848     bool     // consumer group (KIP-848): each member has its own epoch
 	membership
 
 	since clock.Instant // when the coordinator loaded the group
@@ -70,6 +71,7 @@ func (c *Checker) onMemberRemoved(n int, f *view.GroupMemberRemoved) {
 		}
 	}
 	g.members = slices.DeleteFunc(g.members, func(id string) bool { return id == f.ID })
+	g.joining = slices.DeleteFunc(g.joining, func(id string) bool { return id == f.ID })
 	if f.By != "" {
 		g.members = append(g.members, f.By)
 	}
@@ -90,7 +92,7 @@ func (c *Checker) onOffsets(n int, f *view.GroupOffsetsCommitted) {
 		return
 	}
 	c.r.g5.Evaluated++
-	if f.Generation != g.generation || !slices.Contains(g.members, f.Member) {
+	if f.Generation != g.generation || !slices.Contains(g.members, f.Member) && !slices.Contains(g.joining, f.Member) {
 		o := &f.Offsets[0]
 		c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q of generation %d, with offset %d of %s-%d, for group %q, but the current generation %d has the members %q",
 			c.id(n), f.Member, f.Generation, o.Offset, o.Topic, o.Partition, f.Group, g.generation, g.members)
