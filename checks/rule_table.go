@@ -280,7 +280,7 @@ var ruleTable = []RuleInfo{
 		Promise: "Every replica is in the ISR, or gets closer to the end of the log. No replica outside the ISR is in the ELR, and idle logs are committed up to their end",
 		Source:  "KIP-966", Packages: []string{"liveness"}},
 	{Code: "V5", Name: "produce or fetch requests fail", Area: AreaProgress, Needs: completeMetadata,
-		Promise: "Produce and fetch requests succeed. A response counts also if its batch has expired in flight, as in an overloaded cluster. If a send of an idempotent producer has failed, the limit is twice `delivery.timeout.ms` ([reason](kafka.md#the-simulated-producer)). A send to a deleted topic may block its producer for `max.block.ms`",
+		Promise: "Produce and fetch requests succeed. A response counts also if its batch is too large, or has expired in flight, as in an overloaded cluster. If a send of an idempotent producer has failed, the limit is twice `delivery.timeout.ms` ([reason](kafka.md#the-simulated-producer)). A send to a deleted topic may block its producer for `max.block.ms`",
 		Source:  "", Packages: []string{"liveness"}},
 	{Code: "V7", Name: "consumer group does not read all records", Area: AreaProgress, Needs: workingGroups,
 		Promise: "All members of a consumer group are in one generation, and each partition is read by one of them. The group reads all records that existed when the faults ended",

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
@@ -124,7 +126,8 @@ func (t *watch) catchUp() {
 				t.failed[e.Client] = true
 			}
 			if op, found := t.open.end(e.Op); found {
-				t.part(op.topic, op.partition).answered(op.Client, e.At, op.healed, e.Outcome == history.OK)
+				tooLarge := e.Err == kerr.RecordListTooLarge.Code || e.Err == kerr.MessageTooLarge.Code // R3 checks the size
+				t.part(op.topic, op.partition).answered(op.Client, e.At, op.healed, e.Outcome == history.OK || tooLarge)
 			}
 		case history.ListDone, history.DeleteDone, history.AdminDone:
 			t.open.end(e.Op)
