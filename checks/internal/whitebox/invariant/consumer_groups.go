@@ -185,7 +185,10 @@ func (c *Checker) onMemberOffsets(n int, p *partition, f *view.GroupOffsetsCommi
 		return
 	}
 	// The coordinator also decides by its uncommitted records.
-	if log, known := c.replayGroups(p, n, p.rep(n).end); !known || whyOutdated(log.consumerGroups, f) != "" {
+	switch log, known := c.replayGroups(p, n, p.rep(n).end); {
+	case known && log.consumerGroups[f.Group] == nil:
+		c.onClassicOffsets(n, f)
+	case !known || whyOutdated(log.consumerGroups, f) != "":
 		c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q%s", c.id(n), f.Member, why)
 	}
 }

@@ -80,14 +80,18 @@ func (c *Checker) onMemberRemoved(n int, f *view.GroupMemberRemoved) {
 // onOffsets checks G5: only members of the current generation may commit offsets, also in a
 // transaction.
 func (c *Checker) onOffsets(n int, f *view.GroupOffsetsCommitted) {
-	g := c.groupOn(n, f.Group)
 	if f.Generation < 0 {
 		return // a client that is not a member may commit offsets of an empty group
 	}
 	if p := c.consumerGroupLog(f.Group); p != nil {
 		c.onMemberOffsets(n, p, f)
-		return
+	} else {
+		c.onClassicOffsets(n, f)
 	}
+}
+
+func (c *Checker) onClassicOffsets(n int, f *view.GroupOffsetsCommitted) {
+	g := c.groupOn(n, f.Group)
 	if g.epoch != f.LeaderEpoch || g.kip848 {
 		return
 	}
