@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -82,19 +83,18 @@ func TestCorrectEnginePasses(t *testing.T) {
 	if testing.Short() || os.Getenv("SIM_SEED") != "" {
 		return
 	}
-	for seed := uint64(1); seed <= 20 && evaluated["G13"] == 0; seed++ { // mixed has no group whose coordinator assigns
+	unused := func(rule string) bool { return evaluated[rule] == 0 && rule != "G12" } // sim/bubble runs streams groups
+	for seed := uint64(1); seed <= 40 && slices.ContainsFunc(names, unused); seed++ { // mixed has no groups or transactions
 		p, err := Draw(seed, Options{Scenario: "groups"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, e := range Run(p, RunOptions{}).Evaluations {
-			if e.Rule == "G13" {
-				evaluated[e.Rule] += e.Evaluated
-			}
+			evaluated[e.Rule] += e.Evaluated
 		}
 	}
 	for _, rule := range names { // a rule that is never checked proves nothing
-		if evaluated[rule] == 0 && rule != "G12" { // sim/bubble runs streams groups
+		if unused(rule) {
 			t.Errorf("rule %s was never evaluated", rule)
 		}
 	}

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"math"
+	"slices"
 
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -29,5 +30,13 @@ func drawStart(p *plan.Plan, s *engine.Stream) {
 		if s.Chance(1, 2) {
 			p.Start.Offset = near(1<<31, 1<<32, 1<<53, plan.MaxStartOffset)
 		}
+	}
+}
+
+// fitStart keeps a plan from having no records. A prepared cluster begins without leaders, and a change of
+// min.insync.replicas at that time would leave all partitions offline (case U).
+func fitStart(p *plan.Plan) {
+	if p.Start != (plan.Start{}) && slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Upkeep > 0 }) {
+		p.Set("trial.last.known.leader.kept", "true")
 	}
 }

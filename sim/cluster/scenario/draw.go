@@ -117,6 +117,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	}
 	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
 		sc.maybe(withTableConfigs, &p, drawConfigs)
+		fitStart(&p)
 	}
 	if o.Services {
 		service.DrawInto(&p, service.AllFaults)
