@@ -28,8 +28,8 @@ func (c *checker) aborted(p *part, pos int32) bool {
 }
 
 // mayReopen reports whether a partition may lack a commit marker, which was never written or was lost,
-// perhaps with the decision in the log of the coordinator. The transaction is then open again in the partition, and its coordinator can abort it. Compaction deletes
-// its records then, although they had already replaced older records.
+// perhaps with the decision in the log of the coordinator. The transaction is then open again in the partition, and
+// its coordinator can abort it. Compaction deletes its records then, although they had already replaced older records.
 func (c *checker) mayReopen(p *part, txn int64) bool {
 	return txn != 0 && (len(p.ends) > 0 || c.logs[checks.TxnLog] != checks.Complete || slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key }))
 }
