@@ -162,3 +162,18 @@ func TestTransactionsAndGroupsAreCheckedWhereThereAreAny(t *testing.T) {
 		t.Errorf("broken rules %v", got)
 	}
 }
+
+func TestARequestMayWaitForAStuckPartition(t *testing.T) {
+	for end, want := range []bool{true, false} {
+		s := newScene()
+		s.p.OnFault(&checks.FaultEvent{At: 1, Kind: checks.HealAll}, s.disk)
+		s.p.Observe(&liveness.View{
+			At: 2, Nodes: []liveness.Node{{ID: 1, Up: true, Active: true, Controller: 1, Registered: true, Unfenced: true}},
+			Partitions: []liveness.Partition{{Leader: 1, MayBeOffline: true, LEO: int64(end)}},
+		})
+		s.p.OnFact(clock.Instant(3*clock.Second), 1, 1, view.RequestWaits{API: "Produce", Since: 1})
+		if s.p.Failed() != want {
+			t.Errorf("with %d uncommitted records the violations are %v", end, s.p.Violations())
+		}
+	}
+}

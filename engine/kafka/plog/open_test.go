@@ -359,3 +359,19 @@ func TestAnEmptiedLogKeepsItsLeaderEpoch(t *testing.T) {
 		}
 	}
 }
+
+func TestADeletionDuringALoadLeavesNoFileOpen(t *testing.T) {
+	cfg := Config{SegmentBytes: 2000}
+	for events := range 10 {
+		b := start(t, cfg).filled(100).stopped(Known{Clean: true}, cfg)
+		b.l.Load(5, func(error) {})
+		for range events {
+			b.h.step()
+		}
+		b.l.Delete(b.must)
+		b.h.settle()
+		if n := len(b.h.handles); n > 0 {
+			t.Errorf("after %d events of the load: %d files are open", events, n)
+		}
+	}
+}

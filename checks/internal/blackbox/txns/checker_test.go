@@ -65,8 +65,7 @@ func run(t *testing.T, s testCase) {
 // two sends a record to each of two partitions in one transaction, and requests its end.
 func two(h *H, commit bool, out history.Outcome) {
 	h.Client = 1
-	n := h.Begin(1)
-	h.Sent(a, In(n), 0)
+	n := beginWithA(h)
 	h.Partition = 1
 	h.Sent(b, In(n), 0)
 	h.End(n, commit, out)
@@ -108,8 +107,7 @@ func TestAtomicity(t *testing.T) {
 		}},
 		{name: "client crashed during the request", events: func(h *H) {
 			h.Client = 1
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.RequestEnd(n, true)
 			h.Crash(1)
 			h.Dump(At(a, 0), Hole)
@@ -124,8 +122,7 @@ func TestAtomicity(t *testing.T) {
 		}},
 		{name: "an acknowledged record is in no log", want: "T1", events: func(h *H) {
 			h.Client = 1
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Sent(b, In(n), 1)
 			h.End(n, true, history.OK)
 			h.Dump(At(a, 0), Hole, Hole)
@@ -141,8 +138,7 @@ func TestAtomicity(t *testing.T) {
 		}},
 		{name: "the commit succeeds without a record that was not delivered", want: "T1", message: "the commit of transaction 1 succeeded, but the producer had no acknowledgement for record 1/2", events: func(h *H) {
 			h.Client = 1
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Done(h.Send(b, In(n)), history.Info, -1)
 			h.End(n, true, history.OK)
 			h.Dump(At(a, 0), Hole)
@@ -150,8 +146,7 @@ func TestAtomicity(t *testing.T) {
 		}},
 		{name: "in no log, but the topic is compacted", topic: checks.Topic{Compacted: true}, events: func(h *H) {
 			h.Client = 1
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Sent(b, In(n), 1)
 			h.End(n, true, history.OK)
 			h.Dump(Hole, At(b, 0), Hole)
@@ -180,37 +175,32 @@ func TestIsolation(t *testing.T) {
 	for _, s := range []testCase{
 		{name: "read after the commit request", events: func(h *H) {
 			h.Client, h.Committed = 1, true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			op := h.RequestEnd(n, true)
 			h.Deliver(1, 0, a, 0)
 			h.Ended(op, n, true, history.OK)
 		}},
 		{name: "early read", want: "T2", message: "no client had requested the commit of its transaction 1", events: func(h *H) {
 			h.Client, h.Committed = 1, true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Deliver(1, 0, a, 0)
 			h.End(n, true, history.OK)
 		}},
 		{name: "early read with read_uncommitted", events: func(h *H) {
 			h.Client = 1
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Deliver(1, 0, a, 0)
 			h.End(n, false, history.OK)
 		}},
 		{name: "read of an aborted record", want: "T2", events: func(h *H) {
 			h.Client, h.Committed = 1, true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.End(n, false, history.OK)
 			h.Deliver(1, 0, a, 0)
 		}},
 		{name: "read while the outcome was unknown, and aborted in the end", want: "T2", message: "of transaction 1, but the transaction was aborted", events: func(h *H) {
 			h.Client, h.Committed = 1, true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.End(n, true, history.Info)
 			h.Deliver(1, 0, a, 0)
 			h.Dump(At(a, 0), Hole)
@@ -222,8 +212,7 @@ func TestIsolation(t *testing.T) {
 		{name: "a consumer skips a record that an allowed loss may have removed", ends: []checks.EraEnd{{Part: Part, Epoch: 1}}, events: func(h *H) { stream(h, 0, 3) }},
 		{name: "a reset that skips a committed record", want: "T3", events: func(h *H) {
 			h.Committed = true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.End(n, true, history.OK)
 			h.Position(1, 0, history.WhyStart)
 			h.Position(1, 1, history.WhyReset)
@@ -232,8 +221,7 @@ func TestIsolation(t *testing.T) {
 		}},
 		{name: "an aborted record that damage has moved", posed: true, events: func(h *H) {
 			h.Committed = true
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.End(n, false, history.OK)
 			h.Deliver(1, 7, a, 0)
 		}},
@@ -260,8 +248,7 @@ func TestIsolation(t *testing.T) {
 func stream(h *H, deliver ...int64) {
 	h.Client, h.Committed = 1, true
 	h.Sent(x, All, 1)
-	n := h.Begin(1)
-	h.Sent(a, In(n), 0)
+	n := beginWithA(h)
 	h.End(n, true, history.OK)
 	m := h.Begin(1)
 	h.Sent(b, In(m), 2)
@@ -284,8 +271,7 @@ func TestFencing(t *testing.T) {
 		return func(h *H) {
 			h.Client = 1
 			h.Ready(1, "id", 7, 4)
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			h.Client = 2
 			h.Ready(2, "id", 7, epoch)
 			h.Client = 1
@@ -348,8 +334,7 @@ func TestCycles(t *testing.T) {
 	run(t, testCase{name: "with read_uncommitted", events: mutual(false)})
 	run(t, testCase{name: "a chain of transactions", events: func(h *H) {
 		h.Client, h.Committed = 1, true
-		n := h.Begin(1)
-		h.Sent(a, In(n), 0)
+		n := beginWithA(h)
 		h.End(n, true, history.OK)
 		m := h.Begin(2)
 		h.Deliver(1, 0, a, 0)
@@ -363,8 +348,7 @@ func TestNoTransactionHangs(t *testing.T) {
 		return func(h *H) {
 			h.Client = 1
 			h.Later(after)
-			n := h.Begin(1)
-			h.Sent(a, In(n), 0)
+			n := beginWithA(h)
 			if commit {
 				h.End(n, true, history.OK)
 			}
@@ -378,4 +362,10 @@ func TestNoTransactionHangs(t *testing.T) {
 	run(t, testCase{name: "committed", want: "V6", events: hang(0, 2*clock.Minute, true)})
 	run(t, testCase{name: "before the deadline", events: hang(0, clock.Second, false)})
 	run(t, testCase{name: "started shortly before", events: hang(3*clock.Minute, clock.Second, false)})
+}
+
+func beginWithA(h *H) (txn int64) {
+	txn = h.Begin(1)
+	h.Sent(a, In(txn), 0)
+	return txn
 }

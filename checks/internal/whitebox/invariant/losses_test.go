@@ -97,6 +97,13 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		w.append(epoch, 2)
 		w.advance(2, epoch, 2, 2)
 	}
+	leadsLate := func(w *world) { // n3 applies its election after that of n2
+		w.isr(3, 2, 3)
+		w.isr(-1, 3, 3)
+		w.broker(3, 3, true, true)
+		elected(w, 4)
+		w.lead(3, 2)
+	}
 	standing := func(w *world) { // n1 loses power, restarts and leads again
 		w.OnPower(w.at, 1, loss(w, 1, 1))
 		w.isr(-1, 1, 1)
@@ -168,20 +175,12 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		{name: "D the elected broker applies the election after the next leader", cfg: unclean, events: func(w *world) {
 			behind(w)
 			w.broker(1, 1, true, true)
-			w.isr(3, 2, 3)
-			w.isr(-1, 3, 3)
-			w.broker(3, 3, true, true)
-			elected(w, 4)
-			w.lead(3, 2)
+			leadsLate(w)
 		}},
 		{name: "W3 the same, but its election was clean", cfg: unclean, want: []string{"W3"}, events: func(w *world) {
 			behind(w)
 			w.isr(-1, 1, 1, 3)
-			w.isr(3, 2, 3)
-			w.isr(-1, 3, 3)
-			w.broker(3, 3, true, true)
-			elected(w, 4)
-			w.lead(3, 2)
+			leadsLate(w)
 		}},
 		{name: "D the topic does not permit it", cfg: clean, want: []string{"W2"}, events: func(w *world) {
 			diesAlone(w)
@@ -243,11 +242,7 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			behind(w) // n2 has two records, n3 has one
 			w.OnKill(w.at, 1)
 			w.broker(1, 1, true, true)
-			w.isr(3, 2, 3)
-			w.isr(-1, 3, 3)
-			w.broker(3, 3, true, true)
-			elected(w, 4)
-			w.lead(3, 2)
+			leadsLate(w)
 		}},
 		{name: "D the log of the second leader begins above the records of the first", cfg: unclean, loses: "D in 2 from 1, D in 4 from 1", events: func(w *world) {
 			diesAlone(w)
