@@ -61,7 +61,8 @@ type KnownPartition struct {
 	Stuck bool
 	// StateExpired means that a producer wrote to the partition after its state had expired (cases H and I).
 	StateExpired bool
-	// Moved means that a leader has used a copy of its log, which may lack the producers of deleted batches (case H).
+	// Moved means that a leader's log was moved to another log directory, or restored by a crash. It may then lack
+	// the producer state of deleted batches, and accept a duplicate (loss case H).
 	Moved bool
 	// Surplus is the offset below which retention.bytes permits deletion, if the history cannot show that. Records that were
 	// sent to a deleted topic may fill a new one with its name (case R).

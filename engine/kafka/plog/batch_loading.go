@@ -215,7 +215,7 @@ func (s *segment) uncachedRegion(offset int64) (from, to int64) {
 }
 
 // openFile opens the file of a segment that has no handle yet. The new handle is closed at once if another reader
-// was faster, or if the log has closed its files meanwhile.
+// has opened the file first, or if the log has closed its files meanwhile.
 func (l *Log) openFile(s *segment, done func(err error)) {
 	if s.file != 0 {
 		done(nil)

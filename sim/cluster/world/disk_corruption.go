@@ -78,7 +78,7 @@ func (t Target) Rot(node string, vs faults.Volumes, sparing bool) (flip func(), 
 // bytes after an earlier corruption, since no reader reaches them.
 func isDetectable(before, after []byte) bool {
 	hit, end := false, 0
-	// The next append begins with the zeros of its base offset. They can complete a batch that the end of the file has cut.
+	// A misdirected batch may be truncated at the end of the file. The leading zero bytes of the next append can make it valid.
 	grown := slices.Concat(after, make([]byte, 8))
 	for _, b := range bytes.DecodeLog([]bytes.Segment{{Data: before}}).Batches {
 		end = b.Pos + b.Len

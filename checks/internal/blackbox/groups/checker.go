@@ -150,7 +150,7 @@ type dump struct {
 
 // session is one assignment of a partition to a member.
 type session struct {
-	generation int32         // in which it began
+	generation int32         // group generation in which the member got the partition
 	partition  int32         // index + 1; 0: not in a group
 	since      int64         // event of its assignment
 	joined     clock.Instant // when the member asked to join that generation; 0 unknown

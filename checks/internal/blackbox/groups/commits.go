@@ -348,7 +348,7 @@ func (c *checker) sameName(s *groupPartition) []int32 {
 
 // ownedDeleted reports whether a deleted topic with the same name was still assigned in this generation. The consumer
 // protocol assigns by topic id, but clients fetch and commit by name (KIP-848). So the owner of the deleted partition
-// may commit for the new one, until it has revoked it. The generation is that in which its session began.
+// may commit for the new one, until it has revoked it. Callers pass the generation in which the member got the partition.
 func (c *checker) ownedDeleted(s *groupPartition, generation int32) bool {
 	return slices.ContainsFunc(c.sameName(s), func(i int32) bool {
 		o := &c.partitions[i]

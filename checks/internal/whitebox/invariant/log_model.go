@@ -92,7 +92,7 @@ type replica struct {
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
 	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
 	// partial: the files may be of another log, with other batches below the start offset. That is a copy on another volume,
-	// or a log that the broker had begun to delete. It ends when the whole log is deleted again.
+	// or a log that the broker had begun to delete. A full truncation clears the flag.
 	partial bool
 }
 

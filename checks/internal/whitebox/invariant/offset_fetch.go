@@ -28,8 +28,8 @@ func (c *Checker) onOffsetFetch(n int, f *view.GroupOffsetsFetched) {
 
 // noteLaggingOffsets notes the offsets that a new coordinator returns from a part of the committed log. A new leader begins with
 // the high watermark that it had as a follower. Kafka's coordinator reads at that offset, unless the client requires
-// stable offsets (CoordinatorLoaderImpl, CoordinatorRuntime.scheduleReadOperation). A replica that has missed a tombstone lags
-// for good.
+// stable offsets (CoordinatorLoaderImpl, CoordinatorRuntime.scheduleReadOperation). A replica that has missed a tombstone may
+// return a deleted offset at any time.
 func (c *Checker) noteLaggingOffsets(n int, f *view.GroupOffsetsFetched) {
 	p := c.coordinatedBy(n, checks.GroupTopic, f.Partition, f.Epoch)
 	if p == nil {

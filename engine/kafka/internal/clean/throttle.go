@@ -32,7 +32,7 @@ func (p *Pace) Wait(now clock.Instant, bytes int64) clock.Duration {
 	return wait
 }
 
-// Left returns the rest of the latest wait.
+// Left returns how much longer the throttle pauses the cleaner.
 func (p *Pace) Left(now clock.Instant) clock.Duration { return max(p.since.Sub(now), 0) }
 
 // durationOf returns how long this number of bytes takes at the configured rate.

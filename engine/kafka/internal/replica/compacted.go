@@ -10,8 +10,8 @@ func (p *Partition) recordLeaderHW(hw int64) { p.maxLeaderHW = max(p.maxLeaderHW
 // ISR, or a leader that has lost records. Kafka leaves such a replica as it is, different from
 // the others. Here it fetches the complete log again.
 //
-// After a crash Cleaned is an upper bound, which may cover uncommitted records. A replica that can be elected must not
-// give up its log for that.
+// After a crash Cleaned is an upper bound, which may cover uncommitted records. A replica in the ISR or ELR
+// ignores that bound, because a full truncation would remove its committed records.
 func (p *Partition) missesCompactedValues(to int64) bool {
 	compacted := max(p.maxLeaderHW, p.hw)
 	if !p.electable {
