@@ -18,8 +18,7 @@ import (
 
 const address, tag = "example.test/kafka/trial", "v0.2.0"
 
-// Without a network: the module comes from the release, its dependencies from the module cache of
-// this machine.
+// The user has no network. The module comes from the release, and its dependencies from the local module cache.
 func TestUsersInstallARelease(t *testing.T) {
 	tier.Need(t, tier.Full, "it builds and installs releases")
 	t.Run("small", func(t *testing.T) { install(t, repository(t, small), "none") })
@@ -76,6 +75,11 @@ func install(t *testing.T, src, packages string) {
 	repo := filepath.Join(out, "repository")
 	commit := mustGit(t, repo, "rev-parse", "HEAD")
 	mustGit(t, repo, "tag", tag)
+	// "go get" reads more go.mod files than a build. This command puts them into the cache.
+	graph, err := exec.Command("go", "-C", src, "mod", "graph").CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, graph)
+	}
 	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

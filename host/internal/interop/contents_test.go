@@ -2,6 +2,7 @@ package interop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -31,20 +33,7 @@ func read(t *testing.T, addrs []string, opts ...kgo.Opt) contents {
 	ctx, cancel := context.WithTimeout(t.Context(), loadLimit)
 	defer cancel()
 	adm := kadm.NewClient(client(t, addrs))
-	starts, err := adm.ListStartOffsets(ctx)
-	if err == nil {
-		err = starts.Error()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	ends, err := adm.ListEndOffsets(ctx)
-	if err == nil {
-		err = ends.Error()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	starts, ends := awaitOffsets(ctx, t, adm.ListStartOffsets), awaitOffsets(ctx, t, adm.ListEndOffsets)
 	all, left := contents{}, map[string]int64{}
 	from := map[string]map[int32]kgo.Offset{}
 	starts.Each(func(o kadm.ListedOffset) {
@@ -78,6 +67,24 @@ func read(t *testing.T, addrs []string, opts ...kgo.Opt) contents {
 		})
 	}
 	return all
+}
+
+// awaitOffsets lists the offsets of all partitions. It waits for their leaders, because Kafka can listen before each has one.
+func awaitOffsets(ctx context.Context, t *testing.T, list func(context.Context, ...string) (kadm.ListedOffsets, error)) kadm.ListedOffsets {
+	t.Helper()
+	for {
+		offsets, err := list(ctx)
+		if err == nil {
+			err = offsets.Error()
+		}
+		if err == nil {
+			return offsets
+		}
+		if !errors.Is(err, kerr.LeaderNotAvailable) || ctx.Err() != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+	}
 }
 
 // settled reads until retention and the log cleaner have finished. Both run at least

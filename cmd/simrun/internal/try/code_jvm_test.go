@@ -127,7 +127,7 @@ func TestJVMWithoutInstrumentationRuns(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	tr := shopTrial(t, runtime+"/bin/java")
-	if o := tr.execute(t.Context(), attempt{seed: 1}); o.Failed() || len(o.Code) > 0 {
+	if o := tr.execute(t.Context(), attempt{seed: 1}); o.Failed() || len(o.Code["app"]) > 0 {
 		t.Errorf("%v, %+v, %v, %v", o.Err, o.Failure, o.Code, o.Output)
 	}
 }
