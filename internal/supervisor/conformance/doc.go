@@ -5,7 +5,7 @@
 // Each test of a suite runs natively and under the supervisor. One that passes only natively must be listed in
 // testdata/differences/SUITE.txt, with the row of ../calls.md that explains it. The native runs need root: they
 // get a network namespace that has only loopback, and a user without privileges. CPython's tests are in Debian's package
-// libpython3-testsuite.
+// libpython3.N-testsuite.
 //
 // SIM_SUITES names a directory that keeps the test binaries and the native results between calls. SIM_TESTS is a regular
 // expression that selects tests, and prints the output of those that fail.
