@@ -48,6 +48,9 @@ func (s testService) runTimed() {
 			latest = now
 			invoice := fmt.Sprintf(`{"order":%q,"day":%q}`, order.Key, now.Format(time.DateOnly))
 			fatal(0, cl.ProduceSync(context.Background(), &kgo.Record{Topic: "invoices", Key: order.Key, Value: []byte(invoice)}).FirstErr())
+			if s.is("audits") && order.Offset >= 22 { // after the first records
+				fatal(0, cl.ProduceSync(context.Background(), &kgo.Record{Topic: "audit", Key: order.Key, Value: order.Key}).FirstErr())
+			}
 		}
 		if len(orders) > 0 || s.is("renews") && ctx.Err() == nil {
 			commitOffset(cl, next)
@@ -78,7 +81,7 @@ func TestTryLongTimesAndWrongClocks(t *testing.T) {
 	tier.Need(t, tier.Long, "it runs processes through rounds of faults")
 	const (
 		file = `
-topics: {orders: {partitions: 1, config: {retention.ms: %d}}, invoices: {partitions: 1}}
+topics: {orders: {partitions: 1, config: {retention.ms: %d}}, invoices: {partitions: 1}, audit: {partitions: 1}}
 services: {app: {command: %s %s %s, replicas: 1}}
 load: {topic: orders}
 promises: [%s]`
@@ -97,6 +100,7 @@ promises: [%s]`
 		"a timer renews them":              {"renews", once, quietWeek, week, 0, []string{"PASS", "days pass as jumps of all clocks"}},
 		"retention is no loss":             {"", once, downtime, hour, 0, []string{"PASS", "retention has deleted records of orders"}},
 		"nor another result":               {"", same, downtime, hour, 0, []string{"PASS"}},
+		"nor in an output that is new":     {"audits", same, "1s fast-forward by 192h for 30s", week, 0, []string{"PASS", "topic audit"}},
 		"another day is no other result":   {"", same, downtime, week, 0, []string{"PASS"}},
 		"nor the day of a clock":           {"", same, "1s clockback app-1 by 10m for 3s", week, 0, []string{"PASS"}},
 		"a step back loses records":        {"trusts-clock", once, "1s clockahead app-1 by 30s for 3s", week, 1, []string{"FAIL: once", "fault: clockahead app-1 by 30s"}},

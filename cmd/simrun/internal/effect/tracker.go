@@ -45,6 +45,10 @@ func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 	if err != nil {
 		return err
 	}
+	t.OnJump = func() { // a round can begin a topic or a partition, and retention must not empty it unread
+		t.followTopics()
+		t.reader.Refresh()
+	}
 	for _, p := range t.Spec.Promises {
 		if spec.HasEffects(p.Kind) {
 			t.flows = append(t.flows, newFlow(t.Spec, p))

@@ -70,6 +70,8 @@ type World struct {
 	Waits    string          // for what, as the user is told
 	// Amend, unless it is nil, adds to the text of a failure. Its check may be nil.
 	Amend func(text string, b *promise.Check) string
+	// OnJump, unless it is nil, runs at each jump of the clocks, some seconds before the brokers delete what has expired.
+	OnJump func()
 
 	client   *program.Node
 	admin    *cluster.Admin // see adminClient
