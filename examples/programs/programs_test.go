@@ -128,7 +128,9 @@ func TestProgramsOfOthersKeepOnlySyncedData(t *testing.T) {
 				}
 			}
 			t.Setenv("SYNC", x.unsafe)
-			if r := try(t, dir, power); !strings.Contains(r.Failure, "later it was gone") {
+			// The seed decides how much of the unsynced data survives, and so whether a query has seen the first lost row.
+			r := try(t, dir, power)
+			if !strings.Contains(r.Failure, "later it was gone") && !strings.Contains(r.Failure, x.machine+" had the effect, and lost it in the power failure") {
 				t.Errorf("without syncs: %s %s", r.Verdict, r.Failure)
 			}
 		})

@@ -13,9 +13,9 @@ import (
 func TestAFailureOfAServiceIsShrunkAndReplays(t *testing.T) {
 	tier.Need(t, tier.Full, "it compiles the standard library")
 	dir := shop(t)
-	out, failed := sh(t, dir, envRuns+"=20 go run trial/cmd/simrun test -run '^TestEarlyCommits$' .")
+	out := failing(t, dir, "go run trial/cmd/simrun test -run '^TestEarlyCommits$' .") // about one seed in twenty fails
 	told := find(t, out, story)
-	if !failed || !strings.Contains(told, "paid.AtLeastOnce: ") || !regexp.MustCompile(`(?m) shrunk to [1-3] in \d+ runs:$`).MatchString(told) {
+	if !strings.Contains(told, "paid.AtLeastOnce: ") || !regexp.MustCompile(`(?m) shrunk to [1-3] in \d+ runs:$`).MatchString(told) {
 		t.Fatalf("it says:\n%s", out)
 	}
 	line := find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} .* test -run '\^TestEarlyCommits\$' example\.com/shop)\n`)
