@@ -5,7 +5,9 @@ package supervisor
 import "context"
 
 // Snapshot makes no copies on this system.
-type Snapshot struct{}
+type Snapshot struct {
+	_ byte // without a size, two snapshots could have one address
+}
 
 // Branch is always nil on this system, which is a cold run.
 type Branch struct{}
