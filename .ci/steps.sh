@@ -14,7 +14,7 @@ quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
-  trial/{cmd,host}/... trial/sim/{engines,learn,program,promise,report,strimzi}/...; do
+  trial/{cmd,host,try}/... trial/sim/{engines,learn,program,service,report,strimzi}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
@@ -112,7 +112,7 @@ linted_python() {
   local bin=$scratch/python/bin
   python_tools &&
     "$bin/ruff" check --no-cache . &&
-    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings internal/supervisor/conformance/testdata/driver.py sim/program/agents &&
+    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings sim/program/supervisor/conformance/testdata/driver.py sim/program/agents &&
     "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null cmd/simrun/internal/debugger
 }
 
@@ -124,7 +124,7 @@ other_systems() {
   go test -tags portable ./disk/osdisk &&
     go test -tags portable -run TestSeveralLogDirectories ./host/serve &&
     GOOS=windows go vet ./disk/osdisk && GOOS=windows go vet host/serve/flock_windows.go &&
-    GOOS=darwin go vet ./disk/osdisk && GOARCH=arm64 go build ./internal/supervisor
+    GOOS=darwin go vet ./disk/osdisk && GOARCH=arm64 go build ./sim/program/supervisor
 }
 
 # Goroutines exist at the real edge only.

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim"
 	"trial/sim/testhost"
 )

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // Five producers write transactions, two of them with the same transactional id, while brokers

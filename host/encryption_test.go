@@ -14,9 +14,9 @@ import (
 
 	"trial/engine"
 	"trial/host/internal/tlsconf/tlstest"
-	"trial/internal/enginetest"
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/enginetest"
+	"trial/internal/testkit/tier"
 )
 
 // mutual is a TLS with one certificate for servers and clients.

@@ -16,9 +16,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/echo"
-	"trial/internal/enginetest"
 	"trial/internal/must"
+	"trial/internal/testkit/echo"
+	"trial/internal/testkit/enginetest"
 )
 
 func start(t testing.TB, spec Spec) *Node {

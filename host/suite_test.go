@@ -8,8 +8,8 @@ import (
 	"go.uber.org/goleak"
 
 	"trial/engine"
-	"trial/internal/enginetest"
 	"trial/internal/freeport"
+	"trial/internal/testkit/enginetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
 	"trial/sim/engines"

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/simtest/gen"
 )

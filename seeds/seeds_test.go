@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/internal/mutant"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )

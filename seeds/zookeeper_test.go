@@ -6,7 +6,7 @@ import (
 	"io"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
 	"trial/sim/engines"

@@ -5,7 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/echo"
+	"trial/internal/testkit/echo"
 	"trial/sim"
 )
 

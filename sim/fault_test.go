@@ -12,7 +12,7 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/internal/echo"
+	"trial/internal/testkit/echo"
 	"trial/sim"
 )
 

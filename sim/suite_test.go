@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/enginetest"
+	"trial/internal/testkit/enginetest"
 	"trial/sim"
 )
 

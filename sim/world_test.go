@@ -12,10 +12,10 @@ import (
 	"trial/clock"
 	"trial/disk/simdisk"
 	"trial/engine"
-	"trial/internal/echo"
-	"trial/internal/enginetest"
 	"trial/internal/must"
-	"trial/internal/tier"
+	"trial/internal/testkit/echo"
+	"trial/internal/testkit/enginetest"
+	"trial/internal/testkit/tier"
 	"trial/sim"
 )
 

@@ -19,7 +19,7 @@ replay_line() { sed -n 's/^replay: *//p' "$1"; }
 try() { simrun try --in orders --out invoices --patience 5m "$@"; }
 
 check_supervisor() {
-  cd internal/supervisor
+  cd sim/program/supervisor
   supervisor.test -test.timeout 30m
 }
 

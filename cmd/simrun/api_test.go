@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/bench"
-	"trial/internal/api"
+	"trial/internal/dev/api"
 	"trial/sim/cluster/scenario"
 )
 

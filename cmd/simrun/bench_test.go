@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {

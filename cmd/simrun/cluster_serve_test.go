@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/oauthtest"
+	"trial/internal/testkit/oauthtest"
 )
 
 const secureShop = "../../sim/strimzi/testdata/shop-secure.yaml"

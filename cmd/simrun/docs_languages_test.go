@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // projects is the directory with an example project for each language.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // serve starts brokers, runs client commands against them and stops the brokers.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -35,7 +35,7 @@ import (
 //   - "go test" runs in the repository, everything else in a temporary directory with
 //     its files, so that plans and traces are written there;
 //   - commands in expensive run only in the full tier, commands in notRun never;
-//   - blocks of the languages sh and console are left to package internal/tutorial.
+//   - blocks of the languages sh and console are left to package internal/dev/tutorial.
 //
 // UPDATE_GOLDEN=1 updates the quoted output in the docs if only numbers differ. Times,
 // counts and offsets change with every change of the engine.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // The nodes of an engine get no variables, so the test binary is simrun if it has that name.

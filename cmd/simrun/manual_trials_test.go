@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // manualTrial is a trial.yaml of the manual.

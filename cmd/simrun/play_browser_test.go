@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/playserver"
-	"trial/internal/page/pagetest"
+	"trial/internal/testkit/pagetest"
 )
 
 // The page passes the same tests in Chromium with the session of simrun play and as a static site. The page of

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // Each folder of testdata/released has files that a release has read or written. Its commands.txt has command lines, many of

@@ -13,7 +13,7 @@ import (
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestTrySaysWhichGivenFaultsHaveNotHappened(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // swallowingService accepts each order, and calls the endpoint for it. Only its first handler is wrong.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/report"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const composeTail = "\nload: {topic: orders}\npromises: [at-least-once: {topic: invoices}]\n"

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/report"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // onlyOurs is a harmless fault that Apache Kafka cannot have. It keeps a test from needing Java.

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
 	"trial/cmd/simrun/internal/report"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // writePythonImage writes an image with the Python of this computer, but without its bytecode. It returns the path of the program.

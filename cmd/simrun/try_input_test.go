@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // The state of the test service with the word inputs: the newest time by partition, and the keys of the orders.

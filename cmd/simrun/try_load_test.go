@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // shop registers each user once, and takes orders with the user's token. It makes the ids of the orders itself.

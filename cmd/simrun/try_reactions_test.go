@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const reactingFlag = "-reacting-service"

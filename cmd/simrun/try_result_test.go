@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // addUp returns the new total of an order's key. Unless the service is careful, it adds a repeated order again.

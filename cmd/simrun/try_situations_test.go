@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestTrySituations(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // databases has scripts that start a server and give it two rows, with the variables of its official image.

@@ -17,7 +17,7 @@ import (
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/try"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/report/timeline"
 )
 

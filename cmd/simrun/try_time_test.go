@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const timedFlag = "-timed-service"

@@ -10,7 +10,7 @@ import (
 
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/try"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // serviceFutures is lower than the default for plans, because a run with programs takes seconds.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/engine"
-	"trial/internal/disktest"
+	"trial/internal/testkit/disktest"
 )
 
 // bounded returns a driver with a limit for the descriptors of its disk.

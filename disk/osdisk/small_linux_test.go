@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/disktest"
+	"trial/internal/testkit/disktest"
 )
 
 // smallDriver is a disk on a separate file system, whose size can be set.

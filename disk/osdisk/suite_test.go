@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"trial/engine"
-	"trial/internal/disktest"
+	"trial/internal/testkit/disktest"
 )
 
 // driver runs operations on a Disk and waits for them.

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/disktest"
+	"trial/internal/testkit/disktest"
 )
 
 func TestAJournalPassesTheSuiteOfDisks(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"trial/clock"
 	"trial/clock/virtual"
 	"trial/engine"
-	"trial/internal/disktest"
+	"trial/internal/testkit/disktest"
 )
 
 // bench is a volume with its own timeline.

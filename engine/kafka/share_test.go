@@ -20,7 +20,7 @@ import (
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/view"
 	"trial/internal/record"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/internal/wire"
 )
 

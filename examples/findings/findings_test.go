@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 type finding struct{ name, pipeline, report string }

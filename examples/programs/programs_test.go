@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // shell runs a command in a folder, and returns its standard output.

@@ -15,7 +15,7 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // startLog starts and ends a cluster. It returns the log and the error of the start.

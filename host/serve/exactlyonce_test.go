@@ -13,7 +13,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const (

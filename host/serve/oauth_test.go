@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/oauthtest"
+	"trial/internal/testkit/oauthtest"
 )
 
 // withProvider is a server.properties in which clients and nodes have signed tokens. The provider has a certificate of its own.

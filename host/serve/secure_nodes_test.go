@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
-	"trial/internal/oauthtest"
+	"trial/internal/testkit/oauthtest"
 )
 
 // wantRights checks a permission that the broker decides, and one that the controller decides from an envelope.

@@ -3,7 +3,7 @@ package page_test
 import (
 	"testing"
 
-	"trial/internal/page/pagetest"
+	"trial/internal/testkit/pagetest"
 )
 
 func TestPagesInABrowser(t *testing.T) { pagetest.Run(t, ".", nil, "test/*.test.mjs") }

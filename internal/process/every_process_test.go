@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"trial/internal/detruntime"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 var run = regexp.MustCompile(`(?m)^run: .*$`)

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const address, tag = "example.test/kafka/trial", "v0.2.0"

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestNamesFollowFromTheModule(t *testing.T) {

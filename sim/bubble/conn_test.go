@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 )
 

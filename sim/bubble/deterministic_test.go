@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"trial/internal/detruntime"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 var twoHashes = regexp.MustCompile(`hashes of (two|the) runs: \[?\w+ \w+`)

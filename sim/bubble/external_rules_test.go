@@ -15,7 +15,7 @@ import (
 	"trial/clock"
 	"trial/internal/detruntime"
 	"trial/internal/process"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )

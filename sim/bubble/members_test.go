@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )

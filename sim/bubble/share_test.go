@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )

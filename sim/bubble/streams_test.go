@@ -15,7 +15,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/scenario"
 )
 

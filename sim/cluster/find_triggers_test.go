@@ -12,7 +12,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/faults"
 	"trial/internal/mutant"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"trial/checks"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // Every mutant is detected within the expected number of seeds, starting at its recorded seed. With

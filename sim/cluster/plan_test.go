@@ -10,7 +10,7 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestPlansPrintAndParseBack(t *testing.T) {

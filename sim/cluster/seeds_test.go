@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // seeds returns the seeds of a test: one, half of them or all, by the tier. SIM_RUNS sets their number, and SIM_SEED

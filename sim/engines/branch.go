@@ -6,9 +6,9 @@ import (
 	"sync"
 
 	"trial/clock"
-	"trial/internal/supervisor"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/program/supervisor"
 )
 
 // branching makes the brokers of a run a part of a branch.

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

@@ -13,12 +13,12 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/engines/observe"
+	"trial/sim/program/supervisor"
 )
 
 func available() error { return supervisor.Available() }

@@ -15,9 +15,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/sim"
 	"trial/sim/cluster/world"
+	"trial/sim/program/supervisor"
 )
 
 // formatVolumes gives a node of Apache Kafka the files of its first format, from the cache. They are durable, as those of a

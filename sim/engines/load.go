@@ -1,5 +1,5 @@
 // Package engines (internal) runs other brokers than Trial's own as the nodes of a simulated cluster: releases of Apache Kafka,
-// and any program that has a description. The processes run under internal/supervisor. Their connections are those of
+// and any program that has a description. The processes run under sim/program/supervisor. Their connections are those of
 // net/simnet and their volumes those of disk/simdisk, so faults treat them as they treat Trial's brokers.
 //
 // # Invariants

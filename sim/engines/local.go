@@ -3,8 +3,8 @@
 package engines
 
 import (
-	"trial/internal/supervisor"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // localConn is the simulator's own connection to a server on a node. It bypasses the simulated network, so network

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/sim/cluster/world"
 	"trial/sim/engines/observe"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // addr returns the address of a port in the simulated network.

@@ -11,11 +11,11 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/supervisor"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // node runs the processes of one broker or ZooKeeper server. It implements world.BrokerProcess.

@@ -8,11 +8,11 @@ import (
 	"os"
 
 	"trial/clock"
-	"trial/internal/supervisor"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"
+	"trial/sim/program/supervisor"
 )
 
 // software is a description that is ready to run.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"syscall"
 
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/cluster/scenario"
+	"trial/sim/program/supervisor"
 )
 
 // StartTool implements world.Tools.

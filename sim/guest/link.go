@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/run"
+	"trial/sim/program/supervisor"
 )
 
 // Receiver gets what the network tells a link, within events of its node.

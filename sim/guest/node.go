@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/sim"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
+	"trial/sim/program/supervisor"
 )
 
 // Node is a node of the simulated network, in all its lives.

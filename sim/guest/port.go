@@ -4,7 +4,7 @@ import (
 	"net/netip"
 
 	"trial/engine"
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Port is an address of a node. L is what takes its connections.

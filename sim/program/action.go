@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // ActionKind is the name of a handler in Kubernetes.

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Client is a machine without a program of its own, on which the caller runs one command at a time. It belongs to no service,

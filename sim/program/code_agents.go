@@ -5,7 +5,7 @@ import (
 	"maps"
 	"path"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // filesAt is the directory of Service.Files.

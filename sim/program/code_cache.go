@@ -4,7 +4,7 @@ import (
 	"encoding/hex"
 	"strconv"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // An agent can keep the results of its work for later starts of the service. They last only as long as the run, because a run must

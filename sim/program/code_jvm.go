@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/jvmcode"
-	"trial/internal/supervisor"
+	"trial/sim/program/jvmcode"
+	"trial/sim/program/supervisor"
 )
 
 const jvmAgentFile = "agent.jar"

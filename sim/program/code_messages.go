@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // An agent rewrites the code of the user when it is loaded. Each site, which is the first statement of a line or the beginning of

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/supervisor"
 	"trial/sim/cluster/run"
+	"trial/sim/program/supervisor"
 )
 
 // codeMoments has the lines of a machine for which faults wait.

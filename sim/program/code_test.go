@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Debugger attends a run in virtual time.

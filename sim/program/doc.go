@@ -1,7 +1,7 @@
 // Package program (internal) runs programs in any language as machines of a simulated cluster. Faults kill, pause and cut off
 // these machines as they do with brokers, and the tap of the run sees their frames.
 //
-// In virtual time the programs run under internal/supervisor, and a seed gives one run. In real time they are ordinary processes
+// In virtual time the programs run under sim/program/supervisor, and a seed gives one run. In real time they are ordinary processes
 // that reach the same cluster through sockets on loopback, and the cluster follows the clock of the host.
 //
 // # Invariants

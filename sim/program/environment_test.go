@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 func valueIn(env []string, name string) string {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"syscall"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // execution is a command that runs beside the program of a machine.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/supervisor"
 	"trial/sim/cluster"
+	"trial/sim/program/supervisor"
 )
 
 // fakeWorld has a real cluster of one broker, and computers whose processes do what a test says.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"syscall"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // gateway connects real sockets with the simulated network, as connections of one node. It has a port on loopback for each

@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
-	"trial/internal/supervisor"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/world"
+	"trial/sim/program/supervisor"
 )
 
 // Shortcuts says how much a run in virtual time saves while its programs wait. docs/reference/linux.md lists the shortcuts.

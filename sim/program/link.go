@@ -5,8 +5,8 @@ import (
 	"syscall"
 
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 const errReset = syscall.ECONNRESET

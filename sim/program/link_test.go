@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // recorder is a peer that keeps its events.

@@ -9,8 +9,8 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/supervisor"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // Machine is a node that runs one replica of a service. Like a container it ends with its program.

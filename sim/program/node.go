@@ -10,9 +10,9 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/supervisor"
 	"trial/sim/cluster"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // Node is a guest of the cluster with TCP connections. A node without programs serves the caller's own clients and servers.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // supervised is what only the computers of virtual time know. Interrupt and Activity are for any goroutine.

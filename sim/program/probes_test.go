@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 func command(name string) Action { return Action{Kind: ExecAction, Command: []string{name}} }

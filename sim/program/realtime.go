@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // realTime runs the programs as ordinary processes, and lets the cluster follow the clock of the host.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Release has the fields of a Service that differ between two releases. Its functions ask Machine.OnPrevious.

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Targets of aliases and routes, beside nodes and services. No host can have these names.

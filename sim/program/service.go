@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/supervisor"
 	"trial/sim/guest"
+	"trial/sim/program/supervisor"
 )
 
 // Restart says after which ends a program starts again. The values are those of Compose.

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // VirtualTime returns nil if programs can run in virtual time here, else the reason why they cannot.

@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"time"
 
-	"trial/internal/supervisor"
 	"trial/sim/cluster/run"
+	"trial/sim/program/supervisor"
 )
 
 // Visit is a command that looks at a frozen world.

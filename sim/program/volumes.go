@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // volumes is a computer that sees what its programs do with their volumes. None in real time does.

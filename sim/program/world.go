@@ -7,11 +7,11 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/sasl"
-	"trial/internal/supervisor"
 	"trial/internal/tlsend"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
+	"trial/sim/program/supervisor"
 )
 
 // Config is the configuration of a World.

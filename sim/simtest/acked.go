@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Records is a list of records that brokers acknowledged, in the order of acknowledgement. Use it like any

@@ -10,7 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/sim/cluster"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Producer sends records. It has the defaults of Kafka's producer: acks=all,

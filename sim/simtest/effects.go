@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Key selects the key of a record as its id, for Records.By and LiveCluster.Topic.

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // script records the calls of the test function. It also lists which of its faults are

@@ -7,8 +7,8 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // feed has the records of one call of SendEvery. The events of a situation change when they are sent.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // meter drops readings that are a minute behind the newest one. A trusting one takes any timestamp for the newest.

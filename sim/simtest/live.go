@@ -13,7 +13,7 @@ import (
 	"trial/clock"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Machine is a node of the simulated network on which clients or services run.

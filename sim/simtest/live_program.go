@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/sim/bubble"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Program is a program in any language that runs on machines of its own; see LiveCluster.Program.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // With the patched runtime, a failure of a service with its own client is shrunk, and the printed line gives it

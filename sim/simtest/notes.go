@@ -2,7 +2,7 @@ package simtest
 
 import (
 	"trial/clock"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // consume reads a topic from its start for two seconds.

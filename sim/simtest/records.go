@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // recordName is how checkers name a record: by the incarnation of its producer and a number.

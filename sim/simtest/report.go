@@ -17,7 +17,7 @@ import (
 	"trial/internal/detruntime"
 	"trial/internal/escape"
 	"trial/sim/cluster"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // report prints a failure: the verdict, the faults that are needed, the command that

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/sim/promise"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
+	"trial/sim/service/promise"
 )
 
 // mostStoryLines is the number of lines with which a failure of Run tells what happened.

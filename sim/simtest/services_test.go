@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // mistakes are the services of examples/services, with the part of the failure that names the mistake.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // shop creates a module of a user, with the tests of testdata/shop.

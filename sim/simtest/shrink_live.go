@@ -8,8 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // choice is a fault of the plan, or one of the function.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {

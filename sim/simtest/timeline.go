@@ -11,8 +11,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/sim/cluster"
-	"trial/sim/promise"
 	"trial/sim/report/recording"
+	"trial/sim/service/promise"
 )
 
 // artifacts are the files that a run writes, "" for none.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 

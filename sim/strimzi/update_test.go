@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/echo"
+	"trial/internal/testkit/echo"
 	"trial/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // pool ends the test after an error of its clients.

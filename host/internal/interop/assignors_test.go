@@ -16,7 +16,7 @@ import (
 
 	"trial/client/assignor"
 	serverside "trial/engine/kafka/group/assign"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // assignments is a table of test cases with the results of Kafka's assignors.

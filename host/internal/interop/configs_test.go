@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // The engine must have the same configs as Kafka's jars. The test compares the table of

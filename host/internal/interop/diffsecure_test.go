@@ -12,7 +12,7 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // security describes two clusters whose listeners need SASL.

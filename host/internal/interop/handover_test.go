@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 
 	"trial/host/serve"
 	encode "trial/internal/record"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // A transaction that no coordinator has stored blocks read_committed consumers forever.

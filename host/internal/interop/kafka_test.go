@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // tool runs one of Kafka's tools and returns its output. The arguments are passed in a

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // The transaction coordinators of Kafka and of Trial skip the marker of a partition that has no

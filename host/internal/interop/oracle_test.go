@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/oracle"
-	"trial/internal/oracle/sequences"
-	"trial/internal/tier"
+	"trial/internal/dev/oracle"
+	"trial/internal/dev/oracle/sequences"
+	"trial/internal/testkit/tier"
 	"trial/sim/engines"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // markersAwaited is a setting of Trial: coordinators wait for the leader of a partition before

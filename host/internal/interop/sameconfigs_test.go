@@ -14,7 +14,7 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/freeport"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // Resource types of configs, and operations on them.

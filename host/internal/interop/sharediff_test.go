@@ -14,7 +14,7 @@ import (
 
 	"trial/host/serve"
 	batches "trial/internal/record"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // shareScript sends random requests of two members for one share partition. Its choices depend only on its seed

@@ -12,7 +12,7 @@ import (
 
 	engine "trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const clusterID = "4L6g3nShT-eMCtK--X86sw"

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 const tools = "org.apache.kafka.tools."

@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/golden"
 	"trial/internal/mutant"
+	"trial/internal/testkit/golden"
 )
 
 // proofs are the script tests with a mutant that violates the tested rule.

@@ -9,7 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/golden"
+	"trial/internal/testkit/golden"
 	"trial/sim/cluster/plan"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/golden"
-	"trial/internal/tier"
+	"trial/internal/testkit/golden"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 

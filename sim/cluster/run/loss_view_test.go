@@ -8,7 +8,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestDeliveryPlansAreAsAssumed(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/lessgc"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/learn/play"
 )

@@ -7,5 +7,5 @@
 //   - each fault of a round has happened as it is written, or has a reason
 //   - nothing here lets time pass: the caller owns the clock
 //
-// Not here: how services run (sim/program, sim/bubble), their load, and their promises (sim/promise).
+// Not here: how services run (sim/program, sim/bubble), their load, and their promises (sim/service/promise).
 package rounds

@@ -12,8 +12,8 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Host is the part of a run that differs between programs and Go tests.

@@ -7,8 +7,8 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Work is the time from the acknowledgement of a record to its first effect.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 func TestASituationNeedsAnUnfinishedRecord(t *testing.T) {

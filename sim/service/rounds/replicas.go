@@ -7,7 +7,7 @@ import (
 
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // ReplicasWork is the name of the check that each living replica works again after the faults. Without it, one that survives

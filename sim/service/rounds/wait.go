@@ -3,7 +3,7 @@ package rounds
 import (
 	"time"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Wait decides how long a run waits for missing or repeated effects after the faults.

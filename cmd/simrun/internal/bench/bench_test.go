@@ -17,7 +17,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

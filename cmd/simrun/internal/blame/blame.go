@@ -7,7 +7,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Role says what a line has to do with a failure.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // scene has the events of app-1, which receives orders-0@7 with the id rec-7 at 20s, and commits at 30s.

@@ -8,7 +8,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // The methods that make each kind of request, in lower case and without underscores.

@@ -8,5 +8,5 @@
 //   - if several lines may have made a request, none is named
 //   - no text has the value of a variable
 //
-// Not here: which step of a story is wrong (sim/promise), how code is watched (sim/program), the files of the project (report).
+// Not here: which step of a story is wrong (sim/service/promise), how code is watched (sim/program), the files of the project (report).
 package blame

@@ -9,7 +9,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // hasError reports whether an event is an exception that has ended at a handler or has left the user's code.

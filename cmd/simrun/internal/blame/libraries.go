@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Behaviour is what a library does by its settings.

@@ -21,7 +21,7 @@ import (
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // bench is a cluster with quick failovers, and the options of a check of it.

@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // protocol reads the messages of one connection.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/cmd/simrun/internal/input"
-	"trial/internal/supervisor"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // agentHost is the address of loopback at which agents listen, each at a free port. No service uses it, so it identifies them.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/input"
-	"trial/internal/supervisor"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // Options say where and when a debugger attaches.

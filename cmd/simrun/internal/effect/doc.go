@@ -3,5 +3,5 @@
 //
 // A record counts as lost only when nothing has moved for longer than all timeouts that the clients have announced.
 //
-// Not here: the comparison of records with effects and its story (sim/promise), and promises about a whole result (result).
+// Not here: the comparison of records with effects and its story (sim/service/promise), and promises about a whole result (result).
 package effect

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // endpoint is a server whose calls are effects. Like a payment provider, it finishes a call although its client has died, and

@@ -12,7 +12,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // flow follows the records of a promise to their effects.

@@ -11,7 +11,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // following returns a tracker without a world that follows some promises. Each topic of theirs has a load.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {

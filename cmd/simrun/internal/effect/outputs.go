@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // outputs has what the services have written to topics and to the endpoint, for the promises about results.

@@ -6,7 +6,7 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // CheckRest checks that the services come to rest without faults. Without such a promise, it ends a wait only if no record gets its

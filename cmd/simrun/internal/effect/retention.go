@@ -7,7 +7,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // expiry has the records that brokers have deleted while faults kept the services from finishing them. No code could prevent that.

@@ -10,7 +10,7 @@ import (
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/phrase"
 	"trial/internal/wiretap"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

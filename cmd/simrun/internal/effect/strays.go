@@ -8,7 +8,7 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/phrase"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // A stray is an effect that belongs to no record. It breaks no promise, because a service may write more than the results of

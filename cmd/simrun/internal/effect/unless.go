@@ -11,8 +11,8 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Classify notes the kind and the family of a fault that has hit a node.

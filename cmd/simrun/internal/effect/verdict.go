@@ -7,7 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // CheckWorks ends the run if a promise has nothing to compare, or if no record has had an effect.

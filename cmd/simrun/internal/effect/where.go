@@ -8,7 +8,7 @@ import (
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // selection is the state of a flow with Where or Ends.

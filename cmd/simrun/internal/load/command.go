@@ -11,10 +11,10 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // A load with a command runs the user's own program again and again. Each execution is a unit. It has a machine to itself, so

@@ -10,8 +10,8 @@ import (
 	"trial/cmd/simrun/internal/world"
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Smoke tests are not written as loads. Some work only once, because they create a user with a fixed name, and some work only

@@ -7,8 +7,8 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Send is a unit that another run sends again.

@@ -9,7 +9,7 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func TestAReferenceSendsTheSameUnitsAtOtherTimes(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/stores"
 	"trial/cmd/simrun/internal/world"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // session is what a client knows after some steps.

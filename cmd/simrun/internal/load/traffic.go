@@ -16,8 +16,8 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // sendFollowers sends the other units of the entity of u.

@@ -6,8 +6,8 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // twist is what an event has changed about a unit.

@@ -12,10 +12,10 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // Question is a command for some moments and machines of a run.

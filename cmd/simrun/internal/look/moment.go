@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/world"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Moment is a time of a run.

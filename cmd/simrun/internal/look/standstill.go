@@ -11,8 +11,8 @@ import (
 	"trial/cmd/simrun/internal/stacks"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/escape"
-	"trial/internal/supervisor"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

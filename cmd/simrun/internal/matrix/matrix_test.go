@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // engine is a command that builds and keeps images. The command knows the user's contexts and sockets.

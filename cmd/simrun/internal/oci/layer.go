@@ -20,7 +20,7 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // limits bound a layer after decompression.

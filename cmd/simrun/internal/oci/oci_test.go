@@ -30,7 +30,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 func ok[T any](value T, err error) T {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 const bytecodeDir = "__pycache__"

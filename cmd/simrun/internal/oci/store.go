@@ -19,7 +19,7 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // Image is an unpacked image.

@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // The kinds of files in a mode of Linux.

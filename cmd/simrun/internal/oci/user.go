@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // The columns of /etc/passwd and /etc/group.

@@ -22,8 +22,8 @@ import (
 	"trial/internal/page"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/report/timeline"
+	"trial/sim/service/promise"
 )
 
 // The files of a run. Each folder with such files has outputFile.

@@ -7,7 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/debugger"
 	"trial/cmd/simrun/internal/spec"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // debugMargin is the time before the record of a failure at which a debugger attaches. Its agent shifts the times of a run a little.

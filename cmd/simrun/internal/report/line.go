@@ -10,7 +10,7 @@ import (
 	"trial/cmd/simrun/internal/look"
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Line is the command line that repeats a run.

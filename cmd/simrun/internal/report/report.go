@@ -14,12 +14,12 @@ import (
 	"trial/cmd/simrun/internal/world"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Verdict is the result of a trial.

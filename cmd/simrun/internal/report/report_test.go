@@ -17,10 +17,10 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/escape"
-	"trial/internal/supervisor"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 const keptPromise = "at-least-once from orders to invoices"

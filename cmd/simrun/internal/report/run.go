@@ -10,8 +10,8 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Run is the input and the outcome of one run.

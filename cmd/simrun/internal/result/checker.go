@@ -9,7 +9,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/stores"
 	"trial/cmd/simrun/internal/world"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"trial/cmd/simrun/internal/result/compare"
 	"trial/cmd/simrun/internal/spec"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // judgeLine is a line that the command of the promise judge gets.

@@ -12,7 +12,7 @@ import (
 	"trial/cmd/simrun/internal/result/compare"
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // comparer compares the result of a run with those of its references.

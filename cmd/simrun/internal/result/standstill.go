@@ -11,7 +11,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // standstill has the signs that the services of a reference have stopped to work. A run that stops at the same record has the same

@@ -14,7 +14,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // objection says why a statement does not hold.

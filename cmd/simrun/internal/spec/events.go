@@ -9,8 +9,8 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // whyNotEvent returns why the loads cannot have an event, or "".

@@ -13,7 +13,7 @@ import (
 
 	"trial/cmd/simrun/internal/input"
 	"trial/internal/textfile"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 const largestSpec = 1 << 20

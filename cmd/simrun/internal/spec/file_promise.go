@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/cmd/simrun/internal/formula"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func (v value) promise(name string) *Promise {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func (f *Flags) changePromises(s *Spec) error {

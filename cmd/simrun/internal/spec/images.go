@@ -17,9 +17,9 @@ import (
 	"trial/cmd/simrun/internal/oci"
 	"trial/cmd/simrun/internal/project"
 	"trial/internal/kafkadist"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // Container says how a service runs an image. What it and the service leave empty comes from the image.

@@ -15,7 +15,7 @@ import (
 	"trial/cmd/simrun/internal/input"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // Load is a stream of records for a topic, of HTTP requests for a service, of sequences of steps, or of executions of a command.

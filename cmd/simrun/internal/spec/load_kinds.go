@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // The rates of loads that start a program for each unit: a command, or the client of a database.

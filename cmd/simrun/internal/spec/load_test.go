@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // loadOf returns the load of a file.

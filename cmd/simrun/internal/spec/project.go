@@ -11,9 +11,9 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"trial/cmd/simrun/internal/project"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // ofProject is the part of a Service that only those of a Compose file have.

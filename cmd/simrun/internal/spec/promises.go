@@ -13,8 +13,8 @@ import (
 	"trial/cmd/simrun/internal/result/compare"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Promise is what a service guarantees.

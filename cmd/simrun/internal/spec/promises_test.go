@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func promising(topics string, promises ...*Promise) (*Spec, error) {

@@ -7,7 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/formula"
 	"trial/internal/xslices"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // The kinds of promises that only simrun try has.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/project"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // Service is a program with its replicas. program.Service describes the fields.

@@ -16,8 +16,8 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Spec describes a trial. It comes from flags or from a file, and Complete checks it and adds the defaults.

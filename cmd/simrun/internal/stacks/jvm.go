@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/internal/jvmcode"
+	"trial/sim/program/jvmcode"
 )
 
 var (

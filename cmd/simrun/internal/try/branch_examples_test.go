@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/service"
 )
 

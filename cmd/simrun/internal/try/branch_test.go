@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/supervisor"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // tickingTrial has a service that starts processes, and one round with a kill.

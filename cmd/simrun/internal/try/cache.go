@@ -18,7 +18,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/kafkadist"
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // cache keeps the archives of services between calls. Only speed depends on it, so its errors are not reported. Calls need no

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // shopTrial returns a trial of testdata/shop, which a script starts with a command such as java.

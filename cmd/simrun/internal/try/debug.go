@@ -12,8 +12,8 @@ import (
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/phrase"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // debugPatience replaces Options.Patience, because an expression or a traced program may compute for long.

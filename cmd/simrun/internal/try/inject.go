@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"trial/faults"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

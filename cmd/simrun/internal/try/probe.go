@@ -15,8 +15,8 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/wire"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // topicsSeen has the topics that the services have used, without those of Kafka itself and the inner ones of Kafka Streams.

@@ -8,8 +8,8 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

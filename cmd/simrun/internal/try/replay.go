@@ -14,9 +14,9 @@ import (
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/promise"
 	"trial/sim/report/explain"
 	"trial/sim/report/why"
+	"trial/sim/service/promise"
 )
 
 // checkReplay returns an error unless a trial is one run that repeats. who needs that.

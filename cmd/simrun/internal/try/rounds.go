@@ -8,8 +8,8 @@ import (
 	"trial/cmd/simrun/internal/load"
 	"trial/cmd/simrun/internal/spec"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -17,7 +17,7 @@ import (
 	"trial/cmd/simrun/internal/world"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // stand is a trial whose programs only sleep. In their place a simulated client copies the records from orders to invoices.

@@ -12,8 +12,8 @@ import (
 	"trial/cmd/simrun/internal/report"
 	"trial/cmd/simrun/internal/result"
 	"trial/cmd/simrun/internal/world"
-	"trial/internal/supervisor"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 	"trial/sim/service"
 )
 

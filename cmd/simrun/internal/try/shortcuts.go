@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/report"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // The runs without shortcuts may take so much real time, and so many times as long as the run that has failed. A loop without

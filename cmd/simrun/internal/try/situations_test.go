@@ -13,8 +13,8 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 func TestEventsChangeTheLoad(t *testing.T) {

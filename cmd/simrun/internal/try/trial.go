@@ -16,8 +16,8 @@ import (
 	"trial/cmd/simrun/internal/result"
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/world"
-	"trial/internal/supervisor"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 	"trial/sim/service"
 )
 

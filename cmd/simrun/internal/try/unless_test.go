@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/report"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 func TestAPromiseWithExceptionsHoldsInTheOtherRounds(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"hash/crc32"
 
-	"trial/internal/supervisor"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // event is a system call, with the checksum and the beginning of its data.

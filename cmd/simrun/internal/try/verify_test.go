@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 func TestTwoRunsDifferInTheWholeDataOfACall(t *testing.T) {

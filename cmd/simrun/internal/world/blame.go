@@ -8,7 +8,7 @@ import (
 	"trial/cmd/simrun/internal/blame"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

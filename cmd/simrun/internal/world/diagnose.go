@@ -14,10 +14,10 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/engine/kafka"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // Broken ends the run, because a service does not work.

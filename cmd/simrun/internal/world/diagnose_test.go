@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/internal/supervisor"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 func TestOnlyVersionsThatKafkaHasRemovedAreTooOld(t *testing.T) {

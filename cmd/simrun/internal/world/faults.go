@@ -7,8 +7,8 @@ import (
 	"trial/engine"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // SkippedFault is a fault of a run that has not happened, or not as it is written.

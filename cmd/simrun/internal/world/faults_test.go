@@ -7,8 +7,8 @@ import (
 
 	"trial/cmd/simrun/internal/spec"
 	"trial/faults"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/supervisor"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 // peer has the events of a connection that HTTP does not need.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 // written is a connection that keeps what it gets.

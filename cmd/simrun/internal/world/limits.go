@@ -8,7 +8,7 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 )
 
 // passwords returns what may be the password of a machine.

@@ -9,13 +9,13 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
 	"trial/sim/report/explain"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Outcome is how the run of a world has ended.

@@ -10,8 +10,8 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/sim/promise"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"trial/internal/supervisor"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 )
 
 // status is what other goroutines may know of a run.

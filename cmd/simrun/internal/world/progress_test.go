@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/supervisor"
+	"trial/sim/program/supervisor"
 )
 
 func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/promise"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

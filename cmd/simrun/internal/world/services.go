@@ -9,9 +9,9 @@ import (
 	"trial/cmd/simrun/internal/spec"
 	"trial/cmd/simrun/internal/stores"
 	"trial/internal/phrase"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/sim/program/supervisor"
 	"trial/sim/service"
 )
 

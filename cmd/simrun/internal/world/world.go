@@ -12,14 +12,14 @@ import (
 	"trial/clock"
 	"trial/cmd/simrun/internal/formats"
 	"trial/cmd/simrun/internal/spec"
-	"trial/internal/supervisor"
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/program"
-	"trial/sim/promise"
+	"trial/sim/program/supervisor"
 	"trial/sim/report/recording"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 

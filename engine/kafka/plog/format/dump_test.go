@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/record"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // dump runs DumpLogSegments on files of a directory. The tool reports problems on standard

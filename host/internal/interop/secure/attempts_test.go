@@ -19,7 +19,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/host/internal/tlsconf/tlstest"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // Users with the permissions for all operations.

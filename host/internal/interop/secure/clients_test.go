@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/host/internal/tlsconf/tlstest"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // trip is what a client program gets. It produces a record with Name as value, and consumes it as a member of the group Name.

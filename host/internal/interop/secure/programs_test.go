@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	saslOAuth "github.com/twmb/franz-go/pkg/sasl/oauth"

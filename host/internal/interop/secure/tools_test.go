@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"trial/host/internal/tlsconf/tlstest"
-	"trial/internal/tier"
+	"trial/internal/testkit/tier"
 )
 
 // The command line tools of Apache Kafka set up a user, who then uses them.

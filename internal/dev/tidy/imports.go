@@ -1,0 +1,249 @@
+package tidy
+
+import (
+	"strconv"
+	"strings"
+)
+
+// ImportRule defines the imports that are allowed for a set of packages.
+type ImportRule struct {
+	Of    []string // packages to which the rule applies
+	May   []string // packages of this module that they may import, in addition to each other
+	Third []string // third-party prefixes they may import
+	Why   string
+}
+
+// ImportRules define the import directions. For each package the first rule that matches is used. A
+// package without a rule is an error.
+var ImportRules = []ImportRule{
+	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
+	{Of: []string{"internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"disk/spill"}, Why: "only released names"},
+	{Of: []string{"internal/table"}, May: []string{"internal/prefetch"}, Why: "it stores rows, and knows nothing of their meaning"},
+	{Of: []string{"internal/dev/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads compiled packages and uses none"},
+	{Of: []string{"internal/detruntime"}, Why: "it edits the source of Go and knows nothing of what runs on it"},
+	{Of: []string{"internal/timers"}, May: []string{"engine"}, Why: "a table for engine, clients and simulator, which knows none of them"},
+	{Of: []string{"internal/page"}, May: []string{"internal/testkit/pagetest"}, Why: "it holds files for a browser; what they show comes as bytes"},
+	{Of: []string{"internal/testkit/pagetest"}, May: []string{"internal/testkit/tier"}, Why: "it starts browser tests, and knows nothing of what they test"},
+	{Of: []string{"internal/process"}, Why: "it knows the runtime and nothing of what runs in the processes"},
+	{Of: []string{"sim/program/supervisor"}, May: []string{"engine", "disk/simdisk", "clock", "clock/virtual"}, Third: []string{"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"}, Why: "it knows Linux and the simulated disk, and neither Kafka nor the simulator"},
+	{Of: []string{"sim/program/supervisor/conformance"}, Why: "tests alone, which compare the supervisor with Linux"},
+	{Of: []string{"sim/program/classfile"}, Why: "it turns bytes into bytes"},
+	{Of: []string{"sim/program/jvmcode"}, May: []string{"sim/program/classfile"}, Why: "it reads and rewrites classes, and does not know how a JVM runs"},
+	{Of: []string{"internal/kubeyaml"}, May: []string{"internal/textfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no kind of resource"},
+	{Of: []string{"internal/tlsend"}, Why: "it turns bytes into bytes"},
+	{Of: []string{"internal/dev/mutation/planted"}, Why: "every package of a mutated engine imports it"},
+	{Of: []string{"internal/dev/mutation/runner"}, May: []string{"internal/dev/mutation/planted", "internal/dev/oracle", "internal/lessgc", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},
+	{Of: []string{"internal/dev/oracle"}, May: []string{"sim", "net/simnet", "disk/simdisk", "engine", "engine/kafka", "engine/kafka/view", "client/requests", "clock", "internal/record", "internal/record/codec", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/klauspost/compress"}, Why: "a replay needs one broker and no checker"},
+	{Of: []string{"internal/dev/oracle/sequences"}, May: []string{"internal/dev/oracle", "sim/cluster/plan", "sim/cluster/world", "engine/kafka/control/image", "checks", "client/requests", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it sends requests to any engine, and compares nothing"},
+	{Of: []string{"internal/dev/mutation"}, May: []string{"internal/dev/mutation/planted", "internal/xslices"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads the engine as source, and runs it in other processes"},
+	{Of: []string{"internal/release/binary"}, Why: "it runs the go command"},
+	{Of: []string{"internal/release/pack"}, Why: "it writes archives of given files"},
+	{Of: []string{"internal/release"}, May: []string{"internal/release/binary", "internal/release/pack"}, Third: []string{"golang.org/x/mod"}, Why: "it handles this module as files"},
+	{Of: []string{"internal/dev/tidy"}, May: []string{"internal/dev/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "the rules must not depend on what they rule"},
+	{Of: []string{"internal/freeport"}, Why: "it finds ports, and starts no server"},
+	{Of: []string{"internal/kafkadist"}, Why: "it finds jars and JDKs, and starts no broker"},
+	{Of: []string{"internal/testkit/tier"}, May: []string{"internal/kafkadist"}, Why: "it selects tests, and knows nothing of what they test"},
+	{Of: []string{"internal/dev/tutorial"}, Why: "its tests use the command and the packages as a reader of the manual does"},
+	{Of: []string{"internal/testkit/golden"}, Why: "stories know nobody's commands: whoever has a world brings them"},
+	{Of: []string{"engine"}, May: []string{"clock"}, Why: "the contract stands alone, so that any engine can be plugged in"},
+	{Of: []string{"internal/testkit/echo", "internal/testkit/enginetest"}, May: []string{"engine", "clock", "internal/testkit/echo", "internal/must"}, Third: []string{"github.com/google/go-cmp", "go.uber.org/goleak"},
+		Why: "programs that prove the contract must not know a host"},
+	{Of: []string{"engine/kafka/view"}, Why: "facts are values"},
+	{Of: []string{"engine/kafka/..."}, May: []string{"internal/prefetch", "engine", "clock", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/record", "internal/record/codec", "internal/timers", "internal/wire", "internal/xslices", "engine/kafka/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "the engine is a function of its events: never sim, host, net, disk, faults, checks, client"},
+	{Of: []string{"internal/record"}, May: []string{"internal/record/codec"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a format, no behaviour"},
+	{Of: []string{"internal/record/codec"}, May: []string{"internal/reuse"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"}, Why: "bytes to bytes: it knows no batch"},
+	{Of: []string{"internal/wire"}, May: []string{"internal/record"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "framing and encoding only"},
+	{Of: []string{"internal/wire/shapegen"}, Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a generator reads kmsg and writes source; nothing imports it"},
+	{Of: []string{"internal/wiretap"}, May: []string{"checks/history", "clock", "internal/record", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it sees frames only, not clients or brokers"},
+	{Of: []string{"client/workload"}, May: []string{"engine", "clock", "checks/history", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/mutant", "internal/javahash", "internal/timers", "client/...", "engine/kafka/setup", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "as the clients; package setup only turns users, ACLs and quotas into requests"},
+	{Of: []string{"client/zookeeper"}, May: []string{"engine", "clock", "checks/znodes", "internal/timers"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kbin"}, Why: "it talks to any release of ZooKeeper by wire"},
+	{Of: []string{"client/..."}, May: []string{"engine", "clock", "checks/history", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/mutant", "internal/javahash", "internal/timers", "client/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "clients talk to any broker by wire, never to our engine's insides"},
+	{Of: []string{"checks/history"}, May: []string{"internal/prefetch", "clock", "disk/spill", "internal/table"}, Why: "what was observed is independent of who observed it"},
+	{Of: blackBox, May: append([]string{"checks", "checks/history", "clock", "internal/table"}, blackBox...), Third: []string{"github.com/anishathalye/porcupine"},
+		Why: "black-box checkers get a history and checks.Allowances, and know no engine, fact or disk"},
+	{Of: []string{"checks/internal/whitebox/invariant"}, May: []string{"internal/prefetch", "engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/javahash", "internal/table", "internal/timers", "internal/xslices"},
+		Why: "white-box judges see facts and views, not the engine"},
+	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/internal/whitebox/background", "checks/panel"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
+		Why: "for another engine they get the facts that the network and the disks show"},
+	{Of: []string{"checks/responses"}, May: []string{"engine", "engine/kafka/view", "engine/kafka/control/image", "engine/kafka/control/configs", "clock", "checks", "checks/internal/pace", "internal/javahash", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},
+	{Of: []string{"checks/znodes"}, May: []string{"clock", "checks", "internal/xslices"}, Third: []string{"github.com/anishathalye/porcupine"}, Why: "it knows ZooKeeper only by its responses"},
+	{Of: []string{"checks/access"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "internal/xslices"}, Why: "it decides from metadata records, without the authorizer of the engine"},
+	{Of: []string{"checks", "checks/..."}, May: []string{"internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers", "internal/xslices"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"},
+		Why: "judges know histories and bytes, with decoders of their own, so that a codec bug shows"},
+	{Of: []string{"faults"}, May: []string{"clock", "engine", "internal/xslices"}, Why: "faults find the leader through a small interface, never through a Kafka type"},
+	{Of: []string{"clock/virtual"}, May: []string{"clock", "internal/must"}, Why: "the timeline knows instants and tasks, not who set them"},
+	{Of: []string{"clock/real"}, May: []string{"clock"}, Why: "the machine's clock is the real host's"},
+	{Of: []string{"net/simnet", "disk/simdisk"}, May: []string{"internal/prefetch", "clock", "clock/virtual", "engine", "internal/must", "internal/reuse"}, Why: "simulated devices know the contract and the timeline"},
+	{Of: []string{"internal/testkit/disktest"}, May: []string{"engine", "clock"}, Third: []string{"github.com/google/go-cmp"}, Why: "one suite for every disk"},
+	{Of: []string{"net/tcpnet", "disk/osdisk"}, May: []string{"clock", "engine", "internal/must"}, Third: []string{"golang.org/x/sys"},
+		Why: "the real edge knows the contract and the operating system"},
+	{Of: []string{"sim"}, May: []string{"engine", "clock", "clock/virtual", "net/simnet", "disk/simdisk", "faults", "internal/must"}, Why: "the simulator is engine-neutral: programs and judges arrive by interface"},
+	{Of: []string{"sim/testhost"}, May: []string{"internal/lessgc", "sim", "engine", "clock", "net/simnet", "disk/simdisk"}, Why: "tests of every engine and client use it"},
+	{Of: []string{"sim/climate"}, May: []string{"engine", "clock", "net/simnet", "disk/simdisk"}, Why: "what plans of every system have in common, and nothing else of them"},
+	{Of: []string{"sim/inject"}, May: []string{"sim", "faults", "engine", "clock", "disk/simdisk"}, Why: "it serves the runners of every system"},
+	{Of: []string{"sim/trialrun"}, May: []string{"internal/textfile", "sim", "sim/climate", "sim/inject", "engine", "clock", "faults", "net/simnet", "disk/simdisk", "internal/xslices"}, Why: "engine-neutral as sim is, and all that it shows another module can import"},
+	{Of: []string{"host"}, May: []string{"engine", "clock", "clock/real", "net/tcpnet", "disk/osdisk", "internal/must"}, Third: []string{"golang.org/x/sys"},
+		Why: "the real host is engine-neutral"},
+	{Of: []string{"sim/cluster/plan"}, May: []string{"internal/phrase", "internal/javahash", "sim/climate", "faults", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/xslices"},
+		Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
+	{Of: []string{"sim/cluster/situation"}, May: []string{"sim/cluster/plan", "faults", "engine", "client/workload", "clock", "internal/must", "internal/xslices"},
+		Why: "it chooses faults for brokers, and runs nothing"},
+	{Of: []string{"sim/cluster/scenario"}, May: []string{"sim/cluster/situation", "internal/must", "sim/assume", "sim/service", "sim/cluster/plan", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/control/configs", "client", "client/workload", "clock", "internal/mutant", "internal/xslices"},
+		Why: "scenarios generate plans and run nothing"},
+	{Of: []string{"sim/cluster/world"}, May: []string{"client/zookeeper", "sim/cluster/plan", "sim", "sim/inject", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "net/simnet", "internal/must", "internal/wire", "internal/record", "internal/javahash", "internal/timers", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the simulated cluster does not know the run that it is part of"},
+	{Of: []string{"sim/cluster/internal/audit"}, May: []string{"internal/wiretap", "sim/cluster/plan", "sim/cluster/world", "sim", "engine", "engine/kafka/view", "engine/kafka/ondemand", "checks/access", "clock", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, and not the engine's table of permissions"},
+	{Of: []string{"sim/cluster/run"}, May: []string{"client/zookeeper", "internal/wiretap", "sim/cluster/internal/audit", "internal/reuse", "internal/table", "sim/cluster/plan", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a run takes any plan, whatever scenario it comes from"},
+	{Of: []string{"cmd/simrun/internal/explore"}, May: []string{"sim/cluster/situation", "checks/bytes", "client/workload", "sim/cluster/plan", "sim/cluster/scenario", "sim/cluster/run", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/view", "checks", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it chooses plans and observes runs; others run them, and keep files"},
+	{Of: []string{"sim/cluster"}, May: []string{"sim/cluster/...", "faults", "engine", "engine/...", "client/...", "checks", "checks/...", "clock", "internal/mutant", "internal/must", "internal/record", "internal/textfile", "internal/wire", "net/simnet", "disk/simdisk", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the one place where Kafka meets the simulator"},
+	{Of: []string{"sim/report/recording"}, May: []string{"sim", "sim/cluster", "engine", "engine/kafka/view", "client/workload", "checks", "checks/bytes", "checks/history", "clock", "internal/record", "internal/wire", "internal/wiretap", "internal/phrase", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it keeps what happened, and knows nothing of who asks"},
+	{Of: []string{"sim/report/explain"}, May: []string{"internal/wire", "sim/report/recording", "sim/cluster", "engine", "engine/kafka/view", "checks", "checks/history", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+		Why: "it makes sentences from a recording, and knows nothing of who prints them"},
+	{Of: []string{"cmd/simrun/internal/matrix"}, May: []string{"sim/assume", "sim/strimzi", "sim/cluster", "client/workload", "internal/xslices", "sim/cluster/plan", "internal/phrase"}, Why: "combinations of settings are clusters that it asks others about"},
+	{Of: []string{"cmd/simrun/internal/sizing"}, May: []string{"internal/amount", "sim/assume", "sim/cluster", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
+	{Of: []string{"cmd/simrun/internal/formats"}, May: []string{"internal/phrase", "internal/textfile", "internal/xslices"},
+		Third: []string{"github.com/twmb/avro", "github.com/twmb/franz-go/pkg/sr", "github.com/bufbuild/protocompile", "google.golang.org/protobuf", "github.com/santhosh-tekuri/jsonschema/v6"}, Why: "each format has its own library"},
+	{Of: []string{"cmd/simrun/internal/exchange"}, Why: "it reads bytes"},
+	{Of: []string{"cmd/simrun/internal/relaunch"}, Why: "it starts a container, and knows nothing of a trial"},
+	{Of: []string{"cmd/simrun/internal/oci"}, May: []string{"sim/program/supervisor"}, Third: []string{"github.com/google/go-containerregistry"}, Why: "it turns images into the files of machines, and runs none"},
+	{Of: []string{"cmd/simrun/internal/result/compare", "cmd/simrun/internal/stores"}, Why: "they know rows, and nothing of a run"},
+	{Of: []string{"cmd/simrun/internal/formula"}, May: []string{"cmd/simrun/internal/result/compare"}, Third: []string{"github.com/expr-lang/expr"}, Why: "it evaluates expressions about rows"},
+	{Of: []string{"cmd/simrun/internal/stacks"}, May: []string{"sim/program/jvmcode", "internal/phrase", "internal/xslices"}, Why: "it reads text"},
+	{Of: []string{"sim/assume"}, May: []string{"internal/phrase"}, Why: "plain values that every answer may use"},
+	{Of: []string{"sim/report/why"}, May: []string{"sim/report/recording", "sim/report/explain", "sim/cluster", "clock", "internal/xslices"}, Why: "it runs plans again and compares results; others print them"},
+	{Of: []string{"sim/learn/stories"}, May: []string{"sim/cluster/run", "sim/cluster/world", "sim/cluster", "sim/cluster/plan", "sim/learn/play", "sim/report/recording", "client", "engine/kafka/view", "engine/kafka/control/configs", "checks/history", "clock", "internal/spell", "internal/xslices", "internal/phrase"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it describes runs and counts what happened in them; others print and control them"},
+	{Of: []string{"sim/learn/play"}, May: []string{"internal/wiretap", "sim", "sim/cluster/...", "engine", "engine/kafka/view", "checks", "checks/history", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices", "internal/phrase"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it shows a run and adds lines to its plan; its host drives it"},
+	{Of: []string{"sim/report/timeline"}, May: []string{"internal/wiretap", "sim/report/recording", "sim/report/explain", "sim/cluster", "engine", "engine/kafka/view", "client/workload", "checks", "checks/history", "clock", "internal/page", "internal/xslices"}, Why: "it makes the data of a page from a recording, and knows nothing of who opens it"},
+	{Of: []string{"internal/site"}, May: []string{"internal/page"}, Why: "it writes files, and the Go command builds the simulator"},
+	{Of: []string{"internal/site/worker"}, May: []string{"sim/learn/play", "sim/learn/stories", "sim/report/recording", "sim/report/timeline", "clock"}, Why: "a host of the session, as simrun play is"},
+	{Of: []string{"sim/strimzi"}, May: []string{"sim/assume", "internal/amount", "internal/kubeyaml", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
+		Why: "a description of a cluster becomes plans; running them is others' work"},
+	{Of: []string{"host/internal/tlsconf/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
+	{Of: []string{"host/internal/tlsconf"}, May: []string{"internal/textfile"}, Third: []string{"github.com/pavlo-v-chernykh/keystore-go", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}, Why: "it knows certificates and configs, neither brokers nor their host"},
+	{Of: []string{"internal/testkit/oauthtest"}, Third: []string{"github.com/go-jose/go-jose"}, Why: "it issues tokens and knows nothing of their use"},
+	{Of: []string{"host/internal/oauth"}, May: []string{"engine/kafka/sasl", "host/internal/tlsconf", "internal/textfile"}, Third: []string{"github.com/go-jose/go-jose"},
+		Why: "it knows tokens and identity providers, neither brokers nor their host"},
+	{Of: []string{"cmd/simrun/internal/kafkaenv"}, May: []string{"engine/kafka/control/configs", "engine/kafka/sasl", "internal/clientfile", "internal/configfile", "internal/textfile", "internal/xslices"}, Why: "it translates variables to configs, and starts nothing"},
+	{Of: []string{"internal/configfile"}, May: []string{"internal/textfile"}, Third: []string{"github.com/magiconair/properties"}, Why: "it reads files and variables, and knows no config of a broker"},
+	{Of: []string{"internal/clientfile"}, Why: "it writes text files, and knows nothing of clusters"},
+	{Of: []string{"host/internal/monitor"}, May: []string{"engine/kafka/...", "internal/record"}, Why: "it reads brokers, and knows neither HTTP nor faults"},
+	{Of: []string{"cmd/simrun/internal/metrics"}, May: []string{"host/serve", "engine/kafka/...", "clock"}, Third: []string{"github.com/prometheus"}, Why: "it reads a running cluster, which needs no Prometheus without it"},
+	{Of: []string{"host/serve"}, May: []string{"internal/clientfile", "internal/configfile", "host/internal/oauth", "host/internal/monitor", "internal/textfile", "host", "host/internal/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "golang.org/x/sys/windows"},
+		Why: "the one place where Kafka meets the real host"},
+	{Of: []string{"host/clients"}, May: []string{"internal/textfile", "host", "host/internal/tlsconf", "internal/configfile", "internal/wire", "client", "client/workload", "checks/history", "engine", "engine/kafka/sasl", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it talks to any broker by wire; of the engine it uses only the parser of JAAS"},
+	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"internal/textfile", "cmd/simrun/internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/panel", "clock", "sim/assume", "sim/report/timeline", "internal/escape", "internal/phrase", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows a cluster only by its responses"},
+	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"cmd/simrun/internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/freeport", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/HdrHistogram", "golang.org/x/sys/unix"}, Why: "every broker is another process, Trial's own too"},
+	{Of: []string{"host/internal/interop", "host/internal/interop/secure"}, Why: "tests alone, which run the whole"},
+	{Of: []string{"sim/engines/observe"}, May: []string{"sim/cluster/plan", "checks", "checks/bytes", "client", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/wire", "internal/wiretap", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kbin"}, Why: "it reads frames and disks, and knows no process"},
+	{Of: []string{"sim/guest"}, May: []string{"sim", "sim/cluster/run", "sim/cluster/world", "engine", "faults", "sim/program/supervisor", "internal/wiretap"},
+		Why: "one layer of links for functions, programs and other brokers: it does not know how they run"},
+	{Of: []string{"sim/engines"}, May: []string{"disk/simdisk", "sim/guest", "sim", "sim/engines/observe", "sim/cluster/...", "clock", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/kafkadist", "internal/phrase", "sim/program/supervisor", "internal/textfile", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kbin", "go.yaml.in/yaml/v3"}, Why: "processes as the brokers of a run: it chooses no fault and has no checker"},
+	{Of: []string{"sim/program"}, May: []string{"sim/program/jvmcode", "engine/kafka/sasl", "engine/kafka/view", "sim/guest", "sim/program/supervisor", "internal/tlsend", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/run", "sim/cluster/world", "faults", "engine", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg", "golang.org/x/net/http2", "golang.org/x/sys"}, Why: "programs as guests of a run: it chooses no fault and checks nothing"},
+	{Of: []string{"sim/service"}, May: []string{"internal/must", "internal/phrase", "internal/xslices", "sim/cluster/plan", "faults", "engine", "clock"}, Why: "it chooses faults for services, and runs nothing"},
+	{Of: []string{"sim/service/rounds"}, May: []string{"internal/wiretap", "internal/xslices", "sim/service", "sim/service/promise", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "faults", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "programs and Go tests share it, so it does not know how services run"},
+	{Of: []string{"sim/service/promise"}, May: []string{"sim/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "sim/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
+		Why: "it reads what happened, and does not know how services run"},
+	{Of: []string{"cmd/simrun/internal/project"}, May: []string{"cmd/simrun/internal/kafkaenv", "sim/strimzi", "sim/cluster", "clock", "host/serve", "engine/kafka/control/configs", "internal/phrase", "internal/textfile", "internal/xslices"},
+		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "github.com/sirupsen/logrus", "github.com/spf13/pflag", "mvdan.cc/sh/v3"}, Why: "it reads a project, and does not know how services run"},
+	{Of: []string{"cmd/simrun/internal/spec"}, May: []string{"cmd/simrun/internal/formats", "cmd/simrun/internal/formula", "cmd/simrun/internal/input", "cmd/simrun/internal/oci", "cmd/simrun/internal/project", "cmd/simrun/internal/result/compare", "clock", "faults", "internal/escape", "internal/kafkadist", "internal/kubeyaml", "internal/spell", "sim/program/supervisor", "internal/textfile", "internal/wire", "sim/cluster/...", "sim/engines", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "golang.org/x/net/http/httpguts", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
+	{Of: []string{"cmd/simrun/internal/blame"}, May: []string{"internal/xslices", "sim/program", "sim/service/promise"}, Why: "it reads the events of a run that has ended"},
+	{Of: []string{"cmd/simrun/internal/world"}, May: []string{"cmd/simrun/internal/blame", "cmd/simrun/internal/project", "cmd/simrun/internal/formats", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "checks", "clock", "engine", "engine/kafka", "faults", "sim/program/supervisor", "sim", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "it runs machines, and knows neither the load nor its effects"},
+	{Of: []string{"cmd/simrun/internal/load"}, May: []string{"cmd/simrun/internal/exchange", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "client", "clock", "faults", "sim/program/supervisor", "sim/cluster", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it sends, and checks no promise"},
+	{Of: []string{"cmd/simrun/internal/effect"}, May: []string{"cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/spec", "cmd/simrun/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it knows one run"},
+	{Of: []string{"cmd/simrun/internal/result"}, May: []string{"cmd/simrun/internal/effect", "cmd/simrun/internal/formula", "cmd/simrun/internal/load", "cmd/simrun/internal/result/compare", "cmd/simrun/internal/spec", "cmd/simrun/internal/stores", "cmd/simrun/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it asks for other runs, and starts none"},
+	{Of: []string{"cmd/simrun/internal/look"}, May: []string{"cmd/simrun/internal/input", "cmd/simrun/internal/spec", "cmd/simrun/internal/stacks", "cmd/simrun/internal/world", "clock", "internal/escape", "sim/program/supervisor", "sim/cluster", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it gets a world at a moment"},
+	{Of: []string{"cmd/simrun/internal/debugger"}, May: []string{"cmd/simrun/internal/input", "sim/program/supervisor", "sim/program", "sim/service/promise"},
+		Why: "it knows one machine and the protocols of debuggers, and no verdict"},
+	{Of: []string{"cmd/simrun/internal/report"}, May: []string{"cmd/simrun/internal/blame", "cmd/simrun/internal/debugger", "internal/textfile", "cmd/simrun/internal/effect", "cmd/simrun/internal/input", "cmd/simrun/internal/load", "cmd/simrun/internal/look", "cmd/simrun/internal/result/...", "cmd/simrun/internal/spec", "cmd/simrun/internal/world", "clock", "engine/kafka/control/configs", "internal/escape", "internal/page", "sim/program/supervisor", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it reads runs that have ended"},
+	{Of: []string{"cmd/simrun/internal/try"}, May: []string{"cmd/simrun/internal/debugger", "cmd/simrun/internal/effect", "cmd/simrun/internal/input", "cmd/simrun/internal/load", "cmd/simrun/internal/look", "cmd/simrun/internal/report", "cmd/simrun/internal/result", "cmd/simrun/internal/spec", "cmd/simrun/internal/world", "clock", "faults", "internal/kafkadist", "sim/program/supervisor", "internal/wire", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it chooses the runs; others describe, play and report them"},
+	{Of: []string{"examples/programs/...", "examples/projects"}, Third: []string{"github.com/twmb/franz-go/pkg/kgo"}, Why: "a service on trial knows nothing of Trial"},
+	{Of: []string{"sim/bubble"}, May: []string{"sim/guest", "internal/tlsend", "sim/program", "internal/reuse", "internal/escape", "internal/wiretap", "sim/cluster/run", "sim/cluster/world", "sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
+	{Of: []string{"sim/bubble/acked"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a hook of one client, which knows nothing of where it runs"},
+	{Of: []string{"sim/bubble/kfake"}, May: []string{"sim/bubble", "sim/cluster", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
+	{Of: []string{"sim/simtest/gen"}, May: []string{"sim/cluster", "faults", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
+		Why: "generators make plans; they run nothing"},
+	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"cmd/simrun/internal/input", "cmd/simrun/internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile", "cmd/simrun/internal/explore", "cmd/simrun/internal/metrics", "internal/clientfile", "internal/escape", "internal/xslices"},
+		Third: []string{"software.sslmate.com/src/go-pkcs12"}, Why: "the work of the commands, without their flags"},
+	{Of: []string{"cmd/simtest"}, May: []string{"internal/detruntime", "internal/escape"}, Why: "it must compile quickly"},
+	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"cmd/simrun/internal/...", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/testkit/pagetest", "internal/phrase", "internal/process", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap", "internal/configfile", "internal/xslices"},
+		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/sys", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
+}
+
+var blackBox = []string{"checks/internal/blackbox", "checks/internal/blackbox/partlog", "checks/internal/blackbox/linear", "checks/internal/blackbox/txns", "checks/internal/blackbox/groups", "checks/internal/blackbox/shares", "checks/internal/blackbox/removal"}
+
+// Imports reports imports that no rule allows.
+func (t *Tree) Imports() []string {
+	var bad []string
+	for _, f := range t.Files {
+		if f.Test {
+			continue
+		}
+		rule := ruleFor(f.Pkg)
+		if rule == nil {
+			bad = append(bad, f.Path+": no import rule covers package "+f.Pkg+"; add one with its reason to internal/dev/tidy/imports.go")
+			continue
+		}
+		for _, im := range f.AST.Imports {
+			p, _ := strconv.Unquote(im.Path.Value)
+			if !rule.allows(f.Pkg, p) {
+				bad = append(bad, t.Pos(im)+": "+f.Pkg+" must not import "+p+": "+rule.Why)
+			}
+		}
+	}
+	return bad
+}
+
+func ruleFor(pkg string) *ImportRule {
+	for i := range ImportRules {
+		if under(pkg, ImportRules[i].Of...) {
+			return &ImportRules[i]
+		}
+	}
+	return nil
+}
+
+func (r *ImportRule) allows(pkg, imported string) bool {
+	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
+		return own == pkg || under(own, r.May...)
+	}
+	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
+		return true // the standard library: see Banned
+	}
+	for _, third := range r.Third {
+		if strings.HasPrefix(imported, third) {
+			return true
+		}
+	}
+	return false
+}

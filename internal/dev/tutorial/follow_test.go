@@ -1,0 +1,160 @@
+package tutorial
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/testkit/tier"
+)
+
+const root = "../../.."
+
+// allTests is the only command of a page that does not run here. It is a step of .ci/run.
+const allTests = "go test ./..."
+
+// The commands with a report are the subtests failure, test and pass. So -skip '//pass' leaves out the costly ones.
+func TestAReaderFollows(t *testing.T) {
+	tier.Need(t, tier.Full, "it installs packages of other languages, and runs whole trials")
+	pages := must(filepath.Glob(filepath.Join(root, "docs/start/*.md")))
+	if len(pages) < 4 {
+		t.Fatalf("docs/start has only the pages %q", pages)
+	}
+	for _, file := range append(pages, filepath.Join(root, "README.md")) {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) { follow(t, file) })
+	}
+}
+
+func follow(t *testing.T, file string) {
+	r, page := newReader(t), string(must(os.ReadFile(file)))
+	fresh, growth := page, 0
+	for _, s := range stepsOf(page) {
+		switch {
+		case s.file != "":
+			r.save(filepath.Join(r.dir, s.file), s.text)
+		case s.command == "":
+			r.change(t, s)
+		case s.command == allTests:
+		case s.quote == "" && !s.fails:
+			r.expect(t, s)
+		default:
+			t.Run(subtest(s), func(t *testing.T) {
+				output := r.expect(t, s)
+				if s.quote != "" && os.Getenv("UPDATE_GOLDEN") != "" {
+					quote, at := requoted(s.quote, r.asPrinted(output)), s.at+growth
+					fresh, growth = fresh[:at]+quote+fresh[at+len(s.quote):], growth+len(quote)-len(s.quote)
+					must(0, os.WriteFile(file, []byte(fresh), 0o666))
+				} else if parts := missing(s.quote, output); len(parts) > 0 {
+					t.Errorf("%s does not print %q:\n%s", s.command, parts, output)
+				}
+			})
+		}
+	}
+}
+
+func subtest(s step) string {
+	switch {
+	case s.quote == "":
+		return "test"
+	case s.fails:
+		return "failure"
+	}
+	return "pass"
+}
+
+// reader has a shell, which begins in an empty folder that stands for the clone.
+type reader struct {
+	in        io.Writer
+	out       *bufio.Reader
+	home, dir string   // the parent of the clone, and the current folder of the shell
+	saved     []string // files
+}
+
+// prelude lets the go commands of the clone read the checkout, so that they share its build cache and write nothing into it.
+const prelude = `
+clone=$PWD
+go() {
+  [ "$PWD" = "$clone" ] || { command go "$@"; return; }
+  local arg last args=()
+  for arg; do
+    [ "$last" != -o ] || arg=$clone/$arg
+    args+=("$arg") last=$arg
+  done
+  command go -C "$CHECKOUT" "${args[@]}"
+}
+`
+
+// mavenRepository replaces the user's, which must get no artifact of a test.
+var mavenRepository = filepath.Join(must(os.UserCacheDir()), "trial", "test-repository")
+
+func newReader(t *testing.T) *reader {
+	r := &reader{home: t.TempDir()}
+	r.dir = filepath.Join(r.home, "trial")
+	bin := filepath.Join(r.home, "bin")
+	must(0, os.Mkdir(r.dir, 0o777))
+	shell := exec.Command(tier.Tool(t, "bash"))
+	shell.Dir = r.dir
+	shell.Env = append(shell.Environ(), "CHECKOUT="+must(filepath.Abs(root)), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"),
+		"MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -Dmaven.repo.local="+mavenRepository, "GRADLE_OPTS="+os.Getenv("GRADLE_OPTS")+" -Dorg.gradle.daemon=false",
+		"TRIAL_SIMRUN=", "TRIAL_REPLAY=", "TRIAL_SUMMARY=")
+	in := must(shell.StdinPipe())
+	r.in, r.out = in, bufio.NewReader(must(shell.StdoutPipe()))
+	must(0, shell.Start())
+	t.Cleanup(func() {
+		in.Close()
+		_ = shell.Wait() // its status is that of the last command
+	})
+	must(io.WriteString(in, prelude))
+	return r
+}
+
+// expect runs the command of a step, checks its status, and returns its output.
+func (r *reader) expect(t *testing.T, s step) string {
+	begun, log := time.Now(), filepath.Join(r.home, "output")
+	command := strings.ReplaceAll(s.command, "~/.m2/repository", "'"+mavenRepository+"'")
+	must(fmt.Fprintf(r.in, "{ %s\n} </dev/null >'%s' 2>&1; echo \"$? $PWD\"\n", command, log))
+	status, dir, _ := strings.Cut(strings.TrimSpace(must(r.out.ReadString('\n'))), " ")
+	r.dir = dir
+	output := string(must(os.ReadFile(log)))
+	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once")) || !s.fails && status != "0" {
+		t.Fatalf("%s has the status %s, and must fail: %t\n%s", s.command, status, s.fails, output)
+	}
+	t.Logf("%.0f s: %s\n%s", time.Since(begun).Seconds(), s.command, output)
+	return output
+}
+
+// asPrinted gives the paths in an output the home folder of a reader.
+func (r *reader) asPrinted(output string) string {
+	return strings.ReplaceAll(output, r.home, "/home/you")
+}
+
+func (r *reader) save(file, text string) {
+	must(0, os.WriteFile(file, []byte(text), 0o666))
+	if !slices.Contains(r.saved, file) {
+		r.saved = append(r.saved, file)
+	}
+}
+
+func (r *reader) change(t *testing.T, s step) {
+	for _, file := range r.saved {
+		if text := string(must(os.ReadFile(file))); strings.Count(text, s.old) == 1 {
+			r.save(file, strings.Replace(text, s.old, s.new, 1))
+			return
+		}
+	}
+	t.Fatalf("no saved file has these lines exactly once:\n%s", s.old)
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
