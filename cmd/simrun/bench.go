@@ -16,6 +16,7 @@ import (
 
 	"trial/cmd/simrun/internal/bench"
 	"trial/internal/amount"
+	"trial/internal/cli"
 )
 
 type benchCommand struct {
@@ -61,9 +62,9 @@ records of 100 bytes and batches of 16 KiB:
 	f.StringSliceVar(&b.Bootstrap, "bootstrap", nil, "measure the running cluster with these brokers, as `HOST:PORT`")
 	f.StringVar(&b.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
 	f.StringSliceVar(&b.Workloads, "workloads", nil, "the `names` of the workloads (default: all)")
-	f.Var(timeFlag{&b.For}, "for", "how long a measurement runs; latency runs twice and growth four times as long")
+	f.Var(cli.TimeFlag(&b.For), "for", "how long a measurement runs; latency runs twice and growth four times as long")
 	f.IntVar(&b.Rounds, "rounds", b.Rounds, "measurements of each workload on each target")
-	f.Var(timeFlag{&b.Warm}, "warm", "how long each target runs workloads before the first measurement (default 3m for Apache Kafka, else 2s or less)")
+	f.Var(cli.TimeFlag(&b.Warm), "warm", "how long each target runs workloads before the first measurement (default 3m for Apache Kafka, else 2s or less)")
 	f.Lookup("warm").DefValue = ""
 	f.IntVar(&b.Rate, "rate", b.Rate, "records a second of the workload latency")
 	f.IntVar(&b.Partitions, "partitions", b.Partitions, "partitions of the workload partitions")
@@ -72,7 +73,7 @@ records of 100 bytes and batches of 16 KiB:
 	f.StringArrayVar(&b.Set, "set", nil, "a config of the started brokers as `NAME=VALUE`; repeatable")
 	f.StringArrayVar(&b.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
 	f.StringVar(&b.Prefix, "prefix", b.Prefix, "the `text` with which the names of topics begin, before a random part")
-	f.Var(timeFlag{&b.Wait}, "wait", "how long to wait for a cluster that does not respond")
+	f.Var(cli.TimeFlag(&b.Wait), "wait", "how long to wait for a cluster that does not respond")
 	f.StringVar(&b.artifacts, "artifacts", "simrun-bench", "the `folder` for the JSON and the page; \"\" for none")
 	f.BoolVar(&b.json, "json", false, "print the result as JSON")
 	f.StringArrayVar(&b.floor, bench.FloorFlag, nil, "run a node of the floor")
@@ -92,24 +93,24 @@ func (b *benchCommand) run(cmd *cobra.Command, args []string) (err error) {
 	if err := b.options(cmd); err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	defer outliveOutput()() // else its topics would stay
-	var bar *progress
+	defer cli.OutliveOutput()() // else its topics would stay
+	var bar *cli.Progress
 	b.Progress = func(done, total int, next string) {
 		if bar == nil {
-			bar = startProgress(cmd.ErrOrStderr(), total, "measurements")
+			bar = cli.StartProgress(cmd.ErrOrStderr(), total, "measurements")
 		}
-		bar.set(done, "now "+next)
+		bar.Set(done, "now "+next)
 	}
 	result, err := bench.Run(ctx, b.Options)
 	if bar != nil {
-		bar.end()
+		bar.End()
 	}
 	if errors.Is(err, context.Canceled) {
-		err = errInterrupted
+		err = cli.ErrInterrupted
 	}
-	if result == nil && errors.Is(err, errInterrupted) && b.json {
+	if result == nil && errors.Is(err, cli.ErrInterrupted) && b.json {
 		_ = json.NewEncoder(cmd.OutOrStdout()).Encode(bench.NotStarted()) // errors of the output are ignored, as in report
 	}
 	if result == nil {
@@ -138,7 +139,7 @@ func (b *benchCommand) options(cmd *cobra.Command) (err error) {
 	if b.TopicConfigs, err = parseTopicConfigs(b.topicConfigs); err != nil {
 		return err
 	}
-	if b.Properties, err = readCommandConfig(newScreen(cmd.ErrOrStderr()), b.config); err != nil {
+	if b.Properties, err = readCommandConfig(cli.NewScreen(cmd.ErrOrStderr()), b.config); err != nil {
 		return err
 	}
 	b.Log = cmd.ErrOrStderr()
@@ -173,15 +174,15 @@ func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
 		return err
 	}
 	text = append(text, '\n')
-	out := newScreen(cmd.OutOrStdout())
+	out := cli.NewScreen(cmd.OutOrStdout())
 	if b.json {
-		_, _ = out.w.Write(text) // errors of the output are ignored, as in fmt.Println
-		out = newScreen(cmd.ErrOrStderr())
+		_, _ = out.W.Write(text) // errors of the output are ignored, as in fmt.Println
+		out = cli.NewScreen(cmd.ErrOrStderr())
 	} else {
-		out.benchmark(r)
+		printBenchmark(out, r)
 	}
 	for _, f := range r.Failures {
-		out.say(2, out.verdict(fmt.Sprintf("FAIL: %s on %s: %s", f.Workload, f.Target, f.Error)))
+		out.Say(2, out.Verdict(fmt.Sprintf("FAIL: %s on %s: %s", f.Workload, f.Target, f.Error)))
 	}
 	if b.artifacts != "" {
 		dir, err := newFolder(filepath.Join(b.artifacts, r.Started.Format("2006-01-02-150405")))
@@ -193,10 +194,10 @@ func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
 		if err := cmp.Or(r.WritePage(&html), os.WriteFile(result, text, 0o666), os.WriteFile(page, []byte(html.String()), 0o666)); err != nil {
 			return fmt.Errorf("--artifacts: the result is not saved: %w", err)
 		}
-		fmt.Fprintf(out.w, "JSON: %s\npage: %s\n", result, page)
+		fmt.Fprintf(out.W, "JSON: %s\npage: %s\n", result, page)
 	}
 	if len(r.Failures) > 0 {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }

@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"trial/cmd/simrun/internal/bench"
+	"trial/internal/cli"
 )
 
-// benchmark prints the tables of a result.
-func (s *screen) benchmark(r *bench.Result) {
-	s.say(0, r.Setting())
+// printBenchmark prints the tables of a result.
+func printBenchmark(s *cli.Screen, r *bench.Result) {
+	s.Say(0, r.Setting())
 	loads := [][]string{{"", "k rec/s", "range", "ratio", "MB/s", "CPU s/M", "CPU ratio", "memory MB"}}
 	times := [][]string{{"", "ms", "range", "ratio"}}
 	for _, w := range r.Workloads {
@@ -32,19 +33,19 @@ func (s *screen) benchmark(r *bench.Result) {
 			}
 		}
 	}
-	s.figures(loads)
-	s.figures(times)
-	s.say(0, "")
+	printFigures(s, loads)
+	printFigures(s, times)
+	s.Say(0, "")
 	if slices.ContainsFunc(r.Rows, func(row bench.Row) bool { return row.Metric == bench.BrokerCPU }) {
-		s.say(0, "CPU s/M is the CPU time of all brokers for a million records.")
+		s.Say(0, "CPU s/M is the CPU time of all brokers for a million records.")
 	}
 	for _, note := range r.Notes() {
-		s.say(0, note)
+		s.Say(0, note)
 	}
 }
 
-// figures prints a table of numbers, without its empty columns. A row with one cell is the title of the rows after it.
-func (s *screen) figures(rows [][]string) {
+// printFigures prints a table of numbers, without its empty columns. A row with one cell is the title of the rows after it.
+func printFigures(s *cli.Screen, rows [][]string) {
 	if len(rows) == 1 {
 		return
 	}
@@ -52,22 +53,22 @@ func (s *screen) figures(rows [][]string) {
 	for _, row := range rows[1:] {
 		for i, cell := range row {
 			if len(row) > 1 && cell != "" {
-				columns[i] = max(columns[i], width(cell), width(rows[0][i]))
+				columns[i] = max(columns[i], cli.Width(cell), cli.Width(rows[0][i]))
 			}
 		}
 	}
-	s.say(0, "")
+	s.Say(0, "")
 	for _, row := range rows {
 		if len(row) == 1 {
-			s.say(4, s.paint(bold, row[0]))
+			s.Say(4, s.Paint(cli.Bold, row[0]))
 			continue
 		}
-		line := row[0] + strings.Repeat(" ", columns[0]-width(row[0]))
+		line := row[0] + strings.Repeat(" ", columns[0]-cli.Width(row[0]))
 		for i := 1; i < len(row); i++ {
 			if columns[i] > 0 {
-				line += strings.Repeat(" ", gap+columns[i]-width(row[i])) + row[i]
+				line += strings.Repeat(" ", cli.Gap+columns[i]-cli.Width(row[i])) + row[i]
 			}
 		}
-		fmt.Fprintln(s.w, strings.TrimRight(line, " "))
+		fmt.Fprintln(s.W, strings.TrimRight(line, " "))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/internal/testkit/tier"
 )
 
@@ -18,7 +19,7 @@ func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
 	data, artifacts := t.TempDir(), t.TempDir()
 	code, out, errs := simrun(t, "bench", "--engine", "trial", "--engine", os.Args[0]+",processes=3,name=other", "--engine", "floor",
 		"--workloads", "acks-all,large-batches,raw-acks-all", "--for", "20ms", "--rounds", "1", "--warm", "0s", "--data", data, "--artifacts", artifacts)
-	if code != exitPass || !regexp.MustCompile(`(?m)^raw-acks-all: .*\n  trial .*\n  other .*\n  floor `).MatchString(out) ||
+	if code != cli.ExitPass || !regexp.MustCompile(`(?m)^raw-acks-all: .*\n  trial .*\n  other .*\n  floor `).MatchString(out) ||
 		runtime.GOOS == "linux" && !regexp.MustCompile(`(?m)^  floor( +[\d.]+){6}$`).MatchString(out) {
 		t.Fatalf("exit %d\n%s%s", code, out, errs)
 	}
@@ -40,7 +41,7 @@ func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
 	if _, out, errs := simrun(t, append(size, "other")...); !strings.Contains(unbroken(out), "those of other in simrun bench") {
 		t.Errorf("size prints\n%s%s", out, errs)
 	}
-	if code, _, errs := simrun(t, append(size, "floor")...); code != exitUsage || !strings.Contains(unbroken(errs), "its clusters are: trial, other") {
+	if code, _, errs := simrun(t, append(size, "floor")...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), "its clusters are: trial, other") {
 		t.Errorf("size with the floor: exit %d, %s", code, errs)
 	}
 }
@@ -61,7 +62,7 @@ func TestSizeCountsAllCoresOfARunningClusterAsBusy(t *testing.T) {
 			t.Errorf("with %q, want %q and the bound:\n%s%s", flags, want, out, errs)
 		}
 	}
-	if code, _, errs := simrun(t, append(size, "--costs-cores", "-1")...); code != exitUsage || !strings.Contains(errs, "must be 1 or more") {
+	if code, _, errs := simrun(t, append(size, "--costs-cores", "-1")...); code != cli.ExitUsage || !strings.Contains(errs, "must be 1 or more") {
 		t.Errorf("with negative cores: exit %d, %s", code, errs)
 	}
 }
@@ -95,7 +96,7 @@ func TestBenchExplainsWrongInput(t *testing.T) {
 		"--engine trial --set log.segment.bytes=much": "log.segment.bytes",
 		"bench_test.go":                               "is no JSON result",
 	} {
-		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != exitUsage || !strings.Contains(unbroken(errs), want) {
+		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) {
 			t.Errorf("%s: exit %d, %s", args, code, errs)
 		}
 	}
@@ -105,7 +106,7 @@ func TestBenchRunsOnApacheKafka(t *testing.T) {
 	tier.Need(t, tier.Full, "it runs Apache Kafka")
 	code, out, errs := simrun(t, "bench", "--engine", "kafka:4.4.0", "--workloads", "acks-all,raw-fetch,transactions-100,latency",
 		"--for", "200ms", "--rounds", "1", "--warm", "0s", "--artifacts", "")
-	if code != exitPass || strings.Count(out, "\n  kafka:4.4.0 ") != 7 {
+	if code != cli.ExitPass || strings.Count(out, "\n  kafka:4.4.0 ") != 7 {
 		t.Fatalf("exit %d\n%s%s", code, out, errs)
 	}
 }

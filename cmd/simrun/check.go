@@ -15,12 +15,13 @@ import (
 
 	"trial/cmd/simrun/internal/check"
 	"trial/host/clients"
+	"trial/internal/cli"
 )
 
 type checkCommand struct {
 	check.Options
 	config       string
-	junit        junitFile
+	junit        cli.JUnitFile
 	topicConfigs []string
 	json         bool
 }
@@ -49,8 +50,8 @@ cannot start, and 3 for no verdict, as when the cluster is down at the end.`,
 	f.SortFlags = false
 	f.StringSliceVar(&c.Bootstrap, "bootstrap", nil, "the `HOST:PORT` of one or more brokers")
 	f.StringVar(&c.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
-	f.Var(timeFlag{&c.For}, "for", "how long the workloads run")
-	f.Var(timeFlag{&c.Wait}, "wait", "how long to wait for the cluster, at the start and at the end")
+	f.Var(cli.TimeFlag(&c.For), "for", "how long the workloads run")
+	f.Var(cli.TimeFlag(&c.Wait), "wait", "how long to wait for the cluster, at the start and at the end")
 	f.StringSliceVar(&c.Workloads, "workloads", check.Workloads, "the `names` of the workloads")
 	f.StringVar(&c.Acks, "acks", "all", "acks of the plain producers: `all` or 1")
 	f.IntVar(&c.Rate, "rate", 100, "plain records a second; groups and transactions each copy them")
@@ -60,7 +61,7 @@ cannot start, and 3 for no verdict, as when the cluster is down at the end.`,
 	f.StringArrayVar(&c.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
 	f.StringVar(&c.Artifacts, "artifacts", "simrun-check", "the `folder` for the history and the timeline; \"\" for none")
 	f.BoolVar(&c.json, "json", false, "print the result as JSON")
-	c.junit.add(cmd)
+	c.junit.Add(cmd)
 	return cmd
 }
 
@@ -68,32 +69,32 @@ func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return usagef("%s takes at most one argument, a saved history, got %d", cmd.CommandPath(), len(args))
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	if len(args) == 1 {
 		return c.again(ctx, cmd, args[0])
 	}
-	notes := newScreen(cmd.ErrOrStderr())
+	notes := cli.NewScreen(cmd.ErrOrStderr())
 	if err := c.options(notes); err != nil {
 		return err
 	}
-	defer outliveOutput()() // else its topics would stay
-	var bar *progress       // while the workloads run
+	defer cli.OutliveOutput()() // else its topics would stay
+	var bar *cli.Progress       // while the workloads run
 	endBar := func() {
 		if bar != nil {
-			bar.end()
+			bar.End()
 			bar = nil
 		}
 	}
 	c.Say = func(text string) {
 		endBar()
-		notes.say(0, text)
+		notes.Say(0, text)
 	}
 	c.Progress = func(after time.Duration, acked int64) {
 		if bar == nil {
-			bar = startProgress(cmd.ErrOrStderr(), int(c.For.Seconds()), "seconds")
+			bar = cli.StartProgress(cmd.ErrOrStderr(), int(c.For.Seconds()), "seconds")
 		}
-		bar.set(int(after.Seconds()), fmt.Sprintf("%d records acknowledged", acked))
+		bar.Set(int(after.Seconds()), fmt.Sprintf("%d records acknowledged", acked))
 	}
 	report, leftovers, err := check.Run(ctx, c.Options)
 	endBar()
@@ -101,15 +102,15 @@ func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
 		err = cmp.Or(c.print(cmd, report), err)
 	}
 	for _, l := range leftovers {
-		notes.say(2, "simrun: could not remove "+l)
+		notes.Say(2, "simrun: could not remove "+l)
 	}
 	if ctx.Err() != nil && (err == nil || errors.Is(err, context.Canceled) || report != nil && report.Verdict == check.None) {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
 	return err
 }
 
-func (c *checkCommand) options(notes *screen) (err error) {
+func (c *checkCommand) options(notes *cli.Screen) (err error) {
 	if c.TopicConfigs, err = parseTopicConfigs(c.topicConfigs); err == nil {
 		c.Properties, err = readCommandConfig(notes, c.config)
 	}
@@ -130,7 +131,7 @@ func parseTopicConfigs(flags []string) (map[string]string, error) {
 }
 
 // readCommandConfig reads the file of --command-config, if there is one.
-func readCommandConfig(notes *screen, file string) (p clients.Properties, err error) {
+func readCommandConfig(notes *cli.Screen, file string) (p clients.Properties, err error) {
 	if file == "" {
 		return p, nil
 	}
@@ -138,7 +139,7 @@ func readCommandConfig(notes *screen, file string) (p clients.Properties, err er
 		return p, usagef("--command-config: %v", err)
 	}
 	if len(p.Ignored) > 0 {
-		notes.say(2, fmt.Sprintf("simrun: without effect in %s: %s", file, strings.Join(p.Ignored, ", ")))
+		notes.Say(2, fmt.Sprintf("simrun: without effect in %s: %s", file, strings.Join(p.Ignored, ", ")))
 	}
 	return p, nil
 }
@@ -153,14 +154,14 @@ func (c *checkCommand) again(ctx context.Context, cmd *cobra.Command, file strin
 	if err != nil {
 		return err
 	}
-	report, err := unlessInterrupted(ctx, func() (*check.Report, error) {
+	report, err := cli.UnlessInterrupted(ctx, func() (*check.Report, error) {
 		saved, err := check.Read(file)
 		if err != nil {
 			return nil, usagef("%v; for a running cluster write --bootstrap HOST:PORT", err)
 		}
 		return saved.Judge(file, c.Artifacts)
 	})
-	if errors.Is(err, errInterrupted) {
+	if errors.Is(err, cli.ErrInterrupted) {
 		_ = c.print(cmd, check.Unjudged(file)) // the interrupt decides the exit code
 	}
 	if report == nil {
@@ -171,21 +172,21 @@ func (c *checkCommand) again(ctx context.Context, cmd *cobra.Command, file strin
 
 // print returns the error that gives the exit code of the verdict.
 func (c *checkCommand) print(cmd *cobra.Command, r *check.Report) (err error) {
-	unsaved := c.junit.write(r.WriteJUnit) // first, because the terminal may be gone
-	if s := newScreen(cmd.OutOrStdout()); c.json {
+	unsaved := c.junit.Write(r.WriteJUnit) // first, because the terminal may be gone
+	if s := cli.NewScreen(cmd.OutOrStdout()); c.json {
 		out := json.NewEncoder(cmd.OutOrStdout())
 		out.SetEscapeHTML(false)
 		err = out.Encode(r)
 	} else {
 		headline, rest, _ := strings.Cut(r.Text(), "\n")
-		s.say(2, s.verdict(headline))
-		s.say(4, rest)
+		s.Say(2, s.Verdict(headline))
+		s.Say(4, rest)
 		if r.Timeline != "" {
-			fmt.Fprintln(s.w, "timeline:", r.Timeline)
+			fmt.Fprintln(s.W, "timeline:", r.Timeline)
 		}
 		if r.History != "" {
-			s.command(0, "check again", command("simrun check")+" "+shellLine([]string{r.History}))
+			s.Command(0, "check again", cli.Command("simrun check")+" "+cli.ShellLine([]string{r.History}))
 		}
 	}
-	return cmp.Or(unsaved, err, map[check.Verdict]error{check.Fail: errVerdict, check.Loses: errVerdict, check.None: errExit(exitStuck)}[r.Verdict])
+	return cmp.Or(unsaved, err, map[check.Verdict]error{check.Fail: cli.ErrVerdict, check.Loses: cli.ErrVerdict, check.None: cli.ExitError(cli.ExitStuck)}[r.Verdict])
 }

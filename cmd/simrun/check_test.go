@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 func TestCheckOfASavedHistory(t *testing.T) {
@@ -13,7 +15,7 @@ func TestCheckOfASavedHistory(t *testing.T) {
 	junit := filepath.Join(dir, "junit.xml")
 	code, out, errOut := simrun(t, "check", "internal/check/testdata/format-1.jsonl.gz", "--artifacts", dir, "--json", "--junit", junit)
 	var r struct{ Verdict, Timeline string }
-	if err := json.Unmarshal([]byte(out), &r); code != exitPass || err != nil || r.Verdict != "pass" {
+	if err := json.Unmarshal([]byte(out), &r); code != cli.ExitPass || err != nil || r.Verdict != "pass" {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, errOut)
 	}
 	if _, err := os.Stat(r.Timeline); err != nil {
@@ -36,8 +38,14 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 		"--workloads streams":                 "known are records, groups, transactions",
 		"--bootstrap 127.0.0.1:0":             "is no address",
 	} {
-		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != exitUsage || !strings.Contains(unbroken(errOut), want) {
+		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(unbroken(errOut), want) {
 			t.Errorf("check %s: exit code %d, want %q in: %s", args, code, want, errOut)
 		}
 	}
+}
+
+func TestAUsageErrorOfCheckReplacesTheJUnitFile(t *testing.T) {
+	file := fileWith(t, "an earlier pass")
+	code, _, _ := simrun(t, "check", "--junit", file, "--workloads", "none")
+	expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
 }

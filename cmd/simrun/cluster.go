@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/cli"
+	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -85,22 +86,22 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	failed := false
 	for i, t := range trials {
 		if i > 0 && !r.json {
-			t.out.say(0, "")
+			t.out.Say(0, "")
 		}
 		switch err := t.run(ctx); {
-		case errors.Is(err, errVerdict):
+		case errors.Is(err, cli.ErrVerdict):
 			failed = true
 		case err != nil:
 			return err
 		}
 	}
 	if failed {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -122,7 +123,7 @@ func (r *runCommand) trials(cmd *cobra.Command, first uint64) ([]*clusterTrial, 
 	}
 	var trials []*clusterTrial
 	for _, c := range all {
-		t := &clusterTrial{runCommand: r, first: first, out: newScreen(cmd.OutOrStdout()), errs: cmd.ErrOrStderr(), c: c, label: label(c, all), onEngine: map[string]engineJSON{}}
+		t := &clusterTrial{runCommand: r, first: first, out: cli.NewScreen(cmd.OutOrStdout()), errs: cmd.ErrOrStderr(), c: c, label: label(c, all), onEngine: map[string]engineJSON{}}
 		if changed != nil {
 			to := sameName(c, changed)
 			if to == nil && len(all) > 1 {
@@ -174,7 +175,7 @@ type clusterTrial struct {
 	disks     bool                  // the question about disks is asked
 	onEngine  map[string]engineJSON // by the key of the question
 	first     uint64
-	out       *screen
+	out       *cli.Screen
 	errs      io.Writer
 }
 
@@ -273,13 +274,13 @@ func (t *clusterTrial) run(ctx context.Context) error {
 		t.print(answers, replays)
 	}
 	if !whole {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
 	bad := func(a strimzi.Answer) bool {
 		return a.Word == strimzi.Loses || a.Word == strimzi.Broken || a.Word == strimzi.Fills && len(t.cluster.rates) > 0
 	}
 	if slices.ContainsFunc(answers, bad) {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -287,8 +288,8 @@ func (t *clusterTrial) run(ctx context.Context) error {
 // results runs every question with every seed, with up to --jobs runs at the same time.
 func (t *clusterTrial) results(ctx context.Context) []run.Result {
 	out := make([]run.Result, 0, len(t.questions)*t.seeds)
-	watch := startProgress(t.errs, cap(out), "runs")
-	defer watch.end()
+	watch := cli.StartProgress(t.errs, cap(out), "runs")
+	defer watch.End()
 	parallel.InOrder(ctx, cap(out), t.jobs, func(i int) run.Result {
 		p, err := t.c.Plan(t.questions[i/t.seeds], t.first+uint64(i%t.seeds), t.cluster.zones)
 		if err != nil { // choose has checked the plan of the first seed; other seeds only change values that are always valid
@@ -297,7 +298,7 @@ func (t *clusterTrial) results(ctx context.Context) []run.Result {
 		return run.Run(p, t.questions[i/t.seeds].RunOptions(&p))
 	}, func(r run.Result) {
 		out = append(out, r)
-		watch.set(len(out), "")
+		watch.Set(len(out), "")
 	})
 	return out
 }
@@ -313,7 +314,7 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 		for _, x := range a.Assumptions {
 			story += "# Assumption: " + strings.ReplaceAll(x.String(), "\n", " ") + "\n"
 		}
-		return command("simrun replay " + planArg(path) + namedEngineFlag(t.onEngine[a.Question.Key].Engine)), writeOutput(path, story+a.Plan.String())
+		return cli.Command("simrun replay " + planArg(path) + namedEngineFlag(t.onEngine[a.Question.Key].Engine)), writeOutput(path, story+a.Plan.String())
 	}
 	line := "simrun run" + repeated("--cluster", t.cluster.files) + repeated("--update", t.cluster.update)
 	line += repeated("--topics", t.cluster.topics) + repeated("--set", t.plan.set) + namedEngineFlag(t.cluster.engine)
@@ -325,9 +326,9 @@ func (t *clusterTrial) replay(a *strimzi.Answer) (string, error) {
 	}
 	only := " --only " + scenario.ShellWord(t.label+a.Question.Key)
 	if a.Runs > 0 {
-		return command(line) + only + fmt.Sprintf(" --seeds 1 --first-seed %#x", a.Plan.Seed), nil
+		return cli.Command(line) + only + fmt.Sprintf(" --seeds 1 --first-seed %#x", a.Plan.Seed), nil
 	}
-	return command(line+repeated("--write", t.cluster.write)) + only, nil
+	return cli.Command(line+repeated("--write", t.cluster.write)) + only, nil
 }
 
 // repeated returns a flag with each of its values, for a shell.

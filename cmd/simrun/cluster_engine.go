@@ -1,20 +1,18 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"trial/cmd/simrun/internal/project"
-	"trial/cmd/simrun/internal/spec"
+	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/engines"
 	"trial/sim/strimzi"
+	"trial/try/command"
 )
 
 // withZooKeeper returns the name of an engine for plans that have ZooKeeper servers of their own.
@@ -27,7 +25,7 @@ func withZooKeeper(name string) string {
 
 // readClusters reads files of Strimzi, or one of Compose.
 func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, error) {
-	i := slices.IndexFunc(files, project.IsCompose)
+	i := slices.IndexFunc(files, command.IsCompose)
 	switch {
 	case i < 0:
 		return strimzi.LoadAll(files...)
@@ -38,15 +36,7 @@ func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, e
 	case len(f.update) > 0 || f.zones != clusterZones:
 		return nil, fmt.Errorf("%s is a Compose file; --update and --zones need the files of Strimzi", files[i].Name)
 	}
-	env, err := spec.ComposeVariables(filepath.Dir(files[i].Name))
-	if err != nil && bytes.Contains(files[i].Data, []byte("$")) { // else .env may belong to another tool
-		return nil, err
-	}
-	c, err := project.ReadCluster(files[i], env)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", files[i].Name, err)
-	}
-	return []*strimzi.Cluster{c}, nil
+	return command.ComposeClusters(files[i])
 }
 
 // setEngine gives a cluster the engine of --engine. The files decide whether that has ZooKeeper.
@@ -73,7 +63,7 @@ func (f *clusterFlags) setEngine(c *strimzi.Cluster) error {
 // announce says how long the runs on another engine take.
 func (t *clusterTrial) announce() {
 	if t.cluster.engine != "" && len(t.questions) > 0 {
-		newScreen(t.errs).say(0, fmt.Sprintf("%s with %s of %s. With Apache Kafka, each takes one to several minutes of a processor. --only selects questions.",
+		cli.NewScreen(t.errs).Say(0, fmt.Sprintf("%s with %s of %s. With Apache Kafka, each takes one to several minutes of a processor. --only selects questions.",
 			times(len(t.questions)*t.seeds, "run"), times(len(t.c.Members(t.cluster.zones)), "node"), t.cluster.engine))
 	}
 }
@@ -108,7 +98,7 @@ func (t *clusterTrial) keepEngine(a *strimzi.Answer, runs []run.Result) {
 func (t *clusterTrial) sayEngine() {
 	if t.cluster.engine == "" {
 		if t.c.HasZooKeeper() {
-			t.out.say(0, "To run Apache Kafka with ZooKeeper itself, add"+namedEngineFlag("kafka:"+cmp.Or(t.c.Version, "3.9.0"))+".")
+			t.out.Say(0, "To run Apache Kafka with ZooKeeper itself, add"+namedEngineFlag("kafka:"+cmp.Or(t.c.Version, "3.9.0"))+".")
 		}
 		return
 	}
@@ -118,6 +108,6 @@ func (t *clusterTrial) sayEngine() {
 			notes = xslices.AppendNew(notes, note)
 		}
 	}
-	t.out.say(0, "The verdicts are from "+t.cluster.engine+", under a light load.")
-	t.out.engineLimits(notes, t.onEngine[t.questions[0].Key].Unchecked)
+	t.out.Say(0, "The verdicts are from "+t.cluster.engine+", under a light load.")
+	printEngineLimits(t.out, notes, t.onEngine[t.questions[0].Key].Unchecked)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -118,7 +119,7 @@ func TestFilesAndStoriesNameTheEngineThatTheyNeed(t *testing.T) {
 		"story acks --engine kafka:3.9.0":                                   "only the stories about ZooKeeper",
 		"story zookeeper-session --engine trial":                            "needs Apache Kafka with ZooKeeper",
 	} {
-		if code, _, errs := simrun(t, strings.Fields(args)...); code != exitUsage || !strings.Contains(unbroken(errs), want) {
+		if code, _, errs := simrun(t, strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) {
 			t.Errorf("simrun %s: exit %d, %s; want %q", args, code, errs, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/internal/cli"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
@@ -21,46 +22,46 @@ func (t *clusterTrial) head() {
 	if t.cluster.engine != "" {
 		name += " on " + t.cluster.engine
 	}
-	t.out.say(0, "cluster "+name)
+	t.out.Say(0, "cluster "+name)
 	for _, l := range t.c.Lines(t.cluster.zones) {
-		t.out.say(4, "  "+l)
+		t.out.Say(4, "  "+l)
 	}
 	if s := t.c.Shortened(); s != "" {
-		t.out.say(4, "  simulated with fewer partitions: "+s)
+		t.out.Say(4, "  simulated with fewer partitions: "+s)
 	}
 	if len(t.c.Topics) == 0 {
-		t.out.say(4, "  no KafkaTopic: a topic test with num.partitions (3 if not set) and default.replication.factor")
+		t.out.Say(4, "  no KafkaTopic: a topic test with num.partitions (3 if not set) and default.replication.factor")
 	}
 	if t.c.Secured() {
 		for _, l := range t.c.Listeners {
-			t.out.say(4, fmt.Sprintf("  listener %s: %s", l.Name, l.Describe()))
+			t.out.Say(4, fmt.Sprintf("  listener %s: %s", l.Name, l.Describe()))
 		}
 	}
 	sayAccess(t.out, t.c)
 	if neutral := t.c.Neutral(); len(neutral) > 0 {
-		t.out.say(4, "  ignored, no effect on a verdict: "+strings.Join(neutral, ", "))
+		t.out.Say(4, "  ignored, no effect on a verdict: "+strings.Join(neutral, ", "))
 	}
 	if t.change != nil {
-		t.out.say(0, "update")
+		t.out.Say(0, "update")
 		for _, l := range t.change.Lines() {
-			t.out.say(4, "  "+l)
+			t.out.Say(4, "  "+l)
 		}
 		sayWarnings(t.out, t.change.Warnings(t.c))
 	}
-	t.out.say(0, "")
+	t.out.Say(0, "")
 }
 
 // sayAccess prints who may do what, and the warnings about it.
-func sayAccess(out *screen, c *strimzi.Cluster) {
+func sayAccess(out *cli.Screen, c *strimzi.Cluster) {
 	for _, l := range c.Access() {
-		out.say(4, "  "+l)
+		out.Say(4, "  "+l)
 	}
 	sayWarnings(out, c.Warnings())
 }
 
-func sayWarnings(out *screen, list []string) {
+func sayWarnings(out *cli.Screen, list []string) {
 	for _, l := range list {
-		out.say(4, "  "+out.paint(bold, "warning:")+" "+l)
+		out.Say(4, "  "+out.Paint(cli.Bold, "warning:")+" "+l)
 	}
 }
 
@@ -68,13 +69,13 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 	common, numbered := splitAssumptions(answers)
 	t.table(answers, numbered)
 	for _, x := range common {
-		t.out.say(4, "Assumed: "+x)
+		t.out.Say(4, "Assumed: "+x)
 	}
 	for i, x := range numbered {
-		t.out.say(4, fmt.Sprintf("Assumed (%d): %s", i+1, x))
+		t.out.Say(4, fmt.Sprintf("Assumed (%d): %s", i+1, x))
 	}
 	if len(common)+len(numbered) > 0 {
-		t.out.say(0, "")
+		t.out.Say(0, "")
 	}
 	refilled := 0
 	var restricted []strimzi.Restriction
@@ -83,28 +84,28 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		restricted = strimzi.MergeRestrictions(restricted, a.Restricted)
 		switch {
 		case a.Runs == 0:
-			t.out.say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
+			t.out.Say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
 		case a.Word != strimzi.Survives:
-			t.out.say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
-			t.out.command(2, "replay", replays[i])
+			t.out.Say(4, fmt.Sprintf("%s %s: %s", a.Question.Name, t.word(a.Word), a.Reason))
+			t.out.Command(2, "replay", replays[i])
 			if dir := t.onEngine[a.Question.Key].Logs; dir != "" {
-				t.out.say(8, "  logs: "+dir)
+				t.out.Say(8, "  logs: "+dir)
 			}
 		case a.Reason != "":
 			refilled++
 		}
 	}
 	for _, r := range restricted {
-		t.out.say(4, "User "+r.String()+".")
+		t.out.Say(4, "User "+r.String()+".")
 	}
 	if refilled > 0 {
-		t.out.say(0, fmt.Sprintf("In %s that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", times(refilled, "scenario")))
+		t.out.Say(0, fmt.Sprintf("In %s that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", times(refilled, "scenario")))
 	}
 	if len(t.questions) > 0 {
-		t.out.say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
+		t.out.Say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
 			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
 			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover()))
-		t.out.say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
+		t.out.Say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
 		t.sayEngine()
 	}
 }
@@ -160,8 +161,8 @@ func (t *clusterTrial) table(answers []strimzi.Answer, numbered []string) {
 			rows[i] = rows[i][:len(rows[i])-1]
 		}
 	}
-	t.out.table(rows)
-	t.out.say(0, "")
+	t.out.Table(rows)
+	t.out.Say(0, "")
 }
 
 // numberRanges prints sorted numbers as in 1-3,5.
@@ -183,11 +184,11 @@ func numberRanges(numbers []int) string {
 func (t *clusterTrial) word(w strimzi.Word) string {
 	switch w {
 	case strimzi.Survives, strimzi.Fits:
-		return t.out.paint(green, string(w))
+		return t.out.Paint(cli.Green, string(w))
 	case strimzi.Depends:
 		return string(w)
 	}
-	return t.out.paint(red, string(w))
+	return t.out.Paint(cli.Red, string(w))
 }
 
 // answerJSON is the result of one question. Its field names must not change, because
@@ -237,6 +238,6 @@ func (t *clusterTrial) printJSON(answers []strimzi.Answer, replays []string) {
 			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i], Restricted: restricted, Warnings: warnings, Assumptions: a.Assumptions,
 			engineJSON: t.onEngine[a.Question.Key],
 		})
-		fmt.Fprintf(t.out.w, "%s\n", b)
+		fmt.Fprintf(t.out.W, "%s\n", b)
 	}
 }

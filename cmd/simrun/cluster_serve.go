@@ -8,9 +8,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/operator"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/host/serve"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/internal/xslices"
 	"trial/sim/strimzi"
 )
@@ -43,7 +45,7 @@ func (s *strimziServe) apply(cmd *cobra.Command, cfg *serve.Config) error {
 	if cfg.Own != nil {
 		return usagef("--cluster cannot be used with the configs of one node")
 	}
-	files, err := input.Strimzi(cmd.InOrStdin(), "--cluster", s.files)
+	files, err := planfile.Strimzi(cmd.InOrStdin(), "--cluster", s.files)
 	if err != nil {
 		return err
 	}
@@ -61,19 +63,19 @@ func (s *strimziServe) started(ctx context.Context, cmd *cobra.Command, c *serve
 	if err := o.Reconcile(ctx, c); err != nil {
 		return fmt.Errorf("--cluster: %w", err)
 	}
-	out := newScreen(cmd.ErrOrStderr())
+	out := cli.NewScreen(cmd.ErrOrStderr())
 	pods := xslices.Map(o.Brokers, func(m strimzi.Member) string { return m.Pod })
-	out.say(4, fmt.Sprintf("cluster %s: the brokers %s have the ids from 1", o.Cluster.Name, strings.Join(pods, ", ")))
+	out.Say(4, fmt.Sprintf("cluster %s: the brokers %s have the ids from 1", o.Cluster.Name, strings.Join(pods, ", ")))
 	for i := range o.Listeners {
 		l := &o.Listeners[i]
-		fmt.Fprintf(out.w, "  listener %s (%s): %s\n", l.Name, l.Describe(), strings.Join(c.AddrsOf(operator.KafkaName(l)), ","))
+		fmt.Fprintf(out.W, "  listener %s (%s): %s\n", l.Name, l.Describe(), strings.Join(c.AddrsOf(operator.KafkaName(l)), ","))
 	}
-	if err := o.WriteSecrets(c, func(what, path string) { fmt.Fprintf(out.w, "  %s: %s\n", what, path) }); err != nil {
+	if err := o.WriteSecrets(c, func(what, path string) { fmt.Fprintf(out.W, "  %s: %s\n", what, path) }); err != nil {
 		return usagef("--secrets: %w", err)
 	}
 	sayAccess(out, o.Cluster)
 	if len(o.Cluster.Ignored) > 0 {
-		out.say(4, "  ignored, no effect here: "+strings.Join(o.Cluster.Ignored, ", "))
+		out.Say(4, "  ignored, no effect here: "+strings.Join(o.Cluster.Ignored, ", "))
 	}
 	return nil
 }

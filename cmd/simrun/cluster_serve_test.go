@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/host/serve"
+	"trial/internal/cli"
 	"trial/internal/testkit/oauthtest"
 )
 
@@ -167,8 +168,8 @@ func TestServeRejectsWrongClusterOptions(t *testing.T) {
 		"--secrets: mkdir":                        {"--cluster", secureShop, "--secrets", secureShop},
 	} {
 		code, out, errs := simrun(t, append([]string{"serve", "--listen", "127.0.0.1:0"}, args...)...)
-		if code != exitUsage || !strings.Contains(unbroken(errs), want) {
-			t.Errorf("serve %s: exit %d, want %d with %q; it said %s%s", args, code, exitUsage, want, out, errs)
+		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) {
+			t.Errorf("serve %s: exit %d, want %d with %q; it said %s%s", args, code, cli.ExitUsage, want, out, errs)
 		}
 	}
 }

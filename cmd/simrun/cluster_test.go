@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"trial/internal/cli"
 )
 
 // tiny writes a file for a cluster with one node, which has both roles and the given storage.
@@ -38,8 +40,8 @@ const persistentClaim = "{type: persistent-claim, size: 1Gi}"
 func TestClusterVerdictsAndExitCodes(t *testing.T) {
 	file := tiny(t, persistentClaim)
 	code, out, errs := simrun(t, "run", "--cluster", file, "--only", "pod-restart-leader", "--seeds", "1")
-	if code != exitPass {
-		t.Errorf("a cluster that only blocks exits %d, want %d\n%s%s", code, exitPass, out, errs)
+	if code != cli.ExitPass {
+		t.Errorf("a cluster that only blocks exits %d, want %d\n%s%s", code, cli.ExitPass, out, errs)
 	}
 	for _, want := range []string{
 		"n1 is tiny-all-0: broker and controller, 1 volume, persistent", "ignored, no effect on a verdict: spec.entityOperator",
@@ -51,8 +53,8 @@ func TestClusterVerdictsAndExitCodes(t *testing.T) {
 	}
 	file = tiny(t, "{type: ephemeral}")
 	code, out, _ = simrun(t, "run", "--cluster", file, "--only", "pod-restart-leader", "--seeds", "1")
-	if code != exitFail || !strings.Contains(out, "pod restart, a leader  loses") || !strings.Contains(out, "the cluster lost the metadata of its topics") {
-		t.Errorf("the same on an ephemeral volume exits %d, want %d\n%s", code, exitFail, out)
+	if code != cli.ExitFail || !strings.Contains(out, "pod restart, a leader  loses") || !strings.Contains(out, "the cluster lost the metadata of its topics") {
+		t.Errorf("the same on an ephemeral volume exits %d, want %d\n%s", code, cli.ExitFail, out)
 	}
 }
 
@@ -92,7 +94,7 @@ func TestClusterReplayLinesWork(t *testing.T) {
 			t.Fatalf("with -o the line is %q", a.Replay)
 		}
 		code, out, errs := simrun(t, words[1:]...)
-		if code != exitPass || a.Lost > 0 && !strings.Contains(out, " lost") {
+		if code != cli.ExitPass || a.Lost > 0 && !strings.Contains(out, " lost") {
 			t.Errorf("%s: exit %d\n%s%s", a.Replay, code, out, errs)
 		}
 	}
@@ -116,7 +118,7 @@ func TestAFolderWithSeveralClusters(t *testing.T) {
 	}
 	code, out, errs := simrun(t, "run", "--cluster", dir, "--only", "pod-restart-leader", "--seeds", "1")
 	for _, want := range []string{"cluster one\n", "cluster two\n", "--cluster '" + dir + "' --only two/pod-restart-leader --seeds 1"} {
-		if code != exitPass || !strings.Contains(out, want) {
+		if code != cli.ExitPass || !strings.Contains(out, want) {
 			t.Errorf("exit %d, and the output lacks %q:\n%s%s", code, want, out, errs)
 		}
 	}
@@ -149,8 +151,8 @@ func TestWrongClusterFilesExitTwo(t *testing.T) {
 		{[]string{"--cluster", good, "--update", tiny(t, "{type: ephemeral}")}, "the operator does not change the type of volumes"},
 	} {
 		code, out, errs := simrun(t, append([]string{"run"}, c.args...)...)
-		if code != exitUsage || !strings.Contains(unbroken(errs), c.want) {
-			t.Errorf("simrun run %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, exitUsage, c.want, out, errs)
+		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), c.want) {
+			t.Errorf("simrun run %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, cli.ExitUsage, c.want, out, errs)
 		}
 	}
 }
@@ -161,7 +163,7 @@ func TestAnUpdateIsSimulated(t *testing.T) {
 	args := []string{"run", "--cluster", dir + "shop-persistent.yaml", "--update", dir + "shop-update.yaml", "--seeds", "1"}
 	code, out, errs := simrun(t, args...)
 	for _, want := range []string{"n7 is added, shop-data-6", "message.max.bytes from 1048588 to 2000000: at run time", "update        survives"} {
-		if code != exitPass || !strings.Contains(out, want) {
+		if code != cli.ExitPass || !strings.Contains(out, want) {
 			t.Errorf("exit %d, and the output lacks %q:\n%s%s", code, want, out, errs)
 		}
 	}
@@ -186,11 +188,11 @@ func TestAssumptionsAndDisksAreInTextAndJSON(t *testing.T) {
 	}
 	code, out, _ := simrun(t, "run", "--cluster", args[2], "--only", "disk-space", "--write", "1MB/s", "--elr=false", "--json")
 	var a answerJSON
-	if err := json.Unmarshal([]byte(out), &a); err != nil || code != exitFail || a.Verdict != "fills" || len(a.Assumptions) == 0 ||
+	if err := json.Unmarshal([]byte(out), &a); err != nil || code != cli.ExitFail || a.Verdict != "fills" || len(a.Assumptions) == 0 ||
 		!strings.HasSuffix(a.Replay, "--elr=false --write 1MB/s --only disk-space") {
 		t.Errorf("exit %d, %v\n%s", code, err, out)
 	}
-	if code, _, errs := simrun(t, append(args, "--write", "orders=1MB/s")...); code != exitUsage || !strings.Contains(errs, "no such topic") {
+	if code, _, errs := simrun(t, append(args, "--write", "orders=1MB/s")...); code != cli.ExitUsage || !strings.Contains(errs, "no such topic") {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 }

@@ -6,8 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/amount"
+	"trial/internal/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )
@@ -15,7 +16,7 @@ import (
 // load reads the files and applies the options of the command line to each cluster in
 // them.
 func (f *clusterFlags) load(stdin io.Reader, flag string, names, set []string) ([]*strimzi.Cluster, error) {
-	files, err := input.Strimzi(stdin, flag, names)
+	files, err := planfile.Strimzi(stdin, flag, names)
 	if err != nil {
 		return nil, err
 	}

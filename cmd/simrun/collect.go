@@ -13,8 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/cmd/simrun/internal/spec"
+	"trial/internal/cli"
 	"trial/internal/phrase"
+	"trial/try/command"
 )
 
 func newCollect() *cobra.Command {
@@ -49,10 +50,10 @@ or if a part is missing or incomplete.`,
 				b, _ := json.Marshal(r) // cannot fail: it has only strings and numbers
 				fmt.Fprintf(cmd.OutOrStdout(), "%s\n", b)
 			} else {
-				printCollected(newScreen(cmd.OutOrStdout()), r)
+				printCollected(cli.NewScreen(cmd.OutOrStdout()), r)
 			}
 			if len(r.Failures) > 0 || r.Failed > 0 || !r.Complete() {
-				return errVerdict
+				return cli.ErrVerdict
 			}
 			return nil
 		},
@@ -62,7 +63,7 @@ or if a part is missing or incomplete.`,
 	return cmd
 }
 
-func printCollected(out *screen, r *hunt.Report) {
+func printCollected(out *cli.Screen, r *hunt.Report) {
 	where := ""
 	if n := r.Shards; n > 0 {
 		where = " in " + times(n, "part")
@@ -70,50 +71,50 @@ func printCollected(out *screen, r *hunt.Report) {
 	if !r.Complete() {
 		where += ", but the hunt is incomplete"
 	}
-	out.say(0, fmt.Sprintf("%s in %s%s.", capital(kinds(len(r.Failures))), times(r.Runs, "run"), where))
-	out.say(0, boundText(r.Failed, r.Seeds))
+	out.Say(0, fmt.Sprintf("%s in %s%s.", capital(kinds(len(r.Failures))), times(r.Runs, "run"), where))
+	out.Say(0, boundText(r.Failed, r.Seeds))
 	for _, name := range slices.Sorted(maps.Keys(r.Engines)) {
 		line := "engine " + name
 		if rules := r.Engines[name]; len(rules) > 0 {
 			line += "; rules that no run on it has checked: " + phrase.Ranges(rules)
 		}
-		out.say(4, line)
+		out.Say(4, line)
 	}
 	for _, f := range r.Failures {
-		out.say(4, "\n"+out.verdict(cmp.Or(f.Reason, "fail: "+f.Kind)))
-		out.say(4, fmt.Sprintf("  %s failed in this way, the first after %.0f CPU seconds", times(f.Runs, "run"), f.CPUSeconds))
+		out.Say(4, "\n"+out.Verdict(cmp.Or(f.Reason, "fail: "+f.Kind)))
+		out.Say(4, fmt.Sprintf("  %s failed in this way, the first after %.0f CPU seconds", times(f.Runs, "run"), f.CPUSeconds))
 		if f.Problem != "" {
-			out.say(4, "  The plan needs another simrun: "+f.Problem)
+			out.Say(4, "  The plan needs another simrun: "+f.Problem)
 		}
 		switch {
 		case f.Try != nil:
-			out.command(2, "replay", serviceLine(f.Try).Text(new(spec.Spec))) // the hunt has hidden the secrets
+			out.Command(2, "replay", command.HuntReplay(f.Try.File, f.Try.Engine, f.Try.Seed, f.Try.Faults))
 		case f.File != "":
-			out.command(2, "replay", replayFile(f.File, f.Engine))
+			out.Command(2, "replay", replayFile(f.File, f.Engine))
 		case f.Plan != "":
-			out.plan(f.Plan)
+			out.Plan(f.Plan)
 		}
 		if f.Logs != "" {
-			out.say(4, "  logs, where the part ran: "+f.Logs)
+			out.Say(4, "  logs, where the part ran: "+f.Logs)
 		}
 	}
 	if r.Summaries > 0 {
-		out.say(0, fmt.Sprintf("\n%.0f CPU seconds", r.CPUSeconds))
+		out.Say(0, fmt.Sprintf("\n%.0f CPU seconds", r.CPUSeconds))
 	}
 	if n := r.AbsentRuns; n > 0 {
-		out.say(4, fmt.Sprintf("incomplete: the lines of %s are missing, so that failures may be missing, too. Was the beginning of a log deleted?", times(n, "run")))
+		out.Say(4, fmt.Sprintf("incomplete: the lines of %s are missing, so that failures may be missing, too. Was the beginning of a log deleted?", times(n, "run")))
 	}
 	if len(r.Unfinished) > 0 {
-		out.say(4, "did not end: "+strings.Join(r.Unfinished, ", "))
+		out.Say(4, "did not end: "+strings.Join(r.Unfinished, ", "))
 	}
 	if len(r.Missing) > 0 {
-		out.say(4, "no output of: "+strings.Join(r.Missing, ", "))
+		out.Say(4, "no output of: "+strings.Join(r.Missing, ", "))
 	}
 	if n := len(r.Unreached); r.Summaries > 0 && n > 0 {
-		out.say(4, fmt.Sprintf("%s that no part has reached (--json lists them)", times(n, "rare situation")))
+		out.Say(4, fmt.Sprintf("%s that no part has reached (--json lists them)", times(n, "rare situation")))
 	}
 	if r.Skipped > 0 {
-		out.say(4, times(r.Skipped, "line")+" skipped that did not come from simrun, or were cut off")
+		out.Say(4, times(r.Skipped, "line")+" skipped that did not come from simrun, or were cut off")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/cli"
 )
 
 // Three parts of five: one ran twice because it was killed in the middle of a line, one has not ended.
@@ -43,7 +44,7 @@ func TestCollectMergesParts(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "plans")
 	code, text, errs := simrun(t, "collect", dir, "--json", "-o", out)
 	var got hunt.Report
-	if err := json.Unmarshal([]byte(text), &got); err != nil || code != exitFail {
+	if err := json.Unmarshal([]byte(text), &got); err != nil || code != cli.ExitFail {
 		t.Fatalf("exit %d, %v\n%s%s", code, err, text, errs)
 	}
 	if got.Runs != 5 || got.Seeds != 5 || got.Failed != 2 || len(got.Failures) != 1 || strings.Join(got.Unreached, " ") != "b" ||
@@ -53,10 +54,10 @@ func TestCollectMergesParts(t *testing.T) {
 	if f := got.Failures[0]; f.Runs != 2 || f.Shards != 2 || f.CPUSeconds != 4 {
 		t.Errorf("%+v", f)
 	}
-	if code, _, errs := simrun(t, "replay", got.Failures[0].File, "--for", "1s"); code == exitUsage {
+	if code, _, errs := simrun(t, "replay", got.Failures[0].File, "--for", "1s"); code == cli.ExitUsage {
 		t.Errorf("the plan cannot be replayed: %s", errs)
 	}
-	if code, text, _ := simrun(t, "collect", dir); code != exitFail || !strings.Contains(unbroken(text), "2 of 5 seeds failed. With a confidence of 95 %, at most 100 % of all seeds fail.") {
+	if code, text, _ := simrun(t, "collect", dir); code != cli.ExitFail || !strings.Contains(unbroken(text), "2 of 5 seeds failed. With a confidence of 95 %, at most 100 % of all seeds fail.") {
 		t.Errorf("exit %d\n%s", code, text)
 	}
 }
@@ -74,7 +75,7 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 	dir := t.TempDir()
 	code, out, errs := simrun(t, "collect", name, "-o", dir)
 	for _, want := range []string{"fail: rule W6 3 runs failed in this way", "needs another simrun: line 2: later", "replay: simrun replay", "the lines of 19 runs are missing"} {
-		if code != exitFail || !strings.Contains(unbroken(out), want) {
+		if code != cli.ExitFail || !strings.Contains(unbroken(out), want) {
 			t.Errorf("exit %d, no %q:\n%s%s", code, want, out, errs)
 		}
 	}
@@ -85,7 +86,7 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 
 func TestManifest(t *testing.T) {
 	code, text, errs := simrun(t, "hunt", "--manifest", "--completions", "200", "--for", "20m", "--corpus", "x", "--set", "num.partitions=3", "--image", `a"b: c`)
-	if code != exitPass {
+	if code != cli.ExitPass {
 		t.Fatalf("exit %d: %s", code, errs)
 	}
 	var job struct {
@@ -134,17 +135,17 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{[]string{start + pass + summary}, exitPass, "No failure in 1 run in 1 part."},
-		{[]string{start + pass + stopped, start + pass + summary, start + pass}, exitPass, "No failure in 1 run in 1 part."},
-		{[]string{alone(pass)}, exitPass, "No failure in 1 run."},
-		{[]string{start}, exitFail, "did not end: 0/1"},
-		{[]string{start + pass + stopped}, exitFail, "but the hunt is incomplete"},
-		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, exitFail, "no output of: 1/2"},
-		{[]string{summary}, exitFail, "the lines of 1 run are missing"},
-		{[]string{strings.Replace(summary, "}", `,"kinds":{"W6 one":2}}`, 1)}, exitFail, "fail: W6 one 2 runs failed"},
-		{[]string{alone(pass + stopped)}, exitFail, "did not end:"},
-		{[]string{alone(pass + pass[:40])}, exitFail, "did not end:"},
-		{[]string{alone(pass), ""}, exitFail, "no output of:"},
+		{[]string{start + pass + summary}, cli.ExitPass, "No failure in 1 run in 1 part."},
+		{[]string{start + pass + stopped, start + pass + summary, start + pass}, cli.ExitPass, "No failure in 1 run in 1 part."},
+		{[]string{alone(pass)}, cli.ExitPass, "No failure in 1 run."},
+		{[]string{start}, cli.ExitFail, "did not end: 0/1"},
+		{[]string{start + pass + stopped}, cli.ExitFail, "but the hunt is incomplete"},
+		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, cli.ExitFail, "no output of: 1/2"},
+		{[]string{summary}, cli.ExitFail, "the lines of 1 run are missing"},
+		{[]string{strings.Replace(summary, "}", `,"kinds":{"W6 one":2}}`, 1)}, cli.ExitFail, "fail: W6 one 2 runs failed"},
+		{[]string{alone(pass + stopped)}, cli.ExitFail, "did not end:"},
+		{[]string{alone(pass + pass[:40])}, cli.ExitFail, "did not end:"},
+		{[]string{alone(pass), ""}, cli.ExitFail, "no output of:"},
 	} {
 		args := []string{"collect"}
 		for _, text := range c.files {
@@ -162,7 +163,7 @@ func TestAnInterruptedHuntSaysSo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := huntReport{&huntCommand{json: true}, h, newScreen(&out), &progress{}}
+	r := huntReport{&huntCommand{json: true}, h, cli.NewScreen(&out), &cli.Progress{}}
 	if r.summary(true); !strings.HasSuffix(out.String(), `"interrupted":true}`+"\n") {
 		t.Errorf("%.200s", out.String())
 	}

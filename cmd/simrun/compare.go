@@ -8,8 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/input"
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -52,25 +53,25 @@ func (c *compareCommand) run(cmd *cobra.Command, arg string) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	watch := startProgress(cmd.ErrOrStderr(), len(plans), "engines")
+	watch := cli.StartProgress(cmd.ErrOrStderr(), len(plans), "engines")
 	var sides []*side
 	whole := parallel.InOrder(ctx, len(plans), 1, func(i int) *side { return runSide(plans[i]) }, func(s *side) {
 		sides = append(sides, s)
-		watch.set(len(sides), "")
+		watch.Set(len(sides), "")
 	})
-	if watch.end(); !whole {
-		return errInterrupted
+	if watch.End(); !whole {
+		return cli.ErrInterrupted
 	}
 	result := compareSides(sides)
 	if c.json {
 		_ = json.NewEncoder(cmd.OutOrStdout()).Encode(result) // a closed pipe ends the process in any case
 	} else {
-		result.print(newScreen(cmd.OutOrStdout()))
+		result.print(cli.NewScreen(cmd.OutOrStdout()))
 	}
 	if !result.Agree || sides[0].result.Failed() {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }

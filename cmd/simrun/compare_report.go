@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -120,12 +121,12 @@ func (s stallJSON) String() string {
 	return text
 }
 
-func (c *comparison) table(out *screen) (rows [][]string) {
+func (c *comparison) table(out *cli.Screen) (rows [][]string) {
 	row := func(title string, cell func(*side) string) {
 		rows = append(rows, append([]string{title}, xslices.Map(c.Sides, cell)...))
 	}
 	row("", func(s *side) string { return s.Engine })
-	row("verdict", func(s *side) string { return out.verdict(s.Verdict) + " " + strings.Join(s.Rules, ", ") })
+	row("verdict", func(s *side) string { return out.Verdict(s.Verdict) + " " + strings.Join(s.Rules, ", ") })
 	row("records acknowledged", func(s *side) string { return group(s.Acked) })
 	row("allowed losses", func(s *side) string { return group(s.Lost) })
 	row("allowed duplicates", func(s *side) string { return group(s.Duplicated) })
@@ -140,26 +141,26 @@ func (c *comparison) table(out *screen) (rows [][]string) {
 	return rows
 }
 
-func (c *comparison) print(out *screen) {
-	out.table(c.table(out))
+func (c *comparison) print(out *cli.Screen) {
+	out.Table(c.table(out))
 	for _, s := range c.Sides {
-		out.say(4, "\n"+s.Engine+": "+out.verdict(s.result.Sentence()))
+		out.Say(4, "\n"+s.Engine+": "+out.Verdict(s.result.Sentence()))
 		for _, a := range s.result.Allowed {
-			out.say(8, fmt.Sprintf("%d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
+			out.Say(8, fmt.Sprintf("%d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
 		}
 		for _, f := range s.Skipped {
-			out.say(8, "skipped: "+f)
+			out.Say(8, "skipped: "+f)
 		}
-		if out.engineLimits(s.Notes, s.Unchecked); s.Logs != "" {
-			out.say(8, "logs: "+s.Logs)
+		if printEngineLimits(out, s.Notes, s.Unchecked); s.Logs != "" {
+			out.Say(8, "logs: "+s.Logs)
 		}
 	}
 	if c.Agree {
-		out.say(0, "\nThe engines agree in the verdict and in the cases of losses.")
+		out.Say(0, "\nThe engines agree in the verdict and in the cases of losses.")
 		return
 	}
-	out.say(0, "\nThe engines differ in this run:")
+	out.Say(0, "\nThe engines differ in this run:")
 	for _, d := range c.Differences {
-		out.say(4, "  "+d)
+		out.Say(4, "  "+d)
 	}
 }

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/input"
-	"trial/cmd/simrun/internal/kafkaenv"
 	"trial/host/serve"
+	"trial/internal/input"
+	"trial/internal/kafkaenv"
 	"trial/internal/textfile"
 )
 

@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/control"
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/input"
 	"trial/internal/textfile"
 )
 
@@ -75,7 +76,7 @@ schedule and prints it. simrun ctl heal ends a schedule early.`,
 }
 
 func (c *ctlCommand) runFile(stdin io.Reader, name string) error {
-	text, err := input.Plan(stdin, name)
+	text, err := planfile.Read(stdin, name)
 	if err != nil {
 		return input.Wrong(err)
 	}

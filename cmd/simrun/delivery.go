@@ -10,7 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/cli"
+	"trial/internal/parallel"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -42,7 +43,7 @@ records that the group had processed:
 
 The seed is that of the worst run. Exit status: 1 if a guarantee was violated.
 
-` + assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(scenario.DeliveryCases()...), lineWidth),
+` + assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(scenario.DeliveryCases()...), cli.LineWidth),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return d.run(cmd) },
 	}
@@ -67,11 +68,11 @@ func (d *deliveryCommand) run(cmd *cobra.Command) error {
 	if err := d.check(); err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	var rows []deliveryRow
 	broken, whole := false, true
-	watch := startProgress(cmd.ErrOrStderr(), len(d.cases)*d.seeds, "runs")
+	watch := cli.StartProgress(cmd.ErrOrStderr(), len(d.cases)*d.seeds, "runs")
 	done := 0
 	for i := 0; i < len(d.cases) && whole; i++ {
 		row := deliveryRow{DeliveryCase: &d.cases[i], cost: -1}
@@ -84,32 +85,32 @@ func (d *deliveryCommand) run(cmd *cobra.Command) error {
 		}, func(res run.Result) {
 			row.add(res)
 			done++
-			watch.set(done, "")
+			watch.Set(done, "")
 		})
 		if row.runs == 0 {
 			break
 		}
 		broken = broken || row.bad != nil || row.violatesGuarantee()
 		if err := d.keep(&row); err != nil {
-			watch.end()
+			watch.End()
 			return err
 		}
 		rows = append(rows, row)
 	}
-	watch.end()
+	watch.End()
 	if len(rows) == 0 {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
 	if d.json {
 		printDeliveryJSON(cmd.OutOrStdout(), rows)
 	} else {
-		d.print(newScreen(cmd.OutOrStdout()), rows)
+		d.print(cli.NewScreen(cmd.OutOrStdout()), rows)
 	}
 	switch {
 	case !whole:
-		return errInterrupted
+		return cli.ErrInterrupted
 	case broken:
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -155,7 +156,7 @@ func (d *deliveryCommand) keep(r *deliveryRow) error {
 	return writeOutput(filepath.Join(d.output, strings.ReplaceAll(r.Key, "/", "-")+".plan"), text)
 }
 
-func (d *deliveryCommand) print(out *screen, rows []deliveryRow) {
+func (d *deliveryCommand) print(out *cli.Screen, rows []deliveryRow) {
 	table := [][]string{{"promise", "what happens", "records", "lost", "twice", "late", "seed"}}
 	for i := range rows {
 		r := &rows[i]
@@ -165,16 +166,16 @@ func (d *deliveryCommand) print(out *screen, rows []deliveryRow) {
 		}
 		table = append(table, []string{string(r.Promise), r.Meets, group(r.sum.Records), group(r.sum.Lost), group(r.sum.Twice), group(r.sum.Late), seed})
 	}
-	out.table(table)
+	out.Table(table)
 	for i := range rows {
 		if r := &rows[i]; r.bad != nil {
-			out.say(4, fmt.Sprintf("%s, seed %#x: %s", r.Key, r.bad.Plan.Seed, out.verdict(r.bad.Sentence())))
+			out.Say(4, fmt.Sprintf("%s, seed %#x: %s", r.Key, r.bad.Plan.Seed, out.Verdict(r.bad.Sentence())))
 		}
 	}
-	out.say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.width))
+	out.Say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.Width))
 	k := max(slices.IndexFunc(rows, func(r deliveryRow) bool { return r.cost > 0 }), 0)
-	out.say(0, fmt.Sprintf("\n%s per row. To run one seed of a row again and write its plan into plans:", times(d.seeds, "seed")))
-	out.command(2, "replay", command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
+	out.Say(0, fmt.Sprintf("\n%s per row. To run one seed of a row again and write its plan into plans:", times(d.seeds, "seed")))
+	out.Command(2, "replay", cli.Command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
 }
 
 // deliveryJSON is one row. Its field names must not change, because users parse them.

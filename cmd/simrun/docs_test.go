@@ -12,10 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/tier"
-
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // The tests run every command of README.md and docs as written. The output must match
@@ -416,9 +417,9 @@ var bad = regexp.MustCompile(`fail: rule|, the same rule \(| loses +[0-9]|--- FA
 
 func (c quoted) status() int {
 	if bad.MatchString(c.output) {
-		return exitFail
+		return cli.ExitFail
 	}
-	return exitPass
+	return cli.ExitPass
 }
 
 var (

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/internal/cli"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
 func TestTheSummaryNamesDuplicatesOfIdempotentProducers(t *testing.T) {
 	var out strings.Builder
-	r := textReport{out: newScreen(&out)}
+	r := textReport{out: cli.NewScreen(&out)}
 	for seed, allowed := range [][]checks.Allowed{
 		{{Case: "H", What: "duplicated", Count: 40}}, // loss case of a producer without idempotence
 		{{Case: "H", What: "duplicated", Count: 3, Bug: "KAFKA-14034"}, {Case: "I", What: "reordered", Count: 9, Bug: "KAFKA-14034"}},
@@ -27,7 +28,7 @@ func TestTheSummaryNamesDuplicatesOfIdempotentProducers(t *testing.T) {
 
 func TestTheSummaryNamesTransactionsWithoutAMarker(t *testing.T) {
 	var out strings.Builder
-	r := textReport{out: newScreen(&out)}
+	r := textReport{out: cli.NewScreen(&out)}
 	for seed, allowed := range [][]checks.Allowed{
 		{{Case: "H", What: "duplicated", Count: 40}},
 		{{Case: "T", What: "delivered although aborted", Count: 3}, {Case: "T", What: "held back", Count: 9}},
@@ -46,7 +47,7 @@ func TestTheSummaryNamesTransactionsWithoutAMarker(t *testing.T) {
 
 func TestTheSummaryNamesTheCommandThatExplainsALoss(t *testing.T) {
 	var out strings.Builder
-	r := textReport{out: newScreen(&out), seeds: 2, losses: addCause(nil, "B", 3, 0x12d)}
+	r := textReport{out: cli.NewScreen(&out), seeds: 2, losses: addCause(nil, "B", 3, 0x12d)}
 	r.printLosses()
 	if s := unbroken(out.String()); !strings.Contains(s, "allowed by acks=1 replay: ") || !strings.Contains(s, "simrun explain 0x12d") {
 		t.Errorf("it prints\n%s", out.String())

@@ -6,15 +6,13 @@ import (
 	"path/filepath"
 
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/engines"
 )
-
-const engineUsage = "run the brokers of `ENGINE`: kafka:VERSION, a folder with Apache Kafka, or a description; " +
-	"add ,zookeeper=1 or ,zookeeper=3 or ,upgrade=ENGINE or ,fs=unordered (default: Trial's own). zookeeper:VERSION tests ZooKeeper alone"
 
 // loadEngine returns the engine of --engine; nil for Trial's own.
 func loadEngine(name string) (*plan.Engine, error) {
@@ -58,25 +56,25 @@ func namedEngineFlag(name string) string {
 
 // replayFile returns the simrun replay command for a plan file, with --engine if it needs that flag.
 func replayFile(file string, e *plan.Engine) string {
-	return command("simrun replay " + planArg(file) + engineFlag(e))
+	return cli.Command("simrun replay " + planArg(file) + engineFlag(e))
 }
 
-// engineOf prints the engine of a run with its limits and its logs, unless it is Trial's own.
-func (s *screen) engineOf(r *run.Result) {
+// printEngineOf prints the engine of a run with its limits and its logs, unless it is Trial's own.
+func printEngineOf(s *cli.Screen, r *run.Result) {
 	if e := r.Plan.Engine; e != nil {
-		s.say(8, "engine: "+e.Name)
-		s.engineLimits(r.Notes, r.Unchecked)
-		s.logs("", r)
+		s.Say(8, "engine: "+e.Name)
+		printEngineLimits(s, r.Notes, r.Unchecked)
+		printLogs(s, "", r)
 	}
 }
 
-// engineLimits prints what the verdict on another engine does not cover.
-func (s *screen) engineLimits(notes, unchecked []string) {
+// printEngineLimits prints what the verdict on another engine does not cover.
+func printEngineLimits(s *cli.Screen, notes, unchecked []string) {
 	for _, note := range notes {
-		s.say(8, "note: "+note)
+		s.Say(8, "note: "+note)
 	}
 	if unchecked != nil {
-		s.say(8, "not checked on this engine: "+phrase.Ranges(unchecked))
+		s.Say(8, "not checked on this engine: "+phrase.Ranges(unchecked))
 	}
 }
 
@@ -92,14 +90,14 @@ func saveLogs(root string, r *run.Result) (string, error) {
 	return dir, nil
 }
 
-// logs saves the logs of a run on another engine, and prints where they are.
-func (s *screen) logs(indent string, r *run.Result) {
+// printLogs saves the logs of a run on another engine, and prints where they are.
+func printLogs(s *cli.Screen, indent string, r *run.Result) {
 	if r.Logs == nil {
 		return
 	}
 	if dir, err := saveLogs(defaultLogs, r); err != nil {
-		s.say(8, indent+err.Error())
+		s.Say(8, indent+err.Error())
 	} else {
-		s.say(8, indent+"logs: "+dir)
+		s.Say(8, indent+"logs: "+dir)
 	}
 }

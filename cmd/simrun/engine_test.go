@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/internal/testkit/tier"
 )
 
@@ -50,7 +51,7 @@ func withEngines(t *testing.T) {
 		"ends.yaml":    "max_brokers: 1\nnode: {start: echo no license; exit 3}",
 		"three.plan":   enginePlan,
 		"one.plan":     strings.NewReplacer("brokers 3", "brokers 1\nmode unbounded", "replicas=3", "replicas=1", "replicas=2", "replicas=1", "power", "pause").Replace(enginePlan),
-		"trial.yaml": "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: " + testBinary() + " " + serviceFlag + " commit-first}}\n" +
+		"trial.yaml": "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: " + testApp() + " -service commit-first}}\n" +
 			"load: [{topic: orders}]\nfaults: [2s kill app-1 after commit for 1s]\npromises: [at-least-once: {topic: invoices}]",
 	} {
 		fatal(0, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666))
@@ -71,7 +72,7 @@ func expectOf(t *testing.T, line string, wantCode int, patterns ...string) strin
 func TestEngineRunsRepeat(t *testing.T) {
 	withEngines(t)
 	var c comparison
-	err := json.Unmarshal([]byte(expectOf(t, "compare three.plan --json --engine serve.yaml --engine serve.yaml --engine polled.yaml", exitPass)), &c)
+	err := json.Unmarshal([]byte(expectOf(t, "compare three.plan --json --engine serve.yaml --engine serve.yaml --engine polled.yaml", cli.ExitPass)), &c)
 	if err != nil || !c.Agree || c.Sides[0].Hash != c.Sides[1].Hash {
 		t.Fatalf("%v: %s", err, fatal(json.Marshal(c)))
 	}
@@ -84,13 +85,13 @@ func TestEngineRunsRepeat(t *testing.T) {
 
 func TestEngineThatForgetsIsReported(t *testing.T) {
 	withEngines(t)
-	expectOf(t, "compare one.plan --engine forgets.yaml", exitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
+	expectOf(t, "compare one.plan --engine forgets.yaml", cli.ExitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
 	if tier.Is(tier.Full) { // the run waits for a deadline
-		expectOf(t, "replay one.plan --engine empty.yaml", exitFail, "rule V3", "t-0")
+		expectOf(t, "replay one.plan --engine empty.yaml", cli.ExitFail, "rule V3", "t-0")
 	}
-	expectOf(t, "shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", exitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
-	expectOf(t, "explain small.plan --engine forgets.yaml", exitPass, "n1 was killed", "engine: forgets.yaml")
-	expectOf(t, "replay small.plan --engine forgets.yaml --html run.html", exitFail, "timeline")
+	expectOf(t, "shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", cli.ExitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
+	expectOf(t, "explain small.plan --engine forgets.yaml", cli.ExitPass, "n1 was killed", "engine: forgets.yaml")
+	expectOf(t, "replay small.plan --engine forgets.yaml --html run.html", cli.ExitFail, "timeline")
 	if d := timelineData(t, "run.html"); d.Run.Title != "small.plan on forgets.yaml" || d.Story.Tone != "broken" {
 		t.Errorf("%+v, %+v", d.Run, d.Story)
 	}
@@ -109,32 +110,32 @@ func TestEngineRefusals(t *testing.T) {
 		"hunt --try trial.yaml --mode budget":      "no effect with --try",
 		"try --real-time":                          "trial.yaml:1.* only in virtual time",
 	} {
-		expectOf(t, line, exitUsage, want)
+		expectOf(t, line, cli.ExitUsage, want)
 	}
-	expectOf(t, "try --engine ends.yaml", exitStuck, "n1 does not start", "no license")
-	expectOf(t, "hunt --manifest --engine /in/the/image --rounds 3", exitPass, "amd64", "--engine=/in/the/image", "--rounds=3", "4096Mi")
+	expectOf(t, "try --engine ends.yaml", cli.ExitStuck, "n1 does not start", "no license")
+	expectOf(t, "hunt --manifest --engine /in/the/image --rounds 3", cli.ExitPass, "amd64", "--engine=/in/the/image", "--rounds=3", "4096Mi")
 }
 
 func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
 	withEngines(t)
-	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all,access --corpus c --shard 0/1 --json", exitFail, "scenario .* is skipped")
-	report := expectOf(t, "collect -o plans "+fileWith(t, part), exitFail, "1 kind of failure", "engine ends.yaml; rules", "LIN,", "no license", "replay plans/.* --engine ends.yaml")
+	part := expectOf(t, "hunt --engine ends.yaml --rounds 1 --seeds 1 --scenario all,access --corpus c --shard 0/1 --json", cli.ExitFail, "scenario .* is skipped")
+	report := expectOf(t, "collect -o plans "+fileWith(t, part), cli.ExitFail, "1 kind of failure", "engine ends.yaml; rules", "LIN,", "no license", "replay plans/.* --engine ends.yaml")
 	expect(t, 0, readText(t, regexp.MustCompile(`c/engine-\S+-logs`).FindString(report), "n1.log"), 0, "no license")
 }
 
 func TestEngineHuntDerivesSituationsInBranches(t *testing.T) {
 	tier.Need(t, tier.Full, "it has three runs of four brokers as processes")
 	withEngines(t)
-	expectOf(t, "hunt --engine serve.yaml --rounds 1 --seeds 3 --jobs 1", exitPass,
+	expectOf(t, "hunt --engine serve.yaml --rounds 1 --seeds 3 --jobs 1", cli.ExitPass,
 		"No failure in 3 runs", `[1-9]\d* of \d+: a fault at a request of a client .*end-txn`, "2 runs started from a copy")
 }
 
 func TestEngineWithServices(t *testing.T) {
 	withEngines(t)
-	part := expectOf(t, "hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", exitFail)
-	expectOf(t, "collect "+fileWith(t, part), exitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
-	expectOf(t, "try", exitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
-	expect(t, 0, readText(t, tryArtifacts, "n1.log"), 0, "serving")
+	part := expectOf(t, "hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", cli.ExitFail)
+	expectOf(t, "collect "+fileWith(t, part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
+	expectOf(t, "try", cli.ExitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
+	expect(t, 0, readText(t, "simrun-try", "n1.log"), 0, "serving")
 }
 
 func TestAHuntOfServicesHidesSecrets(t *testing.T) {
@@ -143,8 +144,8 @@ func TestAHuntOfServicesHidesSecrets(t *testing.T) {
 	t.Setenv("TENANT_TOKEN", secret)
 	fatal(0, os.WriteFile(secret+".yaml", []byte("services: {app: {command: sh -c false}}\nload: {topic: a}\npromises: [at-least-once: {topic: b}]"), 0o666))
 	const line = "hunt --try " + secret + ".yaml --seeds 5 --jobs 2"
-	output := expectOf(t, line, exitFail, `try --file "\$TENANT_TOKEN".yaml --seed 0x1`, "1 kind of failure in 1 run")
-	output += expectOf(t, line+" --json", exitFail, "hidden TENANT_TOKEN")
+	output := expectOf(t, line, cli.ExitFail, `try --file "\$TENANT_TOKEN".yaml --seed 0x1`, "1 kind of failure in 1 run")
+	output += expectOf(t, line+" --json", cli.ExitFail, "hidden TENANT_TOKEN")
 	if strings.Contains(output, secret) {
 		t.Error(output)
 	}
@@ -157,7 +158,6 @@ func TestEngineKfake(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-C", source, "-o", fatal(filepath.Abs("kfake"))).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	expectOf(t, "compare one.plan --engine kfake.yaml", exitPass, "faults injected 2 2", "agree")
-	code, output := tryService(t, "--out,invoices,--engine,kfake.yaml,--faults,crashes,--rounds,2", "")
-	expect(t, code, output, exitPass, "1 broker of kfake.yaml", "2 rounds", "PASS")
+	expectOf(t, "compare one.plan --engine kfake.yaml", cli.ExitPass, "faults injected 2 2", "agree")
+	expectOf(t, "try --in orders --out invoices --engine kfake.yaml --faults crashes --rounds 2 -- "+testApp()+" -service", cli.ExitPass, "1 broker of kfake.yaml", "2 rounds", "PASS")
 }

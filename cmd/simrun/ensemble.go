@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/sim/cluster/run"
 )
@@ -21,15 +22,15 @@ func acknowledged(r *run.Result) string {
 func (r *textReport) endEnsemble(verdicts string, wall time.Duration) error {
 	total, p := r.total, &r.plan
 	total.Plan = r.plan
-	r.out.say(4, fmt.Sprintf("%s of %d seeds: %s of %s", verdicts, r.seeds, phrase.Count(int(p.Brokers), "server"), p.Engine.Name))
-	r.out.say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", time.Duration(total.Virtual).Round(time.Second), wall.Seconds(), group(total.Events)))
-	r.out.say(4, fmt.Sprintf("  %s faults injected (%s skipped), %s elections, %s power failures",
+	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s of %s", verdicts, r.seeds, phrase.Count(int(p.Brokers), "server"), p.Engine.Name))
+	r.out.Say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", time.Duration(total.Virtual).Round(time.Second), wall.Seconds(), group(total.Events)))
+	r.out.Say(4, fmt.Sprintf("  %s faults injected (%s skipped), %s elections, %s power failures",
 		group(total.Faults), group(total.Skipped), group(total.Elections), group(total.Blackouts)))
-	r.out.say(4, "  "+acknowledged(&total))
-	r.out.say(4, "  rules: linearizable znodes, order in sessions, equal servers, progress")
-	r.out.engineLimits(total.Notes, nil)
+	r.out.Say(4, "  "+acknowledged(&total))
+	r.out.Say(4, "  rules: linearizable znodes, order in sessions, equal servers, progress")
+	printEngineLimits(r.out, total.Notes, nil)
 	if r.failed > 0 {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }

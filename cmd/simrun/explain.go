@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/checks/history"
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/internal/parallel"
 	"trial/sim/cluster/plan"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
@@ -40,7 +42,7 @@ verdict. The options follow one record, partition or consumer group instead.`,
 				return err
 			}
 			fmt.Fprint(cmd.OutOrStdout(), story.Text())
-			newScreen(cmd.OutOrStdout()).engineOf(&r.Checked)
+			printEngineOf(cli.NewScreen(cmd.OutOrStdout()), &r.Checked)
 			return nil
 		},
 	}
@@ -74,7 +76,7 @@ func (f *explainFlags) story(cmd *cobra.Command, p plan.Plan) (s explain.Story, 
 	case f.group != "":
 		s, err = explain.Group(r, f.group)
 	default:
-		ctx, stop := interruptible(cmd)
+		ctx, stop := cli.Interruptible(cmd)
 		defer stop()
 		s = verdictStory(ctx, r)
 	}
@@ -87,6 +89,6 @@ func (f *explainFlags) story(cmd *cobra.Command, p plan.Plan) (s explain.Story, 
 // verdictStory explains the verdict of a run. For a failure it says since when it was inevitable.
 func verdictStory(ctx context.Context, r *recording.Recording) explain.Story {
 	s := explain.Verdict(r)
-	why.Mark(&s, r, whyOptions(ctx, 0, nil))
+	why.Mark(&s, r, why.Options{Each: parallel.Each, Stop: func() bool { return ctx.Err() != nil }})
 	return s
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/cli"
 	"trial/internal/freeport"
 	"trial/internal/lessgc"
 )
@@ -24,11 +25,13 @@ const asCommand = "SIMRUN_TEST_IS_COMMAND"
 func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) == "" {
 		lessgc.Set()
-		os.Exit(m.Run())
+		code := m.Run()
+		_ = os.RemoveAll(appFolder)
+		os.Exit(code)
 	}
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
-		os.Exit(exitFail)
+		os.Exit(cli.ExitFail)
 	}()
 	main()
 }
@@ -136,7 +139,7 @@ func (f *fleet) stop(ctx context.Context, nodes ...int) {
 			f.t.Fatalf("node %d does not end on SIGTERM", node)
 		}
 		marker := filepath.Join(f.dir, "data", fmt.Sprintf("n%d", node), ".kafka_cleanshutdown")
-		if _, err := os.Stat(marker); err != nil || p.code != exitPass {
+		if _, err := os.Stat(marker); err != nil || p.code != cli.ExitPass {
 			f.t.Errorf("node %d ends on SIGTERM with exit code %d, clean: %v", node, p.code, err == nil)
 		}
 	}

@@ -7,8 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/cli"
 	"trial/internal/detruntime"
+	"trial/internal/input"
 )
 
 func newTest() *cobra.Command {
@@ -35,7 +36,7 @@ go test.`,
 			}
 			status, err := detruntime.RunTests(args, func(note string) { fmt.Fprintln(cmd.ErrOrStderr(), "simrun:", note) })
 			if status != 0 {
-				return errExit(status)
+				return cli.ExitError(status)
 			}
 			return asUsage(err)
 		},
@@ -84,8 +85,3 @@ func asUsage(err error) error {
 	}
 	return err
 }
-
-// errExit ends simrun with the exit status of a command that it ran.
-type errExit int
-
-func (e errExit) Error() string { return fmt.Sprintf("exit status %d", int(e)) }

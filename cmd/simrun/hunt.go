@@ -13,7 +13,8 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -62,7 +63,7 @@ at the requests that earlier runs have shown. With --try it tests your services.
 	}
 	f := cmd.Flags()
 	h.time = defaultHunt
-	f.Var(timeFlag{&h.time}, "for", "`time` for the hunt, as in 30s, 2h or 3d; a fifth of it is for shrinking if something fails")
+	f.Var(cli.TimeFlag(&h.time), "for", "`time` for the hunt, as in 30s, 2h or 3d; a fifth of it is for shrinking if something fails")
 	f.IntVar(&h.seeds, "seeds", 0, "number of runs, in place of a time")
 	f.StringVar(&h.first, "first-seed", "1", "first `seed`, decimal or 0x…; \"random\" chooses one")
 	f.IntVar(&h.jobs, "jobs", runtime.GOMAXPROCS(0), "number of parallel runs")
@@ -102,28 +103,28 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	out := &huntReport{h, found, newScreen(cmd.OutOrStdout()), h.startProgress(cmd)}
+	out := &huntReport{h, found, cli.NewScreen(cmd.OutOrStdout()), h.startProgress(cmd)}
 	out.start()
 	err = found.Run(ctx, out)
-	out.progress.end()
+	out.progress.End()
 	lost := found.Save()
 	if err != nil {
 		return err
 	}
 	out.summary(ctx.Err() != nil)
 	if h.corpus != "" && !h.json {
-		out.screen.command(0, "continue", command("simrun hunt"+givenFlags(cmd.Flags())))
+		out.screen.Command(0, "continue", cli.Command("simrun hunt"+givenFlags(cmd.Flags())))
 	}
 	return cmp.Or(out.exit(ctx.Err() != nil), lost)
 }
 
-func (h *huntCommand) startProgress(cmd *cobra.Command) *progress {
+func (h *huntCommand) startProgress(cmd *cobra.Command) *cli.Progress {
 	if h.seeds == 0 {
-		return startProgress(cmd.ErrOrStderr(), int(h.time/time.Second), "seconds")
+		return cli.StartProgress(cmd.ErrOrStderr(), int(h.time/time.Second), "seconds")
 	}
-	return startProgress(cmd.ErrOrStderr(), h.seeds, "runs")
+	return cli.StartProgress(cmd.ErrOrStderr(), h.seeds, "runs")
 }
 
 // options checks the flags.
@@ -184,7 +185,7 @@ func scenariosOf(names []string) ([]string, error) {
 	all := xslices.Map(scenario.Scenarios, func(s scenario.Scenario) string { return s.Name })
 	for _, n := range names {
 		if !slices.Contains(all, n) {
-			return nil, usagef("--scenario %q%s; known are %s", n, didYouMean(n, all), strings.Join(all, ", "))
+			return nil, usagef("--scenario %q%s; known are %s", n, cli.DidYouMean(n, all), strings.Join(all, ", "))
 		}
 	}
 	if len(names) == 0 {

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/input"
 	"trial/sim/cluster/scenario"
 )
 

@@ -12,6 +12,7 @@ import (
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -23,8 +24,8 @@ import (
 type huntReport struct {
 	*huntCommand
 	hunt     *hunt.Hunt
-	screen   *screen
-	progress *progress
+	screen   *cli.Screen
+	progress *cli.Progress
 }
 
 // progressEvery is the number of runs between two progress objects.
@@ -89,8 +90,8 @@ type (
 
 func (r *huntReport) object(o any) {
 	b, _ := json.Marshal(o) // cannot fail: the types have only strings and numbers
-	r.progress.clear()
-	_, _ = fmt.Fprintf(r.screen.w, "%s\n", b) // as for other output
+	r.progress.Clear()
+	_, _ = fmt.Fprintf(r.screen.W, "%s\n", b) // as for other output
 }
 
 func (r *huntReport) start() {
@@ -126,7 +127,7 @@ func (r *huntReport) Progress() {
 	if n := len(h.Failures); n > 0 {
 		note += fmt.Sprintf(", %d failures", n)
 	}
-	r.progress.set(done, note)
+	r.progress.Set(done, note)
 	if r.json && h.Runs%progressEvery == 0 {
 		r.object(r.progressJSON("progress"))
 	}
@@ -150,9 +151,9 @@ func (r *huntReport) failing() int {
 func (r *huntReport) exit(interrupted bool) error {
 	switch {
 	case interrupted:
-		return errInterrupted
+		return cli.ErrInterrupted
 	case r.failing() > 0:
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -163,16 +164,16 @@ func (r *huntReport) Found(f *hunt.Failure) {
 		r.object(newFailureJSON(f))
 		return
 	}
-	r.progress.clear()
+	r.progress.Clear()
 	when := fmt.Sprintf("after %d runs", f.Runs)
 	if f.Known {
 		when = "again"
 	}
-	r.screen.say(4, when+"  "+r.screen.verdict(f.Reason))
+	r.screen.Say(4, when+"  "+r.screen.Verdict(f.Reason))
 	if f.Others != nil {
-		r.screen.say(4, "  the run also violates "+phrase.List(f.Others, "and"))
+		r.screen.Say(4, "  the run also violates "+phrase.List(f.Others, "and"))
 	}
-	r.screen.command(2, "replay", replayOf(f))
+	r.screen.Command(2, "replay", replayOf(f))
 }
 
 func replayOf(f *hunt.Failure) string { return replayFile(f.File, f.Plan.Engine) }
@@ -191,17 +192,17 @@ func (r *huntReport) Shrunk(f *hunt.Failure) {
 		r.object(newFailureJSON(f))
 		return
 	}
-	r.progress.clear()
+	r.progress.Clear()
 	if f.Shrunk == nil {
-		r.screen.say(4, fmt.Sprintf("%s: its plan passes when it runs again, so the run is not deterministic", f.Rule))
+		r.screen.Say(4, fmt.Sprintf("%s: its plan passes when it runs again, so the run is not deterministic", f.Rule))
 		return
 	}
-	r.screen.say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.Rule, len(f.Plan.Faults), len(f.Shrunk.Faults), f.Attempts))
-	r.screen.plan(f.Shrunk.Faults.String())
+	r.screen.Say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.Rule, len(f.Plan.Faults), len(f.Shrunk.Faults), f.Attempts))
+	r.screen.Plan(f.Shrunk.Faults.String())
 	if f.Limited {
-		r.screen.say(4, "shrinking has reached its limit: simrun shrink may find a smaller plan")
+		r.screen.Say(4, "shrinking has reached its limit: simrun shrink may find a smaller plan")
 	}
-	r.screen.command(2, "replay", replayOf(f))
+	r.screen.Command(2, "replay", replayOf(f))
 }
 
 // summary prints the result of the hunt first, then the failures, and then how much no run has tested.
@@ -226,9 +227,9 @@ func (r *huntReport) summary(interrupted bool) {
 	weak := xslices.Count(h.Failures, func(f *hunt.Failure) bool { return f.Weakness != "" })
 	result := fmt.Sprintf("%s in %s", capital(kinds(r.failing()-weak)), times(h.Runs, "run"))
 	if r.service != "" { // each failure was printed in full
-		w.say(0, result+", with the brokers of "+cmp.Or(r.engine, "Trial")+".")
+		w.Say(0, result+", with the brokers of "+cmp.Or(r.engine, "Trial")+".")
 		if !r.oneSearch {
-			w.say(0, boundText(h.Failed, h.Fresh))
+			w.Say(0, boundText(h.Failed, h.Fresh))
 		}
 		return
 	} else if interrupted {
@@ -237,28 +238,28 @@ func (r *huntReport) summary(interrupted bool) {
 	if weak > 0 {
 		result += fmt.Sprintf(", apart from %d of the release's known weaknesses", weak)
 	}
-	w.say(0, "\n"+result+".")
+	w.Say(0, "\n"+result+".")
 	covered := h.Search.Covered()
 	if covered == nil || h.Fresh > 0 { // derived plans are no independent samples
-		w.say(0, boundText(h.Failed, h.Fresh))
+		w.Say(0, boundText(h.Failed, h.Fresh))
 	}
 	for _, f := range h.Failures {
 		if f.Fixed {
-			w.say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.File))
+			w.Say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.File))
 			continue
 		}
 		what := f.Rule + ": " + strings.TrimPrefix(f.Kind, f.Rule+" ")
 		if f.Weakness != "" {
 			what = "a known weakness: " + f.Weakness
 		}
-		w.say(4, "  "+times(f.Times, "time")+" "+what)
-		if w.command(4, "replay", replayOf(f)); f.Logs != "" {
-			w.say(8, "    logs: "+f.Logs)
+		w.Say(4, "  "+times(f.Times, "time")+" "+what)
+		if w.Command(4, "replay", replayOf(f)); f.Logs != "" {
+			w.Say(8, "    logs: "+f.Logs)
 		}
 	}
-	w.say(0, "")
+	w.Say(0, "")
 	if h.Before > 0 {
-		w.say(0, fmt.Sprintf("The hunt continued from %s of earlier hunts.", times(h.Before, "plan")))
+		w.Say(0, fmt.Sprintf("The hunt continued from %s of earlier hunts.", times(h.Before, "plan")))
 	}
 	if covered != nil {
 		r.covered(covered)
@@ -273,7 +274,7 @@ func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 		return
 	}
 	if r.engine != "" {
-		w.say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine, phrase.Ranges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
+		w.Say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine, phrase.Ranges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
 		return
 	}
 	all := xslices.Count(checks.Rules(), func(x checks.RuleInfo) bool { return x.Area != checks.AreaZooKeeper })
@@ -283,10 +284,10 @@ func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 		text += " With --scenario all the hunt also has transactions and consumer groups (rules T and G)."
 	}
 	if !r.unreached {
-		w.say(0, text+" --unreached lists them.")
+		w.Say(0, text+" --unreached lists them.")
 		return
 	}
-	w.say(0, text)
+	w.Say(0, text)
 	r.list(probes, rules)
 }
 
@@ -297,11 +298,11 @@ const describedProbes = 30
 func (r *huntReport) list(probes []explore.Probe, rules []checks.RuleInfo) {
 	w := r.screen
 	if len(probes) > 0 {
-		w.say(4, "\nrare situations of the engine and the clients that were never reached:")
+		w.Say(4, "\nrare situations of the engine and the clients that were never reached:")
 	}
 	for i := 0; i < len(probes); {
 		if len(probes) <= describedProbes {
-			w.say(6, "  "+probes[i].Name+": "+probes[i].Doc)
+			w.Say(6, "  "+probes[i].Name+": "+probes[i].Doc)
 			i++
 			continue
 		}
@@ -310,11 +311,11 @@ func (r *huntReport) list(probes []explore.Probe, rules []checks.RuleInfo) {
 		for ; i < len(probes) && strings.HasPrefix(probes[i].Name, area+"."); i++ {
 			names = append(names, strings.TrimPrefix(probes[i].Name, area+"."))
 		}
-		w.say(6, "  "+area+": "+strings.Join(names, ", "))
+		w.Say(6, "  "+area+": "+strings.Join(names, ", "))
 	}
 	if len(rules) > 0 {
 		codes := xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code })
-		w.say(2, "\nrules that no run has checked: "+strings.Join(codes, ", "))
+		w.Say(2, "\nrules that no run has checked: "+strings.Join(codes, ", "))
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/cmd/simrun/internal/spec"
 	"trial/sim/cluster/scenario"
+	"trial/try/command"
 )
 
 // shardFlags divide a hunt among machines.
@@ -65,7 +65,7 @@ func (h *huntCommand) printManifest(ctx context.Context, w io.Writer, flags *pfl
 		job.Jobs = h.jobs
 	}
 	if _, err := os.Stat(h.service); err == nil { // else the file is only in the image
-		trial, err := spec.ReadFile(h.service)
+		trial, err := command.ReadFile(h.service)
 		if err == nil {
 			job.Images, err = trial.PinImages(ctx)
 		}

@@ -42,33 +42,33 @@ func (h *huntCommand) preferSituations(flags *pflag.FlagSet, o *explore.Options)
 // covered prints which situations have occurred.
 func (r *huntReport) covered(sum *situation.Summary) {
 	w := r.screen
-	w.say(0, "Situations that occurred, of those that follow from the runs so far:")
+	w.Say(0, "Situations that occurred, of those that follow from the runs so far:")
 	for _, f := range sum.Families {
 		text := fmt.Sprintf("  %d of %d: %s", len(f.Occurred), f.Known, f.Family)
 		if f.Steps != nil {
 			text += " (" + strings.Join(f.Steps, ", ") + ")"
 		}
-		w.say(6, text)
+		w.Say(6, text)
 		if !r.unreached {
 			continue
 		}
 		for _, name := range f.Occurred {
-			w.say(8, "    occurred: "+name)
+			w.Say(8, "    occurred: "+name)
 		}
 		for _, name := range f.Missed {
-			w.say(8, "    did not occur: "+name)
+			w.Say(8, "    did not occur: "+name)
 		}
 	}
 	runs := xslices.Map(sum.Work, func(x situation.WorkSummary) string { return fmt.Sprintf("%s %d", x.Work, x.Runs) })
 	if len(runs) > 0 {
-		w.say(4, "Runs that showed "+strings.Join(runs, ", ")+".")
+		w.Say(4, "Runs that showed "+strings.Join(runs, ", ")+".")
 	}
 	branches, why := r.hunt.Branches()
 	if branches > 0 {
-		w.say(4, capital(times(branches, "run"))+" started from a copy of a warm cluster.")
+		w.Say(4, capital(times(branches, "run"))+" started from a copy of a warm cluster.")
 	}
 	if why != nil {
-		w.say(4, "Some runs had to start their brokers: "+why.Error())
+		w.Say(4, "Some runs had to start their brokers: "+why.Error())
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 // A hunt without --scenario runs the stored plans of all scenarios that must pass.
@@ -40,7 +42,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	}
 	args := []string{"hunt", "--corpus", dir, "--virtual", "4s", "--scenario", "calm,kip-890", "--unreached", "--seeds"}
 	code, out, errs := simrun(t, append(args, "5")...)
-	if code != exitFail || !strings.Contains(unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
+	if code != cli.ExitFail || !strings.Contains(unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {
@@ -76,7 +78,7 @@ func TestHuntRejectsFlags(t *testing.T) {
 		"--seeds 1 --mutant REP1": "did you mean REP-01?",
 	} {
 		code, _, errs := simrun(t, append([]string{"hunt"}, strings.Fields(args)...)...)
-		if code != exitUsage || !strings.Contains(unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
+		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
 			t.Errorf("%s: exit %d: %s", args, code, errs)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 // fileWith returns the name of a new file.
@@ -55,7 +57,7 @@ func TestInputAboveTheLimitsIsRefused(t *testing.T) {
 		{[]string{"replay", fileWith(t, smallPlan+"client c producer headers=2000000000\n")}, "headers=2000000000: the limit is 10000"},
 		{[]string{"replay", fileWith(t, smallPlan+"client c worker output=7\n")}, "with topics=1, input is at most 1"},
 	} {
-		if code, _, errs := simrun(t, c.args...); code != exitUsage || !strings.Contains(unbroken(errs), c.want) {
+		if code, _, errs := simrun(t, c.args...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), c.want) {
 			t.Errorf("%q: exit %d, want %q:\n%.300s", c.args, code, c.want, errs)
 		}
 	}

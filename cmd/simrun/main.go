@@ -1,87 +1,34 @@
+// This setting lets the seed choose the random bytes of TLS to simulated brokers (internal/tlsend).
+//go:debug cryptocustomrand=1
+
 // Command simrun tests services beside a simulated Kafka cluster, and that cluster itself: it runs seeds, and replays and
 // shrinks failures. It also serves ordinary clients with the same engine, on sockets and files.
 package main
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"fmt"
-	"io"
-	"log"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/bench"
-	"trial/cmd/simrun/internal/input"
-	"trial/internal/escape"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
-)
-
-// Exit codes.
-const (
-	exitPass   = 0
-	exitFail   = 1   // any verdict except pass
-	exitUsage  = 2   // wrong usage or input
-	exitSignal = 130 // Ctrl-C, as in shells
+	"trial/try/command"
 )
 
 // The help lists commands in the order in which they are added, the most useful one first.
 func init() { cobra.EnableCommandSorting = false }
 
-func main() {
-	info, _ := debug.ReadBuildInfo()
-	executable, _ := os.Executable() // empty if unknown
-	program = cmp.Or(os.Getenv(programVariable), startedAs(os.Args, parentArgs(), executable, os.Getenv("GOFLAGS"), info))
-	log.SetOutput(escape.NewWriter(os.Stderr)) // net/http logs there
-	os.Exit(execute(os.Args[1:], os.Stdout, os.Stderr))
-}
-
-// errVerdict ends a command whose verdict is not pass. The command has already printed
-// the reason.
-var errVerdict = errors.New("verdict is not pass")
+func main() { cli.Main(newRoot(), command.WithWhyTry(os.Args[1:])) }
 
 // usagef returns an error in the command line or the input.
 func usagef(format string, args ...any) error { return input.Errorf(format, args...) }
-
-// execute runs the command line and returns the exit code. All output passes writers that escape control
-// characters, so no command needs to escape the text of files and clients itself.
-func execute(args []string, rawOut, rawErr io.Writer) int {
-	stdout, stderr := escape.NewWriter(rawOut), escape.NewWriter(rawErr)
-	defer stdout.Flush()
-	defer stderr.Flush()
-	root := newRoot()
-	root.SetArgs(withWhyTry(args))
-	root.SetOut(stdout)
-	root.SetErr(stderr)
-	cmd, err := root.ExecuteContextC(context.Background())
-	var usage input.Error
-	var status errExit
-	switch {
-	case err == nil:
-		return exitPass
-	case errors.Is(err, errVerdict):
-		return exitFail
-	case errors.Is(err, errInterrupted):
-		fmt.Fprintln(stderr, "simrun: interrupted")
-		return exitSignal
-	case errors.As(err, &status):
-		return int(status)
-	case errors.As(err, &usage):
-		newScreen(stderr).say(2, fmt.Sprintf("simrun: %v", err))
-		fmt.Fprintf(stderr, "Run '%s --help' for usage.\n", command(cmd.CommandPath()))
-		return exitUsage
-	default:
-		newScreen(stderr).say(2, fmt.Sprintf("simrun: %v", err))
-		return exitFail
-	}
-}
 
 func newRoot() *cobra.Command {
 	r := &runCommand{}
@@ -111,9 +58,9 @@ default is 100 seeds with 3 brokers, consumer groups, transactions and faults.`,
 		},
 	}
 	r.flags(root)
-	root.SetFlagErrorFunc(flagError)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", lineWidth)))
-	addGroup(root, "Test your service", newTry(), newTest(), newOverlay())
+	root.SetFlagErrorFunc(cli.FlagError)
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", cli.LineWidth)))
+	addGroup(root, "Test your service", command.Try(), newTest(), newOverlay())
 	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newMatrix(), newDelivery(), newCheck(), newBench(), newSize())
 	addGroup(root, "Replace a Kafka container", newServe(), newCtl(), newWait(), newContainer())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
@@ -121,7 +68,7 @@ default is 100 seeds with 3 brokers, consumer groups, transactions and faults.`,
 	addGroup(root, "Learn Kafka", newStory(), newPlay())
 	root.AddCommand(newVersion())
 	for _, c := range root.Commands() {
-		c.Long = paragraphs(c.Long)
+		c.Long = cli.Paragraphs(c.Long)
 	}
 	return root
 }
@@ -154,7 +101,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	}
 	if cmd.HasSubCommands() {
 		known := subcommands(cmd)
-		return usagef("unknown command %q%s; known are %s", args[0], didYouMean(args[0], known), strings.Join(known, ", "))
+		return usagef("unknown command %q%s; known are %s", args[0], cli.DidYouMean(args[0], known), strings.Join(known, ", "))
 	}
 	if _, err := plan.ParseSeed(args[0]); err == nil && cmd.Name() == "run" {
 		return usagef("%s takes no argument, got %q; to run one seed: simrun replay %s", cmd.CommandPath(), args, args[0])

@@ -3,13 +3,16 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/internal/mutant"
+	"trial/try/command"
 )
 
 func simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
@@ -96,8 +99,8 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"serve", "--cluster-id", "my cluster"}, "letters, digits"},
 	} {
 		code, out, errs := simrun(t, c.args...)
-		if code != exitUsage || !strings.Contains(unbroken(errs), c.want) {
-			t.Errorf("simrun %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, exitUsage, c.want, out, errs)
+		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), c.want) {
+			t.Errorf("simrun %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, cli.ExitUsage, c.want, out, errs)
 		}
 	}
 }
@@ -112,7 +115,7 @@ func TestFlagsChangeAPlanFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, out, errs := simrun(t, "replay", saved, "--set", "min.insync.replicas=1", "--acks", "1", "--for", "4s")
-	if code != exitPass || !strings.Contains(out, "min.insync.replicas=1") || !strings.Contains(out, "acks=1") || !strings.Contains(out, "for      4s") {
+	if code != cli.ExitPass || !strings.Contains(out, "min.insync.replicas=1") || !strings.Contains(out, "acks=1") || !strings.Contains(out, "for      4s") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 	if _, again, _ := simrun(t, "replay", saved); !strings.HasPrefix(again, text) {
@@ -133,14 +136,14 @@ func TestMutantsNeedTheirBuildTag(t *testing.T) {
 		t.Skip("this binary carries them")
 	}
 	code, out, errs := simrun(t, "run", "--seeds", "1", "--mutant", mutant.REP01)
-	if code != exitUsage || !strings.Contains(unbroken(errs), "-tags mutants") || out != "" {
-		t.Errorf("exit %d, want %d with how to build it; it said %s%s", code, exitUsage, out, errs)
+	if code != cli.ExitUsage || !strings.Contains(unbroken(errs), "-tags mutants") || out != "" {
+		t.Errorf("exit %d, want %d with how to build it; it said %s%s", code, cli.ExitUsage, out, errs)
 	}
 }
 
 func TestJSONHasOneObjectPerSeed(t *testing.T) {
 	code, out, errs := simrun(t, "run", "--seeds", "3", "--for", "5s", "--scenario", "calm", "--json", "--first-seed", "0x10")
-	if code != exitPass {
+	if code != cli.ExitPass {
 		t.Fatalf("exit %d\n%s%s", code, out, errs)
 	}
 	lines := strings.Split(strings.TrimSpace(out), "\n")
@@ -177,12 +180,12 @@ func TestJSONHasOneObjectPerSeed(t *testing.T) {
 
 func TestSummaryAndReplayAgree(t *testing.T) {
 	code, out, errs := simrun(t, "run", "--seeds", "2", "--for", "5s", "--scenario", "calm", "--verify")
-	if code != exitPass || !strings.Contains(out, "2 pass of 2 seeds") || !strings.Contains(out, "records acknowledged") {
+	if code != cli.ExitPass || !strings.Contains(out, "2 pass of 2 seeds") || !strings.Contains(out, "records acknowledged") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
 	trace := filepath.Join(t.TempDir(), "trace")
 	code, out, errs = simrun(t, "replay", "1", "--for", "5s", "--scenario", "calm", "--trace", trace)
-	if code != exitPass || !strings.HasSuffix(strings.TrimSpace(out), "pass") {
+	if code != cli.ExitPass || !strings.HasSuffix(strings.TrimSpace(out), "pass") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
 	b, err := os.ReadFile(trace)
@@ -201,7 +204,7 @@ func TestSummaryAndReplayAgree(t *testing.T) {
 
 func TestReplayStopsAtAnEvent(t *testing.T) {
 	code, out, errs := simrun(t, "replay", "1", "--for", "5s", "--until", "500")
-	if code != exitPass || !strings.Contains(out, "hash 0x") {
+	if code != cli.ExitPass || !strings.Contains(out, "hash 0x") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
 }
@@ -215,4 +218,16 @@ func TestScenariosAndCompletionPrint(t *testing.T) {
 			t.Errorf("completion %s: exit %d\n%s", shell, code, errs)
 		}
 	}
+}
+
+func TestPlanFilesAreNotTakenForSeedsOrFlags(t *testing.T) {
+	for file, want := range map[string]string{"a.plan": "a.plan", "my plans/a.plan": "'my plans/a.plan'", "12": "./12", "-x": "./-x", "it's": `'it'\''s'`} {
+		if got := planArg(file); got != want {
+			t.Errorf("%s: %s, want %s", file, got, want)
+		}
+	}
+}
+
+func execute(args []string, stdout, stderr io.Writer) int {
+	return cli.Execute(newRoot(), command.WithWhyTry(args), stdout, stderr)
 }

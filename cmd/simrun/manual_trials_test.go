@@ -5,13 +5,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"trial/cmd/simrun/internal/spec"
+	"trial/internal/cli"
 	"trial/internal/testkit/tier"
+	"trial/try/command"
 )
 
 // manualTrial is a trial.yaml of the manual.
@@ -80,7 +80,7 @@ func TestTrialsOfTheManualAreValid(t *testing.T) {
 	for _, m := range manualTrials(t) {
 		t.Run(m.name, func(t *testing.T) {
 			m.example(t)
-			trial, err := spec.ReadFile(m.write(t.TempDir()))
+			trial, err := command.ReadFile(m.write(t.TempDir()))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -118,13 +118,27 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 			}
 			file := m.write(dir)
 			runs := [][]string{{"--rounds", strconv.Itoa(tier.Runs(t, 5, 5, 5))}}
-			if slices.ContainsFunc(fatal(spec.ReadFile(file)).Services, func(s *spec.Service) bool { return s.Name == "db" }) {
+			if hasDatabase(file) {
 				runs = append(runs, []string{"--faults", "0s power db for 1s / 5s power db for 1s / 5s kill db for 1s / 5s stop db for 1s"})
 			}
 			for _, flags := range runs {
 				code, stdout, stderr := simrun(t, append([]string{"try", file, "--artifacts", "", "--shrink-runs", "0"}, flags...)...)
-				expect(t, code, stdout+stderr, exitPass, "PASS")
+				expect(t, code, stdout+stderr, cli.ExitPass, "PASS")
 			}
 		})
 	}
+}
+
+func hasDatabase(file string) bool {
+	for _, s := range fatal(command.ReadFile(file)).Services {
+		if s.Name == "db" {
+			return true
+		}
+	}
+	return false
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
 }

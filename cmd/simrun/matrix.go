@@ -11,14 +11,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/matrix"
-	"trial/cmd/simrun/internal/parallel"
+	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/cli"
+	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
 )
 
 // matrixCommand shows what combinations of settings do under each kind of fault.
@@ -57,7 +59,7 @@ with one kind of fault at a time. Each cell is the worst of its runs:
 With --set and --acks it shows one row: your settings. Settings that are not given
 have Kafka's defaults, except for three replicas.
 
-` + assumptionsText("Assumptions with these defaults, and [the columns that depend on them]:", matrix.Assumptions([]matrix.Row{matrix.Default()}, matrix.Faults()), lineWidth),
+` + assumptionsText("Assumptions with these defaults, and [the columns that depend on them]:", matrix.Assumptions([]matrix.Row{matrix.Default()}, matrix.Faults()), cli.LineWidth),
 		Example: `  simrun matrix
   simrun matrix --acks all --set min.insync.replicas=2
   simrun matrix --vary min.insync.replicas,eligible.leader.replicas.version
@@ -68,7 +70,7 @@ have Kafka's defaults, except for three replicas.
 	f := cmd.Flags()
 	m.common(f, matrixSeeds)
 	f.StringArrayVar(&m.set, "set", nil, "a setting of your row as `config=value`; also default.replication.factor=1 to 3, storage=ephemeral and eligible.leader.replicas.version=0; repeatable")
-	f.StringVar(&m.plan.engine, "engine", "", engineUsage)
+	f.StringVar(&m.plan.engine, "engine", "", engines.FlagUsage)
 	f.StringVar(&m.acks, "acks", "", "acks of the producers: 0, 1 or all")
 	f.StringSliceVar(&m.vary, "vary", nil, "`settings` that differ between the rows, or all")
 	f.StringSliceVar(&m.faults, "faults", nil, "only these `columns`, as in restart,power")
@@ -96,18 +98,18 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 		}
 		page = f
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	todo := m.todo
-	watch := startProgress(cmd.ErrOrStderr(), len(todo), "cells")
+	watch := cli.StartProgress(cmd.ErrOrStderr(), len(todo), "cells")
 	var cells []matrix.Cell
 	whole := parallel.InOrder(ctx, len(todo), m.jobs, func(i int) matrix.Cell { return m.cell(todo[i].Row, todo[i].Fault) }, func(c matrix.Cell) {
 		cells = append(cells, c)
-		watch.set(len(cells), "")
+		watch.Set(len(cells), "")
 	})
-	watch.end()
+	watch.End()
 	if len(cells) == 0 {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
 	if err := m.keep(cells); err != nil {
 		return err
@@ -125,13 +127,13 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	if m.json {
 		printCells(cmd.OutOrStdout(), cells)
 	} else {
-		m.print(newScreen(cmd.OutOrStdout()), t, cells)
+		m.print(cli.NewScreen(cmd.OutOrStdout()), t, cells)
 	}
 	switch {
 	case !whole:
-		return errInterrupted
+		return cli.ErrInterrupted
 	case slices.ContainsFunc(cells, func(c matrix.Cell) bool { return c.Verdict == matrix.Broken }):
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -236,16 +238,16 @@ func (m *matrixCommand) keep(cells []matrix.Cell) error {
 			continue
 		}
 		text := fmt.Sprintf("# %s: %s. %s\n# %s\n%v", c.Fault.Name, c.Verdict, c.Reason, c.Row, &c.Plan)
-		if err := writeOutput(filepath.Join(m.output, input.PlanName(c.Fault.Key+"-"+c.Row.String())), text); err != nil {
+		if err := writeOutput(filepath.Join(m.output, planfile.Name(c.Fault.Key+"-"+c.Row.String())), text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell) {
+func (m *matrixCommand) print(out *cli.Screen, t *matrix.Table, cells []matrix.Cell) {
 	if s := t.Common.String(); s != "" {
-		out.say(2, "all rows: "+s)
+		out.Say(2, "all rows: "+s)
 	}
 	narrow := 0 // the columns of settings in the table; further ones are in a line above it
 	for narrow < len(t.Names) && slices.Contains(alwaysVary, t.Names[narrow]) {
@@ -278,33 +280,33 @@ func (m *matrixCommand) print(out *screen, t *matrix.Table, cells []matrix.Cell)
 	}
 	for _, k := range order {
 		if k != "" {
-			out.say(2, "\n"+k)
+			out.Say(2, "\n"+k)
 		}
-		out.table(groups[k])
+		out.Table(groups[k])
 	}
-	out.say(0, "")
+	out.Say(0, "")
 	for _, f := range t.Columns {
-		out.say(9, fmt.Sprintf("%-8s %s", f.Key, f.Does))
+		out.Say(9, fmt.Sprintf("%-8s %s", f.Key, f.Does))
 	}
 	for _, n := range t.Names[:narrow] {
 		if shortNames[n] != n {
-			out.say(9, fmt.Sprintf("%-8s %s", shortNames[n], n))
+			out.Say(9, fmt.Sprintf("%-8s %s", shortNames[n], n))
 		}
 	}
 	switch {
 	case t.Partial:
-		out.say(9, "-        not tried, because the matrix was interrupted")
+		out.Say(9, "-        not tried, because the matrix was interrupted")
 	case t.Empty():
-		out.say(9, "-        cannot happen: a partition has no follower")
+		out.Say(9, "-        cannot happen: a partition has no follower")
 	}
-	out.say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
-	out.say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.width))
-	out.engineLimits(nil, run.Unchecked(m.engine))
+	out.Say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
+	out.Say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.Width))
+	printEngineLimits(out, nil, run.Unchecked(m.engine))
 	m.printReasons(out, cells)
 }
 
 // printReasons prints an example of each reason why cells are not safe.
-func (m *matrixCommand) printReasons(out *screen, cells []matrix.Cell) {
+func (m *matrixCommand) printReasons(out *cli.Screen, cells []matrix.Cell) {
 	var reasons []string
 	for i := range cells {
 		c := &cells[i]
@@ -313,10 +315,10 @@ func (m *matrixCommand) printReasons(out *screen, cells []matrix.Cell) {
 			continue
 		}
 		reasons = append(reasons, kind)
-		out.say(4, fmt.Sprintf("\n%s: %s", m.word(out, c), c.Reason))
-		out.command(2, "example", command(m.example(c)))
+		out.Say(4, fmt.Sprintf("\n%s: %s", m.word(out, c), c.Reason))
+		out.Command(2, "example", cli.Command(m.example(c)))
 		if c.Logs != "" {
-			out.say(8, "  logs: "+c.Logs)
+			out.Say(8, "  logs: "+c.Logs)
 		}
 	}
 }
@@ -341,14 +343,14 @@ func (m *matrixCommand) example(c *matrix.Cell) string {
 	return line + fmt.Sprintf(" --acks %s --faults %s --seeds 1 --first-seed %#x -o plans", c.Row.Get("acks"), c.Fault.Key, c.Plan.Seed)
 }
 
-func (m *matrixCommand) word(out *screen, c *matrix.Cell) string {
+func (m *matrixCommand) word(out *cli.Screen, c *matrix.Cell) string {
 	switch {
 	case c == nil:
 		return "-"
 	case c.Verdict == matrix.Safe:
-		return out.paint(green, c.Verdict)
+		return out.Paint(cli.Green, c.Verdict)
 	}
-	return out.paint(red, c.Verdict)
+	return out.Paint(cli.Red, c.Verdict)
 }
 
 // cellJSON is one cell. Its field names must not change, because users parse them.

@@ -13,6 +13,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/engines"
 )
 
 // planFlags are the options that determine a plan, together with the seed.
@@ -39,7 +40,7 @@ func (p *planFlags) registerBrokers(f *pflag.FlagSet) {
 // registerEngine adds --engine and --rounds. The command must have --for already.
 func (p *planFlags) registerEngine(f *pflag.FlagSet) {
 	if f.Lookup("engine") == nil { // compare takes several
-		f.StringVar(&p.engine, "engine", "", engineUsage)
+		f.StringVar(&p.engine, "engine", "", engines.FlagUsage)
 	}
 	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, in place of --for (default %d)", scenario.DefaultRounds))
 	p.forFlag = f.Lookup("for")

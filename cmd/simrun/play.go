@@ -14,8 +14,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/cmd/simrun/internal/playserver"
+	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/learn/play"
@@ -77,7 +78,7 @@ func newSession(args []string, seed string) (*play.Session, error) {
 	if i := slices.IndexFunc(menu, func(e play.Entry) bool { return e.Name == args[0] }); i >= 0 {
 		return s, s.Start(play.Command{Story: args[0]})
 	}
-	text, err := input.Plan(os.Stdin, args[0])
+	text, err := planfile.Read(os.Stdin, args[0])
 	if err != nil {
 		names := xslices.Map(menu, func(e play.Entry) string { return e.Name })
 		return nil, usagef("%q is neither a story nor a readable plan file (%v); the stories are %s", args[0], err, strings.Join(names, ", "))
@@ -103,7 +104,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	if err != nil {
 		return usagef("--listen: %w", err)
 	}
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	server := playserver.New(s)
 	web := &http.Server{Handler: server, ReadHeaderTimeout: 10 * time.Second}
@@ -125,7 +126,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 		if err := os.WriteFile(save, []byte(p.String()), 0o644); err != nil {
 			return fmt.Errorf("--save: %w", err)
 		}
-		newScreen(cmd.OutOrStdout()).command(0, "replay", command("simrun replay "+planArg(save)))
+		cli.NewScreen(cmd.OutOrStdout()).Command(0, "replay", cli.Command("simrun replay "+planArg(save)))
 	}
 	return err
 }

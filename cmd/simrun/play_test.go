@@ -4,6 +4,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 func TestPlayTellsWhatWouldBeRight(t *testing.T) {
@@ -21,7 +23,7 @@ func TestPlayTellsWhatWouldBeRight(t *testing.T) {
 	} {
 		var out strings.Builder
 		code := execute(append([]string{"play", "--no-open"}, c.args...), &out, &out)
-		if text := strings.Join(strings.Fields(out.String()), " "); code != exitUsage || !strings.Contains(text, c.want) {
+		if text := strings.Join(strings.Fields(out.String()), " "); code != cli.ExitUsage || !strings.Contains(text, c.want) {
 			t.Errorf("%v: exit status %d, %s", c.args, code, text)
 		}
 	}

@@ -59,7 +59,7 @@ func releasedPrograms(t *testing.T) string {
 		command = released
 	}
 	fatal(0, os.Symlink(command, filepath.Join(dir, "simrun")))
-	fatal(0, os.Symlink(testBinary(), filepath.Join(dir, "app")))
+	fatal(0, os.Symlink(testApp(), filepath.Join(dir, "app")))
 	out, err := exec.Command("go", "build", "-o", dir, "trial/examples/programs/billing", "trial/examples/programs/shipping").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)

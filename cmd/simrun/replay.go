@@ -11,8 +11,10 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/engine"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -33,7 +35,7 @@ func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, erro
 		}
 		return p, nil
 	}
-	text, err := input.Plan(cmd.InOrStdin(), arg)
+	text, err := planfile.Read(cmd.InOrStdin(), arg)
 	if err != nil {
 		return plan.Plan{}, usagef("%q is neither a seed nor a readable plan file: %w", arg, err)
 	}
@@ -71,19 +73,19 @@ func newReplay() *cobra.Command {
 			if html != "" {
 				return replayWithPage(cmd, p, ro, closeTrace, html, args[0])
 			}
-			watch := startProgress(cmd.ErrOrStderr(), int(p.For/clock.Second), "seconds simulated")
+			watch := cli.StartProgress(cmd.ErrOrStderr(), int(p.For/clock.Second), "seconds simulated")
 			now := clock.Instant(0)
 			ro.OnFact = func(at clock.Instant, _ engine.NodeID, _ engine.Incarnation, _ engine.Fact) {
 				if at >= now+clock.Instant(clock.Second) && at <= clock.Instant(p.For) {
 					now = at
-					watch.set(int(at/clock.Instant(clock.Second)), "")
+					watch.Set(int(at/clock.Instant(clock.Second)), "")
 				}
 			}
 			if p.For >= longRun {
 				lessgc.ForLongRuns(1)
 			}
 			res := run.Run(p, ro)
-			watch.end()
+			watch.End()
 			if err := closeTrace(); err != nil {
 				return err
 			}
@@ -115,39 +117,39 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 
 // describe prints a plan and the result of its run.
 func describe(w io.Writer, r run.Result) error {
-	out := newScreen(w)
-	out.plan(r.Plan.String())
-	out.say(4, fmt.Sprintf("\nhash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
-	out.say(4, acknowledged(&r))
+	out := cli.NewScreen(w)
+	out.Plan(r.Plan.String())
+	out.Say(4, fmt.Sprintf("\nhash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
+	out.Say(4, acknowledged(&r))
 	for _, x := range r.Restricted {
-		out.say(8, "    "+x.String())
+		out.Say(8, "    "+x.String())
 	}
 	for _, m := range r.Missed {
-		out.say(8, "    skipped: "+m)
+		out.Say(8, "    skipped: "+m)
 	}
 	for _, u := range r.Undone {
-		out.say(8, "    not done before the end of the fault phase: "+u)
+		out.Say(8, "    not done before the end of the fault phase: "+u)
 	}
 	for _, a := range r.Allowed {
-		out.say(8, fmt.Sprintf("    %d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
+		out.Say(8, fmt.Sprintf("    %d %s, case %s: %s", a.Count, a.What, a.Case, a.Sentence))
 	}
 	for _, l := range r.Ledger {
-		out.say(8, "    allowed loss, "+l)
+		out.Say(8, "    allowed loss, "+l)
 	}
 	if rules := r.LogStates.Suspended(); rules != nil {
-		out.say(8, fmt.Sprintf("    %v, so these rules were not checked to the end: %s", r.LogStates, strings.Join(rules, " ")))
+		out.Say(8, fmt.Sprintf("    %v, so these rules were not checked to the end: %s", r.LogStates, strings.Join(rules, " ")))
 	}
-	out.engineLimits(r.Notes, r.Unchecked)
-	out.logs("", &r)
+	printEngineLimits(out, r.Notes, r.Unchecked)
+	printLogs(out, "", &r)
 	for _, v := range r.Violations {
-		out.say(4, fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
+		out.Say(4, fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
 		for _, e := range v.Events {
-			out.say(8, "    "+e)
+			out.Say(8, "    "+e)
 		}
 	}
-	out.say(4, out.verdict(r.Sentence()))
+	out.Say(4, out.Verdict(r.Sentence()))
 	if r.Failed() {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -158,9 +160,9 @@ func newScenarios() *cobra.Command {
 		Short: "List the scenarios",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			out := newScreen(cmd.OutOrStdout())
+			out := cli.NewScreen(cmd.OutOrStdout())
 			for _, s := range scenario.Scenarios {
-				out.say(14, fmt.Sprintf("%-13s %s", s.Name, s.Doc))
+				out.Say(14, fmt.Sprintf("%-13s %s", s.Name, s.Doc))
 			}
 			return nil
 		},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -18,7 +19,7 @@ import (
 // jsonReport prints one JSON object per seed.
 type jsonReport struct {
 	out      io.Writer
-	progress *progress
+	progress *cli.Progress
 	seeds    int
 	failed   int
 }
@@ -84,10 +85,10 @@ func (j *jsonReport) seed(t timed) {
 		}
 	}
 	b, _ := json.Marshal(o) // cannot fail: the struct has only strings and integers
-	j.progress.clear()
+	j.progress.Clear()
 	fmt.Fprintf(j.out, "%s\n", b)
 	j.seeds++
-	j.progress.set(j.seeds, failures(j.failed))
+	j.progress.Set(j.seeds, failures(j.failed))
 }
 
 func newSeedJSON(t *timed) seedJSON {
@@ -128,7 +129,7 @@ func newSeedJSON(t *timed) seedJSON {
 
 func (j *jsonReport) end(time.Duration) error {
 	if j.failed > 0 {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -136,8 +137,8 @@ func (j *jsonReport) end(time.Duration) error {
 // textReport prints each failure at once, and a summary at the end. It keeps sums only, so that any
 // number of seeds can run.
 type textReport struct {
-	out      *screen
-	progress *progress
+	out      *cli.Screen
+	progress *cli.Progress
 	opts     scenario.Options
 
 	plan       plan.Plan // of the first seed
@@ -157,14 +158,14 @@ func (r *textReport) seed(t timed) {
 	r.add(&t.Result)
 	if t.Failed() {
 		r.failed++
-		r.progress.clear()
-		r.out.say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.verdict(t.Sentence()))
+		r.progress.Clear()
+		r.out.Say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.Verdict(t.Sentence()))
 		for _, verb := range []string{"replay", "explain", "shrink"} {
 			r.replay(2, verb, t.Plan.Seed)
 		}
-		r.out.logs("  ", &t.Result)
+		printLogs(r.out, "  ", &t.Result)
 	}
-	r.progress.set(r.seeds, failures(r.failed))
+	r.progress.Set(r.seeds, failures(r.failed))
 }
 
 // failures describes the number of failures for a report of progress.
@@ -180,7 +181,7 @@ func shortSeed(seed uint64) string { return fmt.Sprintf("%#x", seed) }
 
 // replay prints the command that runs a seed again, or shrinks its plan.
 func (r *textReport) replay(indent int, verb string, seed uint64) {
-	r.out.command(indent, verb, command(scenario.ReplayLine(verb, seed, r.opts)))
+	r.out.Command(indent, verb, cli.Command(scenario.ReplayLine(verb, seed, r.opts)))
 }
 
 // add adds the result of one seed to the sums.
@@ -228,14 +229,14 @@ func (r *textReport) add(t *run.Result) {
 
 func (r *textReport) end(wall time.Duration) error {
 	if r.seeds == 0 {
-		r.out.say(0, "no seed has ended")
+		r.out.Say(0, "no seed has ended")
 		return nil
 	}
 	total := &r.total
 	var words []string
 	for _, v := range []run.Verdict{run.Pass, run.Failed, run.Stuck, run.Empty, run.Nondeterministic, run.Exhausted} {
 		if n := r.verdicts[v]; n > 0 {
-			words = append(words, fmt.Sprintf("%d ", n)+r.out.verdict(string(v)))
+			words = append(words, fmt.Sprintf("%d ", n)+r.out.Verdict(string(v)))
 		}
 	}
 	p := &r.plan
@@ -246,21 +247,21 @@ func (r *textReport) end(wall time.Duration) error {
 	if r.most > r.fewest {
 		brokers += fmt.Sprintf(" to %d", r.most)
 	}
-	r.out.say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
+	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
 		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
 	if p.Engine != nil {
-		r.out.say(4, fmt.Sprintf("  engine %s, %d rounds in all", p.Engine.Name, r.seeds*scenario.RoundsIn(p.For)))
+		r.out.Say(4, fmt.Sprintf("  engine %s, %d rounds in all", p.Engine.Name, r.seeds*scenario.RoundsIn(p.For)))
 	}
-	r.out.say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", (time.Duration(total.Virtual)).Round(time.Second), wall.Seconds(), group(total.Events)))
-	r.out.say(4, fmt.Sprintf("  %s faults injected (%s skipped)", group(total.Faults), group(total.Skipped)))
+	r.out.Say(4, fmt.Sprintf("  %s virtual in %.1fs, %s events", (time.Duration(total.Virtual)).Round(time.Second), wall.Seconds(), group(total.Events)))
+	r.out.Say(4, fmt.Sprintf("  %s faults injected (%s skipped)", group(total.Faults), group(total.Skipped)))
 	r.printChecked()
-	r.out.say(4, fmt.Sprintf("  %s records acknowledged, %s delivered; %s power failures of brokers", group(total.Acked), group(total.Delivered), group(total.Blackouts)))
+	r.out.Say(4, fmt.Sprintf("  %s records acknowledged, %s delivered; %s power failures of brokers", group(total.Acked), group(total.Delivered), group(total.Blackouts)))
 	r.printLosses()
 	r.printDuplicates()
 	r.printUnmarked()
-	r.out.engineLimits(total.Notes, run.Unchecked(p.Engine))
+	printEngineLimits(r.out, total.Notes, run.Unchecked(p.Engine))
 	if r.verdicts[run.Pass] != r.seeds {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }
@@ -283,11 +284,11 @@ func addCause(causes []lossCause, of string, lost int64, seed uint64) []lossCaus
 // printLosses prints how many records were lost and why that is allowed.
 func (r *textReport) printLosses() {
 	if len(r.losses) == 0 {
-		r.out.say(4, "  none of them was lost")
+		r.out.Say(4, "  none of them was lost")
 	}
 	for _, c := range r.losses {
 		why := "allowed " + cmp.Or(checks.LossCaseOf(c.of).Allowed, "by loss case "+c.of)
-		r.out.say(4, fmt.Sprintf("  %s in %d of %d seeds, %s", c.words(&r.total), c.seeds, r.seeds, why))
+		r.out.Say(4, fmt.Sprintf("  %s in %d of %d seeds, %s", c.words(&r.total), c.seeds, r.seeds, why))
 		for _, verb := range []string{"replay", "explain"} {
 			r.replay(4, verb, c.example)
 		}
@@ -298,7 +299,7 @@ func (r *textReport) printLosses() {
 // producer has the same weakness.
 func (r *textReport) printDuplicates() {
 	for _, c := range r.duplicates {
-		r.out.say(4, fmt.Sprintf("  %s records of idempotent producers were written twice in %d of %d seeds, a bug of Kafka's client (%s)",
+		r.out.Say(4, fmt.Sprintf("  %s records of idempotent producers were written twice in %d of %d seeds, a bug of Kafka's client (%s)",
 			group(c.lost), c.seeds, r.seeds, c.of))
 		r.replay(4, "replay", c.example)
 	}
@@ -307,7 +308,7 @@ func (r *textReport) printDuplicates() {
 // printUnmarked prints the effect of transactions without a marker (case T).
 func (r *textReport) printUnmarked() {
 	for _, c := range r.unmarked {
-		r.out.say(4, fmt.Sprintf("  read_committed consumers: %s records were %s in %d of %d seeds, allowed because Kafka writes no transaction marker to a partition without a leader, and compacts markers that a follower still needs",
+		r.out.Say(4, fmt.Sprintf("  read_committed consumers: %s records were %s in %d of %d seeds, allowed because Kafka writes no transaction marker to a partition without a leader, and compacts markers that a follower still needs",
 			group(c.lost), c.of, c.seeds, r.seeds))
 		r.replay(4, "replay", c.example)
 	}

@@ -57,14 +57,14 @@ func (r *textReport) printChecked() {
 	for _, s := range subjects {
 		happened := s.happened(&r.total)
 		if happened == "" {
-			r.out.say(4, "  "+s.name+": none in these runs")
+			r.out.Say(4, "  "+s.name+": none in these runs")
 			continue
 		}
-		r.out.say(4, "  "+s.name+": "+happened)
-		r.out.say(4, "    "+s.checked(r.total.Evaluations))
+		r.out.Say(4, "  "+s.name+": "+happened)
+		r.out.Say(4, "    "+s.checked(r.total.Evaluations))
 	}
 	for _, c := range r.suspended {
-		r.out.say(4, fmt.Sprintf("  in %d of %d seeds, some rules ended early because faults had damaged an internal log", c.seeds, r.seeds))
+		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, some rules ended early because faults had damaged an internal log", c.seeds, r.seeds))
 		r.replay(4, "replay", c.example)
 	}
 }

@@ -12,9 +12,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
-	"trial/cmd/simrun/internal/input"
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/internal/lessgc"
+	"trial/internal/parallel"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -97,17 +98,17 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	if _, err := scenario.Draw(first, opts); err != nil { // wrong options fail with any seed
 		return input.Wrong(err)
 	}
-	watch := startProgress(cmd.ErrOrStderr(), r.seeds, "seeds")
+	watch := cli.StartProgress(cmd.ErrOrStderr(), r.seeds, "seeds")
 	out := r.reporter(cmd.OutOrStdout(), watch, opts)
 	start := time.Now()
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	whole := r.each(ctx, first, opts, out.seed)
-	watch.end()
+	watch.End()
 	if err := out.end(time.Since(start)); whole {
 		return err
 	}
-	return errInterrupted
+	return cli.ErrInterrupted
 }
 
 // firstSeed checks --seeds and --jobs, and returns the first seed.
@@ -168,11 +169,11 @@ func (r *runCommand) one(seed uint64, opts scenario.Options, i int) timed {
 	return timed{res, time.Since(start)}
 }
 
-func (r *runCommand) reporter(stdout io.Writer, watch *progress, opts scenario.Options) reporter {
+func (r *runCommand) reporter(stdout io.Writer, watch *cli.Progress, opts scenario.Options) reporter {
 	if r.json {
 		return &jsonReport{out: stdout, progress: watch}
 	}
-	return &textReport{out: newScreen(stdout), progress: watch, opts: opts}
+	return &textReport{out: cli.NewScreen(stdout), progress: watch, opts: opts}
 }
 
 // reporter receives the result of every seed, in order, and a call at the end.

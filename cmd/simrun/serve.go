@@ -16,11 +16,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/control"
-	"trial/cmd/simrun/internal/input"
-	"trial/cmd/simrun/internal/kafkaenv"
 	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
+	"trial/internal/cli"
 	"trial/internal/configfile"
+	"trial/internal/input"
+	"trial/internal/kafkaenv"
 	"trial/internal/textfile"
 )
 
@@ -80,7 +81,7 @@ each other; each then also listens on its port plus 2000.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd) },
 	}
 	s.flags(cmd)
-	addAttached(cmd)
+	cli.AddAttached(cmd)
 	return cmd
 }
 

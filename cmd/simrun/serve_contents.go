@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/host/serve"
+	"trial/internal/input"
 )
 
 // serveContents has the flags of serve for what a cluster has at its start, and for its security.

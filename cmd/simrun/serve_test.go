@@ -19,6 +19,7 @@ import (
 
 	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
+	"trial/internal/cli"
 	"trial/internal/freeport"
 )
 
@@ -57,7 +58,7 @@ func TestServeReportsItsAddressesAsJSON(t *testing.T) {
 		t.Errorf("/ready: %v, %v", resp, err)
 	}
 	for _, l := range got.Listeners {
-		if code, _, errs := simrun(t, "wait", l.BootstrapServers); code != exitPass {
+		if code, _, errs := simrun(t, "wait", l.BootstrapServers); code != cli.ExitPass {
 			t.Errorf("wait for %s: %s", l.Protocol, errs)
 		}
 	}
@@ -81,7 +82,7 @@ func TestWaitNeedsABroker(t *testing.T) {
 	web := httptest.NewServer(nil)
 	defer web.Close()
 	for _, addr := range []string{silent.Addr().String(), web.Listener.Addr().String()} {
-		if code, _, errs := simrun(t, "wait", addr, "--timeout", "100ms"); code != exitFail || !strings.Contains(errs, addr+" is not ready") {
+		if code, _, errs := simrun(t, "wait", addr, "--timeout", "100ms"); code != cli.ExitFail || !strings.Contains(errs, addr+" is not ready") {
 			t.Errorf("exit code %d: %s", code, errs)
 		}
 	}
@@ -124,11 +125,11 @@ func TestErrorsOfTheFlagsForTheStart(t *testing.T) {
 		"no such file":          {"--ready-file", filepath.Join(dir, "missing", "ready")},
 	} {
 		code, _, errs := simrun(t, append([]string{"serve", "--listen", "127.0.0.1:0"}, args...)...)
-		if code != exitUsage || !strings.Contains(unbroken(errs), want) || strings.Contains(errs, "hunter2") {
+		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) || strings.Contains(errs, "hunter2") {
 			t.Errorf("%v: exit code %d: %s", args, code, errs)
 		}
 	}
-	if code, _, errs := simrun(t, "wait", "9092"); code != exitUsage || !strings.Contains(errs, "write host:port") {
+	if code, _, errs := simrun(t, "wait", "9092"); code != cli.ExitUsage || !strings.Contains(errs, "write host:port") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
 }
@@ -161,4 +162,21 @@ sasl.mechanism.inter.broker.protocol=PLAIN`,
 			t.Error(err)
 		}
 	}, "--config", config, "--data", filepath.Join(dir, "data"))
+}
+
+func TestAnAttachedBrokerEndsWithItsInput(t *testing.T) {
+	t.Parallel()
+	stdin, parent := io.Pipe()
+	lines, stdout := io.Pipe()
+	cmd := newServe()
+	cmd.SetArgs([]string{"--attached", "--listen=127.0.0.1:0"})
+	cmd.SetIn(stdin)
+	cmd.SetOut(stdout)
+	cmd.SetErr(io.Discard)
+	go func() { stdout.CloseWithError(cmd.ExecuteContext(t.Context())) }()
+	expect(t, 0, fatal(bufio.NewReader(lines).ReadString('\n')), 0, "serving")
+	parent.Close()
+	if _, err := io.ReadAll(lines); err != nil {
+		t.Error(err)
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/host/serve"
+	"trial/internal/cli"
 )
 
 func newWait() *cobra.Command {
@@ -40,7 +41,7 @@ requires. The exit status is 1 after the timeout, so it also is a health check.`
 			defer cancel()
 			for _, addr := range addrs {
 				if err := serve.Await(ctx, addr, onlyTLS); signaled.Err() != nil {
-					return errInterrupted
+					return cli.ErrInterrupted
 				} else if err != nil {
 					return fmt.Errorf("%s is not ready after %v: %w", addr, timeout, err)
 				}

@@ -9,6 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/cli"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -46,9 +47,9 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 					budget = hunt.EngineShrinkBudget
 				}
 			}
-			ctx, stop := interruptible(cmd)
+			ctx, stop := cli.Interruptible(cmd)
 			defer stop()
-			watch := startProgress(cmd.ErrOrStderr(), budget, "runs at most")
+			watch := cli.StartProgress(cmd.ErrOrStderr(), budget, "runs at most")
 			o := cluster.ShrinkOptions{Budget: budget, KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
 			var series engines.Series
 			defer series.Close()
@@ -59,14 +60,14 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 				o.Run = func(p plan.Plan) run.Result { return hunt.RunUntil(ctx, &series, p) }
 			}
 			o.Progress = func(used int, best plan.Plan) {
-				watch.set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(p.Faults)))
+				watch.Set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(p.Faults)))
 			}
-			err = shrink(newScreen(cmd.OutOrStdout()), p, o, show, out, watch.end)
+			err = shrink(cli.NewScreen(cmd.OutOrStdout()), p, o, show, out, watch.End)
 			if shared, why := series.Shared(); why != nil {
 				fmt.Fprintf(cmd.ErrOrStderr(), "only %d of the runs have started from a copy of the brokers: %v\n", shared, why)
 			}
-			if ctx.Err() != nil && (err == nil || errors.Is(err, errVerdict)) {
-				return errInterrupted
+			if ctx.Err() != nil && (err == nil || errors.Is(err, cli.ErrVerdict)) {
+				return cli.ErrInterrupted
 			}
 			return err
 		},
@@ -116,55 +117,55 @@ func (s shrinkGoal) directives() string {
 }
 
 // shrink looks for a smaller plan and prints it. It calls searched when the search has ended.
-func shrink(w *screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, out string, searched func()) error {
+func shrink(w *cli.Screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, out string, searched func()) error {
 	if show.set() {
 		o.Showing = show.by
 	}
 	best, res, used := cluster.ShrinkWith(p, o)
 	if searched(); res.Verdict == hunt.Interrupted {
-		return errInterrupted
+		return cli.ErrInterrupted
 	}
-	w.engineOf(&res)
+	printEngineOf(w, &res)
 	if show.set() {
 		if res.Failed() || !show.by(&res) {
-			w.say(4, fmt.Sprintf("%s: nothing to shrink: the plan must pass and show %s", w.verdict(res.Sentence()), show))
-			return errVerdict
+			w.Say(4, fmt.Sprintf("%s: nothing to shrink: the plan must pass and show %s", w.Verdict(res.Sentence()), show))
+			return cli.ErrVerdict
 		}
-		w.say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs; the plan still passes and shows %s:\n", len(p.Faults), len(best.Faults), used, show))
-		w.plan(best.Faults.String())
+		w.Say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs; the plan still passes and shows %s:\n", len(p.Faults), len(best.Faults), used, show))
+		w.Plan(best.Faults.String())
 		printLimit(w, used, o)
 		return keep(w, best, "It shows "+show.String()+": "+sample(&res, show)+"\n", show.directives(), out)
 	}
 	if !res.Failed() {
-		w.say(0, w.verdict("pass: nothing to shrink"))
+		w.Say(0, w.Verdict("pass: nothing to shrink"))
 		return nil
 	}
-	w.say(4, w.verdict(res.Sentence()))
+	w.Say(4, w.Verdict(res.Sentence()))
 	also := printAtOnce(w, &res)
-	w.say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs, with a violation of the same rule (%s):\n", len(p.Faults), len(best.Faults), used, res.First()))
-	w.plan(best.Faults.String())
+	w.Say(4, fmt.Sprintf("%d faults shrunk to %d in %d runs, with a violation of the same rule (%s):\n", len(p.Faults), len(best.Faults), used, res.First()))
+	w.Plan(best.Faults.String())
 	printLimit(w, used, o)
 	if err := keep(w, best, strings.Join(append([]string{res.Sentence()}, also...), "\n"), "# expect "+res.First()+"\n", out); err != nil {
 		return err
 	}
 	if out != "" && p.Engine == nil {
-		w.command(0, "why", command("simrun why "+planArg(out)))
+		w.Command(0, "why", cli.Command("simrun why "+planArg(out)))
 	}
-	return errVerdict
+	return cli.ErrVerdict
 }
 
 // printLimit says if the search has used all its runs.
-func printLimit(w *screen, used int, o cluster.ShrinkOptions) {
+func printLimit(w *cli.Screen, used int, o cluster.ShrinkOptions) {
 	if used >= o.Budget {
-		w.say(4, fmt.Sprintf("shrinking has reached its limit (--budget %d): there may be a smaller plan", o.Budget))
+		w.Say(4, fmt.Sprintf("shrinking has reached its limit (--budget %d): there may be a smaller plan", o.Budget))
 	}
 }
 
 // printAtOnce prints the other rules that were violated at the same time as the first one, and returns the lines.
-func printAtOnce(w *screen, r *run.Result) (lines []string) {
+func printAtOnce(w *cli.Screen, r *run.Result) (lines []string) {
 	for _, v := range r.AtOnce() {
 		lines = append(lines, fmt.Sprintf("at the same time: rule %s: %s", checks.RuleTitle(v.Rule), v.Reason))
-		w.say(4, lines[len(lines)-1])
+		w.Say(4, lines[len(lines)-1])
 	}
 	return lines
 }
@@ -186,10 +187,10 @@ func sample(r *run.Result, show shrinkGoal) string {
 
 // keep prints the plan, or writes it as a file for seeds/: description, expected
 // result, and plan.
-func keep(w *screen, p plan.Plan, sentence, expect, out string) error {
-	w.say(0, "")
+func keep(w *cli.Screen, p plan.Plan, sentence, expect, out string) error {
+	w.Say(0, "")
 	if out == "" {
-		w.plan(p.String())
+		w.Plan(p.String())
 		return nil
 	}
 	story := "# " + strings.ReplaceAll(strings.TrimSpace(sentence), "\n", "\n# ") + "\n" +
@@ -197,6 +198,6 @@ func keep(w *screen, p plan.Plan, sentence, expect, out string) error {
 	if err := writeOutput(out, story+expect+p.String()); err != nil {
 		return err
 	}
-	w.command(0, "replay", replayFile(out, p.Engine))
+	w.Command(0, "replay", replayFile(out, p.Engine))
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/seeds"
 )
 
@@ -22,7 +23,7 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := filepath.Join(dir, "out.plan")
-	if code, said, errs := simrun(t, "shrink", idle, "-o", out); code != exitFail || !strings.Contains(said, "1 faults shrunk to 0") || strings.Contains(said, "its limit") {
+	if code, said, errs := simrun(t, "shrink", idle, "-o", out); code != cli.ExitFail || !strings.Contains(said, "1 faults shrunk to 0") || strings.Contains(said, "its limit") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
 	f := corpusFile(t, out)
@@ -32,14 +33,14 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 
 	canary := "../../seeds/canary-c3-only-holder-lost.plan"
 	code, said, errs := simrun(t, "shrink", canary, "--loses", "C3", "--keep-times", "--budget", "5", "-o", out)
-	if code != exitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "has reached its limit (--budget 5)") {
+	if code != cli.ExitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "has reached its limit (--budget 5)") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
 	if f = corpusFile(t, out); !slices.Equal(f.Loses, []string{"C3"}) || !strings.Contains(f.Story, "committed records were lost") {
 		t.Errorf("the file says %q and loses %v", f.Story, f.Loses)
 	}
 	code, said, _ = simrun(t, "shrink", canary, "--loses", "D", "-o", filepath.Join(dir, "none.plan"))
-	if code != exitFail || !strings.Contains(said, "nothing to shrink: the plan must pass and show loss case D") {
+	if code != cli.ExitFail || !strings.Contains(said, "nothing to shrink: the plan must pass and show loss case D") {
 		t.Errorf("exit %d: a plan without the loss case says\n%s", code, said)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "none.plan")); err == nil {

@@ -8,9 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/cmd/simrun/internal/bench"
-	"trial/cmd/simrun/internal/input"
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/amount"
+	"trial/internal/cli"
+	"trial/internal/input"
 	"trial/sim/assume"
 )
 
@@ -38,7 +39,7 @@ A rate counts bytes as they are stored, after compression, or records of the siz
 --record: 50MB/s, 2TB/day, 5000records/s, 20Mrecords/day. Every size needs a unit:
 1KB is 1,000 bytes, 1KiB is 1,024, 10Gbit/s is 1.25GB/s.
 
-` + assumptionsText("Assumptions with the default flags, and [what depends on them]:", defaults.Assumptions(), lineWidth),
+` + assumptionsText("Assumptions with the default flags, and [what depends on them]:", defaults.Assumptions(), cli.LineWidth),
 		Example: `  simrun size --write 1GB/s --consumer 50MB/s --record 1KB --retention 7d
   simrun size --write 20MB/s --groups 3 --disk 500GB --link 1Gbit/s
   simrun size --write 2TB/day --peak 3x
@@ -160,10 +161,10 @@ func (s *sizeCommand) run(cmd *cobra.Command) error {
 		b, _ := json.Marshal(sizeResult(&size, sim)) // cannot fail: it has only strings and numbers
 		fmt.Fprintf(cmd.OutOrStdout(), "%s\n", b)
 	} else {
-		s.print(newScreen(cmd.OutOrStdout()), &size, sim)
+		s.print(cli.NewScreen(cmd.OutOrStdout()), &size, sim)
 	}
 	if sim != nil && !sim.Holds() {
-		return errVerdict
+		return cli.ErrVerdict
 	}
 	return nil
 }

@@ -8,14 +8,15 @@ import (
 	"trial/clock"
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/amount"
+	"trial/internal/cli"
 )
 
-func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) {
+func (s *sizeCommand) print(out *cli.Screen, z *sizing.Size, sim *sizing.Simulated) {
 	headline := sizeHeadline(z, sim)
 	if z.Load.Costs.Bound {
 		headline += " The processor time is only an upper bound, because the benchmark has no CPU times."
 	}
-	out.say(0, headline+"\n")
+	out.Say(0, headline+"\n")
 	table := [][]string{
 		{"partitions", group(int64(z.Partitions)), whyPartitions(z)},
 		{"brokers", group(int64(z.Brokers)), limitedBy(z)},
@@ -25,19 +26,19 @@ func (s *sizeCommand) print(out *screen, z *sizing.Size, sim *sizing.Simulated) 
 	if z.Consumers > 0 {
 		table = append(table, []string{"consumers", group(int64(z.Consumers)), fmt.Sprintf("in each group, at %s each; they keep up with the peak, and with 1.5 times the average after an outage", bothRates(&z.Load, z.Load.Consumer))})
 	}
-	out.table(table)
+	out.Table(table)
 	if z.Load.Replicas > 1 {
-		out.say(0, "\nThe busiest broker and its busiest disk, also while another broker is down:")
+		out.Say(0, "\nThe busiest broker and its busiest disk, also while another broker is down:")
 	} else {
-		out.say(0, "\nThe busiest broker and its busiest disk:")
+		out.Say(0, "\nThe busiest broker and its busiest disk:")
 	}
 	table = [][]string{{"resource", "used", "of", "share", "limit"}}
 	for i := range z.Needs {
 		n := &z.Needs[i]
 		table = append(table, []string{n.Name, amount.Format(n.Used, n.Unit), amount.Format(n.Of, n.Unit), fmt.Sprintf("%.0f %%", 100*n.Share()), fmt.Sprintf("%.0f %%", 100*n.Most)})
 	}
-	out.table(table)
-	out.say(0, "\n"+assumptionsText("Assumptions, and [what depends on them]:", sizeAssumptions(z, sim), out.width))
+	out.Table(table)
+	out.Say(0, "\n"+assumptionsText("Assumptions, and [what depends on them]:", sizeAssumptions(z, sim), out.Width))
 	printFailure(out, z, sim)
 	s.printMoved(out, z)
 }
@@ -86,7 +87,7 @@ func limitedBy(z *sizing.Size) string {
 }
 
 // printMoved says how many keys get another partition if the topic gets more partitions.
-func (s *sizeCommand) printMoved(out *screen, z *sizing.Size) {
+func (s *sizeCommand) printMoved(out *cli.Screen, z *sizing.Size) {
 	from, to := z.Partitions, z.Partitions+1
 	if s.now > 0 {
 		from, to = s.now, s.now+1
@@ -98,41 +99,41 @@ func (s *sizeCommand) printMoved(out *screen, z *sizing.Size) {
 	if to != 2*from {
 		text += fmt.Sprintf("; from %d to %d, %.0f %%", from, 2*from, 100*sizing.Moved(from, 2*from))
 	}
-	out.say(0, "\nMore partitions later change the partition of keys, and so the order of their records: "+text+". Start with enough.")
+	out.Say(0, "\nMore partitions later change the partition of keys, and so the order of their records: "+text+". Start with enough.")
 }
 
 // printFailure says what the failure of a broker costs.
-func printFailure(out *screen, z *sizing.Size, sim *sizing.Simulated) {
-	out.say(0, "\nWhen a broker fails:")
+func printFailure(out *cli.Screen, z *sizing.Size, sim *sizing.Simulated) {
+	out.Say(0, "\nWhen a broker fails:")
 	led := fmt.Sprintf("%d of %s", z.Partitions/z.Brokers, times(z.Partitions, "partition"))
 	if z.Load.Replicas == 1 {
-		out.say(2, "- Its partitions, "+led+", are offline until it returns. If its disks are lost, so are their records. --replicas 3 prevents both.")
+		out.Say(2, "- Its partitions, "+led+", are offline until it returns. If its disks are lost, so are their records. --replicas 3 prevents both.")
 	} else if least, most, err := z.Failover(); err == nil {
-		out.say(2, fmt.Sprintf("- %s have no leader for %.0f to %.0f seconds (broker.session.timeout.ms=9000, Kafka's default). Their producers and consumers wait.",
+		out.Say(2, fmt.Sprintf("- %s have no leader for %.0f to %.0f seconds (broker.session.timeout.ms=9000, Kafka's default). Their producers and consumers wait.",
 			led, float64(least)/float64(clock.Second), float64(most)/float64(clock.Second)))
 		bytes, seconds := z.Refill()
-		out.say(2, fmt.Sprintf("- If its disks are lost, too, a new broker copies up to %s. That takes at least %s.", amount.Format(bytes, "B"), amount.Span(seconds)))
+		out.Say(2, fmt.Sprintf("- If its disks are lost, too, a new broker copies up to %s. That takes at least %s.", amount.Format(bytes, "B"), amount.Span(seconds)))
 	}
 	if sim == nil {
 		return
 	}
 	if changes := z.Changes(&sim.Model); len(changes) > 0 {
-		out.say(0, "\nIn the simulation, with "+strings.Join(changes, "; ")+":")
+		out.Say(0, "\nIn the simulation, with "+strings.Join(changes, "; ")+":")
 	} else {
-		out.say(0, "\nIn the simulation, at full size:")
+		out.Say(0, "\nIn the simulation, at full size:")
 	}
 	if !sim.Holds() {
-		out.say(2, "- "+sim.Problem)
+		out.Say(2, "- "+sim.Problem)
 		return
 	}
-	out.say(2, fmt.Sprintf("- With all brokers, 99 %% of the records were acknowledged within %v.", ms(sim.Calm)))
+	out.Say(2, fmt.Sprintf("- With all brokers, 99 %% of the records were acknowledged within %v.", ms(sim.Calm)))
 	if sim.Offline > 0 {
-		out.say(2, fmt.Sprintf("- After the failure of a broker, %d of %s stayed offline.", sim.Offline, times(sim.Model.Partitions, "partition")))
+		out.Say(2, fmt.Sprintf("- After the failure of a broker, %d of %s stayed offline.", sim.Offline, times(sim.Model.Partitions, "partition")))
 		return
 	}
-	out.say(2, fmt.Sprintf("- After the failure of a broker, all partitions had a leader within %v. When the producers had caught up, 99 %% of the records were acknowledged within %v.", ms(sim.Failover), ms(sim.Failed)))
+	out.Say(2, fmt.Sprintf("- After the failure of a broker, all partitions had a leader within %v. When the producers had caught up, 99 %% of the records were acknowledged within %v.", ms(sim.Failover), ms(sim.Failed)))
 	if sim.Model.Groups > 0 {
-		out.say(2, fmt.Sprintf("- The consumers were up to %v behind, and %v at the end.", ms(sim.Lag), ms(sim.LagAtEnd)))
+		out.Say(2, fmt.Sprintf("- The consumers were up to %v behind, and %v at the end.", ms(sim.Lag), ms(sim.LagAtEnd)))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/cmd/simrun/internal/sizing"
+	"trial/internal/cli"
 )
 
 func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
@@ -17,7 +18,7 @@ func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
 		"--write 100MB/s --consumer 10KB/s --groups 1": "above its limit: replicas per broker",
 	} {
 		code, out, errs := simrun(t, append([]string{"size", "--no-simulation"}, strings.Fields(args)...)...)
-		if code != exitPass || !strings.Contains(unbroken(out), want) || tooWide(out) != "" {
+		if code != cli.ExitPass || !strings.Contains(unbroken(out), want) || tooWide(out) != "" {
 			t.Errorf("%s: exit %d, want %q\n%s%s", args, code, want, out, errs)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -44,14 +45,14 @@ with ptrace, a JDK, and Maven for the first download.`,
 			return storyNames(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			out := newScreen(cmd.OutOrStdout())
+			out := cli.NewScreen(cmd.OutOrStdout())
 			if len(args) == 0 {
 				listStories(out)
 				return nil
 			}
 			story := stories.Find(args[0])
 			if story == nil {
-				return usagef("there is no story %q%s; known are %s", args[0], didYouMean(args[0], storyNames()), strings.Join(storyNames(), ", "))
+				return usagef("there is no story %q%s; known are %s", args[0], cli.DidYouMean(args[0], storyNames()), strings.Join(storyNames(), ", "))
 			}
 			return s.run(cmd, out, story)
 		},
@@ -69,22 +70,22 @@ func storyNames() []string {
 	return xslices.Map(append(stories.All(), stories.OnZooKeeper()...), func(s *stories.Story) string { return s.Name })
 }
 
-func listStories(out *screen) {
+func listStories(out *cli.Screen) {
 	column := 0
 	for _, name := range storyNames() {
 		column = max(column, len(name)+2)
 	}
 	for _, s := range stories.All() {
-		out.say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
+		out.Say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
 	}
-	out.say(0, "\nOn Apache Kafka itself, with Maven and a JDK:")
+	out.Say(0, "\nOn Apache Kafka itself, with Maven and a JDK:")
 	for _, s := range stories.OnZooKeeper() {
-		out.say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
+		out.Say(column, fmt.Sprintf("%-*s%s", column, s.Name, s.Title))
 	}
-	out.say(0, "\nTo read one: "+command("simrun story ")+stories.All()[0].Name)
+	out.Say(0, "\nTo read one: "+cli.Command("simrun story ")+stories.All()[0].Name)
 }
 
-func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story) error {
+func (s *storyCommand) run(cmd *cobra.Command, out *cli.Screen, story *stories.Story) error {
 	seed, err := plan.ParseSeed(s.seed)
 	if err != nil {
 		return usagef("--seed: %w", err)
@@ -102,9 +103,9 @@ func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story
 	}
 	if s.plan {
 		if len(set) == 0 && !cmd.Flags().Changed("seed") {
-			out.plan(story.Text())
+			out.Plan(story.Text())
 		} else {
-			out.plan(p.String())
+			out.Plan(p.String())
 		}
 		return nil
 	}
@@ -124,7 +125,7 @@ func (s *storyCommand) run(cmd *cobra.Command, out *screen, story *stories.Story
 	}
 	d := timeline.Of(r.Recording)
 	d.Run.Title, d.Run.Replay = story.Title, s.line(story, set)
-	out.say(0, "\ntimeline: "+s.html)
+	out.Say(0, "\ntimeline: "+s.html)
 	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
 }
 
@@ -147,36 +148,36 @@ func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
 }
 
 // tell prints the result of a story and the suggested next commands. It returns an error if the engine could not run.
-func (s *storyCommand) tell(out *screen, r *stories.Run, set []plan.Setting) error {
+func (s *storyCommand) tell(out *cli.Screen, r *stories.Run, set []plan.Setting) error {
 	result := &r.Recording.Result
 	if r.Plan.Engine != nil && result.Verdict == run.Stuck {
-		out.logs("", result)
+		printLogs(out, "", result)
 		return usagef("the story cannot run on %s: %s", r.Plan.Engine.Name, result.Sentence())
 	}
 	printStory(out, r, set)
 	if e := r.Plan.Engine; e != nil {
-		out.say(0, "\nengine: "+e.Name)
+		out.Say(0, "\nengine: "+e.Name)
 		if result.Failed() {
-			out.logs("", result)
+			printLogs(out, "", result)
 		}
 	} else if len(set) == 0 {
-		out.say(0, "")
+		out.Say(0, "")
 	}
 	if len(set) > 0 {
 		return nil
 	}
 	for _, setting := range r.Story.Settings {
-		out.command(0, "try", command("simrun story ")+r.Story.Name+namedEngineFlag(s.engine)+" --set "+scenario.ShellWord(setting))
+		out.Command(0, "try", cli.Command("simrun story ")+r.Story.Name+namedEngineFlag(s.engine)+" --set "+scenario.ShellWord(setting))
 	}
 	if r.Plan.Engine == nil {
-		out.command(0, "play", command("simrun play ")+r.Story.Name)
+		out.Command(0, "play", cli.Command("simrun play ")+r.Story.Name)
 	}
 	return nil
 }
 
 // line returns the command that runs the story again.
 func (s *storyCommand) line(story *stories.Story, set []plan.Setting) string {
-	line := command("simrun story ") + story.Name + namedEngineFlag(s.engine)
+	line := cli.Command("simrun story ") + story.Name + namedEngineFlag(s.engine)
 	if s.seed != fmt.Sprint(stories.DefaultSeed) {
 		line += " --seed " + s.seed
 	}
@@ -187,27 +188,27 @@ func (s *storyCommand) line(story *stories.Story, set []plan.Setting) string {
 }
 
 // printStory prints the question, what happened, and the answer.
-func printStory(out *screen, r *stories.Run, set []plan.Setting) {
-	out.say(0, out.paint(bold, r.Story.Question))
+func printStory(out *cli.Screen, r *stories.Run, set []plan.Setting) {
+	out.Say(0, out.Paint(cli.Bold, r.Story.Question))
 	for _, kv := range set {
 		own := ""
 		if stories.PerClient(kv.Key) {
 			own = "-NAME, with the name of each client"
 		}
-		out.say(2, "Changed: "+kv.Key+"="+kv.Value+own)
+		out.Say(2, "Changed: "+kv.Key+"="+kv.Value+own)
 	}
-	out.say(0, "")
+	out.Say(0, "")
 	captions := r.Captions()
 	column := len(captions[len(captions)-1].At.String())
 	for _, c := range captions {
-		out.say(column+4, fmt.Sprintf("%*s  %s", column+2, c.At, c.Text))
+		out.Say(column+4, fmt.Sprintf("%*s  %s", column+2, c.At, c.Text))
 	}
-	out.say(0, "")
+	out.Say(0, "")
 	if len(r.Answer.Table) > 0 {
-		out.table(r.Answer.Table)
-		out.say(0, "")
+		out.Table(r.Answer.Table)
+		out.Say(0, "")
 	}
 	for _, text := range r.Answer.Sentences() {
-		out.say(2, "- "+text)
+		out.Say(2, "- "+text)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/cli"
 	"trial/sim/learn/stories"
 )
 
@@ -15,7 +16,7 @@ func TestStoriesPrintTheirAnswers(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			code, out, errs := simrun(t, "story", s.Name)
-			if code != exitPass || errs != "" || tooWide(out) != "" {
+			if code != cli.ExitPass || errs != "" || tooWide(out) != "" {
 				t.Fatalf("exit %d, too wide: %q\n%s", code, tooWide(out), errs)
 			}
 			file := filepath.Join("testdata", "stories", s.Name+".txt")
@@ -43,10 +44,10 @@ func TestAStoryTakesSettings(t *testing.T) {
 	}
 	code, text, errs := simrun(t, "story", "offset-reset", "--plan")
 	file := filepath.Join(t.TempDir(), "a.plan")
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil || code != exitPass {
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil || code != cli.ExitPass {
 		t.Fatal(err, errs)
 	}
-	if code, out, errs := simrun(t, "replay", file); code != exitPass {
+	if code, out, errs := simrun(t, "replay", file); code != cli.ExitPass {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 	for _, c := range []struct{ args, want string }{
@@ -54,7 +55,7 @@ func TestAStoryTakesSettings(t *testing.T) {
 		{"batches --set auto.offset.reset=latest", "no client with this setting"}, {"acks --seed x", "--seed"}, {"slow-handler --set max.pol.records=10", "did you mean max.poll.records?"}, {"slow-handler --set max.poll.records=ten", "--set: c1: max.poll.records=ten: it must be a whole number"},
 		{"acks --html no/such/folder/a.html", "does not exist"},
 	} {
-		if code, _, errs := simrun(t, append([]string{"story"}, strings.Fields(c.args)...)...); code != exitUsage || !strings.Contains(unbroken(errs), c.want) {
+		if code, _, errs := simrun(t, append([]string{"story"}, strings.Fields(c.args)...)...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), c.want) {
 			t.Errorf("simrun story %s: exit %d, %s; want %q", c.args, code, errs, c.want)
 		}
 	}

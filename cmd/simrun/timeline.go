@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -41,10 +42,10 @@ simrun replay --html FILE.`,
 			if err := writePage(cmd, f, rec, args[0]); err != nil {
 				return err
 			}
-			out := newScreen(cmd.OutOrStdout())
-			out.say(4, out.verdict(rec.Checked.Sentence()))
-			out.engineOf(&rec.Checked)
-			out.say(0, f.Name())
+			out := cli.NewScreen(cmd.OutOrStdout())
+			out.Say(4, out.Verdict(rec.Checked.Sentence()))
+			printEngineOf(out, &rec.Checked)
+			out.Say(0, f.Name())
 			openBrowser("file://" + filepath.ToSlash(f.Name()))
 			return nil
 		},
@@ -95,7 +96,7 @@ func openPage(path, plan string) (*os.File, error) {
 
 // writePage writes the timeline of a run and closes the file.
 func writePage(cmd *cobra.Command, f *os.File, rec *recording.Recording, arg string) error {
-	ctx, stop := interruptible(cmd)
+	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	d := timeline.OfTest(rec, timeline.Extra{Story: verdictStory(ctx, rec)})
 	d.Run.Title, d.Run.Replay = filepath.Base(arg), replayLine(cmd.Flags(), arg)
@@ -114,7 +115,7 @@ func replayLine(flags *pflag.FlagSet, arg string) string {
 	if arg == "-" {
 		arg = "run.plan"
 	}
-	line := command("simrun replay " + argument(arg))
+	line := cli.Command("simrun replay " + argument(arg))
 	flags.Visit(func(f *pflag.Flag) {
 		if f.Name == "html" || f.Name == "trace" || f.Name == "until" {
 			return

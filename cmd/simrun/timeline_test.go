@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 func TestReplayAndShowWriteATimeline(t *testing.T) {
@@ -47,7 +49,7 @@ func TestWrongNamesOfPages(t *testing.T) {
 		{"-", "needs a file"},
 		{file, "would overwrite the plan"},
 	} {
-		if code, _, stderr := simrun(t, "replay", file, "--html", c.html); code != exitUsage || !strings.Contains(unbroken(stderr), c.want) {
+		if code, _, stderr := simrun(t, "replay", file, "--html", c.html); code != cli.ExitUsage || !strings.Contains(unbroken(stderr), c.want) {
 			t.Errorf("--html %s: exit status %d, %s", c.html, code, stderr)
 		}
 	}

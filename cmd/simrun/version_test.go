@@ -6,11 +6,13 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"trial/internal/cli"
 )
 
 func TestVersionComesFromTheBuildInfo(t *testing.T) {
 	code, out, _ := simrun(t, "version")
-	if code != exitPass || !strings.HasPrefix(out, "simrun ") || !strings.HasSuffix(out, ", "+runtime.Version()+", "+runtime.GOOS+"/"+runtime.GOARCH+"\n") {
+	if code != cli.ExitPass || !strings.HasPrefix(out, "simrun ") || !strings.HasSuffix(out, ", "+runtime.Version()+", "+runtime.GOOS+"/"+runtime.GOARCH+"\n") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	var v versionJSON

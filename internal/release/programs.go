@@ -25,7 +25,7 @@ func (r *release) buildPrograms(clone, tmp string) ([]pack.Program, error) {
 	for _, p := range r.platforms {
 		fmt.Fprintf(r.log, "release: building simrun for %s\n", p)
 		bin := filepath.Join(tmp, "simrun")
-		err := binary.Build(clone, "./cmd/simrun", bin, p.OS, p.Arch, "-buildvcs=true", binary.Setting("main.releaseImage", r.image))
+		err := binary.Build(clone, "./cmd/simrun", bin, p.OS, p.Arch, "-buildvcs=true", binary.Setting(r.module+"/try/command.releaseImage", r.image))
 		if err != nil {
 			return nil, err
 		}

@@ -11,6 +11,6 @@
 //     each side queues its work for the other
 //   - a killed machine has no further effect
 //
-// Not here: which faults happen, and what is checked (cmd/simrun/internal/try, sim/simtest); services that are Go functions
+// Not here: which faults happen, and what is checked (try/internal/runner, sim/simtest); services that are Go functions
 // (sim/bubble); ports, links and frames (sim/guest).
 package program

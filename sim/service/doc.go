@@ -8,5 +8,5 @@
 //   - the rounds of a seed depend only on the Setting, and the situations also on the Map
 //
 // Not here: the rounds within a run (sim/service/rounds), how services run (sim/program, sim/bubble), what is checked
-// (sim/service/promise), the load (cmd/simrun/internal/try, sim/simtest).
+// (sim/service/promise), the load (try/internal/runner, sim/simtest).
 package service

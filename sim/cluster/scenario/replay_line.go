@@ -4,19 +4,12 @@ import (
 	"fmt"
 	"strings"
 
+	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 )
 
 // ShellWord quotes an argument for a shell if necessary.
-func ShellWord(s string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:=,+@%", r)
-	}
-	if s != "" && strings.IndexFunc(s, func(r rune) bool { return !plain(r) }) < 0 {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func ShellWord(s string) string { return escape.ShellWord(s) }
 
 // ReplayLine returns the command that repeats a run from its seed. It contains all options that
 // differ from the defaults, because the plan depends on them.

@@ -23,8 +23,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/host/clients"
+	"trial/internal/input"
 )
 
 // Options describe a benchmark.

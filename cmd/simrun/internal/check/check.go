@@ -26,8 +26,8 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
-	"trial/cmd/simrun/internal/input"
 	"trial/host/clients"
+	"trial/internal/input"
 )
 
 // Options describe a check.

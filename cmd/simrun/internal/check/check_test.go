@@ -17,10 +17,10 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/cmd/simrun/internal/input"
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
+	"trial/internal/input"
 	"trial/internal/testkit/tier"
 )
 

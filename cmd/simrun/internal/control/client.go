@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/host/serve"
+	"trial/internal/input"
 	"trial/sim/climate"
 )
 

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/input"
 	"trial/internal/textfile"
 	"trial/sim/cluster/plan"
 )

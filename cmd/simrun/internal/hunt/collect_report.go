@@ -5,7 +5,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/input"
 	"trial/sim/cluster/plan"
 )
 
@@ -69,7 +70,7 @@ func (r *Report) WritePlans(dir string) error {
 		if f.Plan == "" {
 			continue
 		}
-		f.File = filepath.Join(dir, input.PlanName(f.Rule+"-"+hashName(f.Kind)))
+		f.File = filepath.Join(dir, planfile.Name(f.Rule+"-"+hashName(f.Kind)))
 		if err := os.WriteFile(f.File, []byte(failureText(f.Reason, f.Rule, f.Plan)), 0o644); err != nil {
 			return input.Errorf("-o: %w", err)
 		}

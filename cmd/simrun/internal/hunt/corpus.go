@@ -16,8 +16,9 @@ import (
 
 	"trial/clock"
 	"trial/cmd/simrun/internal/explore"
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/engine"
+	"trial/internal/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -171,7 +172,7 @@ func removeOld(name string, e fs.DirEntry) {
 }
 
 func readPlan(name string, o *explore.Options) (plan.Plan, error) {
-	text, err := input.Plan(nil, name) // the name is never "-"
+	text, err := planfile.Read(nil, name) // the name is never "-"
 	if err != nil {
 		return plan.Plan{}, err
 	}

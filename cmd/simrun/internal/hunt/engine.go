@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/cmd/simrun/internal/parallel"
 	"trial/internal/escape"
+	"trial/internal/parallel"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/engines"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/cmd/simrun/internal/parallel"
+	"trial/internal/parallel"
 	"trial/sim/cluster/scenario"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"text/template"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/internal/input"
 )
 
 // seedsOfShard is the distance between the first seeds of two shards. No shard runs as many.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/host/serve"
+	"trial/internal/input"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"trial/cmd/simrun/internal/input"
+	"trial/cmd/simrun/internal/planfile"
 	"trial/host/serve"
 	"trial/sim/strimzi"
 )
@@ -19,7 +19,7 @@ func TestBrokersGetPortsOfTheirOwn(t *testing.T) {
 }
 
 func TestPasswordsStayAndTheConfigOverridesTheFiles(t *testing.T) {
-	files, err := input.Strimzi(nil, "--cluster", []string{"../../../../sim/strimzi/testdata/shop-secure.yaml"})
+	files, err := planfile.Strimzi(nil, "--cluster", []string{"../../../../sim/strimzi/testdata/shop-secure.yaml"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/cmd/simrun/internal/input"
 	"trial/host/serve"
+	"trial/internal/input"
 )
 
 // Addresses is the JSON with which serve reports that it is ready.

@@ -1,0 +1,136 @@
+package command
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"trial/internal/cli"
+	"trial/internal/escape"
+	"trial/internal/input"
+	"trial/sim/cluster/plan"
+	"trial/try/internal/report"
+)
+
+// replayVariable limits the trial of one test to one run. Its value is TEST:SEED:FAULTS, so it needs no file of the failure.
+const replayVariable = "TRIAL_REPLAY"
+
+// frameworkTest is the test of pytest, JUnit or another framework to which a trial belongs.
+type frameworkTest struct {
+	name     string // "" without one
+	command  string
+	replayed bool // replayVariable names this test
+}
+
+func (f *frameworkTest) flags(set *pflag.FlagSet) {
+	set.StringVar(&f.name, "test", "", "the `name` of the test that runs this trial: it gets its own folder in --artifacts, and $"+replayVariable+" repeats its failure")
+	set.StringVar(&f.command, "test-command", "", "the `command` that runs only that test, for the report")
+}
+
+var notInTestID = regexp.MustCompile(`[^A-Za-z0-9_]+`)
+
+// longestTestID leaves room in the paths of Windows.
+const longestTestID = 60
+
+// id returns a name that is safe for a folder and in a shell. The checksum keeps similar names apart.
+func (f *frameworkTest) id() string {
+	words := notInTestID.ReplaceAllString(f.name, "-")
+	words = words[max(len(words)-longestTestID, 0):]
+	sum := sha256.Sum256([]byte(f.name))
+	return strings.TrimLeft(fmt.Sprintf("%s-%x", strings.TrimRight(words, "-"), sum[:3]), "-")
+}
+
+// folder returns the folder of the trial's files, or "" if root is.
+func (f *frameworkTest) folder(root string) string {
+	if f.name == "" || root == "" {
+		return root
+	}
+	return filepath.Join(root, f.id())
+}
+
+// rerunLine says how the framework repeats a run.
+func (f *frameworkTest) rerunLine(seed uint64, faults string) string {
+	assignment := replayVariable + "=" + cli.ShellLine([]string{fmt.Sprintf("%s:%d:%s", f.id(), seed, faults)})
+	if f.command == "" {
+		return "run this test with " + assignment
+	}
+	return assignment + " " + f.command
+}
+
+// joinTest lets the report say how the test repeats a failure. If replay is such a value of replayVariable for this test, its
+// run replaces the search. Other tests are tried as usual, so a forgotten variable does not turn them off.
+func (t *tryCommand) joinTest(replay string) error {
+	if t.test.name == "" {
+		return nil
+	}
+	t.Rerun = t.test.rerunLine
+	if replay == "" {
+		return nil
+	}
+	id, run, _ := strings.Cut(replay, ":")
+	seed, faults, _ := strings.Cut(run, ":")
+	if _, err := plan.ParseSeed(seed); err != nil || faults == "" {
+		return input.Errorf("%s=%q is not TEST:SEED:FAULTS; copy the value from the line rerun: of a failure", replayVariable, replay)
+	}
+	if id != t.test.id() {
+		return nil
+	}
+	t.test.replayed = true
+	t.seed, t.faults = seed, faults
+	t.situations, t.KeepGoing = nil, false
+	if record := report.RecordIn(t.test.folder(t.artifacts)); t.artifacts != "" && exists(record) {
+		t.Recorded = record
+	}
+	return nil
+}
+
+// conclude adds to a report what replayVariable has done, and saves its text in dir, or beside the files of its run.
+func (f *frameworkTest) conclude(rep *report.Report, dir string) {
+	switch {
+	case f.name == "":
+		return
+	case f.replayed && rep.Verdict == report.Pass:
+		rep.Shortfalls = append(rep.Shortfalls, replayVariable+" has limited the trial to one run")
+	case !f.replayed && os.Getenv(replayVariable) != "":
+		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
+	}
+	if output := rep.Artifacts["output"]; output != "" {
+		dir = filepath.Dir(output)
+	}
+	if dir == "" {
+		return
+	}
+	err := os.MkdirAll(dir, 0o777)
+	if err == nil {
+		err = cli.ReplaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.Text())))
+	}
+	if err == nil {
+		err = saveAnnotations(filepath.Join(dir, "annotations.txt"), rep.Annotations())
+	}
+	if err != nil {
+		rep.Notes = append(rep.Notes, "the report cannot be saved: "+err.Error())
+	}
+}
+
+// saveAnnotations writes the file that the Action prints. Without annotations it removes those of an earlier trial.
+func saveAnnotations(file, text string) error {
+	if text != "" {
+		return cli.ReplaceFile(file, []byte(text))
+	} else if exists(file) {
+		return os.Remove(file)
+	}
+	return nil
+}
+
+// reportJSON is the output of simrun try --json. With Text, no package for another language needs to format a report.
+type reportJSON struct {
+	*report.Report
+	Text string `json:"text"`
+}
+
+func newReportJSON(r *report.Report) reportJSON { return reportJSON{r, escape.Text(r.Text())} }

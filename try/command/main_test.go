@@ -1,0 +1,38 @@
+//go:debug cryptocustomrand=1
+
+package command
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/lessgc"
+)
+
+func TestMain(m *testing.M) {
+	lessgc.Set()
+	os.Exit(m.Run())
+}
+
+func simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	var out, err bytes.Buffer
+	code = cli.Execute(Root(), WithWhyTry(args), &out, &err)
+	return code, out.String(), err.String()
+}
+
+// unbroken returns a text in one line.
+func unbroken(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func readText(t *testing.T, path ...string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}

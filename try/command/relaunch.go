@@ -1,0 +1,176 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"trial/internal/cli"
+	"trial/internal/escape"
+	"trial/internal/input"
+	"trial/internal/xslices"
+	"trial/try/internal/oci"
+	"trial/try/internal/relaunch"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+const (
+	// runInVariable names the image in which simrun try runs a project of images, on any system.
+	runInVariable = "TRIAL_RUN_IN"
+	// localImage is the name that internal/image gives by default. It is never pulled, because a stranger may have it in a registry.
+	localImage = "trial:4.3.0"
+)
+
+// releaseImage is the image of this release, if it has one. The linker sets it.
+var releaseImage string
+
+// projectToRelaunch returns the trial if it must run in Trial's image. It returns nil for wrong input, which the caller then reports.
+func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
+	wanted := runtime.GOOS != "linux" || os.Getenv(runInVariable) != ""
+	if !wanted || os.Getenv(spec.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 {
+		return nil
+	}
+	files := args
+	if t.file != "" {
+		files = append([]string{t.file}, args...)
+	}
+	var trial *spec.Spec
+	var err error
+	switch {
+	case t.init && len(files) > 0:
+		trial, err = spec.ReadProject(files...)
+	default:
+		trial, err = t.describe(cmd, args)
+	}
+	if err != nil || trial == nil || !trial.OnlyImages() {
+		return nil
+	}
+	return trial
+}
+
+// relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
+func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
+	if t.look.debugs() {
+		return input.Errorf("--debug needs Linux: this trial would run in a container, whose ports a debugger cannot reach")
+	}
+	l, err := cli.UnlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, trial) })
+	if errors.Is(err, cli.ErrInterrupted) {
+		return t.print(cmd, report.NotStarted(), 0)
+	} else if err != nil {
+		return err
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "for virtual time, %s runs this trial in the image %s\n", l.Engine, l.Image)
+	var stdin io.Reader
+	stdout := cmd.OutOrStdout()
+	if t.look.shell {
+		stdin = cmd.InOrStdin()
+		l.Terminal = term.IsTerminal(int(os.Stdin.Fd())) && !t.json
+	} else if len(t.look.at) == 0 { // --at refuses this flag
+		l.Args = append(l.Args, "--attached")
+	}
+	if w, ok := stdout.(*escape.Writer); ok && l.Terminal { // the other simrun escapes its output
+		stdout = w.Raw()
+	}
+	status, err := l.Run(ctx, stdin, stdout, cmd.ErrOrStderr())
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return cli.ErrInterrupted
+	case err != nil:
+		fmt.Fprintln(cmd.ErrOrStderr(), "simrun:", err)
+		return cli.ExitError(cli.ExitStuck)
+	case status == cli.ExitPass:
+		return nil
+	}
+	t.junit.Written, t.summary.name = true, os.DevNull // the other simrun has written the result
+	return cli.ExitError(status)
+}
+
+func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, trial *spec.Spec) (*relaunch.Launch, error) {
+	image := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage)
+	engine, err := oci.FindEngine(ctx, os.Getenv("TRIAL_CONTAINER_ENGINE"), image, image != localImage)
+	if err != nil {
+		return nil, input.Errorf("a project of images runs in Trial's own image, but %v. Services with a command in place of an image need no container", err)
+	}
+	images, cache, err := trial.HandOverImages()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, err
+	}
+	home, _ := os.UserHomeDir() // for ~ in the files
+	l := &relaunch.Launch{Engine: engine, Image: image, Dir: dir, Args: relaunchArguments(flags, args), Inherited: os.Environ(),
+		Set: []string{spec.HandoverVariable + "=" + images, cli.ProgramVariable + "=" + cli.Program, "TRIAL_CACHE=" + innerPath(cache),
+			summaryVariable + "=" + innerPath(t.summary.file()), "HOME=" + innerPath(home), "PWD=" + innerPath(dir)}}
+	if t.artifacts != "" && !filepath.IsLocal(t.artifacts) {
+		err = os.MkdirAll(t.artifacts, 0o777)
+	}
+	l.Mounts = slices.Concat(mountsOf(true, dir, cache, t.artifacts, filepath.Dir(t.junit.Name), t.summary.file()),
+		mountsOf(false, append(trial.Inputs(), t.Recorded, repositoryOf(dir))...))
+	return l, err
+}
+
+// mountsOf returns the mounts for those paths that are files or folders.
+func mountsOf(writable bool, paths ...string) (mounts []relaunch.Mount) {
+	for _, name := range paths {
+		if info, err := os.Stat(name); err == nil && (info.IsDir() || info.Mode().IsRegular()) {
+			name, _ = filepath.Abs(name)
+			mounts = append(mounts, relaunch.Mount{Source: name, Writable: writable})
+		}
+	}
+	return mounts
+}
+
+// repositoryOf returns the root of the git repository that contains a folder, or "". Files and scripts often refer to others in it.
+func repositoryOf(dir string) string {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if exists(filepath.Join(dir, ".git")) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// innerPath returns what the container calls an absolute or a relative path.
+func innerPath(name string) string { return filepath.ToSlash(relaunch.Path(name)) }
+
+// pathFlags are the flags of a project whose values are paths.
+var pathFlags = []string{"file", "artifacts", "recorded", "junit", "summary", "load", "schema"}
+
+// relaunchArguments returns the arguments of this command for the container.
+func relaunchArguments(flags *pflag.FlagSet, files []string) []string {
+	args := []string{"try"}
+	flags.Visit(func(f *pflag.Flag) {
+		values := []string{f.Value.String()}
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			values = list.GetSlice()
+		} else if slices.Contains(pathFlags, f.Name) {
+			values[0] = pathArgument(values[0])
+		}
+		for _, value := range values {
+			args = append(args, "--"+f.Name+"="+value)
+		}
+	})
+	return append(args, xslices.Map(files, pathArgument)...)
+}
+
+// pathArgument makes an absolute path of Windows relative, so that it is also right in the lines that the container prints.
+func pathArgument(name string) string {
+	dir, _ := os.Getwd()
+	if relative, err := filepath.Rel(dir, name); err == nil && filepath.VolumeName(name) != "" {
+		name = relative
+	}
+	return innerPath(name)
+}

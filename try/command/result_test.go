@@ -1,0 +1,137 @@
+package command
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/tier"
+)
+
+// addUp returns the new total of an order's key. Unless the service is careful, it adds a repeated order again.
+func (s testService) addUp(order *kgo.Record) []byte {
+	var state, in struct {
+		Amount int
+		Next   int64
+	}
+	file := "data/" + string(order.Key)
+	text, _ := os.ReadFile(file)
+	_, _ = json.Unmarshal(text, &state), json.Unmarshal(order.Value, &in)
+	if order.Offset >= state.Next || !s.is("careful") {
+		state.Amount, state.Next = state.Amount+in.Amount, order.Offset+1
+	}
+	fatal(0, os.WriteFile(file, fatal(json.Marshal(state)), 0o666))
+	return fmt.Append(nil, state.Amount)
+}
+
+var stampedOrders int
+
+// stamped returns an invoice with a random id, a time, and a field that depends on the order of the work.
+func stamped(order *kgo.Record) (key, value []byte) {
+	stampedOrders++
+	return []byte(rand.Text()), fatal(json.Marshal(map[string]any{"order": string(order.Value), "at": time.Now(), "rank": stampedOrders}))
+}
+
+// decide rejects an order that it has seen before.
+func decide(order *kgo.Record) (topic string) {
+	err := os.Mkdir("data/"+string(order.Key), 0o777)
+	if err != nil {
+		return "dead"
+	}
+	return "invoices"
+}
+
+func resultFile(service, load, promises string) string {
+	return fmt.Sprintf("topics: [orders, invoices, dead]\nservices:\n  app: {command: SERVICE %s, replicas: 1, volumes: [data]}\n%s\npromises: [%s]\n", service, load, promises)
+}
+
+const (
+	ownKeys, fewKeys             = "load: {topic: orders}", "load: {topic: orders, keys: 5}"
+	repeating, losing, faultless = "brief: 1s kill app-1 before commit for 1s", "brief: 1s kill app-1 after commit for 1s", "none"
+)
+
+func TestTryShowsAWrongSumWithoutAModel(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Long, "it runs many programs")
+	t.Parallel()
+	code, output := tryFile(t, resultFile("sums", fewKeys, ""), nil, "--faults", repeating, "--verify")
+	expect(t, code, output, cli.ExitFail, `FAIL: same-result: in topic invoices, the record \(key key-\d\) has value \d+, and \d+ without faults`,
+		"received twice", "kill app-1 before commit", "received it again", regexp.QuoteMeta(`ignore: ["invoices.value"]`))
+}
+
+func TestTryChecksResults(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Full, "it runs many programs")
+	const requests = "  api: {command: SERVICE api, port: 8080, replicas: 1}\nload: {service: api, request: POST /orders}"
+	const sum, lost = "sum: {of: value.amount, in: invoices}", "brief: 1s kill api-1 after send for 1s"
+	const script = "  api: {command: SERVICE api shop, port: 8080, replicas: 1}\nload: {command: sh smoke.sh}"
+	outage := strings.ReplaceAll(lossOfShop, "app-1", "api-1")
+	const judge = `[ "$(grep '"kind":"record"' | sort | uniq -d | wc -l)" = 0 ] || { echo repeated; exit 1; }`
+	for name, c := range map[string]struct {
+		service, load, promises, faults string
+		code                            int
+		want                            string
+	}{
+		"a right sum":        {"sums careful", fewKeys, "same-result, " + sum, repeating, cli.ExitPass, "PASS: same-result; sum from orders in invoices\ncompared: topic invoices"},
+		"an ignored field":   {"sums", fewKeys, "same-result: {ignore: [invoices.value, typo]}", repeating, cli.ExitPass, "left out: of topic invoices: value.*typo names nothing"},
+		"an exception":       {"sums", fewKeys, "same-result: {unless: crashes}", repeating, cli.ExitPass, "INCOMPLETE.*because of unless"},
+		"what varies":        {"stamps", ownKeys, "", repeating, cli.ExitPass, `PASS: same-result\n.*left out: of topic invoices: \(key\), rank; times and generated ids in at`},
+		"a loss":             {"stamps commit-first", ownKeys, "", losing, cli.ExitFail, `order.id rec-\d+.*is missing.*load sent.*committed offset`},
+		"a repeated call":    {"call", ownKeys, "same-result: {once: true}", repeating, cli.ExitFail, "in calls /charge.*is repeated"},
+		"rows of a command":  {"file commit-first", ownKeys, "same-result: {rows: SERVICE rows, on: app}", losing, cli.ExitFail, "in table app.rows.*is missing"},
+		"unknown outcomes":   {"stamps", requests, "", lost + "; 3s kill api-1 before send for 1s", cli.ExitPass, "not accepted.*PASS"},
+		"an early answer":    {"stamps", strings.Replace(requests, "api,", "api early,", 1), "", "brief: 1s kill api-1 before send for 1s", cli.ExitFail, "is missing.*answered with status 200"},
+		"a script":           {"stamps", script, "", outage, cli.ExitPass, "not accepted.*PASS"},
+		"a script's loss":    {"stamps", strings.Replace(script, "shop,", "shop early,", 1), "", outage, cli.ExitFail, "same-result.*is missing"},
+		"no result":          {"print", ownKeys, "", faultless, cli.ExitFail, "there is no result to compare"},
+		"a wrong sum":        {"sums", fewKeys, sum, repeating, cli.ExitFail, `sum: key-\d has \d+ in invoices, but its inputs give \d+.*received twice`},
+		"a count":            {"sums", `load: {topic: orders, keys: 5, value: {amount: 1}}`, "count: {in: invoices}", faultless, cli.ExitPass, "PASS: count from orders in invoices\n"},
+		"a filter":           {"dead-letter", ownKeys, `once: {topic: dead, where: key endsWith "7"}`, faultless, cli.ExitPass, `PASS: once from orders to dead where key endsWith "7"\n`},
+		"a wider filter":     {"dead-letter", ownKeys, "once: {topic: dead, where: value.n > 15}", faultless, cli.ExitFail, "4 of 5 acknowledged records are not in dead"},
+		"an empty filter":    {"dead-letter", ownKeys, "once: {topic: dead, where: value.n < 0}", faultless, cli.ExitPass, "INCOMPLETE.*had nothing to check"},
+		"an absent field":    {"", ownKeys, "once: {topic: invoices, where: value.x > 0}", faultless, cli.ExitUsage, "trial.yaml:5.*invalid operation"},
+		"one end":            {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, dead]}", repeating, cli.ExitPass, "PASS"},
+		"no end":             {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, {topic: dead, where: value.n > 7}]}", faultless, cli.ExitFail, `"rec-7".*has no effect`},
+		"two ends":           {"decides", ownKeys, "at-least-once: {ends: [invoices, dead]}", repeating, cli.ExitFail, "more than one effect.*sent invoices-.*sent dead-"},
+		"a condition":        {"", ownKeys, "always: {in: invoices, that: value.n != 9}", faultless, cli.ExitFail, "value.n != 9 is false in invoices for rec-9"},
+		"a whole condition":  {"", ownKeys, `always: len(items("invoices")) == len(inputs)`, repeating, cli.ExitFail, `is false, with \d+ inputs and \d+ items in invoices`},
+		"a judge agrees":     {"", ownKeys, "judge: sh judge.sh", faultless, cli.ExitPass, "PASS: judge"},
+		"a judge objects":    {"", ownKeys, "judge: sh judge.sh", repeating, cli.ExitFail, "FAIL: judge: repeated"},
+		"a judge that fails": {"", ownKeys, "judge: sh -c false", faultless, cli.ExitUsage, "the judge must end"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			files := map[string]string{"judge.sh": judge, "smoke.sh": strings.Replace(smokeTest, "USER", "u$$", 1)}
+			code, output := tryFile(t, resultFile(c.service, c.load, c.promises), files, "--faults", c.faults)
+			expect(t, code, output, c.code, c.want)
+		})
+	}
+}
+
+func TestTryRefusesWrongPromisesAboutResults(t *testing.T) {
+	for promises, want := range map[string]string{
+		"same-result, same-result":              "stands twice",
+		"same-result: {ignor: a}":               "did you mean ignore",
+		"same-result: {rows: ls}":               "belong together",
+		"sum: {in: a}":                          "sum needs of: and in:",
+		"count":                                 "count needs in:",
+		"always: {that: true}":                  "always needs a condition",
+		"always: value > 0":                     "unknown name value",
+		"judge":                                 "judge needs a command",
+		"once: {topic: a, where: amount > 0}":   "unknown name amount",
+		"once: {ends: [{where: value.n == 1}]}": "an end needs a topic",
+	} {
+		code, output := tryFile(t, resultFile("", ownKeys, promises), nil)
+		expect(t, code, output, cli.ExitUsage, "trial.yaml:5", strings.ReplaceAll(want, " ", `\s+`))
+	}
+	code, output := tryFile(t, resultFile("", ownKeys, ""), nil, "--real-time")
+	expect(t, code, output, cli.ExitUsage, "same-result needs virtual time")
+}

@@ -1,0 +1,408 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/internal/parallel"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/engines"
+	"trial/try/internal/report"
+	"trial/try/internal/runner"
+	"trial/try/internal/spec"
+)
+
+// defaultTrial is the file that simrun try reads without a command.
+const defaultTrial = "trial.yaml"
+
+// The defaults of simrun try, which hunt --try has, too.
+const tryShrinkRuns, tryPatience, tryArtifacts = 20, 10 * time.Second, spec.DefaultArtifacts
+
+type tryCommand struct {
+	trialFlags
+	runner.Options
+	look                             lookFlags
+	confirm                          confirmFlag
+	file, faults, seed, date, engine string
+	junit                            cli.JUnitFile
+	summary                          jobSummary
+	test                             frameworkTest
+	artifacts                        string // the flag; a test has a folder in it
+	trial                            *spec.Spec
+	rounds                           int
+	json, init                       bool
+	situations                       []string
+	replayed                         []string // the names of the flags that a replay line has
+	found                            []string // the names of those for which short runs have found a value
+}
+
+// Try returns the command try.
+func Try() *cobra.Command {
+	t := &tryCommand{Options: runner.Options{PreferSituations: true}}
+	return t.command()
+}
+
+func (t *tryCommand) command() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "try [flags] {-- COMMAND... | FILE}",
+		Short: "Test a program in any language under faults",
+		Long: `try starts replicas of your service beside a simulated Kafka cluster, and sends
+records. It kills replicas and brokers, cuts links, and says which record was lost
+or repeated, and why. On Linux the service runs in virtual time, so a failure
+repeats exactly. Elsewhere it runs in real time, unless all services are images.
+
+The service finds the brokers in KAFKA_BOOTSTRAP_SERVERS and
+SPRING_KAFKA_BOOTSTRAP_SERVERS, in place of {{brokers}} in its command, and at
+localhost:9092. It has your environment and reads your files. In virtual time it
+changes none of your files.
+
+A file describes several services, such as yours and its database
+(docs/guide/programs.md). Flags change its values. Without arguments, try reads
+trial.yaml, or else the Compose file of the project (docs/guide/projects.md).
+
+The report of a failure has the commands that repeat it, open a shell in it, or
+attach a debugger to it (docs/guide/failures.md).
+
+The exit code is 0 for a pass, 1 for a failure, 2 for wrong input, 3 if the
+simulation cannot continue, and 130 after an interrupt.`,
+		Example: `  simrun try --in orders --out invoices -- java -jar billing.jar
+  simrun try --in orders --out invoices --promise once -- python billing.py
+  simrun try trial.yaml --for 10m --junit results.xml`,
+		RunE: t.run,
+	}
+	f := cmd.Flags()
+	f.SortFlags = false
+	t.trialFlags.flags(f)
+	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
+	f.StringVar(&t.engine, "engine", "", engines.FlagUsage)
+	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
+	f.DurationVar(&t.Patience, "patience", tryPatience, "how long a thread may compute without a system call")
+	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "give each wait of a program its exact length, and slow down no loop; this takes longer")
+	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
+	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "the `folder` for the timeline and the output of a failure; \"\" for none")
+	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the output of the last run in that folder also after a pass")
+	f.VisitAll(func(f *pflag.Flag) { t.replayed = append(t.replayed, f.Name) }) // the flags so far describe the trial, and the others the search
+	t.replayed = append(t.replayed, "test")
+	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
+	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
+	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
+	f.StringSliceVar(&t.situations, "situations", nil, "the `list` of situations to try, each a few faults at chosen moments: likely (the default), all, or families such as pairs")
+	f.Var(cli.TimeFlag(&t.For), "for", "search on for this `time` after the situations, as in 10m or 8h")
+	f.StringVar(&t.Corpus, "corpus", "", "with --for: the `folder` that keeps the most useful runs for the next search")
+	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
+	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
+	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
+	f.BoolVar(&t.Verify, "verify", false, "repeat each run with newly started programs, and name the first difference")
+	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run, not from a copy")
+	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
+	t.confirm.add(f)
+	t.look.flags(f)
+	f.BoolVar(&t.json, "json", false, "print the result as JSON")
+	t.junit.Add(cmd)
+	t.summary.add(cmd, &t.test)
+	t.test.flags(f)
+	cli.AddAttached(cmd)
+	groupFlags(cmd, tryFlagGroups)
+	return cmd
+}
+
+func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
+	ctx, stop := cli.Interruptible(cmd)
+	defer stop()
+	if trial := t.projectToRelaunch(cmd, args); trial != nil {
+		return t.relaunch(ctx, cmd, args, trial)
+	}
+	if t.init {
+		return t.writeDraft(ctx, cmd, args)
+	}
+	question, err := t.look.question(cmd.Flags())
+	if err != nil {
+		return err
+	}
+	debugging, err := t.look.debugging(cmd, args)
+	if err != nil {
+		return err
+	}
+	err = t.read(ctx, cmd, args)
+	if errors.Is(err, cli.ErrInterrupted) {
+		return t.print(cmd, report.NotStarted(), 0)
+	} else if err != nil {
+		return err
+	}
+	trial := t.trial
+	err = t.confirm.check(cmd.Flags(), trial)
+	if err != nil {
+		return err
+	}
+	rounds, why := runner.Prepare(trial, &t.Options)
+	if question != nil {
+		return t.ask(ctx, cmd, *question)
+	}
+	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
+		trial.Notes = append(trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
+	}
+	if t.RealTime && trial.ComposeFiles != nil {
+		return input.Errorf("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
+	}
+	err = t.checkSearch()
+	if err != nil {
+		return err
+	}
+	if t.Verify && t.RealTime {
+		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
+	}
+	out, begun := cmd.OutOrStdout(), time.Now()
+	if t.json {
+		out = cmd.ErrOrStderr()
+	}
+	fmt.Fprint(out, trial.DescribeProject())
+	fmt.Fprintf(out, "%s, in %s\n", trial.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
+	if why != nil {
+		fmt.Fprintf(out, "%v\n", why)
+	}
+	if t.RealTime {
+		fmt.Fprintln(out, "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.")
+	}
+	status := t.showProgress(cmd, rounds)
+	rep, err := t.runTrial(ctx, cmd, debugging, status)
+	if err != nil {
+		return err
+	}
+	if t.confirm.wanted {
+		t.confirmFailure(ctx, cmd, args, rep)
+	}
+	return t.print(cmd, rep, time.Since(begun))
+}
+
+// showProgress begins to report the progress of the trial. The caller ends that.
+func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress {
+	status := cli.StartStatus(cmd.ErrOrStderr(), rounds, map[bool]string{true: "situations", false: "rounds"}[len(t.trial.Situations) > 0])
+	t.Expect = status.Expect
+	t.Progress = func(rounds int, doing string) {
+		status.Set(rounds, "")
+		status.Does(doing)
+	}
+	return status
+}
+
+// checkSearch checks --for and --corpus. The replay of a test keeps the flags of that test, and ignores these two.
+func (t *tryCommand) checkSearch() error {
+	switch {
+	case t.test.replayed:
+	case t.For < 0:
+		return input.Errorf("--for must be above 0, as in --for 10m")
+	case t.For > 0 && len(t.trial.Situations) == 0:
+		return input.Errorf("--for goes on after the situations, so it needs virtual time, and neither rounds nor given faults")
+	case t.Corpus != "" && t.For == 0:
+		return input.Errorf("--corpus keeps the runs of a search, so it needs a time, as in --for 10m")
+	case t.Corpus != "":
+		if err := runner.CheckCorpus(t.Corpus); err != nil {
+			return input.Errorf("--corpus needs a folder: %v", err)
+		}
+	}
+	return nil
+}
+
+// read sets the trial and its options from the command line.
+func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string) error {
+	err := t.joinTest(os.Getenv(replayVariable))
+	if err != nil {
+		return err
+	}
+	err = t.findTopics(ctx, cmd, args)
+	if err != nil {
+		return err
+	}
+	t.trial, err = cli.UnlessInterrupted(ctx, func() (*spec.Spec, error) { return t.spec(cmd, args) })
+	if err != nil {
+		return err
+	}
+	return t.options(cmd, args)
+}
+
+// findTopics completes --in and --out for a command without them.
+func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []string) error {
+	needsOut := t.Calls+t.Lines == "" && !slices.Equal(t.Promises, []string{spec.Name(spec.SameResult)})
+	if t.LoadCommand != "" || cmd.ArgsLenAtDash() != 0 || len(args) == 0 || len(t.In) > 0 && (t.Out != "" || !needsOut) {
+		return nil
+	} else if err := t.options(cmd, args); err != nil {
+		return err
+	}
+	found, err := runner.FindTopics(ctx, runner.Topics{In: t.In, Out: t.Out}, needsOut, t.Options, func(x runner.Topics) (*spec.Spec, error) {
+		probe := *t
+		probe.Previous = ""
+		probe.In, probe.Out, probe.Topics, probe.faults, probe.situations = x.In, x.Out, slices.Concat(t.Topics, x.Other), "none", nil
+		return cli.UnlessInterrupted(ctx, func() (*spec.Spec, error) { return probe.spec(cmd, args) })
+	})
+	if ctx.Err() != nil {
+		return cli.ErrInterrupted
+	} else if err != nil {
+		return err
+	}
+	var flags []string
+	show := func(name string, values ...string) {
+		for _, value := range values {
+			flags, t.found = append(flags, "--"+name, value), append(t.found, name)
+		}
+	}
+	show("in", found.In[len(t.In):]...)
+	if t.Out != found.Out {
+		show("out", found.Out)
+	}
+	show("topic", found.Other...)
+	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
+	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", cli.ShellLine(flags))
+	return nil
+}
+
+// tryErrors give the verdicts their exit codes.
+var tryErrors = map[report.Verdict]error{report.Fail: cli.ErrVerdict, report.Broken: cli.ErrVerdict, report.Stuck: cli.ExitError(cli.ExitStuck), report.Interrupted: cli.ErrInterrupted}
+
+// print writes the file first, because the terminal may be gone.
+func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
+	t.test.conclude(rep, t.Artifacts)
+	t.summary.report = rep
+	unsaved := t.junit.Write(func(w io.Writer) error { return rep.WriteJUnit(w, took) })
+	var err error
+	if t.json {
+		out := json.NewEncoder(cmd.OutOrStdout())
+		out.SetEscapeHTML(false)
+		err = out.Encode(newReportJSON(rep))
+	} else {
+		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal().Text())
+	}
+	return cmp.Or(unsaved, tryErrors[rep.Verdict], err)
+}
+
+// describe returns the trial of the command or of the file, with the changes of the flags that describe it.
+func (t *tryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+	dash, given := cmd.ArgsLenAtDash(), t.trialFlags.given(cmd.Flags())
+	isCommand := len(args) > 1 || len(args) == 1 && (t.file != "" || given != "" && !mayBeTrialFile(args[0]))
+	switch {
+	case dash > 0 || dash < 0 && isCommand:
+		return nil, input.Errorf("write -- before the command, as in: simrun try --in orders --out invoices -- %s", cli.ShellLine(args))
+	case dash == 0 && len(args) > 0 && t.file != "":
+		return nil, input.Errorf("give either a file or a command")
+	case dash == 0 && len(args) > 0:
+		trial, err = spec.OfCommand(args)
+	case given != "" && t.file == "" && len(args) == 0 && !exists(defaultTrial) && len(spec.ComposeFiles()) == 0:
+		return nil, input.Errorf("--%s needs a command after --, or a file, as in: simrun try --in orders --out invoices -- java -jar billing.jar", given)
+	default:
+		trial, err = readTrial(cmp.Or(t.file, strings.Join(args, "")))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return trial, t.trialFlags.apply(cmd.Flags(), trial)
+}
+
+// mayBeTrialFile tells a file from a program whose -- is missing.
+func mayBeTrialFile(name string) bool {
+	info, err := os.Stat(name)
+	isPlain := err == nil && filepath.Ext(name) == "" && info.Mode()&0o111 == 0
+	return isPlain || slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name)))
+}
+
+// spec returns the complete trial.
+func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, err error) {
+	trial, err = t.describe(cmd, args)
+	if err != nil {
+		return nil, err
+	}
+	if cmd.Flags().Changed("rounds") && (t.rounds < 1 || t.rounds > spec.MostRounds) {
+		return nil, input.Errorf("--rounds must be from 1 to %d; --faults none runs without any", spec.MostRounds)
+	}
+	if len(t.situations) > 0 { // flags replace the choice of a file
+		trial.Situations, trial.SituationsPlace, trial.Rounds = t.situations, "--situations", 0
+	} else if t.rounds > 0 || t.faults != "" {
+		trial.Situations = nil
+	}
+	trial.Rounds = cmp.Or(t.rounds, trial.Rounds)
+	if t.faults != "" {
+		trial.Faults, trial.FaultsPlace = t.faults, "--faults"
+	}
+	if err := chooseEngine(trial, t.engine, t.RealTime); err != nil {
+		return nil, err
+	}
+	return trial, trial.Complete()
+}
+
+// chooseEngine lets --engine replace the engine of the file.
+func chooseEngine(trial *spec.Spec, flag string, realTime bool) error {
+	if flag != "" {
+		trial.Engine, trial.EnginePlace = flag, "--engine"
+	}
+	if realTime && trial.OtherEngine() {
+		return input.Errorf("%s: other engines run only in virtual time; leave out --real-time, or give --engine trial", trial.EnginePlace)
+	}
+	return nil
+}
+
+func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
+	if t.FirstSeed, err = plan.ParseSeed(t.seed); err != nil {
+		return input.Errorf("--seed: %v", err)
+	}
+	if t.date != "" {
+		if t.Date, err = time.Parse(time.DateOnly, t.date); err != nil || t.Date.Year() < 1971 || t.Date.Year() > 2099 {
+			return input.Errorf("--date %q is no day from 1971 to 2099; write one such as 2027-03-01", t.date)
+		}
+	}
+	if t.Jobs < 1 || t.ShrinkRuns < 0 || t.Patience <= 0 {
+		return input.Errorf("--jobs and --patience must be above 0, and --shrink-runs at least 0")
+	}
+	t.Artifacts = t.test.folder(t.artifacts)
+	if t.KeepOutput && t.Artifacts == "" {
+		return input.Errorf("--keep-output needs a folder; leave out --artifacts, or name one")
+	}
+	t.Jobs, t.Outputs = parallel.Workers(t.Jobs), []string{t.junit.Name, t.summary.file(), t.artifacts}
+	t.Line = t.replayLine(cmd, args)
+	return nil
+}
+
+// replayLine returns the flags that describe the trial, with the topics that short runs have found, and the arguments.
+func (t *tryCommand) replayLine(cmd *cobra.Command, args []string) report.Line {
+	line := report.Line{Command: cli.Command("simrun try"), Args: args}
+	if cmd.ArgsLenAtDash() >= 0 {
+		line.Args = append([]string{"--"}, args...)
+	}
+	for _, name := range t.replayed {
+		if f := cmd.Flags().Lookup(name); f != nil && (f.Changed || slices.Contains(t.found, name)) {
+			line.Flags = append(line.Flags, flagsOf(f)...)
+		}
+	}
+	return line
+}
+
+// flagsOf returns a flag as a command line has it. A list has one for each value.
+func flagsOf(f *pflag.Flag) []report.Flag {
+	like := report.Flag{Name: f.Name, Value: f.Value.String()}
+	switch {
+	case f.Name == "env":
+		like.Form = report.Variable
+	case f.NoOptDefVal != "" && like.Value == f.NoOptDefVal:
+		like.Form = report.Bare
+	case f.NoOptDefVal != "":
+		like.Form = report.Joined
+	}
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		return xslices.Map(list.GetSlice(), func(value string) report.Flag { return report.Flag{Name: f.Name, Value: value, Form: like.Form} })
+	}
+	return []report.Flag{like}
+}

@@ -1,0 +1,121 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/internal/parallel"
+	"trial/sim/report/why"
+	"trial/sim/service/promise"
+	"trial/try/internal/report"
+	"trial/try/internal/runner"
+)
+
+// serviceFutures is lower than the default for plans, because a run with programs takes seconds.
+const serviceFutures = 4
+
+// notForWhy are the flags of simrun try that say how to search and what to write.
+var notForWhy = append([]string{"rounds", "situations", "keep-going", "shrink-runs", "verify", "json", "junit", "summary", "test-command", "attached"}, lookFlagNames...)
+
+// hiddenInWhy are the flags that why accepts, as earlier releases did, but that have no use there.
+var hiddenInWhy = []string{"init", "real-time", "keep-output", "for", "corpus", "confirm"}
+
+// WhyTry returns the command why try.
+func WhyTry() *cobra.Command {
+	t, futures := &tryCommand{}, 0
+	cmd := &cobra.Command{
+		Use:   "try [flags] {-- COMMAND... | FILE}",
+		Short: "Find that moment for the failure of a service",
+		Long: `This form of why takes the replay line of simrun try. Write why in place of try,
+or before it. The futures also have other orders of threads. A future fails in
+the same way if it breaks the same promise in the same way, with any record.`,
+		Example: `  simrun why --seed 1 --faults '3s kill app-1 for 1s' trial.yaml`,
+		RunE:    func(cmd *cobra.Command, args []string) error { return t.why(cmd, args, futures) },
+	}
+	cmd.Flags().SortFlags = false
+	cmd.Flags().IntVar(&futures, "futures", serviceFutures, "futures to try for each time")
+	t.command().Flags().VisitAll(func(f *pflag.Flag) {
+		if !slices.Contains(notForWhy, f.Name) {
+			f.Hidden = f.Hidden || slices.Contains(hiddenInWhy, f.Name)
+			cmd.Flags().AddFlag(f)
+		}
+	})
+	groupFlags(cmd, tryFlagGroups)
+	return cmd
+}
+
+// WithWhyTry adds the word try to a command line of why that has the arguments of simrun try. The two forms are separate
+// commands, because flags such as --engine and --rounds have other meanings for plans.
+func WithWhyTry(args []string) []string {
+	ofTry := func(arg string) bool {
+		name, _, _ := strings.Cut(arg, "=")
+		return slices.Contains([]string{"--seed", "--faults", "--in", "--file"}, name)
+	}
+	if len(args) < 2 || args[0] != "why" || args[1] == "try" {
+		return args
+	} else if slices.ContainsFunc(args, ofTry) || strings.HasSuffix(args[1], ".yaml") {
+		return slices.Concat([]string{"why", "try"}, args[1:])
+	}
+	return args
+}
+
+func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
+	if err := why.CheckFutures(futures); err != nil {
+		return input.Wrong(err)
+	}
+	ctx, stop := cli.Interruptible(cmd)
+	defer stop()
+	if err := t.read(ctx, cmd, args); err != nil {
+		return err
+	}
+	_, _ = runner.Prepare(t.trial, &t.Options) // Why refuses real time
+	status := cli.StartStatus(cmd.ErrOrStderr(), 0, "futures")
+	t.Progress = func(_ int, doing string) { status.Does(doing) }
+	search := why.Options{Futures: futures, Each: parallel.Each, Progress: func(runs int) { status.Set(runs, "") }, Stop: func() bool { return ctx.Err() != nil }}
+	if t.Jobs == 1 {
+		search.Each = nil
+	}
+	cause, err := runner.Why(ctx, t.trial, t.Options, search)
+	status.End()
+	out := cli.NewScreen(cmd.OutOrStdout())
+	switch {
+	case ctx.Err() != nil:
+		if err == nil && cause.Report.Verdict != report.Interrupted { // only the cause is not known
+			fmt.Fprint(out.W, cause.Report.ForTerminal().Text())
+		}
+		return cli.ErrInterrupted
+	case err != nil:
+		return err
+	case cause.Report.Verdict == report.Pass:
+		out.Say(0, out.Verdict("pass: no failure to explain"))
+		fmt.Fprint(out.W, cause.Report.Remarks())
+	case cause.Report.Verdict == report.Stuck:
+		fmt.Fprint(out.W, cause.Report.Text())
+	default:
+		printCause(out, cause)
+	}
+	return tryErrors[cause.Report.Verdict]
+}
+
+func printCause(out *cli.Screen, c *runner.Cause) {
+	rep, turn := c.Report.ForTerminal(), &c.Turn
+	fmt.Fprintf(out.W, "FAIL: %s\n%s\n", rep.Failure, rep.Remarks())
+	if turn.After.At == 0 {
+		out.Say(0, turn.FromTheStart()+" The cause is in the code, or in the load.")
+		return
+	}
+	out.Say(0, turn.InevitableAfter())
+	if n := len(c.Events); n > 0 && c.Events[0].At > turn.Before.At {
+		fmt.Fprintf(out.W, "\nAt that time:%s\n", promise.Steps(c.Events))
+	} else if n > 0 {
+		fmt.Fprintf(out.W, "\nThe last events until then:%s\n", promise.Steps(c.Events))
+	}
+	out.Say(4, "\n"+turn.Tallies())
+	fmt.Fprintf(out.W, "\nlook: %s\n", rep.Look)
+}

@@ -1,0 +1,226 @@
+package effect
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/service/promise"
+	"trial/try/internal/load"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// flow follows the records of a promise to their effects.
+type flow struct {
+	*spec.Promise
+	selection
+	by        spec.Selector
+	known     map[string]bool // the ids of all records that were sent
+	missing   map[string]bool // the ids of acknowledged records without an effect
+	has       map[string]bool
+	exempt    map[string]bool          // the ids of records that have met a fault of Unless
+	excused   map[string]bool          // the ids of records that a share group has archived because of faults
+	lastRow   map[string]time.Duration // when a command last printed a row with the id
+	places    map[string]string        // the ids of acknowledged records, by promise.Place
+	letters   map[string]bool          // the places for which brokers have written dead letters
+	tried     int                      // records in known
+	acked     int
+	seen      []sighting // not matched yet
+	unmatched []sighting // that have the id of no record
+	printed   int        // what the lines that are effects cost, in bytes
+	log       promise.Log
+
+	checkedRounds int // that have had no fault of Unless
+}
+
+// sighting is something that a service has done. It is an effect of the records whose ids it has.
+type sighting struct {
+	promise.Record
+	machine string
+	inTopic bool
+	end     int // of Promise.Ends, from 1
+}
+
+func newFlow(s *spec.Spec, p *spec.Promise) *flow {
+	return &flow{Promise: p, by: s.IDOf(p), known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
+		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
+
+}
+
+// read gets the records of the topics of all promises.
+func (t *Tracker) read(x promise.Record) {
+	t.keepRecord(x)
+	for _, f := range t.flows {
+		if x.Topic == f.Topic || x.Topic == f.DeadLetter && f.Kind != promise.InOrderByKey {
+			f.seen = append(f.seen, sighting{Record: x, inTopic: true})
+		}
+		t.readEnd(f, x)
+	}
+}
+
+func (t *Tracker) printed(m *program.Machine, l program.Line) {
+	ofLoad := t.traffic.Printed(m, l)
+	if ofLoad {
+		return
+	}
+	for _, f := range t.flows {
+		if f.Lines == nil || f.On != "" && f.On != m.Service.Name {
+			continue
+		}
+		if match := f.Lines.FindStringSubmatch(l.Text); len(match) > 1 {
+			t.keepLine(f, l, strings.Clone(match[1])) // without the rest of the line
+		} else if match != nil {
+			t.keepLine(f, l, l.Text)
+		}
+	}
+}
+
+// A promise keeps at most mostLineBytes of lines. lineCost is what it needs for a line beside its text.
+const mostLineBytes, lineCost = 64 << 20, 128
+
+func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
+	f.printed += len(text) + lineCost
+	if f.printed <= mostLineBytes {
+		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine})
+	} else if !t.Over() {
+		t.Err = fmt.Errorf("the lines that match %q have more than %d MiB (at %s), which is the limit of a promise. %s may print in an endless loop; "+
+			"if not, select the id with a group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine)
+		t.Programs.Interrupt()
+	}
+}
+
+// targetOf returns the path and the query of a call, without escapes.
+func targetOf(q *http.Request) string {
+	target, err := url.QueryUnescape(q.RequestURI)
+	if err != nil {
+		return q.RequestURI
+	}
+	return target
+}
+
+func (t *Tracker) called(from string, q *http.Request, body []byte) {
+	headers := map[string]string{}
+	for name, values := range q.Header {
+		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
+	}
+	call := promise.Text(t.Now(), targetOf(q), string(body), headers)
+	if t.Spec.Promised(spec.ResultKinds...) {
+		t.Outputs.Calls = append(t.Outputs.Calls, call)
+	}
+	for _, f := range t.flows {
+		if f.Calls != nil && strings.HasPrefix(q.URL.Path, *f.Calls) {
+			f.seen = append(f.seen, sighting{Record: call, machine: from})
+		}
+	}
+}
+
+// setRows replaces the effects by the rows that a command has printed.
+func (f *flow) setRows(at time.Duration, rows []string) {
+	for _, x := range f.log.Effects {
+		f.lastRow[x.ID] = x.At
+	}
+	f.log.Effects = slices.DeleteFunc(f.log.Effects, func(x promise.Effect) bool { return !x.InTopic() })
+	f.unmatched = slices.DeleteFunc(f.unmatched, func(x sighting) bool { return !x.inTopic })
+	clear(f.has)
+	for _, x := range f.log.Effects {
+		f.has[x.ID] = true
+	}
+	for _, row := range rows {
+		if row = strings.TrimSpace(row); row != "" {
+			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil)})
+		}
+	}
+	f.acked = 0
+}
+
+// update matches what is new. It reports whether a missing record has got its effect.
+func (f *flow) update(t *load.Traffic) (progress bool) {
+	for _, x := range t.Tried[f.From][f.tried:] {
+		f.known[f.by.ID(x)] = true
+	}
+	f.tried = len(t.Tried[f.From])
+	var early []sighting
+	for _, x := range f.seen {
+		ids := f.ids(x.Record)
+		if f.From == spec.Requests && !f.known[ids[0]] && t.AwaitsIDs() && (f.Rows == nil || x.inTopic) {
+			early = append(early, x)
+			continue
+		}
+		if place := promise.LetterFor(x.Record); place != "" {
+			f.letters[place] = true
+		} else if !f.known[ids[0]] {
+			f.unmatched = append(f.unmatched, x)
+		}
+		var parts []promise.Effect
+		listed := isList(x.Record, ids)
+		for i, id := range ids {
+			part := promise.Effect{ID: id, At: x.At, Machine: x.machine}
+			if x.inTopic {
+				part = promise.EffectOf(id, x.Record)
+			}
+			part.Mention = i > 0 && !listed && f.As.ID == nil
+			repeated := f.reach(part, x.end)
+			if repeated {
+				continue
+			}
+			parts = append(parts, part)
+			progress = progress || f.missing[id] || f.known[id] && !f.has[id] && f.Rows == nil
+			f.has[id] = true
+			delete(f.missing, id)
+		}
+		f.log.Add(parts...)
+	}
+	for _, x := range f.covered(t)[f.acked:] {
+		id, place := f.by.ID(x), promise.Place(x)
+		if f.DeadLetter != "" {
+			f.places[place] = id
+		}
+		if !f.has[id] && !f.letters[place] && !f.excused[id] && !f.exempt[id] {
+			f.missing[id] = true
+		}
+	}
+	f.seen, f.acked = early, len(f.covered(t))
+	return progress
+}
+
+// query runs the commands of all promises with rows, on each machine of their service. It returns the first error.
+func (t *Tracker) query() error {
+	results := map[string][]string{}
+	for _, f := range t.flows {
+		if f.Rows == nil {
+			continue
+		}
+		key := fmt.Sprintf("%s %q", f.On, f.Rows)
+		if _, done := results[key]; !done {
+			rows, err := t.rows(f)
+			if err != nil {
+				return err
+			}
+			results[key] = rows
+		}
+		f.setRows(t.Now(), results[key])
+	}
+	return nil
+}
+
+func (t *Tracker) rows(f *flow) (rows []string, err error) {
+	for _, m := range t.Services[f.On].Machines() {
+		if !m.Ready() {
+			return nil, fmt.Errorf("%s is not ready", m.Name())
+		}
+		done := false
+		t.Waits = "waits for the rows of " + f.Rows[0]
+		m.Exec(t.Spec.Expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
+		if !t.Await(world.LongestQuery, func() bool { return done }) {
+			return nil, fmt.Errorf("%s has not ended within %v", f.Rows[0], world.LongestQuery)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
+}

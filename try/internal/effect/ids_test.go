@@ -1,0 +1,47 @@
+package effect
+
+import (
+	"strings"
+	"testing"
+
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {
+	for _, c := range []struct {
+		outputs string // with = after a key
+		as      string // a field
+		once    bool
+	}{
+		{`["rec-1","rec-2"] ["rec-3"]`, "", true},
+		{`rec-1=["rec-1","rec-2"] rec-3=[]`, "", true},
+		{`{"id":"rec-1"} {"id":"rec-2","after":"rec-1"} {"id":"rec-3","after":"rec-1"}`, "", true},
+		{`rec-1=["rec-1"] rec-2=["rec-1","rec-2"] rec-3=["rec-1","rec-2","rec-3"]`, "", true},
+		{`{"a":["rec-1",{"id":"rec-2"}],"next":"rec-3"} {"a":["rec-3"]}`, "a", true},
+		{`[{"id":"rec-1"},{"id":"rec-2"}] [{"id":"rec-2"},{"id":"rec-3"}]`, "", false},
+		{`rec-1,rec-2 rec-2,rec-3`, "", false},
+		{`rec-1=["rec-1","rec-3"] rec-2=["rec-2","rec-3"]`, "", false},
+		{`["rec-1","rec-2"]`, "", false},
+	} {
+		p := &spec.Promise{Kind: promise.Once, From: "orders", Topic: "out"}
+		if c.as != "" {
+			p.As.ID = promise.Field(c.as)
+		}
+		r := following(p)
+		r.loaded("orders", "rec-1", "rec-2", "rec-3")
+		for output := range strings.FieldsSeq(c.outputs) {
+			key, value, hasKey := strings.Cut(output, "=")
+			if !hasKey {
+				key, value = "", output
+			}
+			r.read(promise.Record{Topic: "out", Key: key, Value: value})
+		}
+		r.missed()
+		f := r.flows[0]
+		b := promise.Check{Kind: promise.Once, Records: f.covered(r.traffic).By(f.by.ID), Effects: f.log.Effects}
+		if b.Broken() == c.once {
+			t.Errorf("%s: %q", c.outputs, b.Text)
+		}
+	}
+}

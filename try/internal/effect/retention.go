@@ -1,0 +1,77 @@
+package effect
+
+import (
+	"slices"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+// expiry has the records that brokers have deleted while faults kept the services from finishing them. No code could prevent that.
+type expiry struct {
+	seen    int // deletions
+	records promise.Records
+	places  map[string]bool
+	keys    map[string]bool // of those that are not in a topic of the load
+}
+
+// recovery is how long after the faults the services may need until they read again.
+const recovery = time.Minute
+
+// followRetention ends the wait for the effects of such records.
+func (t *Tracker) followRetention() {
+	e, all := &t.expiry, t.Witness.Deletions()
+	during := xslices.Filter(all[e.seen:], func(d promise.Deletion) bool {
+		return t.Rounds > 0 && len(t.Faults) > 0 && t.Begins[t.Rounds] <= d.At && d.At <= t.Injector.Until+recovery
+	})
+	e.seen = len(all)
+	if len(during) > 0 {
+		t.addExpired(t.Witness.Unfinished(t.traffic.EverySent(), during))
+	}
+	for _, f := range t.flows {
+		for _, x := range e.records {
+			ids := f.ids(x)
+			if x.Topic == f.From {
+				ids = []string{f.by.ID(x)}
+			}
+			for _, id := range ids {
+				if f.missing[id] {
+					f.exempt[id] = true
+					delete(f.missing, id)
+				}
+			}
+		}
+	}
+}
+
+func (t *Tracker) addExpired(records promise.Records) {
+	e := &t.expiry
+	if e.places == nil {
+		e.places, e.keys = map[string]bool{}, map[string]bool{}
+	}
+	for _, x := range records {
+		if e.places[promise.Place(x)] {
+			continue
+		}
+		e.records, e.places[promise.Place(x)] = append(e.records, x), true
+		if x.Key != "" && !slices.ContainsFunc(t.Spec.Loads, func(l *spec.Load) bool { return l.Topic == x.Topic }) {
+			e.keys[x.Key] = true
+		}
+	}
+}
+
+// HasExpired reports whether retention has deleted an unfinished record, or one with its key that a service had passed on.
+func (t *Tracker) HasExpired(x promise.Record) bool {
+	return t.expiry.places[promise.Place(x)] || t.expiry.keys[x.Key]
+}
+
+func (e *expiry) note() string {
+	if len(e.records) == 0 {
+		return ""
+	}
+	topics := xslices.Union(xslices.Map(e.records, func(x promise.Record) string { return x.Topic }))
+	return "during faults, retention has deleted records of " + phrase.List(topics, "and") + " that no commit had passed; they do not count as lost"
+}

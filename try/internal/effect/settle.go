@@ -1,0 +1,149 @@
+package effect
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/wiretap"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/world"
+)
+
+// Settle waits until all records have their effects, or until none can come any more. If thorough is set, it also waits for
+// repetitions.
+func (t *Tracker) Settle(thorough bool) {
+	begun, recovered := t.Now(), time.Duration(0)
+	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
+	q := querying{every: 2 * time.Second}
+	defer func() { t.Waits = "" }()
+	for ; !t.Over(); t.Sleep(2 * world.Tick) {
+		t.reader.Refresh()
+		now, missing := t.Now(), t.Update()
+		if recovered == 0 && (t.Live.Ready() && t.Ready() || now > begun+world.StartLimit) {
+			recovered = now
+			t.Witness.Calmed(now)
+		}
+		t.CheckStarts()
+		t.CheckRest()
+		t.checkDeadlines()
+		t.Waits = t.awaited(recovered > 0)
+		if recovered == 0 || t.traffic.Pending() > 0 {
+			continue
+		}
+		settled := t.Witness.Settled(now)
+		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Hasty || t.tolerates(),
+			Limit: t.WaitLimit}
+		if missing > 0 {
+			wait.Active = max(wait.Active, t.CallsHangUntil, t.Programs.Unsettled())
+		}
+		if t.Brisk && missing > 0 && now >= max(t.Progress, asked)+Silence {
+			asked, certain = now, t.committedPast()
+		}
+		early := certain && asked > t.Progress && !wait.Hasty
+		wait.Hasty = wait.Hasty || early
+		last, end := wait.End(now, missing == 0)
+		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
+			t.Waits += fmt.Sprintf("; the timeouts of the clients allow %v more, and the promise within sets a limit", (end - now).Round(time.Minute))
+		}
+		waited := now >= end
+		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
+		if q.due(t, now, last, waited || complete()) {
+			missing = t.Update()
+		}
+		if q.err == nil && complete() {
+			return
+		} else if waited && q.err != nil {
+			t.Broken(nil, "the command for the rows has failed: %v", q.err)
+		} else if waited && t.Progress <= now {
+			t.Unconfirmed = t.Unconfirmed || early
+			return
+		}
+	}
+}
+
+// committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
+// the record can then give it an effect.
+func (t *Tracker) committedPast() bool {
+	for _, f := range t.flows {
+		for _, x := range f.covered(t.traffic) {
+			if !f.missing[f.by.ID(x)] {
+				continue
+			}
+			offsets := slices.Collect(maps.Values(t.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition})))
+			if len(offsets) == 0 || slices.Min(offsets) <= x.Offset {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// awaited says what settle waits for.
+func (t *Tracker) awaited(recovered bool) string {
+	var missing []string
+	for _, f := range t.flows {
+		if n := len(f.missing); n > 0 && !slices.ContainsFunc(missing, func(text string) bool { return strings.HasSuffix(text, " in "+f.Target()) }) {
+			missing = append(missing, phrase.Count(n, "effect")+" in "+f.Target())
+		}
+	}
+	switch open := t.traffic.Pending(); {
+	case !recovered && !t.Ready():
+		return "" // publish names the machine
+	case !recovered:
+		return "waits until the brokers have recovered"
+	case open > 0:
+		return "waits for " + phrase.Count(open, "response") + " to the load"
+	case len(missing) > 0:
+		return "waits for " + phrase.List(missing, "and")
+	}
+	return "waits until the groups are at rest"
+}
+
+// tolerates reports whether all missing effects are allowed.
+func (t *Tracker) tolerates() bool {
+	return !slices.ContainsFunc(t.flows, func(f *flow) bool {
+		return len(f.missing) > 0 && f.Kind != promise.AtMostOnce && f.Kind != promise.InOrderByKey
+	})
+}
+
+// querying decides when the commands for rows run. Each costs the start of a program, so the pauses between them grow.
+type querying struct {
+	at, every time.Duration
+	err       error
+}
+
+// due runs the commands if it is time for that, or if a decision needs their result. It reports whether they have run.
+func (q *querying) due(t *Tracker, now, lastMove time.Duration, needed bool) bool {
+	if !slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil }) {
+		return false
+	}
+	if idle := now >= lastMove+time.Second && lastMove > q.at; now < q.at+q.every && !idle && (!needed || q.err != nil) {
+		return false
+	}
+	q.at, q.every, q.err = now, min(2*q.every, time.Minute), t.query()
+	return true
+}
+
+// Watch lets time pass, and follows the outputs.
+func (t *Tracker) Watch(d time.Duration) {
+	t.Await(d, func() bool {
+		t.Update()
+		return false
+	})
+}
+
+// Services that have been silent for longer than the interval of automatic commits have no backlog.
+const Silence, longestBacklog = 6 * time.Second, 10 * time.Minute
+
+// AwaitSilence waits until the services have no backlog.
+func (t *Tracker) AwaitSilence() {
+	t.Await(longestBacklog, func() bool {
+		t.Update()
+		return t.Now() >= t.LastOutput()+Silence
+	})
+}

@@ -1,0 +1,56 @@
+package effect
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+// A stray is an effect that belongs to no record. It breaks no promise, because a service may write more than the results of
+// its records. But it may be a mistake, so the report counts it.
+
+// strays returns the number of strays of the run, and a sentence for each kind of effects that has some.
+func (t *Tracker) strays() (total int, notes []string) {
+	var counted []string
+	for _, f := range t.flows {
+		if slices.Contains(counted, f.EffectsKey()) {
+			continue
+		}
+		counted = append(counted, f.EffectsKey())
+		own := slices.DeleteFunc(slices.Clone(f.unmatched), func(x sighting) bool { return t.belongs(f, x.Record) })
+		if len(own) == 0 {
+			continue
+		}
+		verb, x := "belong", own[0]
+		if len(own) == 1 {
+			verb = "belongs"
+		}
+		total += len(own)
+		notes = append(notes, fmt.Sprintf("%s in %s %s to no record that was sent. The first is at %s of seed %d%s", phrase.Count(len(own), "effect"), f.Target(), verb,
+			promise.When(x.At), t.Seed, promise.Content(t.Spec.Hide(x.Key), t.Spec.Hide(x.Value))))
+	}
+	return total, notes
+}
+
+// belongs reports whether an effect that a promise could not match has a cause: a record of another promise, or of a load
+// that no promise follows to these effects.
+func (t *Tracker) belongs(to *flow, x promise.Record) bool {
+	var followed []string
+	for _, f := range t.flows {
+		if slices.ContainsFunc(f.ids(x), func(id string) bool { return f.known[id] }) {
+			return true
+		} else if f.EffectsKey() == to.EffectsKey() {
+			followed = append(followed, f.From)
+		}
+	}
+	if !slices.ContainsFunc(t.Spec.Loads, func(l *spec.Load) bool { return !slices.Contains(followed, l.Source()) }) {
+		return false
+	}
+	n, err := strconv.Atoi(strings.TrimPrefix(spec.GeneratedID.FindString(x.Key+" "+x.Value), "rec-"))
+	return err == nil && n <= t.traffic.Sent
+}

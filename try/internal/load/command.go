@@ -1,0 +1,251 @@
+package load
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
+	"trial/try/internal/exchange"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// A load with a command runs the user's own program again and again. Each execution is a unit. It has a machine to itself, so
+// its files, its output and its traffic are its own.
+
+const (
+	defaultConcurrency = 6
+	commandMachine     = "load-command"
+	// firstTimeout limits an execution as long as its usual time is not known.
+	firstTimeout = 5 * time.Minute
+)
+
+// defaultAcked matches a line with which a command reports an acknowledgement: an id, and perhaps a value.
+var defaultAcked = regexp.MustCompile(`^acked:? +(\S+) *(.*)$`)
+
+// commander runs the executions of one load.
+type commander struct {
+	*spec.Load
+	load    int // its index
+	habit   Habit
+	acked   *regexp.Regexp
+	free    []program.Client
+	running []*execution
+	queue   []*unit       // of another run, which wait for a machine
+	next    time.Duration // no execution begins earlier
+	ended   []*execution
+	targets []string // of the faults that the next execution must meet
+}
+
+// execution is one run of a command.
+type execution struct {
+	*unit
+	on      program.Client
+	begun   time.Duration
+	batches int // of the tap, before it
+	conns   []*exchange.Conn
+	tally   exchange.Tally
+	writes  []time.Duration
+	ending  string // its exit status in words
+	expired bool
+}
+
+// AddCommanders adds the machines of all commands. habits has those that Study has found.
+func (t *Traffic) AddCommanders(habits map[int]Habit) error {
+	machines := 0
+	for k, l := range t.Spec.Loads {
+		if !l.IsCommand() {
+			continue
+		}
+		c := &commander{Load: l, load: k, habit: habits[k], acked: defaultAcked}
+		if text := c.aboutHabit(); text != "" {
+			t.Note(text)
+		}
+		if l.Acked != "" {
+			c.acked = regexp.MustCompile(l.Acked) // the reader of the file has checked it
+		}
+		for range c.concurrency() {
+			machines++
+			client, err := t.Programs.AddClient(fmt.Sprint(commandMachine, "-", machines), l.Dir)
+			if err != nil {
+				return err
+			}
+			c.free = append(c.free, client)
+		}
+		t.commanders = append(t.commanders, c)
+	}
+	return nil
+}
+
+// commander returns that of the k-th load, or nil.
+func (t *Traffic) commander(k int) *commander {
+	for _, c := range t.commanders {
+		if c.load == k {
+			return c
+		}
+	}
+	return nil
+}
+
+// isDue reports whether the command may begin at the rate of its load.
+func (c *commander) isDue(now time.Duration) bool {
+	return !c.habit.Single && len(c.free) > 0 && now+world.Tick >= c.next
+}
+
+func (t *Traffic) sendCommand(c *commander, u *unit) {
+	t.requests++
+	c.queue = append(c.queue, u)
+	t.startQueued(c)
+}
+
+func (t *Traffic) startQueued(c *commander) {
+	if len(c.queue) == 0 || len(c.free) == 0 {
+		return
+	}
+	x := &execution{unit: c.queue[0], on: c.free[0], begun: t.Now(), batches: len(t.Witness.Tap.SentBatches())}
+	c.queue, c.free, c.running, c.next = c.queue[1:], c.free[1:], append(c.running, x), t.Now()+c.Gap()
+	values := c.Values(x.index, x.number, t.timeOf(x.unit))
+	filled := func(texts []string) []string {
+		return xslices.Map(texts, func(text string) string { return spec.Fill(text, values) })
+	}
+	own := append([]string{"TRIAL_ID={{id}}", "TRIAL_N={{n}}", "TRIAL_UUID={{uuid}}"}, c.Env...)
+	x.on.Start(program.Task{
+		Args: t.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.Environment(&spec.Service{Env: filled(own)}, x.on.Machine), Number: x.number,
+		Prefers: c.targets,
+		Watch: func() program.Watcher {
+			conn := &exchange.Conn{}
+			x.conns = append(x.conns, conn)
+			return conn
+		},
+		Exited: func(status supervisor.Status) {
+			t.endExecution(c, x, !status.OK(), fmt.Sprint("has ended with ", status))
+		},
+	})
+	c.targets = nil
+	t.At(t.Now()+c.timeout(), func() {
+		x.expired = x.result == unitPending
+		t.endExecution(c, x, true, fmt.Sprint("has not ended within ", c.timeout()))
+	})
+}
+
+// Printed takes the acknowledgements from a line. It returns false if the machine runs no command of a load.
+func (t *Traffic) Printed(m *program.Machine, l program.Line) bool {
+	for _, c := range t.commanders {
+		for _, x := range c.running {
+			if x.on.Machine == m {
+				t.notePrinted(x, c.acked.FindStringSubmatch(l.Text))
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (t *Traffic) notePrinted(x *execution, match []string) {
+	if match == nil {
+		return
+	}
+	q := promise.Request{Number: len(t.Tried[spec.Requests]) + 1, From: x.on.Name(), Key: match[1], Body: cmp.Or(match[len(match)-1], match[1]), Sent: x.begun, Answered: t.Now()}
+	x.tally.Printed++
+	t.Tried[spec.Requests] = append(t.Tried[spec.Requests], q.Record())
+	t.acknowledge(x.unit, spec.Requests, q.Record())
+}
+
+func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending string) {
+	if x.result != unitPending {
+		return
+	}
+	x.on.Clear()
+	x.tally.Failed, x.ending = failed, ending
+	t.countRequests(x)
+	t.countBatches(x)
+	slices.Sort(x.writes)
+	t.requests--
+	t.endUnit(x.unit, c.habit.resultOf(x, t.RealTime), x.describe())
+	if failed && t.Rounds > 0 && !c.habit.first.Failed {
+		t.Note("the load command has failed in runs with faults, which breaks no promise")
+	}
+	c.running = slices.DeleteFunc(c.running, func(o *execution) bool { return o == x })
+	c.free, c.ended = append(c.free, x.on), append(c.ended, x)
+	t.startQueued(c)
+}
+
+func (t *Traffic) countRequests(x *execution) {
+	for _, conn := range x.conns {
+		requests, writes := x.tally.Add(conn)
+		x.writes = append(x.writes, writes...)
+		for _, q := range requests {
+			if q.Accepted() && !q.Reads() && x.tally.Printed == 0 {
+				x.records = append(x.records, promise.Request{Number: x.number, From: x.on.Name(), Key: q.Method + " " + q.Target, Body: q.Body,
+					Sent: q.At, Answered: q.Answered, Status: q.Status}.Record())
+			}
+		}
+	}
+	x.conns = nil
+}
+
+// countBatches counts the records that a command has sent to brokers itself.
+func (t *Traffic) countBatches(x *execution) {
+	retried := false
+	for _, b := range t.Witness.Tap.SentBatches()[x.batches:] {
+		if b.Machine != x.on.Name() {
+			continue
+		}
+		x.writes = append(x.writes, b.Sent)
+		switch {
+		case b.Acked > 0:
+			records := xslices.Map(promise.OfBatch(b), t.Decoded)
+			x.records = append(x.records, records...)
+			x.tally.Writes.Accepted += len(records)
+			retried = false
+		case b.Refused():
+		case b.Producer() < 0:
+			x.tally.Writes.Doubtful++
+		default: // an idempotent producer may still get its acknowledgement
+			retried = true
+		}
+	}
+	if retried {
+		x.tally.Writes.Doubtful++
+	}
+}
+
+func (x *execution) describe() string {
+	t := x.tally
+	writes := t.Writes.Accepted + t.Writes.Rejected + t.Writes.Doubtful
+	if writes == 0 {
+		return "the load command " + x.ending
+	}
+	return fmt.Sprintf("the load command %s, with %d of %s accepted", x.ending, t.Writes.Accepted, phrase.Count(writes, "write"))
+}
+
+// CheckCommands ends the run if a command does not work without faults.
+func (t *Traffic) CheckCommands() {
+	for _, c := range t.commanders {
+		if len(c.ended) == 0 {
+			continue
+		}
+		x := c.ended[0]
+		suspect := append([]string{x.on.Name()}, t.OnTrial()...)
+		switch worked := slices.ContainsFunc(c.ended, func(x *execution) bool { return x.result == unitAcked }); {
+		case x.expired:
+			t.Broken(suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.describe())
+		case !worked && x.tally == exchange.Tally{Failed: x.tally.Failed, Broken: x.tally.Broken}:
+			t.Broken(suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.describe())
+		case !worked:
+			t.Broken(suspect, "%s, even without faults", x.describe())
+		case len(t.Acked[spec.Requests]) == 0 && slices.ContainsFunc(t.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
+			t.Broken(suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
+				"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.acked)
+		case x.tally.Failed:
+			t.Note(x.describe() + ", even without faults; --keep-output saves its output")
+		}
+	}
+}

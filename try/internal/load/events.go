@@ -1,0 +1,127 @@
+package load
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/try/internal/spec"
+)
+
+// loadChanges has the events of the load that last.
+type loadChanges struct {
+	silentUntil, largeUntil, burstUntil time.Duration
+	ending                              ending
+	Grown                               map[string]int32 // the new numbers of partitions, by topic
+	// Placed says that a record went to another partition than its key chooses.
+	Placed bool
+}
+
+// Cause begins an event of the load.
+func (t *Traffic) Cause(in *rounds.Injection) {
+	end := t.Now() + time.Duration(in.For)
+	switch in.Action {
+	case service.Silence:
+		t.silentUntil = end
+	case service.EndLoad, service.EndHalfLoad:
+		t.ending = ending{event: in.Action, ended: map[string]bool{}}
+	case service.FastForward, service.MonthEnd:
+		t.silentUntil = max(t.silentUntil, end)
+		t.FastForward(in.Fault)
+	case service.LargeRecords:
+		t.largeUntil = end
+	case service.Burst:
+		t.beginBurst(end)
+	case service.AddPartitions:
+		t.addPartitions(in)
+	case service.AddReplica:
+		t.AddReplica(t.Services[in.Left[0].Node])
+	case service.VariedRecord:
+		t.sendVaried(service.VariationOf(in.Fault))
+	case service.HotKey:
+		t.beginHotKey(end)
+	case service.ConcurrentCopies:
+		t.sendCopies()
+	case service.ReversedParts:
+		t.sendReversed()
+	default:
+		t.sendOdd(in.Action)
+	}
+}
+
+func (t *Traffic) beginBurst(end time.Duration) {
+	const every = 20 * time.Millisecond
+	t.burstUntil = end
+	for at := t.Now(); at < end; at += every {
+		t.At(at, func() {
+			for k, l := range t.Spec.Loads {
+				for i := 0; l.IsEndless() && i < int(service.BurstRate*every.Seconds()); i++ {
+					t.SendOne(k)
+				}
+			}
+		})
+	}
+}
+
+func (t *Traffic) addPartitions(in *rounds.Injection) {
+	admin, err := t.AdminClient()
+	t.Abort(err)
+	if t.Grown == nil {
+		t.Grown = map[string]int32{}
+	}
+	for _, l := range t.Spec.Loads {
+		if err != nil || !l.IsEndless() {
+			continue
+		}
+		count := t.Stage.Partitions(l.Topic) + 2
+		asked := admin.CreatePartitions(l.Topic, count)
+		t.At(t.Now()+time.Second, func() {
+			if asked.OK() {
+				t.Grown[l.Topic] = count
+			} else {
+				in.Explain("%s has no new partitions after a second: %v", l.Topic, asked.Err)
+			}
+		})
+	}
+}
+
+// partitionFor returns the partition for the next record of a load, or -1 to choose it by the key. The producer of the load would
+// notice new partitions only after minutes.
+func (t *Traffic) partitionFor(l *spec.Load, u *unit) int32 {
+	if u != nil && u.partition > 0 {
+		return u.partition - 1
+	}
+	if count := t.Grown[l.Topic]; count > 0 {
+		return int32(t.Sent) % count
+	}
+	if t.Now() < t.burstUntil && t.Sent%2 == 0 && t.mayPlace(l) { // one partition gets a long backlog
+		return 0
+	}
+	return -1
+}
+
+// mayPlace reports whether a record may go to any partition. A join or the reference of a result needs each key in its own one.
+func (t *Traffic) mayPlace(l *spec.Load) bool {
+	return l.OwnKeys && len(t.Spec.Loads) == 1 && t.Spec.SameResult() == nil
+}
+
+// sendOdd sends a record that no promise covers: a service may skip it.
+func (t *Traffic) sendOdd(kind faults.Action) {
+	k := slices.IndexFunc(t.Spec.Loads, func(l *spec.Load) bool { return l.IsEndless() && (kind != service.OversizedRecord || t.Spec.CanPad(l)) })
+	l, x := t.Spec.Loads[k], t.latest[k]
+	if kind != service.RepeatedRecord {
+		t.Sent++
+		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.Now(), jumped: t.Jumped()})
+	}
+	switch kind {
+	case service.Tombstone:
+		x.Value = spec.Part{Null: true}
+	case service.MalformedRecord:
+		x.Value.Text = x.Value.Text[:len(x.Value.Text)/2]
+	case service.OversizedRecord:
+		x.Value = spec.Padded(x.Value, service.OversizedSize)
+	}
+	t.produce(l, x, nil)
+}

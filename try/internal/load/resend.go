@@ -1,0 +1,136 @@
+package load
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+// Send is a unit that another run sends again.
+type Send struct {
+	load, index, Number int
+	stamp               time.Duration // of its content; 0 for the time of its sending
+	After               time.Duration // the branch point
+	partition           int           // of a record, or -1
+	large               bool
+	variation           service.Variation // if its Field is not ""
+}
+
+// Sends returns the units since the branch point that may have had an effect.
+func (t *Traffic) Sends() (list []Send) {
+	records := map[*unit]SentRecord{}
+	for _, s := range t.Records {
+		records[s.unit] = s
+	}
+	for _, u := range t.units[t.warmUnits:] {
+		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: max(u.at-t.warmAt, 0), partition: -1}
+		if s, ok := records[u]; ok && t.Spec.Loads[u.load].Topic != "" {
+			x.partition, x.large = int(s.Partition), len(s.Value) == service.LargeSize
+		}
+		if u.change != nil && !u.loose {
+			x.variation = u.change.Variation
+		}
+		if u.result != unitRefused {
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// Packed returns the units at the rate of their loads, without the pauses. So runs with equally many share a reference.
+func Packed(s *spec.Spec, sends []Send) []Send {
+	const paced = 300 // of a burst, the further records follow faster
+	rate := 0.0
+	for _, l := range s.Loads {
+		rate += l.Rate
+	}
+	timed := xslices.Map(s.Loads, (*spec.Load).HasTimes)
+	sends = slices.Clone(sends)
+	var after time.Duration
+	for i := range sends {
+		x, gap := &sends[i], time.Duration(float64(time.Second)/rate)
+		if i > paced && x.partition >= 0 {
+			gap /= 10
+		}
+		if !timed[x.load] {
+			x.stamp = 0
+		}
+		x.After, after = after, after+gap
+	}
+	return sends
+}
+
+// Rushed returns the units as a service meets them after an outage: at once, and one partition after the other. Requests may depend
+// on each other, so they only follow faster.
+func Rushed(s *spec.Spec, sends []Send) []Send {
+	sends = Packed(s, sends)
+	if slices.ContainsFunc(sends, func(x Send) bool { return x.partition < 0 }) {
+		for i := range sends {
+			sends[i].After /= 20
+		}
+		return sends
+	}
+	slices.SortStableFunc(sends, func(a, b Send) int { return cmp.Compare(b.partition, a.partition) })
+	for i := range sends {
+		sends[i].After = time.Duration(i) * time.Millisecond
+	}
+	return sends
+}
+
+// Slowed returns the units with a pause in their middle.
+func Slowed(sends []Send) []Send {
+	sends = slices.Clone(sends)
+	for i := len(sends) / 2; i < len(sends); i++ {
+		sends[i].After += 13 * time.Second
+	}
+	return sends
+}
+
+// Resend sends a unit of another run now.
+func (t *Traffic) Resend(s Send) {
+	t.largeUntil = 0
+	if s.large {
+		t.largeUntil = t.Now() + 1
+	}
+	stamp := cmp.Or(s.stamp, t.Now()+t.Jumped())
+	u := unit{load: s.load, index: s.index, number: s.Number, at: t.Now(), jumped: stamp - t.Now()}
+	if s.variation.Field != "" {
+		u.change, _ = t.Spec.ChangeFor(s.variation) // the other run has had it
+	}
+	t.sendUnit(u)
+}
+
+// Answers returns, by the number of each unit, why it is no success; "" if it is one.
+func (t *Traffic) Answers() map[int]string {
+	all := map[int]string{}
+	for _, u := range t.units {
+		all[u.number] = u.why
+	}
+	return all
+}
+
+// MarkWarm notes that the units so far are those that each run of the seed has sent.
+func (t *Traffic) MarkWarm() { t.warmAt, t.warmUnits = t.Now(), len(t.units) }
+
+// WarmAt returns the time of MarkWarm.
+func (t *Traffic) WarmAt() time.Duration { return t.warmAt }
+
+// Doubtful returns the numbers of the units since the branch point whose result differs from that in the Answers of another run,
+// or that have a record which was given up.
+func (t *Traffic) Doubtful(answers map[int]string, givenUp func(promise.Record) bool) map[int]bool {
+	numbers := map[int]bool{}
+	for _, u := range t.units[t.warmUnits:] {
+		if u.loose {
+			continue
+		}
+		if u.result != unitRefused && u.why != answers[u.number] || slices.ContainsFunc(u.records, givenUp) {
+			numbers[u.number] = true
+		}
+	}
+	return numbers
+}

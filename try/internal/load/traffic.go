@@ -1,0 +1,324 @@
+package load
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"trial/client"
+	"trial/clock"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// Traffic sends the loads of a run. It has what they have sent, and what has been acknowledged to any client.
+type Traffic struct {
+	*world.World
+	// OnIncomplete gets the records of an entity of which a part was not acknowledged. A service may rightly wait for that part.
+	OnIncomplete func(promise.Record)
+	loadChanges
+	variations
+
+	producer    *cluster.Producer
+	commanders  []*commander
+	setups      map[int]*setup  // by load
+	counts      []int           // by load
+	inRounds    []int           // counts at the end of the last round; nil before that
+	inRemainder bool            // it has begun to send the lines of files that the rounds have left
+	latest      []spec.Template // by load
+	Sent        int
+	units       []*unit
+	Times       []time.Duration // at which records and requests were sent
+	Records     []SentRecord
+	open        []SentRecord // without a result
+	requests    int          // without a result
+	refused     int          // results that were no success
+	Refusal     string       // the latest of them
+	// Tried and Acked have the records by topic, and the requests as Requests.
+	Tried, Acked map[string]promise.Records
+	warmAt       time.Duration // the branch point
+	warmUnits    int           // that were sent before it
+	batches      [2]int        // of the tap that are in tried and in acked
+}
+
+// New adds the producer of the loads to a world.
+func New(w *world.World) (t *Traffic, err error) {
+	t = &Traffic{World: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
+		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
+	t.optionalIDs, w.Amend = map[string]bool{}, t.tellVaried
+	t.producer, err = w.Stage.Producer(spec.LoadNode, func(c *client.ProducerConfig) { c.BufferMemory = service.MostBacklog })
+	return t, err
+}
+
+// SentRecord is a record of a load, or odd input.
+type SentRecord struct {
+	*cluster.Sent
+	At    time.Duration
+	unit  *unit
+	value string // all its promise.Records share it
+}
+
+// Record returns it as promises see it.
+func (s SentRecord) Record() promise.Record {
+	r := promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, nil)
+	r.Value = s.value
+	return r
+}
+
+// burst is the number of records that are sent at once, in each group of twice as many. Services make other mistakes with
+// batches than with single records.
+const burst = 5
+
+// SendLoad sends all loads from now until a time. A finite load sends at most its share.
+func (t *Traffic) SendLoad(until time.Duration, share func(*spec.Load) int) {
+	from := t.Now()
+	for k, l := range t.Spec.Loads {
+		gap := l.Gap()
+		if l.Finite {
+			gap = max(gap, (until-from)/time.Duration(max(share(l), 1)))
+		}
+		for i := 0; time.Duration(i)*gap < until-from && i < share(l); i++ {
+			step := i
+			if i%(2*burst) < burst && !l.IsCommand() {
+				step -= i % burst
+			}
+			t.At(from+time.Duration(step)*gap, func() { t.SendOne(k) })
+		}
+	}
+}
+
+// The rest of the files is sent for at most so long, and has at most so many records of each file.
+const (
+	longestRemainder, longestRealRemainder = time.Hour, 10 * time.Minute
+	MostRemaining                          = 100_000
+)
+
+// SendRemainder sends the lines of files that the rounds have left, without faults, and calls check now and then. It returns false if there are none.
+func (t *Traffic) SendRemainder(check func()) bool {
+	t.inRounds = slices.Clone(t.counts)
+	left := func(l *spec.Load) int {
+		k := slices.Index(t.Spec.Loads, l)
+		return max(min(l.Lines(), t.inRounds[k]+MostRemaining)-t.counts[k], 0)
+	}
+	end, sent := t.Now()+longestRemainder, false
+	if t.RealTime {
+		end = t.Now() + longestRealRemainder
+	}
+	for !t.Over() && t.Now() < end {
+		var span time.Duration
+		for _, l := range t.Spec.Loads {
+			span = max(span, time.Duration(left(l))*l.Gap())
+		}
+		if span == 0 {
+			break
+		}
+		t.inRemainder, sent, span = true, true, min(span, RoundLoad)
+		t.Enter(fmt.Sprintf("the rest of the load, %s so far", phrase.Count(t.Sent, "record")))
+		t.SendLoad(t.Now()+span, left)
+		t.Sleep(span)
+		check()
+	}
+	return sent
+}
+
+// Totals says what the loads of a run have sent.
+type Totals struct {
+	Records     int
+	Loads       []LoadCount
+	Refused     int    // records
+	Refusal     string // the result of the last of those
+	InRemainder bool   // lines of files that the rounds had left were sent
+}
+
+// Totals returns what the loads have sent so far.
+func (t *Traffic) Totals() Totals {
+	all := Totals{Records: max(t.Sent, len(t.units)), Refused: t.refused, Refusal: t.Refusal, InRemainder: t.inRemainder}
+	for k, n := range t.inRounds {
+		all.Loads = append(all.Loads, LoadCount{t.counts[k], n})
+	}
+	return all
+}
+
+// RoundLoad is how long an ordinary round sends at the full rate.
+const RoundLoad = 10 * time.Second
+
+func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
+	x := t.recordOf(l, u)
+	if t.Now() < t.largeUntil && t.Spec.CanPad(l) {
+		x.Value = spec.Padded(x.Value, service.LargeSize)
+	}
+	s := t.produce(l, x, u)
+	t.open = append(t.open, s)
+	if u.change == nil {
+		t.latest[u.load] = x
+	}
+}
+
+// produce sends a record to the topic of a load. u is nil for odd input.
+func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
+	var headers []client.Header
+	for _, h := range x.Headers {
+		headers = append(headers, client.Header{Key: h.Name, Value: h.Value.Bytes()})
+	}
+	var skew clock.Duration
+	if u != nil {
+		skew = u.change.Skew(l)
+	}
+	partition := t.partitionFor(l, u)
+	t.Placed = t.Placed || partition >= 0
+	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.Now(), unit: u}
+	s.value = string(s.Value)
+	t.noteVaried(l, u, s.Record)
+	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.Decoded(s.Record()))
+	return s
+}
+
+func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
+	to := t.Services[l.Service].Pick(u.index + u.replica)
+	x := t.recordOf(l, u)
+	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.Now()}
+	for _, h := range x.Headers {
+		q.Headers[h.Name] = h.Value.Text
+	}
+	if l.Value == "" && l.File == "" && strings.HasPrefix(l.Request, "GET ") {
+		x.Value = spec.Part{}
+	}
+	t.requests, t.Tried[spec.Requests] = t.requests+1, append(t.Tried[spec.Requests], q.Record())
+	t.noteVaried(l, u, q.Record)
+	t.Request(to, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
+		status := resp.Status
+		t.requests--
+		q.Answered, q.Status = t.Now(), status
+		if status/100 == 2 {
+			t.acknowledge(u, spec.Requests, q.Record())
+		}
+		t.endUnit(u, resultOfRequest(status, err), fmt.Sprint(cmp.Or(err, fmt.Errorf("status %d", status))))
+	})
+}
+
+// resultOfRequest takes no status for a refusal, because a service may respond with any error after a part of its work.
+func resultOfRequest(status int, err error) unitResult {
+	switch {
+	case status/100 == 2:
+		return unitAcked
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return unitRefused
+	}
+	return unitUnknown
+}
+
+// Collect adds the results that have arrived.
+func (t *Traffic) Collect() {
+	tap := t.Witness.Tap
+	t.open = slices.DeleteFunc(t.open, func(s SentRecord) bool {
+		if s.OK() {
+			t.acknowledge(s.unit, s.Topic, t.Decoded(s.Record()))
+			t.endUnit(s.unit, unitAcked, "")
+		} else if s.Done() {
+			t.endUnit(s.unit, unitUnknown, fmt.Sprint(s.Err))
+		}
+		return s.Done()
+	})
+	for i, to := range []map[string]promise.Records{t.Tried, t.Acked} {
+		all := tap.SentBatches()
+		if i == 1 {
+			all = tap.AckedBatches()
+		}
+		for _, b := range all[t.batches[i]:] {
+			if slices.ContainsFunc(t.Spec.Promises, func(p *spec.Promise) bool { return p.From == b.Topic }) {
+				records := xslices.Map(promise.OfBatch(b), t.Decoded)
+				if i == 1 {
+					records = slices.DeleteFunc(records, t.comesFromOptional)
+				}
+				to[b.Topic] = append(to[b.Topic], records...)
+			}
+		}
+		t.batches[i] = len(all)
+	}
+}
+
+// EverySent returns all attempts to send a record.
+func (t *Traffic) EverySent() promise.Records {
+	all := t.Witness.Sent()
+	for _, s := range t.Records {
+		all = append(all, s.Record())
+	}
+	return xslices.Map(all, t.Decoded)
+}
+
+// LoadCount says how many records of a load a run has sent: in all, and until the end of its last round.
+type LoadCount struct{ Sent, InRounds int }
+
+// SendFor sends the full load for a time.
+func (t *Traffic) SendFor(d time.Duration) {
+	t.SendLoad(t.Now()+d, (*spec.Load).Size)
+	t.Sleep(d)
+}
+
+// recordOf returns the record of a unit as it is sent.
+func (t *Traffic) recordOf(l *spec.Load, u *unit) spec.Template {
+	return t.encode(l, u, t.changed(l, u, l.RecordWith(u.index, t.valuesOf(l, u))))
+}
+
+func (t *Traffic) encode(l *spec.Load, u *unit, x spec.Template) spec.Template {
+	x, err := l.Encoded(x, u.index, u.number, t.timeOf(u))
+	t.Abort(err)
+	return x
+}
+
+// Inputs returns the acknowledged records and requests of the load.
+func (t *Traffic) Inputs() (all promise.Records) {
+	for _, u := range t.units {
+		all = append(all, u.records...)
+	}
+	return all
+}
+
+// Unacknowledged returns what was sent to a topic, or as requests, and may have an effect or not.
+func (t *Traffic) Unacknowledged(from string) (list promise.Records) {
+	acked := map[[2]string]int{}
+	for _, x := range t.Acked[from] {
+		acked[[2]string{x.Key, x.Value}]++
+	}
+	for _, x := range t.Tried[from] {
+		content := [2]string{x.Key, x.Value}
+		acked[content]--
+		if acked[content] < 0 {
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// HasOddInput reports whether the run has sent a record that a service may skip, or take for a change or a deletion.
+func (t *Traffic) HasOddInput() bool {
+	return slices.ContainsFunc(t.Records, func(s SentRecord) bool { return s.unit == nil })
+}
+
+// Pending returns the number of records, requests and executions without a result.
+func (t *Traffic) Pending() int { return len(t.open) + t.requests }
+
+// Work returns when units were sent, and when executions had begun to write and had not ended.
+func (t *Traffic) Work() (all []rounds.Work) {
+	for _, at := range t.Times {
+		all = append(all, rounds.Work{From: at, To: at})
+	}
+	for _, c := range t.commanders {
+		for _, x := range c.ended {
+			if len(x.writes) > 0 {
+				all = append(all, rounds.Work{From: x.writes[0], To: x.ended})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,43 @@
+package look
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"trial/clock"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/report/explain"
+	"trial/sim/report/why"
+	"trial/try/internal/world"
+)
+
+func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
+	for text, want := range map[string]Moment{"12.345s": Moment(12346*time.Millisecond - 1), "1.000002s": Moment(1000002 * time.Microsecond), "end": End} {
+		got, err := ParseMoment(text)
+		if err != nil || got != want || got.String() != text {
+			t.Errorf("%s: %d (%v), %v", text, got, got, err)
+		}
+	}
+	_, err := ParseMoment("-1s")
+	if err == nil {
+		t.Error("a time before the start is accepted")
+	}
+}
+
+func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
+	o := &world.Outcome{Failure: &world.Failure{}, Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}}
+	o.Faults.Add(clock.Instant(2*clock.Second), 0, "kill app-1", nil)
+	between := func(from, to clock.Duration) string {
+		var turn why.Turn
+		turn.Before.At, turn.After.At = clock.Instant(from), clock.Instant(to)
+		return strings.Join(xslices.Map(EventsAt(o, turn), func(s explain.Step) string { return s.Text }), "; ")
+	}
+	if got := between(clock.Second, 4*clock.Second); got != "fault: kill app-1" {
+		t.Errorf("with a fault at the turn: %s", got)
+	}
+	if got := between(4*clock.Second, 5*clock.Second); got != "fault: kill app-1; app-1 printed: late" {
+		t.Errorf("without an event at the turn: %s", got)
+	}
+}

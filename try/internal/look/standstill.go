@@ -1,0 +1,100 @@
+package look
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/escape"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/stacks"
+	"trial/try/internal/world"
+)
+
+// Dumps are the stacks of the processes of a service that stands still.
+type Dumps []dump
+
+type dump struct {
+	supervisor.Dump
+	machine string
+	at      time.Duration
+	own     []string // the files of the user
+}
+
+func (d dump) title() string {
+	return fmt.Sprintf("%s (%s, pid %d) at %s", d.machine, filepath.Base(d.Program), d.PID, promise.When(d.at))
+}
+
+// TakeStacks asks the programs for their stacks if a service stands still. The run has its hash already, and the programs
+// do not reach the cluster any more.
+func TakeStacks(w *world.World) (all Dumps) {
+	var machines []string
+	var stuck *supervisor.StuckError
+	switch f := w.Failure; {
+	case errors.As(w.Err, &stuck) && w.Machine(stuck.Machine) != nil:
+		machines = []string{stuck.Machine}
+	case f != nil && standsStill(w, f):
+		machines = f.Machines(w.Spec)
+	default:
+		return nil
+	}
+	w.Programs.Freeze()
+	for _, name := range machines {
+		for _, d := range w.Machine(name).Stacks() {
+			all = append(all, dump{d, name, w.Virtual, w.Machine(name).CodeFiles()})
+		}
+	}
+	return all
+}
+
+// standsStill reports whether a failure is that a program lives, but does not do its work.
+func standsStill(w *world.World, f *world.Failure) bool {
+	m := w.Machine(f.Machines(w.Spec)[0])
+	switch {
+	case !m.Running():
+		return false
+	case f.Check == nil:
+		return f.Promise == rounds.ReplicasWork || f.Promise == "" && !f.Worked && len(m.Exits) == 0
+	case !f.Check.Missing():
+		return false
+	}
+	if _, acted := f.WrongAct(); !acted {
+		return true
+	}
+	// A consumer may go on and commit, while its workers hang.
+	restarted := m.StartedAt() > f.Check.Record().At
+	dropped := slices.ContainsFunc(f.InCode, func(x world.Finding) bool { return x.Dropped })
+	return !restarted && !dropped && f.Check.MissingToTheEnd()
+}
+
+// Summary returns the short form of the stacks of the first machine that has any. hide removes secrets.
+func (all Dumps) Summary(hide func(string) string) (list []string) {
+	for _, d := range all {
+		if d.machine != all[0].machine {
+			break
+		}
+		parse := stacks.OfJVM
+		if d.Runtime == supervisor.Go {
+			parse = stacks.OfGo
+		} else if d.Runtime == supervisor.Agent {
+			parse = func(text string) []stacks.Thread { return stacks.OfAgent(text, d.own) }
+		}
+		if lines := stacks.Summary(parse(hide(d.Text))); lines != nil {
+			list = append(append(list, "the threads of "+d.title()+":"), lines...)
+		}
+	}
+	return list
+}
+
+// Text returns the whole stacks.
+func (all Dumps) Text() (text string) {
+	for _, d := range all {
+		text += fmt.Sprintf("== %s\n\n%s\n\n", d.title(), strings.TrimSpace(d.Text))
+	}
+	return escape.Text(text)
+}

@@ -1,0 +1,200 @@
+package report
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"trial/clock"
+	"trial/internal/escape"
+	"trial/internal/page"
+	"trial/sim/cluster/plan"
+	"trial/sim/program"
+	"trial/sim/report/timeline"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// The files of a run. Each folder with such files has outputFile.
+const (
+	timelineFile, outputFile, recordFile = "timeline.html", "output.log", "run.json"
+	situationsFile, stacksFile           = "situations.html", "stacks.txt"
+	lcovFile                             = "lcov.info"
+	// lockFile exists while a trial writes to a folder. One that is older than lockTime is left from a trial that was killed.
+	lockFile = ".lock"
+	lockTime = time.Minute
+)
+
+var brokerLog = regexp.MustCompile(`^n\d+\.log$`)
+
+// RecordIn returns the file with the Record in a folder of artifacts.
+func RecordIn(dir string) string { return filepath.Join(dir, recordFile) }
+
+// writeArtifacts saves the files of a run, and gives the report of a failure its replay line.
+func (r *Report) writeArtifacts(o *Run) {
+	if o.Failed() {
+		r.setReplay(o, r.options.Recorded)
+		if r.options.Rerun != nil {
+			r.Rerun = r.spec.Hide(r.options.Rerun(o.Seed, o.FaultsText()))
+		}
+	}
+	if r.options.Artifacts == "" {
+		return
+	}
+	dir, err := claimFolder(r.options.Artifacts, r.options.Begun)
+	if err == nil {
+		defer os.Remove(filepath.Join(dir, lockFile))
+		removeArtifacts(dir, r.options.Recorded)
+		err = r.writeTo(dir, o)
+	}
+	if err != nil {
+		r.Notes = append(r.Notes, "the files of the run cannot be written: "+err.Error())
+	}
+}
+
+func (r *Report) writeTo(dir string, o *Run) (err error) {
+	var output bytes.Buffer
+	for _, l := range o.Output {
+		output.WriteString(escape.Text(l.String()) + "\n")
+	}
+	files := map[string][]byte{outputFile: output.Bytes()}
+	for i, log := range o.BrokerLogs {
+		files[plan.NodeName(int32(i+1))+".log"] = []byte(escape.Text(log))
+	}
+	if len(o.Stacks) > 0 {
+		files[stacksFile] = []byte(o.Stacks.Text())
+	}
+	if o.Failed() && r.options.Recorded == "" && !r.options.RealTime { // a replay keeps the record of the first run
+		record := newRecord(r.spec, o)
+		record.Origin = cmp.Or(o.Origin, OriginOf(r.spec, o))
+		files[recordFile], _ = json.MarshalIndent(record, "", " ")
+		r.setReplay(o, RecordIn(dir))
+	}
+	if o.Timeline != nil {
+		if files[timelineFile], err = o.Timeline("simrun try", r.Replay); err != nil {
+			delete(files, timelineFile)
+		}
+	}
+	if r.lcov != nil {
+		files[lcovFile] = r.lcov
+	}
+	if r.Map != nil {
+		files[situationsFile] = nil
+	}
+	r.Artifacts = map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		content, failed := r.safeContent(name, files[name])
+		if failed == nil {
+			failed = os.WriteFile(filepath.Join(dir, name), content, 0o666)
+		}
+		err = errors.Join(err, failed)
+		if failed == nil {
+			r.Artifacts[strings.TrimSuffix(name, filepath.Ext(name))] = filepath.Join(dir, name)
+		}
+	}
+	return err
+}
+
+// safeContent returns the content of a file without secrets. The page of the situations is made from the report.
+func (r *Report) safeContent(name string, content []byte) ([]byte, error) {
+	switch secrets := r.spec.Redaction; {
+	case name == situationsFile:
+		r.hideSecrets()
+		return r.situationsPage()
+	case len(secrets) == 0:
+		return content, nil
+	case name == timelineFile:
+		return page.EditTimeline(content, secrets.JSON)
+	case name == recordFile:
+		return secrets.JSON(content), nil
+	}
+	return []byte(r.spec.Hide(string(content))), nil
+}
+
+// claimFolder locks and returns the first of the folders root, root/2, root/3 and so on to which no other trial has written
+// since this one began. So a trial replaces the files of an earlier one, but not those of one that runs beside it.
+func claimFolder(root string, begun time.Time) (string, error) {
+	for dir, n := root, 2; ; dir, n = filepath.Join(root, strconv.Itoa(n)), n+1 {
+		if err := os.MkdirAll(dir, 0o777); err != nil {
+			return "", err
+		}
+		lock := filepath.Join(dir, lockFile)
+		if !changedSince(lock, time.Now().Add(-lockTime)) && changedSince(lock, time.Time{}) {
+			_ = os.Remove(lock)
+		}
+		f, err := os.OpenFile(lock, os.O_CREATE|os.O_EXCL, 0o666)
+		if errors.Is(err, fs.ErrExist) {
+			continue
+		} else if err != nil {
+			return "", err
+		}
+		_ = f.Close()
+		if !changedSince(filepath.Join(dir, outputFile), begun) {
+			return dir, nil
+		}
+		_ = os.Remove(lock)
+	}
+}
+
+func changedSince(file string, at time.Time) bool {
+	info, err := os.Stat(file)
+	return err == nil && info.ModTime().After(at)
+}
+
+// removeArtifacts removes the files of an earlier trial, except the record that this one replays.
+func removeArtifacts(dir, recorded string) {
+	kept, _ := os.Stat(recorded)
+	entries, _ := os.ReadDir(dir)
+	if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == outputFile }) {
+		return // the files are the user's
+	}
+	for _, e := range entries {
+		info, _ := e.Info()
+		if name := e.Name(); (name == timelineFile || name == situationsFile || name == recordFile || name == stacksFile || name == lcovFile || brokerLog.MatchString(name)) && !os.SameFile(info, kept) {
+			_ = os.Remove(filepath.Join(dir, name))
+		}
+	}
+}
+
+// Timeline returns what makes the page of the failure of a world whose cluster has ended. sent has all attempts to send a record.
+func Timeline(w *world.World, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
+	f, rec := w.Failure, &w.Recording
+	headline, _, _ := strings.Cut(f.Text, "\n")
+	p := &promise.Page{Key: f.Key, Sentence: f.Text, Headline: headline, At: clock.Instant(f.At), Faults: w.Faults, Sent: sent,
+		Witness: w.Witness, Services: map[string]string{}, Found: f.Check, Logs: logs}
+	for _, m := range w.Machines {
+		p.Services[m.Name()] = m.Service.Name
+	}
+	rec.Checked = rec.Result
+	promise.AddNames(rec, w.Stage)
+	return func(title, replay string) ([]byte, error) {
+		var html bytes.Buffer
+		p.Title, p.Replay, p.Output, p.Code = title, replay, pageOutput(w.Spec, w.Output), pageCode(w.Spec, f)
+		err := p.Write(&html, rec)
+		return html.Bytes(), err
+	}
+}
+
+// pageOutput returns what the programs have printed. It hides the secrets before the page shortens the lines.
+func pageOutput(s *spec.Spec, output []program.Line) (lines []timeline.Printed) {
+	for _, l := range output {
+		if l.Stream != 0 {
+			text := s.Hide(colourCode.ReplaceAllString(l.Text, ""))
+			lines = append(lines, timeline.Printed{At: clock.Instant(l.At), Machine: l.Machine, Text: escape.Text(text)})
+		}
+	}
+	return lines
+}
+
+var colourCode = regexp.MustCompile(`\x1b\[[\d;]*m`)

@@ -1,0 +1,172 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// coverage collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
+type coverage struct {
+	notes, limits []string
+	strays        []string // of the first run that has some
+	skipped       []world.SkippedFault
+	faults        int              // of the rounds that have begun
+	loads         []load.LoadCount // the most of any run that has passed
+	exempt        []effect.ExemptCount
+	results       comparisons
+	uses          effect.Uses
+	code          program.Coverage
+	refused       string // about a run without faults whose load was not all accepted
+}
+
+// LoadFile says how much of a file was sent.
+type LoadFile struct {
+	File  string `json:"file"`
+	Lines int    `json:"lines"`
+	Sent  int    `json:"sent"` // in one run
+}
+
+func (c *coverage) add(o *Run) {
+	c.addLimits(o.Limits)
+	c.code.Add(o.Code)
+	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
+	if len(c.strays) == 0 {
+		c.strays = o.Effects.StrayNotes
+	}
+	if o.Failed() || o.Interrupted { // conclude adds the notes of the run that it reports
+		return
+	}
+	c.addNotes(o.Notes)
+	c.addExempt(o)
+	c.results.add(o.Result)
+	for p, used := range o.Effects.Uses {
+		c.uses.Note(p, used)
+	}
+	if len(c.loads) == 0 {
+		c.loads = make([]load.LoadCount, len(o.Load.Loads))
+	}
+	for k, n := range o.Load.Loads {
+		c.loads[k] = load.LoadCount{Sent: max(c.loads[k].Sent, n.Sent), InRounds: max(c.loads[k].InRounds, n.InRounds)}
+	}
+	if o.Load.Refused > 0 && len(o.Faults) == 0 {
+		c.refused = cmp.Or(c.refused, fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
+			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal))
+	}
+}
+
+func (c *coverage) addNotes(notes []string) {
+	for _, note := range notes {
+		c.notes = xslices.AppendNew(c.notes, note)
+	}
+}
+
+// addLimits adds notes of a World. Those in the form "heading: a; b" are joined if they have the same heading.
+func (c *coverage) addLimits(notes []string) {
+	for _, note := range notes {
+		heading, items, isList := strings.Cut(note, ": ")
+		known := xslices.FindOrAdd(&c.limits, note, func(s *string) bool { return *s == note || isList && strings.HasPrefix(*s, heading+": ") })
+		for item := range strings.SplitSeq(items, "; ") {
+			if _, has, _ := strings.Cut(*known, ": "); isList && !slices.Contains(strings.Split(has, "; "), item) {
+				*known += "; " + item
+			}
+		}
+	}
+}
+
+// report adds the coverage to a report that has its verdict.
+func (c *coverage) report(rep *Report) {
+	s := rep.spec
+	rep.Notes, rep.SkippedFaults = slices.Concat(rep.Notes, c.strays, c.notes, c.limits), c.skipped
+	switch text := c.aboutFaults(); {
+	case text != "" && s.Schedule != nil:
+		rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("of %s, %s", phrase.Count(c.faults, "given fault"), text))
+	case rep.Map != nil && rep.Verdict == Pass && rep.Situations.Gap() != "":
+		rep.Shortfalls = append(rep.Shortfalls, rep.Situations.Gap())
+	case rep.Map != nil: // the situations say what was not reached
+	case text != "":
+		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
+	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
+		rep.Shortfalls = append(rep.Shortfalls, "no fault was generated, because no machine may have faults of these kinds")
+	}
+	if rep.Verdict != Pass {
+		return
+	}
+	rep.Undescribed = s.Undescribed()
+	rep.addCode(c.code)
+	c.reportExempt(rep)
+	c.results.report(rep)
+	c.results.reportCalls(rep, s)
+	c.reportUses(rep)
+	if c.refused != "" {
+		rep.Shortfalls = append(rep.Shortfalls, c.refused)
+	}
+	for k, n := range c.loads {
+		if l := s.Loads[k]; l.File != "" {
+			reportLoad(rep, l, n, s.Rounds > 0)
+		}
+	}
+}
+
+func (c *coverage) aboutFaults() string {
+	var parts []string
+	otherwise := xslices.Count(c.skipped, func(f world.SkippedFault) bool { return f.Happened })
+	if n := len(c.skipped) - otherwise; n > 0 {
+		parts = append(parts, fmt.Sprint(n, " did not happen"))
+	}
+	if otherwise > 0 {
+		parts = append(parts, fmt.Sprint(otherwise, " happened in another way"))
+	}
+	return phrase.List(parts, "and")
+}
+
+func reportLoad(rep *Report, l *spec.Load, n load.LoadCount, rounds bool) {
+	lines := l.Lines()
+	rep.LoadFiles = append(rep.LoadFiles, LoadFile{l.File, lines, min(n.Sent, lines)})
+	if n.Sent < lines {
+		advice := "a higher rate sends more"
+		if n.Sent-n.InRounds >= load.MostRemaining {
+			advice = "split the file"
+		}
+		rep.Shortfalls = xslices.AppendNew(rep.Shortfalls, fmt.Sprintf("only the first %d of the %d lines of %s were sent; %s", n.Sent, lines, l.File, advice))
+	}
+	if rounds && n.InRounds < lines {
+		rep.Assumptions = xslices.AppendNew(rep.Assumptions, fmt.Sprintf("the lines of %s after the first %d meet no faults, unless the rate is higher", l.File, n.InRounds))
+	}
+}
+
+func (c *coverage) addExempt(o *Run) {
+	for _, n := range o.Effects.Exempt {
+		sum := xslices.FindOrAdd(&c.exempt, effect.ExemptCount{Promise: n.Promise}, func(x *effect.ExemptCount) bool { return x.Promise == n.Promise })
+		sum.Checked, sum.Rounds = sum.Checked+n.Checked, sum.Rounds+n.Rounds
+	}
+}
+
+// reportExempt says how much the exceptions of promises have left of a pass.
+func (c *coverage) reportExempt(rep *Report) {
+	for _, n := range c.exempt {
+		if n.Checked == 0 && n.Rounds > 0 {
+			rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("each round had an exception of %q, so it was checked only without faults", n.Promise))
+		} else if n.Checked < n.Rounds {
+			rep.Notes = append(rep.Notes, fmt.Sprintf("%q was checked in %d of %d rounds; the others had one of its exceptions", n.Promise, n.Checked, n.Rounds))
+		}
+	}
+}
+
+// reportUses names the promises that had nothing to check.
+func (c *coverage) reportUses(rep *Report) {
+	for _, p := range rep.spec.Promises {
+		if used, noted := c.uses[p]; noted && !used {
+			rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("%q had nothing to check", p))
+		}
+	}
+}

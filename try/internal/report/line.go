@@ -1,0 +1,147 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/look"
+	"trial/try/internal/spec"
+)
+
+// Line is the command line that repeats a run.
+type Line struct {
+	Command string // the words before the flags, ready for a shell
+	Flags   []Flag // that describe the trial
+	Seed    uint64
+	Hex     bool // the seed is written as hunts print it
+	Faults  string
+	// Recorded is the file with the Record of the run, or "".
+	Recorded string
+	Args     []string // after the flags
+}
+
+// Flag is a flag of a replay line.
+type Flag struct {
+	Name, Value string
+	Form        FlagForm
+}
+
+// FlagForm says how a flag is written.
+type FlagForm int
+
+// The forms of flags.
+const (
+	Separate FlagForm = iota // --name value
+	Bare                     // --name
+	Joined                   // --name=value
+	Variable                 // --name NAME=value, without the value if that may be a secret
+)
+
+// Of returns the line for a run.
+func (l Line) Of(o *Run) Line {
+	l.Seed, l.Faults = o.Seed, o.FaultsText()
+	return l
+}
+
+// Text returns the line as files keep it, without the secrets that the spec knows.
+func (l Line) Text(s *spec.Spec) string { return l.text(s, false) }
+
+// text leaves out fewer values of variables for the user's terminal. The replay takes the others from the environment.
+func (l Line) text(s *spec.Spec, onTerminal bool) string {
+	var words []string
+	for _, f := range l.Flags {
+		switch name := "--" + f.Name; {
+		case f.Form == Bare:
+			words = append(words, name)
+		case f.Form == Joined:
+			words = append(words, name+"="+f.Value)
+		case f.hidesValue(onTerminal):
+			words = append(words, name, f.variable())
+		default:
+			words = append(words, name, f.Value)
+		}
+	}
+	seed := strconv.FormatUint(l.Seed, 10)
+	if l.Hex {
+		seed = fmt.Sprintf("%#x", l.Seed)
+	}
+	words = append(words, "--seed", seed, "--faults", l.Faults)
+	if l.Recorded != "" {
+		words = append(words, "--recorded", l.Recorded)
+	}
+	return l.Command + " " + s.ShellLine(append(words, l.Args...))
+}
+
+func (f Flag) variable() string {
+	name, _, _ := strings.Cut(f.Value, "=")
+	return name
+}
+
+func (f Flag) hidesValue(onTerminal bool) bool {
+	name, value, _ := strings.Cut(f.Value, "=")
+	stored, shown := spec.ShowVariable(name, value)
+	return f.Form == Variable && !stored && (!onTerminal || !shown)
+}
+
+func (r *Report) setReplay(o *Run, recorded string) {
+	line := r.options.Line.Of(o)
+	if r.RecordedOn == "" || line.Faults == spec.FaultsText(r.spec.Schedule, r.spec.Brief) && line.Seed == r.Runs[0].Seed {
+		line.Recorded = recorded // the record from another processor is not that of the further runs
+	}
+	r.replay, r.Replay = &line, line.Text(r.spec)
+}
+
+// addLook adds the line that opens a shell where a failure shows most. That is the wrong act of its story.
+func (r *Report) addLook(o *Run) {
+	f := o.Failure
+	if f == nil || r.RealTime {
+		return
+	}
+	at := o.Virtual
+	if act, ok := f.WrongAct(); ok {
+		at = act
+	} else if f.OfRule { // the violation has ended the cluster
+		at = max(min(f.At, o.Virtual)-2*time.Millisecond, 0)
+	}
+	r.LookAt(at, o)
+}
+
+// LookAt sets Look to the line that opens a shell at a time of the failed run.
+func (r *Report) LookAt(at time.Duration, o *Run) {
+	moment := look.End.String()
+	if at+time.Millisecond < o.Virtual {
+		moment = promise.When(at)
+	}
+	line := *r.replay
+	line.Flags = append([]Flag{{Name: "at", Value: moment}, {Name: "on", Value: o.Failure.Machines(r.spec)[0]}, {Name: "shell", Form: Bare}}, line.Flags...)
+	r.look, r.Look = &line, line.Text(r.spec)
+}
+
+// ForTerminal returns a copy of the report whose lines have the values of variables, except the secret ones.
+func (r Report) ForTerminal() *Report {
+	r.Others = xslices.Map(r.Others, (*Report).ForTerminal)
+	if r.replay == nil {
+		return &r
+	}
+	r.Replay = r.replay.text(r.spec, true)
+	if r.look != nil {
+		r.Look = r.look.text(r.spec, true)
+	}
+	if r.confirm != nil {
+		r.Confirm = r.confirm.text(r.spec, true)
+	}
+	if r.debug != nil {
+		r.Debug = r.debug.text(r.spec, true)
+	}
+	for _, f := range r.replay.Flags {
+		if f.hidesValue(true) {
+			r.Notes = append(slices.Clip(r.Notes), "the replay takes "+f.variable()+" from your environment, because it may be a secret")
+		}
+	}
+	return &r
+}

@@ -1,0 +1,60 @@
+package report
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/try/internal/spec"
+)
+
+func lastSpeaker(output []program.Line) []string {
+	for _, l := range slices.Backward(output) {
+		if l.Stream != 0 {
+			return []string{l.Machine}
+		}
+	}
+	return nil
+}
+
+// onTrial returns the output without that of dependencies.
+func onTrial(s *spec.Spec, output []program.Line) []program.Line {
+	var dependencies []string
+	for _, v := range s.Services {
+		if v.Single {
+			dependencies = append(dependencies, v.Machines()...)
+		}
+	}
+	return xslices.Filter(output, func(l program.Line) bool { return !slices.Contains(dependencies, l.Machine) })
+}
+
+// A report has shownLines of a machine, each with at most shownBytes.
+const shownLines, shownBytes = 15, 1000
+
+// stackFrame matches the lines of Java and Node that would push the message of an exception out of a report.
+var stackFrame = regexp.MustCompile(`^\s+(at \S|\.\.\. \d+ )`)
+
+// lastLines returns the end of a machine's output. Of a stack trace it has only the first line.
+func lastLines(s *spec.Spec, output []program.Line, machine string) []string {
+	var lines []program.Line
+	inTrace := false
+	for _, l := range output {
+		if l.Machine != machine {
+			continue
+		}
+		frame := stackFrame.MatchString(l.Text)
+		if !frame || !inTrace {
+			lines = append(lines, l)
+		}
+		inTrace = frame
+	}
+	return xslices.Map(lines[max(len(lines)-shownLines, 0):], func(l program.Line) string {
+		l.Text = s.Hide(l.Text)
+		if len(l.Text) > shownBytes {
+			l.Text = strings.ToValidUTF8(l.Text[:shownBytes], "") + "..."
+		}
+		return l.String()
+	})
+}

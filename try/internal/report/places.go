@@ -1,0 +1,226 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/escape"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/report/timeline"
+	"trial/try/internal/blame"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// Finding is a fact about the user's code or a library that belongs to a failure.
+type Finding struct {
+	Text   string  `json:"text"`
+	Places []Place `json:"places"`
+	// Situation is the advisory one whose warning has the finding. It is "" for the failure of the report.
+	Situation string `json:"situation,omitempty"`
+}
+
+// Place is a line of the user.
+type Place struct {
+	// File is relative to the root of the repository if InProject is set. Otherwise it is as the machine sees it.
+	File      string     `json:"file"`
+	InProject bool       `json:"inProject"`
+	Line      int        `json:"line"`
+	Function  string     `json:"function,omitempty"`
+	Role      blame.Role `json:"role"`
+	Source    string     `json:"source,omitempty"`
+
+	short   string   // the end of File that tells it from the other files of the service
+	first   int      // the number of the first line in excerpt
+	excerpt []string // with the lines around it
+}
+
+// The limits of the source in a report.
+const contextLines, longestSource, largestFile = 3, 160, 1 << 20
+
+// findings returns those of a failure, which may be nil, with the lines of the project.
+func findings(s *spec.Spec, f *world.Failure) (list []Finding) {
+	if f == nil {
+		return nil
+	}
+	sources := NewSources(s)
+	for _, x := range f.InCode {
+		if x.Behaviour != nil && !x.Locate(sources.project(x)) {
+			continue
+		}
+		list = append(list, Finding{Text: x.Text, Places: append([]Place{}, xslices.Map(x.Places, func(p blame.Place) Place { return sources.place(x, p) })...)})
+	}
+	return list
+}
+
+// lines returns those of a result of Find, or nil.
+func (x *Sources) lines(file string) []string {
+	if !filepath.IsAbs(file) {
+		file = filepath.Join(x.Root, file)
+	}
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() > largestFile {
+		return nil
+	}
+	text, _ := os.ReadFile(file)
+	return splitLines(text)
+}
+
+func splitLines(text []byte) []string {
+	return xslices.Map(slices.Collect(strings.Lines(string(text))), func(line string) string { return strings.TrimRight(line, " \t\r\n") })
+}
+
+// unusedFile matches the files of tests and documents, which no service reads.
+var unusedFile = regexp.MustCompile(`(?i)(^|/)(tests?|testdata|docs?|vendor)/|[._]test\.|(^|/)test_`)
+
+// project returns the files in which the settings of a service may be. Their paths are results of Find.
+func (x *Sources) project(f world.Finding) (p blame.Project) {
+	for _, name := range f.Files {
+		file := x.Find(f.Service, name)
+		if lines := x.lines(file); lines != nil {
+			p.Loaded = append(p.Loaded, blame.File{Path: file, Lines: lines})
+		}
+	}
+	p.Complete = len(p.Loaded) == len(f.Files)
+	v := x.spec.Service(f.Service)
+	folder := v.Dir
+	if c := v.Container; c != nil && c.Build != nil {
+		folder = c.Build.Context
+	} else if c != nil {
+		folder = x.spec.Dir
+	}
+	folder, _ = filepath.Abs(folder)
+	p.Others = func(matches func(string) bool) (files []blame.File) {
+		const mostFiles = 2000
+		all := slices.Concat(slices.Collect(maps.Values(x.below(folder)))...)
+		all = xslices.Filter(all, func(file string) bool {
+			return matches(filepath.ToSlash(file)) && !unusedFile.MatchString(filepath.ToSlash(file[len(folder):]))
+		})
+		if len(all) > mostFiles { // the folder is not that of one project
+			return nil
+		}
+		return xslices.Map(xslices.Union(all), func(file string) blame.File { return blame.File{Path: x.relative(file), Lines: x.lines(file)} })
+	}
+	return p
+}
+
+// place adds the source to a line. The file of the machine has priority, because an image may be older than the project.
+func (x *Sources) place(f world.Finding, at blame.Place) Place {
+	p := Place{File: at.Path, Line: at.Line, Function: at.Function, Role: at.Role, short: program.ShortestPath(at.Path, f.Files)}
+	file := at.Path
+	if at.Role == blame.Setting || f.FromSource { // its path is a result of Find
+		p.short = filepath.Base(file)
+	} else {
+		file = x.Find(f.Service, at.Path)
+	}
+	lines := x.lines(file)
+	lineOf := func(lines []string) []string {
+		return lines[min(max(at.Line-1, 0), len(lines)):min(at.Line, len(lines))]
+	}
+	own := splitLines(f.Sources[at.Path])
+	if len(lineOf(lines)) > 0 && (len(own) == 0 || slices.Equal(lineOf(own), lineOf(lines))) {
+		p.File, p.InProject = file, filepath.IsLocal(file)
+	} else {
+		lines = own
+	}
+	if len(lineOf(lines)) == 0 {
+		return p
+	}
+	around := contextLines
+	if blame.IsConfig(file) { // the other settings may be secrets
+		around = 0
+	}
+	safe := func(line string) string { return safeSource(x.spec, line) }
+	p.first = max(at.Line-around, 1)
+	p.excerpt = xslices.Map(lines[p.first-1:min(at.Line+around, len(lines))], safe)
+	p.Source = safe(strings.TrimSpace(lines[at.Line-1]))
+	return p
+}
+
+// writtenSecret matches a text in quotes after a name for a secret, and the password in an address. The groups are what comes before them.
+var writtenSecret = regexp.MustCompile("(?i)((?:passw|secret|token|api.?key|credential|jaas)[\\w.]*[\"']?\\]?\\s*[:=,(]\\s*[a-z]?)(?:\"(?:[^\"\\\\]|\\\\.)+\"|'[^']+'|`[^`]+`)|(://[^\\s:/@]+:)[^\\s/@]+(@)|(password=)[^\\s&;\"']+")
+
+// safeSource returns a line without secrets and control characters, and not too long.
+func safeSource(s *spec.Spec, line string) string {
+	line = writtenSecret.ReplaceAllString(s.Hide(line), "$1$2$4***$3")
+	if len(line) > longestSource {
+		line = strings.ToValidUTF8(line[:longestSource], "") + "..."
+	}
+	return escape.Text(strings.ReplaceAll(line, "\t", "    "))
+}
+
+// roleWords come before the name of a line.
+var roleWords = map[blame.Role]string{blame.Handler: "caught at ", blame.Exception: "raised at ", blame.Caller: "  called from ", blame.Setting: "see "}
+
+func (p Place) title() string {
+	text := fmt.Sprint(roleWords[p.Role], p.short, ":", p.Line)
+	if p.Function != "" {
+		text += " in " + p.Function
+	}
+	return text
+}
+
+// findingsText returns the lines of a failure about its code. Each one begins with a line feed.
+func findingsText(all []Finding) (text string) {
+	for _, f := range all {
+		text += "\n  code: " + f.Text
+		for _, p := range f.Places {
+			text += "\n    " + p.title()
+			if p.Source != "" {
+				text += ": " + p.Source
+			}
+		}
+	}
+	return text
+}
+
+// Warn adds the findings of the failed run of an advisory situation.
+func (r *Report) Warn(o *Run) {
+	for _, f := range findings(r.spec, o.Failure) {
+		f.Situation = o.Situation.Name
+		r.InCode = append(r.InCode, f)
+	}
+}
+
+// pageCode returns the findings of a failure for its timeline.
+func pageCode(s *spec.Spec, f *world.Failure) []timeline.Code {
+	return xslices.Map(findings(s, f), func(f Finding) timeline.Code {
+		return timeline.Code{Text: f.Text, Excerpts: append([]timeline.Excerpt{}, xslices.Map(f.Places, func(p Place) timeline.Excerpt {
+			return timeline.Excerpt{Title: strings.TrimSpace(p.title()), Line: p.Line, First: p.first, Lines: p.excerpt}
+		})...)}
+	})
+}
+
+// The characters that GitHub escapes in the message of a workflow command, and in its properties.
+var (
+	commandMessage  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
+	commandProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
+)
+
+// Annotations returns a workflow command of GitHub Actions for each place in the project.
+func (r *Report) Annotations() (text string) {
+	headline, _, _ := strings.Cut(r.Failure, "\n")
+	for _, f := range r.InCode {
+		for _, p := range xslices.Filter(f.Places, func(p Place) bool { return p.InProject }) {
+			level := "error"
+			if p.Role == blame.Caller {
+				level = "notice"
+			} else if f.Situation != "" {
+				level = "warning"
+			}
+			message := cmp.Or(f.Situation, headline) + findingsText([]Finding{f})
+			text += fmt.Sprintf("::%s file=%s,line=%d,title=%s::%s\n", level, commandProperty.Replace(escape.Text(p.File)), p.Line,
+				commandProperty.Replace("Trial: "+string(p.Role)), commandMessage.Replace(escape.Text(message)))
+		}
+	}
+	for _, other := range r.Others {
+		text += other.Annotations()
+	}
+	return text
+}

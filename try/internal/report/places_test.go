@@ -1,0 +1,37 @@
+package report
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/sim/program"
+	"trial/try/internal/blame"
+	"trial/try/internal/world"
+)
+
+func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
+	const source = "password = 'sesame'\nconnect(\"pg://shop:sesame@db\")\n\tcommit(100%)\x1b\n"
+	r := sketch(t, "none")
+	file := filepath.Join(r.spec.Dir, "a,b.py")
+	if err := os.WriteFile(file, []byte(source), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	found := blame.Finding{Text: "it came from", Places: []blame.Place{{CodeFrame: program.CodeFrame{Path: file, Line: 3, Function: "f"}, Role: blame.Commit}}}
+	f := &world.Failure{InCode: []world.Finding{{Finding: found, Service: "app"}}}
+	r.Failure, r.InCode = "lost\nits story", findings(r.spec, f)
+	const want = "::error file=a%2Cb.py,line=3,title=Trial%3A commit::lost%0A  code: it came from%0A    a,b.py:3 in f: commit(100%25)"
+	if got := r.Annotations(); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 || strings.Contains(got, "\x1b") {
+		t.Errorf("%q", got)
+	}
+	if x := pageCode(r.spec, f)[0].Excerpts[0]; x.First != 1 || x.Lines[0] != "password = ***" || x.Lines[1] != `connect("pg://shop:***@db")` {
+		t.Errorf("%+v", x)
+	}
+
+	f.InCode[0].Sources = map[string][]byte{file: []byte("\n\nolder()\n")}
+	r.InCode = findings(r.spec, f)
+	if p := r.InCode[0].Places[0]; p.Source != "older()" || r.Annotations() != "" {
+		t.Errorf("the machine has another line than the project, but the place is %+v", p)
+	}
+}

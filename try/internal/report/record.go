@@ -1,0 +1,158 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"trial/internal/textfile"
+	"trial/internal/xslices"
+	"trial/try/internal/spec"
+)
+
+// Record has what a run depended on, so that a replay can say what differs.
+type Record struct {
+	Format int    `json:"format"`
+	Seed   uint64 `json:"seed"`
+	Faults string `json:"faults"`
+	Hash   string `json:"hash"`
+	// Host has the versions of Trial and Linux, and the processor.
+	Host map[string]string `json:"host"`
+	// Environment and Files have checksums, by name. What may be a secret has notRecorded, because a checksum confirms a guess.
+	Environment map[string]string `json:"environment"`
+	Files       map[string]string `json:"files"`
+	// Images are by service.
+	Images map[string]spec.ImageRecord `json:"images,omitempty"`
+	Origin Origin                      `json:"origin,omitzero"`
+}
+
+// recordFormat is the present Record.Format. Format 1 has a checksum of each inherited variable, and no other variables.
+const recordFormat = 2
+
+var cpuLine = regexp.MustCompile(`(?m)^(model name|flags)\s*: (.*)$`)
+
+var armLines = regexp.MustCompile(`Features\s*: (.*)\nCPU implementer\s*: (.*)\n(?:.*\n)*?CPU part\s*: (.*)`)
+
+// DescribeHost returns Record.Host.
+func DescribeHost() map[string]string {
+	host := map[string]string{"Trial": runtime.Version()}
+	if info, ok := debug.ReadBuildInfo(); ok {
+		host["Trial"] = info.Main.Version + " with " + info.GoVersion
+	}
+	release, _ := os.ReadFile("/proc/sys/kernel/osrelease")
+	host["Linux"] = strings.TrimSpace(string(release))
+	cpus, _ := os.ReadFile("/proc/cpuinfo")
+	if m := cpuLine.FindAllStringSubmatch(string(cpus), 2); len(m) == 2 {
+		host["the processor"] = m[0][2] + " with the features " + spec.Checksum(strings.NewReader(m[1][2]))
+	} else if m := armLines.FindStringSubmatch(string(cpus)); m != nil {
+		host["the processor"] = "arm64 part " + m[3] + " of maker " + m[2] + " with the features " + spec.Checksum(strings.NewReader(m[1]))
+	}
+	return host
+}
+
+func newRecord(s *spec.Spec, o *Run) *Record {
+	r := &Record{Format: recordFormat, Seed: o.Seed, Faults: o.FaultsText(), Hash: hashText(o.Hash), Host: DescribeHost(),
+		Environment: s.RecordVariables(recordFormat), Files: map[string]string{}, Images: s.RecordImages()}
+	for _, name := range o.Files {
+		r.Files[name] = s.RecordFile(name)
+	}
+	maps.DeleteFunc(r.Files, func(_, sum string) bool { return sum == "" })
+	return r
+}
+
+// mostDifferences is the number of files or variables that a comparison names.
+const mostDifferences = 8
+
+// compare returns sentences that say whether a run is the recorded one, and what differs.
+func (r *Report) compare(o *Run) []string {
+	was, err := ReadRecord(r.options.Recorded)
+	switch {
+	case err != nil:
+		return []string{fmt.Sprintf("this run cannot be compared with the recorded one: %v", err)}
+	case was.Seed != o.Seed || was.Faults != spec.FaultsText(r.spec.Schedule, r.spec.Brief):
+		return []string{fmt.Sprintf("%s is the record of other faults, so this run is not compared with it", r.options.Recorded)}
+	case was.Hash == hashText(o.Hash):
+		return []string{"this run is the recorded one, bit for bit"}
+	}
+	now := newRecord(r.spec, o)
+	now.Environment = r.spec.RecordVariables(was.Format)
+	for name, sum := range now.Files {
+		if sum == spec.NotRecorded && was.Files[name] != "" {
+			was.Files[name] = sum
+		}
+	}
+	lines := []string{fmt.Sprintf("this run has the same faults as the recorded one, but the hash %s in place of %s", now.Hash, was.Hash)}
+	for _, name := range differing(was.Host, now.Host) {
+		lines = append(lines, fmt.Sprintf("%s was %s, and is %s", name, was.Host[name], now.Host[name]))
+	}
+	lines = append(lines, spec.CompareImages(was.Images, now.Images)...)
+	changed := slices.DeleteFunc(differing(was.Files, now.Files), func(name string) bool { return was.Files[name] == "" || now.Files[name] == "" })
+	only := slices.DeleteFunc(differing(was.Files, now.Files), func(name string) bool { return slices.Contains(changed, name) })
+	for i, names := range [][]string{changed, only, differing(was.Environment, now.Environment)} {
+		if n := len(names); n > mostDifferences {
+			names = append(names[:mostDifferences], fmt.Sprintf("and %d more", n-mostDifferences))
+		}
+		if len(names) > 0 {
+			lines = append(lines, []string{"these files differ: ", "only one of the runs has read these files: ", "these variables differ: "}[i]+strings.Join(names, ", "))
+		}
+	}
+	if len(lines) == 1 {
+		lines = append(lines, "no recorded file or variable differs; a secret, the command line or the file of the trial may, and --verify finds other causes")
+	}
+	return lines
+}
+
+// differing returns the keys whose values differ.
+func differing(a, b map[string]string) []string {
+	both := maps.Clone(b)
+	maps.Copy(both, a)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(key string) bool { return a[key] == b[key] })
+}
+
+// ReadRecord reads the file of a record.
+func ReadRecord(name string) (r Record, err error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // it is read several times
+		return r, fmt.Errorf("%s is no regular file", name)
+	}
+	text, err := textfile.ReadText(name, "a record", 64*textfile.MiB)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &r)
+	}
+	return r, err
+}
+
+// Origin says how a failure was found. Older records lack it.
+type Origin struct {
+	Architecture string `json:"architecture"`
+	Kind         string `json:"kind"` // equal for runs that fail in the same way
+	// Situation is empty for random and given faults. Faults are those before shrinking.
+	Situation string `json:"situation,omitempty"`
+	Faults    string `json:"faults"`
+}
+
+// OriginOf says how a run has found its failure.
+func OriginOf(s *spec.Spec, o *Run) Origin {
+	return Origin{runtime.GOARCH, s.Hide(o.Kind()), o.Summary().Situation, o.FaultsText()}
+}
+
+// ChangesSinceRecord returns a note if a run that has not ended, and so has no hash, may not be the recorded one.
+func ChangesSinceRecord(s *spec.Spec, recorded string, files []string) []string {
+	was, err := ReadRecord(recorded)
+	if err != nil {
+		return nil
+	}
+	changed := xslices.Filter(files, func(name string) bool { return was.Files[name] != "" && was.Files[name] != s.RecordFile(name) })
+	changed = append(changed, differing(was.Environment, s.RecordVariables(was.Format))...)
+	changed = append(changed, differing(was.Host, DescribeHost())...)
+	if len(changed) == 0 {
+		return nil
+	}
+	note := "this run may differ from the recorded one, because these have changed: " + strings.Join(changed[:min(len(changed), mostDifferences)], ", ")
+	return []string{s.Hide(note)}
+}

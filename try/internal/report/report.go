@@ -1,0 +1,333 @@
+package report
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/engine/kafka/control/configs"
+	"trial/internal/input"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	clusterrun "trial/sim/cluster/run"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// Verdict is the result of a trial.
+type Verdict string
+
+// The verdicts.
+const (
+	Pass   Verdict = "pass"
+	Fail   Verdict = "fail"   // a promise is broken
+	Broken Verdict = "broken" // the service does not work even without faults
+	Stuck  Verdict = "stuck"  // the simulation cannot continue, so there is no verdict about the service
+	// Interrupted says that the trial was ended from outside before any run had failed.
+	Interrupted Verdict = "interrupted"
+)
+
+// Report is the result of a trial, as in the JSON of simrun try.
+type Report struct {
+	Verdict      Verdict   `json:"verdict"`
+	RealTime     bool      `json:"realTime"`
+	Engine       string    `json:"engine,omitempty"`
+	Promises     []string  `json:"promises"`
+	Runs         []Summary `json:"runs"`
+	Rounds       int       `json:"rounds"` // that were asked for
+	RoundsPassed int       `json:"roundsPassed"`
+
+	// Shortfalls say what was asked for and not tried, such as a given fault or a part of a file.
+	Shortfalls    []string             `json:"shortfalls,omitempty"`
+	SkippedFaults []world.SkippedFault `json:"skippedFaults,omitempty"`
+	LoadFiles     []LoadFile           `json:"loadFiles,omitempty"` // of a pass
+	Artifacts     map[string]string    `json:"artifacts,omitempty"`
+
+	// Only of a pass with the promise same-result: the parts of the result, and what was not compared.
+	Compared []string `json:"compared,omitempty"`
+	LeftOut  []string `json:"leftOut,omitempty"`
+
+	// Undescribed has, for a pass, the parts of production that the trial lacks, each with the key that adds it.
+	Undescribed []string `json:"undescribed,omitempty"`
+	// Code says, for a pass, which parts of the watched code have run.
+	Code *Code `json:"code,omitempty"`
+
+	// Only with situations.
+	Map        *service.Map     `json:"map,omitempty"`
+	Situations service.Coverage `json:"situations,omitempty"`
+	Families   []service.Tally  `json:"families,omitempty"`
+	Search     *Search          `json:"search,omitempty"` // that has gone on after them
+
+	// Only unless the verdict is Pass.
+	Promise    string   `json:"promise,omitempty"`
+	Failure    string   `json:"failure,omitempty"` // with its story
+	Should     string   `json:"should,omitempty"`
+	Seed       uint64   `json:"seed,omitempty"`
+	Hash       string   `json:"hash,omitempty"`
+	Faults     []string `json:"faults,omitempty"`       // that have happened, with their times
+	Before     int      `json:"faultsBefore,omitempty"` // shrinking
+	ShrinkRuns int      `json:"shrinkRuns,omitempty"`
+	Output     []string `json:"output,omitempty"` // the last lines of the programs that matter
+	Replay     string   `json:"replay,omitempty"`
+	Rerun      string   `json:"rerun,omitempty"`        // how a test of another framework replays it
+	Look       string   `json:"look,omitempty"`         // the replay line that opens a shell at the failure
+	Debug      string   `json:"debug,omitempty"`        // the replay line that waits for a debugger before the failure
+	Stacks     []string `json:"stacks,omitempty"`       // of a service that stands still, in short
+	Refused    []string `json:"refusedCalls,omitempty"` // by the simulation, before a program has failed
+
+	// InCode has the lines and settings of a failure, and those of warnings.
+	InCode []Finding `json:"inCode,omitempty"`
+
+	// Confirm is the replay line that repeats a failure in other settings. Its report has Confirmations instead.
+	Confirm       string         `json:"confirm,omitempty"`
+	Confirmations []Confirmation `json:"confirmations,omitempty"`
+
+	// Only for the replay of a failure from another processor. A run with a debugger has OccurredAgain, too.
+	RecordedOn    string `json:"recordedOn,omitempty"`
+	OccurredAgain *bool  `json:"occurredAgain,omitempty"`
+
+	// Only if the search has gone on after a failure. Others has a report for each further mistake.
+	KeptGoing bool      `json:"keptGoing,omitempty"`
+	Others    []*Report `json:"others,omitempty"`
+
+	// Warnings are about records in wrong places. Those of advisory situations are in Situations.
+	Warnings    []string `json:"warnings,omitempty"`
+	Notes       []string `json:"notes,omitempty"`
+	Assumptions []string `json:"assumptions"`
+
+	spec         *spec.Spec
+	options      Options
+	coverage     coverage
+	lcov         []byte
+	replay, look *Line // the values of Replay and Look
+	debug        *Line
+	confirm      *Line
+	last         *Run // see Conclude
+}
+
+// Search counts the runs after the situations. Runs has only those of them that have failed.
+type Search struct {
+	Runs         int     `json:"runs"`
+	Seconds      float64 `json:"seconds"`
+	NewReactions int     `json:"newReactions"`
+}
+
+// Options say how a trial has run, and what its report writes.
+type Options struct {
+	RealTime bool
+	// NoShortcuts gives each wait its exact length; see program.NoShortcuts.
+	NoShortcuts bool
+	// Artifacts is the folder for the files of a run that fails or is interrupted; "" for none.
+	Artifacts string
+	// KeepOutput saves the output of the last run also if the trial passes.
+	KeepOutput bool
+	// Recorded is the file with the Record of the run that this one replays, or "".
+	Recorded string
+	// Line is the replay line of any run of the trial, without its seed and its faults.
+	Line Line
+	// Rerun returns how the test that has started the trial repeats a run. It is nil without a test.
+	Rerun func(seed uint64, faults string) string
+	// Begun is when the trial has begun. It does not replace files that another trial has written since.
+	Begun time.Time
+}
+
+// LeastRoundRecords is the number of lines of a finite load that a round should have.
+const LeastRoundRecords = 50
+
+// New returns a report without runs. The caller adds them, and ends with Conclude.
+func New(s *spec.Spec, o Options) *Report {
+	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
+		spec: s, options: o}
+	if len(s.Situations) > 0 { // the first run decides their number
+		rep.Rounds = 0
+	}
+	rep.Assumptions = []string{"the brokers are Trial's, and a pass is no proof"}
+	rep.Assumptions = append(rep.Assumptions, s.ProjectAssumptions()...)
+	if s.LoadedEngine != nil {
+		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.OfEngine()+", and a pass is no proof"
+		rep.Assumptions = append(rep.Assumptions, "these rules are not checked: "+phrase.Ranges(clusterrun.Unchecked(s.LoadedEngine)))
+	}
+	if o.RealTime {
+		rep.Assumptions = append(rep.Assumptions, "the faults follow the seed, but the run does not repeat exactly", "a power failure is only a kill")
+	} else {
+		rep.Assumptions = append(rep.Assumptions, "computing takes no time")
+		if !o.NoShortcuts {
+			rep.Assumptions = append(rep.Assumptions, "idle programs wake late and busy loops slow down, as on a slow host")
+		}
+	}
+	if left := xslices.Filter(service.FaultKinds, func(k string) bool { return k != service.AllFaults && !s.Setting(false).Has(k) }); s.Schedule == nil && len(left) > 0 {
+		rep.Assumptions = append(rep.Assumptions, "not tried: "+strings.Join(left, ", "))
+	}
+	if s.AllowsCrashLoops {
+		rep.Assumptions = append(rep.Assumptions, "crash loops are allowed")
+	}
+	for _, l := range s.Loads {
+		if l.Finite && l.Size() < LeastRoundRecords {
+			rep.Assumptions = append(rep.Assumptions, fmt.Sprintf("%s has only %s, so faults may miss them; with {{id}} in them they repeat", l.File, phrase.Count(l.Size(), "record")))
+		}
+	}
+	return rep
+}
+
+// NotStarted returns the report of a trial that was interrupted before its first run.
+func NotStarted() *Report {
+	return &Report{Verdict: Interrupted, Failure: "no run has begun", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
+}
+
+// Add adds a run.
+func (r *Report) Add(o *Run) {
+	r.Runs, r.RoundsPassed = append(r.Runs, o.Summary()), r.RoundsPassed+r.passedOf(o)
+	r.Cover(o)
+	r.noteShareGroups(o)
+	if len(r.Warnings) == 0 { // the first run that has any is enough
+		r.Warnings = xslices.Map(o.Effects.Misplaced, func(text string) string { return text + "\n  Replay: " + r.options.Line.Of(o).Text(r.spec) })
+	}
+	if o.Jumps {
+		r.Assumptions = xslices.AppendNew(r.Assumptions, "days pass as jumps of all clocks")
+	}
+	if o.Effects.Expired != "" {
+		r.Notes = xslices.AppendNew(r.Notes, o.Effects.Expired)
+	}
+}
+
+// passedOf returns the rounds of a run that are known to have passed. The checks at its end belong to its last round, and the
+// comparison of the result to all.
+func (r *Report) passedOf(o *Run) int {
+	switch {
+	case o.Verdict() == Pass:
+		return o.Passed
+	case r.spec.SameResult() != nil:
+		return 0
+	}
+	return max(min(o.Passed, len(o.Schedule)-1), 0)
+}
+
+// Cover adds only the notes and the limits of a run.
+func (r *Report) Cover(o *Run) { r.coverage.add(o) }
+
+// noteShareGroups adds what a report must say about the share groups of a run.
+func (r *Report) noteShareGroups(o *Run) {
+	const earliest = "a share group without the group config share.auto.offset.reset begins at the first record; Kafka's default is latest"
+	if o.Effects.Excused != "" {
+		r.Notes = append(r.Notes, o.Effects.Excused)
+	}
+	chosen := slices.ContainsFunc(r.spec.Groups, func(g spec.Group) bool { return g.Configs["share.auto.offset.reset"] != "" })
+	if o.Shares && !chosen && r.spec.LoadedEngine == nil && r.spec.Configs[configs.ShareFromEarliest] != "false" {
+		r.Assumptions = xslices.AppendNew(r.Assumptions, earliest)
+	}
+}
+
+// Conclude completes a report with the last run. An error means that the spec is wrong.
+func (r *Report) Conclude(o *Run) error {
+	if errors.As(o.Err, new(input.Error)) {
+		return o.Err
+	}
+	defer r.hideSecrets()
+	r.Verdict, r.last = o.Verdict(), o
+	r.coverage.addNotes(o.Notes)
+	r.coverage.addLimits(o.Limits)
+	r.coverage.report(r)
+	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {
+		r.Notes = append(r.Notes, r.compare(o)...)
+	}
+	for i := range r.Runs {
+		if r.options.RealTime || r.Runs[i].Interrupted {
+			r.Runs[i].Hash = ""
+		}
+	}
+	if r.Verdict != Pass {
+		r.describeEnd(o)
+	}
+	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil) {
+		r.writeArtifacts(o)
+		r.addLook(o)
+		r.addDebug(o)
+		r.addConfirm()
+	}
+	return nil
+}
+
+// mostRefusals is the number of refused calls that the text of a report names.
+const mostRefusals = 3
+
+// describeEnd says why a run has not passed.
+func (r *Report) describeEnd(o *Run) {
+	var suspects []string
+	var endless *program.OutputError
+	switch f := o.Failure; {
+	case o.Interrupted:
+		r.Failure = fmt.Sprintf("%d of %s have passed", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
+		if r.Rounds == 0 {
+			r.Failure = phrase.Count(r.RoundsPassed, "round") + " have passed"
+		}
+		if o.Where != "" {
+			r.Failure += "\n  at the end: " + o.Where
+		}
+		suspects = lastSpeaker(o.Output)
+		if o.Busy != "" && !slices.Contains(suspects, o.Busy) {
+			suspects = append(suspects, o.Busy)
+		}
+	case errors.As(o.Err, &endless):
+		r.Failure, suspects = o.Err.Error(), []string{endless.Machine}
+	case o.Err != nil:
+		r.Failure, suspects = o.Err.Error(), lastSpeaker(o.Output)
+	case len(f.Refusals) > 0:
+		r.Refused, suspects = xslices.Map(f.Refusals, supervisor.Refusal.String), xslices.AppendNew(slices.Clip(f.Suspect), f.Refusals[0].Machine)
+		r.Failure = fmt.Sprintf("the simulation has refused a call, so there is no verdict about the service: %s\n  after that: %s\n  --real-time runs programs without this limit",
+			strings.Join(r.Refused[:min(len(r.Refused), mostRefusals)], "\n  also refused: "), f.Text)
+	default:
+		r.Promise, r.Failure, r.Should, suspects = f.Promise, f.Text, f.Should, f.Suspect
+		r.InCode = append(findings(r.spec, f), r.InCode...)
+		if x := f.Excerpt; x.Machine != "" {
+			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
+		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && f.Check == nil {
+			suspects = lastSpeaker(onTrial(r.spec, o.Output))
+		}
+	}
+	for _, machine := range suspects {
+		r.Output = append(r.Output, lastLines(r.spec, o.Output, machine)...)
+	}
+	r.Seed, r.Stacks = o.Seed, o.Stacks.Summary(r.spec.Hide)
+	if o.Interrupted {
+		return
+	} else if !r.options.RealTime {
+		r.Hash = hashText(o.Hash)
+	}
+	for _, f := range o.Faults {
+		if f.Implied {
+			continue
+		}
+		text, who := f.Shown()
+		if who != "" {
+			text += " (" + who + ")"
+		}
+		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+text)
+	}
+}
+
+// Ending says why a run has not passed, and returns the output that belongs to that. Both are without secrets.
+func Ending(s *spec.Spec, o *Run) (failure string, output []string) {
+	r := &Report{spec: s}
+	r.describeEnd(o)
+	return s.Hide(r.Failure + findingsText(r.InCode)), r.Output
+}
+
+// hideSecrets hides the secrets in a report, from which the text, the JSON and the JUnit file are made. The replay lines have
+// none.
+func (r *Report) hideSecrets() {
+	verdict, replay, shell, debug, confirm, artifacts := r.Verdict, r.Replay, r.Look, r.Debug, r.Confirm, r.Artifacts
+	r.Artifacts = nil
+	data, _ := json.Marshal(r)
+	if safe := r.spec.Redaction.JSON(data); !bytes.Equal(safe, data) {
+		_ = json.Unmarshal(safe, r)
+	}
+	r.Verdict, r.Replay, r.Look, r.Debug, r.Confirm, r.Artifacts = verdict, replay, shell, debug, confirm, artifacts
+}

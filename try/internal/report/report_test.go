@@ -1,0 +1,277 @@
+package report
+
+import (
+	"encoding/json"
+	"encoding/xml"
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/escape"
+	"trial/internal/input"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+const keptPromise = "at-least-once from orders to invoices"
+
+// sketch returns the report of a trial that runs nothing. Tests give it the outcomes of its runs.
+func sketch(t *testing.T, faults string) *Report {
+	self, _ := os.Executable()
+	s := &spec.Spec{Dir: t.TempDir(), Faults: faults, Rounds: 4, Loads: []*spec.Load{{Topic: "orders"}},
+		Services: []*spec.Service{{Name: "db", Command: []string{self}}, {Name: "app", Command: []string{self}, DependsOn: []spec.Dependency{{Name: "db"}}}},
+		Promises: []*spec.Promise{{Kind: promise.AtLeastOnce, Topic: "invoices"}, {Kind: promise.NoCrashLoop}}}
+	err := s.Complete()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return New(s, Options{Line: Line{Command: "simrun try"}})
+}
+
+// ended returns a run that has only an outcome.
+func ended(o world.Outcome) Run { return Run{Outcome: o} }
+
+type junit struct {
+	Suite struct {
+		Tests    int    `xml:"tests,attr"`
+		Failures int    `xml:"failures,attr"`
+		Errors   int    `xml:"errors,attr"`
+		Skipped  int    `xml:"skipped,attr"`
+		Out      string `xml:"system-out"`
+		Cases    []struct {
+			Problems []struct {
+				XMLName xml.Name
+				Message string `xml:"message,attr"`
+			} `xml:",any"`
+		} `xml:"testcase"`
+	} `xml:"testsuite"`
+}
+
+// concluded returns the report of some runs as it is read from JSON, and the problems in its JUnit file.
+func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems string) {
+	t.Helper()
+	for i := range runs {
+		made.Add(&runs[i])
+	}
+	var file strings.Builder
+	var j junit
+	err := errors.Join(made.Conclude(&runs[len(runs)-1]), made.WriteJUnit(&file, time.Second), xml.Unmarshal([]byte(file.String()), &j))
+	data, _ := json.Marshal(made)
+	if err := errors.Join(err, json.Unmarshal(data, &rep)); err != nil {
+		t.Fatal(err)
+	}
+	counts := map[string]int{}
+	for _, c := range j.Suite.Cases {
+		for _, p := range c.Problems {
+			counts[p.XMLName.Local]++
+			problems += p.XMLName.Local + ": " + p.Message + "\n"
+		}
+	}
+	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.Text()) {
+		t.Errorf("the JUnit file contradicts itself or the report:\n%s", &file)
+	}
+	return rep, problems
+}
+
+func match(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
+		t.Errorf("want %q in:\n%s", patterns, text)
+	}
+}
+
+func TestEachEndOfARunHasItsVerdict(t *testing.T) {
+	refusals := []supervisor.Refusal{{Machine: "db", Program: "mysqld", What: "the system call io_setup"}}
+	output := []program.Line{{Machine: "db", Stream: 2, Text: "no AIO"}, {Machine: "app-1", Stream: 1, Text: "starting"}}
+	for _, c := range []struct {
+		o           world.Outcome
+		verdict     Verdict
+		text, junit string
+	}{
+		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
+		{world.Outcome{Rounds: 1, Failure: &world.Failure{Promise: keptPromise, Text: "lost\n  story", Should: "wait"}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
+		{world.Outcome{Failure: &world.Failure{Text: "it ends", Suspect: []string{"db"}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
+		{world.Outcome{Failure: &world.Failure{Promise: keptPromise, Text: "lost", Check: &promise.Check{}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
+		{world.Outcome{Failure: &world.Failure{Promise: keptPromise, Text: "lost", Excerpt: world.Excerpt{Machine: "app-1", To: time.Second}}}, Fail,
+			"from the output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
+		{world.Outcome{Rounds: 1, Failure: &world.Failure{Text: "no rows"}}, Fail, "^FAIL: no rows", "failure: no rows"},
+		{world.Outcome{Failure: &world.Failure{Text: "app-1 ends", Refusals: refusals}}, Stuck,
+			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
+		{world.Outcome{Err: errors.New("it spins")}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
+		{world.Outcome{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}, Stuck, "^STUCK: db has printed more than 1 line.*no AIO", "error: db has printed"},
+		{world.Outcome{Rounds: 1, Passed: 1, Interrupted: true, Where: "round 2", Busy: "db"}, Interrupted,
+			"^INTERRUPTED: 1 of 4 rounds have passed\n.*round 2.*starting.*no AIO", "error: the trial was interrupted: 1 of 4 rounds"},
+	} {
+		made, run := sketch(t, "all"), ended(c.o)
+		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 2)
+		rep, problems := concluded(t, made, run)
+		match(t, rep.Text(), c.text)
+		match(t, problems, c.junit)
+		blames := rep.Promise != "" || strings.Contains(rep.Text(), "FAIL") || strings.Contains(problems, "failure:")
+		if rep.Verdict != c.verdict || blames != (c.verdict == Fail || c.verdict == Broken) || (rep.Replay != "") != c.o.Failed() {
+			t.Errorf("verdict %s, want %s:\n%s%s", rep.Verdict, c.verdict, rep.Text(), problems)
+		}
+		if kind, _, _ := strings.Cut(run.Kind(), " "); c.o.Failed() && c.o.Rounds == 0 && kind != string(c.verdict) {
+			t.Errorf("a hunt calls it %q, want %s", kind, c.verdict)
+		}
+	}
+}
+
+func TestWrongInputDuringARunIsNoVerdict(t *testing.T) {
+	run := ended(world.Outcome{Err: spec.Place("--faults").Errorf("wrong")})
+	err := sketch(t, "all").Conclude(&run)
+	if !errors.As(err, new(input.Error)) {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestAPassNamesTheGivenFaultsThatHaveNotHappened(t *testing.T) {
+	tr := sketch(t, "1s kill app-1 for 5s; 2s kill app-1 for 1s / 1s kill db after commit for 1s")
+	down := world.SkippedFault{Round: 1, Fault: "2s kill app-1 for 1s", Why: "it is down", Given: true}
+	skipped := []world.SkippedFault{down, {Round: 2, Fault: "1s kill db after commit for 1s", Why: "no moment", Happened: true, Given: true}}
+	rep, problems := concluded(t, tr, Run{Schedule: tr.spec.Schedule, Outcome: world.Outcome{Rounds: 2, Passed: 2, Skipped: skipped}})
+	match(t, rep.Text(), `PASS: [^\n]*INCOMPLETE: of 3 given faults, 1 did not happen and 1 happened in another way\)`,
+		"skipped:  '2s kill app-1 for 1s' of round 1 did not happen: it is down", "'1s kill db after commit for 1s' of round 2 happened in another way: no moment")
+	match(t, problems, "^skipped: of 3 given faults.*it is down.*no moment")
+	if !slices.Equal(rep.SkippedFaults, skipped) {
+		t.Errorf("%+v", rep.SkippedFaults)
+	}
+}
+
+func TestGeneratedFaultsAreCounted(t *testing.T) {
+	first := Run{Schedule: sketch(t, "1s kill db for 1s; 2s kill db for 1s").spec.Schedule, Outcome: world.Outcome{Rounds: 1, Passed: 1}}
+	second := first
+	first.Skipped = []world.SkippedFault{{Seed: 1, Why: "down"}}
+	rep, problems := concluded(t, sketch(t, "all"), first, second)
+	match(t, rep.Text(), "no-crash-loop\nnote: +of 4 generated faults, 1 did not happen.*seed 1.*down")
+	match(t, problems, "^$")
+	second.Schedule = service.Schedule{nil}
+	rep, _ = concluded(t, sketch(t, "all"), second)
+	match(t, rep.Text(), "INCOMPLETE: no fault was generated")
+}
+
+func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
+	withFile := func() *Report {
+		r := sketch(t, "1s kill db for 1s")
+		r.spec.Loads = []*spec.Load{{File: "a.jsonl", Templates: make([]spec.Template, 500)}, {Templates: make([]spec.Template, 1)}}
+		return r
+	}
+	sent := func(all, inRounds int) Run {
+		return Run{Load: load.Totals{Loads: []load.LoadCount{{Sent: all, InRounds: inRounds}, {}}}}
+	}
+	rep, problems := concluded(t, withFile(), sent(300, 120), sent(280, 20))
+	match(t, rep.Text(), "PASS: [^\n]*only the first 300 of the 500 lines of a.jsonl were sent", "after the first 120 meet no faults")
+	match(t, problems, "skipped: only the first 300 of the 500")
+
+	rep, problems = concluded(t, withFile(), sent(700, 700))
+	if !slices.Equal(rep.LoadFiles, []LoadFile{{"a.jsonl", 500, 500}}) || problems != "" || strings.Contains(rep.Text(), "a.jsonl") {
+		t.Errorf("%v\n%s", rep.LoadFiles, rep.Text())
+	}
+
+	refused := sent(500, 500)
+	refused.Load.Records, refused.Load.Refused, refused.Load.Refusal = 500, 2, "status 400"
+	rep, _ = concluded(t, withFile(), refused)
+	match(t, rep.Text(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
+}
+
+func TestTheNotesOfAllRunsStandBesideEachVerdict(t *testing.T) {
+	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Notes: []string{"once"}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
+	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Notes: []string{"once", "last"}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+	failed, interrupted := last, last
+	failed.Failure, interrupted.Interrupted = &world.Failure{Promise: keptPromise}, true
+	for _, o := range []Run{last, failed, interrupted} {
+		rep, _ := concluded(t, sketch(t, "none"), first, o)
+		if want := []string{"3 strays", "once", "last", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}; !slices.Equal(rep.Notes, want) {
+			t.Errorf("%s: %q, want %q", rep.Verdict, rep.Notes, want)
+		}
+	}
+}
+
+func TestTheEndOfTheOutputKeepsTheMessageOfAnException(t *testing.T) {
+	output := []program.Line{{Machine: "a", Text: "old"}, {Machine: "a", Text: "Exception: " + strings.Repeat("x", 2*shownBytes)}}
+	for range 2 * shownLines {
+		output = append(output, program.Line{Machine: "a", Text: "\tat Main.run"}, program.Line{Machine: "b", Text: "other"})
+	}
+	if got := lastLines(&spec.Spec{}, output, "a"); len(got) != 3 || !strings.Contains(got[1], "Exception") || len(got[1]) > shownBytes+30 {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestWhichRunsLeaveTheirOutput(t *testing.T) {
+	for _, c := range []struct {
+		o           world.Outcome
+		keep, saved bool
+	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Failure: &world.Failure{}}, false, true}} {
+		tr := sketch(t, "none")
+		tr.options.Artifacts, tr.options.KeepOutput, c.o.Output = t.TempDir(), c.keep, []program.Line{{Machine: "app-1", Stream: 1, Text: "\x1b[31mready"}}
+		rep, _ := concluded(t, tr, ended(c.o))
+		text, _ := os.ReadFile(rep.Artifacts["output"])
+		if saved := strings.HasSuffix(string(text), "app-1 | \\u001b[31mready\n"); saved != c.saved || (rep.Artifacts["run"] != "") != c.o.Failed() {
+			t.Errorf("%s with keep=%v: %v has %q", rep.Verdict, c.keep, rep.Artifacts, text)
+		}
+	}
+}
+
+func TestAPassSaysWhatExceptionsHaveLeft(t *testing.T) {
+	var c coverage
+	c.addExempt(&Run{Effects: effect.Totals{Exempt: []effect.ExemptCount{{Promise: "a", Checked: 1, Rounds: 4}, {Promise: "b", Checked: 0, Rounds: 4}, {Promise: "c", Checked: 4, Rounds: 4}}}})
+	c.addExempt(&Run{Effects: effect.Totals{Exempt: []effect.ExemptCount{{Promise: "a", Checked: 2, Rounds: 3}, {Promise: "b", Checked: 0, Rounds: 3}, {Promise: "c", Checked: 3, Rounds: 3}}}})
+	rep := &Report{}
+	c.reportExempt(rep)
+	match(t, strings.Join(rep.Notes, "|"), `^"a" was checked in 3 of 7 rounds[^|]*$`)
+	match(t, strings.Join(rep.Shortfalls, "|"), `^each round had an exception of "b"[^|]*$`)
+}
+
+func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
+	rep := &Report{Verdict: Pass, Map: &service.Map{Services: []service.Service{{Name: "app", Reads: []string{"orders"}}}}, Situations: service.Coverage{
+		{Family: service.Ends, Name: "first", Result: service.Occurred},
+		{Family: service.Pairs, Name: "second", Result: service.NotReached, Why: "no moment"},
+		{Family: service.OddInput, Name: "tombstone", Result: service.Failed, Replay: "simrun try"},
+		{Family: service.Load, Name: "last", Result: service.NotTried},
+	}}
+	match(t, rep.Text(), `(?s)map: +app reads orders\ncovered: +1 of 3 situations .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
+		`never reached: second, because no moment\nnot tried: 1 more.*odd input: after one tombstone`)
+	var file strings.Builder
+	if err := rep.WriteJUnit(&file, 0); err != nil {
+		t.Fatal(err)
+	}
+	match(t, file.String(), `(?s)tests="3" failures="0" errors="0" skipped="2".*situations: replica-ends.*situations: pairs.*second: not reached: no moment`)
+}
+
+func TestOnlyRoundsWhoseChecksHaveEndedCount(t *testing.T) {
+	run := Run{Schedule: make(service.Schedule, 3), Outcome: world.Outcome{Rounds: 3, Passed: 3, Interrupted: true}}
+	rep, _ := concluded(t, sketch(t, "all"), run)
+	match(t, rep.Text(), "INTERRUPTED: 2 of 4 rounds")
+	compared := sketch(t, "all")
+	compared.spec.Promises[0].Kind = spec.SameResult
+	rep, _ = concluded(t, compared, run)
+	match(t, rep.Text(), "INTERRUPTED: 0 of 4 rounds")
+}
+
+func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
+	made := sketch(t, "all")
+	made.Map, made.Situations = &service.Map{}, service.Coverage{{Family: service.Ends, Name: "kill", Result: service.NotReached}}
+	rep, _ := concluded(t, made, Run{})
+	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: no situation has occurred")
+}
+
+func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
+	rep, _ := concluded(t, sketch(t, "none"), Run{})
+	match(t, rep.Text(), `\nnot described: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
+	made := sketch(t, "none")
+	made.spec.Service("app").MemoryLimit, made.spec.Loads[0].Keys = 1<<30, 3
+	rep, _ = concluded(t, made, Run{})
+	if text := strings.Join(rep.Undescribed, ", "); strings.Contains(text, "mem_limit") || strings.Contains(text, "keys:") {
+		t.Error(text)
+	}
+}

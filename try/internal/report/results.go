@@ -1,0 +1,101 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/try/internal/result"
+	"trial/try/internal/result/compare"
+	"trial/try/internal/spec"
+)
+
+// comparisons joins those of the runs that have passed.
+type comparisons struct {
+	result.Comparison
+	runs [result.Extents]int
+}
+
+func (all *comparisons) add(c result.Comparison) {
+	const mostGaps = 4
+	all.runs[c.Extent]++
+	for _, gap := range c.Gaps {
+		if len(all.Gaps) < mostGaps {
+			all.Gaps = xslices.AppendNew(all.Gaps, gap)
+		}
+	}
+	all.Unknown = xslices.Union(all.Unknown, c.Unknown)
+	for _, p := range c.OnlyWithFaults {
+		all.OnlyWithFaults = xslices.AppendNew(all.OnlyWithFaults, p)
+	}
+	for _, s := range c.Scopes {
+		sum := xslices.FindOrAdd(&all.Scopes, s, func(x *compare.Scope) bool { return x.Part == s.Part })
+		sum.LeftOut, sum.Masked = xslices.Union(sum.LeftOut, s.LeftOut), xslices.Union(sum.Masked, s.Masked)
+		sum.Skipped, sum.Uncounted = sum.Skipped || s.Skipped, sum.Uncounted || s.Uncounted
+	}
+}
+
+// report lists the compared and the omitted parts of the result in the report of a pass.
+func (all *comparisons) report(rep *Report) {
+	rep.Shortfalls = append(rep.Shortfalls, all.Gaps...)
+	for _, s := range all.Scopes {
+		if s.Skipped {
+			rep.LeftOut = append(rep.LeftOut, "all of "+s.Part.String())
+			continue
+		}
+		rep.Compared = append(rep.Compared, s.Part.String())
+		if text := leftOutOf(s); text != "" {
+			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("of %v: %s", s.Part, text))
+		}
+	}
+	rep.LeftOut = append(rep.LeftOut, all.Unknown...)
+	for _, p := range all.OnlyWithFaults {
+		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%v, which is empty without faults", p))
+	}
+	runs := phrase.Count(all.runs[result.Whole]+all.runs[result.Partly]+all.runs[result.Excepted], "run")
+	if n := all.runs[result.Partly]; n > 0 {
+		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("in %d of %s, all that inputs with an unknown outcome may have changed", n, runs))
+	}
+	if n := all.runs[result.Excepted]; n > 0 {
+		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%d of %s, because of unless", n, runs))
+	}
+	if all.runs[result.Whole] == 0 && all.runs[result.Partly]+all.runs[result.Excepted] > 0 {
+		rep.Shortfalls = append(rep.Shortfalls, "no result with faults was compared as a whole")
+	}
+}
+
+// reportCalls says that the calls between services on trial are no part of the result.
+func (all *comparisons) reportCalls(rep *Report, s *spec.Spec) {
+	if len(all.Scopes) > 0 && xslices.Count(s.Services, func(v *spec.Service) bool { return !v.Single }) > 1 {
+		rep.LeftOut = append(rep.LeftOut, "calls between the services, and what they only print or keep in memory")
+	}
+}
+
+func leftOutOf(s compare.Scope) string {
+	var parts []string
+	if len(s.LeftOut) > 0 {
+		parts = append(parts, someOf(s.LeftOut))
+	}
+	if len(s.Masked) > 0 {
+		parts = append(parts, "times and generated ids in "+someOf(s.Masked))
+	}
+	if s.Uncounted {
+		parts = append(parts, "the number of entries")
+	}
+	return strings.Join(parts, "; ")
+}
+
+// someOf lists fields. Many of one object are one entry.
+func someOf(fields []string) string {
+	const many = 6
+	var names []string
+	for _, f := range fields {
+		object, _, _ := strings.Cut(f, ".")
+		if n := xslices.Count(fields, func(x string) bool { return strings.HasPrefix(x, object+".") }); n >= many {
+			f = fmt.Sprintf("%d fields of %s", n, object)
+		}
+		names = xslices.AppendNew(names, f)
+	}
+	return strings.Join(names, ", ")
+}

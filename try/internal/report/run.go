@@ -1,0 +1,103 @@
+package report
+
+import (
+	"fmt"
+
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+	"trial/try/internal/look"
+	"trial/try/internal/result"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// Run is the input and the outcome of one run.
+type Run struct {
+	Seed      uint64
+	Schedule  service.Schedule
+	Situation *service.Situation // the source of the schedule; nil for random or given faults
+	Brief     bool
+	Archived  bool   // its programs have used archives of classes or bytecode
+	Origin    Origin // of a failure that was shrunk
+
+	Roles    service.Roles     // of the brokers, before the faults
+	StandIns []service.StandIn // for the brokers that the faults of another run name
+	Tried    []service.StandIn // likewise, in an earlier run that has passed
+
+	world.Outcome
+	Load     load.Totals
+	Effects  effect.Totals
+	Result   result.Comparison
+	Stacks   look.Dumps
+	Timeline func(title, replay string) ([]byte, error)
+}
+
+// Summary describes the run of a seed.
+type Summary struct {
+	Seed      uint64 `json:"seed"`
+	Failed    bool   `json:"failed"`
+	Rounds    int    `json:"rounds"`
+	Records   int    `json:"records"`
+	Faults    int    `json:"faults"`
+	VirtualMs int64  `json:"virtualMs"`
+	Hash      string `json:"hash,omitempty"`
+	// Checks says how often each rule of the brokers was evaluated, without the rules that had nothing to check.
+	Checks map[string]int64 `json:"checks,omitempty"`
+
+	Interrupted bool   `json:"interrupted,omitempty"`
+	NotAccepted int    `json:"notAccepted,omitempty"` // records that a broker has refused, and requests without a status of 2xx
+	Strays      int    `json:"effectsWithoutRecord,omitempty"`
+	Situation   string `json:"situation,omitempty"` // its name, if the run is one
+}
+
+func hashText(hash uint64) string { return fmt.Sprintf("%#016x", hash) }
+
+// Summary returns the entry of the run in a report.
+func (o *Run) Summary() Summary {
+	situation := ""
+	if o.Situation != nil {
+		situation = o.Situation.Name
+	}
+	return Summary{o.Seed, o.Failed(), o.Rounds, o.Load.Records, xslices.Count(o.Faults, func(f promise.Fault) bool { return !f.Implied }),
+		o.Virtual.Milliseconds(), hashText(o.Hash), o.Checks, o.Interrupted,
+		o.Load.Refused, o.Effects.Strays, situation}
+}
+
+// Verdict returns that of this run alone.
+func (o *Run) Verdict() Verdict {
+	switch f := o.Failure; {
+	case o.Err != nil || f != nil && len(f.Refusals) > 0:
+		return Stuck
+	case f != nil && f.Promise == "" && o.Rounds == 0:
+		return Broken
+	case f != nil:
+		return Fail
+	case o.Interrupted:
+		return Interrupted
+	}
+	return Pass
+}
+
+// Kind is equal for runs that fail in the same way. Its first word is the verdict.
+func (o *Run) Kind() string {
+	switch {
+	case o.Verdict() == Stuck:
+		return string(Stuck)
+	case o.Failure == nil:
+		return ""
+	case o.Failure.Promise == "":
+		return string(Broken)
+	}
+	return string(Fail) + " " + o.Failure.Key
+}
+
+// FaultsText returns the value of --faults that repeats the run.
+func (o *Run) FaultsText() string {
+	if o.Rounds == 0 && o.Archived { // a trial without rounds makes none
+		return service.Calm
+	}
+	return spec.FaultsText(o.Schedule[:o.Rounds], o.Brief)
+}

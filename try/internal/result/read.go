@@ -1,0 +1,145 @@
+package result
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/try/internal/result/compare"
+	"trial/try/internal/spec"
+	"trial/try/internal/stores"
+)
+
+// tableRow has a key only in Redis.
+type tableRow struct{ key, value string }
+
+// findStores notes the databases, so that one that a fault has ended is not taken for empty.
+func (c *Checker) findStores() {
+	for _, m := range c.Machines {
+		if s, found := c.StoreOn(m); found {
+			c.stores[m.Name()] = []stores.Store{s}
+			continue
+		}
+		for _, file := range m.VolumeFiles(stores.SQLiteHeader) {
+			c.stores[m.Name()] = xslices.AppendNew(c.stores[m.Name()], stores.Store{Kind: stores.SQLite, Detail: file})
+		}
+	}
+}
+
+// readTables reads all databases. The name of a table begins with that of its service.
+func (c *Checker) readTables() {
+	c.findStores()
+	c.tables, c.unread = map[string][]tableRow{}, map[string]error{}
+	for _, m := range c.Machines {
+		err := c.readTablesOn(m)
+		if err != nil {
+			c.unread[m.Service.Name] = err
+		}
+	}
+}
+
+// noteUnknownStores names what the services keep where Trial has no reader. A well-known store makes a pass incomplete.
+func (c *Checker) noteUnknownStores(p *spec.Promise) {
+	told := &c.Comparison
+	for _, v := range c.Spec.Services {
+		machines := c.Services[v.Name].Machines()
+		isRead := slices.ContainsFunc(machines, func(m *program.Machine) bool { return c.stores[m.Name()] != nil })
+		switch {
+		case isRead || v.Job || p.On == v.Name || slices.Contains(p.Rules.Ignore, v.Name):
+		case v.IsStore():
+			told.Gaps = xslices.AppendNew(told.Gaps, fmt.Sprintf("the database of %s was not read (Trial has no reader for it; same-result takes one with rows: and on:)", v.Name))
+		case v.Single:
+			told.Unknown = xslices.AppendNew(told.Unknown, "what "+v.Name+" stores")
+		case slices.ContainsFunc(machines, func(m *program.Machine) bool { return m.VolumeUse().Writes > 0 }):
+			told.Unknown = xslices.AppendNew(told.Unknown, "the files of "+v.Name)
+		}
+	}
+}
+
+// replicatedError is the error for a service whose replicas each have a database. Faults change which of them gets a record.
+type replicatedError struct{}
+
+func (replicatedError) Error() string { return "each of its replicas has its own" }
+
+func (c *Checker) readTablesOn(m *program.Machine) error {
+	service := m.Service.Name
+	if p := c.Spec.SameResult(); p != nil && p.Rows != nil && p.On == service {
+		lines, err := c.OutputOf(m, c.Spec.Expand(m, p.Rows))
+		for _, line := range lines {
+			c.tables[service+".rows"] = append(c.tables[service+".rows"], tableRow{value: line})
+		}
+		return err
+	}
+	for _, s := range c.stores[m.Name()] {
+		if len(m.Service.Machines()) > 1 {
+			return replicatedError{}
+		}
+		lines, err := c.OutputOf(m, s.Dump())
+		if err != nil {
+			return err
+		}
+		for _, x := range stores.Rows(lines) {
+			name, row := service+"."+x.Table, tableRow{value: x.JSON}
+			if s.Kind == stores.Redis {
+				name, row.key = service+"."+compare.Pattern(x.Table), x.Table
+			}
+			c.tables[name] = append(c.tables[name], row)
+		}
+	}
+	return nil
+}
+
+// reading is the result of a run at one time.
+type reading struct {
+	compare.Result
+	unread map[string]error // see outputs
+}
+
+func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
+
+// readResult returns the result so far.
+func (c *Checker) readResult() reading {
+	c.readTables()
+	o, all := &c.effects.Outputs, compare.Result{}
+	mask := &compare.Mask{Epoch: c.Epoch, Machines: xslices.Map(c.Machines, (*program.Machine).Name)}
+	add := func(kind compare.Kind, name string, row compare.Row) {
+		p := compare.Part{Kind: kind, Name: name}
+		all[p] = append(all[p], row)
+	}
+	for _, topic := range o.Topics {
+		last, kind := map[string]compare.Row{}, c.kindOfLastValues(topic)
+		for _, x := range o.Records[topic] {
+			last[x.Key] = mask.Row(x.Key, x.Value)
+			add(compare.Topic, topic, last[x.Key])
+		}
+		for _, key := range slices.Sorted(maps.Keys(last)) {
+			if key != "" {
+				add(kind, topic, last[key])
+			}
+		}
+	}
+	for _, x := range o.Calls {
+		add(compare.Calls, compare.Pattern(x.Key), mask.Row(x.Key, cmp.Or(x.Value, "{}")))
+	}
+	for name, rows := range c.tables {
+		for _, x := range rows {
+			add(compare.Table, name, mask.Row(x.key, x.value))
+		}
+	}
+	return reading{all, c.unread}
+}
+
+func (c *Checker) kindOfLastValues(topic string) compare.Kind {
+	for _, t := range c.Stage.Topics() {
+		for _, config := range t.Configs {
+			if t.Name == topic && config.Key == "cleanup.policy" && strings.Contains(config.Value, "compact") {
+				return compare.Compacted
+			}
+		}
+	}
+	return compare.LastValues
+}

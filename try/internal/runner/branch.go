@@ -1,0 +1,127 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/program/supervisor"
+)
+
+// beginning has what a run depends on before its first round, beside the spec.
+type beginning struct {
+	seed     uint64
+	epoch    int64
+	archives int
+	previous bool // see staysOnPrevious
+}
+
+// warmState is the world of a beginning just before the first round.
+type warmState struct {
+	beginning
+	supervisor.Snapshot
+}
+
+// warmStates has the snapshots of a trial.
+type warmStates struct {
+	mu     sync.Mutex
+	states []*warmState // the one that was used last is at the end
+	notes  []string     // why runs were cold
+	point  atomic.Int64 // the time of the latest branch point; 0 before the first
+}
+
+// mostWarmStates is enough for a search and the shrinking of another seed. Each takes the memory of all programs.
+const mostWarmStates = 2
+
+// of returns the snapshot of a beginning, which may be empty.
+func (w *warmStates) of(b beginning) *supervisor.Snapshot {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	state := &warmState{beginning: b}
+	if i := slices.IndexFunc(w.states, func(s *warmState) bool { return s.beginning == b }); i >= 0 {
+		state = w.states[i]
+		w.states = slices.Delete(w.states, i, i+1)
+	} else if len(w.states) == mostWarmStates {
+		w.states[0].Release()
+		w.states = slices.Delete(w.states, 0, 1)
+	}
+	w.states = append(w.states, state)
+	return &state.Snapshot
+}
+
+// release frees all snapshots.
+func (w *warmStates) release() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, state := range w.states {
+		state.Release()
+	}
+	w.states = nil
+}
+
+func (w *warmStates) noteCold(why error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if why != nil {
+		w.notes = xslices.AppendNew(w.notes, "runs have started cold, which takes longer, because the programs cannot be copied: "+why.Error())
+	}
+}
+
+func (w *warmStates) coldNotes() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.notes)
+}
+
+// branches reports whether the world of the latest attempt with branch can be copied.
+func (t *trial) branches() bool {
+	w := &t.warm
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.states) > 0 && w.states[len(w.states)-1].Ready()
+}
+
+// execute runs an attempt. Several goroutines may call it.
+func (t *trial) execute(ctx context.Context, a attempt) outcome {
+	if a.branch && !t.o.Cold && !t.o.RealTime {
+		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a)})
+		o := t.executeFrom(ctx, a, snapshot)
+		t.warm.noteCold(cmp.Or(snapshot.Err(), o.void))
+		if o.void == nil {
+			return o
+		} else if a.onVoid != nil {
+			a.onVoid()
+		}
+	}
+	return t.executeFrom(ctx, a, nil)
+}
+
+// allFrom is all in a branch of a snapshot, or cold if that is nil.
+func (r *run) allFrom(snapshot *supervisor.Snapshot) (o outcome) {
+	if snapshot == nil {
+		return r.all()
+	}
+	o = r.a.outcome()
+	void := snapshot.Run(r.Ctx, func(b *supervisor.Branch) {
+		r.Branch = b
+		o = r.all()
+	})
+	o.void = void
+	return o
+}
+
+// branchPoint ends what all runs of a seed have in common. Nothing before it may depend on the rest of the attempt.
+func (r *run) branchPoint() {
+	r.Await(time.Second, r.Programs.Steady) // a cold run waits, too, because it must have the same hash
+	if !r.Over() {
+		r.Err = r.Branch.Point(r.Programs.Hash())
+		r.branched = r.Branch.IsCopy()
+	}
+	if r.branched {
+		r.trial.warm.point.Store(int64(r.Now()))
+	}
+}

@@ -1,0 +1,91 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/try/internal/load"
+	"trial/try/internal/spec"
+)
+
+// Records cost most of the processor time of a run. So a brief round, as that of a situation, has the full load only near the
+// beginnings of its faults.
+
+// The times of a brief round.
+const (
+	// nearMove has the full load after a fault that moves partitions: the other members notice it with their next heartbeats.
+	nearMove = 5 * time.Second
+	// After longOutage without a new fault, the pauses of the trickle grow: each is a third of the time since that fault.
+	longOutage = 15 * time.Second
+	// lastLoad follows the first check. It shows a partition that nobody reads any more, and a producer that has died.
+	lastLoad = 1500 * time.Millisecond
+)
+
+// playBriefly runs a brief round, until its records have their effects.
+func (r *run) playBriefly(round service.Round) {
+	if slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Size() < plenty }) {
+		r.round(round) // it spreads the few records
+	} else {
+		r.briefRound(round)
+	}
+	// Further records could replace stale state or flush a buffer, so the promises are checked without them first.
+	r.effects.Settle(false)
+	r.effects.Judge()
+	r.enterPhase(service.Over)
+	r.results.CheckSoFar()
+	r.traffic.Resume()
+	r.traffic.SendFor(lastLoad)
+	r.effects.Settle(r.Spec.MindsRepeats())
+}
+
+// plenty is a number of records that is enough for a brief round.
+const plenty = 300
+
+func (r *run) briefRound(round service.Round) {
+	r.beginRound(round)
+	for trickled := r.Now(); r.faultsLast(); {
+		if r.isNearFault() {
+			r.traffic.SendFor(trickle)
+			continue
+		}
+		if now := r.Now(); now < r.lastStrike()+longOutage || !r.Injector.Lasts(now) || now >= trickled+(now-r.lastStrike())/3 {
+			trickled = now
+			for k := range r.Spec.Loads {
+				r.traffic.SendOne(k)
+			}
+		}
+		r.Sleep(trickle)
+	}
+	r.endRound()
+}
+
+func (r *run) isNearFault() bool {
+	return r.isNearRollout() || slices.ContainsFunc(r.Injector.Injections, func(in *rounds.Injection) bool {
+		after := load.NearFault
+		switch {
+		case in.Action == faults.Stop || in.Action == service.AddReplica:
+			after = nearMove
+		case service.ChangesClocks(in.Fault): // what matters comes at its end
+			after += time.Duration(in.For)
+		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
+			after = load.NearFault / 4 // the records only wait
+		}
+		if in.AwaitsMoment() && len(r.Faults) == 0 {
+			return true
+		}
+		return in.Due-load.NearFault < r.Now() && r.Now() < in.Due+after
+	})
+}
+
+// lastStrike returns when the latest fault or step of a rollout has begun, or else the round.
+func (r *run) lastStrike() time.Duration {
+	_, last := r.Programs.Rolling()
+	last = max(last, r.Begins[len(r.Begins)-1])
+	for _, f := range r.Faults {
+		last = max(last, time.Duration(f.At))
+	}
+	return last
+}

@@ -1,0 +1,46 @@
+package runner
+
+import (
+	"context"
+
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+// Repeat runs the faults of a failed run with another spec or other options, such as another engine or real time. The spec
+// must have these faults. An error means that they cannot run there.
+func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*report.Report, error) {
+	t := newTrial(ctx, s, o)
+	defer t.keepTelling()()
+	defer t.warm.release()
+	a := attempt{seed: failed.Seed, schedule: s.Schedule, page: true, roles: failed.Roles}
+	last := t.onValidDay(ctx, func() outcome {
+		t.prepare(ctx, true)
+		return t.execute(ctx, a)
+	})
+	// The coordinators of one broker may be on two here, and it is not known which of them the failure needs.
+	a.tried = xslices.Filter(last.StandIns, service.StandIn.LacksCoordinator)
+	if len(a.tried) > 0 && last.Verdict() == report.Pass && !o.RealTime {
+		t.progress(0, "the faults now hit the other coordinator")
+		last = t.execute(ctx, a)
+		last.Tried = a.tried
+	}
+	rep := t.newReport()
+	rep.Add(&last.Run)
+	return rep, t.conclude(rep, last)
+}
+
+// castBrokers notes the roles of the brokers before the faults. If the faults are from a run with other roles, it aims them anew.
+func (r *run) castBrokers() {
+	if r.Over() {
+		return
+	}
+	topics := xslices.Map(r.Spec.Topics, func(t spec.Topic) string { return t.Name })
+	r.roles = rounds.Roles(r.Stage, r.Witness.Tap, r.Spec.MachineNames(), topics)
+	if r.a.roles != nil {
+		r.a.schedule, r.standIns, r.Err = r.a.schedule.Recast(r.a.roles, r.roles, r.a.tried)
+	}
+}

@@ -1,0 +1,75 @@
+package runner
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"trial/faults"
+	"trial/internal/phrase"
+	"trial/sim/service"
+)
+
+// corpus keeps rounds for later searches. Each file has the faults of one round, as --faults takes them. Its name follows from what
+// the round has shown first, so the corpus grows only with the behaviour of the services, and several machines may share it.
+type corpus struct {
+	dir   string // "" for none
+	unfit int    // files whose faults the trial cannot have
+	err   error  // of the first write that has failed
+}
+
+const corpusFolder, corpusSuffix = "situations", ".faults"
+
+// CheckCorpus makes the folder of a corpus, or says why a search cannot write there.
+func CheckCorpus(dir string) error { return os.MkdirAll(filepath.Join(dir, corpusFolder), 0o777) }
+
+// read returns the rounds that are possible today, the failures first.
+func (c *corpus) read(check func(string, faults.Fault) error) (list []service.Round) {
+	if c.dir == "" {
+		return nil
+	}
+	files, _ := os.ReadDir(filepath.Join(c.dir, corpusFolder)) // a first search has none
+	for _, file := range files {
+		if !strings.HasSuffix(file.Name(), corpusSuffix) {
+			continue
+		}
+		text, unread := os.ReadFile(filepath.Join(c.dir, corpusFolder, file.Name()))
+		schedule, err := service.ParseSchedule(string(text), check)
+		if unread != nil || err != nil || len(schedule) != 1 {
+			c.unfit++
+		} else {
+			list = append(list, schedule[0])
+		}
+	}
+	return list
+}
+
+func (c *corpus) keep(what string, round service.Round)        { c.write("reaction", what, round) }
+func (c *corpus) keepFailure(kind string, round service.Round) { c.write("failure", kind, round) }
+
+// write renames a complete file, because another search may read the corpus now.
+func (c *corpus) write(prefix, what string, round service.Round) {
+	if c.dir == "" {
+		return
+	}
+	name := filepath.Join(c.dir, corpusFolder, fmt.Sprintf("%s-%.6x%s", prefix, sha256.Sum256([]byte(what)), corpusSuffix))
+	host, _ := os.Hostname()
+	draft := fmt.Sprint(name, ".", host, ".", os.Getpid())
+	err := errors.Join(CheckCorpus(c.dir), os.WriteFile(draft, []byte(round.String()+"\n"), 0o666), os.Rename(draft, name))
+	c.err = cmp.Or(c.err, err)
+}
+
+func (c *corpus) notes() (list []string) {
+	if c.unfit > 0 {
+		list = append(list, fmt.Sprintf("the search has left out %s of the corpus, with faults that this trial cannot have", phrase.Count(c.unfit, "file")))
+	}
+	if c.err != nil {
+		first, _, _ := strings.Cut(c.err.Error(), "\n")
+		list = append(list, "the corpus is not complete: "+first)
+	}
+	return list
+}

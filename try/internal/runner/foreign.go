@@ -1,0 +1,94 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/sim/service"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+// Programs make other system calls on another processor, so a seed has another run there. Shrinking may have left faults that
+// suffice only with the timing of the first run. So a replay that passes goes back to the situation that has found the failure.
+
+// foreignSeeds is the number of seeds with which it tries that situation.
+const foreignSeeds = 4
+
+// foreignOrigin returns the origin of the failure that the trial replays, if that is from another processor.
+func (t *trial) foreignOrigin() (_ report.Origin, ok bool) {
+	was, err := report.ReadRecord(t.o.Recorded)
+	if err != nil || t.o.RealTime || was.Seed != t.o.FirstSeed || was.Faults != spec.FaultsText(t.spec.Schedule, t.spec.Brief) {
+		return report.Origin{}, false
+	}
+	from := cmp.Or(was.Origin, report.Origin{Architecture: "amd64", Faults: was.Faults})
+	return from, from.Architecture != runtime.GOARCH
+}
+
+// replayForeign continues the replay of a failure from another processor, and reports whether it has occurred again. In any other
+// trial it does nothing.
+func (x *search) replayForeign() {
+	from, ok := x.foreignOrigin()
+	if !ok || x.last.Interrupted || len(x.found) > 0 {
+		return
+	}
+	x.rep.RecordedOn = from.Architecture
+	how := "with the given faults"
+	if attempts := x.attemptsLike(from); !x.last.Failed() && len(attempts) > 0 {
+		x.progress(0, "the given faults have passed on this processor; the situation of the failure follows")
+		x.rep.Rounds += len(attempts) * len(attempts[0].schedule)
+		x.try(attempts)
+		if x.last.Failed() {
+			how = fmt.Sprintf("%s with seed %d", whereFound(from), x.last.Seed)
+		} else {
+			how += fmt.Sprintf(", or %s with %s", whereFound(from), phrase.Count(foreignSeeds, "seed"))
+		}
+	}
+	x.noteRecurrence(x.rep, from, &x.last, how)
+}
+
+func whereFound(from report.Origin) string {
+	if from.Situation == "" {
+		return "under the faults that have found it"
+	}
+	return fmt.Sprintf("in its situation (%s)", from.Situation)
+}
+
+// attemptsLike returns the runs with the faults of an origin, except the one that the replay line describes.
+func (t *trial) attemptsLike(from report.Origin) (attempts []attempt) {
+	text, brief := strings.CutPrefix(from.Faults, spec.BriefPrefix)
+	schedule, err := service.ParseSchedule(text, t.spec.CheckFault)
+	if err != nil { // there were none, or the trial has changed
+		return nil
+	}
+	for i := range uint64(foreignSeeds) {
+		if i > 0 || from.Faults != spec.FaultsText(t.spec.Schedule, t.spec.Brief) {
+			attempts = append(attempts, attempt{seed: t.o.FirstSeed + i, schedule: schedule, brief: brief, page: true})
+		}
+	}
+	return attempts
+}
+
+func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *outcome, how string) {
+	text := fmt.Sprintf("the recorded failure is from %s, and a seed has another run on %s", from.Architecture, runtime.GOARCH)
+	switch {
+	case last.Interrupted:
+	case !last.Failed():
+		rep.OccurredAgain = new(false)
+		rep.Shortfalls = append(rep.Shortfalls, "the run from "+from.Architecture+" cannot be repeated exactly")
+		text += "; it has not occurred again " + how
+	case from.Kind == "":
+		text += "; its record is too old to tell whether this failure " + how + " is the same"
+	case from.Kind == report.OriginOf(t.spec, &last.Run).Kind:
+		rep.OccurredAgain = new(true)
+		text += "; it has occurred again " + how
+	default:
+		rep.OccurredAgain = new(false)
+		text += "; it has not occurred again, but the run " + how + " has failed in another way"
+	}
+	rep.Notes = slices.Insert(rep.Notes, 0, text)
+}

@@ -1,0 +1,40 @@
+package runner
+
+import (
+	"cmp"
+
+	"trial/faults"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+)
+
+// host is the run as its injector sees it.
+type host struct{ *run }
+
+func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
+	node := cmp.Or(nodes...)
+	if m := h.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && f.File.Hit == "" {
+		switch loses := f.Action == faults.Power || f.Action == faults.Lose; {
+		case !m.Running() && !loses:
+			in.Explain("%s: its program was not running", node)
+			return false
+		case loses && h.RealTime && h.Spec.Schedule != nil: // for generated faults it is an assumption of the report
+			in.Explain("%s: in real time a power failure is only a kill, and loses no data", node)
+		}
+	}
+	h.Programs.Stir()
+	h.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
+	h.effects.Classify(f, node)
+	return true
+}
+
+func (h host) Requests(class string) int { return h.effects.Requests(class) }
+
+func (h host) Cause(in *rounds.Injection) {
+	if service.OfPlatform(in.Fault) {
+		h.causeOnPlatform(in)
+	} else {
+		h.traffic.Cause(in)
+	}
+}

@@ -1,0 +1,181 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/wire"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/load"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+// topicsSeen has the topics that the services have used, without those of Kafka itself and the inner ones of Kafka Streams.
+type topicsSeen struct{ named, read, written []string }
+
+// The times of a probe.
+const (
+	probeLimit = 30 * time.Second // until a service names a topic
+	probeWait  = 10 * time.Second // for its group, and then for its output
+)
+
+// probed is the result of a probe.
+type probed struct {
+	topics topicsSeen
+	seen   service.Map
+}
+
+// probe starts the services, sends the first records, and returns what they have done. It checks nothing.
+func (r *run) probe() probed {
+	r.Enter("the topics of the service are looked for")
+	r.AwaitReady()
+	r.AwaitProject()
+	r.Await(probeLimit, func() bool { return len(r.topicsSeen().named) > 0 })
+	r.Sleep(probeWait)
+	r.traffic.SendLoad(r.Now()+firstLoad, r.firstShare)
+	r.Sleep(firstLoad + probeWait)
+	return probed{r.topicsSeen(), *r.drawMap()}
+}
+
+func (r *run) topicsSeen() (t topicsSeen) {
+	for _, m := range r.Machines {
+		u := r.Witness.Tap.UseOf(m.Name())
+		own := func(names []string) []string {
+			return xslices.Filter(names, func(name string) bool { return wire.InvalidTopicName(name) == "" && !spec.IsInnerTopic(name, u.Groups) })
+		}
+		t.read, t.written = xslices.Union(t.read, own(u.Reads)), xslices.Union(t.written, own(u.Writes))
+		t.named = xslices.Union(t.named, own(slices.Concat(u.Names, u.Reads, u.Writes)))
+	}
+	return t
+}
+
+// Topics are those that the one service of a trial reads and writes.
+type Topics struct {
+	In  []string
+	Out string
+	// Other topics must exist, too.
+	Other []string
+}
+
+// FindTopics completes the topics of a service by short runs. If needsOut is false, its effects are no records. specOf returns a
+// complete Spec for some topics. The error says what leaves a doubt.
+func FindTopics(ctx context.Context, t Topics, needsOut bool, o Options, specOf func(Topics) (*spec.Spec, error)) (Topics, error) {
+	p := prober{ctx: ctx, o: o, specOf: specOf, needsOut: needsOut}
+	if len(t.In) == 0 {
+		seen := p.run(t)
+		candidates := spec.OtherTopics(seen.named, t.Out)
+		if len(candidates) > 1 { // only a topic that exists is read
+			t.Other = candidates
+			candidates = spec.OtherTopics(p.run(t).read, t.Out)
+		}
+		if p.err != nil || len(candidates) != 1 {
+			return t, cmp.Or(p.err, p.doubt("--in", "reads", candidates))
+		}
+		t.In = candidates
+	}
+	if needsOut && t.Out == "" {
+		seen := p.run(t)
+		candidates := spec.OtherTopics(seen.written, t.In...)
+		if len(candidates) == 0 { // some clients do not let brokers create a topic
+			candidates = spec.OtherTopics(seen.named, slices.Concat(t.In, seen.read)...)
+		}
+		if p.err != nil || len(candidates) != 1 {
+			return t, cmp.Or(p.err, p.doubt("--out", "writes", candidates))
+		}
+		t.Out = candidates[0]
+	}
+	t.Other = spec.OtherTopics(t.Other, append([]string{t.Out}, t.In...)...)
+	return t, nil
+}
+
+type prober struct {
+	ctx      context.Context
+	o        Options
+	specOf   func(Topics) (*spec.Spec, error)
+	needsOut bool
+	err      error
+	ended    error // why the last run has ended early
+}
+
+func (p *prober) run(t Topics) topicsSeen {
+	if len(t.In) == 0 {
+		t.In = []string{spec.ProbeIn}
+	}
+	if p.needsOut {
+		t.Out = cmp.Or(t.Out, spec.ProbeOut)
+	}
+	s, err := p.specOf(t)
+	p.err = cmp.Or(p.err, err)
+	if p.err != nil {
+		return topicsSeen{}
+	}
+	found, ended := probeOf(p.ctx, s, p.o)
+	p.err, p.ended = p.ctx.Err(), ended
+	return found.topics
+}
+
+// probeOf runs a probe of a complete spec. The error says why it has ended early.
+func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
+	_, _ = Prepare(s, &o) // the trial says why it runs in real time
+	p, out := observe(ctx, newTrial(ctx, s, o), attempt{seed: 1}, (*run).probe)
+	if !out.Failed() {
+		return p, nil
+	}
+	failure, output := report.Ending(s, &out.Run)
+	return p, errors.New(strings.Join(append([]string{failure}, output...), "\n"))
+}
+
+func (p *prober) doubt(flag spec.Place, verb string, candidates []string) error {
+	const example = "as in: simrun try --in orders --out invoices -- COMMAND"
+	if len(candidates) > 0 {
+		return flag.Errorf("the service %s %s; name the topic to try, %s", verb, phrase.List(candidates, "and"), example)
+	} else if p.ended != nil {
+		return flag.Errorf("a short run has not shown which topic the service %s; name it, %s\nThat run has ended early: %v", verb, example, p.ended)
+	}
+	return flag.Errorf("a short run has not shown which topic the service %s; name it, %s", verb, example)
+}
+
+// studyCommands learns the habits of all commands. If that fails, the next run fails too, and reports why.
+func (t *trial) studyCommands(ctx context.Context) {
+	known := xslices.Count(slices.Collect(maps.Values(t.habits)), func(h load.Habit) bool { return h.Known })
+	if known == xslices.Count(t.spec.Loads, (*spec.Load).IsCommand) {
+		return
+	}
+	t.habits, _ = observe(ctx, t, attempt{seed: 1}, func(r *run) map[int]load.Habit {
+		r.start()
+		return r.traffic.Study()
+	})
+	for k, h := range t.habits {
+		h.Pace(t.spec.Loads[k])
+		if h.Single {
+			t.perSeed = 1
+		}
+	}
+}
+
+// Survey completes the spec of a project, and returns the map of a short run, which checks nothing. The spec may lack a load.
+// An error says why the map is empty or incomplete.
+func Survey(ctx context.Context, s *spec.Spec, o Options) (service.Map, error) {
+	if len(s.Loads) == 0 {
+		s.Loads = []*spec.Load{{Topic: spec.ProbeIn}}
+	}
+	s.Promises, s.Faults, s.Situations = []*spec.Promise{{Kind: promise.NoCrashLoop}}, spec.NoFaults, nil
+	err := s.Complete()
+	if err == nil {
+		_, err = Prepare(s, &o)
+	}
+	if err != nil {
+		return service.Map{}, err
+	}
+	p, err := probeOf(ctx, s, o)
+	return p.seen, err
+}

@@ -1,0 +1,128 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/spec"
+)
+
+// Services start on their previous releases, which get the first records. At rest they change to the new ones, which get records,
+// too. So all rounds try the new releases, on state that the previous ones have written. Only a run whose first round rolls forward
+// leaves that change out.
+
+// staysOnPrevious reports whether the rounds of an attempt begin with the previous releases.
+func (t *trial) staysOnPrevious(a attempt) bool {
+	return t.spec.HasPrevious() && (a.previous || a.schedule.StaysOnPrevious())
+}
+
+// upgrade follows the first records. It sends as many more with and without the change, so that both runs can be compared.
+func (r *run) upgrade() {
+	if !r.Spec.HasPrevious() {
+		return
+	}
+	r.effects.Judge()
+	r.Sleep(firstRest)
+	if !r.trial.staysOnPrevious(r.a) && !r.Over() {
+		r.changeReleases()
+	}
+	r.firstRecords()
+}
+
+func (r *run) changeReleases() {
+	r.Enter("the new releases start")
+	members := xslices.Filter(r.Machines, func(m *program.Machine) bool {
+		last := r.Witness.Tap.UseOf(m.Name()).Member
+		return last > 0 && last > r.Now()-promise.Heartbeats
+	})
+	services := xslices.Filter(r.rolloutOrder(), func(v *spec.Service) bool { return v.Previous != nil })
+	list := xslices.Map(services, func(v *spec.Service) program.Rollout {
+		return program.Rollout{Machines: r.Services[v.Name].Machines(), AtOnce: true}
+	})
+	if r.MakesArchives {
+		r.archives = r.CollectArchives(services)
+	}
+	r.Programs.Roll(list...)
+	r.AwaitRollout()
+	r.AwaitLiveness()
+	r.Waits = "waits until they are in their groups again"
+	r.Await(joinLimit, func() bool {
+		absent := func(m *program.Machine) bool { return r.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
+		return r.Witness.Settled(r.Now()) && !slices.ContainsFunc(members, absent)
+	})
+	r.Waits = ""
+}
+
+func (r *run) isJob(v *spec.Service) bool { return r.Services[v.Name].Job || r.HasCompleted(v) }
+
+// rolloutOrder returns the jobs, and then the other services with the receivers first.
+func (r *run) rolloutOrder() []*spec.Service {
+	var m service.Map
+	used := r.usage()
+	for _, v := range r.Spec.Services {
+		if !r.isJob(v) {
+			m.Services = append(m.Services, r.mapOf(v, usage{}, used[v.Name]))
+		}
+	}
+	return append(xslices.Filter(r.Spec.Services, r.isJob), xslices.Map(m.ReceiversFirst(), r.Spec.Service)...)
+}
+
+// causeOnPlatform begins an event of the platform.
+func (r *run) causeOnPlatform(in *rounds.Injection) {
+	if in.Action == service.WatchLiveness {
+		r.WatchLiveness(in.Left[0].Node, time.Duration(in.For))
+		return
+	}
+	var list []program.Rollout
+	back := in.Action == service.RollBack
+	for _, v := range r.rolled(in.Fault) {
+		machines := r.Services[v.Name].Machines()
+		if in.Action == service.RollHalfway && v.Name == in.Left[0].Node {
+			machines = machines[:len(machines)/2]
+			if v.StatefulSet != "" {
+				machines = r.Services[v.Name].Machines()[len(machines):]
+			}
+		}
+		list = append(list, program.Rollout{Machines: machines, Previous: back})
+	}
+	m, _ := r.Programs.Rolling()
+	differs := func(m *program.Machine) bool { return m.Service.Previous == nil || m.OnPrevious() != back }
+	if m == nil && !slices.ContainsFunc(list, func(x program.Rollout) bool { return slices.ContainsFunc(x.Machines, differs) }) {
+		in.Explain("the services have that release already")
+		return
+	}
+	r.Roll(list)
+}
+
+// rolled returns the services that a rollout replaces, in order. A rollback leaves the jobs and the databases as they are.
+func (r *run) rolled(f faults.Fault) []*spec.Service {
+	order := r.rolloutOrder()
+	jobs := xslices.Filter(order, func(v *spec.Service) bool { return r.isJob(v) && v.Previous != nil })
+	services := xslices.Filter(order, func(v *spec.Service) bool { return !r.isJob(v) && v.Rolls() })
+	named := xslices.Map(f.Left, func(t faults.Target) *spec.Service { return r.Spec.Service(t.Node) })
+	switch {
+	case f.Action == service.RollHalfway:
+		services = services[:slices.Index(services, named[0])+1]
+	case len(named) > 0:
+		services = named
+	case f.Action == service.RollBack:
+		services = xslices.Filter(services, func(v *spec.Service) bool { return v.Previous != nil && !v.IsStore() })
+		slices.Reverse(services)
+	}
+	if f.Action == service.RollBack {
+		return services
+	}
+	return append(jobs, services...)
+}
+
+// isNearRollout reports whether a rollout has just stopped or started a machine.
+func (r *run) isNearRollout() bool {
+	_, last := r.Programs.Rolling()
+	return r.Rolled && r.Now() < last+trickle
+}

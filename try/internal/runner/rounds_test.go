@@ -1,0 +1,214 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service/promise"
+	"trial/try/internal/load"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// stand is a trial whose programs only sleep. In their place a simulated client copies the records from orders to invoices.
+type stand struct {
+	faults  string
+	load    spec.Load
+	lines   int // of the file of the load
+	kind    promise.Kind
+	within  time.Duration
+	unless  []string
+	byValue bool // work gets the value of a record in place of its key
+	// work returns the keys of the effects of a record, and when they follow. The default is its own key, at once.
+	work func(key string) ([]string, time.Duration)
+}
+
+func (s stand) spec(t *testing.T) *spec.Spec {
+	dir := t.TempDir()
+	if s.lines > 0 {
+		s.load.File = "orders.jsonl"
+		if err := os.WriteFile(filepath.Join(dir, s.load.File), []byte(strings.Repeat("{}\n", s.lines)), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.load.Topic = "orders"
+	described := &spec.Spec{Dir: dir, Faults: cmp.Or(s.faults, "calm"), Loads: []*spec.Load{&s.load}, Topics: []spec.Topic{{Name: "orders", Partitions: 1}, {Name: "invoices", Partitions: 1}},
+		Services: []*spec.Service{{Name: "app", Command: []string{"sleep", "1000000"}}},
+		Promises: []*spec.Promise{{Kind: cmp.Or(s.kind, promise.AtLeastOnce), Topic: "invoices", Within: s.within, Unless: s.unless}}}
+	if err := described.Complete(); err != nil {
+		t.Fatal(err)
+	}
+	return described
+}
+
+// played is a run of a stand that has ended.
+type played struct {
+	*run
+	ended outcome
+}
+
+func (s stand) run(t *testing.T) (p played) {
+	if why := program.VirtualTime(); why != nil {
+		t.Skip(why)
+	}
+	tr := newTrial(t.Context(), s.spec(t), Options{Patience: time.Minute})
+	_, p.ended = observe(t.Context(), tr, attempt{seed: 1, schedule: tr.spec.Schedule}, func(r *run) bool {
+		p.run = r
+		r.Abort(s.play(r))
+		return true
+	})
+	if p.ended.Err != nil {
+		t.Fatal(p.ended.Err)
+	}
+	return p
+}
+
+func (s stand) play(r *run) error {
+	writer, err := r.Stage.Producer("writer")
+	if err != nil {
+		return err
+	}
+	worker, err := promise.NewReader(r.Stage, "worker", func(x promise.Record) {
+		if s.byValue {
+			x.Key = x.Value
+		}
+		keys, after := []string{x.Key}, time.Duration(0)
+		if s.work != nil {
+			keys, after = s.work(x.Key)
+		}
+		for _, key := range keys {
+			r.At(x.At+after, func() { writer.Send("invoices", 0, []byte(key), []byte("invoice")) })
+		}
+	})
+	if err != nil {
+		return err
+	}
+	worker.Add("orders")
+	var refresh func()
+	refresh = func() {
+		worker.Refresh()
+		r.At(r.Now()+10*time.Second, refresh)
+	}
+	refresh()
+	r.play()
+	return nil
+}
+
+// except lets one record have other effects.
+func except(odd string, after time.Duration, effects ...string) func(string) ([]string, time.Duration) {
+	return func(key string) ([]string, time.Duration) {
+		if key == odd {
+			return effects, after
+		}
+		return []string{key}, 0
+	}
+}
+
+func TestARunJudgesTheEffectsOfEachRound(t *testing.T) {
+	for name, c := range map[string]struct {
+		stand
+		verdict report.Verdict
+		passed  int
+		text    string
+	}{
+		"all is done":             {stand{kind: promise.Once}, report.Pass, 2, ""},
+		"an effect is slow":       {stand{work: except("rec-30", 35*time.Second, "rec-30")}, report.Pass, 2, ""},
+		"it is too slow":          {stand{work: except("rec-30", 35*time.Second, "rec-30"), kind: promise.Within, within: 5 * time.Second}, report.Fail, 0, "not in invoices 5s after"},
+		"a loss in round 2":       {stand{work: except("rec-130", 0)}, report.Fail, 1, `"rec-130".* is not in invoices`},
+		"a loss that is allowed":  {stand{work: except("rec-130", 0), kind: promise.AtMostOnce}, report.Pass, 2, ""},
+		"a repetition":            {stand{work: except("rec-30", 0, "rec-30", "rec-30"), kind: promise.Once}, report.Fail, 0, `"rec-30".* more than once`},
+		"an allowed repetition":   {stand{work: except("rec-30", 0, "rec-30", "rec-30")}, report.Pass, 2, ""},
+		"no record has an effect": {stand{work: func(string) ([]string, time.Duration) { return nil, 0 }}, report.Broken, 0, "none of 20 records from orders has reached invoices"},
+		"no effect has an id":     {stand{work: func(string) ([]string, time.Duration) { return []string{"x"}, 0 }}, report.Broken, 0, "no effect has the id of a record"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.faults = "calm / calm"
+			o := c.run(t).ended
+			if o.Verdict() != c.verdict || o.Passed != c.passed {
+				t.Fatalf("%s after %d rounds, want %s after %d: %+v", o.Verdict(), o.Passed, c.verdict, c.passed, o.Failure)
+			}
+			if o.Failure != nil {
+				match(t, o.Failure.Text, c.text)
+			}
+		})
+	}
+}
+
+func TestAFurtherEffectIsCountedAndBreaksNoPromise(t *testing.T) {
+	t.Parallel()
+	o := stand{kind: promise.Once, work: except("rec-30", 0, "rec-30", "ghost")}.run(t).ended
+	if o.Failed() || o.Effects.Strays != 1 {
+		t.Fatalf("%+v, %d strays", o.Failure, o.Effects.Strays)
+	}
+	match(t, o.Effects.StrayNotes[0], `^1 effect in invoices belongs to no record.*key "ghost"`)
+}
+
+func TestEachLineOfAFileIsSentOnce(t *testing.T) {
+	for _, c := range []struct {
+		stand
+		inRounds int
+	}{
+		{stand{lines: 1, faults: "none"}, 1},
+		{stand{lines: 8, faults: "none"}, 1},
+		{stand{lines: 333, faults: "calm", load: spec.Load{Rate: 7}}, 14 + 54},
+		{stand{lines: 60, faults: "calm / calm"}, 60},
+	} {
+		t.Run(fmt.Sprint(c.lines), func(t *testing.T) {
+			t.Parallel()
+			c.kind = promise.Once
+			r := c.run(t)
+			if want := []load.LoadCount{{Sent: c.lines, InRounds: c.inRounds}}; r.Failed() || !slices.Equal(r.ended.Load.Loads, want) || len(r.effects.Logs()[0].Effects) != c.lines {
+				t.Errorf("%+v: %v, want %v; %d effects", r.Failure, r.ended.Load.Loads, want, len(r.effects.Logs()[0].Effects))
+			}
+		})
+	}
+}
+
+func TestALossInTheRestOfAFileIsFound(t *testing.T) {
+	t.Parallel()
+	o := stand{lines: 200, faults: "none", work: except("rec-200", 0)}.run(t).ended
+	if o.Verdict() != report.Fail || !o.Load.InRemainder || o.FaultsText() != spec.NoFaults {
+		t.Errorf("%s: %+v", o.Verdict(), o.Failure)
+	}
+}
+
+func TestEachFaultHappensOrHasAReason(t *testing.T) {
+	t.Parallel()
+	r := stand{load: spec.Load{Rate: 1}, faults: "1s kill app-1 for 3s; 2s kill app-1, app-2 for 1s; 5s pause app-2 for 3s; 6s pause app-2 for 1s; 25s kill n1 for 1s / " +
+		"1s kill app-1 after commit for 1s; 1s stall app-2 for 1s; after 2 acks of orders-0: cut n1 | n2 for 1s; 1s late end-txn from clients for 1s"}.run(t)
+	happened := xslices.Map(r.Faults, func(f promise.Fault) string { return f.Text })
+	if want := []string{"kill app-1 for 3s", "kill app-1, app-2 for 1s", "pause app-2 for 3s", "kill n1 for 1s", "cut n1 | n2 for 1s", "kill app-1 for 1s"}; !slices.Equal(happened, want) {
+		t.Errorf("%q, want %q", happened, want)
+	}
+	want := []string{
+		"round 1 happened in another way: app-1: its process is down already",
+		"round 1 did not happen: app-2: it is paused already",
+		`round 2 happened in another way: app-1 had no moment "after commit" within 6s`,
+		"round 2 did not happen: app-2: its program was idle",
+		"round 2 did not happen",
+	}
+	if !slices.EqualFunc(r.Skipped, want, func(f world.SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
+		t.Errorf("%q", xslices.Map(r.Skipped, world.SkippedFault.String))
+	}
+	if causes := r.Injector.Causes(r.Faults[3:5]); len(causes) != 2 || causes[0].Index != 4 || causes[1].Round != 2 || causes[1].Index != 2 {
+		t.Errorf("%+v", causes)
+	}
+}
+
+func match(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
+		t.Errorf("want %q in:\n%s", patterns, text)
+	}
+}

@@ -1,0 +1,215 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service"
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+	"trial/try/internal/look"
+	"trial/try/internal/report"
+	"trial/try/internal/result"
+	"trial/try/internal/world"
+)
+
+// attempt is the input of one run.
+type attempt struct {
+	seed      uint64
+	schedule  service.Schedule
+	situation *service.Situation // the source of the schedule; nil for random or given faults
+	// branch starts the run from a copy of the warm state of its seed. That does not change its outcome.
+	branch bool
+	brief  bool // the rounds are as short as they can be
+	hasty  bool // see world.Config
+	brisk  bool // see world.Config
+	short  bool // the lines of files that the rounds do not send are left out
+	page   bool // a failure gets a timeline
+	// optional says that the run cannot change the verdict, and its failure is a warning.
+	optional    bool
+	noShortcuts bool // it needs a cold run
+	// instead, if it is not nil, replaces the rounds and the checks; see observe.
+	instead       func(*run) any
+	makesArchives bool
+	previous      bool // the services keep their previous releases
+	// roles are those of the brokers in the run from which the schedule comes; nil if its names of brokers hold as they are.
+	roles service.Roles
+	tried []service.StandIn // brokers that do not get the faults again
+
+	detour    *world.Detour
+	debugger  program.Debugger // it needs a cold run
+	unwatched bool             // see world.Config
+	trace     func(supervisor.Event)
+	onRound   func() // is called after each round that has passed
+	onVoid    func() // is called before a branch is repeated cold
+}
+
+// outcome is the result of one run.
+type outcome struct {
+	report.Run
+	attempt  attempt
+	observed any           // by attempt.instead
+	missed   string        // see rounds.Injector.Missed
+	took     time.Duration // of real time
+	branched bool          // its rounds have run in a copy
+	void     error         // the branch was not exact, so nothing else counts
+}
+
+func (a attempt) outcome() outcome {
+	return outcome{attempt: a, Run: report.Run{Seed: a.seed, Schedule: a.schedule, Situation: a.situation, Brief: a.brief}}
+}
+
+// run is an opened world with its loads and its checks. Each kind of run is a function over it.
+type run struct {
+	*world.World
+	traffic *load.Traffic
+	effects *effect.Tracker
+	results *result.Checker
+
+	trial       *trial
+	a           attempt
+	branched    bool
+	observer    service.Observer
+	atStart     map[string]usage // before the first record of the release
+	sentAtStart int
+	archives    map[string]world.Archive // of the previous releases, in the run that makes them
+	roles       service.Roles
+	standIns    []service.StandIn
+}
+
+// observe runs a function in place of the rounds of an attempt, and returns its value. That is zero if the run has not got so far.
+func observe[T any](ctx context.Context, t *trial, a attempt, play func(*run) T) (T, outcome) {
+	a.instead = func(r *run) any { return play(r) }
+	o := t.execute(ctx, a)
+	value, _ := o.observed.(T)
+	return value, o
+}
+
+// abandonAfter is how long a run may take to end after an interrupt. The start of another engine cannot be interrupted. Its
+// processes then end with this one.
+const abandonAfter = 1500 * time.Millisecond
+
+// executeFrom runs an attempt in a goroutine of its own, because the supervisor keeps its thread. A nil snapshot makes it cold.
+func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor.Snapshot) outcome {
+	a.brief = a.brief || t.spec.Brief
+	o := a.outcome()
+	if ctx.Err() != nil {
+		o.Interrupted = true
+		return o
+	}
+	r, begun := t.newRun(ctx, a), time.Now()
+	t.reporter.change(func(p *reporter) { p.active = append(p.active, r.World) })
+	defer t.reporter.change(func(p *reporter) {
+		p.active = slices.DeleteFunc(p.active, func(w *world.World) bool { return w == r.World })
+	})
+	done := make(chan outcome, 1)
+	go func() { done <- r.allFrom(snapshot) }()
+	select {
+	case o = <-done:
+	case <-t.interrupt:
+		select {
+		case o = <-done:
+		case <-time.After(abandonAfter):
+			o.Outcome = r.Abandoned()
+		}
+	}
+	o.took = time.Since(begun)
+	if o.Interrupted {
+		o.Where, o.Busy = r.Doing()
+	}
+	return o
+}
+
+// optionalWait keeps a service that retries a record for ever from costing more than all other runs.
+const optionalWait = 2 * time.Minute
+
+func (t *trial) newRun(ctx context.Context, a attempt) *run {
+	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Brisk: a.brisk, Patience: t.o.Patience, Hidden: t.hidden,
+		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace, NoShortcuts: a.noShortcuts || t.o.NoShortcuts}
+	if a.noShortcuts || a.optional && a.situation != nil && a.situation.Family == service.OddInput {
+		c.WaitLimit = optionalWait
+	}
+	c.Debugger, c.Unwatched = a.debugger, a.unwatched || t.unwatched
+	r := &run{World: world.New(ctx, c), trial: t, a: a}
+	if t.trace != nil {
+		r.Trace = func(e supervisor.Event) { t.trace(r, e) }
+	}
+	return r
+}
+
+// all opens the world, plays the attempt in it, and closes it.
+func (r *run) all() outcome {
+	defer r.Close()
+	o, judged := r.a.outcome(), r.a.instead == nil
+	r.Err = r.open()
+	if r.Err == nil {
+		defer context.AfterFunc(r.Ctx, r.Programs.Interrupt)()
+		if judged {
+			r.play()
+		} else {
+			o.observed = r.a.instead(r)
+		}
+		r.sumUp(&o)
+		if judged && r.Detour == nil && !r.RealTime && !r.Hasty && !r.Unconfirmed {
+			o.Stacks = look.TakeStacks(r.World)
+		}
+		r.Arrive()
+	}
+	if r.Ctx.Err() != nil {
+		r.Err, r.Interrupted = nil, r.Failure == nil
+	} else if judged && r.Err == nil && !((r.Hasty || r.Unconfirmed) && r.Failure != nil) {
+		r.CheckBrokers()
+		if r.Failure != nil && r.a.page {
+			o.Timeline = report.Timeline(r.World, r.traffic.EverySent(), r.effects.Logs())
+		}
+	}
+	o.Outcome = r.Outcome
+	return o
+}
+
+// open starts the cluster, the nodes of Trial, and the services. The order of the nodes is a part of each run's hash.
+func (r *run) open() error {
+	err := r.Open(host{r})
+	if err == nil {
+		r.effects, err = effect.New(r.World)
+	}
+	if err == nil {
+		err = r.AddRegistry()
+	}
+	if err == nil {
+		r.traffic, err = load.New(r.World)
+	}
+	if err != nil {
+		return err
+	}
+	r.watchReactions()
+	r.results = result.NewChecker(r.traffic, r.effects, &r.trial.references, r.playErrand)
+	return cmp.Or(r.effects.Follow(r.traffic), r.AddServices(), r.traffic.AddCommanders(r.trial.habits))
+}
+
+// playErrand runs a reference of this run.
+func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
+	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.Seed && r.a.branch // other seeds would push these warm states out
+	x, o := observe(r.Ctx, r.trial, attempt{seed: e.Seed, branch: isWarm, previous: e.Previous}, func(other *run) *result.Reference {
+		other.warmUp()
+		return other.results.Play(e, other.playSingle)
+	})
+	return x, &o.Outcome
+}
+
+// sumUp completes an outcome with the state of the programs, the load and the checks.
+func (r *run) sumUp(o *outcome) {
+	r.SumUp()
+	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
+	o.Archived, o.branched = len(r.Archives) > 0, r.branched
+	o.Schedule, o.Roles, o.StandIns = r.a.schedule, r.roles, r.standIns
+	if r.Rounds > 0 && !r.Over() {
+		r.Seen.Join(r.drawMap())
+		r.Seen.Behaviour = r.behaviour()
+		o.missed = r.Injector.Missed(r.effects.Work())
+	}
+}

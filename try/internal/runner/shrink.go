@@ -1,0 +1,85 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"trial/sim/service"
+	"trial/try/internal/report"
+)
+
+// shrink returns the run that the report of a run shows.
+func (t *trial) shrink(ctx context.Context, rep *report.Report, o outcome) outcome {
+	return t.withoutShortcuts(ctx, t.shrunk(ctx, rep, o))
+}
+
+// shrunk returns the run of the smallest schedule that it finds, or o if that is no failure under faults.
+func (t *trial) shrunk(ctx context.Context, rep *report.Report, o outcome) outcome {
+	if o.Failure == nil || o.Schedule == nil || o.Verdict() == report.Stuck {
+		return o
+	}
+	rep.Before = o.Schedule[:o.Rounds].Count()
+	if t.o.RealTime || t.spec.Schedule != nil || o.Rounds == 0 {
+		return t.again(ctx, o)
+	}
+	o, rep.ShrinkRuns = t.smallest(ctx, o)
+	o = t.again(ctx, o)
+	if ctx.Err() != nil {
+		rep.Notes = append(rep.Notes, "shrinking was interrupted, so fewer faults may be enough")
+	}
+	return o
+}
+
+// smallest returns a run with fewer faults that fails in the same way, or else o. It also returns the number of candidates.
+func (t *trial) smallest(ctx context.Context, o outcome) (outcome, int) {
+	found := service.Failure{Schedule: o.Schedule[:o.Rounds], Round: o.Failure.Round, Suspects: o.Failure.Causes}
+	best, runs := service.Shrink(found, t.o.ShrinkRuns, t.runner(ctx, &o))
+	if best.String() == found.Schedule.String() {
+		return o, runs
+	}
+	t.progress(0, "the shrunk failure runs again")
+	small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: !o.attempt.optional, optional: o.attempt.optional,
+		situation: o.attempt.situation})
+	if !o.FailsLike(&small.Outcome) {
+		return o, runs
+	}
+	small.Situation, small.Origin = nil, report.OriginOf(t.spec, &o.Run)
+	return small, runs
+}
+
+// runner runs the candidates for shrinking a failure, on several processors.
+func (t *trial) runner(ctx context.Context, found *outcome) service.Runner {
+	done := 0
+	return func(candidates []service.Schedule) (runs, rounds int, fails bool) {
+		outcomes := slices.Collect(t.inOrder(ctx, len(candidates), func(ctx context.Context, i int) outcome {
+			t.progress(0, fmt.Sprintf("a run has failed; shrinking tries run %d", done+i+1))
+			return t.execute(ctx, attempt{seed: found.Seed, schedule: candidates[i], brief: found.Brief, branch: true, hasty: true, short: !found.Load.InRemainder,
+				optional: found.attempt.optional, situation: found.attempt.situation}) // a failure names the limit of its wait
+		}, func(o *outcome) bool { return found.FailsLike(&o.Outcome) }))
+		if len(outcomes) == 0 {
+			return 0, 0, false
+		}
+		done += len(outcomes)
+		last := &outcomes[len(outcomes)-1]
+		return len(outcomes), last.Rounds, found.FailsLike(&last.Outcome)
+	}
+}
+
+// again repeats a failed run for its timeline, unless it has one.
+func (t *trial) again(ctx context.Context, o outcome) outcome {
+	if o.Failure == nil || o.attempt.page || ctx.Err() != nil {
+		return o
+	}
+	a := o.attempt
+	a.page, a.branch, a.onRound, a.schedule = true, true, nil, a.schedule[:o.Rounds]
+	t.progress(0, "a run has failed, and is repeated for its timeline")
+	second := t.execute(ctx, a)
+	if ctx.Err() != nil {
+		return o
+	} else if second.Failure == nil || second.Failure.Key != o.Failure.Key {
+		o.Notes = append(o.Notes, "the failure has not repeated in a second run; --verify names the first difference")
+		return o
+	}
+	return second
+}

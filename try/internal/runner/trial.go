@@ -1,0 +1,212 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service"
+	"trial/try/internal/load"
+	"trial/try/internal/report"
+	"trial/try/internal/result"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// Options say how a spec is tried.
+type Options struct {
+	report.Options
+	FirstSeed  uint64
+	Jobs       int
+	Verify     bool
+	Cold       bool // no run starts from a copy
+	ShrinkRuns int
+	Patience   time.Duration
+	Date       time.Time // the wall clock at the start; zero for the default
+	// Outputs are files that the caller writes. Programs see neither these nor Artifacts, so that they do not change a replay.
+	Outputs []string
+	// PreferSituations tries the likely situations in virtual time, unless the spec has rounds or faults of its own.
+	PreferSituations bool
+	// KeepGoing continues the search after a failure under faults, and reports each distinct mistake.
+	KeepGoing bool
+	// For is how long the search goes on after its situations.
+	For time.Duration
+	// Corpus is the folder in which that search keeps rounds for a later one, or "".
+	Corpus string
+	// Progress gets the number of rounds that have passed, and what happens now. Several goroutines call it, one at a time.
+	Progress func(rounds int, note string)
+	// Expect, unless it is nil, gets the number of rounds that a search of situations expects, or 0. Its runs may change that.
+	Expect func(rounds int)
+}
+
+// The default numbers of rounds. A seed has at most seedRounds, so that the default uses two processors.
+const defaultRounds, realTimeRounds, seedRounds = 20, 4, 10
+
+// trial has what all runs share.
+type trial struct {
+	spec      *spec.Spec
+	o         Options
+	epoch     time.Time
+	cache     cache
+	hidden    []string
+	archives  map[string]world.Archive // by service
+	habits    map[int]load.Habit       // by load
+	perSeed   int                      // rounds
+	notes     []string
+	unwatched bool // see unwatchedIfBroken
+	// trace, if it is not nil, gets the system calls of all runs.
+	trace func(*run, supervisor.Event)
+
+	interrupt  <-chan struct{} // of the whole trial
+	reporter   reporter
+	warm       warmStates
+	references result.References
+}
+
+func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
+	o.Begun = time.Now()
+	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, spec.DefaultDate), perSeed: seedRounds, interrupt: ctx.Done()}
+	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus) {
+		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
+			dir, _ = filepath.EvalSymlinks(dir)
+			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
+		}
+	}
+	if !o.RealTime && slices.ContainsFunc(s.Services, (*spec.Service).NeedsArchive) {
+		t.cache = openCache()
+		t.hidden = append(t.hidden, t.cache.dir)
+	}
+	for _, l := range s.Loads {
+		t.perSeed = min(t.perSeed, max(l.Size()/report.LeastRoundRecords, 1))
+	}
+	if o.RealTime {
+		t.o.Jobs = 1 // the programs of two runs would need the same ports
+	}
+	return t
+}
+
+// Prepare decides whether a trial runs in real time, and returns the number of its rounds.
+func Prepare(s *spec.Spec, o *Options) (rounds int, why error) {
+	if !o.RealTime {
+		why = program.VirtualTime()
+		o.RealTime = why != nil
+	}
+	if o.RealTime {
+		s.NoteShells()
+	}
+	switch {
+	case s.Schedule != nil:
+		s.Rounds = len(s.Schedule)
+	case len(s.Kinds) == 0:
+		s.Rounds = 0
+	case o.RealTime:
+		s.Rounds = cmp.Or(s.Rounds, realTimeRounds)
+	default:
+		if o.PreferSituations && s.Rounds == 0 && len(s.Situations) == 0 {
+			s.Situations = service.Selection{service.LikelyList}
+		}
+		s.Rounds = cmp.Or(s.Rounds, defaultRounds)
+	}
+	if len(s.Situations) > 0 { // the first run decides their number
+		return 0, why
+	}
+	return s.Rounds, why
+}
+
+// Run tries a spec that was completed and prepared. An error means that the spec is wrong. It returns within two seconds after
+// the end of ctx, with a failure that it has found, or else with the verdict Interrupted.
+func Run(ctx context.Context, s *spec.Spec, o Options) (*report.Report, error) {
+	if o.RealTime {
+		if err := s.CheckRealTime(); err != nil {
+			return nil, err
+		}
+	}
+	t := newTrial(ctx, s, o)
+	defer t.keepTelling()()
+	defer t.warm.release()
+	rep, _, err := t.findFailure(ctx)
+	return rep, err
+}
+
+// findFailure searches and shrinks. It also returns the run that the report shows.
+func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error) {
+	var x *search
+	play := func() outcome {
+		x = &search{trial: t, ctx: ctx, rep: t.newReport()}
+		x.all()
+		return x.last
+	}
+	t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) })
+	if len(x.found) > 0 {
+		return x.rep, x.last, x.concludeEach()
+	}
+	last := t.shrink(ctx, x.rep, x.last)
+	return x.rep, last, t.conclude(x.rep, last)
+}
+
+func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Options) }
+
+// conclude completes a report with its last run, and with the notes of the trial.
+func (t *trial) conclude(rep *report.Report, last outcome) error {
+	rep.Notes = slices.Concat(rep.Notes, t.notes, t.warm.coldNotes())
+	return rep.Conclude(&last.Run)
+}
+
+// onValidDay calls play. If the services fail without faults, and have read certificates of a later day, it calls play again then.
+func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
+	o := play()
+	if o.Failure == nil || o.Rounds > 0 || !t.o.Date.IsZero() || ctx.Err() != nil {
+		return o
+	}
+	date, certificate := firstValidDay(t.epoch, o.Files)
+	if certificate == "" {
+		return o
+	}
+	t.epoch, t.archives = date, nil
+	t.notes = append(t.notes, fmt.Sprintf("the clock starts at %s, because the certificate %s is not valid before", date.Format(time.DateTime), certificate))
+	return play()
+}
+
+// prepare makes the archives. Then it runs the services without faults, which tells soon whether they work at all. Each
+// run begins without faults, so a single one needs no such run before it.
+func (t *trial) prepare(ctx context.Context, single bool) (calm outcome) {
+	t.progress(0, "the first run has no faults")
+	t.studyCommands(ctx)
+	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).NeedsArchive) {
+		archives, made := t.makeArchives(ctx)
+		if made.Interrupted {
+			return made
+		}
+		t.archives = archives
+	}
+	if !single {
+		calm = t.verified(ctx, attempt{seed: t.o.FirstSeed, page: true, branch: len(t.spec.Situations) > 0 || t.spec.Promised(spec.SameResult)})
+	}
+	calm.Interrupted = ctx.Err() != nil && !calm.Failed()
+	return calm
+}
+
+// firstValidDay returns the first time from date on at which the certificates among some files are valid, and the latest of them.
+// Its name is "" if all are valid at date.
+func firstValidDay(date time.Time, files []string) (_ time.Time, name string) {
+	for _, file := range files {
+		if !slices.Contains([]string{".pem", ".crt", ".cert", ".cer"}, filepath.Ext(file)) {
+			continue
+		}
+		text, _ := os.ReadFile(file)
+		if block, _ := pem.Decode(text); block != nil {
+			if c, err := x509.ParseCertificate(block.Bytes); err == nil && c.NotBefore.After(date) {
+				date, name = c.NotBefore.Truncate(time.Hour).Add(time.Hour), file
+			}
+		}
+	}
+	return date, name
+}

@@ -1,0 +1,26 @@
+package runner
+
+import (
+	"context"
+	"slices"
+
+	"trial/try/internal/report"
+)
+
+// unwatchedIfBroken calls play. If the services work only without the agents that watch their code, it calls play again without these.
+func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outcome {
+	o := play()
+	if v := o.Verdict(); v != report.Broken && v != report.Stuck || o.Rounds > 0 || len(o.Code) == 0 || ctx.Err() != nil {
+		return o
+	}
+	t.progress(0, "the first run is repeated without watching the code")
+	plain := t.execute(ctx, attempt{seed: t.o.FirstSeed, unwatched: true})
+	if plain.Verdict() != report.Pass {
+		return o
+	}
+	t.warm.release()
+	t.unwatched = true
+	t.o.Line.Flags = append(slices.DeleteFunc(slices.Clone(t.o.Line.Flags), func(f report.Flag) bool { return f.Name == "code" }), report.Flag{Name: "code", Value: "off"})
+	t.notes = append(t.notes, "no code is watched, because the services work only without Trial's agents; --code off saves the first attempt")
+	return play()
+}

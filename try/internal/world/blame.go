@@ -1,0 +1,108 @@
+package world
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/blame"
+)
+
+// Finding is a fact about the code of a failure, with what a report needs after the run.
+type Finding struct {
+	blame.Finding
+	Service string
+	Files   []string          // that the service has loaded
+	Sources map[string][]byte // of its places, as the machine has them
+}
+
+// blameStory returns the code behind the story of a check, and corrects what that settles in the story.
+func (w *World) blameStory(b *promise.Check) []Finding {
+	run, trail, compiled := w.failedRun(), b.Trail(), map[string][]string{}
+	for _, name := range xslices.Union([]string{trail.Machine, trail.SetOn}) {
+		if m, ok := run.Machines[name]; ok && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
+			compiled[name] = w.goFiles(w.Machine(name))
+			m.Compiled = compiled[name] != nil
+			run.Machines[name] = m
+		}
+	}
+	all := run.Story(trail)
+	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
+		b.Dropped()
+	}
+	if len(all) > 0 {
+		b.Located()
+	}
+	list := w.withSources(all)
+	for i, f := range list {
+		list[i].Files = append(f.Files, compiled[f.Machine]...)
+	}
+	return list
+}
+
+// goFiles returns the source files of the Go program that the command of a machine names. A run whose failure must still be confirmed
+// saves that work.
+func (w *World) goFiles(m *program.Machine) []string {
+	const mostWords = 4 // as in sh -c 'exec ./billing'
+	if w.Hasty || w.Unconfirmed || m.Service.Code == nil {
+		return nil
+	}
+	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).Command, " "))
+	for _, name := range words[:min(len(words), mostWords)] {
+		if !path.IsAbs(name) {
+			name = path.Join(m.Release().Dir, name)
+		}
+		if files := blame.GoFiles(m.Source(name)); files != nil {
+			return files
+		}
+	}
+	return nil
+}
+
+// blameStop returns the exception behind a failure without a story, if that is a crash or a dead consumer.
+func (w *World) blameStop(f *Failure) []Finding {
+	if f.Key != string(promise.NoCrashLoop) && !slices.Contains([]string{"", rounds.ReplicasWork, rolloutCheck}, f.Promise) {
+		return nil
+	}
+	run := w.failedRun()
+	for _, machine := range f.Suspect {
+		if all := run.Stopped(machine); all != nil {
+			return w.withSources(all)
+		}
+	}
+	return nil
+}
+
+func (w *World) failedRun() *blame.Run {
+	r := &blame.Run{Events: w.Programs.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Spec.Hide}
+	if len(w.Begins) > 1 {
+		r.CalmFrom, r.CalmTo = w.Begins[0], w.Begins[1]
+	}
+	for _, m := range w.Machines {
+		use := w.Witness.Tap.UseOf(m.Name())
+		x := blame.Machine{Watched: m.Watched(), Clients: append([]string{use.Library}, use.Clients...), Started: m.StartedAt()}
+		if m.Running() {
+			x.HasThread = m.HasThread
+		}
+		r.Machines[m.Name()] = x
+	}
+	return r
+}
+
+func (w *World) withSources(all []blame.Finding) (list []Finding) {
+	for _, f := range all {
+		m := w.Machine(f.Machine)
+		x := Finding{f, m.Service.Name, m.CodeFiles(), map[string][]byte{}}
+		for _, p := range f.Places {
+			if path.IsAbs(p.Path) && x.Sources[p.Path] == nil {
+				x.Sources[p.Path] = m.Source(p.Path)
+			}
+		}
+		list = append(list, x)
+	}
+	return list
+}

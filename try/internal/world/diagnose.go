@@ -1,0 +1,195 @@
+package world
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+// Broken ends the run, because a service does not work.
+func (w *World) Broken(suspect []string, format string, args ...any) {
+	w.Fail(Failure{Key: "broken: " + format, Text: fmt.Sprintf(format, args...), Round: w.Rounds, Suspect: suspect})
+}
+
+// refusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
+// machines that the failure names come first, and each call is there once.
+func refusalsBefore(f *Failure, all []supervisor.Refusal) []supervisor.Refusal {
+	if f.Worked || f.Promise != "" && f.Key != string(promise.NoCrashLoop) {
+		return nil
+	}
+	named := func(x supervisor.Refusal) bool { return slices.Contains(f.Suspect, x.Machine) }
+	var list []supervisor.Refusal
+	for _, x := range append(xslices.Filter(all, named), all...) {
+		xslices.FindOrAdd(&list, x, func(y *supervisor.Refusal) bool { return y.What == x.What })
+	}
+	return list
+}
+
+// Inform gives a check what its story needs to know about the machines.
+func (w *World) Inform(b *promise.Check) {
+	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.KeepsIn, w.Crashes(), w.printedBy, w.wrote, w.Spec.Hide
+}
+
+// wrote returns the writes of a machine to its volumes.
+func (w *World) wrote(machine string) []promise.Printed {
+	m := w.Machine(machine)
+	if m == nil {
+		return nil
+	}
+	return xslices.Map(m.VolumeWrites(), func(x supervisor.FileWrite) promise.Printed {
+		return promise.Printed{At: x.At, Text: strings.TrimPrefix(x.Path, m.Release().Dir+"/")}
+	})
+}
+
+// dependencies returns the machines that a machine may need for its work: those of other services that have a port or that it
+// depends on, and Trial's own servers.
+func (w *World) dependencies(machine string) []string {
+	names, m := []string{spec.EndpointNode, spec.RegistryNode}, w.Machine(machine)
+	if m == nil {
+		return nil
+	}
+	for _, o := range w.Machines {
+		needed := slices.ContainsFunc(m.Service.After, func(need program.Need) bool { return need.Service == o.Service })
+		if o.Service != m.Service && (needed || o.Service.Port != 0) {
+			names = append(names, o.Name())
+		}
+	}
+	return names
+}
+
+// Crashes returns the failures of programs that no fault has caused.
+func (w *World) Crashes() (crashes []promise.Crash) {
+	for _, m := range w.Machines {
+		for _, e := range m.Exits {
+			if e.Failed() {
+				crashes = append(crashes, promise.Crash{At: e.At, Machine: m.Name(), Why: e.String()})
+			}
+		}
+	}
+	return crashes
+}
+
+// printedBy returns the output of a machine's programs.
+func (w *World) printedBy(machine string) (lines []promise.Printed) {
+	for _, l := range w.Programs.Output {
+		if l.Machine == machine && l.Stream != 0 {
+			lines = append(lines, promise.Printed{At: l.At, Text: l.Text})
+		}
+	}
+	return lines
+}
+
+// OnTrial returns the first machine of each service that is no dependency.
+func (w *World) OnTrial() (names []string) {
+	for _, v := range w.Spec.Services {
+		if !v.Single {
+			names = append(names, v.Machines()[0])
+		}
+	}
+	return names
+}
+
+// excerptOf selects the output that belongs to the failure of a check. That is the output before a crash since its record, best of
+// the machine that had the record. Without faults it is also the output during the work on the record.
+func (w *World) excerptOf(b *promise.Check) Excerpt {
+	machine, from, to := b.Work()
+	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= b.Record().At })
+	if own := xslices.Filter(crashes, func(c promise.Crash) bool { return c.Machine == machine }); len(own) > 0 {
+		crashes = own
+	}
+	if len(crashes) > 0 {
+		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
+		return Excerpt{Machine: first.Machine, From: min(from, b.Record().At), To: first.At}
+	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.Faults) == 0 {
+		return Excerpt{machine, from, to}
+	}
+	return Excerpt{}
+}
+
+// Activity tells how far the programs have come.
+func (w *World) Activity(f *spec.Promise) string {
+	if repeated := w.Witness.RepeatedError(w.Spec.MachineNames(), 0); repeated != "" {
+		return repeated + ". " + w.farthest(f)
+	}
+	return w.farthest(f)
+}
+
+func (w *World) farthest(f *spec.Promise) string {
+	var written []string
+	for _, b := range w.Witness.Tap.SentBatches() {
+		written = xslices.AppendNew(written, b.Topic)
+	}
+	switch waiting := w.Machines[len(w.Machines)-1].Waiting(); {
+	case !w.Witness.Tap.Connected():
+		text := fmt.Sprintf("No program has connected to a broker. The address is in %s and in {{brokers}}, and localhost:9092 works, too", program.BrokerVariables[0])
+		if len(waiting) > 0 {
+			text += ". These threads wait without a timeout: " + strings.Join(xslices.Union(waiting), ", ")
+		}
+		return text
+	case w.Witness.Unread(f.From):
+		return "The programs have connected to the brokers, but do not read all partitions of " + f.From
+	case slices.Contains(written, f.Topic):
+		return "The programs have sent records to " + f.Topic + ", but a read_committed consumer has got none of them"
+	case len(written) > 0:
+		return "The programs have written to " + phrase.List(written, "and")
+	}
+	return "The programs have written to no topic. If they need other records than Trial's default, describe them with --value or --load"
+}
+
+// unimportant matches the files that no program keeps its state in.
+var unimportant = regexp.MustCompile(`^/(tmp|var/tmp|run|dev|proc)/|\.(pyc|log|pid|lock)$|/__pycache__|/\.cache/`)
+
+// noteLostFiles says which files a restart has lost. A service that keeps its state there is not to blame.
+func (w *World) noteLostFiles() {
+	for _, m := range w.Machines {
+		var lost []string
+		for _, path := range m.Lost {
+			if rel := strings.TrimPrefix(path, m.Service.Dir+string(filepath.Separator)); !unimportant.MatchString(rel) {
+				lost = append(lost, rel)
+			}
+		}
+		if len(lost) > 0 {
+			w.Note(fmt.Sprintf("at a restart %s has lost what it had written outside its volumes, as a container does: %s. "+
+				"If it needs that, and keeps it in production, name the directory as a volume",
+				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
+			return
+		}
+	}
+}
+
+// noteOldClients names the requests for which the brokers have closed the connections of a service. Its client gets no error code.
+func (w *World) noteOldClients() {
+	if w.Spec.OtherEngine() {
+		return
+	}
+	for _, machine := range w.OnTrial() {
+		if old := removedVersions(w.Witness.Tap.UseOf(machine).Oldest); len(old) > 0 {
+			w.Note(fmt.Sprintf("%s has sent %s, which Kafka 4 answers by closing the connection (KIP-896). "+
+				"Update its client, or try older brokers, as with --engine kafka:3.9.0", machine, phrase.List(old, "and")))
+		}
+	}
+}
+
+// removedVersions returns those of the sent requests that are too old for Trial's brokers.
+func removedVersions(sent map[kmsg.Key]int16) (list []string) {
+	for _, key := range slices.Sorted(maps.Keys(sent)) {
+		if version := sent[key]; version >= 0 && version < kafka.OldestVersion(int16(key)) {
+			list = append(list, fmt.Sprintf("%s v%d", key.Name(), version))
+		}
+	}
+	return list
+}

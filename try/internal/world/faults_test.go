@@ -1,0 +1,35 @@
+package world
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/faults"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/spec"
+)
+
+func TestFaultsThatHaveNotHappenedAsWrittenAreListed(t *testing.T) {
+	given, err := service.ParseSchedule("1s kill app-1 for 5s; 2s kill app-1 for 1s; 3s stall app-1 for 1s / 1s kill db after commit for 1s",
+		func(string, faults.Fault) error { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, hit := &World{Config: Config{Spec: &spec.Spec{Schedule: given}, Seed: 7}}, promise.Faults{{Text: "kill"}}
+	w.Injector.Injections = []*rounds.Injection{
+		{Fault: given[0][0], Place: service.Place{Round: 1}, Hits: hit},
+		{Fault: given[0][1], Place: service.Place{Round: 1}, Why: []string{"it is down"}},
+		{Fault: given[0][2], Place: service.Place{Round: 1}},
+		{Fault: given[1][0], Place: service.Place{Round: 2}, Hits: hit, Why: []string{"no moment"}},
+	}
+	want := []SkippedFault{{7, 1, "2s kill app-1 for 1s", "it is down", false, true}, {7, 2, "1s kill db after commit for 1s", "no moment", true, true}}
+	if early := w.skippedFaults(false); !slices.Equal(early, want) {
+		t.Errorf("%+v, want %+v", early, want)
+	}
+	if all := w.skippedFaults(true); len(all) != 3 || all[1].Happened || !strings.Contains(all[1].Why, "did not occur") {
+		t.Errorf("a complete run must also list the fault that still waits: %+v", all)
+	}
+}

@@ -1,0 +1,54 @@
+package world
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+)
+
+// passwords returns what may be the password of a machine.
+func (w *World) passwords(m *program.Machine) iter.Seq[string] {
+	args, env := m.Service.Command(m)
+	return spec.Passwords(args, env, w.Programs.HostFiles)
+}
+
+// noteLogins says why the logins of a machine fail.
+func (w *World) noteLogins() {
+	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.LoginError != "" }); i >= 0 {
+		w.Note(fmt.Sprintf("%s cannot log in: %s. The key kafka of a file sets passwords, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
+			w.Machines[i].Name(), w.Machines[i].LoginError))
+	}
+}
+
+// killsAtLimit returns the ends of a machine's program at its memory limit.
+func killsAtLimit(m *program.Machine) []program.Exit {
+	return xslices.Filter(m.Exits, func(e program.Exit) bool { return e.Status.Limit != 0 })
+}
+
+// noteMemory names the services that were killed at their limits, and those whose limits do not apply.
+func (w *World) noteMemory() {
+	for _, m := range w.Machines {
+		if s := m.Service; s.MemoryLimit != 0 && w.RealTime {
+			w.Note("the memory limit of " + s.Name + " applies only in virtual time")
+		} else if len(killsAtLimit(m)) > 0 && w.Failure == nil {
+			w.Note(fmt.Sprintf("%s was killed at its memory limit of %d MB; that counts as a crash", s.Name, s.MemoryLimit>>20))
+		}
+	}
+}
+
+// CheckMemory checks promise.WithinMemory for the services on trial.
+func (w *World) CheckMemory() {
+	for _, m := range w.Machines {
+		kills := xslices.Map(killsAtLimit(m), func(e program.Exit) promise.Crash {
+			return promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()}
+		})
+		if text := promise.KilledByBacklog(kills, w.Faults); text != "" && !m.Service.Dependency {
+			w.Fail(Failure{Key: promise.WithinMemory, Promise: promise.WithinMemory, Text: text, Round: w.Rounds, Suspect: []string{m.Name()}})
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package world
+
+import (
+	"slices"
+	"time"
+
+	"trial/sim/program"
+	"trial/try/internal/project"
+	"trial/try/internal/spec"
+)
+
+// addProjectNames gives the machines and Trial's own nodes the host names and the published ports of the Compose file.
+func (w *World) addProjectNames() {
+	p, programs := w.Spec.Project, w.Programs
+	if p == nil {
+		return
+	}
+	at := func(host string, port uint16) program.Endpoint { return program.Endpoint{Host: host, Port: port} }
+	registry := at(spec.RegistryNode, spec.RegistryPort)
+	programs.Alias(program.Localhost, project.HostAliases...)
+	programs.Alias(program.Cluster, p.Cluster.Hosts...)
+	for _, port := range p.Cluster.LocalPorts {
+		programs.Publish(port, program.Cluster)
+	}
+	for _, port := range p.Cluster.RegistryPorts {
+		programs.Route(at(spec.RegistryNode, port), registry)
+		programs.Route(at(program.Cluster, port), registry) // Redpanda is both
+	}
+	for _, c := range p.Services {
+		target := w.Spec.StandIn(c)
+		programs.Alias(target, c.Names...)
+		for outer, inner := range c.Published {
+			switch {
+			case target == spec.RegistryNode, target == program.Cluster && slices.Contains(p.Cluster.RegistryPorts, inner):
+				programs.Route(at(program.Localhost, outer), registry)
+			case target != program.Nowhere:
+				programs.Route(at(program.Localhost, outer), at(target, inner))
+			}
+		}
+	}
+}
+
+// A Compose file does not say which services are consumers or jobs. So each has some time to show it.
+const signLimit, afterSigns = 30 * time.Second, 5 * time.Second
+
+// AwaitProject waits until each service of a project has ended, listens, or has joined a group.
+func (w *World) AwaitProject() {
+	if w.Spec.Project == nil {
+		return
+	}
+	w.Await(signLimit, func() bool {
+		w.CheckStarts()
+		return !slices.ContainsFunc(w.Machines, func(m *program.Machine) bool {
+			return !m.Done() && m.Service.Port == 0 && len(w.Witness.Tap.UseOf(m.Name()).Groups) == 0
+		})
+	})
+	w.Sleep(afterSigns)
+	w.AwaitReady()
+}
+
+// KeepRunning lets the services that have not turned out to be jobs restart after any exit.
+func (w *World) KeepRunning() {
+	for _, v := range w.Spec.Services {
+		if v.MayComplete && !w.HasCompleted(v) {
+			w.Services[v.Name].Restart = program.Always
+		}
+		if w.HasCompleted(v) {
+			w.Note(v.Name + " has ended with status 0 before the faults, so it counts as a job")
+		}
+	}
+}
+
+// HasCompleted reports whether a service of a project has turned out to be a job.
+func (w *World) HasCompleted(v *spec.Service) bool {
+	return v.MayComplete && w.Services[v.Name].Machines()[0].Done()
+}

@@ -1,0 +1,270 @@
+package world
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/internal/xslices"
+	"trial/sim"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/report/recording"
+	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
+	"trial/try/internal/formats"
+	"trial/try/internal/spec"
+)
+
+// Config is what a world depends on.
+type Config struct {
+	Spec        *spec.Spec
+	Seed        uint64
+	Epoch       time.Time // the wall clock at the start of the cluster
+	RealTime    bool
+	NoShortcuts bool
+	// Hasty ends the waits for missing effects early. Shrinking uses it, and confirms its result without it.
+	Hasty bool
+	// Brisk is Hasty for the records that no group can read again. A search uses it, and confirms a failure without it.
+	Brisk bool
+	// WaitLimit, if it is not 0, ends each wait for a service so long after its last progress.
+	WaitLimit time.Duration
+	Patience  time.Duration
+	Hidden    []string // files that programs do not see
+	// Archives are by service. With MakesArchives the programs write them; see CollectArchives.
+	Archives      map[string]Archive
+	MakesArchives bool
+	Recorded      bool               // the cluster keeps what a timeline needs
+	Branch        *supervisor.Branch // nil in a cold run
+	Detour        *Detour            // nil if there is none, or if it was taken
+	Trace         func(supervisor.Event)
+	Debugger      program.Debugger // nil without one
+	Unwatched     bool             // no agent watches the code of the services
+}
+
+// World is the cluster and the programs of one run.
+type World struct {
+	Config
+	Outcome
+	Ctx       context.Context
+	Live      *cluster.Live
+	Stage     *cluster.Stage
+	Programs  *program.World
+	Witness   *promise.Witness
+	Recording recording.Recording
+	Injector  rounds.Injector
+	Services  map[string]*program.Service
+	Machines  []*program.Machine
+
+	Begins   []time.Duration // of the first records, and of each round
+	Calmed   time.Duration   // when the last fault has ended
+	Progress time.Duration   // when a record last got its effect
+	Rolled   bool            // a round has had a rollout
+	Waits    string          // for what, as the user is told
+	// Amend, unless it is nil, adds to the text of a failure. Its check may be nil.
+	Amend func(text string, b *promise.Check) string
+	// OnJump, unless it is nil, runs at each jump of the clocks, some seconds before the brokers delete what has expired.
+	OnJump func()
+
+	client   *program.Node
+	admin    *cluster.Admin // see adminClient
+	registry *formats.Registry
+	phase    string
+	status   status
+}
+
+// formingTakes is about the virtual time until the cluster is ready. It passes at once, also in real time.
+const formingTakes = 300 * time.Millisecond
+
+// New returns a world that is not open yet. The end of ctx ends its run.
+func New(ctx context.Context, c Config) *World {
+	if c.RealTime {
+		c.Epoch = time.Now().Add(-formingTakes)
+	}
+	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}}
+	r.Enter("the brokers start")
+	return r
+}
+
+// Open starts the cluster, and the node of the load's requests. The caller ends with Close, also after an error.
+func (w *World) Open(host rounds.Host) (err error) {
+	rec := &w.Recording
+	rec.Plan, err = w.Spec.Plan(w.Seed)
+	if err != nil {
+		return err
+	}
+	var options cluster.RunOptions
+	if w.Recorded {
+		options = rec.Options()
+	}
+	rec.Plan.Engine = w.inBranch(rec.Plan.Engine)
+	recorded := options.OnChange
+	options.OnChange = func(e checks.FaultEvent) {
+		w.changed(e)
+		if recorded != nil {
+			recorded(e)
+		}
+	}
+	w.Live, err = cluster.OpenLive(rec.Plan, options, w.Epoch.UnixMilli())
+	if err != nil {
+		return err
+	}
+	w.Stage = w.Live.Stage()
+	w.Witness = promise.Watch(w.Stage)
+	w.Injector = rounds.Injector{Stage: w.Stage, Host: host, OnEnd: w.faultEnded}
+	w.Stage.OnFault(w.Injector.Struck)
+	for at := clock.Instant(0); !w.Live.Ready(); at = at.Add(100 * clock.Millisecond) {
+		w.publish()
+		err := cmp.Or(w.Ctx.Err(), w.Live.Advance(at))
+		if err != nil || at > clock.Instant(5*clock.Minute) {
+			return fmt.Errorf("the cluster cannot create its topics: %w", cmp.Or(err, errors.New("its configs do not allow that")))
+		}
+	}
+	err = w.configureGroups()
+	if err != nil {
+		return err
+	}
+	w.Programs, err = program.Open(w.Live, w.programsConfig())
+	if err != nil {
+		return err
+	}
+	w.publish()
+	w.client, err = w.Programs.AddNode(spec.ClientNode)
+	return err
+}
+
+func (w *World) programsConfig() program.Config {
+	c := program.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
+		Shortcuts: program.AllShortcuts, Debugger: w.Debugger}
+	if w.NoShortcuts {
+		c.Shortcuts = program.NoShortcuts
+	}
+	for _, p := range w.Spec.Promises {
+		if p.Within > 0 && (c.Within == 0 || p.Within < c.Within) {
+			c.Within = p.Within
+		}
+	}
+	return c
+}
+
+// Close ends all processes.
+func (w *World) Close() {
+	if w.Programs != nil {
+		w.Programs.Close()
+	}
+	if w.Stage != nil {
+		w.Stage.Abandon()
+	}
+}
+
+// At calls f at a virtual time.
+func (w *World) At(at time.Duration, f func()) { w.Programs.At(at, f) }
+
+// Note adds a note for the report, unless the run has it already.
+func (w *World) Note(text string) { w.Notes = xslices.AppendNew(w.Notes, text) }
+
+// Abort ends the run without a verdict if err is not nil. The first error counts.
+func (w *World) Abort(err error) { w.Err = cmp.Or(w.Err, err) }
+
+// Now returns the time since the start of the cluster.
+func (w *World) Now() time.Duration { return w.Programs.Now() }
+
+// Over reports whether the run has ended early. Waits then return at once.
+func (w *World) Over() bool { return w.Err != nil || w.Failure != nil || w.Stage.Err() != nil }
+
+// Tick is the time between two checks of a condition.
+const Tick = 100 * time.Millisecond
+
+// Await runs until a condition holds. It returns false after the limit, and if the run is over.
+func (w *World) Await(limit time.Duration, done func() bool) bool {
+	for end := w.Now() + limit; !w.Over(); {
+		if done() {
+			return true
+		} else if w.Now() >= end {
+			break
+		}
+		w.publish()
+		err := cmp.Or(w.advance(min(w.Now()+Tick, end)), w.Ctx.Err())
+		if !errors.As(err, new(*sim.Violation)) { // Finish reports that
+			w.Abort(err)
+		}
+	}
+	return false
+}
+
+// Sleep lets time pass.
+func (w *World) Sleep(d time.Duration) { w.Await(d, func() bool { return false }) }
+
+// Fail ends the run with a failure, unless it is over.
+func (w *World) Fail(f Failure) {
+	if !w.Over() {
+		f.At = w.Now()
+		f.Text += w.changesText(&f)
+		if w.Amend != nil {
+			f.Text = w.Amend(f.Text, f.Check)
+		}
+		if f.Check == nil {
+			f.InCode = w.blameStop(&f)
+		}
+		w.Failure = &f
+	}
+}
+
+// Machine returns the machine of a service with a name, or nil.
+func (w *World) Machine(name string) *program.Machine {
+	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.Name() == name }); i >= 0 {
+		return w.Machines[i]
+	}
+	return nil
+}
+
+// AdminClient starts the client for changes of the cluster when it is first needed.
+func (w *World) AdminClient() (_ *cluster.Admin, err error) {
+	if w.admin == nil {
+		w.admin, err = w.Stage.Admin(plan.AdminName)
+	}
+	return w.admin, err
+}
+
+// configureGroups sets the configs of the groups, before any program starts.
+func (w *World) configureGroups() error {
+	if len(w.Spec.Groups) == 0 {
+		return nil
+	}
+	admin, err := w.AdminClient()
+	if err != nil {
+		return err
+	}
+	for _, g := range w.Spec.Groups {
+		asked := admin.SetGroupConfigs(g.Name, spec.SortedSettings(g.Configs)...)
+		for !asked.Done() { // the client has a time limit
+			if err := errors.Join(w.Ctx.Err(), w.Live.Advance(w.Stage.Now().Add(10*clock.Millisecond))); err != nil {
+				return fmt.Errorf("the cluster cannot set the configs of group %s: %w", g.Name, err)
+			}
+		}
+		if !asked.OK() {
+			return g.Errorf("the brokers refuse the configs of group %s: %v", g.Name, asked.Err)
+		}
+	}
+	return nil
+}
+
+// branchingDriver is the driver of each engine that engines.Load returns.
+type branchingDriver interface {
+	InBranch(*plan.Engine, *supervisor.Branch) *plan.Engine
+}
+
+// inBranch makes the brokers of another engine a part of the run's branch.
+func (w *World) inBranch(e *plan.Engine) *plan.Engine {
+	if e == nil || w.Branch == nil {
+		return e
+	}
+	return e.Driver.(branchingDriver).InBranch(e, w.Branch)
+}
