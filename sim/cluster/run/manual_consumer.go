@@ -109,7 +109,10 @@ func (l *consumerProgram) Boot(h engine.Host) {
 	l.c.node.Cluster.Workload.Started(h)
 	cfg := l.c.cfg
 	own := cfg.OnRecord
-	cfg.OnRecord = func(r *client.Record) { l.onRecord(r); own(r) }
+	cfg.OnRecord = func(r *client.Record) {
+		l.onRecord(r)
+		own(asSent(l.c.node.Cluster, r))
+	}
 	cfg.OnPosition, cfg.OnFetch, cfg.OnError = l.onPosition, l.onFetch, l.onError
 	k, err := client.NewConsumer(h, cfg)
 	if err != nil {
@@ -161,7 +164,7 @@ func (l *consumerProgram) onRecord(r *client.Record) {
 	e := delivered(l.c.node.Cluster, r)
 	e.Session, e.Committed = l.session(r.Topic, r.Partition).id, l.c.cfg.ReadCommitted
 	l.add(e)
-	l.c.records = append(l.c.records, recordOf(r, l.h.Now()))
+	l.c.records = append(l.c.records, recordOf(l.c.node.Cluster, r, l.h.Now()))
 }
 
 // delivered returns the event for a record that a client has received.
@@ -172,8 +175,22 @@ func delivered(w *world.Cluster, r *client.Record) history.Event {
 	return workload.Observed(history.Delivered, r)
 }
 
-func recordOf(r *client.Record, at clock.Instant) Record {
-	return Record{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Key: copied(r.Key), Value: copied(history.UnwrapPayload(r.Value)), At: at}
+// asSent returns a record as the caller has sent it, without the payload by which checkers identify it. The result
+// aliases r.
+func asSent(w *world.Cluster, r *client.Record) *client.Record {
+	if w.SharesTopics() {
+		return r
+	}
+	plain := *r
+	plain.Value = history.UnwrapPayload(r.Value)
+	if len(r.Headers) > 0 && r.Headers[0].Key == history.Identity {
+		plain.Headers = r.Headers[1:]
+	}
+	return &plain
+}
+
+func recordOf(w *world.Cluster, r *client.Record, at clock.Instant) Record {
+	return Record{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Key: copied(r.Key), Value: copied(asSent(w, r).Value), At: at}
 }
 
 func (l *consumerProgram) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {

@@ -282,7 +282,7 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	e := delivered(l.g.node.Cluster, r)
 	e.Session, e.Committed = p.session, l.g.cfg.Consumer.ReadCommitted
 	l.add(e)
-	in := polledRecord{recordOf(r, l.h.Now()), e.Record, r.LeaderEpoch}
+	in := polledRecord{recordOf(l.g.node.Cluster, r, l.h.Now()), e.Record, r.LeaderEpoch}
 	if !l.g.cfg.ManualPoll {
 		l.process(p, in)
 		return

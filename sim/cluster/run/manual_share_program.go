@@ -95,7 +95,7 @@ func (l *shareProgram) onError(err error, fatal bool) {
 // received keeps the records of a poll.
 func (l *shareProgram) received(held []*client.ShareRecord) (records []ShareRecord) {
 	for _, r := range held {
-		records = append(records, ShareRecord{recordOf(&r.Record, l.c.s.Now()), r.DeliveryCount, r})
+		records = append(records, ShareRecord{recordOf(l.c.node.Cluster, &r.Record, l.c.s.Now()), r.DeliveryCount, r})
 	}
 	l.c.records = append(l.c.records, records...)
 	return records
