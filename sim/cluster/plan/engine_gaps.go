@@ -165,7 +165,10 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 	if p.Engine.IsEnsemble() {
 		return ensembleRefuses(f)
 	}
-	needs := []string{actionNeeds[f.Action], changeNeeds[f.After.Kind], eventNeeds[f.Before.What], classNeeds(strings.TrimSuffix(f.Class, "-answer"))}
+	needs := []string{actionNeeds[f.Action], changeNeeds[f.After.Kind], eventNeeds[f.Before.What]}
+	if f.Class != HeartbeatClass || slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
+		needs = append(needs, classNeeds(strings.TrimSuffix(f.Class, AnswerSuffix)))
+	}
 	for _, s := range f.Steps {
 		needs = append(needs, eventNeeds[s.Event.What], classNeeds(strings.TrimSuffix(s.Event.Class, AnswerSuffix)))
 	}

@@ -59,6 +59,12 @@ const (
 	QuorumFetchClass = "quorum-fetch" // of controllers and brokers, for the metadata log
 )
 
+// HeartbeatClass has the heartbeats of a node: those of a broker to the controller, or those of a client in any kind of group.
+const HeartbeatClass = "heartbeat"
+
+// MemberHeartbeats are the API keys of the heartbeats in classic, consumer, share and streams groups.
+var MemberHeartbeats = []int16{12, 68, 76, 88}
+
 // Classes of the heartbeats of group members.
 const (
 	GroupHeartbeatClass    = "group-heartbeat"          // with the classic protocol

@@ -32,19 +32,51 @@ func LateProbe(class string, after faults.ChangeKind) string {
 	return "late." + class + "." + string(after)
 }
 
-// validateMessageTriggers refuses a trigger that waits for an unknown class, because its fault would never begin.
-func (p *Plan) validateMessageTriggers() error {
+// validateClasses refuses an unknown class of messages, because its fault would have no effect.
+func (p *Plan) validateClasses() error {
 	for _, f := range p.Faults {
-		for _, s := range f.Steps {
-			if s.Event.What != faults.Message {
-				continue
-			}
-			known := xslices.Map(RequestClasses, func(c HoldClass) string { return c.Name })
-			known = append(known, ReplicationClass, QuorumFetchClass, ZooKeeperWriteClass, PeerClass)
-			if !slices.Contains(known, strings.TrimSuffix(s.Event.Class, AnswerSuffix)) {
-				return fmt.Errorf("fault %q: unknown class %q; known are %s, each also with %s", f.When()+" "+f.String(), s.Event.Class, strings.Join(known, ", "), AnswerSuffix)
-			}
+		if err := CheckClasses(f); err != nil {
+			return fmt.Errorf("fault %q: %w", f.When()+" "+f.String(), err)
 		}
 	}
 	return nil
+}
+
+// CheckClasses returns an error if a fault delays or awaits messages of an unknown class.
+func CheckClasses(f faults.Fault) error {
+	var named []string
+	if f.Action == faults.Hold || f.Action == faults.Late {
+		named = append(named, f.Class)
+	}
+	for _, s := range f.Steps {
+		if s.Event.What == faults.Message {
+			named = append(named, s.Event.Class)
+		}
+	}
+	for _, class := range named {
+		known := xslices.Map(RequestClasses, func(c HoldClass) string { return c.Name })
+		known = append(known, ReplicationClass, QuorumFetchClass, ZooKeeperWriteClass, PeerClass)
+		if !slices.Contains(known, strings.TrimSuffix(class, AnswerSuffix)) {
+			return fmt.Errorf("unknown class %q; known are %s, each also with %s", class, strings.Join(known, ", "), AnswerSuffix)
+		}
+	}
+	return nil
+}
+
+// SendersOf returns the nodes that can send the messages of a known class.
+func SendersOf(class string) Senders {
+	c := xslices.Find(RequestClasses, func(c *HoldClass) bool { return c.Name == class })
+	switch {
+	case class == HeartbeatClass:
+		return FromAll
+	case c == nil: // a response, or a class without an API key
+		return FromBrokers
+	}
+	return c.From
+}
+
+// NamesBrokers reports whether a target stands for brokers or controllers, and not for clients.
+func NamesBrokers(p *Plan, t faults.Target) bool {
+	roles := []string{faults.Leader, faults.Follower, faults.Controller, faults.Rest, faults.Zone}
+	return slices.Contains(roles, t.Node) || slices.Contains(p.BrokerNames(), t.Node)
 }

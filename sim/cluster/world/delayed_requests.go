@@ -41,7 +41,7 @@ func (t *holdTracker) hold(node engine.NodeID, class string, by clock.Duration) 
 			if c.fetch != nil && k == c.key {
 				fetches[p] = from < FirstClientID && c.fetch(frame)
 			}
-			return !c.answer && from == node && k == c.key && (c.fetch == nil || fetches[p])
+			return !c.answer && from == node && c.hasKey(from, k) && (c.fetch == nil || fetches[p])
 		}
 		if !c.answer || from != node || len(frame) < 4 {
 			return false

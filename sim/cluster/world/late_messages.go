@@ -21,9 +21,11 @@ var (
 
 // messageClass finds the requests or the responses of a class.
 type messageClass struct {
-	key    int16
-	answer bool
-	fetch  func(frame []byte) bool // nil, or which fetch requests belong to the class
+	key int16
+	// memberKeys replace key for the requests of clients, unless they are nil.
+	memberKeys []int16
+	answer     bool
+	fetch      func(frame []byte) bool // nil, or which fetch requests belong to the class
 	// pending are the requests whose responses belong to the class.
 	pending map[pendingRequest]bool
 
@@ -44,6 +46,10 @@ func newMessageClass(p *plan.Plan, name string) (*messageClass, bool) {
 	switch name {
 	case plan.ZooKeeperWriteClass, plan.PeerClass:
 		c.foreign = name
+	case plan.HeartbeatClass:
+		if !c.answer {
+			c.memberKeys = plan.MemberHeartbeats
+		}
 	case plan.ReplicationClass:
 		c.key, c.fetch = int16(kmsg.Fetch), isReplicaFetch
 	case plan.QuorumFetchClass:
@@ -60,6 +66,14 @@ func newMessageClass(p *plan.Plan, name string) (*messageClass, bool) {
 	return c, c.key >= 0 || c.foreign != ""
 }
 
+// hasKey reports whether the class has the requests of a node with this API key.
+func (c *messageClass) hasKey(from engine.NodeID, key int16) bool {
+	if c.memberKeys != nil && from >= FirstClientID {
+		return slices.Contains(c.memberKeys, key)
+	}
+	return key == c.key
+}
+
 // has reports whether a frame belongs to the class. It must be called for every frame.
 func (c *messageClass) has(f *sim.Frame) bool {
 	if c.foreign != "" {
@@ -71,7 +85,7 @@ func (c *messageClass) has(f *sim.Frame) bool {
 		}
 		return c.answers(pendingRequest{f.To, f.Conn, binary.BigEndian.Uint32(f.Data)})
 	}
-	if len(f.Data) < 8 || int16(binary.BigEndian.Uint16(f.Data)) != c.key || c.fetch != nil && (f.From >= FirstClientID || !c.fetch(f.Data)) {
+	if len(f.Data) < 8 || !c.hasKey(f.From, int16(binary.BigEndian.Uint16(f.Data))) || c.fetch != nil && (f.From >= FirstClientID || !c.fetch(f.Data)) {
 		return false
 	}
 	if c.answer {
