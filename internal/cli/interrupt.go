@@ -66,7 +66,7 @@ func OutliveOutput() (stop func()) {
 }
 
 // UnlessInterrupted returns the result of a step that takes no context, such as a download.
-// After the end of ctx it returns errInterrupted, and leaves the step to end with the process.
+// After the end of ctx it returns ErrInterrupted, and leaves the step to end with the process.
 func UnlessInterrupted[T any](ctx context.Context, step func() (T, error)) (T, error) {
 	var result, none T
 	done := make(chan error, 1)

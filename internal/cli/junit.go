@@ -22,7 +22,7 @@ type JUnitFile struct {
 	Written bool   // it has the result
 }
 
-// Add gives a command the flag. The command writes its result with write. Any other end of it
+// Add gives a command the flag. The command writes its result with Write. Any other end of it
 // leaves a case with an error.
 func (j *JUnitFile) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&j.Name, "junit", "", "also write the result as JUnit XML to this `FILE`")
@@ -46,6 +46,7 @@ func (j *JUnitFile) end(cmd *cobra.Command, err error) error {
 	return err
 }
 
+// Write replaces the file with the result, if the flag was given.
 func (j *JUnitFile) Write(result func(io.Writer) error) error {
 	if j.Name == "" {
 		return nil

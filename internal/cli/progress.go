@@ -43,7 +43,7 @@ const (
 	mostProgress  = time.Minute
 )
 
-// StartProgress begins to report. The caller ends it with end.
+// StartProgress begins to report. The caller ends it with End.
 func StartProgress(out io.Writer, total int, of string) *Progress {
 	p := &Progress{out: out, total: total, of: of, start: time.Now(), ended: make(chan struct{})}
 	if f := terminalOf(out); f != nil {
@@ -55,7 +55,7 @@ func StartProgress(out io.Writer, total int, of string) *Progress {
 	return p
 }
 
-// StartStatus is startProgress for a command whose steps are slow, so that what it does now says more than a bar.
+// StartStatus is StartProgress for a command whose steps are slow, so that what it does now says more than a bar.
 func StartStatus(out io.Writer, total int, of string) *Progress {
 	p := &Progress{out: out, total: total, of: of, start: time.Now(), ended: make(chan struct{})}
 	p.status = terminalOf(out)

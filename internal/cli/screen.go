@@ -24,6 +24,7 @@ type Screen struct {
 	colours  *escape.Writer // w if colours are used, else nil
 }
 
+// NewScreen returns the screen for an output of Execute.
 func NewScreen(w io.Writer) *Screen {
 	s := &Screen{W: w, Width: LineWidth}
 	f := terminalOf(w)
@@ -42,7 +43,7 @@ func NewScreen(w io.Writer) *Screen {
 	return s
 }
 
-// terminalOf returns the terminal that an output of execute writes to, or nil if there is none.
+// terminalOf returns the terminal that an output of Execute writes to, or nil if there is none.
 func terminalOf(w io.Writer) *os.File {
 	if e, ok := w.(*escape.Writer); ok {
 		if f, ok := e.Raw().(*os.File); ok && term.IsTerminal(int(f.Fd())) {
@@ -55,6 +56,7 @@ func terminalOf(w io.Writer) *os.File {
 // Colour is the code of a colour or of a font weight in terminals (ECMA-48, SGR).
 type Colour string
 
+// The colours.
 const (
 	Red   Colour = "1;31"
 	Green Colour = "32"
@@ -62,6 +64,7 @@ const (
 	Bold  Colour = "1"
 )
 
+// Paint returns a text in a colour, if the screen has colours.
 func (s *Screen) Paint(c Colour, text string) string {
 	if s.colours == nil || text == "" {
 		return text

@@ -23,7 +23,7 @@ import (
 )
 
 // Module is the path of this module. It is different in a release.
-var Module = strings.TrimSuffix(reflect.TypeFor[Tree]().PkgPath(), "/internal/tidy")
+var Module = strings.TrimSuffix(reflect.TypeFor[Tree]().PkgPath(), "/internal/dev/tidy")
 
 // File is one parsed Go file of the module.
 type File struct {

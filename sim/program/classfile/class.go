@@ -1,4 +1,4 @@
-// Package classfile reads the class files of JVMs, and inserts calls into their methods.
+// Package classfile (internal) reads the class files of JVMs, and inserts calls into their methods.
 //
 // It knows only what that needs. It copies all other parts, so it also reads the classes of later versions of Java.
 //

@@ -2,6 +2,8 @@
 //
 // The cache has a directory for each layer. Its files have numbers for names, and an index has their paths, links, owners and
 // modes. So no name in a layer ever reaches the file system of the host, and unpacking needs no privileges.
+//
+// Not here: running an image (sim/program).
 package oci
 
 import (

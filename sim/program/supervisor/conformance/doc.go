@@ -1,4 +1,4 @@
-// Package conformance compares the supervisor with Linux, by the tests of Go's standard library and of CPython. It has only tests:
+// Package conformance (internal) compares the supervisor with Linux, by the tests of Go's standard library and of CPython. It has only tests:
 //
 //	go test -count=1 -tags full -timeout 2h -v ./sim/program/supervisor/conformance
 //
