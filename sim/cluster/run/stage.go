@@ -371,7 +371,7 @@ func (s *Stage) Finish() Result {
 	if s.finished {
 		return s.result
 	}
-	if s.err == nil {
+	if s.err == nil && !s.run.Frozen() { // frozen brokers would miss all deadlines of a recovery
 		s.endFaults()
 		s.run.conclude()
 	}

@@ -263,3 +263,13 @@ func TestAnAdminOnAStage(t *testing.T) {
 		t.Errorf("%s, acked %d", r.Sentence(), r.Acked)
 	}
 }
+
+func TestAFrozenClusterDoesNotHaveToRecover(t *testing.T) {
+	s := stage(t, still(t, "orders"))
+	ok(t, s.Kill("n1"))
+	Freeze(s)
+	frozenAt := s.Now()
+	if res := s.Finish(); len(res.Violations) > 0 || s.Now() != frozenAt {
+		t.Errorf("frozen at %v and finished at %v: %v", frozenAt, s.Now(), res.Violations)
+	}
+}

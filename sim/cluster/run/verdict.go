@@ -37,7 +37,7 @@ func (r *run) result() Result {
 	}
 	res := r.counted()
 	v := r.Violation()
-	whole := v == nil && !r.stopped() && r.o.Until == 0
+	whole := v == nil && !r.stopped() && r.o.Until == 0 && !r.Frozen()
 	external, unchecked := r.external(whole)
 	report := r.panel.End(panel.End{
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
