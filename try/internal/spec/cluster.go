@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/input"
+	"trial/net/simnet"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -38,6 +39,7 @@ func (s *Spec) Plan(seed uint64) (cluster.Plan, error) {
 	}
 	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn = nil, slices.Clone(topics), nil, nil, true, 2
 	p.Kafka = s.Release
+	p.Net.TCPTimeout = simnet.DefaultLimits().UserTimeout // plans draw a few seconds, which no Linux has
 	if err := cluster.Override(&p, cluster.Options{Set: SortedSettings(configs)}); err != nil {
 		return p, input.Errorf("the cluster is not valid: %w", err)
 	}
