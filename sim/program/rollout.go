@@ -13,6 +13,8 @@ type Strategy struct {
 	// MaxSurge is the number of further machines during a rollout, and MaxUnavailable how many fewer than the replicas may be
 	// available. A service with volumes and a dependency get no further machines.
 	MaxSurge, MaxUnavailable int
+	// Overlaps starts a new machine while an old one terminates, also without a surge. A Deployment does not count terminating pods.
+	Overlaps bool
 	// MinReady is how long a new machine must be ready before the rollout continues.
 	MinReady time.Duration
 	// LastFirst replaces the machines in the order of a StatefulSet. With OrderedStart, the first start of a machine waits until
@@ -34,12 +36,17 @@ type rollout struct {
 	s                     *Service
 	begun, cancelled      bool
 	left, replaced, surge []*Machine
+	mayGrow               bool // the service can have further machines
+	// standIn runs the new release in place of slow, the first machine that takes long to terminate; see overlap.
+	standIn, slow *Machine
 }
 
 const (
 	rollEvery = 500 * time.Millisecond
 	// leastMinReady stands for the time in which a real cluster schedules the next pod and pulls its image.
 	leastMinReady = 5 * time.Second
+	// quickestStart is that time if the node has the image.
+	quickestStart = time.Second
 )
 
 // Roll begins rollouts, one after the other. They wait for earlier ones to the same release, and cancel those to the other.
@@ -63,7 +70,7 @@ func (w *World) Rolling() (*Machine, time.Duration) {
 		return nil, w.rolledAt
 	}
 	r := w.rollouts[0]
-	all := slices.Concat(r.surge, r.replaced, r.Machines)
+	all := slices.Concat(r.further(), r.replaced, r.Machines)
 	return all[max(slices.IndexFunc(all, r.awaits), 0)], w.rolledAt
 }
 
@@ -83,10 +90,11 @@ func (r *rollout) advance(w *World) bool {
 	if !r.begun && !r.cancelled {
 		r.begin(w)
 	}
-	stopping := func(m *Machine) bool { return m.replacing && w.live.Stage().Up(m.name) }
-	if !r.recreates() || !slices.ContainsFunc(r.replaced, stopping) {
+	r.overlap(w)
+	if !r.recreates() || !slices.ContainsFunc(r.replaced, (*Machine).terminates) {
 		for _, m := range r.replaced {
-			if m.replacing && !stopping(m) {
+			hasStandIn := m == r.slow && !r.standIn.removed
+			if m.replacing && !m.terminates() && !hasStandIn {
 				m.stopAsked, w.rolledAt = false, w.Now()
 				w.live.StartGuest(m.index)
 			}
@@ -103,6 +111,36 @@ func (r *rollout) advance(w *World) bool {
 		r.left = r.left[1:]
 	}
 	return false
+}
+
+// terminates reports whether a rollout has stopped the machine, and it has not ended yet.
+func (m *Machine) terminates() bool { return m.replacing && m.w.live.Stage().Up(m.name) }
+
+// overlap starts the stand-in. Machines keep their names, so the stand-in later gives way to the slow machine, as in a second rollout.
+func (r *rollout) overlap(w *World) {
+	if r.standIn != nil {
+		if r.cancelled || !r.slow.terminates() && !r.awaits(r.standIn) {
+			r.remove(w, r.standIn)
+		}
+		return
+	}
+	wanted := r.s.Strategy.Overlaps && r.mayGrow && len(r.surge) == 0 && !r.cancelled
+	i := slices.IndexFunc(r.replaced, (*Machine).terminates)
+	if !wanted || i < 0 || w.Now() < w.rolledAt+quickestStart {
+		return
+	}
+	r.standIn = r.addMachine(w)
+	if r.standIn != nil {
+		r.slow, w.rolledAt = r.replaced[i], w.Now()
+	}
+}
+
+// further returns the machines that the rollout has added.
+func (r *rollout) further() []*Machine {
+	if r.standIn != nil {
+		return []*Machine{r.standIn}
+	}
+	return r.surge
 }
 
 func (r *rollout) recreates() bool { return r.AtOnce || r.s.Strategy.Recreate || r.s.Job }
@@ -122,17 +160,26 @@ func (r *rollout) begin(w *World) {
 	if r.recreates() || len(s.Volumes) > 0 || s.Dependency {
 		return
 	}
+	r.mayGrow = true
 	for range min(s.Strategy.MaxSurge, len(r.left)) {
-		m, err := w.AddMachine(s, s.NextName())
-		if err != nil {
-			w.fail(fmt.Errorf("the rollout of %s cannot add a machine: %w", s.Name, err))
-			return
-		}
-		r.surge = append(r.surge, m)
-		if w.OnSurge != nil {
-			w.OnSurge(m)
+		m := r.addMachine(w)
+		if m != nil {
+			r.surge = append(r.surge, m)
 		}
 	}
+}
+
+// addMachine returns nil after it has failed the world.
+func (r *rollout) addMachine(w *World) *Machine {
+	m, err := w.AddMachine(r.s, r.s.NextName())
+	if err != nil {
+		w.fail(fmt.Errorf("the rollout of %s cannot add a machine: %w", r.s.Name, err))
+		return nil
+	}
+	if w.OnSurge != nil {
+		w.OnSurge(m)
+	}
+	return m
 }
 
 // awaits reports whether a new machine does not count as available yet.
@@ -180,14 +227,18 @@ func (m *Machine) requestStop() {
 
 // removeSurge stops the further machines for good. It reports whether they have ended.
 func (r *rollout) removeSurge(w *World) bool {
-	for _, m := range r.surge {
-		if !m.removed {
-			m.removed, m.done, m.ready, w.rolledAt = true, true, true, w.Now()
-			r.s.machines = slices.DeleteFunc(slices.Clone(r.s.machines), func(x *Machine) bool { return x == m })
-			m.requestStop()
-		}
+	for _, m := range r.further() {
+		r.remove(w, m)
 	}
-	return !slices.ContainsFunc(r.surge, (*Machine).Running)
+	return !slices.ContainsFunc(r.further(), (*Machine).Running)
+}
+
+func (r *rollout) remove(w *World, m *Machine) {
+	if !m.removed {
+		m.removed, m.done, m.ready, w.rolledAt = true, true, true, w.Now()
+		r.s.machines = slices.DeleteFunc(slices.Clone(r.s.machines), func(x *Machine) bool { return x == m })
+		m.requestStop()
+	}
 }
 
 // awaitsTurn reports whether the first start of a machine waits for the machine before it.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 func (c *fakeComputer) install() {}
@@ -52,6 +53,30 @@ func TestStrategies(t *testing.T) {
 		got := w.follow(s, 1, 40)
 		if m, _ := w.Rolling(); got != c.want || m != nil || s.NextName() == "app-3" && c.MaxSurge > len(c.volumes) {
 			t.Errorf("%s: %s; want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestANewMachineStartsWhileTheOldOneTerminates(t *testing.T) {
+	for _, c := range []struct {
+		overlaps bool
+		shutdown float64
+		want     string
+	}{
+		{true, 20.2, "1old, 1old 2new, 2new, 1new"},
+		{true, 0.2, "1old, , 1new"},
+		{false, 20.2, "1old, , 1new"},
+	} {
+		w := newFakeWorld(t)
+		s := &Service{Names: []string{"app-1"}, Previous: &Release{}, Grace: 30 * time.Second, Strategy: Strategy{MaxUnavailable: 1, Overlaps: c.overlaps}}
+		_, computer := w.pod(s)
+		w.until(1)
+		old := computer.processes[0]
+		old.onSignal = func() { old.exit(c.shutdown, 0) }
+		w.Roll(Rollout{Machines: s.Machines()})
+		got := w.follow(s, 1, 60)
+		if m, _ := w.Rolling(); got != c.want || m != nil {
+			t.Errorf("%+v: %s", c, got)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (x Share) of(replicas, remainder int) int {
 func (v *Service) RolloutStrategy() program.Strategy {
 	x := cmp.Or(v.Strategy, &Strategy{})
 	return program.Strategy{Recreate: x.Recreate, MaxSurge: x.MaxSurge.of(v.Replicas, 99), MaxUnavailable: x.MaxUnavailable.of(v.Replicas, 0),
-		MinReady: v.MinReady, LastFirst: v.StatefulSet != "", OrderedStart: v.OrderedStart}
+		Overlaps: v.Strategy != nil && !x.Recreate && v.StatefulSet == "", MinReady: v.MinReady, LastFirst: v.StatefulSet != "", OrderedStart: v.OrderedStart}
 }
 
 // IsPod reports whether the user has said that Kubernetes restarts the service.
@@ -99,8 +99,8 @@ func (s *Spec) completePlatform() error {
 		if err != nil {
 			return err
 		}
-		if v.RolloutStrategy().MaxSurge > 0 && len(v.Volumes) > 0 && !v.Single {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s: maxSurge is not simulated, because each replica of %s has its own volumes", v.Place, v.Name))
+		if v.RolloutStrategy().Overlaps && len(v.Volumes) > 0 && !v.Single {
+			s.Notes = append(s.Notes, fmt.Sprintf("%s: maxSurge is not simulated, and old and new pods do not overlap, because each replica of %s has its own volumes", v.Place, v.Name))
 		}
 	}
 	return nil

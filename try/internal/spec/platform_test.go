@@ -69,7 +69,7 @@ func TestAManifestGivesItsFacts(t *testing.T) {
 	if !reflect.DeepEqual(v.Probes, want) || v.Replicas != 5 || v.Grace != 45*time.Second || v.MemoryLimit != 3<<29 {
 		t.Errorf("%+v with %+v, %+v and %+v", v, v.Probes.Liveness, v.Probes.Readiness, v.Probes.PreStop)
 	}
-	if got := v.RolloutStrategy(); got != (program.Strategy{MaxSurge: 2, MaxUnavailable: 1, MinReady: 7 * time.Second}) {
+	if got := v.RolloutStrategy(); got != (program.Strategy{MaxSurge: 2, MaxUnavailable: 1, Overlaps: true, MinReady: 7 * time.Second}) {
 		t.Errorf("%+v", got)
 	}
 	if len(notes) != 1 || !strings.HasSuffix(notes[0], "k8s.yaml:10: of the Deployment prod-shop-app, Trial does not simulate initContainers, env, the limit of the CPU and the container envoy") {
