@@ -2,6 +2,7 @@ package program
 
 import (
 	_ "embed" // the agents
+	"io/fs"
 	"maps"
 	"path"
 
@@ -16,6 +17,8 @@ type agent struct {
 	files map[string][]byte // below filesAt
 	// prefix makes the runtime load it. Only the command of the service gets it, and no health check.
 	prefix supervisor.Prefix
+	// whyNot, unless it is nil, returns why a program must start without the agent, or "".
+	whyNot func(machine fs.FS, program string, args, env []string) string
 	// handle, unless it is nil, returns the reply to a message that only this agent sends, or "".
 	handle func(m *Machine, c supervisor.AgentCall, op, message string) string
 }
@@ -33,7 +36,8 @@ var (
 
 var agents = []agent{
 	jvmAgent,
-	{prefix: supervisor.Prefix{Variable: "PYTHONPATH", Value: path.Join(filesAt, "python"), Separator: ":"},
+	// Python loads only the first sitecustomize, and launchers such as opentelemetry-instrument bring their own.
+	{prefix: supervisor.Prefix{Variable: "PYTHONPATH", Value: path.Join(filesAt, "python"), Separator: ":", StaysFirst: true},
 		// A file in the place of the cache keeps Python from writing one, which would count as a file of the service.
 		files: map[string][]byte{"python/sitecustomize.py": pythonStart, "python/_trial_agent.py": pythonAgent, "python/__pycache__": {}}},
 	{prefix: supervisor.Prefix{Variable: "NODE_OPTIONS", Value: "--require " + path.Join(filesAt, "node/agent.cjs"), Separator: " "},
@@ -79,10 +83,20 @@ func (m *Machine) addAgentFiles(files map[string][]byte) {
 }
 
 func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
+	if !m.watches() {
+		return nil
+	}
 	for _, a := range agents {
-		if m.watches() {
-			prefixes = append(prefixes, a.prefix)
+		if a.whyNot != nil {
+			a.prefix.Refuses = func(machine fs.FS, program string, args, env []string) bool {
+				why := a.whyNot(machine, program, args, env)
+				if why != "" {
+					m.addProblem(path.Base(program) + " is not watched: " + why)
+				}
+				return why != ""
+			}
 		}
+		prefixes = append(prefixes, a.prefix)
 	}
 	return prefixes
 }

@@ -13,8 +13,8 @@ import (
 
 const jvmAgentFile = "agent.jar"
 
-var jvmAgent = agent{files: map[string][]byte{jvmAgentFile: jvmcode.Agent}, handle: (*Machine).onJVM,
-	prefix: supervisor.Prefix{Variable: toolOptions, Value: "-javaagent:" + filesAt + "/" + jvmAgentFile, Separator: " ", Refuses: jvmcode.RefusesAgents}}
+var jvmAgent = agent{files: map[string][]byte{jvmAgentFile: jvmcode.Agent}, handle: (*Machine).onJVM, whyNot: jvmcode.WhyNoAgent,
+	prefix: supervisor.Prefix{Variable: toolOptions, Value: "-javaagent:" + filesAt + "/" + jvmAgentFile, Separator: " "}}
 
 // jvmMessage is a message that only the agent for JVMs sends. That agent leaves the rewriting of classes to Trial.
 type jvmMessage struct {

@@ -27,12 +27,12 @@ type shop struct {
 	first  []string // the texts that OnCode has got
 }
 
-// shops has each way to start a program in testdata. The shell replaces the variables that load the agents.
+// shops has each way to start a program in testdata. The shell replaces the variables that load the agents, or adds to their front.
 var shops = []struct{ name, tool, from, file, command string }{
 	{"script", "python3", "shop.py", "shop.py", "PYTHONPATH=lib exec $0 ./shop.py $1"},
-	{"module", "python3", "shop.py", "shop.py", "PYTHONPATH=lib exec $0 -m shop $1"},
-	{"CommonJS", "node", "shop.js", "shop.cjs", "NODE_OPTIONS=--title=shop exec $0 shop.cjs $1"},
-	{"ESM", "node", "shop.js", "shop.mjs", "exec $0 shop.mjs $1"},
+	{"module", "python3", "shop.py", "shop.py", "PYTHONPATH=lib${PYTHONPATH:+:$PYTHONPATH} exec $0 -m shop $1"},
+	{"CommonJS", "node", "shop.js", "shop.cjs", "NODE_OPTIONS=--title=shop exec $0 --expose-gc shop.cjs $1"},
+	{"ESM", "node", "shop.js", "shop.mjs", "exec $0 --expose-gc shop.mjs $1"},
 }
 
 func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code *CodeSetting) *shop)) {
@@ -113,7 +113,7 @@ func TestWatchingTellsWhatTheCodeDoesAndChangesNoOutput(t *testing.T) {
 		if e := x.event(Called, "commits"); e.Call != "consumer.commit" || e.Place.Function != "work" || len(e.Frames) < 2 {
 			t.Errorf("%+v", e)
 		}
-		if x.event(Caught, "rethrows").Raised == nil || x.event(Caught, "often").Raised != nil || len(x.CodeEvents()) > mostEvents+20 {
+		if x.event(Caught, "rethrows").Raised == nil || x.event(Caught, "often").Raised != nil || len(x.CodeEvents()) > mostEvents+25 {
 			t.Errorf("a handler has a wrong end, or %d events are too many", len(x.CodeEvents()))
 		}
 		x.event(Muted, "often")

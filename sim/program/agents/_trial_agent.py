@@ -27,6 +27,7 @@ FLAGS_DESCRIPTOR = 0x7FFF7472
 STACK_SIGNAL = 63
 MOST_SITES = 1 << 17
 MOST_FRAMES = 8
+MOST_PRINTED = 500
 SITES_IN_MESSAGE = 400
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + "/"
 # These decorators compile the bytecode of a function, and would not understand a site.
@@ -419,6 +420,25 @@ def frames_text(frames: "list[tuple[FrameType, int]]") -> str:
     return "[" + ",".join([f'{{"path":{paths[f.f_code.co_filename]},"line":{n or 0},"function":"{f.f_code.co_name}"}}' for f, n in frames]) + "]"
 
 
+def is_printed_by_user(error: "Any") -> bool:
+    """Reports whether str(error) may call code of the user, as it does for the key of a KeyError."""
+    values = [error]
+    for _, value in zip(range(MOST_PRINTED), values):
+        kind = type(value)
+        if any(getattr(getattr(method, "__code__", None), "co_filename", "") in paths for method in (kind.__str__, kind.__repr__)):
+            return True
+        if issubclass(kind, BaseException):
+            values.extend((value.args, attributes(value)))
+        elif hasattr(kind, "__dataclass_fields__"):
+            values.append(attributes(value))
+        elif issubclass(kind, dict):
+            values.extend((*dict.keys(value), *dict.values(value)))
+        for container in (tuple, list, set, frozenset):
+            if issubclass(kind, container):
+                values.extend(container.__iter__(value))
+    return len(values) > MOST_PRINTED
+
+
 def error_text(error: "Any") -> str:
     kind, frames = type(error), []
     trace = error.__traceback__ if issubclass(kind, BaseException) else None
@@ -426,9 +446,8 @@ def error_text(error: "Any") -> str:
         if trace.tb_frame.f_code.co_filename in paths:
             frames.append((trace.tb_frame, trace.tb_lineno))
         trace = trace.tb_next
-    method = getattr(kind.__str__, "__code__", None)
     try:
-        if method and method.co_filename in paths:
+        if is_printed_by_user(error):
             message = " ".join([a for a in getattr(error, "args", ()) if type(a) is str])
         else:
             message = str(error)
@@ -461,8 +480,11 @@ def details(innermost: "FrameType", error: "Any", receiver: str) -> str:
         except Exception:  # noqa: BLE001, S110 - another thread has changed a value
             pass
         # Before Python 3.13 the frame keeps this copy of its variables, which would let objects live longer.
-        if frame.f_code.co_flags & 1 and type(variables) is dict and not {"locals", "vars", "exec"}.intersection(frame.f_code.co_names):
-            variables.clear()
+        code = frame.f_code
+        is_shared = sys.getrefcount(variables) > 3  # the program has it from locals()
+        if code.co_flags & 1 and type(variables) is dict and not is_shared:
+            for name in code.co_varnames + code.co_cellvars + code.co_freevars:
+                variables.pop(name, None)
     return text + values.record + ',"values":' + quote(" ".join(values.parts)[:1500])
 
 

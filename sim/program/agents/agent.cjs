@@ -104,25 +104,35 @@ function loads(reader, file) {
   return /\.[cm]?js$|\/[^./]+$/.test(file) && callers(reader, 1)[0]?.getFileName()?.startsWith("node:internal/modules/") && owns(file);
 }
 
+/** Replaces readFileSync for one call, or else until the loader of ECMAScript modules has taken it. @param {boolean} once */
+function hookReads(once) {
+  const read = fs.readFileSync;
+  /** @param {any} args */
+  function readFileSync(...args) {
+    const remove = () => fs.readFileSync === readFileSync && Object.assign(fs, { readFileSync: read });
+    if (once) remove();
+    const source = read.apply(fs, args);
+    const file = typeof source === "string" ? args[0] : fileOfURL(args);
+    if (typeof file !== "string" || !loads(readFileSync, file)) return source;
+    if (typeof source === "string") return watched(file, source);
+    remove();
+    return Buffer.from(watched(file, textOf(source)));
+  }
+  return Object.assign(fs, { readFileSync }).readFileSync;
+}
+
+/** Returns the file for the arguments of a read, if they are as those of the loader of ECMAScript modules. @param {any[]} args */
+const fileOfURL = (args) => args.length === 1 && args[0]?.protocol === "file:" && fileURLToPath(args[0]);
+
 /** Changes what the loader of CommonJS reads. A hook around the compilation would be a frame in stack traces. */
 function watchCommonJS() {
   const { _nodeModulePaths: paths, prototype } = Module;
   const compile = prototype._compile;
   /** @type {unknown} */
   let hook;
-  const hookNextRead = () => {
-    const read = fs.readFileSync;
-    /** @param {any} args */
-    function readFileSync(...args) {
-      if (fs.readFileSync === readFileSync) fs.readFileSync = read;
-      const source = read.apply(fs, args);
-      return typeof source === "string" && typeof args[0] === "string" && loads(readFileSync, args[0]) ? watched(args[0], source) : source;
-    }
-    hook = Object.assign(fs, { readFileSync }).readFileSync;
-  };
   // The loader calls this just before it reads a file.
   Module._nodeModulePaths = function (/** @type {string} */ folder) {
-    if (fs.readFileSync !== hook && !(guesses && folder.includes("/node_modules/"))) hookNextRead();
+    if (fs.readFileSync !== hook && !(guesses && folder.includes("/node_modules/"))) hook = hookReads(true);
     if (Module._extensions[".ts"] && prototype._compile === compile) {
       // A compiler such as ts-node passes its result here.
       prototype._compile = function (/** @type {string} */ source, /** @type {string} */ file, /** @type {unknown[]} */ ...more) {
@@ -134,9 +144,12 @@ function watchCommonJS() {
   };
 }
 
-/** Changes what the loader of ECMAScript modules reads. Its official hooks need a thread before Node 23.5. */
+/** Changes what the loader of ECMAScript modules reads. */
 function watchModules() {
-  if (Number.parseInt(process.versions.node, 10) >= 24) {
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  // In earlier versions any such hook takes require.cache from imported CommonJS, and breaks module.register.
+  const hooksWork = major >= 26 || (major === 24 && minor >= 16);
+  if (hooksWork) {
     Module.registerHooks({
       load(/** @type {string} */ url, /** @type {unknown} */ context, /** @type {Function} */ next) {
         const result = next(url, context);
@@ -146,11 +159,12 @@ function watchModules() {
     });
     return;
   }
+  if (major >= 24) hookReads(false);
   const promises = /** @type {any} */ (fs.promises);
   const read = promises.readFile;
   promises.readFile = function readFile(/** @type {any[]} */ ...args) {
     const result = read.apply(this, args);
-    const file = args.length === 1 && args[0]?.protocol === "file:" && fileURLToPath(args[0]);
+    const file = fileOfURL(args);
     return file && loads(readFile, file) ? result.then((/** @type {Buffer} */ source) => Buffer.from(watched(file, textOf(source)))) : result;
   };
 }
@@ -210,17 +224,17 @@ function valuesOf(variables) {
   return { values: parts.join(" ").slice(0, 1500), record: Object.keys(record).length === 3 ? record : undefined };
 }
 
-/** @param {Frame[]} frames @param {unknown} error @param {() => unknown[]} [variables] @param {boolean} [mayEscape] */
-function details(frames, error, variables, mayEscape = false) {
+/** @param {Frame[]} frames @param {unknown} error @param {unknown[]} [variables] @param {boolean} [mayEscape] */
+function details(frames, error, variables = [], mayEscape = false) {
   const result = { frames };
   try {
     Object.assign(result, { error: describe(error, mayEscape) });
-    Object.assign(result, valuesOf(variables?.() ?? []));
-  } catch {} // a variable has no value yet, or a getter of the error has failed
+    Object.assign(result, valuesOf(variables));
+  } catch {} // a getter of the error has failed
   return result;
 }
 
-/** @param {number} flag @param {() => unknown[]} [variables] @param {unknown} [error] */
+/** @param {number} flag @param {unknown[]} variables @param {unknown} [error] */
 function hit(flag, variables, error) {
   const { file, index, throws } = sites[flag];
   const value = flags[flag];
@@ -234,7 +248,7 @@ function raised(flag) {
   if (flags[flag] & DETAILS) send({ op: "raised", file: sites[flag].file, site: sites[flag].index });
 }
 
-/** Reports an error that ends an async function, unless one of the user awaits it. @param {number} flag @param {() => unknown[]} variables @param {unknown} error */
+/** Reports an error that ends an async function, unless one of the user awaits it. @param {number} flag @param {unknown[]} variables @param {unknown} error */
 function left(flag, variables, error) {
   const frames = flags[flag] & DETAILS ? framesAbove(left) : [];
   if (frames.length !== 1) return;
@@ -267,7 +281,7 @@ function printStacks(running) {
 
 // Start
 
-const { isMainThread } = require("worker_threads");
+const { isMainThread, parentPort } = require("worker_threads");
 const notable = new Set(send({ op: "hello", signal: STACK_SIGNAL_NUMBER, worker: !isMainThread }).split(" "));
 const guesses = send({ op: "settings" }) === "guess";
 if (!notable.has("") && !("__trial__" in globalThis)) {
@@ -279,7 +293,7 @@ if (!notable.has("") && !("__trial__" in globalThis)) {
     /** @this {Function} @returns {string} */
     toString() {
       const text = original.call(this === Function.prototype.toString ? original : this);
-      return text.includes("/*<*/") ? text.replace(/\/\*<\*\/.*?\/\*>\*\//g, "") : text;
+      return text.includes("/*<*/") ? text.replace(/\/\*<\*\/.*?(\/\*>\*\/|$)/g, "") : text; // an arrow function ends within its last insertion
     },
   }.toString;
   process.on("uncaughtExceptionMonitor", (error) => {
@@ -289,5 +303,5 @@ if (!notable.has("") && !("__trial__" in globalThis)) {
   });
   if (isMainThread) process.on(STACK_SIGNAL, () => printStacks([]));
   watchCommonJS();
-  watchModules();
+  if (isMainThread || parentPort) watchModules(); // the thread of module.register reads modules for a thread with other flags
 }

@@ -1,5 +1,8 @@
 // Puts the sites of agent.cjs into JavaScript. It only inserts text, and no line feed. A site stands behind the token before its
 // statement, so the columns of a statement that begins a line stay as they are.
+//
+// The closures of a scope share the variables that any of them uses. So a site has no closure, and reads a variable of an outer
+// function only if its own function does. Otherwise a timer that needs one variable would keep all others alive.
 "use strict";
 
 const fs = require("fs");
@@ -37,6 +40,7 @@ function locator(file, source, owns) {
 
 const WITHOUT_CODE = /^(Import|ExportAll|Function)Declaration$|^(Empty|Block)Statement$/;
 const JUMP = /^(Return|Break|Continue)Statement$/;
+const NAME_FIELDS = new Set(["key", "property", "label"]);
 const MOST_VARIABLES = 8;
 
 /** @param {any} node */
@@ -51,6 +55,22 @@ function namesOf(node) {
   if (!node) return [];
   if (node.type === "Identifier") return [node.name];
   return (node.declarations ?? node.properties ?? node.elements ?? [node.id ?? node.left ?? node.argument ?? node.value]).flatMap(namesOf);
+}
+
+/** Returns the names that a function uses, and declares nowhere. @param {any} root */
+function outerNames(root) {
+  const [used, declared] = [new Set(), new Set()];
+  for (const next = [root]; next.length > 0; ) {
+    const node = next.pop();
+    if (node.type === "Identifier") used.add(node.name);
+    for (const name of [node.id, node.param, ...(node.params ?? [])].flatMap(namesOf)) declared.add(name);
+    for (const [field, children] of Object.entries(node)) {
+      const isVariable = node.computed || !NAME_FIELDS.has(field);
+      if (isVariable) for (const child of childrenOf({ children })) next.push(child);
+    }
+  }
+  for (const name of declared) used.delete(name);
+  return used;
 }
 
 /** @param {any} node @returns {string} */
@@ -101,8 +121,15 @@ function rewrite(source, locate, notable) {
   const variables = () => {
     const names = [...new Set(scope.variables.slice().reverse())].slice(0, MOST_VARIABLES);
     // The parameters of a callback of kafkajs have the topic and the partition beside the message.
-    return `()=>[${names}${names.includes("topic") && names.includes("partition") ? ",{topic,partition}" : ""}]`;
+    return `[${names}${names.includes("topic") && names.includes("partition") ? ",{topic,partition}" : ""}]`;
   };
+
+  /** Returns a statement that gives variables to the agent. Reading one that has no value yet is an error.
+   * @param {string} name @param {Site} site @param {string} values @param {string} [error] */
+  function tell(name, site, values, error) {
+    const call = (/** @type {string} */ list) => `${name}(${site.flag},${list}${error ? `,${error}` : ""})`;
+    return values === "[]" ? call(values) : `try{${call(values)}}catch{${call("[]")}}`;
+  }
 
   /** Finds the notable calls and the awaits of a statement, without those of its inner statements. @param {any} node */
   function search(node, found = { calls: /** @type {string[]} */ ([]), awaits: false }) {
@@ -123,10 +150,10 @@ function rewrite(source, locate, notable) {
     return Object.assign(/** @type {Site} */ (sites.at(-1)), more?.handler && { throws: /\bthrow\b/.test(source.slice(node.start, node.end)) });
   }
 
-  /** Returns the expression that tests a flag. @param {Site} site @param {string} [error] */
+  /** Returns the statement that tests a flag. @param {Site} site @param {string} [error] */
   function probe(site, error) {
-    const more = site.handler || site.call ? `,${variables()}${error ? `,${error}` : ""}` : "";
-    return () => `__trial__[${site.flag}]&&__trial_hit__(${site.flag}${more})`;
+    const values = site.handler || site.call ? variables() : "[]";
+    return () => `if(__trial__[${site.flag}])${tell("__trial_hit__", site, values, error)}`;
   }
 
   /** @param {any} node @param {boolean} alone it is the body of another statement @param {string} [error] it begins a handler */
@@ -182,15 +209,18 @@ function rewrite(source, locate, notable) {
     const [outer, { body, params }] = [scope, node];
     const first = params[0]?.name ?? "";
     const waits = node.async && body.type === "BlockStatement" && canWrap(body);
-    scope = { name: node.id?.name ?? name, variables: outer.variables.concat(params.flatMap(namesOf)), waits, inHandler: false,
+    const used = outer.variables.length > 0 ? outerNames(node) : new Set();
+    scope = { name: node.id?.name ?? name, variables: outer.variables.filter((v) => used.has(v)).concat(params.flatMap(namesOf)), waits, inHandler: false,
       error: /^(err|error)$/.test(first) && !getsErrors ? first : "" };
     if (body.type !== "BlockStatement") {
       const call = search({ body }).calls.join(" ").slice(0, 200) || undefined;
       const site = call || getsErrors ? addSite(getsErrors ? node : body, { call, handler: getsErrors || undefined }) : undefined;
       const test = site && probe(site, getsErrors ? first : "");
-      if (test) insert(body.start, () => `(${test()},`);
+      let start = body.start;
+      while (source[Number(before.get(start)) - 1] === "(") start = Number(before.get(start)) - 1;
+      if (test) insert(start, () => `{${test()};return `);
       visit(body);
-      if (test) insert(body.end, () => ")");
+      if (test) insert(node.end, () => "}");
     } else {
       const end = waits ? addSite(node, { line: 0 }) : undefined;
       const values = variables();
@@ -198,8 +228,8 @@ function rewrite(source, locate, notable) {
       if (end) insert(body.start + 1, () => "var __trial_at;try{");
       if (getsErrors) handler(node, first);
       else block(body.body);
-      const tell = () => `catch(__trial_error){__trial_left__(${end?.flag},${values},__trial_error);throw __trial_error}`;
-      if (end) insert(body.end - 1, () => `}${tell()}finally{__trial_wait__(__trial_at,0)}`);
+      const rethrow = (/** @type {Site} */ site) => `catch(__trial_error){${tell("__trial_left__", site, values, "__trial_error")};throw __trial_error}`;
+      if (end) insert(body.end - 1, () => `}${rethrow(end)}finally{__trial_wait__(__trial_at,0)}`);
     }
     scope = outer;
   }
@@ -207,7 +237,14 @@ function rewrite(source, locate, notable) {
   /** @param {any} node */
   function visit(node) {
     if (isFunction(node)) return define(node, "<anonymous>", false);
-    if (node.type === "BlockStatement" || node.type === "StaticBlock") return block(node.body);
+    if (node.type === "BlockStatement") return block(node.body);
+    if (node.type === "StaticBlock") { // it is a closure, too
+      const outer = scope;
+      scope = { ...outer, variables: [], error: "" };
+      block(node.body);
+      scope = outer;
+      return;
+    }
     if (node.type === "SwitchCase") return block(node.consequent);
     const known = scope.variables.length;
     if (node.type === "CatchClause") {

@@ -4,6 +4,9 @@ import (
 	_ "embed" // the agent
 	"io/fs"
 	"path"
+	"regexp"
+	"slices"
+	"strings"
 )
 
 // Agent is the jar for the option -javaagent. After a change of its source, this command builds it:
@@ -13,12 +16,32 @@ import (
 //go:embed agent.jar
 var Agent []byte
 
-// RefusesAgents reports whether a program is the launcher of a runtime that was linked without the module java.instrument. Such a
-// JVM exits at the option -javaagent.
-func RefusesAgents(machine fs.FS, program string) bool {
+// excludesAgents matches the options with which a JVM writes an archive of classes, or uses an AOT cache.
+var excludesAgents = regexp.MustCompile(`-XX:(\+AutoCreateSharedArchive|ArchiveClassesAtExit|AOTCache\w*|AOTConfiguration)|-Xshare:dump`)
+
+// optionVariables are the variables from which a JVM takes options.
+var optionVariables = []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"}
+
+// WhyNoAgent returns why a program is a JVM that would exit or print errors at the option -javaagent, or "".
+func WhyNoAgent(machine fs.FS, program string, args, env []string) string {
 	has := func(name string) bool {
 		_, err := fs.Stat(machine, inside(path.Dir(program), "../lib/"+name))
 		return err == nil
 	}
-	return path.Base(program) == "java" && has("modules") && !has("libinstrument.so")
+	if path.Base(program) != "java" {
+		return ""
+	}
+	if has("modules") && !has("libinstrument.so") {
+		return "it lacks the module java.instrument"
+	}
+	options := strings.Join(args, " ")
+	for _, x := range env {
+		if name, value, _ := strings.Cut(x, "="); slices.Contains(optionVariables, name) {
+			options += " " + value
+		}
+	}
+	if option := excludesAgents.FindString(options); option != "" {
+		return "its option " + option + " does not work with an agent"
+	}
+	return ""
 }

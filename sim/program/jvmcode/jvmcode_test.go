@@ -137,3 +137,18 @@ func TestCopyOfAnInlineClassHasTheCallersLines(t *testing.T) {
 		t.Errorf("%s, %v", source, lines)
 	}
 }
+
+func TestAJVMThatWouldFailGetsNoAgent(t *testing.T) {
+	machine := fstest.MapFS{"jdk/lib/modules": {}, "jdk/lib/libinstrument.so": {}, "small/lib/modules": {}}
+	for _, c := range []struct{ program, arg, env, want string }{
+		{"/jdk/bin/java", "-XX:SharedArchiveFile=a.jsa", "UNUSED=-XX:AOTCache=a.aot", ""},
+		{"/bin/sh", "java -XX:AOTCache=a.aot", "", ""},
+		{"/small/bin/java", "", "", "java.instrument"},
+		{"/jdk/bin/java", "-XX:+AutoCreateSharedArchive", "", "AutoCreateSharedArchive"},
+		{"/jdk/bin/java", "", "JDK_JAVA_OPTIONS=-ea -XX:AOTCache=a.aot", "AOTCache"},
+	} {
+		if got := WhyNoAgent(machine, c.program, []string{c.arg}, []string{c.env}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"trial/internal/xslices"
 )
 
 // flagsDescriptor is for agents that cannot tell an address: pwrite(flagsDescriptor, flags, n, table) is AgentCall.SetFlags.
@@ -145,10 +147,10 @@ func (t *thread) servedFile(a at) *found {
 }
 
 // environmentOf returns an environment with the prefixes that a program accepts.
-func (m *Machine) environmentOf(program found, env []string, prefixes []Prefix) []string {
+func (m *Machine) environmentOf(program found, args, env []string, prefixes []Prefix) []string {
 	env = WithPrefixes(env, prefixes)
 	for _, p := range prefixes {
-		if p.Refuses == nil || program.inode == nil || !p.Refuses(view{m}, path.Join(program.dir.path(), program.name)) {
+		if p.Refuses == nil || program.inode == nil || !p.Refuses(view{m}, path.Join(program.dir.path(), program.name), args, env) {
 			continue
 		}
 		for i, x := range env {
@@ -173,23 +175,24 @@ func (m *Machine) firstEnvironment(c Command) []string {
 				break
 			}
 		}
-		c.Env = m.environmentOf(program, c.Env, c.Prefixes)
+		c.Env = m.environmentOf(program, c.Args, c.Env, c.Prefixes)
 	})
 	return c.Env
 }
 
 // withPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.
-func (t *thread) withPrefixes(env uint64, f found) uint64 {
+func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
 	const mostVariables, longestVariable = 2000, 8000 // they must fit into the scratch area
 	if len(t.p.prefixes) == 0 || env == 0 {
 		return env
 	}
 	pointers := t.loadPointers(env)
-	var given []string
-	for _, at := range pointers {
-		given = append(given, t.readString(at))
+	given := xslices.Map(pointers, t.readString)
+	var arguments []string
+	if args != 0 {
+		arguments = xslices.Map(t.loadPointers(args), t.readString)
 	}
-	wanted := t.p.m.environmentOf(f, given, t.p.prefixes)
+	wanted := t.p.m.environmentOf(f, arguments, given, t.p.prefixes)
 	if t.faulted || len(wanted) > mostVariables || slices.Equal(given, wanted) {
 		return env
 	}

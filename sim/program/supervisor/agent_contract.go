@@ -41,12 +41,14 @@ type AgentCall interface {
 // Prefix is the beginning of the value of a variable, such as the first directory of a search path.
 type Prefix struct {
 	Variable, Value, Separator string
+	// StaysFirst moves the Value to the front again if a program has put something before it.
+	StaysFirst bool
 	// Refuses, unless it is nil, reports whether a program would fail with the prefix. It then gets the variable without.
-	Refuses func(machine fs.FS, program string) bool
+	Refuses func(machine fs.FS, program string, args, env []string) bool
 }
 
 // WithPrefixes returns a copy of env in which the Value of each prefix stands before the value of its variable. A variable that already
-// contains that Value is not changed.
+// contains that Value does not get it twice.
 func WithPrefixes(env []string, prefixes []Prefix) []string {
 	env = slices.Clone(env)
 	for _, p := range prefixes {
@@ -58,6 +60,9 @@ func WithPrefixes(env []string, prefixes []Prefix) []string {
 			env[i] += p.Value
 		case !strings.Contains(env[i], p.Value):
 			env[i] = name + p.Value + p.Separator + env[i][len(name):]
+		case p.StaysFirst:
+			others := slices.DeleteFunc(strings.Split(env[i][len(name):], p.Separator), func(x string) bool { return x == p.Value })
+			env[i] = name + strings.Join(slices.Insert(others, 0, p.Value), p.Separator)
 		}
 	}
 	return env

@@ -25,7 +25,22 @@ function crash() {
   }
 }
 
+// The function that it returns needs only the id.
+async function remember(id) {
+  const document = {}
+  consumer.commit()
+  {
+    consumer.commit() // this id has no value yet
+    const id = 0
+  }
+  return [new WeakRef(document), () => (consumer.commit(id, { document: 1 }))]
+}
+
 async function main() {
+  const [weak, later] = await remember(1)
+  await new Promise((done) => setTimeout(done))
+  gc()
+  console.log(weak.deref(), later(), String(later))
   console.log(String(parse), process.title)
   await (async () => { crash() })().then(null, (e) => console.log(e.message))
   outer: for (let i = 0; i < 5000; i++)

@@ -33,6 +33,21 @@ def work(consumer, order):
     consumer.commit()  # commits
 
 
+class Key:
+    def __repr__(self):
+        print("repr")
+        return "key"
+
+
+def look_up():
+    temporary = Consumer()
+    try:
+        vars(temporary)[1, Key()]
+    except KeyError:
+        del temporary
+    print("looked up")
+
+
 def tick():
     while True:
         print("tick")
@@ -54,6 +69,7 @@ async def hang():
 consumer = Consumer()
 print(__doc__, __file__, type(__loader__).__name__, vendored.name, [p for p in sys.path if "/run" in p], getattr(sys, "customized", 0))
 traceback.print_stack()
+look_up()
 thread = threading.Thread(target=crash)
 thread.start()
 thread.join()

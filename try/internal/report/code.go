@@ -28,7 +28,7 @@ func (r *Report) addCode(c program.Coverage) {
 	for _, v := range r.spec.Services {
 		own, wanted := c[v.Name]
 		if wanted && len(own) == 0 {
-			r.Notes = append(r.Notes, "the code of "+v.Name+" is not watched: its language has no agent, or --code must name its folders or packages")
+			r.Notes = append(r.Notes, "the code of "+v.Name+" is not watched: its runtime has not loaded an agent, or --code must name its folders or packages")
 		}
 		for path, lines := range own {
 			name := cmp.Or(sources.Find(v.Name, path), path)

@@ -1,5 +1,6 @@
 package trial.agent;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 
 /** The methods that rewritten classes call. None of them throws. */
@@ -15,8 +16,8 @@ public final class Probes {
     private static final class State {
         /** The agent is describing something, and may call getMessage of the user. */
         boolean busy;
-        /** The latest exception that a handler has got, and the site of that handler. */
-        Throwable caught;
+        /** The latest exception that a handler has got, and the site of that handler. An exception can hold large values. */
+        WeakReference<Throwable> caught;
         int handler;
     }
 
@@ -89,7 +90,7 @@ public final class Probes {
     /** Notices that a method which the latest handler has called throws that handler's exception again, perhaps as a cause. */
     private static void passed(Throwable exception) {
         State state = STATE.get();
-        if (state != null && state.caught != null && !state.busy && Details.causes(exception).contains(state.caught)) {
+        if (state != null && state.caught != null && !state.busy && Details.causes(exception).contains(state.caught.get())) {
             raised(exception, state.handler);
         }
     }
@@ -102,7 +103,7 @@ public final class Probes {
         try {
             Agent.retire();
             if (exception != null) {
-                state.caught = exception;
+                state.caught = new WeakReference<>(exception);
                 state.handler = site;
             }
             send(site, exception, values, (FLAGS.get(site) & WANTS_DETAILS) == 0 ? null : Details.stack());
