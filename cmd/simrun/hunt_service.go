@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -70,21 +69,24 @@ func (r *huntReport) serviceRan(ctx context.Context, seeds *command.Hunt, x comm
 		return nil
 	}
 	h := r.hunt
-	first := h.Count(true, x.Kind)
-	verdict, _, _ := strings.Cut(cmp.Or(x.Kind, "pass"), " ")
-	if r.json {
+	verdict := string(x.Verdict)
+	if r.json { // before shrinking, which may be killed
 		r.object(passJSON{Shard: r.shards.shard, Seed: plan.SeedString(x.Seed), Hash: x.Hash, Verdict: verdict})
 	}
-	r.progress.Set(h.Runs, failures(h.Failed))
-	if first == nil {
-		return nil
-	}
-	rep, faults, err := seeds.Shrink(ctx, x)
+	found, err := seeds.Examine(ctx, x)
 	if err != nil {
 		return err
 	}
+	h.Count(true, found.Kind)
+	r.progress.Set(h.Runs, failures(h.Failed))
+	rep := found.Report
+	if rep == nil {
+		return nil
+	}
 	if r.json {
-		o := failureJSON{Type: "failure", Kind: x.Kind, Rule: verdict, Reason: verdict + ": " + rep.Failure, Runs: h.Runs, CPUSeconds: h.CPUSeconds(), Try: r.serviceRun(rep.Seed, faults)}
+		o := failureJSON{Type: "failure", Kind: found.Kind, Rule: verdict, Reason: verdict + ": " + rep.Failure, Runs: h.Runs, CPUSeconds: h.CPUSeconds(),
+			Try: r.serviceRun(rep.Seed, found.Faults)}
+		o.Try.Mistake = found.Mistake
 		o.Try.File, o.Try.Engine = seeds.Trial.Hide(o.Try.File), seeds.Trial.Hide(o.Try.Engine)
 		if file := rep.Artifacts["output"]; file != "" {
 			o.Logs = filepath.Dir(file)

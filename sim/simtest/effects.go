@@ -172,8 +172,6 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	}
 	switch {
 	case len(b.Records) == 0 && !c.cfg.Idle:
-		b.Key = string(b.Kind) + ": no records"
-		b.Text = b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
 		return b
 	case len(b.Records) > 0 && b.Broken():
 		return b
@@ -195,16 +193,21 @@ func (e *Effects) report(compare func() *promise.Check) {
 	c.mu.Lock()
 	faults := c.script.story
 	c.mu.Unlock()
-	b.Explain(c.live.saw, faults)
-	c.tellVaried(b)
-	if c.live.found == nil && b.Record().Topic != "" {
-		c.live.found = b
+	where := c.where()
+	if len(b.Records) == 0 {
+		const text = " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
+		c.failed(failure{string(b.Kind) + ": no records " + where, c.now(), where + ": " + b.Title + text})
+		return
 	}
-	for _, f := range b.Suspects() {
+	found := b.Explain(c.live.saw, faults)
+	c.tellVaried(found)
+	if c.live.found == nil && found.Record.Topic != "" {
+		c.live.found = found
+	}
+	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}
-	where := c.where()
-	c.failed(failure{b.Key + " " + where, c.now(), where + ": " + b.Text})
+	c.failed(failure{found.Key() + " " + where, c.now(), where + ": " + found.Text()})
 }
 
 // step is the time between two checks for missing effects.

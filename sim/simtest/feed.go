@@ -65,11 +65,11 @@ func (c *Cluster) withoutVaried(all Records) Records {
 	})
 }
 
-// tellVaried adds the varied records to the text of a broken promise.
-func (c *Cluster) tellVaried(b *promise.Check) {
+// tellVaried adds the varied records to the story of a broken promise.
+func (c *Cluster) tellVaried(f *promise.Failure) {
 	if s := c.live.situation; s != nil {
 		all := xslices.Map(s.varied, func(v varied) promise.Varied { return promise.Varied{Record: simulated(v.p, v.sent), How: v.How()} })
-		b.Text = promise.TellVaried(b.Text, all, b.Record(), c.Now())
+		f.TellVaried(all, c.Now())
 	}
 }
 

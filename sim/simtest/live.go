@@ -86,11 +86,11 @@ type live struct {
 	survey    *survey
 	timed     bool // the test has checked a deadline
 
-	counts   atomic.Int64   // calls of Count
-	calmed   time.Duration  // when Calm has returned last
-	found    *promise.Check // the first broken promise
-	services []hosted       // guarded by Cluster.mu
-	effects  []*Effects     // guarded by Cluster.mu
+	counts   atomic.Int64     // calls of Count
+	calmed   time.Duration    // when Calm has returned last
+	found    *promise.Failure // the first broken promise
+	services []hosted         // guarded by Cluster.mu
+	effects  []*Effects       // guarded by Cluster.mu
 }
 
 func (l *live) stop() { l.once.Do(func() { close(l.halt) }) }

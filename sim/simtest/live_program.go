@@ -57,9 +57,8 @@ type hosted interface {
 
 // NoCrashLoop reports a failure if a machine crashes again and again after Calm. It watches the services for three minutes.
 func (c *LiveCluster) NoCrashLoop() {
-	c.rests(promise.NoCrashLoop, func(services []hosted) string {
-		text, _ := promise.CrashLoop(crashesOf(services), c.live.calmed)
-		return text
+	c.rests(promise.NoCrashLoop, func(services []hosted) *promise.Failure {
+		return promise.CrashLoop(string(promise.NoCrashLoop), crashesOf(services), c.live.calmed)
 	})
 }
 
@@ -78,24 +77,23 @@ func crashesOf(services []hosted) (crashes []promise.Crash) {
 // NoEndlessRebalancing reports a failure if a group rebalances again and again after Calm, or if machines keep fencing each other
 // with one transactional.id or group.instance.id. It watches the services for three minutes.
 func (c *LiveCluster) NoEndlessRebalancing() {
-	c.rests(promise.NoEndlessRebalancing, func(services []hosted) string {
+	c.rests(promise.NoEndlessRebalancing, func(services []hosted) *promise.Failure {
 		defer c.own()()
 		machines := 0
 		for _, s := range services {
 			machines += len(s.Machines())
 		}
-		text, _ := c.live.saw.EndlessRebalancing(c.live.calmed, machines)
-		return text
+		return c.live.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.live.calmed, machines)
 	})
 }
 
 // rests waits until a promise of rest is broken, or until the services have been watched for long enough.
-func (c *LiveCluster) rests(kind promise.Kind, broken func([]hosted) string) {
+func (c *LiveCluster) rests(kind promise.Kind, broken func([]hosted) *promise.Failure) {
 	where := c.where()
 	c.script.call(c.Cluster, "%s", kind)
 	for end := max(c.live.calmed+promise.RestTime, c.Now()); ; c.judge(c.live.sleep(time.Second)) {
-		if text := broken(c.hosted()); text != "" {
-			c.failed(failure{string(kind) + " " + where, c.now(), where + ": " + string(kind) + ": " + text})
+		if f := broken(c.hosted()); f != nil {
+			c.failed(failure{string(kind) + " " + where, c.now(), where + ": " + f.Text()})
 			return
 		} else if c.Now() >= end {
 			return

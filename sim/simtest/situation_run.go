@@ -134,8 +134,8 @@ func (s *situation) checkReplicas() {
 	c, began := s.c, s.c.Now()
 	c.pollUntil(func() bool { return len(s.replicas.Silent(began)) == 0 || c.Now() > began+s.replicas.Limit() })
 	defer c.own()()
-	if dead, text := s.replicas.Dead(began, c.Now()); text != "" {
-		c.failed(failure{rounds.ReplicasWork + " " + dead.Service, c.now(), text})
+	if f := s.replicas.Dead(began, c.Now()); f != nil {
+		c.failed(failure{f.Key(), c.now(), f.Text()})
 	}
 }
 

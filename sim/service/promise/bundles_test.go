@@ -35,8 +35,8 @@ func TestAnEffectWithSeveralIDsCountsForEach(t *testing.T) {
 				log.Add(parts...)
 			}
 			b.Effects = log.Effects
-			if b.Broken() != want[i] || kind == Once && want == [3]bool{false, true, false} && !strings.Contains(b.Text, "several ids") {
-				t.Errorf("%s with %s: %q", kind, effects, b.Text)
+			if b.Broken() != want[i] || kind == Once && want == [3]bool{false, true, false} && !strings.Contains(b.headline, "several ids") {
+				t.Errorf("%s with %s: %q", kind, effects, b.headline)
 			}
 		}
 	}
@@ -45,6 +45,6 @@ func TestAnEffectWithSeveralIDsCountsForEach(t *testing.T) {
 func TestAnArrayCanBeTheIDOfARecord(t *testing.T) {
 	b := &Check{Kind: Once, Records: Records{{Topic: "t", Value: "[1,2]"}}, Effects: []Effect{{ID: "[1,2]"}}}
 	if b.Broken() {
-		t.Error(b.Text)
+		t.Error(b.headline)
 	}
 }

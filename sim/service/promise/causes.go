@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -34,7 +35,7 @@ func (s *recordStory) unordered(r Record) {
 	for _, x := range others {
 		s.sent(x)
 		if got := s.deliveries(Records{x}); len(got) > 0 {
-			s.tell(got[0].At, "%s received %s", got[0].Machine, x.place())
+			s.tellDelivery(got[0].ClientEvent, "%s", x.place())
 		}
 	}
 	keys := ""
@@ -70,12 +71,13 @@ func (s *recordStory) diverged(r Record) bool {
 		}
 		s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
 		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
-		s.act(next.At, "%s continued at offset %d", next.Machine, next.Offset)
+		s.act(atDelivery, next.Machine, next.At, "%s continued at offset %d", next.Machine, next.Offset)
 		moved := s.last(next.At, func(x *ClientEvent) bool {
 			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1
 		})
 		if next.Machine == old.Machine && moved == nil { // its client knew the leader epoch of its position
-			s.should = advise("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)
+			s.should = Advice{Cause: missedTruncation, machine: next.Machine,
+				Text: fmt.Sprintf("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)}
 		}
 		return true
 	}

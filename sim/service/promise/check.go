@@ -21,13 +21,10 @@ const (
 	Within       Kind = "Within" // AtLeastOnce, checked at a deadline
 )
 
-// noMatch is the key of a failure in which no effect belongs to a record.
-const noMatch = "no id matches"
-
 // Check compares records with effects, and describes the first record for which a promise does not hold.
 type Check struct {
 	Name    string // of the effects
-	Title   string // of the promise, at the beginning of Text
+	Title   string // of the promise, at the beginning of a headline
 	Kind    Kind
 	Records Records
 	Effects []Effect
@@ -66,9 +63,6 @@ type Check struct {
 	// HowToMatch and HowToCount tell how to select other ids, if no effect has the id of a record, and if records share an id.
 	HowToMatch, HowToCount string
 
-	Key  string // what is wrong, without the record: shrinking looks for the same key
-	Text string
-
 	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
 
@@ -76,42 +70,14 @@ type Check struct {
 	before *Record  // for a wrong order: the other record
 	at     []Effect // the effects of record, and for a wrong order those of both
 
-	lines  []storyLine
-	group  string // of the service
-	work   work
-	should advice
-	trail  Trail
-	// releaseDoubt is the doubt in Text that the code can settle.
-	releaseDoubt string
+	symptom  Symptom
+	headline string
 }
 
-// Record returns the record for which the promise does not hold. Its topic is empty if the failure concerns no single record.
-func (b *Check) Record() Record { return b.record }
+// missing reports whether the record of the failure has no effect.
+func (b *Check) missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
 
-// Should returns what the service should have done, if the run proves it.
-func (b *Check) Should() string { return b.should.text + b.should.guess }
-
-// Mistake identifies what the story shows to be wrong, without its records and machines. For a lost record that is the step at which
-// it was lost, because only some runs with a mistake prove an advice.
-func (b *Check) Mistake() string {
-	if i := slices.IndexFunc(b.lines, func(l storyLine) bool { return l.wrong }); i >= 0 && b.Missing() {
-		return b.lines[i].form
-	}
-	return b.should.form
-}
-
-// advice says what a service should have done.
-type advice struct {
-	form  string // is the same for all failures that have the same mistake
-	text  string
-	guess string // a further sentence about a usual cause
-}
-
-func advise(format string, args ...any) advice {
-	return advice{form: format, text: fmt.Sprintf(format, args...)}
-}
-
-// Broken looks for a record whose effects are wrong. It sets Key and Text if it finds one.
+// Broken looks for a record whose effects are wrong. If it finds one, Explain returns the failure.
 func (b *Check) Broken() bool {
 	byID := map[string][]Effect{}
 	b.Effects = b.spread()
@@ -125,7 +91,7 @@ func (b *Check) Broken() bool {
 	}
 	switch {
 	case !matched && len(b.Effects) > 0:
-		b.Key = noMatch
+		b.symptom, b.headline = Unmatched, b.Title+": no effect has the id of a record. "+b.HowToMatch
 		return true
 	case b.Kind == InOrderByKey:
 		return b.order(byID)
@@ -134,8 +100,8 @@ func (b *Check) Broken() bool {
 	if in := "in " + b.Output; b.Output != "" {
 		none, twice = [2]string{"is not " + in, "are not " + in}, [2]string{"is " + in + " more than once", "are " + in + " more than once"}
 	}
-	return b.Kind != AtMostOnce && b.count(none[0]+b.Late, none[1]+b.Late, func(n int) bool { return n == 0 }, byID) ||
-		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(twice[0], twice[1], func(n int) bool { return n > 1 }, byID) || b.foreign())
+	return b.Kind != AtMostOnce && b.count(Lost, none[0]+b.Late, none[1]+b.Late, func(n int) bool { return n == 0 }, byID) ||
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, twice[0], twice[1], func(n int) bool { return n > 1 }, byID) || b.foreign())
 }
 
 // foreign looks for effects without a record.
@@ -165,15 +131,15 @@ func (b *Check) foreign() bool {
 		}
 		b.at = []Effect{x}
 		if r, ok := uncommitted[x.ID]; ok {
-			b.record, b.Key = r, string(b.Kind)+": not committed"
-			b.Text = fmt.Sprintf("%s: %v has an effect, but its transaction was not committed", b.Title, r)
+			b.record, b.symptom = r, Uncommitted
+			b.headline = fmt.Sprintf("%s: %v has an effect, but its transaction was not committed", b.Title, r)
 			return true
 		}
 		if b.Unknown {
 			continue
 		}
-		b.Key = string(b.Kind) + ": no record"
-		b.Text = fmt.Sprintf("%s: the effect %q at %s belongs to no record that was sent", b.Title, x.ID, When(x.At))
+		b.symptom = Stray
+		b.headline = fmt.Sprintf("%s: the effect %q at %s belongs to no record that was sent", b.Title, x.ID, When(x.At))
 		return true
 	}
 	b.at = nil
@@ -189,7 +155,7 @@ func foreignID(r, like Record) (id string, ok bool) {
 }
 
 // count looks for records with a wrong number of effects.
-func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string][]Effect) bool {
+func (b *Check) count(symptom Symptom, one, many string, wrong func(n int) bool, byID map[string][]Effect) bool {
 	ids, bad := map[string]bool{}, 0
 	for _, r := range b.Records {
 		id := r.ID()
@@ -210,19 +176,19 @@ func (b *Check) count(one, many string, wrong func(n int) bool, byID map[string]
 	if bad == 0 {
 		return false
 	}
-	b.Key = string(b.Kind) + ": " + many
-	b.Text = fmt.Sprintf("%s: %v %s", b.Title, b.record, one)
+	b.symptom = symptom
+	b.headline = fmt.Sprintf("%s: %v %s", b.Title, b.record, one)
 	if what := "acknowledged records"; bad > 1 {
 		if b.record.IsRequest() {
 			what = "accepted requests"
 		}
-		b.Text = fmt.Sprintf("%s: %d of %d %s %s. The first is %v", b.Title, bad, len(ids), what, many, b.record)
+		b.headline = fmt.Sprintf("%s: %d of %d %s %s. The first is %v", b.Title, bad, len(ids), what, many, b.record)
 	}
 	if len(b.at) > 1 && slices.ContainsFunc(b.at, b.isShared) {
-		b.Text += ". An effect with several ids counts for each of them"
+		b.headline += ". An effect with several ids counts for each of them"
 	}
 	if len(b.at) > 1 && len(ids) < len(b.Records) {
-		b.Text += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",
+		b.headline += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",
 			len(b.Records), phrase.Count(len(ids), "id"), b.HowToCount)
 	}
 	return true

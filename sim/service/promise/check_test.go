@@ -24,8 +24,8 @@ func checkOf(kind Kind, records, effects string) *Check {
 }
 
 func TestEachPromiseAllowsItsNumbersOfEffects(t *testing.T) {
-	const none, twice, stray = "have no effect", "have more than one effect", "no record"
-	for effects, want := range map[string][4]string{ // the keys for at least once, once, at most once, and within
+	const none, twice, stray = Lost, Repeated, Stray
+	for effects, want := range map[string][4]Symptom{ // for at least once, once, at most once, and within
 		"abc":  {},
 		"cab":  {},
 		"ab":   {none, none, "", none},
@@ -33,12 +33,12 @@ func TestEachPromiseAllowsItsNumbersOfEffects(t *testing.T) {
 		"abcb": {"", twice, twice, ""},
 		"aab":  {none, none, twice, none},
 		"abcx": {"", stray, stray, ""},
-		"xyz":  {noMatch, noMatch, noMatch, noMatch},
+		"xyz":  {Unmatched, Unmatched, Unmatched, Unmatched},
 	} {
 		for i, kind := range []Kind{AtLeastOnce, Once, AtMostOnce, Within} {
 			b := checkOf(kind, "abc", effects)
-			if broken := b.Broken(); broken != (want[i] != "") || strings.TrimPrefix(b.Key, string(kind)+": ") != want[i] {
-				t.Errorf("%s with the effects %q: %q, want %q", kind, effects, b.Key, want[i])
+			if broken := b.Broken(); broken != (want[i] != "") || b.symptom != want[i] {
+				t.Errorf("%s with the effects %q: %q, want %q", kind, effects, b.symptom, want[i])
 			}
 		}
 	}
@@ -46,14 +46,14 @@ func TestEachPromiseAllowsItsNumbersOfEffects(t *testing.T) {
 
 func TestAFailureNamesTheFirstRecordAndCountsAll(t *testing.T) {
 	b := checkOf(AtLeastOnce, "abcd", "ac")
-	if want := `p: 2 of 4 acknowledged records have no effect. The first is t-0@1 (value "b")`; !b.Broken() || b.Text != want || b.Record().Offset != 1 {
-		t.Errorf("%q, want %q", b.Text, want)
+	if want := `p: 2 of 4 acknowledged records have no effect. The first is t-0@1 (value "b")`; !b.Broken() || b.headline != want || b.record.Offset != 1 {
+		t.Errorf("%q, want %q", b.headline, want)
 	}
 	if b := checkOf(Once, "aab", "ab"); b.Broken() {
-		t.Errorf("records with one id need one effect together: %s", b.Text)
+		t.Errorf("records with one id need one effect together: %s", b.headline)
 	}
-	if b := checkOf(Once, "aab", "aab"); !b.Broken() || !strings.Contains(b.Text, "The 3 records have only 2 ids") {
-		t.Errorf("%q", b.Text)
+	if b := checkOf(Once, "aab", "aab"); !b.Broken() || !strings.Contains(b.headline, "The 3 records have only 2 ids") {
+		t.Errorf("%q", b.headline)
 	}
 }
 
@@ -61,23 +61,23 @@ func TestWhichRecordsWithoutAnAcknowledgementMayHaveAnEffect(t *testing.T) {
 	for _, c := range []struct {
 		txn     *wiretap.Txn
 		unknown bool
-		want    string
+		want    Symptom
 	}{
 		{nil, false, ""},
 		{&wiretap.Txn{State: wiretap.TxnEnding}, false, ""},
-		{&wiretap.Txn{State: wiretap.TxnOpen}, false, "Once: not committed"},
-		{&wiretap.Txn{State: wiretap.TxnAborted}, true, "Once: not committed"},
+		{&wiretap.Txn{State: wiretap.TxnOpen}, false, Uncommitted},
+		{&wiretap.Txn{State: wiretap.TxnAborted}, true, Uncommitted},
 	} {
 		b := checkOf(Once, "a", "ax")
 		b.Unknown, b.Sent = c.unknown, func() Records { return Records{{Value: "x", sent: &sending{outcome: history.Info, txn: c.txn}}} }
-		if broken := b.Broken(); broken != (c.want != "") || b.Key != c.want {
-			t.Errorf("%+v: %q, want %q", c.txn, b.Key, c.want)
+		if broken := b.Broken(); broken != (c.want != "") || b.symptom != c.want {
+			t.Errorf("%+v: %q, want %q", c.txn, b.symptom, c.want)
 		}
 	}
 	b := checkOf(Once, "a", "ax")
 	b.Unknown = true
 	if b.Broken() {
-		t.Errorf("with Unknown: %s", b.Text)
+		t.Errorf("with Unknown: %s", b.headline)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestADeadLetterIsTheEffectOfARecordThatHasNoOther(t *testing.T) {
 			b.Effects = append(b.Effects, Effect{Letter: place})
 		}
 		if b.Broken() != want {
-			t.Errorf("letters for %s: %q", letters, b.Text)
+			t.Errorf("letters for %s: %q", letters, b.headline)
 		}
 	}
 }
@@ -98,7 +98,7 @@ func TestAnExcuseCoversOnlyAMissingEffect(t *testing.T) {
 		b := checkOf(Once, "abc", effects)
 		b.excused = func(r Record) bool { return r.Value == "b" }
 		if broken := b.Broken(); broken != want {
-			t.Errorf("%s: %q", effects, b.Text)
+			t.Errorf("%s: %q", effects, b.headline)
 		} else if spared, note := b.Excused(); !broken && (len(spared) != 1 || !strings.Contains(note, "t-0@1")) {
 			t.Errorf("%s: %v, %q", effects, spared, note)
 		}
@@ -110,11 +110,11 @@ func TestOnlyCrashesOfOneMachineAfterTheFaultsAreALoop(t *testing.T) {
 	for i := range time.Duration(mostCrashes + 1) {
 		crashes = append(crashes, Crash{i, "a", "exit status 1"}, Crash{i, "b" + i.String(), "exit status 2"})
 	}
-	if text, machine := CrashLoop(crashes, 0); machine != "a" || !strings.HasPrefix(text, "a has crashed 6 times") {
-		t.Errorf("%s: %s", machine, text)
+	if f := CrashLoop("p", crashes, 0); f.Replica != "a" || !strings.HasPrefix(f.Headline, "p: a has crashed 6 times") {
+		t.Errorf("%s: %s", f.Replica, f.Text())
 	}
-	if text, _ := CrashLoop(crashes, 1); text != "" {
-		t.Error(text)
+	if f := CrashLoop("p", crashes, 1); f != nil {
+		t.Error(f.Text())
 	}
 }
 

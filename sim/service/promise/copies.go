@@ -130,11 +130,12 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 		s.sent(d.record)
 	}
 	if !d.record.sent.txn.Uncommitted() || d.Committed {
-		s.tell(d.At, "%s received %s%s", d.Machine, what, s.asMember(d.Machine))
+		s.tellDelivery(d.ClientEvent, "%s%s", what, s.asMember(d.Machine))
 		return
 	}
-	s.act(d.At, "%s received %s, so it does not read with isolation.level=read_committed", d.Machine, what)
-	s.should = advise("%s should have read only committed records (isolation.level=read_committed)", d.Machine)
+	s.tellDelivery(d.ClientEvent, "%s, so it does not read with isolation.level=read_committed", what)
+	s.latest().blame("", d.Machine)
+	s.should = advise(readsUncommitted, d.Machine, "should have read only committed records (isolation.level=read_committed)")
 	s.blameSetting(d.Machine, ReadUncommitted)
 }
 

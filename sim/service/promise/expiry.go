@@ -100,8 +100,7 @@ func (s *recordStory) clocks() {
 			s.tell(at, "no record was sent until %s, and all clocks jumped by %s%s", When(time.Duration(end)), longTime(jumps.Until(end)-jumps.Until(f.At)),
 				map[bool]string{true: ", to the last second of a month"}[entry.Action == service.MonthEnd])
 		}
-		l := &s.lines[len(s.lines)-1]
-		l.fault, l.cause = true, f
+		s.latest().fault = &f
 	}
 }
 

@@ -2,51 +2,32 @@ package promise
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
-	"trial/clock"
 	"trial/internal/phrase"
-	"trial/internal/xslices"
-	"trial/sim/report/explain"
 )
 
-// Explain adds to the text of a broken promise what happened to the record.
-func (b *Check) Explain(w *Witness, faults Faults) {
-	if b.Key == noMatch {
+// Explain returns the failure that Broken has found, with the story of its record.
+func (b *Check) Explain(w *Witness, faults Faults) *Failure { return b.explain(b.newStory(w, faults)) }
+
+func (b *Check) explain(s *recordStory) *Failure {
+	if b.symptom == Unmatched {
 		r := b.Records[0]
-		b.Text = fmt.Sprintf("%s: no effect has the id of a record. %s\n  an effect: %q\n  a record:  %q of %v", b.Title, b.HowToMatch, b.Effects[0].ID, r.ID(), r)
+		s.fact("an effect: %q", b.Effects[0].ID)
+		s.fact("a record:  %q of %v", r.ID(), r)
 	} else if b.record.Topic != "" {
-		s := b.newStory(w, faults)
 		s.records = b.Records
 		b.tell(s)
 	}
-	if n := w.Tap.Undecoded(); n > 0 {
-		b.Text += fmt.Sprintf("\n  %s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
+	if n := s.w.Tap.Undecoded(); n > 0 {
+		s.fact("%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
 	}
+	return s.failure()
 }
 
 func (b *Check) newStory(w *Witness, faults Faults) *recordStory {
 	return &recordStory{w: w, losses: w.stage.AllowedLosses(), now: time.Duration(w.stage.Now()), running: w.stage.Up, faults: faults, all: b.Sent(), check: b}
-}
-
-// Steps returns the story after Explain.
-func (b *Check) Steps() (steps []explain.Step) {
-	for _, l := range b.lines {
-		steps = append(steps, explain.Step{At: clock.Instant(l.at), Text: l.text, Wrong: l.wrong})
-	}
-	return steps
-}
-
-// Suspects returns the faults of the story after Explain, in order. Shrinking tries them first.
-func (b *Check) Suspects() (faults Faults) {
-	for _, l := range b.lines {
-		if l.fault {
-			faults = xslices.AppendNew(faults, l.cause)
-		}
-	}
-	return faults
 }
 
 func (b *Check) tell(s *recordStory) {
@@ -64,18 +45,22 @@ func (b *Check) tell(s *recordStory) {
 	default:
 		s.repeated(b)
 	}
-	b.conclude(s)
-}
-
-func (b *Check) conclude(s *recordStory) {
 	s.surroundings()
-	b.write(s)
 }
 
-func (b *Check) write(s *recordStory) {
-	b.Text += s.String()
-	b.lines, b.group, b.should, b.work = s.lines, s.group, s.should, s.work
-	b.trail = s.completeTrail()
+// failure returns that of the check, with all that was told.
+func (s *recordStory) failure() *Failure {
+	b := s.check
+	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Story: s.story(), Advice: s.should,
+		check: b, group: s.group, work: s.work, trail: s.completeTrail()}
+	f.Replica = cmp.Or(f.Advice.machine, f.WrongEvent().machine, f.work.machine, f.trail.Machine)
+	f.Service = serviceOf(f.Replica)
+	return f
+}
+
+// failureOf returns a failure of a machine that concerns no record.
+func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
+	return &Failure{Kind: kind, Promise: promise, Service: serviceOf(machine), Replica: machine, Headline: promise + ": " + headline, Story: s.story()}
 }
 
 // recently is how long before a record a fault may have begun that affects it.
@@ -102,14 +87,14 @@ func (s *recordStory) unanswered(r Record) {
 	if r.isTransaction() || doneBy(s.writes(r, id), own.at) {
 		stored := s.stored(id)
 		if !stored && !s.hasAct() {
-			s.act(accepted.at, "%s", accepted.text)
+			s.act(atRelease, server, accepted.At, "%s", accepted.Text)
 		}
 		return
 	}
-	s.act(accepted.at, "%s", accepted.text)
+	s.act(atRelease, server, accepted.At, "%s", accepted.Text)
 	if early, others := s.tooEarly(r, own, s.firstEnd(server, r.sent.at), answer); early {
 		s.trail.Release.Early = true
-		s.should = advise("%s should have answered only when its work was durable%s", server, habit(others, "response"))
+		s.should = advise(earlyRelease, server, "should have answered only when its work was durable%s", habit(others, "response"))
 	} else {
 		s.doubtRelease(cmp.Or(server, "the service"), "response")
 	}

@@ -34,8 +34,8 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	if b.before == nil {
 		return false
 	}
-	b.Key = string(b.Kind)
-	b.Text = fmt.Sprintf("%s: the effects for key %q are not in the order of the log: %s", b.Title, b.record.Key, b.Text)
+	b.symptom = Reordered
+	b.headline = fmt.Sprintf("%s: the effects for key %q are not in the order of the log: %s", b.Title, b.record.Key, b.headline)
 	return true
 }
 
@@ -88,6 +88,6 @@ func (b *Check) misplace(rs Records, last, x laneEffect, byID map[string][]Effec
 
 func (b *Check) wrongOrder(r, other Record, pair []Effect, format string, args ...any) {
 	if b.before == nil || cmp.Or(cmp.Compare(pair[0].n, b.at[0].n), cmp.Compare(pair[0].ID, b.at[0].ID)) < 0 {
-		b.record, b.before, b.at, b.Text = r, &other, pair, fmt.Sprintf(format, args...)
+		b.record, b.before, b.at, b.headline = r, &other, pair, fmt.Sprintf(format, args...)
 	}
 }

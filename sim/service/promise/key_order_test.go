@@ -25,8 +25,8 @@ func TestOnlyRepetitionsInOrderAreAllowed(t *testing.T) {
 		for _, id := range strings.ReplaceAll(effects, " ", "") {
 			b.Effects = append(b.Effects, Effect{n: len(b.Effects), ID: string(id)})
 		}
-		if wrong := b.Broken(); wrong != (want != "") || !strings.HasSuffix(b.Text, want) {
-			t.Errorf("%s: %q, want %q", effects, b.Text, want)
+		if wrong := b.Broken(); wrong != (want != "") || !strings.HasSuffix(b.headline, want) {
+			t.Errorf("%s: %q, want %q", effects, b.headline, want)
 		}
 	}
 }

@@ -120,23 +120,20 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 	}
 	if early, others := s.tooEarly(r, own, min(end, s.firstEnd(commit.Machine, got.At)), s.commitsOf(r.Topic)); early {
 		release.Early = true
-		s.act(own.at, commitForm, did, s.doneAt(r, commit)+s.regular(commit))
-		s.should = advise("%s should have committed at most offset %d, because %s was not finished%s", commit.Machine, r.Offset, r.place(), habit(others, "commit"))
+		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAt(r, commit)+s.regular(commit))
+		s.should = advise(earlyRelease, commit.Machine, "should have committed at most offset %d, because %s was not finished%s", r.Offset, r.place(), habit(others, "commit"))
 	} else {
-		s.act(own.at, commitForm, did, s.doneAtTheEnd(r, commit))
+		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAtTheEnd(r, commit))
 		if !doneBy(s.writes(r, id), own.at) {
 			s.doubtRelease(got.Machine, "commit")
 		}
 	}
-	if next != nil && (next.Offset == commit.Offset || s.should.text != "") {
+	if next != nil && (next.Offset == commit.Offset || s.should.Text != "") {
 		s.tell(next.At, "%s began to read the partition at offset %d", next.Machine, next.Offset)
 	}
 	s.revoked(got, commit, next)
 	s.thrownOut(commit.Machine, got.At, end)
 }
-
-// commitForm is the form of the line with the commit that has passed a lost record.
-const commitForm = "%s%s"
 
 // commitsOf returns a function that finds the first confirmed commit of the group past a record of a topic.
 func (s *recordStory) commitsOf(topic string) func(Record) (release, bool) {
@@ -180,7 +177,7 @@ func (s *recordStory) missing(r Record) bool {
 		if held == nil || held.Offset > r.Offset || s.next(0, beyond) != nil {
 			return false
 		}
-		s.act(max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
+		s.act(atDelivery, held.Machine, max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
 		return true
 	}
 	began := s.last(over.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == over.Machine })
@@ -193,7 +190,7 @@ func (s *recordStory) missing(r Record) bool {
 	}); i >= 0 && r.Key != "" && over.Offset > r.Offset {
 		why = fmt.Sprintf(". Compaction removes it, because %s has the same key", s.all[i].place())
 	}
-	s.act(over.At, "%s read past offset %d, but the log did not have the record anymore%s", over.Machine, r.Offset, why)
+	s.act(inLog, "", over.At, "%s read past offset %d, but the log did not have the record anymore%s", over.Machine, r.Offset, why)
 	return true
 }
 
@@ -308,8 +305,8 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 	})
 	switch {
 	case looked != nil && looked.Offset < 0 && latest != nil:
-		s.act(began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)
-		s.should = advise("%s should have begun at the first record (auto.offset.reset=earliest)", began.Machine)
+		s.act(atDelivery, began.Machine, began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)
+		s.should = advise(startsAtEnd, began.Machine, "should have begun at the first record (auto.offset.reset=earliest)")
 		s.blameSetting(began.Machine, ResetToEnd)
 	case looked != nil && looked.Offset == began.Offset:
 		s.tell(began.At, "%s began to read the partition at offset %d, the committed offset of group %s", began.Machine, began.Offset, s.group)
@@ -366,9 +363,11 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		switch allowed := s.allowedAt(e.at, r); {
 		case e.kind == becameLeader && (e.node != leader || allowed != nil && e.at > from) && !gone:
 			gone = true
-			s.act(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
+			s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
 			early := allowed == nil && s.early(r.sent) // acks=all does not prevent an allowed loss
-			s.lines[len(s.lines)-1].wrong = !early
+			if !early {
+				s.latest().blame(inLog, "")
+			}
 			s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 			if allowed != nil {
 				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
@@ -377,7 +376,7 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 			s.tell(e.at, "%s truncated its log to offset %d, which deleted the record", e.node, e.offset)
 			return true
 		case e.kind == deleted && e.offset > r.Offset && !gone && e.at >= r.sent.at:
-			s.act(e.at, "%s deleted the records below offset %d (retention or DeleteRecords)", e.node, e.offset)
+			s.act(inLog, "", e.at, "%s deleted the records below offset %d (retention or DeleteRecords)", e.node, e.offset)
 			return true
 		}
 	}
@@ -417,12 +416,12 @@ func (s *recordStory) writer(r Record) (leader string, since time.Duration) {
 // early marks the acknowledgement of a lost record as the wrong act, if its producer did not wait for other replicas. It
 // returns false if that was not the reason.
 func (s *recordStory) early(m *sending) bool {
-	i := slices.IndexFunc(s.lines, func(l storyLine) bool { return l.at == m.at && !l.fault })
+	i := slices.IndexFunc(s.lines, func(e Event) bool { return e.At == m.at && e.fault == nil && e.origin.log != deliveryLog })
 	if i < 0 || m.acks != 1 {
 		return false
 	}
-	s.lines[i].wrong = true
-	s.should = advise("%s should have waited for all in-sync replicas (acks=all)", m.producer)
+	s.lines[i].blame(inLog, m.producer)
+	s.should = advise(weakAcks, m.producer, "should have waited for all in-sync replicas (acks=all)")
 	s.blameSetting(m.producer, WeakAcks)
 	return true
 }

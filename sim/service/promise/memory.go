@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,19 +14,19 @@ import (
 // other kill at the limit is only a crash.
 const WithinMemory = "within-memory"
 
-// KilledByBacklog describes the first kill of a machine at its limit after such a burst. It returns "" if there is none.
-func KilledByBacklog(kills []Crash, all Faults) string {
+// KilledByBacklog describes the first kill of a machine at its limit after such a burst. It returns nil if there is none.
+func KilledByBacklog(kills []Crash, all Faults) *Failure {
 	var begun time.Duration
 	for _, event := range []faults.Action{service.Burst, service.LargeRecords} {
 		i := slices.IndexFunc(all, func(f Fault) bool { return f.Action() == event })
 		if i < 0 {
-			return ""
+			return nil
 		}
 		begun = max(begun, time.Duration(all[i].At))
 	}
 	kills = xslices.Filter(kills, func(c Crash) bool { return c.At >= begun })
 	if len(kills) == 0 {
-		return ""
+		return nil
 	}
 	first := kills[0]
 	var s recordStory
@@ -45,5 +44,5 @@ func KilledByBacklog(kills []Crash, all Faults) string {
 	if n := len(kills) - 1; n > 0 {
 		s.tell(kills[n].At, "it had been killed there %s", phrase.Count(n, "more time"))
 	}
-	return fmt.Sprintf("%s: %s was killed at its memory limit after a burst of large records%s", WithinMemory, first.Machine, &s)
+	return s.failureOf(first.Machine, OutOfMemory, WithinMemory, first.Machine+" was killed at its memory limit after a burst of large records")
 }

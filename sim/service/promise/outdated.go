@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -31,12 +30,12 @@ func (b *Check) outdated(word string) (older, newer Record, found bool) {
 func (s *recordStory) overwritten(older, newer Record, word string) {
 	b := s.check
 	b.record = older
-	b.Text += fmt.Sprintf("\n  The result has the values of %v. The last input with %s is %v:", older, word, newer)
+	s.introduce("The result has the values of %v. The last input with %s is %v:", older, word, newer)
 	var last *wiretap.Statement
 	for i, r := range []Record{newer, older} {
 		s.sent(r)
 		for _, d := range s.deliveries(Records{r}) {
-			s.tell(d.At, "%s received %s", d.Machine, r.place())
+			s.tellDelivery(d.ClientEvent, "%s", r.place())
 			s.hit(d.Machine, d.At, forever)
 			s.work = work{d.Machine, d.At, forever}
 			b.at = append(b.at, Effect{At: d.At, Machine: d.Machine})
@@ -51,11 +50,10 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 			if i == 0 {
 				last = x
 			} else if last != nil && x.Sent > last.Sent {
-				s.lines[len(s.lines)-1].wrong = true
+				s.latest().blame("", x.Machine)
 				s.blameStatement(x, "the statement with the older values")
 				s.fact("%s sent the older values after %s had sent the newer ones", x.Machine, last.Machine)
 			}
 		}
 	}
-	b.write(s)
 }

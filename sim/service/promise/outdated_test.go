@@ -13,13 +13,12 @@ func TestAResultWithOlderValuesTellsBothRecords(t *testing.T) {
 	s.fetch("app-2", 1)
 	s.redis("app-2", "+OK", "SET", "acct", "new")
 	s.redis("app-1", "+OK", "SET", "acct", "old")
-	story := func(got, want string) *Check {
-		b := &Check{Text: "same-result", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Got: []string{got}, Want: []string{want}}
-		b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, []string{"acct"}, false)
-		return b
+	story := func(got, want string) *Failure {
+		b := &Check{Title: "same-result", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Got: []string{got}, Want: []string{want}}
+		return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", []string{"acct"}, false)
 	}
 	tells(t, story("old", "new"), "The result has the values of in-0@0", "fault: pause app-1", "app-1 sent the older values after app-2 had sent the newer ones")
-	if text := story("new", "old").Text; strings.Contains(text, "has the values") {
+	if text := story("new", "old").Text(); strings.Contains(text, "has the values") {
 		t.Errorf("the last input cannot be outdated:\n%s", text)
 	}
 }

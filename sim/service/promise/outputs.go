@@ -26,8 +26,8 @@ func (s *recordStory) written(r Record) bool {
 	last := attempts[len(attempts)-1]
 	s.attempts(attempts)
 	if last.acked() && last.sent.batch != nil && last.sent.batch.Reused() {
-		s.act(last.sent.answered, "%s used the sequence number of this batch for other records, too. A broker acknowledges both batches, and stores only the first", last.sent.producer)
-		s.should = advise("the client library of %s should have given each batch its own sequence numbers", last.sent.producer)
+		s.act(atOutput, last.sent.producer, last.sent.answered, "%s used the sequence number of this batch for other records, too. A broker acknowledges both batches, and stores only the first", last.sent.producer)
+		s.should = Advice{Cause: reusedSequence, Text: "the client library of " + last.sent.producer + " should have given each batch its own sequence numbers"}
 		return true
 	}
 	if !last.acked() {
@@ -59,7 +59,7 @@ func (s *recordStory) unwritten() {
 	for _, x := range s.all {
 		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {
 			s.sent(x)
-			s.lines[len(s.lines)-1].text += ". That is the output of another record"
+			s.latest().Text += ". That is the output of another record"
 			s.during(m.broker, m.at, m.at)
 			return
 		}
@@ -84,9 +84,9 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 		return x.Topic == last.Topic && x.Partition == last.Partition && x.sent.producer == m.producer && x.acked() && m.end() <= x.sent.at && x.sent.at < ended
 	})
 	if i >= 0 {
-		s.act(s.all[i].sent.at, "%s had given that output up: without a restart it went on with %s, and never sent the output again", m.producer, s.all[i].place())
+		s.act(atOutput, m.producer, s.all[i].sent.at, "%s had given that output up: without a restart it went on with %s, and never sent the output again", m.producer, s.all[i].place())
 	} else if ended == forever && m.end() != forever && (!repeated || m.end()+recently < s.now) { // or else it may still be trying
-		s.act(m.end(), "%s never sent that output again, although no fault or crash ended it", m.producer)
+		s.act(atOutput, m.producer, m.end(), "%s never sent that output again, although no fault or crash ended it", m.producer)
 	} else {
 		return
 	}
@@ -122,7 +122,7 @@ func (s *recordStory) txnCommit(output Record) (late bool) {
 		s.tell(at, "%s", text)
 		return false
 	}
-	s.act(at, "%s, although group %s had given the partition to %s at %s", text, s.group, now.Machine, When(now.At))
+	s.act("", m.producer, at, "%s, although group %s had given the partition to %s at %s", text, s.group, now.Machine, When(now.At))
 	return true
 }
 
@@ -146,8 +146,11 @@ func (s *recordStory) callsFor(id string) []Call {
 func (s *recordStory) calls(r Record) {
 	all := s.callsFor(r.ID())
 	effects, failed := xslices.Filter(all, func(c Call) bool { return c.Effect }), xslices.Filter(all, func(c Call) bool { return c.Status/100 != 2 })
-	if len(effects) > 1 && effects[0].Key != effects[1].Key && len(s.check.at) > 1 && s.check.before == nil {
-		s.should = advise("%s should have sent the same Idempotency-Key in each call for %s, but the keys differ", effects[1].Machine, r.place())
+	switch repeated := len(effects) > 1 && s.check.symptom == Repeated; {
+	case repeated && effects[0].Key == "" && effects[1].Key == "" && s.should.Text == "":
+		s.should = advise(notIdempotent, effects[1].Machine, "should have sent one Idempotency-Key in all calls for %s, but they have none", r.place())
+	case repeated && effects[0].Key != effects[1].Key:
+		s.should = advise(changingKey, effects[1].Machine, "should have sent the same Idempotency-Key in each call for %s, but the keys differ", r.place())
 	}
 	if last := len(failed) - 1; last >= 0 {
 		s.failedCall(failed[0])
@@ -157,7 +160,7 @@ func (s *recordStory) calls(r Record) {
 		s.failedCall(failed[last])
 	}
 	switch {
-	case s.check.Calls == nil || !s.check.Missing() || len(effects) > 0:
+	case s.check.Calls == nil || !s.check.missing() || len(effects) > 0:
 	case len(all) == 0:
 		s.fact("the endpoint got no call for it")
 	default:

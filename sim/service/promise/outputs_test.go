@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-func omits(t *testing.T, b *Check, text string) {
+func omits(t *testing.T, b *Failure, text string) {
 	t.Helper()
-	if strings.Contains(b.Text, text) {
-		t.Errorf("%q is in:\n%s", text, b.Text)
+	if strings.Contains(b.Text(), text) {
+		t.Errorf("%q is in:\n%s", text, b.Text())
 	}
 }
 

@@ -32,7 +32,7 @@ type Page struct {
 	Logs     []*Log
 	Output   []timeline.Printed
 	Code     []timeline.Code
-	Found    *Check // the first broken promise, or nil
+	Found    *Failure // the first broken promise, or nil
 }
 
 // Write writes the timeline. It adds to the recording, which must have its plan and its result.
@@ -46,8 +46,8 @@ func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
 		addClients(rec, p.Witness.Tap)
 		x.Effects = p.effects()
 	}
-	if f := p.Found; f != nil && f.record.sent != nil {
-		x.Story.Record = f.record.sent.id
+	if f := p.Found; f != nil && f.Record.sent != nil {
+		x.Story.Record = f.Record.sent.id
 	}
 	d := timeline.OfTest(rec, x)
 	d.Code = p.Code
@@ -105,9 +105,9 @@ func (p *Page) effects() (out []timeline.TestEffect) {
 	}
 	for _, e := range p.Logs {
 		causes, wrong := byValue, []Effect(nil)
-		if f := p.Found; f != nil && f.Name == e.Name { // this check has said which effect belongs to which record
-			causes, wrong = map[string]Record{}, f.wrong()
-			for _, r := range f.Records {
+		if f := p.Found; f != nil && f.check != nil && f.check.Name == e.Name { // this check has said which effect belongs to which record
+			causes, wrong = map[string]Record{}, f.check.wrong()
+			for _, r := range f.check.Records {
 				causes[r.ID()] = r
 			}
 		}
@@ -156,9 +156,9 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 		return explain.Story{}
 	}
 	s := explain.Story{Tone: explain.Broken, Headline: first, Offset: -1}
-	if found != nil && strings.HasPrefix(p.Key, found.Key) {
-		s.Promise, s.Group, s.Should = guarantees[found.Kind], found.group, found.Should()
-		if r := found.record; r.Topic != "" && !r.IsRequest() {
+	if found != nil && found.Traced() && found.check != nil && strings.HasPrefix(p.Key, found.Key()) {
+		s.Promise, s.Group, s.Should = guarantees[found.check.Kind], found.group, found.Should()
+		if r := found.Record; r.Topic != "" && !r.IsRequest() {
 			s.Partition, s.Offset = fmt.Sprintf("%s-%d", r.Topic, r.Partition), r.Offset
 		}
 		s.Steps = found.Steps()

@@ -48,13 +48,15 @@ func (s *recordStory) repeated(b *Check) {
 		s.did(first, b.Name, "first") // after a delivery at the same time
 		s.did(second, b.Name, "second")
 	}
-	s.lines[len(s.lines)-1].wrong = !s.hasAct()
+	if !s.hasAct() {
+		s.latest().blame("", cmp.Or(second.Machine, again.receiver()))
+	}
 	secondLate := second.record != nil && s.txnCommit(*second.record)
 	if early.record == second.record {
 		late = secondLate
 	}
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
-	if s.should.text == "" && len(written) == 1 && b.record.Offset >= 0 {
+	if s.should.Text == "" && len(written) == 1 && b.record.Offset >= 0 {
 		s.should = s.againstRepetition(b.record, early, later, again, late)
 	}
 }
@@ -75,46 +77,54 @@ type redelivery struct {
 	uncommitted bool         // no offset above the record was committed by then
 }
 
+// receiver returns the machine that has got the record again, or "".
+func (d redelivery) receiver() string {
+	if d.ClientEvent == nil {
+		return ""
+	}
+	return d.Machine
+}
+
 // againstRepetition returns what would have prevented the second effect of a record that is in the log once, if the run shows it.
 // late says that the transaction of the first effect was committed after its machine had lost the partition.
-func (s *recordStory) againstRepetition(r Record, first, second Effect, again redelivery, late bool) advice {
-	who := cmp.Or(second.Machine, "The service")
+func (s *recordStory) againstRepetition(r Record, first, second Effect, again redelivery, late bool) Advice {
+	who := second.Machine
 	if first.record == nil || second.record == nil {
 		if again.ClientEvent == nil || !doneBy(s.writes(r, r.ID()), again.At) {
-			return advice{}
+			return Advice{}
 		}
-		return advise("%s should have given %s no effect when it came again, because it had one already", who, r.place())
+		return advise(notIdempotent, who, "should have given %s no effect when it came again, because it had one already", r.place())
 	}
 	txn, other := first.record.sent.txn, second.record.sent.txn
 	offset := s.last(forever, func(e *ClientEvent) bool { return txn != nil && e.Txn == txn && e.Offset > r.Offset && e.Err == 0 })
 	switch {
 	case (txn == nil) != (other == nil):
-		return advise("The service should have written all its output in its transactions, but one of the two records was in none")
+		return advise(outputOutside, "", "should have written all its output in its transactions, but one of the two records was in none")
 	case txn != nil && txn == other:
-		return advise("%s should have written the output once. Both records are in the same transaction", who)
+		return advise(writtenAgain, who, "should have written the output once. Both records are in the same transaction")
 	case again.ClientEvent == nil || again.shared || s.group == "":
 	case txn == nil && again.uncommitted && !s.usesStores(who):
 		s.blameSetting(who, NoTransactions)
-		return advise("%s should have written its output and its offsets in one transaction", who)
+		return advise(noTransaction, who, "should have written its output and its offsets in one transaction")
 	case txn == nil:
 	case offset == nil && s.last(forever, func(e *ClientEvent) bool { return e.Txn != nil }) == nil && again.uncommitted:
-		return advise("%s should have added its offsets to the transaction of its output (sendOffsetsToTransaction)", first.Machine)
+		return advise(offsetsOutside, first.Machine, "should have added its offsets to the transaction of its output (sendOffsetsToTransaction)")
 	case offset == nil && again.uncommitted:
-		return advise("%s should have committed offset %d together with the first output, which was committed without it", first.Machine, r.Offset+1)
+		return advise(offsetsOutside, first.Machine, "should have committed offset %d together with the first output, which was committed without it", r.Offset+1)
 	case offset == nil:
 	case late && !again.uncommitted && again.lookup != nil && again.lookup.Offset <= r.Offset: // the response was on its way during the commit
 		if offset.Why == "" && !again.lookup.Committed {
-			return advise("The client should have sent its member id with the offsets, and have asked for stable offsets (KIP-447)")
+			return Advice{Cause: noFencing, Text: "The client should have sent its member id with the offsets, and have asked for stable offsets (KIP-447)"}
 		}
 	case txn.State == wiretap.TxnCommitted && !again.uncommitted:
-		return advise("%s should not have written the output for %s again, because the first one was committed together with its offset", who, r.place())
+		return advise(writtenAgain, who, "should not have written the output for %s again, because the first one was committed together with its offset", r.place())
 	case again.lookup == nil:
 	case offset.At < again.lookup.At && !again.lookup.Committed:
-		return advise("%s should have waited for the offsets of the open transaction, but its client did not ask for stable offsets (KIP-447)", again.Machine)
+		return advise(noFencing, again.Machine, "should have waited for the offsets of the open transaction, but its client did not ask for stable offsets (KIP-447)")
 	case late && offset.At > again.lookup.At && offset.Why == "":
-		return advise("%s should have sent its member id with the offsets, so that the group refuses them after a rebalance (KIP-447)", first.Machine)
+		return advise(noFencing, first.Machine, "should have sent its member id with the offsets, so that the group refuses them after a rebalance (KIP-447)")
 	}
-	return advice{}
+	return Advice{}
 }
 
 // usesStores reports whether a machine keeps anything outside Kafka, which a transaction of Kafka would not cover.
@@ -145,10 +155,10 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
 	case member != s.asMember(again.Machine):
 		s.delivered(got, r)
-		s.tell(again.At, "%s received it%s. The two machines are not in one group", again.Machine, s.asMember(again.Machine))
+		s.tellDelivery(again.ClientEvent, "it%s. The two machines are not in one group", s.asMember(again.Machine))
 	case got.shared:
 		s.delivered(got, r)
-		s.tell(again.At, "%s received it again (delivery %d)", again.Machine, again.deliveries)
+		s.tellDelivery(again.ClientEvent, "it again (delivery %d)", again.deliveries)
 		s.redelivered(got.record, got.ClientEvent, again.ClientEvent)
 		s.hit(got.Machine, got.At, again.At)
 		found.ClientEvent = again.ClientEvent
@@ -183,7 +193,7 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 		s.hit(x.broker, x.at, y.at)
 		s.fact("the producer of %s has no idempotence", x.producer)
 		if x.timestamp == y.timestamp && s.firstEnd(x.producer, x.at) > y.at { // idempotence covers only the retries of the client library
-			s.should = advise("%s should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)", x.producer)
+			s.should = advise(producerRetries, x.producer, "should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)")
 			s.blameSetting(x.producer, NoIdempotence)
 		}
 	case a.Topic != r.Topic: // a service has passed the record on twice
@@ -219,7 +229,7 @@ func (s *recordStory) did(x Effect, name, which string) {
 	if x.Machine != "" {
 		by = x.Machine + " processed it: "
 	}
-	s.tell(x.At, "%s%s effect in %s", by, which, name)
+	s.tellFrom(origin{effectLog, x.n}, x.At, "%s%s effect in %s", by, which, name)
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
@@ -295,7 +305,7 @@ func (s *recordStory) misplaced(b *Check) {
 				s.sent(got.record)
 			}
 			r = got.record
-			s.tell(got.At, "%s received %s%s", got.Machine, r.place(), s.asMember(got.Machine))
+			s.tellDelivery(got.ClientEvent, "%s%s", r.place(), s.asMember(got.Machine))
 			s.thrownOut(got.Machine, got.At, to)
 		}
 		if attempts := xslices.Filter(s.outputs(id), func(a Record) bool { return a.sent.at <= x.At }); slices.ContainsFunc(attempts, func(a Record) bool { return !a.acked() }) {
@@ -313,14 +323,16 @@ func (s *recordStory) misplaced(b *Check) {
 			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
 				did += ", although it had lost the partition to " + now.Machine
 				late = x.Machine
-				s.should = advise("%s should have stopped its work on %s-%d when it lost the partition", x.Machine, r.Topic, r.Partition)
+				s.should = advise(worksAfterLoss, x.Machine, "should have stopped its work on %s-%d when it lost the partition", r.Topic, r.Partition)
 			}
 		}
-		s.tell(x.At, "%s", did)
-		s.lines[len(s.lines)-1].wrong = i == 0
+		s.tellFrom(origin{effectLog, x.n}, x.At, "%s", did)
+		if i == 0 {
+			s.latest().blame("", x.Machine)
+		}
 	}
 	if s.shares() {
-		s.should = advise("The service should read as a consumer group. A share group keeps no order, also for records with the same key")
+		s.should = advise(orderInShareGroup, "", "should read as a consumer group. A share group keeps no order, also for records with the same key")
 		return
 	}
 	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)

@@ -27,8 +27,9 @@ type Crash struct {
 // twice more for each machine. The effects of a fault can last until a session or a transaction has timed out.
 const mostCrashes, mostFencings, mostRebalances = 5, 6, 10
 
-// CrashLoop describes the first machine that has crashed again and again since the faults ended. It returns "" if none has.
-func CrashLoop(crashes []Crash, since time.Duration) (text, machine string) {
+// CrashLoop describes the first machine that has crashed again and again since the faults ended. It returns nil if none has. name is
+// that of the promise.
+func CrashLoop(name string, crashes []Crash, since time.Duration) *Failure {
 	byMachine := map[string][]Crash{}
 	for _, c := range crashes {
 		if c.At < since {
@@ -40,15 +41,15 @@ func CrashLoop(crashes []Crash, since time.Duration) (text, machine string) {
 			for _, c := range own {
 				s.tell(c.At, "%s ended: %s", c.Machine, c.Why)
 			}
-			return fmt.Sprintf("%s has crashed %d times although there was no fault since %s%s", c.Machine, len(own), When(since), &s), c.Machine
+			return s.failureOf(c.Machine, Crashing, name, fmt.Sprintf("%s has crashed %d times although there was no fault since %s", c.Machine, len(own), When(since)))
 		}
 	}
-	return "", ""
+	return nil
 }
 
 // EndlessRebalancing describes the first group that has rebalanced again and again since the faults ended, or the first id for
-// which machines have fenced each other. It returns "" if there is none.
-func (w *Witness) EndlessRebalancing(since time.Duration, machines int) (text, machine string) {
+// which machines have fenced each other. It returns nil if there is none. name is that of the promise.
+func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines int) *Failure {
 	bySubject := map[string][]wiretap.Churn{}
 	for _, c := range w.Tap.Churn() {
 		if c.At < since {
@@ -72,7 +73,7 @@ func (w *Witness) EndlessRebalancing(since time.Duration, machines int) (text, m
 				s.detail(b.at, "group %s removed the member %s: %s", b.group, b.member, b.why)
 			}
 		}
-		return fmt.Sprintf(head+", although there was no fault since %s%s", c.Subject, len(own), When(since), &s), c.Machine
+		return s.failureOf(c.Machine, Rebalancing, name, fmt.Sprintf(head+", although there was no fault since %s", c.Subject, len(own), When(since)))
 	}
-	return "", ""
+	return nil
 }

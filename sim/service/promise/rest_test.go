@@ -14,19 +14,21 @@ func TestOnlyIDsThatChangeTheirMachineAgainAndAgainAreFencing(t *testing.T) {
 	s := newScene(t)
 	claim := func(machine string) string {
 		s.exchange(machine, 1, &kmsg.InitProducerIDRequest{TransactionalID: new("x")}, &kmsg.InitProducerIDResponse{})
-		text, _ := s.w.EndlessRebalancing(0, 2)
-		return text
+		if f := s.w.EndlessRebalancing("p", 0, 2); f != nil {
+			return f.Headline
+		}
+		return ""
 	}
 	for i := range 4 * (mostFencings + 1) {
 		if text := claim([]string{"app-1", "app-2"}[i/4%2]); text != "" {
 			t.Fatalf("after %d changes: %s", i/4, text)
 		}
 	}
-	if text := claim("app-2"); !strings.HasPrefix(text, `machines have fenced each other with transactional.id "x", 7 times`) {
+	if text := claim("app-2"); !strings.HasPrefix(text, `p: machines have fenced each other with transactional.id "x", 7 times`) {
 		t.Errorf("%q", text)
 	}
-	if text, _ := s.w.EndlessRebalancing(s.now-10*time.Second, 2); text != "" {
-		t.Errorf("fencings during the faults count: %s", text)
+	if f := s.w.EndlessRebalancing("p", s.now-10*time.Second, 2); f != nil {
+		t.Errorf("fencings during the faults count: %s", f.Text())
 	}
 }
 

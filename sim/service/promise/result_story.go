@@ -14,13 +14,21 @@ import (
 // A wrong sum or row does not say which record has caused it. Its words, such as an account, lead to the records and statements that
 // concern it. The story tells what is unusual about these, and names no cause.
 
-// ExplainResult adds to Text what has happened to the records and statements that concern a wrong result. words are those of the
-// result. missing says that it does not exist. Records must be those of the load.
-func (b *Check) ExplainResult(w *Witness, faults Faults, words []string, missing bool) {
-	b.explainResult(b.newStory(w, faults), words, missing)
+// ExplainResult returns the failure for a wrong result, with what has happened to the records and statements that concern it. what
+// says what is wrong, in one or more lines. words are those of the result. missing says that it does not exist. Records must be those
+// of the load.
+func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []string, missing bool) *Failure {
+	return b.explainResult(b.newStory(w, faults), what, words, missing)
 }
 
-func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
+func (b *Check) explainResult(s *recordStory, what string, words []string, missing bool) *Failure {
+	b.symptom = WrongResult
+	b.headline, s.told.Intro = Lines(b.Title + ": " + what)
+	b.tellResult(s, words, missing)
+	return s.failure()
+}
+
+func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	word, own := rarestWord(words, b.Records)
 	id := rarestWords(b.Records)
 	b.IDs = wordsOf
@@ -42,7 +50,7 @@ func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
 	last, silent := b.firstSilent(s.all)
 	if silent {
 		s.silent(last)
-		b.conclude(s)
+		s.surroundings()
 		return
 	}
 	candidates := Records(xslices.Filter(s.all, func(r Record) bool { return r.acked() && !service.IsChangelog(r.Topic) })).By(id)
@@ -71,13 +79,12 @@ func (b *Check) explainResult(s *recordStory, words []string, missing bool) {
 	case related != nil && near != nil:
 		s.nearFault(near, word)
 	default:
-		b.Text += "\n  not known: which input has caused this"
+		s.doubt("which input has caused this")
 		return
 	}
 	s.doubt("whether this record has caused the wrong result")
 	s.surroundings()
-	s.should = advice{}
-	b.write(s)
+	s.should = Advice{}
 }
 
 // hasExcess reports whether a record contains the number by which the result is wrong.
@@ -88,20 +95,18 @@ func (b *Check) hasExcess(r Record) bool {
 	})
 }
 
-// introduce makes a record the subject of the story, with a sentence about it.
-func (s *recordStory) introduce(r Record, what string) {
-	b := s.check
-	b.record = r
-	b.Text += "\n  " + r.String() + " " + what
-	if b.hasExcess(r) {
-		b.Text += ". It contains the number by which the result is wrong"
+// suspect makes a record the subject of the story, with a sentence about it.
+func (s *recordStory) suspect(r Record, what string) {
+	s.check.record = r
+	if s.check.hasExcess(r) {
+		what += ". It contains the number by which the result is wrong"
 	}
-	b.Text += ":"
+	s.introduce("%v %s:", r, what)
 }
 
 func (s *recordStory) receivedTwice(got, again *delivery) {
 	b := s.check
-	s.introduce(got.record, "was received twice")
+	s.suspect(got.record, "was received twice")
 	b.at = []Effect{{At: got.At, Machine: got.Machine}, {At: again.At, Machine: again.Machine}}
 	s.sent(b.record)
 	s.twice(b.record, []*delivery{got, again}, b.at[0], b.at[1])
@@ -112,7 +117,7 @@ func (s *recordStory) receivedTwice(got, again *delivery) {
 
 func (s *recordStory) nearFault(got *delivery, word string) {
 	r := got.record
-	s.introduce(r, "has "+word+", and was received near a fault")
+	s.suspect(r, "has "+word+", and was received near a fault")
 	s.check.at = []Effect{{At: got.At, Machine: got.Machine}}
 	s.about(r)
 	s.delivered(got, Record{})
@@ -129,11 +134,13 @@ func (s *recordStory) nearFault(got *delivery, word string) {
 
 // overlap tells two updates of a database that have begun with the same values.
 func (s *recordStory) overlap(word string, first, second update) {
-	s.check.Text += "\n  Two updates with " + word + " have read the same value, each before the other was committed:"
+	s.introduce("Two updates with %s have read the same value, each before the other was committed:", word)
 	for _, u := range []update{first, second} {
 		s.statement(u.read, word)
 		s.statement(u.write, word)
-		s.lines[len(s.lines)-1].wrong = u == second
+		if u == second {
+			s.latest().blame("", u.write.Machine)
+		}
 		s.storeTxnEnd(u.write)
 	}
 	from, to := min(first.read.Sent, second.read.Sent), second.write.Txn.Ended
@@ -143,7 +150,6 @@ func (s *recordStory) overlap(word string, first, second update) {
 	s.blameStatement(second.read, "the read of the value")
 	s.blameStatement(second.write, "the second update")
 	s.doubt("whether these updates explain the whole difference")
-	s.check.write(s)
 }
 
 // firstSilent looks for writers of the topics in Lacking that stopped sending long before the load ended. It returns the last
@@ -174,7 +180,7 @@ func (s *recordStory) silent(last Record) {
 	last.At = last.sent.at
 	b, machine := s.check, last.Producer()
 	b.record, b.at = last, []Effect{{At: last.At, Machine: machine}}
-	b.Text += "\n  " + machine + " has sent no record after " + When(last.At) + ", although the load went on:"
+	s.introduce("%s has sent no record after %s, although the load went on:", machine, When(last.At))
 	s.sent(last)
 	s.trail = Trail{Machine: machine, From: last.At, To: forever, Kept: true}
 	s.hit(machine, last.At-recently, forever)

@@ -175,8 +175,8 @@ func (s *scene) fault(text string, lasts time.Duration) {
 	s.w.struck(struck)
 }
 
-// broken requires that a promise is broken, and returns the check with its story.
-func (s *scene) broken(kind Kind) *Check {
+// broken requires that a promise is broken, and returns the failure.
+func (s *scene) broken(kind Kind) *Failure {
 	s.t.Helper()
 	b := s.check
 	b.Name, b.Title, b.Kind, b.Effects, b.Sent, b.Output = "out", "p", kind, s.out.Effects, s.w.Sent, "out"
@@ -184,14 +184,13 @@ func (s *scene) broken(kind Kind) *Check {
 	if !b.Broken() {
 		s.t.Fatalf("%s holds", kind)
 	}
-	b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: b.Sent(), check: &b, now: s.now, running: func(string) bool { return true }})
-	return &b
+	return b.explain(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: b.Sent(), check: &b, now: s.now, running: func(string) bool { return true }})
 }
 
 // tells requires that a story and its advice match patterns in this order.
-func tells(t *testing.T, b *Check, patterns ...string) {
+func tells(t *testing.T, b *Failure, patterns ...string) {
 	t.Helper()
-	if text := b.Text + "\nright: " + b.Should(); !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
+	if text := b.Text() + "\nright: " + b.Should(); !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
 		t.Errorf("want %q in:\n%s", patterns, text)
 	}
 }

@@ -73,18 +73,21 @@ func (w *Witness) shareTimeout() time.Duration {
 
 // shareEvents returns the assignments and deliveries of share groups that f selects, in the form of those of consumer groups.
 func (w *Witness) shareEvents(f func(history.Kind, wiretap.Partition) bool) (list []*ClientEvent) {
+	deliveries := 0
 	for _, e := range w.Tap.Shares.Events() {
 		like := ClientEvent{in: w.Tap.PartitionOf(&e), At: time.Duration(e.Done), Machine: w.Tap.MachineOf(&e), Group: e.Group, shared: true}
 		switch {
 		case e.Kind == history.ShareAssigned && f(history.Assigned, like.in):
 			like.Kind, list = history.Assigned, append(list, &like)
 		case e.Kind == history.ShareAcquired && f(history.Delivered, like.in):
-			for _, r := range e.Records {
+			for i, r := range e.Records {
 				got := like
+				got.index = deliveries + i
 				got.Kind, got.Offset, got.Label, got.deliveries = history.Delivered, r.Offset, r.Label, e.Deliveries
 				list = append(list, &got)
 			}
 		}
+		deliveries += len(e.Records)
 	}
 	return list
 }

@@ -42,21 +42,21 @@ func (s *recordStory) lostInShareGroup(r Record, stopped bool) {
 	case end.Cause == view.ShareAccepted:
 		s.accepted(r, last)
 	case end.Cause == view.ShareRejected:
-		s.act(last.acknowledged(), "%s rejected it, so the group does not deliver it again", last.machine)
+		s.act(atRejection, last.machine, last.acknowledged(), "%s rejected it, so the group does not deliver it again", last.machine)
 		s.archived(r, last)
 	case end.State == view.ShareArchived || end.State == view.ShareArchiving:
 		s.ended(last)
-		s.act(last.ended, "the group archived it, because delivery %d was the last one (share.delivery.count.limit)", last.deliveries)
+		s.act(atRejection, last.machine, last.ended, "the group archived it, because delivery %d was the last one (share.delivery.count.limit)", last.deliveries)
 		s.archived(r, last)
 	case last.ended == 0:
 		s.hit(last.machine, last.at, forever)
 		if a := last.ack; a != nil {
 			s.tell(time.Duration(a.At), "%s asked to %v it", last.machine, a.Ack)
 		}
-		s.act(last.at, "no leader has reported an end of this delivery, or a later one")
+		s.act(atDelivery, last.machine, last.at, "no leader has reported an end of this delivery, or a later one")
 	default:
 		s.ended(last)
-		s.act(last.ended, "no member of share group %s has acquired it since", s.group)
+		s.act(atDelivery, "", last.ended, "no member of share group %s has acquired it since", s.group)
 	}
 }
 
@@ -74,11 +74,11 @@ func (s *recordStory) accepted(r Record, last attempt) {
 	const text = "%s accepted it, so the group does not deliver it again%s"
 	own := release{last.machine, last.acknowledged(), last.ended}
 	if early, others := s.tooEarly(r, own, s.firstEnd(last.machine, last.at), acceptance); early {
-		s.act(own.at, text, last.machine, ". At that time it was not finished")
-		s.should = advise("%s should have accepted %s only when it was finished%s", last.machine, r.place(), habit(others, "acceptance"))
+		s.act(atRelease, last.machine, own.at, text, last.machine, ". At that time it was not finished")
+		s.should = advise(earlyRelease, last.machine, "should have accepted %s only when it was finished%s", r.place(), habit(others, "acceptance"))
 		s.should.guess, s.trail.Release.Early = ". Without explicit acknowledgements, the next poll accepts a record", true
 	} else {
-		s.act(own.at, text, last.machine, "")
+		s.act(atRelease, last.machine, own.at, text, last.machine, "")
 		if !doneBy(s.writes(r, s.check.record.ID()), own.at) {
 			s.doubtRelease(last.machine, "acceptance")
 		}
@@ -110,7 +110,7 @@ func (s *recordStory) archived(r Record, last attempt) {
 		s.tell(last.ended, "%s began to write a dead letter, but the promise has found none", last.node)
 		s.doubt("whether the letter was written. It counts only if the promise names the dead-letter topic of the group")
 	case s.w.engine == nil: // the frames do not show whether a group has such a topic
-		s.should = advise("%s should have finished %s, or the group should have a dead-letter topic (errors.deadletterqueue.topic.name)", last.machine, r.place())
+		s.should = advise(noDeadLetters, last.machine, "should have finished %s, or the group should have a dead-letter topic (errors.deadletterqueue.topic.name)", r.place())
 	}
 }
 
@@ -119,11 +119,11 @@ func (s *recordStory) neverAcquired(r Record) {
 	for _, l := range s.w.shares.loads {
 		if l.Group == s.group && isOf(l.Partition, r) && l.Start > r.Offset {
 			if !l.Reset {
-				s.act(l.at, "%s read the start offset %d of share group %s, so the group does not deliver the record", l.node, l.Start, s.group)
+				s.act(atDelivery, "", l.at, "%s read the start offset %d of share group %s, so the group does not deliver the record", l.node, l.Start, s.group)
 				return
 			}
-			s.act(l.at, "%s began at offset %d for share group %s, because no start offset was stored (share.auto.offset.reset)", l.node, l.Start, s.group)
-			s.should = advise("group %s should have begun at the first record (the group config share.auto.offset.reset=earliest)", s.group)
+			s.act(atDelivery, "", l.at, "%s began at offset %d for share group %s, because no start offset was stored (share.auto.offset.reset)", l.node, l.Start, s.group)
+			s.should = Advice{Cause: startsAtEnd, Text: "group " + s.group + " should have begun at the first record (the group config share.auto.offset.reset=earliest)"}
 			return
 		}
 	}

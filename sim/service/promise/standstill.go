@@ -8,17 +8,8 @@ import (
 	"trial/internal/wiretap"
 )
 
-// Work returns the machine that had the record last and the time of its work on it, after Explain. The machine is "" if the story
-// names none.
-func (b *Check) Work() (machine string, from, to time.Duration) {
-	return b.work.machine, b.work.from, min(b.work.to, b.work.from+recently)
-}
-
-// Missing reports whether the promise is broken because its record has no effect.
-func (b *Check) Missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
-
-// MissingToTheEnd reports whether the last record in the partition of that record has no effect either.
-func (b *Check) MissingToTheEnd() bool {
+// missingToTheEnd reports whether the last record in the partition of a lost record has no effect either.
+func (b *Check) missingToTheEnd() bool {
 	for _, r := range slices.Backward(b.Records) {
 		if r.Topic == b.record.Topic && r.Partition == b.record.Partition {
 			id := r.ID()
@@ -34,7 +25,7 @@ const longIdle = 30 * time.Second
 // standsStill tells that a machine lives, but has made no progress although it has had a record to process since a time.
 func (s *recordStory) standsStill(machine string, since time.Duration) {
 	last := s.lastProgress(machine)
-	if last == 0 || last > since+longIdle || s.now < max(last, since)+longIdle || !s.running(machine) || !s.check.MissingToTheEnd() {
+	if last == 0 || last > since+longIdle || s.now < max(last, since)+longIdle || !s.running(machine) || !s.check.missingToTheEnd() {
 		return
 	}
 	if slices.ContainsFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && c.At >= since }) { // it only runs again

@@ -63,8 +63,8 @@ func (s *recordStory) statements(id string) {
 		s.statement(x, id)
 		if i+1 < len(shown) {
 			s.hit(x.Machine, x.Sent, shown[i+1].Sent)
-		} else if s.check.Missing() && !s.hasAct() {
-			s.lines[len(s.lines)-1].wrong = true
+		} else if s.check.missing() && !s.hasAct() {
+			s.latest().blame(inStore, x.Machine)
 		}
 		for _, other := range s.otherWrites(x, all) {
 			s.statement(other, id)
@@ -109,7 +109,7 @@ func (s *recordStory) statement(x *wiretap.Statement, id string) {
 	if x.Took() && x.Changed > 0 && !x.Txn.Explicit {
 		text += ", and was committed"
 	}
-	s.tell(x.Sent, "%s", text)
+	s.tellFrom(origin{statementLog, slices.Index(s.w.Tap.Stores.Statements, x)}, x.Sent, "%s", text)
 }
 
 // values formats parameters or results. Of many it shows the first ones, or those from the id on.
@@ -212,7 +212,8 @@ func (s *recordStory) readers(insert *wiretap.Statement) {
 		s.statement(reads[i], "")
 		if during >= 0 {
 			s.blameStatement(reads[i], "the read that did not return the committed row")
-			s.lines[len(s.lines)-1].wrong, s.trail.Marked = true, true
+			s.latest().blame(inStore, reads[i].Machine)
+			s.trail.Marked = true
 		}
 	}
 }

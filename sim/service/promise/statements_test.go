@@ -77,10 +77,9 @@ func TestTheReadersThatHaveMissedARowAreTold(t *testing.T) {
 }
 
 // wrongSum explains a sum for the key "acct" that is too high by excess, or too low if excess is negative.
-func (s *scene) wrongSum(excess *big.Rat) *Check {
-	b := &Check{Text: "sum", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Excess: excess}
-	b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, []string{"acct"}, false)
-	return b
+func (s *scene) wrongSum(excess *big.Rat) *Failure {
+	b := &Check{Title: "sum", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Excess: excess}
+	return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", []string{"acct"}, false)
 }
 
 func TestALowSumIsNotBlamedOnARepetition(t *testing.T) {
@@ -91,7 +90,7 @@ func TestALowSumIsNotBlamedOnARepetition(t *testing.T) {
 	for _, excess := range []*big.Rat{nil, big.NewRat(5, 1)} {
 		tells(t, s.wrongSum(excess), "was received twice:", "app-2 received it again", "not known: whether this record has caused", "right: $")
 	}
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum\n  not known: which input has caused this\nright: $")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  not known: which input has caused this\nright: $")
 
 	s = newScene(t, "acct", "other")
 	s.fetch("app-1", 0)
@@ -106,7 +105,7 @@ func TestUpdatesThatHaveReadTheSameValueAreTold(t *testing.T) {
 	s.redis("app-1", "+OK", "SET", "acct", "5")
 	s.redis("app-2", "+5", "GET", "acct")
 	s.redis("app-2", "+OK", "SET", "acct", "7")
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum\n  not known: which input has caused this")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  not known: which input has caused this")
 	s.redis("app-1", "+7", "GET", "acct")
 	s.redis("app-2", "+7", "GET", "acct")
 	s.redis("app-1", "+OK", "SET", "acct", "12")

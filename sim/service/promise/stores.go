@@ -16,11 +16,11 @@ func (s *recordStory) vanished(r Record) bool {
 	if !seen {
 		return false
 	}
-	s.act(at, "its effect was in %s, and later it was gone", s.check.Name)
+	s.act(inStore, "", at, "its effect was in %s, and later it was gone", s.check.Name)
 	ended := s.endedStores(at)
 	changed := slices.ContainsFunc(s.statementsWith(r.ID()), func(x *wiretap.Statement) bool { return x.Writes && x.Sent >= at })
-	if ended != "" && !changed {
-		s.should = advise("%s should have kept the effect, in a volume and synced", ended)
+	if len(ended) > 0 && !changed {
+		s.should = Advice{Cause: notDurable, machine: ended[0], Text: phrase.List(ended, "or") + " should have kept the effect, in a volume and synced"}
 	}
 	return true
 }
@@ -28,22 +28,21 @@ func (s *recordStory) vanished(r Record) bool {
 // doubtStores tells the faults of the stores. One may have destroyed an effect before anyone looked for it.
 func (s *recordStory) doubtStores(r Record) {
 	ended := s.endedStores(r.At)
-	power := slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.cause.Action() == faults.Power })
-	if ended != "" && power && s.should.text == "" {
-		s.doubt("whether %s had the effect, and lost it in the power failure", ended)
+	power := slices.ContainsFunc(s.lines, func(e Event) bool { return e.fault != nil && e.fault.Action() == faults.Power })
+	if len(ended) > 0 && power && s.should.Text == "" {
+		s.doubt("whether %s had the effect, and lost it in the power failure", phrase.List(ended, "or"))
 	}
 }
 
-// endedStores tells the faults of the stores since a time, and names the machines whose programs have ended.
-func (s *recordStory) endedStores(from time.Duration) string {
-	var ended []string
+// endedStores tells the faults of the stores since a time, and returns the machines whose programs have ended.
+func (s *recordStory) endedStores(from time.Duration) (ended []string) {
 	for _, machine := range s.check.Stores {
 		s.hit(machine, from, forever)
 		if s.firstEnd(machine, from) != forever {
 			ended = append(ended, machine)
 		}
 	}
-	return phrase.List(ended, "or")
+	return ended
 }
 
 // wrote tells the writes of a machine to its volume between two times. A service may keep its position there, and not in its group.

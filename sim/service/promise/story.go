@@ -14,7 +14,6 @@ import (
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/report/explain"
 )
 
 // recordStory explains a wrong effect by the events of its record, in order. It contains only what frames, brokers,
@@ -29,97 +28,87 @@ type recordStory struct {
 	all     Records        // every attempt to send a record, of all topics
 	events  []*ClientEvent // of the partition
 	group   string         // the consumer group of the service; "" if there is none
-	lines   []storyLine
-	work    work          // its machine is empty if none has got the record
-	should  advice        // what the service should have done instead of the wrong act
-	unsaved string        // what a machine had not committed when it left the group
-	now     time.Duration // the end of the story
+	lines   []Event        // in the order of telling
+	work    work           // its machine is empty if none has got the record
+	should  Advice         // what the service should have done instead of the wrong act
+	unsaved string         // what a machine had not committed when it left the group
+	now     time.Duration  // the end of the story
 	running func(machine string) bool
-	facts   []string // that have no time
-	doubts  []string // what the run does not show
+	told    Story // without its events
 	trail   Trail
 
 	byOutputID map[string]Records // see outputs
-}
-
-type storyLine struct {
-	at    time.Duration
-	text  string
-	form  string // the text without its records and machines
-	less  bool   // left out if the story is too long
-	fault bool   // before other lines of the same time
-	cause Fault  // if fault is set
-	wrong bool   // what the service did wrong, or where the record was lost
 }
 
 // longest is the number of lines from which a story leaves out details.
 const longest = 9
 
 func (s *recordStory) tell(at time.Duration, format string, args ...any) {
-	l := storyLine{at: at, text: fmt.Sprintf(format, args...), form: format}
-	s.lines = append(slices.DeleteFunc(s.lines, func(x storyLine) bool { return x.at == l.at && x.text == l.text }), l)
+	s.tellFrom(origin{}, at, format, args...)
 }
 
+// tellFrom tells an event of a log. An event that was told before is told once, and stays wrong if it was.
+func (s *recordStory) tellFrom(from origin, at time.Duration, format string, args ...any) {
+	e := Event{At: at, Text: fmt.Sprintf(format, args...), origin: from}
+	if i := slices.IndexFunc(s.lines, func(x Event) bool { return x.At == at && x.Text == e.Text && x.origin == from }); i >= 0 {
+		e = s.lines[i]
+		e.detail = false
+		s.lines = slices.Delete(s.lines, i, i+1)
+	}
+	s.lines = append(s.lines, e)
+}
+
+// tellDelivery tells that a machine has received something.
+func (s *recordStory) tellDelivery(got *ClientEvent, format string, args ...any) {
+	s.tellFrom(origin{deliveryLog, got.index}, got.At, "%s received %s", got.Machine, fmt.Sprintf(format, args...))
+}
+
+// latest returns the event that was told last.
+func (s *recordStory) latest() *Event { return &s.lines[len(s.lines)-1] }
+
+// blame marks an event as wrong. The machine is "" if no service has done it, and the step if it has lost no record.
+func (e *Event) blame(step Step, machine string) { e.Wrong, e.step, e.machine = true, step, machine }
+
 // act tells the wrong act of the story.
-func (s *recordStory) act(at time.Duration, format string, args ...any) {
+func (s *recordStory) act(step Step, machine string, at time.Duration, format string, args ...any) {
 	s.tell(at, format, args...)
-	s.lines[len(s.lines)-1].wrong = true
+	s.latest().blame(step, machine)
 }
 
 func (s *recordStory) hasAct() bool {
-	return slices.ContainsFunc(s.lines, func(l storyLine) bool { return l.wrong })
+	return slices.ContainsFunc(s.lines, func(e Event) bool { return e.Wrong })
+}
+
+// introduce says what the events are about.
+func (s *recordStory) introduce(format string, args ...any) {
+	s.told.Intro = append(s.told.Intro, fmt.Sprintf(format, args...))
 }
 
 // fact tells what is true of the whole run.
 func (s *recordStory) fact(format string, args ...any) {
-	s.facts = xslices.AppendNew(s.facts, fmt.Sprintf(format, args...))
+	s.told.Facts = xslices.AppendNew(s.told.Facts, fmt.Sprintf(format, args...))
 }
-
-// notKnown begins the line of a doubt.
-const notKnown = "\n  not known: "
 
 // doubt tells what the run does not show.
 func (s *recordStory) doubt(format string, args ...any) {
-	s.doubts = xslices.AppendNew(s.doubts, fmt.Sprintf(format, args...))
+	s.told.Doubts = xslices.AppendNew(s.told.Doubts, fmt.Sprintf(format, args...))
 }
 
 func (s *recordStory) detail(at time.Duration, format string, args ...any) {
 	s.tell(at, format, args...)
-	s.lines[len(s.lines)-1].less = true
+	s.latest().detail = true
 }
 
-func (s *recordStory) String() string {
-	slices.SortStableFunc(s.lines, func(a, b storyLine) int {
-		if a.at == b.at && a.fault != b.fault {
-			return map[bool]int{true: -1, false: 1}[a.fault]
-		}
-		return cmp.Compare(a.at, b.at)
-	})
-	for i := len(s.lines) - 1; i >= 0 && len(s.lines) > longest; i-- {
-		if s.lines[i].less {
-			s.lines = slices.Delete(s.lines, i, i+1)
+// story returns what was told, in order, and without the details that would make it too long.
+func (s *recordStory) story() Story {
+	told := s.told
+	told.Add(s.lines...)
+	for i := len(told.Events) - 1; i >= 0 && len(told.Events) > longest; i-- {
+		if told.Events[i].detail {
+			told.Events = slices.Delete(told.Events, i, i+1)
 		}
 	}
-	width := 0
-	for _, l := range s.lines {
-		width = max(width, len(When(l.at)))
-	}
-	var b strings.Builder
-	for _, l := range s.lines {
-		fmt.Fprintf(&b, "\n  %*s  %s", width, When(l.at), l.text)
-	}
-	for _, text := range s.facts {
-		b.WriteString("\n  " + text)
-	}
-	for _, text := range s.doubts {
-		b.WriteString(notKnown + text)
-	}
-	return b.String()
-}
-
-// When formats a time of a run, to the millisecond.
-func When(at time.Duration) string {
-	return fmt.Sprintf("%d.%03ds", at/time.Second, at%time.Second/time.Millisecond)
+	return told
 }
 
 // about selects the events of a record's partition, and the group that the effects belong to. If machines with effects
@@ -275,9 +264,8 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 				text += " (" + machine + ")"
 			}
 			s.tell(at, "fault: %s", text)
-			l := &s.lines[len(s.lines)-1]
-			l.fault, l.cause = true, f
-			l.less = told > 1 // the report of the failure has all faults
+			s.latest().fault = &f
+			s.latest().detail = told > 1 // the report of the failure has all faults
 			told++
 		}
 	}
@@ -307,9 +295,9 @@ func (s *recordStory) earlier(all []*ClientEvent) {
 
 func (s *recordStory) receipt(got *ClientEvent, again bool) {
 	if again {
-		s.tell(got.At, "%s received it again", got.Machine)
+		s.tellDelivery(got, "it again")
 	} else {
-		s.tell(got.At, "%s received it%s", got.Machine, s.asMember(got.Machine))
+		s.tellDelivery(got, "it%s", s.asMember(got.Machine))
 	}
 }
 
@@ -331,13 +319,4 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 			s.detail(b.at, "%s left group %s%s", machine, s.group, s.unsaved)
 		}
 	}
-}
-
-// Steps formats the steps of an explanation like the story of a record. Each one begins with a line feed.
-func Steps(steps []explain.Step) string {
-	var s recordStory
-	for _, x := range steps {
-		s.lines = append(s.lines, storyLine{at: time.Duration(x.At), text: strings.TrimSuffix(x.Text, ".")})
-	}
-	return s.String()
 }

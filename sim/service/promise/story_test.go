@@ -21,10 +21,10 @@ func started(t *testing.T) *scene {
 	return s
 }
 
-func suspects(t *testing.T, b *Check, want ...string) {
+func suspects(t *testing.T, b *Failure, want ...string) {
 	t.Helper()
 	if got := xslices.Map(b.Suspects(), func(f Fault) string { return f.Text }); !slices.Equal(got, want) {
-		t.Errorf("the suspects are %q, want %q:\n%s", got, want, b.Text)
+		t.Errorf("the suspects are %q, want %q:\n%s", got, want, b.Text())
 	}
 }
 
@@ -48,8 +48,8 @@ func TestManyDeliveriesAreCounted(t *testing.T) {
 	}
 	b := s.broken(AtLeastOnce)
 	tells(t, b, "received it as", "app-1 ended: exit status 1", "received it again", "it was delivered 14 more times", "received it again", "no member has committed an offset above 1")
-	if n := strings.Count(b.Text, "received it"); n+14 != 20 {
-		t.Errorf("%d deliveries are told:\n%s", n, b.Text)
+	if n := strings.Count(b.Text(), "received it"); n+14 != 20 {
+		t.Errorf("%d deliveries are told:\n%s", n, b.Text())
 	}
 }
 
@@ -70,8 +70,8 @@ func TestALossShowsTheDependencyAndWhatTheServiceSaid(t *testing.T) {
 	b := s.broken(AtLeastOnce)
 	tells(t, b, "fault: stop db for 30s", "app-1 received it", `app-1 printed: not stored: \[hidden\] is refused\n[^\n]*committed offset 2`)
 	suspects(t, b, "stop db for 30s")
-	if n := strings.Count(b.Text, "printed"); n != 1 {
-		t.Errorf("%d lines of output:\n%s", n, b.Text)
+	if n := strings.Count(b.Text(), "printed"); n != 1 {
+		t.Errorf("%d lines of output:\n%s", n, b.Text())
 	}
 }
 
@@ -105,7 +105,7 @@ func TestTheLinesThatTellMostAreChosen(t *testing.T) {
 func TestAnErrorThatRepeatsIsTold(t *testing.T) {
 	s := started(t)
 	for i := 1; i <= fewestErrors; i++ {
-		if text := s.broken(AtLeastOnce).Text; strings.Contains(text, "got the error") {
+		if text := s.broken(AtLeastOnce).Text(); strings.Contains(text, "got the error") {
 			t.Fatalf("after %d errors:\n%s", i-1, text)
 		}
 		s.fetchWith("app-1", 1, kmsg.FetchResponseTopicPartition{ErrorCode: kerr.FencedLeaderEpoch.Code})
@@ -212,8 +212,8 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 	if !b.Broken() {
 		t.Fatal("the order is accepted")
 	}
-	b.tell(&recordStory{w: s.w, records: b.Records, all: s.w.Sent(), check: b})
-	tells(t, b, "in-0@1 came before in-0@0", "app-1 processed in-0@1", "app-1 processed in-0@0", "right: $")
+	f := b.explain(&recordStory{w: s.w, records: b.Records, all: s.w.Sent(), check: b})
+	tells(t, f, "in-0@1 came before in-0@0", "app-1 processed in-0@1", "app-1 processed in-0@0", "right: $")
 }
 
 func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
@@ -229,8 +229,7 @@ func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
 	}
 	story := &recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}
 	story.silent(last)
-	b.conclude(story)
-	tells(t, b, "app-1 has sent no record after", "fault: stop app-1", "printed: error: the task has failed")
+	tells(t, story.failure(), "app-1 has sent no record after", "fault: stop app-1", "printed: error: the task has failed")
 
 	s.write("app-2", 1)
 	_, found = b.firstSilent(s.w.Sent())

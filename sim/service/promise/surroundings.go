@@ -100,7 +100,7 @@ func (s *recordStory) printed(w work, id string) {
 		if l.times > 1 {
 			times = fmt.Sprintf(" %d lines like this", l.times)
 		}
-		s.tell(l.At, "%s printed%s: %s", w.machine, times, s.shorten(l.Text, longestPrinted))
+		s.tellFrom(origin{outputLog, l.index}, l.At, "%s printed%s: %s", w.machine, times, s.shorten(l.Text, longestPrinted))
 	}
 }
 
@@ -124,7 +124,8 @@ func (s *recordStory) shorten(text string, most int) string {
 
 // alike stands for the lines of output that differ only in their numbers.
 type alike struct {
-	Printed       // the first one, or the first with the id of the record
+	Printed           // the first one, or the first with the id of the record
+	index         int // of Printed in the output
 	times, weight int
 	named         bool // Printed has the id
 }
@@ -151,7 +152,7 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 		}
 		return 0
 	}
-	for _, l := range lines {
+	for i, l := range lines {
 		if l.At > to || l.Text == "" || l.Text[0] == ' ' || l.Text[0] == '\t' {
 			continue
 		}
@@ -163,12 +164,12 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 		}
 		a := kinds[kind]
 		if a == nil {
-			a = &alike{Printed: l, weight: weigh(trouble.MatchString(l.Text), 2) + weigh(!before[kind], 1)}
+			a = &alike{Printed: l, index: i, weight: weigh(trouble.MatchString(l.Text), 2) + weigh(!before[kind], 1)}
 			kinds[kind], found = a, append(found, a)
 		}
 		a.times++
 		if named && !a.named {
-			a.Printed, a.named, a.weight = l, true, a.weight+2
+			a.Printed, a.index, a.named, a.weight = l, i, true, a.weight+2
 		}
 	}
 	found = slices.DeleteFunc(found, func(a *alike) bool { return a.weight == 0 })

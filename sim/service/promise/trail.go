@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/checks/history"
@@ -85,22 +84,6 @@ const (
 	NoTransactions
 	DeliveryTimeout
 )
-
-// Trail returns that of the story, after Explain.
-func (b *Check) Trail() Trail { return b.trail }
-
-// Dropped corrects the story of a lost record: the code shows that its machine has given it up before the release.
-func (b *Check) Dropped() {
-	if b.releaseDoubt != "" {
-		b.Text = strings.Replace(b.Text, notKnown+b.releaseDoubt, "", 1)
-	}
-	if b.should.text == "" {
-		b.should = advise("%s should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on", b.trail.Machine)
-	}
-}
-
-// Located leaves out the guess at the cause with which the advice ends, because the report names the code.
-func (b *Check) Located() { b.should.guess = "" }
 
 // blameSetting notes a setting that the traffic of a machine shows.
 func (s *recordStory) blameSetting(machine string, x Setting) {
@@ -219,7 +202,7 @@ func (s *recordStory) completeTrail() Trail {
 		t.Ended = end
 	}
 	if b.record.Topic != "" {
-		t.ID, t.Lost = cmp.Or(t.ID, b.record.ID()), b.Missing()
+		t.ID, t.Lost = cmp.Or(t.ID, b.record.ID()), b.missing()
 	}
 	if t.Lost && (t.Release != nil || t.Kept) {
 		s.blameLastWrite()

@@ -2,7 +2,6 @@ package promise
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"trial/internal/phrase"
@@ -15,10 +14,11 @@ type Varied struct {
 	How string // as in "with amount=0"
 }
 
-// TellVaried adds the varied records that precede a failure to its text, below the first line. victim is the record of the failure, or
-// the zero value. Those in its partition are the likeliest causes, so they stand for all.
-func TellVaried(text string, all []Varied, victim Record, until time.Duration) string {
+// TellVaried adds the varied records that precede the record of a failure to its story, or without a record those up to a time. Those
+// in its partition are the likeliest causes, so they stand for all.
+func (f *Failure) TellVaried(all []Varied, until time.Duration) {
 	const most = 3
+	victim := f.Record
 	if victim.Topic != "" {
 		until = victim.At
 	}
@@ -32,13 +32,10 @@ func TellVaried(text string, all []Varied, victim Record, until time.Duration) s
 		told = all
 	}
 	told = told[max(len(told)-most, 0):]
-	var b strings.Builder
 	for _, x := range told {
-		fmt.Fprintf(&b, "\n  %s  the load sent a varied record %s: %v", When(x.sent.at), x.How, x.Record)
+		f.Add(Event{At: x.sent.at, Text: fmt.Sprintf("the load sent a varied record %s: %v", x.How, x.Record), leads: true})
 	}
 	if others := len(all) - len(told); others > 0 {
-		fmt.Fprintf(&b, "\n  the run has %s", phrase.Count(others, "more varied record"))
+		f.Facts = append(f.Facts, "the run has "+phrase.Count(others, "more varied record"))
 	}
-	headline, _, _ := strings.Cut(text, "\n")
-	return headline + b.String() + text[len(headline):]
 }

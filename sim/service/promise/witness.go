@@ -56,6 +56,7 @@ type ClientEvent struct {
 	Txn            *wiretap.Txn
 	Done           time.Duration // when the success response to a commit arrived; 0 if none did
 
+	index      int   // its position in the history, or among the deliveries of share groups
 	shared     bool  // of a share group
 	deliveries int16 // of a record in a share group
 }
@@ -63,7 +64,9 @@ type ClientEvent struct {
 // ClientEvents returns the events of consumers that f selects. A commit is one event, with its result.
 func (w *Witness) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (list []*ClientEvent) {
 	commits := map[int64]*ClientEvent{}
+	index := 0
 	for e := range w.Tap.History.All() {
+		index++
 		switch p := w.Tap.Partition(e); {
 		case e.Kind == history.SendInvoked || e.Kind == history.SendDone:
 		case e.Kind == history.CommitDone:
@@ -73,7 +76,7 @@ func (w *Witness) ClientEvents(f func(history.Kind, wiretap.Partition) bool) (li
 				c.Err = e.Err
 			}
 		case f(e.Kind, p):
-			list = append(list, &ClientEvent{Event: *e, in: p, At: time.Duration(e.At), Machine: w.Tap.Machine(e), Group: w.Tap.Group(e), Txn: w.Tap.Txn(e)})
+			list = append(list, &ClientEvent{Event: *e, index: index, in: p, At: time.Duration(e.At), Machine: w.Tap.Machine(e), Group: w.Tap.Group(e), Txn: w.Tap.Txn(e)})
 			commits[e.Op] = list[len(list)-1]
 		}
 	}

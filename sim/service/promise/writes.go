@@ -2,6 +2,7 @@ package promise
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -179,12 +180,11 @@ func (s *recordStory) unreadStores(machine string) []string {
 
 // doubtRelease says what the run does not show about a record that a machine has released without its effect.
 func (s *recordStory) doubtRelease(machine, release string) {
-	defer func() { s.check.releaseDoubt = s.doubts[len(s.doubts)-1] }()
+	otherwise := "or had dropped or skipped it"
 	if stores := s.unreadStores(machine); len(stores) > 0 {
-		s.doubt("whether %s was still working on it at the %s, had dropped or skipped it, or had kept it in %s", machine, release, phrase.List(stores, "or"))
-		return
+		otherwise = "had dropped or skipped it, or had kept it in " + phrase.List(stores, "or")
 	}
-	s.doubt("whether %s was still working on it at the %s, or had dropped or skipped it", machine, release)
+	s.told.releaseDoubt = fmt.Sprintf("whether %s was still working on it at the %s, %s", machine, release, otherwise)
 }
 
 // endings are the faults that end the processes of a machine.

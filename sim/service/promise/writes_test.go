@@ -37,8 +37,8 @@ func TestCommitsBeforeTheWorkAreBlamedIfThatIsInterrupted(t *testing.T) {
 	tells(t, b, "app-1 received it as a member of group g", "committed offset 2.*it was not finished",
 		"right: app-1 should have committed at most offset 1.*The work on 1 other record also went on after the commit")
 	suspects(t, b, "kill app-1 after commit for 1s")
-	if b.Mistake() != unproven.Mistake() {
-		t.Errorf("the proof makes it another mistake: %q and %q", b.Mistake(), unproven.Mistake())
+	if x, y := b.Mistake(nil), unproven.Mistake(nil); !x.Explains(y) || !y.Explains(x) {
+		t.Errorf("the proof makes it another mistake: %q and %q", x, y)
 	}
 
 	s = hasty(t)
@@ -80,12 +80,11 @@ func TestACommitWithoutAResponseIsNotCalledCommitted(t *testing.T) {
 
 func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
 	s := newScene(t, "a", "b")
-	lost := func() *Check {
+	lost := func() *Failure {
 		q := Request{Number: 7, From: "client", To: "api-2", Key: "b", Sent: 2 * time.Second, Answered: 2 * time.Second, Status: 202}
 		b := &Check{Kind: AtLeastOnce, Records: Records{q.Record()}.By(Key), Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
 		b.Broken()
-		b.tell(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: s.w.Sent()[2:], check: b})
-		return b
+		return b.explain(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: s.w.Sent()[2:], check: b})
 	}
 	s.fault("kill api-1 for 1s", time.Second)
 	tells(t, lost(), "client sent request 7 to api-2, which answered with status 202", "not known: whether api-2 was still working on it at the response", "right: $")

@@ -49,14 +49,17 @@ func (r *Replicas) Silent(since time.Duration) []Replica {
 }
 
 // Dead describes the first silent replica while another one of its service is a member. A service whose replicas have all left may
-// consume on demand. The text is "" if there is none.
-func (r *Replicas) Dead(since, now time.Duration) (dead Replica, text string) {
+// consume on demand. It returns nil if there is none.
+func (r *Replicas) Dead(since, now time.Duration) *promise.Failure {
 	for _, x := range r.Silent(since) {
 		if slices.ContainsFunc(r.members, func(y Replica) bool { return y.Service == x.Service && r.acted(y.Machine, now-promise.Heartbeats) }) {
-			return x, fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults\n"+
-				"  Before the faults all replicas of %s were members. Another one is a member now",
-				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second), x.Service)
+			f := &promise.Failure{Kind: promise.Stopped, Promise: ReplicasWork, Subject: x.Service, Service: x.Service, Replica: x.Machine}
+			f.Headline = fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults",
+				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second))
+			f.Facts = []string{"Before the faults all replicas of " + x.Service + " were members. Another one is a member now"}
+			f.Advice.Text = x.Machine + " should have joined its group again, or have ended so that it is restarted"
+			return f
 		}
 	}
-	return Replica{}, ""
+	return nil
 }

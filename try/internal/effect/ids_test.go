@@ -41,7 +41,7 @@ func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {
 		f := r.flows[0]
 		b := promise.Check{Kind: promise.Once, Records: f.covered(r.traffic).By(f.by.ID), Effects: f.log.Effects}
 		if b.Broken() == c.once {
-			t.Errorf("%s: %q", c.outputs, b.Text)
+			t.Errorf("%s: the promise is broken: %v", c.outputs, b.Broken())
 		}
 	}
 }

@@ -52,20 +52,20 @@ func (t *Tracker) lastCrash() (at time.Duration) {
 }
 
 func (t *Tracker) checkRest(kind promise.Kind, since time.Duration) {
-	var text, machine string
+	var f *promise.Failure
 	if kind == promise.NoEndlessRebalancing {
-		text, machine = t.Witness.EndlessRebalancing(since, len(t.Machines))
+		f = t.Witness.EndlessRebalancing(spec.Name(kind), since, len(t.Machines))
 	} else if !t.Spec.AllowsCrashLoops {
-		text, machine = promise.CrashLoop(t.Crashes(), since)
+		f = promise.CrashLoop(spec.Name(kind), t.Crashes(), since)
 	}
-	if text == "" || t.Over() {
+	if f == nil || t.Over() {
 		return
 	}
-	if repeated := t.Witness.RepeatedError([]string{machine}, since); repeated != "" {
-		text += "\n  " + repeated
+	if repeated := t.Witness.RepeatedError([]string{f.Replica}, since); repeated != "" {
+		f.Facts = append(f.Facts, repeated)
 	}
 	if kind == promise.NoCrashLoop && !t.Spec.Promised(kind) {
 		t.Note("each trial checks for crash loops; no-crash-loop: false in the promises of a file, or --promise no-crash-loop=false, turns that off")
 	}
-	t.Fail(world.Failure{Key: string(kind), Promise: spec.Name(kind), Text: spec.Name(kind) + ": " + text, Round: t.Rounds, Suspect: []string{machine}})
+	t.FailReplica(f)
 }

@@ -30,8 +30,9 @@ func (t *Tracker) CheckWorks() {
 		case !slices.ContainsFunc(f.log.Effects, func(x promise.Effect) bool { return f.known[x.ID] }):
 			b := t.check(f)
 			b.Broken()
-			b.Explain(t.Witness, nil)
-			t.Fail(world.Failure{Key: "broken: no id matches", Text: b.Text, Worked: true})
+			failure := b.Explain(t.Witness, nil)
+			failure.Promise = "" // it could not be checked
+			t.Fail(world.Failure{Failure: *failure, Worked: true})
 		}
 	}
 }
@@ -59,8 +60,7 @@ func (t *Tracker) verdict(f *flow) {
 		t.excuse(f, b)
 		return
 	}
-	b.Explain(t.Witness, t.Faults)
-	t.FailWith(f.Promise, fmt.Sprint(b.Key, " ", f), b)
+	t.FailWith(f.Promise, b.Explain(t.Witness, t.Faults))
 }
 
 // checkDeadlines checks the promises of a time whose deadline has passed.

@@ -139,22 +139,19 @@ func (t *Traffic) comesFromOptional(x promise.Record) bool {
 	return len(t.optionalIDs) > 0 && t.optionalIDs[spec.GeneratedID.FindString(x.Key+" "+x.Value)]
 }
 
-// tellVaried adds the varied records to the text of a failure. A failure without a record is about those before the first crash.
-func (t *Traffic) tellVaried(text string, b *promise.Check) string {
+// tellVaried adds the varied records to the story of a failure. A failure without a record is about those before the first crash.
+func (t *Traffic) tellVaried(f *promise.Failure) {
 	if !t.HasVaried() {
-		return text
+		return
 	}
 	all := xslices.Map(t.varied, func(get func() promise.Varied) promise.Varied { return get() })
-	until, victim := t.Now(), promise.Record{}
+	until := t.Now()
 	for _, c := range t.Crashes() {
 		if c.At >= t.Begins[len(t.Begins)-1] {
 			until = min(until, c.At)
 		}
 	}
-	if b != nil {
-		victim = b.Record()
-	}
-	return promise.TellVaried(text, all, victim, until)
+	f.TellVaried(all, until)
 }
 
 // Loose is what a comparison with a run without faults must allow for.

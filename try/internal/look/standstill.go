@@ -58,18 +58,18 @@ func standsStill(w *world.World, f *world.Failure) bool {
 	switch {
 	case !m.Running():
 		return false
-	case f.Check == nil:
+	case !f.Traced():
 		return f.Promise == rounds.ReplicasWork || f.Promise == "" && !f.Worked && len(m.Exits) == 0
-	case !f.Check.Missing():
+	case !f.Missing():
 		return false
 	}
 	if _, acted := f.WrongAct(); !acted {
 		return true
 	}
 	// A consumer may go on and commit, while its workers hang.
-	restarted := m.StartedAt() > f.Check.Record().At
+	restarted := m.StartedAt() > f.Record.At
 	dropped := slices.ContainsFunc(f.InCode, func(x world.Finding) bool { return x.Dropped })
-	return !restarted && !dropped && f.Check.MissingToTheEnd()
+	return !restarted && !dropped && f.MissingToTheEnd()
 }
 
 // Summary returns the short form of the stacks of the first machine that has any. hide removes secrets.

@@ -28,10 +28,8 @@ func Future(b cluster.Branch) world.Detour {
 func Story(o *world.Outcome) []explain.Step {
 	steps := o.Failure.Steps()
 	var told []clock.Instant
-	if o.Failure.Check != nil {
-		for _, f := range o.Failure.Check.Suspects() {
-			told = append(told, f.At)
-		}
+	for _, f := range o.Failure.Suspects() {
+		told = append(told, f.At)
 	}
 	for _, f := range o.Faults {
 		if text, _ := f.Shown(); !slices.Contains(told, f.At) {

@@ -170,9 +170,8 @@ func removeArtifacts(dir, recorded string) {
 // Timeline returns what makes the page of the failure of a world whose cluster has ended. sent has all attempts to send a record.
 func Timeline(w *world.World, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
 	f, rec := w.Failure, &w.Recording
-	headline, _, _ := strings.Cut(f.Text, "\n")
-	p := &promise.Page{Key: f.Key, Sentence: f.Text, Headline: headline, At: clock.Instant(f.At), Faults: w.Faults, Sent: sent,
-		Witness: w.Witness, Services: map[string]string{}, Found: f.Check, Logs: logs}
+	p := &promise.Page{Key: f.Key(), Sentence: f.Text(), Headline: f.Headline, At: clock.Instant(f.At), Faults: w.Faults, Sent: sent,
+		Witness: w.Witness, Services: map[string]string{}, Found: &f.Failure, Logs: logs}
 	for _, m := range w.Machines {
 		p.Services[m.Name()] = m.Service.Name
 	}

@@ -16,7 +16,7 @@ const debugMargin = 500 * time.Millisecond
 // addDebug adds the line that waits for a debugger, if the machine of the failure may run a program that has one.
 func (r *Report) addDebug(o *Run) {
 	f := o.Failure
-	if f == nil || r.RealTime || f.OfRule {
+	if f == nil || r.RealTime || f.Kind == promise.BrokenRule {
 		return
 	}
 	machine := f.Machines(r.spec)[0]
@@ -25,8 +25,8 @@ func (r *Report) addDebug(o *Run) {
 		return
 	}
 	flags := []Flag{{Name: "debug", Form: Bare}, {Name: "on", Value: machine}}
-	if f.Check != nil && f.Check.Record().At > debugMargin {
-		flags = append(flags, Flag{Name: "at", Value: promise.When(f.Check.Record().At - debugMargin)})
+	if f.Record.At > debugMargin {
+		flags = append(flags, Flag{Name: "at", Value: promise.When(f.Record.At - debugMargin)})
 	}
 	line := *r.replay
 	line.Flags = append(flags, line.Flags...)

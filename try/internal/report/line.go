@@ -105,7 +105,7 @@ func (r *Report) addLook(o *Run) {
 	at := o.Virtual
 	if act, ok := f.WrongAct(); ok {
 		at = act
-	} else if f.OfRule { // the violation has ended the cluster
+	} else if f.Kind == promise.BrokenRule { // the violation has ended the cluster
 		at = max(min(f.At, o.Virtual)-2*time.Millisecond, 0)
 	}
 	r.LookAt(at, o)

@@ -282,13 +282,13 @@ func (r *Report) describeEnd(o *Run) {
 	case len(f.Refusals) > 0:
 		r.Refused, suspects = xslices.Map(f.Refusals, supervisor.Refusal.String), xslices.AppendNew(slices.Clip(f.Suspect), f.Refusals[0].Machine)
 		r.Failure = fmt.Sprintf("the simulation has refused a call, so there is no verdict about the service: %s\n  after that: %s\n  --real-time runs programs without this limit",
-			strings.Join(r.Refused[:min(len(r.Refused), mostRefusals)], "\n  also refused: "), f.Text)
+			strings.Join(r.Refused[:min(len(r.Refused), mostRefusals)], "\n  also refused: "), f.Text())
 	default:
-		r.Promise, r.Failure, r.Should, suspects = f.Promise, f.Text, f.Should, f.Suspect
+		r.Promise, r.Failure, r.Should, suspects = f.Promise, f.Text(), f.Should(), f.Suspect
 		r.InCode = append(findings(r.spec, f), r.InCode...)
 		if x := f.Excerpt; x.Machine != "" {
 			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
-		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && f.Check == nil {
+		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && !f.Traced() {
 			suspects = lastSpeaker(onTrial(r.spec, o.Output))
 		}
 	}

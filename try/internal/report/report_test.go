@@ -99,13 +99,13 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		text, junit string
 	}{
 		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
-		{world.Outcome{Rounds: 1, Failure: &world.Failure{Promise: keptPromise, Text: "lost\n  story", Should: "wait"}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
-		{world.Outcome{Failure: &world.Failure{Text: "it ends", Suspect: []string{"db"}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
-		{world.Outcome{Failure: &world.Failure{Promise: keptPromise, Text: "lost", Check: &promise.Check{}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
-		{world.Outcome{Failure: &world.Failure{Promise: keptPromise, Text: "lost", Excerpt: world.Excerpt{Machine: "app-1", To: time.Second}}}, Fail,
+		{world.Outcome{Rounds: 1, Failure: &world.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
+		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
+		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
+		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: world.Excerpt{Machine: "app-1", To: time.Second}}}, Fail,
 			"from the output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
-		{world.Outcome{Rounds: 1, Failure: &world.Failure{Text: "no rows"}}, Fail, "^FAIL: no rows", "failure: no rows"},
-		{world.Outcome{Failure: &world.Failure{Text: "app-1 ends", Refusals: refusals}}, Stuck,
+		{world.Outcome{Rounds: 1, Failure: &world.Failure{Failure: promise.Failure{Headline: "no rows"}}}, Fail, "^FAIL: no rows", "failure: no rows"},
+		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}, Stuck,
 			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
 		{world.Outcome{Err: errors.New("it spins")}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
 		{world.Outcome{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}, Stuck, "^STUCK: db has printed more than 1 line.*no AIO", "error: db has printed"},
@@ -188,7 +188,7 @@ func TestTheNotesOfAllRunsStandBesideEachVerdict(t *testing.T) {
 	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Notes: []string{"once"}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
 	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Notes: []string{"once", "last"}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
 	failed, interrupted := last, last
-	failed.Failure, interrupted.Interrupted = &world.Failure{Promise: keptPromise}, true
+	failed.Failure, interrupted.Interrupted = &world.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
 	for _, o := range []Run{last, failed, interrupted} {
 		rep, _ := concluded(t, sketch(t, "none"), first, o)
 		if want := []string{"3 strays", "once", "last", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}; !slices.Equal(rep.Notes, want) {

@@ -91,7 +91,7 @@ func (o *Run) Kind() string {
 	case o.Failure.Promise == "":
 		return string(Broken)
 	}
-	return string(Fail) + " " + o.Failure.Key
+	return string(Fail) + " " + o.Failure.Key()
 }
 
 // FaultsText returns the value of --faults that repeats the run.

@@ -82,8 +82,8 @@ func (c *Checker) awaitResult(holds func() bool) {
 }
 
 // resultCheck returns a check that is ready for ExplainResult.
-func (c *Checker) resultCheck(headline string) *promise.Check {
-	b := &promise.Check{Name: "the result", Text: headline, Records: c.traffic.Inputs(), Sent: c.traffic.EverySent, Untimed: true}
+func (c *Checker) resultCheck(kind promise.Kind) *promise.Check {
+	b := &promise.Check{Name: "the result", Kind: kind, Title: spec.Name(kind), Records: c.traffic.Inputs(), Sent: c.traffic.EverySent, Untimed: true}
 	c.Inform(b)
 	return b
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -131,7 +130,7 @@ func (c *Checker) refer(e Errand) *Reference {
 		c.Abort(c.Ctx.Err())
 		return &Reference{err: c.Ctx.Err()}
 	case o.Failure != nil:
-		headline, _, _ := strings.Cut(o.Failure.Text, "\n")
+		headline := o.Failure.Headline
 		kept.Reference = &Reference{err: errors.New(headline)}
 	case o.Err != nil:
 		kept.Reference = &Reference{err: o.Err}

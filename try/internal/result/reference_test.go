@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"trial/sim/service/promise"
 	"trial/try/internal/world"
 )
 
@@ -13,7 +14,7 @@ func TestAnErrandRunsOnceAndKeepsItsFailure(t *testing.T) {
 	c := &Checker{World: world.New(t.Context(), world.Config{}), refs: &References{}, play: func(e Errand) (*Reference, *world.Outcome) {
 		runs++
 		if e.Seed == 2 {
-			return nil, &world.Outcome{Failure: &world.Failure{Text: "app-1 has ended\n  its story"}}
+			return nil, &world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}
 		}
 		return &Reference{chatty: true}, &world.Outcome{}
 	}}

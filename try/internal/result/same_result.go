@@ -168,22 +168,23 @@ func (c *comparer) report(all []compare.Difference) {
 	const mostOthers = 3
 	first := max(slices.IndexFunc(all, func(d compare.Difference) bool { return d.How == compare.Changed }), 0)
 	d, hide := all[first], c.Spec.Hide
-	b := c.storyOf(spec.Name(spec.SameResult)+": "+d.Text(hide), d, all)
+	f := c.failureOf(d, all)
+	f.Subject = fmt.Sprint(d.Part, " ", d.How)
 	ignore := d.Ignore()
 	for i, other := range slices.Delete(all, first, first+1) {
 		ignore = append(ignore, other.Ignore()...)
 		if i < mostOthers {
-			b.Text += "\n  also " + other.Text(hide)
+			f.Also = append(f.Also, other.Text(hide))
 		}
 	}
 	names := xslices.Map(xslices.Union(ignore), func(name string) string { return fmt.Sprintf("%q", name) })
 	c.Note(fmt.Sprintf("if this rightly depends on order or on a timeout, write promises: [same-result: {ignore: [%s]}]", strings.Join(names, ", ")))
-	c.FailWith(c.promise, fmt.Sprint(spec.SameResult, " ", d.Part, " ", d.How), b)
+	c.FailWith(c.promise, f)
 }
 
-// storyOf adds the story of the record behind d, one of all differences, to a headline.
-func (c *Checker) storyOf(headline string, d compare.Difference, all []compare.Difference) *promise.Check {
-	b := c.resultCheck(headline)
+// failureOf returns the failure for d, one of all differences, with the story of the record behind it.
+func (c *Checker) failureOf(d compare.Difference, all []compare.Difference) *promise.Failure {
+	b := c.resultCheck(spec.SameResult)
 	for _, x := range all {
 		if x.Part.Kind == compare.Topic && x.How == compare.Missing {
 			b.Lacking = append(b.Lacking, x.Part.Name)
@@ -199,6 +200,5 @@ func (c *Checker) storyOf(headline string, d compare.Difference, all []compare.D
 	}
 	b.Excess = d.Excess()
 	b.Got, b.Want = d.Changes()
-	b.ExplainResult(c.Witness, c.Faults, d.Words(), d.How == compare.Missing)
-	return b
+	return b.ExplainResult(c.Witness, c.Faults, d.Text(c.Spec.Hide), d.Words(), d.How == compare.Missing)
 }

@@ -54,10 +54,9 @@ func (c *Checker) CheckStatements() {
 		c.Err = fmt.Errorf("%v cannot be checked, because the database of %s was not read: %w", broken, unread[0], c.unread[unread[0]])
 		return
 	}
-	b := c.resultCheck(spec.Name(broken.Kind) + ": " + found.text)
+	b := c.resultCheck(broken.Kind)
 	b.Excess = found.excess
-	b.ExplainResult(c.Witness, c.Faults, found.words, false)
-	c.FailWith(broken, broken.String(), b)
+	c.FailWith(broken, b.ExplainResult(c.Witness, c.Faults, found.text, found.words, false))
 }
 
 // object returns nil if a statement holds now.

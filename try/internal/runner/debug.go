@@ -111,8 +111,8 @@ func (t *trial) rehearse(ctx context.Context, a attempt, plain *outcome, target 
 		if i > 0 {
 			changes = append(changes, fmt.Sprintf("the failure needs seed %d", other.seed))
 		}
-		if was, is := plain.Failure.Check, o.Failure.Check; was != nil && is != nil && is.Record().At < *at && *at <= was.Record().At {
-			*at = max(*at+is.Record().At-was.Record().At, 0)
+		if was, is := plain.Failure, o.Failure; was.Traced() && is.Traced() && is.Record.At < *at && *at <= was.Record.At {
+			*at = max(*at+is.Record.At-was.Record.At, 0)
 			changes = append(changes, "the failure comes earlier, so --at is moved to "+promise.When(*at))
 		}
 		if changes != nil {

@@ -22,10 +22,10 @@ func TestAVariedRecordNeedsNoEffectButTheNextOneDoes(t *testing.T) {
 	}
 	s.work = except(string(varied.Key), 0)
 	if r := s.run(t); r.Failed() {
-		t.Error(r.Failure.Text)
+		t.Error(r.Failure.Text())
 	}
 	s.work = except(string(next.Key), 0)
-	if r := s.run(t); !r.Failed() || !strings.Contains(r.Failure.Text, "a varied record with amount=0: orders-0@") {
+	if r := s.run(t); !r.Failed() || !strings.Contains(r.Failure.Text(), "a varied record with amount=0: orders-0@") {
 		t.Errorf("%+v", r.Failure)
 	}
 }

@@ -1,57 +1,75 @@
 package runner
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/report"
 )
 
-// mistake tells failures apart.
-type mistake struct {
-	key, advice string
-	families    []service.Family // of its faults
+// mistakeUnder returns the mistake of a failed run, if the faults of some of its rounds have shown it.
+func (t *trial) mistakeUnder(o *outcome, rounds service.Schedule) promise.Mistake {
+	setting := t.spec.Setting(false)
+	return o.Failure.Mistake(xslices.Map(slices.Concat(rounds...), setting.FamilyOf))
 }
 
-func (t *trial) mistakeOf(o *outcome, rounds service.Schedule) mistake {
-	m, setting := mistake{key: o.Failure.Key}, t.spec.Setting(false)
-	if o.Failure.Check != nil {
-		m.advice = o.Failure.Check.Mistake()
-	}
-	for _, f := range slices.Concat(rounds...) {
-		m.families = xslices.AppendNew(m.families, setting.FamilyOf(f))
-	}
-	return m
-}
-
-// explains reports whether another failure is wrong in the same way, and has met all that m needs.
-func (m mistake) explains(other mistake) bool {
-	lacks := func(f service.Family) bool { return !slices.Contains(other.families, f) }
-	return m.key == other.key && m.advice == other.advice && !slices.ContainsFunc(m.families, lacks)
+// likelyMistake returns that of a failed run before shrinking.
+func (t *trial) likelyMistake(o *outcome) promise.Mistake {
+	n := o.BlamedRound()
+	return t.mistakeUnder(o, o.Schedule[max(n-1, 0):n])
 }
 
 // finding is a shrunk failure with its report.
 type finding struct {
-	mistake
+	mistake promise.Mistake
 	outcome
 	report *report.Report
 }
 
-// distinct shrinks the failures that no earlier one explains. Of two with the same mistake it keeps the one that needs less.
-func (x *search) distinct() (list []finding) {
-	known := func(m mistake) bool { return slices.ContainsFunc(list, func(f finding) bool { return f.explains(m) }) }
-	for _, o := range x.found {
-		if n := o.BlamedRound(); known(x.mistakeOf(&o, o.Schedule[n-1:n])) {
-			continue
+// findings have different mistakes.
+type findings []*finding
+
+// absorb returns the first finding that explains a mistake, or nil. That finding learns from it.
+func (all findings) absorb(m promise.Mistake) *finding {
+	for _, f := range all {
+		if f.mistake.Explains(m) {
+			f.mistake.Learn(m)
+			return f
 		}
-		f := finding{report: x.newReport()}
-		f.outcome = x.shrink(x.ctx, f.report, o)
-		f.mistake = x.mistakeOf(&f.outcome, f.Schedule[:f.Rounds])
-		if !known(f.mistake) {
-			list = append(slices.DeleteFunc(list, func(old finding) bool { return f.explains(old.mistake) }), f)
+	}
+	return nil
+}
+
+// classify returns the known finding that explains a failed run, or else a new one with the report rep. It shrinks the run only if
+// its mistake seems to be new.
+func (t *trial) classify(ctx context.Context, known findings, o outcome, rep *report.Report) (f *finding, isNew bool) {
+	f = known.absorb(t.likelyMistake(&o))
+	if f != nil {
+		return f, false
+	}
+	small := t.shrink(ctx, rep, o)
+	m := t.likelyMistake(&o)
+	if small.Failure != nil {
+		m = t.mistakeUnder(&small, small.Schedule[:small.Rounds])
+	}
+	f = known.absorb(m)
+	if f != nil {
+		return f, false
+	}
+	return &finding{m, small, rep}, true
+}
+
+// distinct returns a finding for each mistake. Of two with the same mistake it keeps the one that needs less.
+func (x *search) distinct() (list findings) {
+	for _, o := range x.found {
+		f, isNew := x.classify(x.ctx, list, o, x.newReport())
+		if isNew {
+			list = append(slices.DeleteFunc(list, func(old *finding) bool { return f.mistake.Explains(old.mistake) }), f)
 		}
 	}
 	return list
@@ -73,6 +91,6 @@ func (x *search) concludeEach() error {
 			return err
 		}
 	}
-	rep.Others = xslices.Map(list[1:], func(f finding) *report.Report { return f.report })
+	rep.Others = xslices.Map(list[1:], func(f *finding) *report.Report { return f.report })
 	return nil
 }

@@ -139,7 +139,7 @@ func TestARunJudgesTheEffectsOfEachRound(t *testing.T) {
 				t.Fatalf("%s after %d rounds, want %s after %d: %+v", o.Verdict(), o.Passed, c.verdict, c.passed, o.Failure)
 			}
 			if o.Failure != nil {
-				match(t, o.Failure.Text, c.text)
+				match(t, o.Failure.Text(), c.text)
 			}
 		})
 	}

@@ -5,8 +5,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
 
+	"trial/sim/service/promise"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
@@ -21,6 +23,10 @@ type Seeds struct {
 	calm    *outcome // the run without faults; nil before the first choice
 	further *further // nil without situations
 
+	found  findings
+	kinds  map[*finding]string // as they were printed
+	others []report.Verdict    // of the reported runs that have broken no promise
+
 	all         *report.Report
 	interrupted outcome // the first run that has not ended
 }
@@ -28,17 +34,25 @@ type Seeds struct {
 // SeedRun is the run of a seed.
 type SeedRun struct {
 	report.Summary
-	Kind string // of its failure; "" if it has passed
+	Verdict report.Verdict
 	// Final says that the services fail without faults, so each seed would have this result.
 	Final bool
 
 	o outcome
 }
 
+// huntVerdict returns the verdict of a run. A hunt counts a service that does not work as broken, also after a fault.
+func huntVerdict(o *outcome) report.Verdict {
+	if o.Verdict() == report.Fail && o.Failure.Promise == "" {
+		return report.Broken
+	}
+	return o.Verdict()
+}
+
 // OpenSeeds takes a spec that was completed and prepared. The caller ends with Close.
 func OpenSeeds(ctx context.Context, described *spec.Spec, o Options) *Seeds {
 	t := newTrial(ctx, described, o)
-	s := &Seeds{t: t, stopTelling: t.keepTelling(), all: t.newReport()}
+	s := &Seeds{t: t, stopTelling: t.keepTelling(), all: t.newReport(), kinds: map[*finding]string{}}
 	s.all.Rounds = 0 // there is no number of them
 	return s
 }
@@ -63,7 +77,7 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 	t, a := s.t, attempt{seed: seed, schedule: s.t.spec.Schedule}
 	switch o := *s.calm; {
 	case o.Failed() || o.Interrupted:
-		return func(context.Context) SeedRun { return SeedRun{o.Summary(), o.Kind(), true, o} }
+		return func(context.Context) SeedRun { return SeedRun{o.Summary(), huntVerdict(&o), true, o} }
 	case s.further != nil:
 		a = s.further.next()
 	case a.schedule == nil:
@@ -73,7 +87,7 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 		s.running.RLock()
 		defer s.running.RUnlock()
 		o := t.confirmed(ctx, a)
-		x := SeedRun{o.Summary(), o.Kind(), false, o}
+		x := SeedRun{o.Summary(), huntVerdict(&o), false, o}
 		x.Seed = seed
 		return x
 	}
@@ -93,18 +107,53 @@ func (s *Seeds) Add(x SeedRun) {
 	}
 }
 
-// Shrink shrinks a failure, and writes its files to a folder below Options.Artifacts. It also returns the value of --faults that
-// repeats the failure.
-func (s *Seeds) Shrink(ctx context.Context, x SeedRun) (rep *report.Report, faults string, err error) {
+// Found describes the failure of a run of a hunt.
+type Found struct {
+	// Kind is equal for runs with the same mistake. Its first word is the verdict. It is "" for a run that has passed.
+	Kind string
+
+	// Only the first run of a kind has the other fields.
+	Report  *report.Report
+	Mistake *promise.Mistake // nil unless a promise is broken
+	Faults  string           // the value of --faults that repeats it
+}
+
+// Examine finds the kind of a failed run. It shrinks the first one of each kind, and writes its files to a folder below
+// Options.Artifacts.
+func (s *Seeds) Examine(ctx context.Context, x SeedRun) (Found, error) {
+	if !x.Failed {
+		return Found{}, nil
+	}
+	t, found := s.t, Found{Kind: string(x.Verdict)}
+	breaksPromise := x.Verdict == report.Fail
+	if breaksPromise {
+		known := s.found.absorb(t.likelyMistake(&x.o)) // without waiting for the other runs
+		if known != nil {
+			return Found{Kind: s.kinds[known]}, nil
+		}
+	} else if slices.Contains(s.others, x.Verdict) {
+		return found, nil
+	}
 	s.running.Lock()
 	defer s.running.Unlock()
-	t, o := s.t, s.t.o.Options
-	o.Artifacts = filepath.Join(o.Artifacts, fmt.Sprintf("%.4x-%d", sha256.Sum256([]byte(x.Kind)), x.Seed))
-	rep = report.New(t.spec, o)
-	rep.Cover(&x.o.Run)
-	small := t.shrink(ctx, rep, x.o)
-	t.progress(0, "")
-	return rep, small.FaultsText(), t.conclude(rep, small)
+	defer t.progress(0, "")
+	o := t.o.Options
+	o.Artifacts = filepath.Join(o.Artifacts, fmt.Sprintf("%.4x-%d", sha256.Sum256([]byte(x.Hash)), x.Seed))
+	found.Report = report.New(t.spec, o)
+	found.Report.Cover(&x.o.Run)
+	var small outcome
+	if breaksPromise {
+		f, isNew := t.classify(ctx, s.found, x.o, found.Report)
+		if !isNew {
+			return Found{Kind: s.kinds[f]}, nil
+		}
+		small, found.Kind, found.Mistake = f.outcome, found.Kind+" "+f.mistake.String(), new(f.mistake)
+		s.found, s.kinds[f] = append(s.found, f), found.Kind
+	} else {
+		small, s.others = t.shrink(ctx, found.Report, x.o), append(s.others, x.Verdict)
+	}
+	found.Faults = small.FaultsText()
+	return found, t.conclude(found.Report, small)
 }
 
 // Close returns a report with the notes of all runs. If ctx has ended, it also describes a run that was in progress.

@@ -32,7 +32,7 @@ func (t *trial) withoutShortcuts(ctx context.Context, o outcome) outcome {
 	note := plainRunEnded
 	for i := range uint64(plainSeeds) {
 		plain := t.execute(limited, attempt{seed: o.Seed + i, schedule: o.Schedule, brief: o.Brief, short: !o.Load.InRemainder, noShortcuts: true})
-		isLoop := o.Failure.Key == string(promise.NoCrashLoop) // with the back-off of a pod, the limited wait for its records ends first
+		isLoop := o.Failure.Kind == promise.Crashing // with the back-off of a pod, the limited wait for its records ends first
 		if ctx.Err() != nil || plain.Failure != nil && (plain.Failure.Promise == o.Failure.Promise || isLoop) {
 			return o
 		} else if plain.Interrupted || plain.Err != nil {

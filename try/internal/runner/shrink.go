@@ -77,7 +77,7 @@ func (t *trial) again(ctx context.Context, o outcome) outcome {
 	second := t.execute(ctx, a)
 	if ctx.Err() != nil {
 		return o
-	} else if second.Failure == nil || second.Failure.Key != o.Failure.Key {
+	} else if !o.FailsLike(&second.Outcome) {
 		o.Notes = append(o.Notes, "the failure has not repeated in a second run; --verify names the first difference")
 		return o
 	}

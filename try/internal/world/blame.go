@@ -20,9 +20,9 @@ type Finding struct {
 	Sources map[string][]byte // of its places, as the machine has them
 }
 
-// blameStory returns the code behind the story of a check, and corrects what that settles in the story.
-func (w *World) blameStory(b *promise.Check) []Finding {
-	run, trail, compiled := w.failedRun(), b.Trail(), map[string][]string{}
+// blameStory returns the code behind the story of a failure, and corrects what that settles in the story.
+func (w *World) blameStory(failure *promise.Failure) []Finding {
+	run, trail, compiled := w.failedRun(), failure.Trail(), map[string][]string{}
 	for _, name := range xslices.Union([]string{trail.Machine, trail.SetOn}) {
 		if m, ok := run.Machines[name]; ok && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
 			compiled[name] = w.goFiles(w.Machine(name))
@@ -32,10 +32,10 @@ func (w *World) blameStory(b *promise.Check) []Finding {
 	}
 	all := run.Story(trail)
 	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
-		b.Dropped()
+		failure.Dropped()
 	}
 	if len(all) > 0 {
-		b.Located()
+		failure.Located()
 	}
 	list := w.withSources(all)
 	for i, f := range list {
@@ -65,7 +65,7 @@ func (w *World) goFiles(m *program.Machine) []string {
 
 // blameStop returns the exception behind a failure without a story, if that is a crash or a dead consumer.
 func (w *World) blameStop(f *Failure) []Finding {
-	if f.Key != string(promise.NoCrashLoop) && !slices.Contains([]string{"", rounds.ReplicasWork, rolloutCheck}, f.Promise) {
+	if f.Kind != promise.Crashing && !slices.Contains([]string{"", rounds.ReplicasWork, rolloutCheck}, f.Promise) {
 		return nil
 	}
 	run := w.failedRun()

@@ -22,13 +22,15 @@ import (
 
 // Broken ends the run, because a service does not work.
 func (w *World) Broken(suspect []string, format string, args ...any) {
-	w.Fail(Failure{Key: "broken: " + format, Text: fmt.Sprintf(format, args...), Round: w.Rounds, Suspect: suspect})
+	f := promise.Failure{Kind: promise.NotWorking, Subject: format}
+	f.Headline, f.Intro = promise.Lines(fmt.Sprintf(format, args...))
+	w.Fail(Failure{Failure: f, Round: w.Rounds, Suspect: suspect})
 }
 
 // refusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
 // machines that the failure names come first, and each call is there once.
 func refusalsBefore(f *Failure, all []supervisor.Refusal) []supervisor.Refusal {
-	if f.Worked || f.Promise != "" && f.Key != string(promise.NoCrashLoop) {
+	if f.Worked || f.Promise != "" && f.Kind != promise.Crashing {
 		return nil
 	}
 	named := func(x supervisor.Refusal) bool { return slices.Contains(f.Suspect, x.Machine) }
@@ -105,15 +107,15 @@ func (w *World) OnTrial() (names []string) {
 
 // excerptOf selects the output that belongs to the failure of a check. That is the output before a crash since its record, best of
 // the machine that had the record. Without faults it is also the output during the work on the record.
-func (w *World) excerptOf(b *promise.Check) Excerpt {
-	machine, from, to := b.Work()
-	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= b.Record().At })
+func (w *World) excerptOf(f *promise.Failure) Excerpt {
+	machine, from, to := f.Work()
+	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= f.Record.At })
 	if own := xslices.Filter(crashes, func(c promise.Crash) bool { return c.Machine == machine }); len(own) > 0 {
 		crashes = own
 	}
 	if len(crashes) > 0 {
 		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
-		return Excerpt{Machine: first.Machine, From: min(from, b.Record().At), To: first.At}
+		return Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
 	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.Faults) == 0 {
 		return Excerpt{machine, from, to}
 	}

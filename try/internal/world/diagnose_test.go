@@ -24,10 +24,10 @@ func TestRefusalsExcuseOnlyAServiceThatDoesNotWork(t *testing.T) {
 		want []supervisor.Refusal
 	}{
 		{Failure{}, all[:2]},
-		{Failure{Key: string(promise.NoCrashLoop), Promise: "no-crash-loop", Suspect: []string{"app-1"}}, []supervisor.Refusal{all[2], all[0]}},
+		{Failure{Failure: promise.Failure{Kind: promise.Crashing, Promise: "no-crash-loop"}, Suspect: []string{"app-1"}}, []supervisor.Refusal{all[2], all[0]}},
 		{Failure{Worked: true}, nil},
-		{Failure{Promise: "once", Suspect: []string{"app-1"}}, nil},
-		{Failure{Key: string(promise.NoEndlessRebalancing), Promise: "no-endless-rebalancing"}, nil},
+		{Failure{Failure: promise.Failure{Promise: "once"}, Suspect: []string{"app-1"}}, nil},
+		{Failure{Failure: promise.Failure{Kind: promise.Rebalancing, Promise: "no-endless-rebalancing"}}, nil},
 	} {
 		if got := refusalsBefore(&c.f, all); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: %v, want %v", c.f, got, c.want)

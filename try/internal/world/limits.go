@@ -47,8 +47,8 @@ func (w *World) CheckMemory() {
 		kills := xslices.Map(killsAtLimit(m), func(e program.Exit) promise.Crash {
 			return promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()}
 		})
-		if text := promise.KilledByBacklog(kills, w.Faults); text != "" && !m.Service.Dependency {
-			w.Fail(Failure{Key: promise.WithinMemory, Promise: promise.WithinMemory, Text: text, Round: w.Rounds, Suspect: []string{m.Name()}})
+		if f := promise.KilledByBacklog(kills, w.Faults); f != nil && !m.Service.Dependency {
+			w.FailReplica(f)
 		}
 	}
 }

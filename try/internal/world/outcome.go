@@ -12,7 +12,6 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
-	"trial/sim/report/explain"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
@@ -78,7 +77,8 @@ func (w *World) CheckBrokers() {
 	}
 	if v := res.Violations; len(v) > 0 {
 		text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v[0].Rule), v[0].Reason)
-		w.Failure = &Failure{Key: v[0].Rule, Promise: "rule " + v[0].Rule, Text: text, At: time.Duration(v[0].At), Round: w.Rounds, OfRule: true}
+		broken := promise.Failure{Kind: promise.BrokenRule, Promise: "rule " + v[0].Rule, Subject: v[0].Rule, Headline: text}
+		w.Failure = &Failure{Failure: broken, At: time.Duration(v[0].At), Round: w.Rounds}
 	}
 }
 
@@ -87,26 +87,21 @@ func (o *Outcome) Failed() bool { return o.Failure != nil || o.Err != nil }
 
 // Failure is a broken promise, a violated rule, or a service that does not work.
 type Failure struct {
-	Key     string // shrinking looks for the same one
-	Promise string // its name; "" if the service does not work at all
-	Text    string
-	Should  string
+	promise.Failure
 	At      time.Duration
 	Round   int      // in which the record was sent; 0 is before the faults
 	Suspect []string // the machines whose output may tell more
-	Check   *promise.Check
 	InCode  []Finding
-	Excerpt Excerpt         // that belongs to the story of Check
+	Excerpt Excerpt         // that belongs to the story
 	Causes  []service.Place // the faults that its text names
 	Worked  bool            // the service has had effects, although no promise could be checked
-	OfRule  bool            // of the brokers
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
 	Refusals []supervisor.Refusal
 }
 
 // FailsLike reports whether another run has the same kind of failure as this one.
 func (o *Outcome) FailsLike(other *Outcome) bool {
-	return other.Failure != nil && other.Failure.Key == o.Failure.Key
+	return other.Failure != nil && other.Failure.Key() == o.Failure.Key()
 }
 
 // Excerpt is the output of a machine between two times.
@@ -115,32 +110,16 @@ type Excerpt struct {
 	From, To time.Duration
 }
 
-// Steps returns the story of a failure, if it has one.
-func (f *Failure) Steps() []explain.Step {
-	if f.Check == nil {
-		return nil
-	}
-	return f.Check.Steps()
-}
-
 // WrongAct returns the time of what the story of a failure shows to be wrong.
 func (f *Failure) WrongAct() (at time.Duration, ok bool) {
-	for _, s := range f.Steps() {
-		if s.Wrong {
-			return time.Duration(s.At), true
-		}
-	}
-	return 0, false
+	e := f.WrongEvent()
+	return e.At, e.Wrong
 }
 
-// Machines returns all machines: first those that a failure names, and last the dependencies.
+// Machines returns all machines: first the one that a failure blames, then the others that it names, and last the dependencies.
 func (f *Failure) Machines(s *spec.Spec) (list []string) {
-	var named []string
-	if f.Check != nil {
-		worker, _, _ := f.Check.Work()
-		named = append(named, worker, f.Excerpt.Machine)
-	}
-	named = append(named, f.Suspect...)
+	worker, _, _ := f.Work()
+	named := append([]string{f.Replica, worker, f.Excerpt.Machine}, f.Suspect...)
 	for _, v := range s.Services {
 		if !v.Single {
 			named = append(named, v.Machines()...)
@@ -165,17 +144,22 @@ func (o *Outcome) BlamedRound() int {
 	return cmp.Or(o.Failure.Round, o.Rounds)
 }
 
-// FailWith ends the run with a check that has its story. An effect that a jump of the clocks may have delayed gives no verdict.
-func (w *World) FailWith(p *spec.Promise, key string, b *promise.Check) {
-	if err := w.Programs.CatchingUp(); err != nil && b.Missing() && !w.Over() {
+// FailWith ends the run with the failure of a promise. An effect that a jump of the clocks may have delayed gives no verdict.
+func (w *World) FailWith(p *spec.Promise, f *promise.Failure) {
+	if err := w.Programs.CatchingUp(); err != nil && f.Missing() && !w.Over() {
 		w.Err = fmt.Errorf("effects are missing, but there is no verdict about the service: %w", err)
 		return
 	}
 	round := w.Rounds
-	for ; b.Record().Topic != "" && round > 0 && w.Begins[round] > b.Record().At; round-- {
+	for ; f.Record.Topic != "" && round > 0 && w.Begins[round] > f.Record.At; round-- {
 	}
-	inCode := w.blameStory(b)
-	w.Fail(Failure{InCode: inCode, Key: key, Promise: p.String(), Text: b.Text, Should: b.Should(), Round: round, Check: b,
-		Excerpt: w.excerptOf(b), Causes: w.Injector.Causes(b.Suspects())})
+	f.Promise = p.String()
+	inCode := w.blameStory(f)
+	w.Fail(Failure{Failure: *f, InCode: inCode, Round: round, Excerpt: w.excerptOf(f), Causes: w.Injector.Causes(f.Suspects())})
 	w.noteLostFiles()
+}
+
+// FailReplica ends the run with a failure that concerns a machine, and no record.
+func (w *World) FailReplica(f *promise.Failure) {
+	w.Fail(Failure{Failure: *f, Round: w.Rounds, Suspect: []string{f.Replica}})
 }

@@ -3,7 +3,6 @@ package world
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/internal/phrase"
@@ -98,12 +97,18 @@ func (w *World) AwaitRollout() {
 		if m == nil {
 			break
 		} else if stuck(m, last) {
-			w.Fail(Failure{Key: rolloutCheck + " " + m.Service.Name, Promise: rolloutCheck, Round: w.Rounds, Suspect: []string{m.Name()},
-				Text: fmt.Sprintf("%s: it has not advanced since %s, because %s", rolloutCheck, promise.When(last), holdsRollout(m))})
+			w.FailReplica(stopped(m, rolloutCheck, "it has not advanced since %s, because %s", promise.When(last), holdsRollout(m)))
 		}
 		w.Sleep(Tick)
 	}
 	w.Waits = ""
+}
+
+// stopped returns the failure of a check that a machine keeps working.
+func stopped(m *program.Machine, check, format string, args ...any) *promise.Failure {
+	f := &promise.Failure{Kind: promise.Stopped, Promise: check, Subject: m.Service.Name, Replica: m.Name()}
+	f.Headline, f.Intro = promise.Lines(check + ": " + fmt.Sprintf(format, args...))
+	return f
 }
 
 func holdsRollout(m *program.Machine) string {
@@ -126,13 +131,13 @@ func (w *World) WatchLiveness(name string, d time.Duration) {
 	watch = func() {
 		for _, c := range w.Programs.Changes[seen:] {
 			if c.Kind == program.ProbeStop && w.Machine(c.Machine).Service.Name == name {
-				text := fmt.Sprintf("%s: at %s %s %s", service.WatchLiveness, promise.When(c.At), c.Machine, c.Text)
+				failure := stopped(w.Machine(c.Machine), string(service.WatchLiveness), "at %s %s %s", promise.When(c.At), c.Machine, c.Text)
 				for _, f := range w.Faults {
 					if f.Action() != service.WatchLiveness && time.Duration(f.At) >= w.Begins[w.Rounds] {
-						text += fmt.Sprintf("\n  %9s  fault: %s", promise.When(time.Duration(f.At)), f.Text)
+						failure.Add(promise.Event{At: time.Duration(f.At), Text: "fault: " + f.Text})
 					}
 				}
-				w.Fail(Failure{Key: string(service.WatchLiveness) + " " + name, Promise: string(service.WatchLiveness), Text: text, Round: w.Rounds, Suspect: []string{c.Machine}})
+				w.FailReplica(failure)
 			}
 		}
 		seen = len(w.Programs.Changes)
@@ -155,8 +160,8 @@ func (w *World) CheckAvailable() {
 		w.Waits = ""
 		if !passed && !w.Over() {
 			m := withdrawn()[0]
-			w.Fail(Failure{Key: rounds.ReplicasWork + " " + v.Name, Promise: rounds.ReplicasWork, Round: w.Rounds, Suspect: []string{m.Name()},
-				Text: fmt.Sprintf("%s: %s gets no requests any more: %s. Trial has waited %v after the faults", rounds.ReplicasWork, m.Name(), notReady(m), (w.Now() - began).Round(time.Second))})
+			w.FailReplica(stopped(m, rounds.ReplicasWork, "%s gets no requests any more: %s. Trial has waited %v after the faults",
+				m.Name(), notReady(m), (w.Now() - began).Round(time.Second)))
 		}
 	}
 }
@@ -164,8 +169,8 @@ func (w *World) CheckAvailable() {
 // mostChanges limits the lines about probes in a failure.
 const mostChanges = 4
 
-// changesText returns lines about all changes of releases, and about the latest acts of probes, unless the failure is about these.
-func (w *World) changesText(f *Failure) string {
+// platformEvents returns all changes of releases, and the latest acts of probes, unless the failure is about these.
+func (w *World) platformEvents(f *Failure) []promise.Event {
 	type line struct {
 		program.Change
 		machines []string
@@ -175,7 +180,7 @@ func (w *World) changesText(f *Failure) string {
 	for _, c := range slices.Backward(w.Programs.Changes) {
 		if c.Kind != program.NewRelease {
 			probes++
-			if probes > mostChanges || f.Key == string(promise.NoCrashLoop) || f.Promise == string(service.WatchLiveness) {
+			if probes > mostChanges || f.Kind == promise.Crashing || f.Promise == string(service.WatchLiveness) {
 				continue
 			}
 		}
@@ -184,12 +189,7 @@ func (w *World) changesText(f *Failure) string {
 		}
 		lines[0].machines = slices.Insert(lines[0].machines, 0, c.Machine)
 	}
-	var b strings.Builder
-	for i, l := range lines {
-		if i == 0 {
-			b.WriteString("\n  on the platform:")
-		}
-		fmt.Fprintf(&b, "\n  %9s  %s %s", promise.When(l.At), phrase.List(l.machines, "and"), l.Text)
-	}
-	return b.String()
+	return xslices.Map(lines, func(l line) promise.Event {
+		return promise.Event{At: l.At, Text: phrase.List(l.machines, "and") + " " + l.Text}
+	})
 }

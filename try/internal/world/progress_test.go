@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
 )
 
 func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {
@@ -16,7 +17,7 @@ func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {
 	if o := w.Abandoned(); o.Failed() || !o.Interrupted || o.Passed != 2 {
 		t.Errorf("%+v", o)
 	}
-	w.Failure = &Failure{Promise: "once"}
+	w.Failure = &Failure{Failure: promise.Failure{Promise: "once"}}
 	w.publish()
 	if o := w.Abandoned(); !o.Failed() || o.Interrupted {
 		t.Errorf("%+v", o)

@@ -27,16 +27,15 @@ func (w *World) CheckReplicas(replicas *rounds.Replicas) {
 	w.Waits = "waits until each replica is in its group again"
 	w.Await(limit, func() bool { return len(replicas.Silent(began)) == 0 })
 	w.Waits = ""
-	dead, text := replicas.Dead(began, w.Now())
-	if text == "" {
+	dead := replicas.Dead(began, w.Now())
+	if dead == nil {
 		return
 	}
 	round := w.Rounds
-	for round > 1 && w.Begins[round] > w.Witness.Tap.UseOf(dead.Machine).Member {
+	for round > 1 && w.Begins[round] > w.Witness.Tap.UseOf(dead.Replica).Member {
 		round--
 	}
-	w.Fail(Failure{Key: rounds.ReplicasWork + " " + dead.Service, Promise: rounds.ReplicasWork, Text: text, Round: round, Suspect: []string{dead.Machine},
-		Should: dead.Machine + " should have joined its group again, or have ended so that it is restarted"})
+	w.Fail(Failure{Failure: *dead, Round: round, Suspect: []string{dead.Replica}})
 }
 
 // Rests reports whether the groups have settled, and no program has crashed or rebalanced recently.

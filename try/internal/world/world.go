@@ -68,8 +68,8 @@ type World struct {
 	Progress time.Duration   // when a record last got its effect
 	Rolled   bool            // a round has had a rollout
 	Waits    string          // for what, as the user is told
-	// Amend, unless it is nil, adds to the text of a failure. Its check may be nil.
-	Amend func(text string, b *promise.Check) string
+	// Amend, unless it is nil, adds to the story of a failure.
+	Amend func(*promise.Failure)
 	// OnJump, unless it is nil, runs at each jump of the clocks, some seconds before the brokers delete what has expired.
 	OnJump func()
 
@@ -206,11 +206,16 @@ func (w *World) Sleep(d time.Duration) { w.Await(d, func() bool { return false }
 func (w *World) Fail(f Failure) {
 	if !w.Over() {
 		f.At = w.Now()
-		f.Text += w.changesText(&f)
-		if w.Amend != nil {
-			f.Text = w.Amend(f.Text, f.Check)
+		if m := w.Machine(f.Replica); m != nil {
+			f.Service = m.Service.Name
+		} else { // such as the producer of the load
+			f.Service, f.Replica = "", ""
 		}
-		if f.Check == nil {
+		f.Add(w.platformEvents(&f)...)
+		if w.Amend != nil {
+			w.Amend(&f.Failure)
+		}
+		if !f.Traced() {
 			f.InCode = w.blameStop(&f)
 		}
 		w.Failure = &f

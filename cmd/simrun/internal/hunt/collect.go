@@ -15,6 +15,7 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/textfile"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -55,9 +56,14 @@ func Collect(args []string, stdin io.Reader) (*Report, error) {
 			c.Failures = append(c.Failures, c.plain[rule])
 		}
 	}
+	c.mergeMistakes()
 	for _, f := range c.Failures {
 		for _, p := range c.parts { // unordered: sums
-			if n := p.kinds[f.Kind]; n > 0 {
+			n := p.kinds[f.Kind]
+			for _, kind := range f.merged {
+				n += p.kinds[kind]
+			}
+			if n > 0 {
 				f.Shards++
 				f.Runs += n
 			}
@@ -230,6 +236,28 @@ func (c *collector) failure(l *anyLine) {
 		f.Plan, f.Reason, f.Problem, f.shrunk, f.size = x.Plan, l.Reason, x.Problem, x.shrunk, x.size
 		f.Engine, f.Logs = p.Engine, l.Logs
 	}
+}
+
+// mergeMistakes joins the failures of services that have one mistake. Each part names a mistake after its own first example. The
+// example that needs the fewest families of faults stays.
+func (c *collector) mergeMistakes() {
+	hasMistake := func(f *Collected) bool { return f.Try != nil && f.Try.Mistake != nil }
+	all := xslices.Filter(c.Failures, hasMistake)
+	slices.SortFunc(all, func(a, b *Collected) int {
+		return cmp.Or(cmp.Compare(len(a.Try.Mistake.Needs), len(b.Try.Mistake.Needs)), cmp.Compare(a.Kind, b.Kind))
+	})
+	var kept []*Collected
+	for _, f := range all {
+		i := slices.IndexFunc(kept, func(k *Collected) bool { return k.Try.Mistake.Explains(*f.Try.Mistake) })
+		if i < 0 {
+			kept = append(kept, f)
+			continue
+		}
+		k := kept[i]
+		k.Try.Mistake.Learn(*f.Try.Mistake)
+		k.merged, k.CPUSeconds = append(k.merged, f.Kind), min(k.CPUSeconds, f.CPUSeconds)
+	}
+	c.Failures = append(slices.DeleteFunc(c.Failures, hasMistake), kept...)
 }
 
 // better reports whether the plan is a better example than another one: it can run here, it is shrunk, it is smaller.

@@ -8,6 +8,7 @@ import (
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/input"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/promise"
 )
 
 // Report is the merged output of hunts and runs. Its JSON keys must not change, because users parse them.
@@ -51,6 +52,7 @@ type Collected struct {
 
 	shrunk bool
 	size   int
+	merged []string // other kinds with the same mistake
 }
 
 // ServiceRun has the arguments with which simrun try repeats a run.
@@ -59,6 +61,8 @@ type ServiceRun struct {
 	Engine string `json:"engine,omitempty"`
 	Seed   string `json:"seed"`
 	Faults string `json:"faults"`
+	// Mistake is that of a run that has broken a promise. Earlier releases do not write it.
+	Mistake *promise.Mistake `json:"mistake,omitempty"`
 }
 
 // WritePlans writes the plan of each failure into a directory, and sets its File.

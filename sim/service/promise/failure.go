@@ -1,0 +1,138 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/xslices"
+)
+
+// Symptom is the kind of a failure. JSON has its values.
+type Symptom string
+
+// The symptoms.
+const (
+	Lost        Symptom = "lost"        // a record has no effect
+	Repeated    Symptom = "repeated"    // it has several
+	Reordered   Symptom = "reordered"   // effects are in another order than their records
+	Uncommitted Symptom = "uncommitted" // a record of an open or aborted transaction has an effect
+	Stray       Symptom = "stray"       // an effect belongs to no record
+	Unmatched   Symptom = "unmatched"   // no effect belongs to a record
+	WrongResult Symptom = "wrong-result"
+	Crashing    Symptom = "crashing"
+	Rebalancing Symptom = "rebalancing"
+	OutOfMemory Symptom = "out-of-memory"
+	Stopped     Symptom = "stopped"     // a replica has worked, and does so no more
+	NotWorking  Symptom = "not-working" // a service does not get so far that a promise can be checked
+	BrokenRule  Symptom = "broken-rule" // of the brokers
+)
+
+// Failure is a broken promise, with what the run shows about it.
+type Failure struct {
+	Kind    Symptom
+	Promise string // its name; "" if the service does not work at all
+	// Subject tells the failures of one kind and promise apart, such as the table that differs, or the code of a rule.
+	Subject string
+	// Replica is the machine that the failure blames, and Service its service. Each is "" if the run does not show it.
+	Service, Replica string
+	Record           Record // its topic is "" if the failure concerns no single record
+
+	Headline string
+	Story
+	Advice Advice
+
+	check *Check // that has found it, or nil
+	group string // of the service
+	work  work
+	trail Trail
+}
+
+// Advice says what a service should have done. It is zero unless the run proves its premise.
+type Advice struct {
+	Cause Cause // "" if several mistakes get this advice
+	Text  string
+
+	machine string // that should have done it
+	guess   string // a further sentence about a usual cause
+}
+
+// advise returns the advice for a machine, which is "" if it is not known. The format continues the sentence after its name.
+func advise(cause Cause, machine, format string, args ...any) Advice {
+	return Advice{Cause: cause, machine: machine, Text: cmp.Or(machine, "The service") + " " + fmt.Sprintf(format, args...)}
+}
+
+// Text returns the headline and the story, as reports print them.
+func (f *Failure) Text() string { return f.Headline + f.Story.text() }
+
+// Should returns the advice as reports print it, or "".
+func (f *Failure) Should() string { return f.Advice.Text + f.Advice.guess }
+
+// Key is equal for failures that break one promise in the same way. Shrinking looks for the same key. Recorded runs and corpora
+// contain keys, so their spelling must not change.
+func (f *Failure) Key() string {
+	b := cmp.Or(f.check, &Check{})
+	none, twice := "have no effect", "have more than one effect"
+	if b.Output != "" {
+		none, twice = "are not in "+b.Output, "are in "+b.Output+" more than once"
+	}
+	ofCounts := map[Symptom]string{Lost: none + b.Late, Repeated: twice, Uncommitted: "not committed", Stray: "no record"}
+	switch {
+	case ofCounts[f.Kind] != "":
+		return joinWords(string(b.Kind)+":", ofCounts[f.Kind], f.Promise)
+	case f.Kind == Reordered:
+		return joinWords(string(InOrderByKey), f.Promise)
+	case f.Kind == Unmatched:
+		return joinWords("no id matches", f.Promise)
+	case f.Kind == Crashing:
+		return string(NoCrashLoop)
+	case f.Kind == Rebalancing:
+		return string(NoEndlessRebalancing)
+	case f.Kind == BrokenRule, f.Kind == WrongResult && f.Subject != "":
+		return joinWords(string(b.Kind), f.Subject)
+	}
+	return joinWords(f.Promise, f.Subject)
+}
+
+// joinWords joins the words that are not empty.
+func joinWords(words ...string) string {
+	return strings.Join(xslices.Filter(words, func(w string) bool { return w != "" }), " ")
+}
+
+// Traced reports whether the failure is about effects or results, so that its story follows a record if the run shows one.
+func (f *Failure) Traced() bool {
+	return slices.Contains([]Symptom{Lost, Repeated, Reordered, Uncommitted, Stray, WrongResult}, f.Kind)
+}
+
+// Missing reports whether the record of the failure has no effect. That can also be why a result is wrong.
+func (f *Failure) Missing() bool { return f.trail.Lost }
+
+// MissingToTheEnd reports whether the last record in the partition of that record has no effect either.
+func (f *Failure) MissingToTheEnd() bool { return f.Missing() && f.check.missingToTheEnd() }
+
+// Work returns the machine that had the record, and the time of its work on it. The machine is "" if the story names none.
+func (f *Failure) Work() (machine string, from, to time.Duration) {
+	return f.work.machine, f.work.from, min(f.work.to, f.work.from+recently)
+}
+
+// Trail returns the steps of the story to which code may belong.
+func (f *Failure) Trail() Trail { return f.trail }
+
+// Dropped adds what the code shows about a lost record: its machine has given it up after an error.
+func (f *Failure) Dropped() {
+	f.releaseDoubt = ""
+	if f.Advice.Text == "" {
+		f.Advice = advise("", f.trail.Machine, "should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on")
+	}
+}
+
+// Located leaves out the guess at the cause with which the advice ends, because the report names the code.
+func (f *Failure) Located() { f.Advice.guess = "" }
+
+// Lines splits a message that may quote the output of a program into a headline and further lines, without their indentation.
+func Lines(message string) (headline string, further []string) {
+	lines := strings.Split(message, "\n")
+	return lines[0], xslices.Map(lines[1:], func(line string) string { return strings.TrimPrefix(line, "  ") })
+}
