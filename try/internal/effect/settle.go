@@ -36,12 +36,12 @@ func (t *Tracker) Settle(thorough bool) {
 			continue
 		}
 		settled := t.Witness.Settled(now)
-		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Hasty || t.tolerates(),
-			Limit: t.WaitLimit}
+		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Waiting.Hasty() || t.tolerates(),
+			Limit: t.Waiting.Limit}
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.Programs.Unsettled())
 		}
-		if t.Brisk && missing > 0 && now >= max(t.Progress, asked)+Silence {
+		if t.Waiting.Haste == world.HasteIfCommitted && missing > 0 && now >= max(t.Progress, asked)+Silence {
 			asked, certain = now, t.committedPast()
 		}
 		early := certain && asked > t.Progress && !wait.Hasty

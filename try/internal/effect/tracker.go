@@ -108,7 +108,7 @@ func (t *Tracker) Totals() Totals {
 	if t.Err == nil && (t.Failure == nil || t.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
 	}
-	if len(t.Faults) > 0 && len(t.traffic.Grown) == 0 && !t.traffic.Placed && !t.Hasty { // an output may follow the partition of its input
+	if len(t.Faults) > 0 && len(t.traffic.Grown) == 0 && !t.traffic.Placed && !t.Waiting.Hasty() { // an output may follow the partition of its input
 		all.Misplaced = t.Witness.Misplaced(time.Duration(t.Faults[0].At))
 	}
 	return all

@@ -96,8 +96,8 @@ func (t *Tracker) check(f *flow) *promise.Check {
 	}
 	if f.Kind == promise.Within {
 		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
-	} else if t.WaitLimit > 0 {
-		b.Late = fmt.Sprintf(" after a wait of %v", t.WaitLimit)
+	} else if t.Waiting.Limit > 0 {
+		b.Late = fmt.Sprintf(" after a wait of %v", t.Waiting.Limit)
 	}
 	if f.Rows != nil {
 		b.Stores, b.LastSeen = t.Services[f.On].Names, f.lastRow

@@ -67,9 +67,9 @@ func (c *Checker) awaitResult(holds func() bool) {
 	begun := c.Now()
 	for pause := 4 * time.Second; !c.Over(); pause = min(2*pause, 2*time.Minute) {
 		held := holds()
-		wait := rounds.Wait{Witness: c.Witness, Active: max(c.effects.LastOutput(), c.effects.CallsHangUntil), Progress: begun, Grown: len(c.traffic.Grown) > 0, Hasty: c.Hasty,
-			Limit: c.WaitLimit}
-		if c.Hasty {
+		wait := rounds.Wait{Witness: c.Witness, Active: max(c.effects.LastOutput(), c.effects.CallsHangUntil), Progress: begun, Grown: len(c.traffic.Grown) > 0, Hasty: c.Waiting.Hasty(),
+			Limit: c.Waiting.Limit}
+		if c.Waiting.Hasty() {
 			wait.Limit = 2 * world.SettleLimit
 		}
 		_, end := wait.End(c.Now(), false)

@@ -57,7 +57,7 @@ func (c *Checker) checkSameResult(p *spec.Promise) {
 		differences = x.compare()
 		return len(differences) == 0 && !x.mayReadMore()
 	})
-	if len(differences) > 0 && !c.Hasty && !c.Over() {
+	if len(differences) > 0 && !c.Waiting.Hasty() && !c.Over() {
 		differences = x.confirm(c.Now() - sent)
 	}
 	c.Comparison.noteUnread(p, x.got)

@@ -15,6 +15,7 @@ import (
 	"trial/internal/testkit/tier"
 	"trial/sim/service"
 	"trial/try/internal/spec"
+	"trial/try/internal/world"
 )
 
 // example is a corrected service of examples/programs.
@@ -137,7 +138,7 @@ func (x example) attempt(t *testing.T, tr *trial, i int) attempt {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return attempt{seed: 1, schedule: schedule, brief: true, hasty: true, branch: true}
+	return attempt{purpose: shrinking, seed: 1, schedule: schedule, length: briefRounds, waiting: world.Waiting{Haste: world.HasteAlways}, branch: true}
 }
 
 // addCPU adds the processor time of f, with that of the programs that end in it.

@@ -32,7 +32,7 @@ func TestABranchHasTheOutcomeOfItsColdRun(t *testing.T) {
 	}
 	tr := newTrial(t.Context(), off.spec, Options{Verify: true})
 	defer tr.warm.release()
-	tr.execute(t.Context(), attempt{seed: 1, branch: true, page: true})
+	tr.execute(t.Context(), attempt{purpose: showing, seed: 1, branch: true})
 	o := tr.verified(t.Context(), a)
 	if !o.branched || !tr.branches() || o.Err != nil || o.Hash != cold.Hash || len(o.Output) != len(cold.Output) {
 		t.Errorf("branched %v, %x, cold %x, %v, %q", o.branched, o.Hash, cold.Hash, o.Err, tr.warm.coldNotes())

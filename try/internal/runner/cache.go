@@ -118,7 +118,7 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 			return e.Archives, outcome{}
 		}
 	}
-	e, o := observe(ctx, t, attempt{seed: 1, makesArchives: true}, func(r *run) cacheEntry {
+	e, o := observe(ctx, t, attempt{purpose: archiving, seed: 1}, func(r *run) cacheEntry {
 		r.begin()
 		r.playSingle()
 		r.Enter("the programs are prepared for faster starts")

@@ -18,6 +18,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
+	"trial/try/internal/world"
 )
 
 // shopTrial returns a trial of testdata/shop, which a script starts with a command such as java.
@@ -51,7 +52,7 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{seed: 1, schedule: schedule, brief: true, hasty: true}
+	a := attempt{purpose: shrinking, seed: 1, schedule: schedule, length: briefRounds, waiting: world.Waiting{Haste: world.HasteAlways}}
 
 	// The run that records is the first to read the directory of classes, and the branch remembers them.
 	tr.prepare(t.Context(), true)

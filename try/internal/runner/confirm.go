@@ -16,7 +16,7 @@ func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()
 	defer t.warm.release()
-	a := attempt{seed: failed.Seed, schedule: s.Schedule, page: true, roles: failed.Roles}
+	a := attempt{purpose: showing, seed: failed.Seed, schedule: s.Schedule, roles: failed.Roles}
 	last := t.onValidDay(ctx, func() outcome {
 		t.prepare(ctx, true)
 		return t.execute(ctx, a)

@@ -41,7 +41,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 			return rep, nil
 		}
 		found(rep)
-		a = attempt{seed: last.Seed, schedule: last.Schedule[:last.Rounds], brief: last.Brief}
+		a = attempt{seed: last.Seed, schedule: last.Schedule[:last.Rounds], length: last.attempt.length}
 	}
 	t.o.Artifacts, t.o.Recorded = "", "" // the files of the failure stay, and the hash will differ
 	finder := debugger.Finder{}
@@ -66,7 +66,9 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		t.o.Patience = debugPatience
 	}
 	// A step would enter the calls that watching adds to the code, so only a fault that needs them keeps them.
-	a.unwatched = !slices.ContainsFunc(slices.Concat(a.schedule...), service.AwaitsLine)
+	if !slices.ContainsFunc(slices.Concat(a.schedule...), service.AwaitsLine) {
+		a.without = agents
+	}
 	a, note := t.rehearse(ctx, a, &plain, target, &d.At)
 	if note != "" {
 		d.Say(note)

@@ -65,9 +65,13 @@ func (t *trial) attemptsLike(from report.Origin) (attempts []attempt) {
 	if err != nil { // there were none, or the trial has changed
 		return nil
 	}
+	length := wholeLoad
+	if brief {
+		length = briefRounds
+	}
 	for i := range uint64(foreignSeeds) {
 		if i > 0 || from.Faults != spec.FaultsText(t.spec.Schedule, t.spec.Brief) {
-			attempts = append(attempts, attempt{seed: t.o.FirstSeed + i, schedule: schedule, brief: brief, page: true})
+			attempts = append(attempts, attempt{purpose: showing, seed: t.o.FirstSeed + i, schedule: schedule, length: length})
 		}
 	}
 	return attempts

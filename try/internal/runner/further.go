@@ -38,7 +38,7 @@ func (f *further) next() attempt {
 	if f.chosen%historyEvery != 0 {
 		x, ok := e.Next()
 		if ok {
-			return attempt{seed: e.Seed, schedule: service.Schedule{x.Round}, situation: &x, brief: true, branch: true}
+			return attemptAt(x, e.Seed, judging)
 		}
 	}
 	return attempt{seed: e.Seed, schedule: e.Setting.History(e.Seed+uint64(f.chosen), min(f.perSeed, service.ShortHistory)), branch: true}

@@ -99,7 +99,9 @@ func BenchmarkIdle(b *testing.B) {
 				for i, text := range []string{"1s silence for 1s", "1s silence for 30m"} {
 					schedule, err := service.ParseSchedule(text, t.spec.CheckFault)
 					var o outcome
-					addCPU(&cpu[i], func() { o = t.execute(b.Context(), attempt{seed: 1, schedule: schedule, brief: true, branch: true}) })
+					addCPU(&cpu[i], func() {
+						o = t.execute(b.Context(), attempt{seed: 1, schedule: schedule, length: briefRounds, branch: true})
+					})
 					if err != nil || o.Failed() {
 						b.Fatalf("%v, %v, %+v", err, o.Err, o.Failure)
 					}

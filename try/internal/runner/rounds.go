@@ -63,7 +63,7 @@ func (r *run) play() {
 		if r.Over() {
 			return
 		}
-		if r.a.brief {
+		if r.a.length == briefRounds {
 			r.playBriefly(round)
 		} else {
 			r.round(round)
@@ -73,7 +73,7 @@ func (r *run) play() {
 		r.results.CheckStatements()
 		r.passRound()
 	}
-	if !r.a.short && !r.a.brief {
+	if r.a.length == wholeLoad {
 		r.playRemainder()
 	}
 	if !r.Over() {
@@ -117,12 +117,12 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 		r.Waits = "watches for crashes and rebalances"
 		r.Await(promise.RestTime, func() bool {
 			r.effects.CheckRest()
-			return r.a.brief && r.Rests()
+			return r.a.length == briefRounds && r.Rests()
 		})
 	}
 	r.CheckMemory()
 	r.effects.WatchCrashes()
-	if r.Spec.MindsRepeats() && !r.Over() && !r.a.brief {
+	if r.Spec.MindsRepeats() && !r.Over() && r.a.length != briefRounds {
 		r.effects.Settle(true)
 		r.effects.Judge()
 	}

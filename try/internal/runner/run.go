@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/try/internal/effect"
@@ -16,37 +15,6 @@ import (
 	"trial/try/internal/result"
 	"trial/try/internal/world"
 )
-
-// attempt is the input of one run.
-type attempt struct {
-	seed      uint64
-	schedule  service.Schedule
-	situation *service.Situation // the source of the schedule; nil for random or given faults
-	// branch starts the run from a copy of the warm state of its seed. That does not change its outcome.
-	branch bool
-	brief  bool // the rounds are as short as they can be
-	hasty  bool // see world.Config
-	brisk  bool // see world.Config
-	short  bool // the lines of files that the rounds do not send are left out
-	page   bool // a failure gets a timeline
-	// optional says that the run cannot change the verdict, and its failure is a warning.
-	optional    bool
-	noShortcuts bool // it needs a cold run
-	// instead, if it is not nil, replaces the rounds and the checks; see observe.
-	instead       func(*run) any
-	makesArchives bool
-	previous      bool // the services keep their previous releases
-	// roles are those of the brokers in the run from which the schedule comes; nil if its names of brokers hold as they are.
-	roles service.Roles
-	tried []service.StandIn // brokers that do not get the faults again
-
-	detour    *world.Detour
-	debugger  program.Debugger // it needs a cold run
-	unwatched bool             // see world.Config
-	trace     func(supervisor.Event)
-	onRound   func() // is called after each round that has passed
-	onVoid    func() // is called before a branch is repeated cold
-}
 
 // outcome is the result of one run.
 type outcome struct {
@@ -60,7 +28,7 @@ type outcome struct {
 }
 
 func (a attempt) outcome() outcome {
-	return outcome{attempt: a, Run: report.Run{Seed: a.seed, Schedule: a.schedule, Situation: a.situation, Brief: a.brief}}
+	return outcome{attempt: a, Run: report.Run{Seed: a.seed, Schedule: a.schedule, Situation: a.situation, Brief: a.length == briefRounds}}
 }
 
 // run is an opened world with its loads and its checks. Each kind of run is a function over it.
@@ -95,7 +63,9 @@ const abandonAfter = 1500 * time.Millisecond
 
 // executeFrom runs an attempt in a goroutine of its own, because the supervisor keeps its thread. A nil snapshot makes it cold.
 func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor.Snapshot) outcome {
-	a.brief = a.brief || t.spec.Brief
+	if t.spec.Brief {
+		a.length = briefRounds
+	}
 	o := a.outcome()
 	if ctx.Err() != nil {
 		o.Interrupted = true
@@ -124,16 +94,10 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 	return o
 }
 
-// optionalWait keeps a service that retries a record for ever from costing more than all other runs.
-const optionalWait = 2 * time.Minute
-
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
-	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Hasty: a.hasty, Brisk: a.brisk, Patience: t.o.Patience, Hidden: t.hidden,
-		Archives: t.archives, MakesArchives: a.makesArchives, Recorded: a.page, Detour: a.detour, Trace: a.trace, NoShortcuts: a.noShortcuts || t.o.NoShortcuts}
-	if a.noShortcuts || a.optional && a.situation != nil && a.situation.Family == service.OddInput {
-		c.WaitLimit = optionalWait
-	}
-	c.Debugger, c.Unwatched = a.debugger, a.unwatched || t.unwatched
+	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waiting, Patience: t.o.Patience, Hidden: t.hidden,
+		Archives: t.archives, MakesArchives: a.purpose == archiving, Recorded: a.purpose == showing, Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
+		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{World: world.New(ctx, c), trial: t, a: a}
 	if t.trace != nil {
 		r.Trace = func(e supervisor.Event) { t.trace(r, e) }
@@ -154,16 +118,16 @@ func (r *run) all() outcome {
 			o.observed = r.a.instead(r)
 		}
 		r.sumUp(&o)
-		if judged && r.Detour == nil && !r.RealTime && !r.Hasty && !r.Unconfirmed {
+		if judged && r.Detour == nil && !r.RealTime && r.a.purpose.isReported() && !r.Unconfirmed {
 			o.Stacks = look.TakeStacks(r.World)
 		}
 		r.Arrive()
 	}
 	if r.Ctx.Err() != nil {
 		r.Err, r.Interrupted = nil, r.Failure == nil
-	} else if judged && r.Err == nil && !((r.Hasty || r.Unconfirmed) && r.Failure != nil) {
+	} else if judged && r.Err == nil && !((r.Waiting.Hasty() || r.Unconfirmed) && r.Failure != nil) {
 		r.CheckBrokers()
-		if r.Failure != nil && r.a.page {
+		if r.Failure != nil && r.a.purpose == showing {
 			o.Timeline = report.Timeline(r.World, r.traffic.EverySent(), r.effects.Logs())
 		}
 	}
@@ -194,7 +158,11 @@ func (r *run) open() error {
 // playErrand runs a reference of this run.
 func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
 	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.Seed && r.a.branch // other seeds would push these warm states out
-	x, o := observe(r.Ctx, r.trial, attempt{seed: e.Seed, branch: isWarm, previous: e.Previous}, func(other *run) *result.Reference {
+	a := attempt{purpose: comparing, seed: e.Seed, branch: isWarm}
+	if e.Previous {
+		a.purpose = comparingPrevious
+	}
+	x, o := observe(r.Ctx, r.trial, a, func(other *run) *result.Reference {
 		other.warmUp()
 		return other.results.Play(e, other.playSingle)
 	})

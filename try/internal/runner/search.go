@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/try/internal/report"
+	"trial/try/internal/world"
 )
 
 // search runs the attempts of a trial, and adds them to its report.
@@ -46,11 +47,15 @@ func (x *search) withFaults() {
 	case len(s.Situations) > 0:
 		x.explore()
 	case s.Schedule != nil:
-		x.try([]attempt{{seed: seed, schedule: s.Schedule, page: true}})
+		x.try([]attempt{{seed: seed, schedule: s.Schedule, purpose: showing}})
 	default:
 		var lives []attempt
+		purpose := judging
+		if x.o.RealTime { // no second run can make the timeline
+			purpose = showing
+		}
 		for left := s.Rounds; left > 0; left, seed = left-x.perSeed, seed+1 {
-			lives = append(lives, attempt{seed: seed, schedule: s.Setting(x.o.RealTime).Draw(seed, min(x.perSeed, left)), page: x.o.RealTime})
+			lives = append(lives, attempt{purpose: purpose, seed: seed, schedule: s.Setting(x.o.RealTime).Draw(seed, min(x.perSeed, left))})
 		}
 		x.try(lives)
 	}
@@ -64,7 +69,10 @@ func (x *search) explore() {
 	x.rep.Rounds = history
 	for stage := range e.Stages() {
 		attempts := xslices.Map(stage.Situations, func(s service.Situation) attempt {
-			return attempt{seed: e.Seed, schedule: service.Schedule{s.Round}, situation: &s, brief: true, branch: true, optional: stage.Optional}
+			if stage.Optional {
+				return attemptAt(s, e.Seed, advising)
+			}
+			return attemptAt(s, e.Seed, judging)
 		})
 		if !stage.Optional {
 			x.rep.Rounds += len(attempts)
@@ -95,12 +103,14 @@ func (x *search) explore() {
 // confirmed runs an attempt of a search. Its waits are short, and a run with the whole waits confirms a failure.
 func (t *trial) confirmed(ctx context.Context, a attempt) outcome {
 	a.onRound = func() { t.progress(1, "") }
-	a.brisk = !a.page && !a.optional // a run for a page is its own confirmation
+	if a.purpose == judging {
+		a.waiting.Haste = world.HasteIfCommitted
+	}
 	o := t.verified(ctx, a)
 	if !o.Unconfirmed {
 		return o
 	}
-	a.brisk, a.page, a.branch, a.onRound = false, true, true, nil
+	a.purpose, a.waiting.Haste, a.branch, a.onRound = showing, world.NoHaste, true, nil
 	t.progress(0, "a record seems lost; the run is repeated with longer waits")
 	return t.verified(ctx, a)
 }
@@ -108,7 +118,7 @@ func (t *trial) confirmed(ctx context.Context, a attempt) outcome {
 // runAll runs attempts side by side, until one ends the search.
 func (x *search) runAll(ctx context.Context, attempts []attempt) iter.Seq[outcome] {
 	work := func(ctx context.Context, i int) outcome { return x.confirmed(ctx, attempts[i]) }
-	return x.inOrder(ctx, len(attempts), work, func(o *outcome) bool { return o.Failed() && !o.attempt.optional && !x.goesOn(o) })
+	return x.inOrder(ctx, len(attempts), work, func(o *outcome) bool { return o.Failed() && !o.warnsOnly() && !x.goesOn(o) })
 }
 
 // try runs attempts, and adds them to the report.
@@ -122,7 +132,7 @@ func (x *search) try(attempts []attempt) {
 	}
 	switch {
 	case left == 0 || x.last.Failed():
-	case attempts[0].optional:
+	case attempts[0].purpose == advising:
 		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s", phrase.Count(left, "advisory situation")))
 	default:
 		x.last.Interrupted = true
@@ -137,7 +147,7 @@ func (x *search) goesOn(o *outcome) bool {
 
 // add adds a run to the coverage and to the report. An optional one counts only if it has passed.
 func (x *search) add(o outcome) {
-	if o.attempt.optional && o.Schedule.Count() > 1 && o.Verdict() == report.Fail {
+	if o.warnsOnly() && o.Schedule.Count() > 1 && o.Verdict() == report.Fail {
 		x.warned = append(x.warned, o)
 	}
 	switch {
@@ -147,12 +157,12 @@ func (x *search) add(o outcome) {
 	default:
 		x.situations.Passed(*o.Situation, o.missed, o.Seen)
 	}
-	if o.attempt.optional && (o.Failed() || o.Interrupted) {
+	if o.warnsOnly() && (o.Failed() || o.Interrupted) {
 		return
 	}
 	x.rep.Add(&o.Run)
 	switch {
-	case o.attempt.optional:
+	case o.warnsOnly():
 		x.rep.Rounds++
 	case x.goesOn(&o):
 		x.found = append(x.found, o)
@@ -166,7 +176,7 @@ func (x *search) noteFailed(s service.Situation, o *outcome) {
 	const lines = 4
 	failure, output := report.Ending(x.spec, &o.Run)
 	text := strings.Join(append([]string{failure}, output[max(len(output)-lines, 0):]...), "\n")
-	if o.attempt.optional && o.Situation != nil {
+	if o.warnsOnly() && o.Situation != nil {
 		x.rep.Warn(&o.Run)
 	}
 	x.situations.Failed(s, text, x.o.Line.Of(&o.Run).Text(x.spec))

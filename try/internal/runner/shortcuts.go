@@ -1,12 +1,13 @@
 package runner
 
 import (
-	"context"
-	"time"
+	 "context"
+	 "time"
 
-	"trial/sim/service/promise"
-	"trial/try/internal/report"
+	 "trial/sim/service/promise"
+	 "trial/try/internal/report"
 )
+
 
 // The runs without shortcuts may take so much real time, and so many times as long as the run that has failed. A loop without
 // progress would keep them busy for hours.
@@ -31,7 +32,9 @@ func (t *trial) withoutShortcuts(ctx context.Context, o outcome) outcome {
 	defer cancel()
 	note := plainRunEnded
 	for i := range uint64(plainSeeds) {
-		plain := t.execute(limited, attempt{seed: o.Seed + i, schedule: o.Schedule, brief: o.Brief, short: !o.Load.InRemainder, noShortcuts: true})
+		a := o.with(rechecking, o.Schedule)
+		a.seed, a.without, a.waiting.Limit = o.Seed+i, shortcuts, limitedWait
+		plain := t.execute(limited, a)
 		isLoop := o.Failure.Kind == promise.Crashing // with the back-off of a pod, the limited wait for its records ends first
 		if ctx.Err() != nil || plain.Failure != nil && (plain.Failure.Promise == o.Failure.Promise || isLoop) {
 			return o

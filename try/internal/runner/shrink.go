@@ -7,6 +7,7 @@ import (
 
 	"trial/sim/service"
 	"trial/try/internal/report"
+	"trial/try/internal/world"
 )
 
 // shrink returns the run that the report of a run shows.
@@ -39,8 +40,12 @@ func (t *trial) smallest(ctx context.Context, o outcome) (outcome, int) {
 		return o, runs
 	}
 	t.progress(0, "the shrunk failure runs again")
-	small := t.execute(ctx, attempt{seed: o.Seed, schedule: best, brief: o.Brief, branch: true, page: !o.attempt.optional, optional: o.attempt.optional,
-		situation: o.attempt.situation})
+	a := o.with(showing, best)
+	a.branch = true
+	if o.warnsOnly() {
+		a.purpose = advising
+	}
+	small := t.execute(ctx, a)
 	if !o.FailsLike(&small.Outcome) {
 		return o, runs
 	}
@@ -54,8 +59,9 @@ func (t *trial) runner(ctx context.Context, found *outcome) service.Runner {
 	return func(candidates []service.Schedule) (runs, rounds int, fails bool) {
 		outcomes := slices.Collect(t.inOrder(ctx, len(candidates), func(ctx context.Context, i int) outcome {
 			t.progress(0, fmt.Sprintf("a run has failed; shrinking tries run %d", done+i+1))
-			return t.execute(ctx, attempt{seed: found.Seed, schedule: candidates[i], brief: found.Brief, branch: true, hasty: true, short: !found.Load.InRemainder,
-				optional: found.attempt.optional, situation: found.attempt.situation}) // a failure names the limit of its wait
+			a := found.with(shrinking, candidates[i])
+			a.waiting.Haste, a.branch = world.HasteAlways, true
+			return t.execute(ctx, a)
 		}, func(o *outcome) bool { return found.FailsLike(&o.Outcome) }))
 		if len(outcomes) == 0 {
 			return 0, 0, false
@@ -68,11 +74,11 @@ func (t *trial) runner(ctx context.Context, found *outcome) service.Runner {
 
 // again repeats a failed run for its timeline, unless it has one.
 func (t *trial) again(ctx context.Context, o outcome) outcome {
-	if o.Failure == nil || o.attempt.page || ctx.Err() != nil {
+	if o.Failure == nil || o.attempt.purpose == showing || ctx.Err() != nil {
 		return o
 	}
 	a := o.attempt
-	a.page, a.branch, a.onRound, a.schedule = true, true, nil, a.schedule[:o.Rounds]
+	a.purpose, a.branch, a.onRound, a.schedule = showing, true, nil, a.schedule[:o.Rounds]
 	t.progress(0, "a run has failed, and is repeated for its timeline")
 	second := t.execute(ctx, a)
 	if ctx.Err() != nil {

@@ -188,7 +188,7 @@ func (t *trial) prepare(ctx context.Context, single bool) (calm outcome) {
 		t.archives = archives
 	}
 	if !single {
-		calm = t.verified(ctx, attempt{seed: t.o.FirstSeed, page: true, branch: len(t.spec.Situations) > 0 || t.spec.Promised(spec.SameResult)})
+		calm = t.verified(ctx, attempt{purpose: showing, seed: t.o.FirstSeed, branch: len(t.spec.Situations) > 0 || t.spec.Promised(spec.SameResult)})
 	}
 	calm.Interrupted = ctx.Err() != nil && !calm.Failed()
 	return calm

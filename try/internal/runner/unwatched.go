@@ -14,7 +14,7 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 		return o
 	}
 	t.progress(0, "the first run is repeated without watching the code")
-	plain := t.execute(ctx, attempt{seed: t.o.FirstSeed, unwatched: true})
+	plain := t.execute(ctx, attempt{seed: t.o.FirstSeed, without: agents})
 	if plain.Verdict() != report.Pass {
 		return o
 	}

@@ -48,7 +48,7 @@ func (w *World) blameStory(failure *promise.Failure) []Finding {
 // saves that work.
 func (w *World) goFiles(m *program.Machine) []string {
 	const mostWords = 4 // as in sh -c 'exec ./billing'
-	if w.Hasty || w.Unconfirmed || m.Service.Code == nil {
+	if w.Waiting.Hasty() || w.Unconfirmed || m.Service.Code == nil {
 		return nil
 	}
 	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).Command, " "))

@@ -30,7 +30,7 @@ type Outcome struct {
 
 	Failure     *Failure
 	Err         error  // the run could not be completed
-	Unconfirmed bool   // a wait has ended early, because of Config.Brisk
+	Unconfirmed bool   // a wait has ended early, because of HasteIfCommitted
 	Interrupted bool   // it has ended early, and has not failed
 	Where, Busy string // of such a run; see Doing
 

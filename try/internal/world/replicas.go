@@ -20,8 +20,8 @@ func (w *World) WatchReplicas() *rounds.Replicas {
 
 // CheckReplicas waits until each of them acts as a member again, or has ended.
 func (w *World) CheckReplicas(replicas *rounds.Replicas) {
-	began, limit := w.Now(), cmp.Or(w.WaitLimit, replicas.Limit())
-	if w.Hasty {
+	began, limit := w.Now(), cmp.Or(w.Waiting.Limit, replicas.Limit())
+	if w.Waiting.Hasty() {
 		limit = SettleLimit
 	}
 	w.Waits = "waits until each replica is in its group again"

@@ -30,14 +30,9 @@ type Config struct {
 	Epoch       time.Time // the wall clock at the start of the cluster
 	RealTime    bool
 	NoShortcuts bool
-	// Hasty ends the waits for missing effects early. Shrinking uses it, and confirms its result without it.
-	Hasty bool
-	// Brisk is Hasty for the records that no group can read again. A search uses it, and confirms a failure without it.
-	Brisk bool
-	// WaitLimit, if it is not 0, ends each wait for a service so long after its last progress.
-	WaitLimit time.Duration
-	Patience  time.Duration
-	Hidden    []string // files that programs do not see
+	Waiting     Waiting
+	Patience    time.Duration
+	Hidden      []string // files that programs do not see
 	// Archives are by service. With MakesArchives the programs write them; see CollectArchives.
 	Archives      map[string]Archive
 	MakesArchives bool
