@@ -31,6 +31,7 @@ func (w *World) Start(id engine.NodeID) bool {
 		n: n, w: w, inc: n.inc, program: n.spec.Factory(),
 		streams: map[string]*engine.Stream{}, sites: map[string]*engine.Site{},
 	}
+	n.proc.watcher, _ = n.proc.program.(interface{ AfterEvent() })
 	n.machine.Boot()
 	n.post(work{kind: workBoot})
 	return true

@@ -134,6 +134,9 @@ func (n *node) work() {
 			break
 		}
 	}
+	if n.proc != nil && n.proc.watcher != nil {
+		n.proc.watcher.AfterEvent()
+	}
 	n.schedule()
 }
 

@@ -18,6 +18,8 @@ type proc struct {
 	inc     engine.Incarnation
 	program engine.Program
 	dead    bool
+	// watcher is the program if it has this method, which then ends each of its events.
+	watcher interface{ AfterEvent() }
 
 	conns     []*simnet.End // indexed by the low bits of the connection id
 	freeConns []int32

@@ -89,7 +89,7 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 				if x.Offset >= next {
 					t.lastMove = at
 					t.add(at, k.client, k.p, history.Event{
-						Kind: history.Delivered, Offset: x.Offset, Label: history.ContentLabel(x.Key, x.Value), LeaderEpoch: batch.LeaderEpoch(), Committed: committed,
+						Kind: history.Delivered, Offset: x.Offset, Label: history.ContentLabel(x.Key, t.ValueOf(x.Value)), LeaderEpoch: batch.LeaderEpoch(), Committed: committed,
 					})
 				}
 				return nil

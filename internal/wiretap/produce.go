@@ -27,7 +27,8 @@ type Batch struct {
 	Txn      *Txn          // nil without a transaction
 
 	*send
-	data record.Batch // nil without Tap.KeepBatches
+	valueOf func([]byte) []byte // see Tap.ValueOf
+	data    record.Batch        // nil without Tap.KeepBatches
 }
 
 // send is what the attempts of an idempotent producer to send a batch have in common. Other producers cannot tell a retry
@@ -62,7 +63,7 @@ type Record struct {
 func (b *Batch) Records() []Record {
 	out := make([]Record, 0, min(int(b.data.NumRecords()), len(b.data)))
 	_ = b.data.Each(func(r record.Record) error {
-		out = append(out, Record{b.first + history.RecordID(len(out)), len(out), r.Timestamp, slices.Clone(r.Key), slices.Clone(r.Value), r.Headers()})
+		out = append(out, Record{b.first + history.RecordID(len(out)), len(out), r.Timestamp, slices.Clone(r.Key), slices.Clone(b.valueOf(r.Value)), r.Headers()})
 		return nil
 	})
 	return out
@@ -105,7 +106,7 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 				t.undecoded++
 				continue
 			}
-			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1}
+			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1, valueOf: t.ValueOf}
 			if data.Transactional() && data.ProducerID() >= 0 {
 				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
 				b.Txn.Coordinator = t.useBy(c).TxnCoordinator
@@ -130,7 +131,7 @@ func (b *Batch) Reused() bool { return b.reused }
 func (t *Tap) invoke(c *conn, b *Batch, data record.Batch) {
 	b.send = &send{client: c.client, first: history.MakeID(FirstInstance+uint32(c.client), t.counters[c.client]+1)}
 	_ = data.Each(func(r record.Record) error { // a broker refuses a batch that cannot be decoded
-		b.labels = append(b.labels, history.ContentLabel(r.Key, r.Value))
+		b.labels = append(b.labels, history.ContentLabel(r.Key, t.ValueOf(r.Value)))
 		return nil
 	})
 	if data.ProducerID() >= 0 {

@@ -30,6 +30,8 @@ type Tap struct {
 	Stores Stores
 	// KeepBatches keeps the batches for SentBatches and AckedBatches, and the statements of Stores.
 	KeepBatches bool
+	// ValueOf returns the part of a value on the wire that the application has written. By default that is all of it.
+	ValueOf func([]byte) []byte
 	// OnResponse, if not nil, is called after each frame that a client receives.
 	OnResponse func(at clock.Instant)
 
@@ -73,6 +75,7 @@ func New() *Tap {
 		topologies: map[int32]topology{}, uses: map[string]*Use{},
 		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
 	}
+	t.ValueOf = func(value []byte) []byte { return value }
 	history.Pack(&t.History, unpackedEvents)
 	t.Shares.served = func(topic history.TopicID, p int32) { t.read[t.partition("", topic, p)] = true }
 	return t

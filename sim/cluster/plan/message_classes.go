@@ -80,3 +80,9 @@ func NamesBrokers(p *Plan, t faults.Target) bool {
 	roles := []string{faults.Leader, faults.Follower, faults.Controller, faults.Rest, faults.Zone}
 	return slices.Contains(roles, t.Node) || slices.Contains(p.BrokerNames(), t.Node)
 }
+
+// NeedsOtherEngine reports whether only ZooKeeper, or brokers that use it, send the messages of a class.
+func NeedsOtherEngine(class string) bool {
+	class = strings.TrimSuffix(class, AnswerSuffix)
+	return class == ZooKeeperWriteClass || class == PeerClass || slices.ContainsFunc(zooKeeperClasses, func(c HoldClass) bool { return c.Name == class })
+}

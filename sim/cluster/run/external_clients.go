@@ -12,7 +12,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// TapOf returns the tap of a Live run. The caller of the guests passes their frames to it.
+// TapOf returns the tap of a Live run, or that of TapClients. The caller of the guests passes their frames to it.
 func TapOf(s *Stage) *wiretap.Tap { return s.run.tap }
 
 // EngineOf returns the engine of a run; nil for Trial's own.
@@ -29,7 +29,7 @@ func GuestsOf(s *Stage) (names []string) {
 // external returns the history of the guests with the final logs, and an era end at offset 0 for each partition that cannot
 // be checked. The history is nil if there is nothing to check, or if the run has ended early.
 func (r *run) external(whole bool) (h *history.History, unchecked []checks.EraEnd) {
-	if !whole || r.tap == nil || r.tap.History.Len() == 0 {
+	if !whole || len(r.Guests) == 0 || r.tap.History.Len() == 0 {
 		return nil, nil
 	}
 	deleted := map[string]bool{} // a request with the name of the topic may have reached the old or a new one

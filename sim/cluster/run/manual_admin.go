@@ -177,7 +177,7 @@ type adminProgram struct {
 // Boot starts the client.
 func (l *adminProgram) Boot(h engine.Host) {
 	l.h = h
-	l.a.node.Cluster.Workload.Started(h)
+	l.a.node.Started(h)
 	c, err := client.NewAdmin(h, l.a.cfg)
 	if err != nil {
 		l.a.node.Exit(h, err)

@@ -21,6 +21,8 @@ func (s *Stage) newClient(name string, role workload.Role, newProgram func() wor
 		return nil, s.err
 	case s.finished:
 		return nil, errFinished
+	case s.starter != nil:
+		return s.starter.addClient(role, newProgram()), nil
 	case !plan.ValidNodeName(name):
 		return nil, fmt.Errorf("client %q: a name consists of letters, digits, - and _, and is not a keyword of faults such as leader", name)
 	case s.nameTaken(name):

@@ -106,7 +106,7 @@ type session struct {
 // Boot starts the client.
 func (l *consumerProgram) Boot(h engine.Host) {
 	l.h, l.c.records = h, nil
-	l.c.node.Cluster.Workload.Started(h)
+	l.c.node.Started(h)
 	cfg := l.c.cfg
 	own := cfg.OnRecord
 	cfg.OnRecord = func(r *client.Record) {

@@ -78,7 +78,7 @@ type revocation struct {
 // Boot starts the clients.
 func (l *groupProgram) Boot(h engine.Host) {
 	l.h = h
-	l.g.node.Cluster.Workload.Started(h)
+	l.g.node.Started(h)
 	l.joinTimer.Fire, l.commitTimer.Fire, l.pollTimer.Fire = l.join, l.autoCommit, l.endPoll
 	l.busyTimer.Fire = l.onPollTimeout
 	l.start()

@@ -179,7 +179,7 @@ type waiting struct {
 // Boot starts the client.
 func (l *producerProgram) Boot(h engine.Host) {
 	l.h = h
-	l.p.node.Cluster.Workload.Started(h)
+	l.p.node.Started(h)
 	if l.start(l.p.cfg); l.c != nil {
 		l.startLoad()
 	}

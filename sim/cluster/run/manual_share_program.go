@@ -30,7 +30,7 @@ type shareProgram struct {
 func (l *shareProgram) Boot(h engine.Host) {
 	c := l.c
 	l.h, l.first, l.workTimer.Fire = h, len(c.records), l.handle
-	c.node.Cluster.Workload.Started(h)
+	c.node.Started(h)
 	cfg := c.cfg.ShareConfig
 	cfg.OnError = l.onError
 	k, err := client.NewShareConsumer(h, cfg)

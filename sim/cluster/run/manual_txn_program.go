@@ -36,7 +36,7 @@ type step func(next func())
 // Boot starts the client.
 func (l *txnProgram) Boot(h engine.Host) {
 	l.h = h
-	l.p.node.Cluster.Workload.Started(h)
+	l.p.node.Started(h)
 	l.stepTimer.Fire, l.exitTimer.Fire = l.run, l.exit
 	l.create()
 	l.startLoad()

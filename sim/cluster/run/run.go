@@ -105,7 +105,7 @@ type run struct {
 	responses    *responses.Checker
 	faultEvents  int64        // entries of the fault log
 	audit        *audit.Audit // nil: the rules of access are not checked
-	tap          *wiretap.Tap // nil unless the run is a Live
+	tap          *wiretap.Tap // nil except in a Live run and after TapClients
 	corrupted    []string     // with a tap: the files that faults have corrupted
 	shares       shares
 	counts       changeCounts

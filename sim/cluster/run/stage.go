@@ -38,7 +38,8 @@ type Stage struct {
 	transactional []*TransactionalProducer // the same
 	result        Result
 
-	calls map[string][]Calls // by guest
+	calls   map[string][]Calls // by guest
+	starter *Process           // see Process.Starts
 }
 
 var errFinished = errors.New("the run has finished")
@@ -191,14 +192,12 @@ func (s *Stage) Fault(line string) error {
 	if s.ended() {
 		return s.err
 	}
-	text := line
-	action, _, _ := strings.Cut(strings.TrimSpace(line), " ")
-	if !strings.Contains(line, ":") || slices.Contains(faults.Actions(), faults.Action(action)) { // a moment may have a colon, as a trigger has
-		text = "0s " + line
-	}
-	f, err := faults.ParseFault(text)
+	f, err := parseFault(line)
 	if err != nil {
-		return fmt.Errorf("fault %q: %w", line, errors.Unwrap(err))
+		return err
+	}
+	if err := plan.CheckClasses(f); err != nil {
+		return fmt.Errorf("fault %q: %w", line, err)
 	}
 	if f.Anchored() {
 		return s.addTriggered(f)
@@ -215,6 +214,26 @@ func (s *Stage) Fault(line string) error {
 		return &NoTargetError{line, why}
 	}
 	return nil
+}
+
+// parseFault reads a fault without a time.
+func parseFault(line string) (faults.Fault, error) {
+	text := line
+	action, _, _ := strings.Cut(strings.TrimSpace(line), " ")
+	if !strings.Contains(line, ":") || slices.Contains(faults.Actions(), faults.Action(action)) { // a moment may have a colon, as a trigger has
+		text = "0s " + line
+	}
+	f, err := faults.ParseFault(text)
+	if err != nil {
+		return f, fmt.Errorf("fault %q: %w", line, errors.Unwrap(err))
+	}
+	return f, nil
+}
+
+// StrikeClient injects a fault of a client now, as one of the plan. It is within the fault budget, and has no effect after Calm.
+func StrikeClient(s *Stage, f faults.Fault) {
+	f.At = s.Now()
+	s.run.inj.Strike(f)
 }
 
 // addTriggered adds a fault that waits for its trigger. It is not known yet whether the budget will

@@ -17,12 +17,12 @@ type GuestLogins interface {
 	DenyLogins() (end func())
 }
 
-// Deny withdraws a permission of a guest. See faults.Denier.
+// Deny withdraws a permission of a service. See faults.Denier.
 func (t Target) Deny(node, permission, topic string) (end func(), why string) {
 	id := t.NodeID(node)
-	guest := t.guestProcess(id)
+	guest, simulated := t.guestProcess(id), t.manualClient(id)
 	switch {
-	case guest == nil || id < FirstClientID:
+	case guest == nil && (simulated == nil || !simulated.Service) || id < FirstClientID:
 		return nil, "only a service can lose a permission"
 	case t.Plan.Audited():
 		return nil, "the cluster has its own users, ACLs or quotas; remove an ACL or a user instead"

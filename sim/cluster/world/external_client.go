@@ -88,13 +88,24 @@ func GuestID(i int) engine.NodeID { return firstGuestID + engine.NodeID(i) }
 
 var _ faults.Services = Target{}
 
-// Services returns the names of the guests that run services.
+// Services returns the names of the machines that run services. In a run without these and without guests, the group members
+// and the transactional producers of the caller take their place.
 func (t Target) Services() []string {
-	var names []string
+	var names, workers []string
 	for _, g := range t.Guests {
 		if g.Service {
 			names = append(names, g.Name)
 		}
+	}
+	for _, c := range t.ManualClients {
+		if c.Service {
+			names = append(names, c.Name)
+		} else if IsWorker(c.Role) {
+			workers = append(workers, c.Name)
+		}
+	}
+	if len(names) == 0 && len(t.Guests) == 0 {
+		return workers
 	}
 	return names
 }

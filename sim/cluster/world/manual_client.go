@@ -1,6 +1,8 @@
 package world
 
 import (
+	"cmp"
+
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
@@ -17,7 +19,16 @@ type ManualClient struct {
 	Role       workload.Role
 	Program    ManualProgram // program of the running process, else nil
 	Closed     bool          // only its caller starts it again, not the end of a fault
+	Service    bool          // it is a machine of a service: a possible target of the fault target "service K"
+	Processed  int           // records that its group members have given to their application
 	newProgram func() ManualProgram
+	whole      *ManualClient // the node of a client that shares its process with others, else nil
+	onEnd      func()        // of the running process; may be nil
+}
+
+// IsWorker reports whether the clients of a role are members of groups or use transactions.
+func IsWorker(role workload.Role) bool {
+	return role == workload.Worker || role == workload.Sharer || role == workload.Transactor
 }
 
 // ManualProgram is the program of one incarnation of a manual client.
@@ -33,10 +44,31 @@ func (w *Cluster) manualNodes(n int) []sim.NodeSpec {
 		specs[i] = sim.NodeSpec{ID: FirstSpareID + engine.NodeID(i), Factory: func() engine.Program {
 			h := w.ManualClients[i]
 			h.Program = h.newProgram()
+			if w.WrapHost != nil {
+				return wrapped{h.Program, h}
+			}
 			return h.Program
 		}}
 	}
 	return specs
+}
+
+// wrapped gives a program the host of Cluster.WrapHost.
+type wrapped struct {
+	ManualProgram
+	node *ManualClient
+}
+
+func (p wrapped) Boot(h engine.Host) {
+	h, p.node.onEnd = p.node.Cluster.WrapHost(p.node, h)
+	p.ManualProgram.Boot(h)
+}
+
+// AfterEvent passes on the call of the simulator.
+func (p wrapped) AfterEvent() {
+	if program, wants := p.ManualProgram.(interface{ AfterEvent() }); wants {
+		program.AfterEvent()
+	}
 }
 
 // manualClient returns the manual client on a node, or nil.
@@ -55,7 +87,23 @@ func (w *Cluster) AddManualClient(name string, role workload.Role, newProgram fu
 	return h
 }
 
-func (h *ManualClient) crashed() {
+// AddPart returns a client that runs in the current process of h, beside others. The caller boots and ends it.
+func (h *ManualClient) AddPart(role workload.Role, program ManualProgram) *ManualClient {
+	return &ManualClient{Cluster: h.Cluster, ID: h.ID, Name: h.Name, Role: role, Program: program, whole: h}
+}
+
+// Started records the start of the client's process. The program calls it.
+func (h *ManualClient) Started(host engine.Host) {
+	if h.whole == nil {
+		h.Cluster.Workload.Started(host)
+	}
+}
+
+// Ended ends the program of a client whose process has ended.
+func (h *ManualClient) Ended() {
+	if h.onEnd != nil {
+		h.onEnd()
+	}
 	if h.Program != nil {
 		h.Program.Lost()
 		h.Program = nil
@@ -71,11 +119,16 @@ func (h *ManualClient) Call(f func()) bool {
 func (h *ManualClient) Record(at clock.Instant, e history.Event) {
 	e.At, e.Client = at, int32(h.ID)
 	h.Cluster.History.Add(e)
+	if e.Kind == history.Processed {
+		cmp.Or(h.whole, h).Processed++
+	}
 }
 
-// Exit ends the process. The program calls it.
+// Exit ends the client, and its process unless it shares that. The program calls it.
 func (h *ManualClient) Exit(host engine.Host, err error) {
-	h.Cluster.Workload.Crashed(h.ID, host.Now())
-	host.Exit(err)
-	h.crashed()
+	if h.whole == nil {
+		h.Cluster.Workload.Crashed(h.ID, host.Now())
+		host.Exit(err)
+	}
+	h.Ended()
 }

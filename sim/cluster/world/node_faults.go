@@ -132,7 +132,7 @@ func (t Target) crashed(id engine.NodeID) {
 		t.Workload.Crashed(id, t.Now())
 	}
 	if h := t.manualClient(id); h != nil {
-		h.crashed()
+		h.Ended()
 	}
 	if g := t.guestProcess(id); g != nil {
 		g.Lost()

@@ -76,6 +76,9 @@ type Cluster struct {
 	archive           metadataArchive
 	keepsELR          bool // see the function
 
+	// WrapHost, if not nil, returns the host for a process of a manual client, and nil or a function for the end of that process.
+	WrapHost func(*ManualClient, engine.Host) (engine.Host, func())
+
 	// BeforeRename is called before a broker renames a file or directory. The content still has the old name.
 	BeforeRename func(node engine.NodeID, vol *simdisk.Volume, from, to string)
 

@@ -1,0 +1,225 @@
+package run
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/client"
+	"trial/client/workload"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// CheckFault returns an error if a line for Stage.Fault can have no effect, whatever the state of the cluster is.
+func CheckFault(s *Stage, line string) error {
+	f, err := parseFault(line)
+	if err != nil {
+		return err
+	}
+	one := faults.Schedule{f}
+	err = cmp.Or(faults.Check(one, s.brokers(), s.clients()), faults.CheckFiles(one, plan.FileKindNames()), faults.CheckTimers(one, plan.TimerClassNames()))
+	if err != nil {
+		return err
+	}
+	for _, check := range []func(faults.Fault) error{plan.CheckClasses, s.checkTargets, s.checkAction, s.checkSenders, s.checkMoments} {
+		if err := check(f); err != nil {
+			return fmt.Errorf("fault %q can have no effect: %w", line, err)
+		}
+	}
+	return nil
+}
+
+// CheckTarget returns an error if no node can ever be a target, such as the leader of a topic that does not exist.
+func CheckTarget(s *Stage, target string) error {
+	f, err := parseFault("pause " + target + " for 1s")
+	if err != nil {
+		return nil // Resolve has the better message
+	}
+	if err := s.checkTargets(f); err != nil {
+		return fmt.Errorf("target %q: %w", target, err)
+	}
+	return nil
+}
+
+func (s *Stage) checkTargets(f faults.Fault) error {
+	if len(f.Left) == 1 && slices.Equal(f.Left, f.Right) {
+		return errors.New("both sides are the same; write two different ones, as in: n1 | rest")
+	}
+	for _, t := range slices.Concat(f.Left, f.Right) {
+		switch {
+		case t.Node == faults.Zone && len(s.targets().Zone(t.Of)) == 0:
+			return fmt.Errorf("no node is in zone %s", t.Of)
+		case t.Volumes != 0 && int(t.Volumes) > s.mostVolumes():
+			return fmt.Errorf("the volumes of brokers have the numbers 0 to %d", s.mostVolumes()-1)
+		case f.Anchored(): // its partition or its service may exist by then
+		case t.Node == faults.Service && t.Of != "" && len(s.targets().Services()) == 0:
+			return errors.New("no service has been started")
+		case t.Node == faults.Leader || t.Node == faults.Follower:
+			if err := s.checkPartition(t); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Stage) mostVolumes() (most int) {
+	for id := range s.run.Plan.Brokers {
+		node := s.run.Plan.Node(id + 1)
+		most = max(most, node.NumVolumes())
+	}
+	return most
+}
+
+// checkPartition accepts a role in each partition that the run has or had, or that the caller has begun to create.
+func (s *Stage) checkPartition(t faults.Target) error {
+	known := s.run.Plan.PartitionNames()
+	for _, p := range s.run.Committed.Partitions {
+		known = xslices.AppendNew(known, plan.PartitionName(p.Topic, p.Partition))
+	}
+	topic, number := plan.SplitPartition(t.Of)
+	_, created := s.createdTopic(topic)
+	switch {
+	case t.Node == faults.Follower && len(s.Replicas(topic, number)) == 1:
+		return fmt.Errorf("%s has one replica, and so no follower", t.Of)
+	case slices.Contains(known, t.Of) || created || strings.HasPrefix(topic, "__"): // internal topics appear with their first use
+		return nil
+	}
+	return fmt.Errorf("there is no partition %s; there are %s", t.Of, strings.Join(known, ", "))
+}
+
+// ofSimulatedClients are the actions that can affect a simulated client. It has no disk, no threads and no server.
+var ofSimulatedClients = []faults.Action{
+	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Replace, faults.Lose, faults.Roll, faults.Cut, faults.Clog, faults.Slow, faults.Reset,
+	faults.Flip, faults.Hold, faults.Late, faults.LateTimer, faults.Deny,
+}
+
+func (s *Stage) checkAction(f faults.Fault) error {
+	if why := s.run.Plan.EngineRefuses(&f); why != "" {
+		return errors.New(why)
+	}
+	for _, t := range f.Left {
+		broker, c := plan.NamesBrokers(s.run.Plan, t), s.manualClient(t)
+		switch {
+		case broker && f.Action == faults.Refuse:
+			return plan.CheckRefusal(f.Class, f.Error)
+		case f.Action == faults.Stall && (broker || c != nil):
+			return fmt.Errorf("only a program has threads; to stall heartbeats, write: hold heartbeat from %v for %v", t, f.For)
+		case f.Action == faults.Deny && (broker || c != nil && !c.Service):
+			return errors.New("only a service can lose a permission")
+		case f.Action == faults.Deny && (s.run.Plan.Audited() || c != nil && f.Class == faults.DenyLogin):
+			return errors.New("the users and ACLs of the test decide that; call RemoveACL or RemoveUser")
+		case c != nil && (!slices.Contains(ofSimulatedClients, f.Action) || f.File.Kind != ""):
+			return fmt.Errorf("it needs a broker, and %v is a simulated client", t)
+		}
+	}
+	return nil
+}
+
+// manualClient returns the client of the caller that a target names, or nil.
+func (s *Stage) manualClient(t faults.Target) *world.ManualClient {
+	t.Volumes = 0
+	nodes, _ := s.Resolve(t.String())
+	i := slices.IndexFunc(s.run.ManualClients, func(c *world.ManualClient) bool { return len(nodes) == 1 && c.Name == nodes[0] })
+	if i < 0 || t.Node == faults.Everyone {
+		return nil
+	}
+	return s.run.ManualClients[i]
+}
+
+// checkSenders requires that some target of a fault for messages can send them.
+func (s *Stage) checkSenders(f faults.Fault) (err error) {
+	if f.Action != faults.Hold && f.Action != faults.Late {
+		return nil
+	}
+	for _, t := range f.Left {
+		err = s.checkSender(t, f.Class)
+		if err == nil {
+			break
+		}
+	}
+	return err
+}
+
+func (s *Stage) checkSender(t faults.Target, class string) error {
+	from, broker := plan.SendersOf(class), plan.NamesBrokers(s.run.Plan, t)
+	switch {
+	case s.run.Plan.Engine == nil && plan.NeedsOtherEngine(class):
+		return fmt.Errorf("Trial's own engine sends no %s", class)
+	case t.Node == faults.Sender || t.Node == faults.Receiver:
+		return nil
+	case broker && from&plan.FromBrokers == 0:
+		return fmt.Errorf("only clients send %s; a broker sends %s", class, class+plan.AnswerSuffix)
+	case !broker && from&plan.FromClients == 0:
+		return fmt.Errorf("only brokers send %s, and %v is a client", class, t)
+	}
+	if sent := s.classesOf(s.manualClient(t)); sent != nil && !slices.Contains(sent, class) {
+		return fmt.Errorf("%v sends no %s; it sends %s", t, class, strings.Join(sent, ", "))
+	}
+	return nil
+}
+
+// What the simulated clients send: the classes of their requests, and the kinds of their moments.
+var (
+	roleClasses = map[workload.Role]string{
+		workload.Producer:   "produce init-producer-id",
+		workload.Transactor: "produce init-producer-id find-coordinator add-to-txn add-offsets-to-txn txn-offsets end-txn",
+		workload.Consumer:   "fetch list-offsets offset-for-leader-epoch",
+		workload.Worker:     "heartbeat offset-commit offset-fetch find-coordinator fetch list-offsets offset-for-leader-epoch",
+		workload.Sharer:     "heartbeat share-group-heartbeat share-fetch share-acknowledge find-coordinator",
+	}
+	protocolClasses = map[client.Protocol]string{
+		client.ClassicProtocol:  "group-heartbeat join-group sync-group leave-group",
+		client.ConsumerProtocol: "consumer-group-heartbeat",
+	}
+	roleMoments = map[workload.Role]string{
+		workload.Producer: "send", workload.Transactor: "send commit", workload.Worker: "fetch commit join", workload.Sharer: "commit",
+	}
+)
+
+const (
+	commonClasses  = "metadata api-versions sasl-handshake sasl-authenticate"
+	serviceMoments = "send commit fetch join call"
+)
+
+// classesOf returns the classes that a client can send, or nil if they are not known. A service may start any client later.
+func (s *Stage) classesOf(c *world.ManualClient) []string {
+	if c == nil || roleClasses[c.Role] == "" {
+		return nil
+	}
+	words := roleClasses[c.Role]
+	members := xslices.Filter(s.groups, func(g *GroupConsumer) bool { return g.node.ID == c.ID })
+	for _, p := range []client.Protocol{client.ClassicProtocol, client.ConsumerProtocol} {
+		if c.Service && len(members) == 0 || slices.ContainsFunc(members, func(g *GroupConsumer) bool { return g.cfg.Protocol == p }) {
+			words += " " + protocolClasses[p]
+		}
+	}
+	if c.Service {
+		words += " " + roleClasses[workload.Transactor]
+	}
+	return slices.Compact(slices.Sorted(strings.FieldsSeq(words + " " + commonClasses)))
+}
+
+func (s *Stage) checkMoments(f faults.Fault) error {
+	for _, moment := range []faults.RequestFault{f.Request, f.Until} {
+		c := s.manualClient(f.MachineOf(moment)[0])
+		if moment.When == "" || c == nil {
+			continue
+		}
+		kinds := strings.Fields(roleMoments[c.Role])
+		if c.Service {
+			kinds = strings.Fields(serviceMoments)
+		}
+		if len(kinds) == 0 || s.run.WrapHost == nil {
+			return fmt.Errorf("%s has no moments; leave out: %v", c.Name, moment)
+		} else if !slices.Contains(kinds, string(moment.Kind)) || moment.Peer != "" {
+			return fmt.Errorf("%s has no such moment; it has: %s", c.Name, strings.Join(kinds, ", "))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+package run
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/client/workload"
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/wiretap"
+	"trial/sim/cluster/world"
+)
+
+// TapClients gives a run without guests a tap. It then treats the producers and group members of its caller as it treats
+// guests: the tap reads their frames, and faults can wait for their moments. Call it before virtual time passes.
+func TapClients(s *Stage) {
+	s.run.tap = wiretap.New()
+	s.run.tap.ValueOf = history.UnwrapPayload
+	conns := new(int)
+	s.run.WrapHost = func(node *world.ManualClient, h engine.Host) (engine.Host, func()) {
+		if !hasMoments(node.Role) {
+			return h, nil
+		}
+		t := &tappedHost{Host: h, s: s, node: node, numbers: conns, committed: node.Processed}
+		return t, t.ended
+	}
+}
+
+func hasMoments(role workload.Role) bool { return role == workload.Producer || world.IsWorker(role) }
+
+// tappedHost is the host of one process of a client, as its program sees it.
+type tappedHost struct {
+	engine.Host
+	s       *Stage
+	node    *world.ManualClient
+	numbers *int // of all tapped connections of the run
+	conns   []*tappedConn
+
+	delayed   int // requests that wait for a later event, so that a fault can begin before them
+	committed int // node.Processed at the latest OffsetCommit
+}
+
+type tappedConn struct {
+	engine.ConnHandler
+	t      *tappedHost
+	id     engine.ConnID
+	number int
+	// repeats says that the latest commit has covered no new record. A fault at such a commit would show nothing.
+	repeats bool
+}
+
+func (t *tappedHost) now() time.Duration { return time.Duration(t.s.Now()) }
+
+func (t *tappedHost) index(id engine.ConnID) int {
+	return slices.IndexFunc(t.conns, func(c *tappedConn) bool { return c.id == id })
+}
+
+// Dial implements engine.Host.
+func (t *tappedHost) Dial(addr string, handler engine.ConnHandler) engine.ConnID {
+	*t.numbers++
+	c := &tappedConn{ConnHandler: handler, t: t, number: *t.numbers}
+	c.id = t.Host.Dial(addr, c)
+	t.conns = append(t.conns, c)
+	t.s.run.tap.Opened(c.number, int32(t.node.ID), t.node.Name, addr)
+	return c.id
+}
+
+// Send implements engine.Host.
+func (t *tappedHost) Send(id engine.ConnID, b *engine.Buf) {
+	moment, awaited := t.before(id, b.B)
+	if !awaited && t.delayed == 0 {
+		t.send(id, b)
+		return
+	}
+	if awaited {
+		t.s.run.Soon(func() { Reached(t.s, t.node.Name, moment) })
+	}
+	t.delayed++
+	t.node.Call(func() {
+		t.delayed--
+		t.send(id, b)
+	})
+}
+
+// before returns the moment before a request, and whether a fault waits for it.
+func (t *tappedHost) before(id engine.ConnID, frame []byte) (moment faults.RequestFault, awaited bool) {
+	if i := t.index(id); i >= 0 && kmsg.Key(binary.BigEndian.Uint16(frame)) == kmsg.OffsetCommit {
+		t.conns[i].repeats, t.committed = t.committed == t.node.Processed, t.node.Processed
+		if t.conns[i].repeats {
+			return moment, false
+		}
+	}
+	if !AwaitsMoment(t.s, t.node.Name) {
+		return moment, false
+	}
+	moment = faults.RequestFault{When: faults.Before, Kind: faults.RequestKind(wiretap.StepOf(frame))}
+	return moment, slices.ContainsFunc(Awaited(t.s, t.node.Name), func(m faults.RequestFault) bool { return m.Matches(moment) })
+}
+
+func (t *tappedHost) send(id engine.ConnID, b *engine.Buf) {
+	if i := t.index(id); i >= 0 {
+		t.s.run.tap.Sent(t.now(), t.conns[i].number, bytes.Clone(b.B))
+	}
+	t.Host.Send(id, b)
+}
+
+// Close implements engine.Host.
+func (t *tappedHost) Close(id engine.ConnID) {
+	t.closed(id)
+	t.Host.Close(id)
+}
+
+func (t *tappedHost) closed(id engine.ConnID) {
+	if i := t.index(id); i >= 0 {
+		t.s.run.tap.Closed(t.now(), t.conns[i].number)
+		t.conns = slices.Delete(t.conns, i, i+1)
+	}
+}
+
+func (t *tappedHost) ended() {
+	for len(t.conns) > 0 {
+		t.closed(t.conns[0].id)
+	}
+}
+
+// Frame implements engine.ConnHandler. A fault after the response begins before the caller of the client gets the result.
+func (c *tappedConn) Frame(id engine.ConnID, b *engine.Buf) {
+	t := c.t
+	step := t.s.run.tap.Received(t.now(), c.number, bytes.Clone(b.B))
+	if step != "" && (step != wiretap.Commit || !c.repeats) {
+		t.s.run.Soon(func() { AfterResponse(t.s, t.node.Name, string(step)) })
+	}
+	c.ConnHandler.Frame(id, b)
+}
+
+// Closed implements engine.ConnHandler.
+func (c *tappedConn) Closed(id engine.ConnID, err error) {
+	c.t.closed(id)
+	c.ConnHandler.Closed(id, err)
+}
