@@ -1,8 +1,8 @@
 package service
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
 
 	"trial/clock"
 	"trial/engine"
@@ -107,7 +107,7 @@ func (c Choices) fault(x form, choice Choice) faults.Fault {
 	}
 	tenths := func(ms int64) clock.Duration { return clock.Ms(ms / 100 * 100) }
 	f := faults.Fault{Action: x.action, Class: x.class, Request: x.moment, For: tenths(x.least + (x.most-x.least)*int64(choice.For)/(Grades-1))}
-	f.Left = []faults.Target{{Node: faults.Service, Of: fmt.Sprint(1 + choice.Target)}}
+	f.Left = []faults.Target{{Node: faults.Service, Of: strconv.Itoa(1 + choice.Target)}}
 	if x.kind == Brokers {
 		f.Left = []faults.Target{{Node: plan.NodeName(1 + int32(choice.Target)%c.p.Brokers)}}
 	}
@@ -143,6 +143,9 @@ func (c Choices) Draw() (list faults.Schedule) {
 // MostChosen limits the faults that rapid and the fuzzer choose for a run. Many faults add a session to its time.
 const MostChosen = 8
 
+// choiceParts is the number of the parts of a Choice beside its form. The bytes from 128 on set them.
+const choiceParts = 4
+
 // Decode returns the faults for any bytes. A byte begins a fault or sets one part of the latest one, wherever it stands. So a byte
 // that is changed, added or removed affects only the faults beside it.
 func (c Choices) Decode(input []byte) faults.Schedule {
@@ -151,19 +154,38 @@ func (c Choices) Decode(input []byte) faults.Schedule {
 		if len(c.forms) == 0 {
 			break
 		}
-		const parts = 4 // the bytes with a high bit set them
-		part, grade := int(b)/Grades-parts, int(b)%Grades
+		part, grade := int(b)/Grades-choiceParts, int(b)%Grades
 		if part < 0 {
 			chosen = append(chosen, Choice{Form: int(b) % len(c.forms), Target: int(b) / len(c.forms) % Grades})
 		} else if len(chosen) > 0 {
 			x := &chosen[len(chosen)-1]
-			*[parts]*int{&x.Target, &x.Skip, &x.At, &x.For}[part] = grade
+			*[choiceParts]*int{&x.Target, &x.Skip, &x.At, &x.For}[part] = grade
 		}
 	}
 	return faults.Schedule(xslices.Map(chosen[:min(len(chosen), MostChosen)], c.Fault)).Sorted()
 }
 
+// FirstInputs returns n inputs for Decode that together have every form, if they can.
+func (c Choices) FirstInputs(n int) [][]byte {
+	const each = 3
+	inputs := make([][]byte, n)
+	for i := range each * n {
+		inputs[i%n] = append(inputs[i%n], byte(i%(choiceParts*Grades)))
+	}
+	return inputs
+}
+
 // HitsService reports whether the first target of a fault is "service K".
 func HitsService(f faults.Fault) bool {
 	return len(f.Left) > 0 && f.Left[0].Node == faults.Service && f.Left[0].Of != ""
+}
+
+// Among returns a fault of "service K" with the smallest K that means the same one of so many machines.
+func Among(f faults.Fault, machines int) faults.Fault {
+	if HitsService(f) {
+		k, _ := strconv.Atoi(f.Left[0].Of) // the parser has checked it
+		f.Left = slices.Clone(f.Left)
+		f.Left[0].Of = strconv.Itoa(1 + (k-1)%machines)
+	}
+	return f
 }

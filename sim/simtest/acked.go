@@ -15,16 +15,16 @@ type Records = promise.Records
 // Acked returns the records of the topics that brokers have acknowledged so far; without arguments those of
 // all topics. The acknowledgement counts when it has arrived at the producer, and for a transaction when its
 // commit was acknowledged. So no client needs a hook. Record.At is the time of the acknowledgement.
-func (c *LiveCluster) Acked(topics ...string) Records {
+func (c *Cluster) Acked(topics ...string) Records {
 	defer c.own()()
 	wanted := func(topic string) bool { return len(topics) == 0 || slices.Contains(topics, topic) }
 	var out Records
-	for _, b := range c.live.saw.Tap.AckedBatches() {
+	for _, b := range c.saw.Tap.AckedBatches() {
 		if wanted(b.Topic) {
 			out = append(out, promise.OfBatch(b)...)
 		}
 	}
-	for _, p := range c.producers {
+	for _, p := range c.untapped() {
 		for _, s := range p.sent {
 			if at, ok := p.ackedAt(s); ok && wanted(s.Topic) {
 				r := simulated(p, s)
@@ -42,13 +42,19 @@ func (c *LiveCluster) Acked(topics ...string) Records {
 	return out
 }
 
-// everySent returns all records that any client has tried to send, with each attempt.
-func (c *Cluster) everySent() Records {
-	var out Records
-	if c.live != nil {
-		out = c.live.saw.Sent()
+// untapped returns the producers whose frames the tap does not read.
+func (c *Cluster) untapped() []*Producer {
+	if c.live == nil {
+		return nil
 	}
-	for _, p := range c.producers {
+	return c.producers
+}
+
+// everySent returns all records that any client has tried to send, with each attempt.
+func (c *Cluster) everySent() Records { return append(c.saw.Sent(), sentBy(c.untapped())...) }
+
+func sentBy(producers []*Producer) (out Records) {
+	for _, p := range producers {
 		for _, s := range p.sent {
 			out = append(out, simulated(p, s))
 		}

@@ -85,10 +85,17 @@ func Up(nodes ...string) Condition {
 // reports the conditions that were not true.
 func (c *Cluster) Await(conds ...Condition) {
 	limit := c.cfg.Limit
-	if limit == defaultLimit && slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) {
-		limit = groupLimit
+	if slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) || c.clientFaults.begun {
+		limit = c.limitForGroups()
 	}
 	c.await(limit, conds)
+}
+
+func (c *Cluster) limitForGroups() time.Duration {
+	if c.cfg.Limit == defaultLimit {
+		return groupLimit
+	}
+	return c.cfg.Limit
 }
 
 // groupLimit is the default limit for conditions of consumer groups. If a coordinator loses its power, a Java

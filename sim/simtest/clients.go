@@ -47,7 +47,7 @@ type Sent struct {
 func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) *Producer {
 	defer c.own()()
 	c.script.call(c, "Producer %s", name)
-	c.needUser(name)
+	c.newClient(name)
 	made := &Producer{c: c}
 	p, err := c.stage.Producer(name, append(slices.Clip(change), func(cfg *client.ProducerConfig) { made.required = int16(cfg.Acks) })...)
 	c.must(err)
@@ -209,7 +209,7 @@ func (s *Sent) Offset() int64 {
 	return s.s.Offset
 }
 
-// Record is one record that was delivered to a consumer, or that LiveCluster.Acked returns. It has the fields Topic, Partition,
+// Record is one record that was delivered to a consumer, or that Cluster.Acked returns. It has the fields Topic, Partition,
 // Offset (-1 if it is not known), Key, Value and At (the virtual time of the delivery or of the acknowledgement).
 type Record = promise.Record
 
@@ -225,7 +225,7 @@ type Consumer struct {
 func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 	defer c.own()()
 	c.script.call(c, "Consumer %s of %v", name, topics)
-	c.needUser(name)
+	c.newClient(name)
 	k, err := c.stage.Consumer(name)
 	c.must(err)
 	for _, t := range topics {

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -9,10 +10,11 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/service/promise"
 )
 
-// Cluster is the simulated cluster of one run. The test function of Run must use it from
-// one goroutine. Time is virtual and advances only in RunFor, in Await and in methods that
+// Cluster is the simulated cluster of one run. The test function of Run and its services must not use it from
+// other goroutines. Time is virtual and advances only in RunFor, in Await and in methods that
 // are documented to wait. In a run of Live, all goroutines can use it, and time also advances
 // while they sleep or wait for each other.
 //
@@ -29,12 +31,28 @@ type Cluster struct {
 	feeds     []*feed
 	where     func() string
 	exit      exit
+	brokers   []string
 
-	mu     sync.Mutex // guards the fields below
-	script script
-	fails  []failure
-	lines  []string // written by Logf
-	sink   func(note)
+	saw       *promise.Witness
+	situation *situation       // nil in other runs
+	timed     bool             // the test has checked a deadline
+	calmed    time.Duration    // when Calm has returned last
+	found     *promise.Failure // the first broken promise
+
+	// Only for Run.
+	threads      []*thread
+	thread       *thread // that has its turn; nil if the test function or the simulation has
+	halted       bool    // no thread continues
+	stepping     bool    // the simulation runs
+	clientFaults clientFaults
+
+	mu       sync.Mutex // guards the fields below
+	script   script
+	fails    []failure
+	lines    []string // written by Logf
+	sink     func(note)
+	services []hosted
+	effects  []*Effects
 }
 
 // exit describes how the test function ended.
@@ -65,6 +83,9 @@ func (c *Cluster) now() clock.Instant {
 // own gives the simulation to the calling goroutine, until it calls the result. In between it must not
 // wait. Every exported method that uses the simulation begins with it.
 func (c *Cluster) own() (leave func()) {
+	if c.thread != nil {
+		c.thread.endIfDead()
+	}
 	if c.live == nil {
 		return func() {}
 	}
@@ -78,7 +99,22 @@ func (c *Cluster) runFor(d time.Duration) error {
 	if c.live != nil {
 		return c.live.sleep(d)
 	}
-	return c.stage.RunFor(clock.Duration(d))
+	if c.thread != nil {
+		c.thread.sleep(d)
+		return nil
+	}
+	return c.step(func() error { return c.stage.RunFor(clock.Duration(d)) })
+}
+
+// step runs the simulation for the function of Run.
+func (c *Cluster) step(run func() error) error {
+	if c.stepping {
+		c.fatal(c.where(), "a callback of a client or a condition of a service cannot wait, because it is part of an event")
+	}
+	c.stepping = true
+	err := run()
+	c.stepping = false
+	return cmp.Or(c.ended(), err)
 }
 
 // until lets virtual time pass until a condition is true. It returns a cluster.LimitError after the limit.
@@ -86,13 +122,26 @@ func (c *Cluster) until(what string, limit time.Duration, cond func() bool) erro
 	if c.live != nil {
 		return c.live.until(what, limit, cond)
 	}
-	return c.stage.Await(what, clock.Duration(limit), cond)
+	if c.thread != nil {
+		return c.thread.until(what, limit, cond)
+	}
+	return c.step(func() error {
+		return c.stage.Await(what, clock.Duration(limit), func() bool {
+			c.stepping = false // between two events the condition may poll
+			met := c.halted || cond()
+			c.stepping = true
+			return met
+		})
+	})
 }
 
 // ended returns why the run has ended early, or nil.
 func (c *Cluster) ended() error {
 	if c.live != nil {
 		return c.live.b.Err()
+	}
+	if c.halted {
+		return errHalted
 	}
 	return c.stage.Err()
 }

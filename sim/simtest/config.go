@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,12 +21,13 @@ type Config struct {
 	Brokers int // 3; each is also a controller
 	Topics  []Topic
 	Groups  []Group
-	// Set holds configs of brokers, or of all topics, by Kafka's names. In Live all other configs have Kafka's
-	// defaults, except that the topics of the coordinators have 3 partitions instead of 50, and that a share group
-	// begins at the first record unless it has a share.auto.offset.reset.
+	// Set holds configs of brokers, or of all topics, by Kafka's names. Without RandomConfigs all other configs have Kafka's
+	// defaults, except that the topics of the coordinators have 3 partitions instead of 50, that a share group begins at the
+	// first record unless it has a share.auto.offset.reset, and that in Run an idle controller appends no records.
 	Set map[string]string
-	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, as
-	// it always does in Run. Some values are far from those of real clusters, and a correct service may fail with them.
+	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, but none that
+	// weakens a guarantee of Kafka. Some values are far from those of real clusters, and a client library may fail with them.
+	// Run always does so with NoFaults, Brokers, Budget and Unbounded.
 	RandomConfigs bool
 
 	// Users, ACLs and Quotas exist when the function starts (docs/reference/go.md). With a user or an ACL, clients must
@@ -34,8 +36,7 @@ type Config struct {
 	ACLs   []string // as in "allow alice read,write topic orders"
 	Quotas []string // as in "user alice producer_byte_rate=1048576"
 
-	// Faults selects random faults of brokers and links, in addition to those that the
-	// function injects. For Live, they also affect the machines of services.
+	// Faults selects random faults, in addition to those that the function injects. Everywhere hits brokers and your code.
 	Faults Faults
 	// FaultsFor is the duration of the random faults, from the start of the simulation;
 	// 30 s, or a minute in Live, because a group may need 45 s to replace a dead member.
@@ -52,12 +53,22 @@ type Config struct {
 	// such a run fails, because it tests nothing.
 	Idle bool
 
-	Seeds      int           // 10; number of seeds, unless SIM_RUNS is set
+	// RandomSeeds draws fresh seeds in each invocation. Without it the seeds follow from the name of the test. Go caches a
+	// pass, so use go test -count=1.
+	RandomSeeds bool
+	// Seeds is the number of seeds, unless SIM_RUNS is set: 10, or 20 in Run with Everywhere, Crashes, Deployments or Network.
+	Seeds int
+	// SeedsFor replaces Seeds: seeds run for so much real time.
+	SeedsFor time.Duration
+	// WantFailure shows that a test finds a known mistake. The test passes at the first failure that contains this text, such as
+	// "AtLeastOnce", and fails without one.
+	WantFailure string
+
 	ShrinkRuns int           // 100; maximum number of runs for shrinking
-	ShrinkTime time.Duration // 4 h; maximum sum of the virtual time of these runs
+	ShrinkTime time.Duration // 4 h, or 2 h where Seeds is 20; maximum sum of the virtual time of these runs
 	Limit      time.Duration // 5 min, or 15 min for consumer groups; how long Await waits, in virtual time
-	// Patience is how long goroutines of Live may compute, or wait for something outside the simulation, while virtual
-	// time stands still; 10 s of real time. On a busy machine they may compute up to six times as long.
+	// Patience is how long services may compute, or wait for something outside the simulation, while virtual
+	// time stands still; 10 s of real time. On a busy machine those of Live may compute up to six times as long.
 	Patience time.Duration
 	// Mutant enables a mutant, in a test binary that is built with the tag mutants.
 	Mutant string
@@ -83,25 +94,6 @@ type Group struct {
 	Set map[string]string
 }
 
-// Faults selects the random faults of a run.
-type Faults string
-
-// The kinds of faults for Live. They have the meaning of --faults in simrun try, and Kafka's guarantees must survive them.
-const (
-	Deployments Faults = service.Deployments // clean stops of services
-	Crashes     Faults = service.Crashes     // kills, power failures and pauses of services
-	Network     Faults = service.Network     // cuts, delays and resets between services and brokers
-	Brokers     Faults = service.Brokers     // only brokers fail
-	All         Faults = service.AllFaults   // the same as Budget
-)
-
-// These values of Config.Faults have the meaning of simrun's --mode.
-const (
-	NoFaults  Faults = ""
-	Budget    Faults = "budget"    // only faults that Kafka's guarantees must survive
-	Unbounded Faults = "unbounded" // any faults; the checkers compute which losses the configuration allows
-)
-
 const defaultLimit = 5 * time.Minute
 
 func (c Config) withDefaults() Config {
@@ -111,40 +103,79 @@ func (c Config) withDefaults() Config {
 		}
 	}
 	def(&c.Brokers, cluster.DefaultBrokers)
-	def(&c.Seeds, 10)
+	seeds, shrinkTime := 10, 4*time.Hour
+	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
+		seeds, shrinkTime = 20, 2*time.Hour
+	}
+	if c.SeedsFor == 0 {
+		def(&c.Seeds, seeds)
+	}
 	def(&c.ShrinkRuns, 100)
 	if c.FaultsFor == 0 {
 		c.FaultsFor = time.Duration(cluster.DefaultFor)
 	}
-	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, 4*time.Hour), cmp.Or(c.Patience, 10*time.Second)
+	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, shrinkTime), cmp.Or(c.Patience, 10*time.Second)
 	if c.Limit == 0 {
 		c.Limit = defaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
 	}
 	return c
 }
 
+func (c Config) hitsSimulatedClients() bool { return c.Faults.hitsWorkers() && !c.services }
+
+// check returns an error for a field that is wrong with any seed.
+func (c Config) check() error {
+	switch {
+	case len(c.Topics) == 0:
+		return errors.New(`the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}`)
+	case c.Situations != "" && !c.services:
+		return errors.New("situations need simtest.Live; in Run, write Faults: simtest.Everywhere")
+	case !c.Faults.known():
+		return fmt.Errorf("faults %q: write simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
+	case c.Seeds < 0 || min(c.SeedsFor, c.FaultsFor, c.Limit, c.Patience) < 0:
+		return errors.New("the fields Seeds, SeedsFor, FaultsFor, Limit and Patience must not be negative; 0 is their default")
+	case c.Seeds > 0 && c.SeedsFor > 0:
+		return errors.New("set either Seeds or SeedsFor")
+	}
+	return nil
+}
+
+// checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
+func (c Config) checkGuided(tool, flag string) error {
+	switch {
+	case c.WantFailure != "":
+		return fmt.Errorf("WantFailure needs simtest.Run or simtest.Live, because %s ends at any failure", tool)
+	case c.SeedsFor != 0:
+		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
+	}
+	return nil
+}
+
 // plan generates the plan of a seed.
-func (c Config) plan(seed uint64) (cluster.Plan, error) {
-	if len(c.Topics) == 0 {
-		return cluster.Plan{}, fmt.Errorf("the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: \"orders\", Partitions: 3}}")
+func (c Config) plan(seed uint64) (cluster.Plan, error) { return c.planWith(seed, c.drawServiceFaults) }
+
+func (c Config) drawServiceFaults(p *cluster.Plan) {
+	switch {
+	case !c.services: // they come last, so that SIM_SHRUNK can count the others as it does in a test without services
+		p.Faults = append(p.Faults, c.choices(p).Draw()...)
+	case c.Faults.sparesBrokers():
+		service.DrawInto(p, c.Faults.kind())
 	}
-	if c.Situations != "" && !c.services {
-		return cluster.Plan{}, fmt.Errorf("situations hit services, so they need simtest.Live")
+}
+
+// planWith generates the cluster of a seed with the faults of its scenario, which setFaults completes or replaces.
+func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan, error) {
+	if err := c.check(); err != nil {
+		return cluster.Plan{}, err
 	}
-	o := cluster.Options{Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set), NoClients: true, Services: c.services && c.Faults != NoFaults && c.Faults != Brokers}
-	switch c.Faults {
-	case NoFaults:
+	o := cluster.Options{
+		Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set), NoClients: true,
+		Services: c.services && c.Faults.kind() == service.AllFaults,
+	}
+	if c.Faults == NoFaults || c.Faults.sparesBrokers() {
 		o.Scenario = "calm"
-	case Deployments, Crashes, Network:
-		if o.Scenario = "calm"; !c.services {
-			return cluster.Plan{}, fmt.Errorf("faults %q hit services, so they need simtest.Live", c.Faults)
-		}
-	case Brokers, All:
-		o.Mode = cluster.Budget
-	case Budget, Unbounded:
-		o.Mode = cluster.Mode(c.Faults)
-	default:
-		return cluster.Plan{}, fmt.Errorf("faults %q: write simtest.NoFaults, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
+	} else if c.Faults == Unbounded {
+		o.Mode = cluster.Unbounded
 	}
 	for _, t := range c.Topics {
 		o.Topics = append(o.Topics, t.topic(c.Brokers))
@@ -155,17 +186,14 @@ func (c Config) plan(seed uint64) (cluster.Plan, error) {
 	if err != nil {
 		return p, err
 	}
-	if slices.Contains([]Faults{Deployments, Crashes, Network}, c.Faults) {
-		p.Faults = nil
-		service.DrawInto(&p, string(c.Faults))
-	}
-	if c.services && !c.RandomConfigs {
+	if (c.services || c.Faults.hitsWorkers()) && !c.RandomConfigs {
 		c.resetRandom(&p)
 	}
 	p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
 	for _, g := range c.Groups {
 		p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
 	}
+	setFaults(&p)
 	if c.Plan != nil {
 		c.Plan(&p)
 	}
@@ -188,6 +216,9 @@ func (c Config) setCoordinators(p *cluster.Plan) {
 	}
 	set("offsets.topic.num.partitions", 3)
 	set("transaction.state.log.num.partitions", 3)
+	if c.hitsSimulatedClients() && !c.RandomConfigs {
+		set("metadata.max.idle.interval.ms", 0) // no client sees these records, and most of such a run is a wait for a session
+	}
 	if c.Brokers < 3 {
 		set("offsets.topic.replication.factor", c.Brokers)
 		set("transaction.state.log.replication.factor", c.Brokers)
@@ -199,9 +230,9 @@ func (c Config) setCoordinators(p *cluster.Plan) {
 }
 
 // weighty reports configs that change Kafka's guarantees. They are not chosen at
-// random.
+// random. A producer whose id expires while it still retries writes duplicates.
 func weighty(key string) bool {
-	return key == "unclean.leader.election.enable" || key == "log.flush.interval.messages"
+	return key == "unclean.leader.election.enable" || key == "log.flush.interval.messages" || key == "producer.id.expiration.ms"
 }
 
 func (t Topic) topic(brokers int) cluster.Topic {

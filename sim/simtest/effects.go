@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"trial/faults"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
@@ -29,21 +30,30 @@ type Effects struct {
 }
 
 // Effects returns the effects with this name. It is empty at first.
-func (c *LiveCluster) Effects(name string) *Effects {
+func (c *Cluster) Effects(name string) *Effects {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	i := slices.IndexFunc(c.live.effects, func(e *Effects) bool { return e.name == name })
+	i := slices.IndexFunc(c.effects, func(e *Effects) bool { return e.name == name })
 	if i < 0 {
-		i = len(c.live.effects)
-		c.live.effects = append(c.live.effects, &Effects{c: c.Cluster, name: name})
+		i = len(c.effects)
+		c.effects = append(c.effects, &Effects{c: c, name: name})
 	}
-	return c.live.effects[i]
+	return c.effects[i]
 }
 
 // Add records one effect. id says which record caused it: the value of the record, or what Records.By
-// selects. All goroutines may call it, and it does not wait.
+// selects. In Live, all goroutines may call it. In Run, a fault may hit a service just before or just after the effect.
 func (e *Effects) Add(id string) {
-	e.add(id, e.c.live.b.Caller())
+	switch t := e.c.thread; {
+	case e.c.live != nil:
+		e.add(id, e.c.live.b.Caller())
+	case t != nil:
+		t.atEffect(faults.Before)
+		e.add(id, t.replica.name)
+		t.atEffect(faults.After)
+	default:
+		e.add(id, "")
+	}
 }
 
 func (e *Effects) add(id, machine string) {
@@ -56,6 +66,14 @@ func (e *Effects) add(id, machine string) {
 // before, the function returns its error, and the effect does not happen.
 func (e *Effects) Taking(d time.Duration) func(ctx context.Context, id string) error {
 	return func(ctx context.Context, id string) error {
+		if e.c.live == nil {
+			e.c.RunFor(d)
+			err := ctx.Err()
+			if err == nil {
+				e.Add(id)
+			}
+			return err
+		}
 		t := time.NewTimer(d)
 		defer t.Stop()
 		select {
@@ -107,7 +125,7 @@ func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 // record if that was later. It waits until then at most.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
-	from := e.c.live.calmed
+	from := e.c.calmed
 	for _, r := range of {
 		from = max(from, r.At)
 	}
@@ -116,10 +134,10 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		return e.compare(promise.Within, of).Broken() || len(e.all()) == 0
 	}
 	for e.c.Now() < from+d && late() {
-		e.c.judge(e.c.live.sleep(min(step, from+d-e.c.Now())))
+		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
 	}
 	e.report(func() *promise.Check {
-		e.c.live.timed = true
+		e.c.timed = true
 		b := e.compare(promise.Within, of)
 		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
 		b.Late = fmt.Sprintf(" %v after the faults", d)
@@ -129,9 +147,10 @@ func (e *Effects) Within(d time.Duration, of Records) {
 
 func (e *Effects) check(p promise.Kind, of Records) {
 	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
+	e.c.outsideServices(string(p))
 	e.c.awaitSituation()
 	if len(of) > 0 {
-		e.c.judge(e.await(of, p != promise.AtLeastOnce))
+		e.c.judge(e.await(of, p))
 	}
 	e.report(func() *promise.Check { return e.compare(p, of) })
 }
@@ -153,10 +172,10 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 		}
 	}
 	e.c.mu.Lock()
-	e.c.live.saw.Excuse(b, e.c.script.story)
+	e.c.saw.Excuse(b, e.c.script.story)
 	e.c.mu.Unlock()
 	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
-	if s := e.c.live.situation; s != nil && s.odd {
+	if s := e.c.situation; s != nil && s.odd {
 		b.Unknown = true
 	}
 	return b
@@ -167,7 +186,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	c := e.c
 	defer c.own()()
 	b := compare()
-	if s := c.live.situation; s != nil {
+	if s := c.situation; s != nil {
 		s.work = append(s.work, rounds.WorkOn(b.Records, b.Effects)...)
 	}
 	switch {
@@ -199,10 +218,10 @@ func (e *Effects) report(compare func() *promise.Check) {
 		c.failed(failure{string(b.Kind) + ": no records " + where, c.now(), where + ": " + b.Title + text})
 		return
 	}
-	found := b.Explain(c.live.saw, faults)
+	found := b.Explain(c.saw, faults)
 	c.tellVaried(found)
-	if c.live.found == nil && found.Record.Topic != "" {
-		c.live.found = found
+	if c.found == nil && found.Record.Topic != "" {
+		c.found = found
 	}
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
@@ -215,7 +234,7 @@ const step = 250 * time.Millisecond
 
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. It ends
 // Config.Limit after the last record got its effect. The error says why the run has ended.
-func (e *Effects) await(of Records, repetitions bool) error {
+func (e *Effects) await(of Records, p promise.Kind) error {
 	missing, ids := map[string]bool{}, map[string]string{}
 	for _, r := range of {
 		missing[r.ID()], ids[promise.Place(r)] = true, r.ID()
@@ -233,10 +252,10 @@ func (e *Effects) await(of Records, repetitions bool) error {
 		if len(missing) < left {
 			progress = now
 		}
-		if len(missing) == 0 && !repetitions {
+		if len(missing) == 0 && p == promise.AtLeastOnce {
 			return nil
 		}
-		idle := e.waitEnds(all, progress, len(missing) == 0) - now
+		idle := e.waitEnds(p, all, progress, len(missing) == 0) - now
 		if idle <= 0 {
 			return nil
 		}
@@ -244,19 +263,22 @@ func (e *Effects) await(of Records, repetitions bool) error {
 		if len(missing) == 0 {
 			pause = promise.Heartbeats / 2 // the groups may settle
 		}
-		if err := e.c.live.sleep(min(idle, pause)); err != nil {
+		if err := e.c.runFor(min(idle, pause)); err != nil {
 			return err
 		}
 	}
 }
 
 // waitEnds returns when the wait for effects ends, unless more happens.
-func (e *Effects) waitEnds(all []promise.Effect, progress time.Duration, complete bool) time.Duration {
+func (e *Effects) waitEnds(p promise.Kind, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
 	defer e.c.own()()
 	for _, r := range e.readers {
 		r.Refresh()
 	}
-	wait := rounds.Wait{Witness: e.c.live.saw, Progress: progress, Limit: e.c.cfg.Limit}
+	wait := rounds.Wait{Witness: e.c.saw, Progress: progress, Limit: e.c.cfg.Limit}
+	if e.c.live == nil {
+		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
+	}
 	if n := len(all); n > 0 {
 		wait.Active = all[n-1].At
 	}

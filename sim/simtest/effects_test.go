@@ -17,7 +17,7 @@ import (
 // liveOutcome runs a function once, with the first seed of the test.
 func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o outcome) {
 	t.Helper()
-	r := newRunner(t, cfg, fn)
+	r := newRunner(t.Name(), cfg, fn)
 	r.fn = func(c *Cluster) error { fn(&LiveCluster{c}); return nil }
 	p, err := r.cfg.plan(Seeds(t, 1)[0])
 	if err != nil {
@@ -232,9 +232,9 @@ func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
 // A record that only an isolated leader acknowledged is lost, and no consumer is to blame.
 func TestAnEffectThatBrokersLost(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}
-	var live *live
+	var live *Cluster
 	o := liveOutcome(t, cfg, func(c *LiveCluster) {
-		live = c.live
+		live = c.Cluster
 		leader := c.Leader("orders", 0)
 		shop := newClient(c, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
 		defer shop.Close()

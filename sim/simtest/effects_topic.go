@@ -9,7 +9,7 @@ import (
 	"trial/sim/service/promise"
 )
 
-// Key selects the key of a record as its id, for Records.By and LiveCluster.Topic.
+// Key selects the key of a record as its id, for Records.By and Cluster.Topic.
 func Key(r Record) string { return promise.Key(r) }
 
 // Value selects the value of a record as its id.
@@ -35,14 +35,14 @@ type topicEffects struct {
 //
 // An id that is a JSON array, such as ["a","b"], makes the record an effect of each element, unless a record has that id itself.
 // The consumer runs on the node reader-TOPIC, with - in place of dots.
-func (c *LiveCluster) Topic(name string, id func(Record) string) *Effects {
-	c.script.call(c.Cluster, "Topic %s", name)
-	e := &Effects{c: c.Cluster, name: name}
+func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
+	c.script.call(c, "Topic %s", name)
+	e := &Effects{c: c, name: name}
 	e.topic = &topicEffects{name, id}
 	e.read(name, id)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.live.effects = append(c.live.effects, e)
+	c.effects = append(c.effects, e)
 	return e
 }
 

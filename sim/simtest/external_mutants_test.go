@@ -56,7 +56,7 @@ func TestRulesFindMutantsThroughAnExternalClient(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(x.mutant, x.rules), func(t *testing.T) {
 			cfg := Config{Topics: []Topic{{Name: "orders", Replicas: x.replicas, Set: map[string]string{"min.insync.replicas": "1"}}}}
-			r := newRunner(t, cfg, x.fn)
+			r := newRunner(t.Name(), cfg, x.fn)
 			r.fn = func(c *Cluster) error { x.fn(&LiveCluster{c}); return nil }
 			p, err := r.cfg.plan(1)
 			if err != nil {

@@ -103,6 +103,8 @@ func (c *Cluster) stop() {
 	c.exit.stopped.Store(true)
 	if c.live != nil {
 		c.live.stop()
+	} else if c.thread != nil {
+		c.halted = true
 	}
 	runtime.Goexit()
 }

@@ -6,7 +6,10 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
@@ -18,6 +21,7 @@ type script struct {
 	count int   // faults of the function so far
 	own   int   // number of the fault of the function that is being injected now, or 0
 	story promise.Faults
+	tally tally
 	// suspects are the faults that the first failure names.
 	suspects promise.Faults
 
@@ -36,49 +40,65 @@ func (s *script) call(c *Cluster, format string, args ...any) {
 	c.note(note{Kind: noteCall, Text: c.now().String() + " " + fmt.Sprintf(format, args...)})
 }
 
-func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string) {
-	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes})
+// tell notes that a fault has begun.
+func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
+	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
+}
+
+// tellEnd notes that the function has ended faults.
+func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
+	c.note(note{Kind: noteFault, At: at, Own: -1, Text: text, Nodes: nodes})
 }
 
 // struck is called for each fault of the plan and of Fault.
 func (c *Cluster) struck(f cluster.Struck) {
 	if f.Skipped == "" && !f.Ended {
-		c.tell(f.At, c.script.own, promise.TextOf(f.Fault), f.Nodes)
+		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
+	}
+	waited := f.Fault.Anchored() || f.Fault.Request.When != "" && !service.HitsService(f.Fault)
+	if f.Skipped != "" && waited && c.situation == nil {
+		c.line("fault %q did not occur: %s", f.Fault, f.Skipped)
 	}
 }
 
-// Fault injects a fault now, which ends by itself: "kill leader of orders-0 for 3s",
-// "cut n3 | rest for 5s", "pause controller for 2s", "hold heartbeat from n1 for 4s".
+// Fault injects a fault now, which ends by itself: "kill leader of orders-0 for 3s", "cut n3 | rest for 5s", "pause controller
+// for 2s". "hold heartbeat from payments-1 for 60s" stalls the heartbeats of a group member, in any protocol, or those of a broker.
 // Targets are nodes (n1, or the name of a client) or roles. With a trigger, "after 3
 // acks of orders-0: kill leader of orders-0 for 2s", the fault starts when the trigger
-// occurs. With a moment, "kill payments-1 after commit for 1s", it starts at such a request
-// of a service, or after six seconds without one. Fault returns false if there is no such target at the moment, or if it is
-// already down.
+// occurs. With a moment, "kill payments-1 after commit for 1s", it starts at such a request, or after six seconds without one.
+// For a service on simulated clients, "before call" and "after call" are the moments around Effects.Add.
+//
+// A fault that can never apply fails the test. Fault returns false if no node has the role at the moment, or if it is down.
 func (c *Cluster) Fault(line string) bool {
-	return c.strike(line, func() error { return c.stage.Fault(line) })
+	return c.strike(line, func() error {
+		if err := run.CheckFault(c.stage, line); err != nil {
+			return err
+		}
+		return c.stage.Fault(line)
+	})
 }
 
 // Kill ends the processes of a target. Data that their operating systems have accepted
 // is kept. The processes stay down until Start.
 func (c *Cluster) Kill(target string) bool {
-	return c.strikeNow("kill", target, c.stage.Kill)
+	return c.strikeNow(faults.Kill, target, c.stage.Kill)
 }
 
 // PowerFail simulates a power failure of a target: data that was not synced may be lost
 // or torn. The target stays down until Start.
 func (c *Cluster) PowerFail(target string) bool {
-	return c.strikeNow("power", target, c.stage.PowerFail)
+	return c.strikeNow(faults.Power, target, c.stage.PowerFail)
 }
 
 // Stop requests a clean shutdown of the processes of a target. They stay down until
 // Start.
 func (c *Cluster) Stop(target string) bool {
-	return c.strikeNow("stop", target, c.stage.Stop)
+	return c.strikeNow(faults.Stop, target, c.stage.Stop)
 }
 
 // Pause freezes the processes of a target until Resume.
 func (c *Cluster) Pause(target string) bool {
-	return c.strikeNow("pause", target, c.stage.Pause)
+	return c.strikeNow(faults.Pause, target, c.stage.Pause)
 }
 
 // Cut drops all traffic between two sides until Heal: c.Cut("n3", "rest").
@@ -88,7 +108,7 @@ func (c *Cluster) Cut(a, b string) bool {
 	return c.strike(line, func() error {
 		err := c.stage.Cut(a, b)
 		if err == nil {
-			c.tell(at, c.script.own, line, nodes)
+			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: faults.Cut})
 		}
 		return err
 	})
@@ -109,26 +129,27 @@ func (c *Cluster) Heal(a, b string) bool {
 
 // Calm ends every fault, cancels the remaining random faults, restarts stopped nodes
 // and waits until all replicas of all topics are in sync. The faults of a situation take their whole time first.
+// In Run, so do the random faults of services, which go on until the services rest.
 func (c *Cluster) Calm() {
 	c.script.call(c, "Calm")
+	c.outsideServices("Calm")
 	c.awaitSituation()
+	c.awaitClientFaults()
 	c.judge(c.inject(0, c.stage.Calm))
-	c.tell(c.now(), -1, "calm", nil)
+	c.tellEnd(c.now(), "calm", nil)
 	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }}})
-	if c.live != nil {
-		defer c.own()()
-		c.live.calmed = c.Now()
-		c.live.saw.Calmed(c.live.calmed)
-	}
+	defer c.own()()
+	c.calmed = c.Now()
+	c.saw.Calmed(c.calmed)
 }
 
-func (c *Cluster) strikeNow(verb, target string, do func(string) error) bool {
-	line := verb + " " + target
+func (c *Cluster) strikeNow(action faults.Action, target string, do func(string) error) bool {
+	line := string(action) + " " + target
 	at, nodes := c.now(), c.find(target)
 	return c.strike(line, func() error {
 		err := do(target)
 		if err == nil {
-			c.tell(at, c.script.own, line, nodes)
+			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: action})
 		}
 		return err
 	})
@@ -152,6 +173,10 @@ func (c *Cluster) inject(n int, do func() error) (err error) {
 		err = do()
 		c.script.own = 0
 	}
+	if c.thread != nil {
+		c.thread.outside(f)
+		return err
+	}
 	if c.live == nil {
 		f()
 		return err
@@ -168,7 +193,7 @@ func (c *Cluster) undo(line, target string, do func(string) error) bool {
 	at, nodes := c.now(), c.find(target)
 	err := c.inject(0, func() error { return do(target) })
 	if err == nil {
-		c.tell(at, -1, line, nodes)
+		c.tellEnd(at, line, nodes)
 	}
 	return c.took(err)
 }
@@ -193,6 +218,7 @@ func (c *Cluster) took(err error) bool {
 
 func (c *Cluster) find(target string) []string {
 	defer c.own()()
+	c.must(run.CheckTarget(c.stage, target))
 	nodes, _ := c.stage.Resolve(target)
 	return nodes
 }

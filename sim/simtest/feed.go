@@ -53,7 +53,7 @@ type varied struct {
 
 // withoutVaried returns the records that the checks of effects cover.
 func (c *Cluster) withoutVaried(all Records) Records {
-	s := c.live.situation
+	s := c.situation
 	if s == nil {
 		return all
 	}
@@ -67,7 +67,7 @@ func (c *Cluster) withoutVaried(all Records) Records {
 
 // tellVaried adds the varied records to the story of a broken promise.
 func (c *Cluster) tellVaried(f *promise.Failure) {
-	if s := c.live.situation; s != nil {
+	if s := c.situation; s != nil {
 		all := xslices.Map(s.varied, func(v varied) promise.Varied { return promise.Varied{Record: simulated(v.p, v.sent), How: v.How()} })
 		f.TellVaried(all, c.Now())
 	}

@@ -53,7 +53,7 @@ type GroupConsumer struct {
 func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*GroupConfig)) *GroupConsumer {
 	defer c.own()()
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
-	c.needUser(name)
+	c.newClient(name)
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(change, func(cfg *GroupConfig) {
 		for _, t := range cfg.Topics {
 			if c.stage.Partitions(t) == 0 {
@@ -62,8 +62,12 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 		}
 	})...)
 	c.must(err)
+	c.startedWorker()
 	return &GroupConsumer{c: c, g: g}
 }
+
+// Name returns the name of the consumer's node, which faults can name.
+func (g *GroupConsumer) Name() string { return g.g.Name() }
 
 // Records returns the records that were delivered so far, in order of delivery, also those
 // before a restart. A record that was delivered again is there again. With ManualPoll, these
@@ -78,6 +82,7 @@ func (g *GroupConsumer) Records() []Record {
 // max.poll.interval.ms leaves its group until the next poll. Poll needs ManualPoll.
 func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 	c := g.c
+	c.thread.atPoll()
 	p := g.startPoll(timeout)
 	err := c.until("", c.cfg.Limit+timeout, func() bool {
 		defer c.own()()
@@ -101,12 +106,12 @@ func (g *GroupConsumer) startPoll(timeout time.Duration) *cluster.Polled {
 	return p
 }
 
-// Commit commits the offsets after the records that Records returns now (commitSync). The
-// result is updated as virtual time passes.
+// Commit commits the offsets after the records that Records returns now (commitSync). A service waits for the
+// result. The test function does not; see Operation.
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
-	return &Operation{g.c, g.g.Commit()}
+	return g.c.operation(g.g.Commit())
 }
 
 // SeekToCommitted makes the consumer continue at its committed offsets, so that it gets the
@@ -114,7 +119,7 @@ func (g *GroupConsumer) Commit() *Operation {
 func (g *GroupConsumer) SeekToCommitted() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s seeks to its committed offsets", g.g.Name())
-	return &Operation{g.c, g.g.SeekToCommitted()}
+	return g.c.operation(g.g.SeekToCommitted())
 }
 
 // Restart replaces the consumer by a new one with the same settings, as a program does after

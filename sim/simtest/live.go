@@ -66,7 +66,7 @@ func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Co
 	s := c.live.b.Service(name, n, run)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.live.services = append(c.live.services, s)
+	c.services = append(c.services, s)
 	return s
 }
 
@@ -77,20 +77,13 @@ func (c *LiveCluster) Do(f func(s *cluster.Stage)) { c.judge(c.live.b.Do(f)) }
 // live is the part of a Cluster that only runs of Live have.
 type live struct {
 	b    *bubble.Cluster
-	saw  *promise.Witness
 	halt chan struct{} // closed when a failure ends the run
 	once sync.Once
 	over atomic.Bool // the run has ended, so only the runner uses the simulation
 
-	situation *situation // nil in other runs
-	survey    *survey
-	timed     bool // the test has checked a deadline
+	survey *survey
 
-	counts   atomic.Int64     // calls of Count
-	calmed   time.Duration    // when Calm has returned last
-	found    *promise.Failure // the first broken promise
-	services []hosted         // guarded by Cluster.mu
-	effects  []*Effects       // guarded by Cluster.mu
+	counts atomic.Int64 // calls of Count
 }
 
 func (l *live) stop() { l.once.Do(func() { close(l.halt) }) }
@@ -158,7 +151,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 		_ = b.Do(func(s *cluster.Stage) {
 			c.stage = s
 			s.OnFault(c.struck)
-			c.live.saw = promise.Watch(s)
+			c.saw = promise.Watch(s)
 			if len(a.round) > 0 {
 				c.beginSituation(a.round)
 			}
@@ -176,7 +169,10 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 	c.form()
 	if !c.Failed() && c.ended() == nil {
 		done := make(chan struct{})
-		go c.play(r.fn, done)
+		go func() {
+			defer close(done)
+			c.play(r.fn)
+		}()
 		select {
 		case <-done:
 			if t.Skipped() {
@@ -207,11 +203,11 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 			c.failed(failure{"program", c.now(), err.Error()})
 		}
 		if !c.cfg.Idle && !c.Failed() && o.written == 0 {
-			c.failed(failure{"empty", clock.Instant(o.result.Virtual), "no record was written, so the run tests nothing: send records, or set Config.Idle"})
+			c.failed(failure{emptyKey, clock.Instant(o.result.Virtual), "no record was written, so the run tests nothing: send records, or set Config.Idle"})
 		}
 	}
-	for _, s := range c.live.services {
-		c.live.tell(&o, s, c.Failed())
+	for _, s := range c.services {
+		o.tellEnds(s, c.Failed())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -239,8 +235,8 @@ func (c *LiveCluster) size(what string, n int) int {
 // fewExits is the number of ends of a service in a report.
 const fewExits = 5
 
-// tell adds what a report must say about a service.
-func (l *live) tell(o *outcome, s hosted, failed bool) {
+// tellEnds adds what a report must say about a service.
+func (o *outcome) tellEnds(s hosted, failed bool) {
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {

@@ -34,7 +34,7 @@ const (
 // order selects the call of Live that a process runs, and how.
 type order struct {
 	Test string // t.Name() of the call
-	Call int    // which call of Live in this test, counted from 1
+	Call int    // which call of Run or Live in this test, counted from 1
 	artifacts
 	Want     string    // key of a failure that ends the run at once
 	Verbose  string    // value of -test.v for the test
@@ -59,7 +59,7 @@ func init() {
 	}()
 }
 
-// calls counts the calls of Live in each test.
+// calls counts the calls of Run and Live in each test.
 var calls struct {
 	sync.Mutex
 	of map[*testing.T]int

@@ -30,18 +30,17 @@ const deterministic = process.CanKill
 // and replayed. With go test, a seed only gives the same faults.
 func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
-	cfg.FaultsFor = cmp.Or(cfg.FaultsFor, time.Minute)
-	r := newRunner(t, cfg, fn)
+	cfg.FaultsFor, cfg.services = cmp.Or(cfg.FaultsFor, time.Minute), true
+	r := newRunner(t.Name(), cfg, fn)
 	switch f := any(fn).(type) {
 	case func(*LiveCluster):
 		r.fn = func(c *Cluster) error { f(&LiveCluster{c}); return nil }
 	case func(*LiveCluster) error:
 		r.fn = func(c *Cluster) error { return f(&LiveCluster{c}) }
 	}
-	r.live, r.cfg.services = true, true
-	call := countCall(t)
+	r.live, r.call = true, countCall(t)
 	if runDir != "" {
-		r.asChild(t, call)
+		r.asChild(t, r.call)
 		return
 	}
 	exe, err := os.Executable()
@@ -49,7 +48,7 @@ func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 		r.search(t, r.here)
 		return
 	}
-	r.procs = &processes{r: r, exe: exe, test: t.Name(), call: call, dir: t.TempDir(), stop: make(chan struct{})}
+	r.procs = &processes{r: r, exe: exe, test: t.Name(), call: r.call, dir: t.TempDir(), stop: make(chan struct{})}
 	r.procs.deadline, _ = t.Deadline()
 	defer r.procs.wait()
 	r.search(t, r.allLive)
@@ -152,7 +151,7 @@ func (r *runner) judgeLive(t *testing.T, in input, res *result) {
 		o = &res.second
 	}
 	if o.key() != "" {
-		r.report(t, in.attempt, o, shrinking{runs: -1}, in.replay)
+		r.report(t, in, o, shrinking{runs: -1})
 	}
 }
 
@@ -172,7 +171,8 @@ func (r *runner) result(t *testing.T, in input, o *outcome) {
 		for _, l := range slices.Concat(o.lines, o.output) {
 			t.Log(escape.Text(l))
 		}
-		t.Logf("pass: %d records written, %d faults, %s of virtual time, hash %#016x", o.written, o.result.Faults, ms(clock.Instant(o.result.Virtual)), o.result.Hash)
+		t.Logf("pass: %d records written, %v, %s of virtual time, hash %#016x", o.written, o.script.tally, ms(clock.Instant(o.result.Virtual)), o.result.Hash)
+		r.passed(o)
 		return
 	}
 	if o.key() == clientLock {
@@ -182,8 +182,7 @@ func (r *runner) result(t *testing.T, in input, o *outcome) {
 	if o.key() == cClient {
 		t.Fatal(o.fails[0].text)
 	}
-	how := r.shrinkFirst(&in, o)
-	r.report(t, in.attempt, o, how, in.replay)
+	r.failed(t, in, o)
 }
 
 // wait ends the processes that still run.

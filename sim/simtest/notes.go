@@ -14,6 +14,7 @@ type note struct {
 	Key   string        `json:",omitempty"` // of a failure
 	Own   int           `json:",omitempty"` // as in promise.Fault
 	Nodes []string      `json:",omitempty"`
+	Fault faultKind     `json:",omitzero"`
 	Size  int           `json:",omitempty"`
 	End   *summary      `json:",omitempty"`
 }
@@ -53,7 +54,11 @@ func (c *Cluster) apply(n note) {
 	case noteOwn:
 		c.script.count++
 	case noteFault:
+		known := len(c.script.story)
 		c.script.story.Add(n.At, n.Own, n.Text, n.Nodes)
+		if n.Own >= 0 && len(c.script.story) > known {
+			c.script.tally = append(c.script.tally, n.Fault)
+		}
 	case noteSuspect:
 		if len(c.fails) == 0 {
 			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})

@@ -22,8 +22,9 @@ import (
 
 // report prints a failure: the verdict, the faults that are needed, the command that
 // replays it, and the paths of plan and trace.
-func (r *runner) report(t *testing.T, a attempt, was *outcome, how shrinking, replay string) {
+func (r *runner) report(t *testing.T, in input, was *outcome, how shrinking) {
 	t.Helper()
+	a, replay := in.attempt, in.replay
 	name := filepath.Join(t.ArtifactDir(), cluster.SeedString(a.plan.Seed))
 	o := was
 	if (kept() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
@@ -44,24 +45,9 @@ func (r *runner) report(t *testing.T, a attempt, was *outcome, how shrinking, re
 		}
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%v\n", o.fails[0])
-	for _, l := range o.stack {
-		b.WriteString("  " + l + "\n")
-	}
-	for _, f := range o.fails[1:] {
-		fmt.Fprintf(&b, "and %v\n", f)
-	}
-	b.WriteString(o.story)
-	b.WriteString(o.access())
-	b.WriteString(o.faults(len(was.struck()), how.runs))
-	b.WriteString(o.reduced(a.sizes))
-	b.WriteString(how.note)
-	b.WriteString(r.settings(a))
-	for _, l := range slices.Concat(o.ends, o.lines) {
-		b.WriteString("log:    " + l + "\n")
-	}
-	for _, l := range o.output[max(0, len(o.output)-fewLines):] {
-		b.WriteString("output: " + l + "\n")
+	b.WriteString(r.describe(a, o, was, how))
+	if in.stored != "" {
+		b.WriteString("kept:   " + in.stored + " runs first; commit it with the correction\n")
 	}
 	b.WriteString("replay: " + r.line(replay))
 	if r.live && !deterministic {
@@ -83,6 +69,31 @@ func (r *runner) report(t *testing.T, a attempt, was *outcome, how shrinking, re
 		files += "\nsee:    " + page
 	}
 	t.Errorf("%s\nor:     %s%s", story, r.line(envPlan+"="+name+".plan"), files)
+}
+
+// describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
+func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%v\n", o.fails[0])
+	for _, l := range o.stack {
+		b.WriteString("  " + l + "\n")
+	}
+	for _, f := range o.fails[1:] {
+		fmt.Fprintf(&b, "and %v\n", f)
+	}
+	b.WriteString(o.story)
+	b.WriteString(o.access())
+	b.WriteString(o.faults(len(was.struck()), how.runs))
+	b.WriteString(o.reduced(a.sizes))
+	b.WriteString(how.note)
+	b.WriteString(r.settings(a))
+	for _, l := range slices.Concat(o.ends, o.lines) {
+		b.WriteString("log:    " + l + "\n")
+	}
+	for _, l := range o.output[max(0, len(o.output)-fewLines):] {
+		b.WriteString("output: " + l + "\n")
+	}
+	return b.String()
 }
 
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
@@ -240,7 +251,10 @@ func (r *runner) line(env string) string {
 	if r.live {
 		command = deterministicTest()
 	}
-	return env + " " + command + tags() + " -run '" + exactly(r.name) + "' " + r.pkg
+	if !r.fuzzing { // the name of the subtest selects an input of the fuzzer
+		command = env + " " + command
+	}
+	return command + tags() + " -run '" + strings.ReplaceAll(exactly(r.name), "'", `'\''`) + "' " + r.pkg
 }
 
 // tags returns the build tags of this binary, and -race if it has the race detector, as flags.

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
 	"path"
-	"path/filepath"
 	"reflect"
 	"runtime"
 	"runtime/debug"
@@ -19,7 +17,9 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // Function is the type of a test function. If it returns an error, the run fails.
@@ -32,19 +32,22 @@ type Function interface {
 // the environment variables that select seeds.
 func Run[F Function](t *testing.T, cfg Config, fn F) {
 	t.Helper()
-	r := newRunner(t, cfg, fn)
-	switch f := any(fn).(type) {
-	case func(*Cluster):
-		r.fn = func(c *Cluster) error { f(c); return nil }
-	case func(*Cluster) error:
-		r.fn = f
-	}
-	r.all(t)
+	r := newRunner(t.Name(), cfg, fn)
+	r.fn, r.call = withError(fn), countCall(t)
+	r.search(t, r.all)
 }
 
-// newRunner returns the runner for a call of Run or Live.
-func newRunner(t *testing.T, cfg Config, fn any) *runner {
-	r := &runner{cfg: cfg.withDefaults(), name: t.Name()}
+// withError returns a Function as one with a result.
+func withError(fn any) func(*Cluster) error {
+	if f, plain := fn.(func(*Cluster)); plain {
+		return func(c *Cluster) error { f(c); return nil }
+	}
+	return fn.(func(*Cluster) error)
+}
+
+// newRunner returns the runner for a call of Run, Live or Fuzz.
+func newRunner(name string, cfg Config, fn any) *runner {
+	r := &runner{cfg: cfg.withDefaults(), name: name}
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	pc, caller, _, _ := runtime.Caller(2)
 	r.dirs, r.pkg = []string{path.Dir(file), path.Dir(caller)}, packageOf(pc)
@@ -53,12 +56,22 @@ func newRunner(t *testing.T, cfg Config, fn any) *runner {
 
 // runner runs one test.
 type runner struct {
-	cfg    Config
-	fn     func(*Cluster) error
-	name   string   // of the test
-	pkg    string   // its package, as an argument for go test
-	dirs   []string // directories with the source of the test
-	shrunk bool     // one failure was shrunk: others are only reported
+	cfg     Config
+	fn      func(*Cluster) error
+	name    string   // of the test
+	pkg     string   // its package, as an argument for go test
+	dirs    []string // directories with the source of the test
+	shrunk  bool     // one failure was shrunk: others are only reported
+	call    int      // which call of Run or Live in its test this is, counted from 1
+	seeds   seedSelection
+	fuzzing bool // the fuzzer selects, stores and replays the inputs
+	over    bool // the remaining seeds are left out
+	found   bool // the failure of Config.WantFailure
+
+	// Of the runs that have passed.
+	passes     int
+	occurred   tally
+	hasTargets bool // for the faults of services
 
 	// Only for Live.
 	live  bool
@@ -66,66 +79,22 @@ type runner struct {
 	sink  func(note)
 	clock *atomic.Int64 // gets the virtual time; may be nil
 	stuck int           // runs that go test could not complete
-	over  bool          // the remaining seeds are left out, see endsTest
 }
 
-func (r *runner) all(t *testing.T) {
+// all runs inputs of Run.
+func (r *runner) all(t *testing.T, inputs []input) {
 	t.Helper()
-	for _, in := range r.inputs(t) {
+	for _, in := range inputs {
+		if r.over {
+			return
+		}
 		t.Run(in.name, func(t *testing.T) {
 			t.Helper()
+			r.over = in.err != nil && in.stored == "" // the next seed would have the same error
 			in.must(t)
 			r.trial(t, in)
 		})
 	}
-}
-
-// input is the input of a subtest: the plan of a seed, or a plan file.
-type input struct {
-	attempt
-	name   string
-	replay string // the environment variables that select it
-	final  bool   // it is not shrunk again
-	err    error
-	// judge, unless it is nil, gets the outcome first, and decides whether it is reported.
-	judge func(*outcome) (report bool)
-}
-
-func (in *input) must(t *testing.T) {
-	t.Helper()
-	if in.err != nil {
-		t.Fatal(in.err)
-	}
-}
-
-// inputs returns what the environment selects.
-func (r *runner) inputs(t *testing.T) (all []input) {
-	t.Helper()
-	if file := os.Getenv(envPlan); file != "" {
-		a, err := readPlan(file)
-		if err != nil {
-			t.Fatalf("%s: %s", envPlan, escape.Text(err.Error()))
-		}
-		if abs, err := filepath.Abs(file); err == nil {
-			file = abs
-		}
-		return []input{{attempt: a, name: filepath.Base(file), replay: envPlan + "=" + file, final: true}}
-	}
-	shrunk := os.Getenv(envShrunk)
-	if shrunk != "" && os.Getenv(envSeed) == "" {
-		t.Fatalf("%s needs the %s of the same replay line", envShrunk, envSeed)
-	}
-	for _, seed := range Seeds(t, r.cfg.Seeds) {
-		p, err := r.cfg.plan(seed)
-		name := cluster.SeedString(seed)
-		in := input{attempt: attempt{plan: p}, name: name, replay: seedVariable(seed), err: err}
-		if shrunk != "" && err == nil {
-			in.err = in.applyShrunk(shrunk)
-			in.replay, in.final = in.replay+" "+shrunkVariable(shrunk), true
-		}
-		all = append(all, in)
-	}
-	return all
 }
 
 // attempt is the input of one run, except the function.
@@ -147,7 +116,12 @@ type outcome struct {
 	fails  []failure // the first one determines the verdict
 	script script
 	lines  []string
-	story  string // what led to the failure; only of a repeated run
+	story  string   // what led to the failure; only of a repeated run
+	ends   []string // of processes of services that no fault caused, and differences from real crashes
+
+	// Only for Run.
+	machines int // that the faults of services can hit
+	panicked any
 
 	// Only for Live.
 	live    bool
@@ -155,7 +129,6 @@ type outcome struct {
 	files   artifacts
 	written int64    // records in the logs of the brokers
 	stack   []string // of a crash
-	ends    []string // of processes of services that no fault caused, and differences from real crashes
 	skipped bool     // the function called SkipNow of its testing.T
 	output  []string // what the test and its services printed
 }
@@ -171,20 +144,37 @@ func (o *outcome) key() string {
 func (r *runner) trial(t *testing.T, in input) {
 	t.Helper()
 	o := r.run(in.attempt, nil, "")
+	if o.endsTest() {
+		r.failed(t, in, &o)
+		return
+	}
 	again := r.run(in.attempt, nil, "")
 	if why := differ(&o, &again); why != "" {
 		t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
+		r.over = true
 		return
 	}
 	if o.key() == "" {
 		for _, l := range o.lines {
 			t.Log(escape.Text(l))
 		}
-		t.Logf("pass: %d records acknowledged, %d delivered, %d faults, %v of virtual time", o.result.Acked, o.result.Delivered, o.result.Faults, o.result.Virtual)
+		t.Log(o.passLine())
+		r.passed(&o)
 		return
 	}
-	how := r.shrinkFirst(&in, &o)
-	r.report(t, in.attempt, &o, how, in.replay)
+	r.failed(t, in, &o)
+}
+
+func (o *outcome) passLine() string {
+	return fmt.Sprintf("pass: %d records acknowledged, %d delivered, %v, %v of virtual time", o.result.Acked, o.result.Delivered, o.script.tally, ms(clock.Instant(o.result.Virtual)))
+}
+
+// repeat is run for Run and for Live.
+func (r *runner) repeat(a attempt, want string) outcome {
+	if r.live {
+		return r.exec(a, artifacts{}, want)
+	}
+	return r.run(a, nil, want)
 }
 
 // run runs an attempt. If the function fails with the key want, the run ends at once,
@@ -193,34 +183,67 @@ func (r *runner) run(a attempt, trace io.Writer, want string) outcome {
 	return r.runWith(a, trace, artifacts{}, want)
 }
 
+// runWith gives the run a goroutine, so that Fatalf can end the function. The supervisor of another engine needs the whole
+// run on that one goroutine.
 func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want string) outcome {
-	opts := cluster.RunOptions{Trace: trace}
-	rec := files.record(&opts)
-	s := cluster.Open(a.plan, opts)
-	c := r.cluster(a)
-	c.stage = s
-	s.OnFault(c.struck)
+	done := make(chan outcome)
+	go func() {
+		opts := cluster.RunOptions{Trace: trace}
+		rec := files.record(&opts)
+		c := r.cluster(a)
+		c.open(a.plan, opts)
+		plays := len(c.fails) == 0 && c.stage.Err() == nil
+		defer func() {
+			if plays {
+				c.ending()
+			}
+			o := c.finish(want)
+			rec.write(c, a.plan, &o)
+			c.endThreads()
+			done <- o
+		}()
+		if plays {
+			c.play(r.fn)
+		}
+	}()
+	return <-done
+}
+
+// open starts the simulation of a run of Run.
+func (c *Cluster) open(p cluster.Plan, opts cluster.RunOptions) {
+	p, c.clientFaults = splitFaults(p)
+	c.stage = cluster.Open(p, opts)
+	run.TapClients(c.stage)
+	c.saw = promise.Watch(c.stage)
+	c.stage.OnFault(c.struck)
 	c.form()
-	if len(c.fails) == 0 && s.Err() == nil {
-		done := make(chan struct{})
-		go c.play(r.fn, done)
-		<-done
-		c.ending()
+}
+
+// finish ends a run of Run.
+func (c *Cluster) finish(want string) outcome {
+	o := outcome{panicked: c.exit.panicked}
+	if c.clientFaults.begun {
+		o.machines = len(run.Machines(c.stage))
 	}
-	o := outcome{}
-	if want == "" || len(c.fails) == 0 || c.fails[0].key != want {
-		o.result = s.Finish()
+	c.halted = true
+	if c.stepping || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
+		c.stage.Abandon()
+	} else {
+		run.EndMachines(c.stage)
+		o.result = c.stage.Finish()
 		c.verdict(&o.result)
 	}
+	for _, s := range c.services {
+		o.tellEnds(s, len(c.fails) > 0)
+	}
 	o.fails, o.script, o.lines = c.fails, c.script, c.lines
-	rec.write(c, a.plan, &o)
 	return o
 }
 
 // cluster returns the cluster of a run, without its simulation.
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
-		cfg: r.cfg, seed: a.plan.Seed, rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
+		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
 	}
 }
 
@@ -254,12 +277,11 @@ func (c *Cluster) form() {
 	}
 }
 
-// play calls the function in a separate goroutine, so that Fatalf can end it.
-func (c *Cluster) play(fn func(*Cluster) error, done chan struct{}) {
-	defer close(done)
+// play calls the function. Fatalf ends its goroutine.
+func (c *Cluster) play(fn func(*Cluster) error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
+			c.panicked(p)
 		}
 	}()
 	c.configureGroups()
@@ -272,14 +294,23 @@ func (c *Cluster) play(fn func(*Cluster) error, done chan struct{}) {
 	}
 }
 
+// panicked notes a panic that a deferred call has recovered.
+func (c *Cluster) panicked(p any) {
+	c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
+}
+
+const failNowText = "the function called FailNow of a testing.T; call Fatalf of the Cluster instead, so that the failure can be shrunk and replayed"
+
+// emptyKey is the key of a run without records.
+const emptyKey = "empty"
+
 // ending records how the function ended.
 func (c *Cluster) ending() {
 	switch e := &c.exit; {
 	case e.panicked != nil:
 		c.failed(failure{"panic " + e.at, c.now(), fmt.Sprintf("%s: panic: %v", e.at, e.panicked)})
 	case !e.returned && !e.stopped.Load():
-		c.failed(failure{"FailNow", c.now(),
-			"the function called FailNow of a testing.T; call Fatalf of the Cluster instead, so that the failure can be shrunk and replayed"})
+		c.failed(failure{"FailNow", c.now(), failNowText})
 	}
 }
 
@@ -290,7 +321,7 @@ func (c *Cluster) verdict(r *cluster.Result) {
 	case r.Verdict == cluster.Empty:
 		// Refused records are not an error here: the function decides whether they are.
 		if !c.cfg.Idle && len(c.fails) == 0 && r.Acked == 0 && r.Delivered == 0 {
-			c.fails = append(c.fails, failure{"empty", at, "no record was acknowledged or delivered, so the run tests nothing: " + c.nothingWritten()})
+			c.fails = append(c.fails, failure{emptyKey, at, "no record was acknowledged or delivered, so the run tests nothing: " + c.nothingWritten()})
 		}
 	case len(r.Violations) > 0:
 		v := r.Violations[0]

@@ -2,51 +2,101 @@ package simtest
 
 import (
 	"hash/fnv"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"testing"
+	"time"
 
 	"trial/sim/cluster"
 )
 
 // The environment variables that select the runs.
 const (
-	envSeed   = "SIM_SEED"   // one seed
+	envSeed   = "SIM_SEED"   // one seed, or one of the words below
 	envShrunk = "SIM_SHRUNK" // what shrinking has left of this seed
-	envRuns   = "SIM_RUNS"   // number of seeds
+	envRuns   = "SIM_RUNS"   // number of seeds, or a time
 	envPlan   = "SIM_PLAN"   // a plan file
 )
 
 // shortSeeds is the number of seeds with -short.
 const shortSeeds = 3
 
-// Seeds returns n seeds for a test. They are derived from the name of the test, so that
-// they never change. SIM_SEED and SIM_RUNS override them, and -short limits them to
-// three.
+// The words of SIM_SEED.
+const (
+	randomWord = "random" // fresh seeds
+	fixedWord  = "fixed"  // those of the test's name, also with Config.RandomSeeds
+)
+
+// Seeds returns n seeds for a test. They are derived from the name of the test, so that they never change. SIM_SEED selects one
+// seed, or fresh ones with "random". SIM_RUNS sets their number, and -short limits them to three.
 func Seeds(t testing.TB, n int) []uint64 {
 	t.Helper()
-	if s := os.Getenv(envSeed); s != "" {
-		seed, err := cluster.ParseSeed(s)
+	s := selectSeeds(t, Config{Seeds: n})
+	if s.time > 0 {
+		t.Fatalf("%s: this test needs a number of runs, such as 1000, and not a time", envRuns)
+	}
+	return s.list(0, s.count)
+}
+
+// seedSelection says which seeds a test runs.
+type seedSelection struct {
+	base   uint64
+	count  int
+	time   time.Duration // replaces count
+	single bool          // base is the only seed
+	fresh  bool
+	pinned bool // by fixedWord
+}
+
+func selectSeeds(t testing.TB, cfg Config) seedSelection {
+	t.Helper()
+	s := seedSelection{base: hashOf(t.Name()), count: cfg.Seeds, time: cfg.SeedsFor}
+	switch word := os.Getenv(envSeed); word {
+	case "", randomWord:
+		s.fresh = cfg.RandomSeeds || word == randomWord
+	case fixedWord:
+		s.pinned = true
+	default:
+		seed, err := cluster.ParseSeed(word)
 		if err != nil {
-			t.Fatalf("%s: %v", envSeed, err)
+			t.Fatalf("%s: %v; %s and %s are possible, too", envSeed, err, randomWord, fixedWord)
 		}
-		return []uint64{seed}
+		return seedSelection{base: seed, count: 1, single: true}
 	}
-	if s := os.Getenv(envRuns); s != "" {
-		runs, err := strconv.Atoi(s)
-		if err != nil || runs < 1 {
-			t.Fatalf("%s=%q is not a number of runs; write a number such as 1000", envRuns, s)
+	if s.fresh {
+		s.base = rand.Uint64()
+	}
+	if text := os.Getenv(envRuns); text != "" {
+		count, errCount := strconv.Atoi(text)
+		s.count = count
+		s.time, _ = time.ParseDuration(text)
+		if (errCount != nil || count < 1) && s.time <= 0 {
+			t.Fatalf("%s=%q is not a number of runs; write a number such as 1000, or a time such as 5m", envRuns, text)
 		}
-		n = runs
-	} else if testing.Short() {
-		n = min(n, shortSeeds)
+	} else if testing.Short() && (s.time > 0 || s.count > shortSeeds) {
+		s.count, s.time = shortSeeds, 0
 	}
+	return s
+}
+
+func hashOf(name string) uint64 {
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(t.Name()))
-	base := h.Sum64()
+	_, _ = h.Write([]byte(name))
+	return h.Sum64()
+}
+
+func (s seedSelection) seed(i int) uint64 {
+	if s.single {
+		return s.base
+	}
+	return mix(s.base + uint64(i))
+}
+
+func (s seedSelection) list(first, n int) []uint64 {
 	seeds := make([]uint64, n)
 	for i := range seeds {
-		seeds[i] = mix(base + uint64(i))
+		seeds[i] = s.seed(first + i)
 	}
 	return seeds
 }

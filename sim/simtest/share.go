@@ -80,7 +80,7 @@ type ShareConsumer struct {
 func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*ShareConfig)) *ShareConsumer {
 	defer c.own()()
 	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)
-	c.needUser(name)
+	c.newClient(name)
 	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(slices.Clip(change), func(cfg *ShareConfig) {
 		for _, t := range cfg.Topics {
 			if c.stage.Partitions(t) == 0 {
@@ -92,6 +92,7 @@ func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*Share
 		}
 	})...)
 	c.must(err)
+	c.startedWorker()
 	return &ShareConsumer{c, s}
 }
 
@@ -154,7 +155,7 @@ func (s *ShareConsumer) Commit() *Operation {
 	defer s.c.own()()
 	s.needPolls("Commit")
 	s.c.script.call(s.c, "%s commits", s.s.Name())
-	return &Operation{s.c, s.s.Commit()}
+	return s.c.operation(s.s.Commit())
 }
 
 // Err returns why the consumer has left its group permanently, or nil.

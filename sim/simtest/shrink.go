@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/service"
 )
 
 // shrinking says how a reported attempt was shrunk.
@@ -113,6 +115,9 @@ func (s *shrinker) search(o *outcome) {
 			s.smaller(o.script.sizes)
 		}
 	}
+	if !s.r.live {
+		s.clients(o)
+	}
 	s.called()
 	s.drawn()
 	s.called()
@@ -184,6 +189,25 @@ func (s *shrinker) learn(a attempt, o outcome) {
 		t.virtual = max(t.virtual, time.Duration(o.fails[0].at))
 	}
 	s.known[a.text("")] = t
+}
+
+// clients removes the faults of services from a run of Run without any. Otherwise it tries them without those of the brokers.
+func (s *shrinker) clients(o *outcome) {
+	if o.machines == 0 {
+		s.best.plan, _ = splitFaults(s.best.plan)
+		return
+	}
+	all := s.choices(o)
+	for i := range all {
+		all[i].fault = service.Among(all[i].fault, o.machines)
+	}
+	ofClients := xslices.Filter(all, func(c choice) bool { return c.own > 0 || service.HitsService(c.fault) })
+	for _, keep := range append(slices.Collect(slices.Chunk(ofClients, 1)), ofClients, all) {
+		fails := s.try(s.only(keep...))
+		if fails {
+			return
+		}
+	}
 }
 
 // called leaves out faults of the function: first all of them, then one by one.

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,7 +30,7 @@ func (a attempt) shrunkFrom(seed faults.Schedule) string {
 		}
 		parts, rest = append(parts, fmt.Sprintf("%s %d-%d", keepKey, first+1, first+n)), rest[n:]
 	}
-	return strings.Join(parts, "; ")
+	return cmp.Or(strings.Join(parts, "; "), service.Calm)
 }
 
 func faultLines(s faults.Schedule) (lines []string) {

@@ -32,8 +32,8 @@ type situation struct {
 
 // beginSituation schedules a round whose times count from the start of the run.
 func (c *Cluster) beginSituation(round service.Round) {
-	s := &situation{c: c, replicas: rounds.Replicas{Tap: c.live.saw.Tap, Running: c.stage.Up}}
-	s.Stage, s.Host, c.live.situation = c.stage, s, s
+	s := &situation{c: c, replicas: rounds.Replicas{Tap: c.saw.Tap, Running: c.stage.Up}}
+	s.Stage, s.Host, c.situation = c.stage, s, s
 	c.stage.OnFault(s.Struck)
 	c.stage.At(round[0].At, func() {
 		for _, v := range c.hosted() {
@@ -49,7 +49,7 @@ func (c *Cluster) beginSituation(round service.Round) {
 func (c *Cluster) hosted() []hosted {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.live.services
+	return c.services
 }
 
 func (s *situation) At(at time.Duration, f func()) { s.Stage.At(clock.Instant(at), f) }
@@ -65,7 +65,7 @@ func (s *situation) Requests(class string) (n int) {
 
 func (s *situation) Hit(_ *rounds.Injection, f faults.Fault, _ []string) bool {
 	if service.IsEvent(f) { // Cluster.struck gets the others
-		s.c.tell(f.At, 0, f.String(), nil)
+		s.c.tell(f.At, 0, f.String(), nil, f)
 	}
 	return true
 }
@@ -93,10 +93,10 @@ func (s *situation) Cause(in *rounds.Injection) {
 
 // awaitSituation waits until the faults of a situation have ended. It does nothing in other runs.
 func (c *Cluster) awaitSituation() {
-	if c.live == nil || c.live.situation == nil {
+	if c.situation == nil {
 		return
 	}
-	s := c.live.situation
+	s := c.situation
 	c.pollUntil(func() bool { return !s.Waits() && c.Now() >= s.Until })
 }
 
@@ -107,25 +107,25 @@ func (c *Cluster) pollUntil(done func() bool) {
 		return done()
 	}
 	for !holds() {
-		c.judge(c.live.sleep(step))
+		c.judge(c.runFor(step))
 	}
 }
 
 // endSituation follows the function of the test. It checks the replicas, and makes the survey.
 func (c *Cluster) endSituation() {
 	c.awaitSituation()
-	s := c.live.situation
+	s := c.situation
 	if s != nil {
 		s.checkReplicas()
 	}
-	acked := (&LiveCluster{c}).Acked()
+	acked := c.Acked()
 	defer c.own()()
 	c.live.survey = c.surveyOf(acked)
 	if s != nil {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
-		c.live.survey.Misplaced = c.live.saw.Misplaced(s.Injections[0].Due)
+		c.live.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
 		c.live.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
 }
@@ -152,11 +152,11 @@ func (c *Cluster) surveyOf(acked Records) *survey {
 	if len(c.feeds) > 0 {
 		x.Events = feedEvents
 	}
-	if c.live.timed { // the test has chosen its deadline for the rate of its load
+	if c.timed { // the test has chosen its deadline for the rate of its load
 		x.Events = xslices.Filter(x.Events, func(event faults.Action) bool { return event != service.Burst })
 	}
 	for _, v := range c.hosted() {
-		s := rounds.Survey(c.live.saw.Tap, v.Name(), v.Machines())
+		s := rounds.Survey(c.saw.Tap, v.Name(), v.Machines())
 		for _, calls := range rounds.Calls(c.stage, s.Machines, func(node string) string { return node }) {
 			s.Peers = append(s.Peers, service.NewPeer(calls.Peer, calls.Count, records))
 		}

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,18 +22,10 @@ const (
 	AllSituations    = service.WholeList
 )
 
-// search runs the situations of a test of Live, and its seeds. each runs some inputs as subtests.
-func (r *runner) search(t *testing.T, each func(*testing.T, []input)) {
+// searchSituations runs the situations of a test of Live, and its seeds.
+func (r *runner) searchSituations(t *testing.T, each subtests) {
 	t.Helper()
-	seeds := r.inputs(t)
-	if r.cfg.Situations == "" || os.Getenv(envShrunk)+os.Getenv(envPlan) != "" {
-		each(t, seeds)
-		return
-	}
-	seed := seeds[0]
-	if r.cfg.Faults == NoFaults {
-		seeds = nil
-	}
+	seed, withSeeds := r.inputOf(r.seeds.seed(0)), r.cfg.Faults != NoFaults
 	seed.must(t)
 	s := &situationSearch{r: r, base: seed}
 	s.Seed, s.Selection = seed.plan.Seed, strings.Fields(strings.ReplaceAll(r.cfg.Situations, ",", " "))
@@ -46,21 +37,23 @@ func (r *runner) search(t *testing.T, each func(*testing.T, []input)) {
 	calm.judge = s.begin
 	each(t, []input{calm})
 	if s.Map == nil { // that run has failed, or -run selects a seed
-		if !r.over {
-			each(t, seeds)
+		if withSeeds {
+			r.searchSeeds(t, each)
 		}
 		return
 	}
 	for stage := range s.Stages() {
 		each(t, xslices.Map(stage.Situations, s.inputOf))
-		if stage.History && !r.over {
-			each(t, seeds)
+		if stage.History && withSeeds {
+			r.searchSeeds(t, each)
 		}
 		if r.over {
 			break
 		}
 	}
-	s.conclude(t)
+	if !r.found {
+		s.conclude(t)
+	}
 }
 
 // situationSearch runs each situation as a subtest.
@@ -75,7 +68,7 @@ type situationSearch struct {
 func (s *situationSearch) input(name string, round service.Round) input {
 	in := s.base
 	in.name, in.round = name, round
-	in.replay += " " + shrunkVariable(cmp.Or(in.shrunkFrom(nil), service.Calm))
+	in.replay += " " + shrunkVariable(in.shrunkFrom(nil))
 	return in
 }
 

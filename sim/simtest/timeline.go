@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/sim/cluster"
@@ -101,7 +102,7 @@ func (r *recorder) beforeCrash(c *Cluster, p cluster.Plan) {
 		r.write(c, p, &o)
 	}
 	if c.live != nil {
-		c.live.saw.Tap.OnResponse = r.event // a client may crash when it has received a frame
+		c.saw.Tap.OnResponse = r.event // a client may crash when it has received a frame
 	}
 }
 
@@ -114,16 +115,23 @@ func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
 	first, _, _ := strings.Cut(f.text, "\n")
 	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
 		At: f.at, Faults: o.struck(), Sent: c.everySent(), Services: map[string]string{}}
-	if c.live == nil {
+	// The clients of Run have two histories, with different ids of records. The rules read their own, and the promises that of the tap.
+	if c.live == nil && c.found == nil {
+		p.Sent = sentBy(c.producers)
 		return p
 	}
-	p.Witness, p.Found = c.live.saw, c.live.found
-	for _, s := range c.live.services {
+	tapped := map[int32]bool{}
+	for e := range c.saw.Tap.History.All() {
+		tapped[e.Client] = c.live == nil
+	}
+	r.rec.History = slices.DeleteFunc(r.rec.History, func(e history.Event) bool { return tapped[e.Client] })
+	p.Witness, p.Found = c.saw, c.found
+	for _, s := range c.services {
 		for _, m := range s.Machines() {
 			p.Services[m] = s.Name()
 		}
 	}
-	for _, e := range c.live.effects {
+	for _, e := range c.effects {
 		p.Logs = append(p.Logs, &promise.Log{Name: e.name, Effects: e.all()})
 	}
 	return p

@@ -64,7 +64,7 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 		})
 		billing.AtLeastOnce(c.Acked("orders"))
 	}
-	r := newRunner(t, Config{Topics: []Topic{{Name: "orders"}}}, fn)
+	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, fn)
 	r.fn = func(c *Cluster) error { fn(&LiveCluster{c}); return nil }
 	p, err := r.cfg.plan(1)
 	if err != nil {
@@ -123,7 +123,7 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 }
 
 func TestTheTimelineOfASimulatedTest(t *testing.T) {
-	r := newRunner(t, Config{Topics: []Topic{{Name: "orders"}}}, func(*Cluster) {})
+	r := newRunner(t.Name(), Config{Topics: []Topic{{Name: "orders"}}}, func(*Cluster) {})
 	r.fn = func(c *Cluster) error {
 		shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
 		shop.Send("orders", "", "an apple")

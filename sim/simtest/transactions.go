@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"errors"
 	"hash/crc32"
 	"slices"
 	"time"
@@ -11,8 +12,8 @@ import (
 	"trial/sim/cluster"
 )
 
-// Operation is a call of a client that takes time, such as a commit. It gets its result as
-// virtual time passes.
+// Operation is a call of a client that takes time, such as a commit. In a Service the call waits, so the operation
+// has its result at once. In the test function it gets its result as virtual time passes; wait with Await(op.Settled()).
 type Operation struct {
 	c *Cluster
 	a *cluster.Asked
@@ -65,6 +66,21 @@ type transaction struct {
 	abort   *cluster.Asked // the latest one, or nil
 }
 
+// broken returns the latest call that tried to end a transaction, if that has failed. x may be nil.
+func (x *transaction) broken() *cluster.Asked {
+	if x == nil {
+		return nil
+	}
+	last := x.abort
+	if last == nil && len(x.commits) > 0 {
+		last = x.commits[len(x.commits)-1]
+	}
+	if last == nil || last.OK() {
+		return nil
+	}
+	return last
+}
+
 // state returns what the producer knows of the transaction, or nil if x is nil.
 func (x *transaction) state() *wiretap.Txn {
 	switch {
@@ -85,11 +101,12 @@ func (x *transaction) state() *wiretap.Txn {
 func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...func(*client.ProducerConfig)) *TransactionalProducer {
 	defer c.own()()
 	c.script.call(c, "TransactionalProducer %s with transactional.id %s", name, transactionalID)
-	c.needUser(name)
+	c.newClient(name)
 	t, err := c.stage.TransactionalProducer(name, transactionalID, change...)
 	c.must(err)
 	p := &Producer{c: c, p: t.Producer(), txns: t, required: -1}
 	c.producers = append(c.producers, p)
+	c.startedWorker()
 	return &TransactionalProducer{p: p, t: t}
 }
 
@@ -131,27 +148,31 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
 	a, err := t.t.SendOffsets(of.g)
 	t.use("SendOffsets", err)
-	return &Operation{t.p.c, a}
+	return t.p.c.operation(a)
 }
 
 // Commit commits the open transaction. If that fails, the transaction is still open or its
 // result is unknown: call Abort, or Restart, which is right after every error.
 func (t *TransactionalProducer) Commit() *Operation { return t.end("Commit", true) }
 
-// Abort aborts the open transaction.
+// Abort aborts the open transaction. It fails after an error that needs a new producer, such as a commit without a response.
+// Call Restart then, or return the error from the service.
 func (t *TransactionalProducer) Abort() *Operation { return t.end("Abort", false) }
 
 func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s: %s", t.name(), call)
 	a, err := t.t.End(commit)
+	if !commit && errors.Is(err, client.ErrNoTransaction) && t.latest.broken() != nil {
+		return t.p.c.operation(t.latest.broken())
+	}
 	t.use(call, err)
 	if commit {
 		t.latest.commits = append(t.latest.commits, a)
 	} else {
 		t.latest.abort = a
 	}
-	return &Operation{t.p.c, a}
+	return t.p.c.operation(a)
 }
 
 // Restart replaces the producer by a new one with the same settings, as a program does after

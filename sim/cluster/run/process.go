@@ -44,6 +44,9 @@ func StartMachine(s *Stage, name string, start func(*Process) Code) error {
 	return err
 }
 
+// Machines returns the nodes that the target "service K" can mean.
+func Machines(s *Stage) []string { return s.targets().Services() }
+
 // EndMachines closes the clients of all machines of services, which do not start again.
 func EndMachines(s *Stage) {
 	for _, node := range s.run.ManualClients {

@@ -41,6 +41,8 @@ type Faults []Fault
 
 var serviceTarget = regexp.MustCompile(`\b` + faults.Service + ` \d+\b`)
 
+var serviceFromRest = regexp.MustCompile(`^\w+ (` + faults.Service + ` \d+) \| ` + faults.Rest + `\b`)
+
 // Shown returns the text and the nodes for a report. A single target such as "service 3" is replaced by the name of
 // its machine.
 func (e Fault) Shown() (text, who string) {
@@ -49,6 +51,10 @@ func (e Fault) Shown() (text, who string) {
 	}
 	if at := serviceTarget.FindAllStringIndex(e.Text, -1); len(at) == 1 && e.Who != "" && !strings.Contains(e.Who, ",") {
 		return e.Text[:at[0][0]] + e.Who + e.Text[at[0][1]:], ""
+	}
+	if at := serviceFromRest.FindStringSubmatchIndex(e.Text); at != nil && e.Who != "" {
+		machine, _, _ := strings.Cut(e.Who, ",")
+		return e.Text[:at[2]] + machine + e.Text[at[3]:], ""
 	}
 	return e.Text, e.Who
 }

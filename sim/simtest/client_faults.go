@@ -1,0 +1,97 @@
+package simtest
+
+import (
+	"slices"
+	"time"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+	"trial/sim/service"
+)
+
+// clientFaults are the faults of "service K" in a plan of Run. Their times count from the start of the first service, and they
+// wait for their moments until Calm. So they hit the work of a service, however short or late that is.
+type clientFaults struct {
+	list   faults.Schedule
+	begun  bool
+	calmed bool
+	until  clock.Instant // when those that have occurred end
+}
+
+// untilCalm is longer than any run.
+const untilCalm = 1000 * clock.Hour
+
+// splitFaults returns the plan for the simulation, and the faults that the test injects itself.
+func splitFaults(p cluster.Plan) (cluster.Plan, clientFaults) {
+	ofClient := func(f faults.Fault) bool { return service.HitsService(f) && !f.Anchored() }
+	list := xslices.Filter(p.Faults, ofClient)
+	p.Faults = slices.DeleteFunc(slices.Clone(p.Faults), ofClient)
+	return p, clientFaults{list: list}
+}
+
+// startedWorker is called after the start of a group member or of a transactional producer.
+func (c *Cluster) startedWorker() {
+	if c.live == nil && c.cfg.Faults.hitsWorkers() {
+		c.beginClientFaults()
+	}
+}
+
+func (c *Cluster) beginClientFaults() {
+	x := &c.clientFaults
+	if x.begun {
+		return
+	}
+	x.begun, x.until = true, c.now()
+	for _, f := range x.list {
+		if f.Request.When != "" && f.Request.Within == 0 {
+			f.Request.Within = untilCalm
+		}
+		c.stage.At(c.now().Add(clock.Duration(f.At)), func() { run.StrikeClient(c.stage, f) })
+	}
+}
+
+// occurred notes a fault of the run, and returns it as the plan has it.
+func (x *clientFaults) occurred(f faults.Fault) faults.Fault {
+	if service.HitsService(f) {
+		x.until = max(x.until, f.At.Add(f.For))
+	}
+	if f.Request.Within == untilCalm {
+		f.Request.Within = 0
+	}
+	return f
+}
+
+// How long services must do nothing until they count as resting: with stable groups, and while a member is missing.
+const (
+	stableRest   = 10 * time.Second
+	unstableRest = time.Minute
+)
+
+// awaitClientFaults lets the services work through their backlog under their random faults. A session outlasts most loads, so
+// without this wait no member would be removed, and no fault would hit the work after a rebalance.
+func (c *Cluster) awaitClientFaults() {
+	x := &c.clientFaults
+	waits := x.begun && !x.calmed && len(x.list) > 0
+	x.calmed = true
+	for from := c.Now(); waits; c.judge(c.runFor(time.Second)) {
+		now, faultsEnd := c.Now(), time.Duration(x.until)
+		moved, _ := c.saw.Quiet(now, true)
+		rested := now - max(moved, c.lastEffect(), faultsEnd)
+		neverRests := now >= max(from, faultsEnd)+2*unstableRest
+		if rested >= unstableRest || rested >= stableRest && c.saw.Settled(now) || neverRests {
+			return
+		}
+	}
+}
+
+func (c *Cluster) lastEffect() (at time.Duration) {
+	for _, e := range c.effects {
+		if all := e.all(); len(all) > 0 {
+			at = max(at, all[len(all)-1].At)
+		}
+	}
+	return at
+}

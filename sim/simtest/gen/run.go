@@ -1,0 +1,110 @@
+package gen
+
+import (
+	"fmt"
+	"reflect"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"trial/faults"
+	"trial/sim/cluster/run"
+	"trial/sim/service"
+	"trial/sim/simtest"
+	"trial/sim/simtest/internal/property"
+)
+
+// Run runs the function of a simtest.Run once, as a part of a property:
+//
+//	rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, payments) })
+//
+// rapid draws the seed, and faults of the kind that Config.Faults names. The function may draw from t, too. rapid shrinks all
+// these draws together, and stores a failure in testdata/rapid. A run without any record is skipped, unless Config.Idle is set.
+func Run[F simtest.Function](t *rapid.T, cfg simtest.Config, fn F) {
+	t.Helper()
+	draw := func(from service.Choices) faults.Schedule {
+		if from.Len() == 0 {
+			return nil
+		}
+		list := rapid.Map(rapid.SliceOfN(choice(from), 0, service.MostChosen), func(list []faults.Fault) readable { return list })
+		return faults.Schedule(list.Draw(t, "faults")).Sorted()
+	}
+	// Each attempt to shrink a seed is another run, so a few bits save time.
+	o, err := property.Run(property.Case{Config: cfg, Function: fn, Seed: uint64(rapid.Uint16().Draw(t, "seed")), Faults: draw})
+	switch {
+	case err != nil:
+		t.Fatal(err)
+	case o.Panic != nil && reflect.TypeOf(o.Panic).PkgPath() == reflect.TypeFor[rapid.T]().PkgPath():
+		t.Log(o.Faults)
+		panic(o.Panic)
+	case o.Empty:
+		t.Skip(o.Text)
+	case o.Failed:
+		t.Fatal(o.Text)
+	}
+	t.Log(o.Text)
+}
+
+// readable is a list of faults that rapid prints as text.
+type readable []faults.Fault
+
+// GoString implements fmt.GoStringer.
+func (r readable) GoString() string { return "\n" + faults.Schedule(r).String() }
+
+func choice(from service.Choices) *rapid.Generator[faults.Fault] {
+	grade := rapid.IntRange(0, service.Grades-1)
+	return rapid.Custom(func(t *rapid.T) faults.Fault {
+		return from.Fault(service.Choice{
+			Form: rapid.IntRange(0, from.Len()-1).Draw(t, "form"), Target: grade.Draw(t, "target"),
+			Skip: grade.Draw(t, "skip"), At: grade.Draw(t, "at"), For: grade.Draw(t, "for"),
+		})
+	})
+}
+
+// Actions returns a state machine for rapid's T.Repeat, inside the function of Run. Add or replace actions as you like.
+//
+//   - "send" sends some records with new values to the topic
+//   - "poll" lets a member poll, which needs simtest.ManualPoll
+//   - "commit" commits what a member has polled
+//   - "fault" kills, stops, pauses or cuts off a member or a broker, or stalls its heartbeats
+//   - "wait" lets time pass
+//
+// Without members there are no polls and commits, and the faults hit the services of the test in their place.
+func Actions(c *simtest.Cluster, producer *simtest.Producer, topic string, members ...*simtest.GroupConsumer) map[string]func(*rapid.T) {
+	member := func(t *rapid.T) *simtest.GroupConsumer {
+		return members[rapid.IntRange(0, len(members)-1).Draw(t, "member")]
+	}
+	seconds := func(t *rapid.T, from ...int) time.Duration {
+		return time.Duration(rapid.SampledFrom(from).Draw(t, "seconds")) * time.Second
+	}
+	actions := map[string]func(*rapid.T){
+		"send": func(t *rapid.T) {
+			for range rapid.IntRange(1, 5).Draw(t, "records") {
+				producer.Send(topic, "", fmt.Sprint("record ", len(producer.Sent())))
+			}
+		},
+		"fault": func(t *rapid.T) {
+			form := rapid.SampledFrom([]string{"kill %s", "hold heartbeat from %s", "stop %s", "pause %s", "cut %s | rest"}).Draw(t, "fault")
+			target := rapid.SampledFrom(targets(c, members)).Draw(t, "target")
+			c.Fault(fmt.Sprintf(form+" for %gs", target, seconds(t, 1, 10, 60).Seconds()))
+		},
+		"wait": func(t *rapid.T) { c.RunFor(seconds(t, 1, 5, 50)) },
+	}
+	if len(members) > 0 {
+		actions["poll"] = func(t *rapid.T) { member(t).Poll(seconds(t, 5, 1)) }
+		actions["commit"] = func(t *rapid.T) { c.Await(member(t).Commit().Settled()) }
+	}
+	return actions
+}
+
+// targets returns the names of the members, or else those of the machines of services, and then those of the brokers.
+func targets(c *simtest.Cluster, members []*simtest.GroupConsumer) (names []string) {
+	for _, m := range members {
+		names = append(names, m.Name())
+	}
+	if len(members) == 0 {
+		names = run.Machines(c.Stage())
+	}
+	p := c.Stage().Plan()
+	return append(names, p.BrokerNames()...)
+}

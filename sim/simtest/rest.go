@@ -1,0 +1,61 @@
+package simtest
+
+import (
+	"time"
+
+	"trial/sim/bubble"
+	"trial/sim/service/promise"
+)
+
+// hosted is a service of Run or of Live, or a Program.
+type hosted interface {
+	Name() string
+	Machines() []string
+	Exits() []bubble.Exit
+}
+
+// NoCrashLoop reports a failure if a machine crashes again and again after Calm. It watches the services for three minutes.
+func (c *Cluster) NoCrashLoop() {
+	c.rests(promise.NoCrashLoop, func(services []hosted) *promise.Failure {
+		return promise.CrashLoop(string(promise.NoCrashLoop), crashesOf(services), c.calmed)
+	})
+}
+
+// crashesOf returns the failures of services that no fault has caused. The caller must not own the simulation.
+func crashesOf(services []hosted) (crashes []promise.Crash) {
+	for _, s := range services {
+		for _, e := range s.Exits() {
+			if e.Err != nil {
+				crashes = append(crashes, promise.Crash{At: e.At, Machine: e.Machine, Why: e.Err.Error()})
+			}
+		}
+	}
+	return crashes
+}
+
+// NoEndlessRebalancing reports a failure if a group rebalances again and again after Calm, or if machines keep fencing each other
+// with one transactional.id or group.instance.id. It watches the services for three minutes.
+func (c *Cluster) NoEndlessRebalancing() {
+	c.rests(promise.NoEndlessRebalancing, func(services []hosted) *promise.Failure {
+		defer c.own()()
+		machines := 0
+		for _, s := range services {
+			machines += len(s.Machines())
+		}
+		return c.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.calmed, machines)
+	})
+}
+
+// rests waits until a promise of rest is broken, or until the services have been watched for long enough.
+func (c *Cluster) rests(kind promise.Kind, broken func([]hosted) *promise.Failure) {
+	where := c.where()
+	c.script.call(c, "%s", kind)
+	for end := max(c.calmed+promise.RestTime, c.Now()); ; c.judge(c.runFor(time.Second)) {
+		if f := broken(c.hosted()); f != nil {
+			c.failed(failure{string(kind) + " " + where, c.now(), where + ": " + f.Text()})
+			return
+		} else if c.Now() >= end {
+			return
+		}
+	}
+}

@@ -1,0 +1,210 @@
+package simtest
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"time"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/sim/bubble"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// thread is the goroutine of a Process. It runs only between two events, while the goroutine of the simulation waits for it.
+// So the scheduler of Go has no choice, and the run is deterministic.
+type thread struct {
+	c       *Cluster
+	replica *replica
+	host    *run.Process
+	began   time.Duration
+
+	resume, yielded chan struct{}
+	ready           func() bool // whether it can continue; nil if it can
+	request         func()      // what the goroutine of the simulation does for it next; may be nil
+
+	starting bool // a client
+	stopping bool // it ends at its next Poll
+	stopped  bool // it has done so, and runs its deferred calls
+	dead     bool // its process has ended
+	returned bool // its goroutine has ended
+}
+
+// errHalted ends the waits of the test function after a service has failed the test.
+var errHalted = errors.New("a service has ended the run")
+
+func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
+	t := &thread{c: c, replica: r, host: host, began: c.Now(), resume: make(chan struct{}), yielded: make(chan struct{}, 1)}
+	c.threads = append(c.threads, t)
+	go t.main()
+	return t
+}
+
+func (t *thread) main() {
+	c := t.c
+	defer func() {
+		switch p := recover(); {
+		case t.dead:
+		case p != nil:
+			c.panicked(p)
+			c.halted = true
+		case t.stopped:
+			t.request = t.host.Close
+		case t.request == nil && !c.halted:
+			c.failed(failure{"FailNow", c.now(), failNowText})
+			c.halted = true
+		}
+		t.returned = true
+		t.yielded <- struct{}{}
+	}()
+	t.awaitTurn()
+	err := t.replica.service.main(&Process{t})
+	t.request = func() { t.exit(err) }
+}
+
+// exit ends the process after its main function has returned.
+func (t *thread) exit(err error) {
+	r, now := t.replica, t.c.Now()
+	r.service.exits = append(r.service.exits, bubble.Exit{At: now, Machine: r.name, Err: err})
+	if err == nil {
+		t.host.Finish()
+		return
+	}
+	t.host.Crash(clock.Duration(r.backOff.Failed(now - t.began)))
+}
+
+// Continue implements run.Code.
+func (t *thread) Continue() {
+	c := t.c
+	if t.returned || c.halted || t.ready != nil && !t.ready() {
+		return
+	}
+	back := t.giveTurn()
+	if !back {
+		c.failed(failure{frozenKey, c.now(), fmt.Sprintf("virtual time has stopped: %s has not waited in a method of simtest for %v of real time. "+
+			"A service must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await. If it is only slow, raise Config.Patience", t.replica.name, c.cfg.Patience)})
+		c.stop()
+	}
+	if f := t.request; f != nil {
+		t.request = nil
+		f()
+	}
+}
+
+// Stop implements run.Code.
+func (t *thread) Stop() { t.stopping = true }
+
+// Ended implements run.Code. The goroutine waits until the run is over, because a kill runs no deferred call.
+func (t *thread) Ended() { t.dead = true }
+
+// giveTurn lets the thread run until it waits. It returns false if the thread keeps its turn; the run is unusable then.
+func (t *thread) giveTurn() bool {
+	patience := time.NewTimer(t.c.cfg.Patience)
+	defer patience.Stop()
+	t.c.thread = t
+	t.resume <- struct{}{}
+	select {
+	case <-t.yielded:
+		t.c.thread = nil
+		return true
+	case <-patience.C:
+		return false
+	}
+}
+
+func (t *thread) awaitTurn() {
+	<-t.resume
+	t.endIfDead()
+}
+
+func (t *thread) endIfDead() {
+	if t.dead {
+		runtime.Goexit()
+	}
+}
+
+// yield waits for an event of the process after which ready returns true.
+func (t *thread) yield(ready func() bool) {
+	t.endIfDead()
+	t.ready = ready
+	t.yielded <- struct{}{}
+	t.awaitTurn()
+}
+
+// outside lets the goroutine of the simulation call f, which may kill or pause this process.
+func (t *thread) outside(f func()) {
+	t.request = func() {
+		f()
+		t.host.Wake()
+	}
+	t.yield(nil)
+}
+
+// atEffect is the moment before or after an effect.
+func (t *thread) atEffect(when faults.Moment) {
+	t.outside(func() {
+		run.Reached(t.c.stage, t.replica.name, faults.RequestFault{When: when, Kind: faults.CallRequest})
+	})
+}
+
+// atPoll ends the main function during a clean stop, as WakeupException does in Java.
+func (t *thread) atPoll() {
+	if t != nil && t.stopping {
+		t.stopped = true
+		runtime.Goexit()
+	}
+}
+
+func (t *thread) sleep(d time.Duration) {
+	end := t.c.now().Add(clock.Duration(max(d, 0)))
+	t.host.WakeAt(end)
+	t.yield(func() bool { return t.c.now() >= end })
+}
+
+// recheck is the longest time after which a process notices a condition that no event of its own has made true.
+const recheck = 250 * clock.Millisecond
+
+// until is Cluster.until for a thread.
+func (t *thread) until(what string, limit time.Duration, cond func() bool) error {
+	end, met := t.c.now().Add(clock.Duration(limit)), false
+	over := func() bool {
+		met = cond()
+		t.host.WakeAt(min(end, t.c.now().Add(recheck)))
+		return met || t.c.now() >= end
+	}
+	done := over()
+	if !done {
+		t.yield(over)
+	}
+	if !met {
+		return &cluster.LimitError{What: what, Limit: clock.Duration(limit), At: t.c.now()}
+	}
+	return nil
+}
+
+// errorTime is the least time of a call that fails. Without it a loop that repeats such a call would hardly let time pass.
+const errorTime = 10 * time.Millisecond
+
+// operation returns the operation of a client. A service waits for its result.
+func (c *Cluster) operation(a *cluster.Asked) *Operation {
+	t := c.thread
+	for t != nil && !a.Done() {
+		_ = t.until("", c.cfg.Limit, a.Done) // the client has its own timeouts
+	}
+	if t != nil && !a.OK() {
+		t.sleep(errorTime)
+	}
+	return &Operation{c, a}
+}
+
+// endThreads ends the goroutines of all processes. Their deferred calls run now, and can no longer change the outcome.
+func (c *Cluster) endThreads() {
+	for _, t := range c.threads {
+		if c.thread == nil && !t.returned {
+			t.dead = true
+			t.giveTurn()
+		}
+	}
+}
