@@ -289,7 +289,7 @@ func (m *mysql) row(f *fields) {
 	}
 }
 
-var rollback = regexp.MustCompile(`(?i)\brollback[\s;]*$`)
+var rollback = regexp.MustCompile(`(?i)\brollback(\s+work)?[\s;]*$`)
 
 // end reads the OK or EOF packet at the end of a result.
 func (m *mysql) end(f *fields) {

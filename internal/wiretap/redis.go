@@ -8,7 +8,10 @@ import (
 )
 
 // redis reads RESP2 and RESP3.
-type redis struct{ c *StoreConn }
+type redis struct {
+	c      *StoreConn
+	queued []*Statement // since MULTI
+}
 
 // redisReads are the usual commands that change no data.
 var redisReads = strings.Fields(`GET MGET EXISTS TTL PTTL TYPE KEYS SCAN STRLEN HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN HSCAN SISMEMBER SMISMEMBER
@@ -55,13 +58,61 @@ func (r *redis) response(b []byte) int {
 	r.c.answer()
 	switch s.Text {
 	case "EXEC": // it returns nil if a watched key has changed
-		r.c.settle(false, b[0] == '*' && b[1] != '-')
+		executed := b[0] == '*' && b[1] != '-'
+		if executed {
+			r.executed(b[:n])
+		}
+		r.queued = nil
+		r.c.settle(false, executed)
 	case "DISCARD":
+		r.queued = nil
 		r.c.settle(false, false)
 	default:
+		if queues && s.Err == "" {
+			r.queued = append(r.queued, s)
+		} else if s.Err == "" {
+			s.Declined = declined(s, values)
+		}
 		r.c.settle(queues || s.Text == "MULTI", s.Err == "")
 	}
 	return n
+}
+
+// executed reads the reply to EXEC, which has one for each queued command.
+func (r *redis) executed(b []byte) {
+	_, b, _ = bytes.Cut(b, []byte("\r\n"))
+	for _, s := range r.queued {
+		var values []string
+		n := resp(b, 0, &values)
+		if n <= 0 {
+			return
+		}
+		if b[0] == '-' || b[0] == '!' {
+			s.Err = strings.Join(values, " ")
+		} else {
+			s.Declined = declined(s, values)
+		}
+		b = b[n:]
+	}
+}
+
+// redisCounts are the commands that return 0 only if they have changed nothing.
+var redisCounts = strings.Fields(`SETNX MSETNX HSETNX RENAMENX SADD SMOVE SREM HDEL ZREM LREM DEL UNLINK EXPIRE PEXPIRE LPUSHX RPUSHX`)
+
+// declined reports whether the reply to a command says that it has changed nothing.
+func declined(s *Statement, reply []string) bool {
+	has := func(option string, from int) bool {
+		return slices.ContainsFunc(s.Args[min(from, len(s.Args)):], func(arg string) bool { return strings.EqualFold(arg, option) })
+	}
+	const afterKey, afterValue = 1, 2
+	switch {
+	case s.Text != "SET":
+		counts := slices.Contains(redisCounts, s.Text) || s.Text == "ZADD" && has("NX", afterKey) && !has("INCR", afterKey)
+		return counts && slices.Equal(reply, []string{"0"})
+	case !has("GET", afterValue) || has("XX", afterValue):
+		return len(reply) == 0
+	}
+	return has("NX", afterValue) && len(reply) > 0 // it has returned the old value
 }
 
 // deepest limits the nesting of replies.

@@ -20,13 +20,19 @@ type Statement struct {
 	Txn             *StoreTxn // nil until the response, unless a transaction was open
 	// Unread means that the tap could not follow the connection up to the response.
 	Unread bool
+	// UndoneBy is the rollback to a savepoint that has undone the statement, or nil.
+	UndoneBy *Statement
+	// Declined means that a command of Redis has changed nothing, because its condition was false.
+	Declined bool
 
-	size int
+	firstWrite int // the number of its first command that writes, if its transaction has savepoints
+	size       int
 }
 
 // Took reports whether the client has learned that a statement has changed data, and that the change is committed.
 func (s *Statement) Took() bool {
-	return s.Writes && s.Err == "" && s.Changed != 0 && s.Txn != nil && s.Txn.Committed
+	changed := s.Writes && s.Err == "" && s.Changed != 0 && !s.Declined
+	return changed && s.UndoneBy == nil && s.Txn != nil && s.Txn.Committed
 }
 
 // StoreTxn is a transaction of a database. A statement outside of any has its own.
@@ -74,6 +80,8 @@ type StoreConn struct {
 	now             time.Duration
 	pending         []*Statement // without a complete response
 	txn             *StoreTxn
+	savepoints      []savepoint
+	commands        int // that followSavepoints has read
 }
 
 // Open begins to follow a connection.
@@ -88,7 +96,7 @@ func (c *StoreConn) Sent(at time.Duration, b []byte) {
 		case 0: // of the length of a startup message
 			c.protocol = newPostgres(c)
 		case '*':
-			c.protocol = &redis{c}
+			c.protocol = &redis{c: c}
 		default:
 			c.over = true
 		}
@@ -189,6 +197,7 @@ func (c *StoreConn) answer() {
 		c.txn = &StoreTxn{Last: s}
 	}
 	s.Answered, s.Txn = c.now, c.txn
+	c.followSavepoints(s)
 }
 
 // settle notes what a response says about the transaction: it is open, or it has ended.
@@ -200,6 +209,7 @@ func (c *StoreConn) settle(open, committed bool) {
 		c.txn.Explicit = true
 	default:
 		c.txn.Ended, c.txn.Committed, c.txn = c.now, committed, nil
+		c.savepoints = nil
 	}
 	for _, s := range c.pending { // a client may send several statements at once
 		s.Txn = c.txn

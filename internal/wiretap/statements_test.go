@@ -86,7 +86,7 @@ delete [rec-1] -> [] 1 failed=false open took=false
 
 func TestCommandsOfRedisAreRead(t *testing.T) {
 	const want = `SET [done:rec-1 1 NX] -> [OK] -1 failed=false committed took=true
-SET [done:rec-1 1 NX] -> [] -1 failed=false committed took=true
+SET [done:rec-1 1 NX] -> [] -1 failed=false committed took=false
 LPOP [q] -> [rec-2] -1 failed=false committed took=true
 LPOP [done:rec-1] -> [] -1 failed=true rolled back took=false
 INCRBY [n 5] -> [] -1 failed=false committed took=true
@@ -96,6 +96,30 @@ SET [n 9] -> [] -1 failed=false rolled back took=false
 	for _, size := range []int{1, 1 << 16} {
 		if got := summary(replay(recorded(t, "redis"), size), "SET", "LPOP", "INCR"); got != want {
 			t.Errorf("in parts of %d bytes:\n%s", size, got)
+		}
+	}
+}
+
+func TestACommandWhoseConditionIsFalseChangesNothing(t *testing.T) {
+	exchange := func(command, reply string) []segment {
+		words := strings.Fields(command)
+		b := fmt.Appendf(nil, "*%d\r\n", len(words))
+		for _, word := range words {
+			b = fmt.Appendf(b, "$%d\r\n%s\r\n", len(word), word)
+		}
+		return []segment{{true, b}, {false, []byte(reply + "\r\n")}}
+	}
+	for _, c := range []struct {
+		command, reply string
+		took           bool
+	}{
+		{"set k v nx", "_", false}, {"SET k v NX", "+OK", true}, {"SET k v XX GET", "$-1", false}, {"SET k v NX GET", "$-1", true}, {"SET k v NX GET", "+old", false},
+		{"SET k NX GET", "+old", true}, {"SETNX k v", ":0", false}, {"SADD k v", ":1", true}, {"HSET k f v", ":0", true}, {"INCR k", "-ERR", false},
+	} {
+		alone := replay(exchange(c.command, c.reply), 3).Statements[0]
+		queued := replay(slices.Concat(exchange("MULTI", "+OK"), exchange(c.command, "+QUEUED"), exchange("EXEC", "*1\r\n"+c.reply)), 3).Statements[1]
+		if alone.Took() != c.took || queued.Took() != c.took {
+			t.Errorf("%+v: alone %v, in a transaction %v", c, alone.Took(), queued.Took())
 		}
 	}
 }
