@@ -48,22 +48,27 @@ func summarize(files map[string]program.FileCoverage) (*Code, []byte) {
 	var lcov bytes.Buffer
 	c, names, count := &Code{NeverRun: []string{}}, slices.Sorted(maps.Keys(files)), map[bool]int{true: 1}
 	for _, name := range names {
-		lines, before := files[name], *c
+		lines, before, bypasses := files[name], *c, 0
 		fmt.Fprintf(&lcov, "TN:\nSF:%s\n", escape.Text(name))
 		for _, n := range slices.Sorted(maps.Keys(lines)) {
 			l := lines[n]
+			l.Reached = l.Reached || l.Handled
 			c.Lines, c.LinesRun = c.Lines+1, c.LinesRun+count[l.Reached]
 			c.Handlers, c.HandlersRun = c.Handlers+count[l.Handler], c.HandlersRun+count[l.Handled]
 			fmt.Fprintf(&lcov, "DA:%d,%d\n", n, count[l.Reached])
 			if l.Handler {
 				fmt.Fprintf(&lcov, "BRDA:%d,0,0,%d\n", n, count[l.Handled])
 			}
+			if l.Handler && l.Reached && !l.Handled { // lcov requires a taken branch on a line that has run: the way past the handler
+				fmt.Fprintf(&lcov, "BRDA:%d,0,1,1\n", n)
+				bypasses++
+			}
 			if l.Handler && !l.Handled {
 				c.NeverRun = append(c.NeverRun, fmt.Sprint(program.ShortestPath(name, names), ":", n))
 			}
 		}
 		fmt.Fprintf(&lcov, "BRF:%d\nBRH:%d\nLF:%d\nLH:%d\nend_of_record\n",
-			c.Handlers-before.Handlers, c.HandlersRun-before.HandlersRun, c.Lines-before.Lines, c.LinesRun-before.LinesRun)
+			c.Handlers-before.Handlers+bypasses, c.HandlersRun-before.HandlersRun+bypasses, c.Lines-before.Lines, c.LinesRun-before.LinesRun)
 	}
 	return c, lcov.Bytes()
 }

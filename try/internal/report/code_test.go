@@ -25,3 +25,8 @@ func TestAFileOfAnImageIsTheClosestOneOfTheProject(t *testing.T) {
 		t.Errorf("two files fit, but the result is %s", got)
 	}
 }
+
+func TestALineThatHasRunHasATakenBranch(t *testing.T) {
+	_, lcov := summarize(map[string]program.FileCoverage{"app.js": {7: {Reached: true, Handler: true}}})
+	match(t, string(lcov), "DA:7,1\nBRDA:7,0,0,0\nBRDA:7,0,1,1\nBRF:2\nBRH:1\n")
+}

@@ -143,12 +143,9 @@ func (x *Sources) place(f world.Finding, at blame.Place) Place {
 	return p
 }
 
-// writtenSecret matches a text in quotes after a name for a secret, and the password in an address. The groups are what comes before them.
-var writtenSecret = regexp.MustCompile("(?i)((?:passw|secret|token|api.?key|credential|jaas)[\\w.]*[\"']?\\]?\\s*[:=,(]\\s*[a-z]?)(?:\"(?:[^\"\\\\]|\\\\.)+\"|'[^']+'|`[^`]+`)|(://[^\\s:/@]+:)[^\\s/@]+(@)|(password=)[^\\s&;\"']+")
-
 // safeSource returns a line without secrets and control characters, and not too long.
 func safeSource(s *spec.Spec, line string) string {
-	line = writtenSecret.ReplaceAllString(s.Hide(line), "$1$2$4***$3")
+	line = withoutSecrets(s.Hide(line))
 	if len(line) > longestSource {
 		line = strings.ToValidUTF8(line[:longestSource], "") + "..."
 	}
