@@ -46,7 +46,7 @@ func TestALostOutputIsNotBlamedOnTheCommit(t *testing.T) {
 }
 
 func TestAGroupThatRemovesAMemberIsTold(t *testing.T) {
-	for why, want := range map[string]string{"expired": "because its session timed out", "late": "did not join the rebalance in time", "left": "left group g without committing offset 2"} {
+	for why, want := range map[string]string{"expired": "because its session timed out", "late": "did not join the rebalance in time", "left": "left group g"} {
 		s := started(t)
 		s.fetch("app-1", 1)
 		s.write("app-1", 1)

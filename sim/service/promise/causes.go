@@ -2,27 +2,12 @@ package promise
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"trial/checks/history"
 	"trial/internal/xslices"
 	"trial/sim/service"
 )
-
-// revoked tells the rebalance during which a member has committed and given up the partition. It does nothing for other commits.
-func (s *recordStory) revoked(got, commit, next *ClientEvent) {
-	if next == nil || next.Machine == commit.Machine || next.At > commit.At+Heartbeats || s.firstEnd(commit.Machine, got.At) < next.At {
-		return
-	}
-	for _, e := range slices.Backward(s.w.events) {
-		if e.kind == rebalanced && e.group == s.group && max(got.At, commit.At-Heartbeats) < e.at && e.at <= commit.At {
-			s.during(next.Machine, e.at, e.at)
-			s.tell(e.at, "group %s began a rebalance, which took the partition from %s", s.group, commit.Machine)
-			return
-		}
-	}
-}
 
 // unordered tells other records with the id of r that are in other partitions of its topic.
 func (s *recordStory) unordered(r Record) {

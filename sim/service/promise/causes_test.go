@@ -26,10 +26,12 @@ func TestTheCallsOfARecordAreTold(t *testing.T) {
 
 func TestACommitDuringARebalanceIsNamed(t *testing.T) {
 	s := started(t)
+	s.assign("app-1", false)
 	s.fetch("app-1", 1)
 	s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now + time.Second/2, group: "g"})
 	s.commit("app-1", 2, 0)
+	s.leave("app-1")
 	s.commit("app-2", 2, 0)
 	s.fetchWith("app-2", 2, s.holding(2, "c"))
-	tells(t, s.broken(AtLeastOnce), "began a rebalance, which took the partition from app-1", "right: $")
+	tells(t, s.broken(AtLeastOnce), "began a rebalance", "committed offset 2", "in-0 was revoked from app-1", "right: $")
 }

@@ -1,10 +1,11 @@
 // Package promise (internal) checks what a service promises: that each record has an effect once, at least once, at most once,
-// in order or in time, and that the service comes to rest after the faults. For a broken promise it tells the story of the
-// record, and writes the timeline. sim/simtest and simrun try both use it.
+// in order or in time, and that the service comes to rest after the faults. A broken promise is a Failure, with the story
+// of its record and the identity of its Mistake. sim/simtest and simrun try both use it.
 //
 // # Invariants
 //
 //   - a story has only what frames, statements, facts of the brokers, faults and the output of programs show
+//   - its events are in the order of the run, and nothing edits its printed text
 //   - advice needs a premise that the run proves; without one the story says what is not known
 //   - a record with an unknown outcome may have an effect or none
 //   - so may a record that a share group has archived because of faults

@@ -85,6 +85,7 @@ func (s *recordStory) kept(r Record, got *ClientEvent) {
 	s.trail.Kept = true
 	s.hit(got.Machine, got.At, forever)
 	s.crashed(got.Machine, got.At, forever)
+	s.revoked(got.Machine, got.At, forever, "")
 	s.thrownOut(got.Machine, got.At, forever)
 	if s.group != "" {
 		s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
@@ -118,7 +119,12 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 		s.stored(id)
 		return
 	}
-	if early, others := s.tooEarly(r, own, min(end, s.firstEnd(commit.Machine, got.At)), s.commitsOf(r.Topic)); early {
+	interrupted := min(end, s.firstEnd(commit.Machine, got.At))
+	if last, ok := s.abandoned(r, commit.Machine, got.At, interrupted); ok {
+		release.Blamed = false
+		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAtTheEnd(r, commit))
+		s.ranOn(last)
+	} else if early, others := s.tooEarly(r, own, interrupted, s.commitsOf(r.Topic)); early {
 		release.Early = true
 		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAt(r, commit)+s.regular(commit))
 		s.should = advise(earlyRelease, commit.Machine, "should have committed at most offset %d, because %s was not finished%s", r.Offset, r.place(), habit(others, "commit"))
@@ -131,7 +137,7 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 	if next != nil && (next.Offset == commit.Offset || s.should.Text != "") {
 		s.tell(next.At, "%s began to read the partition at offset %d", next.Machine, next.Offset)
 	}
-	s.revoked(got, commit, next)
+	s.revokedAtCommit(got, commit, next)
 	s.thrownOut(commit.Machine, got.At, end)
 }
 

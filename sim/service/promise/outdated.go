@@ -43,7 +43,7 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 		values := [][]string{b.Want, b.Got}[i]
 		for _, x := range s.statementsWith(word) {
 			words := anyWord.FindAllString(x.Text+" "+strings.Join(x.Args, " "), -1)
-			if x.Sent < r.At || !x.Writes || !slices.Contains(words, values[0]) {
+			if x.Sent < r.At || !x.Writes || x.UndoneBy != nil || x.Declined || !slices.Contains(words, values[0]) {
 				continue
 			}
 			s.statement(x, word)

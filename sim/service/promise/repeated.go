@@ -2,7 +2,6 @@ package promise
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -39,8 +38,11 @@ func (s *recordStory) repeated(b *Check) {
 		s.hit(first.Machine, first.At, second.At)
 		s.crashed(first.Machine, first.At, second.At)
 	}
-	s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
+	s.blameRevocation(b.record, early, again)
+	if s.should.Cause != noFinalCommit {
+		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
+	}
 	late := first.record != nil && s.txnCommit(*first.record)
 	if b.Untimed && second.record == nil {
 		s.tell(second.At, "the %s have it %d times", b.Name, len(b.at))
@@ -74,6 +76,7 @@ func isZombie(all []*delivery, first, second Effect) bool {
 type redelivery struct {
 	*ClientEvent
 	lookup      *ClientEvent // the response with the committed offset from which the machine began, or nil
+	revocation  *ClientEvent // of the partition from the first receiver, if that could have committed and has not tried to
 	uncommitted bool         // no offset above the record was committed by then
 }
 
@@ -252,12 +255,18 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		return e.Kind == history.CommitInvoked && e.Offset > r.Offset && e.At >= got.At
 	}
 	tried := cmp.Or(s.last(known, func(e *ClientEvent) bool { return past(e) && 0 < e.Done && e.Done <= known }), s.last(known, past))
+	if tried != nil {
+		s.revoked(got.Machine, got.At, again.At, "")
+	}
 	switch {
 	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
 		found.uncommitted = false
 		s.tell(until, "%s went back to offset %d without asking a group for the offset", again.Machine, startOf(began, again))
 	case tried == nil:
-		s.unsaved = fmt.Sprintf(" without committing offset %d", r.Offset+1)
+		revocation := s.revoked(got.Machine, got.At, again.At, withoutCommit(r.Offset))
+		if s.couldCommit(got.Machine, got.At, again.At) {
+			found.revocation = revocation
+		}
 		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
 	case tried.Err != 0:
 		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
@@ -306,6 +315,7 @@ func (s *recordStory) misplaced(b *Check) {
 			}
 			r = got.record
 			s.tellDelivery(got.ClientEvent, "%s%s", r.place(), s.asMember(got.Machine))
+			s.revoked(got.Machine, got.At, x.At, "")
 			s.thrownOut(got.Machine, got.At, to)
 		}
 		if attempts := xslices.Filter(s.outputs(id), func(a Record) bool { return a.sent.at <= x.At }); slices.ContainsFunc(attempts, func(a Record) bool { return !a.acked() }) {

@@ -151,6 +151,11 @@ func (s *scene) assign(machine string, stable bool) {
 		&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetFetchResponseTopicPartition{{}}}}})
 }
 
+// leave gives the partition up.
+func (s *scene) leave(machine string) {
+	s.exchange(machine, 1, &kmsg.LeaveGroupRequest{Group: "g", MemberID: machine}, &kmsg.LeaveGroupResponse{})
+}
+
 // redis sends a command to db. An empty reply does not arrive.
 func (s *scene) redis(machine, reply string, words ...string) {
 	if s.stores[machine] == nil {
@@ -184,7 +189,11 @@ func (s *scene) broken(kind Kind) *Failure {
 	if !b.Broken() {
 		s.t.Fatalf("%s holds", kind)
 	}
-	return b.explain(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: b.Sent(), check: &b, now: s.now, running: func(string) bool { return true }})
+	return s.explain(&b)
+}
+
+func (s *scene) explain(b *Check) *Failure {
+	return b.explain(&recordStory{w: s.w, faults: s.faults, all: b.Sent(), check: b, now: s.now, running: func(string) bool { return true }})
 }
 
 // tells requires that a story and its advice match patterns in this order.

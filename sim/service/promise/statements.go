@@ -61,6 +61,7 @@ func (s *recordStory) statements(id string) {
 	}
 	for i, x := range shown {
 		s.statement(x, id)
+		s.undone(x)
 		if i+1 < len(shown) {
 			s.hit(x.Machine, x.Sent, shown[i+1].Sent)
 		} else if s.check.missing() && !s.hasAct() {
@@ -68,6 +69,7 @@ func (s *recordStory) statements(id string) {
 		}
 		for _, other := range s.otherWrites(x, all) {
 			s.statement(other, id)
+			s.undone(other)
 		}
 		s.storeTxnEnd(x)
 	}
@@ -99,6 +101,8 @@ func (s *recordStory) statement(x *wiretap.Statement, id string) {
 		text += "; no response arrived"
 	case x.Err != "":
 		text += "; it failed: " + s.shorten(x.Err, longestStatement)
+	case x.Declined:
+		text += "; it changed nothing, because its condition was false"
 	case len(x.Values) > 0:
 		text += "; it returned " + s.values(x.Values, id)
 	case x.Changed >= 0:
@@ -109,7 +113,19 @@ func (s *recordStory) statement(x *wiretap.Statement, id string) {
 	if x.Took() && x.Changed > 0 && !x.Txn.Explicit {
 		text += ", and was committed"
 	}
-	s.tellFrom(origin{statementLog, slices.Index(s.w.Tap.Stores.Statements, x)}, x.Sent, "%s", text)
+	s.tellFrom(s.originOf(x), x.Sent, "%s", text)
+}
+
+func (s *recordStory) originOf(x *wiretap.Statement) origin {
+	return origin{statementLog, slices.Index(s.w.Tap.Stores.Statements, x)}
+}
+
+// undone tells the rollback to a savepoint that has undone a statement, if there is one.
+func (s *recordStory) undone(x *wiretap.Statement) {
+	if by := x.UndoneBy; by != nil {
+		text := s.shorten(strings.Join(strings.Fields(by.Text), " "), longestStatement)
+		s.tellFrom(s.originOf(by), by.Sent, "%s sent to %s: %s; that rolled back its writes since the savepoint", by.Machine, by.Server, text)
+	}
 }
 
 // values formats parameters or results. Of many it shows the first ones, or those from the id on.
@@ -142,6 +158,7 @@ func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
 	x := of.Txn
 	switch {
 	case !of.Writes || x == nil || x.Last.Unread || !x.Explicit && (x.Committed || of.Err != ""):
+	case of.UndoneBy != nil: // the end of the transaction does not concern it
 	case x.Committed:
 		s.tell(x.Ended, "%s committed the transaction of %s", of.Server, of.Machine)
 	case x.Ended > 0:

@@ -31,7 +31,6 @@ type recordStory struct {
 	lines   []Event        // in the order of telling
 	work    work           // its machine is empty if none has got the record
 	should  Advice         // what the service should have done instead of the wrong act
-	unsaved string         // what a machine had not committed when it left the group
 	now     time.Duration  // the end of the story
 	running func(machine string) bool
 	told    Story // without its events
@@ -316,7 +315,7 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 		case "late":
 			s.tell(b.at, "group %s removed %s, because it did not join the rebalance in time", s.group, machine)
 		case "left":
-			s.detail(b.at, "%s left group %s%s", machine, s.group, s.unsaved)
+			s.detail(b.at, "%s left group %s", machine, s.group)
 		}
 	}
 }

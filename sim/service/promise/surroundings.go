@@ -49,6 +49,7 @@ func (s *recordStory) surroundings() {
 	}
 	if w.machine != "" && s.check.Printed != nil {
 		s.printed(w, r.ID())
+		s.printedLater(w, r.ID())
 	}
 	machines := []string{w.machine}
 	for _, e := range s.events {
@@ -70,8 +71,7 @@ func (s *recordStory) during(machine string, from, to time.Duration) bool {
 		told := 0
 		for _, f := range slices.Backward(s.faults) {
 			at := time.Duration(f.At)
-			lasts := at >= since || slices.ContainsFunc(s.w.spans, func(x span) bool { return x.from == at && x.to >= since })
-			if at <= to && lasts && (told == 0 || since == from) {
+			if at <= to && s.lastsUntil(f, since) && (told == 0 || since == from) {
 				told += s.hit(machine, at, at)
 			}
 		}
@@ -80,6 +80,12 @@ func (s *recordStory) during(machine string, from, to time.Duration) bool {
 		}
 	}
 	return false
+}
+
+// lastsUntil reports whether a fault has not ended before a time.
+func (s *recordStory) lastsUntil(f Fault, until time.Duration) bool {
+	at := time.Duration(f.At)
+	return at >= until || slices.ContainsFunc(s.w.spans, func(x span) bool { return x.from == at && x.to >= until })
 }
 
 // crashed tells the first end of a machine's program between two times that no fault has caused. It returns false without one.
@@ -96,12 +102,65 @@ const mostPrinted, longestPrinted = 2, 300
 
 func (s *recordStory) printed(w work, id string) {
 	for _, l := range telling(s.check.Printed(w.machine), w.from, w.to, id) {
-		times := ""
-		if l.times > 1 {
-			times = fmt.Sprintf(" %d lines like this", l.times)
-		}
-		s.tellFrom(origin{outputLog, l.index}, l.At, "%s printed%s: %s", w.machine, times, s.shorten(l.Text, longestPrinted))
+		s.quote(w.machine, l)
 	}
+}
+
+// printedLater tells the error with which a machine may have dropped a record after its release. A library may commit in the middle
+// of the work. It prefers an error that names the record, and else takes the first one since the last attempt.
+func (s *recordStory) printedLater(w work, id string) {
+	if s.trail.Release == nil || w.to == forever {
+		return
+	}
+	since := w.from
+	if writes := s.writes(s.trail.Record, id); len(writes) > 0 {
+		since = max(since, lastWrite(writes).from)
+	}
+	until, word := min(max(since, w.to)+longestAttempt, s.firstEnd(w.machine, w.from)), wholeWord(id)
+	usual := map[string]bool{}
+	var best *alike
+	for i, l := range s.check.Printed(w.machine) {
+		if l.At > until || !isMessage(l.Text) || !trouble.MatchString(l.Text) {
+			continue
+		}
+		kind, named := withoutNumbers(l.Text), id != "" && word.MatchString(l.Text)
+		switch {
+		case l.At < w.from:
+			usual[kind] = true
+		case l.At >= since:
+			weight := weigh(named, namesRecord) + weigh(!usual[kind], isUnusual)
+			if best == nil || weight > best.weight {
+				best = &alike{Printed: l, index: i, weight: weight}
+			}
+		}
+	}
+	if best != nil && best.At > w.to {
+		s.quote(w.machine, best)
+	}
+}
+
+// longestAttempt is more than the default timeouts of the usual clients, such as delivery.timeout.ms of librdkafka.
+const longestAttempt = 6 * time.Minute
+
+func (s *recordStory) quote(machine string, l *alike) {
+	times := ""
+	if l.times > 1 {
+		times = fmt.Sprintf(" %d lines like this", l.times)
+	}
+	s.tellFrom(origin{outputLog, l.index}, l.At, "%s printed%s: %s", machine, times, s.shorten(l.Text, longestPrinted))
+}
+
+// isMessage reports whether a line of output is neither empty nor indented, as those of a stack trace are.
+func isMessage(line string) bool { return line != "" && line[0] != ' ' && line[0] != '\t' }
+
+// The weights of what makes a line of output worth telling.
+const namesRecord, namesTrouble, isUnusual = 2, 2, 1
+
+func weigh(is bool, weight int) int {
+	if is {
+		return weight
+	}
+	return 0
 }
 
 // stackInLine matches the stack that a structured log has in the line of its message.
@@ -143,17 +202,10 @@ func withoutNumbers(text string) string {
 
 // telling selects the lines between two times that may explain a failure: those that name the record, those with words for
 // trouble, and those of a kind that the machine has not printed before. A line that names the record may be earlier.
-// Indented lines belong to stack traces.
 func telling(lines []Printed, from, to time.Duration, id string) (found []*alike) {
 	word, before, kinds := wholeWord(id), map[string]bool{}, map[string]*alike{}
-	weigh := func(is bool, weight int) int {
-		if is {
-			return weight
-		}
-		return 0
-	}
 	for i, l := range lines {
-		if l.At > to || l.Text == "" || l.Text[0] == ' ' || l.Text[0] == '\t' {
+		if l.At > to || !isMessage(l.Text) {
 			continue
 		}
 		kind := withoutNumbers(l.Text)
@@ -164,12 +216,12 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 		}
 		a := kinds[kind]
 		if a == nil {
-			a = &alike{Printed: l, index: i, weight: weigh(trouble.MatchString(l.Text), 2) + weigh(!before[kind], 1)}
+			a = &alike{Printed: l, index: i, weight: weigh(trouble.MatchString(l.Text), namesTrouble) + weigh(!before[kind], isUnusual)}
 			kinds[kind], found = a, append(found, a)
 		}
 		a.times++
 		if named && !a.named {
-			a.Printed, a.index, a.named, a.weight = l, i, true, a.weight+2
+			a.Printed, a.index, a.named, a.weight = l, i, true, a.weight+namesRecord
 		}
 	}
 	found = slices.DeleteFunc(found, func(a *alike) bool { return a.weight == 0 })

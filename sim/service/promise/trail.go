@@ -176,7 +176,7 @@ func (s *recordStory) blameLastWrite() {
 	if len(writes) == 0 {
 		return
 	}
-	last := slices.MaxFunc(writes, func(a, b write) int { return cmp.Compare(a.from, b.from) })
+	last := lastWrite(writes)
 	t.Tried = last.from
 	noticed := t.Ended == 0 || last.to < t.Ended
 	gaveUp := t.Setting == DeliveryTimeout

@@ -141,6 +141,35 @@ func (s *recordStory) tooEarly(r Record, own release, interrupted time.Duration,
 	return others > 0 && interrupted <= max(own.at, own.confirmed)+2*longest, others
 }
 
+// abandoned returns the last attempt for the record r, if that is a call or a statement of a machine since a time that has failed or
+// was undone, and nothing has interrupted the machine before it could try again. The time of the release is not the cause of such a loss.
+func (s *recordStory) abandoned(r Record, machine string, since, interrupted time.Duration) (last write, ok bool) {
+	writes := s.writes(r, s.check.record.ID())
+	if len(writes) == 0 || doneBy(writes, forever) || len(s.unreadStores(machine)) > 0 {
+		return last, false
+	}
+	last = lastWrite(writes)
+	failed := last.failed && last.via != BySend || last.undone()
+	hadTime := interrupted > last.to+lingering && (last.undone() || s.now > last.to+recently)
+	return last, failed && hadTime && last.machine == machine && last.from >= since
+}
+
+// ranOn tells that a machine has not tried again after its last attempt.
+func (s *recordStory) ranOn(last write) {
+	if last.undone() {
+		s.undone(last.statement)
+		s.latest().blame(inStore, last.machine)
+	}
+	s.fact("%s kept running after its attempt at %s, and no later one was seen", last.machine, When(last.from))
+}
+
+func lastWrite(writes []write) write {
+	return slices.MaxFunc(writes, func(a, b write) int { return cmp.Compare(a.from, b.from) })
+}
+
+// undone reports whether a rollback to a savepoint has undone an attempt that had succeeded.
+func (w write) undone() bool { return !w.failed && w.statement != nil && w.statement.UndoneBy != nil }
+
 // neighbours returns the other records of the topic of r that were sent nearest to it.
 func (s *recordStory) neighbours(r Record) (near Records) {
 	from := s.all

@@ -1,8 +1,11 @@
 package promise
 
 import (
+	"strings"
 	"testing"
 	"time"
+
+	"trial/internal/wiretap"
 )
 
 // hasty returns a scene in which app-1 has committed record a before its output, and has committed record b.
@@ -92,4 +95,46 @@ func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
 	s.fault("kill api-2 for 1s", time.Second)
 	tells(t, lost(), "right: api-2 should have answered only when its work was durable")
 	suspects(t, lost(), "kill api-2 for 1s")
+}
+
+func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	call := Call{At: s.now + time.Second, Machine: "app-1"}
+	s.check.Calls = func(string) []Call { return []Call{call} }
+	s.check.Printed = func(string) []Printed {
+		return []Printed{{0, "0 errors"}, {call.At + time.Second, "0 errors"}, {call.At + 4*time.Second, "store failed"}, {call.At + 9*time.Second, "another error"}}
+	}
+	s.now += time.Minute
+	f := s.broken(AtLeastOnce)
+	tells(t, f, "committed offset 2", "never responded", "printed: store failed", "kept running", "right: $")
+	omits(t, f, "error")
+	if f.Trail().Release.Blamed {
+		t.Error("the commit is blamed")
+	}
+}
+
+func TestTheCodeSettlesTheDoubtAboutARelease(t *testing.T) {
+	f := hasty(t).broken(AtLeastOnce)
+	f.Dropped()
+	omits(t, f, undecided)
+	tells(t, f, "right: app-1 should have tried again")
+}
+
+func TestARollbackToASavepointIsTheWrongEvent(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	at := s.now + time.Second/2
+	txn := &wiretap.StoreTxn{Explicit: true, Ended: at, Committed: true, Last: &wiretap.Statement{}}
+	rollback := &wiretap.Statement{Machine: "app-1", Server: "db", Sent: at, Answered: at, Text: "ROLLBACK TO x", Txn: txn}
+	insert := &wiretap.Statement{Machine: "app-1", Server: "db", Sent: at, Answered: at, Text: "insert b", Writes: true, Changed: 1, Txn: txn, UndoneBy: rollback}
+	s.w.Tap.Stores.Statements = []*wiretap.Statement{insert, rollback}
+	s.commit("app-1", 2, 0)
+	f := s.broken(AtLeastOnce)
+	tells(t, f, "insert b", "ROLLBACK TO x", "committed offset 2")
+	omits(t, f, "db committed")
+	if e := f.WrongEvent(); !strings.Contains(e.Text, "savepoint") {
+		t.Errorf("the wrong event is %q", e.Text)
+	}
 }

@@ -42,6 +42,8 @@ type Finding struct {
 	Proven     bool
 	FromSource bool // the program has no events, so Locate must find the release in its source
 	Dropped    bool // the machine has given the record up
+
+	groups int // see Machine
 }
 
 // Machine is what a run knows about the programs of a machine.
@@ -49,6 +51,7 @@ type Machine struct {
 	Watched  bool
 	Compiled bool     // it is not watched, but its source files are known
 	Clients  []string // the names that its Kafka clients have sent
+	Groups   int      // the number of its groups
 	Started  time.Duration
 	// HasThread reports whether a thread still runs. It is nil if the machine does not run.
 	HasThread func(id int) bool

@@ -223,11 +223,12 @@ func TestEachOptionIsFoundWithItsWrongValue(t *testing.T) {
 
 func TestTheSourceOfAGoProgramTellsOnlyWithoutDoubt(t *testing.T) {
 	for source, want := range map[string]string{
-		"kgo.DisableAutoCommit(),\ntx.Commit()\ncl.CommitRecords(ctx, r)":                   "commit:3",
-		"kgo.NewClient()\ncl.CommitUncommittedOffsets(ctx)":                                 "",
-		"kgo.DisableAutoCommit(),\ncl.CommitRecords(ctx, r)\ncl.CommitRecords(ctx, others)": "",
-		"kgo.AutoCommitMarks(),\ncl.MarkCommitRecords(r)\ncl.CommitMarkedOffsets(ctx)":      "acknowledgement:2",
-		"kafka.NewReader(config)\nm, err := r.ReadMessage(ctx)":                             "setting:2",
+		"kgo.DisableAutoCommit(),\ntx.Commit()\ncl.CommitRecords(ctx, r)":                            "commit:3",
+		"kgo.NewClient()\ncl.CommitUncommittedOffsets(ctx)":                                          "",
+		"kgo.DisableAutoCommit(),\ncl.CommitRecords(ctx, r)\ncl.CommitRecords(ctx, others)":          "",
+		"kgo.AutoCommitMarks(),\ncl.MarkCommitRecords(r)\ncl.CommitMarkedOffsets(ctx)":               "acknowledgement:2",
+		"kafka.NewReader(config)\nr.FetchMessage(ctx)\nr.CommitMessages(ctx, m)\no.ReadMessage(ctx)": "setting:4",
+		"kafka.NewReader(config)\nm, err := r.ReadMessage(ctx)":                                      "setting:2",
 	} {
 		s := newScene()
 		s.Machines["app-1"] = Machine{Compiled: true, Clients: []string{"app@app-1 (github.com/segmentio/kafka-go)"}}
@@ -241,6 +242,35 @@ func TestTheSourceOfAGoProgramTellsOnlyWithoutDoubt(t *testing.T) {
 	} {
 		if got := ownFiles(all, module); len(got) != 1 || !strings.HasSuffix(got[0], "shop/main.go") {
 			t.Errorf("of %q: %q", all, got)
+		}
+	}
+}
+
+func TestALineOfAGoProgramWithTwoGroupsIsNotBlamed(t *testing.T) {
+	s := newScene()
+	s.Machines["app-1"] = Machine{Compiled: true, Clients: []string{"kgo"}, Groups: 2}
+	source := []string{"kgo.DisableAutoCommit(),", "refunds.CommitRecords(ctx, r)"}
+	if got, text := describe(s.Story(s.trail), Project{Loaded: []File{{"main.go", source}}, Complete: true}); got != "" {
+		t.Errorf("got %q with %q", got, text)
+	}
+}
+
+func TestAMarkNamesTheRecordOnlyIfItHasIt(t *testing.T) {
+	for offset, want := range map[int64]string{-1: "a record", 6: "a record", 7: "the record", 8: "a later record"} {
+		s := newScene()
+		s.call(25, 10, offset, "consumer.store_offsets")
+		if _, text := describe(s.Story(s.trail), Project{}); !strings.Contains(text, "marked "+want) {
+			t.Errorf("offset %d: %q", offset, text)
+		}
+	}
+}
+
+func TestAnExceptionAfterAnAutomaticCommitCanDropTheRecord(t *testing.T) {
+	for offset, want := range map[int64]bool{7: true, 8: false, -1: false} {
+		s := newScene()
+		s.catch(34, 10, offset)
+		if all := s.Story(s.trail); all[0].Dropped != want {
+			t.Errorf("offset %d: %+v", offset, all)
 		}
 	}
 }

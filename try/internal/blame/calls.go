@@ -154,6 +154,18 @@ func (x *inquiry) releaseCall() (e *program.CodeEvent, role Role, asked bool) {
 	return e, Commit, len(marked)+len(committed) > 0
 }
 
+// marked names the record that a call has marked, as far as its variables show it.
+func (x *inquiry) marked(e *program.CodeEvent) string {
+	r := e.Record
+	switch {
+	case r == nil || r.Topic != x.Record.Topic || int(r.Partition) != x.Record.Partition || r.Offset < x.Record.Offset:
+		return "a record"
+	case r.Offset > x.Record.Offset:
+		return "a later record"
+	}
+	return "the record or a later one"
+}
+
 // releaseWords name a release, and the setting by which a library makes it alone.
 var releaseWords = map[promise.Medium]struct {
 	noun    string
@@ -167,13 +179,13 @@ func (x *inquiry) release() []Finding {
 	if m := x.Machines[machine]; !known || !x.Release.Blamed || !m.Watched && !m.Compiled {
 		return nil
 	} else if !m.Watched {
-		return []Finding{{Machine: machine, Behaviour: x.behaviour(machine, words.setting, ""), FromSource: true}}
+		return []Finding{{Machine: machine, Behaviour: x.behaviour(machine, words.setting, ""), FromSource: true, groups: m.Groups}}
 	}
 	e, role, asked := x.releaseCall()
 	f := Finding{Machine: machine, Text: "no line of your code asked for the " + words.noun}
 	switch {
 	case e != nil && role == Acknowledgement:
-		f.Text, f.Places = who(e)+" marked the record as finished, or a later one", places(role, e.Frames)
+		f.Text, f.Places = who(e)+" marked "+x.marked(e)+" as finished", places(role, e.Frames)
 	case e != nil && len(e.Frames) > 0:
 		f.Text, f.Places = "the "+words.noun+" came from here", places(role, e.Frames)
 	case e != nil:

@@ -16,7 +16,8 @@ import (
 	"trial/sim/program"
 )
 
-// A Go program has no events. But it lists its source files, so a report can say which of their lines commit.
+// A Go program has no events. But it lists its source files, so a report can say which of their lines can commit. The run
+// does not show whether such a line has run.
 
 // GoFiles returns the user's source files of an executable, or nil if it is no Go program.
 func GoFiles(executable []byte) []string {
@@ -60,10 +61,15 @@ var (
 	manualCommits = regexp.MustCompile(`DisableAutoCommit\(|\.FetchMessage\(|"enable\.auto\.commit":\s*"?false`)
 )
 
+// commitsIn reports whether a line has the call that both reads and commits in the library of a behaviour.
+func (b *Behaviour) commitsIn(line string) bool {
+	return b != nil && slices.Contains(b.options, readMessage) && strings.Contains(line, "."+readMessage.name)
+}
+
 // locateRelease completes a finding about a program without events. It returns false if its source leaves a doubt.
 func (f *Finding) locateRelease(p Project) bool {
 	var marked, committed []Place
-	manual := false
+	manual, implicit := false, false
 	for _, file := range p.Loaded {
 		for i, line := range file.Lines {
 			if comment.MatchString(line) {
@@ -72,6 +78,7 @@ func (f *Finding) locateRelease(p Project) bool {
 			at := program.CodeFrame{Path: file.Path, Line: i + 1}
 			e := &program.CodeEvent{Kind: program.Called, Call: strings.ReplaceAll(strings.Join(methodCall.FindAllString(line, -1), " "), "(", "")}
 			manual = manual || manualCommits.MatchString(line)
+			implicit = implicit || f.Behaviour.commitsIn(line)
 			if callsKafka(e, marks) {
 				marked = append(marked, Place{at, Acknowledgement})
 			} else if callsKafka(e, commits) {
@@ -82,10 +89,16 @@ func (f *Finding) locateRelease(p Project) bool {
 	switch {
 	case !p.Complete:
 		return false
+	case implicit && (manual || len(marked)+len(committed) > 0):
+		f.Text = "your source commits in more than one way, and the run does not show which one it took"
+	case implicit:
+		f.Text = "your source has no separate commit"
+	case f.groups > 1 && len(marked)+len(committed) > 0: // the line may belong to another consumer
+		return false
 	case len(marked) == 1 && !manual:
-		f.Text, f.Places, f.Behaviour = "only this line of your source marks records as finished", marked, nil
+		f.Text, f.Places, f.Behaviour = "this line of your source can mark records as finished", marked, nil
 	case len(marked) == 0 && len(committed) == 1 && manual:
-		f.Text, f.Places, f.Behaviour = "only this line of your source commits offsets", committed, nil
+		f.Text, f.Places, f.Behaviour = "this line of your source can commit offsets", committed, nil
 	case len(marked)+len(committed) == 0 && !manual:
 		f.Text = "no line of your source commits or acknowledges"
 	default:

@@ -83,7 +83,7 @@ func (x *inquiry) concerns(e *program.CodeEvent) bool {
 
 // aloneAt reports whether the record was the only one in work on the thread of an event.
 func (x *inquiry) aloneAt(e *program.CodeEvent) bool {
-	if x.Release == nil || !x.Release.Alone {
+	if x.Release == nil || !x.Release.Alone || e.At > x.Release.At { // the next record may be in work after the release
 		return false
 	}
 	commit, _, _ := x.releaseCall()
@@ -138,6 +138,9 @@ func (x *inquiry) gaveUp(e *program.CodeEvent) bool {
 // released explains a lost record that does not come again.
 func (x *inquiry) released() []Finding {
 	e := x.exception(x.Machine, x.From, x.Release.At)
+	if e == nil || e.At < x.Tried { // a library may commit in the middle of the work
+		e = x.exception(x.Machine, x.From, max(x.Release.At, x.Tried)+longestBackOff)
+	}
 	switch {
 	case e == nil || x.Release.Early:
 	case e.Kind == program.Caught && x.gaveUp(e):

@@ -36,6 +36,9 @@ var (
 	isolation   = option{"isolation.level", "read.uncommitted", "read.committed"}
 )
 
+// readMessage is the method of kafka-go that also commits.
+var readMessage = option{name: "ReadMessage"}
+
 // standard has the names of Apache Kafka. A library has these behaviours unless its row replaces them.
 var standard = behaviours{
 	promise.AutoCommit:              does("The client commits by itself what it has handed to your code (enable.auto.commit=true)", autoCommit),
@@ -132,7 +135,7 @@ var libraries = []library{
 		promise.DeliveryTimeout: does("sarama gives a record up after Producer.Retry.Max, and reports that only in Errors() or the result of SendMessage", option{name: "Producer.Retry.Max"}),
 	}},
 	{`kafka-go`, "go", behaviours{
-		promise.AutoCommit:      does("ReadMessage of kafka-go commits a record before your code has finished it (FetchMessage and CommitMessages do not)", option{name: "ReadMessage"}),
+		promise.AutoCommit:      does("ReadMessage of kafka-go commits a record before your code has finished it (FetchMessage and CommitMessages do not)", readMessage),
 		promise.ResetToEnd:      does("kafka-go skips to the end of a partition without a committed offset (StartOffset: LastOffset)", option{"StartOffset", "LastOffset", "FirstOffset"}),
 		promise.WeakAcks:        does("kafka-go does not wait for all in-sync replicas (RequiredAcks is not RequireAll; a Writer has RequireNone by default)", option{"RequiredAcks", "RequireOne|RequireNone|0|1", "RequireAll|-1"}),
 		promise.NoIdempotence:   does("kafka-go retries without sequence numbers (MaxAttempts), and has no idempotent producer"),

@@ -84,7 +84,7 @@ func (w *World) failedRun() *blame.Run {
 	}
 	for _, m := range w.Machines {
 		use := w.Witness.Tap.UseOf(m.Name())
-		x := blame.Machine{Watched: m.Watched(), Clients: append([]string{use.Library}, use.Clients...), Started: m.StartedAt()}
+		x := blame.Machine{Watched: m.Watched(), Clients: append([]string{use.Library}, use.Clients...), Groups: len(use.Groups), Started: m.StartedAt()}
 		if m.Running() {
 			x.HasThread = m.HasThread
 		}
