@@ -19,6 +19,7 @@ import (
 type baseline struct {
 	sample  *Reference
 	results []compare.Result
+	origins compare.Origins
 	model   *compare.Model
 	rest    time.Duration // after the load, until the result is complete
 	chatty  bool
@@ -60,7 +61,10 @@ func (c *Checker) measureBaseline(p *spec.Promise) *baseline {
 		c.refer(Errand{Seed: 2, sends: load.Slowed(sample.sends), rests: rests, chatty: true}),
 		c.refer(Errand{Seed: 1, future: 1, sends: load.Rushed(c.Spec, sample.sends), rests: rests, chatty: true}))
 	b := &baseline{sample: sample, results: lastResults(runs), rest: longestRest}
-	b.model = compare.Learn(p.Rules, b.results)
+	if len(runs) == baselineRuns { // fewer do not show that an id is random
+		b.origins = c.traceOrigins(p, b)
+	}
+	b.model = compare.Learn(p.Rules, b.origins, b.results)
 	b.chatty = slices.ContainsFunc(runs, func(x *Reference) bool { return x.chatty })
 	for i, rest := range rests {
 		if !slices.ContainsFunc(runs, func(x *Reference) bool { return len(b.model.Compare(x.readings[i].Result, x.last().Result)) > 0 }) {
@@ -69,6 +73,27 @@ func (c *Checker) measureBaseline(p *spec.Promise) *baseline {
 		}
 	}
 	return b
+}
+
+// baselineRuns is the number of runs that get the whole sample.
+const baselineRuns = 3
+
+// traceOrigins finds out which fields are generated. If the inputs leave a doubt, a further run gets only the later half of the sample.
+func (c *Checker) traceOrigins(p *spec.Promise, b *baseline) compare.Origins {
+	sample := b.sample
+	origins := compare.Trace(sample.inputs, sample.last().Result, nil)
+	if !compare.Learn(p.Rules, origins, b.results).HasDoubts() {
+		return origins
+	}
+	early := map[int]bool{}
+	for _, s := range sample.sends[:(len(sample.sends)+1)/2] {
+		early[s.Number] = true
+	}
+	thinned := c.refer(Errand{Seed: 1, sends: sample.sends, rests: []time.Duration{longestRest}, chatty: true}.without(early))
+	if thinned.err != nil {
+		return origins
+	}
+	return compare.Trace(sample.inputs, sample.last().Result, thinned.last().Result)
 }
 
 // alike returns a reference, and the others whose load was accepted in the same way.

@@ -10,8 +10,10 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/service/promise"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
+	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
@@ -40,6 +42,7 @@ type Reference struct {
 	before   reading   // the load of a sample
 	readings []reading // for each rest
 	sends    []load.Send
+	inputs   []compare.Row  // of a sample
 	answers  map[int]string // by the number of a unit; see unit.why
 	chatty   bool
 	standstill
@@ -84,6 +87,10 @@ func (c *Checker) Play(e Errand, playSingle func()) *Reference {
 		x.readings = append(x.readings, c.readResult())
 	}
 	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
+	if e.sample {
+		mask := &compare.Mask{Epoch: c.Epoch}
+		x.inputs = xslices.Map(c.traffic.Inputs(), func(in promise.Record) compare.Row { return mask.Row(in.Key, in.Value) })
+	}
 	x.standstill = c.findStandstill(commits, e.rests[len(e.rests)-1])
 	c.effects.WatchCrashes()
 	return x

@@ -79,7 +79,7 @@ func (c *comparer) learnReleases() bool {
 		}
 		c.releases = append(c.releases, x.last().Result)
 	}
-	c.model = compare.Learn(c.promise.Rules, c.base.results, c.releases)
+	c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases)
 	c.Note("after a rollout, same-result compares only what both releases write alike")
 	return true
 }
@@ -157,7 +157,7 @@ func (c *comparer) confirm(waited time.Duration) []compare.Difference {
 		}
 		e.rests, e.chatty = []time.Duration{longestRest}, c.base.chatty
 		runs = append(runs, c.refer(e))
-		c.model = compare.Learn(c.promise.Rules, c.base.results, c.releases, lastResults(alike(runs[0], runs[1:]...)))
+		c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases, lastResults(alike(runs[0], runs[1:]...)))
 		differences = c.compare()
 	}
 	return differences

@@ -34,6 +34,7 @@ type Difference struct {
 // Compare returns the differences between the result of a run with faults and that of one without. A part that only the former has,
 // such as a topic for retries, is none.
 func (m *Model) Compare(got, want Result) (list []Difference) {
+	got, want = m.unmasked(got), m.unmasked(want)
 	for _, p := range Parts(want) {
 		if m.compares(p) {
 			list = append(list, m.differ(p, got[p], want[p], m.fields(p, want[p]), true)...)
@@ -46,6 +47,7 @@ func (m *Model) Compare(got, want Result) (list []Difference) {
 // without these inputs, and most the one with them. It requires the rows of least, in the parts to which the inputs add rows, and
 // in the fields that they do not change.
 func (m *Model) CompareBetween(got, least, most Result) (list []Difference) {
+	got, least, most = m.unmasked(got), m.unmasked(least), m.unmasked(most)
 	for _, p := range Parts(least) {
 		if !m.compares(p) || len(most[p]) <= len(least[p]) {
 			continue

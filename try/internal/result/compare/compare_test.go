@@ -70,12 +70,12 @@ func TestCompare(t *testing.T) {
 		if c.other != "" {
 			group = append(group, table(c.other))
 		}
-		expect(t, name, Learn(c.rules, group).Compare(table(c.got), group[0]), c.want)
+		expect(t, name, Learn(c.rules, nil, group).Compare(table(c.got), group[0]), c.want)
 	}
 }
 
 func TestInputsWithAnUnknownOutcomeMayHaveAnyEffect(t *testing.T) {
-	m := Learn(Rules{})
+	m := Learn(Rules{}, nil)
 	between := func(got, least, most string) []Difference {
 		return m.CompareBetween(table(got), table(least), table(most))
 	}
@@ -95,15 +95,15 @@ func TestLastValuesCountIfTheOthersVary(t *testing.T) {
 		return r
 	}
 	clean := totals("1", "2", "3")
-	m := Learn(Rules{}, []Result{clean, totals("3")})
+	m := Learn(Rules{}, nil, []Result{clean, totals("3")})
 	expect(t, "fewer updates", m.Compare(totals("2", "3"), clean), "")
 	expect(t, "a wrong end", m.Compare(totals("1", "\x00\x00\x00\x04"), clean), "the last values of topic t, the record (key k) has value 4, and 3")
-	added := Learn(Rules{}, []Result{clean, clean}).Compare(totals("1", "1.5", "2.5", "3.5"), clean)
+	added := Learn(Rules{}, nil, []Result{clean, clean}).Compare(totals("1", "1.5", "2.5", "3.5"), clean)
 	expect(t, "an amount that is added twice", added, "has value 3.5, and 3")
 	if excess := added[0].Excess(); excess.FloatString(1) != "0.5" {
 		t.Errorf("the total is too high by %v", excess)
 	}
-	expect(t, "a late repeat", Learn(Rules{}, []Result{clean, clean}).Compare(totals("1", "2", "3", "1"), clean), "")
+	expect(t, "a late repeat", Learn(Rules{}, nil, []Result{clean, clean}).Compare(totals("1", "2", "3", "1"), clean), "")
 	if s := m.Scopes(clean); len(s) != 2 || s[0].LeftOut != nil || !slices.Equal(s[1].LeftOut, []string{ValueField}) || !s[1].Uncounted {
 		t.Errorf("%+v", s)
 	}

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// Mask hides the values that faults may change although all runs without faults agree on them. A sequence has gaps after a
-// rollback, a date changes only at midnight, and a partition moves to another machine.
+// Mask marks the values that faults may change although all runs without faults agree on them. A sequence has gaps after a
+// rollback, a date changes only at midnight, and a partition moves to another machine. It only guesses: a Model takes the mask
+// off an id unless runs show that the field needs it.
 type Mask struct {
 	Epoch    time.Time // the wall clock at the start of the run
 	Machines []string
@@ -31,7 +32,7 @@ var (
 
 	camelHump = regexp.MustCompile(`([a-z\d])([A-Z])`)
 	idName    = regexp.MustCompile(`^\(key\)|(^|[._$-])(o?ids?|[a-z]{3,}id|pk|key|no|nr|number|seq|sequence|serial|ref|reference)(\.(long|int|string))?$`)
-	// bookkeeping matches the fields that tell how the work was done.
+	// bookkeeping matches the fields that may tell how the work was done.
 	bookkeeping = regexp.MustCompile(`(^|[._-])(version|__v|attempts?|retry|retries|tries|(attempt|retry|delivery)_count|redelivered|last_error|` +
 		`offset|partition|lsn|tx_?id|next_val|pid|thread|hostname|locked_by|(duration|elapsed|latency|took)(_[a-z]+)?)$`)
 )
@@ -55,7 +56,7 @@ func (m *Mask) namesID(field string) bool {
 }
 
 func (m *Mask) cell(field string, texts []string) (c cell) {
-	var masked []string
+	var masked, withIDs []string
 	for _, text := range texts {
 		timeless := m.withoutTimes(text)
 		plain := randomID.ReplaceAllString(timeless, "<id>")
@@ -63,10 +64,12 @@ func (m *Mask) cell(field string, texts []string) (c cell) {
 			plain = withoutNumbers(plain)
 		}
 		c.hasID = c.hasID || plain != timeless
-		masked = append(masked, rounded(plain))
+		masked, withIDs = append(masked, rounded(plain)), append(withIDs, rounded(timeless))
 	}
 	slices.Sort(masked)
 	slices.Sort(texts)
+	slices.Sort(withIDs)
+	c.withIDs = strings.Join(withIDs, ", ")
 	c.raw, c.masked = strings.Join(texts, ", "), strings.Join(masked, ", ")
 	return c
 }

@@ -46,31 +46,54 @@ type variation struct {
 	fields   []string
 	counts   bool // of the rows that are alike
 	presence bool // of any row
+
+	bare     unmasking
+	doubtful []string // see HasDoubts
 }
 
 // Learn returns the model of groups of results. The runs of a group have had the same load, and no faults.
-func Learn(rules Rules, groups ...[]Result) *Model {
+func Learn(rules Rules, origins Origins, groups ...[]Result) *Model {
 	m := &Model{rules, map[Part]variation{}}
 	for _, p := range Parts(slices.Concat(groups...)...) {
-		var v variation
-		var pairs [][2][]Row
-		var all []Row
-		for _, group := range groups {
-			for _, other := range group {
-				a, b := group[0][p], other[p]
-				v.counts, v.presence = v.counts || len(a) != len(b), v.presence || (len(a) == 0) != (len(b) == 0)
-				pairs, all = append(pairs, [2][]Row{a, b}), append(all, b...)
-			}
-		}
-		_, v.fields = choose(m.fields(p, all), func(fields []string) bool {
-			return !hasSequence(all, fields[len(fields)-1]) && !slices.ContainsFunc(pairs, func(pair [2][]Row) bool {
-				a, b := classify(pair[0], fields), classify(pair[1], fields)
-				return len(a.beyond(b, !v.counts))+len(b.beyond(a, !v.counts)) > 0
-			})
-		})
-		m.varies[p] = v
+		m.varies[p] = m.learn(p, origins[p], groups)
 	}
 	return m
+}
+
+func (m *Model) learn(p Part, origins map[string]origin, groups [][]Result) variation {
+	v := variation{bare: unmasking{}}
+	var pairs [][2][]Row
+	var all []Row
+	for _, group := range groups {
+		for _, other := range group {
+			a, b := group[0][p], other[p]
+			v.counts, v.presence = v.counts || len(a) != len(b), v.presence || (len(a) == 0) != (len(b) == 0)
+			pairs, all = append(pairs, [2][]Row{a, b}), append(all, b...)
+		}
+	}
+	agree := func(fields []string, bare unmasking) bool {
+		return !slices.ContainsFunc(pairs, func(pair [2][]Row) bool {
+			a, b := classify(bare.of(pair[0]), fields), classify(bare.of(pair[1]), fields)
+			return len(a.beyond(b, !v.counts))+len(b.beyond(a, !v.counts)) > 0
+		})
+	}
+	var kept []string
+	kept, v.fields = choose(m.fields(p, all), func(fields []string) bool { return !hasSequence(all, fields[len(fields)-1]) && agree(fields, nil) })
+	for _, f := range m.wanted(p, all) {
+		from, bare := origins[f], maps.Clone(v.bare)
+		bare[f] = from
+		hasCopiedTime := from == copied && slices.ContainsFunc(all, func(r Row) bool { return strings.Contains(r[f].masked, "<time>") })
+		switch {
+		case from == counted || !looksGenerated(all, f) && !hasCopiedTime:
+		case !agree(append(slices.Clip(kept), f), bare):
+		case from == unknown:
+			v.doubtful = append(v.doubtful, f)
+		default:
+			v.bare, kept = bare, append(kept, f)
+		}
+	}
+	v.fields = slices.DeleteFunc(v.fields, v.bare.has)
+	return v
 }
 
 // choose keeps each field that fits together with those before it. A field alone says too little: the ranks 1 to 10 are in each
@@ -86,14 +109,23 @@ func choose(fields []string, fit func([]string) bool) (kept, left []string) {
 	return kept, left
 }
 
-// fields returns the fields of some rows that are compared. Those that identify a row best come first.
-func (m *Model) fields(p Part, rows []Row) []string {
+// wanted returns the fields of some rows that are compared unless they vary. Those that identify a row best come first.
+func (m *Model) wanted(p Part, rows []Row) []string {
 	all := fieldsOf(rows)
 	isChange := slices.Contains(all, "source.connector") // after a crash Debezium may read a row in a snapshot
-	fields := slices.DeleteFunc(all, func(f string) bool {
-		return m.rules.ignores(p, f) || slices.Contains(m.varies[p].fields, f) || bookkeeping.MatchString(snakeCase(f)) ||
-			isChange && (f == "op" || strings.HasPrefix(f, "source."))
-	})
+	return ranked(slices.DeleteFunc(all, func(f string) bool {
+		return m.rules.ignores(p, f) || isChange && (f == "op" || strings.HasPrefix(f, "source."))
+	}), rows)
+}
+
+// fields returns those of them in which a difference is a failure.
+func (m *Model) fields(p Part, rows []Row) []string {
+	v := m.varies[p]
+	return slices.DeleteFunc(m.wanted(p, rows), func(f string) bool { return slices.Contains(v.fields, f) || isBookkeeping(f) && !v.bare.has(f) })
+}
+
+// ranked sorts fields by how well they identify a row.
+func ranked(fields []string, rows []Row) []string {
 	rank := map[string]int{}
 	for _, f := range fields {
 		rank[f] = distinct(rows, f)
@@ -183,13 +215,18 @@ type Scope struct {
 // Scopes describes a comparison with a result.
 func (m *Model) Scopes(want Result) (list []Scope) {
 	for _, p := range Parts(want) {
-		rows := want[p]
+		rows := m.varies[p].bare.of(want[p])
 		s := Scope{Part: p, Compared: m.fields(p, rows), Uncounted: m.varies[p].counts}
 		s.Skipped = !m.compares(p) || s.Uncounted && len(s.Compared) == 0
 		for _, f := range fieldsOf(rows) {
+			if slices.Contains(m.varies[p].doubtful, f) { // Doubts compares it
+				continue
+			}
 			if !slices.Contains(s.Compared, f) {
 				s.LeftOut = append(s.LeftOut, f)
-			} else if slices.ContainsFunc(rows, func(r Row) bool { return r[f].hasID || strings.Contains(r[f].masked, "<time>") }) {
+			} else if slices.ContainsFunc(rows, func(r Row) bool {
+				return r[f].hasID && !m.varies[p].bare.has(f) || strings.Contains(r[f].masked, "<time>")
+			}) {
 				s.Masked = append(s.Masked, f)
 			}
 		}

@@ -6,6 +6,7 @@ import "slices"
 // the one with ordinary inputs in their place. It requires the rows that both have, except those with one of some words, such as the
 // keys of these inputs.
 func (m *Model) CompareOthers(got, without, with Result, words []string) (list []Difference) {
+	got, without, with = m.unmasked(got), m.unmasked(without), m.unmasked(with)
 	named := func(r Row) bool {
 		return slices.ContainsFunc(fieldsOf([]Row{r}), func(f string) bool {
 			return slices.ContainsFunc(Words(r[f].raw), func(w string) bool { return slices.Contains(words, w) })

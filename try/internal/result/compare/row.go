@@ -50,7 +50,8 @@ type Row map[string]cell
 
 type cell struct {
 	raw, masked string
-	hasID       bool // masked lacks an id that may be generated
+	withIDs     string // only times and machines are masked
+	hasID       bool   // masked lacks an id that may be generated
 }
 
 // KeyField has the key of a record, and ValueField a value that is no JSON object.
