@@ -28,7 +28,7 @@ type Result struct {
 	// Outlasted, unless it is "", says that a fault has lasted up to its limit, so a later reaction was not tried.
 	Outlasted string `json:"outlasted,omitempty"`
 
-	Why string `json:"why,omitempty"` // it was not reached, or the first line of a warning
+	Why string `json:"why,omitempty"` // it was not reached or checked, or the first line of a warning
 	// Story and Replay are the rest of a warning.
 	Story  string `json:"story,omitempty"`
 	Replay string `json:"replay,omitempty"`
@@ -37,6 +37,7 @@ type Result struct {
 // The values of Result.Result.
 const (
 	Occurred   = "occurred"
+	Unchecked  = "unchecked" // it has occurred, but no promise was checked in it
 	NotReached = "not reached"
 	NotTried   = "not tried"
 	Failed     = "failed"
@@ -74,7 +75,7 @@ func (c Coverage) Gap() string {
 	switch {
 	case c.Tried() == 0:
 		return "no situation was tried, because none of those selected fits the services"
-	case len(c.With(Occurred)) == 0:
+	case len(c.With(Occurred))+len(c.With(Unchecked)) == 0:
 		return fmt.Sprintf("no situation has occurred, of %d that were tried", c.Tried())
 	}
 	return ""
@@ -87,13 +88,14 @@ type Tally struct {
 	Failed     int    `json:"failed"`
 	NotReached int    `json:"notReached"`
 	NotTried   int    `json:"notTried"`
+	Unchecked  int    `json:"unchecked,omitempty"`
 }
 
 // Tallies returns one for each family.
 func (c Coverage) Tallies() []Tally {
 	return xslices.Map(Families, func(f Family) Tally {
 		own := c.In(f)
-		return Tally{f, len(own.With(Occurred)), len(own.With(Failed)), len(own.With(NotReached)), len(own.With(NotTried))}
+		return Tally{f, len(own.With(Occurred)), len(own.With(Failed)), len(own.With(NotReached)), len(own.With(NotTried)), len(own.With(Unchecked))}
 	})
 }
 
@@ -122,6 +124,9 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		}
 		if n := len(c.With(NotReached)); n > 0 {
 			others += fmt.Sprintf("; %d did not happen as planned", n)
+		}
+		if n := len(c.With(Unchecked)); n > 0 {
+			others += fmt.Sprintf("; in %d no promise could be checked", n)
 		}
 		line("covered", "%d of %d situations occurred and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
 	}

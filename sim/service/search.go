@@ -170,14 +170,20 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 	}
 }
 
+// Unchecked follows Passed if the run has checked no promise.
+func (s *Search) Unchecked(x Situation, why string) {
+	if r := s.Coverage.Of(x); r != nil && r.Result == Occurred {
+		r.Result, r.Why = Unchecked, why
+	}
+}
+
 // Failed notes a run that has failed. A situation that is not required gets no other report, so its result keeps the text of
 // the failure and the replay line.
-func (s *Search) Failed(x Situation, failure, replay string) {
+func (s *Search) Failed(x Situation, headline, story, replay string) {
 	s.admit([]Situation{x})
 	r := s.Coverage.Of(x)
 	r.Faults, r.Result, r.Why = x.Round.String(), Failed, ""
 	if !s.Selection.Requires(x) {
-		r.Why, r.Story, _ = strings.Cut(failure, "\n")
-		r.Replay = replay
+		r.Why, r.Story, r.Replay = headline, strings.TrimPrefix(story, "\n"), replay
 	}
 }

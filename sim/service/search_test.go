@@ -17,7 +17,7 @@ func TestASearchTriesAgainWhatItHasNotReached(t *testing.T) {
 			switch f := x.Round[0]; {
 			case stage.Optional && x.Advisory:
 				odd++
-				s.Failed(x, "it crashes", "simrun try")
+				s.Failed(x, "it crashes", "", "simrun try")
 			case stage.Optional || x.Advisory:
 				t.Errorf("%s is in the wrong stage", x.Name)
 			case missed.Name == "":

@@ -100,7 +100,8 @@ func (s *situationSearch) inputOf(x service.Situation) input {
 		case o.skipped || o.key() == clientLock:
 			s.Passed(x, "its run was skipped", nil)
 		case o.key() != "":
-			s.Failed(x, o.fails[0].text, s.r.line(in.replay))
+			headline, story, _ := strings.Cut(o.fails[0].text, "\n") // a test may fail with any message
+			s.Failed(x, headline, story, s.r.line(in.replay))
 			s.r.over = s.r.over || s.Selection.Requires(x)
 			return s.Selection.Requires(x)
 		default:

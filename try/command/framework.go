@@ -95,7 +95,7 @@ func (f *frameworkTest) conclude(rep *report.Report, dir string) {
 	case f.name == "":
 		return
 	case f.replayed && rep.Verdict == report.Pass:
-		rep.Shortfalls = append(rep.Shortfalls, replayVariable+" has limited the trial to one run")
+		rep.LeaveOut(replayVariable + " has limited the trial to one run")
 	case !f.replayed && os.Getenv(replayVariable) != "":
 		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
 	}

@@ -116,8 +116,8 @@ func (s *Story) Steps() []explain.Step {
 	return xslices.Map(s.Events, func(e Event) explain.Step { return explain.Step{At: clock.Instant(e.At), Text: e.Text, Wrong: e.Wrong} })
 }
 
-// text returns the lines of the story. Each one begins with a line feed.
-func (s *Story) text() string {
+// Details returns the lines of the story. Each one begins with a line feed.
+func (s *Story) Details() string {
 	var b strings.Builder
 	write := func(prefix string, lines ...string) {
 		for _, line := range lines {
@@ -152,5 +152,5 @@ func Steps(steps []explain.Step) string {
 	for _, x := range steps {
 		s.Add(Event{At: time.Duration(x.At), Text: strings.TrimSuffix(x.Text, ".")})
 	}
-	return s.text()
+	return s.Details()
 }

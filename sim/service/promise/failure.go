@@ -65,7 +65,7 @@ func advise(cause Cause, machine, format string, args ...any) Advice {
 }
 
 // Text returns the headline and the story, as reports print them.
-func (f *Failure) Text() string { return f.Headline + f.Story.text() }
+func (f *Failure) Text() string { return f.Headline + f.Details() }
 
 // Should returns the advice as reports print it, or "".
 func (f *Failure) Should() string { return f.Advice.Text + f.Advice.guess }

@@ -1,5 +1,5 @@
 // Package effect follows each acknowledged record of a run to its effects: records, calls of the endpoint, lines and rows. It
-// waits for them, and checks the promises about them.
+// waits for them, and hands them to the checkers.
 //
 // A record counts as lost only when nothing has moved for longer than all timeouts that the clients have announced.
 //

@@ -62,7 +62,7 @@ func (e *endpoint) refuse(class, status string) (end func()) {
 
 func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(http.Handler)) {
 	t := e.t
-	t.At(t.Now()+t.Spec.Takes, func() {
+	t.w.At(t.w.Now()+t.w.Spec.Takes, func() {
 		result, call := refusal{status: http.StatusOK, afterEffect: true}, q.RequestURI+" "+string(body)
 		for _, x := range slices.Backward(e.refusals) {
 			x.call = cmp.Or(x.call, call)
@@ -72,14 +72,14 @@ func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(
 		}
 		key := q.Header.Get("Idempotency-Key")
 		effect := result.afterEffect && (key == "" || !e.keys[q.URL.Path+" "+key])
-		e.calls = append(e.calls, endpointCall{promise.Call{At: t.Now(), Machine: from, Status: result.status, Key: key, Effect: effect}, q.URL.Path, targetOf(q),
+		e.calls = append(e.calls, endpointCall{promise.Call{At: t.w.Now(), Machine: from, Status: result.status, Key: key, Effect: effect}, q.URL.Path, targetOf(q),
 			string(body)})
 		if effect {
 			e.keys[q.URL.Path+" "+key] = true
 			t.called(from, q, body)
 		}
 		if result.status == 0 {
-			t.CallsHangUntil = t.Now() + longestCall
+			t.CallsHangUntil = t.w.Now() + longestCall
 			return
 		}
 		reply(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

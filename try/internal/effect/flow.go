@@ -34,8 +34,6 @@ type flow struct {
 	unmatched []sighting // that have the id of no record
 	printed   int        // what the lines that are effects cost, in bytes
 	log       promise.Log
-
-	checkedRounds int // that have had no fault of Unless
 }
 
 // sighting is something that a service has done. It is an effect of the records whose ids it has.
@@ -87,10 +85,10 @@ func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
 	f.printed += len(text) + lineCost
 	if f.printed <= mostLineBytes {
 		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine})
-	} else if !t.Over() {
-		t.Err = fmt.Errorf("the lines that match %q have more than %d MiB (at %s), which is the limit of a promise. %s may print in an endless loop; "+
-			"if not, select the id with a group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine)
-		t.Programs.Interrupt()
+	} else if !t.w.Over() {
+		t.w.Abort(fmt.Errorf("the lines that match %q have more than %d MiB (at %s), which is the limit of a promise. %s may print in an endless loop; "+
+			"if not, select the id with a group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine))
+		t.w.Programs.Interrupt()
 	}
 }
 
@@ -108,8 +106,8 @@ func (t *Tracker) called(from string, q *http.Request, body []byte) {
 	for name, values := range q.Header {
 		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
 	}
-	call := promise.Text(t.Now(), targetOf(q), string(body), headers)
-	if t.Spec.Promised(spec.ResultKinds...) {
+	call := promise.Text(t.w.Now(), targetOf(q), string(body), headers)
+	if t.w.Spec.Promised(spec.ResultKinds...) {
 		t.Outputs.Calls = append(t.Outputs.Calls, call)
 	}
 	for _, f := range t.flows {
@@ -203,20 +201,20 @@ func (t *Tracker) query() error {
 			}
 			results[key] = rows
 		}
-		f.setRows(t.Now(), results[key])
+		f.setRows(t.w.Now(), results[key])
 	}
 	return nil
 }
 
 func (t *Tracker) rows(f *flow) (rows []string, err error) {
-	for _, m := range t.Services[f.On].Machines() {
+	for _, m := range t.w.Services[f.On].Machines() {
 		if !m.Ready() {
 			return nil, fmt.Errorf("%s is not ready", m.Name())
 		}
 		done := false
-		t.Waits = "waits for the rows of " + f.Rows[0]
-		m.Exec(t.Spec.Expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
-		if !t.Await(world.LongestQuery, func() bool { return done }) {
+		t.w.TellWait("waits for the rows of " + f.Rows[0])
+		m.Exec(t.w.Spec.Expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
+		if !t.w.Await(world.LongestQuery, func() bool { return done }) {
 			return nil, fmt.Errorf("%s has not ended within %v", f.Rows[0], world.LongestQuery)
 		} else if err != nil {
 			return nil, err

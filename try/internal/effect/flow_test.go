@@ -17,7 +17,7 @@ import (
 // following returns a tracker without a world that follows some promises. Each topic of theirs has a load.
 func following(promises ...*spec.Promise) *Tracker {
 	s := &spec.Spec{Promises: promises}
-	r := &Tracker{World: &world.World{Config: world.Config{Spec: s}}, traffic: &load.Traffic{Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}}}
+	r := &Tracker{w: &world.World{Config: world.Config{Spec: s}}, traffic: &load.Traffic{Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}}}
 	for _, p := range promises {
 		s.Loads = append(s.Loads, &spec.Load{Topic: p.From, OwnKeys: true})
 		r.flows = append(r.flows, newFlow(s, p))
@@ -95,7 +95,7 @@ func TestEffectsWithoutARecordAreCounted(t *testing.T) {
 	if n != 3 || len(notes) != 1 || !strings.HasPrefix(notes[0], "3 effects in out belong to no record") || !strings.Contains(notes[0], `key "ghost"`) {
 		t.Errorf("%d: %q", n, notes)
 	}
-	r.Spec.Loads = append(r.Spec.Loads, &spec.Load{Topic: "without-promise"})
+	r.w.Spec.Loads = append(r.w.Spec.Loads, &spec.Load{Topic: "without-promise"})
 	if n, notes := r.strays(); n != 2 {
 		t.Errorf("with a load that no promise follows, %d: %q", n, notes)
 	}

@@ -18,12 +18,12 @@ type outputs struct {
 
 // followTopics begins to read the topics that services have begun to write. Later, compaction could have removed records.
 func (t *Tracker) followTopics() {
-	if !t.Spec.Promised(spec.ResultKinds...) {
+	if !t.w.Spec.Promised(spec.ResultKinds...) {
 		return
 	}
-	o, all := &t.Outputs, t.Witness.Tap.SentBatches()
+	o, all := &t.Outputs, t.w.Witness.Tap.SentBatches()
 	for _, b := range all[o.batches:] {
-		if !slices.Contains(o.Topics, b.Topic) && t.Machine(b.Machine) != nil && !t.Spec.IsOfFramework(b.Topic) {
+		if !slices.Contains(o.Topics, b.Topic) && t.w.Machine(b.Machine) != nil && !t.w.Spec.IsOfFramework(b.Topic) {
 			o.Topics = append(o.Topics, b.Topic)
 			t.reader.Add(b.Topic)
 		}
@@ -33,7 +33,7 @@ func (t *Tracker) followTopics() {
 }
 
 func (t *Tracker) keepRecord(x promise.Record) {
-	if o := &t.Outputs; t.Spec.Promised(spec.ResultKinds...) {
+	if o := &t.Outputs; t.w.Spec.Promised(spec.ResultKinds...) {
 		if o.Records == nil {
 			o.Records = map[string]promise.Records{}
 		}
@@ -43,7 +43,7 @@ func (t *Tracker) keepRecord(x promise.Record) {
 
 // LastOutput returns when the services have last done something that Trial sees without a query.
 func (t *Tracker) LastOutput() time.Duration {
-	last := t.Witness.Tap.LastMove()
+	last := t.w.Witness.Tap.LastMove()
 	if calls := t.Outputs.Calls; len(calls) > 0 {
 		last = max(last, calls[len(calls)-1].At)
 	}

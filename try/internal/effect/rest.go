@@ -5,20 +5,23 @@ import (
 	"time"
 
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 // CheckRest checks that the services come to rest without faults. Without such a promise, it ends a wait only if no record gets its
 // effect any more.
-func (t *Tracker) CheckRest() {
-	for _, kind := range []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing} {
-		if t.Spec.Promised(kind) {
-			t.checkRest(kind, t.Calmed)
+func (t *Tracker) CheckRest() (v verdict.Ruling) {
+	for _, kind := range checker.RestKinds {
+		if t.w.Spec.Promised(kind) {
+			v.Add(checker.Rest(t.Observe(), kind, t.w.Calmed()))
 		} else if !t.tolerates() {
-			t.checkRest(kind, max(t.Calmed, t.Progress, t.Begins[len(t.Begins)-1]))
+			v.Add(checker.Rest(t.Observe(), kind, max(t.w.Calmed(), t.progress, t.w.Began(t.w.Round()))))
 		}
 	}
+	return v
 }
 
 // podCrashes is enough for six crashes with the longest back-off of the kubelet.
@@ -26,46 +29,28 @@ const podCrashes = 30 * time.Minute
 
 // WatchCrashes ends each run that has had crashes. It waits until they have stopped, and fails if they do not. Crashes in the first
 // minute after the faults do not count, because a correct service may exit until its dependencies have recovered.
-func (t *Tracker) WatchCrashes() {
-	if t.Spec.AllowsCrashLoops || t.lastCrash() < t.Begins[0] {
-		return
+func (t *Tracker) WatchCrashes() (v verdict.Ruling) {
+	if t.w.Spec.AllowsCrashLoops || t.lastCrash() < t.w.Began(0) {
+		return v
 	}
-	t.Waits = "watches for further crashes"
+	t.w.TellWait("watches for further crashes")
 	limit := longestBacklog + promise.RestTime
-	if slices.ContainsFunc(t.Spec.Services, (*spec.Service).IsPod) {
+	if slices.ContainsFunc(t.w.Spec.Services, (*spec.Service).IsPod) {
 		limit += podCrashes
 	}
-	t.Await(limit, func() bool {
-		t.checkRest(promise.NoCrashLoop, max(t.Calmed, t.Begins[0])+world.SettleLimit)
-		return t.Rests() || t.Now() > t.lastCrash()+promise.RestTime
+	t.w.Await(limit, func() bool {
+		v.Add(checker.Rest(t.Observe(), promise.NoCrashLoop, max(t.w.Calmed(), t.w.Began(0))+world.SettleLimit))
+		return v.Failed() || t.w.Rests() || t.w.Now() > t.lastCrash()+promise.RestTime
 	})
-	t.Waits = ""
+	t.w.TellWait("")
+	return v
 }
 
 // lastCrash returns when a program has last failed by itself, or 0. A pod counts until its back-off and its probe have recovered.
 func (t *Tracker) lastCrash() (at time.Duration) {
-	at = t.Programs.Unsettled()
-	for _, c := range t.Crashes() {
+	at = t.w.Programs.Unsettled()
+	for _, c := range t.w.Crashes() {
 		at = max(at, c.At)
 	}
 	return at
-}
-
-func (t *Tracker) checkRest(kind promise.Kind, since time.Duration) {
-	var f *promise.Failure
-	if kind == promise.NoEndlessRebalancing {
-		f = t.Witness.EndlessRebalancing(spec.Name(kind), since, len(t.Machines))
-	} else if !t.Spec.AllowsCrashLoops {
-		f = promise.CrashLoop(spec.Name(kind), t.Crashes(), since)
-	}
-	if f == nil || t.Over() {
-		return
-	}
-	if repeated := t.Witness.RepeatedError([]string{f.Replica}, since); repeated != "" {
-		f.Facts = append(f.Facts, repeated)
-	}
-	if kind == promise.NoCrashLoop && !t.Spec.Promised(kind) {
-		t.Note("each trial checks for crash loops; no-crash-loop: false in the promises of a file, or --promise no-crash-loop=false, turns that off")
-	}
-	t.FailReplica(f)
 }

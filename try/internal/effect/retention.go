@@ -23,13 +23,13 @@ const recovery = time.Minute
 
 // followRetention ends the wait for the effects of such records.
 func (t *Tracker) followRetention() {
-	e, all := &t.expiry, t.Witness.Deletions()
+	e, all := &t.expiry, t.w.Witness.Deletions()
 	during := xslices.Filter(all[e.seen:], func(d promise.Deletion) bool {
-		return t.Rounds > 0 && len(t.Faults) > 0 && t.Begins[t.Rounds] <= d.At && d.At <= t.Injector.Until+recovery
+		return t.w.Round() > 0 && len(t.w.Faults()) > 0 && t.w.Began(t.w.Round()) <= d.At && d.At <= t.w.Injector.Until+recovery
 	})
 	e.seen = len(all)
 	if len(during) > 0 {
-		t.addExpired(t.Witness.Unfinished(t.traffic.EverySent(), during))
+		t.addExpired(t.w.Witness.Unfinished(t.traffic.EverySent(), during))
 	}
 	for _, f := range t.flows {
 		for _, x := range e.records {
@@ -57,7 +57,7 @@ func (t *Tracker) addExpired(records promise.Records) {
 			continue
 		}
 		e.records, e.places[promise.Place(x)] = append(e.records, x), true
-		if x.Key != "" && !slices.ContainsFunc(t.Spec.Loads, func(l *spec.Load) bool { return l.Topic == x.Topic }) {
+		if x.Key != "" && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == x.Topic }) {
 			e.keys[x.Key] = true
 		}
 	}

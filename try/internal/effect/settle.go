@@ -11,44 +11,47 @@ import (
 	"trial/internal/wiretap"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 // Settle waits until all records have their effects, or until none can come any more. If thorough is set, it also waits for
 // repetitions.
-func (t *Tracker) Settle(thorough bool) {
-	begun, recovered := t.Now(), time.Duration(0)
+func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
+	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
 	q := querying{every: 2 * time.Second}
-	defer func() { t.Waits = "" }()
-	for ; !t.Over(); t.Sleep(2 * world.Tick) {
+	defer t.w.TellWait("")
+	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
-		now, missing := t.Now(), t.Update()
-		if recovered == 0 && (t.Live.Ready() && t.Ready() || now > begun+world.StartLimit) {
+		now, missing := t.w.Now(), t.Update()
+		if recovered == 0 && (t.w.Live.Ready() && t.w.Ready() || now > begun+world.StartLimit) {
 			recovered = now
-			t.Witness.Calmed(now)
+			t.w.Witness.Calmed(now)
 		}
-		t.CheckStarts()
-		t.CheckRest()
-		t.checkDeadlines()
-		t.Waits = t.awaited(recovered > 0)
+		t.w.CheckStarts(t.progress > 0)
+		v.Add(t.eachFlow(t.CheckRest(), t.checkDeadline))
+		if v.Failed() {
+			return v
+		}
+		t.w.TellWait(t.awaited(recovered > 0))
 		if recovered == 0 || t.traffic.Pending() > 0 {
 			continue
 		}
-		settled := t.Witness.Settled(now)
-		wait := rounds.Wait{Witness: t.Witness, Active: t.Progress, Progress: max(t.Progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.Waiting.Hasty() || t.tolerates(),
-			Limit: t.Waiting.Limit}
+		settled := t.w.Witness.Settled(now)
+		wait := rounds.Wait{Witness: t.w.Witness, Active: t.progress, Progress: max(t.progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.w.Waiting.Hasty() || t.tolerates(),
+			Limit: t.w.Waiting.Limit}
 		if missing > 0 {
-			wait.Active = max(wait.Active, t.CallsHangUntil, t.Programs.Unsettled())
+			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
 		}
-		if t.Waiting.Haste == world.HasteIfCommitted && missing > 0 && now >= max(t.Progress, asked)+Silence {
+		if t.w.Waiting.Haste == world.HasteIfCommitted && missing > 0 && now >= max(t.progress, asked)+Silence {
 			asked, certain = now, t.committedPast()
 		}
-		early := certain && asked > t.Progress && !wait.Hasty
+		early := certain && asked > t.progress && !wait.Hasty
 		wait.Hasty = wait.Hasty || early
 		last, end := wait.End(now, missing == 0)
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
-			t.Waits += fmt.Sprintf("; the timeouts of the clients allow %v more, and the promise within sets a limit", (end - now).Round(time.Minute))
+			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; the timeouts of the clients allow %v more, and the promise within sets a limit", (end-now).Round(time.Minute)))
 		}
 		waited := now >= end
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
@@ -56,14 +59,16 @@ func (t *Tracker) Settle(thorough bool) {
 			missing = t.Update()
 		}
 		if q.err == nil && complete() {
-			return
+			return v
 		} else if waited && q.err != nil {
-			t.Broken(nil, "the command for the rows has failed: %v", q.err)
-		} else if waited && t.Progress <= now {
-			t.Unconfirmed = t.Unconfirmed || early
-			return
+			v.Failure = verdict.NotWorking(nil, "the command for the rows has failed: %v", q.err)
+			return v
+		} else if waited && t.progress <= now {
+			v.Unconfirmed = early
+			return v
 		}
 	}
+	return v
 }
 
 // committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
@@ -74,7 +79,7 @@ func (t *Tracker) committedPast() bool {
 			if !f.missing[f.by.ID(x)] {
 				continue
 			}
-			offsets := slices.Collect(maps.Values(t.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition})))
+			offsets := slices.Collect(maps.Values(t.w.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition})))
 			if len(offsets) == 0 || slices.Min(offsets) <= x.Offset {
 				return false
 			}
@@ -92,7 +97,7 @@ func (t *Tracker) awaited(recovered bool) string {
 		}
 	}
 	switch open := t.traffic.Pending(); {
-	case !recovered && !t.Ready():
+	case !recovered && !t.w.Ready():
 		return "" // publish names the machine
 	case !recovered:
 		return "waits until the brokers have recovered"
@@ -131,7 +136,7 @@ func (q *querying) due(t *Tracker, now, lastMove time.Duration, needed bool) boo
 
 // Watch lets time pass, and follows the outputs.
 func (t *Tracker) Watch(d time.Duration) {
-	t.Await(d, func() bool {
+	t.w.Await(d, func() bool {
 		t.Update()
 		return false
 	})
@@ -142,8 +147,8 @@ const Silence, longestBacklog = 6 * time.Second, 10 * time.Minute
 
 // AwaitSilence waits until the services have no backlog.
 func (t *Tracker) AwaitSilence() {
-	t.Await(longestBacklog, func() bool {
+	t.w.Await(longestBacklog, func() bool {
 		t.Update()
-		return t.Now() >= t.LastOutput()+Silence
+		return t.w.Now() >= t.LastOutput()+Silence
 	})
 }

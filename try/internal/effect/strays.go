@@ -32,7 +32,7 @@ func (t *Tracker) strays() (total int, notes []string) {
 		}
 		total += len(own)
 		notes = append(notes, fmt.Sprintf("%s in %s %s to no record that was sent. The first is at %s of seed %d%s", phrase.Count(len(own), "effect"), f.Target(), verb,
-			promise.When(x.At), t.Seed, promise.Content(t.Spec.Hide(x.Key), t.Spec.Hide(x.Value))))
+			promise.When(x.At), t.w.Seed, promise.Content(t.w.Spec.Hide(x.Key), t.w.Spec.Hide(x.Value))))
 	}
 	return total, notes
 }
@@ -48,7 +48,7 @@ func (t *Tracker) belongs(to *flow, x promise.Record) bool {
 			followed = append(followed, f.From)
 		}
 	}
-	if !slices.ContainsFunc(t.Spec.Loads, func(l *spec.Load) bool { return !slices.Contains(followed, l.Source()) }) {
+	if !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return !slices.Contains(followed, l.Source()) }) {
 		return false
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(spec.GeneratedID.FindString(x.Key+" "+x.Value), "rec-"))

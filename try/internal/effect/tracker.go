@@ -15,43 +15,38 @@ import (
 	"trial/try/internal/world"
 )
 
-// Tracker follows the records of a run to their effects, and checks the promises about those.
+// Tracker follows the records of a run to their effects, and hands them to the checkers.
 type Tracker struct {
-	*world.World
+	w       *world.World
 	traffic *load.Traffic
 	flows   []*flow
 	Outputs outputs
-	Uses    Uses
 
 	reader         *promise.Reader
 	endpoint       endpoint
-	CallsHangUntil time.Duration  // when the last call without a response should have timed out
-	lastRoundWith  map[string]int // by kind and family of faults
-	excused        string         // see Totals
+	CallsHangUntil time.Duration // when the last call without a response should have timed out
+	progress       time.Duration // when a record last got its effect
+	excused        string        // see Totals
 	expiry         expiry
 }
 
 // New adds the endpoint to a world. Follow comes next.
 func New(w *world.World) (*Tracker, error) {
-	t := &Tracker{World: w, lastRoundWith: map[string]int{}}
+	t := &Tracker{w: w}
 	t.endpoint = endpoint{t: t, keys: map[string]bool{}}
 	return t, w.Serve(spec.EndpointNode, spec.EndpointPort, t.endpoint.handle, t.endpoint.refuse)
 }
 
 // Follow begins to read the effects of what the loads send.
 func (t *Tracker) Follow(sent *load.Traffic) (err error) {
-	t.traffic, sent.OnIncomplete, t.Programs.OnLine, t.Programs.OnOverdue = sent, t.exempt, t.printed, t.overdue
-	t.reader, err = promise.NewReader(t.Stage, spec.ReaderNode, func(x promise.Record) { t.read(t.Decoded(x)) })
+	t.traffic, sent.OnIncomplete, t.w.Programs.OnLine = sent, t.exempt, t.printed
+	t.reader, err = promise.NewReader(t.w.Stage, spec.ReaderNode, func(x promise.Record) { t.read(t.w.Decoded(x)) })
 	if err != nil {
 		return err
 	}
-	t.OnJump = func() { // a round can begin a topic or a partition, and retention must not empty it unread
-		t.followTopics()
-		t.reader.Refresh()
-	}
-	for _, p := range t.Spec.Promises {
+	for _, p := range t.w.Spec.Promises {
 		if spec.HasEffects(p.Kind) {
-			t.flows = append(t.flows, newFlow(t.Spec, p))
+			t.flows = append(t.flows, newFlow(t.w.Spec, p))
 			t.reader.Add(p.Topic)
 			t.reader.Add(p.DeadLetter)
 			for _, e := range p.Ends {
@@ -88,13 +83,11 @@ func (t *Tracker) Requests(class string) int {
 	if slices.Contains(service.CallClasses, class) {
 		return len(t.endpoint.calls)
 	}
-	return rounds.SentRequests(t.Witness.Tap, xslices.Map(t.Machines, (*program.Machine).Name), class)
+	return rounds.SentRequests(t.w.Witness.Tap, xslices.Map(t.w.Machines, (*program.Machine).Name), class)
 }
 
-// Totals says how much of a run the promises have checked.
+// Totals says what a run has shown beside its promises.
 type Totals struct {
-	Exempt     []ExemptCount // for each promise with exceptions
-	Uses       Uses
 	Strays     int
 	StrayNotes []string
 	Misplaced  []string // see promise.Witness.Misplaced
@@ -104,12 +97,12 @@ type Totals struct {
 
 // Totals returns those of the run so far.
 func (t *Tracker) Totals() Totals {
-	all := Totals{Exempt: t.countExempt(), Uses: t.Uses, Excused: t.excused, Expired: t.expiry.note()}
-	if t.Err == nil && (t.Failure == nil || t.Failure.Promise != "") {
+	all := Totals{Excused: t.excused, Expired: t.expiry.note()}
+	if o := t.w.Outcome(); o.Err == nil && (o.Failure == nil || o.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
 	}
-	if len(t.Faults) > 0 && len(t.traffic.Grown) == 0 && !t.traffic.Placed && !t.Waiting.Hasty() { // an output may follow the partition of its input
-		all.Misplaced = t.Witness.Misplaced(time.Duration(t.Faults[0].At))
+	if len(t.w.Faults()) > 0 && len(t.traffic.Grown) == 0 && !t.traffic.Placed && !t.w.Waiting.Hasty() { // an output may follow the partition of its input
+		all.Misplaced = t.w.Witness.Misplaced(time.Duration(t.w.Faults()[0].At))
 	}
 	return all
 }
@@ -129,7 +122,7 @@ func (t *Tracker) Update() (missing int) {
 	for _, f := range t.flows {
 		t.selectRecords(f)
 		if f.update(t.traffic) {
-			t.Progress = t.Now()
+			t.progress = t.w.Now()
 		}
 	}
 	t.followRetention()
@@ -138,3 +131,12 @@ func (t *Tracker) Update() (missing int) {
 	}
 	return missing
 }
+
+// ReadNewOutputs precedes a jump of the clocks. A round can begin a topic or a partition, and retention must not empty it unread.
+func (t *Tracker) ReadNewOutputs() {
+	t.followTopics()
+	t.reader.Refresh()
+}
+
+// MarkWorking notes that the programs have started, so further crashes are no failed starts.
+func (t *Tracker) MarkWorking() { t.progress = t.w.Now() }

@@ -12,6 +12,7 @@ import (
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/exchange"
 	"trial/try/internal/spec"
 	"trial/try/internal/world"
@@ -55,25 +56,23 @@ type execution struct {
 	writes  []time.Duration
 	ending  string // its exit status in words
 	expired bool
+	round   int // in which it has ended
 }
 
 // AddCommanders adds the machines of all commands. habits has those that Study has found.
 func (t *Traffic) AddCommanders(habits map[int]Habit) error {
 	machines := 0
-	for k, l := range t.Spec.Loads {
+	for k, l := range t.w.Spec.Loads {
 		if !l.IsCommand() {
 			continue
 		}
 		c := &commander{Load: l, load: k, habit: habits[k], acked: defaultAcked}
-		if text := c.aboutHabit(); text != "" {
-			t.Note(text)
-		}
 		if l.Acked != "" {
 			c.acked = regexp.MustCompile(l.Acked) // the reader of the file has checked it
 		}
 		for range c.concurrency() {
 			machines++
-			client, err := t.Programs.AddClient(fmt.Sprint(commandMachine, "-", machines), l.Dir)
+			client, err := t.w.Programs.AddClient(fmt.Sprint(commandMachine, "-", machines), l.Dir)
 			if err != nil {
 				return err
 			}
@@ -109,15 +108,15 @@ func (t *Traffic) startQueued(c *commander) {
 	if len(c.queue) == 0 || len(c.free) == 0 {
 		return
 	}
-	x := &execution{unit: c.queue[0], on: c.free[0], begun: t.Now(), batches: len(t.Witness.Tap.SentBatches())}
-	c.queue, c.free, c.running, c.next = c.queue[1:], c.free[1:], append(c.running, x), t.Now()+c.Gap()
+	x := &execution{unit: c.queue[0], on: c.free[0], begun: t.w.Now(), batches: len(t.w.Witness.Tap.SentBatches())}
+	c.queue, c.free, c.running, c.next = c.queue[1:], c.free[1:], append(c.running, x), t.w.Now()+c.Gap()
 	values := c.Values(x.index, x.number, t.timeOf(x.unit))
 	filled := func(texts []string) []string {
 		return xslices.Map(texts, func(text string) string { return spec.Fill(text, values) })
 	}
 	own := append([]string{"TRIAL_ID={{id}}", "TRIAL_N={{n}}", "TRIAL_UUID={{uuid}}"}, c.Env...)
 	x.on.Start(program.Task{
-		Args: t.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.Environment(&spec.Service{Env: filled(own)}, x.on.Machine), Number: x.number,
+		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: filled(own)}, x.on.Machine), Number: x.number,
 		Prefers: c.targets,
 		Watch: func() program.Watcher {
 			conn := &exchange.Conn{}
@@ -129,7 +128,7 @@ func (t *Traffic) startQueued(c *commander) {
 		},
 	})
 	c.targets = nil
-	t.At(t.Now()+c.timeout(), func() {
+	t.w.At(t.w.Now()+c.timeout(), func() {
 		x.expired = x.result == unitPending
 		t.endExecution(c, x, true, fmt.Sprint("has not ended within ", c.timeout()))
 	})
@@ -152,7 +151,7 @@ func (t *Traffic) notePrinted(x *execution, match []string) {
 	if match == nil {
 		return
 	}
-	q := promise.Request{Number: len(t.Tried[spec.Requests]) + 1, From: x.on.Name(), Key: match[1], Body: cmp.Or(match[len(match)-1], match[1]), Sent: x.begun, Answered: t.Now()}
+	q := promise.Request{Number: len(t.Tried[spec.Requests]) + 1, From: x.on.Name(), Key: match[1], Body: cmp.Or(match[len(match)-1], match[1]), Sent: x.begun, Answered: t.w.Now()}
 	x.tally.Printed++
 	t.Tried[spec.Requests] = append(t.Tried[spec.Requests], q.Record())
 	t.acknowledge(x.unit, spec.Requests, q.Record())
@@ -163,15 +162,12 @@ func (t *Traffic) endExecution(c *commander, x *execution, failed bool, ending s
 		return
 	}
 	x.on.Clear()
-	x.tally.Failed, x.ending = failed, ending
+	x.tally.Failed, x.ending, x.round = failed, ending, t.w.Round()
 	t.countRequests(x)
 	t.countBatches(x)
 	slices.Sort(x.writes)
 	t.requests--
-	t.endUnit(x.unit, c.habit.resultOf(x, t.RealTime), x.describe())
-	if failed && t.Rounds > 0 && !c.habit.first.Failed {
-		t.Note("the load command has failed in runs with faults, which breaks no promise")
-	}
+	t.endUnit(x.unit, c.habit.resultOf(x, t.w.RealTime), x.describe())
 	c.running = slices.DeleteFunc(c.running, func(o *execution) bool { return o == x })
 	c.free, c.ended = append(c.free, x.on), append(c.ended, x)
 	t.startQueued(c)
@@ -194,14 +190,14 @@ func (t *Traffic) countRequests(x *execution) {
 // countBatches counts the records that a command has sent to brokers itself.
 func (t *Traffic) countBatches(x *execution) {
 	retried := false
-	for _, b := range t.Witness.Tap.SentBatches()[x.batches:] {
+	for _, b := range t.w.Witness.Tap.SentBatches()[x.batches:] {
 		if b.Machine != x.on.Name() {
 			continue
 		}
 		x.writes = append(x.writes, b.Sent)
 		switch {
 		case b.Acked > 0:
-			records := xslices.Map(promise.OfBatch(b), t.Decoded)
+			records := xslices.Map(promise.OfBatch(b), t.w.Decoded)
 			x.records = append(x.records, records...)
 			x.tally.Writes.Accepted += len(records)
 			retried = false
@@ -226,26 +222,14 @@ func (x *execution) describe() string {
 	return fmt.Sprintf("the load command %s, with %d of %s accepted", x.ending, t.Writes.Accepted, phrase.Count(writes, "write"))
 }
 
-// CheckCommands ends the run if a command does not work without faults.
-func (t *Traffic) CheckCommands() {
-	for _, c := range t.commanders {
-		if len(c.ended) == 0 {
-			continue
-		}
-		x := c.ended[0]
-		suspect := append([]string{x.on.Name()}, t.OnTrial()...)
-		switch worked := slices.ContainsFunc(c.ended, func(x *execution) bool { return x.result == unitAcked }); {
-		case x.expired:
-			t.Broken(suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.describe())
-		case !worked && x.tally == exchange.Tally{Failed: x.tally.Failed, Broken: x.tally.Broken}:
-			t.Broken(suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.describe())
-		case !worked:
-			t.Broken(suspect, "%s, even without faults", x.describe())
-		case len(t.Acked[spec.Requests]) == 0 && slices.ContainsFunc(t.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
-			t.Broken(suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
-				"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.acked)
-		case x.tally.Failed:
-			t.Note(x.describe() + ", even without faults; --keep-output saves its output")
-		}
-	}
+// Commands returns what each load command has done so far.
+func (t *Traffic) Commands() []checker.Command {
+	return xslices.Map(t.commanders, func(c *commander) checker.Command {
+		return checker.Command{Executions: xslices.Map(c.ended, (*execution).observed), Acked: c.acked, HasIDs: len(t.Acked[spec.Requests]) > 0, FailedAlone: c.habit.first.Failed}
+	})
+}
+
+func (x *execution) observed() checker.Execution {
+	return checker.Execution{Machine: x.on.Name(), Ending: x.describe(), Round: x.round, Worked: x.result == unitAcked, Failed: x.tally.Failed, Expired: x.expired,
+		Silent: x.tally == exchange.Tally{Failed: x.tally.Failed, Broken: x.tally.Broken}}
 }

@@ -16,16 +16,16 @@ type ending struct {
 
 // hasEnded reports whether the next unit of the k-th load is left out. A fault that waits for its moment still gets records.
 func (t *Traffic) hasEnded(k int) bool {
-	e, l := t.ending, t.Spec.Loads[k]
+	e, l := t.ending, t.w.Spec.Loads[k]
 	switch {
-	case e.event == "" || slices.ContainsFunc(t.Injector.Injections, (*rounds.Injection).AwaitsMoment):
+	case e.event == "" || slices.ContainsFunc(t.w.Injector.Injections, (*rounds.Injection).AwaitsMoment):
 		return false
 	case e.event == service.EndLoad:
 		return true
 	case !l.RepeatsKeys():
 		return false
 	}
-	key := l.Record(t.counts[k], t.Sent+1, t.Epoch).Key.Text
+	key := l.Record(t.counts[k], t.Sent+1, t.w.Epoch).Key.Text
 	if _, known := e.ended[key]; !known {
 		e.ended[key] = len(e.ended)%2 == 0
 	}

@@ -21,7 +21,7 @@ type loadChanges struct {
 
 // Cause begins an event of the load.
 func (t *Traffic) Cause(in *rounds.Injection) {
-	end := t.Now() + time.Duration(in.For)
+	end := t.w.Now() + time.Duration(in.For)
 	switch in.Action {
 	case service.Silence:
 		t.silentUntil = end
@@ -29,7 +29,7 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 		t.ending = ending{event: in.Action, ended: map[string]bool{}}
 	case service.FastForward, service.MonthEnd:
 		t.silentUntil = max(t.silentUntil, end)
-		t.FastForward(in.Fault)
+		t.w.FastForward(in.Fault)
 	case service.LargeRecords:
 		t.largeUntil = end
 	case service.Burst:
@@ -37,7 +37,7 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 	case service.AddPartitions:
 		t.addPartitions(in)
 	case service.AddReplica:
-		t.AddReplica(t.Services[in.Left[0].Node])
+		t.w.AddReplica(t.w.Services[in.Left[0].Node])
 	case service.VariedRecord:
 		t.sendVaried(service.VariationOf(in.Fault))
 	case service.HotKey:
@@ -54,9 +54,9 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 func (t *Traffic) beginBurst(end time.Duration) {
 	const every = 20 * time.Millisecond
 	t.burstUntil = end
-	for at := t.Now(); at < end; at += every {
-		t.At(at, func() {
-			for k, l := range t.Spec.Loads {
+	for at := t.w.Now(); at < end; at += every {
+		t.w.At(at, func() {
+			for k, l := range t.w.Spec.Loads {
 				for i := 0; l.IsEndless() && i < int(service.BurstRate*every.Seconds()); i++ {
 					t.SendOne(k)
 				}
@@ -66,18 +66,18 @@ func (t *Traffic) beginBurst(end time.Duration) {
 }
 
 func (t *Traffic) addPartitions(in *rounds.Injection) {
-	admin, err := t.AdminClient()
-	t.Abort(err)
+	admin, err := t.w.AdminClient()
+	t.w.Abort(err)
 	if t.Grown == nil {
 		t.Grown = map[string]int32{}
 	}
-	for _, l := range t.Spec.Loads {
+	for _, l := range t.w.Spec.Loads {
 		if err != nil || !l.IsEndless() {
 			continue
 		}
-		count := t.Stage.Partitions(l.Topic) + 2
+		count := t.w.Stage.Partitions(l.Topic) + 2
 		asked := admin.CreatePartitions(l.Topic, count)
-		t.At(t.Now()+time.Second, func() {
+		t.w.At(t.w.Now()+time.Second, func() {
 			if asked.OK() {
 				t.Grown[l.Topic] = count
 			} else {
@@ -96,7 +96,7 @@ func (t *Traffic) partitionFor(l *spec.Load, u *unit) int32 {
 	if count := t.Grown[l.Topic]; count > 0 {
 		return int32(t.Sent) % count
 	}
-	if t.Now() < t.burstUntil && t.Sent%2 == 0 && t.mayPlace(l) { // one partition gets a long backlog
+	if t.w.Now() < t.burstUntil && t.Sent%2 == 0 && t.mayPlace(l) { // one partition gets a long backlog
 		return 0
 	}
 	return -1
@@ -104,16 +104,18 @@ func (t *Traffic) partitionFor(l *spec.Load, u *unit) int32 {
 
 // mayPlace reports whether a record may go to any partition. A join or the reference of a result needs each key in its own one.
 func (t *Traffic) mayPlace(l *spec.Load) bool {
-	return l.OwnKeys && len(t.Spec.Loads) == 1 && t.Spec.SameResult() == nil
+	return l.OwnKeys && len(t.w.Spec.Loads) == 1 && t.w.Spec.SameResult() == nil
 }
 
 // sendOdd sends a record that no promise covers: a service may skip it.
 func (t *Traffic) sendOdd(kind faults.Action) {
-	k := slices.IndexFunc(t.Spec.Loads, func(l *spec.Load) bool { return l.IsEndless() && (kind != service.OversizedRecord || t.Spec.CanPad(l)) })
-	l, x := t.Spec.Loads[k], t.latest[k]
+	k := slices.IndexFunc(t.w.Spec.Loads, func(l *spec.Load) bool {
+		return l.IsEndless() && (kind != service.OversizedRecord || t.w.Spec.CanPad(l))
+	})
+	l, x := t.w.Spec.Loads[k], t.latest[k]
 	if kind != service.RepeatedRecord {
 		t.Sent++
-		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.Now(), jumped: t.Jumped()})
+		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()})
 	}
 	switch kind {
 	case service.Tombstone:

@@ -65,7 +65,7 @@ func (h Habit) resultOf(x *execution, realTime bool) unitResult {
 
 // Study tries each command, and returns their habits by load.
 func (t *Traffic) Study() map[int]Habit {
-	t.Enter("the load command is tried")
+	t.w.Enter("the load command is tried")
 	habits := map[int]Habit{}
 	for _, c := range t.commanders {
 		habits[c.load] = t.habitOf(c)
@@ -82,7 +82,7 @@ func (h Habit) Pace(l *spec.Load) {
 
 func (t *Traffic) habitOf(c *commander) Habit {
 	first := t.tryCommand(c, 1, 0)
-	if t.Over() || first[0].result != unitAcked || first[0].expired {
+	if t.w.Over() || first[0].result != unitAcked || first[0].expired {
 		return Habit{alone: true}
 	}
 	x := first[0]
@@ -91,7 +91,7 @@ func (t *Traffic) habitOf(c *commander) Habit {
 		return h
 	}
 	second := t.tryCommand(c, 1, 0)
-	if t.Over() {
+	if t.w.Over() {
 		return h
 	}
 	y := second[0]
@@ -114,7 +114,7 @@ func (t *Traffic) habitOf(c *commander) Habit {
 // its records would hide the loss of equal ones.
 func (t *Traffic) causesNothingNew(first, second *execution) bool {
 	known := map[[3]string]bool{}
-	for i, b := range t.Witness.Tap.SentBatches()[first.batches:] {
+	for i, b := range t.w.Witness.Tap.SentBatches()[first.batches:] {
 		for _, x := range promise.OfBatch(b) {
 			content := [3]string{x.Topic, x.Key, x.Value}
 			if first.batches+i >= second.batches && !known[content] {
@@ -129,8 +129,8 @@ func (t *Traffic) causesNothingNew(first, second *execution) bool {
 // repeatsIDs reports whether a promise would take records of two executions for the same one.
 func (t *Traffic) repeatsIDs(first, second *execution) bool {
 	t.Collect()
-	for _, p := range xslices.Filter(t.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) }) {
-		known, by := map[string]bool{}, t.Spec.IDOf(p)
+	for _, p := range xslices.Filter(t.w.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) }) {
+		known, by := map[string]bool{}, t.w.Spec.IDOf(p)
 		for _, x := range t.Acked[p.From] {
 			if x.At >= second.begun && known[by.ID(x)] {
 				return true
@@ -146,10 +146,10 @@ func (t *Traffic) repeatsIDs(first, second *execution) bool {
 func (t *Traffic) tryCommand(c *commander, n int, gap time.Duration) []*execution {
 	executions := len(c.ended)
 	for i := range n {
-		t.At(t.Now()+time.Duration(i)*gap, func() { t.sendNext(c.load) })
+		t.w.At(t.w.Now()+time.Duration(i)*gap, func() { t.sendNext(c.load) })
 	}
-	t.Await(time.Duration(n)*(c.timeout()+gap+world.Tick), func() bool { return len(c.ended) == executions+n })
-	t.Sleep(CommandRest)
+	t.w.Await(time.Duration(n)*(c.timeout()+gap+world.Tick), func() bool { return len(c.ended) == executions+n })
+	t.w.Sleep(CommandRest)
 	return c.ended[executions:]
 }
 
@@ -157,7 +157,7 @@ func (t *Traffic) leadOf(x *execution) time.Duration {
 	if len(x.writes) == 0 {
 		return 0
 	}
-	for _, b := range t.Witness.Tap.SentBatches()[x.batches:] {
+	for _, b := range t.w.Witness.Tap.SentBatches()[x.batches:] {
 		if earlier, _ := slices.BinarySearch(x.writes, b.Sent+1); earlier > 0 {
 			return x.writes[earlier-1] - x.begun
 		}
@@ -184,16 +184,16 @@ func (t *Traffic) AimCommands(round service.Round) {
 	}
 	for _, c := range t.commanders {
 		c.targets = targetsOf(round)
-		c.next = t.Now() + wait + aim - c.habit.lead
+		c.next = t.w.Now() + wait + aim - c.habit.lead
 		if !c.habit.Single || t.counts[c.load] == 0 {
-			t.At(c.next, func() { t.sendNext(c.load) })
+			t.w.At(c.next, func() { t.sendNext(c.load) })
 		}
 		c.next += c.Gap()
-		for at := c.next; at < t.Now()+wait+aim+NearFault; at += c.Gap() {
-			t.At(at, func() { t.SendOne(c.load) })
+		for at := c.next; at < t.w.Now()+wait+aim+NearFault; at += c.Gap() {
+			t.w.At(at, func() { t.SendOne(c.load) })
 		}
 	}
-	t.Sleep(wait)
+	t.w.Sleep(wait)
 }
 
 // targetsOf returns the nodes that the faults of a round name first.

@@ -29,7 +29,7 @@ func (t *Traffic) Sends() (list []Send) {
 	}
 	for _, u := range t.units[t.warmUnits:] {
 		x := Send{load: u.load, index: u.index, Number: u.number, stamp: u.at + u.jumped, After: max(u.at-t.warmAt, 0), partition: -1}
-		if s, ok := records[u]; ok && t.Spec.Loads[u.load].Topic != "" {
+		if s, ok := records[u]; ok && t.w.Spec.Loads[u.load].Topic != "" {
 			x.partition, x.large = int(s.Partition), len(s.Value) == service.LargeSize
 		}
 		if u.change != nil && !u.loose {
@@ -95,12 +95,12 @@ func Slowed(sends []Send) []Send {
 func (t *Traffic) Resend(s Send) {
 	t.largeUntil = 0
 	if s.large {
-		t.largeUntil = t.Now() + 1
+		t.largeUntil = t.w.Now() + 1
 	}
-	stamp := cmp.Or(s.stamp, t.Now()+t.Jumped())
-	u := unit{load: s.load, index: s.index, number: s.Number, at: t.Now(), jumped: stamp - t.Now()}
+	stamp := cmp.Or(s.stamp, t.w.Now()+t.w.Jumped())
+	u := unit{load: s.load, index: s.index, number: s.Number, at: t.w.Now(), jumped: stamp - t.w.Now()}
 	if s.variation.Field != "" {
-		u.change, _ = t.Spec.ChangeFor(s.variation) // the other run has had it
+		u.change, _ = t.w.Spec.ChangeFor(s.variation) // the other run has had it
 	}
 	t.sendUnit(u)
 }
@@ -115,7 +115,7 @@ func (t *Traffic) Answers() map[int]string {
 }
 
 // MarkWarm notes that the units so far are those that each run of the seed has sent.
-func (t *Traffic) MarkWarm() { t.warmAt, t.warmUnits = t.Now(), len(t.units) }
+func (t *Traffic) MarkWarm() { t.warmAt, t.warmUnits = t.w.Now(), len(t.units) }
 
 // WarmAt returns the time of MarkWarm.
 func (t *Traffic) WarmAt() time.Duration { return t.warmAt }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/stores"
@@ -77,8 +78,8 @@ func (s *sequence) leaveSetup() {
 func (s *sequence) step() *spec.Load { return s.l.Steps[s.next] }
 
 func (s *sequence) schedule() {
-	s.began = s.t.Now() + s.step().Wait
-	s.t.At(s.began, s.send)
+	s.began = s.t.w.Now() + s.step().Wait
+	s.t.w.At(s.began, s.send)
 }
 
 // fill replaces the placeholders of a text. escape keeps a value of a response from ending its string or its part of a path.
@@ -137,18 +138,18 @@ func (s *sequence) send() {
 func (s *sequence) awaitRecord(sent SentRecord) {
 	switch t := s.t; {
 	case sent.OK():
-		x := t.Decoded(sent.Record())
+		x := t.w.Decoded(sent.Record())
 		t.acknowledge(s.u, sent.Topic, x)
 		s.succeed(promise.Request{Body: x.Value}, world.Response{})
 	case sent.Done():
 		s.fail(unitUnknown, sent.Err)
 	default:
-		t.At(t.Now()+world.Tick/5, func() { s.awaitRecord(sent) })
+		t.w.At(t.w.Now()+world.Tick/5, func() { s.awaitRecord(sent) })
 	}
 }
 
 func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
-	t, to := s.t, s.t.Services[step.Service].Pick(s.u.index+s.u.replica)
+	t, to := s.t, s.t.w.Services[step.Service].Pick(s.u.index+s.u.replica)
 	if step.Value == "" && step.Reads() {
 		x.Value = spec.Part{}
 	}
@@ -160,7 +161,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 		x.Headers = append(x.Headers, spec.Header{Name: "Cookie", Value: spec.TextPart(strings.Join(slices.Sorted(maps.Values(s.cookies)), "; "))})
 	}
 	s.noteVaried(q)
-	t.Request(to, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {
+	t.w.Request(to, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {
 		for _, c := range resp.Cookies {
 			s.cookies[c.Name] = c.Name + "=" + c.Value
 		}
@@ -168,8 +169,8 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 		switch err = cmp.Or(err, s.objection(resp)); {
 		case err == nil:
 			s.succeed(q, resp)
-		case step.Until != nil && t.Now() < s.began+cmp.Or(step.Timeout, pollLimit):
-			t.At(t.Now()+pollEvery, s.send)
+		case step.Until != nil && t.w.Now() < s.began+cmp.Or(step.Timeout, pollLimit):
+			t.w.At(t.w.Now()+pollEvery, s.send)
 		default:
 			s.fail(resultOfRequest(0, err), err)
 		}
@@ -180,7 +181,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 func (s *sequence) noteVaried(q promise.Request) {
 	if s.noted != s.step() { // a step with Until repeats its request
 		s.noted = s.step()
-		q.Number, q.From, q.Sent = s.u.number, spec.ClientNode, s.t.Now()
+		q.Number, q.From, q.Sent = s.u.number, spec.ClientNode, s.t.w.Now()
 		s.t.noteVaried(s.step(), s.u, q.Record)
 	}
 }
@@ -209,7 +210,7 @@ func (s *sequence) succeed(q promise.Request, resp world.Response) {
 		s.values[p.Text] = value
 	}
 	if s.next == s.l.LastWrite() {
-		q.Sent, q.Answered = s.began, s.t.Now()
+		q.Sent, q.Answered = s.began, s.t.w.Now()
 		s.last = q
 	}
 	s.written = true
@@ -235,8 +236,8 @@ func (s *sequence) fail(result unitResult, err error) {
 	} else if s.written {
 		result = unitUnknown
 	}
-	if result == unitAcked && s.t.Rounds == 0 {
-		s.t.Note(why + ", even without faults")
+	if result == unitAcked && s.t.w.Round() == 0 {
+		s.t.failedReads = xslices.AppendNew(s.t.failedReads, why+", even without faults")
 	}
 	s.end(result, why)
 	if s.step().Once {
@@ -259,8 +260,8 @@ func (t *Traffic) AwaitsIDs() bool { return t.requests > 0 && len(t.setups)+len(
 
 // sendSQL runs the statements of a step as one transaction, with the database's own client on its machine.
 func (s *sequence) sendSQL(step *spec.Load) {
-	t, m := s.t, s.t.Services[step.Service].Pick(0)
-	store, found := t.StoreOn(m)
+	t, m := s.t, s.t.w.Services[step.Service].Pick(0)
+	store, found := t.w.StoreOn(m)
 	if !m.Ready() || !found || !store.HasSQL() {
 		s.fail(unitRefused, fmt.Errorf("%s runs neither PostgreSQL nor MySQL", m.Name()))
 		return
@@ -287,5 +288,5 @@ func (s *sequence) sendSQL(step *spec.Load) {
 		ended = true
 	}
 	m.TryExec(store.Statement(step.Database, sql), end)
-	t.At(t.Now()+world.LongestQuery, func() { end(nil, fmt.Errorf("the statement has not ended within %v", world.LongestQuery)) })
+	t.w.At(t.w.Now()+world.LongestQuery, func() { end(nil, fmt.Errorf("the statement has not ended within %v", world.LongestQuery)) })
 }

@@ -17,13 +17,15 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/try/internal/checker"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 // Traffic sends the loads of a run. It has what they have sent, and what has been acknowledged to any client.
 type Traffic struct {
-	*world.World
+	w *world.World
 	// OnIncomplete gets the records of an entity of which a part was not acknowledged. A service may rightly wait for that part.
 	OnIncomplete func(promise.Record)
 	loadChanges
@@ -44,6 +46,7 @@ type Traffic struct {
 	requests    int          // without a result
 	refused     int          // results that were no success
 	Refusal     string       // the latest of them
+	failedReads []string     // about steps that have failed without faults, after their unit had written
 	// Tried and Acked have the records by topic, and the requests as Requests.
 	Tried, Acked map[string]promise.Records
 	warmAt       time.Duration // the branch point
@@ -53,9 +56,9 @@ type Traffic struct {
 
 // New adds the producer of the loads to a world.
 func New(w *world.World) (t *Traffic, err error) {
-	t = &Traffic{World: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
+	t = &Traffic{w: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
-	t.optionalIDs, w.Amend = map[string]bool{}, t.tellVaried
+	t.optionalIDs = map[string]bool{}
 	t.producer, err = w.Stage.Producer(spec.LoadNode, func(c *client.ProducerConfig) { c.BufferMemory = service.MostBacklog })
 	return t, err
 }
@@ -81,8 +84,8 @@ const burst = 5
 
 // SendLoad sends all loads from now until a time. A finite load sends at most its share.
 func (t *Traffic) SendLoad(until time.Duration, share func(*spec.Load) int) {
-	from := t.Now()
-	for k, l := range t.Spec.Loads {
+	from := t.w.Now()
+	for k, l := range t.w.Spec.Loads {
 		gap := l.Gap()
 		if l.Finite {
 			gap = max(gap, (until-from)/time.Duration(max(share(l), 1)))
@@ -92,7 +95,7 @@ func (t *Traffic) SendLoad(until time.Duration, share func(*spec.Load) int) {
 			if i%(2*burst) < burst && !l.IsCommand() {
 				step -= i % burst
 			}
-			t.At(from+time.Duration(step)*gap, func() { t.SendOne(k) })
+			t.w.At(from+time.Duration(step)*gap, func() { t.SendOne(k) })
 		}
 	}
 }
@@ -107,25 +110,25 @@ const (
 func (t *Traffic) SendRemainder(check func()) bool {
 	t.inRounds = slices.Clone(t.counts)
 	left := func(l *spec.Load) int {
-		k := slices.Index(t.Spec.Loads, l)
+		k := slices.Index(t.w.Spec.Loads, l)
 		return max(min(l.Lines(), t.inRounds[k]+MostRemaining)-t.counts[k], 0)
 	}
-	end, sent := t.Now()+longestRemainder, false
-	if t.RealTime {
-		end = t.Now() + longestRealRemainder
+	end, sent := t.w.Now()+longestRemainder, false
+	if t.w.RealTime {
+		end = t.w.Now() + longestRealRemainder
 	}
-	for !t.Over() && t.Now() < end {
+	for !t.w.Over() && t.w.Now() < end {
 		var span time.Duration
-		for _, l := range t.Spec.Loads {
+		for _, l := range t.w.Spec.Loads {
 			span = max(span, time.Duration(left(l))*l.Gap())
 		}
 		if span == 0 {
 			break
 		}
 		t.inRemainder, sent, span = true, true, min(span, RoundLoad)
-		t.Enter(fmt.Sprintf("the rest of the load, %s so far", phrase.Count(t.Sent, "record")))
-		t.SendLoad(t.Now()+span, left)
-		t.Sleep(span)
+		t.w.Enter(fmt.Sprintf("the rest of the load, %s so far", phrase.Count(t.Sent, "record")))
+		t.SendLoad(t.w.Now()+span, left)
+		t.w.Sleep(span)
 		check()
 	}
 	return sent
@@ -149,12 +152,24 @@ func (t *Traffic) Totals() Totals {
 	return all
 }
 
+// Ruling says what limits the loads of a run, and which of their own checks have failed.
+func (t *Traffic) Ruling() verdict.Ruling {
+	v := verdict.Ruling{Gaps: slices.Clone(t.failedReads)}
+	for i, c := range t.Commands() {
+		if text := t.commanders[i].aboutHabit(); text != "" {
+			v.Notes = append(v.Notes, text)
+		}
+		v.Add(checker.CommandPasses(c))
+	}
+	return v
+}
+
 // RoundLoad is how long an ordinary round sends at the full rate.
 const RoundLoad = 10 * time.Second
 
 func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 	x := t.recordOf(l, u)
-	if t.Now() < t.largeUntil && t.Spec.CanPad(l) {
+	if t.w.Now() < t.largeUntil && t.w.Spec.CanPad(l) {
 		x.Value = spec.Padded(x.Value, service.LargeSize)
 	}
 	s := t.produce(l, x, u)
@@ -176,17 +191,17 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 	}
 	partition := t.partitionFor(l, u)
 	t.Placed = t.Placed || partition >= 0
-	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.Now(), unit: u}
+	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.w.Now(), unit: u}
 	s.value = string(s.Value)
 	t.noteVaried(l, u, s.Record)
-	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.Decoded(s.Record()))
+	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.w.Decoded(s.Record()))
 	return s
 }
 
 func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
-	to := t.Services[l.Service].Pick(u.index + u.replica)
+	to := t.w.Services[l.Service].Pick(u.index + u.replica)
 	x := t.recordOf(l, u)
-	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.Now()}
+	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.w.Now()}
 	for _, h := range x.Headers {
 		q.Headers[h.Name] = h.Value.Text
 	}
@@ -195,10 +210,10 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 	}
 	t.requests, t.Tried[spec.Requests] = t.requests+1, append(t.Tried[spec.Requests], q.Record())
 	t.noteVaried(l, u, q.Record)
-	t.Request(to, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
+	t.w.Request(to, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
 		status := resp.Status
 		t.requests--
-		q.Answered, q.Status = t.Now(), status
+		q.Answered, q.Status = t.w.Now(), status
 		if status/100 == 2 {
 			t.acknowledge(u, spec.Requests, q.Record())
 		}
@@ -219,10 +234,10 @@ func resultOfRequest(status int, err error) unitResult {
 
 // Collect adds the results that have arrived.
 func (t *Traffic) Collect() {
-	tap := t.Witness.Tap
+	tap := t.w.Witness.Tap
 	t.open = slices.DeleteFunc(t.open, func(s SentRecord) bool {
 		if s.OK() {
-			t.acknowledge(s.unit, s.Topic, t.Decoded(s.Record()))
+			t.acknowledge(s.unit, s.Topic, t.w.Decoded(s.Record()))
 			t.endUnit(s.unit, unitAcked, "")
 		} else if s.Done() {
 			t.endUnit(s.unit, unitUnknown, fmt.Sprint(s.Err))
@@ -235,8 +250,8 @@ func (t *Traffic) Collect() {
 			all = tap.AckedBatches()
 		}
 		for _, b := range all[t.batches[i]:] {
-			if slices.ContainsFunc(t.Spec.Promises, func(p *spec.Promise) bool { return p.From == b.Topic }) {
-				records := xslices.Map(promise.OfBatch(b), t.Decoded)
+			if slices.ContainsFunc(t.w.Spec.Promises, func(p *spec.Promise) bool { return p.From == b.Topic }) {
+				records := xslices.Map(promise.OfBatch(b), t.w.Decoded)
 				if i == 1 {
 					records = slices.DeleteFunc(records, t.comesFromOptional)
 				}
@@ -249,11 +264,11 @@ func (t *Traffic) Collect() {
 
 // EverySent returns all attempts to send a record.
 func (t *Traffic) EverySent() promise.Records {
-	all := t.Witness.Sent()
+	all := t.w.Witness.Sent()
 	for _, s := range t.Records {
 		all = append(all, s.Record())
 	}
-	return xslices.Map(all, t.Decoded)
+	return xslices.Map(all, t.w.Decoded)
 }
 
 // LoadCount says how many records of a load a run has sent: in all, and until the end of its last round.
@@ -261,8 +276,8 @@ type LoadCount struct{ Sent, InRounds int }
 
 // SendFor sends the full load for a time.
 func (t *Traffic) SendFor(d time.Duration) {
-	t.SendLoad(t.Now()+d, (*spec.Load).Size)
-	t.Sleep(d)
+	t.SendLoad(t.w.Now()+d, (*spec.Load).Size)
+	t.w.Sleep(d)
 }
 
 // recordOf returns the record of a unit as it is sent.
@@ -272,7 +287,7 @@ func (t *Traffic) recordOf(l *spec.Load, u *unit) spec.Template {
 
 func (t *Traffic) encode(l *spec.Load, u *unit, x spec.Template) spec.Template {
 	x, err := l.Encoded(x, u.index, u.number, t.timeOf(u))
-	t.Abort(err)
+	t.w.Abort(err)
 	return x
 }
 

@@ -10,19 +10,19 @@ import (
 
 // sendFollowers sends the other units of the entity of u.
 func (t *Traffic) sendFollowers(u unit) {
-	for k, l := range t.Spec.Loads {
-		if t.Spec.Leader(l) != t.Spec.Loads[u.load] {
+	for k, l := range t.w.Spec.Loads {
+		if t.w.Spec.Leader(l) != t.w.Spec.Loads[u.load] {
 			continue
 		}
 		t.later(l.After, func() {
-			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.Now(), jumped: t.Jumped(), twist: u.twist})
+			t.sendUnit(unit{load: k, index: u.index, number: u.number, at: t.w.Now(), jumped: t.w.Jumped(), twist: u.twist})
 		})
 	}
 }
 
 // exemptIncomplete calls OnIncomplete if a part of the entity of u was not acknowledged.
 func (t *Traffic) exemptIncomplete(u *unit) {
-	if t.Spec.Loads[u.load].Entity == "" || t.refused == 0 {
+	if t.w.Spec.Loads[u.load].Entity == "" || t.refused == 0 {
 		return
 	}
 	parts := xslices.Filter(t.units, func(o *unit) bool { return o.number == u.number })
@@ -51,7 +51,7 @@ type unit struct {
 }
 
 // timeOf returns the time that a unit has in its content.
-func (t *Traffic) timeOf(u *unit) time.Time { return t.Epoch.Add(u.at + u.jumped) }
+func (t *Traffic) timeOf(u *unit) time.Time { return t.w.Epoch.Add(u.at + u.jumped) }
 
 // unitResult is what the sender of a unit knows about it.
 type unitResult int
@@ -65,15 +65,15 @@ const (
 
 // SendOne sends the next unit of the k-th load.
 func (t *Traffic) SendOne(k int) {
-	if t.counts[k] >= t.Spec.Loads[k].Size() || t.Now() < t.silentUntil || t.Spec.Leader(t.Spec.Loads[k]) != nil {
+	if t.counts[k] >= t.w.Spec.Loads[k].Size() || t.w.Now() < t.silentUntil || t.w.Spec.Leader(t.w.Spec.Loads[k]) != nil {
 		return
 	}
-	if t.Now() < t.hotUntil && t.Spec.CanHaveHotKey(t.Spec.Loads[k]) {
+	if t.w.Now() < t.hotUntil && t.w.Spec.CanHaveHotKey(t.w.Spec.Loads[k]) {
 		return
 	}
 	if t.hasEnded(k) {
 		t.skip(k)
-	} else if c := t.commander(k); c == nil || c.isDue(t.Now()) {
+	} else if c := t.commander(k); c == nil || c.isDue(t.w.Now()) {
 		t.sendNext(k)
 	}
 }
@@ -87,9 +87,9 @@ func (t *Traffic) sendNext(k int) {
 
 // sendUnit sends a unit now. That of another run gets the same content again.
 func (t *Traffic) sendUnit(like unit) *unit {
-	l := t.Spec.Loads[like.load]
+	l := t.w.Spec.Loads[like.load]
 	u := &unit{load: like.load, index: like.index, number: like.number, at: like.at, jumped: like.jumped, twist: like.twist}
-	t.units, t.Times = append(t.units, u), append(t.Times, t.Now())
+	t.units, t.Times = append(t.units, u), append(t.Times, t.w.Now())
 	t.Sent = max(t.Sent, u.number)
 	if !u.optional { // it takes no line of a file
 		t.counts[u.load] = max(t.counts[u.load], u.index+1)
@@ -109,7 +109,7 @@ func (t *Traffic) sendUnit(like unit) *unit {
 
 // endUnit gives a unit its result. why is the reason of one that is no success.
 func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
-	u.result, u.ended = result, t.Now()
+	u.result, u.ended = result, t.w.Now()
 	if result != unitAcked {
 		u.why = why
 	}
@@ -123,7 +123,7 @@ func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
 // acknowledge adds a record of a unit to those that promises cover, unless the unit is optional.
 func (t *Traffic) acknowledge(u *unit, source string, x promise.Record) {
 	if u.optional {
-		if u.change != nil && t.Spec.Loads[u.load].Finite { // it may have the id of its line
+		if u.change != nil && t.w.Spec.Loads[u.load].Finite { // it may have the id of its line
 			t.OnIncomplete(x)
 		}
 		return

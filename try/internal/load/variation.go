@@ -51,7 +51,7 @@ func (c Copies) Raced() (all promise.Records) {
 // later calls f after a time. Until then the load has something pending.
 func (t *Traffic) later(d time.Duration, f func()) {
 	t.requests++
-	t.At(t.Now()+d, func() {
+	t.w.At(t.w.Now()+d, func() {
 		t.requests--
 		f()
 	})
@@ -59,23 +59,23 @@ func (t *Traffic) later(d time.Duration, f func()) {
 
 // next returns the next unit of the k-th load.
 func (t *Traffic) next(k int, how twist) unit {
-	return unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.Now(), jumped: t.Jumped(), twist: how}
+	return unit{load: k, index: t.counts[k], number: t.Sent + 1, at: t.w.Now(), jumped: t.w.Jumped(), twist: how}
 }
 
 // sendVaried sends one more unit, with a variation.
 func (t *Traffic) sendVaried(v service.Variation) {
-	c, err := t.Spec.ChangeFor(v)
+	c, err := t.w.Spec.ChangeFor(v)
 	if err != nil {
-		t.Invalid(err)
+		t.w.Invalid(err)
 		return
 	}
 	l := c.Load
-	if first := t.Spec.Leader(l); first != nil {
+	if first := t.w.Spec.Leader(l); first != nil {
 		l = first
 	}
 	// A valid number may rightly change the effects of other records, as the last item in stock does. So a reference gets it, too.
 	isNumber := c.Value != "" && c.Value != "null"
-	u := t.next(slices.Index(t.Spec.Loads, l), twist{change: c, optional: !c.Valid, loose: !c.Valid || !isNumber})
+	u := t.next(slices.Index(t.w.Spec.Loads, l), twist{change: c, optional: !c.Valid, loose: !c.Valid || !isNumber})
 	if u.optional || len(l.Templates) > 1 { // with keys, all optional units have the first one, so that the others can be compared
 		u.index = c.Line
 	}
@@ -95,7 +95,7 @@ const followAfter = 33 * time.Millisecond
 
 // follow sends an ordinary record to the partition of a varied one. The rest of the round may have none for it.
 func (t *Traffic) follow(varied *unit) {
-	l, u := t.Spec.Loads[varied.load], t.next(varied.load, twist{})
+	l, u := t.w.Spec.Loads[varied.load], t.next(varied.load, twist{})
 	sent := xslices.Find(t.Records, func(s *SentRecord) bool { return s.unit == varied })
 	switch {
 	case l.Keys > 0 && !l.OwnKeys:
@@ -122,7 +122,7 @@ func (t *Traffic) changed(l *spec.Load, u *unit, x spec.Template) spec.Template 
 // noteVaried keeps a record or a request for the story of a failure, if it is the varied one of its unit. u may be nil.
 func (t *Traffic) noteVaried(l *spec.Load, u *unit, record func() promise.Record) {
 	if u != nil && u.change != nil && u.change.Part == l {
-		t.varied = append(t.varied, func() promise.Varied { return promise.Varied{Record: t.Decoded(record()), How: u.change.How()} })
+		t.varied = append(t.varied, func() promise.Varied { return promise.Varied{Record: t.w.Decoded(record()), How: u.change.How()} })
 	}
 }
 
@@ -139,15 +139,15 @@ func (t *Traffic) comesFromOptional(x promise.Record) bool {
 	return len(t.optionalIDs) > 0 && t.optionalIDs[spec.GeneratedID.FindString(x.Key+" "+x.Value)]
 }
 
-// tellVaried adds the varied records to the story of a failure. A failure without a record is about those before the first crash.
-func (t *Traffic) tellVaried(f *promise.Failure) {
+// TellVaried adds the varied records to the story of a failure. A failure without a record is about those before the first crash.
+func (t *Traffic) TellVaried(f *promise.Failure) {
 	if !t.HasVaried() {
 		return
 	}
 	all := xslices.Map(t.varied, func(get func() promise.Varied) promise.Varied { return get() })
-	until := t.Now()
-	for _, c := range t.Crashes() {
-		if c.At >= t.Begins[len(t.Begins)-1] {
+	until := t.w.Now()
+	for _, c := range t.w.Crashes() {
+		if c.At >= t.w.Began(t.w.Round()) {
 			until = min(until, c.At)
 		}
 	}
@@ -166,7 +166,7 @@ func (t *Traffic) Loose() Loose {
 	for _, u := range xslices.Filter(t.units, func(u *unit) bool { return u.loose }) {
 		x.Numbers[u.number] = true
 		for _, name := range []string{"id", "key", "uuid"} {
-			word, _ := t.valuesOf(t.Spec.Loads[u.load], u)(name)
+			word, _ := t.valuesOf(t.w.Spec.Loads[u.load], u)(name)
 			x.Words = xslices.AppendNew(x.Words, word)
 		}
 	}
@@ -180,17 +180,17 @@ const hotAtOnce, hotEvery = 6, 250 * time.Millisecond
 // service may take those with the same key and time for duplicates.
 func (t *Traffic) beginHotKey(end time.Duration) {
 	t.hotUntil = end
-	for k, l := range t.Spec.Loads {
-		if !t.Spec.CanHaveHotKey(l) {
+	for k, l := range t.w.Spec.Loads {
+		if !t.w.Spec.CanHaveHotKey(l) {
 			continue
 		}
 		var gap time.Duration
-		if slices.ContainsFunc(t.Spec.Loads, (*spec.Load).HasTimes) {
+		if slices.ContainsFunc(t.w.Spec.Loads, (*spec.Load).HasTimes) {
 			gap = time.Millisecond
 		}
-		for at := t.Now() + time.Millisecond; at+hotAtOnce*gap < end; at += hotEvery {
+		for at := t.w.Now() + time.Millisecond; at+hotAtOnce*gap < end; at += hotEvery {
 			for i := range hotAtOnce {
-				t.At(at+time.Duration(i)*gap, func() {
+				t.w.At(at+time.Duration(i)*gap, func() {
 					u := t.next(k, twist{replica: i, loose: l.Topic == ""}) // concurrent requests have no order
 					u.index = 0
 					t.sendUnit(u)
@@ -208,7 +208,7 @@ func (t *Traffic) sendCopies() {
 		u.optional, u.replica = true, 1
 		t.sendUnit(u)
 	}
-	for k, l := range t.Spec.Loads {
+	for k, l := range t.w.Spec.Loads {
 		if !l.CanCopy() {
 			continue
 		}
@@ -229,17 +229,17 @@ func (t *Traffic) sendCopies() {
 // sendReversed sends one more of each entity, with its last part first. The times in the parts keep their order.
 func (t *Traffic) sendReversed() {
 	const gap = time.Second
-	for k, l := range t.Spec.Loads {
-		if !t.Spec.CanReverse(l) {
+	for k, l := range t.w.Spec.Loads {
+		if !t.w.Spec.CanReverse(l) {
 			continue
 		}
 		u := t.next(k, twist{loose: true})
 		t.counts[k], t.Sent = u.index+1, u.number
-		parts := t.Spec.PartsOf(l)
+		parts := t.w.Spec.PartsOf(l)
 		for i, part := range slices.Backward(parts) {
 			before := time.Duration(len(parts) - 1 - i)
 			u := u
-			u.load, u.at = slices.Index(t.Spec.Loads, part), u.at-before*time.Millisecond
+			u.load, u.at = slices.Index(t.w.Spec.Loads, part), u.at-before*time.Millisecond
 			t.later(before*gap, func() { t.sendUnit(u) })
 		}
 	}

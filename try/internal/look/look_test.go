@@ -10,6 +10,7 @@ import (
 	"trial/sim/program"
 	"trial/sim/report/explain"
 	"trial/sim/report/why"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -27,7 +28,7 @@ func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
 }
 
 func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
-	o := &world.Outcome{Failure: &world.Failure{}, Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}}
+	o := &world.Outcome{Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: verdict.Ruling{Failure: &verdict.Failure{}}}
 	o.Faults.Add(clock.Instant(2*clock.Second), 0, "kill app-1", nil)
 	between := func(from, to clock.Duration) string {
 		var turn why.Turn

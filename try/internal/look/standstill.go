@@ -13,6 +13,7 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/try/internal/stacks"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -35,8 +36,8 @@ func (d dump) title() string {
 func TakeStacks(w *world.World) (all Dumps) {
 	var machines []string
 	var stuck *supervisor.StuckError
-	switch f := w.Failure; {
-	case errors.As(w.Err, &stuck) && w.Machine(stuck.Machine) != nil:
+	switch f := w.Outcome().Failure; {
+	case errors.As(w.Outcome().Err, &stuck) && w.Machine(stuck.Machine) != nil:
 		machines = []string{stuck.Machine}
 	case f != nil && standsStill(w, f):
 		machines = f.Machines(w.Spec)
@@ -46,14 +47,14 @@ func TakeStacks(w *world.World) (all Dumps) {
 	w.Programs.Freeze()
 	for _, name := range machines {
 		for _, d := range w.Machine(name).Stacks() {
-			all = append(all, dump{d, name, w.Virtual, w.Machine(name).CodeFiles()})
+			all = append(all, dump{d, name, w.Outcome().Virtual, w.Machine(name).CodeFiles()})
 		}
 	}
 	return all
 }
 
 // standsStill reports whether a failure is that a program lives, but does not do its work.
-func standsStill(w *world.World, f *world.Failure) bool {
+func standsStill(w *world.World, f *verdict.Failure) bool {
 	m := w.Machine(f.Machines(w.Spec)[0])
 	switch {
 	case !m.Running():
@@ -68,7 +69,7 @@ func standsStill(w *world.World, f *world.Failure) bool {
 	}
 	// A consumer may go on and commit, while its workers hang.
 	restarted := m.StartedAt() > f.Record.At
-	dropped := slices.ContainsFunc(f.InCode, func(x world.Finding) bool { return x.Dropped })
+	dropped := slices.ContainsFunc(f.InCode, func(x verdict.Finding) bool { return x.Dropped })
 	return !restarted && !dropped && f.MissingToTheEnd()
 }
 

@@ -169,8 +169,8 @@ func removeArtifacts(dir, recorded string) {
 
 // Timeline returns what makes the page of the failure of a world whose cluster has ended. sent has all attempts to send a record.
 func Timeline(w *world.World, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
-	f, rec := w.Failure, &w.Recording
-	p := &promise.Page{Key: f.Key(), Sentence: f.Text(), Headline: f.Headline, At: clock.Instant(f.At), Faults: w.Faults, Sent: sent,
+	f, rec := w.Outcome().Failure, &w.Recording
+	p := &promise.Page{Key: f.Key(), Sentence: f.Text(), Headline: f.Headline, At: clock.Instant(f.At), Faults: w.Outcome().Faults, Sent: sent,
 		Witness: w.Witness, Services: map[string]string{}, Found: &f.Failure, Logs: logs}
 	for _, m := range w.Machines {
 		p.Services[m.Name()] = m.Service.Name
@@ -179,7 +179,7 @@ func Timeline(w *world.World, sent promise.Records, logs []*promise.Log) func(ti
 	promise.AddNames(rec, w.Stage)
 	return func(title, replay string) ([]byte, error) {
 		var html bytes.Buffer
-		p.Title, p.Replay, p.Output, p.Code = title, replay, pageOutput(w.Spec, w.Output), pageCode(w.Spec, f)
+		p.Title, p.Replay, p.Output, p.Code = title, replay, pageOutput(w.Spec, w.Outcome().Output), pageCode(w.Spec, f)
 		err := p.Write(&html, rec)
 		return html.Bytes(), err
 	}

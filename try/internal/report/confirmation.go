@@ -49,7 +49,7 @@ func (r *Report) Failed() *Run {
 // ConfirmedBy compares the failure of r with the report of the same faults in another setting. c gets the result.
 func (r *Report) ConfirmedBy(other *Report, c *Confirmation) {
 	was, now := r.last, other.last
-	headline, _, _ := strings.Cut(other.Failure, "\n")
+	headline := other.Headline
 	switch c.Report = other; {
 	case other.Verdict == Interrupted:
 		c.Result, c.Why = NotTried, "the run was interrupted"

@@ -9,24 +9,23 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/program"
-	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 // coverage collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
 type coverage struct {
-	notes, limits []string
-	strays        []string // of the first run that has some
-	skipped       []world.SkippedFault
-	faults        int              // of the rounds that have begun
-	loads         []load.LoadCount // the most of any run that has passed
-	exempt        []effect.ExemptCount
-	results       comparisons
-	uses          effect.Uses
-	code          program.Coverage
-	refused       string // about a run without faults whose load was not all accepted
+	notes     verdict.Notes
+	limits    []string
+	hasStrays bool // the first run with some has left its notes about them
+	skipped   []world.SkippedFault
+	faults    int              // of the rounds that have begun
+	loads     []load.LoadCount // the most of any run that has passed
+	results   comparisons
+	code      program.Coverage
+	refused   string // about a run without faults whose load was not all accepted
 }
 
 // LoadFile says how much of a file was sent.
@@ -40,18 +39,15 @@ func (c *coverage) add(o *Run) {
 	c.addLimits(o.Limits)
 	c.code.Add(o.Code)
 	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
-	if len(c.strays) == 0 {
-		c.strays = o.Effects.StrayNotes
-	}
 	if o.Failed() || o.Interrupted { // conclude adds the notes of the run that it reports
 		return
 	}
-	c.addNotes(o.Notes)
-	c.addExempt(o)
-	c.results.add(o.Result)
-	for p, used := range o.Effects.Uses {
-		c.uses.Note(p, used)
+	notes := o.notes()
+	if !c.hasStrays {
+		notes, c.hasStrays = slices.Concat(o.Effects.StrayNotes, notes), len(o.Effects.StrayNotes) > 0
 	}
+	c.notes.Add(o.name(), notes)
+	c.results.add(o.Result)
 	if len(c.loads) == 0 {
 		c.loads = make([]load.LoadCount, len(o.Load.Loads))
 	}
@@ -61,12 +57,6 @@ func (c *coverage) add(o *Run) {
 	if o.Load.Refused > 0 && len(o.Faults) == 0 {
 		c.refused = cmp.Or(c.refused, fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
 			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal))
-	}
-}
-
-func (c *coverage) addNotes(notes []string) {
-	for _, note := range notes {
-		c.notes = xslices.AppendNew(c.notes, note)
 	}
 }
 
@@ -83,38 +73,49 @@ func (c *coverage) addLimits(notes []string) {
 	}
 }
 
+// notesWith returns the notes of a report that ends with a run. A failure is about that run alone.
+func (c *coverage) notesWith(last *Run) []string {
+	c.addLimits(last.Limits)
+	if last.Verdict() == Pass {
+		return slices.Concat(c.notes.OfAll(), c.limits)
+	}
+	return slices.Concat(c.notes.Beside(slices.Concat(last.Effects.StrayNotes, last.notes())), last.Limits)
+}
+
 // report adds the coverage to a report that has its verdict.
 func (c *coverage) report(rep *Report) {
 	s := rep.spec
-	rep.Notes, rep.SkippedFaults = slices.Concat(rep.Notes, c.strays, c.notes, c.limits), c.skipped
+	rep.SkippedFaults = c.skipped
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
-		rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("of %s, %s", phrase.Count(c.faults, "given fault"), text))
+		rep.LeaveOut(c.aboutGiven())
 	case rep.Map != nil && rep.Verdict == Pass && rep.Situations.Gap() != "":
-		rep.Shortfalls = append(rep.Shortfalls, rep.Situations.Gap())
+		rep.LeaveOut(rep.Situations.Gap())
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
 		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
-		rep.Shortfalls = append(rep.Shortfalls, "no fault was generated, because no machine may have faults of these kinds")
+		rep.LeaveOut("no fault was generated, because no machine may have faults of these kinds")
 	}
 	if rep.Verdict != Pass {
 		return
 	}
 	rep.Undescribed = s.Undescribed()
 	rep.addCode(c.code)
-	c.reportExempt(rep)
 	c.results.report(rep)
 	c.results.reportCalls(rep, s)
-	c.reportUses(rep)
 	if c.refused != "" {
-		rep.Shortfalls = append(rep.Shortfalls, c.refused)
+		rep.LeaveOut(c.refused)
 	}
 	for k, n := range c.loads {
 		if l := s.Loads[k]; l.File != "" {
 			reportLoad(rep, l, n, s.Rounds > 0)
 		}
 	}
+}
+
+func (c *coverage) aboutGiven() string {
+	return fmt.Sprintf("of %s, %s", phrase.Count(c.faults, "given fault"), c.aboutFaults())
 }
 
 func (c *coverage) aboutFaults() string {
@@ -137,36 +138,9 @@ func reportLoad(rep *Report, l *spec.Load, n load.LoadCount, rounds bool) {
 		if n.Sent-n.InRounds >= load.MostRemaining {
 			advice = "split the file"
 		}
-		rep.Shortfalls = xslices.AppendNew(rep.Shortfalls, fmt.Sprintf("only the first %d of the %d lines of %s were sent; %s", n.Sent, lines, l.File, advice))
+		rep.LeaveOut(fmt.Sprintf("only the first %d of the %d lines of %s were sent; %s", n.Sent, lines, l.File, advice))
 	}
 	if rounds && n.InRounds < lines {
 		rep.Assumptions = xslices.AppendNew(rep.Assumptions, fmt.Sprintf("the lines of %s after the first %d meet no faults, unless the rate is higher", l.File, n.InRounds))
-	}
-}
-
-func (c *coverage) addExempt(o *Run) {
-	for _, n := range o.Effects.Exempt {
-		sum := xslices.FindOrAdd(&c.exempt, effect.ExemptCount{Promise: n.Promise}, func(x *effect.ExemptCount) bool { return x.Promise == n.Promise })
-		sum.Checked, sum.Rounds = sum.Checked+n.Checked, sum.Rounds+n.Rounds
-	}
-}
-
-// reportExempt says how much the exceptions of promises have left of a pass.
-func (c *coverage) reportExempt(rep *Report) {
-	for _, n := range c.exempt {
-		if n.Checked == 0 && n.Rounds > 0 {
-			rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("each round had an exception of %q, so it was checked only without faults", n.Promise))
-		} else if n.Checked < n.Rounds {
-			rep.Notes = append(rep.Notes, fmt.Sprintf("%q was checked in %d of %d rounds; the others had one of its exceptions", n.Promise, n.Checked, n.Rounds))
-		}
-	}
-}
-
-// reportUses names the promises that had nothing to check.
-func (c *coverage) reportUses(rep *Report) {
-	for _, p := range rep.spec.Promises {
-		if used, noted := c.uses[p]; noted && !used {
-			rep.Shortfalls = append(rep.Shortfalls, fmt.Sprintf("%q had nothing to check", p))
-		}
 	}
 }

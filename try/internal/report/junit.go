@@ -39,21 +39,23 @@ type (
 )
 
 // WriteJUnit writes the report as JUnit XML, with a case for each promise. A failure ends the trial, so the other promises are skipped.
-// Each shortfall of a pass is a skipped case, too.
+// So is one that a pass has not checked, and a case for each shortfall.
 func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 	const name = "simrun try"
-	headline, _, _ := strings.Cut(escape.Text(r.Failure), "\n")
+	headline := escape.Text(r.Headline)
 	if r.Verdict == Interrupted {
 		headline = "the trial was interrupted: " + headline
 	}
 	problem := &junitProblem{headline, escape.Text(r.Text())}
 	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds()), Out: problem.Text}
-	for _, p := range r.Promises {
+	for i, p := range r.Promises {
 		c := junitCase{Name: p, Class: name}
 		if p == r.Promise {
 			c.Failure, suite.Failures = problem, suite.Failures+1
 		} else if r.Verdict != Pass {
 			c.Skipped, suite.Skipped = &junitProblem{Message: "the trial has ended early"}, suite.Skipped+1
+		} else if i < len(r.Account) && !r.Account[i].Shown(r.RoundsPassed) {
+			c.Skipped, suite.Skipped = &junitProblem{Message: "it was not checked"}, suite.Skipped+1
 		}
 		suite.Cases = append(suite.Cases, c)
 	}
@@ -68,7 +70,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		suite.Cases, suite.Failures = append(suite.Cases, c), 1
 	}
 	for i, other := range r.Others {
-		headline, _, _ := strings.Cut(escape.Text(other.Failure), "\n")
+		headline := escape.Text(other.Headline)
 		c := junitCase{Name: fmt.Sprintf("%s (mistake %d)", other.Promise, i+2), Class: name, Failure: &junitProblem{headline, escape.Text(other.Text())}}
 		suite.Cases, suite.Failures = append(suite.Cases, c), suite.Failures+1
 	}
@@ -86,10 +88,9 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 
 // skip adds a case for each shortfall.
 func (s *junitSuite) skip(r *Report, class string) {
-	faults := r.skippedGiven()
 	for i, text := range r.Shortfalls {
-		if i == 0 && faults != nil { // the one about faults is the first
-			text += ": " + strings.Join(faults, "; ")
+		if text == r.coverage.aboutGiven() {
+			text += ": " + strings.Join(r.skippedGiven(), "; ")
 		}
 		c := junitCase{Name: fmt.Sprintf("all is tried as asked (%d)", i+1), Class: class, Skipped: &junitProblem{Message: escape.Text(text)}}
 		s.Cases, s.Skipped = append(s.Cases, c), s.Skipped+1
@@ -105,7 +106,7 @@ func (s *junitSuite) addFamilies(r *Report, class string) {
 		}
 		c, failed := junitCase{Name: "situations: " + string(f), Class: class}, own.With(service.Failed)
 		var problems []string
-		for _, x := range slices.Concat(failed, own.With(service.NotReached)) {
+		for _, x := range slices.Concat(failed, own.With(service.NotReached), own.With(service.Unchecked)) {
 			problems = append(problems, strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", x.Name, x.Result, x.Why), ": "))
 		}
 		problem := &junitProblem{Message: escape.Text(strings.Join(problems, "; "))}

@@ -16,7 +16,7 @@ import (
 	"trial/sim/report/timeline"
 	"trial/try/internal/blame"
 	"trial/try/internal/spec"
-	"trial/try/internal/world"
+	"trial/try/internal/verdict"
 )
 
 // Finding is a fact about the user's code or a library that belongs to a failure.
@@ -46,7 +46,7 @@ type Place struct {
 const contextLines, longestSource, largestFile = 3, 160, 1 << 20
 
 // findings returns those of a failure, which may be nil, with the lines of the project.
-func findings(s *spec.Spec, f *world.Failure) (list []Finding) {
+func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
 	if f == nil {
 		return nil
 	}
@@ -80,7 +80,7 @@ func splitLines(text []byte) []string {
 var unusedFile = regexp.MustCompile(`(?i)(^|/)(tests?|testdata|docs?|vendor)/|[._]test\.|(^|/)test_`)
 
 // project returns the files in which the settings of a service may be. Their paths are results of Find.
-func (x *Sources) project(f world.Finding) (p blame.Project) {
+func (x *Sources) project(f verdict.Finding) (p blame.Project) {
 	for _, name := range f.Files {
 		file := x.Find(f.Service, name)
 		if lines := x.lines(file); lines != nil {
@@ -111,7 +111,7 @@ func (x *Sources) project(f world.Finding) (p blame.Project) {
 }
 
 // place adds the source to a line. The file of the machine has priority, because an image may be older than the project.
-func (x *Sources) place(f world.Finding, at blame.Place) Place {
+func (x *Sources) place(f verdict.Finding, at blame.Place) Place {
 	p := Place{File: at.Path, Line: at.Line, Function: at.Function, Role: at.Role, short: program.ShortestPath(at.Path, f.Files)}
 	file := at.Path
 	if at.Role == blame.Setting || f.FromSource { // its path is a result of Find
@@ -186,7 +186,7 @@ func (r *Report) Warn(o *Run) {
 }
 
 // pageCode returns the findings of a failure for its timeline.
-func pageCode(s *spec.Spec, f *world.Failure) []timeline.Code {
+func pageCode(s *spec.Spec, f *verdict.Failure) []timeline.Code {
 	return xslices.Map(findings(s, f), func(f Finding) timeline.Code {
 		return timeline.Code{Text: f.Text, Excerpts: append([]timeline.Excerpt{}, xslices.Map(f.Places, func(p Place) timeline.Excerpt {
 			return timeline.Excerpt{Title: strings.TrimSpace(p.title()), Line: p.Line, First: p.first, Lines: p.excerpt}
@@ -202,7 +202,7 @@ var (
 
 // Annotations returns a workflow command of GitHub Actions for each place in the project.
 func (r *Report) Annotations() (text string) {
-	headline, _, _ := strings.Cut(r.Failure, "\n")
+	headline := r.Headline
 	for _, f := range r.InCode {
 		for _, p := range xslices.Filter(f.Places, func(p Place) bool { return p.InProject }) {
 			level := "error"

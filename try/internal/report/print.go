@@ -149,8 +149,7 @@ func (r *Report) coverageText() (text string) {
 }
 
 func (r *Report) situationsPage() ([]byte, error) {
-	headline, _, _ := strings.Cut(r.Failure, "\n")
-	return rounds.Page{Verdict: string(r.Verdict), Headline: headline, Promises: r.Promises, Assumptions: r.Assumptions, Map: r.Map, Situations: r.Situations}.HTML()
+	return rounds.Page{Verdict: string(r.Verdict), Headline: r.Headline, Promises: r.Promises, Assumptions: r.Assumptions, Map: r.Map, Situations: r.Situations}.HTML()
 }
 
 // comparedText returns the lines of Text about the promise same-result.

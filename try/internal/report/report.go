@@ -14,11 +14,9 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
 	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -45,7 +43,9 @@ type Report struct {
 	Rounds       int       `json:"rounds"` // that were asked for
 	RoundsPassed int       `json:"roundsPassed"`
 
-	// Shortfalls say what was asked for and not tried, such as a given fault or a part of a file.
+	// Account says where and how each promise was checked.
+	Account []verdict.PromiseAccount `json:"account,omitempty"`
+	// Shortfalls say what a pass has not checked or tried, such as a suspended promise or a given fault.
 	Shortfalls    []string             `json:"shortfalls,omitempty"`
 	SkippedFaults []world.SkippedFault `json:"skippedFaults,omitempty"`
 	LoadFiles     []LoadFile           `json:"loadFiles,omitempty"` // of a pass
@@ -67,6 +67,8 @@ type Report struct {
 	Search     *Search          `json:"search,omitempty"` // that has gone on after them
 
 	// Only unless the verdict is Pass.
+	Headline   string   `json:"headline,omitempty"` // the first line of Failure
+	Broken     *Breach  `json:"broken,omitempty"`
 	Promise    string   `json:"promise,omitempty"`
 	Failure    string   `json:"failure,omitempty"` // with its story
 	Should     string   `json:"should,omitempty"`
@@ -105,6 +107,7 @@ type Report struct {
 
 	spec         *spec.Spec
 	options      Options
+	account      verdict.Account
 	coverage     coverage
 	lcov         []byte
 	replay, look *Line // the values of Replay and Look
@@ -131,6 +134,8 @@ type Options struct {
 	KeepOutput bool
 	// Recorded is the file with the Record of the run that this one replays, or "".
 	Recorded string
+	// Replays says that the trial only repeats the faults of a failure or a warning.
+	Replays bool
 	// Line is the replay line of any run of the trial, without its seed and its faults.
 	Line Line
 	// Rerun returns how the test that has started the trial repeats a run. It is nil without a test.
@@ -145,7 +150,7 @@ const LeastRoundRecords = 50
 // New returns a report without runs. The caller adds them, and ends with Conclude.
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
-		spec: s, options: o}
+		spec: s, options: o, account: verdict.NewAccount(s.Promises)}
 	if len(s.Situations) > 0 { // the first run decides their number
 		rep.Rounds = 0
 	}
@@ -179,12 +184,12 @@ func New(s *spec.Spec, o Options) *Report {
 
 // NotStarted returns the report of a trial that was interrupted before its first run.
 func NotStarted() *Report {
-	return &Report{Verdict: Interrupted, Failure: "no run has begun", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
+	return &Report{Verdict: Interrupted, Headline: "no run has begun", Failure: "no run has begun", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
 }
 
 // Add adds a run.
 func (r *Report) Add(o *Run) {
-	r.Runs, r.RoundsPassed = append(r.Runs, o.Summary()), r.RoundsPassed+r.passedOf(o)
+	r.Runs = append(r.Runs, o.Summary())
 	r.Cover(o)
 	r.noteShareGroups(o)
 	if len(r.Warnings) == 0 { // the first run that has any is enough
@@ -192,9 +197,6 @@ func (r *Report) Add(o *Run) {
 	}
 	if o.Jumps {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, "days pass as jumps of all clocks")
-	}
-	if o.Effects.Expired != "" {
-		r.Notes = xslices.AppendNew(r.Notes, o.Effects.Expired)
 	}
 }
 
@@ -210,20 +212,44 @@ func (r *Report) passedOf(o *Run) int {
 	return max(min(o.Passed, len(o.Schedule)-1), 0)
 }
 
-// Cover adds only the notes and the limits of a run.
-func (r *Report) Cover(o *Run) { r.coverage.add(o) }
+// Cover adds a run to the account and to the notes, but not to Runs.
+func (r *Report) Cover(o *Run) {
+	r.account.Add(o.listedAs(), o.Ruling, r.passedOf(o))
+	r.coverage.add(o)
+	r.readAccount()
+}
+
+// AddWarning adds a run whose failure is only a warning to the account.
+func (r *Report) AddWarning(o *Run) {
+	r.account.Add(o.listedAs(), verdict.Ruling{Failure: o.Failure}, 0)
+	r.readAccount()
+}
+
+// LeaveOut makes a pass incomplete, because something was asked for and not tried.
+func (r *Report) LeaveOut(text string) {
+	r.account.LeaveOut(text)
+	r.readAccount()
+}
+
+// readAccount sets the fields that follow from the account. Nothing else writes them.
+func (r *Report) readAccount() {
+	r.Account, r.RoundsPassed, r.Shortfalls = r.account.Promises, r.account.Passed, nil
+	if r.Verdict == Pass {
+		r.Shortfalls = xslices.Map(r.account.Shortfalls(), r.spec.Hide)
+	}
+}
 
 // noteShareGroups adds what a report must say about the share groups of a run.
 func (r *Report) noteShareGroups(o *Run) {
 	const earliest = "a share group without the group config share.auto.offset.reset begins at the first record; Kafka's default is latest"
-	if o.Effects.Excused != "" {
-		r.Notes = append(r.Notes, o.Effects.Excused)
-	}
 	chosen := slices.ContainsFunc(r.spec.Groups, func(g spec.Group) bool { return g.Configs["share.auto.offset.reset"] != "" })
 	if o.Shares && !chosen && r.spec.LoadedEngine == nil && r.spec.Configs[configs.ShareFromEarliest] != "false" {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, earliest)
 	}
 }
+
+// onlyReplayed is the shortfall of a replay. After any change of a program the same faults hit other moments, and may miss its mistake.
+const onlyReplayed = "a replay tries only one timing of its faults; run the whole trial to try a correction"
 
 // Conclude completes a report with the last run. An error means that the spec is wrong.
 func (r *Report) Conclude(o *Run) error {
@@ -232,9 +258,12 @@ func (r *Report) Conclude(o *Run) error {
 	}
 	defer r.hideSecrets()
 	r.Verdict, r.last = o.Verdict(), o
-	r.coverage.addNotes(o.Notes)
-	r.coverage.addLimits(o.Limits)
+	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	r.coverage.report(r)
+	if r.options.Replays && r.RecordedOn == "" {
+		r.LeaveOut(onlyReplayed)
+	}
+	r.readAccount()
 	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {
 		r.Notes = append(r.Notes, r.compare(o)...)
 	}
@@ -253,71 +282,6 @@ func (r *Report) Conclude(o *Run) error {
 		r.addConfirm()
 	}
 	return nil
-}
-
-// mostRefusals is the number of refused calls that the text of a report names.
-const mostRefusals = 3
-
-// describeEnd says why a run has not passed.
-func (r *Report) describeEnd(o *Run) {
-	var suspects []string
-	var endless *program.OutputError
-	switch f := o.Failure; {
-	case o.Interrupted:
-		r.Failure = fmt.Sprintf("%d of %s have passed", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
-		if r.Rounds == 0 {
-			r.Failure = phrase.Count(r.RoundsPassed, "round") + " have passed"
-		}
-		if o.Where != "" {
-			r.Failure += "\n  at the end: " + o.Where
-		}
-		suspects = lastSpeaker(o.Output)
-		if o.Busy != "" && !slices.Contains(suspects, o.Busy) {
-			suspects = append(suspects, o.Busy)
-		}
-	case errors.As(o.Err, &endless):
-		r.Failure, suspects = o.Err.Error(), []string{endless.Machine}
-	case o.Err != nil:
-		r.Failure, suspects = o.Err.Error(), lastSpeaker(o.Output)
-	case len(f.Refusals) > 0:
-		r.Refused, suspects = xslices.Map(f.Refusals, supervisor.Refusal.String), xslices.AppendNew(slices.Clip(f.Suspect), f.Refusals[0].Machine)
-		r.Failure = fmt.Sprintf("the simulation has refused a call, so there is no verdict about the service: %s\n  after that: %s\n  --real-time runs programs without this limit",
-			strings.Join(r.Refused[:min(len(r.Refused), mostRefusals)], "\n  also refused: "), f.Text())
-	default:
-		r.Promise, r.Failure, r.Should, suspects = f.Promise, f.Text(), f.Should(), f.Suspect
-		r.InCode = append(findings(r.spec, f), r.InCode...)
-		if x := f.Excerpt; x.Machine != "" {
-			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
-		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && !f.Traced() {
-			suspects = lastSpeaker(onTrial(r.spec, o.Output))
-		}
-	}
-	for _, machine := range suspects {
-		r.Output = append(r.Output, lastLines(r.spec, o.Output, machine)...)
-	}
-	r.Seed, r.Stacks = o.Seed, o.Stacks.Summary(r.spec.Hide)
-	if o.Interrupted {
-		return
-	} else if !r.options.RealTime {
-		r.Hash = hashText(o.Hash)
-	}
-	for _, f := range o.Faults {
-		if f.Implied {
-			continue
-		}
-		text, who := f.Shown()
-		if who != "" {
-			text += " (" + who + ")"
-		}
-		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+text)
-	}
-}
-
-// Ending says why a run has not passed, and returns the output that belongs to that. Both are without secrets.
-func Ending(s *spec.Spec, o *Run) (failure string, output []string) {
-	r := &Report{spec: s}
-	r.describeEnd(o)
-	return s.Hide(r.Failure + findingsText(r.InCode)), r.Output
 }
 
 // hideSecrets hides the secrets in a report, from which the text, the JSON and the JUnit file are made. The replay lines have

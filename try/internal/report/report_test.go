@@ -20,6 +20,7 @@ import (
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -61,6 +62,9 @@ type junit struct {
 func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems string) {
 	t.Helper()
 	for i := range runs {
+		if runs[i].Account == nil {
+			runs[i].Account = allChecked(made.spec, runs[i].Passed)
+		}
 		made.Add(&runs[i])
 	}
 	var file strings.Builder
@@ -83,6 +87,16 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 	return rep, problems
 }
 
+// allChecked returns the account of a run that has checked each promise in each round.
+func allChecked(s *spec.Spec, rounds int) (list []verdict.Round) {
+	for n := range rounds + 1 {
+		for _, p := range s.Promises {
+			list = append(list, verdict.Round{Promise: p, Number: n, Status: verdict.Checked})
+		}
+	}
+	return list
+}
+
 func match(t *testing.T, text string, patterns ...string) {
 	t.Helper()
 	if !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
@@ -99,16 +113,16 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		text, junit string
 	}{
 		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
-		{world.Outcome{Rounds: 1, Failure: &world.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
-		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
-		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
-		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: world.Excerpt{Machine: "app-1", To: time.Second}}}, Fail,
+		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: verdict.Excerpt{Machine: "app-1", To: time.Second}}}}, Fail,
 			"from the output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
-		{world.Outcome{Rounds: 1, Failure: &world.Failure{Failure: promise.Failure{Headline: "no rows"}}}, Fail, "^FAIL: no rows", "failure: no rows"},
-		{world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}, Stuck,
+		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "no rows"}}}}, Fail, "^FAIL: no rows", "failure: no rows"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}}, Stuck,
 			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
-		{world.Outcome{Err: errors.New("it spins")}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
-		{world.Outcome{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}, Stuck, "^STUCK: db has printed more than 1 line.*no AIO", "error: db has printed"},
+		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
+		{world.Outcome{Ruling: verdict.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db has printed more than 1 line.*no AIO", "error: db has printed"},
 		{world.Outcome{Rounds: 1, Passed: 1, Interrupted: true, Where: "round 2", Busy: "db"}, Interrupted,
 			"^INTERRUPTED: 1 of 4 rounds have passed\n.*round 2.*starting.*no AIO", "error: the trial was interrupted: 1 of 4 rounds"},
 	} {
@@ -128,7 +142,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 }
 
 func TestWrongInputDuringARunIsNoVerdict(t *testing.T) {
-	run := ended(world.Outcome{Err: spec.Place("--faults").Errorf("wrong")})
+	run := ended(world.Outcome{Ruling: verdict.Ruling{Err: spec.Place("--faults").Errorf("wrong")}})
 	err := sketch(t, "all").Conclude(&run)
 	if !errors.As(err, new(input.Error)) {
 		t.Errorf("%v", err)
@@ -184,14 +198,19 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	match(t, rep.Text(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
 }
 
-func TestTheNotesOfAllRunsStandBesideEachVerdict(t *testing.T) {
-	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Notes: []string{"once"}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
-	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Notes: []string{"once", "last"}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+func TestEachNoteBelongsToItsRun(t *testing.T) {
+	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: []string{"once", "killed"}}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
+	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: []string{"once", "last"}}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+	first.Situation = &service.Situation{Name: "stop"}
 	failed, interrupted := last, last
-	failed.Failure, interrupted.Interrupted = &world.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
+	failed.Failure, interrupted.Interrupted = &verdict.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
 	for _, o := range []Run{last, failed, interrupted} {
 		rep, _ := concluded(t, sketch(t, "none"), first, o)
-		if want := []string{"3 strays", "once", "last", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}; !slices.Equal(rep.Notes, want) {
+		want := []string{"4 strays", "once", "last", "in another run (stop): 3 strays", "in another run (stop): killed", "not simulated: b; c", "refused: d", "port 9092 is taken"}
+		if rep.Verdict == Pass {
+			want = []string{"in one run (stop): 3 strays", "once", "in one run (stop): killed", "in one run (without faults): last", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}
+		}
+		if !slices.Equal(rep.Notes, want) {
 			t.Errorf("%s: %q, want %q", rep.Verdict, rep.Notes, want)
 		}
 	}
@@ -211,7 +230,7 @@ func TestWhichRunsLeaveTheirOutput(t *testing.T) {
 	for _, c := range []struct {
 		o           world.Outcome
 		keep, saved bool
-	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Failure: &world.Failure{}}, false, true}} {
+	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{}}}, false, true}} {
 		tr := sketch(t, "none")
 		tr.options.Artifacts, tr.options.KeepOutput, c.o.Output = t.TempDir(), c.keep, []program.Line{{Machine: "app-1", Stream: 1, Text: "\x1b[31mready"}}
 		rep, _ := concluded(t, tr, ended(c.o))
@@ -220,16 +239,6 @@ func TestWhichRunsLeaveTheirOutput(t *testing.T) {
 			t.Errorf("%s with keep=%v: %v has %q", rep.Verdict, c.keep, rep.Artifacts, text)
 		}
 	}
-}
-
-func TestAPassSaysWhatExceptionsHaveLeft(t *testing.T) {
-	var c coverage
-	c.addExempt(&Run{Effects: effect.Totals{Exempt: []effect.ExemptCount{{Promise: "a", Checked: 1, Rounds: 4}, {Promise: "b", Checked: 0, Rounds: 4}, {Promise: "c", Checked: 4, Rounds: 4}}}})
-	c.addExempt(&Run{Effects: effect.Totals{Exempt: []effect.ExemptCount{{Promise: "a", Checked: 2, Rounds: 3}, {Promise: "b", Checked: 0, Rounds: 3}, {Promise: "c", Checked: 3, Rounds: 3}}}})
-	rep := &Report{}
-	c.reportExempt(rep)
-	match(t, strings.Join(rep.Notes, "|"), `^"a" was checked in 3 of 7 rounds[^|]*$`)
-	match(t, strings.Join(rep.Shortfalls, "|"), `^each round had an exception of "b"[^|]*$`)
 }
 
 func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
@@ -274,4 +283,25 @@ func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
 	if text := strings.Join(rep.Undescribed, ", "); strings.Contains(text, "mem_limit") || strings.Contains(text, "keys:") {
 		t.Error(text)
 	}
+}
+
+func TestAReplayThatPassesIsIncomplete(t *testing.T) {
+	made := sketch(t, "none")
+	made.options.Replays = true
+	rep, _ := concluded(t, made, Run{})
+	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: a replay tries only")
+}
+
+func TestTheEndingOfAnInterruptedRunCountsTheRoundsOfAllRuns(t *testing.T) {
+	rep := sketch(t, "all")
+	rep.Add(&Run{Schedule: make(service.Schedule, 3), Outcome: world.Outcome{Rounds: 3, Passed: 3}})
+	match(t, rep.EndingOf(new(ended(world.Outcome{Interrupted: true}))).Headline, "^3 of 4 rounds have passed$")
+}
+
+func TestTheCommandsOfAReportOpenTheBlamedReplica(t *testing.T) {
+	run := ended(world.Outcome{Files: []string{"/usr/bin/node"}})
+	run.Failure = &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Replica: "app-2"}, Suspect: []string{"app-1"}, Excerpt: verdict.Excerpt{Machine: "app-1"}}
+	rep, _ := concluded(t, sketch(t, "none"), run)
+	match(t, rep.Look, "--on app-2 ")
+	match(t, rep.Debug, "--on app-2 ")
 }

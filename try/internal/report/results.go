@@ -9,22 +9,15 @@ import (
 	"trial/try/internal/result"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
 
 // comparisons joins those of the runs that have passed.
 type comparisons struct {
 	result.Comparison
-	runs [result.Extents]int
 }
 
 func (all *comparisons) add(c result.Comparison) {
-	const mostGaps = 4
-	all.runs[c.Extent]++
-	for _, gap := range c.Gaps {
-		if len(all.Gaps) < mostGaps {
-			all.Gaps = xslices.AppendNew(all.Gaps, gap)
-		}
-	}
 	all.Unknown = xslices.Union(all.Unknown, c.Unknown)
 	for _, p := range c.OnlyWithFaults {
 		all.OnlyWithFaults = xslices.AppendNew(all.OnlyWithFaults, p)
@@ -38,7 +31,6 @@ func (all *comparisons) add(c result.Comparison) {
 
 // report lists the compared and the omitted parts of the result in the report of a pass.
 func (all *comparisons) report(rep *Report) {
-	rep.Shortfalls = append(rep.Shortfalls, all.Gaps...)
 	for _, s := range all.Scopes {
 		if s.Skipped {
 			rep.LeftOut = append(rep.LeftOut, "all of "+s.Part.String())
@@ -53,15 +45,14 @@ func (all *comparisons) report(rep *Report) {
 	for _, p := range all.OnlyWithFaults {
 		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%v, which is empty without faults", p))
 	}
-	runs := phrase.Count(all.runs[result.Whole]+all.runs[result.Partly]+all.runs[result.Excepted], "run")
-	if n := all.runs[result.Partly]; n > 0 {
-		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("in %d of %s, all that inputs with an unknown outcome may have changed", n, runs))
-	}
-	if n := all.runs[result.Excepted]; n > 0 {
-		rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%d of %s, because of unless", n, runs))
-	}
-	if all.runs[result.Whole] == 0 && all.runs[result.Partly]+all.runs[result.Excepted] > 0 {
-		rep.Shortfalls = append(rep.Shortfalls, "no result with faults was compared as a whole")
+	if p := rep.spec.SameResult(); p != nil {
+		by, rounds := rep.account.Of(p).Rounds, phrase.Count(rep.account.Passed, "round")
+		if n := by[verdict.Partly]; n > 0 {
+			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("in %d of %s, all that inputs with an unknown outcome may have changed", n, rounds))
+		}
+		if n := by[verdict.Suspended]; n > 0 {
+			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("%d of %s, because of unless", n, rounds))
+		}
 	}
 }
 

@@ -2,7 +2,9 @@ package report
 
 import (
 	"fmt"
+	"slices"
 
+	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
@@ -11,6 +13,7 @@ import (
 	"trial/try/internal/look"
 	"trial/try/internal/result"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -100,4 +103,28 @@ func (o *Run) FaultsText() string {
 		return service.Calm
 	}
 	return spec.FaultsText(o.Schedule[:o.Rounds], o.Brief)
+}
+
+// name tells the run from the others of its trial.
+func (o *Run) name() string {
+	switch {
+	case o.Situation != nil:
+		return o.Situation.Name
+	case o.Rounds == 0:
+		return verdict.WithoutFaults
+	}
+	return fmt.Sprintf("%s of seed %d", phrase.Count(o.Rounds, "round"), o.Seed)
+}
+
+// listedAs returns the name of the run's situation, or "" if no list has it.
+func (o *Run) listedAs() string {
+	if o.Situation == nil || o.Situation.Further {
+		return ""
+	}
+	return o.Situation.Name
+}
+
+// notes returns those of the run, except the ones about strays.
+func (o *Run) notes() []string {
+	return xslices.Filter(slices.Concat(o.Notes, []string{o.Effects.Excused, o.Effects.Expired}), func(text string) bool { return text != "" })
 }

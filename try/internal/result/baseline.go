@@ -1,14 +1,11 @@
 package result
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/try/internal/load"
 	"trial/try/internal/result/compare"
@@ -35,31 +32,30 @@ type keptBaseline struct {
 // longestRest has two commits of Kafka Streams, or a job that runs each minute.
 const longestRest = 70 * time.Second
 
-// baseline returns that of the trial, or nil if the run is over.
-func (c *Checker) baseline(p *spec.Promise) *baseline {
+// baseline returns that of the trial. The error says why its first run has failed.
+func (c *Reader) baseline(p *spec.Promise) (*baseline, error) {
 	kept := &c.refs.baseline
 	kept.mu.Lock()
 	defer kept.mu.Unlock()
-	if kept.baseline == nil || !kept.epoch.Equal(c.Epoch) {
-		b := c.measureBaseline(p)
-		if c.Over() {
-			return nil
+	if kept.baseline == nil || !kept.epoch.Equal(c.w.Epoch) {
+		b, err := c.measureBaseline(p)
+		if err != nil || c.w.Over() {
+			return b, err
 		}
-		kept.baseline, kept.epoch = b, c.Epoch
+		kept.baseline, kept.epoch = b, c.w.Epoch
 	}
-	return kept.baseline
+	return kept.baseline, nil
 }
 
-func (c *Checker) measureBaseline(p *spec.Promise) *baseline {
+func (c *Reader) measureBaseline(p *spec.Promise) (*baseline, error) {
 	rests := []time.Duration{3 * time.Second, 15 * time.Second, longestRest}
 	sample := c.refer(Errand{Seed: 1, sample: true, rests: rests, chatty: true})
 	if sample.err != nil {
-		c.Broken(c.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", sample.err)
-		return nil
+		return nil, sample.err
 	}
 	runs := alike(sample,
 		c.refer(Errand{Seed: 2, sends: load.Slowed(sample.sends), rests: rests, chatty: true}),
-		c.refer(Errand{Seed: 1, future: 1, sends: load.Rushed(c.Spec, sample.sends), rests: rests, chatty: true}))
+		c.refer(Errand{Seed: 1, future: 1, sends: load.Rushed(c.w.Spec, sample.sends), rests: rests, chatty: true}))
 	b := &baseline{sample: sample, results: lastResults(runs), rest: longestRest}
 	if len(runs) == baselineRuns { // fewer do not show that an id is random
 		b.origins = c.traceOrigins(p, b)
@@ -72,14 +68,14 @@ func (c *Checker) measureBaseline(p *spec.Promise) *baseline {
 			break
 		}
 	}
-	return b
+	return b, nil
 }
 
 // baselineRuns is the number of runs that get the whole sample.
 const baselineRuns = 3
 
 // traceOrigins finds out which fields are generated. If the inputs leave a doubt, a further run gets only the later half of the sample.
-func (c *Checker) traceOrigins(p *spec.Promise, b *baseline) compare.Origins {
+func (c *Reader) traceOrigins(p *spec.Promise, b *baseline) compare.Origins {
 	sample := b.sample
 	origins := compare.Trace(sample.inputs, sample.last().Result, nil)
 	if !compare.Learn(p.Rules, origins, b.results).HasDoubts() {
@@ -103,34 +99,4 @@ func alike(first *Reference, others ...*Reference) []*Reference {
 
 func lastResults(runs []*Reference) []compare.Result {
 	return xslices.Map(runs, func(x *Reference) compare.Result { return x.last().Result })
-}
-
-// checkBaseline ends the run if there is nothing to compare, and notes what is not compared.
-func (c *Checker) checkBaseline(p *spec.Promise, b *baseline) {
-	last, told := b.sample.last(), &c.Comparison
-	told.noteUnread(p, last)
-	c.noteUnknownStores(p)
-	told.Scopes = b.model.Scopes(last.Result)
-	switch {
-	case len(b.sample.answers) > 0 && !slices.Contains(slices.Collect(maps.Values(b.sample.answers)), ""):
-		c.Broken(c.OnTrial(), "nothing of the load was accepted. The first result: %s", b.sample.answers[1])
-	case len(last.Result) == 0 && len(told.Gaps) > 0:
-		c.Broken(c.OnTrial(), "there is no result to compare: %s. Give same-result a command that prints the rows, with rows: and on:", strings.Join(told.Gaps, "; "))
-	case len(last.Result) == 0:
-		c.Broken(c.OnTrial(), "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
-			c.Activity(&spec.Promise{From: c.Spec.Loads[0].Source()}))
-	case len(b.model.Compare(b.sample.before.Result, last.Result)) == 0:
-		told.Gaps = append(told.Gaps, "after its first records the load changes nothing that is compared")
-	default:
-		told.noteStandstill(b.model, b.sample)
-	}
-	for _, name := range p.Rules.Ignore {
-		means := func(s compare.Scope) bool {
-			return slices.ContainsFunc(append([]string{""}, s.LeftOut...), func(field string) bool { return compare.Names(name, s.Part, field) })
-		}
-		if !slices.ContainsFunc(told.Scopes, means) && last.unread[name] == nil && c.Spec.Service(name) == nil {
-			parts := xslices.Union(xslices.Map(told.Scopes, func(s compare.Scope) string { return s.Part.Name }))
-			c.Note(fmt.Sprintf("%s: ignore: %s names nothing in the result without faults, which has %s", p.Place, name, phrase.List(parts, "and")))
-		}
-	}
 }

@@ -1,5 +1,5 @@
-// Package result checks the promises about all that the services of a run have produced: same-result, sum, count, always and
-// judge. It reads topics and databases, and compares them with references, which are runs without faults.
+// Package result observes all that the services of a run have produced, for the promises same-result, sum, count, always and
+// judge. It reads topics and databases, and makes references, which are runs without faults.
 //
-// Not here: the comparison of two results (compare), and how a reference gets its world (try).
+// Not here: how results are judged (checker, compare), and how a reference gets its world (try).
 package result

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
 )
@@ -26,7 +27,7 @@ type judgeLine struct {
 	Acknowledged *bool  `json:"acknowledged,omitempty"` // of an input
 }
 
-func (c *Checker) judgeLines() *bytes.Buffer {
+func (c *Reader) judgeLines() *bytes.Buffer {
 	var b bytes.Buffer
 	out := json.NewEncoder(&b)
 	write := func(kind, in string, acknowledged *bool, records ...promise.Record) {
@@ -44,9 +45,7 @@ func (c *Checker) judgeLines() *bytes.Buffer {
 	}
 	write("call", spec.EndpointNode, nil, c.effects.Outputs.Calls...)
 	for _, name := range slices.Sorted(maps.Keys(tables)) {
-		for _, x := range tables[name] {
-			write("row", name, nil, promise.Record{Key: x.key, Value: x.value})
-		}
+		write("row", name, nil, tables[name]...)
 	}
 	return &b
 }
@@ -56,27 +55,27 @@ const longestJudgement = time.Minute
 
 // askJudge runs the user's command outside the simulation. It objects with status 1 and a reason. A crash of Python has that status,
 // too, but prints nothing to the standard output.
-func (c *Checker) askJudge(p *spec.Promise) *objection {
+func (c *Reader) askJudge(p *spec.Promise) (*checker.Objection, error) {
 	lines := c.judgeLines()
-	ctx, cancel := context.WithTimeout(c.Ctx, longestJudgement)
+	ctx, cancel := context.WithTimeout(c.w.Ctx, longestJudgement)
 	defer cancel()
 	var reason, errs beginningOf
 	cmd := exec.CommandContext(ctx, p.Command[0], p.Command[1:]...)
-	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = c.Spec.Dir, lines, &reason, &errs, time.Second
+	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = c.w.Spec.Dir, lines, &reason, &errs, time.Second
 	err := cmd.Run()
 	shown := func(b beginningOf) string {
 		const most = 2000
-		text := strings.TrimSpace(c.Spec.Hide(string(b)))
+		text := strings.TrimSpace(c.w.Spec.Hide(string(b)))
 		return strings.ReplaceAll(strings.ToValidUTF8(text[:min(len(text), most)], ""), "\n", "\n  ")
 	}
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && exit.ExitCode() == 1 && shown(reason) != "" {
-		return &objection{shown(reason), compare.Words(shown(reason)), nil}
-	} else if err != nil && !c.traffic.HasVaried() { // it need not be able to read a varied record
-		c.Abort(p.Errorf("the judge must end within %v, with status 0, or with status 1 after printing what is wrong: %v\n  %s",
-			longestJudgement, cmp.Or(ctx.Err(), err), shown(errs)))
+		return &checker.Objection{Text: shown(reason), Words: compare.Words(shown(reason))}, nil
+	} else if err != nil {
+		return nil, p.Errorf("the judge must end within %v, with status 0, or with status 1 after printing what is wrong: %v\n  %s",
+			longestJudgement, cmp.Or(ctx.Err(), err), shown(errs))
 	}
-	return nil
+	return nil, nil
 }
 
 // beginningOf keeps the first 64 KiB that are written to it.

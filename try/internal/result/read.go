@@ -9,18 +9,16 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/sim/service/promise"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
 	"trial/try/internal/stores"
 )
 
-// tableRow has a key only in Redis.
-type tableRow struct{ key, value string }
-
 // findStores notes the databases, so that one that a fault has ended is not taken for empty.
-func (c *Checker) findStores() {
-	for _, m := range c.Machines {
-		if s, found := c.StoreOn(m); found {
+func (c *Reader) findStores() {
+	for _, m := range c.w.Machines {
+		if s, found := c.w.StoreOn(m); found {
 			c.stores[m.Name()] = []stores.Store{s}
 			continue
 		}
@@ -31,10 +29,10 @@ func (c *Checker) findStores() {
 }
 
 // readTables reads all databases. The name of a table begins with that of its service.
-func (c *Checker) readTables() {
+func (c *Reader) readTables() {
 	c.findStores()
-	c.tables, c.unread = map[string][]tableRow{}, map[string]error{}
-	for _, m := range c.Machines {
+	c.tables, c.unread = map[string]promise.Records{}, map[string]error{}
+	for _, m := range c.w.Machines {
 		err := c.readTablesOn(m)
 		if err != nil {
 			c.unread[m.Service.Name] = err
@@ -42,22 +40,23 @@ func (c *Checker) readTables() {
 	}
 }
 
-// noteUnknownStores names what the services keep where Trial has no reader. A well-known store makes a pass incomplete.
-func (c *Checker) noteUnknownStores(p *spec.Promise) {
+// unknownStores notes what the services keep where Trial has no reader. It returns a gap for each well-known store.
+func (c *Reader) unknownStores(p *spec.Promise) (gaps []string) {
 	told := &c.Comparison
-	for _, v := range c.Spec.Services {
-		machines := c.Services[v.Name].Machines()
+	for _, v := range c.w.Spec.Services {
+		machines := c.w.Services[v.Name].Machines()
 		isRead := slices.ContainsFunc(machines, func(m *program.Machine) bool { return c.stores[m.Name()] != nil })
 		switch {
 		case isRead || v.Job || p.On == v.Name || slices.Contains(p.Rules.Ignore, v.Name):
 		case v.IsStore():
-			told.Gaps = xslices.AppendNew(told.Gaps, fmt.Sprintf("the database of %s was not read (Trial has no reader for it; same-result takes one with rows: and on:)", v.Name))
+			gaps = append(gaps, fmt.Sprintf("the database of %s was not read (Trial has no reader for it; same-result takes one with rows: and on:)", v.Name))
 		case v.Single:
 			told.Unknown = xslices.AppendNew(told.Unknown, "what "+v.Name+" stores")
 		case slices.ContainsFunc(machines, func(m *program.Machine) bool { return m.VolumeUse().Writes > 0 }):
 			told.Unknown = xslices.AppendNew(told.Unknown, "the files of "+v.Name)
 		}
 	}
+	return gaps
 }
 
 // replicatedError is the error for a service whose replicas each have a database. Faults change which of them gets a record.
@@ -65,12 +64,12 @@ type replicatedError struct{}
 
 func (replicatedError) Error() string { return "each of its replicas has its own" }
 
-func (c *Checker) readTablesOn(m *program.Machine) error {
+func (c *Reader) readTablesOn(m *program.Machine) error {
 	service := m.Service.Name
-	if p := c.Spec.SameResult(); p != nil && p.Rows != nil && p.On == service {
-		lines, err := c.OutputOf(m, c.Spec.Expand(m, p.Rows))
+	if p := c.w.Spec.SameResult(); p != nil && p.Rows != nil && p.On == service {
+		lines, err := c.w.OutputOf(m, c.w.Spec.Expand(m, p.Rows))
 		for _, line := range lines {
-			c.tables[service+".rows"] = append(c.tables[service+".rows"], tableRow{value: line})
+			c.tables[service+".rows"] = append(c.tables[service+".rows"], promise.Text(c.w.Now(), "", line, nil))
 		}
 		return err
 	}
@@ -78,14 +77,14 @@ func (c *Checker) readTablesOn(m *program.Machine) error {
 		if len(m.Service.Machines()) > 1 {
 			return replicatedError{}
 		}
-		lines, err := c.OutputOf(m, s.Dump())
+		lines, err := c.w.OutputOf(m, s.Dump())
 		if err != nil {
 			return err
 		}
 		for _, x := range stores.Rows(lines) {
-			name, row := service+"."+x.Table, tableRow{value: x.JSON}
+			name, row := service+"."+x.Table, promise.Text(c.w.Now(), "", x.JSON, nil)
 			if s.Kind == stores.Redis {
-				name, row.key = service+"."+compare.Pattern(x.Table), x.Table
+				name, row.Key = service+"."+compare.Pattern(x.Table), x.Table
 			}
 			c.tables[name] = append(c.tables[name], row)
 		}
@@ -101,11 +100,22 @@ type reading struct {
 
 func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
 
+// gaps returns a sentence for each database that was not read, unless a promise ignores it.
+func (x reading) gaps(p *spec.Promise) (list []string) {
+	for _, service := range x.unreadServices() {
+		if !slices.Contains(p.Rules.Ignore, service) {
+			why := strings.Join(strings.Fields(x.unread[service].Error()), " ")
+			list = append(list, fmt.Sprintf("the database of %s was not read (%s)", service, why))
+		}
+	}
+	return list
+}
+
 // readResult returns the result so far.
-func (c *Checker) readResult() reading {
+func (c *Reader) readResult() reading {
 	c.readTables()
 	o, all := &c.effects.Outputs, compare.Result{}
-	mask := &compare.Mask{Epoch: c.Epoch, Machines: xslices.Map(c.Machines, (*program.Machine).Name)}
+	mask := &compare.Mask{Epoch: c.w.Epoch, Machines: xslices.Map(c.w.Machines, (*program.Machine).Name)}
 	add := func(kind compare.Kind, name string, row compare.Row) {
 		p := compare.Part{Kind: kind, Name: name}
 		all[p] = append(all[p], row)
@@ -127,14 +137,14 @@ func (c *Checker) readResult() reading {
 	}
 	for name, rows := range c.tables {
 		for _, x := range rows {
-			add(compare.Table, name, mask.Row(x.key, x.value))
+			add(compare.Table, name, mask.Row(x.Key, x.Value))
 		}
 	}
 	return reading{all, c.unread}
 }
 
-func (c *Checker) kindOfLastValues(topic string) compare.Kind {
-	for _, t := range c.Stage.Topics() {
+func (c *Reader) kindOfLastValues(topic string) compare.Kind {
+	for _, t := range c.w.Stage.Topics() {
 		for _, config := range t.Configs {
 			if t.Name == topic && config.Key == "cleanup.policy" && strings.Contains(config.Value, "compact") {
 				return compare.Compacted

@@ -15,6 +15,7 @@ import (
 	"trial/try/internal/load"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -58,29 +59,32 @@ func sampleTime(s *spec.Spec) time.Duration {
 }
 
 // Play is the rest of a reference after the branch point. playSingle runs the load commands that work only once.
-func (c *Checker) Play(e Errand, playSingle func()) *Reference {
-	c.Enter("a run without faults, for comparison")
+func (c *Reader) Play(e Errand, playSingle func()) (*Reference, verdict.Ruling) {
+	c.w.Enter("a run without faults, for comparison")
 	x := &Reference{}
 	commits := c.lag()
 	if e.future != 0 {
-		c.Programs.Diverge(e.future)
+		c.w.Programs.Diverge(e.future)
 	}
 	if e.sample {
 		x.before = c.readResult()
 		playSingle()
-		c.traffic.SendFor(sampleTime(c.Spec))
+		c.traffic.SendFor(sampleTime(c.w.Spec))
 	}
 	span := c.changeClocks(e)
 	for _, s := range e.sends {
 		span = max(span, s.After)
-		c.At(c.Now()+s.After, func() { c.traffic.Resend(s) })
+		c.w.At(c.w.Now()+s.After, func() { c.traffic.Resend(s) })
 	}
 	c.effects.Watch(span + world.Tick)
-	c.effects.Settle(false)
-	sent := c.Now()
+	v := c.effects.Settle(false)
+	if v.Failed() {
+		return nil, v
+	}
+	sent := c.w.Now()
 	for _, rest := range e.rests {
-		c.effects.Watch(sent + rest - c.Now())
-		x.chatty = c.effects.LastOutput() > c.Now()-2*effect.Silence
+		c.effects.Watch(sent + rest - c.w.Now())
+		x.chatty = c.effects.LastOutput() > c.w.Now()-2*effect.Silence
 		if !e.chatty {
 			c.effects.AwaitSilence()
 		}
@@ -88,12 +92,11 @@ func (c *Checker) Play(e Errand, playSingle func()) *Reference {
 	}
 	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
 	if e.sample {
-		mask := &compare.Mask{Epoch: c.Epoch}
+		mask := &compare.Mask{Epoch: c.w.Epoch}
 		x.inputs = xslices.Map(c.traffic.Inputs(), func(in promise.Record) compare.Row { return mask.Row(in.Key, in.Value) })
 	}
 	x.standstill = c.findStandstill(commits, e.rests[len(e.rests)-1])
-	c.effects.WatchCrashes()
-	return x
+	return x, c.effects.WatchCrashes()
 }
 
 // References has the baseline and the latest references of a trial.
@@ -124,8 +127,8 @@ func (c *References) of(key [sha256.Size]byte) *keptReference {
 }
 
 // refer returns the outcome of an errand. The time of this run stands still meanwhile.
-func (c *Checker) refer(e Errand) *Reference {
-	kept := c.refs.of(sha256.Sum256(fmt.Append(nil, e, c.Epoch, len(c.Archives))))
+func (c *Reader) refer(e Errand) *Reference {
+	kept := c.refs.of(sha256.Sum256(fmt.Append(nil, e, c.w.Epoch, len(c.w.Archives))))
 	kept.mu.Lock()
 	defer kept.mu.Unlock()
 	if kept.Reference != nil {
@@ -133,16 +136,21 @@ func (c *Checker) refer(e Errand) *Reference {
 	}
 	x, o := c.play(e)
 	switch {
-	case c.Ctx.Err() != nil:
-		c.Abort(c.Ctx.Err())
-		return &Reference{err: c.Ctx.Err()}
+	case c.w.Ctx.Err() != nil:
+		c.w.Abort(c.w.Ctx.Err())
+		return &Reference{err: c.w.Ctx.Err()}
 	case o.Failure != nil:
-		headline := o.Failure.Headline
-		kept.Reference = &Reference{err: errors.New(headline)}
+		kept.Reference = &Reference{err: errors.New(o.Failure.Headline)}
 	case o.Err != nil:
 		kept.Reference = &Reference{err: o.Err}
 	default:
 		kept.Reference = x
 	}
 	return kept.Reference
+}
+
+// without returns the errand without some units, by their numbers.
+func (e Errand) without(numbers map[int]bool) Errand {
+	e.sends = xslices.Filter(e.sends, func(s load.Send) bool { return !numbers[s.Number] })
+	return e
 }

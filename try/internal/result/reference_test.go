@@ -6,15 +6,16 @@ import (
 	"testing"
 
 	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 func TestAnErrandRunsOnceAndKeepsItsFailure(t *testing.T) {
 	runs := 0
-	c := &Checker{World: world.New(t.Context(), world.Config{}), refs: &References{}, play: func(e Errand) (*Reference, *world.Outcome) {
+	c := &Reader{w: world.New(t.Context(), world.Config{}), refs: &References{}, play: func(e Errand) (*Reference, *world.Outcome) {
 		runs++
 		if e.Seed == 2 {
-			return nil, &world.Outcome{Failure: &world.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}
+			return nil, &world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}}
 		}
 		return &Reference{chatty: true}, &world.Outcome{}
 	}}

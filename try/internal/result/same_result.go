@@ -2,86 +2,114 @@ package result
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/load"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
 
 // comparer compares the result of a run with those of its references.
 type comparer struct {
-	*Checker
+	*Reader
 	promise  *spec.Promise
 	base     *baseline
 	model    *compare.Model
 	errand   Errand
 	got      reading
 	releases []compare.Result // of the new and the previous releases, after a rollout
+	gaps     []string         // about the databases that were not read
+	ruling   verdict.Ruling
 }
 
-// checkSameResult first compares with one cheap reference. A difference counts only if it outlasts the timeouts of the clients,
+// CheckSameResult checks that promise for the load so far, if the spec has it.
+func (c *Reader) CheckSameResult() verdict.Ruling {
+	p := c.w.Spec.SameResult()
+	if p == nil || c.w.Over() {
+		return verdict.Ruling{}
+	}
+	c.w.Enter("the result is compared")
+	b, err := c.baseline(p)
+	if err != nil {
+		return verdict.Ruling{Failure: verdict.NotWorking(c.w.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", err)}
+	}
+	sample := b.sample.last()
+	x := &comparer{Reader: c, promise: p, base: b, model: b.model, gaps: append(sample.gaps(p), c.unknownStores(p)...)}
+	c.Comparison.Scopes = b.model.Scopes(sample.Result)
+	x.ruling = checker.Comparable(c.effects.Observe(), p, checker.Sample{Model: b.model, Before: b.sample.before.Result, After: sample.Result,
+		Answers: b.sample.answers, Unread: x.gaps, Standstill: b.sample.standsStill(b.model)})
+	if x.ruling.Failed() || c.w.Over() {
+		return x.ruling
+	}
+	compared := x.await()
+	if len(x.gaps) > 0 && compared.Status.Held() {
+		compared.Status, compared.Why = verdict.Unreadable, x.gaps[0]
+	}
+	v := verdict.Ruling{Gaps: x.gaps}
+	v.Add(x.ruling)
+	v.Add(compared.Ruling(c.effects.Observe(), p, c.traffic.Inputs(), c.storesByService()))
+	return v
+}
+
+func (c *Reader) storesByService() map[string][]string {
+	all := map[string][]string{}
+	for _, machine := range slices.Sorted(maps.Keys(c.stores)) {
+		name := c.w.Machine(machine).Service.Name
+		all[name] = append(all[name], machine)
+	}
+	return all
+}
+
+// await first compares with one cheap reference. A difference counts only if it outlasts the timeouts of the clients,
 // and if three more references agree with each other about it.
-func (c *Checker) checkSameResult(p *spec.Promise) {
-	c.Enter("the result is compared")
-	b := c.baseline(p)
-	if b == nil {
-		return
+func (c *comparer) await() (compared checker.Compared) {
+	if c.w.Round() == 0 { // the baseline has compared the runs without faults
+		return checker.Compared{Status: verdict.Checked}
+	} else if c.effects.Observe().SuspendedUntil(c.promise) > 0 {
+		return checker.Compared{Status: verdict.Suspended, Why: checker.WhySuspended}
 	}
-	c.checkBaseline(p, b)
-	if c.Over() || c.Rounds == 0 {
-		return
-	} else if c.effects.ExemptUntil(p) > 0 {
-		c.Comparison.Extent = Excepted
-		return
-	}
-	x := &comparer{Checker: c, promise: p, base: b, model: b.model}
-	x.errand = Errand{Seed: c.Seed, sends: load.Packed(c.Spec, c.traffic.Sends()), rests: []time.Duration{b.rest}, chatty: b.chatty}
-	if c.Rolled && c.Spec.HasPrevious() {
-		known := x.learnReleases()
-		if !known {
-			return
+	c.errand = Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), rests: []time.Duration{c.base.rest}, chatty: c.base.chatty}
+	if c.w.Rolled() && c.w.Spec.HasPrevious() {
+		err := c.learnReleases()
+		if err != nil {
+			return checker.Uncompared(err)
 		}
 	}
-	sent := c.Now()
-	c.effects.Watch(b.rest)
-	var differences []compare.Difference
+	sent := c.w.Now()
+	c.effects.Watch(c.base.rest)
 	c.awaitResult(func() bool {
-		x.got = c.readResult()
-		differences = x.compare()
-		return len(differences) == 0 && !x.mayReadMore()
+		c.got = c.readResult()
+		compared = c.compare()
+		return len(compared.Differences) == 0 && !c.mayReadMore()
 	})
-	if len(differences) > 0 && !c.Waiting.Hasty() && !c.Over() {
-		differences = x.confirm(c.Now() - sent)
+	if len(compared.Differences) > 0 && !c.w.Waiting.Hasty() && !c.w.Over() {
+		compared = c.confirm(c.w.Now() - sent)
 	}
-	c.Comparison.noteUnread(p, x.got)
-	if len(differences) > 0 && !c.Over() {
-		x.report(differences)
-	}
+	c.gaps = append(c.gaps, c.got.gaps(c.promise)...)
+	return compared
 }
 
 // learnReleases leaves out of the comparison what differs between the releases without faults. After a rollout, the result has parts
-// of both. It reports whether both references have passed.
-func (c *comparer) learnReleases() bool {
+// of both. It returns the error of a reference.
+func (c *comparer) learnReleases() error {
 	previous := c.errand
 	previous.Previous = true
 	for _, e := range []Errand{c.errand, previous} {
 		x := c.refer(e)
 		if x.err != nil {
-			c.Comparison.noteFailed(x.err)
-			return false
+			return x.err
 		}
 		c.releases = append(c.releases, x.last().Result)
 	}
 	c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases)
-	c.Note("after a rollout, same-result compares only what both releases write alike")
-	return true
+	c.ruling.Notes = append(c.ruling.Notes, "after a rollout, same-result compares only what both releases write alike")
+	return nil
 }
 
 // mayReadMore reports whether a database could not be read that can be read without faults.
@@ -91,50 +119,45 @@ func (c *comparer) mayReadMore() bool {
 	})
 }
 
-// compare compares with the reference of the errand, and notes how far that was possible.
-func (c *comparer) compare() []compare.Difference {
+// compare hands the result and the references of the errand to the checker.
+func (c *comparer) compare() checker.Compared {
 	loose := c.traffic.Loose()
-	most, told := c.refer(c.errand.without(loose.Numbers)), &c.Comparison
-	if most.err != nil {
-		told.noteFailed(most.err)
-		return nil
+	most := c.refer(c.errand.without(loose.Numbers))
+	if most.err == nil {
+		c.noteScope(most)
 	}
-	of := func(x *Reference) compare.Result { return x.last().Without(c.got.unreadServices()) }
-	told.Extent, told.Scopes = Whole, c.model.Scopes(most.last().Result)
-	told.noteUnread(c.promise, most.last())
-	told.noteStandstill(c.model, most)
-	told.OnlyWithFaults = xslices.Filter(compare.Parts(c.got.Result), func(p compare.Part) bool { return p.Kind != compare.LastValues && most.last().Result[p] == nil })
-	if len(loose.Numbers) > 0 && !c.traffic.HasOddInput() {
-		return c.compareOthers(loose, most)
+	return checker.SameResult(checker.Results{Model: c.model, Got: c.got.Result, Without: c.referWithout, Loose: loose.Numbers, LooseWords: loose.Words,
+		HasOddInput: c.traffic.HasOddInput(), HasOptional: c.traffic.HasOptional()})
+}
+
+// noteScope notes what a comparison with a reference covers.
+func (c *comparer) noteScope(x *Reference) {
+	want := x.last()
+	c.Comparison.Scopes = c.model.Scopes(want.Result)
+	c.Comparison.OnlyWithFaults = xslices.Filter(compare.Parts(c.got.Result), func(p compare.Part) bool { return p.Kind != compare.LastValues && want.Result[p] == nil })
+	c.gaps = append(c.gaps, want.gaps(c.promise)...)
+	if text := x.standsStill(c.model); text != "" {
+		c.ruling.Gaps = append(c.ruling.Gaps, text)
 	}
-	differences := c.model.Compare(c.got.Result, of(most))
-	if len(differences) == 0 {
-		return nil
-	} else if c.traffic.HasOddInput() {
-		told.Extent = Partly
-		return xslices.Filter(differences, func(d compare.Difference) bool { return d.How == compare.Missing && d.Part.Kind != compare.Table })
+}
+
+func (c *comparer) referWithout(left ...checker.Units) checker.Reference {
+	e := c.errand
+	for _, numbers := range left {
+		e = e.without(numbers)
 	}
-	doubtful := c.doubtful(most)
-	if len(doubtful) == 0 {
-		return differences
+	x := c.refer(e)
+	if x.err != nil {
+		return checker.Reference{Err: x.err}
 	}
-	sure := c.errand.without(doubtful)
-	least := c.refer(sure)
-	if least.err != nil {
-		told.noteFailed(least.err)
-		return nil
-	} else if len(c.model.Compare(c.got.Result, of(least))) == 0 && len(sure.sends) > 0 {
-		return nil
-	}
-	told.Extent = Partly
-	return c.model.CompareBetween(c.got.Result, of(least), of(most))
+	return checker.Reference{Result: x.last().Without(c.got.unreadServices()), Sent: len(e.sends), Doubtful: func() checker.Units { return c.doubtful(x) }}
 }
 
 // doubtful returns the numbers of the units that may have all of their effects, some, or none: they got another answer than in the
 // reference, or retention has deleted them, or a share group has archived them because of faults.
-func (c *Checker) doubtful(ref *Reference) map[int]bool {
+func (c *Reader) doubtful(ref *Reference) map[int]bool {
 	b := &promise.Check{Kind: promise.AtLeastOnce, Records: c.traffic.Inputs().By(promise.Place)}
-	c.Witness.Excuse(b, c.Faults)
+	c.w.Witness.Excuse(b, c.w.Faults())
 	b.Broken()
 	archived, _ := b.Excused()
 	return c.traffic.Doubtful(ref.answers, func(x promise.Record) bool {
@@ -144,61 +167,21 @@ func (c *Checker) doubtful(ref *Reference) map[int]bool {
 
 // confirm compares with a reference that has the times of this run, without what another order or another seed changes. The
 // baseline has too short a load to show, for example, that the order decides who gets the last item in stock.
-func (c *comparer) confirm(waited time.Duration) []compare.Difference {
+func (c *comparer) confirm(waited time.Duration) checker.Compared {
 	sends := c.traffic.Sends()
 	c.errand.sends, c.errand.rests = sends, []time.Duration{max(waited, longestRest)}
 	c.errand.jumps = c.jumps()
-	differences := c.compare()
+	compared := c.compare()
 	runs := []*Reference{c.refer(c.errand)}
-	others := []Errand{{Seed: c.Seed, future: 1, sends: load.Rushed(c.Spec, sends)}, {Seed: c.Seed + 1, sends: load.Packed(c.Spec, sends)}}
+	others := []Errand{{Seed: c.w.Seed, future: 1, sends: load.Rushed(c.w.Spec, sends)}, {Seed: c.w.Seed + 1, sends: load.Packed(c.w.Spec, sends)}}
 	for _, e := range append(c.skewedErrands(sends), others...) {
-		if len(differences) == 0 {
+		if len(compared.Differences) == 0 {
 			break
 		}
 		e.rests, e.chatty = []time.Duration{longestRest}, c.base.chatty
 		runs = append(runs, c.refer(e))
 		c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases, lastResults(alike(runs[0], runs[1:]...)))
-		differences = c.compare()
+		compared = c.compare()
 	}
-	return differences
-}
-
-// report ends the run with the difference that tells most.
-func (c *comparer) report(all []compare.Difference) {
-	const mostOthers = 3
-	first := max(slices.IndexFunc(all, func(d compare.Difference) bool { return d.How == compare.Changed }), 0)
-	d, hide := all[first], c.Spec.Hide
-	f := c.failureOf(d, all)
-	f.Subject = fmt.Sprint(d.Part, " ", d.How)
-	ignore := d.Ignore()
-	for i, other := range slices.Delete(all, first, first+1) {
-		ignore = append(ignore, other.Ignore()...)
-		if i < mostOthers {
-			f.Also = append(f.Also, other.Text(hide))
-		}
-	}
-	names := xslices.Map(xslices.Union(ignore), func(name string) string { return fmt.Sprintf("%q", name) })
-	c.Note(fmt.Sprintf("if this rightly depends on order or on a timeout, write promises: [same-result: {ignore: [%s]}]", strings.Join(names, ", ")))
-	c.FailWith(c.promise, f)
-}
-
-// failureOf returns the failure for d, one of all differences, with the story of the record behind it.
-func (c *Checker) failureOf(d compare.Difference, all []compare.Difference) *promise.Failure {
-	b := c.resultCheck(spec.SameResult)
-	for _, x := range all {
-		if x.Part.Kind == compare.Topic && x.How == compare.Missing {
-			b.Lacking = append(b.Lacking, x.Part.Name)
-		}
-	}
-	if d.Part.Kind == compare.Topic {
-		b.Output = d.Part.Name
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.stores)) {
-		if d.Part.Kind == compare.Table && strings.HasPrefix(d.Part.Name, c.Machine(name).Service.Name+".") {
-			b.Stores = append(b.Stores, name)
-		}
-	}
-	b.Excess = d.Excess()
-	b.Got, b.Want = d.Changes()
-	return b.ExplainResult(c.Witness, c.Faults, d.Text(c.Spec.Hide), d.Words(), d.How == compare.Missing)
+	return compared
 }

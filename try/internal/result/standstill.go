@@ -27,16 +27,16 @@ type standstill struct {
 type lag map[string]string
 
 // lag returns that of now. It leaves out transactions that are not committed, because a consumer need not commit past those.
-func (c *Checker) lag() lag {
+func (c *Reader) lag() lag {
 	written := c.traffic.Inputs()
-	for _, b := range c.Witness.Tap.AckedBatches() {
-		if c.Machine(b.Machine) != nil && !b.Txn.Uncommitted() {
+	for _, b := range c.w.Witness.Tap.AckedBatches() {
+		if c.w.Machine(b.Machine) != nil && !b.Txn.Uncommitted() {
 			written = append(written, promise.OfBatch(b)...)
 		}
 	}
 	all := lag{}
 	for _, x := range written {
-		for group, next := range c.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition}) {
+		for group, next := range c.w.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition}) {
 			if _, known := all[group]; x.Offset >= next {
 				all[group] = x.Topic
 			} else if !known {
@@ -48,32 +48,33 @@ func (c *Checker) lag() lag {
 }
 
 // findStandstill follows the last reading of a reference. before is the lag before its load, and rest the time that its result takes.
-func (c *Checker) findStandstill(before lag, rest time.Duration) (s standstill) {
+func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 	prompt := xslices.Filter(slices.Sorted(maps.Keys(before)), func(group string) bool { return before[group] == "" })
-	for end := c.Now() + longestRest; len(prompt) > 0 && !c.Over(); c.effects.Watch(effect.Silence) {
+	for end := c.w.Now() + longestRest; len(prompt) > 0 && !c.w.Over(); c.effects.Watch(effect.Silence) {
 		now := c.lag()
 		group := xslices.Find(prompt, func(group *string) bool { return now[*group] != "" })
 		if group == nil {
 			break
-		} else if c.Now() >= end {
+		} else if c.w.Now() >= end {
 			s.uncommitted = fmt.Sprintf("group %s does not commit all records of %s", *group, now[*group])
 			break
 		}
 	}
-	if len(prompt) == 0 && !slices.ContainsFunc(c.Spec.Loads, func(l *spec.Load) bool { return l.IsCommand() || l.Finite }) {
-		c.traffic.SendFor(sampleTime(c.Spec) / 2)
+	if len(prompt) == 0 && !slices.ContainsFunc(c.w.Spec.Loads, func(l *spec.Load) bool { return l.IsCommand() || l.Finite }) {
+		c.traffic.SendFor(sampleTime(c.w.Spec) / 2)
 		c.effects.Watch(rest)
 		s.further = new(c.readResult())
 	}
 	return s
 }
 
-// noteStandstill makes a pass incomplete if the services of a reference have stopped to work.
-func (c *Comparison) noteStandstill(model *compare.Model, x *Reference) {
+// standsStill returns a sentence if the services of a reference have stopped to work, or else "".
+func (x *Reference) standsStill(model *compare.Model) string {
 	const consequence = " even without faults, so a service may stand still in both runs that are compared"
 	if x.uncommitted != "" {
-		c.Gaps = xslices.AppendNew(c.Gaps, x.uncommitted+consequence)
+		return x.uncommitted + consequence
 	} else if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
-		c.Gaps = xslices.AppendNew(c.Gaps, "further input changes nothing that is compared"+consequence)
+		return "further input changes nothing that is compared" + consequence
 	}
+	return ""
 }

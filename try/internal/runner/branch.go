@@ -106,8 +106,8 @@ func (r *run) allFrom(snapshot *supervisor.Snapshot) (o outcome) {
 		return r.all()
 	}
 	o = r.a.outcome()
-	void := snapshot.Run(r.Ctx, func(b *supervisor.Branch) {
-		r.Branch = b
+	void := snapshot.Run(r.w.Ctx, func(b *supervisor.Branch) {
+		r.w.Branch = b
 		o = r.all()
 	})
 	o.void = void
@@ -116,12 +116,12 @@ func (r *run) allFrom(snapshot *supervisor.Snapshot) (o outcome) {
 
 // branchPoint ends what all runs of a seed have in common. Nothing before it may depend on the rest of the attempt.
 func (r *run) branchPoint() {
-	r.Await(time.Second, r.Programs.Steady) // a cold run waits, too, because it must have the same hash
-	if !r.Over() {
-		r.Err = r.Branch.Point(r.Programs.Hash())
-		r.branched = r.Branch.IsCopy()
+	r.w.Await(time.Second, r.w.Programs.Steady) // a cold run waits, too, because it must have the same hash
+	if !r.w.Over() {
+		r.w.Abort(r.w.Branch.Point(r.w.Programs.Hash()))
+		r.branched = r.w.Branch.IsCopy()
 	}
 	if r.branched {
-		r.trial.warm.point.Store(int64(r.Now()))
+		r.trial.warm.point.Store(int64(r.w.Now()))
 	}
 }

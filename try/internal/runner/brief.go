@@ -26,19 +26,19 @@ const (
 
 // playBriefly runs a brief round, until its records have their effects.
 func (r *run) playBriefly(round service.Round) {
-	if slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Size() < plenty }) {
+	if slices.ContainsFunc(r.w.Spec.Loads, func(l *spec.Load) bool { return l.Size() < plenty }) {
 		r.round(round) // it spreads the few records
 	} else {
 		r.briefRound(round)
 	}
 	// Further records could replace stale state or flush a buffer, so the promises are checked without them first.
-	r.effects.Settle(false)
-	r.effects.Judge()
+	r.settle(false)
+	r.judge()
 	r.enterPhase(service.Over)
-	r.results.CheckSoFar()
+	r.checkResult()
 	r.traffic.Resume()
 	r.traffic.SendFor(lastLoad)
-	r.effects.Settle(r.Spec.MindsRepeats())
+	r.settle(r.w.Spec.MindsRepeats())
 }
 
 // plenty is a number of records that is enough for a brief round.
@@ -46,24 +46,24 @@ const plenty = 300
 
 func (r *run) briefRound(round service.Round) {
 	r.beginRound(round)
-	for trickled := r.Now(); r.faultsLast(); {
+	for trickled := r.w.Now(); r.faultsLast(); {
 		if r.isNearFault() {
 			r.traffic.SendFor(trickle)
 			continue
 		}
-		if now := r.Now(); now < r.lastStrike()+longOutage || !r.Injector.Lasts(now) || now >= trickled+(now-r.lastStrike())/3 {
+		if now := r.w.Now(); now < r.lastStrike()+longOutage || !r.w.Injector.Lasts(now) || now >= trickled+(now-r.lastStrike())/3 {
 			trickled = now
-			for k := range r.Spec.Loads {
+			for k := range r.w.Spec.Loads {
 				r.traffic.SendOne(k)
 			}
 		}
-		r.Sleep(trickle)
+		r.w.Sleep(trickle)
 	}
-	r.endRound()
+	r.w.EndFaults()
 }
 
 func (r *run) isNearFault() bool {
-	return r.isNearRollout() || slices.ContainsFunc(r.Injector.Injections, func(in *rounds.Injection) bool {
+	return r.isNearRollout() || slices.ContainsFunc(r.w.Injector.Injections, func(in *rounds.Injection) bool {
 		after := load.NearFault
 		switch {
 		case in.Action == faults.Stop || in.Action == service.AddReplica:
@@ -73,18 +73,18 @@ func (r *run) isNearFault() bool {
 		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
 			after = load.NearFault / 4 // the records only wait
 		}
-		if in.AwaitsMoment() && len(r.Faults) == 0 {
+		if in.AwaitsMoment() && len(r.w.Faults()) == 0 {
 			return true
 		}
-		return in.Due-load.NearFault < r.Now() && r.Now() < in.Due+after
+		return in.Due-load.NearFault < r.w.Now() && r.w.Now() < in.Due+after
 	})
 }
 
 // lastStrike returns when the latest fault or step of a rollout has begun, or else the round.
 func (r *run) lastStrike() time.Duration {
-	_, last := r.Programs.Rolling()
-	last = max(last, r.Begins[len(r.Begins)-1])
-	for _, f := range r.Faults {
+	_, last := r.w.Programs.Rolling()
+	last = max(last, r.w.Began(r.w.Round()))
+	for _, f := range r.w.Faults() {
 		last = max(last, time.Duration(f.At))
 	}
 	return last

@@ -121,10 +121,10 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 	e, o := observe(ctx, t, attempt{purpose: archiving, seed: 1}, func(r *run) cacheEntry {
 		r.begin()
 		r.playSingle()
-		r.Enter("the programs are prepared for faster starts")
-		archives := r.CollectArchives(r.Spec.Services)
+		r.w.Enter("the programs are prepared for faster starts")
+		archives := r.w.CollectArchives(r.w.Spec.Services)
 		maps.Copy(archives, r.archives)
-		return cacheEntry{Host: r.Programs.HostView(), Archives: archives}
+		return cacheEntry{Host: r.w.Programs.HostView(), Archives: archives}
 	})
 	if cached && !o.Failed() && !o.Interrupted && e.Host != nil {
 		t.cache.put(key, e)

@@ -65,7 +65,7 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 
 	events, o := observe(t.Context(), tr, a, func(r *run) []program.CodeEvent {
 		r.play()
-		return r.Programs.CodeEvents()
+		return r.w.Programs.CodeEvents()
 	})
 	if o.Failed() || len(o.Skipped) > 0 || len(o.Limits) > 0 {
 		t.Fatalf("%v, %+v, %v, %v, %v", o.Err, o.Failure, o.Skipped, o.Limits, o.Output)

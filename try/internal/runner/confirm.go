@@ -35,12 +35,14 @@ func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*
 
 // castBrokers notes the roles of the brokers before the faults. If the faults are from a run with other roles, it aims them anew.
 func (r *run) castBrokers() {
-	if r.Over() {
+	if r.w.Over() {
 		return
 	}
-	topics := xslices.Map(r.Spec.Topics, func(t spec.Topic) string { return t.Name })
-	r.roles = rounds.Roles(r.Stage, r.Witness.Tap, r.Spec.MachineNames(), topics)
+	topics := xslices.Map(r.w.Spec.Topics, func(t spec.Topic) string { return t.Name })
+	r.roles = rounds.Roles(r.w.Stage, r.w.Witness.Tap, r.w.Spec.MachineNames(), topics)
 	if r.a.roles != nil {
-		r.a.schedule, r.standIns, r.Err = r.a.schedule.Recast(r.a.roles, r.roles, r.a.tried)
+		var err error
+		r.a.schedule, r.standIns, err = r.a.schedule.Recast(r.a.roles, r.roles, r.a.tried)
+		r.w.Abort(err)
 	}
 }

@@ -83,7 +83,7 @@ func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *out
 	case last.Interrupted:
 	case !last.Failed():
 		rep.OccurredAgain = new(false)
-		rep.Shortfalls = append(rep.Shortfalls, "the run from "+from.Architecture+" cannot be repeated exactly")
+		rep.LeaveOut("the run from " + from.Architecture + " cannot be repeated exactly")
 		text += "; it has not occurred again " + how
 	case from.Kind == "":
 		text += "; its record is too old to tell whether this failure " + how + " is the same"

@@ -79,7 +79,6 @@ func (x *search) goOn() {
 				x.add(o)
 			} else {
 				x.rep.Cover(&o.Run)
-				x.rep.RoundsPassed += o.Passed
 			}
 		}
 	}

@@ -2,10 +2,10 @@ package runner
 
 import (
 	"cmp"
+	"time"
 
 	"trial/faults"
 	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 
@@ -14,18 +14,16 @@ type host struct{ *run }
 
 func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 	node := cmp.Or(nodes...)
-	if m := h.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && f.File.Hit == "" {
+	if m := h.w.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && f.File.Hit == "" {
 		switch loses := f.Action == faults.Power || f.Action == faults.Lose; {
 		case !m.Running() && !loses:
 			in.Explain("%s: its program was not running", node)
 			return false
-		case loses && h.RealTime && h.Spec.Schedule != nil: // for generated faults it is an assumption of the report
+		case loses && h.w.RealTime && h.w.Spec.Schedule != nil: // for generated faults it is an assumption of the report
 			in.Explain("%s: in real time a power failure is only a kill, and loses no data", node)
 		}
 	}
-	h.Programs.Stir()
-	h.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
-	h.effects.Classify(f, node)
+	h.w.AddFault(f, nodes)
 	return true
 }
 
@@ -38,3 +36,9 @@ func (h host) Cause(in *rounds.Injection) {
 		h.traffic.Cause(in)
 	}
 }
+
+func (h host) BeforeJump() { h.effects.ReadNewOutputs() }
+
+func (h host) At(at time.Duration, f func()) { h.w.At(at, f) }
+
+func (h host) Invalid(err error) { h.w.Invalid(err) }

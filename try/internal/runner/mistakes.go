@@ -83,8 +83,8 @@ func (x *search) concludeEach() error {
 	rep.Notes = append(rep.Notes, first.Notes...)
 	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.found), "run"), phrase.Count(len(list), "distinct mistake")))
 	if v := x.last.Verdict(); v != report.Pass {
-		why, _ := report.Ending(x.spec, &x.last.Run)
-		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", v, why))
+		end := rep.EndingOf(&x.last.Run)
+		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", v, end.Headline+end.Details))
 	}
 	for _, f := range list {
 		if err := x.conclude(f.report, f.outcome); err != nil {
@@ -92,5 +92,8 @@ func (x *search) concludeEach() error {
 		}
 	}
 	rep.Others = xslices.Map(list[1:], func(f *finding) *report.Report { return f.report })
+	for _, other := range rep.Others {
+		other.Account = nil // the first report has that of the whole search
+	}
 	return nil
 }

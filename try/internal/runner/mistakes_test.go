@@ -5,7 +5,7 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/promise"
-	"trial/try/internal/world"
+	"trial/try/internal/verdict"
 )
 
 func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
@@ -16,7 +16,7 @@ func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		var o outcome
-		o.Failure = &world.Failure{Failure: promise.Failure{Kind: kind}}
+		o.Failure = &verdict.Failure{Failure: promise.Failure{Kind: kind}}
 		return tr.mistakeUnder(&o, schedule)
 	}
 	known := of(promise.Lost, "1s kill app-1 for 1s")

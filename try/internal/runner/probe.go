@@ -15,7 +15,6 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/load"
-	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
 
@@ -36,19 +35,19 @@ type probed struct {
 
 // probe starts the services, sends the first records, and returns what they have done. It checks nothing.
 func (r *run) probe() probed {
-	r.Enter("the topics of the service are looked for")
-	r.AwaitReady()
-	r.AwaitProject()
-	r.Await(probeLimit, func() bool { return len(r.topicsSeen().named) > 0 })
-	r.Sleep(probeWait)
-	r.traffic.SendLoad(r.Now()+firstLoad, r.firstShare)
-	r.Sleep(firstLoad + probeWait)
+	r.w.Enter("the topics of the service are looked for")
+	r.w.AwaitReady()
+	r.w.AwaitProject()
+	r.w.Await(probeLimit, func() bool { return len(r.topicsSeen().named) > 0 })
+	r.w.Sleep(probeWait)
+	r.traffic.SendLoad(r.w.Now()+firstLoad, r.firstShare)
+	r.w.Sleep(firstLoad + probeWait)
 	return probed{r.topicsSeen(), *r.drawMap()}
 }
 
 func (r *run) topicsSeen() (t topicsSeen) {
-	for _, m := range r.Machines {
-		u := r.Witness.Tap.UseOf(m.Name())
+	for _, m := range r.w.Machines {
+		u := r.w.Witness.Tap.UseOf(m.Name())
 		own := func(names []string) []string {
 			return xslices.Filter(names, func(name string) bool { return wire.InvalidTopicName(name) == "" && !spec.IsInnerTopic(name, u.Groups) })
 		}
@@ -126,12 +125,13 @@ func (p *prober) run(t Topics) topicsSeen {
 // probeOf runs a probe of a complete spec. The error says why it has ended early.
 func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
 	_, _ = Prepare(s, &o) // the trial says why it runs in real time
-	p, out := observe(ctx, newTrial(ctx, s, o), attempt{seed: 1}, (*run).probe)
+	t := newTrial(ctx, s, o)
+	p, out := observe(ctx, t, attempt{seed: 1}, (*run).probe)
 	if !out.Failed() {
 		return p, nil
 	}
-	failure, output := report.Ending(s, &out.Run)
-	return p, errors.New(strings.Join(append([]string{failure}, output...), "\n"))
+	end := t.newReport().EndingOf(&out.Run)
+	return p, errors.New(strings.Join(append([]string{end.Headline + end.Details}, end.Output...), "\n"))
 }
 
 func (p *prober) doubt(flag spec.Place, verb string, candidates []string) error {

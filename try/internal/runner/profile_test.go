@@ -41,8 +41,8 @@ func (p *profile) partOf(r *run, e supervisor.Event) string {
 		p.second = second
 		clear(p.calls)
 	}
-	moved := r.Witness.Tap.LastMove()
-	switch m := r.Machine(e.Machine); {
+	moved := r.w.Witness.Tap.LastMove()
+	switch m := r.w.Machine(e.Machine); {
 	case r != p.run || r.a.branch && e.At < time.Duration(r.trial.warm.point.Load())+time.Second/10:
 		return inRuns
 	case m != nil && e.At < m.StartedAt()+startTakes:

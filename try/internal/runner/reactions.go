@@ -11,26 +11,26 @@ import (
 // watchReactions shows the observer of the run what the services on trial do.
 func (r *run) watchReactions() {
 	r.observer.IDs = spec.GeneratedID
-	r.observer.HasSecret = func(text string) bool { return r.Spec.Hide(text) != text }
+	r.observer.HasSecret = func(text string) bool { return r.w.Spec.Hide(text) != text }
 	see := func(m *program.Machine, x service.Reaction) {
 		if !m.Service.Dependency {
-			x.Service, x.Machine, x.At = m.Service.Name, m.Name(), clock.Duration(r.Now())
+			x.Service, x.Machine, x.At = m.Service.Name, m.Name(), clock.Duration(r.w.Now())
 			r.observer.See(x)
 		}
 	}
-	r.Programs.OnCode = func(m *program.Machine, l program.CodeLine) {
+	r.w.Programs.OnCode = func(m *program.Machine, l program.CodeLine) {
 		see(m, service.Reaction{Moment: faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: l.Text}, Handler: l.Handler})
 	}
-	r.Programs.OnAct = func(m *program.Machine, a program.Act) {
+	r.w.Programs.OnAct = func(m *program.Machine, a program.Act) {
 		if class := service.ClassOf(a.Key); class != "" || a.Key == program.NoKey {
 			see(m, service.Reaction{Moment: a.RequestFault, Node: a.Node, Class: class})
 		}
 	}
 }
 
-func (r *run) enterPhase(p service.Phase) { r.observer.Enter(p, clock.Duration(r.Now())) }
+func (r *run) enterPhase(p service.Phase) { r.observer.Enter(p, clock.Duration(r.w.Now())) }
 
 // behaviour returns what the first round has shown.
 func (r *run) behaviour() service.Behaviour {
-	return service.Behaviour{Reactions: r.observer.Reactions(), Ended: clock.Duration(r.Injector.Until - r.Begins[1]), Outlasted: r.Injector.Outlasted()}
+	return service.Behaviour{Reactions: r.observer.Reactions(), Ended: clock.Duration(r.w.Injector.Until - r.w.Began(1)), Outlasted: r.w.Injector.Outlasted()}
 }

@@ -24,80 +24,80 @@ func (t *trial) staysOnPrevious(a attempt) bool {
 
 // upgrade follows the first records. It sends as many more with and without the change, so that both runs can be compared.
 func (r *run) upgrade() {
-	if !r.Spec.HasPrevious() {
+	if !r.w.Spec.HasPrevious() {
 		return
 	}
-	r.effects.Judge()
-	r.Sleep(firstRest)
-	if !r.trial.staysOnPrevious(r.a) && !r.Over() {
+	r.judge()
+	r.w.Sleep(firstRest)
+	if !r.trial.staysOnPrevious(r.a) && !r.w.Over() {
 		r.changeReleases()
 	}
 	r.firstRecords()
 }
 
 func (r *run) changeReleases() {
-	r.Enter("the new releases start")
-	members := xslices.Filter(r.Machines, func(m *program.Machine) bool {
-		last := r.Witness.Tap.UseOf(m.Name()).Member
-		return last > 0 && last > r.Now()-promise.Heartbeats
+	r.w.Enter("the new releases start")
+	members := xslices.Filter(r.w.Machines, func(m *program.Machine) bool {
+		last := r.w.Witness.Tap.UseOf(m.Name()).Member
+		return last > 0 && last > r.w.Now()-promise.Heartbeats
 	})
 	services := xslices.Filter(r.rolloutOrder(), func(v *spec.Service) bool { return v.Previous != nil })
 	list := xslices.Map(services, func(v *spec.Service) program.Rollout {
-		return program.Rollout{Machines: r.Services[v.Name].Machines(), AtOnce: true}
+		return program.Rollout{Machines: r.w.Services[v.Name].Machines(), AtOnce: true}
 	})
-	if r.MakesArchives {
-		r.archives = r.CollectArchives(services)
+	if r.w.MakesArchives {
+		r.archives = r.w.CollectArchives(services)
 	}
-	r.Programs.Roll(list...)
-	r.AwaitRollout()
-	r.AwaitLiveness()
-	r.Waits = "waits until they are in their groups again"
-	r.Await(joinLimit, func() bool {
-		absent := func(m *program.Machine) bool { return r.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
-		return r.Witness.Settled(r.Now()) && !slices.ContainsFunc(members, absent)
+	r.w.Programs.Roll(list...)
+	r.w.AwaitRollout()
+	r.w.AwaitLiveness()
+	r.w.TellWait("waits until they are in their groups again")
+	r.w.Await(joinLimit, func() bool {
+		absent := func(m *program.Machine) bool { return r.w.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
+		return r.w.Witness.Settled(r.w.Now()) && !slices.ContainsFunc(members, absent)
 	})
-	r.Waits = ""
+	r.w.TellWait("")
 }
 
-func (r *run) isJob(v *spec.Service) bool { return r.Services[v.Name].Job || r.HasCompleted(v) }
+func (r *run) isJob(v *spec.Service) bool { return r.w.Services[v.Name].Job || r.w.HasCompleted(v) }
 
 // rolloutOrder returns the jobs, and then the other services with the receivers first.
 func (r *run) rolloutOrder() []*spec.Service {
 	var m service.Map
 	used := r.usage()
-	for _, v := range r.Spec.Services {
+	for _, v := range r.w.Spec.Services {
 		if !r.isJob(v) {
 			m.Services = append(m.Services, r.mapOf(v, usage{}, used[v.Name]))
 		}
 	}
-	return append(xslices.Filter(r.Spec.Services, r.isJob), xslices.Map(m.ReceiversFirst(), r.Spec.Service)...)
+	return append(xslices.Filter(r.w.Spec.Services, r.isJob), xslices.Map(m.ReceiversFirst(), r.w.Spec.Service)...)
 }
 
 // causeOnPlatform begins an event of the platform.
 func (r *run) causeOnPlatform(in *rounds.Injection) {
 	if in.Action == service.WatchLiveness {
-		r.WatchLiveness(in.Left[0].Node, time.Duration(in.For))
+		r.w.WatchLiveness(in.Left[0].Node, time.Duration(in.For))
 		return
 	}
 	var list []program.Rollout
 	back := in.Action == service.RollBack
 	for _, v := range r.rolled(in.Fault) {
-		machines := r.Services[v.Name].Machines()
+		machines := r.w.Services[v.Name].Machines()
 		if in.Action == service.RollHalfway && v.Name == in.Left[0].Node {
 			machines = machines[:len(machines)/2]
 			if v.StatefulSet != "" {
-				machines = r.Services[v.Name].Machines()[len(machines):]
+				machines = r.w.Services[v.Name].Machines()[len(machines):]
 			}
 		}
 		list = append(list, program.Rollout{Machines: machines, Previous: back})
 	}
-	m, _ := r.Programs.Rolling()
+	m, _ := r.w.Programs.Rolling()
 	differs := func(m *program.Machine) bool { return m.Service.Previous == nil || m.OnPrevious() != back }
 	if m == nil && !slices.ContainsFunc(list, func(x program.Rollout) bool { return slices.ContainsFunc(x.Machines, differs) }) {
 		in.Explain("the services have that release already")
 		return
 	}
-	r.Roll(list)
+	r.w.Roll(list)
 }
 
 // rolled returns the services that a rollout replaces, in order. A rollback leaves the jobs and the databases as they are.
@@ -105,7 +105,7 @@ func (r *run) rolled(f faults.Fault) []*spec.Service {
 	order := r.rolloutOrder()
 	jobs := xslices.Filter(order, func(v *spec.Service) bool { return r.isJob(v) && v.Previous != nil })
 	services := xslices.Filter(order, func(v *spec.Service) bool { return !r.isJob(v) && v.Rolls() })
-	named := xslices.Map(f.Left, func(t faults.Target) *spec.Service { return r.Spec.Service(t.Node) })
+	named := xslices.Map(f.Left, func(t faults.Target) *spec.Service { return r.w.Spec.Service(t.Node) })
 	switch {
 	case f.Action == service.RollHalfway:
 		services = services[:slices.Index(services, named[0])+1]
@@ -123,6 +123,6 @@ func (r *run) rolled(f faults.Fault) []*spec.Service {
 
 // isNearRollout reports whether a rollout has just stopped or started a machine.
 func (r *run) isNearRollout() bool {
-	_, last := r.Programs.Rolling()
-	return r.Rolled && r.Now() < last+trickle
+	_, last := r.w.Programs.Rolling()
+	return r.w.Rolled() && r.w.Now() < last+trickle
 }

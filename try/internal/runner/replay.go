@@ -92,7 +92,7 @@ func (a *asker) askAt(ctx context.Context, at look.Moment) error {
 			a.answer(w, at)
 			answered = true
 		}
-		w.Err = errAnswered
+		w.Abort(errAnswered)
 	}})
 	if !a.branches() { // this run leaves a warm state for the other moments, unless it ends before
 		x.branch = len(a.q.At) > 1

@@ -25,30 +25,30 @@ const (
 // begin starts the services, and requires that they work with the first records.
 func (r *run) begin() {
 	r.start()
-	r.AwaitLiveness()
-	r.Begins = append(r.Begins, r.Now())
+	r.w.AwaitLiveness()
+	r.w.BeginRound()
 	r.firstRecords()
 	r.upgrade()
 }
 
 func (r *run) firstRecords() {
-	r.Enter("the first records")
+	r.w.Enter("the first records")
 	r.enterPhase(service.Working)
 	r.atStart, r.sentAtStart = r.usage(), r.traffic.Sent
-	r.traffic.SendLoad(r.Now()+firstLoad, r.firstShare)
-	r.Sleep(firstLoad)
-	r.effects.Settle(false)
-	r.effects.CheckWorks()
+	r.traffic.SendLoad(r.w.Now()+firstLoad, r.firstShare)
+	r.w.Sleep(firstLoad)
+	r.settle(false)
+	r.w.Accept(r.effects.CheckWorks())
 }
 
 // warmUp is what all runs of a seed have in common. It returns the replicas that are members of groups.
 func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
-	r.effects.Judge()
-	r.Sleep(firstRest)
-	r.KeepRunning()
-	r.Seen = r.drawMap()
-	replicas := r.WatchReplicas()
+	r.judge()
+	r.w.Sleep(firstRest)
+	r.w.KeepRunning()
+	r.w.SetMap(r.drawMap())
+	replicas := r.w.WatchReplicas()
 	r.branchPoint()
 	r.results.MarkWarm()
 	return replicas
@@ -60,35 +60,38 @@ func (r *run) play() {
 	r.castBrokers()
 	r.playSingle()
 	for _, round := range r.a.schedule {
-		if r.Over() {
+		if r.w.Over() {
 			return
 		}
 		if r.a.length == briefRounds {
 			r.playBriefly(round)
 		} else {
 			r.round(round)
-			r.effects.Settle(false)
+			r.settle(false)
 		}
-		r.effects.Judge()
-		r.results.CheckStatements()
+		r.judge()
+		r.w.Accept(r.results.CheckStatements())
 		r.passRound()
 	}
 	if r.a.length == wholeLoad {
 		r.playRemainder()
 	}
-	if !r.Over() {
+	if !r.w.Over() {
 		r.lastChecks(replicas)
-		r.results.Check()
+		if slices.ContainsFunc(r.w.Spec.Promises, (*spec.Promise).HasOneEnd) { // a second end may come late
+			r.settle(true)
+			r.judge()
+		}
+		r.checkResult()
 	}
 }
 
 // passRound counts the current round, if it has passed.
 func (r *run) passRound() {
-	if r.Over() {
+	if r.w.Over() {
 		return
 	}
-	r.Passed++
-	r.effects.CountRound()
+	r.w.PassRound()
 	if r.a.onRound != nil {
 		r.a.onRound()
 	}
@@ -98,48 +101,48 @@ func (r *run) playRemainder() {
 	r.traffic.Resume()
 	sent := r.traffic.SendRemainder(func() {
 		r.effects.Update()
-		r.effects.CheckRest()
+		r.w.Accept(r.effects.CheckRest())
 	})
 	if sent {
-		r.effects.Settle(false)
-		r.effects.Judge()
+		r.settle(false)
+		r.judge()
 	}
 }
 
 func (r *run) lastChecks(replicas *rounds.Replicas) {
-	r.Enter("the last checks")
-	r.AwaitRollout()
-	if len(r.Faults) > 0 {
-		r.CheckAvailable()
-		r.CheckReplicas(replicas)
+	r.w.Enter("the last checks")
+	r.w.AwaitRollout()
+	if len(r.w.Faults()) > 0 {
+		r.w.CheckAvailable()
+		r.w.CheckReplicas(replicas)
 	}
-	if r.Spec.Promised(promise.NoCrashLoop, promise.NoEndlessRebalancing) {
-		r.Waits = "watches for crashes and rebalances"
-		r.Await(promise.RestTime, func() bool {
-			r.effects.CheckRest()
-			return r.a.length == briefRounds && r.Rests()
+	if r.w.Spec.Promised(promise.NoCrashLoop, promise.NoEndlessRebalancing) {
+		r.w.TellWait("watches for crashes and rebalances")
+		r.w.Await(promise.RestTime, func() bool {
+			r.w.Accept(r.effects.CheckRest())
+			return r.a.length == briefRounds && r.w.Rests()
 		})
 	}
-	r.CheckMemory()
-	r.effects.WatchCrashes()
-	if r.Spec.MindsRepeats() && !r.Over() && r.a.length != briefRounds {
-		r.effects.Settle(true)
-		r.effects.Judge()
+	r.w.CheckMemory()
+	r.w.Accept(r.effects.WatchCrashes())
+	if r.w.Spec.MindsRepeats() && !r.w.Over() && r.a.length != briefRounds {
+		r.settle(true)
+		r.judge()
 	}
 }
 
 // start waits until the services are ready and read all their input. With auto.offset.reset=latest they would skip earlier records.
 func (r *run) start() {
-	r.Enter("the services start")
-	r.AwaitReady()
-	r.AwaitProject()
-	r.Waits = "waits until they read their topics"
-	if slices.ContainsFunc(r.Spec.Loads, (*spec.Load).IsCommand) { // their topics are not known
-		r.Sleep(load.CommandRest)
+	r.w.Enter("the services start")
+	r.w.AwaitReady()
+	r.w.AwaitProject()
+	r.w.TellWait("waits until they read their topics")
+	if slices.ContainsFunc(r.w.Spec.Loads, (*spec.Load).IsCommand) { // their topics are not known
+		r.w.Sleep(load.CommandRest)
 	}
-	r.Await(joinLimit, func() bool {
-		r.CheckStarts()
-		return r.Witness.Settled(r.Now()) && !slices.ContainsFunc(r.Spec.LoadsAndSteps(), func(l *spec.Load) bool { return r.Witness.Unread(l.Topic) })
+	r.w.Await(joinLimit, func() bool {
+		r.w.CheckStarts(false)
+		return r.w.Witness.Settled(r.w.Now()) && !slices.ContainsFunc(r.w.Spec.LoadsAndSteps(), func(l *spec.Load) bool { return r.w.Witness.Unread(l.Topic) })
 	})
 }
 
@@ -151,46 +154,34 @@ func (r *run) firstShare(l *spec.Load) int {
 // round sends records and injects faults, until these have ended.
 func (r *run) round(round service.Round) {
 	r.beginRound(round)
-	r.traffic.SendLoad(r.Now()+load.RoundLoad, func(l *spec.Load) int { return (l.Size() - r.firstShare(l) + r.trial.perSeed - 1) / r.trial.perSeed })
-	r.Sleep(load.RoundLoad)
+	r.traffic.SendLoad(r.w.Now()+load.RoundLoad, func(l *spec.Load) int { return (l.Size() - r.firstShare(l) + r.trial.perSeed - 1) / r.trial.perSeed })
+	r.w.Sleep(load.RoundLoad)
 	for r.faultsLast() {
-		for k, l := range r.Spec.Loads {
+		for k, l := range r.w.Spec.Loads {
 			if !l.Finite {
 				r.traffic.SendOne(k)
 			}
 		}
-		r.Sleep(trickle)
+		r.w.Sleep(trickle)
 	}
-	r.endRound()
+	r.w.EndFaults()
 }
 
 func (r *run) beginRound(round service.Round) {
-	r.Rounds++
+	r.w.BeginRound()
 	r.traffic.Resume()
 	if x := r.a.situation; x != nil {
-		r.Enter(x.Name)
+		r.w.Enter(x.Name)
 	} else {
-		r.Enter(fmt.Sprint("round ", r.Rounds))
+		r.w.Enter(fmt.Sprint("round ", r.w.Round()))
 	}
-	r.Begins = append(r.Begins, r.Now())
 	r.traffic.AimCommands(round)
 	r.enterPhase(service.Faulty)
-	r.Injector.Schedule(r.Now(), round)
+	r.w.Injector.Schedule(r.w.Now(), round)
 }
 
 func (r *run) faultsLast() bool {
-	return !r.Over() && (r.Injector.Waits() || r.Now() < r.Injector.Until+afterFault || slices.ContainsFunc(r.Machines, (*program.Machine).Stopping))
-}
-
-func (r *run) endRound() {
-	if r.Over() {
-		return
-	}
-	r.Programs.ForgetCrashes()
-	err := r.Live.Calm()
-	if err == nil {
-		r.Calmed = r.Injector.Until
-	}
+	return !r.w.Over() && (r.w.Injector.Waits() || r.w.Now() < r.w.Injector.Until+afterFault || slices.ContainsFunc(r.w.Machines, (*program.Machine).Stopping))
 }
 
 // playSingle runs such commands in a run without rounds.
@@ -199,10 +190,20 @@ func (r *run) playSingle() {
 		return
 	}
 	r.traffic.AimCommands(nil)
-	r.Sleep(load.CommandRest)
-	r.effects.Settle(false)
-	r.effects.CheckWorks()
-	r.effects.Judge()
-	r.Sleep(firstRest)
-	r.Seen = r.drawMap()
+	r.w.Sleep(load.CommandRest)
+	r.settle(false)
+	r.w.Accept(r.effects.CheckWorks())
+	r.judge()
+	r.w.Sleep(firstRest)
+	r.w.SetMap(r.drawMap())
+}
+
+func (r *run) settle(thorough bool) { r.w.Accept(r.effects.Settle(thorough)) }
+
+func (r *run) judge() { r.w.Accept(r.effects.Judge()) }
+
+// checkResult checks the promises about the whole result, for the load so far.
+func (r *run) checkResult() {
+	r.w.Accept(r.results.CheckStatements())
+	r.w.Accept(r.results.CheckSameResult())
 }

@@ -64,7 +64,7 @@ func (s stand) run(t *testing.T) (p played) {
 	tr := newTrial(t.Context(), s.spec(t), Options{Patience: time.Minute})
 	_, p.ended = observe(t.Context(), tr, attempt{seed: 1, schedule: tr.spec.Schedule}, func(r *run) bool {
 		p.run = r
-		r.Abort(s.play(r))
+		r.w.Abort(s.play(r))
 		return true
 	})
 	if p.ended.Err != nil {
@@ -74,11 +74,11 @@ func (s stand) run(t *testing.T) (p played) {
 }
 
 func (s stand) play(r *run) error {
-	writer, err := r.Stage.Producer("writer")
+	writer, err := r.w.Stage.Producer("writer")
 	if err != nil {
 		return err
 	}
-	worker, err := promise.NewReader(r.Stage, "worker", func(x promise.Record) {
+	worker, err := promise.NewReader(r.w.Stage, "worker", func(x promise.Record) {
 		if s.byValue {
 			x.Key = x.Value
 		}
@@ -87,7 +87,7 @@ func (s stand) play(r *run) error {
 			keys, after = s.work(x.Key)
 		}
 		for _, key := range keys {
-			r.At(x.At+after, func() { writer.Send("invoices", 0, []byte(key), []byte("invoice")) })
+			r.w.At(x.At+after, func() { writer.Send("invoices", 0, []byte(key), []byte("invoice")) })
 		}
 	})
 	if err != nil {
@@ -97,7 +97,7 @@ func (s stand) play(r *run) error {
 	var refresh func()
 	refresh = func() {
 		worker.Refresh()
-		r.At(r.Now()+10*time.Second, refresh)
+		r.w.At(r.w.Now()+10*time.Second, refresh)
 	}
 	refresh()
 	r.play()
@@ -168,8 +168,8 @@ func TestEachLineOfAFileIsSentOnce(t *testing.T) {
 			t.Parallel()
 			c.kind = promise.Once
 			r := c.run(t)
-			if want := []load.LoadCount{{Sent: c.lines, InRounds: c.inRounds}}; r.Failed() || !slices.Equal(r.ended.Load.Loads, want) || len(r.effects.Logs()[0].Effects) != c.lines {
-				t.Errorf("%+v: %v, want %v; %d effects", r.Failure, r.ended.Load.Loads, want, len(r.effects.Logs()[0].Effects))
+			if want := []load.LoadCount{{Sent: c.lines, InRounds: c.inRounds}}; r.ended.Failed() || !slices.Equal(r.ended.Load.Loads, want) || len(r.effects.Logs()[0].Effects) != c.lines {
+				t.Errorf("%+v: %v, want %v; %d effects", r.ended.Failure, r.ended.Load.Loads, want, len(r.effects.Logs()[0].Effects))
 			}
 		})
 	}
@@ -187,7 +187,7 @@ func TestEachFaultHappensOrHasAReason(t *testing.T) {
 	t.Parallel()
 	r := stand{load: spec.Load{Rate: 1}, faults: "1s kill app-1 for 3s; 2s kill app-1, app-2 for 1s; 5s pause app-2 for 3s; 6s pause app-2 for 1s; 25s kill n1 for 1s / " +
 		"1s kill app-1 after commit for 1s; 1s stall app-2 for 1s; after 2 acks of orders-0: cut n1 | n2 for 1s; 1s late end-txn from clients for 1s"}.run(t)
-	happened := xslices.Map(r.Faults, func(f promise.Fault) string { return f.Text })
+	happened := xslices.Map(r.w.Faults(), func(f promise.Fault) string { return f.Text })
 	if want := []string{"kill app-1 for 3s", "kill app-1, app-2 for 1s", "pause app-2 for 3s", "kill n1 for 1s", "cut n1 | n2 for 1s", "kill app-1 for 1s"}; !slices.Equal(happened, want) {
 		t.Errorf("%q, want %q", happened, want)
 	}
@@ -198,10 +198,10 @@ func TestEachFaultHappensOrHasAReason(t *testing.T) {
 		"round 2 did not happen: app-2: its program was idle",
 		"round 2 did not happen",
 	}
-	if !slices.EqualFunc(r.Skipped, want, func(f world.SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
-		t.Errorf("%q", xslices.Map(r.Skipped, world.SkippedFault.String))
+	if !slices.EqualFunc(r.ended.Skipped, want, func(f world.SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
+		t.Errorf("%q", xslices.Map(r.ended.Skipped, world.SkippedFault.String))
 	}
-	if causes := r.Injector.Causes(r.Faults[3:5]); len(causes) != 2 || causes[0].Index != 4 || causes[1].Round != 2 || causes[1].Index != 2 {
+	if causes := r.w.Injector.Causes(r.w.Faults()[3:5]); len(causes) != 2 || causes[0].Index != 4 || causes[1].Round != 2 || causes[1].Index != 2 {
 		t.Errorf("%+v", causes)
 	}
 }

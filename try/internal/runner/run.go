@@ -33,10 +33,10 @@ func (a attempt) outcome() outcome {
 
 // run is an opened world with its loads and its checks. Each kind of run is a function over it.
 type run struct {
-	*world.World
+	w       *world.World
 	traffic *load.Traffic
 	effects *effect.Tracker
-	results *result.Checker
+	results *result.Reader
 
 	trial       *trial
 	a           attempt
@@ -72,9 +72,9 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 		return o
 	}
 	r, begun := t.newRun(ctx, a), time.Now()
-	t.reporter.change(func(p *reporter) { p.active = append(p.active, r.World) })
+	t.reporter.change(func(p *reporter) { p.active = append(p.active, r.w) })
 	defer t.reporter.change(func(p *reporter) {
-		p.active = slices.DeleteFunc(p.active, func(w *world.World) bool { return w == r.World })
+		p.active = slices.DeleteFunc(p.active, func(w *world.World) bool { return w == r.w })
 	})
 	done := make(chan outcome, 1)
 	go func() { done <- r.allFrom(snapshot) }()
@@ -84,12 +84,12 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 		select {
 		case o = <-done:
 		case <-time.After(abandonAfter):
-			o.Outcome = r.Abandoned()
+			o.Outcome = r.w.Abandoned()
 		}
 	}
 	o.took = time.Since(begun)
 	if o.Interrupted {
-		o.Where, o.Busy = r.Doing()
+		o.Where, o.Busy = r.w.Doing()
 	}
 	return o
 }
@@ -98,86 +98,95 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	c := world.Config{Spec: t.spec, Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waiting, Patience: t.o.Patience, Hidden: t.hidden,
 		Archives: t.archives, MakesArchives: a.purpose == archiving, Recorded: a.purpose == showing, Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
 		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
-	r := &run{World: world.New(ctx, c), trial: t, a: a}
+	r := &run{w: world.New(ctx, c), trial: t, a: a}
 	if t.trace != nil {
-		r.Trace = func(e supervisor.Event) { t.trace(r, e) }
+		r.w.Trace = func(e supervisor.Event) { t.trace(r, e) }
 	}
 	return r
 }
 
 // all opens the world, plays the attempt in it, and closes it.
 func (r *run) all() outcome {
-	defer r.Close()
+	defer r.w.Close()
 	o, judged := r.a.outcome(), r.a.instead == nil
-	r.Err = r.open()
-	if r.Err == nil {
-		defer context.AfterFunc(r.Ctx, r.Programs.Interrupt)()
+	err := r.open()
+	r.w.Abort(err)
+	if err == nil {
+		defer context.AfterFunc(r.w.Ctx, r.w.Programs.Interrupt)()
 		if judged {
 			r.play()
 		} else {
 			o.observed = r.a.instead(r)
 		}
 		r.sumUp(&o)
-		if judged && r.Detour == nil && !r.RealTime && r.a.purpose.isReported() && !r.Unconfirmed {
-			o.Stacks = look.TakeStacks(r.World)
+		if judged && r.w.Detour == nil && !r.w.RealTime && r.a.purpose.isReported() && !r.w.Outcome().Unconfirmed {
+			o.Stacks = look.TakeStacks(r.w)
 		}
-		r.Arrive()
+		r.w.Arrive()
 	}
-	if r.Ctx.Err() != nil {
-		r.Err, r.Interrupted = nil, r.Failure == nil
-	} else if judged && r.Err == nil && !((r.Waiting.Hasty() || r.Unconfirmed) && r.Failure != nil) {
-		r.CheckBrokers()
-		if r.Failure != nil && r.a.purpose == showing {
-			o.Timeline = report.Timeline(r.World, r.traffic.EverySent(), r.effects.Logs())
+	o.Outcome = r.w.Outcome()
+	if r.w.Ctx.Err() != nil {
+		o.Err, o.Interrupted = nil, o.Failure == nil
+	} else if judged && o.Err == nil && !((r.w.Waiting.Hasty() || o.Unconfirmed) && o.Failure != nil) {
+		r.w.CheckBrokers()
+		o.Outcome = r.w.Outcome()
+		if o.Failure != nil && r.a.purpose == showing {
+			o.Timeline = report.Timeline(r.w, r.traffic.EverySent(), r.effects.Logs())
 		}
 	}
-	o.Outcome = r.Outcome
 	return o
 }
 
 // open starts the cluster, the nodes of Trial, and the services. The order of the nodes is a part of each run's hash.
 func (r *run) open() error {
-	err := r.Open(host{r})
+	err := r.w.Open(host{r})
 	if err == nil {
-		r.effects, err = effect.New(r.World)
+		r.effects, err = effect.New(r.w)
 	}
 	if err == nil {
-		err = r.AddRegistry()
+		err = r.w.AddRegistry()
 	}
 	if err == nil {
-		r.traffic, err = load.New(r.World)
+		r.traffic, err = load.New(r.w)
 	}
 	if err != nil {
 		return err
 	}
 	r.watchReactions()
-	r.results = result.NewChecker(r.traffic, r.effects, &r.trial.references, r.playErrand)
-	return cmp.Or(r.effects.Follow(r.traffic), r.AddServices(), r.traffic.AddCommanders(r.trial.habits))
+	r.results = result.NewReader(r.w, r.traffic, r.effects, &r.trial.references, r.playErrand)
+	return cmp.Or(r.effects.Follow(r.traffic), r.w.AddServices(), r.traffic.AddCommanders(r.trial.habits))
 }
 
 // playErrand runs a reference of this run.
 func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
-	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.Seed && r.a.branch // other seeds would push these warm states out
+	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.w.Seed && r.a.branch // other seeds would push these warm states out
 	a := attempt{purpose: comparing, seed: e.Seed, branch: isWarm}
 	if e.Previous {
 		a.purpose = comparingPrevious
 	}
-	x, o := observe(r.Ctx, r.trial, a, func(other *run) *result.Reference {
+	x, o := observe(r.w.Ctx, r.trial, a, func(other *run) *result.Reference {
 		other.warmUp()
-		return other.results.Play(e, other.playSingle)
+		x, v := other.results.Play(e, other.playSingle)
+		other.w.Accept(v)
+		return x
 	})
 	return x, &o.Outcome
 }
 
 // sumUp completes an outcome with the state of the programs, the load and the checks.
 func (r *run) sumUp(o *outcome) {
-	r.SumUp()
+	r.w.Accept(r.traffic.Ruling())
+	if f := r.w.Outcome().Failure; f != nil {
+		r.traffic.TellVaried(&f.Failure)
+	}
+	r.w.SumUp()
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
-	o.Archived, o.branched = len(r.Archives) > 0, r.branched
+	o.Archived, o.branched = len(r.w.Archives) > 0, r.branched
 	o.Schedule, o.Roles, o.StandIns = r.a.schedule, r.roles, r.standIns
-	if r.Rounds > 0 && !r.Over() {
-		r.Seen.Join(r.drawMap())
-		r.Seen.Behaviour = r.behaviour()
-		o.missed = r.Injector.Missed(r.effects.Work())
+	if r.w.Round() > 0 && !r.w.Over() {
+		seen := r.w.Outcome().Seen
+		seen.Join(r.drawMap())
+		seen.Behaviour = r.behaviour()
+		o.missed = r.w.Injector.Missed(r.effects.Work())
 	}
 }

@@ -156,8 +156,12 @@ func (x *search) add(o outcome) {
 		x.noteFailed(*o.Situation, &o)
 	default:
 		x.situations.Passed(*o.Situation, o.missed, o.Seen)
+		if why := o.Unchecked(); why != "" {
+			x.situations.Unchecked(*o.Situation, why)
+		}
 	}
 	if o.warnsOnly() && (o.Failed() || o.Interrupted) {
+		x.rep.AddWarning(&o.Run)
 		return
 	}
 	x.rep.Add(&o.Run)
@@ -174,12 +178,12 @@ func (x *search) add(o outcome) {
 // noteFailed gives a situation the failure of a run, with the end of the output that belongs to it.
 func (x *search) noteFailed(s service.Situation, o *outcome) {
 	const lines = 4
-	failure, output := report.Ending(x.spec, &o.Run)
-	text := strings.Join(append([]string{failure}, output[max(len(output)-lines, 0):]...), "\n")
+	end := x.rep.EndingOf(&o.Run)
+	story := strings.Join(append([]string{end.Details}, end.Output[max(len(end.Output)-lines, 0):]...), "\n")
 	if o.warnsOnly() && o.Situation != nil {
 		x.rep.Warn(&o.Run)
 	}
-	x.situations.Failed(s, text, x.o.Line.Of(&o.Run).Text(x.spec))
+	x.situations.Failed(s, end.Headline, story, x.o.Line.Of(&o.Run).Text(x.spec))
 }
 
 // inOrder calls work for 0 to n-1 on several processors. It yields the outcomes up to the first one for which last is true,

@@ -100,7 +100,6 @@ func (s *Seeds) Add(x SeedRun) {
 	}
 	if !x.Final {
 		s.all.Cover(&x.o.Run)
-		s.all.RoundsPassed += x.o.Passed
 	}
 	if x.o.Interrupted && !s.interrupted.Interrupted {
 		s.interrupted = x.o

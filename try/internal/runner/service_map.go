@@ -21,9 +21,9 @@ type usage struct {
 // usage returns that of each service so far.
 func (r *run) usage() map[string]usage {
 	all := map[string]usage{}
-	for _, v := range r.Spec.Services {
-		u := usage{calls: rounds.Calls(r.Stage, v.Machines(), r.peerOf)}
-		for _, m := range r.Services[v.Name].Machines() {
+	for _, v := range r.w.Spec.Services {
+		u := usage{calls: rounds.Calls(r.w.Stage, v.Machines(), r.peerOf)}
+		for _, m := range r.w.Services[v.Name].Machines() {
 			files := m.VolumeUse()
 			u.writes, u.syncs = u.writes+files.Writes, u.syncs+files.Syncs
 		}
@@ -34,7 +34,7 @@ func (r *run) usage() map[string]usage {
 
 // peerOf lets all machines of a service count as its first one.
 func (r *run) peerOf(node string) string {
-	if m := r.Machine(node); m != nil {
+	if m := r.w.Machine(node); m != nil {
 		return m.Service.Names[0]
 	}
 	return node
@@ -42,9 +42,9 @@ func (r *run) peerOf(node string) string {
 
 // drawMap returns what the services have done since the first record.
 func (r *run) drawMap() *service.Map {
-	m, used := &service.Map{Events: r.Spec.HarmlessEvents()}, r.usage()
-	for _, v := range r.Spec.Services {
-		if !v.Single && !v.Fragile && !r.HasCompleted(v) {
+	m, used := &service.Map{Events: r.w.Spec.HarmlessEvents()}, r.usage()
+	for _, v := range r.w.Spec.Services {
+		if !v.Single && !v.Fragile && !r.w.HasCompleted(v) {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))
 		}
 	}
@@ -53,10 +53,10 @@ func (r *run) drawMap() *service.Map {
 
 // mapOf describes a service. Each restart repeats the calls and syncs of the start, so after faults only new kinds of them count.
 func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
-	isNew := func(before, after int) bool { return after > before && (before == 0 || r.Rounds == 0) }
-	s := rounds.Survey(r.Witness.Tap, v.Name, v.Machines())
+	isNew := func(before, after int) bool { return after > before && (before == 0 || r.w.Round() == 0) }
+	s := rounds.Survey(r.w.Witness.Tap, v.Name, v.Machines())
 	s.Alone, s.Lines = v.RunsAlone(), r.observer.Lines(v.Name)
-	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
+	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
 	if isNew(start.syncs, now.syncs) {
 		s.Steps = append(s.Steps, faults.SyncRequest)

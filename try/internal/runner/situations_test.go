@@ -21,12 +21,12 @@ func TestEventsChangeTheLoad(t *testing.T) {
 	t.Parallel()
 	r := stand{faults: "1s burst for 0.2s / 1s large-records for 1s / 0s silence for 9s / 1s add-partitions / " +
 		"1s repeated-record; 2s tombstone; 3s malformed-record; 4s oversized-record"}.run(t)
-	if r.Failed() || len(r.Skipped) > 0 {
-		t.Fatalf("%+v %v", r.Failure, r.Skipped)
+	if r.ended.Failed() || len(r.ended.Skipped) > 0 {
+		t.Fatalf("%+v %v", r.ended.Failure, r.ended.Skipped)
 	}
 	count := func(round int, is func(promise.Record) bool) int {
 		return xslices.Count(r.traffic.Records, func(s load.SentRecord) bool {
-			return s.OK() && s.At >= r.Begins[round] && (round == r.Rounds || s.At < r.Begins[round+1]) && is(s.Record())
+			return s.OK() && s.At >= r.w.Began(round) && (round == r.w.Round() || s.At < r.w.Began(round+1)) && is(s.Record())
 		})
 	}
 	all := func(promise.Record) bool { return true }
@@ -94,9 +94,9 @@ func TestABriefRoundHasFewRecordsAndSomeAfterTheRecovery(t *testing.T) {
 	t.Parallel()
 	const text = "brief: 1s cut app-1 | n1 for 100s; 2s add-replica app"
 	r := stand{faults: text}.run(t)
-	after := xslices.Count(r.traffic.Times, func(at time.Duration) bool { return at > r.Injector.Until })
-	if r.Failed() || r.ended.FaultsText() != text || r.ended.Load.Records > 150 || after < 15 || !r.Machine("app-3").Running() {
-		t.Errorf("%s: %d records, %d after the fault; %+v", r.ended.FaultsText(), r.ended.Load.Records, after, r.Failure)
+	after := xslices.Count(r.traffic.Times, func(at time.Duration) bool { return at > r.w.Injector.Until })
+	if r.ended.Failed() || r.ended.FaultsText() != text || r.ended.Load.Records > 150 || after < 15 || !r.w.Machine("app-3").Running() {
+		t.Errorf("%s: %d records, %d after the fault; %+v", r.ended.FaultsText(), r.ended.Load.Records, after, r.ended.Failure)
 	}
 }
 
@@ -124,8 +124,8 @@ func TestTheLoadEndsForHalfOfTheKeysUntilTheCheck(t *testing.T) {
 		sent := xslices.Filter(r.traffic.Records, func(s load.SentRecord) bool { return from <= s.At && s.At < to })
 		return len(xslices.Union(xslices.Map(sent, func(s load.SentRecord) string { return s.Record().Key })))
 	}
-	end := r.Injector.Until + afterFault
-	if during, after := keys(r.Begins[1]+1, end), keys(end, r.Now()); r.Failed() || during != 2 || after != 4 {
-		t.Errorf("%d keys during the fault, and %d after the check: %+v", during, after, r.Failure)
+	end := r.w.Injector.Until + afterFault
+	if during, after := keys(r.w.Began(1)+1, end), keys(end, r.w.Now()); r.ended.Failed() || during != 2 || after != 4 {
+		t.Errorf("%d keys during the fault, and %d after the check: %+v", during, after, r.ended.Failure)
 	}
 }

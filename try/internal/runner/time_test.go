@@ -14,10 +14,10 @@ func TestTheLoadFollowsTheJumpsOfTheClocks(t *testing.T) {
 	for _, x := range r.traffic.Inputs() {
 		days[x.Value[len("2026-"):len("2026-01-01")]]++
 	}
-	if r.Failed() || !r.ended.Jumps || len(days) != 4 || days["01-09"] == 0 || days["01-31"] == 0 || days["02-01"] == 0 {
-		t.Errorf("%+v; the records by their days: %v", r.Failure, days)
+	if r.ended.Failed() || !r.ended.Jumps || len(days) != 4 || days["01-09"] == 0 || days["01-31"] == 0 || days["02-01"] == 0 {
+		t.Errorf("%+v; the records by their days: %v", r.ended.Failure, days)
 	}
-	if len(r.Witness.Deletions()) == 0 {
+	if len(r.w.Witness.Deletions()) == 0 {
 		t.Error("retention has deleted nothing in a week")
 	}
 }

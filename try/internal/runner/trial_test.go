@@ -7,7 +7,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/try/internal/report"
-	"trial/try/internal/world"
+	"trial/try/internal/verdict"
 )
 
 func seedsOf(outcomes []outcome) []uint64 {
@@ -22,10 +22,10 @@ func TestTheFirstFailureCountsWhicheverRunEndsFirst(t *testing.T) {
 		case 0:
 		case 1:
 			<-later
-			o.Failure = &world.Failure{}
+			o.Failure = &verdict.Failure{}
 		case 2:
 			close(later)
-			o.Failure = &world.Failure{}
+			o.Failure = &verdict.Failure{}
 		default:
 			<-ctx.Done()
 		}
@@ -43,7 +43,7 @@ func TestAnInterruptKeepsTheFailureOfALaterRun(t *testing.T) {
 	outcomes := slices.Collect(tr.inOrder(ctx, 100, func(ctx context.Context, i int) (o outcome) {
 		if i == 1 {
 			interrupt()
-			o.Failure = &world.Failure{}
+			o.Failure = &verdict.Failure{}
 			return o
 		}
 		<-ctx.Done()

@@ -3,8 +3,10 @@ package runner
 import (
 	"testing"
 
+	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/report"
+	"trial/try/internal/verdict"
 )
 
 func TestAPromiseWithExceptionsHoldsInTheOtherRounds(t *testing.T) {
@@ -31,8 +33,9 @@ func TestAPromiseWithExceptionsHoldsInTheOtherRounds(t *testing.T) {
 			t.Parallel()
 			c.stand.faults, c.stand.unless = c.faults, []string{c.unless}
 			o := c.run(t).ended
-			if o.Verdict() != c.verdict || o.Effects.Exempt[0].Checked != c.checked && c.verdict == report.Pass {
-				t.Errorf("%s with %+v, want %s and %d checked rounds: %+v", o.Verdict(), o.Effects.Exempt, c.verdict, c.checked, o.Failure)
+			checked := xslices.Count(o.Account, func(x verdict.Round) bool { return x.Number > 0 && x.Status == verdict.Checked })
+			if o.Verdict() != c.verdict || checked != c.checked && c.verdict == report.Pass {
+				t.Errorf("%s with %+v, want %s and %d checked rounds: %+v", o.Verdict(), o.Account, c.verdict, c.checked, o.Failure)
 			}
 		})
 	}

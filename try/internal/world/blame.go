@@ -10,18 +10,11 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/try/internal/blame"
+	"trial/try/internal/verdict"
 )
 
-// Finding is a fact about the code of a failure, with what a report needs after the run.
-type Finding struct {
-	blame.Finding
-	Service string
-	Files   []string          // that the service has loaded
-	Sources map[string][]byte // of its places, as the machine has them
-}
-
 // blameStory returns the code behind the story of a failure, and corrects what that settles in the story.
-func (w *World) blameStory(failure *promise.Failure) []Finding {
+func (w *World) blameStory(failure *promise.Failure) []verdict.Finding {
 	run, trail, compiled := w.failedRun(), failure.Trail(), map[string][]string{}
 	for _, name := range xslices.Union([]string{trail.Machine, trail.SetOn}) {
 		if m, ok := run.Machines[name]; ok && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
@@ -48,7 +41,7 @@ func (w *World) blameStory(failure *promise.Failure) []Finding {
 // saves that work.
 func (w *World) goFiles(m *program.Machine) []string {
 	const mostWords = 4 // as in sh -c 'exec ./billing'
-	if w.Waiting.Hasty() || w.Unconfirmed || m.Service.Code == nil {
+	if w.Waiting.Hasty() || w.outcome.Unconfirmed || m.Service.Code == nil {
 		return nil
 	}
 	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).Command, " "))
@@ -64,7 +57,7 @@ func (w *World) goFiles(m *program.Machine) []string {
 }
 
 // blameStop returns the exception behind a failure without a story, if that is a crash or a dead consumer.
-func (w *World) blameStop(f *Failure) []Finding {
+func (w *World) blameStop(f *verdict.Failure) []verdict.Finding {
 	if f.Kind != promise.Crashing && !slices.Contains([]string{"", rounds.ReplicasWork, rolloutCheck}, f.Promise) {
 		return nil
 	}
@@ -79,8 +72,8 @@ func (w *World) blameStop(f *Failure) []Finding {
 
 func (w *World) failedRun() *blame.Run {
 	r := &blame.Run{Events: w.Programs.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Spec.Hide}
-	if len(w.Begins) > 1 {
-		r.CalmFrom, r.CalmTo = w.Begins[0], w.Begins[1]
+	if len(w.begins) > 1 {
+		r.CalmFrom, r.CalmTo = w.begins[0], w.begins[1]
 	}
 	for _, m := range w.Machines {
 		use := w.Witness.Tap.UseOf(m.Name())
@@ -93,10 +86,10 @@ func (w *World) failedRun() *blame.Run {
 	return r
 }
 
-func (w *World) withSources(all []blame.Finding) (list []Finding) {
+func (w *World) withSources(all []blame.Finding) (list []verdict.Finding) {
 	for _, f := range all {
 		m := w.Machine(f.Machine)
-		x := Finding{f, m.Service.Name, m.CodeFiles(), map[string][]byte{}}
+		x := verdict.Finding{f, m.Service.Name, m.CodeFiles(), map[string][]byte{}}
 		for _, p := range f.Places {
 			if path.IsAbs(p.Path) && x.Sources[p.Path] == nil {
 				x.Sources[p.Path] = m.Source(p.Path)

@@ -23,7 +23,7 @@ func (w *World) checkLines() {
 				continue
 			}
 			if err := m.CheckLine(moment.Text); err != nil {
-				w.Failure, w.Err = nil, w.Spec.FaultsPlace.Errorf("fault %q: %v", service.WithTime(in.Fault), err)
+				w.outcome.Failure, w.outcome.Err = nil, w.Spec.FaultsPlace.Errorf("fault %q: %v", service.WithTime(in.Fault), err)
 				return
 			}
 		}

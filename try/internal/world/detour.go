@@ -32,7 +32,7 @@ func (w *World) advance(until time.Duration) error {
 
 // Arrive takes a detour that is due when the run has its verdict and its hash, and the programs still exist.
 func (w *World) Arrive() {
-	if d := w.Detour; d != nil && w.Err == nil && w.Stage.Err() == nil && (d.At == AtEnd || d.At < w.Now()+time.Millisecond) {
+	if d := w.Detour; d != nil && w.outcome.Err == nil && w.Stage.Err() == nil && (d.At == AtEnd || d.At < w.Now()+time.Millisecond) {
 		d.Take(w)
 	}
 }

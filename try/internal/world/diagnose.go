@@ -18,18 +18,12 @@ import (
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
-
-// Broken ends the run, because a service does not work.
-func (w *World) Broken(suspect []string, format string, args ...any) {
-	f := promise.Failure{Kind: promise.NotWorking, Subject: format}
-	f.Headline, f.Intro = promise.Lines(fmt.Sprintf(format, args...))
-	w.Fail(Failure{Failure: f, Round: w.Rounds, Suspect: suspect})
-}
 
 // refusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
 // machines that the failure names come first, and each call is there once.
-func refusalsBefore(f *Failure, all []supervisor.Refusal) []supervisor.Refusal {
+func refusalsBefore(f *verdict.Failure, all []supervisor.Refusal) []supervisor.Refusal {
 	if f.Worked || f.Promise != "" && f.Kind != promise.Crashing {
 		return nil
 	}
@@ -41,8 +35,8 @@ func refusalsBefore(f *Failure, all []supervisor.Refusal) []supervisor.Refusal {
 	return list
 }
 
-// Inform gives a check what its story needs to know about the machines.
-func (w *World) Inform(b *promise.Check) {
+// inform gives a check what its story needs to know about the machines.
+func (w *World) inform(b *promise.Check) {
 	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.KeepsIn, w.Crashes(), w.printedBy, w.wrote, w.Spec.Hide
 }
 
@@ -107,7 +101,7 @@ func (w *World) OnTrial() (names []string) {
 
 // excerptOf selects the output that belongs to the failure of a check. That is the output before a crash since its record, best of
 // the machine that had the record. Without faults it is also the output during the work on the record.
-func (w *World) excerptOf(f *promise.Failure) Excerpt {
+func (w *World) excerptOf(f *promise.Failure) verdict.Excerpt {
 	machine, from, to := f.Work()
 	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= f.Record.At })
 	if own := xslices.Filter(crashes, func(c promise.Crash) bool { return c.Machine == machine }); len(own) > 0 {
@@ -115,15 +109,15 @@ func (w *World) excerptOf(f *promise.Failure) Excerpt {
 	}
 	if len(crashes) > 0 {
 		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
-		return Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
-	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.Faults) == 0 {
-		return Excerpt{machine, from, to}
+		return verdict.Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
+	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.outcome.Faults) == 0 {
+		return verdict.Excerpt{machine, from, to}
 	}
-	return Excerpt{}
+	return verdict.Excerpt{}
 }
 
-// Activity tells how far the programs have come.
-func (w *World) Activity(f *spec.Promise) string {
+// activity tells how far the programs have come.
+func (w *World) activity(f *spec.Promise) string {
 	if repeated := w.Witness.RepeatedError(w.Spec.MachineNames(), 0); repeated != "" {
 		return repeated + ". " + w.farthest(f)
 	}
@@ -165,7 +159,7 @@ func (w *World) noteLostFiles() {
 			}
 		}
 		if len(lost) > 0 {
-			w.Note(fmt.Sprintf("at a restart %s has lost what it had written outside its volumes, as a container does: %s. "+
+			w.note(fmt.Sprintf("at a restart %s has lost what it had written outside its volumes, as a container does: %s. "+
 				"If it needs that, and keeps it in production, name the directory as a volume",
 				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
 			return
@@ -180,7 +174,7 @@ func (w *World) noteOldClients() {
 	}
 	for _, machine := range w.OnTrial() {
 		if old := removedVersions(w.Witness.Tap.UseOf(machine).Oldest); len(old) > 0 {
-			w.Note(fmt.Sprintf("%s has sent %s, which Kafka 4 answers by closing the connection (KIP-896). "+
+			w.note(fmt.Sprintf("%s has sent %s, which Kafka 4 answers by closing the connection (KIP-896). "+
 				"Update its client, or try older brokers, as with --engine kafka:3.9.0", machine, phrase.List(old, "and")))
 		}
 	}

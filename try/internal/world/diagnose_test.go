@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
 )
 
 func TestOnlyVersionsThatKafkaHasRemovedAreTooOld(t *testing.T) {
@@ -20,14 +21,14 @@ func TestOnlyVersionsThatKafkaHasRemovedAreTooOld(t *testing.T) {
 func TestRefusalsExcuseOnlyAServiceThatDoesNotWork(t *testing.T) {
 	all := []supervisor.Refusal{{Machine: "db", What: "a"}, {Machine: "app-2", What: "b"}, {Machine: "app-1", What: "b"}}
 	for _, c := range []struct {
-		f    Failure
+		f    verdict.Failure
 		want []supervisor.Refusal
 	}{
-		{Failure{}, all[:2]},
-		{Failure{Failure: promise.Failure{Kind: promise.Crashing, Promise: "no-crash-loop"}, Suspect: []string{"app-1"}}, []supervisor.Refusal{all[2], all[0]}},
-		{Failure{Worked: true}, nil},
-		{Failure{Failure: promise.Failure{Promise: "once"}, Suspect: []string{"app-1"}}, nil},
-		{Failure{Failure: promise.Failure{Kind: promise.Rebalancing, Promise: "no-endless-rebalancing"}}, nil},
+		{verdict.Failure{}, all[:2]},
+		{verdict.Failure{Failure: promise.Failure{Kind: promise.Crashing, Promise: "no-crash-loop"}, Suspect: []string{"app-1"}}, []supervisor.Refusal{all[2], all[0]}},
+		{verdict.Failure{Worked: true}, nil},
+		{verdict.Failure{Failure: promise.Failure{Promise: "once"}, Suspect: []string{"app-1"}}, nil},
+		{verdict.Failure{Failure: promise.Failure{Kind: promise.Rebalancing, Promise: "no-endless-rebalancing"}}, nil},
 	} {
 		if got := refusalsBefore(&c.f, all); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: %v, want %v", c.f, got, c.want)

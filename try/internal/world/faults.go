@@ -1,10 +1,14 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
+	"time"
 
 	"trial/checks"
+	"trial/clock"
 	"trial/engine"
+	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
@@ -65,12 +69,37 @@ func (w *World) AddReplica(s *program.Service) {
 // Invalid ends the run, because a given fault cannot happen.
 func (w *World) Invalid(err error) {
 	if !w.Over() {
-		w.Err = w.Spec.FaultsPlace.Errorf("%v", err)
+		w.outcome.Err = w.Spec.FaultsPlace.Errorf("%v", err)
 	}
 }
 
 func (w *World) faultEnded(hit promise.Fault) {
-	if f := xslices.Find(w.Faults, func(f *promise.Fault) bool { return f.At == hit.At && f.Text == hit.Text }); f != nil {
+	if f := xslices.Find(w.outcome.Faults, func(f *promise.Fault) bool { return f.At == hit.At && f.Text == hit.Text }); f != nil {
 		f.Ended = hit.Ended
 	}
+}
+
+// Faults returns those that have happened.
+func (w *World) Faults() promise.Faults { return w.outcome.Faults }
+
+// AddFault notes a fault that has hit some nodes.
+func (w *World) AddFault(f faults.Fault, nodes []string) {
+	w.Programs.Stir()
+	w.outcome.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
+	w.classify(f, cmp.Or(nodes...))
+}
+
+func (w *World) classify(f faults.Fault, node string) {
+	setting := w.Spec.Setting(false)
+	f.Left = []faults.Target{{Node: node}}
+	w.lastRoundWith[setting.KindOf(f)], w.lastRoundWith[string(setting.FamilyOf(f))] = w.Round(), w.Round()
+}
+
+// overdue notes the kill that ends a clean stop after the grace period. It is a crash.
+func (w *World) overdue(m *program.Machine, grace time.Duration) {
+	s := m.Service
+	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), grace)
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Implied: true})
+	w.note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, grace, s.StopSignal.Name))
+	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 }

@@ -53,9 +53,7 @@ func untilNextMonth(t time.Time) time.Duration {
 // jump advances the clocks in so many steps.
 func (w *World) jump(by time.Duration, steps int64) {
 	step := by / time.Duration(steps)
-	if w.OnJump != nil {
-		w.OnJump()
-	}
+	w.host.BeforeJump()
 	w.Programs.Jump(step)
 	w.At(w.Now()+jumpEvery, func() {
 		clusterrun.CheckExpiry(w.Stage)

@@ -20,7 +20,7 @@ func (w *World) passwords(m *program.Machine) iter.Seq[string] {
 // noteLogins says why the logins of a machine fail.
 func (w *World) noteLogins() {
 	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.LoginError != "" }); i >= 0 {
-		w.Note(fmt.Sprintf("%s cannot log in: %s. The key kafka of a file sets passwords, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
+		w.note(fmt.Sprintf("%s cannot log in: %s. The key kafka of a file sets passwords, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
 			w.Machines[i].Name(), w.Machines[i].LoginError))
 	}
 }
@@ -34,9 +34,9 @@ func killsAtLimit(m *program.Machine) []program.Exit {
 func (w *World) noteMemory() {
 	for _, m := range w.Machines {
 		if s := m.Service; s.MemoryLimit != 0 && w.RealTime {
-			w.Note("the memory limit of " + s.Name + " applies only in virtual time")
-		} else if len(killsAtLimit(m)) > 0 && w.Failure == nil {
-			w.Note(fmt.Sprintf("%s was killed at its memory limit of %d MB; that counts as a crash", s.Name, s.MemoryLimit>>20))
+			w.note("the memory limit of " + s.Name + " applies only in virtual time")
+		} else if len(killsAtLimit(m)) > 0 && w.outcome.Failure == nil {
+			w.note(fmt.Sprintf("%s was killed at its memory limit of %d MB; that counts as a crash", s.Name, s.MemoryLimit>>20))
 		}
 	}
 }
@@ -47,8 +47,8 @@ func (w *World) CheckMemory() {
 		kills := xslices.Map(killsAtLimit(m), func(e program.Exit) promise.Crash {
 			return promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()}
 		})
-		if f := promise.KilledByBacklog(kills, w.Faults); f != nil && !m.Service.Dependency {
-			w.FailReplica(f)
+		if f := promise.KilledByBacklog(kills, w.outcome.Faults); f != nil && !m.Service.Dependency {
+			w.failReplica(f)
 		}
 	}
 }

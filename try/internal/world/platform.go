@@ -12,6 +12,7 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
 
 // addPlatform gives a service its probes, its strategy and its previous release.
@@ -62,7 +63,7 @@ func stepTime(m *program.Machine) time.Duration {
 
 // Roll begins rollouts. They count as a fault in progress until they end or stall.
 func (w *World) Roll(list []program.Rollout) {
-	w.Rolled = true
+	w.rolled = true
 	w.Programs.Roll(list...)
 	var follow func()
 	follow = func() {
@@ -85,23 +86,23 @@ const rolloutCheck = "rollout"
 func (w *World) AwaitRollout() {
 	stuck := func(m *program.Machine, last time.Duration) bool {
 		since := last
-		if w.Rounds > 0 { // it may exit until its dependencies have recovered
-			since = max(last, w.Calmed+SettleLimit)
+		if w.outcome.Rounds > 0 { // it may exit until its dependencies have recovered
+			since = max(last, w.calmed+SettleLimit)
 		}
 		crashes := xslices.Count(m.Exits, func(e program.Exit) bool { return e.At >= since })
-		return m.Failed() || crashes >= mostRolloutCrashes || w.Now() > max(last, w.Calmed)+stepTime(m)+StartLimit
+		return m.Failed() || crashes >= mostRolloutCrashes || w.Now() > max(last, w.calmed)+stepTime(m)+StartLimit
 	}
-	w.Waits = "waits until the rollout has ended"
+	w.waits = "waits until the rollout has ended"
 	for !w.Over() {
 		m, last := w.Programs.Rolling()
 		if m == nil {
 			break
 		} else if stuck(m, last) {
-			w.FailReplica(stopped(m, rolloutCheck, "it has not advanced since %s, because %s", promise.When(last), holdsRollout(m)))
+			w.failReplica(stopped(m, rolloutCheck, "it has not advanced since %s, because %s", promise.When(last), holdsRollout(m)))
 		}
 		w.Sleep(Tick)
 	}
-	w.Waits = ""
+	w.waits = ""
 }
 
 // stopped returns the failure of a check that a machine keeps working.
@@ -132,12 +133,12 @@ func (w *World) WatchLiveness(name string, d time.Duration) {
 		for _, c := range w.Programs.Changes[seen:] {
 			if c.Kind == program.ProbeStop && w.Machine(c.Machine).Service.Name == name {
 				failure := stopped(w.Machine(c.Machine), string(service.WatchLiveness), "at %s %s %s", promise.When(c.At), c.Machine, c.Text)
-				for _, f := range w.Faults {
-					if f.Action() != service.WatchLiveness && time.Duration(f.At) >= w.Begins[w.Rounds] {
+				for _, f := range w.outcome.Faults {
+					if f.Action() != service.WatchLiveness && time.Duration(f.At) >= w.begins[w.outcome.Rounds] {
 						failure.Add(promise.Event{At: time.Duration(f.At), Text: "fault: " + f.Text})
 					}
 				}
-				w.FailReplica(failure)
+				w.failReplica(failure)
 			}
 		}
 		seen = len(w.Programs.Changes)
@@ -155,12 +156,12 @@ func (w *World) CheckAvailable() {
 		withdrawn := func() []*program.Machine {
 			return xslices.Filter(s.Machines(), func(m *program.Machine) bool { return m.Withdrawn() && !m.Done() })
 		}
-		w.Waits = "waits until " + v.Name + " passes its readiness probe"
+		w.waits = "waits until " + v.Name + " passes its readiness probe"
 		passed := w.Await(StartLimit+v.Probes.Longest(), func() bool { return len(s.Machines())-len(withdrawn()) >= len(s.Names) })
-		w.Waits = ""
+		w.waits = ""
 		if !passed && !w.Over() {
 			m := withdrawn()[0]
-			w.FailReplica(stopped(m, rounds.ReplicasWork, "%s gets no requests any more: %s. Trial has waited %v after the faults",
+			w.failReplica(stopped(m, rounds.ReplicasWork, "%s gets no requests any more: %s. Trial has waited %v after the faults",
 				m.Name(), notReady(m), (w.Now() - began).Round(time.Second)))
 		}
 	}
@@ -170,7 +171,7 @@ func (w *World) CheckAvailable() {
 const mostChanges = 4
 
 // platformEvents returns all changes of releases, and the latest acts of probes, unless the failure is about these.
-func (w *World) platformEvents(f *Failure) []promise.Event {
+func (w *World) platformEvents(f *verdict.Failure) []promise.Event {
 	type line struct {
 		program.Change
 		machines []string

@@ -47,13 +47,13 @@ type doing struct {
 
 // Enter begins a phase of the run.
 func (w *World) Enter(phase string) {
-	w.phase, w.Waits = phase, ""
+	w.phase, w.waits = phase, ""
 	w.publish()
 }
 
 // publish shows the state of the run to other goroutines.
 func (w *World) publish() {
-	d := doing{phase: w.phase, waits: w.Waits}
+	d := doing{phase: w.phase, waits: w.waits}
 	if w.Programs != nil {
 		d.at = w.Now()
 	} else if w.Stage != nil {
@@ -65,8 +65,8 @@ func (w *World) publish() {
 	s := &w.status
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.world, s.doing, s.partial = w.Programs, d, w.Outcome
-	s.partial.Faults = slices.Clone(w.Faults)
+	s.world, s.doing, s.partial = w.Programs, d, w.outcome
+	s.partial.Faults = slices.Clone(w.outcome.Faults)
 }
 
 // Doing returns a sentence about the run, and the machine that is busy, or "". Other goroutines may call it.
@@ -126,3 +126,6 @@ func describe(seed uint64, d doing, a supervisor.Activity, realTime, stuck bool)
 	}
 	return text + ")"
 }
+
+// TellWait says for what the run waits, as in "waits for 3 effects"; "" if it only lets time pass.
+func (w *World) TellWait(text string) { w.waits = text }

@@ -8,16 +8,17 @@ import (
 
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
 )
 
 func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {
-	w := &World{Outcome: Outcome{Rounds: 3, Passed: 2}}
+	w := &World{outcome: Outcome{Rounds: 3, Passed: 2}}
 	w.Enter("round 3")
-	w.Passed++
+	w.outcome.Passed++
 	if o := w.Abandoned(); o.Failed() || !o.Interrupted || o.Passed != 2 {
 		t.Errorf("%+v", o)
 	}
-	w.Failure = &Failure{Failure: promise.Failure{Promise: "once"}}
+	w.outcome.Failure = &verdict.Failure{Failure: promise.Failure{Promise: "once"}}
 	w.publish()
 	if o := w.Abandoned(); !o.Failed() || o.Interrupted {
 		t.Errorf("%+v", o)

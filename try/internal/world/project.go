@@ -49,7 +49,7 @@ func (w *World) AwaitProject() {
 		return
 	}
 	w.Await(signLimit, func() bool {
-		w.CheckStarts()
+		w.CheckStarts(false)
 		return !slices.ContainsFunc(w.Machines, func(m *program.Machine) bool {
 			return !m.Done() && m.Service.Port == 0 && len(w.Witness.Tap.UseOf(m.Name()).Groups) == 0
 		})
@@ -65,7 +65,7 @@ func (w *World) KeepRunning() {
 			w.Services[v.Name].Restart = program.Always
 		}
 		if w.HasCompleted(v) {
-			w.Note(v.Name + " has ended with status 0 before the faults, so it counts as a job")
+			w.note(v.Name + " has ended with status 0 before the faults, so it counts as a job")
 		}
 	}
 }

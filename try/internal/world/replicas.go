@@ -7,6 +7,7 @@ import (
 
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/try/internal/verdict"
 )
 
 // WatchReplicas notes which replicas are members of groups before the faults.
@@ -24,18 +25,18 @@ func (w *World) CheckReplicas(replicas *rounds.Replicas) {
 	if w.Waiting.Hasty() {
 		limit = SettleLimit
 	}
-	w.Waits = "waits until each replica is in its group again"
+	w.waits = "waits until each replica is in its group again"
 	w.Await(limit, func() bool { return len(replicas.Silent(began)) == 0 })
-	w.Waits = ""
+	w.waits = ""
 	dead := replicas.Dead(began, w.Now())
 	if dead == nil {
 		return
 	}
-	round := w.Rounds
-	for round > 1 && w.Begins[round] > w.Witness.Tap.UseOf(dead.Replica).Member {
+	round := w.outcome.Rounds
+	for round > 1 && w.begins[round] > w.Witness.Tap.UseOf(dead.Replica).Member {
 		round--
 	}
-	w.Fail(Failure{Failure: *dead, Round: round, Suspect: []string{dead.Replica}})
+	w.fail(verdict.Failure{Failure: *dead, Round: round, Suspect: []string{dead.Replica}})
 }
 
 // Rests reports whether the groups have settled, and no program has crashed or rebalanced recently.

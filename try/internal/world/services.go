@@ -20,7 +20,7 @@ const StartLimit = 5 * time.Minute
 
 // AddServices adds the machines of all services.
 func (w *World) AddServices() error {
-	w.Notes = append(w.Notes, w.Spec.Notes...)
+	w.outcome.Notes = append(w.outcome.Notes, w.Spec.Notes...)
 	for _, v := range w.Spec.Services {
 		s := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
 			Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health}
@@ -75,17 +75,17 @@ func (w *World) AwaitReady() {
 		}
 	}
 	ready := w.Await(limit, func() bool {
-		w.CheckStarts()
+		w.CheckStarts(false)
 		w.findConsumer()
 		return w.Ready()
 	})
 	if i := slices.IndexFunc(w.Machines, isStarting); !ready && i >= 0 {
 		m := w.Machines[i]
-		w.Broken([]string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, notReady(m))
+		w.broken([]string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, notReady(m))
 	}
 	for _, m := range w.Machines {
 		if health, _ := m.Health(); health == program.Unhealthy && !w.Over() {
-			w.Note(trouble(m))
+			w.note(trouble(m))
 		}
 	}
 }
@@ -114,24 +114,24 @@ func (w *World) Ready() bool { return !slices.ContainsFunc(w.Machines, isStartin
 // A program may end mostStarts times before any record has had an effect. A job may try mostAttempts times.
 const mostStarts, mostAttempts = 4, 10
 
-// CheckStarts ends the run if a program cannot start, or ends at every start.
-func (w *World) CheckStarts() {
+// CheckStarts ends the run if a program cannot start, or ends at every start. working says that records have had effects.
+func (w *World) CheckStarts(working bool) {
 	for _, m := range w.Machines {
 		if need := m.Awaited(); need != nil && need.FailedAt() != nil {
-			w.Broken([]string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), trouble(need.FailedAt()))
+			w.broken([]string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), trouble(need.FailedAt()))
 		}
 	}
 	for _, m := range w.Machines {
 		s, n := m.Service, len(m.Exits)
 		switch {
 		case n == 0:
-		case m.Failed() && (w.Progress > 0 || w.isOptional(s)):
-			w.Note(trouble(m))
+		case m.Failed() && (working || w.isOptional(s)):
+			w.note(trouble(m))
 		case m.Failed():
-			w.Broken([]string{m.Name()}, "%s", trouble(m))
-		case m.Done() || w.Progress > 0 || s.MostRestarts > 0:
+			w.broken([]string{m.Name()}, "%s", trouble(m))
+		case m.Done() || working || s.MostRestarts > 0:
 		case s.Job && n >= mostAttempts, !s.Job && n >= mostStarts && w.failsAlone(m):
-			w.Broken([]string{m.Name()}, "%s has ended at each of its %d starts, last with %v", m.Name(), n, m.Exits[n-1])
+			w.broken([]string{m.Name()}, "%s has ended at each of its %d starts, last with %v", m.Name(), n, m.Exits[n-1])
 		}
 	}
 }
@@ -235,10 +235,10 @@ func (w *World) rootOf(v *spec.Service) *supervisor.Root {
 
 // KeepsIn returns the dependencies and volumes that the service of a machine has used before the faults.
 func (w *World) KeepsIn(machine string) (names []string) {
-	if w.Seen == nil {
+	if w.outcome.Seen == nil {
 		return nil
 	}
-	s := xslices.Find(w.Seen.Services, func(s *service.Service) bool { return slices.Contains(s.Machines, machine) })
+	s := xslices.Find(w.outcome.Seen.Services, func(s *service.Service) bool { return slices.Contains(s.Machines, machine) })
 	if s == nil {
 		return nil
 	}
@@ -270,8 +270,8 @@ func (w *World) OutputOf(m *program.Machine, command []string) ([]string, error)
 	var lines []string
 	done, err := false, fmt.Errorf("%s has not ended within %v", command[0], LongestQuery)
 	m.TryExec(command, func(printed []string, failed error) { lines, err, done = printed, failed, true })
-	w.Waits = "reads the database of " + m.Name()
+	w.waits = "reads the database of " + m.Name()
 	w.Await(LongestQuery, func() bool { return done })
-	w.Waits = ""
+	w.waits = ""
 	return lines, err
 }

@@ -10,7 +10,6 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -47,7 +46,6 @@ type Config struct {
 // World is the cluster and the programs of one run.
 type World struct {
 	Config
-	Outcome
 	Ctx       context.Context
 	Live      *cluster.Live
 	Stage     *cluster.Stage
@@ -58,21 +56,26 @@ type World struct {
 	Services  map[string]*program.Service
 	Machines  []*program.Machine
 
-	Begins   []time.Duration // of the first records, and of each round
-	Calmed   time.Duration   // when the last fault has ended
-	Progress time.Duration   // when a record last got its effect
-	Rolled   bool            // a round has had a rollout
-	Waits    string          // for what, as the user is told
-	// Amend, unless it is nil, adds to the story of a failure.
-	Amend func(*promise.Failure)
-	// OnJump, unless it is nil, runs at each jump of the clocks, some seconds before the brokers delete what has expired.
-	OnJump func()
+	outcome       Outcome
+	begins        []time.Duration // of the first records, and of each round
+	calmed        time.Duration
+	lastRoundWith map[string]int // see checker.Run
+	rolled        bool
+	waits         string
+	host          Host
 
 	client   *program.Node
 	admin    *cluster.Admin // see adminClient
 	registry *formats.Registry
 	phase    string
 	status   status
+}
+
+// Host is the run as its world sees it.
+type Host interface {
+	rounds.Host
+	// BeforeJump runs at each jump of the clocks, some seconds before the brokers delete what has expired.
+	BeforeJump()
 }
 
 // formingTakes is about the virtual time until the cluster is ready. It passes at once, also in real time.
@@ -83,13 +86,14 @@ func New(ctx context.Context, c Config) *World {
 	if c.RealTime {
 		c.Epoch = time.Now().Add(-formingTakes)
 	}
-	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}}
+	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}, lastRoundWith: map[string]int{}}
 	r.Enter("the brokers start")
 	return r
 }
 
 // Open starts the cluster, and the node of the load's requests. The caller ends with Close, also after an error.
-func (w *World) Open(host rounds.Host) (err error) {
+func (w *World) Open(host Host) (err error) {
+	w.host = host
 	rec := &w.Recording
 	rec.Plan, err = w.Spec.Plan(w.Seed)
 	if err != nil {
@@ -131,6 +135,7 @@ func (w *World) Open(host rounds.Host) (err error) {
 		return err
 	}
 	w.publish()
+	w.Programs.OnOverdue = w.overdue
 	w.client, err = w.Programs.AddNode(spec.ClientNode)
 	return err
 }
@@ -162,17 +167,13 @@ func (w *World) Close() {
 // At calls f at a virtual time.
 func (w *World) At(at time.Duration, f func()) { w.Programs.At(at, f) }
 
-// Note adds a note for the report, unless the run has it already.
-func (w *World) Note(text string) { w.Notes = xslices.AppendNew(w.Notes, text) }
-
-// Abort ends the run without a verdict if err is not nil. The first error counts.
-func (w *World) Abort(err error) { w.Err = cmp.Or(w.Err, err) }
-
 // Now returns the time since the start of the cluster.
 func (w *World) Now() time.Duration { return w.Programs.Now() }
 
 // Over reports whether the run has ended early. Waits then return at once.
-func (w *World) Over() bool { return w.Err != nil || w.Failure != nil || w.Stage.Err() != nil }
+func (w *World) Over() bool {
+	return w.outcome.Err != nil || w.outcome.Failure != nil || w.Stage.Err() != nil
+}
 
 // Tick is the time between two checks of a condition.
 const Tick = 100 * time.Millisecond
@@ -196,26 +197,6 @@ func (w *World) Await(limit time.Duration, done func() bool) bool {
 
 // Sleep lets time pass.
 func (w *World) Sleep(d time.Duration) { w.Await(d, func() bool { return false }) }
-
-// Fail ends the run with a failure, unless it is over.
-func (w *World) Fail(f Failure) {
-	if !w.Over() {
-		f.At = w.Now()
-		if m := w.Machine(f.Replica); m != nil {
-			f.Service = m.Service.Name
-		} else { // such as the producer of the load
-			f.Service, f.Replica = "", ""
-		}
-		f.Add(w.platformEvents(&f)...)
-		if w.Amend != nil {
-			w.Amend(&f.Failure)
-		}
-		if !f.Traced() {
-			f.InCode = w.blameStop(&f)
-		}
-		w.Failure = &f
-	}
-}
 
 // Machine returns the machine of a service with a name, or nil.
 func (w *World) Machine(name string) *program.Machine {

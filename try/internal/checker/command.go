@@ -1,0 +1,66 @@
+package checker
+
+import (
+	"regexp"
+	"slices"
+
+	"trial/internal/xslices"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+// Command has what a load command has done.
+type Command struct {
+	Executions []Execution
+	// Acked matches the lines with which it reports ids, and HasIDs says that the load has some.
+	Acked  *regexp.Regexp
+	HasIDs bool
+	// FailedAlone says that it has failed in the run without faults that has studied it.
+	FailedAlone bool
+}
+
+// Execution is a run of a load command that has ended.
+type Execution struct {
+	Machine string
+	Ending  string // a sentence about its status and its writes
+	Round   int    // in which it has ended
+	// Worked says that its writes were accepted, Silent that it has sent nothing, and Failed that its status is not 0.
+	Worked, Silent, Failed, Expired bool
+}
+
+// CommandWorks requires that a command is a load without faults.
+func CommandWorks(r Run, c Command) verdict.Ruling {
+	if len(c.Executions) == 0 {
+		return verdict.Ruling{}
+	}
+	x := c.Executions[0]
+	suspect := append([]string{x.Machine}, r.OnTrial...)
+	switch worked := slices.ContainsFunc(c.Executions, func(x Execution) bool { return x.Worked }); {
+	case x.Expired:
+		return notWorking(suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.Ending)
+	case !worked && x.Silent:
+		return notWorking(suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.Ending)
+	case !worked:
+		return notWorking(suspect, "%s, even without faults", x.Ending)
+	case !c.HasIDs && slices.ContainsFunc(r.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
+		return notWorking(suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
+			"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.Acked)
+	}
+	return verdict.Ruling{}
+}
+
+// CommandPasses judges the exit statuses of a command. Faults may fail a test, but one that fails without them vouches for nothing.
+func CommandPasses(c Command) verdict.Ruling {
+	failed := xslices.Find(c.Executions, func(x *Execution) bool { return x.Failed })
+	switch {
+	case failed != nil && failed.Round == 0:
+		return verdict.Ruling{Gaps: []string{redCommand}, Notes: []string{failed.Ending + ", even without faults; --keep-output saves its output"}}
+	case c.FailedAlone:
+		return verdict.Ruling{Gaps: []string{redCommand}}
+	case failed != nil:
+		return verdict.Ruling{Notes: []string{"the load command has failed under faults, which breaks no promise"}}
+	}
+	return verdict.Ruling{}
+}
+
+const redCommand = "the load command fails even without faults"

@@ -1,0 +1,154 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+// Flow has the records of a promise, and their effects.
+type Flow struct {
+	*spec.Promise
+	Acked   int             // records of its source, also those that do not meet its condition
+	Refusal string          // the latest result of the load that was no success
+	Records promise.Records // for which it must hold, with their ids
+	Effects []promise.Effect
+	// Known has the ids of all records that were sent, and Exempt those for which the promise need not hold.
+	Known, Exempt map[string]bool
+
+	// See promise.Check for these.
+	IDs      func(promise.Record) []string
+	CallsFor func(id string) []promise.Call
+	Stores   []string
+	LastSeen map[string]time.Duration
+}
+
+// Works requires that the promise has something to compare, and that some record has had an effect.
+func Works(r Run, f Flow) verdict.Ruling {
+	switch {
+	case f.Acked == 0 && f.From == spec.Requests && slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Steps != nil }):
+		return notWorking(r.OnTrial, "the load has never succeeded. The last result: %s", f.Refusal)
+	case f.Acked == 0 && f.From == spec.Requests:
+		return notWorking(r.OnTrial, "no request got a status of 2xx. The last result: %s", f.Refusal)
+	case f.Acked == 0:
+		return notWorking(r.OnTrial, "topic %s has no acknowledged record, so %v checks nothing. %s", f.From, f.Promise, cmp.Or(f.Refusal, r.Activity(f.Promise)))
+	case len(f.Records) == 0: // later records may meet its condition
+	case len(f.Effects) == 0:
+		return notWorking(r.OnTrial, "none of %d records from %s has reached %s. %s", f.Acked, f.From, f.Target(), r.Activity(f.Promise))
+	case !slices.ContainsFunc(f.Effects, func(x promise.Effect) bool { return f.Known[x.ID] }):
+		b := f.check(r)
+		b.Broken()
+		failure := &verdict.Failure{Failure: *b.Explain(r.Witness, nil), Worked: true}
+		failure.Promise = "" // it could not be checked
+		return verdict.Ruling{Failure: failure}
+	}
+	return verdict.Ruling{}
+}
+
+// Holds reports whether Effects would find no failure. It makes no story.
+func Holds(r Run, f Flow) bool { return !f.check(r).Broken() }
+
+// Excuse has the records that a share group has archived because of faults, and a note about them.
+type Excuse struct {
+	Records promise.Records
+	Note    string
+}
+
+// Effects compares the records with their effects. If the promise holds, the ruling has the account of the current round.
+func Effects(r Run, f Flow) (verdict.Ruling, Excuse) {
+	var e Excuse
+	b := f.check(r)
+	if len(b.Records) > 0 {
+		broken := b.Broken()
+		if broken {
+			return verdict.Ruling{Failure: verdict.OfPromise(f.Promise, b.Explain(r.Witness, r.Faults))}, e
+		}
+		e.Records, e.Note = b.Excused()
+	}
+	return verdict.Ruling{Account: []verdict.Round{f.account(r, b.Records, e.Records)}}, e
+}
+
+// check returns the comparison, without the records for which the promise need not hold, and without their effects.
+func (f Flow) check(r Run) *promise.Check {
+	b := r.Surroundings
+	b.Name, b.Title, b.Kind, b.Output, b.Untimed, b.Unknown = f.Target(), spec.Name(f.Kind), f.Kind, f.Topic, f.Rows != nil, true
+	b.IDs, b.Calls, b.Stores, b.LastSeen = f.IDs, f.CallsFor, f.Stores, f.LastSeen
+	b.HowToMatch = fmt.Sprintf(`The id of a record is its %s. Select another one with "by", and that of an effect with "as". `+
+		"A number within a text does not count as an id, because it may be an amount", r.Spec.IDOf(f.Promise).Text)
+	b.HowToCount = `select another id with "by"`
+	b.Records = xslices.Filter(f.Records, func(x promise.Record) bool { return !f.Exempt[x.ID()] })
+	b.Effects = xslices.Filter(f.Effects, func(x promise.Effect) bool { return !f.Exempt[x.ID] })
+	r.Witness.Excuse(&b, r.Faults)
+	if f.HasOneEnd() { // its log has no repeats
+		b.Kind = promise.Once
+	}
+	if f.Kind == promise.Within {
+		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
+	} else if r.WaitLimit > 0 {
+		b.Late = fmt.Sprintf(" after a wait of %v", r.WaitLimit)
+	}
+	if f.Topic == "" {
+		b.Title += " (" + f.Target() + ")"
+	}
+	return &b
+}
+
+// account counts the records of the current round. One counts as checked only if a wrong effect of it could have been noticed.
+func (f Flow) account(r Run, compared, excused promise.Records) verdict.Round {
+	x := verdict.Round{Promise: f.Promise, Number: r.Round(), Status: verdict.Empty}
+	inRound := func(in promise.Record) bool { return r.RoundAt(in.At) == x.Number }
+	oneEffectIsEnough := (f.Kind == promise.AtLeastOnce || f.Kind == promise.Within) && f.Rows == nil && !f.HasOneEnd()
+	ids, nameless := map[string]bool{}, 0
+	for _, in := range compared {
+		id := in.ID()
+		switch {
+		case !inRound(in) || slices.ContainsFunc(excused, func(e promise.Record) bool { return e.ID() == id }):
+		case id == "":
+			nameless++
+			x.Records.Unreadable++
+		case ids[id] && oneEffectIsEnough:
+			x.Records.Unreadable++
+		default:
+			x.Records.Checked++
+		}
+		ids[id] = true
+	}
+	x.Records.Suspended = xslices.Count(f.Records, inRound) - x.Records.Checked - x.Records.Unreadable
+	switch {
+	case r.SuspendedUntil(f.Promise) > r.Now:
+		x.Status, x.Why = verdict.Suspended, WhySuspended
+	case x.Records.Checked == 0 && nameless > 0:
+		x.Status, x.Why = verdict.Unreadable, fmt.Sprintf(`the records of %q have no %s; select their ids with "by"`, f.Promise, r.Spec.IDOf(f.Promise).Text)
+	case x.Records.Checked == 0 && x.Records.Unreadable > 0:
+		x.Why = "the ids of its records repeat, so earlier effects hide a loss"
+	case x.Records.Checked == 0:
+	case f.Kind == promise.InOrderByKey && !hasOrder(compared):
+		x.Why, x.Records.Checked, x.Records.Unreadable = "no two of its records have one key and different ids", 0, x.Records.Checked+x.Records.Unreadable
+	default:
+		x.Status = verdict.Checked
+	}
+	return x
+}
+
+// hasOrder reports whether two records of a log have one key, and each an id of its own.
+func hasOrder(records promise.Records) bool {
+	ids, keys := map[string]int{}, map[string]bool{}
+	for _, x := range records {
+		ids[x.ID()]++
+	}
+	for _, x := range records {
+		if x.Key == "" || x.Offset < 0 || ids[x.ID()] > 1 {
+			continue
+		} else if keys[x.Key] {
+			return true
+		}
+		keys[x.Key] = true
+	}
+	return false
+}

@@ -1,0 +1,37 @@
+package checker
+
+import (
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+// RestKinds are the promises that the services come to rest.
+var RestKinds = []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing}
+
+// Rest checks one of RestKinds for the time since the services should have recovered.
+func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
+	var f *promise.Failure
+	if kind == promise.NoEndlessRebalancing {
+		f = r.Witness.EndlessRebalancing(spec.Name(kind), since, r.Machines)
+	} else if !r.Spec.AllowsCrashLoops {
+		f = promise.CrashLoop(spec.Name(kind), r.Crashes, since)
+	}
+	if f == nil {
+		for _, p := range xslices.Filter(r.Spec.Promises, func(p *spec.Promise) bool { return p.Kind == kind }) {
+			v.Account = append(v.Account, r.Book(p, r.Round(), nil, verdict.Checked, ""))
+		}
+		return v
+	}
+	if repeated := r.Witness.RepeatedError([]string{f.Replica}, since); repeated != "" {
+		f.Facts = append(f.Facts, repeated)
+	}
+	if kind == promise.NoCrashLoop && !r.Spec.Promised(kind) {
+		v.Notes = []string{"each trial checks for crash loops; no-crash-loop: false in the promises of a file, or --promise no-crash-loop=false, turns that off"}
+	}
+	v.Failure = verdict.OfReplica(f)
+	return v
+}

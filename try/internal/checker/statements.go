@@ -1,0 +1,229 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/formula"
+	"trial/try/internal/result/compare"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+// Result has the inputs of a run, and all that its services have produced.
+type Result struct {
+	Inputs         promise.Records            // that were acknowledged
+	Acked          map[string]promise.Records // by source
+	Unacknowledged func(source string) promise.Records
+	HasExpired     func(promise.Record) bool // retention has deleted it during faults
+	// HasVaried says that an input was varied, so expressions may fail. HasOptional says that the services may skip one.
+	HasVaried, HasOptional bool
+
+	Topics  []string
+	Records map[string]promise.Records // by topic
+	Calls   promise.Records
+	// Tables returns the rows by table, and Judge the answer of the user's command. Both cost a process, so they are asked only if needed.
+	Tables func() map[string]promise.Records
+	Judge  func(*spec.Promise) (*Objection, error)
+}
+
+// statement is the check of one promise.
+type statement struct {
+	Result
+	spec   *spec.Spec
+	p      *spec.Promise
+	used   bool   // it has had something to check
+	why    string // it has not
+	ruling verdict.Ruling
+}
+
+// Statement checks a promise such as sum, always or judge. An objection may still vanish, so only Objection.Failure makes a story.
+func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection) {
+	s := &statement{Result: seen, spec: r.Spec, p: p}
+	found, status := s.object(), verdict.Empty
+	if s.used {
+		status = verdict.Checked
+	}
+	if found == nil && s.ruling.Err == nil {
+		s.ruling.Account = []verdict.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
+	}
+	return s.ruling, found
+}
+
+// Failure returns the failure of a promise whose objection has lasted.
+func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *verdict.Failure {
+	b := r.resultCheck(p.Kind, inputs)
+	b.Excess = o.Excess
+	return verdict.OfPromise(p, b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false))
+}
+
+// resultCheck returns a check that is ready for ExplainResult.
+func (r Run) resultCheck(kind promise.Kind, inputs promise.Records) *promise.Check {
+	b := r.Surroundings
+	b.Name, b.Kind, b.Title, b.Records, b.Untimed = "the result", kind, spec.Name(kind), inputs, true
+	return &b
+}
+
+// abort keeps the first error of an expression or a judge, unless a varied record may be its reason.
+func (s *statement) abort(err error) {
+	if !s.HasVaried {
+		s.ruling.Err = cmp.Or(s.ruling.Err, err)
+	}
+}
+
+func (s *statement) meets(x promise.Record) bool {
+	holds, err := Meets(s.spec, s.p, s.p.Where, x)
+	s.abort(err)
+	return holds
+}
+
+var inputsWord = regexp.MustCompile(`\binputs\b`)
+
+// Objection says why a statement does not hold.
+type Objection struct {
+	Text   string
+	Words  []string // by which its record can be found
+	Excess *big.Rat // by how much a total is too high; nil for other objections
+}
+
+// object returns nil if a statement holds now.
+func (s *statement) object() *Objection {
+	switch {
+	case (s.p.Kind == spec.Judge || s.p.Whole != nil) && slices.ContainsFunc(s.Inputs, s.HasExpired):
+		s.why = "retention had deleted inputs"
+		s.ruling.Notes = []string{fmt.Sprintf("%v was not checked where %s", s.p, s.why)}
+		return nil
+	case s.p.Whole != nil && s.HasOptional && inputsWord.MatchString(s.p.Whole.Text):
+		s.why = "the services may skip some inputs"
+		return nil
+	case s.p.Kind == spec.Judge:
+		found, err := s.Judge(s.p)
+		s.used = err == nil
+		s.abort(err)
+		return found
+	case s.p.Whole != nil:
+		return s.objectToWhole()
+	case s.p.Each == nil:
+		return s.objectToTotals()
+	}
+	items := xslices.Filter(s.items(s.p.In), func(x promise.Record) bool { return s.meets(x) })
+	s.used = s.used || len(items) > 0
+	for _, x := range items {
+		holds, err := s.p.Each.Holds(itemOf(x))
+		s.abort(wrongFormula(s.spec, s.p, x, err))
+		if !holds && err == nil {
+			content := s.spec.Hide(strings.TrimSpace(x.Key + " " + x.Value))
+			return &Objection{fmt.Sprintf("%s is false in %s for %.300s", s.p.Each.Text, s.p.In, content), compare.Words(content), nil}
+		}
+	}
+	return nil
+}
+
+func (s *statement) objectToWhole() *Objection {
+	read, items := map[string][]formula.Item{}, 0
+	s.used = len(s.Inputs) > 0
+	holds, err := s.p.Whole.Holds(formula.World{Inputs: xslices.Map(s.Inputs, itemOf), Items: func(name string) []formula.Item {
+		if _, known := read[name]; !known {
+			read[name] = xslices.Map(s.items(name), itemOf)
+			items += len(read[name])
+			s.used = items > 0
+		}
+		return read[name]
+	}})
+	if err != nil {
+		s.used = false
+		s.abort(s.p.Errorf("%s", s.spec.Hide(err.Error())))
+	}
+	if holds || err != nil {
+		return nil
+	}
+	sizes := []string{phrase.Count(len(s.Inputs), "input")}
+	for _, name := range slices.Sorted(maps.Keys(read)) {
+		sizes = append(sizes, phrase.Count(len(read[name]), "item")+" in "+name)
+	}
+	return &Objection{Text: fmt.Sprintf("%s is false, with %s", s.p.Whole.Text, phrase.List(sizes, "and"))}
+}
+
+// items returns the calls with a path, the records that services have written to a topic, or the rows of a table.
+func (s *statement) items(name string) promise.Records {
+	if strings.HasPrefix(name, "/") {
+		return xslices.Filter(s.Calls, func(x promise.Record) bool { return strings.HasPrefix(x.Key, name) })
+	} else if slices.Contains(s.Topics, name) {
+		return s.Records[name]
+	}
+	tables := s.Tables()
+	named := xslices.Filter(slices.Sorted(maps.Keys(tables)), func(table string) bool { return strings.HasSuffix("."+table, "."+name) })
+	if len(named) > 1 {
+		s.ruling.Err = s.p.Errorf("several tables have the name %s; write %s", name, phrase.List(named, "or"))
+	}
+	return tables[cmp.Or(named...)]
+}
+
+// objectToTotals compares the sums of the inputs with the last item of each key.
+func (s *statement) objectToTotals() *Objection {
+	want, got := s.totals(), map[string]*big.Rat{}
+	s.used = s.used || len(want) > 0
+	items := s.items(s.p.In)
+	for _, x := range items {
+		if x.Value == "" { // a tombstone
+			delete(got, x.Key)
+			continue
+		}
+		key, total := s.keyed(s.p.Key, s.p.Total, x)
+		got[key] = total
+	}
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		switch total := got[key]; {
+		case want[key].Allows(cmp.Or(total, new(big.Rat))):
+		case len(items) == 0:
+			have := slices.Concat(s.Topics, slices.Sorted(maps.Keys(s.Tables())))
+			return &Objection{Text: fmt.Sprintf("%s has nothing. The services have written to %s", s.p.In, cmp.Or(phrase.List(have, "and"), "no topic or table"))}
+		case total == nil:
+			return &Objection{fmt.Sprintf("%s is not in %s, but its inputs give %v", key, s.p.In, want[key]), compare.Words(key), want[key].Excess(new(big.Rat))}
+		default:
+			return &Objection{fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), s.p.In, want[key]), compare.Words(key), want[key].Excess(total)}
+		}
+	}
+	return nil
+}
+
+// totals adds up the inputs by key.
+func (s *statement) totals() map[string]*formula.Total {
+	all := map[string]*formula.Total{}
+	add := func(key string, amount *big.Rat, sure bool) {
+		all[key] = cmp.Or(all[key], &formula.Total{})
+		all[key].Add(amount, sure)
+	}
+	for _, x := range s.Acked[s.p.From] {
+		if s.meets(x) {
+			key, amount := s.keyed(s.p.Group, s.p.Amount, x)
+			add(key, amount, !s.HasExpired(x))
+		}
+	}
+	for _, x := range s.Unacknowledged(s.p.From) { // it may be malformed, so an error only leaves it out
+		item := itemOf(x)
+		meets, _ := s.p.Where.Holds(item)
+		key, _ := s.p.Group.Name(item)
+		amount, err := s.p.Amount.Number(item)
+		if meets && err == nil {
+			add(key, amount, false)
+		}
+	}
+	return all
+}
+
+func (s *statement) keyed(key, amount *spec.ItemFormula, x promise.Record) (string, *big.Rat) {
+	item := itemOf(x)
+	name, ofKey := key.Name(item)
+	n, ofAmount := amount.Number(item)
+	s.abort(wrongFormula(s.spec, s.p, x, cmp.Or(ofKey, ofAmount)))
+	return name, cmp.Or(n, new(big.Rat))
+}

@@ -1,0 +1,88 @@
+package effect
+
+import (
+	"cmp"
+	"slices"
+
+	"trial/sim/service/promise"
+	"trial/try/internal/checker"
+	"trial/try/internal/verdict"
+)
+
+// Observe returns what all checkers need to know about the run so far.
+func (t *Tracker) Observe() checker.Run { return t.w.Observe(t.traffic.EverySent) }
+
+// observeFlow returns the observations for the checkers of a flow.
+func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
+	r := t.Observe()
+	t.exemptCopies(f)
+	t.exemptSuspended(r, f)
+	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
+		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids}
+	if f.Calls != nil {
+		seen.CallsFor = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
+	}
+	if f.Rows != nil {
+		seen.Stores, seen.LastSeen = t.w.Services[f.On].Names, f.lastRow
+	}
+	return r, seen
+}
+
+// eachFlow joins the rulings about the flows, up to the first one that ends the run.
+func (t *Tracker) eachFlow(v verdict.Ruling, rule func(*flow) verdict.Ruling) verdict.Ruling {
+	for _, f := range t.flows {
+		if !v.Failed() && !t.w.Over() {
+			v.Add(rule(f))
+		}
+	}
+	return v
+}
+
+// CheckWorks returns a failure if a promise has nothing to compare, or if no record has had an effect.
+func (t *Tracker) CheckWorks() (v verdict.Ruling) {
+	if t.traffic.AwaitsSingle() {
+		return v
+	}
+	for _, c := range t.traffic.Commands() {
+		v.Add(checker.CommandWorks(t.Observe(), c))
+	}
+	return t.eachFlow(v, func(f *flow) verdict.Ruling { return checker.Works(t.observeFlow(f)) })
+}
+
+// Judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
+// as broken only when it still is so after all has come to rest. So does one after concurrent copies, because the effect of the later
+// copy decides whether they count.
+func (t *Tracker) Judge() (v verdict.Ruling) {
+	if slices.ContainsFunc(t.flows, func(f *flow) bool {
+		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !checker.Holds(t.observeFlow(f))
+	}) {
+		v = t.Settle(true)
+	}
+	return t.eachFlow(v, t.judge)
+}
+
+// judge checks a flow, and ends the wait for its excused records.
+func (t *Tracker) judge(f *flow) verdict.Ruling {
+	v, excuse := checker.Effects(t.observeFlow(f))
+	for _, x := range excuse.Records {
+		f.excused[x.ID()] = true
+		delete(f.missing, x.ID())
+	}
+	t.excused = cmp.Or(excuse.Note, t.excused)
+	return v
+}
+
+// checkDeadline checks a promise of a time, if its deadline has passed.
+func (t *Tracker) checkDeadline(f *flow) verdict.Ruling {
+	acked := t.traffic.Acked[f.From]
+	if f.Kind != promise.Within || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
+		return verdict.Ruling{}
+	}
+	if f.Rows != nil {
+		err := t.query()
+		if err == nil {
+			t.Update()
+		}
+	}
+	return t.judge(f)
+}

@@ -1,0 +1,138 @@
+package report
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/program/supervisor"
+	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
+)
+
+// Breach is a failure as JSON has it.
+type Breach struct {
+	Kind     promise.Symptom `json:"kind"`
+	Promise  string          `json:"promise,omitempty"`
+	Service  string          `json:"service,omitempty"`
+	Replica  string          `json:"replica,omitempty"`
+	Record   *BreachRecord   `json:"record,omitempty"`
+	Headline string          `json:"headline"`
+	Events   []Event         `json:"events"`
+}
+
+// BreachRecord is the record or the request of a failure.
+type BreachRecord struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	Offset    int64  `json:"offset"`
+	Key       string `json:"key"`
+}
+
+// Event is a line of a story.
+type Event struct {
+	AtMs  int64  `json:"atMs"`
+	Text  string `json:"text"`
+	Wrong bool   `json:"wrong,omitempty"`
+}
+
+func breachOf(f *verdict.Failure) *Breach {
+	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Events: []Event{}}
+	if x := f.Record; x.Topic != "" {
+		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
+	}
+	for _, e := range f.Events {
+		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong})
+	}
+	return b
+}
+
+// Ending says why a run has not passed. It has no secrets.
+type Ending struct {
+	Headline string
+	Details  string // each of its lines begins with a line feed
+	Output   []string
+}
+
+// EndingOf returns the ending of one of the report's runs.
+func (r *Report) EndingOf(o *Run) Ending {
+	own := &Report{spec: r.spec, Rounds: r.Rounds, RoundsPassed: r.RoundsPassed}
+	details := own.describeEnd(o)
+	return Ending{r.spec.Hide(own.Headline), r.spec.Hide(details + findingsText(own.InCode)), own.Output}
+}
+
+// tellError returns the headline and the details of an error, which may quote the output of a program.
+func (r *Report) tellError(err error) (headline, details string) {
+	headline, further := promise.Lines(r.spec.Hide(err.Error()))
+	return headline, (&promise.Story{Intro: further}).Details()
+}
+
+// mostRefusals is the number of refused calls that the text of a report names.
+const mostRefusals = 3
+
+// describeEnd says why a run has not passed. It returns the lines after the headline.
+func (r *Report) describeEnd(o *Run) (details string) {
+	var suspects []string
+	var endless *program.OutputError
+	switch f := o.Failure; {
+	case o.Interrupted:
+		r.Headline = fmt.Sprintf("%d of %s have passed", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
+		if r.Rounds == 0 {
+			r.Headline = phrase.Count(r.RoundsPassed, "round") + " have passed"
+		}
+		if o.Where != "" {
+			details = "\n  at the end: " + o.Where
+		}
+		suspects = lastSpeaker(o.Output)
+		if o.Busy != "" && !slices.Contains(suspects, o.Busy) {
+			suspects = append(suspects, o.Busy)
+		}
+	case errors.As(o.Err, &endless):
+		r.Headline, details = r.tellError(o.Err)
+		suspects = []string{endless.Machine}
+	case o.Err != nil:
+		r.Headline, details = r.tellError(o.Err)
+		suspects = lastSpeaker(o.Output)
+	case len(f.Refusals) > 0:
+		r.Refused, suspects = xslices.Map(f.Refusals, supervisor.Refusal.String), xslices.AppendNew(slices.Clip(f.Suspect), f.Refusals[0].Machine)
+		r.Headline = "the simulation has refused a call, so there is no verdict about the service: " + r.Refused[0]
+		for _, call := range r.Refused[1:min(len(r.Refused), mostRefusals)] {
+			details += "\n  also refused: " + call
+		}
+		details += "\n  after that: " + f.Text() + "\n  --real-time runs programs without this limit"
+	default:
+		r.Broken, r.Headline, details = breachOf(f), f.Headline, f.Details()
+		r.Promise, r.Should, suspects = f.Promise, f.Should(), f.Suspect
+		r.InCode = append(findings(r.spec, f), r.InCode...)
+		if x := f.Excerpt; x.Machine != "" {
+			r.Output = lastLines(r.spec, xslices.Filter(o.Output, func(l program.Line) bool { return x.From <= l.At && l.At <= x.To }), x.Machine)
+		} else if r.Verdict == Fail && o.Rounds == 0 && suspects == nil && !f.Traced() {
+			suspects = lastSpeaker(onTrial(r.spec, o.Output))
+		}
+	}
+	r.Failure = r.Headline + details
+	for _, machine := range suspects {
+		r.Output = append(r.Output, lastLines(r.spec, o.Output, machine)...)
+	}
+	r.Seed, r.Stacks = o.Seed, o.Stacks.Summary(r.spec.Hide)
+	if o.Interrupted {
+		return details
+	} else if !r.options.RealTime {
+		r.Hash = hashText(o.Hash)
+	}
+	for _, f := range o.Faults {
+		if f.Implied {
+			continue
+		}
+		text, who := f.Shown()
+		if who != "" {
+			text += " (" + who + ")"
+		}
+		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+text)
+	}
+	return details
+}

@@ -1,0 +1,173 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"trial/internal/xslices"
+	"trial/try/internal/spec"
+)
+
+// Status says how a promise was checked in a round. JSON has its values.
+type Status string
+
+// The statuses.
+const (
+	Checked    Status = "checked"
+	Partly     Status = "partly"     // some inputs may have any effects, so only the rest of a result was compared
+	Suspended  Status = "suspended"  // by one of its exceptions
+	Unreadable Status = "unreadable" // Trial could not read what the check needs
+	Empty      Status = "empty"      // nothing in the round could have broken it
+	Broken     Status = "broken"
+)
+
+// Held reports whether a check has shown that the promise holds.
+func (s Status) Held() bool { return s == Checked || s == Partly }
+
+// Records counts acknowledged records and requests.
+type Records struct {
+	Checked    int `json:"checked"`
+	Suspended  int `json:"suspended"`
+	Unreadable int `json:"unreadable"`
+}
+
+func (r *Records) add(more Records) {
+	r.Checked, r.Suspended, r.Unreadable = r.Checked+more.Checked, r.Suspended+more.Suspended, r.Unreadable+more.Unreadable
+}
+
+// Entry counts the rounds of one situation in which a promise has had one status.
+type Entry struct {
+	// Situation is its name, or WithoutFaults, or OtherFaults.
+	Situation string  `json:"situation"`
+	Status    Status  `json:"status"`
+	Why       string  `json:"why,omitempty"`
+	Rounds    int     `json:"rounds"` // 0 without faults
+	Records   Records `json:"records"`
+}
+
+// The values of Entry.Situation beside the listed situations. Other faults are random, given, or those of a longer search.
+const WithoutFaults, OtherFaults = "without faults", "other faults"
+
+// PromiseAccount says where and how one promise was checked.
+type PromiseAccount struct {
+	Promise string         `json:"promise"`
+	Rounds  map[Status]int `json:"rounds"`
+	Records Records        `json:"records"`
+	Entries []Entry        `json:"entries"`
+
+	of *spec.Promise
+}
+
+func (p *PromiseAccount) add(situation string, x Round) {
+	if x.Number == 0 {
+		situation = WithoutFaults
+	}
+	e := xslices.FindOrAdd(&p.Entries, Entry{Situation: situation, Status: x.Status, Why: x.Why}, func(e *Entry) bool {
+		return e.Situation == situation && e.Status == x.Status
+	})
+	e.Records.add(x.Records)
+	p.Records.add(x.Records)
+	if x.Number > 0 {
+		e.Rounds++
+		p.Rounds[x.Status]++
+	}
+}
+
+// Account says what the runs of a trial have checked.
+type Account struct {
+	Promises []PromiseAccount
+	Passed   int // rounds
+	gaps     []string
+}
+
+// NewAccount returns an account in which nothing is checked.
+func NewAccount(promises []*spec.Promise) Account {
+	return Account{Promises: xslices.Map(promises, func(p *spec.Promise) PromiseAccount {
+		return PromiseAccount{Promise: p.String(), Rounds: map[Status]int{}, Entries: []Entry{}, of: p}
+	})}
+}
+
+// mostGaps limits the gaps of runs, whose texts may differ only in numbers.
+const mostGaps = 6
+
+// Add books a run of which so many rounds have passed. situation is "" unless the run is a listed one. Those share their first
+// records with the run without faults, so these count only there.
+func (a *Account) Add(situation string, run Ruling, passed int) {
+	a.Passed += passed
+	name := cmp.Or(situation, OtherFaults)
+	for i := range a.Promises {
+		p := &a.Promises[i]
+		for n := range passed + 1 {
+			x := xslices.Find(run.Account, func(x *Round) bool { return x.Promise == p.of && x.Number == n })
+			if n > 0 || x != nil && situation == "" {
+				p.add(name, *cmp.Or(x, &Round{Number: n, Status: Empty}))
+			}
+		}
+		if f := run.Failure; f != nil && f.Promise == p.Promise {
+			p.add(name, Round{Number: f.Round, Status: Broken})
+		}
+	}
+	for _, text := range run.Gaps {
+		if len(a.gaps) < mostGaps && !run.Failed() {
+			a.LeaveOut(text)
+		}
+	}
+}
+
+// Of returns the account of one of its promises.
+func (a *Account) Of(p *spec.Promise) *PromiseAccount {
+	return xslices.Find(a.Promises, func(x *PromiseAccount) bool { return x.of == p })
+}
+
+// LeaveOut adds something that was asked for and not tried.
+func (a *Account) LeaveOut(text string) { a.gaps = xslices.AppendNew(a.gaps, text) }
+
+// Shortfalls says why a pass with this account is incomplete.
+func (a *Account) Shortfalls() []string {
+	list := slices.Clone(a.gaps)
+	for _, p := range a.Promises {
+		if text := p.shortfall(a.Passed); text != "" {
+			list = xslices.AppendNew(list, text)
+		}
+	}
+	return list
+}
+
+// Shown reports whether the promise has held in any of so many rounds, or without faults if there were no rounds.
+func (p *PromiseAccount) Shown(rounds int) bool {
+	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Status.Held() && (e.Rounds > 0 || rounds == 0) })
+}
+
+// shortfall says what a pass of so many rounds has not shown about the promise, or "".
+func (p *PromiseAccount) shortfall(rounds int) string {
+	first := func(s Status) *Entry { return xslices.Find(p.Entries, func(e *Entry) bool { return e.Status == s }) }
+	why := ""
+	if e := first(Empty); e != nil && e.Why != "" {
+		why = ", because " + e.Why
+	}
+	switch held := p.Rounds[Checked] + p.Rounds[Partly]; {
+	case first(Unreadable) != nil:
+		return cmp.Or(first(Unreadable).Why, fmt.Sprintf("%q could not be checked", p.Promise))
+	case rounds > 0 && p.Rounds[Suspended] == rounds:
+		return fmt.Sprintf("each round had an exception of %q, so it was checked only without faults", p.Promise)
+	case p.Rounds[Suspended] > 0:
+		return fmt.Sprintf("%q was checked in %d of %d rounds, and suspended in %d", p.Promise, held, rounds, p.Rounds[Suspended])
+	case held > 0 && p.Rounds[Checked] == 0:
+		return "no result with faults was compared as a whole"
+	case first(Checked) == nil:
+		return fmt.Sprintf("%q had nothing to check%s", p.Promise, why)
+	case !p.Shown(rounds):
+		return fmt.Sprintf("%q had nothing to check under faults%s", p.Promise, why)
+	}
+	return ""
+}
+
+// Unchecked says why the rounds of a run have shown of no promise that it holds, or "".
+func (r Ruling) Unchecked() string {
+	rounds := xslices.Filter(r.Account, func(x Round) bool { return x.Number > 0 })
+	if slices.ContainsFunc(rounds, func(x Round) bool { return x.Status.Held() }) {
+		return ""
+	}
+	return cmp.Or(append(xslices.Map(rounds, func(x Round) string { return x.Why }), "no promise had anything to check")...)
+}

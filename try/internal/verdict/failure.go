@@ -1,0 +1,85 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/program/supervisor"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/blame"
+	"trial/try/internal/spec"
+)
+
+// Failure is a broken promise, a violated rule, or a service that does not work.
+type Failure struct {
+	promise.Failure
+	At      time.Duration
+	Round   int      // in which the record was sent; 0 is before the faults
+	Suspect []string // the machines whose output may tell more
+	InCode  []Finding
+	Excerpt Excerpt         // that belongs to the story
+	Causes  []service.Place // the faults that its text names
+	Worked  bool            // the service has had effects, although no promise could be checked
+	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
+	Refusals []supervisor.Refusal
+}
+
+// Finding is a fact about the code of a failure, with what a report needs after the run.
+type Finding struct {
+	blame.Finding
+	Service string
+	Files   []string          // that the service has loaded
+	Sources map[string][]byte // of its places, as the machine has them
+}
+
+// Excerpt is the output of a machine between two times.
+type Excerpt struct {
+	Machine  string
+	From, To time.Duration
+}
+
+// WrongAct returns the time of what the story of a failure shows to be wrong.
+func (f *Failure) WrongAct() (at time.Duration, ok bool) {
+	e := f.WrongEvent()
+	return e.At, e.Wrong
+}
+
+// Machines returns all machines: first the one that a failure blames, then the others that it names, and last the dependencies.
+func (f *Failure) Machines(s *spec.Spec) (list []string) {
+	worker, _, _ := f.Work()
+	named := append([]string{f.Replica, worker, f.Excerpt.Machine}, f.Suspect...)
+	for _, v := range s.Services {
+		if !v.Single {
+			named = append(named, v.Machines()...)
+		}
+	}
+	all := s.MachineNames()
+	for _, name := range append(named, all...) {
+		if slices.Contains(all, name) {
+			list = xslices.AppendNew(list, name)
+		}
+	}
+	return list
+}
+
+// NotWorking returns the failure of a service that does not get so far that a promise can be checked.
+func NotWorking(suspect []string, format string, args ...any) *Failure {
+	f := promise.Failure{Kind: promise.NotWorking, Subject: format}
+	f.Headline, f.Intro = promise.Lines(fmt.Sprintf(format, args...))
+	return &Failure{Failure: f, Suspect: suspect}
+}
+
+// OfPromise returns the failure of a promise about effects or results.
+func OfPromise(p *spec.Promise, f *promise.Failure) *Failure {
+	own := &Failure{Failure: *f}
+	own.Promise = p.String()
+	return own
+}
+
+// OfReplica returns a failure that concerns a machine, and no record.
+func OfReplica(f *promise.Failure) *Failure {
+	return &Failure{Failure: *f, Suspect: []string{f.Replica}}
+}

@@ -1,0 +1,94 @@
+package world
+
+import (
+	"cmp"
+	"fmt"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/try/internal/checker"
+	"trial/try/internal/verdict"
+)
+
+// Observe returns what all checkers need to know about the run so far. sent returns every attempt to send a record.
+func (w *World) Observe(sent func() promise.Records) checker.Run {
+	r := checker.Run{Spec: w.Spec, Now: w.Now(), Begins: w.begins, Faults: w.outcome.Faults, LastRoundWith: w.lastRoundWith, Crashes: w.Crashes(),
+		Witness: w.Witness, Machines: len(w.Machines), OnTrial: w.OnTrial(), WaitLimit: w.Waiting.Limit, Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
+	w.inform(&r.Surroundings)
+	return r
+}
+
+// Accept adds a ruling to the outcome. Its failure or its error ends the run, unless that is over.
+func (w *World) Accept(v verdict.Ruling) {
+	f := v.Failure
+	if w.Over() {
+		if !v.Failed() {
+			w.outcome.Add(verdict.Ruling{Notes: v.Notes})
+		}
+		return
+	}
+	v.Failure = nil
+	w.outcome.Add(v)
+	switch {
+	case f == nil || w.Over():
+	case f.Traced() || f.Kind == promise.Unmatched && f.Promise != "":
+		w.failWithStory(*f)
+	default:
+		w.failNow(*f)
+	}
+}
+
+// Abort ends the run without a verdict if err is not nil. The first error counts.
+func (w *World) Abort(err error) { w.outcome.Err = cmp.Or(w.outcome.Err, err) }
+
+// Outcome returns a copy of the outcome so far.
+func (w *World) Outcome() Outcome { return w.outcome }
+
+func (w *World) note(text string) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, text) }
+
+// broken ends the run, because a service does not work.
+func (w *World) broken(suspect []string, format string, args ...any) {
+	w.failNow(*verdict.NotWorking(suspect, format, args...))
+}
+
+func (w *World) failReplica(f *promise.Failure) { w.failNow(*verdict.OfReplica(f)) }
+
+// failNow ends the run with a failure of the current round.
+func (w *World) failNow(f verdict.Failure) {
+	f.Round = w.Round()
+	w.fail(f)
+}
+
+// failWithStory ends the run with the failure of a promise. An effect that a jump of the clocks may have delayed gives no verdict.
+func (w *World) failWithStory(f verdict.Failure) {
+	if err := w.Programs.CatchingUp(); err != nil && f.Missing() {
+		w.Abort(fmt.Errorf("effects are missing, but there is no verdict about the service: %w", err))
+		return
+	}
+	f.Round = w.Round()
+	if f.Record.Topic != "" {
+		f.Round = w.Observe(nil).RoundAt(f.Record.At)
+	}
+	f.InCode = w.blameStory(&f.Failure)
+	f.Excerpt, f.Causes = w.excerptOf(&f.Failure), w.Injector.Causes(f.Suspects())
+	w.fail(f)
+	w.noteLostFiles()
+}
+
+// fail completes a failure with what the machines show, and ends the run with it, unless that is over.
+func (w *World) fail(f verdict.Failure) {
+	if w.Over() {
+		return
+	}
+	f.At = w.Now()
+	if m := w.Machine(f.Replica); m != nil {
+		f.Service = m.Service.Name
+	} else { // such as the producer of the load
+		f.Service, f.Replica = "", ""
+	}
+	f.Add(w.platformEvents(&f)...)
+	if !f.Traced() {
+		f.InCode = w.blameStop(&f)
+	}
+	w.outcome.Failure = &f
+}
