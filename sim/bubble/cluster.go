@@ -40,6 +40,10 @@ type Config struct {
 	Clock *atomic.Int64
 	// Observe sees the frames between your clients and the brokers, if it is not nil.
 	Observe Observer
+	// OwnProcess says that the process exists only for this run, and exits before the function returns, as in simtest.Live.
+	// With plain go test, time then also passes while goroutines wait for a mutex. In return, Go's runtime may end the process
+	// with a fatal error if a timer alone makes the owner unlock that mutex.
+	OwnProcess bool
 
 	every bool // wake for every event of the world; tests use it as a reference
 }
@@ -126,6 +130,9 @@ func start(ctx context.Context, cfg Config, w *watchdog) (*Cluster, error) {
 	}
 	c.d.live, c.d.tap = live, run.TapOf(live.Stage())
 	c.d.idle = newIdleWait(w.locks)
+	if w.locks != nil {
+		c.d.standIns = w.locks.standIns
+	}
 	go c.d.loop()
 	return c, nil
 }

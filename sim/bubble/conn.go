@@ -183,6 +183,7 @@ func (c *Conn) breaks(err error) {
 
 // Close ends the connection after all written data has been sent.
 func (c *Conn) Close() error {
+	c.n.d.standIns.recall()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended {
@@ -222,6 +223,7 @@ func (c *Conn) SetReadDeadline(t time.Time) error { return c.set("set", t, &c.re
 func (c *Conn) SetWriteDeadline(t time.Time) error { return c.set("set", t, &c.writeBy) }
 
 func (c *Conn) set(op string, t time.Time, which ...*deadline) error {
+	c.n.d.standIns.recall() // clients interrupt a request in this way
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended {
@@ -236,6 +238,7 @@ func (c *Conn) set(op string, t time.Time, which ...*deadline) error {
 }
 
 func (c *Conn) wakeAll() {
+	c.n.d.standIns.recall()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.change.Broadcast()

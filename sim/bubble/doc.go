@@ -53,7 +53,8 @@
 // testing/synctest does not count a goroutine that waits for a sync.Mutex as blocked, and
 // clients hold mutexes during requests. With plain go test, the driver then delivers the
 // response while the clients' clocks stand still (Stats.Ahead). If the owner of the mutex
-// waits for a timer, virtual time stops. With simrun test, time passes in both cases.
+// waits for a timer, virtual time stops. With simrun test, time passes in both cases; see
+// also Config.OwnProcess.
 //
 // # What is checked
 //

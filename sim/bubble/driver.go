@@ -38,8 +38,9 @@ type driver struct {
 	dials int
 	quit  bool
 
-	idle  *idleWait
-	ahead atomic.Int64 // the world is so many nanoseconds ahead of the bubble's clock
+	idle     *idleWait
+	standIns *standIns    // may be nil
+	ahead    atomic.Int64 // the world is so many nanoseconds ahead of the bubble's clock
 
 	skipped struct{ at, by time.Duration } // how far the world has run ahead since the bubble's clock stopped at this time
 
@@ -196,8 +197,9 @@ func (d *driver) settle() {
 		conns, calls := d.box.take()
 		d.serve(conns)
 		for _, k := range calls {
-			d.wait() // while a call changes the world, no other goroutine runs
-			d.idle.stuck = false
+			d.standIns.recall() // a timer may have made their number wrong
+			d.wait()            // while a call changes the world, no other goroutine runs
+			d.waking()
 			k.f()
 			close(k.done)
 		}
@@ -216,6 +218,12 @@ func (d *driver) settle() {
 func (d *driver) wait() {
 	d.stats.Waits++
 	d.idle.wait()
+}
+
+// waking must be called before the driver wakes a goroutine, which may then unlock a mutex.
+func (d *driver) waking() {
+	d.idle.stuck = false
+	d.standIns.recall()
 }
 
 // advance advances the world to the current time of the bubble.
@@ -335,7 +343,7 @@ func (d *driver) tell() bool {
 
 // deliver passes one event to the goroutines of its client.
 func (d *driver) deliver(a arrival) {
-	d.idle.stuck = false
+	d.waking()
 	switch {
 	case a.start != nil:
 		if !a.start.cutOff.Load() {
@@ -385,6 +393,7 @@ func (d *driver) measure(c *Conn) (n int) {
 	n = c.link.Unsent()
 	c.mu.Lock()
 	if c.unsent >= sendBuffer && n < sendBuffer {
+		d.waking()
 		c.change.Broadcast()
 	}
 	c.unsent = n
@@ -408,6 +417,7 @@ func (d *driver) drained() {
 
 // breakOff ends every connection, because the run has ended early.
 func (d *driver) breakOff(why error) {
+	d.waking()
 	d.broken = fmt.Errorf("the run has ended early: %w", why)
 	d.limit = time.Since(d.start) + grace
 	for _, n := range d.nodes {
@@ -419,6 +429,7 @@ func (d *driver) breakOff(why error) {
 
 // close ends the remaining calls and connections when the driver ends.
 func (d *driver) close() {
+	d.waking()
 	d.closePrograms()
 	conns, calls := d.box.close()
 	for _, k := range calls {

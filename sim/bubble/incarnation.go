@@ -90,6 +90,7 @@ func (r *replica) killed() {
 	}
 	r.s.survived++
 	r.old = append(r.old, p)
+	r.n.d.waking()
 	p.cancel(errKilled)
 }
 
@@ -108,6 +109,7 @@ func (r *replica) pause(on bool) {
 func (r *replica) stop() {
 	p := r.proc
 	r.stopping = true
+	r.n.d.waking()
 	p.cancel(errStopped)
 	r.n.d.live.At(r.n.d.now().Add(clock.Duration(guest.StopGrace)), func() {
 		if r.proc == p {

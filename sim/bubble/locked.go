@@ -5,6 +5,7 @@ import (
 	"iter"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,9 +29,12 @@ import (
 // ignores this report. All this happens only in a bubble that would be stuck forever.
 type lockDetector struct {
 	locked chan struct{} // of the bubble: wakes the driver
+	// standIns, unless it is nil, keep the clock going, so that the driver need not run ahead.
+	standIns *standIns
 
 	beats  atomic.Int64  // changes whenever the driver does something
 	bubble []byte        // how stacks name the bubble: "synctest bubble 1]"
+	stacks []byte        // of the latest look
 	again  chan struct{} // made outside of the bubble: for every time except the first
 
 	mu    sync.Mutex
@@ -39,10 +43,15 @@ type lockDetector struct {
 	used  bool // the coroutine was resumed from outside
 }
 
-// lockPoll is how often run looks at the driver, in real time.
-const lockPoll = 5 * time.Millisecond
+// The detector looks at the driver after lockPoll of real time. After stand-ins were needed, each event for a client is
+// likely to need them again, so the next quickPolls looks come sooner.
+const (
+	lockPoll   = 5 * time.Millisecond
+	quickPoll  = 50 * time.Microsecond
+	quickPolls = 100
+)
 
-// run wakes the driver whenever the bubble is stuck.
+// run frees the bubble whenever it is stuck.
 func (l *lockDetector) run(stop <-chan struct{}) {
 	tick := time.NewTicker(lockPoll)
 	defer tick.Stop()
@@ -61,11 +70,29 @@ func (l *lockDetector) run(stop <-chan struct{}) {
 			continue
 		}
 		still = 0
-		if l.stuck(stacks(true)) {
+		switch w := l.look(); {
+		case !w.stuck():
+			pause = min(2*pause, 100) // it computes something that takes long
+		case l.standIns != nil:
+			l.standIns.cover(w)
+			l.keepCovering()
+		default:
 			l.wake()
 			pause = 1
-		} else {
-			pause = min(2*pause, 100) // it computes something that takes long
+		}
+	}
+}
+
+// keepCovering returns when the bubble has not been stuck for quickPolls looks.
+func (l *lockDetector) keepCovering() {
+	for polls := 0; polls < quickPolls; polls++ {
+		time.Sleep(quickPoll)
+		if othersRun() {
+			continue
+		}
+		if w := l.look(); w.stuck() {
+			l.standIns.cover(w)
+			polls = 0
 		}
 	}
 }
@@ -74,6 +101,9 @@ func (l *lockDetector) run(stop <-chan struct{}) {
 func (l *lockDetector) enter() {
 	l.locked = make(chan struct{}, 1)
 	l.bubble = bubbleName.Find(stacks(false))
+	if l.standIns != nil {
+		l.standIns.enter()
+	}
 	next, stop := iter.Pull(func(yield func(struct{}) bool) {
 		go func() {
 			for range l.again {
@@ -98,20 +128,34 @@ func (l *lockDetector) leave() {
 
 var bubbleName = regexp.MustCompile(`synctest bubble \d+\]`)
 
-// stuck reports whether every goroutine of the bubble is blocked, and at least one of them waits for a mutex.
-func (l *lockDetector) stuck(stacks []byte) bool {
-	locked := false
-	for _, g := range bytes.Split(stacks, []byte("\n\n")) {
-		head, _, _ := strings.Cut(string(g), "\n")
+// waits says what the goroutines of a bubble do.
+type waits struct {
+	forLocks int  // so many wait for a mutex
+	standIns int  // so many stand-ins are blocked
+	busy     bool // one runs, or waits for something outside
+}
+
+// stuck reports whether only goroutines that wait for a mutex stop the clock.
+func (w waits) stuck() bool { return !w.busy && w.forLocks > w.standIns }
+
+func (l *lockDetector) look() (w waits) {
+	l.stacks = stacksIn(l.stacks, true)
+	for g := range bytes.SplitSeq(l.stacks, []byte("\n\n")) {
+		head, _, _ := bytes.Cut(g, []byte("\n"))
+		standsIn := bytes.Contains(g, []byte("(*standIns).serve("))
 		switch {
-		case !strings.Contains(head, string(l.bubble)), bytes.Contains(g, []byte("(*lockDetector)")):
-		case waitsForLock.MatchString(head):
-			locked = true
-		case !strings.Contains(head, "(durable)"):
-			return false
+		case !bytes.Contains(head, l.bubble), bytes.Contains(g, []byte("(*lockDetector)")):
+		case standsIn && bytes.Contains(head, []byte("[chan receive")):
+		case standsIn && bytes.Contains(head, []byte("(durable)")):
+			w.standIns++
+		case bytes.Contains(head, []byte("(durable)")):
+		case waitsForLock.Match(head):
+			w.forLocks++
+		default:
+			w.busy = true
 		}
 	}
-	return locked
+	return w
 }
 
 var waitsForLock = regexp.MustCompile(`\[sync\.(RW)?Mutex\.R?Lock`)
@@ -160,8 +204,13 @@ func (l *lockDetector) others() (left []string) {
 
 // stacks returns the stacks of the caller or of all goroutines.
 func stacks(all bool) []byte {
-	for size := 1 << 16; ; size *= 4 {
-		b := make([]byte, size)
+	return stacksIn(nil, all)
+}
+
+// stacksIn is stacks with the memory of an earlier result.
+func stacksIn(b []byte, all bool) []byte {
+	for size := max(cap(b), 1<<16); ; size *= 4 {
+		b = slices.Grow(b[:0], size)[:size]
 		if n := runtime.Stack(b, all); n < size {
 			return b[:n]
 		}

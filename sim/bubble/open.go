@@ -18,7 +18,7 @@ func Open(t *testing.T, cfg Config, f func(t *testing.T, c *Cluster, err error))
 	if cfg.Patience == 0 {
 		cfg.Patience = time.Minute
 	}
-	w := watch(cfg.Patience, cfg.Clock)
+	w := watch(cfg)
 	defer close(w.stop)
 	w.locks.inBubble(t, func(t *testing.T) {
 		follow(cfg.Plan.Seed, cfg.InOrder)

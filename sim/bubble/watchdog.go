@@ -27,11 +27,14 @@ type watchdog struct {
 // outside runs a function in real time, from the next tick on.
 func (w *watchdog) outside(f func()) { w.job.Store(&f) }
 
-func watch(patience time.Duration, clock *atomic.Int64) *watchdog {
-	w := newWatchdog(clock)
+func watch(cfg Config) *watchdog {
+	w := newWatchdog(cfg.Clock)
 	w.stop = make(chan struct{})
 	w.locks = &lockDetector{again: make(chan struct{})}
-	go w.run(patience, w.stop)
+	if cfg.OwnProcess && !process.CanKill {
+		w.locks.standIns = &standIns{called: make(chan struct{})}
+	}
+	go w.run(cfg.Patience, w.stop)
 	if !process.CanKill {
 		go w.locks.run(w.stop)
 	}
@@ -96,6 +99,9 @@ func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
 		if runtime.NumCgoCall() != calls && inLibrdkafka(stacks(true)) {
 			w.fail(time.Duration(last), "a goroutine waits in librdkafka, and a client that uses cgo cannot work in a bubble: C code has threads, sockets and a clock of its own")
 		}
+		if !process.CanKill && inAnyBubble(stacks(true), realTicker) {
+			w.fail(time.Duration(last), "the metrics of a client wait for real time; set metrics.UseNilMetrics = true of go-metrics in an init function")
+		}
 		if exhausted(patience, time.Since(since), cpuTime()-cpu) {
 			w.fail(time.Duration(last), fmt.Sprintf("for %v of real time, a goroutine of the bubble has been running, or waits in a way that synctest does not count as blocked (a sync.Mutex, a real socket, a channel made outside the bubble)", patience))
 		}
@@ -112,9 +118,15 @@ func exhausted(patience, real, cpu time.Duration) bool {
 var librdkafka = regexp.MustCompile(`\._Cfunc_rd_kafka_|/confluent-kafka-go\S*\._Cfunc_`)
 
 // inLibrdkafka reports whether a goroutine of a bubble is in a call of librdkafka.
-func inLibrdkafka(stacks []byte) bool {
+func inLibrdkafka(stacks []byte) bool { return inAnyBubble(stacks, librdkafka) }
+
+// realTicker matches the goroutine of go-metrics, which sarama uses, if its ticker was made outside the bubble.
+var realTicker = regexp.MustCompile(`\[(chan receive|select), .*\n.*go-metrics\.\(\*meterArbiter\)\.tick\(`)
+
+// inAnyBubble reports whether the stack of a goroutine of a bubble matches.
+func inAnyBubble(stacks []byte, stack *regexp.Regexp) bool {
 	for g := range strings.SplitSeq(string(stacks), "\n\n") {
-		if head, _, _ := strings.Cut(g, "\n"); strings.Contains(head, "synctest bubble") && librdkafka.MatchString(g) {
+		if head, _, _ := strings.Cut(g, "\n"); strings.Contains(head, "synctest bubble") && stack.MatchString(g) {
 			return true
 		}
 	}

@@ -30,3 +30,12 @@ func TestOnlyLibrdkafkaInABubbleEndsTheRun(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARealTickerOfMetricsEndsTheRun(t *testing.T) {
+	for state, want := range map[string]bool{"chan receive, synctest bubble 1": true, "chan receive (durable), synctest bubble 1": false, "chan receive, 2 minutes": false} {
+		stack := "goroutine 7 [" + state + "]:\ngithub.com/rcrowley/go-metrics.(*meterArbiter).tick(...)\n"
+		if got := inAnyBubble([]byte(stack), realTicker); got != want {
+			t.Errorf("%s: %v", state, got)
+		}
+	}
+}

@@ -93,7 +93,7 @@
 // Each run is a process of its own, so a panic or
 // os.Exit of a service is a failure like any other. With simrun test, a seed gives the same run in every
 // process, and failures are shrunk and replayed; go test cannot do that. SIM_PROCESS=same runs everything in
-// the process of the test, for debuggers; -cover does so, too.
+// the process of the test, for debuggers; simrun test -cover does so, too.
 //
 // # Invariants
 //

@@ -139,7 +139,7 @@ func (s *lockedSource) Uint64() uint64 {
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
 	rec := files.record(&opts)
-	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder}
+	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})

@@ -19,6 +19,8 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 		o.fails, f = nil, failure{cClient, unknown, cClientText}
 	case len(o.fails) > 0: // it failed before
 		return
+	case !deterministic && lostCount.MatchString(output):
+		f.key, f.text = clientLock, lockText
 	case crash == "":
 		f.key, f.text = status, "the process ended with "+status+": the test or a service called os.Exit or log.Fatal"
 		if len(o.script.calls) == 0 && strings.Contains(output, "\nPASS\n") {
@@ -37,9 +39,9 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 		switch {
 		case deterministic:
 		case strings.Contains(output, "go-metrics.(*meterArbiter).tick("): // its ticker is a package variable
-			f.key, f.text = clientLock, "go test cannot continue this run: the metrics of a client, such as sarama, wait for real time. Set metrics.UseNilMetrics = true of go-metrics in an init function, or use simrun test"
+			f.key, f.text = clientLock, "the metrics of a client, such as sarama, wait for real time. Set metrics.UseNilMetrics = true of go-metrics in an init function"
 		case f.key == frozenKey && g.waitsForLock():
-			f.key, f.text = clientLock, "go test cannot continue this run: goroutines of a client wait for a lock, and its owner waits for a time. simrun test can continue it"
+			f.key, f.text = clientLock, lockText
 		}
 	case strings.Contains(what, "has not returned"):
 		f.key, f.text = "waits", what
@@ -55,6 +57,12 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 
 // clientLock is the key of a run that only the patched runtime can continue. It says nothing about the user's code.
 const clientLock = "client lock"
+
+const lockText = "a goroutine has waited for a mutex whose owner waited for a time"
+
+// lostCount matches how Go's runtime ends such a run: it counts too few goroutines, or the clock has advanced while one
+// was running. See bubble.Config.OwnProcess.
+var lostCount = regexp.MustCompile(`fatal error: (running < 0|time went backwards|bad g->status in ready)|panic: deadlock: all goroutines in bubble are blocked`)
 
 // The keys of runs that real time has ended. The position of a goroutine can follow frozenKey.
 const (
@@ -148,7 +156,7 @@ func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.state, "sync
 func hinders(g goroutine) bool {
 	return strings.Contains(g.state, "synctest bubble") && !strings.Contains(g.state, "(durable)") && !strings.HasPrefix(g.state, "queued") &&
 		!slices.ContainsFunc(g.frames, func(f frame) bool {
-			return strings.HasSuffix(f.fn, "bubble.(*driver).loop") || strings.Contains(f.fn, "bubble.(*lockDetector)")
+			return strings.HasSuffix(f.fn, "bubble.(*driver).loop") || strings.Contains(f.fn, "bubble.(*lockDetector)") || strings.Contains(f.fn, "bubble.(*standIns)")
 		})
 }
 

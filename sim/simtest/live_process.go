@@ -39,6 +39,9 @@ type processes struct {
 	all  sync.WaitGroup
 
 	deadline time.Time // of the -timeout of go test; zero without one
+
+	judged    int      // runs so far, without repetitions
+	unchecked []string // those of them that go test could not complete, each with the reason
 }
 
 // reportTime is how long before the -timeout of go test the runs end, so that the test can report where they were.
@@ -205,9 +208,10 @@ func (r *runner) collect(a attempt, dir, status string) outcome {
 	return o
 }
 
-// sameProcess reports whether runs happen in the process of the test.
+// sameProcess reports whether runs happen in the process of the test. With go test -cover, each process
+// leaves its counters in GOCOVERDIR, where the test finds them.
 func sameProcess() bool {
-	return testing.CoverMode() != "" || os.Getenv(envProcess) == "same"
+	return deterministic && testing.CoverMode() != "" || os.Getenv(envProcess) == "same"
 }
 
 // envProcess set to "same" makes Live run everything in the process of the test, for debuggers.

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ const deterministic = process.CanKill
 //
 // Each run is a process of its own, which starts the test again and exits when the run is
 // complete. So deferred functions and cleanups of the test are not called there, and only
-// the calls of LiveCluster and its services count as the result. With SIM_PROCESS=same and with -cover, everything
+// the calls of LiveCluster and its services count as the result. With SIM_PROCESS=same and with simrun test -cover, everything
 // runs in the process of the test.
 //
 // With simrun test, a seed gives the same run in every process, and a failure is shrunk
@@ -52,6 +53,7 @@ func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	r.procs.deadline, _ = t.Deadline()
 	defer r.procs.wait()
 	r.search(t, r.allLive)
+	r.procs.tellUnchecked(t)
 }
 
 // here runs inputs in this process.
@@ -80,7 +82,6 @@ type result struct {
 // allLive starts the runs of the next seeds while it reports one.
 func (r *runner) allLive(t *testing.T, inputs []input) {
 	t.Helper()
-	r.stuck = 0
 	results := make([]*result, len(inputs))
 	start := func(i int) {
 		if i < len(inputs) && results[i] == nil && inputs[i].err == nil {
@@ -107,8 +108,21 @@ func (r *runner) allLive(t *testing.T, inputs []input) {
 			break
 		}
 	}
-	if 2*r.stuck > len(inputs) {
-		t.Errorf("go test could complete only %d of %s: run this test with %s, or see the skipped runs with -v", len(inputs)-r.stuck, count(len(inputs), "run"), deterministicTest())
+}
+
+// tellUnchecked names the runs that go test could not complete. They say nothing about the user's code, but the test
+// does not pass on a minority of its runs.
+func (p *processes) tellUnchecked(t testing.TB) {
+	t.Helper()
+	if len(p.unchecked) == 0 {
+		return
+	}
+	text := escape.Text(fmt.Sprintf("not checked: %d of %s, which plain go test cannot complete; %s checks them:\n  %s",
+		len(p.unchecked), count(p.judged, "run"), deterministicTest(), strings.Join(p.unchecked, "\n  ")))
+	if 2*len(p.unchecked) > p.judged {
+		t.Error(text)
+	} else {
+		t.Log(text)
 	}
 }
 
@@ -138,6 +152,10 @@ func (r *runner) exec(a attempt, files artifacts, want string) outcome {
 func (r *runner) judgeLive(t *testing.T, in input, res *result) {
 	t.Helper()
 	o := &res.first
+	r.procs.judged++
+	if o.key() == clientLock {
+		r.procs.unchecked = append(r.procs.unchecked, in.name+": "+o.fails[0].String())
+	}
 	r.over = o.endsTest() || res.second.endsTest()
 	why := differ(o, &res.second)
 	if !res.repeated || why == "" {
@@ -176,8 +194,7 @@ func (r *runner) result(t *testing.T, in input, o *outcome) {
 		return
 	}
 	if o.key() == clientLock {
-		r.stuck++
-		t.Skipf("%s\nreplay: %s", escape.Text(o.fails[0].String()), r.line(in.replay))
+		t.Skipf("not checked, because plain go test cannot complete this run: %s\nreplay: %s", escape.Text(o.fails[0].String()), r.line(in.replay))
 	}
 	if o.key() == cClient {
 		t.Fatal(o.fails[0].text)

@@ -78,7 +78,6 @@ type runner struct {
 	procs *processes // nil if the runs happen in this process
 	sink  func(note)
 	clock *atomic.Int64 // gets the virtual time; may be nil
-	stuck int           // runs that go test could not complete
 }
 
 // all runs inputs of Run.

@@ -1,0 +1,93 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
+func TestAConsumerWithDefaultSettingsOutlastsItsBrokers(t *testing.T) {
+	Live(t, Config{Topics: orders, Seeds: 1}, func(c *LiveCluster) {
+		charges, began := c.Effects("charges"), time.Now().Add(-c.Now())
+		c.Service("payments", 2, func(ctx context.Context, m *Machine) error {
+			cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumerGroup("payments"), kgo.ConsumeTopics("orders"))
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			for ctx.Err() == nil {
+				cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) { charges.Add(string(r.Value)) })
+			}
+			return nil
+		})
+		shop := c.Producer("shop")
+		shop.SendEvery(time.Second, 10, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
+		c.RunFor(2 * time.Second) // the first rebalance takes three seconds
+		for _, broker := range []string{"n1", "n2", "n3"} {
+			c.Kill(broker)
+		}
+		c.RunFor(8 * time.Second)
+		c.Calm()
+		c.Await(shop.Settled())
+		charges.AtLeastOnce(c.Acked("orders"))
+		if late := c.Now() - time.Since(began); late != 0 {
+			c.Errorf("the clocks of the clients have lost %v", late)
+		}
+	})
+}
+
+// With plain go test, such a run completes or is skipped, without waiting for Patience.
+func TestASleepWithAMutexFailsNoRun(t *testing.T) {
+	const envCase = "LOCKS_CASE"
+	if os.Getenv(envCase) != "" {
+		Live(t, Config{Topics: orders, Seeds: 2, Idle: true, Patience: time.Hour}, func(*LiveCluster) {
+			var mu sync.Mutex
+			var all sync.WaitGroup
+			for range 20 {
+				all.Go(func() {
+					mu.Lock()
+					defer mu.Unlock()
+					time.Sleep(time.Millisecond)
+				})
+			}
+			all.Wait()
+		})
+		return
+	}
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.timeout=1m", "-test.run="+exactly(t.Name()))
+	cmd.Env = append(os.Environ(), envCase+"=1", "SIM_RUNS=", "SIM_SEED=")
+	b, _ := cmd.CombinedOutput() // the output has the verdict
+	out := string(b)
+	passed, skipped := strings.Count(out, "    --- PASS"), strings.Count(out, "    --- SKIP")
+	if passed+skipped != 2 || skipped > 0 && !strings.Contains(out, fmt.Sprintf("not checked: %d of 2 runs", skipped)) {
+		t.Error(out)
+	}
+}
+
+// toldTB keeps what a test was told.
+type toldTB struct {
+	testing.TB
+	logged, failed string
+}
+
+func (t *toldTB) Log(args ...any)   { t.logged += fmt.Sprint(args...) }
+func (t *toldTB) Error(args ...any) { t.failed += fmt.Sprint(args...) }
+
+func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
+	want := deterministicTest() + " checks them:\n  first\n  second"
+	for runs, fails := range map[int]bool{2: true, 3: true, 4: false} {
+		p, told := &processes{judged: runs, unchecked: []string{"first", "second"}}, &toldTB{TB: t}
+		p.tellUnchecked(told)
+		if (told.failed != "") != fails || !strings.HasSuffix(told.logged+told.failed, want) {
+			t.Errorf("%d runs: log %q, error %q", runs, told.logged, told.failed)
+		}
+	}
+}
