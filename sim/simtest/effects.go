@@ -213,12 +213,11 @@ func (e *Effects) report(compare func() *promise.Check) {
 	faults := c.script.story
 	c.mu.Unlock()
 	where := c.where()
-	if len(b.Records) == 0 {
-		const text = " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
-		c.failed(failure{string(b.Kind) + ": no records " + where, c.now(), where + ": " + b.Title + text})
-		return
-	}
 	found := b.Explain(c.saw, faults)
+	if len(b.Records) == 0 {
+		found.Kind = promise.NotWorking
+		found.Headline = b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
+	}
 	c.tellVaried(found)
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found

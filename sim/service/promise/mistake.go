@@ -45,7 +45,14 @@ const (
 	atRejection Step = "rejection" // a share group has archived it
 	atOutput    Step = "output"
 	inStore     Step = "store"
+	// atReleaseOrInStore is either step: a power failure may have destroyed the effect before a check could see it.
+	atReleaseOrInStore Step = "release-or-store"
 )
+
+// includes reports whether a loss at another step may be one at this step.
+func (s Step) includes(other Step) bool {
+	return s == other || s == atReleaseOrInStore && (other == atRelease || other == inStore)
+}
 
 // Mistake identifies what is wrong with a service. It depends on no wording, time, record, replica or broker, so failures of
 // different runs and hunts can be compared. Its JSON keys must not change.
@@ -84,12 +91,16 @@ func (m Mistake) Explains(other Mistake) bool {
 		return m.Cause == other.Cause
 	}
 	lacks := func(f service.Family) bool { return !slices.Contains(other.Needs, f) }
-	return m.Step == other.Step && !slices.ContainsFunc(m.Needs, lacks)
+	sameStep := m.Step.includes(other.Step) || other.Step.includes(m.Step)
+	return sameStep && !slices.ContainsFunc(m.Needs, lacks)
 }
 
-// Learn takes over the cause and the service from a mistake that m explains, if only its run has shown them. So one failure that
+// Learn takes over the cause, the step and the service from a mistake that m explains, if only its run has shown them. So one failure that
 // proves little cannot stand for two that are known to differ.
 func (m *Mistake) Learn(other Mistake) {
+	if m.Step.includes(other.Step) {
+		m.Step = other.Step
+	}
 	m.Cause, m.Service = cmp.Or(m.Cause, other.Cause), cmp.Or(m.Service, other.Service)
 }
 

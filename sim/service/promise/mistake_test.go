@@ -56,3 +56,17 @@ func TestKeysHaveTheSpellingOfRecordedRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingSyncIsOneMistakeWhetherOrNotTheEffectWasSeen(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.fault("power app-1 for 1s", time.Second)
+	s.check.Stores = []string{"app-1"}
+	unseen := s.broken(AtLeastOnce).Mistake(nil)
+	s.check.LastSeen = map[string]time.Duration{"b": s.now - time.Second}
+	seen := s.broken(AtLeastOnce).Mistake(nil)
+	if seen.Cause != notDurable || !seen.Explains(unseen) || !unseen.Explains(seen) {
+		t.Errorf("%v and %v", seen, unseen)
+	}
+}

@@ -102,9 +102,13 @@ func (p *play) fetchFrom(who string, from int64) {
 	p.note(p.now, anyRecord, `%s (began|went back).* offset %d\b`, who, from)
 	p.now += latency
 	for n := from; n < playedRecords; n++ {
+		again := ""
+		if slices.Contains(slices.Concat(p.received["app-1"], p.received["app-2"]), n) {
+			again = "| again"
+		}
 		p.received[who] = append(p.received[who], n)
 		p.note(p.now, anyRecord, "%s received in-0@%d", who, n)
-		p.note(p.now, n, "%s received it|it was delivered", who)
+		p.note(p.now, n, `%s received it($|\.| as a member%s)|it was delivered`, who, again)
 	}
 }
 

@@ -63,9 +63,9 @@ func (s *recordStory) repeated(b *Check) {
 	}
 }
 
-// isZombie reports whether the second output is in a transaction of a machine that got the record before that of the first output.
+// isZombie reports whether the machine of the second effect got the record before that of the first one.
 func isZombie(all []*delivery, first, second Effect) bool {
-	if second.record == nil || second.record.sent.txn == nil || first.Machine == second.Machine {
+	if first.Machine == "" || second.Machine == "" || first.Machine == second.Machine {
 		return false
 	}
 	x, y := cause(all, first, nil), cause(all, second, nil)
@@ -92,7 +92,14 @@ func (d redelivery) receiver() string {
 // late says that the transaction of the first effect was committed after its machine had lost the partition.
 func (s *recordStory) againstRepetition(r Record, first, second Effect, again redelivery, late bool) Advice {
 	who := second.Machine
+	overtaken := first.At > second.At // the machine of the first delivery has had the second effect
+	if overtaken && (first.record == nil || first.record.sent.txn == nil) {
+		who = first.Machine
+	}
 	if first.record == nil || second.record == nil {
+		if overtaken && again.ClientEvent != nil {
+			return advise(notIdempotent, who, "should have given %s no effect, because %s had given it one in the meantime", r.place(), second.Machine)
+		}
 		if again.ClientEvent == nil || !doneBy(s.writes(r, r.ID()), again.At) {
 			return Advice{}
 		}

@@ -3,6 +3,8 @@ package promise
 import (
 	"testing"
 	"time"
+
+	"trial/engine/kafka/view"
 )
 
 func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
@@ -37,4 +39,16 @@ func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
 			t.Errorf("%s: %s is blamed with %+v", name, f.Replica, f.Advice)
 		}
 	}
+}
+
+func TestAZombieIsToldInTheOrderOfTheDeliveries(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.fault("pause app-1 for 3s", 3*time.Second)
+	s.fact("n1", view.GroupMemberRemoved{Group: "g", ID: "app-1", Why: "expired"})
+	s.assign("app-2", false)
+	s.fetch("app-2", 1)
+	s.out.Add(Effect{ID: "b", At: s.now + time.Second, Machine: "app-2"})
+	s.out.Add(Effect{ID: "b", At: s.now + 2*time.Second, Machine: "app-1"})
+	tells(t, s.broken(Once), "app-1 received it as", "fault: pause app-1", "removed app-1", "app-2 received it again", "app-2 processed", "app-1 processed", "right: app-1")
 }

@@ -31,6 +31,9 @@ func (s *recordStory) doubtStores(r Record) {
 	power := slices.ContainsFunc(s.lines, func(e Event) bool { return e.fault != nil && e.fault.Action() == faults.Power })
 	if len(ended) > 0 && power && s.should.Text == "" {
 		s.doubt("whether %s had the effect, and lost it in the power failure", phrase.List(ended, "or"))
+		if e := xslices.Find(s.lines, func(e *Event) bool { return e.step == atRelease }); e != nil {
+			e.step = atReleaseOrInStore
+		}
 	}
 }
 
