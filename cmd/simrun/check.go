@@ -16,6 +16,7 @@ import (
 	"trial/cmd/simrun/internal/check"
 	"trial/host/clients"
 	"trial/internal/cli"
+	"trial/internal/escape"
 )
 
 type checkCommand struct {
@@ -185,7 +186,7 @@ func (c *checkCommand) print(cmd *cobra.Command, r *check.Report) (err error) {
 			fmt.Fprintln(s.W, "timeline:", r.Timeline)
 		}
 		if r.History != "" {
-			s.Command(0, "check again", cli.Command("simrun check")+" "+cli.ShellLine([]string{r.History}))
+			s.Command(0, "check again", cli.Command("simrun check")+" "+escape.ShellLine([]string{r.History}))
 		}
 	}
 	return cmp.Or(unsaved, err, map[check.Verdict]error{check.Fail: cli.ErrVerdict, check.Loses: cli.ErrVerdict, check.None: cli.ExitError(cli.ExitStuck)}[r.Verdict])

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"trial/internal/escape"
-	"trial/internal/xslices"
 )
 
 // Program is the beginning of the commands that simrun prints: the words with which it was started.
@@ -24,14 +23,14 @@ func Command(line string) string { return Program + strings.TrimPrefix(line, "si
 // are those of its parent process, or nil if they are unknown. goflags is the environment variable GOFLAGS.
 func startedAs(args, parent []string, executable, goflags string, info *debug.BuildInfo) string {
 	if words, ok := goCommand(args, parent); ok {
-		line := ShellLine(words)
+		line := escape.ShellLine(words)
 		if strings.Contains(goflags, "-tags") && !strings.Contains(line, "-tags") { // the tag mutants changes what plans can have
 			line = "GOFLAGS=" + escape.ShellWord(goflags) + " " + line
 		}
 		return line
 	}
 	if strings.Contains(filepath.ToSlash(executable), "/go-build") && info != nil && info.Path != "" {
-		return ShellLine(append([]string{"go", "run"}, append(tagsOf(info), info.Path)...))
+		return escape.ShellLine(append([]string{"go", "run"}, append(tagsOf(info), info.Path)...))
 	}
 	return escape.ShellWord(args[0])
 }
@@ -67,9 +66,4 @@ func parentArgs() []string {
 		return nil
 	}
 	return strings.Split(strings.TrimSuffix(string(b), "\x00"), "\x00")
-}
-
-// ShellLine quotes each word for a shell, if necessary.
-func ShellLine(words []string) string {
-	return strings.Join(xslices.Map(words, escape.ShellWord), " ")
 }

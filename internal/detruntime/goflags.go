@@ -70,7 +70,6 @@ func Test(args []string) (cmd *exec.Cmd, first bool, err error) {
 var notInlined = []string{
 	"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kadm", "github.com/IBM/sarama",
 	module + "/engine/kafka/...", module + "/checks/...", module + "/client/...", module + "/faults", module + "/sim/...",
-	module + "/sim/program/supervisor",
 }
 
 // module is the path of Trial's module, which a release changes.

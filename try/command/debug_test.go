@@ -85,7 +85,7 @@ func startDebugRun(t *testing.T, faults string) *debugRun {
 	in, keys := io.Pipe()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
-	r, root := &debugRun{t, bufio.NewScanner(output), keys, cancel, make(chan error, 1)}, Root()
+	r, root := &debugRun{t, bufio.NewScanner(output), keys, cancel, make(chan error, 1)}, newRoot()
 	root.SetArgs([]string{"try", "--debug=0", "--in", "orders", "--out", "invoices", "--replicas", "1", "--artifacts", "", "--faults", faults, "--", java, serviceFlag, "commit-first"})
 	root.SetIn(in)
 	root.SetOut(out)

@@ -3,7 +3,7 @@
 //
 // # Invariants
 //
-//   - simrun and package try reach the trial only through this package, so both accept the same flags
+//   - simrun reaches the trial only through this package
 //
 // Not here: the runs (try/internal/runner), and the text of their report (try/internal/report).
 package command

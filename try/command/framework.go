@@ -55,7 +55,7 @@ func (f *frameworkTest) folder(root string) string {
 
 // rerunLine says how the framework repeats a run.
 func (f *frameworkTest) rerunLine(seed uint64, faults string) string {
-	assignment := replayVariable + "=" + cli.ShellLine([]string{fmt.Sprintf("%s:%d:%s", f.id(), seed, faults)})
+	assignment := replayVariable + "=" + escape.ShellLine([]string{fmt.Sprintf("%s:%d:%s", f.id(), seed, faults)})
 	if f.command == "" {
 		return "run this test with " + assignment
 	}

@@ -94,7 +94,7 @@ func TestAShellReadsAPipeAndOutlivesACommandThatHangs(t *testing.T) {
 	needVirtualTime(t)
 	t.Parallel()
 	var out strings.Builder
-	root := Root()
+	root := newRoot()
 	root.SetArgs([]string{"try", "--in", "orders", "--out", "invoices", "--faults", "none", "--at", "1s", "--on", "app-2", "--shell", "--", testBinary(), serviceFlag})
 	root.SetIn(strings.NewReader("x=$HOSTNAME\nsleep 1000\nread y\ntyped\necho $x $y\nexit 7"))
 	root.SetOut(&out)

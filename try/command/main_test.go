@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"trial/internal/cli"
 	"trial/internal/lessgc"
 )
@@ -21,7 +23,7 @@ func TestMain(m *testing.M) {
 func simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, err bytes.Buffer
-	code = cli.Execute(Root(), WithWhyTry(args), &out, &err)
+	code = cli.Execute(newRoot(), WithWhyTry(args), &out, &err)
 	return code, out.String(), err.String()
 }
 
@@ -35,4 +37,14 @@ func readText(t *testing.T, path ...string) string {
 		t.Fatal(err)
 	}
 	return string(data)
+}
+
+// newRoot returns a simrun that has only the commands of this package.
+func newRoot() *cobra.Command {
+	root := &cobra.Command{Use: "simrun", SilenceErrors: true, SilenceUsage: true}
+	root.SetFlagErrorFunc(cli.FlagError)
+	why := &cobra.Command{Use: "why"}
+	why.AddCommand(WhyTry())
+	root.AddCommand(Try(), why)
+	return root
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
+	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
@@ -270,7 +271,7 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	}
 	show("topic", found.Other...)
 	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
-	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", cli.ShellLine(flags))
+	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", escape.ShellLine(flags))
 	return nil
 }
 
@@ -299,7 +300,7 @@ func (t *tryCommand) describe(cmd *cobra.Command, args []string) (trial *spec.Sp
 	isCommand := len(args) > 1 || len(args) == 1 && (t.file != "" || given != "" && !mayBeTrialFile(args[0]))
 	switch {
 	case dash > 0 || dash < 0 && isCommand:
-		return nil, input.Errorf("write -- before the command, as in: simrun try --in orders --out invoices -- %s", cli.ShellLine(args))
+		return nil, input.Errorf("write -- before the command, as in: simrun try --in orders --out invoices -- %s", escape.ShellLine(args))
 	case dash == 0 && len(args) > 0 && t.file != "":
 		return nil, input.Errorf("give either a file or a command")
 	case dash == 0 && len(args) > 0:

@@ -201,6 +201,7 @@ var ImportRules = []ImportRule{
 		Why: "generators make plans; they run nothing"},
 	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"cmd/simrun/internal/planfile", "internal/input", "internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile", "cmd/simrun/internal/explore", "cmd/simrun/internal/metrics", "internal/clientfile", "internal/escape", "internal/xslices"},
 		Third: []string{"software.sslmate.com/src/go-pkcs12"}, Why: "the work of the commands, without their flags"},
+	{Of: []string{"try"}, May: []string{"internal/escape", "cmd/simrun"}, Why: "it starts simrun as a program, so the tests of users compile quickly"},
 	{Of: []string{"try/command"}, May: []string{"try/internal/...", "sim/...", "clock", "faults", "internal/cli", "internal/escape", "internal/input", "internal/lessgc", "internal/parallel", "internal/phrase", "internal/textfile", "internal/xslices"},
 		Third: []string{"github.com/spf13", "golang.org/x/sys", "golang.org/x/term"}, Why: "it reads flags and prints"},
 	{Of: []string{"cmd/simtest"}, May: []string{"internal/detruntime", "internal/escape"}, Why: "it must compile quickly"},

@@ -77,11 +77,11 @@ type reader struct {
 	saved     []string // files
 }
 
-// prelude lets the go commands of the clone read the checkout, so that they share its build cache and write nothing into it.
+// prelude lets go commands read the checkout in place of the clone, so that they share its build cache and write nothing into it.
 const prelude = `
 clone=$PWD
 go() {
-  [ "$PWD" = "$clone" ] || { command go "$@"; return; }
+  [ "$PWD" = "$clone" ] || { command go "${@/#trial=..\/trial/trial=$CHECKOUT}"; return; }
   local arg last args=()
   for arg; do
     [ "$last" != -o ] || arg=$clone/$arg

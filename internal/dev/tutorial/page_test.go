@@ -73,9 +73,10 @@ func sessionOf(text string, at int) (steps []step) {
 }
 
 var (
-	progress = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
-	label    = regexp.MustCompile(`(?m)^ *[a-z][a-z ]*:`)
-	stable   = regexp.MustCompile(`(?m)^PASS: .*\n|^FAIL: [a-z-]+|^1 fault:|` + label.String() + `|\w+\.(py|mjs|java|go):\d+`)
+	progress    = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
+	verdictLine = regexp.MustCompile(`(?m)^( *)(?:PASS|FAIL): `)
+	label       = regexp.MustCompile(`(?m)^ *[a-z][a-z ]*:`)
+	stable      = regexp.MustCompile(`(?m)^PASS: .*\n|^FAIL: [a-z-]+|^1 fault:|` + label.String() + `|\w+\.(py|mjs|java|go):\d+`)
 )
 
 // missing returns the stable parts of a quote that the output lacks.
@@ -86,6 +87,9 @@ func missing(quote, output string) []string {
 // requoted returns the output in place of a quote, without the lines of progress.
 func requoted(quote, output string) string {
 	output = progress.ReplaceAllString(output, "")
+	if m := verdictLine.FindStringSubmatchIndex(output); m != nil && strings.HasPrefix(quote, "...\n") { // go test indents a report
+		output = "...\n" + strings.ReplaceAll(output[m[3]:], "\n"+output[m[2]:m[3]], "\n")
+	}
 	kept, isCut := strings.CutSuffix(quote, "\n...\n")
 	if !isCut {
 		return output

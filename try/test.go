@@ -1,0 +1,102 @@
+package try
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"trial/internal/escape"
+)
+
+// Test tries a service. It ends the test with the report, unless the verdict is Pass or Incomplete. An incomplete trial prints
+// a warning; check the verdict of the result to forbid it.
+//
+// The report and the files of a failure are in a folder for the test, below simrun-try. The trial stops shortly before the
+// -timeout of go test, and says how far it has come. go test never takes the result from its cache.
+func Test(t testing.TB, trial Trial) *Result {
+	t.Helper()
+	ctx, cancel := beforeTimeout(t)
+	defer cancel()
+	trial.Flags = append([]string{"--test=" + nextName(t), "--test-command=" + testCommand(t.Name())}, trial.Flags...)
+	if trial.Progress == nil {
+		trial.Progress = t.Output()
+	}
+	result, err := Run(ctx, trial)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Failure != nil {
+		t.Fatal("\n" + result.Text)
+	}
+	t.Log("\n" + result.Text)
+	for _, shortfall := range result.Shortfalls { // without -v, go test drops the log of a test that passes
+		fmt.Fprintf(os.Stderr, "warning: %s is INCOMPLETE: %s\n", t.Name(), escape.Text(shortfall))
+	}
+	return result
+}
+
+var errTimeout = errors.New("the time of go test is nearly over; give it more, as in -timeout 30m")
+
+// beforeTimeout returns a context that leaves time for a report before go test panics.
+func beforeTimeout(t testing.TB) (context.Context, context.CancelFunc) {
+	const reportTime = 10 * time.Second
+	if timed, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
+		if end, limited := timed.Deadline(); limited {
+			left := time.Until(end)
+			return context.WithTimeoutCause(t.Context(), left-min(reportTime, left/4), errTimeout)
+		}
+	}
+	return context.WithCancel(t.Context())
+}
+
+// trials counts the trials of each test that is running.
+var trials = struct {
+	sync.Mutex
+	of map[string]int
+}{of: map[string]int{}}
+
+// nextName gives each trial of a test its own name, and so its own folder and its own value of TRIAL_REPLAY.
+func nextName(t testing.TB) string {
+	trials.Lock()
+	defer trials.Unlock()
+	name := t.Name()
+	trials.of[name]++
+	if n := trials.of[name]; n > 1 {
+		return fmt.Sprint(name, " ", n)
+	}
+	t.Cleanup(func() { // -count repeats the test
+		trials.Lock()
+		defer trials.Unlock()
+		delete(trials.of, name)
+	})
+	return name
+}
+
+// testCommand returns the command that runs only one test, in any directory of its module.
+func testCommand(name string) string {
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+	pkg := startDir
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != "" {
+		pkg = strings.TrimSuffix(info.Path, ".test")
+	}
+	return escape.ShellLine(slices.Concat([]string{"go", "test"}, tagFlags(), []string{"-run", pattern, pkg}))
+}
+
+// avoidTestCache keeps go test from repeating an old pass after the service has changed. go test does not see the files that other
+// processes read. But it caches no test that has opened a file of its module with a time in the future.
+func avoidTestCache() {
+	name := filepath.Join(startDir, "simrun-try", ".no-test-cache")
+	// A module that cannot be written does not change, so errors do not matter.
+	_ = os.MkdirAll(filepath.Dir(name), 0o777)
+	_ = os.WriteFile(name, nil, 0o666)
+	_ = os.Chtimes(name, time.Time{}, time.Now().Add(24*time.Hour))
+}
