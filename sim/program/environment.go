@@ -16,6 +16,10 @@ var BrokerVariables = []string{
 	"SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS", "Quix__Broker__Address",
 }
 
+// springProbes makes Spring Boot serve its probes, as it does when it finds KUBERNETES_SERVICE_HOST. A machine does not get that
+// variable, because other libraries would then look for the API server and for a token.
+const springProbes = "MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED=true"
+
 // MachineVariables returns the names of the variables that Environment sets for each machine of a service.
 func MachineVariables(hasPort bool) []string {
 	names := append([]string{"HOSTNAME", "PWD", "USER", "TZ"}, BrokerVariables...)
@@ -57,6 +61,9 @@ func (m *Machine) Environment(java string, own ...string) (env []string) {
 	}
 	if port := m.Port(); port != 0 && !m.Service.GuessedPort {
 		all = append(all, fmt.Sprint("PORT=", port), fmt.Sprint("SERVER_PORT=", port))
+	}
+	if p := m.Release().Probes; cmp.Or(p.Startup, p.Liveness, p.Readiness) != nil {
+		all = append(all, springProbes)
 	}
 	_, inRealTime := m.w.computers.(*realTime)
 	if !inRealTime && m.Release().Root == nil {

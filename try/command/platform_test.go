@@ -145,3 +145,9 @@ func TestTryCountsStopsByAProbeAsCrashes(t *testing.T) {
 	code, output := tryPod(t, "replicas: 1\n    livenessProbe: {httpGet: {path: /release-1, port: 8080}}", allInvoices, "--faults", "none")
 	expect(t, code, output, cli.ExitFail, "FAIL: no-crash-loop: app-1 has crashed 6 times", "app-1 ended: a stop, because its liveness probe has failed")
 }
+
+func TestAServiceWithAProbeTurnsOnThoseOfSpring(t *testing.T) {
+	const probe = "readinessProbe: {exec: {command: [printenv, MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED]}}"
+	code, output := tryPod(t, "replicas: 1\n    "+probe, allInvoices, "--faults", "none")
+	expect(t, code, output, cli.ExitPass, "PASS")
+}
