@@ -51,6 +51,7 @@ default is 100 seeds with 3 brokers, consumer groups, transactions and faults.`,
 		SilenceUsage:  true,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
+			warnOfRepeats(cmd)
 			if cmd.Name() != "serve" && cmd.Name() != "container" && !cmd.Flags().Changed(bench.FloorFlag) {
 				lessgc.Set()
 				runtime.MemProfileRate = 0 // only brokers on sockets have a heap profile, and sampling costs 1 % of a run
@@ -71,6 +72,16 @@ default is 100 seeds with 3 brokers, consumer groups, transactions and faults.`,
 		c.Long = cli.Paragraphs(c.Long)
 	}
 	return root
+}
+
+// warnOfRepeats names the flags that lose a value. A trial has its own rules for them.
+func warnOfRepeats(cmd *cobra.Command) {
+	if cmd.Name() == "try" {
+		return
+	}
+	for _, r := range cli.Repeats(cmd) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
+	}
 }
 
 // addGroup adds the commands for one task, which the help lists under this title.

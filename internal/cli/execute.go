@@ -62,7 +62,7 @@ func Execute(root *cobra.Command, args []string, rawOut, rawErr io.Writer) int {
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	cmd, err := root.ExecuteContextC(context.Background())
+	cmd, err := root.ExecuteContextC(context.WithValue(context.Background(), argsKey{}, args))
 	var usage input.Error
 	var status ExitError
 	switch {

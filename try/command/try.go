@@ -51,6 +51,7 @@ type tryCommand struct {
 	situations                       []string
 	replayed                         []string // the names of the flags that a replay line has
 	found                            []string // the names of those for which short runs have found a value
+	dropped                          []string // a sentence for each flag that has lost a value
 }
 
 // Try returns the command try.
@@ -101,7 +102,7 @@ simulation cannot continue, and 130 after an interrupt.`,
 	f.VisitAll(func(f *pflag.Flag) { t.replayed = append(t.replayed, f.Name) }) // the flags so far describe the trial, and the others the search
 	t.replayed = append(t.replayed, "test")
 	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
-	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'")
+	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'. A second one adds kinds or rounds")
 	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
 	f.StringSliceVar(&t.situations, "situations", nil, "the `list` of situations to try, each a few faults at chosen moments: likely (the default), all, or families such as pairs")
 	f.Var(cli.TimeFlag(&t.For), "for", "search on for this `time` after the situations, as in 10m or 8h")
@@ -127,6 +128,10 @@ simulation cannot continue, and 130 after an interrupt.`,
 func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
+	err := t.settleRepeats(cmd)
+	if err != nil {
+		return err
+	}
 	if trial := t.projectToRelaunch(cmd, args); trial != nil {
 		return t.relaunch(ctx, cmd, args, trial)
 	}
@@ -280,6 +285,9 @@ var tryErrors = map[report.Verdict]error{report.Fail: cli.ErrVerdict, report.Bro
 
 // print writes the file first, because the terminal may be gone.
 func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
+	if rep.Verdict == report.Pass {
+		rep.Shortfalls = append(rep.Shortfalls, t.dropped...)
+	}
 	t.test.conclude(rep, t.Artifacts)
 	t.summary.report = rep
 	unsaved := t.junit.Write(func(w io.Writer) error { return rep.WriteJUnit(w, took) })

@@ -69,6 +69,10 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	if err := why.CheckFutures(futures); err != nil {
 		return input.Wrong(err)
 	}
+	err := t.settleRepeats(cmd)
+	if err != nil {
+		return err
+	}
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	if err := t.read(ctx, cmd, args); err != nil {

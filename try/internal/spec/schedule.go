@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/sim/program"
 	"trial/sim/service"
@@ -14,17 +15,50 @@ import (
 // NoFaults is the kind that selects only the first run.
 const NoFaults = "none"
 
-func (s *Spec) completeFaults() error {
-	words := strings.FieldsFunc(s.Faults, func(r rune) bool { return strings.ContainsRune(", \n", r) })
-	if len(words) == 0 {
-		words = []string{service.AllFaults}
+var kindWords = append(slices.Clone(service.FaultKinds), NoFaults)
+
+// kindsIn returns the words of a value of --faults, or nil if it has the faults of one run.
+func kindsIn(text string) []string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", \n", r) })
+	switch {
+	case len(words) == 0:
+		return []string{service.AllFaults}
+	case slices.Contains(kindWords, words[0]), len(words) == 1 && words[0] != service.Calm:
+		return words
 	}
-	known := append(slices.Clone(service.FaultKinds), NoFaults)
-	if slices.Contains(known, words[0]) || len(words) == 1 && words[0] != service.Calm {
+	return nil
+}
+
+// JoinFaults returns one value of --faults with all kinds of several values, or with all their rounds.
+func JoinFaults(values []string) (string, error) {
+	var kinds, rounds []string
+	prefix := BriefPrefix + " "
+	for _, value := range values {
+		if words := kindsIn(value); words != nil {
+			kinds = append(kinds, words...)
+			continue
+		}
+		text, brief := strings.CutPrefix(strings.TrimSpace(value), BriefPrefix)
+		rounds = append(rounds, strings.TrimSpace(text))
+		if !brief {
+			prefix = ""
+		}
+	}
+	switch {
+	case rounds == nil:
+		return strings.Join(kinds, ","), nil
+	case kinds == nil:
+		return prefix + strings.Join(rounds, " / "), nil
+	}
+	return "", input.Errorf("one --faults has the kind %q, and another the faults of one run; give one of the two", kinds[0])
+}
+
+func (s *Spec) completeFaults() error {
+	if words := kindsIn(s.Faults); words != nil {
 		for _, word := range words {
-			if !slices.Contains(known, word) {
+			if !slices.Contains(kindWords, word) {
 				return s.FaultsPlace.Errorf("there is no kind of faults %q; write %s, or faults such as \"3s kill %s for 1s\"",
-					word, phrase.List(known, "or"), s.Services[len(s.Services)-1].Machines()[0])
+					word, phrase.List(kindWords, "or"), s.Services[len(s.Services)-1].Machines()[0])
 			}
 		}
 		s.Kinds = slices.DeleteFunc(words, func(word string) bool { return word == NoFaults })

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public final class Trial {
     private final String name;
     private final Supplier<Optional<String>> replay;
-    private final List<String> flags = new ArrayList<>();
+    private final Flags flags = new Flags();
     private final List<String> java = new ArrayList<>(List.of(Build.java().toString()));
     private int count;
     private volatile Simrun latest;
@@ -34,7 +34,8 @@ public final class Trial {
 
     /** Sets the topic that the service writes. */
     public Trial out(String topic) {
-        return flags("--out=" + topic);
+        flags.set("--out", topic);
+        return this;
     }
 
     /** Adds a promise, such as {@code once}. The default is {@code at-least-once}. */
@@ -49,7 +50,7 @@ public final class Trial {
 
     /** Adds any flags of {@code simrun try}, as in {@code flags("--dead-letter", "orders.DLT")}. */
     public Trial flags(String... words) {
-        flags.addAll(List.of(words));
+        flags.add(words);
         return this;
     }
 
@@ -107,7 +108,7 @@ public final class Trial {
     private Map<String, Object> execute(List<String> subject) {
         count++;
         List<String> args = new ArrayList<>(List.of("--test=" + name + (count == 1 ? "" : " " + count)));
-        args.addAll(flags);
+        args.addAll(flags.forRun());
         args.addAll(subject);
         Map<String, String> variables = replay.get().map(value -> Map.of("TRIAL_REPLAY", value)).orElse(Map.of());
         Simrun simrun = new Simrun("try", args, variables);

@@ -1,0 +1,50 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/try/internal/spec"
+)
+
+const (
+	severalPromises = "write several promises in a trial.yaml"
+	severalLoads    = "write several loads in a trial.yaml"
+	severalTrials   = "run a trial for each"
+)
+
+// neverReplaced are the flags whose second value may be meant as a further thing to try. Each has the way to get that.
+var neverReplaced = map[string]string{
+	"out": severalPromises, "calls": severalPromises, "lines": severalPromises, "dead-letter": severalPromises, "by": severalPromises, "as": severalPromises,
+	"key": severalLoads, "value": severalLoads, "load": severalLoads, "schema": severalLoads, "load-command": severalLoads,
+	"file": "list Compose files under include: in a trial.yaml", "previous": severalTrials, "exec": "join the commands with ;",
+}
+
+// withoutBearing are the flags that do not change what a pass means. Scripts and the packages replace their own defaults of them.
+var withoutBearing = strings.Fields("artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold")
+
+// settleRepeats joins or refuses the values of a flag that takes one, or keeps for the report that the last one has replaced others.
+func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
+	for _, r := range cli.Repeats(cmd) {
+		switch {
+		case r.Name == "faults":
+			t.faults, err = spec.JoinFaults(r.Values)
+			if err != nil {
+				return err
+			}
+		case neverReplaced[r.Name] != "":
+			return input.Errorf("--%s takes one value, and has got %d; give one, or %s", r.Name, len(r.Values), neverReplaced[r.Name])
+		default:
+			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
+			if !slices.Contains(withoutBearing, r.Name) {
+				t.dropped = append(t.dropped, r.String())
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,43 @@
+package command
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"trial/internal/cli"
+)
+
+func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {
+	for args, want := range map[string]string{
+		"--faults=crashes,--faults=network":          "faults <crashes,network> []",
+		"--faults=brief: 1s a,--faults=brief: 2s b":  "faults <brief: 1s a / 2s b> []",
+		"--faults=brief: 1s a,--faults,2s b":         "faults <1s a / 2s b> []",
+		"--faults=1s a,--faults=none":                "give one of the two",
+		"--out=a,--out=b":                            "--out takes one value",
+		"-f,a,--file=b":                              "--file takes one value",
+		"--seed=1,--seed=2":                          "[--seed has got 2 values",
+		"--jobs=1,--jobs=2":                          "only the last one counts faults <> []",
+		"--in=a,--in=b,--out=c,--out=c,--,x,--out=d": "faults <> []",
+	} {
+		var x tryCommand
+		cmd := x.command()
+		cmd.RunE = func(cmd *cobra.Command, _ []string) error { return x.settleRepeats(cmd) }
+		var out bytes.Buffer
+		cli.Execute(cmd, strings.Split(args, ","), &out, &out)
+		fmt.Fprintf(&out, "faults <%s> %v", x.faults, x.dropped)
+		if !strings.Contains(unbroken(out.String()), want) {
+			t.Errorf("%s: want %q in %s", args, want, &out)
+		}
+	}
+}
+
+func TestAReplacedSettingMakesAPassIncomplete(t *testing.T) {
+	needVirtualTime(t)
+	t.Parallel()
+	code, output := tryService(t, "--out,invoices,--faults,none,--replicas,3,--replicas,1", "")
+	expect(t, code, output, cli.ExitPass, "INCOMPLETE", "--replicas has got 2 values")
+}
