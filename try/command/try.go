@@ -285,8 +285,8 @@ var tryErrors = map[report.Verdict]error{report.Fail: cli.ErrVerdict, report.Bro
 
 // print writes the file first, because the terminal may be gone.
 func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
-	if rep.Verdict == report.Pass {
-		rep.Shortfalls = append(rep.Shortfalls, t.dropped...)
+	for _, text := range t.dropped {
+		rep.LeaveOut(text)
 	}
 	t.test.conclude(rep, t.Artifacts)
 	t.summary.report = rep

@@ -20,6 +20,7 @@ type flow struct {
 	*spec.Promise
 	selection
 	by        spec.Selector
+	plain     func(value string, isID func(string) bool) []string
 	known     map[string]bool // the ids of all records that were sent
 	missing   map[string]bool // the ids of acknowledged records without an effect
 	has       map[string]bool
@@ -45,7 +46,7 @@ type sighting struct {
 }
 
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
-	return &flow{Promise: p, by: s.IDOf(p), known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
+	return &flow{Promise: p, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
 		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }

@@ -19,6 +19,7 @@ func (f *flow) ids(x promise.Record) (ids []string) {
 	if f.As.ID != nil {
 		return f.selected(f.As.ID(x))
 	}
+	x.Value = f.readable(x)
 	whole := []string{f.by.ID(x), x.Key, x.Value}
 	if i := slices.IndexFunc(whole, func(id string) bool { return f.known[id] }); i >= 0 {
 		ids = append(ids, whole[i])
@@ -28,6 +29,18 @@ func (f *flow) ids(x promise.Record) (ids []string) {
 		return []string{cmp.Or(x.Key, x.Value)}
 	}
 	return ids
+}
+
+// readable returns the value of an effect. Of plain Protobuf or Avro without a schema it returns the strings, if they have an id.
+func (f *flow) readable(x promise.Record) string {
+	if f.plain == nil || x.Topic == "" {
+		return x.Value
+	}
+	text := strings.Join(f.plain(x.Value, func(id string) bool { return f.known[id] }), " ")
+	if text != "" && f.known[text] || f.mentions(nil, text) != nil {
+		return text
+	}
+	return x.Value
 }
 
 // selected returns the ids in what "as" has selected: the text itself, or those in the elements of a JSON array.

@@ -45,7 +45,7 @@ func (s *Schema) readAvro() error {
 	p := avroParser{named: map[string]*avroType{}, err: err}
 	root := p.parse(raw, "")
 	s.encode = func(value any, g *generator) ([]byte, error) { return root.append(nil, "", value, g, 0) }
-	s.allowed = root.allowed
+	s.allowed, s.decode = root.allowed, avroDecoder(s.source)
 	return p.err
 }
 

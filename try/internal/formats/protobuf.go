@@ -135,8 +135,9 @@ func (s *Schema) readProtobuf(file, message string) error {
 			return nil, fmt.Errorf("%s: %w", names[i], err)
 		}
 		g.last = m
-		return proto.MarshalOptions{Deterministic: true}.MarshalAppend(slices.Clone(header[idBytes:]), m)
+		return proto.MarshalOptions{Deterministic: true}.Marshal(m)
 	}
+	s.index, s.decode = header[idBytes:], messageDecoder(all[i])
 	s.allowed = func(path []string) Allowed { return allowedInMessage(all[i], path) }
 	return nil
 }
@@ -201,8 +202,14 @@ func protobufDecoder(s source) decoder {
 		if err != nil || i < 0 {
 			return "", false
 		}
-		m := dynamicpb.NewMessage(all[i])
-		err = proto.Unmarshal(payload, m)
+		return messageDecoder(all[i])(payload)
+	}
+}
+
+func messageDecoder(d protoreflect.MessageDescriptor) decoder {
+	return func(payload []byte) (string, bool) {
+		m := dynamicpb.NewMessage(d)
+		err := proto.Unmarshal(payload, m)
 		return jsonText(plainMessage(m)), err == nil
 	}
 }

@@ -13,6 +13,8 @@ import (
 
 // Registry is the schema registry of one run. It decodes records with any schema that it has, whoever has registered that.
 type Registry struct {
+	Asked bool // it has served a request
+
 	fake     *srfake.Registry
 	decoders map[int]decoder // by id; nil for a schema that does not compile
 }
@@ -21,7 +23,9 @@ type Registry struct {
 type decoder func(payload []byte) (string, bool)
 
 // NewRegistry returns a registry without schemas.
-func NewRegistry() *Registry { return &Registry{srfake.NewRegistry(), map[int]decoder{}} }
+func NewRegistry() *Registry {
+	return &Registry{fake: srfake.NewRegistry(), decoders: map[int]decoder{}}
+}
 
 // Add registers a schema, and its imports under their names. It returns its id.
 func (r *Registry) Add(subject string, s *Schema) (id int, err error) {
@@ -78,6 +82,7 @@ func (r *Registry) ask(q *http.Request) (body []byte, schema sr.Schema) {
 
 // ServeHTTP adds format=serialized to srfake. Clients without a parser for Protobuf need it.
 func (r *Registry) ServeHTTP(w http.ResponseWriter, q *http.Request) {
+	r.Asked = true
 	if q.Method == http.MethodGet && q.URL.Query().Get("format") == "serialized" {
 		body, schema := r.ask(q)
 		parsed, _ := parseJSON(string(body))
@@ -97,7 +102,11 @@ func (r *Registry) Decode(data string) string {
 		return data
 	}
 	id, payload, _ := new(sr.ConfluentHeader).DecodeID([]byte(data)) // its conditions are those above
-	decode := r.decoder(id)
+	return r.decoder(id).textOr(data, payload)
+}
+
+// textOr returns the text for a payload, or else the whole data.
+func (decode decoder) textOr(data string, payload []byte) string {
 	if decode == nil {
 		return data
 	}

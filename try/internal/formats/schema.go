@@ -1,5 +1,5 @@
-// Package formats translates between JSON and records in Avro, Protobuf and JSON Schema, with the framing of Confluent's schema
-// registry. It generates the fields that a template leaves out.
+// Package formats translates between JSON and records in Avro, Protobuf and JSON Schema, with or without the framing of Confluent's
+// schema registry. It generates the fields that a template leaves out.
 //
 // # Invariants
 //
@@ -7,7 +7,7 @@
 //   - it reads only local files, whatever a schema refers to
 //   - the work for a record is limited, whatever a schema requires
 //
-// Not here: placeholders, and the server of the registry (try/internal/runner).
+// Not here: placeholders, and the server of the registry (try/internal/world).
 package formats
 
 import (
@@ -15,6 +15,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -28,6 +29,8 @@ type Schema struct {
 	source
 	// encode gets decoded JSON, in which absent{} stands for what it must generate.
 	encode  func(value any, g *generator) ([]byte, error)
+	decode  decoder // of a record without framing; nil for JSON
+	index   []byte  // of the message of Protobuf, which ends the framing
 	allowed func(path []string) Allowed
 }
 
@@ -100,9 +103,22 @@ func readText(file string) (string, error) { return textfile.ReadText(file, "a s
 
 // Encode returns the framed record for a template in JSON. Other text stands for a string, and "" for a generated record.
 func (s *Schema) Encode(id int, template string, sample Sample) ([]byte, error) {
-	payload, err := s.encode(valueOf(template), &generator{Sample: sample, all: template == ""})
+	payload, err := s.EncodePlain(template, sample)
 	header, _ := new(sr.ConfluentHeader).AppendEncode(nil, id, nil) // it never fails
-	return append(header, payload...), err
+	return slices.Concat(header, s.index, payload), err
+}
+
+// EncodePlain is Encode without the framing.
+func (s *Schema) EncodePlain(template string, sample Sample) ([]byte, error) {
+	return s.encode(valueOf(template), &generator{Sample: sample, all: template == ""})
+}
+
+// DecodePlain is Registry.Decode for a key or a value without the framing. s may be nil.
+func (s *Schema) DecodePlain(data string) string {
+	if s == nil || data == "" { // it may be a tombstone
+		return data
+	}
+	return s.decode.textOr(data, []byte(data))
 }
 
 func valueOf(template string) any {

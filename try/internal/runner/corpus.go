@@ -11,6 +11,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/phrase"
+	"trial/internal/textfile"
 	"trial/sim/service"
 )
 
@@ -18,11 +19,14 @@ import (
 // the round has shown first, so the corpus grows only with the behaviour of the services, and several machines may share it.
 type corpus struct {
 	dir   string // "" for none
-	unfit int    // files whose faults the trial cannot have
+	unfit int    // files that cannot be read, or whose faults the trial cannot have
 	err   error  // of the first write that has failed
 }
 
 const corpusFolder, corpusSuffix = "situations", ".faults"
+
+// largestRound is the limit of a file. A replay line must have room for it, and Linux limits an argument to 128 KiB.
+const largestRound = 128 << 10
 
 // CheckCorpus makes the folder of a corpus, or says why a search cannot write there.
 func CheckCorpus(dir string) error { return os.MkdirAll(filepath.Join(dir, corpusFolder), 0o777) }
@@ -37,8 +41,8 @@ func (c *corpus) read(check func(string, faults.Fault) error) (list []service.Ro
 		if !strings.HasSuffix(file.Name(), corpusSuffix) {
 			continue
 		}
-		text, unread := os.ReadFile(filepath.Join(c.dir, corpusFolder, file.Name()))
-		schedule, err := service.ParseSchedule(string(text), check)
+		text, unread := textfile.ReadText(filepath.Join(c.dir, corpusFolder, file.Name()), "a round", largestRound)
+		schedule, err := service.ParseSchedule(text, check)
 		if unread != nil || err != nil || len(schedule) != 1 {
 			c.unfit++
 		} else {

@@ -94,10 +94,12 @@ func (s *Spec) WriteInputs(h io.Writer) error {
 	for _, l := range s.LoadsAndSteps() {
 		fmt.Fprintf(h, "%#v\n", l.Templates)
 		for _, f := range l.formats() {
-			if f.schema != nil {
-				fmt.Fprintf(h, "%q\n", f.schema.Text())
-			}
+			f.writeText(h)
 		}
+	}
+	for _, t := range s.Topics {
+		t.KeyFormat.writeText(h)
+		t.ValueFormat.writeText(h)
 	}
 	for _, v := range s.releases() {
 		fmt.Fprintf(h, "%q\n", WithVariables(slices.Concat(v.Command, v.HealthCommand), nil))
@@ -122,4 +124,10 @@ func CompareImages(was, now map[string]ImageRecord) (lines []string) {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+func (f *Format) writeText(h io.Writer) {
+	if f.schema != nil {
+		fmt.Fprintf(h, "%q\n", f.schema.Text())
+	}
 }

@@ -71,8 +71,8 @@ func splitCommand(line string, edit func(script string) string) (args []string, 
 	return args, nil
 }
 
-// Placeholder matches {{name}}.
-var Placeholder = regexp.MustCompile(`\{\{\s*([a-zA-Z][\w.-]*)\s*\}\}`)
+// Placeholder matches {{name}}. The name of one with a length includes that length, as in {{hex:32}}.
+var Placeholder = regexp.MustCompile(`\{\{\s*((?:n|hex):\d+|[a-zA-Z][\w.-]*)\s*\}\}`)
 
 // Fill replaces the placeholders of a text that values has.
 func Fill(text string, values func(name string) (string, bool)) string {

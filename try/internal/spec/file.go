@@ -154,6 +154,7 @@ func (v value) spec(s *Spec) {
 		},
 		"schema_registry": func(v value) {
 			s.Registry = v.Kind == yaml.MappingNode || v.yes()
+			s.Plain = !s.Registry && v.given()
 			if v.Kind == yaml.MappingNode {
 				v.pairs(func(subject string, v value) {
 					s.Schemas = append(s.Schemas, Schema{Place: v.place(), Subject: subject, File: v.text()})
@@ -165,7 +166,7 @@ func (v value) spec(s *Spec) {
 		"leave_out": func(v value) { v.r.project.LeaveOut = append(v.r.project.LeaveOut, v.list()...) },
 		"version":   nil, "name": nil,
 	})
-	s.Registry = s.Registry || s.hasFormats()
+	s.Registry = s.Registry || s.HasFraming()
 }
 
 func (v value) faults() string {
@@ -185,6 +186,8 @@ func (v value) topic(name string) Topic {
 		"partitions": func(v value) { t.Partitions = v.number(1, mostPartitions) },
 		"replicas":   func(v value) { t.Replicas = v.number(1, mostBrokers) },
 		"config":     func(v value) { t.Configs = v.texts() },
+		"schema":     func(v value) { t.ValueFormat = v.format() },
+		"key_schema": func(v value) { t.KeyFormat = v.format() },
 	})
 	return t
 }

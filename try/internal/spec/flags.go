@@ -36,7 +36,7 @@ type Flags struct {
 	// Of the cluster.
 	Topics, GroupConfigs []string
 	Partitions           int
-	Registry             bool
+	Registry, Plain      bool
 }
 
 // OfCommand returns the spec of one service. A single argument may be a whole command line.
@@ -143,6 +143,7 @@ var groupConfig = regexp.MustCompile(`^(.+?):([a-z][a-z.]*)=(.*)$`)
 
 func (f *Flags) changeCluster(s *Spec) error {
 	s.Registry, s.partitions = s.Registry || f.Registry, f.Partitions
+	s.Plain = f.Plain || s.Plain && !f.Registry
 	for _, name := range slices.Concat(f.In, f.Topics, []string{f.Out, f.DeadLetter}) {
 		if name != "" {
 			xslices.FindOrAdd(&s.Topics, Topic{Place: "a topic", Name: name}, func(t *Topic) bool { return t.Name == name })

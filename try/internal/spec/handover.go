@@ -74,6 +74,9 @@ func (s *Spec) Inputs() []string {
 	for _, l := range s.LoadsAndSteps() {
 		named = append(named, l.File, l.Dir, l.KeyFormat.File, l.ValueFormat.File)
 	}
+	for _, t := range s.Topics {
+		named = append(named, t.KeyFormat.File, t.ValueFormat.File)
+	}
 	for _, schema := range s.Schemas {
 		named = append(named, schema.File)
 	}

@@ -193,11 +193,11 @@ func (s *Spec) completeRequest(l *Load) error {
 	} else if s.Service(l.Service).Port == 0 {
 		return l.Errorf("service %s has no port for requests; add one, as in port: 8080", l.Service)
 	}
-	return unknownPlaceholder(l.Place, l.placeholders(), l.Request)
+	return l.checkPlaceholders(l.Request)
 }
 
 func (s *Spec) readTemplates(l *Load) error {
-	if err := unknownPlaceholder(l.Place, l.placeholders(), append(slices.Collect(maps.Values(l.Headers)), l.Key, l.Value)...); err != nil {
+	if err := l.checkPlaceholders(append(slices.Collect(maps.Values(l.Headers)), l.Key, l.Value)...); err != nil {
 		return err
 	}
 	like := Template{Key: TextPart(cmp.Or(l.Key, defaultKey)), Value: TextPart(cmp.Or(l.Value, defaultValue))}
@@ -255,12 +255,9 @@ func (l *Load) parse(text string, like Template) error {
 			return at.Errorf("%v", err)
 		}
 		remark(at, how)
-		for _, p := range Placeholder.FindAllString(line, -1) {
-			if isLoadPlaceholder(p) {
-				l.Finite = false
-			} else {
-				remark(at, fmt.Sprintf("%s is sent as it is, because the placeholders are {{%s}}", p, strings.Join(loadPlaceholders, "}}, {{")))
-			}
+		l.Finite = l.Finite && !slices.ContainsFunc(Placeholder.FindAllString(line, -1), isLoadPlaceholder)
+		for _, p := range l.unfilled(line) {
+			remark(at, fmt.Sprintf("%s is sent as it is, because the placeholders are %s", p, l.placeholderList()))
 		}
 		l.Templates = append(l.Templates, t)
 	}
@@ -270,6 +267,11 @@ func (l *Load) parse(text string, like Template) error {
 		remark(Place(l.File+":1"), "the list is sent as the value of one record. For a record from each element, convert the file with jq -c '.[]'")
 	}
 	return nil
+}
+
+// HasDefaultValues reports whether the load sends records or requests whose values the user has not described.
+func (l *Load) HasDefaultValues() bool {
+	return l.Topic+l.Request != "" && l.Value+l.File+l.ValueFormat.File == ""
 }
 
 // Source returns the name by which promises know the records of the load.
@@ -331,7 +333,12 @@ func (l *Load) Values(i, n int, now time.Time) func(string) (string, bool) {
 		"id": x.ID, "key": x.Key, "n": strconv.Itoa(n), "random": strconv.Itoa(x.Random), "uuid": x.UUID,
 		"time": now.UTC().Format("2006-01-02T15:04:05.000Z"), "ms": strconv.FormatInt(now.UnixMilli(), 10),
 	}
-	return func(name string) (string, bool) { value, ok := values[name]; return value, ok }
+	return func(name string) (string, bool) {
+		if value, ok := values[name]; ok {
+			return value, true
+		}
+		return sizedValue(name, n)
+	}
 }
 
 // Gap returns the time between two records.

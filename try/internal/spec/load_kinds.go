@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/internal/xslices"
@@ -30,14 +31,14 @@ func (s *Spec) completeCommand(l *Load) error {
 		return l.Errorf("%v", err)
 	}
 	unfilled := xslices.Map(slices.Concat(l.Command, l.Env), func(text string) string { return Fill(text, l.Values(0, 1, time.Time{})) })
-	return cmp.Or(s.CheckPlaceholders(l.Place, unfilled...), (&Service{Place: l.Place, Command: l.Command}).checkCommand())
+	return cmp.Or(l.refuse(l.misspelt(strings.Join(unfilled, " "))), s.CheckPlaceholders(l.Place, unfilled...), (&Service{Place: l.Place, Command: l.Command}).checkCommand())
 }
 
 func (s *Spec) completeSQL(l *Load) error {
 	if l.Service == "" {
 		return l.Errorf("sql: needs service: with the name of the database")
 	}
-	return cmp.Or(s.needService(l.Place, l.Service), unknownPlaceholder(l.Place, l.placeholders(), l.SQL))
+	return cmp.Or(s.needService(l.Place, l.Service), l.checkPlaceholders(l.SQL))
 }
 
 // Loads with the same entity send their units together, with the same placeholders: an order and its payment. The first of them

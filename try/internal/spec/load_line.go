@@ -66,10 +66,6 @@ func masked(text string) string {
 	})
 }
 
-func isLoadPlaceholder(text string) bool {
-	return slices.Contains(loadPlaceholders, strings.Trim(text, "{} \t"))
-}
-
 // member is a field of an object, or an element of a list. Its JSON may have placeholders.
 type member struct{ name, json string }
 

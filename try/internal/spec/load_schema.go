@@ -17,34 +17,45 @@ type Format struct {
 	Subject string // the default is the topic with -key or -value
 
 	schema *formats.Schema
-	id     int // it is the same in each run
+	id     int  // it is the same in each run
+	plain  bool // records have no framing
 }
 
 // readFormats compiles the schemas of a load.
-func (s *Spec) readFormats(l *Load) (err error) {
+func (s *Spec) readFormats(l *Load) error {
 	for i, f := range l.formats() {
-		switch {
-		case *f == Format{}:
+		if *f == (Format{}) {
 			continue
-		case f.File == "":
-			return l.Errorf("a schema needs its file, such as order.avsc, order.proto or order.json")
-		case l.Topic == "":
+		} else if l.Topic == "" {
 			return l.Errorf("only records for a topic can have a schema")
 		}
-		f.schema, err = formats.Read(s.path(f.File), f.Message)
+		err := s.readFormat(l.Place, f)
 		if err != nil {
-			return l.Errorf("%s: %v", f.File, err)
+			return err
 		}
-		f.Subject = cmp.Or(f.Subject, l.Topic+[]string{"-key", "-value"}[i])
+		f.Subject, f.plain = cmp.Or(f.Subject, l.Topic+[]string{"-key", "-value"}[i]), s.Plain
+	}
+	return nil
+}
+
+func (s *Spec) readFormat(at Place, f *Format) (err error) {
+	if *f == (Format{}) {
+		return nil
+	} else if f.File == "" {
+		return at.Errorf("a schema needs its file, such as order.avsc, order.proto or order.json")
+	}
+	f.schema, err = formats.Read(s.path(f.File), f.Message)
+	if err != nil {
+		return at.Errorf("%s: %v", f.File, err)
 	}
 	return nil
 }
 
 func (l *Load) formats() []*Format { return []*Format{&l.KeyFormat, &l.ValueFormat} }
 
-// hasFormats reports whether a load needs the registry.
-func (s *Spec) hasFormats() bool {
-	return slices.ContainsFunc(s.LoadsAndSteps(), func(l *Load) bool { return l.KeyFormat.File+l.ValueFormat.File != "" })
+// HasFraming reports whether a load needs the registry.
+func (s *Spec) HasFraming() bool {
+	return !s.Plain && slices.ContainsFunc(s.LoadsAndSteps(), func(l *Load) bool { return l.KeyFormat.File+l.ValueFormat.File != "" })
 }
 
 // checkEncoding encodes each template of a load once, so that most mistakes show before a run.
@@ -88,12 +99,19 @@ func (f *Format) encode(p *Part, sample formats.Sample) error {
 	if f.schema == nil || p.Null || p.binary {
 		return nil
 	}
-	data, err := f.schema.Encode(f.id, p.Text, sample)
+	data, err := f.bytesOf(p.Text, sample)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.File, err)
 	}
 	*p = Part{Text: string(data), binary: true}
 	return nil
+}
+
+func (f *Format) bytesOf(template string, sample formats.Sample) ([]byte, error) {
+	if f.plain {
+		return f.schema.EncodePlain(template, sample)
+	}
+	return f.schema.Encode(f.id, template, sample)
 }
 
 func (s *Spec) readSchemas() (err error) {
@@ -118,7 +136,7 @@ func (s *Spec) NewRegistry(registered func(f *Format, id int)) (*formats.Registr
 		}
 	}
 	for _, l := range s.LoadsAndSteps() {
-		for _, f := range xslices.Filter(l.formats(), func(f *Format) bool { return f.schema != nil }) {
+		for _, f := range xslices.Filter(l.formats(), func(f *Format) bool { return f.schema != nil && !f.plain }) {
 			id, err := registry.Add(f.Subject, f.schema)
 			if err != nil {
 				return nil, l.Errorf("%s: %v", f.File, err)

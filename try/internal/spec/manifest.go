@@ -289,5 +289,13 @@ func (m *manifestReader) memory(v value) {
 	m.s.MemoryLimit = int64(bytes)
 }
 
+// mostIgnored limits the list in a note. A real manifest has fewer.
+const mostIgnored = 50
+
 // ignore names something of a manifest as not simulated.
-func (v value) ignore(what string) { *v.ignored = xslices.AppendNew(*v.ignored, what) }
+func (v value) ignore(what string) {
+	if len(*v.ignored) >= mostIgnored && !slices.Contains(*v.ignored, what) {
+		what = "more"
+	}
+	*v.ignored = xslices.AppendNew(*v.ignored, what)
+}

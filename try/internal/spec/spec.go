@@ -45,6 +45,8 @@ type Spec struct {
 	// Registry says whether there is a schema registry, and Schemas has its first schemas.
 	Registry bool
 	Schemas  []Schema
+	// Plain says that the user has turned the registry off, so the records of schemas lack its framing.
+	Plain bool
 	// Dir is the directory of relative paths.
 	Dir string
 	// Engine is the name of the engine of the brokers; "" for Trial's own.
@@ -111,9 +113,9 @@ func (s *Spec) Complete() error {
 	if err := s.loadEngine(); err != nil {
 		return err
 	}
-	s.Registry = s.Registry || s.hasFormats()
+	s.Registry = s.Registry || s.HasFraming()
 	s.Brokers, s.Takes = cmp.Or(s.Brokers, defaultBrokers), cmp.Or(s.Takes, defaultTakes)
-	for _, step := range []func() error{s.completeImages, s.completeServices, s.completePlatform, s.completeLoads, s.completePromises, s.completeTopics, s.readSchemas, s.completeFaults, s.completeSituations} {
+	for _, step := range []func() error{s.completeImages, s.completeServices, s.completePlatform, s.completeLoads, s.completePromises, s.completeTopics, s.readTopicFormats, s.readSchemas, s.completeFaults, s.completeSituations} {
 		if err := step(); err != nil {
 			return err
 		}

@@ -18,6 +18,8 @@ type Topic struct {
 	Name                 string
 	Partitions, Replicas int
 	Configs              map[string]string
+	// The formats decode records that have no framing. Their defaults are those of a load for the topic.
+	KeyFormat, ValueFormat Format
 }
 
 // completeTopics adds the topics that loads, promises and groups name.

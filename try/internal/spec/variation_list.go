@@ -157,6 +157,7 @@ func (c Change) isLiteral(f field) bool {
 func (s *Spec) idFields(c Change) (names []string) {
 	x, given := c.Part.sample(c.Line, sampleNumber, DefaultDate), c.Part.RecordWith(c.Line, c.sampleValues()).Value.Text
 	ids, found := []string{x.ID, x.Key, x.UUID, strconv.Itoa(x.N)}, map[string]bool{}
+	sized := sizedValuesIn(c.Part.Templates[c.Line].Value.Text, sampleNumber)
 	for _, f := range fieldsIn(c.sample()) {
 		text := f.text()
 		if isContainer(f.json) || text == ids[3] && amountName.MatchString(f.name()) {
@@ -165,7 +166,8 @@ func (s *Spec) idFields(c Change) (names []string) {
 		isID := slices.Contains(ids, text) && (!found[text] || fieldIn(given, f.name()).path != nil)
 		hasID := strings.Contains(text, x.ID)
 		selected := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return strings.Replace(p.By.Text, " $.", " ", 1) == "field "+f.name() })
-		if isID || hasID && !found[x.ID] || selected {
+		hasSizedID := slices.ContainsFunc(sized, func(id string) bool { return strings.Contains(text, id) })
+		if isID || hasSizedID || hasID && !found[x.ID] || selected {
 			for i := range f.path {
 				names = append(names, strings.Join(f.path[:i+1], "."))
 			}

@@ -100,7 +100,11 @@ func (v value) placeholder() (string, bool) {
 	if v.Kind != yaml.MappingNode || len(v.Content) != 2 || v.Content[0].Kind != yaml.MappingNode || len(v.Content[0].Content) != 2 {
 		return "", false
 	}
-	return "{{" + v.Content[0].Content[0].Value + "}}", true
+	name, after := v.Content[0].Content[0].Value, v.Content[0].Content[1].Value
+	if after != "" { // as in {{n: 8}}
+		name += ":" + after
+	}
+	return "{{" + name + "}}", true
 }
 
 // text returns a single value, with its variables replaced.

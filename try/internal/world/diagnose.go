@@ -142,6 +142,8 @@ func (w *World) farthest(f *spec.Promise) string {
 		return "The programs have sent records to " + f.Topic + ", but a read_committed consumer has got none of them"
 	case len(written) > 0:
 		return "The programs have written to " + phrase.List(written, "and")
+	case !slices.ContainsFunc(w.Spec.Loads, (*spec.Load).HasDefaultValues):
+		return "The programs have written to no topic"
 	}
 	return "The programs have written to no topic. If they need other records than Trial's default, describe them with --value or --load"
 }

@@ -195,8 +195,9 @@ func (c *clientConn) Ended(no syscall.Errno) {
 	}
 }
 
-// Decoded returns a record with JSON in place of the formats of the registry.
+// Decoded returns a record with JSON in place of the formats of the registry and of its topic.
 func (w *World) Decoded(x promise.Record) promise.Record {
+	x = w.Spec.DecodePlain(x)
 	if w.registry != nil {
 		x.Key, x.Value = w.registry.Decode(x.Key), w.registry.Decode(x.Value)
 	}

@@ -87,6 +87,7 @@ func (w *World) fail(f verdict.Failure) {
 		f.Service, f.Replica = "", ""
 	}
 	f.Add(w.platformEvents(&f)...)
+	f.Doubts = append(f.Doubts, w.framingDoubts()...)
 	if !f.Traced() {
 		f.InCode = w.blameStop(&f)
 	}
