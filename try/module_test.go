@@ -68,7 +68,6 @@ func TestAnotherModuleTriesItsService(t *testing.T) {
 		if found == nil || cmd.ProcessState.ExitCode() != status {
 			t.Fatalf("%s: %v, want %d and %q:\n%s", line, cmd.ProcessState, status, pattern, output)
 		}
-		t.Logf("$ %s\n%s", line, output)
 		return found
 	}
 	expect(`go mod init shop && go mod edit -replace trial="$CLONE" && go get trial/try && go mod tidy`, 0, "")

@@ -37,11 +37,13 @@ type Result struct {
 
 // Account says in how many rounds of faults, and on how many records, a promise was checked.
 type Account struct {
-	Promise         string
-	Rounds, Records Counts
+	Promise string
+	// Rounds has their numbers by status: "checked", "partly", "suspended", "unreadable", "empty" or "broken".
+	Rounds  map[string]int
+	Records Counts
 }
 
-// Counts divides rounds or records.
+// Counts divides the acknowledged records.
 type Counts struct {
 	Checked    int
 	Suspended  int // under faults for which the promise need not hold
@@ -88,7 +90,7 @@ func parseResult(output []byte) (*Result, error) {
 			Failure
 			Events []struct {
 				Event
-				AtMs float64
+				AtMs int64
 			}
 		}
 	}
@@ -106,7 +108,7 @@ func parseResult(output []byte) (*Result, error) {
 		r.Failure = &report.Broken.Failure
 		r.Failure.Replay = report.Replay
 		for _, e := range report.Broken.Events {
-			e.At = time.Duration(e.AtMs * float64(time.Millisecond))
+			e.At = time.Duration(e.AtMs) * time.Millisecond
 			r.Failure.Events = append(r.Failure.Events, e.Event)
 		}
 	default:
