@@ -1,2 +1,2 @@
-// Package property has the property test of the README: rapid draws plans for the simulated cluster.
+// Package property has the examples of docs/guide/go-tests.md: one test with seeds, with rapid and with the fuzzer.
 package property

@@ -48,7 +48,7 @@ var forms = []form{
 	{Deployments, faults.Stop, "", afterRecords, 100, 3000, 1},
 	{Crashes, faults.Pause, "", beforeEffect, pastSession, 60_000, 4},
 	{Crashes, faults.Pause, "", beforeSend, pastSession, 60_000, 3},
-	{Crashes, faults.Pause, "", beforeCommit, pastSession, 60_000, 3},
+	{Crashes, faults.Pause, "", beforeCommit, pastSession, 60_000, 4},
 	{Crashes, faults.Pause, "", anyTime, 1000, 20_000, 1},
 	{Network, faults.Hold, plan.HeartbeatClass, afterRecords, pastSession, 90_000, 4},
 	{Network, faults.Hold, plan.HeartbeatClass, anyTime, 1000, 60_000, 1},
@@ -58,7 +58,7 @@ var forms = []form{
 	{Network, faults.Cut, "", anyTime, 500, 14_000, 1},
 	{Network, faults.Reset, "", afterRecords, 0, 0, 1},
 	// No other fault aborts a transaction while its producer and its consumer both continue.
-	{AllFaults, faults.Deny, faults.DenyWrite, beforeSend, 100, 1000, 5},
+	{AllFaults, faults.Deny, faults.DenyWrite, beforeSend, 100, 1000, 9},
 	// A seed has the faults of its scenario for brokers.
 	{Brokers, faults.Stop, "", anyTime, 500, 5000, 0},
 	{Brokers, faults.Kill, "", anyTime, 500, 12_000, 0},
@@ -134,7 +134,7 @@ func (c Choices) Draw() (list faults.Schedule) {
 	}
 	s := engine.NewStream(c.p.Seed, "plan/choices")
 	grade := func() int { return s.Pick(2) * s.Pick(Grades) }
-	for range s.Between(4, 12) * max(1, int64(c.p.For/plan.DefaultFor)) {
+	for range s.Between(6, 14) * max(1, int64(c.p.For/plan.DefaultFor)) {
 		list = append(list, c.fault(deck[s.Pick(len(deck))], Choice{Target: s.Pick(Grades), Skip: grade(), At: grade(), For: s.Pick(Grades)}))
 	}
 	return list.Sorted()

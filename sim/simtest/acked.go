@@ -34,7 +34,7 @@ func (c *Cluster) Acked(topics ...string) Records {
 		}
 	}
 	for _, t := range topics {
-		if c.stage.Partitions(t) == 0 && !slices.ContainsFunc(out, func(r Record) bool { return r.Topic == t }) {
+		if c.Partitions(t) == 0 && !slices.ContainsFunc(out, func(r Record) bool { return r.Topic == t }) {
 			c.fatal(c.where(), "Acked: there is no topic %s", t)
 		}
 	}

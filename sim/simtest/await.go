@@ -52,7 +52,7 @@ func ISRFull(topics ...string) Condition {
 			}
 		}
 		for _, t := range names {
-			if c.Partitions(t) == 0 {
+			if c.stage.Partitions(t) == 0 {
 				return t + " is not there"
 			}
 			for p := range c.Partitions(t) {

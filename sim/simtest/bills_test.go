@@ -49,10 +49,10 @@ func TestOrdersBecomeBills(t *testing.T) {
 	})
 }
 
-// The package documentation contains the test above, word for word.
+// The package documentation contains the test of the README, which TestAUsersTests runs.
 func TestPackageDocumentationShowsWhatCompiles(t *testing.T) {
-	code, doc := function(t, "bills_test.go", "TestOrdersBecomeBills"), read(t, "doc.go")
-	if code = "//\t" + strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n//\t"); !strings.Contains(doc, strings.ReplaceAll(code, "//\t\n", "//\n")) {
+	code, doc := function(t, "../../README.md", "TestCharges"), read(t, "doc.go")
+	if code = "//\t" + strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n//\t"); !strings.Contains(doc, code) {
 		t.Errorf("doc.go does not show\n%s", code)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/service/promise"
 )
 
@@ -21,17 +22,18 @@ import (
 // It has the methods of testing.T that assertion libraries need, so that
 // require.Equal(c, want, got) works. Such failures are shrunk and replayed like others.
 type Cluster struct {
-	cfg       Config
-	seed      uint64
-	stage     *cluster.Stage
-	live      *live // nil in a run of Run
-	rng       *rand.Rand
-	admin     *cluster.Admin
-	producers []*Producer
-	feeds     []*feed
-	where     func() string
-	exit      exit
-	brokers   []string
+	cfg        Config
+	seed       uint64
+	stage      *cluster.Stage
+	live       *live // nil in a run of Run
+	rng        *rand.Rand
+	admin      *cluster.Admin
+	producers  []*Producer
+	feeds      []*feed
+	where      func() string
+	exit       exit
+	lateChecks []func() // see checkWritten
+	brokers    []string
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
@@ -107,12 +109,12 @@ func (c *Cluster) runFor(d time.Duration) error {
 }
 
 // step runs the simulation for the function of Run.
-func (c *Cluster) step(run func() error) error {
+func (c *Cluster) step(advance func() error) error {
 	if c.stepping {
 		c.fatal(c.where(), "a callback of a client or a condition of a service cannot wait, because it is part of an event")
 	}
 	c.stepping = true
-	err := run()
+	err := advance()
 	c.stepping = false
 	return cmp.Or(c.ended(), err)
 }
@@ -177,7 +179,7 @@ func (c *Cluster) Controller() string {
 // exist.
 func (c *Cluster) Partitions(topic string) int {
 	defer c.own()()
-	return int(c.stage.Partitions(topic))
+	return run.KnownPartitions(c.stage, topic)
 }
 
 // HighWatermark returns the high watermark of a partition on its leader; -1 if there is

@@ -23,7 +23,8 @@ type Config struct {
 	Groups  []Group
 	// Set holds configs of brokers, or of all topics, by Kafka's names. Without RandomConfigs all other configs have Kafka's
 	// defaults, except that the topics of the coordinators have 3 partitions instead of 50, that a share group begins at the
-	// first record unless it has a share.auto.offset.reset, and that in Run an idle controller appends no records.
+	// first record unless it has a share.auto.offset.reset, and that Run sets metadata.max.idle.interval.ms=0 and
+	// trial.transaction.markers.awaited=true (docs/reference/go.md).
 	Set map[string]string
 	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, but none that
 	// weakens a guarantee of Kafka. Some values are far from those of real clusters, and a client library may fail with them.
@@ -205,6 +206,10 @@ func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Pl
 	return p, p.Validate()
 }
 
+// markersAwaited turns off a weakness of Kafka that no service can handle: a partition without a leader gets no marker, and its
+// transaction stays open (loss case T).
+const markersAwaited = "trial.transaction.markers.awaited"
+
 // setCoordinators sets the size of the internal topics. Replicas of 100 partitions would make each
 // run several times slower. With fewer than three brokers, Kafka's default number of replicas is not
 // possible.
@@ -218,6 +223,9 @@ func (c Config) setCoordinators(p *cluster.Plan) {
 	set("transaction.state.log.num.partitions", 3)
 	if c.hitsSimulatedClients() && !c.RandomConfigs {
 		set("metadata.max.idle.interval.ms", 0) // no client sees these records, and most of such a run is a wait for a session
+	}
+	if _, named := c.Set[markersAwaited]; !named && c.hitsSimulatedClients() && p.Engine == nil {
+		p.Set(markersAwaited, "true")
 	}
 	if c.Brokers < 3 {
 		set("offsets.topic.replication.factor", c.Brokers)

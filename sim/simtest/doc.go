@@ -1,73 +1,51 @@
-// Package simtest runs a simulated Kafka cluster inside go test: your test function
-// produces, consumes, injects faults and checks results, once per seed and in virtual
-// time. All checkers of Trial run as well.
+// Package simtest runs a simulated Kafka cluster inside go test, once for each seed and in virtual time. Random faults crash,
+// pause and cut off the brokers and your code, and stall heartbeats. This test fails, because its consumer commits before its work:
 //
-//	func TestOrders(t *testing.T) {
-//		simtest.Run(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}}, func(c *simtest.Cluster) {
-//			shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
-//			shop.SendEvery(20*time.Millisecond, 100, "orders", func(i int) (key, value string) { return "k", fmt.Sprint(i) })
-//			c.Fault("kill leader of orders-0 for 3s")
-//			c.Await(shop.Acked(100), audit.Delivered(100))
-//		})
-//	}
-//
-// Every seed is a subtest and runs twice; the two trace hashes must be equal. A failure
-// of a checker or of the function prints the verdict, the few faults that are needed to
-// reproduce it, and the command that replays it.
-//
-// Environment variables select the seeds: SIM_SEED=0x2a runs one seed, SIM_RUNS=1000
-// runs 1000 seeds, and SIM_PLAN=FILE runs the plan file that a failure has written.
-// A replay line also has SIM_SHRUNK, which makes the seed repeat the shrunk failure.
-// With -short, only a few seeds run.
-//
-// # Groups and transactions
-//
-// GroupConsumer and TransactionalProducer have Kafka's defaults and errors. This test copies records exactly
-// once, while the copying process is killed at random:
-//
-//	func TestOrdersBecomeBills(t *testing.T) {
-//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 2}, {Name: "bills"}}, Faults: simtest.Budget, Seeds: 3}
+//	func TestCharges(t *testing.T) {
+//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Everywhere, RandomSeeds: true}
 //		simtest.Run(t, cfg, func(c *simtest.Cluster) {
-//			const n = 100
-//			shop := c.Producer("shop")
-//			shop.SendEvery(50*time.Millisecond, n, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
-//			in := c.GroupConsumer("copier-in", "copiers", "orders", simtest.Earliest, simtest.ManualPoll, simtest.ManualCommit, simtest.StaticMember("copier-1"))
-//			out := c.TransactionalProducer("copier-out", "copier-1")
-//			audit := c.GroupConsumer("audit", "audit", "bills", simtest.Earliest, simtest.ReadCommitted)
-//			for len(audit.Records()) < n {
-//				batch := in.Poll(time.Second)
-//				if len(batch) == 0 {
-//					continue
+//			shop, charges := c.Producer("shop"), c.Effects("charges")
+//			c.Service("payments", 2, func(p *simtest.Process) error {
+//				orders := p.GroupConsumer("payments", "orders", simtest.Earliest, simtest.ManualCommit)
+//				for {
+//					batch := orders.Poll(time.Second)
+//					orders.Commit() // too early
+//					for _, order := range batch {
+//						charges.Add(order.Value)
+//					}
 //				}
-//				out.Begin()
-//				for _, r := range batch {
-//					out.Send("bills", r.Key, r.Value)
-//				}
-//				if c.Rand().IntN(5) == 0 {
-//					c.Fault("kill copier-in, copier-out for 1s")
-//				}
-//				out.SendOffsets(in)
-//				commit := out.Commit()
-//				c.Await(commit.Settled())
-//				if !commit.OK() {
-//					out.Restart()        // ends the transaction
-//					in.SeekToCommitted() // and reads its orders again
-//				}
-//			}
-//			bills := map[string]int{}
-//			for _, r := range audit.Records() {
-//				bills[r.Value]++
-//			}
-//			for i := range n {
-//				c.Check(bills[fmt.Sprint("order ", i)] == 1, "order %d has %d bills", i, bills[fmt.Sprint("order ", i)])
-//			}
+//			})
+//			shop.SendEvery(time.Second/10, 100, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+//			c.Await(shop.Settled())
+//			c.Calm()
+//			charges.AtLeastOnce(c.Acked("orders"))
 //		})
 //	}
 //
-// ShareConsumer is a member of a share group. It accepts, releases, rejects and renews records, by a Handler or by calls of
-// the function. Config.Groups has the configs of its group.
+// [Cluster.Service] runs your code on simulated clients, which have the defaults and the errors of Kafka's Java clients.
+// [Effects] has the promises AtMostOnce, AtLeastOnce and Once, and [Cluster.Topic] applies them to the output of a transactional
+// processor. All checkers of Trial run as well. The test function can also drive clients itself, such as a [Producer], a
+// [GroupConsumer] or a [ShareConsumer], and inject faults with [Cluster.Fault].
 //
-// # Services
+// # Seeds and failures
+//
+// Every seed is a subtest and runs twice; the two trace hashes must be equal. With -v, a pass counts the faults that have
+// occurred. A failure prints the story of a record, the few faults that it needs, and the command that replays it. Its plan goes to
+// testdata/simtest, and later runs try it first.
+//
+//	SIM_SEED=0x2a    one seed
+//	SIM_SEED=random  fresh seeds, as with Config.RandomSeeds
+//	SIM_SEED=fixed   the seeds that follow from the name of the test; no failure is stored
+//	SIM_RUNS=1000    so many seeds, or with SIM_RUNS=5m seeds for that time; -short runs three
+//	SIM_PLAN=FILE    the plan file of a failure
+//	SIM_SHRUNK       in a replay line: what shrinking has left of the seed
+//
+// # Properties and fuzzing
+//
+// [Fuzz] makes the same function a fuzz target. [trial/sim/simtest/gen.Run] runs it under rapid, with draws of your own or as a
+// state machine.
+//
+// # Your own Kafka client
 //
 // Live runs services that need no changes, with any Kafka client that is written in Go, in virtual time. Other
 // languages and clients that use cgo, such as confluent-kafka-go, run as a Program. Faults kill and restart services as they do with
@@ -75,30 +53,28 @@
 // acknowledged, and explains the first record for which this is wrong:
 //
 //	func TestPayments(t *testing.T) {
-//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Budget}
+//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Situations: simtest.LikelySituations, RandomSeeds: true}
 //		simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 //			charges := c.Effects("charges")
 //			c.Service("payments", 3, func(ctx context.Context, m *simtest.Machine) error {
 //				return payments.Run(ctx, payments.Config{Brokers: c.Addrs(), Dial: m.DialContext, Charge: charges.Add})
 //			})
 //			shop := c.Producer("shop")
-//			shop.SendEvery(50*time.Millisecond, 400, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
+//			shop.SendEvery(100*time.Millisecond, 600, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
 //			c.Await(shop.Settled())
 //			c.Calm()
 //			charges.AtLeastOnce(c.Acked("orders"))
 //		})
 //	}
 //
-// Live has the config, seeds, faults, conditions and reports of Run, but its brokers have Kafka's default configs.
-// Each run is a process of its own, so a panic or
+// Live has the config, seeds, faults, conditions and reports of Run. Each run is a process of its own, so a panic or
 // os.Exit of a service is a failure like any other. With simrun test, a seed gives the same run in every
 // process, and failures are shrunk and replayed; go test cannot do that. SIM_PROCESS=same runs everything in
 // the process of the test, for debuggers; simrun test -cover does so, too.
 //
 // # Invariants
 //
-//   - a run depends only on the seed and the function; the seeds of a test are
-//     derived from its name; for Live this needs simrun test
+//   - a run depends only on the seed and the function; for Live this needs simrun test
 //   - the function runs again for every seed, every repetition and every step of
 //     shrinking, so it must create all its state itself
 //   - shrinking keeps only plans that fail with the same verdict; runs and virtual

@@ -70,11 +70,23 @@ func (c *Cluster) struck(f cluster.Struck) {
 //
 // A fault that can never apply fails the test. Fault returns false if no node has the role at the moment, or if it is down.
 func (c *Cluster) Fault(line string) bool {
-	return c.strike(line, func() error {
-		if err := run.CheckFault(c.stage, line); err != nil {
-			return err
+	c.checkWritten(func() error { return run.CheckFault(c.stage, line) })
+	return c.strike(line, func() error { return c.stage.Fault(line) })
+}
+
+// checkWritten fails the test if a fault of the function can never apply. A missing partition has time until the function ends.
+func (c *Cluster) checkWritten(check func() error) {
+	defer c.own()()
+	if err := check(); !errors.Is(err, run.ErrNoPartition) {
+		c.must(err)
+		return
+	}
+	where := c.where()
+	c.lateChecks = append(c.lateChecks, func() {
+		defer c.own()()
+		if err := check(); errors.Is(err, run.ErrNoPartition) {
+			c.fail(where, "%v", err)
 		}
-		return c.stage.Fault(line)
 	})
 }
 
@@ -218,7 +230,7 @@ func (c *Cluster) took(err error) bool {
 
 func (c *Cluster) find(target string) []string {
 	defer c.own()()
-	c.must(run.CheckTarget(c.stage, target))
+	c.checkWritten(func() error { return run.CheckTarget(c.stage, target) })
 	nodes, _ := c.stage.Resolve(target)
 	return nodes
 }

@@ -56,7 +56,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	c.newClient(name)
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(change, func(cfg *GroupConfig) {
 		for _, t := range cfg.Topics {
-			if c.stage.Partitions(t) == 0 {
+			if c.Partitions(t) == 0 {
 				c.fatal(c.where(), "group consumer %s: there is no topic %s", name, t)
 			}
 		}

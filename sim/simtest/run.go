@@ -282,6 +282,9 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 		if p := recover(); p != nil {
 			c.panicked(p)
 		}
+		for _, check := range c.lateChecks {
+			check()
+		}
 	}()
 	c.configureGroups()
 	err := fn(c)
@@ -316,6 +319,9 @@ func (c *Cluster) ending() {
 // verdict adds the violations that the checkers reported.
 func (c *Cluster) verdict(r *cluster.Result) {
 	at := clock.Instant(r.Virtual)
+	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
+		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction. Set %s=true to exclude it", markersAwaited)
+	}
 	switch {
 	case r.Verdict == cluster.Empty:
 		// Refused records are not an error here: the function decides whether they are.

@@ -34,7 +34,7 @@ func TestExampleServices(t *testing.T) {
 		}
 		cmd := exec.Command("go", args...)
 		cmd.Dir = "../../examples/services"
-		cmd.Env = append(os.Environ(), "GOWORK=off", "SIM_SEED=", "SIM_SHRUNK=", "SIM_PLAN=", "SIM_RUNS="+seeds)
+		cmd.Env = append(os.Environ(), "GOWORK=off", "SIM_SEED=fixed", "SIM_SHRUNK=", "SIM_PLAN=", "SIM_RUNS="+seeds)
 		b, _ := cmd.CombinedOutput() // an error is expected
 		out := string(b)
 		for _, n := range names {

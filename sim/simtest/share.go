@@ -83,7 +83,7 @@ func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*Share
 	c.newClient(name)
 	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(slices.Clip(change), func(cfg *ShareConfig) {
 		for _, t := range cfg.Topics {
-			if c.stage.Partitions(t) == 0 {
+			if c.Partitions(t) == 0 {
 				c.fatal(c.where(), "share consumer %s: there is no topic %s", name, t)
 			}
 		}

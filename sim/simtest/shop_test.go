@@ -25,7 +25,25 @@ func shop(t *testing.T) string {
 	must(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o666))
 	must(t, os.WriteFile(filepath.Join(dir, "go.sum"), read(t, filepath.Join(root, "go.sum")), 0o666))
 	must(t, os.WriteFile(filepath.Join(dir, "shop_test.go"), read(t, "testdata/shop/shop_test.go"), 0o666))
+	const head = "package shop\nimport (\"fmt\"; \"testing\"; \"time\"; \"trial/sim/simtest\")\n"
+	must(t, os.WriteFile(filepath.Join(dir, "readme_test.go"), []byte(head+readmeBlock(t, "func TestCharges")), 0o666))
 	return dir
+}
+
+// readmeBlock returns the block of the README that begins with a text.
+func readmeBlock(t *testing.T, start string) string {
+	t.Helper()
+	return find(t, string(read(t, "../../README.md")), "(?s)\n("+start+".*?\n)```")
+}
+
+func readmeResult(t *testing.T, dir string) {
+	quote := readmeBlock(t, "--- FAIL: TestCharges")
+	out, _ := sh(t, dir, find(t, quote, `(SIM_SEED=\S+)`)+" ./plain.test -test.run TestCharges")
+	for _, part := range regexp.MustCompile(`\n|\.\.\.`).Split(quote, -1) {
+		if !strings.Contains(out, strings.TrimSpace(part)) {
+			t.Errorf("the test does not print %q:\n%s", part, out)
+		}
+	}
 }
 
 func read(t *testing.T, file string) []byte {
@@ -79,9 +97,9 @@ func find(t *testing.T, in, pattern string) string {
 // story matches a failure report up to its replay line.
 const story = `(?s)\.go:\d+: (\S.*?)\n\s+replay: `
 
-// replayed returns the report of a shrunk failure as its replay line prints it: without the lines about shrinking.
+// replayed returns the report of a shrunk failure as its replay line prints it: without the lines about shrinking and storing.
 func replayed(told string) string {
-	told = regexp.MustCompile(`\n\s*shrinking has reached .*`).ReplaceAllString(told, "")
+	told = regexp.MustCompile(`\n\s*shrinking has reached .*|\n\s*kept: .*`).ReplaceAllString(told, "")
 	told = regexp.MustCompile(`\d+ faults? shrunk to 1 in \d+ runs:`).ReplaceAllString(told, "1 fault:")
 	return regexp.MustCompile(`\d+ faults shrunk to (\d+) in \d+ runs:`).ReplaceAllString(told, "$1 faults:")
 }
@@ -107,6 +125,10 @@ func TestAUsersTests(t *testing.T) {
 	t.Run("a mutant is found and replays", func(t *testing.T) {
 		t.Parallel()
 		mutantReplays(t, dir)
+	})
+	t.Run("the test of the README fails as printed", func(t *testing.T) {
+		t.Parallel()
+		readmeResult(t, dir)
 	})
 	t.Run("services that crash", func(t *testing.T) {
 		t.Parallel()

@@ -15,6 +15,9 @@ import (
 	"trial/sim/cluster/world"
 )
 
+// ErrNoPartition is the only error of CheckFault and CheckTarget that can end, because a client may create the partition.
+var ErrNoPartition = errors.New("there is no partition")
+
 // CheckFault returns an error if a line for Stage.Fault can have no effect, whatever the state of the cluster is.
 func CheckFault(s *Stage, line string) error {
 	f, err := parseFault(line)
@@ -26,7 +29,7 @@ func CheckFault(s *Stage, line string) error {
 	if err != nil {
 		return err
 	}
-	for _, check := range []func(faults.Fault) error{plan.CheckClasses, s.checkTargets, s.checkAction, s.checkSenders, s.checkMoments} {
+	for _, check := range []func(faults.Fault) error{plan.CheckClasses, s.checkAction, s.checkSenders, s.checkMoments, s.checkTargets} {
 		if err := check(f); err != nil {
 			return fmt.Errorf("fault %q can have no effect: %w", line, err)
 		}
@@ -56,8 +59,7 @@ func (s *Stage) checkTargets(f faults.Fault) error {
 			return fmt.Errorf("no node is in zone %s", t.Of)
 		case t.Volumes != 0 && int(t.Volumes) > s.mostVolumes():
 			return fmt.Errorf("the volumes of brokers have the numbers 0 to %d", s.mostVolumes()-1)
-		case f.Anchored(): // its partition or its service may exist by then
-		case t.Node == faults.Service && t.Of != "" && len(s.targets().Services()) == 0:
+		case t.Node == faults.Service && t.Of != "" && !f.Anchored() && len(s.targets().Services()) == 0:
 			return errors.New("no service has been started")
 		case t.Node == faults.Leader || t.Node == faults.Follower:
 			if err := s.checkPartition(t); err != nil {
@@ -76,21 +78,20 @@ func (s *Stage) mostVolumes() (most int) {
 	return most
 }
 
-// checkPartition accepts a role in each partition that the run has or had, or that the caller has begun to create.
+// checkPartition accepts a role in each partition that the run has or had.
 func (s *Stage) checkPartition(t faults.Target) error {
 	known := s.run.Plan.PartitionNames()
 	for _, p := range s.run.Committed.Partitions {
 		known = xslices.AppendNew(known, plan.PartitionName(p.Topic, p.Partition))
 	}
 	topic, number := plan.SplitPartition(t.Of)
-	_, created := s.createdTopic(topic)
 	switch {
 	case t.Node == faults.Follower && len(s.Replicas(topic, number)) == 1:
 		return fmt.Errorf("%s has one replica, and so no follower", t.Of)
-	case slices.Contains(known, t.Of) || created || strings.HasPrefix(topic, "__"): // internal topics appear with their first use
+	case slices.Contains(known, t.Of) || strings.HasPrefix(topic, "__"): // internal topics appear with their first use
 		return nil
 	}
-	return fmt.Errorf("there is no partition %s; there are %s", t.Of, strings.Join(known, ", "))
+	return fmt.Errorf("%w %s; there are %s", ErrNoPartition, t.Of, strings.Join(known, ", "))
 }
 
 // ofSimulatedClients are the actions that can affect a simulated client. It has no disk, no threads and no server.
@@ -108,6 +109,8 @@ func (s *Stage) checkAction(f faults.Fault) error {
 		switch {
 		case broker && f.Action == faults.Refuse:
 			return plan.CheckRefusal(f.Class, f.Error)
+		case broker && s.exceedsClocks(f):
+			return errors.New("the checkers must know a wrong clock of a broker before the run; add this fault with Config.Plan")
 		case f.Action == faults.Stall && (broker || c != nil):
 			return fmt.Errorf("only a program has threads; to stall heartbeats, write: hold heartbeat from %v for %v", t, f.For)
 		case f.Action == faults.Deny && (broker || c != nil && !c.Service):
@@ -119,6 +122,12 @@ func (s *Stage) checkAction(f faults.Fault) error {
 		}
 	}
 	return nil
+}
+
+// exceedsClocks reports whether a fault sets a clock further than a plan without random faults allows.
+func (s *Stage) exceedsClocks(f faults.Fault) bool {
+	ahead, back := s.run.Plan.Faults.ClockErrors()
+	return s.run.Plan.Scenario == "calm" && (f.Action == faults.ClockAhead && f.By > ahead || f.Action == faults.ClockBack && f.By > back)
 }
 
 // manualClient returns the client of the caller that a target names, or nil.
@@ -150,7 +159,7 @@ func (s *Stage) checkSender(t faults.Target, class string) error {
 	from, broker := plan.SendersOf(class), plan.NamesBrokers(s.run.Plan, t)
 	switch {
 	case s.run.Plan.Engine == nil && plan.NeedsOtherEngine(class):
-		return fmt.Errorf("Trial's own engine sends no %s", class)
+		return fmt.Errorf("the simulator's own engine sends no %s", class)
 	case t.Node == faults.Sender || t.Node == faults.Receiver:
 		return nil
 	case broker && from&plan.FromBrokers == 0:

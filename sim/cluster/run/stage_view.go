@@ -46,6 +46,12 @@ func (s *Stage) Partitions(topic string) int32 {
 	return int32(len(t.Partitions))
 }
 
+// KnownPartitions is Stage.Partitions, but it also knows a topic while all brokers are down or replay their metadata.
+func KnownPartitions(s *Stage, topic string) int {
+	committed := xslices.Count(s.run.Committed.Partitions, func(p view.PartitionRegistered) bool { return p.Topic == topic && !p.Removed })
+	return max(committed, int(s.Partitions(topic)))
+}
+
 // Ends returns the high watermark and the log end offset of a broker's replica.
 func (s *Stage) Ends(node, topic string, partition int32) (hw, leo int64, ok bool) {
 	s.run.Replicas(func(broker int32, r *view.Replica) {

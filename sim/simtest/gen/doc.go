@@ -1,6 +1,8 @@
-// Package gen generates plans for property tests with rapid: topologies, settings,
-// workloads and fault schedules. rapid shrinks them and stores them in replay files.
-// With rapid.MakeFuzz, Go's native fuzzer generates them from its input bytes.
+// Package gen connects Trial with rapid, which draws runs, shrinks them and stores them in replay files.
+//
+// [Run] runs the function of a simtest.Run as a property, and [Actions] makes it a state machine. [Key] and [Value] generate
+// difficult data. [Plan] generates a whole plan for cluster.Run, to test the cluster itself: brokers, settings, producers,
+// groups, transactions and faults.
 //
 // # Invariants
 //
@@ -11,5 +13,6 @@
 //   - every choice has a label, so that rapid's output is readable
 //
 // Not here: plans generated from a seed (sim/cluster, Draw), whose fault mix is made to
-// find bugs fast; running plans.
+// find bugs fast;
+// fuzzing (simtest.Fuzz).
 package gen
