@@ -147,7 +147,10 @@ func (c *Cluster) Calm() {
 	c.outsideServices("Calm")
 	c.awaitSituation()
 	c.awaitClientFaults()
-	c.judge(c.inject(0, c.stage.Calm))
+	c.judge(c.inject(0, func() error {
+		run.RestartStopping(c.stage)
+		return c.stage.Calm()
+	}))
 	c.tellEnd(c.now(), "calm", nil)
 	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }}})
 	defer c.own()()

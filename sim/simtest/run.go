@@ -229,6 +229,7 @@ func (c *Cluster) finish(want string) outcome {
 		c.stage.Abandon()
 	} else {
 		run.EndMachines(c.stage)
+		run.RestartStopping(c.stage)
 		o.result = c.stage.Finish()
 		c.verdict(&o.result)
 	}

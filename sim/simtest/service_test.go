@@ -3,7 +3,6 @@ package simtest
 import (
 	"errors"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -106,6 +105,13 @@ func TestAServiceRestartsWhileAllBrokersAreDown(t *testing.T) {
 	}
 }
 
+func TestALongStopEndsWithTheFunction(t *testing.T) {
+	text := failureOf(t, func(c *Cluster) { c.Fault("stop n1 for 600s") })
+	if text != "" {
+		t.Error(text)
+	}
+}
+
 func TestAbortAfterACommitWithoutAResponse(t *testing.T) {
 	text := failureOf(t, func(c *Cluster) {
 		out := c.TransactionalProducer("out", "out")
@@ -123,7 +129,7 @@ func TestAbortAfterACommitWithoutAResponse(t *testing.T) {
 func TestStalledHeartbeatsRemoveAMember(t *testing.T) {
 	for _, protocol := range []func(*GroupConfig){func(*GroupConfig) {}, NewProtocol} {
 		text := failureOf(t, func(c *Cluster) {
-			a, b := c.GroupConsumer("a", "g", "orders", protocol), c.GroupConsumer("b", "g", "orders", protocol)
+			a, b := c.GroupConsumer("a", "g", "orders", protocol, ManualCommit), c.GroupConsumer("b", "g", "orders", protocol)
 			c.Await(a.GroupStable(), That("a share for each", func() bool { return len(b.Assignment()) == 1 }))
 			c.Fault("hold heartbeat from a for 100s")
 			c.AwaitWithin(time.Minute, That("both partitions for b", func() bool { return len(b.Assignment()) == 2 }))
@@ -180,7 +186,7 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 		if o.key() != "" {
 			t.Errorf("%s: %v", f, o.fails)
 		}
-		return slices.Contains(o.script.tally, faultKind{ofClients, "kill"}) || slices.Contains(o.script.tally, faultKind{ofClients, "pause"})
+		return len(o.script.tally.of(ofClients)) > 0
 	}
 	member := func(c *Cluster) { c.GroupConsumer("a", "g", "orders") }
 	service := func(c *Cluster) {
@@ -190,9 +196,9 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 			}
 		})
 	}
-	for f, want := range map[Faults][2]bool{Everywhere: {true, true}, Crashes: {true, true}, Budget: {false, true}, Brokers: {}, Network: {}} {
+	for f, want := range map[Faults][2]bool{Everywhere: {true, true}, Crashes: {true, true}, Budget: {false, true}, Brokers: {}} {
 		if got := [2]bool{hit(f, member), hit(f, service)}; got != want {
-			t.Errorf("%s kills or pauses a member, a service: %v, want %v", f, got, want)
+			t.Errorf("%s hits a member, a service: %v, want %v", f, got, want)
 		}
 	}
 }

@@ -73,6 +73,16 @@ func (r *run) restartNode(id int32) {
 	}
 }
 
+// RestartStopping starts each broker that is shutting down as soon as it has ended. Calm leaves that to the end of its fault,
+// which a caller may have chosen to be later than the rules of liveness allow.
+func RestartStopping(s *Stage) {
+	for i, name := range s.brokers() {
+		if s.Up(name) && s.Stopping(name) {
+			s.run.restartNode(int32(i + 1))
+		}
+	}
+}
+
 // metadataLost reports whether the metadata quorum has lost the topics of the plan. Then the run ends,
 // because the final read would find nothing.
 func (r *run) metadataLost() bool {

@@ -31,11 +31,14 @@ func Run[F simtest.Function](t *rapid.T, cfg simtest.Config, fn F) {
 	}
 	// Each attempt to shrink a seed is another run, so a few bits save time.
 	o, err := property.Run(property.Case{Config: cfg, Function: fn, Seed: uint64(rapid.Uint16().Draw(t, "seed")), Faults: draw})
+	ofRapid := o.Panic != nil && reflect.TypeOf(o.Panic).PkgPath() == reflect.TypeFor[rapid.T]().PkgPath()
 	switch {
 	case err != nil:
 		t.Fatal(err)
-	case o.Panic != nil && reflect.TypeOf(o.Panic).PkgPath() == reflect.TypeFor[rapid.T]().PkgPath():
+	case ofRapid && t.Failed():
 		t.Log(o.Faults)
+		panic(o.Panic)
+	case ofRapid: // a skipped run needs a line of its own, because rapid tells failures apart by their stacks
 		panic(o.Panic)
 	case o.Empty:
 		t.Skip(o.Text)
