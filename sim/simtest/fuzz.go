@@ -32,7 +32,6 @@ func Fuzz[F Function](f *testing.F, cfg Config, fn F) {
 	}
 	skipMinimizing()
 	f.Fuzz(func(t *testing.T, seed uint64, faults []byte) {
-		t.Helper()
 		r.name = t.Name()
 		r.fuzzed(t, seed, faults)
 	})
