@@ -19,6 +19,11 @@ type ErrorSeries struct {
 // Errors returns the errors in the responses that the tap decodes, in the order of their first occurrence.
 func (t *Tap) Errors() []ErrorSeries { return t.failed.series }
 
+// onlyErrors is the decoder of a request whose response matters only for Errors.
+func (t *Tap) onlyErrors(*conn, time.Duration, kmsg.Request) answer {
+	return func(time.Duration, kmsg.Response) {}
+}
+
 // failures collects the error codes of responses.
 type failures struct {
 	series []ErrorSeries

@@ -101,7 +101,7 @@ func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
 	x, err := t.pairs.Request(id, frame, func(key kmsg.Key) bool {
 		return decoders[key] != nil || slices.Contains(stepKeys, key) || slices.Contains(useKeys, key)
 	})
-	t.countRequest(t.conns[id], frame)
+	t.countRequest(t.conns[id], at, frame)
 	if c := t.conns[id]; err != nil || c == nil {
 		t.undecoded++
 	} else if x != nil {
@@ -197,6 +197,7 @@ var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Req
 	kmsg.LeaveGroup:             (*Tap).leaveGroup,
 	kmsg.InitProducerID:         (*Tap).initProducerID,
 	kmsg.StreamsGroupHeartbeat:  (*Tap).streamsHeartbeat,
+	kmsg.AddOffsetsToTxn:        (*Tap).onlyErrors,
 	kmsg.EndTxn:                 (*Tap).endTxn,
 	kmsg.TxnOffsetCommit:        (*Tap).txnOffsetCommit,
 	kmsg.ConsumerGroupHeartbeat: (*Tap).groupHeartbeat,

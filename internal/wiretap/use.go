@@ -14,8 +14,10 @@ type Use struct {
 	Names          []string // the topics that it has asked for, also those that do not exist
 	Groups         []string
 	Transactional  bool
-	Requests       map[kmsg.Key]int   // how many it has sent
-	Oldest         map[kmsg.Key]int16 // the lowest version of these
+	Requests       map[kmsg.Key]int           // how many it has sent
+	Oldest         map[kmsg.Key]int16         // the lowest version of these
+	Latest         map[kmsg.Key]time.Duration // when it has sent the last one
+	Static         bool                       // it has joined a classic group with a group.instance.id
 	Steps          []Step
 	Library        string        // as its client names itself
 	Clients        []string      // the first ids of its clients, and the names of their assignors
@@ -49,13 +51,13 @@ var useKeys = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.ShareGroupHeartbe
 func (t *Tap) useBy(c *conn) *Use {
 	machine := t.machines[c.client]
 	if t.uses[machine] == nil {
-		t.uses[machine] = &Use{Requests: map[kmsg.Key]int{}, Oldest: map[kmsg.Key]int16{}}
+		t.uses[machine] = &Use{Requests: map[kmsg.Key]int{}, Oldest: map[kmsg.Key]int16{}, Latest: map[kmsg.Key]time.Duration{}}
 	}
 	return t.uses[machine]
 }
 
 // countRequest counts a request, also one that is not decoded.
-func (t *Tap) countRequest(c *conn, frame []byte) {
+func (t *Tap) countRequest(c *conn, at time.Duration, frame []byte) {
 	if c == nil || len(frame) < 4 {
 		return
 	}
@@ -64,6 +66,7 @@ func (t *Tap) countRequest(c *conn, frame []byte) {
 		u.Oldest[key] = version
 	}
 	u.Requests[key]++
+	u.Latest[key] = at
 }
 
 // noteClient adds a name to Clients, unless it is nil.
@@ -117,6 +120,7 @@ func (t *Tap) noteUse(c *conn, at time.Duration, request kmsg.Request) {
 	case *kmsg.JoinGroupRequest:
 		u.Session, u.Rebalance = longer(u.Session, req.SessionTimeoutMillis), longer(u.Rebalance, req.RebalanceTimeoutMillis)
 		member(req.Group)
+		u.Static = u.Static || req.InstanceID != nil
 		for _, p := range req.Protocols {
 			u.noteClient(&p.Name)
 		}

@@ -10,11 +10,12 @@ import (
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
+	"trial/sim/service/known"
 )
 
 // The first lookup of a group creates the topic of the offsets. For some milliseconds, brokers then name a coordinator that still
-// responds with NOT_COORDINATOR, and some clients do not recover from that. A cluster in production has had the topic for long. So
-// programs learn of a coordinator only when all are loaded, as from a broker whose metadata is late.
+// responds with NOT_COORDINATOR. A cluster in production has had the topic for long. So a library that is known to stop at this
+// error learns of a coordinator only when all are loaded, as from a broker whose metadata is late.
 
 const offsetsTopic = "__consumer_offsets"
 
@@ -37,7 +38,7 @@ func (w *World) watchCoordinators() {
 }
 
 // withoutEarlyCoordinator returns the frame of a response. It has an error in place of a coordinator that may not be loaded yet.
-func (w *World) withoutEarlyCoordinator(x *wiretap.Exchange[struct{}], frame []byte) []byte {
+func (w *World) withoutEarlyCoordinator(machine string, x *wiretap.Exchange[struct{}], frame []byte) []byte {
 	if w.firstLoad.loaded == nil || w.firstLoad.done || x == nil {
 		return frame
 	}
@@ -45,6 +46,9 @@ func (w *World) withoutEarlyCoordinator(x *wiretap.Exchange[struct{}], frame []b
 	notAvailable := kerr.CoordinatorNotAvailable.Code
 	resp, isLookup := x.Response.(*kmsg.FindCoordinatorResponse)
 	if _, faults := w.live.Changes(); !isLookup || faults > 0 || x.Request.(*kmsg.FindCoordinatorRequest).CoordinatorType != ofGroup {
+		return frame
+	}
+	if !known.StopsAtFirstLoad(w.tap.UseOf(machine)) {
 		return frame
 	}
 	found := resp.Host != ""

@@ -98,7 +98,7 @@ func (l *link) response(frame []byte) {
 		if !alive {
 			return
 		}
-		frame = w.withoutEarlyCoordinator(x, frame)
+		frame = w.withoutEarlyCoordinator(l.n.name, x, frame)
 		if x != nil && l.n.translate != nil {
 			frame = translated(x, frame, l.n.translate)
 		}

@@ -150,17 +150,14 @@ func (a aim) ofRequest(kafka, call string) Round {
 }
 
 func (a aim) requestRefused() Round {
-	call, name := "reset %[1]s | %[3]s %[2]v", faults.AnyError
+	call := "reset %[1]s | %[3]s %[2]v"
 	if a.Node == a.setting.Endpoint {
 		call = "refuse call at %[3]s with 503 %[2]v for 5s"
 	}
-	if slices.Contains(starting, a.Class) { // see brokersRefuse
-		name = "COORDINATOR_LOAD_IN_PROGRESS"
-	}
-	if a.Class != "" && plan.CheckRefusal(a.Class, name) != nil {
+	if a.Class != "" && plan.CheckRefusal(a.Class, faults.AnyError) != nil {
 		return nil
 	}
-	return a.ofRequest("refuse %[4]s at %[3]s with "+name+" %[2]v for 6s", call)
+	return a.ofRequest("refuse %[4]s at %[3]s with any %[2]v for 6s", call)
 }
 
 func (a aim) nodeKilled() Round {
@@ -195,8 +192,6 @@ func (s *Search) followUps(run *observed) (list []followUp) {
 				continue
 			}
 			known[x.Name], known[x.Round.String()] = true, true
-			// As in brokersRefuse, a client library may stop if its coordinator moves while it gets its partitions.
-			x.Advisory = slices.Contains(rebalancing, r.Class) && s.Setting.hitsBrokers(x.Round) && !s.Setting.hitsBrokers(run.Round)
 			span := min(clock.Duration(faults.Schedule(x.Round).End()), clock.Duration(x.Round[len(x.Round)-1].At)+run.Ended)
 			list = append(list, followUp{x, run.Name, r.key(), i, c.weight + r.weight() - int(min(span/costly, 30)) - 4*len(run.Round)})
 		}

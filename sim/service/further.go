@@ -53,7 +53,7 @@ func (s *Search) beginFurther() {
 
 // required returns the rows that every correct service survives.
 func (s *Search) required(seed uint64) []Situation {
-	return xslices.Filter(s.Setting.Situations(s.Map, seed, false), func(x Situation) bool { return !x.Advisory && x.rank < harsh })
+	return xslices.Filter(s.Setting.Situations(s.Map, seed, false), func(x Situation) bool { return !x.Advisory })
 }
 
 // draw gives the runs of Next their shares. Nothing can be aimed before the likely situations have shown reactions.

@@ -23,7 +23,7 @@ func (s *Search) learn(run *observed) {
 		return
 	}
 	news := s.newsOf(run)
-	if run.Advisory || run.rank == harsh || !s.survivable(run.Round) {
+	if run.Advisory || !s.survivable(run.Round) {
 		return
 	}
 	isListed := !run.aimed && !run.Further || run.Likely()

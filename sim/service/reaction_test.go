@@ -123,7 +123,7 @@ func TestAFurtherSearchRepeatsAndHasOnlyWhatCorrectServicesSurvive(t *testing.T)
 				return f.Action == faults.Kill && !s.Setting.isMachine(f.Left[0]) && f.For > 2*clock.Second
 			}
 			isListed := s.Coverage.Of(x) != nil
-			if !ok || x.Advisory || x.rank == harsh || !isListed && xslices.Count(x.Round, isBroker) > 1 && !strings.Contains(x.Name, "again") {
+			if !ok || x.Advisory || !isListed && xslices.Count(x.Round, isBroker) > 1 && !strings.Contains(x.Name, "again") {
 				t.Fatalf("%v, %s: %v", ok, x.Name, x.Round)
 			}
 			run(x)
@@ -138,12 +138,12 @@ func TestAFurtherSearchRepeatsAndHasOnlyWhatCorrectServicesSurvive(t *testing.T)
 	}
 }
 
-func TestAKillOfTheCoordinatorInARebalanceIsAdvisory(t *testing.T) {
+func TestAKillOfTheCoordinatorInARebalanceIsRequired(t *testing.T) {
 	setting, m := shop(AllFaults)
 	run := &observed{Situation{Round: parse(t, "1s stop app-2 for 1s")[0]}, Behaviour{Reactions: []Reaction{act(faults.NamedRequest, "OffsetFetch", "offset-fetch")}}}
 	list := (&Search{Setting: setting, Map: m}).followUps(run)
-	advisory := xslices.Filter(list, func(x followUp) bool { return x.Advisory })
-	if len(list) < 5 || len(advisory) != 1 || !strings.Contains(advisory[0].Round.String(), "kill n1 before request OffsetFetch") {
-		t.Errorf("%v of %d", advisory, len(list))
+	kills := xslices.Filter(list, func(x followUp) bool { return strings.Contains(x.Round.String(), "kill n1 before request OffsetFetch") })
+	if len(list) < 5 || len(kills) != 1 || kills[0].Advisory {
+		t.Errorf("%v of %d", kills, len(list))
 	}
 }

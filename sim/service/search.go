@@ -184,6 +184,6 @@ func (s *Search) Failed(x Situation, headline, story, replay string) {
 	r := s.Coverage.Of(x)
 	r.Faults, r.Result, r.Why = x.Round.String(), Failed, ""
 	if !s.Selection.Requires(x) {
-		r.Why, r.Story, r.Replay = headline, strings.TrimPrefix(story, "\n"), replay
+		r.Advisory, r.Why, r.Story, r.Replay = true, headline, strings.TrimPrefix(story, "\n"), replay
 	}
 }

@@ -55,7 +55,6 @@ const (
 	first rank = iota
 	likely
 	rare
-	harsh // some correct services do not survive it, so only the whole list has it
 )
 
 // Likely reports whether the situation is in the short list.

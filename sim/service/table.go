@@ -11,7 +11,8 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The table of situations. Each function has rows for one service, or for all together. A row stays although a library fails in it.
+// The table of situations. Each function has rows for one service, or for all together. A row stays required although a library
+// fails in it: package known excuses the symptom of that library.
 var (
 	serviceRows = []func(*lister){
 		(*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
@@ -94,7 +95,7 @@ func (l *lister) peersRefuse() {
 			l.outlast(rankIf(status == 503), Refusals, name+" for minutes", fmt.Sprintf("refuse call at %s with %d", p.Name, status), l.of.beyondRetries())
 		}
 		l.require(likely, Refusals, p.Name+" refuses one call and its retries", "0s refuse one-call at %s with 503 for 5s", p.Name)
-		l.require(harsh, PeerFails, p.Name+" never responds to a call", "0s refuse one-call at %s with %s for 2s", p.Name, NoResponse)
+		l.advise(rare, PeerFails, p.Name+" never responds to a call", "0s refuse one-call at %s with %s for 2s", p.Name, NoResponse)
 	}
 }
 
@@ -107,7 +108,7 @@ func (l *lister) brokersRefuse() {
 	for _, class := range l.classes(starting) {
 		l.require(rare, Refusals, "a loading coordinator refuses "+class+" after a restart",
 			"0s refuse %s at rest with COORDINATOR_LOAD_IN_PROGRESS for 20s; 0s stop {A} for 1s", class)
-		l.advise(rare, Refusals, "retriable errors for "+class+" after a restart", "0s refuse %s at rest with any for 20s; 0s stop {A} for 1s", class)
+		l.require(rare, Refusals, "retriable errors for "+class+" after a restart", "0s refuse %s at rest with any for 20s; 0s stop {A} for 1s", class)
 	}
 }
 
@@ -189,9 +190,8 @@ func (l *lister) brokersFail() {
 		l.require(rare, PeerFails, name+" is killed briefly", "0s kill %s for 2s", name)
 		restarts = append(restarts, fmt.Sprintf("%ds stop %s for 1s", 5*k, name))
 	}
-	// The cluster itself does not promise to work without its quorum, and client libraries may hang then.
-	l.advise(likely, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
-	l.require(harsh, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))
+	l.require(likely, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
+	l.advise(rare, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))
 	l.require(likely, Sequences, "a rolling restart of brokers", "%s", strings.Join(restarts[:min(len(restarts), 3)], "; "))
 }
 
@@ -275,7 +275,7 @@ func (l *lister) operations() {
 	switch {
 	case len(l.of.Reads) != 1 || slices.ContainsFunc(l.of.Writes, IsChangelog):
 	case len(l.of.Groups) == 0: // it may be meant for fixed partitions
-		l.require(harsh, Operations, "partitions are added", "0s add-partitions")
+		l.advise(rare, Operations, "partitions are added", "0s add-partitions")
 	case l.of.has(faults.JoinRequest):
 		l.require(likely, Operations, "partitions are added", "0s add-partitions; 5s stop {all} for 1s")
 	}

@@ -147,7 +147,7 @@ func (s testService) run() {
 			s.share(cl, orders)
 			continue
 		}
-		if s.is("commit-first") {
+		if s.is("commit-first") || s.is("hasty-if-watched") && os.Getenv("NODE_OPTIONS") != "" {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}
 		if s.is("reversed") {

@@ -20,7 +20,7 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
 	code, output := tryService(t, flags, "impatient")
-	expect(t, code, output, cli.ExitFail, "not in invoices", "has not repeated with --no-shortcuts")
+	expect(t, code, output, cli.ExitFail, "not in invoices", "FAIL: [^\n]*has not repeated with --no-shortcuts")
 	code, output = tryService(t, flags+",--no-shortcuts", "impatient")
 	expect(t, code, output, cli.ExitPass, "PASS")
 
@@ -30,4 +30,11 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	if code != cli.ExitFail || strings.Contains(output, "shortcuts") {
 		t.Errorf("exit code %d:\n%s", code, output)
 	}
+}
+
+func TestTrySaysThatAFailureNeedsTheAgents(t *testing.T) {
+	needVirtualTime(t)
+	t.Parallel()
+	code, output := tryService(t, "--out,invoices,--no-shortcuts,--faults,brief: 1s kill app-1 after commit for 1s", "hasty-if-watched")
+	expect(t, code, output, cli.ExitFail, "FAIL: [^\n]*has not repeated with --code off")
 }

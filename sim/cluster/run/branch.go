@@ -36,3 +36,6 @@ func Freeze(s *Stage) {
 	s.inj.Quiet()
 	s.run.Freeze()
 }
+
+// OutliveViolations lets a run continue after the violation of a rule, which its result still has. A failed assertion ends it.
+func OutliveViolations(s *Stage) { s.run.o.toEnd = true }

@@ -41,6 +41,8 @@ type Failure struct {
 	Record           Record // its topic is "" if the failure concerns no single record
 
 	Headline string
+	// Caveats say why the service may not be to blame. They stand in the line of the headline.
+	Caveats []string
 	Story
 	Advice Advice
 
@@ -65,7 +67,18 @@ func advise(cause Cause, machine, format string, args ...any) Advice {
 }
 
 // Text returns the headline and the story, as reports print them.
-func (f *Failure) Text() string { return f.Headline + f.Details() }
+func (f *Failure) Text() string { return f.Title() + f.Details() }
+
+// Title returns the headline with its caveats.
+func (f *Failure) Title() string {
+	if len(f.Caveats) == 0 {
+		return f.Headline
+	}
+	return f.Headline + " [" + strings.Join(f.Caveats, "; ") + "]"
+}
+
+// AddCaveat adds to Caveats. Copies of the failure keep theirs.
+func (f *Failure) AddCaveat(text string) { f.Caveats = append(slices.Clip(f.Caveats), text) }
 
 // Should returns the advice as reports print it, or "".
 func (f *Failure) Should() string { return f.Advice.Text + f.Advice.guess }

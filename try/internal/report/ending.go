@@ -22,6 +22,7 @@ type Breach struct {
 	Replica  string          `json:"replica,omitempty"`
 	Record   *BreachRecord   `json:"record,omitempty"`
 	Headline string          `json:"headline"`
+	Caveats  []string        `json:"caveats,omitempty"` // why the service may not be to blame
 	Events   []Event         `json:"events"`
 }
 
@@ -41,7 +42,7 @@ type Event struct {
 }
 
 func breachOf(f *verdict.Failure) *Breach {
-	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Events: []Event{}}
+	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
 	if x := f.Record; x.Topic != "" {
 		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
 	}
@@ -105,7 +106,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 		}
 		details += "\n  after that: " + f.Text() + "\n  --real-time runs programs without this limit"
 	default:
-		r.Broken, r.Headline, details = breachOf(f), f.Headline, f.Details()
+		r.Broken, r.Headline, details = breachOf(f), f.Title(), f.Details()
 		r.Promise, r.Should, suspects = f.Promise, f.Should(), f.Suspect
 		r.InCode = append(findings(r.spec, f), r.InCode...)
 		if x := f.Excerpt; x.Machine != "" {

@@ -72,7 +72,7 @@ func (o *Run) Summary() Summary {
 // Verdict returns that of this run alone.
 func (o *Run) Verdict() Verdict {
 	switch f := o.Failure; {
-	case o.Err != nil || f != nil && len(f.Refusals) > 0:
+	case o.Err != nil || f != nil && f.OfSimulation():
 		return Stuck
 	case f != nil && f.Promise == "" && o.Rounds == 0:
 		return Broken

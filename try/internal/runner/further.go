@@ -47,7 +47,7 @@ func (f *further) next() attempt {
 // learn tells the search and the corpus about a run.
 func (f *further) learn(o *outcome) {
 	switch {
-	case o.Situation == nil || o.Interrupted || o.Rounds == 0:
+	case o.Situation == nil || o.Interrupted || o.Rounds == 0 || o.excused:
 	case o.Failure != nil:
 		f.corpus.keepFailure(o.Kind(), o.Situation.Round)
 	case !o.Failed():
@@ -74,7 +74,7 @@ func (x *search) goOn() {
 				continue
 			}
 			sum.Runs++
-			x.rep.Rounds += o.Rounds
+			x.rep.Rounds += len(o.Schedule)
 			if o.Failed() {
 				x.add(o)
 			} else {

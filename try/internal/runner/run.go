@@ -24,6 +24,7 @@ type outcome struct {
 	missed   string        // see rounds.Injector.Missed
 	took     time.Duration // of real time
 	branched bool          // its rounds have run in a copy
+	excused  bool          // it was required until it failed; see excuse
 	void     error         // the branch was not exact, so nothing else counts
 }
 

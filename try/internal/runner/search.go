@@ -108,11 +108,11 @@ func (t *trial) confirmed(ctx context.Context, a attempt) outcome {
 	}
 	o := t.verified(ctx, a)
 	if !o.Unconfirmed {
-		return o
+		return t.excuse(o)
 	}
 	a.purpose, a.waiting.Haste, a.branch, a.onRound = showing, world.NoHaste, true, nil
 	t.progress(0, "a record seems lost; the run is repeated with longer waits")
-	return t.verified(ctx, a)
+	return t.excuse(t.verified(ctx, a))
 }
 
 // runAll runs attempts side by side, until one ends the search.
@@ -159,6 +159,9 @@ func (x *search) add(o outcome) {
 		if why := o.Unchecked(); why != "" {
 			x.situations.Unchecked(*o.Situation, why)
 		}
+	}
+	if o.excused {
+		x.rep.Rounds -= len(o.Schedule)
 	}
 	if o.warnsOnly() && (o.Failed() || o.Interrupted) {
 		x.rep.AddWarning(&o.Run)

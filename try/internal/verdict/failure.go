@@ -8,6 +8,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
+	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/try/internal/blame"
 	"trial/try/internal/spec"
@@ -25,6 +26,8 @@ type Failure struct {
 	Worked  bool            // the service has had effects, although no promise could be checked
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
 	Refusals []supervisor.Refusal
+	// Known, unless it is nil, is a cause in a library, in Kafka or in Trial.
+	Known *known.Problem
 }
 
 // Finding is a fact about the code of a failure, with what a report needs after the run.
@@ -82,4 +85,15 @@ func OfPromise(p *spec.Promise, f *promise.Failure) *Failure {
 // OfReplica returns a failure that concerns a machine, and no record.
 func OfReplica(f *promise.Failure) *Failure {
 	return &Failure{Failure: *f, Suspect: []string{f.Replica}}
+}
+
+// ExplainBy gives a failure a cause that is no mistake in the code of the service.
+func (f *Failure) ExplainBy(p *known.Problem) {
+	f.Known, f.Facts, f.Advice, f.InCode = p, append(f.Facts, p.Evidence), promise.Advice{}, nil
+	f.AddCaveat(p.Name)
+}
+
+// OfSimulation reports whether the simulation has failed or has refused a call, so that there is no verdict about the service.
+func (f *Failure) OfSimulation() bool {
+	return len(f.Refusals) > 0 || f.Kind == promise.BrokenRule && f.Known != nil
 }

@@ -2,12 +2,8 @@ package world
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"time"
 
-	"trial/checks"
-	"trial/sim/cluster"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
@@ -48,37 +44,16 @@ func (w *World) SumUp() {
 	w.outcome.Output, w.outcome.Limits, w.outcome.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.skippedFaults(!w.Over())
 	if f := w.outcome.Failure; f != nil {
 		f.Refusals = refusalsBefore(f, w.Programs.Refusals())
+		w.recognize(f)
 		w.noteOldClients()
 		w.noteLogins()
 	}
 	w.noteMemory()
 }
 
-// CheckBrokers ends the cluster, and checks its rules. A violation replaces the failure of a promise, which it may have caused.
-func (w *World) CheckBrokers() {
-	w.Enter("the rules of the brokers are checked")
-	res := &w.Recording.Result
-	*res = w.Live.Finish()
-	w.outcome.BrokerLogs, w.outcome.Notes = res.Logs, append(w.outcome.Notes, res.Notes...)
-	if res.Plan.Engine != nil && res.Verdict == cluster.Stuck && w.outcome.Failure == nil { // the service has no verdict then
-		w.outcome.Err = errors.New(res.Note)
-	}
-	w.outcome.Checks = map[string]int64{}
-	for _, e := range res.Evaluations {
-		if e.Evaluated > 0 {
-			w.outcome.Checks[e.Rule] = e.Evaluated
-		}
-	}
-	if v := res.Violations; len(v) > 0 {
-		text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v[0].Rule), v[0].Reason)
-		broken := promise.Failure{Kind: promise.BrokenRule, Promise: "rule " + v[0].Rule, Subject: v[0].Rule, Headline: text}
-		w.outcome.Failure = &verdict.Failure{Failure: broken, At: time.Duration(v[0].At), Round: w.outcome.Rounds}
-	}
-}
-
 // FailsLike reports whether another run has the same kind of failure as this one.
 func (o *Outcome) FailsLike(other *Outcome) bool {
-	return other.Failure != nil && other.Failure.Key() == o.Failure.Key()
+	return other.Failure != nil && other.Failure.Key() == o.Failure.Key() && (other.Failure.Known == nil) == (o.Failure.Known == nil)
 }
 
 // BlamedRound returns the round of a failed run that has most likely caused the failure, from 1; 0 for none.

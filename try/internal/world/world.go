@@ -13,6 +13,7 @@ import (
 	"trial/sim"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/report/recording"
@@ -116,6 +117,9 @@ func (w *World) Open(host Host) (err error) {
 		return err
 	}
 	w.Stage = w.Live.Stage()
+	if rec.Plan.Engine == nil { // see addBrokers
+		run.OutliveViolations(w.Stage)
+	}
 	w.Witness = promise.Watch(w.Stage)
 	w.Injector = rounds.Injector{Stage: w.Stage, Host: host, OnEnd: w.faultEnded}
 	w.Stage.OnFault(w.Injector.Struck)

@@ -1,0 +1,97 @@
+package known
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/internal/wiretap"
+)
+
+// Problem is a known reason for a standstill.
+type Problem struct {
+	Name string // such as "a known bug of librdkafka"
+	// Evidence says what the run shows, and what helps.
+	Evidence string
+}
+
+// row is a problem of the libraries whose names match.
+type row struct {
+	name    string
+	library *regexp.Regexp
+	// symptom returns the evidence, or "" if the replica does not show the problem.
+	symptom func(suspect) string
+	// atFirstLoad says that the first load of a coordinator can cause it, without any fault.
+	atFirstLoad bool
+}
+
+var librdkafka, anyLibrary = regexp.MustCompile(`rdkafka|^confluent-kafka`), regexp.MustCompile(``)
+
+var table = []row{
+	{name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true},
+	{name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.hangsInTransaction},
+	{name: "a known weakness of Kafka", library: anyLibrary, symptom: suspect.missesNewPartition},
+}
+
+func (r row) concerns(u wiretap.Use) bool {
+	return r.library.MatchString(u.Library) || slices.ContainsFunc(u.Clients, r.library.MatchString)
+}
+
+// StopsAtFirstLoad reports whether a client does not recover if it asks a coordinator before that has been loaded.
+func StopsAtFirstLoad(u wiretap.Use) bool {
+	return slices.ContainsFunc(table, func(r row) bool { return r.atFirstLoad && r.concerns(u) })
+}
+
+// fetchInFlight is how long a fetch of the previous assignment may still return records.
+const fetchInFlight = 5 * time.Second
+
+func (s suspect) gaveUpOffsetFetch() string {
+	at, err := s.lastError(kmsg.OffsetFetch)
+	hasRecovered := s.lastEvent(history.GroupOffset) > at || s.lastEvent(history.Positioned, history.Delivered) > at+fetchInFlight
+	if at <= s.Started || !err.Retriable || hasRecovered {
+		return ""
+	}
+	return fmt.Sprintf("%s got %s for an OffsetFetch at %.3fs. librdkafka does not repeat that request, and does not read its partitions "+
+		"(its issue 5586). A service can exit when poll returns this error", s.Name, err.Message, at.Seconds())
+}
+
+// longSilence is longer than the pauses between the retries of a client.
+const longSilence = 15 * time.Second
+
+func (s suspect) hangsInTransaction() string {
+	added, sent := s.use.Latest[kmsg.AddOffsetsToTxn], s.use.Latest[kmsg.TxnOffsetCommit]
+	isOpen := added > max(s.Started, s.use.Latest[kmsg.EndTxn], s.use.Latest[kmsg.InitProducerID])
+	owesOffsets := sent < added
+	if at, err := s.lastError(kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit); at > max(added, sent) {
+		owesOffsets = err.Retriable // the library returns other errors to the service
+	}
+	if !isOpen || !owesOffsets || s.Now < max(added, sent)+longSilence {
+		return ""
+	}
+	return fmt.Sprintf("%s began to add offsets to a transaction at %.3fs, and has stopped before their commit. "+
+		"send_offsets_to_transaction of librdkafka can wait for ever after the loss of a coordinator (its issue 5456). A liveness probe can end that",
+		s.Name, added.Seconds())
+}
+
+func (s suspect) missesNewPartition() string {
+	if !s.use.Static || !s.readsRecord() {
+		return ""
+	}
+	hadOthers := false
+	for e := range s.groupEvents(history.Assigned) {
+		p := s.Tap.Partition(e)
+		if p.Topic == s.Partition.Topic && p.Number >= s.Partition.Number {
+			return ""
+		}
+		hadOthers = hadOthers || p.Topic == s.Partition.Topic && time.Duration(e.At) < s.Started
+	}
+	if !hadOthers {
+		return ""
+	}
+	return fmt.Sprintf("the new partition %s-%d has no owner. %s is a static member (group.instance.id), so its restart has caused no rebalance, "+
+		"and a restarted leader of a group does not see that a partition is new. The next rebalance assigns it", s.Partition.Topic, s.Partition.Number, s.Name)
+}

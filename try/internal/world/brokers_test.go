@@ -1,0 +1,42 @@
+package world
+
+import (
+	"strings"
+	"testing"
+
+	"trial/checks"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
+)
+
+func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
+	after := func(engine *plan.Engine, f *verdict.Failure, cutShort bool) Outcome {
+		var o Outcome
+		o.Failure = f
+		o.addBrokers(&cluster.Result{Plan: cluster.Plan{Engine: engine}, Verdict: cluster.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, cutShort)
+		return o
+	}
+	lost := func() *verdict.Failure { return &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost}} }
+	if o := after(nil, nil, false); o.Failed() || len(o.Notes) != 1 || !strings.Contains(o.Notes[0], faultOfTrial) {
+		t.Errorf("a pass: %+v", o)
+	}
+	if f := after(nil, lost(), false).Failure; f.Kind != promise.Lost || f.OfSimulation() || !strings.Contains(f.Text(), faultOfTrial) {
+		t.Errorf("a loss: %+v", f)
+	}
+	if f := after(nil, nil, true).Failure; !f.OfSimulation() || !strings.Contains(f.Text(), faultOfTrial) {
+		t.Errorf("a broker has crashed: %+v", f)
+	}
+	if f := after(&plan.Engine{}, lost(), false).Failure; f.Kind != promise.BrokenRule || f.OfSimulation() {
+		t.Errorf("another engine: %+v", f)
+	}
+}
+
+func TestAClusterThatEndsEarlyIsNoPass(t *testing.T) {
+	var o Outcome
+	o.addBrokers(&cluster.Result{Verdict: cluster.Stuck, Note: "too many events"}, true)
+	if o.Err == nil {
+		t.Error("the run has passed")
+	}
+}
