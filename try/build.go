@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -50,18 +51,23 @@ func build(ctx context.Context, dir, pkg string, flags ...string) (string, error
 	if err != nil {
 		return "", err
 	}
-	// The tests of another package may be running the program, so it is replaced in one step.
+	// Another trial may be running the program, and sees its times. So go build gets a copy, which it keeps if that is up to date.
 	draft := fmt.Sprint(program, ".", os.Getpid())
 	defer os.Remove(draft)
-	_ = os.Link(program, draft) // go build keeps a program that is up to date
+	old, err := os.ReadFile(program)
+	if err == nil {
+		err = os.WriteFile(draft, old, 0o777)
+	}
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return "", err
+	}
 	_, err = goCommand(ctx, dir, slices.Concat([]string{"build", "-o", draft}, flags, []string{"--", pkg})...)
 	if err != nil {
 		return "", err
 	}
-	old, _ := os.Stat(program)
-	built, _ := os.Stat(draft)
-	if os.SameFile(old, built) {
-		return program, nil
+	built, err := os.ReadFile(draft)
+	if err != nil || bytes.Equal(old, built) {
+		return program, err
 	}
 	return program, os.Rename(draft, program)
 }

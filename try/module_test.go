@@ -34,6 +34,10 @@ func TestIncomplete(t *testing.T) { try.Test(t, billing("brief: 1s kill app-1 be
 func TestWrong(t *testing.T)      { try.Test(t, billing("fire")) }
 func TestNoMain(t *testing.T)     { try.Test(t, try.Trial{Package: "."}) }
 
+func TestLong(t *testing.T) {
+	try.Test(t, try.Trial{Package: "./billing/fixed", In: "orders", Out: "invoices", Flags: []string{"--situations=all"}})
+}
+
 func TestElsewhere(t *testing.T) {
 	t.Chdir(t.TempDir())
 	try.Test(t, try.Trial{Command: "sh", Args: []string{"-c", "echo no database; exit 1"}, In: "a", Out: "b"})
@@ -81,5 +85,7 @@ func TestAnotherModuleTriesItsService(t *testing.T) {
 	expect("go test -run TestValue", 0, "fail lost app app-1 orders true\npass at-least-once.* true")
 	expect("go test -run TestIncomplete", 0, "warning: TestIncomplete is INCOMPLETE")
 	expect("go test -run 'TestWrong|TestNoMain|TestElsewhere'", 1, "no kind of faults.*not one main package.*no database")
+	expect(`ls -l --full-time "$TRIAL_CACHE"/go/* >before && go test -cover -run TestIncomplete && ls -l --full-time "$TRIAL_CACHE"/go/* | diff before -`, 0, "")
+	expect("go test -run TestLong -timeout 15s", 1, "-timeout 30m.*INTERRUPTED")
 	expect("go test -run TestIncomplete . && echo mistake >>billing/main.go && go test -run TestIncomplete .", 1, "^ok.*syntax error")
 }

@@ -176,7 +176,22 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if t.Verify && t.RealTime {
 		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
 	}
-	out, begun := cmd.OutOrStdout(), time.Now()
+	begun := time.Now()
+	t.announce(cmd, why)
+	status := t.showProgress(cmd, rounds)
+	rep, err := t.runTrial(ctx, cmd, debugging, status)
+	if err != nil {
+		return err
+	}
+	if t.confirm.wanted {
+		t.confirmFailure(ctx, cmd, args, rep)
+	}
+	return t.print(cmd, rep, time.Since(begun))
+}
+
+// announce says what will be tried. why is the reason for real time, if the user has not asked for that.
+func (t *tryCommand) announce(cmd *cobra.Command, why error) {
+	out, trial := cmd.OutOrStdout(), t.trial
 	if t.json {
 		out = cmd.ErrOrStderr()
 	}
@@ -188,15 +203,6 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if t.RealTime {
 		fmt.Fprintln(out, "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.")
 	}
-	status := t.showProgress(cmd, rounds)
-	rep, err := t.runTrial(ctx, cmd, debugging, status)
-	if err != nil {
-		return err
-	}
-	if t.confirm.wanted {
-		t.confirmFailure(ctx, cmd, args, rep)
-	}
-	return t.print(cmd, rep, time.Since(begun))
 }
 
 // showProgress begins to report the progress of the trial. The caller ends that.
