@@ -202,3 +202,6 @@ var decoders = map[kmsg.Key]func(t *Tap, c *conn, at time.Duration, req kmsg.Req
 	kmsg.TxnOffsetCommit:        (*Tap).txnOffsetCommit,
 	kmsg.ConsumerGroupHeartbeat: (*Tap).groupHeartbeat,
 }
+
+// Time returns an instant of the simulation as a time of the tap.
+func Time(at clock.Instant) time.Duration { return time.Duration(at) }

@@ -80,9 +80,12 @@ func (g *GroupConsumer) Records() []Record {
 // Poll returns new records. It waits until there are some, for at most the timeout. As in
 // Kafka, a rebalance revokes partitions only during a poll. A consumer that does not poll for
 // max.poll.interval.ms leaves its group until the next poll. Poll needs ManualPoll.
+//
+// A service that polls on although Err has an error crashes with it, as with an exception in Java that nothing catches.
 func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 	c := g.c
 	c.thread.atPoll()
+	broken := g.Err() != nil
 	p := g.startPoll(timeout)
 	err := c.until("", c.cfg.Limit+timeout, func() bool {
 		defer c.own()()
@@ -93,6 +96,9 @@ func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", g.g.Name(), c.cfg.Limit+timeout)
 	}
 	c.judge(err)
+	if broken && g.Err() != nil && c.thread != nil {
+		c.thread.crash(g.Err())
+	}
 	return deliveredRecords(p.Records)
 }
 

@@ -105,6 +105,26 @@ func TestAServiceRestartsWhileAllBrokersAreDown(t *testing.T) {
 	}
 }
 
+// With the consumer protocol, a static member gets UNRELEASED_INSTANCE_ID until the session of its predecessor has ended.
+func TestAFatalErrorOfAConsumerRestartsItsService(t *testing.T) {
+	text := failureOf(t, func(c *Cluster) {
+		c.Service("app", 1, func(p *Process) error {
+			for in := p.GroupConsumer("app", "orders", Earliest, NewProtocol, StaticMember(p.Name())); ; {
+				for _, r := range in.Poll(time.Second) {
+					c.Effects("work").Add(r.Value)
+				}
+			}
+		})
+		c.RunFor(10 * time.Second)
+		c.Fault("kill app-1 for 1s")
+		send(c)
+		c.Effects("work").Once(c.Acked("orders"))
+	})
+	if text != "" {
+		t.Error(text)
+	}
+}
+
 func TestALongStopEndsWithTheFunction(t *testing.T) {
 	text := failureOf(t, func(c *Cluster) { c.Fault("stop n1 for 600s") })
 	if text != "" {

@@ -75,6 +75,9 @@ func (t *thread) exit(err error) {
 	t.host.Crash(clock.Duration(r.backOff.Failed(now - t.began)))
 }
 
+// crash ends the process as if its main function had returned an error. It does not return.
+func (t *thread) crash(err error) { t.outside(func() { t.exit(err) }) }
+
 // Continue implements run.Code.
 func (t *thread) Continue() {
 	c := t.c

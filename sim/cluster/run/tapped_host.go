@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -54,8 +53,6 @@ type tappedConn struct {
 	repeats bool
 }
 
-func (t *tappedHost) now() time.Duration { return time.Duration(t.s.Now()) }
-
 func (t *tappedHost) index(id engine.ConnID) int {
 	return slices.IndexFunc(t.conns, func(c *tappedConn) bool { return c.id == id })
 }
@@ -104,7 +101,7 @@ func (t *tappedHost) before(id engine.ConnID, frame []byte) (moment faults.Reque
 
 func (t *tappedHost) send(id engine.ConnID, b *engine.Buf) {
 	if i := t.index(id); i >= 0 {
-		t.s.run.tap.Sent(t.now(), t.conns[i].number, bytes.Clone(b.B))
+		t.s.run.tap.Sent(wiretap.Time(t.s.Now()), t.conns[i].number, bytes.Clone(b.B))
 	}
 	t.Host.Send(id, b)
 }
@@ -117,7 +114,7 @@ func (t *tappedHost) Close(id engine.ConnID) {
 
 func (t *tappedHost) closed(id engine.ConnID) {
 	if i := t.index(id); i >= 0 {
-		t.s.run.tap.Closed(t.now(), t.conns[i].number)
+		t.s.run.tap.Closed(wiretap.Time(t.s.Now()), t.conns[i].number)
 		t.conns = slices.Delete(t.conns, i, i+1)
 	}
 }
@@ -131,7 +128,7 @@ func (t *tappedHost) ended() {
 // Frame implements engine.ConnHandler. A fault after the response begins before the caller of the client gets the result.
 func (c *tappedConn) Frame(id engine.ConnID, b *engine.Buf) {
 	t := c.t
-	step := t.s.run.tap.Received(t.now(), c.number, bytes.Clone(b.B))
+	step := t.s.run.tap.Received(wiretap.Time(t.s.Now()), c.number, bytes.Clone(b.B))
 	if step != "" && (step != wiretap.Commit || !c.repeats) {
 		t.s.run.Soon(func() { AfterResponse(t.s, t.node.Name, string(step)) })
 	}
