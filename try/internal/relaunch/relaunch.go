@@ -6,7 +6,7 @@
 //   - paths keep their places relative to each other
 //   - no value of the user's variables is in a command line
 //
-// Not here: which engine works (oci), which trials need this, and which files they read (cmd/simrun).
+// Not here: which engine works (oci), which trials need this, and which files they read (try/command).
 package relaunch
 
 import (

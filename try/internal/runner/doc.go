@@ -6,5 +6,5 @@
 //
 // In virtual time the result depends on neither the number of processors nor their load.
 //
-// Not here: the description (spec), the parts of a run (world, load, effect, result), reports (report), flags (cmd/simrun).
+// Not here: the description (spec), the parts of a run (world, load, effect, result), reports (report), flags (try/command).
 package runner
