@@ -19,7 +19,9 @@ type Options struct {
 	Acked bool
 }
 
-// Plan generates a complete plan: everything that a run depends on.
+// Plan generates a complete plan: everything that a run depends on. It has producers and consumers. Most plans also have
+// transactions, and groups of either protocol that process records at least once, at most once or exactly once. Faults hit
+// brokers, links and disks. They also crash, pause and cut consumers, and stall heartbeats for longer than a session.
 func Plan(o Options) *rapid.Generator[cluster.Plan] {
 	if o.For == 0 {
 		o.For = 10 * clock.Second
@@ -46,6 +48,8 @@ func Plan(o Options) *rapid.Generator[cluster.Plan] {
 		s := ScopeOf(&p)
 		s.Most = o.Faults
 		p.Faults = Schedule(s).Draw(t, "schedule")
+		coordinated(t, &p)
+		addClientFaults(t, &p, s)
 		return p
 	})
 }
@@ -72,6 +76,9 @@ func disk() *rapid.Generator[cluster.Disk] {
 	})
 }
 
+// smallestSegment is the least size of a log segment, in bytes.
+const smallestSegment = 4096
+
 // settings chooses Kafka's timeouts: the default, or a shorter one.
 func settings(t *rapid.T, p *cluster.Plan) {
 	set := func(key string, def, lo, hi int64) {
@@ -86,7 +93,7 @@ func settings(t *rapid.T, p *cluster.Plan) {
 	set("broker.heartbeat.interval.ms", 500, 200, 600)
 	set("controller.quorum.election.timeout.ms", 1000, 200, 1500)
 	set("controller.quorum.fetch.timeout.ms", 2000, 1000, 3000)
-	set("internal.segment.bytes", 1<<20, 4096, 65_536)
+	set("internal.segment.bytes", 1<<20, smallestSegment, 65_536)
 	if p.Mode == cluster.Unbounded && rapid.Bool().Draw(t, "unclean elections") {
 		p.Set("unclean.leader.election.enable", "true")
 	}
@@ -106,16 +113,17 @@ func topics(t *rapid.T, p *cluster.Plan) {
 	}
 }
 
+func addClient(t *rapid.T, p *cluster.Plan, role workload.Role) *cluster.Client {
+	c := cluster.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(role)}
+	c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
+	c.RequestMs, c.RetryMs = rapid.IntRange(1000, 15_000).Draw(t, "request.ms"), 100
+	p.Clients = append(p.Clients, c)
+	return &p.Clients[len(p.Clients)-1]
+}
+
 func clients(t *rapid.T, p *cluster.Plan, acked bool) {
-	add := func(role workload.Role) *cluster.Client {
-		c := cluster.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(role)}
-		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
-		c.RequestMs, c.RetryMs = rapid.IntRange(1000, 15_000).Draw(t, "request.ms"), 100
-		p.Clients = append(p.Clients, c)
-		return &p.Clients[len(p.Clients)-1]
-	}
 	for range rapid.IntRange(1, 3).Draw(t, "producers") {
-		c := add(workload.Producer)
+		c := addClient(t, p, workload.Producer)
 		c.Rate, c.RecordBytes = rapid.IntRange(10, 60).Draw(t, "rate"), rapid.IntRange(40, 400).Draw(t, "record.bytes")
 		c.MaxInFlight, c.LingerMs = rapid.IntRange(1, 5).Draw(t, "max.in.flight"), rapid.IntRange(0, 40).Draw(t, "linger.ms")
 		c.DeliveryMs = c.RequestMs + c.LingerMs + rapid.IntRange(0, 40_000).Draw(t, "delivery.ms")
@@ -133,8 +141,8 @@ func clients(t *rapid.T, p *cluster.Plan, acked bool) {
 		}
 	}
 	for range rapid.IntRange(1, 2).Draw(t, "consumers") {
-		c := add(workload.Consumer)
+		c := addClient(t, p, workload.Consumer)
 		c.FetchWaitMs, c.PartitionBytes = rapid.IntRange(50, 500).Draw(t, "fetch.wait.ms"), rapid.IntRange(500, 1<<20).Draw(t, "partition.bytes")
 	}
-	add(workload.Lister).EveryMs = rapid.IntRange(100, 1000).Draw(t, "every.ms")
+	addClient(t, p, workload.Lister).EveryMs = rapid.IntRange(100, 1000).Draw(t, "every.ms")
 }

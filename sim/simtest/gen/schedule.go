@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/client/workload"
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/cluster"
@@ -112,12 +113,51 @@ func Fault(s Scope) *rapid.Generator[faults.Fault] {
 			}
 			line = append(line, w)
 		}
-		at := span(s.From.Ms(), max(s.From, s.Until).Ms()).Draw(t, "at")
-		out, err := faults.ParseFault(at + " " + strings.Join(line, " "))
-		if err != nil {
-			panic("gen: " + err.Error()) // the forms above are always valid
+		return timed(t, s, strings.Join(line, " "))
+	})
+}
+
+// timed chooses the time of a fault.
+func timed(t *rapid.T, s Scope, text string) faults.Fault {
+	at := span(s.From.Ms(), max(s.From, s.Until).Ms()).Draw(t, "at")
+	f, err := faults.ParseFault(at + " " + text)
+	if err != nil {
+		panic("gen: " + err.Error()) // the forms are always valid
+	}
+	return f
+}
+
+// addClientFaults adds faults of consumers, members of groups and transactional producers, as far as the limit of faults allows.
+func addClientFaults(t *rapid.T, p *cluster.Plan, s Scope) {
+	var targets []*rapid.Generator[faults.Fault]
+	for _, role := range []workload.Role{workload.Worker, workload.Consumer, workload.Transactor} { // rapid prefers the first ones
+		for _, c := range p.Clients {
+			if c.Role == role {
+				targets = append(targets, clientFault(s, c))
+			}
 		}
-		return out
+	}
+	if more := rapid.SliceOfN(rapid.OneOf(targets...), 0, s.Most-len(p.Faults)).Draw(t, "faults of clients"); len(more) > 0 {
+		p.Faults = append(p.Faults, more...).Sorted()
+	}
+}
+
+// clientFault generates one fault of a client.
+func clientFault(s Scope, c cluster.Client) *rapid.Generator[faults.Fault] {
+	const stall = "hold heartbeat from L"
+	texts := []string{"cut L | rest", "pause L", "stop L", "kill L"}
+	if c.Role == workload.Worker {
+		texts = slices.Insert(texts, 0, stall)
+	}
+	return rapid.Custom(func(t *rapid.T) faults.Fault {
+		text, within, length := rapid.SampledFrom(texts).Draw(t, "action"), s, span(100, 8000)
+		if text == stall {
+			session := int64(c.GroupSessionMs)
+			longer := session * 5 / 4
+			length = span(longer, 2*session)
+			within.Until -= clock.Ms(longer) // all faults end with the fault phase
+		}
+		return timed(t, within, strings.Replace(text, "L", c.Name, 1)+" for "+length.Draw(t, "for"))
 	})
 }
 
