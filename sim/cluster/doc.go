@@ -1,9 +1,16 @@
-// Package cluster tests the Kafka engine in the simulator. Draw generates a Plan from a seed, Run
-// executes a plan, and Shrink finds a smaller plan that violates the same rule. Hunt runs seeds
-// with a mutant until a checker reports it.
+// Package cluster runs a simulated Kafka cluster with clients, faults and checkers. To test your own code, begin with
+// package simtest, which is built on it.
 //
-// Most names here are defined in the packages below: plan, scenario, world and run. Programs of
-// users import this package, because its names stay compatible.
+// A [Plan] is everything that a run depends on: brokers, configs, topics, clients and faults. [Draw] generates one from
+// a seed, and package simtest/gen with rapid. [Run] executes a plan and returns a [Result], which has the verdict of
+// the checkers and counts acknowledged, lost and duplicated records. [Open] returns a [Stage] instead: a run in which
+// you start clients, inject faults and let time pass.
+//
+// [Shrink] finds a smaller plan that violates the same rule. [Hunt] runs seeds with a mutant until a checker reports
+// it.
+//
+// Most types are aliases, whose comments name their main fields and methods. Import only this package, because its
+// names stay compatible.
 //
 // # Invariants
 //

@@ -39,7 +39,7 @@ type Result struct {
 	AckedOne   int64 // the part of Acked with acks=1
 	SentZero   int64 // records sent with acks=0
 	Delivered  int64 // records that consumers received
-	Lost       int64 // acknowledged records whose loss the configuration allows
+	Lost       int64 // records of Acked and of SentZero that are lost, as the configuration allows
 	Duplicated int64 // duplicates that the configuration allows
 	Faults     int64 // injected faults
 	Blackouts  int64 // power failures of running brokers

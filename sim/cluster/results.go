@@ -1,0 +1,68 @@
+package cluster
+
+import "trial/sim/cluster/run"
+
+// Result is what the checkers have found in a run. It comes from Run or Stage.Finish. Its main methods:
+//
+//	Failed    reports whether the verdict is anything but Pass
+//	Sentence  returns the verdict with its reason, for the message of a test
+//	Rules     returns the codes of the violated rules, such as "L1"
+//	Reached   reports whether a rare situation has occurred (a Probe)
+//
+// Its main fields:
+//
+//	Verdict, Violations  the result in one word, and each violated rule with its time and reason
+//	Plan, Hash           the plan that repeats the run, and the hash of its events
+//	Acked, SentZero      the records acknowledged with acks=1 or all, and those sent with acks=0
+//	Delivered            the records that consumers have received
+//	Lost, Losses         how many records of Acked and of SentZero are lost as the configs allow, and why
+//	Duplicated           the duplicates that the configs allow
+//	Faults, Skipped      the faults that were injected, and those that were not
+//	Handled              what the first group with outputs has lost or processed twice
+//	Outages              how long each partition could not be written or read
+//	Virtual, Events      the length of the run
+//
+// A loss that Kafka allows, as with acks=1, does not fail a run. To forbid it, check Lost, too.
+type Result = run.Result
+
+// Verdict is the result of a run in one word, such as Pass or Failed.
+type Verdict = run.Verdict
+
+// Handled counts the input Records of a group, and those whose output is Lost, is there Twice, or is Late.
+type Handled = run.Handled
+
+// LossLine describes an allowed loss: its Case, a Sentence, and how many records are Lost.
+type LossLine = run.LossLine
+
+// PartitionLoss is an allowed loss of committed records in a Partition of a Topic, with its Case.
+type PartitionLoss = run.PartitionLoss
+
+// Probe is a rare situation, with its Name and the number of Hits in a run.
+type Probe = run.Probe
+
+// Outage has the longest Span in which clients could not Write to a Partition of a Topic, and the longest in which they
+// could not Read.
+type Outage = run.Outage
+
+// Span is the virtual time between From and To, with its Length. It is Open if it had not ended at the end of the run.
+type Span = run.Span
+
+// Availability is the state of a partition during an Outage: its Leader and Replicas, and those that are Running and
+// InSync.
+type Availability = run.Availability
+
+// Recovery is the time between From and To in which a Partition of a Topic had no running leader after a crash.
+type Recovery = run.Recovery
+
+// Restriction describes a Client that brokers have denied with Errors, or have Throttled.
+type Restriction = run.Restriction
+
+// The values of Verdict.
+const (
+	Pass             = run.Pass
+	Failed           = run.Failed           // a rule was violated
+	Stuck            = run.Stuck            // a limit on events was reached, or virtual time did not advance
+	Empty            = run.Empty            // too few records were written to show anything
+	Nondeterministic = run.Nondeterministic // two runs of one plan differed
+	Exhausted        = run.Exhausted        // a checker reached its limit of steps
+)
