@@ -99,7 +99,7 @@ var ruleTable = []RuleInfo{
 		Source:  "KIP-98, KIP-890", Packages: []string{"txns"}},
 
 	{Code: "G1", Name: "contradictory assignment in a group", Area: AreaGroups, Needs: trustedGroups,
-		Promise: "In a generation that is committed to the log, no partition is assigned twice, no `group.instance.id` belongs to two members, and every member has joined. Generations never decrease",
+		Promise: "In a generation that is committed to the log, no partition is assigned twice, no `group.instance.id` belongs to two members, and every member has joined. Generations never decrease. A test's own assignor assigns only partitions that exist, and only to their subscribers",
 		Source:  "`GroupMetadataManager`", Packages: []string{"invariant"}},
 	{Code: "G2", Name: "partition with two owners", Area: AreaGroups, Needs: trustedGroups,
 		Promise: "A partition has one owner in a generation. It gets a new owner only after the old one has revoked it or is no longer a member. In a consumer group, a member that subscribes by name gets only partitions of these topics. In a streams group, an active task has one owner",

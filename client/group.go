@@ -60,6 +60,7 @@ func NewMember(k *Consumer, cfg GroupConfig) (*Member, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
+	cfg.Assignor = cfg.rebalancesAs()
 	base := k.cfg.Config
 	base.Stream += ".group"
 	c, err := NewCluster(k.h, base)
@@ -171,8 +172,10 @@ func (m *Member) find() {
 		}
 		m.coordinator = node
 		m.run()
-		for _, c := range m.commits {
-			m.send(c)
+		for _, c := range slices.Clone(m.commits) { // a commit whose time is over leaves the list
+			if slices.Contains(m.commits, c) {
+				m.send(c)
+			}
 		}
 	})
 }
@@ -259,14 +262,16 @@ func (m *Member) once(then func()) func() {
 }
 
 // fail ends the member permanently.
-func (m *Member) fail(code int16) {
+func (m *Member) fail(code int16) { m.failWith(kafkaError(code)) }
+
+func (m *Member) failWith(err error) {
 	m.lose(func() {})
 	then := m.leaving
 	m.Kill()
 	if then != nil {
 		then()
 	} else if m.cfg.OnError != nil {
-		m.cfg.OnError(kafkaError(code))
+		m.cfg.OnError(err)
 	}
 }
 

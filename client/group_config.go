@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 )
 
-// TopicPartition names a partition.
+// TopicPartition names a partition, with the fields Topic (a string) and Partition (an int32).
 type TopicPartition = assignor.Partition
 
 // GroupOffset is an offset to commit: the offset of the next record to read, with the leader epoch
@@ -54,6 +54,13 @@ type GroupConfig struct {
 	Assignor          Assignor       // partition.assignment.strategy, or group.remote.assignor: range, or uniform for the others
 	OffsetRetention   clock.Duration // in OffsetCommit, as clients before Kafka 2.1 set it; 0: the cluster decides
 
+	// Assign, if not nil, is the program's own assignor, in place of Assignor. It needs the classic protocol, and all members
+	// of the group need it.
+	Assign AssignFunc
+	// Cooperative lets a member with Assign keep its partitions during a rebalance (KIP-429). Assign still returns all
+	// partitions. The group leader holds back those that move, and calls it again when their owners have revoked them.
+	Cooperative bool
+
 	// OnAssigning, if not nil, is called before the group leader of the classic protocol runs its assignor. Heartbeats
 	// continue until the program calls then.
 	OnAssigning func(then func())
@@ -95,6 +102,12 @@ func (c GroupConfig) Validate() error {
 		return errors.New("group.protocol must be classic or consumer")
 	case c.Assignor > Sticky:
 		return errors.New("partition.assignment.strategy must be range, roundrobin, cooperative-sticky or sticky")
+	case c.Assign != nil && c.Protocol != ClassicProtocol:
+		return errors.New("your own assignor (Assign) needs group.protocol=classic: with group.protocol=consumer the brokers assign the partitions")
+	case c.Assign != nil && c.Assignor != Range:
+		return errors.New("set either Assign or Assignor; Cooperative makes Assign cooperative")
+	case c.Assign == nil && c.Cooperative:
+		return errors.New("the field Cooperative is for your own assignor (Assign); Kafka's cooperative Assignor is CooperativeSticky")
 	case c.OnAssigned == nil || c.OnRevoked == nil || c.OnLost == nil:
 		return errors.New("OnAssigned, OnRevoked and OnLost must be set")
 	}

@@ -19,7 +19,7 @@ func (m *classicMember) join() {
 	req.Group, req.MemberID, req.InstanceID, req.ProtocolType = m.cfg.GroupID, m.id, m.instance(), "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(m.cfg.SessionTimeout.Ms()), int32(m.cfg.MaxPollInterval.Ms())
 	p := kmsg.NewJoinGroupRequestProtocol()
-	p.Name, p.Metadata = m.cfg.Assignor.String(), m.subscription()
+	p.Name, p.Metadata = m.cfg.strategy(), m.subscription()
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{p}
 	m.sendToCoordinator(req, max(m.k.cfg.RequestTimeout, m.cfg.MaxPollInterval+5*clock.Second), m.onJoined)
 }
@@ -142,6 +142,11 @@ func (m *classicMember) reportSettled() {
 // assign computes the assignments of all members.
 func (m *classicMember) assign(members []assignor.Member) ([]kmsg.SyncGroupRequestGroupAssignment, int16) {
 	m.bugGRP13(members)
+	if m.cfg.Assign != nil {
+		given, more := m.assignByFunc(members)
+		m.mustRejoin = more
+		return assignments(members, given), codeNone
+	}
 	given, more, err := m.cfg.Assignor.Assign(m.state, members, func(topic string) assignor.Topic {
 		return assignor.Topic{Partitions: m.partitionsOf(topic)}
 	})

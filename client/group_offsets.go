@@ -1,6 +1,7 @@
 package client
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -113,6 +114,9 @@ func (m *Member) begin(given []TopicPartition, offsets []GroupOffset) {
 		switch {
 		case i >= 0:
 			m.k.AssignAfter(p.Topic, p.Partition, offsets[i].Offset, offsets[i].LeaderEpoch)
+		case m.k.cfg.AutoOffsetReset == ResetNone:
+			m.failWith(fmt.Errorf("%s-%d: %w", p.Topic, p.Partition, ErrNoOffset)) // NoOffsetForPartitionException
+			return
 		case m.k.cfg.AutoOffsetReset == ResetLatest:
 			m.k.assign(p.Topic, p.Partition, OffsetLatest, history.WhyPolicy)
 		default:

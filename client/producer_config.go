@@ -33,7 +33,8 @@ type ProducerConfig struct {
 	DeliveryTimeout   clock.Duration // delivery.timeout.ms
 	MaxBlock          clock.Duration // max.block.ms: how long a message waits for the metadata of its topic
 	// Partitioner chooses the partition of messages with AnyPartition. nil is Kafka's default: by
-	// the key, and without a key sticky and by load (KIP-794).
+	// the key, and without a key sticky and by load (KIP-794). A producer of simtest uses the partitions in turn
+	// for messages without a key. PartitionerFunc makes a Partitioner of a function.
 	Partitioner Partitioner
 	// Careful makes an idempotent producer wait for all outstanding responses before batches get new
 	// sequence numbers in a new producer epoch. At most five batches have an unknown outcome at a

@@ -150,6 +150,20 @@ func (p *Panel) AddGroupMember(group int32, settle clock.Duration, mixed bool) {
 	}
 }
 
+// AddOffsetRetention says that a member that is not in the configuration commits offsets with their own retention time.
+func (p *Panel) AddOffsetRetention(group int32, retention clock.Duration) {
+	others, kept := p.cfg.OffsetsKept, max(retention-p.cfg.ClockSkew, 1)
+	p.cfg.OffsetsKept = func(g int32) (least clock.Duration) {
+		if others != nil {
+			least = others(g)
+		}
+		if g == group && (least == 0 || kept < least) {
+			return kept
+		}
+		return least
+	}
+}
+
 // AddTransactions extends the deadlines for a transactional producer that is not in the configuration: by
 // the longest time until the coordinator aborts its transaction.
 func (p *Panel) AddTransactions(longest clock.Duration) {

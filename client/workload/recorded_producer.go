@@ -31,12 +31,15 @@ type recordedSend struct {
 	placed, onPlaced func(*client.Message, int32)
 }
 
-// NewRecordedProducer makes a producer. It replaces cfg.OnAttempt.
+// NewRecordedProducer makes a producer.
 func NewRecordedProducer(h engine.Host, log *history.History, cfg client.ProducerConfig) (*RecordedProducer, error) {
 	p := &RecordedProducer{cfg: cfg, h: h, log: log}
 	cfg.OnAttempt = func(m *client.Message, a client.Attempt) {
 		e := a.Event(m.Tag)
 		p.add(&e)
+		if p.cfg.OnAttempt != nil {
+			p.cfg.OnAttempt(m, a)
+		}
 	}
 	var err error
 	if p.Producer, err = client.NewProducer(h, cfg); err != nil {
@@ -90,6 +93,7 @@ func (p *RecordedProducer) allowAnyPartition(s *recordedSend) {
 	s.invoked = new(history.Event)
 	s.onPlaced = func(m *client.Message, partition int32) {
 		s.placed(m, partition) // it writes the partition into the payload
+		s.invoked.Partition = partition
 		p.begin(s, m, s.invoked)
 	}
 }

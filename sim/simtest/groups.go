@@ -11,8 +11,25 @@ import (
 	"trial/sim/cluster"
 )
 
-// GroupConfig is the configuration of a GroupConsumer, with Kafka's names and the defaults of
-// Java's consumer. Functions such as Earliest change it.
+// GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. Functions such as Earliest
+// change it, and so can your own. Its main fields:
+//
+//	Topics                             the subscribed topics
+//	Protocol                           group.protocol: classic, or client.ConsumerProtocol
+//	InstanceID                         group.instance.id
+//	SessionTimeout, HeartbeatInterval  45 s and 3 s; only for the classic protocol
+//	MaxPollInterval                    max.poll.interval.ms, 5 minutes
+//	AutoCommit, AutoCommitInterval     enable.auto.commit, every 5 s
+//	ManualPoll                         you poll; otherwise the consumer polls all the time
+//	Assignor                           one of Kafka's, such as client.CooperativeSticky
+//	Assign, Cooperative                your own assignor, a client.AssignFunc
+//	OnAssigned, OnRevoked, OnLost      optional; the last two must call their argument "then"
+//	Consumer.AutoOffsetReset           auto.offset.reset, latest
+//	Consumer.ReadCommitted             isolation.level
+//	Consumer.MaxPollRecords            max.poll.records, 500
+//
+// Times are of the type clock.Duration, as in 6 * clock.Second. The other fields are those of client.GroupConfig, and
+// in Consumer those of client.ConsumerConfig.
 type GroupConfig = cluster.GroupConsumerConfig
 
 // Earliest sets auto.offset.reset=earliest: a group without committed offsets starts at the

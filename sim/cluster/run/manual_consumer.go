@@ -31,6 +31,7 @@ type Record struct {
 // Consumer reads the partitions that the caller of a Stage assigns to it. After a restart it starts
 // again at the first position of each assignment.
 type Consumer struct {
+	s        *Stage
 	node     *world.ManualClient
 	cfg      client.ConsumerConfig
 	assigned []assigned
@@ -46,13 +47,13 @@ type assigned struct {
 // Consumer starts a consumer on its own node. The functions in change edit its configuration, which
 // starts with Kafka's defaults.
 func (s *Stage) Consumer(name string, change ...func(*client.ConsumerConfig)) (*Consumer, error) {
-	c := &Consumer{cfg: client.DefaultConsumerConfig(s.run.Workload.Bootstrap...)}
+	c := &Consumer{s: s, cfg: client.DefaultConsumerConfig(s.run.Workload.Bootstrap...)}
 	c.cfg.ClientID, c.cfg.AllowAutoTopicCreation = name, false
-	c.cfg.OnRecord = func(*client.Record) {} // each incarnation has its own callback
+	c.cfg.OnRecord = func(*client.Record) {} // the caller needs none
 	for _, f := range change {
 		f(&c.cfg)
 	}
-	if err := cmp.Or(s.run.LogIn(name, &c.cfg.Config), c.cfg.Validate()); err != nil {
+	if err := cmp.Or(s.run.LogIn(name, &c.cfg.Config), c.cfg.Validate(), s.checkConsumer(c.cfg)); err != nil {
 		return nil, err
 	}
 	h, err := s.newClient(name, workload.Consumer, func() world.ManualProgram { return &consumerProgram{c: c} })
@@ -84,6 +85,14 @@ func (c *Consumer) Assign(topic string, partition int32, from int64) {
 	}
 }
 
+// knownEnd returns the high watermark of a partition, or 0 if it is not known.
+func (c *Consumer) knownEnd(topic string, partition int32) (hw int64) {
+	if leader, ok := c.s.Leader(topic, partition); ok {
+		hw, _, _ = c.s.Ends(leader, topic, partition)
+	}
+	return max(hw, 0)
+}
+
 func (c *Consumer) find(topic string, partition int32) int {
 	return slices.IndexFunc(c.assigned, func(a assigned) bool { return a.topic == topic && a.partition == partition })
 }
@@ -101,19 +110,15 @@ type session struct {
 	partition int32
 	id        int32
 	fetches   history.Fetches
+	beyond    bool // the caller has chosen a position that may be after the end of the log
 }
 
 // Boot starts the client.
 func (l *consumerProgram) Boot(h engine.Host) {
 	l.h, l.c.records = h, nil
 	l.c.node.Started(h)
-	cfg := l.c.cfg
-	own := cfg.OnRecord
-	cfg.OnRecord = func(r *client.Record) {
-		l.onRecord(r)
-		own(asSent(l.c.node.Cluster, r))
-	}
-	cfg.OnPosition, cfg.OnFetch, cfg.OnError = l.onPosition, l.onFetch, l.onError
+	cfg := consumerCallbacks(l.c.node.Cluster, l.c.cfg, l)
+	cfg.OnFetch = bothOnFetch(l.onFetch, cfg.OnFetch)
 	k, err := client.NewConsumer(h, cfg)
 	if err != nil {
 		l.c.node.Exit(h, err)
@@ -147,6 +152,7 @@ func (l *consumerProgram) assign(a assigned) {
 	} else {
 		l.sessions = append(l.sessions, session{topic: a.topic, partition: a.partition, id: id})
 	}
+	l.session(a.topic, a.partition).beyond = a.from > l.c.knownEnd(a.topic, a.partition)
 	l.k.Assign(a.topic, a.partition, a.from)
 }
 
@@ -162,7 +168,9 @@ func (l *consumerProgram) add(e history.Event) { l.c.node.Record(l.h.Now(), e) }
 
 func (l *consumerProgram) onRecord(r *client.Record) {
 	e := delivered(l.c.node.Cluster, r)
-	e.Session, e.Committed = l.session(r.Topic, r.Partition).id, l.c.cfg.ReadCommitted
+	s := l.session(r.Topic, r.Partition)
+	s.beyond = false
+	e.Session, e.Committed = s.id, l.c.cfg.ReadCommitted
 	l.add(e)
 	l.c.records = append(l.c.records, recordOf(l.c.node.Cluster, r, l.h.Now()))
 }
@@ -175,27 +183,17 @@ func delivered(w *world.Cluster, r *client.Record) history.Event {
 	return workload.Observed(history.Delivered, r)
 }
 
-// asSent returns a record as the caller has sent it, without the payload by which checkers identify it. The result
-// aliases r.
-func asSent(w *world.Cluster, r *client.Record) *client.Record {
-	if w.SharesTopics() {
-		return r
-	}
-	plain := *r
-	plain.Value = history.UnwrapPayload(r.Value)
-	if len(r.Headers) > 0 && r.Headers[0].Key == history.Identity {
-		plain.Headers = r.Headers[1:]
-	}
-	return &plain
-}
-
 func recordOf(w *world.Cluster, r *client.Record, at clock.Instant) Record {
-	return Record{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Key: copied(r.Key), Value: copied(asSent(w, r).Value), At: at}
+	return Record{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Key: copied(r.Key), Value: sentValue(w, r.Value), At: at}
 }
 
 func (l *consumerProgram) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {
+	s := l.session(topic, partition)
+	if outOfRange := why == history.WhyReset || why == history.WhyLatest; outOfRange && s.beyond {
+		s.id, s.beyond = l.c.node.Cluster.History.NewSession(), false // within one session, a move back means that records are lost
+	}
 	l.add(history.Event{
-		Kind: history.Positioned, Session: l.session(topic, partition).id, Topic: history.TopicID(id),
+		Kind: history.Positioned, Session: s.id, Topic: history.TopicID(id),
 		Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.c.cfg.ReadCommitted,
 		Lagging: l.k.ResetByFollower(topic, partition),
 	})
@@ -209,7 +207,7 @@ func (l *consumerProgram) onFetch(f *client.Fetch) {
 	}
 }
 
-func (l *consumerProgram) onError(topic string, partition int32, offset int64, err error) {
+func (l *consumerProgram) onFetchError(topic string, partition int32, offset int64, err error) {
 	var damaged *client.CorruptError
 	if !errors.As(err, &damaged) {
 		l.h.Logf(engine.Info, "consumer %s-%d@%d: %v", topic, partition, offset, err)

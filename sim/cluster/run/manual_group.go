@@ -30,6 +30,10 @@ func (c GroupConsumerConfig) Validate() error {
 	if c.AutoCommit && c.AutoCommitInterval <= 0 {
 		return errors.New("auto.commit.interval.ms must be positive")
 	}
+	c.Consumer.OnRecord = func(*client.Record) {} // package client needs these callbacks, but the caller does not
+	c.OnAssigned = func([]client.TopicPartition) {}
+	c.OnRevoked = func([]client.TopicPartition, func()) {}
+	c.OnLost = c.OnRevoked
 	return cmp.Or(c.GroupConfig.Validate(), c.Consumer.Validate())
 }
 
@@ -81,10 +85,11 @@ func (s *Stage) startGroupConsumer(g *GroupConsumer, name string, membership cli
 	for _, f := range change {
 		f(c)
 	}
-	c.Consumer.OnRecord = func(*client.Record) {} // each incarnation has its own callbacks
-	c.OnAssigned = func([]client.TopicPartition) {}
-	c.OnRevoked = func([]client.TopicPartition, func()) {}
-	c.OnLost = c.OnRevoked
+	if g.work == nil {
+		if err := s.checkMember(*c); err != nil {
+			return err
+		}
+	}
 	if err := cmp.Or(s.run.LogIn(name, &c.Consumer.Config), c.Validate()); err != nil {
 		return err
 	}
@@ -97,6 +102,9 @@ func (s *Stage) startGroupConsumer(g *GroupConsumer, name string, membership cli
 	s.groups = append(s.groups, g)
 	s.run.panel.AddClient(c.Consumer.RequestTimeout, c.APITimeout)
 	s.run.panel.AddGroupMember(g.number, g.settleTime(), mixed)
+	if c.OffsetRetention > 0 {
+		s.run.panel.AddOffsetRetention(g.number, c.OffsetRetention)
+	}
 	return nil
 }
 

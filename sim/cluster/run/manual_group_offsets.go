@@ -21,6 +21,7 @@ func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 		l.parts[i].generation = generation
 	}
 	l.recordAssignment(history.Assigned, l.names())
+	tellUser("OnAssigned", l.g.cfg.OnAssigned, slices.Clone(parts))
 }
 
 // recordAssignment records the assignment, revocation or loss of partitions.
@@ -58,6 +59,10 @@ func (l *groupProgram) continueRevocation() {
 		if l.commit(l.uncommitted(), func(error, bool) {}) {
 			return
 		}
+	}
+	l.tellRevocation(r)
+	if r.waits {
+		return
 	}
 	l.gone = nil
 	isGone := func(p client.TopicPartition) bool { return slices.Contains(r.parts, p) }

@@ -42,11 +42,12 @@ func (l *groupProgram) endPoll() {
 	}
 	l.h.StopTimer(&l.pollTimer)
 	if l.gone == nil {
-		for _, r := range l.buffer {
+		n := min(len(l.buffer), l.g.cfg.Consumer.MaxPollRecords) // a new partition can add to a full buffer
+		for _, r := range l.buffer[:n] {
 			l.process(l.find(r.Topic, r.Partition), r)
 			p.Records = append(p.Records, r.Record)
 		}
-		l.buffer = nil
+		l.buffer = l.buffer[n:]
 	}
 	l.pauseIfBusy()
 	p.Done, l.poll = true, nil

@@ -72,6 +72,8 @@ type revocation struct {
 	parts     []client.TopicPartition
 	kind      history.Kind // Revoked or Lost
 	committed bool         // the automatic commit has ended
+	told      bool         // the caller's OnRevoked or OnLost was called
+	waits     bool         // and the caller has not continued yet
 	then      func()
 }
 
@@ -87,9 +89,8 @@ func (l *groupProgram) Boot(h engine.Host) {
 
 func (l *groupProgram) start() {
 	l.starts++
-	cfg := l.g.cfg.Consumer
+	cfg := consumerCallbacks(l.g.node.Cluster, l.g.cfg.Consumer, l)
 	cfg.Stream += strconv.Itoa(l.starts)
-	cfg.OnRecord, cfg.OnPosition, cfg.OnError = l.onRecord, l.onPosition, l.onFetchError
 	k, err := client.NewConsumer(l.h, cfg)
 	if err != nil {
 		l.g.node.Exit(l.h, err)
@@ -108,11 +109,7 @@ func (l *groupProgram) join() {
 			return
 		}
 	}
-	cfg := l.g.cfg.GroupConfig
-	cfg.OnAssigned, cfg.OnError = l.onAssigned, l.onGroupError
-	cfg.OnRevoked = func(parts []client.TopicPartition, then func()) { l.giveBack(parts, history.Revoked, then) }
-	cfg.OnLost = func(parts []client.TopicPartition, then func()) { l.giveBack(parts, history.Lost, then) }
-	m, err := client.NewMember(l.k, cfg)
+	m, err := client.NewMember(l.k, l.memberCallbacks())
 	if err != nil {
 		l.g.node.Exit(l.h, err)
 		return
@@ -249,12 +246,16 @@ func (l *groupProgram) onGroupError(err error) {
 	l.recordAssignment(history.Lost, l.names())
 	l.parts, l.buffer, l.gone, l.commits, l.m = nil, nil, nil, 0, nil
 	l.endAll(err)
+	tellUser("OnError", l.g.cfg.OnError, err)
 }
 
 func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int32, offset int64, why string) {
 	p := l.find(topic, partition)
 	if p == nil {
 		return
+	}
+	if p.id != id && p.id != (client.TopicID{}) {
+		l.replaceTopic(p, id)
 	}
 	l.buffer = slices.DeleteFunc(l.buffer, func(r polledRecord) bool {
 		return r.Topic == topic && r.Partition == partition && r.Offset >= offset
@@ -272,6 +273,16 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 		Kind: history.Positioned, Session: p.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.g.cfg.Consumer.ReadCommitted,
 		Lagging: l.k.ResetByFollower(topic, partition),
 	})
+}
+
+// replaceTopic records that a topic was deleted and created again. The member keeps its assignment, which has names and
+// no ids, but for the checkers this is another partition.
+func (l *groupProgram) replaceTopic(p *groupPart, id client.TopicID) {
+	one := []client.TopicPartition{p.TopicPartition}
+	l.recordAssignment(history.Lost, one)
+	l.buffer = slices.DeleteFunc(l.buffer, func(r polledRecord) bool { return r.Topic == p.Topic && r.Partition == p.Partition })
+	p.id, p.session, p.first, p.committed = id, l.g.node.Cluster.History.NewSession(), -1, -1
+	l.recordAssignment(history.Assigned, one)
 }
 
 func (l *groupProgram) onRecord(r *client.Record) {

@@ -49,3 +49,20 @@ func TestInvalidCallsOfGroupsAndTransactions(t *testing.T) {
 		}
 	}
 }
+
+// The time of a commit can be over when the member finds its coordinator again, while later commits wait, too.
+func TestCommitsThatExpireWithoutACoordinator(t *testing.T) {
+	s := stage(t, smallPlan(t))
+	g, err := s.GroupConsumer("k", "g", []string{"orders"}, func(c *GroupConsumerConfig) { c.APITimeout = clock.Second })
+	ok(t, err)
+	ok(t, s.RunFor(5*clock.Second))
+	ok(t, s.Fault("kill n1 for 3s"))
+	var last *Asked
+	for range 200 {
+		last = g.Commit()
+		ok(t, s.RunFor(100*clock.Millisecond))
+	}
+	if !last.OK() {
+		t.Errorf("the last commit: %v", last.Err)
+	}
+}

@@ -3,8 +3,6 @@ package run
 import (
 	"strconv"
 
-	"trial/checks/history"
-	"trial/client"
 	"trial/sim/cluster/plan"
 )
 
@@ -100,22 +98,4 @@ func (l *txnProgram) sendLoad() {
 	if _, err := t.Send(d.Topic, -1, key, value); err == nil && (d.over() || len(t.txn.records) >= d.PerTxn) {
 		_, _ = t.End(true)
 	}
-}
-
-// sendAnywhere sends a record whose partition the producer's partitioner chooses.
-func (l *producerProgram) sendAnywhere(m *Sent, t client.Topic) {
-	l.counter++
-	m.Record = history.MakeID(l.instance, l.counter)
-	msg := &client.Message{Topic: m.Topic, Partition: client.AnyPartition, Key: m.Key, TimestampMs: l.h.WallMs()}
-	fill := func(msg *client.Message, partition int32) {
-		msg.Value = history.WrapPayload(msg.Value[:0], m.Record, history.TopicID(t.ID), partition, m.Value)
-	}
-	fill(msg, 0)
-	msg.Placed = func(msg *client.Message, partition int32) {
-		m.Partition = partition
-		fill(msg, partition)
-	}
-	l.handed[m] = true
-	msg.Done = func(_ *client.Message, r client.Result) { l.done(m, r) }
-	l.c.Send(msg, history.Event{Txn: m.txn})
 }

@@ -59,7 +59,7 @@ type Producer struct {
 	open    int
 	acks    int
 	load    *load // nil: only the caller sends
-	own     bool  // its partitioner chooses the partitions of records without one
+	own     bool  // an action has started it, so Kafka's built-in partitioner places its records
 }
 
 // Producer starts a producer on its own node. The functions in change edit its configuration, which
@@ -85,6 +85,14 @@ func (s *Stage) startProducer(p *Producer, name string, role workload.Role, prog
 	if role == workload.Producer && p.cfg.TransactionalID != "" {
 		return errors.New("a producer with a transactional.id is started by TransactionalProducer")
 	}
+	if role == workload.Transactor && p.cfg.TransactionalID == "" {
+		return errors.New("transactional.id is empty")
+	}
+	if !p.own {
+		if err := s.checkProducer(p.cfg); err != nil {
+			return err
+		}
+	}
 	h, err := s.newClient(name, role, program)
 	if err != nil {
 		return err
@@ -107,7 +115,8 @@ func (p *Producer) Open() int { return p.open }
 func (p *Producer) Acked() int { return p.acks }
 
 // Send sends a record. The returned value gets the result while virtual time passes. With partition
-// -1 the key determines the partition. Records without a key go to all partitions in turn.
+// -1 the Partitioner of the configuration chooses. Without one the key determines the partition, and records without a
+// key go to all partitions in turn.
 func (p *Producer) Send(topic string, partition int32, key, value []byte) *Sent {
 	return p.SendWithHeaders(topic, partition, key, value, nil)
 }
@@ -188,7 +197,7 @@ func (l *producerProgram) Boot(h engine.Host) {
 func (l *producerProgram) start(cfg client.ProducerConfig) {
 	run := l.p.node.Cluster.Workload
 	l.handed, l.instance, l.counter = map[*Sent]bool{}, run.Instance(), 0
-	c, err := workload.NewRecordedProducer(l.h, run.History, cfg)
+	c, err := workload.NewRecordedProducer(l.h, run.History, producerCallbacks(l.p.node.Cluster, cfg))
 	if err != nil {
 		l.p.node.Exit(l.h, err)
 		return
@@ -241,11 +250,12 @@ func (l *producerProgram) sendWaiting() {
 }
 
 func (l *producerProgram) send(m *Sent, t client.Topic) {
+	shared := l.p.node.Cluster.SharesTopics()
+	builtIn := m.Partition < 0 && l.p.own && !shared
 	switch {
 	case m.Partition >= 0:
-	case l.p.own && !l.p.node.Cluster.SharesTopics():
-		l.sendAnywhere(m, t)
-		return
+	case builtIn || l.p.cfg.Partitioner != nil:
+		m.Partition = client.AnyPartition
 	case m.Key != nil:
 		m.Partition = client.KeyPartition(m.Key, t.Partitions)
 	default:
@@ -256,13 +266,25 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 	m.Record = history.MakeID(l.instance, l.counter)
 	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, TimestampMs: l.h.WallMs() + m.skew.Ms()}
 	e := history.Event{Txn: m.txn}
-	if l.p.node.Cluster.SharesTopics() {
+	if shared {
 		msg.Value, msg.Headers = m.Value, m.Headers
 		e.Record, e.Topic, e.Partition = m.Record, history.TopicID(t.ID), m.Partition
-	} else if payload := history.WrapPayload(nil, m.Record, history.TopicID(t.ID), m.Partition, m.Value); m.Key != nil && m.Value == nil {
-		msg.Headers = []client.Header{{Key: history.Identity, Value: payload}}
-	} else {
-		msg.Value = payload
+	}
+	place := func(msg *client.Message, partition int32) {
+		m.Partition = partition
+		if shared {
+			return
+		}
+		payload := history.WrapPayload(nil, m.Record, history.TopicID(t.ID), partition, m.Value)
+		if tombstone := m.Key != nil && m.Value == nil; tombstone && !builtIn {
+			msg.Headers = []client.Header{{Key: history.Identity, Value: payload}}
+		} else {
+			msg.Value = payload
+		}
+	}
+	place(msg, m.Partition) // the client needs the size before it chooses a partition
+	if m.Partition == client.AnyPartition {
+		msg.Placed = place
 	}
 	l.handed[m] = true
 	msg.Done = func(_ *client.Message, r client.Result) { l.done(m, r) }

@@ -55,6 +55,9 @@ func (s *Stage) ShareConsumer(name, group string, topics []string, change ...fun
 	for _, f := range change {
 		f(&c.cfg)
 	}
+	if err := s.checkShareConsumer(c.cfg); err != nil {
+		return nil, err
+	}
 	if err := s.startShareConsumer(c, name); err != nil {
 		return nil, err
 	}

@@ -31,9 +31,7 @@ func (l *shareProgram) Boot(h engine.Host) {
 	c := l.c
 	l.h, l.first, l.workTimer.Fire = h, len(c.records), l.handle
 	c.node.Started(h)
-	cfg := c.cfg.ShareConfig
-	cfg.OnError = l.onError
-	k, err := client.NewShareConsumer(h, cfg)
+	k, err := client.NewShareConsumer(h, shareCallbacks(c.node.Cluster, c.cfg.ShareConfig, l.onError))
 	if err != nil {
 		c.node.Exit(h, err)
 		return
@@ -194,7 +192,7 @@ func (l *shareProgram) next() {
 func (l *shareProgram) handle() {
 	r, how := l.todo[0], client.Accept
 	if l.todo = l.todo[1:]; l.c.cfg.Handle != nil {
-		how = l.c.cfg.Handle(r)
+		callUser("Handle", func() { how = l.c.cfg.Handle(r) })
 	}
 	if r.At = l.c.s.Now(); how == client.Accept {
 		l.c.worked = append(l.c.worked, r.Record)

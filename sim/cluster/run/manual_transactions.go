@@ -47,9 +47,6 @@ func (s *Stage) TransactionalProducer(name, transactionalID string, change ...fu
 }
 
 func (s *Stage) startTransactional(t *TransactionalProducer, name, transactionalID string, change []func(*client.ProducerConfig)) error {
-	if transactionalID == "" {
-		return errors.New("transactional.id is empty")
-	}
 	t.s, t.committed = s, map[int64]clock.Instant{}
 	set := func(c *client.ProducerConfig) { c.TransactionalID = transactionalID }
 	program := func() world.ManualProgram { return &txnProgram{producerProgram: producerProgram{p: &t.p}, t: t} }

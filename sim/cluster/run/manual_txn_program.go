@@ -215,6 +215,11 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		l.h.SetTimer(&l.endTimer, l.h.Now().Add(retryEvery))
 		return
 	}
+	for _, m := range x.records {
+		if errors.Is(m.Err, client.ErrRecordTooLarge) || errors.Is(m.Err, client.ErrBufferFull) {
+			x.fail(m.Err) // the client has not accepted it, and would commit the rest (KafkaProducer.doSend)
+		}
+	}
 	defer func() {
 		if l.endSent != a {
 			next()

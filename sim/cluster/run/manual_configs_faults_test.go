@@ -1,0 +1,48 @@
+package run
+
+import (
+	"fmt"
+	"testing"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/internal/testkit/tier"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+)
+
+// extremeRows are legal values that take much longer than the defaults, or no time.
+var extremeRows = []fieldRow{
+	{field: "RetryBackoff", value: 2 * clock.Minute, with: fields{"RetryBackoffMax": 2 * clock.Minute}},
+	{field: "ReconnectBackoff", value: 5 * clock.Minute, with: fields{"ReconnectBackoffMax": 5 * clock.Minute}},
+	{field: "RequestTimeout", value: 600 * clock.Millisecond},
+	{field: "ConnectionSetupTimeout", value: 10 * clock.Minute},
+	{field: "MetadataMaxAge", value: 24 * clock.Hour},
+}
+
+// No combination of accepted values makes the checkers report a correct cluster.
+func TestFieldsRaiseNoFalseAlarmUnderFaults(t *testing.T) {
+	for seed := range uint64(tier.Runs(t, 5, 10, 500)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			p, err := scenario.Draw(seed, scenario.Options{Brokers: 3, Mode: plan.Budget, For: 20 * clock.Second, NoClients: true,
+				Topics: []plan.Topic{{Name: "orders", Partitions: 2, Replicas: 3}, {Name: "bills", Partitions: 1, Replicas: 3}}})
+			ok(t, err)
+			p.ServeShareGroups()
+			p.Set("offsets.topic.num.partitions", "1")
+			p.Set("transaction.state.log.num.partitions", "1")
+			kind, draw := clientKinds[int(seed)%len(clientKinds)], engine.NewStream(seed, "fields")
+			meets := []string{"", cutOff, "kill subject for 2s", "pause subject for 10s", "stop subject for 1s"}
+			for refused := true; refused; refused = err != nil {
+				var set []fields
+				for _, rows := range [][]fieldRow{kind.rows, extremeRows} {
+					for _, row := range rows {
+						if row.refused == "" && draw.Chance(1, 8) {
+							set = append(set, row.with, fields{row.field: row.value})
+						}
+					}
+				}
+				_, err = runWithFields(t, p.Clone(), kind, meets[draw.Pick(len(meets))], set...)
+			}
+		})
+	}
+}
