@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,6 +61,25 @@ func TestAWrongAssignorIsBlamed(t *testing.T) {
 			c.GroupConsumer("b", "g", "orders", own)
 			c.RunFor(time.Minute)
 		})
+	}
+}
+
+func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
+	twice := Assignor(func(m []client.Subscriber, p []client.TopicPartition) partitionsByMember {
+		return assignEvenly(m, append(p, p...))
+	})
+	r, a, _ := try(t, Config{Topics: orders}, func(c *Cluster) error {
+		c.Service("billing", 2, func(p *Process) error {
+			in := p.GroupConsumer("g", "orders", twice)
+			for {
+				in.Poll(time.Second)
+			}
+		})
+		c.RunFor(time.Minute)
+		return nil
+	})
+	if o := r.runWith(a, nil, artifacts{Story: true}, ""); !strings.Contains(o.story, "right: The assignor should") {
+		t.Errorf("%v\n%s", o.fails, o.story)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
+	"trial/sim/cluster/world"
 	"trial/sim/report/recording"
 )
 
@@ -79,6 +80,11 @@ func Violation(r *recording.Recording, v checks.Violation) Story {
 
 // account finds the wrong act and what led to it.
 func (t *teller) account() {
+	// A rule of groups blames the node of a test's client only for the result of its own assignor.
+	if ruleInfo(t.v.Rule).Area == checks.AreaGroups && t.v.Node >= int32(world.FirstSpareID) {
+		t.should = "The assignor should have given each partition to exactly one member that subscribes to its topic."
+		return
+	}
 	for _, key := range []string{t.v.Rule + "/" + t.v.Fact, t.v.Rule} {
 		if tell := accounts[key]; tell != nil && (t.trigger != nil || key == t.v.Rule) {
 			tell(t)
