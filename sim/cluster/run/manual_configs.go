@@ -8,8 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client"
-	"trial/internal/mutant"
-	"trial/internal/record/codec"
 )
 
 // The checks of this file refuse values that are valid for package client, but would have no effect on a Stage, or would
@@ -38,19 +36,19 @@ func (s *Stage) checkClient(c client.Config) error {
 }
 
 func (s *Stage) checkMutant(id string) error {
-	if id == "" || id == s.run.Plan.Mutant || mutant.Enabled && mutant.Known(id) {
+	if id == "" || id == s.run.Plan.Mutant {
 		return nil
 	}
-	return fmt.Errorf("the Mutant %q must be the id of one of Trial's mutants, in a test that is built with -tags mutants", id)
+	return fmt.Errorf("the Mutant %q must be that of the whole run: set Mutant in simtest.Config or in the plan", id)
 }
 
 // compressionLevels are the ranges of Kafka's compression.*.level.
-var compressionLevels = map[client.Codec]struct{ min, max int }{codec.Gzip: {1, 9}, codec.LZ4: {1, 17}, codec.Zstd: {-1 << 17, 22}}
+var compressionLevels = map[string]struct{ min, max int }{"gzip": {1, 9}, "lz4": {1, 17}, "zstd": {-1 << 17, 22}}
 
 func checkCompression(c client.Codec, level int) error {
-	levels, hasLevels := compressionLevels[c]
+	levels, hasLevels := compressionLevels[c.String()]
 	switch {
-	case level == codec.DefaultLevel, c == codec.Gzip && level == -1: // Kafka's name for the default of gzip
+	case level == 0, c.String() == "gzip" && level == -1: // the default, and Kafka's number for that of gzip
 	case !hasLevels:
 		return errors.New("CompressionLevel needs the Compression gzip, lz4 or zstd")
 	case level < levels.min || level > levels.max:

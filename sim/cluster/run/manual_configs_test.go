@@ -82,7 +82,7 @@ var sendRows = []fieldRow{
 	{field: "FirstBatchAlone", value: true, with: fields{"BatchSize": 0}},
 	{field: "OnAttempt", shows: `OnAttempt "v0`},
 	{field: "OnSpace", with: fields{"BufferMemory": 1000}},
-	{field: "Mutant", value: "none", refused: "-tags mutants"},
+	{field: "Mutant", value: "none", refused: "in the plan"},
 }
 
 var producerRows = []fieldRow{
@@ -124,7 +124,7 @@ var readRows = []fieldRow{
 	{field: "OnPosition"},
 	{field: "OnFetch"},
 	{field: "ReuseFetches", value: true, with: fields{"OnFetch": nil}},
-	{field: "Mutant", value: "none", refused: "-tags mutants"},
+	{field: "Mutant", value: "none", refused: "in the plan"},
 }
 
 var consumerRows = []fieldRow{
@@ -178,7 +178,7 @@ func release(ShareRecord) client.Acknowledgement { return client.Release }
 
 var shareRows = []fieldRow{
 	{field: "Explicit", value: true, with: fields{"Handle": release}},
-	{field: "APITimeout", value: clock.Second, with: byHand, meets: "slowdisk n1 by 6s for 30s"},
+	{field: "APITimeout", value: clock.Second, with: fields{"ManualPoll": true, "RequestTimeout": 5 * clock.Minute}, meets: "slowdisk n1 by 6s for 60s"},
 	{field: "RecordLimit", value: true},
 	{field: "MaxPollRecords", value: 1, with: fields{"ManualPoll": true, "RecordLimit": true}, shows: "polled 1\n"},
 	{field: "OnAcknowledged", shows: `OnAcknowledged "v`},

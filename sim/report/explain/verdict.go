@@ -8,7 +8,6 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
-	"trial/sim/cluster/world"
 	"trial/sim/report/recording"
 )
 
@@ -81,7 +80,7 @@ func Violation(r *recording.Recording, v checks.Violation) Story {
 // account finds the wrong act and what led to it.
 func (t *teller) account() {
 	// A rule of groups blames the node of a test's client only for the result of its own assignor.
-	if ruleInfo(t.v.Rule).Area == checks.AreaGroups && t.v.Node >= int32(world.FirstSpareID) {
+	if ruleInfo(t.v.Rule).Area == checks.AreaGroups && t.isClient(t.v.Node) {
 		t.should = "The assignor should have given each partition to exactly one member that subscribes to its topic."
 		return
 	}
