@@ -20,7 +20,7 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
 	code, output := tryService(t, flags, "impatient")
-	expect(t, code, output, cli.ExitFail, "not in invoices", "FAIL: [^\n]*has not repeated with --no-shortcuts")
+	expect(t, code, output, cli.ExitFail, "FAIL: [^\n]*not in invoices[^\n]*has not repeated with --no-shortcuts")
 	code, output = tryService(t, flags+",--no-shortcuts", "impatient")
 	expect(t, code, output, cli.ExitPass, "PASS")
 

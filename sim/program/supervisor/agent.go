@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"trial/internal/xslices"
 )
 
 // flagsDescriptor is for agents that cannot tell an address: pwrite(flagsDescriptor, flags, n, table) is AgentCall.SetFlags.
@@ -187,10 +185,10 @@ func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
 		return env
 	}
 	pointers := t.loadPointers(env)
-	given := xslices.Map(pointers, t.readString)
+	given := t.stringsAt(pointers)
 	var arguments []string
 	if args != 0 {
-		arguments = xslices.Map(t.loadPointers(args), t.readString)
+		arguments = t.stringsAt(t.loadPointers(args))
 	}
 	wanted := t.p.m.environmentOf(f, arguments, given, t.p.prefixes)
 	if t.faulted || len(wanted) > mostVariables || slices.Equal(given, wanted) {
@@ -204,6 +202,13 @@ func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
 		}
 	}
 	return t.s.shared.scratch(words(append(pointers, 0)...))
+}
+
+func (t *thread) stringsAt(pointers []uint64) (texts []string) {
+	for _, at := range pointers {
+		texts = append(texts, t.readString(at))
+	}
+	return texts
 }
 
 // HasThread reports whether a thread with an id of AgentCall.Thread still runs.
