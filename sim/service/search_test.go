@@ -85,3 +85,13 @@ func TestRandomRoundsRefuseCallsOnlyWithAnEndpoint(t *testing.T) {
 		}
 	}
 }
+
+func TestASituationWithoutACheckedPromiseHasNotPassed(t *testing.T) {
+	s, x := &Search{Map: &Map{}}, Situation{Family: Ends, Name: "kill"}
+	s.admit([]Situation{x})
+	s.Passed(x, "", nil)
+	s.Unchecked(x, "suspended")
+	if text := s.Coverage.Text(s.Map, nil); !strings.Contains(text, "0 of 1 situations occurred and passed (replica-ends 0 of 1); in 1 no promise") {
+		t.Error(text)
+	}
+}

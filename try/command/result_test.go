@@ -135,3 +135,37 @@ func TestTryRefusesWrongPromisesAboutResults(t *testing.T) {
 	code, output := tryFile(t, resultFile("", ownKeys, ""), nil, "--real-time")
 	expect(t, code, output, cli.ExitUsage, "same-result needs virtual time")
 }
+
+// numbering reports each order with a number from a sequence, which has a gap after a restart. Then the field in its argument is wrong, too.
+const numbering = `import http.server, itertools, json, os, sys, urllib.request
+restarted = os.path.exists("state/started")
+open("state/started", "w").close()
+serial = itertools.count(1001 if restarted else 1)
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        row = {"of": order["id"], "id": next(serial), "order_id": order["n"], "shard_id": order["n"] % 3, "attempts": 1}
+        row[sys.argv[1]] += restarted
+        urllib.request.urlopen(os.environ["ENDPOINT_URL"] + "/rows", json.dumps(row).encode()).read()
+        self.send_response(204)
+        self.end_headers()
+http.server.HTTPServer(("", 8080), Handler).serve_forever()
+`
+
+func TestSameResultTellsASequenceFromOtherIDs(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Full, "it runs many programs")
+	for field, c := range map[string]struct {
+		code int
+		want string
+	}{
+		"id":       {cli.ExitPass, "PASS: same-result\n.*generated ids in id\n"},
+		"order_id": {cli.ExitFail, "FAIL: same-result.*has order_id"},
+		"shard_id": {cli.ExitFail, "FAIL: same-result.*has shard_id"},
+		"attempts": {cli.ExitPass, "INCOMPLETE: /rows.attempts differs under faults"},
+	} {
+		file := "services: {app: {command: python3 app.py " + field + ", port: 8080, replicas: 1, volumes: [state]}}\nload: {service: app, request: POST /orders}"
+		code, output := tryFile(t, file, map[string]string{"app.py": numbering}, "--faults", "brief: 1.3s kill app-1 for 1s")
+		expect(t, code, output, c.code, c.want)
+	}
+}

@@ -20,7 +20,7 @@ func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
 	}
 	found := blame.Finding{Text: "it came from", Places: []blame.Place{{CodeFrame: program.CodeFrame{Path: file, Line: 3, Function: "f"}, Role: blame.Commit}}}
 	f := &verdict.Failure{InCode: []verdict.Finding{{Finding: found, Service: "app"}}}
-	r.Failure, r.InCode = "lost\nits story", findings(r.spec, f)
+	r.Headline, r.InCode = "lost", findings(r.spec, f)
 	const want = "::error file=a%2Cb.py,line=3,title=Trial%3A commit::lost%0A  code: it came from%0A    a,b.py:3 in f: commit(100%25)"
 	if got := r.Annotations(); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 || strings.Contains(got, "\x1b") {
 		t.Errorf("%q", got)

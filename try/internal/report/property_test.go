@@ -1,0 +1,193 @@
+package report
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"trial/clock"
+	"trial/sim/cluster"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/checker"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+// truth is what the generator has done to one promise, in the rounds that have passed.
+type truth struct{ checked, suspended, unreadable, records int }
+
+// generator makes the observations of runs, and has the checkers judge them.
+type generator struct {
+	*rapid.T
+	witness *promise.Witness
+	spec    *spec.Spec
+	truths  []truth
+	passed  int
+	// Of the latest run: the times of its events in ms, the record that has broken a promise, and whether any promise was checked.
+	times   []int64
+	victim  string
+	checked bool
+}
+
+func (g *generator) oneIn(n int, what string) bool { return rapid.IntRange(1, n).Draw(g.T, what) == n }
+
+// run generates the k-th run. Its times are those of no other run.
+func (g *generator) run(k int) Run {
+	o := Run{Seed: uint64(k), Situation: &service.Situation{Family: service.Ends, Name: fmt.Sprint("situation ", k)}}
+	seen := checker.Run{Spec: g.spec, Now: time.Duration(k+1) * time.Hour, Begins: []time.Duration{0}, LastRoundWith: map[string]int{},
+		Witness: g.witness, Surroundings: promise.Check{Sent: func() promise.Records { return nil }}}
+	flow := checker.Flow{Exempt: map[string]bool{}}
+	g.times, g.checked = nil, false
+	for n := rapid.IntRange(1, 3).Draw(g.T, "rounds"); n > 0 && g.victim == ""; n-- {
+		o.Rounds++
+		o.Schedule = append(o.Schedule, g.spec.Schedule[0])
+		o.Add(g.round(&seen, &flow))
+		if g.victim == "" {
+			o.Passed++
+			g.passed++
+		}
+	}
+	return o
+}
+
+// round adds records and effects. The first promise is at-least-once, and the second at-most-once unless crashes.
+func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v verdict.Ruling) {
+	tick := func() time.Duration {
+		seen.Now += time.Second
+		g.times = append(g.times, seen.Now.Milliseconds())
+		return seen.Now
+	}
+	seen.Begins = append(seen.Begins, tick())
+	crashed, count := g.oneIn(5, "crash"), rapid.IntRange(0, 3).Draw(g.T, "records")
+	nameless := count == 1 && !slices.ContainsFunc(flow.Effects, func(x promise.Effect) bool { return x.ID == "" }) && g.oneIn(5, "no id")
+	for range count {
+		id, effects := fmt.Sprint("rec-", len(flow.Records)), 1
+		if nameless {
+			id = ""
+		} else if g.victim == "" && g.oneIn(12, "mistake") {
+			effects = rapid.SampledFrom([]int{0, 2}).Draw(g.T, "effects")
+		}
+		if effects == 0 || effects == 2 && !crashed {
+			g.victim = id
+		}
+		flow.Records = append(flow.Records, promise.Request{Number: len(flow.Records) + 1, To: "app-1", Key: id, Sent: tick(), Answered: tick(), Status: 200}.Record()).By(promise.Key)
+		for range effects {
+			flow.Effects = append(flow.Effects, promise.Effect{ID: id, At: tick(), Machine: "app-1"})
+		}
+		flow.Exempt[id] = crashed
+	}
+	if crashed {
+		seen.LastRoundWith[service.Crashes] = seen.Round()
+		seen.Faults.Add(clock.Instant(tick()), 0, "kill app-1 for 1s", []string{"app-1"})
+	}
+	for i, p := range g.spec.Promises {
+		own, is := *flow, &g.truths[i]
+		own.Promise = p
+		if p.Unless == nil {
+			own.Exempt = nil
+		}
+		ruling, _ := checker.Effects(*seen, own)
+		v.Add(ruling)
+		switch {
+		case g.victim != "":
+			continue
+		case crashed && p.Unless != nil:
+			is.suspended++
+		case nameless:
+			is.unreadable++
+		case count > 0:
+			is.checked++
+			g.checked = true
+		}
+		is.records += count
+	}
+	return v
+}
+
+func TestAVerdictClaimsWhatItsRunsHaveObserved(t *testing.T) {
+	if flag.Lookup("rapid.seed").Value.String() == "0" {
+		_ = errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "500"), flag.Set("rapid.nofailfile", "true"))
+	}
+	s, ends := sketch(t, "1s kill app-1 for 1s").spec, map[string]int{}
+	s.Promises = []*spec.Promise{{Kind: promise.AtLeastOnce, From: "orders", Calls: new("")},
+		{Kind: promise.AtMostOnce, From: "orders", Calls: new(""), Unless: []string{service.Crashes}}}
+	witness := idleWitness(t, s)
+	rapid.Check(t, func(t *rapid.T) {
+		g, rep := &generator{T: t, witness: witness, spec: s, truths: make([]truth, len(s.Promises))}, New(s, Options{})
+		var last Run
+		for k := rapid.IntRange(1, 4).Draw(t, "runs"); k > 0 && g.victim == ""; k-- {
+			last = g.run(k)
+			rep.Add(&last)
+			if !last.Failed() && (last.Unchecked() == "") != g.checked {
+				t.Fatalf("a promise was checked: %v, but the situation says %q", g.checked, last.Unchecked())
+			}
+		}
+		err := rep.Conclude(&last)
+		if err != nil || (rep.Verdict == Fail) != (g.victim != "") {
+			t.Fatalf("%v; the wrong record is %q:\n%s", err, g.victim, rep.Text())
+		}
+		g.checkCounts(rep)
+		unchecked := slices.ContainsFunc(g.truths, func(x truth) bool { return x.checked == 0 || x.suspended+x.unreadable > 0 })
+		if rep.Verdict == Fail {
+			g.checkStory(rep)
+			ends[string(rep.Broken.Kind)]++
+		} else if strings.Contains(rep.Text(), "INCOMPLETE") != unchecked {
+			t.Fatalf("%+v:\n%s", g.truths, rep.Text())
+		} else {
+			ends[fmt.Sprint("incomplete: ", unchecked)]++
+		}
+	})
+	if len(ends) != 4 {
+		t.Errorf("want losses, repeats, and both kinds of passes: %v", ends)
+	}
+}
+
+func (g *generator) checkCounts(rep *Report) {
+	sum := func(r verdict.Records) int { return r.Checked + r.Suspended + r.Unreadable }
+	for i, p := range rep.Account {
+		rounds, records := -p.Rounds[verdict.Broken], 0
+		for _, e := range p.Entries {
+			rounds, records = rounds+e.Rounds, records+sum(e.Records)
+		}
+		got := truth{p.Rounds[verdict.Checked], p.Rounds[verdict.Suspended], p.Rounds[verdict.Unreadable], sum(p.Records)}
+		if got != g.truths[i] || records != got.records || rounds != g.passed || rep.RoundsPassed != g.passed {
+			g.Fatalf("%+v after %d rounds, want %+v after %d", p, rep.RoundsPassed, g.truths[i], g.passed)
+		}
+	}
+}
+
+// checkStory requires the events of the failed run, in its order, in the value and in the text.
+func (g *generator) checkStory(rep *Report) {
+	if b := rep.Broken; b.Record.Key != g.victim || len(b.Events) == 0 {
+		g.Fatalf("want the story of %s:\n%s", g.victim, rep.Text())
+	}
+	times, text := g.times, rep.Text()
+	for _, e := range rep.Broken.Events {
+		i, k := slices.Index(times, e.AtMs), strings.Index(text, e.Text)
+		if i < 0 || k < 0 {
+			g.Fatalf("%+v is not at its place in the run:\n%s", e, rep.Text())
+		}
+		times, text = times[i:], text[k+len(e.Text):]
+	}
+}
+
+// idleWitness returns that of a simulated cluster in which nothing has happened.
+func idleWitness(t *testing.T, s *spec.Spec) *promise.Witness {
+	plan, err := s.Plan(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	live, err := cluster.OpenLive(plan, cluster.RunOptions{}, spec.DefaultDate.UnixMilli())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(live.Stage().Abandon)
+	return promise.Watch(live.Stage())
+}
