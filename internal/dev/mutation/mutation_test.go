@@ -31,11 +31,11 @@ func TestMutantsWithKnownFates(t *testing.T) {
 	if err := measure(t.Context(), o, &out, &out); err != nil {
 		t.Fatal(err)
 	}
-	survivor := "survived    2x internal/dev/mutation/testdata/toy/toy.go:18 Pay: drop a.Payments++"
+	survivor := "survived    2x internal/dev/mutation/testdata/toy/account.go:18 Pay: drop a.Payments++"
 	contains(t, out.String(), "8 of 11 possible", "seed 1 fails without a mutant: false alarm\n  replay 1", survivor,
 		"drop a.Balance -= n\n  wrong balance", "use > in a.Balance >= 0\n  wrong answer", "crash: panic: runtime error",
 		"drop n--\n  crash: more than 16 MiB", "drop done = true\n  hang",
-		"no change      internal/dev/mutation/testdata/toy/toy.go:16", "detected: 5 of 6, 83 %")
+		"no change      internal/dev/mutation/testdata/toy/account.go:16", "detected: 5 of 6, 83 %")
 
 	out.Reset()
 	o.retry = o.out

@@ -184,7 +184,7 @@ func wrongForWasm(root string, pkgs ...string) (found []string, err error) {
 }
 
 // realEdge are the packages that need sockets, files and processes.
-var realEdge = []string{"host", "host/...", "clock/real", "net/tcpnet", "disk/osdisk", "cmd/...", "internal/dev/tidy", "internal/release", "examples/..."}
+var realEdge = []string{"host", "host/...", "clock/real", "net/tcpnet", "disk/osdisk", "cmd/...", "try/...", "internal/cli", "internal/dev/tidy", "internal/release", "examples/..."}
 
 // Each rule must report a violation at least once.
 func TestRulesNoticeViolations(t *testing.T) {
