@@ -72,6 +72,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(change, func(cfg *GroupConfig) {
+		c.checkSession(name, cfg)
 		for _, t := range cfg.Topics {
 			if c.Partitions(t) == 0 {
 				c.fatal(c.where(), "group consumer %s: there is no topic %s", name, t)
@@ -81,6 +82,22 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	c.must(err)
 	c.startedWorker()
 	return &GroupConsumer{c: c, g: g}
+}
+
+// checkSession refuses the times of a classic session with the consumer protocol, as Kafka does. Released tests may set them
+// for both protocols, so a test that uses neither a Service nor faults of its members only gets a line in its log.
+func (c *Cluster) checkSession(name string, cfg *GroupConfig) {
+	const text = "%s: SessionTimeout and HeartbeatInterval have no effect with group.protocol=consumer: " +
+		"set the broker configs group.consumer.session.timeout.ms and group.consumer.heartbeat.interval.ms, " +
+		"and for short times also group.consumer.min.session.timeout.ms and group.consumer.min.heartbeat.interval.ms"
+	usual := client.DefaultGroupConfig("")
+	switch {
+	case cfg.Protocol != client.ConsumerProtocol, cfg.SessionTimeout == usual.SessionTimeout && cfg.HeartbeatInterval == usual.HeartbeatInterval:
+	case c.thread != nil || c.cfg.hitsSimulatedClients():
+		c.fatal(c.where(), text, name)
+	default:
+		c.line(text, name)
+	}
 }
 
 // Name returns the name of the consumer's node, which faults can name.

@@ -67,6 +67,10 @@ func TestWhatAServiceMayDo(t *testing.T) {
 		`^$`:                            func(c *Cluster, _ *Process) error { c.Kill("app-1"); panic("the process is dead") },
 		`service_test.go:\d+: panic: x`: func(*Cluster, *Process) error { panic("x") },
 		`service_test.go:\d+: no$`:      func(c *Cluster, _ *Process) error { c.Fatalf("no"); return nil },
+		`have no effect with group.protocol=consumer`: func(_ *Cluster, p *Process) error {
+			p.GroupConsumer("g", "orders", NewProtocol, shortSession)
+			return nil
+		},
 		`FailNow of a testing.T`:        func(*Cluster, *Process) error { (&testing.T{}).SkipNow(); return nil },
 		`start it with the Process`:     func(c *Cluster, _ *Process) error { c.Producer("p"); return nil },
 		`Calm is for the test function`: func(c *Cluster, _ *Process) error { c.Calm(); return nil },

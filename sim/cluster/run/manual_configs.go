@@ -78,12 +78,8 @@ func (s *Stage) checkConsumer(c client.ConsumerConfig) error {
 }
 
 func (s *Stage) checkMember(c GroupConsumerConfig) error {
-	usual, classic := client.DefaultGroupConfig(""), c.Protocol == client.ClassicProtocol
+	classic := c.Protocol == client.ClassicProtocol
 	switch {
-	case !classic && (c.SessionTimeout != usual.SessionTimeout || c.HeartbeatInterval != usual.HeartbeatInterval):
-		return errors.New("SessionTimeout and HeartbeatInterval cannot be set with group.protocol=consumer, as in Kafka: " +
-			"set the broker configs group.consumer.session.timeout.ms and group.consumer.heartbeat.interval.ms, " +
-			"and for short times also group.consumer.min.session.timeout.ms and group.consumer.min.heartbeat.interval.ms")
 	case !classic && c.OnAssigning != nil:
 		return errors.New("OnAssigning needs group.protocol=classic: with group.protocol=consumer the brokers assign the partitions")
 	case classic && c.Pattern:
