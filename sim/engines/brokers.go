@@ -11,11 +11,9 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/engine"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim"
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/engines/observe"
 	"trial/sim/program/supervisor"
@@ -68,11 +66,7 @@ func attach(w *world.Cluster, first, upgrade *software, point branching) (*broke
 	}
 	go s.Watch()
 	b := &brokers{w: w, s: s, point: point, armed: clock.Never, healed: clock.Never}
-	b.seen = observe.New(w.Plan, w.Disks(), func(id int32, f engine.Fact) {
-		if h := w.Host(engine.NodeID(id)); h != nil {
-			h.Emit(f)
-		}
-	})
+	b.seen = observe.New(w.Plan, w.Disks(), w.EmitFor)
 	for id := range w.Plan.Brokers {
 		b.nodes = append(b.nodes, b.newNode(id+1, first, upgrade))
 	}
@@ -124,7 +118,7 @@ func (b *brokers) Close() world.EngineReport {
 	} else if to != "" {
 		r.Notes = append(r.Notes, "all nodes were upgraded to "+to)
 	}
-	if b.w.Plan.UsesZooKeeper() && b.voterEmptied() {
+	if b.w.Plan.UsesZooKeeper() && b.w.VoterEmptied() {
 		r.Notes = append(r.Notes, "a ZooKeeper server has lost its volume; no rule checks that ZooKeeper still has the metadata")
 	}
 	if !b.closed {
@@ -171,14 +165,10 @@ func (b *brokers) step() {
 	}
 }
 
-func (b *brokers) voterEmptied() bool {
-	return slices.ContainsFunc(b.w.Plan.Voters(), func(id int32) bool { return b.w.Emptied[id-1] })
-}
-
 // excuse reports whether the quorum may have replaced metadata that it had committed. If so, what has happened is no
 // failure, and becomes a note beside the verdict.
 func (b *brokers) excuse(what string) bool {
-	if b.w.Plan.Mode == plan.Budget || !b.voterEmptied() {
+	if !b.w.MayHaveLostMetadata() {
 		return false
 	}
 	b.excused = xslices.AppendNew(b.excused, what+"; that is no failure, because a node with the metadata had lost its volume")

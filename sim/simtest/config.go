@@ -31,6 +31,9 @@ type Config struct {
 	// Run always does so with NoFaults, Brokers, Budget and Unbounded.
 	RandomConfigs bool
 
+	// Engine runs a test of Run on other brokers than Trial's own: a GoEngine, or realbroker.Engine("kafka:4.4.0").
+	Engine Engine
+
 	// Users, ACLs and Quotas exist when the function starts (docs/reference/go.md). With a user or an ACL, clients must
 	// authenticate. With an ACL, they may do only what ACLs allow.
 	Users  []User
@@ -108,6 +111,10 @@ func (c Config) withDefaults() Config {
 	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
 		seeds, shrinkTime = 20, 2*time.Hour
 	}
+	if c.realBrokers() {
+		seeds = 1
+		def(&c.ShrinkRuns, 5)
+	}
 	if c.SeedsFor == 0 {
 		def(&c.Seeds, seeds)
 	}
@@ -181,6 +188,12 @@ func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Pl
 	for _, t := range c.Topics {
 		o.Topics = append(o.Topics, t.topic(c.Brokers))
 	}
+	e, err := c.engine()
+	if err != nil {
+		return cluster.Plan{}, err
+	} else if c.realBrokers() {
+		o.Engine = e // for fewer faults
+	}
 	p, err := cluster.Draw(seed, o)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s cluster.Setting) bool { _, named := c.Set[s.Key]; return !named && weighty(s.Key) })
 	c.setCoordinators(&p)
@@ -195,6 +208,7 @@ func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Pl
 		p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
 	}
 	setFaults(&p)
+	c.fit(&p, e)
 	if c.Plan != nil {
 		c.Plan(&p)
 	}

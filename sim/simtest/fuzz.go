@@ -27,6 +27,9 @@ func Fuzz[F Function](f *testing.F, cfg Config, fn F) {
 	if err != nil {
 		f.Fatal(escape.Text(err.Error()))
 	}
+	if r.cfg.realBrokers() {
+		f.Fatal("Config.Engine: the fuzzer gives a run ten seconds, which is too short for real brokers; use simtest.Run")
+	}
 	for i, input := range r.cfg.choices(&first).FirstInputs(r.cfg.Seeds) {
 		f.Add(uint64(i), input)
 	}

@@ -85,6 +85,9 @@ func (r *runner) replayed(t *testing.T) (in input, replays bool) {
 	t.Helper()
 	if file := os.Getenv(envPlan); file != "" {
 		a, err := readPlan(file)
+		if err == nil {
+			err = r.cfg.adopt(&a.plan)
+		}
 		if err != nil {
 			t.Fatalf("%s: %s", envPlan, escape.Text(err.Error()))
 		}

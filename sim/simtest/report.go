@@ -87,6 +87,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	b.WriteString(o.reduced(a.sizes))
 	b.WriteString(how.note)
 	b.WriteString(r.settings(a))
+	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
 	for _, l := range slices.Concat(o.ends, o.lines) {
 		b.WriteString("log:    " + l + "\n")
 	}

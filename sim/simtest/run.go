@@ -165,7 +165,7 @@ func (r *runner) trial(t *testing.T, in input) {
 }
 
 func (o *outcome) passLine() string {
-	return fmt.Sprintf("pass: %d records acknowledged, %d delivered, %v, %v of virtual time", o.result.Acked, o.result.Delivered, o.script.tally, ms(clock.Instant(o.result.Virtual)))
+	return escape.Text(engineLimits(o.result.Plan.Engine, o.result.Notes)) + fmt.Sprintf("pass: %d records acknowledged, %d delivered, %v, %v of virtual time", o.result.Acked, o.result.Delivered, o.script.tally, ms(clock.Instant(o.result.Virtual)))
 }
 
 // repeat is run for Run and for Live.
@@ -258,7 +258,9 @@ const (
 // the first fault.
 func (c *Cluster) form() {
 	ready := Condition{holds: func(c *Cluster) bool { return c.stage.Ready() }}
-	if c.until("", formingFor, func() bool { return c.hold([]Condition{ready}) }) == nil || c.ended() != nil {
+	err := c.until("", formingFor, func() bool { return c.hold([]Condition{ready}) })
+	seesTopics := c.cfg.Engine == nil // the run may learn of another engine's topics later
+	if err == nil && seesTopics || c.ended() != nil {
 		return
 	}
 	led := Condition{holds: func(c *Cluster) bool {
@@ -271,7 +273,7 @@ func (c *Cluster) form() {
 		}
 		return true
 	}}
-	err := c.until("every topic created, with a leader for each partition", formingLimit, func() bool { return c.hold([]Condition{led}) })
+	err = c.until("every topic created, with a leader for each partition", formingLimit, func() bool { return c.hold([]Condition{led}) })
 	if err != nil && c.ended() == nil {
 		c.fail("forming", "%v", err)
 	}

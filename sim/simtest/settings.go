@@ -88,9 +88,13 @@ func (c Config) resetRandom(p *cluster.Plan) {
 }
 
 // needs returns the names of the settings without which the best attempt does not fail in the same way. The result is
-// not nil. The attempt keeps all its settings, because the test function may rely on them. This takes fewer than two
+// nil only with real brokers, whose runs take too long for this.
+// The attempt keeps all its settings, because the test function may rely on them. This takes fewer than two
 // runs for each setting, which do not count for the limits of shrinking.
 func (s *shrinker) needs() (names []string) {
+	if s.r.cfg.realBrokers() {
+		return nil
+	}
 	best := s.best
 	var check func(part []setting)
 	check = func(part []setting) {

@@ -29,6 +29,9 @@ func CheckFault(s *Stage, line string) error {
 	if err != nil {
 		return err
 	}
+	if why := s.run.Plan.EngineRefuses(&f); why != "" {
+		return fmt.Errorf("the engine %s cannot have the fault %q: %s", s.run.Plan.Engine.Name, line, why)
+	}
 	for _, check := range []func(faults.Fault) error{plan.CheckClasses, s.checkAction, s.checkSenders, s.checkMoments, s.checkTargets} {
 		if err := check(f); err != nil {
 			return fmt.Errorf("fault %q can have no effect: %w", line, err)

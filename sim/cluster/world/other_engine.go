@@ -1,10 +1,16 @@
 package world
 
 import (
+	"slices"
+
+	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim"
+	"trial/sim/cluster/plan"
 )
 
 // EngineRule ends a run whose engine cannot run here. The run has no verdict on the engine.
@@ -30,6 +36,12 @@ type Brokers interface {
 	Suspects() []string
 	// Close ends all processes.
 	Close() EngineReport
+}
+
+// FrameReader is implemented by Brokers whose programs use the network directly. They get the frames of all nodes.
+type FrameReader interface {
+	Sent(sim.Frame)
+	Received(sim.Frame)
 }
 
 // BrokerProcess is a node of another engine.
@@ -74,6 +86,50 @@ func (w *Cluster) attach() {
 	}
 	w.Fail(sim.Violation{Rule: EngineRule, Node: SetupID, Reason: reason})
 }
+
+// showFrames adds the hooks for a FrameReader.
+func (w *Cluster) showFrames(opt *sim.Options) {
+	if w.Plan.Engine == nil {
+		return
+	}
+	onFrame, onSend := opt.OnFrame, opt.OnSend
+	opt.OnFrame = func(f sim.Frame) {
+		if onFrame != nil {
+			onFrame(f)
+		}
+		if r, reads := w.Other.(FrameReader); reads {
+			r.Received(f)
+		}
+	}
+	opt.OnSend = func(f sim.Frame, arrives clock.Instant) {
+		if r, reads := w.Other.(FrameReader); reads {
+			r.Sent(f)
+		}
+		if onSend != nil {
+			onSend(f, arrives)
+		}
+	}
+}
+
+// BrokerConfigs returns the configs with which Trial's own brokers would start now, from n1 on.
+func (w *Cluster) BrokerConfigs() []kafka.Config {
+	return xslices.Map(w.configs, func(cfg kafka.Config) kafka.Config { return w.withFormattedDisk(w.withCurrentSettings(cfg)) })
+}
+
+// EmitFor reports a fact about a node of another engine, if that node runs.
+func (w *Cluster) EmitFor(id int32, f engine.Fact) {
+	if h := w.Host(engine.NodeID(id)); h != nil {
+		h.Emit(f)
+	}
+}
+
+// VoterEmptied reports whether a node with the metadata has lost its volume.
+func (w *Cluster) VoterEmptied() bool {
+	return slices.ContainsFunc(w.Plan.Voters(), func(id int32) bool { return w.Emptied[id-1] })
+}
+
+// MayHaveLostMetadata reports whether the quorum may have replaced metadata that it had committed.
+func (w *Cluster) MayHaveLostMetadata() bool { return w.Plan.Mode != plan.Budget && w.VoterEmptied() }
 
 // brokerProcess returns a node of another engine, or nil.
 func (w *Cluster) brokerProcess(id engine.NodeID) BrokerProcess {

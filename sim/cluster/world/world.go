@@ -97,6 +97,8 @@ type Cluster struct {
 
 	clockFaults map[engine.NodeID]int // how often the wall clock of a node was set
 
+	configs []kafka.Config // of the brokers, at the start
+
 	messageWatches []*messageWatch
 
 	dozing []func() // they end the delays of Doze
@@ -164,6 +166,7 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 		opt.Buggify = sim.Buggify{Active: 25, Rarest: 100}
 	}
 	w.followCertificates(&opt)
+	w.showFrames(&opt)
 	w.followMessages(&opt, h.OnRequest)
 	opt.Nodes = append(w.nodes(bootstrap), w.manualNodes(h.Spare)...)
 	w.World = sim.New(opt)
@@ -204,6 +207,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
 		}
 		more := w.secure(&cfg)
+		w.configs = append(w.configs, cfg)
 		specs = append(specs, sim.NodeSpec{
 			ID: engine.NodeID(id), Factory: func() engine.Program {
 				if w.Other != nil {

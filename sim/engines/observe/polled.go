@@ -5,14 +5,54 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine/kafka/control/image"
+	"trial/internal/wire"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
-// Polled handles the response of a node to a Metadata request for all topics. The engine may number its brokers in its own
+// PollEvery is the time between two requests of a Poll.
+const PollEvery = 100 * clock.Millisecond
+
+// Poll makes the requests to a node whose engine shows its metadata in no other way, and reads the responses.
+type Poll struct {
+	o       *Observer
+	id      int32
+	request kmsg.Request
+}
+
+// Poll returns that of one incarnation of a node.
+func (o *Observer) Poll(id int32) *Poll { return &Poll{o, id, kmsg.NewPtrApiVersionsRequest()} }
+
+// Request returns the next frame to send.
+func (p *Poll) Request() []byte {
+	return wire.AppendRequest(nil, p.request, 0, kmsg.StringPtr("trial"))
+}
+
+// Response handles the response to the latest request.
+func (p *Poll) Response(frame []byte) {
+	resp := p.request.ResponseKind()
+	_, err := wire.ParseResponse(frame, resp)
+	if err != nil {
+		return
+	}
+	switch resp := resp.(type) {
+	case *kmsg.MetadataResponse:
+		p.o.polled(p.id, resp)
+	case *kmsg.ApiVersionsResponse:
+		for _, api := range resp.ApiKeys {
+			if api.ApiKey == int16(kmsg.Metadata) {
+				p.request = kmsg.NewPtrMetadataRequest()
+				p.request.SetVersion(min(api.MaxVersion, p.request.MaxVersion()))
+			}
+		}
+	}
+}
+
+// polled handles the response of a node to a Metadata request for all topics. The engine may number its brokers in its own
 // way, so they are known by their host names.
-func (o *Observer) Polled(id int32, resp *kmsg.MetadataResponse) {
+func (o *Observer) polled(id int32, resp *kmsg.MetadataResponse) {
 	n, names, nodes := o.nodes[id], o.plan.BrokerNames(), map[int32]int32{}
 	for _, b := range resp.Brokers {
 		if nodes[b.NodeID] = int32(slices.Index(names, b.Host) + 1); nodes[b.NodeID] == id {

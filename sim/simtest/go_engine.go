@@ -1,0 +1,77 @@
+package simtest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+
+	"trial/engine"
+	"trial/engine/kafka"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/engines/inprocess"
+)
+
+// GoEngine is a broker that is written in Go: an engine.Program that speaks the protocol of Kafka 4.4, or the part of it that
+// the test uses. The run itself sends ApiVersions, Metadata, CreateTopics, ListOffsets and Fetch. It works on every system.
+// This one wraps Trial's own broker:
+//
+//	cfg.Engine = simtest.GoEngine{KRaft: true, New: func(n simtest.Node) engine.Program { return wrapper{n.TrialBroker()} }}
+type GoEngine struct {
+	Name string // one word for reports and plans; "go"
+	// New makes the program for one start of a node. That program must get its time, random numbers, network and disks from its
+	// engine.Host, and share no state with others.
+	New func(Node) engine.Program
+	// KRaft says that the nodes have Kafka's metadata quorum, replication and log files, as Trial's broker has. More faults and
+	// rules apply then. Without it, the run learns leaders and replicas only from Metadata requests.
+	KRaft bool
+}
+
+// Node is what a broker of a GoEngine knows at its start.
+type Node struct {
+	Peer
+	ClusterID string
+	Rack      string            // "" for none
+	Peers     []Peer            // all nodes of the cluster, also this one
+	Settings  map[string]string // broker configs by Kafka's names; the others have Kafka's defaults
+
+	own kafka.Config
+}
+
+// Peer is a node of the cluster, with addresses for engine.Host.Dial.
+type Peer struct {
+	ID             int32  // from 1
+	Addr           string // of listener 0, for clients: n1:9092
+	ControllerAddr string // of listener 1, for other nodes: n1:9093
+}
+
+// TrialBroker returns Trial's own broker for this node, with n.Settings.
+func (n Node) TrialBroker() engine.Program {
+	n.own.Settings = n.Settings
+	return kafka.New(n.own)
+}
+
+var engineName = regexp.MustCompile(`^[\w.-]*$`)
+
+// Load implements Engine.
+func (g GoEngine) Load() (*plan.Engine, error) {
+	switch {
+	case g.New == nil:
+		return nil, errors.New("a GoEngine needs the function New, which makes the program of a node")
+	case !engineName.MatchString(g.Name):
+		return nil, fmt.Errorf("the name %q must be one word of letters, digits, dots and dashes", g.Name)
+	}
+	e := &plan.Engine{Name: cmp.Or(g.Name, "go"), Release: [2]int{4, 4}, Metadata: plan.FromRequests, Driver: inprocess.Driver(g.program)}
+	if g.KRaft {
+		e.Metadata, e.KafkaLogs = plan.FromKRaft, true
+	}
+	return e, nil
+}
+
+func (g GoEngine) program(own kafka.Config, all []kafka.Config) engine.Program {
+	return g.New(Node{Peer: peerOf(own), ClusterID: own.ClusterID, Rack: own.Rack, Peers: xslices.Map(all, peerOf), Settings: maps.Clone(own.Settings), own: own})
+}
+
+func peerOf(c kafka.Config) Peer { return Peer{c.NodeID, c.Listeners.Client, c.Listeners.Controller} }
