@@ -13,7 +13,7 @@ import (
 
 // mistakes are the services of examples/services, with the part of the failure that names the mistake.
 var mistakes = map[string]string{
-	"payments":   `committed offset \d+, so the group does not read .* again. At that time none of the \d+ records`,
+	"payments":   `committed offset \d+, so the group does not read .* again. At that time (it was not finished|none of the \d+ records)`,
 	"invoices":   `committed offset \d+, so the group does not read .* again. At that time none of the \d+ records`,
 	"thumbnails": `committed offset \d+, so the group does not read .* again. At that time .* was not finished, but .* was`,
 	"stock":      `updates.InOrderByKey: `,

@@ -10,7 +10,10 @@ import (
 )
 
 func TestEveryOrderIsCharged(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Budget, Seeds: 30}
+	cfg := simtest.Config{
+		Topics:     []simtest.Topic{{Name: "orders", Partitions: 4}},
+		Situations: simtest.LikelySituations, Faults: simtest.Everywhere, RandomSeeds: true,
+	}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		charges := c.Effects("charges")
 		c.Service("payments", 3, func(ctx context.Context, m *simtest.Machine) error {
