@@ -72,6 +72,11 @@
 // process, and failures are shrunk and replayed; go test cannot do that. SIM_PROCESS=same runs everything in
 // the process of the test, for debuggers; simrun test -cover does so, too.
 //
+// # Other engines
+//
+// Config.Engine runs a test of Run on a broker that you write in Go ([GoEngine]), or on Apache Kafka (package
+// trial/sim/simtest/realbroker).
+//
 // # Invariants
 //
 //   - a run depends only on the seed and the function; for Live this needs simrun test

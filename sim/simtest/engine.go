@@ -34,6 +34,8 @@ func (c Config) engine() (*plan.Engine, error) {
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("Config.Engine: %w", err)
+	case e != nil && !e.KafkaLogs && c.Faults == Unbounded:
+		return nil, fmt.Errorf("Config.Engine: only log files in Kafka's format show which losses Unbounded allows, and the engine %s has none; write simtest.Budget", e.Name)
 	case e.IsEnsemble():
 		return nil, fmt.Errorf("Config.Engine: %s has no brokers; for Kafka with ZooKeeper, write kafka:3.9.0,zookeeper=3", e.Name)
 	}

@@ -151,6 +151,7 @@ func TestWhatAnEngineCannotDoIsRefused(t *testing.T) {
 		"users, ACLs and quotas":   {Engine: wrapped, Quotas: []string{"user alice producer_byte_rate=1048576"}},
 		"engine has this config":   {Engine: wrapped, Set: map[string]string{configs.ShareFromEarliest: "true"}},
 		"go cannot have the fault": {Engine: simtest.GoEngine{New: simtest.Node.TrialBroker}},
+		"losses Unbounded allows":  {Engine: simtest.GoEngine{New: newHasty}, Faults: simtest.Unbounded},
 		"needs simtest.Run":        {Engine: wrapped, Situations: simtest.LikelySituations},
 	}
 	cfg, isCase := cases[os.Getenv(envEngineCase)]
