@@ -65,6 +65,26 @@ func Packed(s *spec.Spec, sends []Send) []Send {
 	return sends
 }
 
+// Continued returns packed units, with the next ones of their load up to a number. It returns nil unless they are the ordinary units of
+// the only load, without gaps and without times in their content.
+func Continued(s *spec.Spec, sends []Send, n int) []Send {
+	first := sends[0]
+	if len(s.Loads) > 1 || s.Loads[0].IsCommand() || first.index+n > s.Loads[0].Size() {
+		return nil
+	}
+	all := make([]Send, n)
+	for i := range all {
+		all[i] = Send{index: first.index + i, Number: first.Number + i}
+	}
+	for i, x := range sends {
+		x.After, x.partition = 0, 0
+		if x != all[i] {
+			return nil
+		}
+	}
+	return Packed(s, all)
+}
+
 // Rushed returns the units as a service meets them after an outage: at once, and one partition after the other. Requests may depend
 // on each other, so they only follow faster.
 func Rushed(s *spec.Spec, sends []Send) []Send {

@@ -40,3 +40,17 @@ func TestAUnitIsDoubtfulIfItsAnswerDiffers(t *testing.T) {
 		t.Errorf("%v", got)
 	}
 }
+
+func TestOnlyOrdinaryUnitsAreContinued(t *testing.T) {
+	s := &spec.Spec{Loads: []*spec.Load{{Rate: 10, Templates: make([]spec.Template, 1)}}}
+	first := Send{index: 4, Number: 5, partition: 2}
+	got := Continued(s, []Send{first, {index: 5, Number: 6}}, 3)
+	if len(got) != 3 || got[2] != (Send{index: 6, Number: 7, After: 200 * time.Millisecond}) {
+		t.Errorf("%+v", got)
+	}
+	for _, odd := range []Send{{index: 6, Number: 7}, {index: 5, Number: 6, large: true}, {index: 5, Number: 6, stamp: 1}} {
+		if Continued(s, []Send{first, odd}, 3) != nil {
+			t.Errorf("%+v is continued", odd)
+		}
+	}
+}

@@ -30,6 +30,7 @@ type Errand struct {
 	// sample makes it send a load of its own.
 	sample bool
 	sends  []load.Send
+	steps  []load.Send // of a series
 	// rests are the times after the load at which it reads its result.
 	rests []time.Duration
 	// chatty says that the services never fall silent, so it does not wait for that.
@@ -42,6 +43,7 @@ type Errand struct {
 type Reference struct {
 	before   reading   // the load of a sample
 	readings []reading // for each rest
+	steps    []reading // of a series
 	sends    []load.Send
 	inputs   []compare.Row  // of a sample
 	answers  map[int]string // by the number of a unit; see unit.why
@@ -90,6 +92,7 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, verdict.Ruling) 
 		}
 		x.readings = append(x.readings, c.readResult())
 	}
+	x.steps = c.playSteps(e)
 	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
 	if e.sample {
 		mask := &compare.Mask{Epoch: c.w.Epoch}

@@ -122,7 +122,7 @@ func (c *comparer) mayReadMore() bool {
 // compare hands the result and the references of the errand to the checker.
 func (c *comparer) compare() checker.Compared {
 	loose := c.traffic.Loose()
-	most := c.refer(c.errand.without(loose.Numbers))
+	most := c.referCheaply(c.errand.without(loose.Numbers))
 	if most.err == nil {
 		c.noteScope(most)
 	}
@@ -146,7 +146,7 @@ func (c *comparer) referWithout(left ...checker.Units) checker.Reference {
 	for _, numbers := range left {
 		e = e.without(numbers)
 	}
-	x := c.refer(e)
+	x := c.referCheaply(e)
 	if x.err != nil {
 		return checker.Reference{Err: x.err}
 	}

@@ -1,0 +1,53 @@
+package result
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"trial/sim/service"
+	"trial/try/internal/load"
+	"trial/try/internal/result/compare"
+	"trial/try/internal/spec"
+	"trial/try/internal/world"
+)
+
+// invoices returns a result with some records.
+func invoices(n int) reading {
+	var rows []compare.Row
+	for i := range n {
+		rows = append(rows, new(compare.Mask).Row("", fmt.Sprintf(`{"order": %d}`, i)))
+	}
+	return reading{Result: compare.Result{{Kind: compare.Topic, Name: "invoices"}: rows}}
+}
+
+func TestASeriesServesOnlyRunsWithItsResult(t *testing.T) {
+	s := &spec.Spec{Situations: service.Selection{service.LikelyList}, Loads: []*spec.Load{{Rate: 10, Templates: make([]spec.Template, 1)}}}
+	for name, x := range map[string]struct{ lostInRun, lostInSeries, runs int }{
+		"a right result":           {0, 0, 2},
+		"a wrong result":           {1, 0, 12},
+		"the pauses lose a record": {1, 1, 12},
+	} {
+		runs := 0
+		play := func(e Errand) (*Reference, *world.Outcome) {
+			runs++
+			ref := &Reference{readings: []reading{invoices(len(e.sends))}}
+			for i := range e.steps {
+				ref.steps = append(ref.steps, invoices(len(e.sends)+i+1-x.lostInSeries))
+			}
+			return ref, &world.Outcome{}
+		}
+		c := &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), refs: &References{}, play: play},
+			model: compare.Learn(compare.Rules{}, compare.Origins{}, []compare.Result{invoices(5).Result, invoices(5).Result})}
+		for n := seriesSteps + 1; n <= seriesSteps+10; n++ {
+			c.got = invoices(n - x.lostInRun)
+			ref := c.referCheaply(Errand{sends: load.Continued(s, []load.Send{{}}, n), rests: []time.Duration{time.Second}})
+			if differences := c.model.Compare(invoices(n).Result, ref.last().Result); len(differences) > 0 {
+				t.Errorf("%s, %d units: %v", name, n, differences)
+			}
+		}
+		if runs != x.runs {
+			t.Errorf("%s: %d runs", name, runs)
+		}
+	}
+}
