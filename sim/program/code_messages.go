@@ -56,6 +56,7 @@ type site struct {
 	Handler  bool
 	Call     string
 
+	reached bool
 	// busyUntil is when the events so far would have been sent at the rate of one each eventGap.
 	busyUntil time.Duration
 }
@@ -208,6 +209,7 @@ func (m *Machine) onFlags(c supervisor.AgentCall, table int, address uint64) {
 func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervisor.AgentCall) {
 	s := part.sites[index]
 	if flag&flagNew != 0 {
+		part.sites[index].reached = true
 		m.cover(part.path, s.Line, LineCoverage{Reached: true, Handled: s.Handler})
 		if m.w.OnCode != nil {
 			m.w.OnCode(m, CodeLine{part.path, s.Line, s.Function, s.Handler, m.w.CodeText(part.path, s.Line)})

@@ -27,6 +27,7 @@ type Machine struct {
 	Lost []string
 
 	computer computer
+	spares   []*spare
 	pace     pace
 	code     machineCode
 	signal   func(syscall.Signal) // nil while the program does not run
@@ -170,10 +171,7 @@ func (m *Machine) boot() {
 	m.pace, m.code = pace{}, machineCode{}
 	m.restartAt = min(m.restartAt, m.w.Now())
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
-	args, env := s.Command(m)
-	signal, err := m.computer.start(m.debugged(supervisor.Command{Args: args, Env: env, Prefixes: m.agentPrefixes(), Dir: m.Release().Dir, Output: m.print, Exited: func(status supervisor.Status) {
-		m.later(func() { m.exited(status) })
-	}}))
+	signal, err := m.start(m.debugged(m.command()))
 	if err != nil {
 		m.w.fail(fmt.Errorf("%s cannot start: %w", m.name, err))
 		return
@@ -186,6 +184,13 @@ func (m *Machine) boot() {
 	if s.HealthCommand != nil {
 		m.checkHealth(0)
 	}
+}
+
+func (m *Machine) command() supervisor.Command {
+	args, env := m.Service.Command(m)
+	return supervisor.Command{Args: args, Env: env, Prefixes: m.agentPrefixes(), Dir: m.Release().Dir, Output: m.print, Exited: func(status supervisor.Status) {
+		m.later(func() { m.exited(status) })
+	}}
 }
 
 func (m *Machine) print(stream int, text string) {

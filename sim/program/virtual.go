@@ -75,6 +75,29 @@ type virtualComputer struct {
 }
 
 func (v *virtual) add(m *Machine) (computer, error) {
+	return virtualComputer{m, v.NewMachine(v.configOf(m))}, nil
+}
+
+func (v *virtual) addSpare(x *spare) spareComputer {
+	m := x.owner.machine
+	cfg := v.configOf(m)
+	if m.watches() {
+		cfg.OnAgent = func(c supervisor.AgentCall, text string) string { return x.owner.onAgent(c, text) }
+		cfg.OnAgentFlags = func(c supervisor.AgentCall, table int, address uint64) { x.owner.onFlags(c, table, address) }
+	}
+	return virtualComputer{m, v.NewSpare(cfg)}
+}
+
+func (c virtualComputer) canReplace(old computer) bool {
+	own, ok := old.(virtualComputer) // it may be frozen
+	return ok && c.CanReplace(own.Machine)
+}
+
+func (c virtualComputer) replace(old computer) time.Duration {
+	return c.Replace(old.(virtualComputer).Machine)
+}
+
+func (v *virtual) configOf(m *Machine) supervisor.MachineConfig {
 	home, _ := os.UserHomeDir() // programs look for their libraries there
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Home: home}
 	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Release().Root, m.hostname()
@@ -86,7 +109,7 @@ func (v *virtual) add(m *Machine) (computer, error) {
 	if v.w.idle.on {
 		cfg.Leeway = m.leeway
 	}
-	return virtualComputer{m, v.NewMachine(cfg)}, nil
+	return cfg
 }
 
 func (m *Machine) filesByPath() map[string][]byte {

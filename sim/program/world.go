@@ -53,6 +53,8 @@ type World struct {
 	Output []Line
 	// Fixed has the addresses of brokers that programs have used without being told.
 	Fixed FixedAddresses
+	// SpareFailed says that a program has ended by itself just after its spare has continued; see Machine.AddSpare.
+	SpareFailed bool
 
 	live      *cluster.Live
 	tap       *wiretap.Tap

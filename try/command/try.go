@@ -112,7 +112,7 @@ simulation cannot continue, and 130 after an interrupt.`,
 	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
 	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
 	f.BoolVar(&t.Verify, "verify", false, "repeat each run with newly started programs, and name the first difference")
-	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run, not from a copy")
+	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run and each restart, not from a copy")
 	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
 	t.confirm.add(f)
 	t.look.flags(f)

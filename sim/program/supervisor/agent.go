@@ -165,17 +165,20 @@ func (m *Machine) firstEnvironment(c Command) []string {
 	if len(c.Prefixes) == 0 {
 		return c.Env
 	}
-	var program found
 	_ = m.s.guard(func() { // the start reports a failure
-		for _, name := range c.candidates() {
-			if f, no := m.executableAt(m.directory(c.Dir), name); no == 0 {
-				program = f
-				break
-			}
-		}
-		c.Env = m.environmentOf(program, c.Args, c.Env, c.Prefixes)
+		c.Env = m.environmentOf(m.programOf(c), c.Args, c.Env, c.Prefixes)
 	})
 	return c.Env
+}
+
+// programOf returns the file that a command executes. It has no inode if there is none.
+func (m *Machine) programOf(c Command) found {
+	for _, name := range c.candidates() {
+		if f, no := m.executableAt(m.directory(c.Dir), name); no == 0 {
+			return f
+		}
+	}
+	return found{}
 }
 
 // withPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.

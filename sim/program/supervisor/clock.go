@@ -17,7 +17,7 @@ func (m *Machine) offset(clock uint64) int64 {
 	if isWall(int(int32(clock))) {
 		return m.s.epoch + m.s.jumped + m.skew
 	}
-	return uptime + m.s.jumped
+	return uptime + m.s.jumped - m.lag
 }
 
 func (m *Machine) wall() int64      { return m.offset(unix.CLOCK_REALTIME) + m.s.now }
@@ -184,6 +184,7 @@ func (t *thread) sleep(clock, flags, at, left uint64) int64 {
 			t.stalled = max(t.stalled, t.deadline)
 			return t.yield()
 		}
+		t.lengthenNap()
 	}
 	if t.expired() {
 		return 0

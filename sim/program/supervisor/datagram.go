@@ -140,7 +140,7 @@ func (s *socket) route(m message) {
 		if !path.Out {
 			return
 		}
-		i := slices.IndexFunc(sup.machines, func(to *Machine) bool { return to.cfg.IP == m.to.Addr() })
+		i := slices.IndexFunc(sup.machines, func(to *Machine) bool { return to.cfg.IP == m.to.Addr() && to.spare == nil })
 		taken := i >= 0 && sup.machines[i].deliver(m)
 		if !taken && path.Back {
 			sup.timers.set(&timer{fire: func() { s.bounced(m.to) }}, sup.now+int64(path.Latency))

@@ -81,15 +81,20 @@ func (m *Machine) leeway() (l Leeway) {
 // one that is not Chatty carries data.
 func (m *Machine) Stir() {
 	for _, t := range m.quiet.late {
-		if t.inCall && t.due != 0 {
-			t.deadline, t.due = t.due, 0
-			if t.timer.place != 0 && t.deadline < t.timer.at {
-				m.s.timers.set(&t.timer, t.deadline)
-			}
-		}
+		t.restoreDeadline()
 	}
 	clear(m.quiet.late)
 	m.quiet = quiet{since: m.s.now, late: m.quiet.late[:0]}
+}
+
+// restoreDeadline gives a wait that has been made longer its own timeout back.
+func (t *thread) restoreDeadline() {
+	if t.inCall && t.due != 0 {
+		t.deadline, t.due = t.due, 0
+		if t.timer.place != 0 && t.deadline < t.timer.at {
+			t.s.timers.set(&t.timer, t.deadline)
+		}
+	}
 }
 
 // mostPolled bounds the futexes that count as polled for a thread.

@@ -52,7 +52,9 @@ type Machine struct {
 	cfg    MachineConfig
 	name   string
 	index  int
-	skew   int64 // see SetClock
+	skew   int64  // see SetClock
+	lag    int64  // of the monotonic clock; see Replace
+	spare  *spare // nil for a machine in use
 	random *rand.ChaCha8
 	files
 	sockets
@@ -96,6 +98,7 @@ func (m *Machine) randomBytes(n int) []byte {
 
 // Start starts a process. Its program must be a file of the host, unless the machine has a Root.
 func (m *Machine) Start(c Command) (p *Process, err error) {
+	c = m.unwrapped(c)
 	c.Env = m.firstEnvironment(c)
 	l, err := m.launch(c)
 	if err != nil {

@@ -33,6 +33,7 @@ type Process struct {
 
 	awaited  []uint64 // the address of a private futex for each of its waiters
 	examined []uint64 // see addShortcut
+	monitor  *thread  // see lengthenNap
 	turns    int64    // of its threads
 
 	parent      *Process    // nil if Machine.Start has started it, or if its parent has ended

@@ -242,6 +242,10 @@ func (s *Supervisor) checkHealth(t *thread) {
 
 // serve calls the handler of a thread's system call.
 func (s *Supervisor) serve(t *thread) {
+	if m := t.p.m; m.spare != nil && t.usesNetwork() {
+		m.standBy()
+		return
+	}
 	e, first := s.calls.lookup(t.nr), t.first
 	s.served, t.isFree = t, e.is(free)
 	ret := t.handle(e)
@@ -263,6 +267,7 @@ func (s *Supervisor) serve(t *thread) {
 			t.cpuAtJump = 0
 		}
 		t.park(t.deadline)
+		t.alertMonitor()
 		return
 	}
 	t.inCall = false

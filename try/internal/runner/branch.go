@@ -18,6 +18,7 @@ type beginning struct {
 	epoch    int64
 	archives int
 	previous bool // see staysOnPrevious
+	spares   bool
 }
 
 // warmState is the world of a beginning just before the first round.
@@ -34,7 +35,8 @@ type warmStates struct {
 	point  atomic.Int64 // the time of the latest branch point; 0 before the first
 }
 
-// mostWarmStates is enough for a search and the shrinking of another seed. Each takes the memory of all programs.
+// mostWarmStates is enough for a search and the shrinking of another seed. Each takes the memory of all programs. The one with
+// spares counts apart.
 const mostWarmStates = 2
 
 // of returns the snapshot of a beginning, which may be empty.
@@ -42,12 +44,14 @@ func (w *warmStates) of(b beginning) *supervisor.Snapshot {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	state := &warmState{beginning: b}
+	isAlike := func(s *warmState) bool { return s.spares == b.spares }
 	if i := slices.IndexFunc(w.states, func(s *warmState) bool { return s.beginning == b }); i >= 0 {
 		state = w.states[i]
 		w.states = slices.Delete(w.states, i, i+1)
-	} else if len(w.states) == mostWarmStates {
-		w.states[0].Release()
-		w.states = slices.Delete(w.states, 0, 1)
+	} else if xslices.Count(w.states, isAlike) == mostWarmStates {
+		oldest := slices.IndexFunc(w.states, isAlike)
+		w.states[oldest].Release()
+		w.states = slices.Delete(w.states, oldest, oldest+1)
 	}
 	w.states = append(w.states, state)
 	return &state.Snapshot
@@ -88,7 +92,7 @@ func (t *trial) branches() bool {
 // execute runs an attempt. Several goroutines may call it.
 func (t *trial) execute(ctx context.Context, a attempt) outcome {
 	if a.branch && !t.o.Cold && !t.o.RealTime {
-		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a)})
+		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.spares})
 		o := t.executeFrom(ctx, a, snapshot)
 		t.warm.noteCold(cmp.Or(snapshot.Err(), o.void))
 		if o.void == nil {

@@ -68,6 +68,7 @@ func (x *search) goOn() {
 		for i := range attempts {
 			attempts[i] = f.next()
 		}
+		x.assignSpares(attempts)
 		for o := range x.runAll(ctx, attempts) {
 			f.learn(&o)
 			if o.Interrupted {

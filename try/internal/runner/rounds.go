@@ -45,6 +45,7 @@ func (r *run) firstRecords() {
 func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
 	r.judge()
+	r.addSpares()
 	r.w.Sleep(firstRest)
 	r.w.KeepRunning()
 	r.w.SetMap(r.drawMap())

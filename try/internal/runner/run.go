@@ -19,13 +19,14 @@ import (
 // outcome is the result of one run.
 type outcome struct {
 	report.Run
-	attempt  attempt
-	observed any           // by attempt.instead
-	missed   string        // see rounds.Injector.Missed
-	took     time.Duration // of real time
-	branched bool          // its rounds have run in a copy
-	excused  bool          // it was required until it failed; see excuse
-	void     error         // the branch was not exact, so nothing else counts
+	attempt     attempt
+	observed    any           // by attempt.instead
+	missed      string        // see rounds.Injector.Missed
+	took        time.Duration // of real time
+	branched    bool          // its rounds have run in a copy
+	excused     bool          // it was required until it failed; see excuse
+	spareFailed bool          // see program.World.SpareFailed
+	void        error         // the branch was not exact, so nothing else counts
 }
 
 func (a attempt) outcome() outcome {
@@ -120,7 +121,7 @@ func (r *run) all() outcome {
 			o.observed = r.a.instead(r)
 		}
 		r.sumUp(&o)
-		if judged && r.w.Detour == nil && !r.w.RealTime && r.a.purpose.isReported() && !r.w.Outcome().Unconfirmed {
+		if judged && r.w.Detour == nil && !r.w.RealTime && r.a.purpose.isReported() && !r.a.spares && !r.w.Outcome().Unconfirmed {
 			o.Stacks = look.TakeStacks(r.w)
 		}
 		r.w.Arrive()
@@ -182,7 +183,7 @@ func (r *run) sumUp(o *outcome) {
 	}
 	r.w.SumUp()
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
-	o.Archived, o.branched = len(r.w.Archives) > 0, r.branched
+	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Schedule, o.Roles, o.StandIns = r.a.schedule, r.roles, r.standIns
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen

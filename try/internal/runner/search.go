@@ -85,6 +85,7 @@ func (x *search) explore() {
 		if stage.History && history > 0 { // the longest run begins first
 			attempts = slices.Insert(attempts, 0, attempt{seed: e.Seed, schedule: e.Setting.History(e.Seed, history), branch: true})
 		}
+		x.assignSpares(attempts)
 		x.try(attempts)
 		if x.last.Failed() || x.last.Interrupted {
 			break
@@ -106,11 +107,11 @@ func (t *trial) confirmed(ctx context.Context, a attempt) outcome {
 	if a.purpose == judging {
 		a.waiting.Haste = world.HasteIfCommitted
 	}
-	o := t.verified(ctx, a)
+	o := t.spared(ctx, a)
 	if !o.Unconfirmed {
 		return t.excuse(o)
 	}
-	a.purpose, a.waiting.Haste, a.branch, a.onRound = showing, world.NoHaste, true, nil
+	a.purpose, a.waiting.Haste, a.branch, a.spares, a.onRound = showing, world.NoHaste, true, false, nil
 	t.progress(0, "a record seems lost; the run is repeated with longer waits")
 	return t.excuse(t.verified(ctx, a))
 }

@@ -68,6 +68,7 @@ type trial struct {
 	interrupt  <-chan struct{} // of the whole trial
 	reporter   reporter
 	warm       warmStates
+	spares     sparePlan
 	references result.References
 }
 
@@ -128,6 +129,8 @@ func Run(ctx context.Context, s *spec.Spec, o Options) (*report.Report, error) {
 		if err := s.CheckRealTime(); err != nil {
 			return nil, err
 		}
+	} else {
+		defer supervisor.RelaxTimers()()
 	}
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()

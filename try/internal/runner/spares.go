@@ -1,0 +1,125 @@
+package runner
+
+import (
+	"context"
+	"slices"
+
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service"
+	"trial/try/internal/spec"
+)
+
+// Restarts are the largest part of a trial, so most runs of a long search continue spares; see program.Machine.AddSpare. Only a pass
+// counts from such a run. So each report, replay line and shrunk failure has cold restarts.
+
+const (
+	// coldRuns is the number of runs in which a service restarts cold at first. They show the mistakes that need the true time of a
+	// start. Most faulty services also fail in them, and so never pay for spares.
+	coldRuns = 4
+	// worthSpares is the number of runs with restarts that pay for a second warm state.
+	worthSpares = 10
+	// Few situations restart a replica more than sparesEach times. mostSpares bounds the memory.
+	sparesEach, mostSpares = 2, 8
+)
+
+// restarting are the faults after which a program starts again. Many programs end without a permission.
+var restarting = []faults.Action{faults.Kill, faults.Stop, faults.Power, faults.Deny}
+
+// sparePlan chooses the runs that get spares. Its choice depends only on the order of the attempts.
+type sparePlan struct {
+	runs    map[string]int // with restarts, by service
+	stopped []string       // the services that have restarted after a stop signal
+	wanted  int            // runs that could have spares
+}
+
+// mayHaveSpares reports whether each start of a service finds the same files.
+func mayHaveSpares(v *spec.Service) bool { return !v.Job && len(v.Volumes) == 0 }
+
+// assignSpares gives spares to some of the next attempts of a search.
+func (t *trial) assignSpares(attempts []attempt) {
+	if t.o.NoShortcuts || !t.branches() {
+		return
+	}
+	t.spares.assign(t.spec, attempts)
+}
+
+func (p *sparePlan) assign(s *spec.Spec, attempts []attempt) {
+	var chosen []*attempt
+	for i, a := range attempts {
+		isRandom, onPrevious := a.situation == nil, s.HasPrevious() && a.schedule.StaysOnPrevious()
+		if isRandom || onPrevious || slices.ContainsFunc(a.situation.Round, service.ChangesClocks) {
+			continue
+		}
+		wants := p.count(s, a.situation.Round)
+		if wants {
+			chosen = append(chosen, &attempts[i])
+		}
+	}
+	p.wanted += len(chosen)
+	for _, a := range chosen {
+		a.spares = p.wanted >= worthSpares
+	}
+}
+
+// count notes the restarts of a round. It reports whether there are some, and all their services have had their cold runs.
+func (p *sparePlan) count(s *spec.Spec, round service.Round) bool {
+	if p.runs == nil {
+		p.runs = map[string]int{}
+	}
+	restarts, isCold := false, false
+	for _, v := range xslices.Filter(s.Services, mayHaveSpares) {
+		if !strikes(round, v, restarting...) {
+			continue
+		}
+		p.runs[v.Name]++
+		restarts, isCold = true, isCold || p.runs[v.Name] <= coldRuns
+		if strikes(round, v, faults.Stop) && !slices.Contains(p.stopped, v.Name) {
+			p.stopped, isCold = append(p.stopped, v.Name), true
+		}
+	}
+	return restarts && !isCold
+}
+
+// strikes reports whether a round has one of some faults for a replica of a service.
+func strikes(round service.Round, v *spec.Service, actions ...faults.Action) bool {
+	isReplica := func(x faults.Target) bool { return slices.Contains(v.Machines(), x.Node) }
+	return slices.ContainsFunc(round, func(f faults.Fault) bool {
+		return slices.Contains(actions, f.Action) && slices.ContainsFunc(f.Left, isReplica)
+	})
+}
+
+// addSpares starts the spares of a run. Each replica gets one before any gets a second.
+func (r *run) addSpares() {
+	if !r.a.spares || r.w.Over() {
+		return
+	}
+	replicas := xslices.Filter(r.w.Machines, func(m *program.Machine) bool { return mayHaveSpares(r.w.Spec.Service(m.Service.Name)) })
+	slices.SortStableFunc(replicas, func(a, b *program.Machine) int { return a.Replica - b.Replica })
+	all := slices.Repeat(replicas, sparesEach)
+	for _, m := range all[:min(len(all), mostSpares)] {
+		m.AddSpare()
+	}
+}
+
+// spared is verified. It repeats a run with cold restarts, unless that has passed with its spares. Such a run has one round.
+func (t *trial) spared(ctx context.Context, a attempt) outcome {
+	if !a.spares {
+		return t.verified(ctx, a)
+	}
+	quick := a
+	quick.onRound, a.spares = nil, false
+	first := t.verified(ctx, quick)
+	if !first.Failed() && !first.spareFailed {
+		if a.onRound != nil && !first.Interrupted {
+			a.onRound()
+		}
+		return first
+	}
+	cold := t.verified(ctx, a)
+	if first.Failure != nil && !first.Unconfirmed && !cold.Failed() && !cold.Interrupted {
+		cold.Notes = append(cold.Notes, "a failure has not repeated with cold restarts, so it may be a rare race or an effect of Trial's spares; --cold turns them off")
+	}
+	return cold
+}

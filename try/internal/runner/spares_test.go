@@ -1,0 +1,96 @@
+package runner
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/sim/program"
+	"trial/sim/service"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+)
+
+func TestOnlyLaterRestartsOfALongListGetSpares(t *testing.T) {
+	s := &spec.Spec{Dir: t.TempDir(), Topics: []spec.Topic{{Name: "orders", Partitions: 1}}, Services: []*spec.Service{
+		{Name: "a", Command: []string{"sh"}}, {Name: "b", Command: []string{"sh"}}, {Name: "c", Command: []string{"sh"}, Volumes: []string{"data"}}}}
+	err := s.Complete()
+	if err != nil {
+		t.Fatal(err)
+	}
+	faults := map[rune]string{'k': "kill a-1", 's': "stop a-2", 'p': "pause a-1", 'b': "kill b-1", 'v': "kill c-1", 'n': "kill n1"}
+	for _, want := range []string{"kkkkkkkkkk", "kkpkkKKKKKsSbnKKKKvvvvvv"} { // capitals have spares
+		var attempts []attempt
+		for _, letter := range strings.ToLower(want) {
+			schedule, err := service.ParseSchedule("1s "+faults[letter]+" for 1s", s.CheckFault)
+			if err != nil {
+				t.Fatal(err)
+			}
+			attempts = append(attempts, attemptAt(service.Situation{Round: schedule[0]}, 1, judging))
+		}
+		new(sparePlan).assign(s, attempts)
+		for i, a := range attempts {
+			if a.spares != (want[i] < 'a') {
+				t.Errorf("%s: attempt %d has spares: %v", want, i, a.spares)
+			}
+		}
+	}
+}
+
+// sparedTrial has a service that tells whether its clock has jumped in its first connection, and then runs a command.
+func sparedTrial(t *testing.T, ifJumped string) (*trial, attempt) {
+	tr, a := tickingTrial(t, Options{Verify: true})
+	tr.spec.Services[0].Command = []string{"bash", "-c", `echo begins; exec 3<>/dev/tcp/n1/9092
+		if ((SECONDS > 3)); then echo jumped; ` + ifJumped + `; fi; exec sleep 9999`}
+	a.spares = true
+	return tr, a
+}
+
+func printed(o outcome, text string) int {
+	return len(slices.DeleteFunc(slices.Clone(o.Output), func(l program.Line) bool { return l.Text != text }))
+}
+
+func TestARestartContinuesASpareAlsoInABranch(t *testing.T) {
+	tr, a := sparedTrial(t, "true")
+	tr.execute(t.Context(), a)
+	o := tr.spared(t.Context(), a)
+	if o.Failed() || !o.branched || printed(o, "jumped") != 1 || printed(o, "begins") != 3 {
+		t.Errorf("%v, %+v, branched %v, %v", o.Err, o.Failure, o.branched, o.Output)
+	}
+}
+
+func TestARunIsRepeatedColdIfItsSpareEnds(t *testing.T) {
+	tr, a := sparedTrial(t, "exit 1")
+	o := tr.spared(t.Context(), a)
+	a.spares = false
+	cold := tr.execute(t.Context(), a)
+	if o.Failed() || printed(o, "jumped") != 0 || o.Hash != cold.Hash {
+		t.Errorf("%v, %+v, %v", o.Err, o.Failure, o.Output)
+	}
+}
+
+func TestAMachineWithAVolumeRestartsCold(t *testing.T) {
+	tr, a := sparedTrial(t, "true")
+	tr.spec.Services[0].Volumes = []string{"data"}
+	o := tr.execute(t.Context(), a)
+	if o.Failed() || printed(o, "jumped") != 0 || printed(o, "begins") != 3 {
+		t.Errorf("%v, %+v, %v", o.Err, o.Failure, o.Output)
+	}
+}
+
+func TestAFailureCountsOnlyWithColdRestarts(t *testing.T) {
+	tr, a := sparedTrial(t, "true")
+	for _, alsoCold := range []bool{false, true} {
+		a.instead = func(r *run) any {
+			if r.a.spares || alsoCold {
+				r.w.Accept(verdict.Ruling{Failure: verdict.NotWorking(nil, "it has failed")})
+			}
+			return nil
+		}
+		o := tr.spared(t.Context(), a)
+		hasNote := strings.Contains(strings.Join(o.Notes, "\n"), "cold restarts")
+		if o.Failed() != alsoCold || hasNote == alsoCold || o.attempt.spares {
+			t.Errorf("%v: %+v, %q", alsoCold, o.Failure, o.Notes)
+		}
+	}
+}
