@@ -41,7 +41,7 @@ check_hashes() {
   for seed in 1 2 3; do
     for service in fixed 'python3 billing_fixed.py'; do
       # shellcheck disable=SC2086
-      exits 0 try --artifacts '' --seed $seed --faults 'brief: 1s kill app-1 for 1s' -- $service
+      exits 0 try -v --artifacts '' --seed $seed --faults 'brief: 1s kill app-1 for 1s' -- $service
       shows 'hash 0x'
       echo "hash of $service: $(grep '^seed' /run/output)"
     done

@@ -46,6 +46,18 @@ const (
 // Apart reports whether this is a failure that does not fail the trial.
 func (r Result) Apart() bool { return r.Replay != "" }
 
+// Where names the situation in a warning.
+func (r Result) Where() string {
+	where := r.Name
+	if slices.Contains(events, faults.Action(r.Name)) {
+		where = "after one " + strings.ReplaceAll(r.Name, "-", " ")
+	}
+	if r.Family == OddInput {
+		where = "odd input: " + where
+	}
+	return where
+}
+
 // Coverage has the results of all listed situations.
 type Coverage []Result
 
@@ -99,6 +111,27 @@ func (c Coverage) Tallies() []Tally {
 	})
 }
 
+// Covered counts the situations that were tried, by family.
+func (c Coverage) Covered() string {
+	var families []string
+	for _, f := range Families {
+		if own := c.In(f); own.Tried() > 0 {
+			families = append(families, fmt.Sprintf("%s %d of %d", f, len(own.With(Occurred)), own.Tried()))
+		}
+	}
+	others := ""
+	if n := xslices.Count(c, Result.Apart); n > 0 {
+		others += fmt.Sprintf("; %d gave a warning", n)
+	}
+	if n := len(c.With(NotReached)); n > 0 {
+		others += fmt.Sprintf("; %d did not happen as planned", n)
+	}
+	if n := len(c.With(Unchecked)); n > 0 {
+		others += fmt.Sprintf("; in %d no promise could be checked", n)
+	}
+	return fmt.Sprintf("%d of %d situations occurred and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
+}
+
 // Text names so many situations that were not reached, and has the stories of so many warnings.
 const mostMissed, mostStories = 5, 5
 
@@ -111,24 +144,8 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	for _, s := range m.Services {
 		line("map", "%v", s)
 	}
-	var families []string
-	for _, f := range Families {
-		if own := c.In(f); own.Tried() > 0 {
-			families = append(families, fmt.Sprintf("%s %d of %d", f, len(own.With(Occurred)), own.Tried()))
-		}
-	}
-	if families != nil {
-		others := ""
-		if n := xslices.Count(c, Result.Apart); n > 0 {
-			others += fmt.Sprintf("; %d gave a warning", n)
-		}
-		if n := len(c.With(NotReached)); n > 0 {
-			others += fmt.Sprintf("; %d did not happen as planned", n)
-		}
-		if n := len(c.With(Unchecked)); n > 0 {
-			others += fmt.Sprintf("; in %d no promise could be checked", n)
-		}
-		line("covered", "%d of %d situations occurred and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
+	if c.Tried() > 0 {
+		line("covered", "%s", c.Covered())
 	}
 	if aimed := xslices.Count(c, func(r Result) bool { return r.Aimed }); aimed > 0 {
 		line("aimed", "%d of these situations aim at what the services did only under faults (%s)", aimed, phrase.Count(m.Reactions(), "reaction"))
@@ -147,14 +164,7 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		line("not tried", "%d more; %s tries them", n, option(WholeList))
 	}
 	for i, r := range xslices.Filter(c, Result.Apart) {
-		where := r.Name
-		if slices.Contains(events, faults.Action(r.Name)) {
-			where = "after one " + strings.ReplaceAll(r.Name, "-", " ")
-		}
-		if r.Family == OddInput {
-			where = "odd input: " + where
-		}
-		line("warning", "%s: %s", where, r.Why)
+		line("warning", "%s: %s", r.Where(), r.Why)
 		if r.Story != "" && i < mostStories {
 			b.WriteString(r.Story + "\n")
 		}

@@ -107,7 +107,7 @@ func (f *frameworkTest) conclude(rep *report.Report, dir string) {
 	}
 	err := os.MkdirAll(dir, 0o777)
 	if err == nil {
-		err = cli.ReplaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.Text())))
+		err = cli.ReplaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.FullText())))
 	}
 	if err == nil {
 		err = saveAnnotations(filepath.Join(dir, "annotations.txt"), rep.Annotations())

@@ -26,7 +26,7 @@ var neverReplaced = map[string]string{
 }
 
 // withoutBearing are the flags that do not change what a pass means. Scripts and the packages replace their own defaults of them.
-var withoutBearing = strings.Fields("artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold")
+var withoutBearing = strings.Fields("verbose artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold")
 
 // settleRepeats joins or refuses the values of a flag that takes one, or keeps for the report that the last one has replaced others.
 func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {

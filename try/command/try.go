@@ -113,9 +113,10 @@ simulation cannot continue, and 130 after an interrupt.`,
 	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "most runs for shrinking a failure")
 	f.BoolVar(&t.Verify, "verify", false, "repeat each run with newly started programs, and name the first difference")
 	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run and each restart, not from a copy")
-	f.StringVar(&t.Recorded, "recorded", "", "compare the run with the `FILE` run.json of a failure, and say what differs")
+	f.StringVar(&t.Recorded, "recorded", "", "repeat the failure that is saved in this `FILE` run.json, and say what differs; without --faults it supplies the flags and the command")
 	t.confirm.add(f)
 	t.look.flags(f)
+	f.BoolVarP(&t.Verbose, "verbose", "v", false, "also print what was covered and assumed, and the story and the replay line of each warning")
 	f.BoolVar(&t.json, "json", false, "print the result as JSON")
 	t.junit.Add(cmd)
 	t.summary.add(cmd, &t.test)
@@ -129,6 +130,10 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	err := t.settleRepeats(cmd)
+	if err != nil {
+		return err
+	}
+	args, err = t.takeRecorded(cmd.Flags(), args)
 	if err != nil {
 		return err
 	}
@@ -195,14 +200,19 @@ func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 	if t.json {
 		out = cmd.ErrOrStderr()
 	}
-	fmt.Fprint(out, trial.DescribeProject())
-	fmt.Fprintf(out, "%s, in %s\n", trial.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
+	text := trial.DescribeProject()
+	if !t.Verbose { // one line
+		text = strings.ReplaceAll(strings.Replace(text, "\n  ", ": ", 1), "\n  ", "; ")
+	}
+	text += fmt.Sprintf("%s, in %s\n", trial.Describe(), map[bool]string{true: "real time", false: "virtual time"}[t.RealTime])
 	if why != nil {
-		fmt.Fprintf(out, "%v\n", why)
+		text += fmt.Sprintln(why)
 	}
 	if t.RealTime {
-		fmt.Fprintln(out, "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.")
+		text += "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.\n"
 	}
+	fmt.Fprint(out, text)
+	t.Printed += strings.Count(text, "\n")
 }
 
 // showProgress begins to report the progress of the trial. The caller ends that.
@@ -283,6 +293,7 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	show("topic", found.Other...)
 	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
 	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", escape.ShellLine(flags))
+	t.Printed++
 	return nil
 }
 
@@ -294,6 +305,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 	for _, text := range t.dropped {
 		rep.LeaveOut(text)
 	}
+	rep.End(took)
 	t.test.conclude(rep, t.Artifacts)
 	t.summary.report = rep
 	unsaved := t.junit.Write(func(w io.Writer) error { return rep.WriteJUnit(w, took) })

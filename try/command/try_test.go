@@ -32,7 +32,7 @@ func testBinary() string { return fatal(os.Executable()) }
 
 // tryService runs simrun try with flags, which are separated by commas, and a test service.
 func tryService(t *testing.T, flags, service string) (code int, output string) {
-	args := slices.Concat([]string{"try", "--in", "orders", "--artifacts", ""}, strings.Split(flags, ","), []string{"--", testBinary(), serviceFlag}, strings.Fields(service))
+	args := slices.Concat([]string{"try", "-v", "--in", "orders", "--artifacts", ""}, strings.Split(flags, ","), []string{"--", testBinary(), serviceFlag}, strings.Fields(service))
 	code, stdout, stderr := simrun(t, args...)
 	return code, stdout + stderr
 }
@@ -45,7 +45,7 @@ func tryFile(t *testing.T, text string, files map[string]string, flags ...string
 	for file, content := range files {
 		fatal(0, os.WriteFile(filepath.Join(dir, file), []byte(content), 0o666))
 	}
-	code, stdout, stderr := simrun(t, append([]string{"try", "--artifacts", "", name}, flags...)...)
+	code, stdout, stderr := simrun(t, append([]string{"try", "-v", "--artifacts", "", name}, flags...)...)
 	return code, stdout + stderr
 }
 

@@ -55,7 +55,7 @@ the same way if it breaks the same promise in the same way, with any record.`,
 func WithWhyTry(args []string) []string {
 	ofTry := func(arg string) bool {
 		name, _, _ := strings.Cut(arg, "=")
-		return slices.Contains([]string{"--seed", "--faults", "--in", "--file"}, name)
+		return slices.Contains([]string{"--seed", "--faults", "--in", "--file", "--recorded"}, name)
 	}
 	if len(args) < 2 || args[0] != "why" || args[1] == "try" {
 		return args
@@ -70,6 +70,10 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 		return input.Wrong(err)
 	}
 	err := t.settleRepeats(cmd)
+	if err != nil {
+		return err
+	}
+	args, err = t.takeRecorded(cmd.Flags(), args)
 	if err != nil {
 		return err
 	}

@@ -56,6 +56,7 @@ func (s *recordStory) diverged(r Record) bool {
 		}
 		s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
 		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
+		s.trail.skipped = true
 		s.act(atDelivery, next.Machine, next.At, "%s continued at offset %d", next.Machine, next.Offset)
 		moved := s.last(next.At, func(x *ClientEvent) bool {
 			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1

@@ -46,10 +46,11 @@ type Failure struct {
 	Story
 	Advice Advice
 
-	check *Check // that has found it, or nil
-	group string // of the service
-	work  work
-	trail Trail
+	check    *Check // that has found it, or nil
+	group    string // of the service
+	work     work
+	trail    Trail
+	ofVaried bool // Record is a varied one
 }
 
 // Advice says what a service should have done. It is zero unless the run proves its premise.

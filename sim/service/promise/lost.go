@@ -296,6 +296,7 @@ func (s *recordStory) skipped(r Record, until time.Duration) {
 		s.unread(r)
 		return
 	}
+	s.trail.skipped = true
 	own := func(f func(*ClientEvent) bool) *ClientEvent {
 		return s.last(began.At, func(e *ClientEvent) bool { return e.Machine == began.Machine && f(e) })
 	}

@@ -118,6 +118,7 @@ func (s *recordStory) archived(r Record, last attempt) {
 func (s *recordStory) neverAcquired(r Record) {
 	for _, l := range s.w.shares.loads {
 		if l.Group == s.group && isOf(l.Partition, r) && l.Start > r.Offset {
+			s.trail.skipped = true
 			if !l.Reset {
 				s.act(atDelivery, "", l.at, "%s read the start offset %d of share group %s, so the group does not deliver the record", l.node, l.Start, s.group)
 				return

@@ -24,6 +24,7 @@ type Trail struct {
 	Marked  bool     // the statement in Acts explains the loss
 	Release *Release // of a lost record
 	Acts    []Act    // that the story blames
+	skipped bool     // the consumers have gone on behind the record, and never got it
 
 	Setting Setting // that the traffic of the machine SetOn shows
 	SetOn   string

@@ -2,6 +2,7 @@ package promise
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"trial/internal/phrase"
@@ -22,6 +23,9 @@ func (f *Failure) TellVaried(all []Varied, until time.Duration) {
 	if victim.Topic != "" {
 		until = victim.At
 	}
+	f.ofVaried = slices.ContainsFunc(all, func(x Varied) bool {
+		return x.Topic == victim.Topic && x.Partition == victim.Partition && x.Offset == victim.Offset
+	})
 	told := xslices.Filter(all, func(x Varied) bool { return x.sent.at <= until })
 	near := xslices.Filter(told, func(x Varied) bool {
 		return x.Topic == victim.Topic && !x.IsRequest() && x.Partition == victim.Partition && 0 <= x.Offset && x.Offset <= victim.Offset

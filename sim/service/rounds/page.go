@@ -40,6 +40,7 @@ type familyView struct {
 // Page shows the map as a picture, a grid of steps and faults, and the other situations.
 type Page struct {
 	Verdict, Headline     string
+	Details               string // the lines that a short report leaves out
 	Promises, Assumptions []string
 	Map                   *service.Map
 	Situations            service.Coverage

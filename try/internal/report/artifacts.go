@@ -78,6 +78,7 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 	if o.Failed() && r.options.Recorded == "" && !r.options.RealTime { // a replay keeps the record of the first run
 		record := newRecord(r.spec, o)
 		record.Origin = cmp.Or(o.Origin, OriginOf(r.spec, o))
+		record.Line = r.options.Line.saved(r.spec)
 		files[recordFile], _ = json.MarshalIndent(record, "", " ")
 		r.setReplay(o, RecordIn(dir))
 	}

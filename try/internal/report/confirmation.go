@@ -81,9 +81,8 @@ func (r *Report) addConfirm() {
 	if r.Verdict != Fail || r.replay == nil {
 		return
 	}
-	line := *r.replay
-	line.Flags = append([]Flag{{Name: "confirm", Form: Bare}}, line.Flags...)
-	r.confirm, r.Confirm = &line, line.Text(r.spec)
+	r.confirm = []Flag{{Name: "confirm", Form: Bare}}
+	r.Confirm = r.replay.with(r.confirm).Text(r.spec)
 }
 
 // SetConfirmations replaces the offer to confirm a failure by the results.

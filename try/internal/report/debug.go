@@ -28,9 +28,7 @@ func (r *Report) addDebug(o *Run) {
 	if f.Record.At > debugMargin {
 		flags = append(flags, Flag{Name: "at", Value: promise.When(f.Record.At - debugMargin)})
 	}
-	line := *r.replay
-	line.Flags = append(flags, line.Flags...)
-	r.debug, r.Debug = &line, line.Text(r.spec)
+	r.debug, r.Debug = flags, r.replay.with(flags).Text(r.spec)
 }
 
 // Debugged changes the concluded report of a run with a debugger. Such a run does not repeat, so the report loses its hash, and the

@@ -47,7 +47,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		headline = "the trial was interrupted: " + headline
 	}
 	problem := &junitProblem{headline, escape.Text(r.Text())}
-	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds()), Out: problem.Text}
+	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds()), Out: escape.Text(r.FullText())}
 	for i, p := range r.Promises {
 		c := junitCase{Name: p, Class: name}
 		if p == r.Promise {

@@ -53,8 +53,21 @@ func (l Line) Text(s *spec.Spec) string { return l.text(s, false) }
 
 // text leaves out fewer values of variables for the user's terminal. The replay takes the others from the environment.
 func (l Line) text(s *spec.Spec, onTerminal bool) string {
+	words := wordsOf(l.Flags, onTerminal)
+	seed := strconv.FormatUint(l.Seed, 10)
+	if l.Hex {
+		seed = fmt.Sprintf("%#x", l.Seed)
+	}
+	words = append(words, "--seed", seed, "--faults", l.Faults)
+	if l.Recorded != "" {
+		words = append(words, "--recorded", l.Recorded)
+	}
+	return l.Command + " " + s.ShellLine(append(words, l.Args...))
+}
+
+func wordsOf(flags []Flag, onTerminal bool) []string {
 	var words []string
-	for _, f := range l.Flags {
+	for _, f := range flags {
 		switch name := "--" + f.Name; {
 		case f.Form == Bare:
 			words = append(words, name)
@@ -66,15 +79,13 @@ func (l Line) text(s *spec.Spec, onTerminal bool) string {
 			words = append(words, name, f.Value)
 		}
 	}
-	seed := strconv.FormatUint(l.Seed, 10)
-	if l.Hex {
-		seed = fmt.Sprintf("%#x", l.Seed)
-	}
-	words = append(words, "--seed", seed, "--faults", l.Faults)
-	if l.Recorded != "" {
-		words = append(words, "--recorded", l.Recorded)
-	}
-	return l.Command + " " + s.ShellLine(append(words, l.Args...))
+	return words
+}
+
+// with returns the line with further flags before its own.
+func (l Line) with(flags []Flag) Line {
+	l.Flags = slices.Concat(flags, l.Flags)
+	return l
 }
 
 func (f Flag) variable() string {
@@ -117,9 +128,8 @@ func (r *Report) LookAt(at time.Duration, o *Run) {
 	if at+time.Millisecond < o.Virtual {
 		moment = promise.When(at)
 	}
-	line := *r.replay
-	line.Flags = append([]Flag{{Name: "at", Value: moment}, {Name: "on", Value: o.Failure.Machines(r.spec)[0]}, {Name: "shell", Form: Bare}}, line.Flags...)
-	r.look, r.Look = &line, line.Text(r.spec)
+	r.look = []Flag{{Name: "at", Value: moment}, {Name: "on", Value: o.Failure.Machines(r.spec)[0]}, {Name: "shell", Form: Bare}}
+	r.Look = r.replay.with(r.look).Text(r.spec)
 }
 
 // ForTerminal returns a copy of the report whose lines have the values of variables, except the secret ones.
@@ -128,15 +138,15 @@ func (r Report) ForTerminal() *Report {
 	if r.replay == nil {
 		return &r
 	}
-	r.Replay = r.replay.text(r.spec, true)
+	r.Replay, r.onTerminal = r.replay.text(r.spec, true), true
 	if r.look != nil {
-		r.Look = r.look.text(r.spec, true)
+		r.Look = r.replay.with(r.look).text(r.spec, true)
 	}
 	if r.confirm != nil {
-		r.Confirm = r.confirm.text(r.spec, true)
+		r.Confirm = r.replay.with(r.confirm).text(r.spec, true)
 	}
 	if r.debug != nil {
-		r.Debug = r.debug.text(r.spec, true)
+		r.Debug = r.replay.with(r.debug).text(r.spec, true)
 	}
 	for _, f := range r.replay.Flags {
 		if f.hidesValue(true) {

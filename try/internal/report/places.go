@@ -177,14 +177,6 @@ func findingsText(all []Finding) (text string) {
 	return text
 }
 
-// Warn adds the findings of the failed run of an advisory situation.
-func (r *Report) Warn(o *Run) {
-	for _, f := range findings(r.spec, o.Failure) {
-		f.Situation = o.Situation.Name
-		r.InCode = append(r.InCode, f)
-	}
-}
-
 // pageCode returns the findings of a failure for its timeline.
 func pageCode(s *spec.Spec, f *verdict.Failure) []timeline.Code {
 	return xslices.Map(findings(s, f), func(f Finding) timeline.Code {

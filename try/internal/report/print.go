@@ -11,15 +11,51 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// Text returns the report for people.
+// Text returns the report for people. It is short, unless the trial is verbose.
 func (r *Report) Text() string {
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	switch {
+	case r.options.Verbose:
+		return r.FullText()
+	case r.Verdict == Pass:
+		return r.passText() + r.confirmationsText() + r.lastLine()
+	}
+	text := r.outcomeText()
+	if r.KeptGoing && r.Situations.Tried() > 0 {
+		text += labelled("covered", r.Situations.Covered())
+	}
+	for _, x := range r.remarks() {
+		text += labelled(x.label, x.text)
+	}
+	short := func(flags []Flag) string {
+		if flags == nil {
+			return ""
+		}
+		return r.short(flags...)
+	}
+	text += r.nextSteps(short(r.look), short(r.debug), short(r.confirm))
+	return text + r.confirmationsText() + r.othersText((*Report).Text) + r.lastLine()
+}
+
+// FullText returns the report with all details, and with commands that need no saved run.
+func (r *Report) FullText() string {
+	text := ""
 	for _, s := range r.Runs {
 		if !s.Failed && !s.Interrupted && s.Situation == "" {
-			line("%s", s)
+			text += s.String() + "\n"
 		}
 	}
+	text += r.outcomeText() + r.details()
+	if r.Verdict == Pass || r.RealTime {
+		text += labelled("assumed", strings.Join(r.Assumptions, "; "))
+	}
+	text += r.nextSteps(r.Look, r.Debug, r.Confirm)
+	return text + r.confirmationsText() + r.othersText((*Report).FullText) + r.lastLine()
+}
+
+// outcomeText returns the line of the verdict, and for a failure its story and its faults.
+func (r *Report) outcomeText() string {
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	switch r.Verdict {
 	case Pass:
 		line("PASS: %s%s", strings.Join(r.Promises, "; "), r.but())
@@ -50,28 +86,43 @@ func (r *Report) Text() string {
 	for _, text := range r.Stacks {
 		line("%s", text)
 	}
-	b.WriteString(r.comparedText() + r.coverageText() + r.Code.text() + r.Remarks())
-	if len(r.Undescribed) > 0 {
-		line("not described: %s", strings.Join(r.Undescribed, ", "))
-	}
-	if r.Verdict == Pass || r.RealTime {
-		line("assumed:  %s", strings.Join(r.Assumptions, "; "))
-	}
-	for _, field := range [][2]string{{"rerun:", r.Rerun}, {"replay:", r.Replay}, {"look:", r.Look}, {"debug:", r.Debug}, {"confirm:", r.Confirm}, {"hash:", r.Hash},
-		{"timeline:", r.Artifacts["timeline"]}, {"output:", r.Artifacts["output"]},
-		{"stacks:", r.Artifacts["stacks"]}, {"page:", r.Artifacts["situations"]}, {"coverage:", r.Artifacts["lcov"]}} {
-		if field[1] != "" {
-			line("%-9s %s", field[0], field[1])
+	for _, x := range r.Situations.With(service.Failed) {
+		if !x.Apart() {
+			line("found by: %s (%s)", x.Name, x.Family)
 		}
-	}
-	b.WriteString(r.confirmationsText())
-	for i, other := range r.Others {
-		b.WriteString(fmt.Sprintf("\nMistake %d of %d:\n", i+2, len(r.Others)+1) + other.Text())
 	}
 	return b.String()
 }
 
-// Remarks returns the lines of Text with the given faults that were skipped, and with the notes.
+// details returns what was covered, the whole warnings, and the notes.
+func (r *Report) details() string {
+	text := r.comparedText() + r.coverageText() + r.Code.text() + r.Remarks()
+	if len(r.Undescribed) > 0 {
+		text += labelled("not described", strings.Join(r.Undescribed, ", "))
+	}
+	return text
+}
+
+// nextSteps returns the commands and the files.
+func (r *Report) nextSteps(look, debug, confirm string) (text string) {
+	for _, field := range [][2]string{{"rerun", r.Rerun}, {"replay", r.Replay}, {"look", look}, {"debug", debug}, {"confirm", confirm}, {"hash", r.Hash},
+		{"timeline", r.Artifacts["timeline"]}, {"output", r.Artifacts["output"]},
+		{"stacks", r.Artifacts["stacks"]}, {"page", r.Artifacts["situations"]}, {"coverage", r.Artifacts["lcov"]}} {
+		if field[1] != "" {
+			text += labelled(field[0], field[1])
+		}
+	}
+	return text
+}
+
+func (r *Report) othersText(textOf func(*Report) string) (text string) {
+	for i, other := range r.Others {
+		text += fmt.Sprintf("\nMistake %d of %d:\n", i+2, len(r.Others)+1) + textOf(other)
+	}
+	return text
+}
+
+// Remarks returns the lines of FullText with the given faults that were skipped, and with the notes.
 func (r *Report) Remarks() string {
 	var b strings.Builder
 	for _, text := range r.skippedGiven() {
@@ -129,18 +180,13 @@ func (r *Report) faultsHead() string {
 	}
 }
 
-// coverageText returns the lines of Text about the map and the situations.
+// coverageText returns the lines of FullText about the map and the situations.
 func (r *Report) coverageText() (text string) {
 	if r.Map == nil {
 		return ""
 	}
-	for _, x := range r.Situations.With(service.Failed) {
-		if !x.Apart() {
-			text += fmt.Sprintf("found by: %s (%s)\n", x.Name, x.Family)
-		}
-	}
 	if r.Verdict == Pass || r.KeptGoing {
-		text += r.Situations.Text(r.Map, func(name string) string { return "--situations " + name })
+		text += r.byHarm().Text(r.Map, func(name string) string { return "--situations " + name })
 	}
 	if s := r.Search; s != nil {
 		text += fmt.Sprintf("searched: %s in %v, with %s\n", phrase.Count(s.Runs, "further run"), time.Duration(s.Seconds)*time.Second, phrase.Count(s.NewReactions, "new reaction"))
@@ -149,10 +195,10 @@ func (r *Report) coverageText() (text string) {
 }
 
 func (r *Report) situationsPage() ([]byte, error) {
-	return rounds.Page{Verdict: string(r.Verdict), Headline: r.Headline, Promises: r.Promises, Assumptions: r.Assumptions, Map: r.Map, Situations: r.Situations}.HTML()
+	return rounds.Page{Verdict: string(r.Verdict), Headline: r.Headline, Details: r.details(), Promises: r.Promises, Assumptions: r.Assumptions, Map: r.Map, Situations: r.Situations}.HTML()
 }
 
-// comparedText returns the lines of Text about the promise same-result.
+// comparedText returns the lines of FullText about the promise same-result.
 func (r *Report) comparedText() string {
 	var b strings.Builder
 	if len(r.Compared) > 0 {

@@ -30,6 +30,8 @@ type Record struct {
 	// Images are by service.
 	Images map[string]spec.ImageRecord `json:"images,omitempty"`
 	Origin Origin                      `json:"origin,omitzero"`
+	// Line is nil in older records.
+	Line *SavedLine `json:"line,omitempty"`
 }
 
 // recordFormat is the present Record.Format. Format 1 has a checksum of each inherited variable, and no other variables.

@@ -15,6 +15,7 @@ import (
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 	"trial/try/internal/world"
@@ -100,20 +101,25 @@ type Report struct {
 	KeptGoing bool      `json:"keptGoing,omitempty"`
 	Others    []*Report `json:"others,omitempty"`
 
+	// Harms ranks the warnings in Situations, by their names.
+	Harms map[string]promise.Harm `json:"harms,omitempty"`
+
 	// Warnings are about records in wrong places. Those of advisory situations are in Situations.
 	Warnings    []string `json:"warnings,omitempty"`
 	Notes       []string `json:"notes,omitempty"`
 	Assumptions []string `json:"assumptions"`
 
-	spec         *spec.Spec
-	options      Options
-	account      verdict.Account
-	coverage     coverage
-	lcov         []byte
-	replay, look *Line // the values of Replay and Look
-	debug        *Line
-	confirm      *Line
-	last         *Run // see Conclude
+	spec                 *spec.Spec
+	options              Options
+	account              verdict.Account
+	coverage             coverage
+	lcov                 []byte
+	replay               *Line          // the value of Replay
+	look, debug, confirm []Flag         // what their commands add to it
+	saved                bool           // its record has that line
+	onTerminal           bool           // see ForTerminal
+	took                 *time.Duration // see End
+	last                 *Run           // see Conclude
 }
 
 // Search counts the runs after the situations. Runs has only those of them that have failed.
@@ -128,6 +134,10 @@ type Options struct {
 	RealTime bool
 	// NoShortcuts gives each wait its exact length; see program.NoShortcuts.
 	NoShortcuts bool
+	// Verbose makes Text return FullText.
+	Verbose bool
+	// Printed is the number of lines that the user has got before the report.
+	Printed int
 	// Artifacts is the folder for the files of a run that fails or is interrupted; "" for none.
 	Artifacts string
 	// KeepOutput saves the output of the last run also if the trial passes.
@@ -147,6 +157,17 @@ type Options struct {
 // LeastRoundRecords is the number of lines of a finite load that a round should have.
 const LeastRoundRecords = 50
 
+// The assumptions of a default trial.
+const (
+	ownBrokers    = "the brokers are Trial's, and a pass is no proof"
+	freeComputing = "computing takes no time"
+	slowHost      = "idle programs wake late and busy loops slow down, as on a slow host"
+	clockJumps    = "days pass as jumps of all clocks"
+)
+
+// usualAssumptions are not in a short report.
+var usualAssumptions = []string{ownBrokers, freeComputing, slowHost, clockJumps}
+
 // New returns a report without runs. The caller adds them, and ends with Conclude.
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
@@ -154,7 +175,7 @@ func New(s *spec.Spec, o Options) *Report {
 	if len(s.Situations) > 0 { // the first run decides their number
 		rep.Rounds = 0
 	}
-	rep.Assumptions = []string{"the brokers are Trial's, and a pass is no proof"}
+	rep.Assumptions = []string{ownBrokers}
 	rep.Assumptions = append(rep.Assumptions, s.ProjectAssumptions()...)
 	if s.LoadedEngine != nil {
 		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.OfEngine()+", and a pass is no proof"
@@ -163,9 +184,9 @@ func New(s *spec.Spec, o Options) *Report {
 	if o.RealTime {
 		rep.Assumptions = append(rep.Assumptions, "the faults follow the seed, but the run does not repeat exactly", "a power failure is only a kill")
 	} else {
-		rep.Assumptions = append(rep.Assumptions, "computing takes no time")
+		rep.Assumptions = append(rep.Assumptions, freeComputing)
 		if !o.NoShortcuts {
-			rep.Assumptions = append(rep.Assumptions, "idle programs wake late and busy loops slow down, as on a slow host")
+			rep.Assumptions = append(rep.Assumptions, slowHost)
 		}
 	}
 	if left := xslices.Filter(service.FaultKinds, func(k string) bool { return k != service.AllFaults && !s.Setting(false).Has(k) }); s.Schedule == nil && len(left) > 0 {
@@ -196,7 +217,7 @@ func (r *Report) Add(o *Run) {
 		r.Warnings = xslices.Map(o.Effects.Misplaced, func(text string) string { return text + "\n  Replay: " + r.options.Line.Of(o).Text(r.spec) })
 	}
 	if o.Jumps {
-		r.Assumptions = xslices.AppendNew(r.Assumptions, "days pass as jumps of all clocks")
+		r.Assumptions = xslices.AppendNew(r.Assumptions, clockJumps)
 	}
 }
 
@@ -277,6 +298,7 @@ func (r *Report) Conclude(o *Run) error {
 	}
 	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil) {
 		r.writeArtifacts(o)
+		r.saved = r.replay != nil && r.replay.isSaved(r.spec)
 		r.addLook(o)
 		r.addDebug(o)
 		r.addConfirm()

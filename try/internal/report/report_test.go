@@ -81,7 +81,7 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 			problems += p.XMLName.Local + ": " + p.Message + "\n"
 		}
 	}
-	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.Text()) {
+	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.FullText()) {
 		t.Errorf("the JUnit file contradicts itself or the report:\n%s", &file)
 	}
 	return rep, problems
@@ -129,7 +129,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		made, run := sketch(t, "all"), ended(c.o)
 		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 2)
 		rep, problems := concluded(t, made, run)
-		match(t, rep.Text(), c.text)
+		match(t, rep.FullText(), c.text)
 		match(t, problems, c.junit)
 		blames := rep.Promise != "" || strings.Contains(rep.Text(), "FAIL") || strings.Contains(problems, "failure:")
 		if rep.Verdict != c.verdict || blames != (c.verdict == Fail || c.verdict == Broken) || (rep.Replay != "") != c.o.Failed() {
@@ -195,7 +195,7 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	refused := sent(500, 500)
 	refused.Load.Records, refused.Load.Refused, refused.Load.Refusal = 500, 2, "status 400"
 	rep, _ = concluded(t, withFile(), refused)
-	match(t, rep.Text(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
+	match(t, rep.FullText(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
 }
 
 func TestEachNoteBelongsToItsRun(t *testing.T) {
@@ -248,7 +248,7 @@ func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
 		{Family: service.OddInput, Name: "tombstone", Result: service.Failed, Replay: "simrun try"},
 		{Family: service.Load, Name: "last", Result: service.NotTried},
 	}}
-	match(t, rep.Text(), `(?s)map: +app reads orders\ncovered: +1 of 3 situations .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
+	match(t, rep.FullText(), `(?s)map: +app reads orders\ncovered: +1 of 3 situations .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
 		`never reached: second, because no moment\nnot tried: 1 more.*odd input: after one tombstone`)
 	var file strings.Builder
 	if err := rep.WriteJUnit(&file, 0); err != nil {
@@ -276,7 +276,7 @@ func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
 
 func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
 	rep, _ := concluded(t, sketch(t, "none"), Run{})
-	match(t, rep.Text(), `\nnot described: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
+	match(t, rep.FullText(), `\nnot described: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
 	made := sketch(t, "none")
 	made.spec.Service("app").MemoryLimit, made.spec.Loads[0].Keys = 1<<30, 3
 	rep, _ = concluded(t, made, Run{})

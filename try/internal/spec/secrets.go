@@ -73,3 +73,26 @@ func ShowVariable(name, value string) (stored, onTerminal bool) {
 	s, _ := classify(name, value)
 	return s == plain, s != secret
 }
+
+// loginOption matches the short options with which clients take a password, as in -p sesame, -psesame and -u shop:sesame.
+var loginOption = regexp.MustCompile(`(^|\s)(-[pPaw]\s*\d*[^\s\d]|(-u|--user)[\s=]*\S+:)`)
+
+// MayHaveSecret reports whether a command line or a template may have a secret. It judges NAME=VALUE and --name VALUE as variables.
+func MayHaveSecret(text string) bool {
+	option := ""
+	for _, word := range strings.Fields(text) {
+		name, value, assigns := strings.Cut(word, "=")
+		if !assigns {
+			name, value = option, word
+		}
+		s, _ := classify(name, value)
+		if s == secret || s == doubtful && assigns && variableName.MatchString(name) {
+			return true
+		}
+		option = ""
+		if value = strings.Trim(value, `"'`); strings.HasPrefix(value, "-") || strings.HasSuffix(value, ":") {
+			option = strings.Trim(value, `:"'`)
+		}
+	}
+	return secretPart.MatchString(text) || loginOption.MatchString(text)
+}

@@ -1,0 +1,99 @@
+package command
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"trial/internal/input"
+	"trial/try/internal/report"
+)
+
+// takeRecorded completes the command line from the file of --recorded, unless it chooses its own faults, as a replay line does.
+// Given flags and arguments replace the saved ones. It returns the arguments.
+func (t *tryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, error) {
+	if t.Recorded == "" || firstGiven(f, "faults", "situations", "rounds", "for") != "" {
+		return args, nil
+	}
+	hasTrial := len(args) > 0 || t.file != ""
+	record, err := report.ReadRecord(t.Recorded)
+	switch {
+	case (err != nil || record.Line == nil) && hasTrial: // the report says that it cannot compare the runs
+		return args, nil
+	case err != nil:
+		return nil, input.Errorf("--recorded: %v. Each trial replaces the files of the last one; the replay line of a failure works without them", err)
+	case record.Line == nil && exists(defaultTrial):
+		return args, nil
+	case record.Line == nil:
+		return nil, input.Errorf("--recorded: %s has no command line; take the replay line of its failure", t.Recorded)
+	}
+	saved := record.Line
+	for _, name := range saved.Withheld {
+		if name == report.WithheldArgs && !hasTrial {
+			return nil, input.Errorf("--recorded: %s lacks the command, which may have a secret; give it as the replay line does", t.Recorded)
+		} else if name != report.WithheldArgs && !f.Changed(name) {
+			return nil, input.Errorf("--recorded: %s lacks --%s, which may have a secret; give it as the replay line does", t.Recorded, name)
+		}
+	}
+	if hasTrial {
+		delete(saved.Flags, "file")
+	}
+	err = t.takeFlags(f, record)
+	if err == nil && !hasTrial {
+		err = f.Parse(saved.Args)
+		args = f.Args()
+	}
+	if err != nil {
+		return nil, input.Errorf("--recorded: %s: %v", t.Recorded, err)
+	}
+	return args, nil
+}
+
+// takeFlags sets the flags of a record that were not given.
+func (t *tryCommand) takeFlags(f *pflag.FlagSet, record report.Record) error {
+	flags := map[string][]string{"seed": {strconv.FormatUint(record.Seed, 10)}, "faults": {record.Faults}}
+	for name, values := range record.Line.Flags {
+		if !slices.Contains(t.replayed, name) {
+			return input.Errorf("--%s is no flag of a replay line", name)
+		}
+		flags[name] = values
+	}
+	flags["env"] = withVariables(flags["env"], t.Env)
+	for _, name := range slices.Sorted(maps.Keys(flags)) {
+		values, flag := flags[name], f.Lookup(name)
+		if len(values) == 0 || flag.Changed && name != "env" {
+			continue
+		}
+		var err error
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			_ = f.Set(name, "") // only Set marks a flag as given, but it would split a value at its commas
+			err = list.Replace(values)
+		} else {
+			err = f.Set(name, values[0])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withVariables puts each given variable at the place of the saved one, because their order is a part of the run.
+func withVariables(saved, given []string) []string {
+	all := slices.Clone(saved)
+	for _, x := range given {
+		name, _, _ := strings.Cut(x, "=")
+		for i, old := range all {
+			if old == name || strings.HasPrefix(old, name+"=") {
+				all[i] = x
+			}
+		}
+		if !slices.Contains(all, x) {
+			all = append(all, x)
+		}
+	}
+	return all
+}

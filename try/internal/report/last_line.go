@@ -1,0 +1,79 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service"
+)
+
+// End says that the report is that of a whole trial, which has taken so long. Its text then ends with the verdict.
+func (r *Report) End(took time.Duration) { r.took = &took }
+
+// lastLine has the verdict, the counts and the time. It has a label, so that scripts find one line PASS or FAIL for each result.
+func (r *Report) lastLine() string {
+	if r.took == nil {
+		return ""
+	}
+	precision := time.Second
+	if *r.took < 10*time.Second {
+		precision /= 10
+	}
+	return labelled("result", fmt.Sprintf("%s; %s, in %v", r.verdictWords(), strings.Join(r.counts(), ", "), r.took.Round(precision)))
+}
+
+func (r *Report) verdictWords() string {
+	text := strings.ToUpper(string(r.Verdict))
+	switch {
+	case r.Verdict == Broken:
+		text = "FAIL without faults"
+	case len(r.Others) > 0:
+		text += " with " + phrase.Count(len(r.Others)+1, "mistake")
+	case r.Broken != nil && len(r.Broken.Caveats) > 0:
+		text += " [" + strings.Join(r.Broken.Caveats, "; ") + "]"
+	case len(r.Shortfalls) > 0:
+		text += " (INCOMPLETE)"
+	}
+	if losses := xslices.Filter(r.warnings(), warning.isSilentLoss); len(losses) > 0 {
+		where := losses[0].where
+		if len(losses) > 1 {
+			where += fmt.Sprintf(", and %d more", len(losses)-1)
+		}
+		text += ", with a SILENT LOSS of ordinary records (" + where + ")"
+	}
+	return text
+}
+
+// counts are in situations if the trial has tried any, and else in rounds.
+func (r *Report) counts() (list []string) {
+	add := func(n int, text string) {
+		if n > 0 {
+			list = append(list, text)
+		}
+	}
+	count := func(n int, what string) { add(n, fmt.Sprint(n, " ", what)) }
+	if all := r.Situations; all.Tried() > 0 {
+		list = append(list, fmt.Sprintf("%d of %s passed", len(all.With(service.Occurred)), phrase.Count(all.Tried(), "situation")))
+		count(len(all.With(service.Failed))-xslices.Count(all, service.Result.Apart), "failed")
+		count(len(all.With(service.NotReached)), "not reached")
+		count(len(all.With(service.Unchecked)), "not checked")
+	} else {
+		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "round")))
+	}
+	warnings := len(r.warnings())
+	add(warnings, phrase.Count(warnings, "warning"))
+	if r.Search != nil {
+		add(r.Search.Runs, phrase.Count(r.Search.Runs, "further run"))
+	}
+	if r.Verdict == Pass || len(list) == 0 {
+		records := 0
+		for _, p := range r.Account { // several promises check the same records
+			records = max(records, p.Records.Checked)
+		}
+		list = append(list, phrase.Count(records, "record")+" checked")
+	}
+	return list
+}

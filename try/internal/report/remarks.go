@@ -1,0 +1,82 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/internal/xslices"
+)
+
+// passLines is the most lines that a trial prints for a pass, unless it is verbose.
+const passLines = 8
+
+// remark is a line of a short report.
+type remark struct {
+	label, text string
+	brief       string // replaces the text in a line that several remarks share; "" for the text
+}
+
+func labelled(label, text string) string { return fmt.Sprintf("%-9s %s\n", label+":", text) }
+
+// remarks returns what limits the verdict or casts doubt on it, the most important first.
+func (r *Report) remarks() []remark {
+	list := xslices.Map(r.warnings(), warning.remark)
+	add := func(label string, texts ...string) {
+		for _, text := range texts {
+			if text != "" {
+				list = append(list, remark{label: label, text: text})
+			}
+		}
+	}
+	add("skipped", r.skippedGiven()...)
+	add("left out", r.LeftOut...)
+	add("note", r.Notes...)
+	if r.Verdict == Pass || r.RealTime {
+		special := xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(usualAssumptions, text) })
+		add("assumed", strings.Join(special, "; "))
+	}
+	return list
+}
+
+// passText returns a pass without its last line. A trial of one run has the hash of that run, so that users can compare it.
+func (r *Report) passText() string {
+	const firstAndLast = 2
+	room, list := max(passLines-firstAndLast-r.options.Printed, 1), r.remarks()
+	details := "add -v"
+	if file := cmp.Or(r.Artifacts["situations"], r.Artifacts["output"]); file != "" {
+		details += ", or see " + file
+	}
+	list = append(list, remark{label: "details", text: details})
+	text := r.outcomeText() + fit(list, room)
+	if r.Map == nil && len(r.Runs) == 1 && len(list) < room {
+		return r.Runs[0].String() + "\n" + text
+	}
+	return text
+}
+
+// fit prints remarks in so many lines. It drops none: the last ones of a label share a line, and then those of several labels.
+func fit(list []remark, room int) string {
+	lines := slices.Collect(slices.Chunk(list, 1))
+	for _, mixed := range []bool{false, true} {
+		for i := len(lines) - 1; i > 0 && len(lines) > room; i-- {
+			if mixed || lines[i][0].label == lines[i-1][0].label {
+				lines = slices.Replace(lines, i-1, i+1, slices.Concat(lines[i-1], lines[i]))
+			}
+		}
+	}
+	return strings.Join(xslices.Map(lines, sharedLine), "")
+}
+
+func sharedLine(list []remark) string {
+	text := list[0].text
+	for i, x := range list[1:] {
+		text += " | "
+		if x.label != list[i].label {
+			text += x.label + ": "
+		}
+		text += cmp.Or(x.brief, x.text)
+	}
+	return labelled(list[0].label, strings.Join(xslices.Map(strings.Split(text, "\n"), strings.TrimSpace), " "))
+}

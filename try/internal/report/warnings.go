@@ -1,0 +1,68 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+)
+
+// warning is a failure that does not fail the trial.
+type warning struct {
+	harm        promise.Harm
+	where, what string
+}
+
+// Warn keeps the harm and the code of a situation whose failure is only a warning.
+func (r *Report) Warn(o *Run) {
+	if o.Failure == nil {
+		return
+	}
+	if r.Harms == nil {
+		r.Harms = map[string]promise.Harm{}
+	}
+	r.Harms[r.spec.Hide(o.Situation.Name)] = o.Failure.Harm()
+	for _, f := range findings(r.spec, o.Failure) {
+		f.Situation = o.Situation.Name
+		r.InCode = append(r.InCode, f)
+	}
+}
+
+func (r *Report) harmOf(x service.Result) promise.Harm {
+	harm, known := r.Harms[x.Name]
+	if !known {
+		return promise.NoHarmShown
+	}
+	return harm
+}
+
+// byHarm returns the situations, with the worst warning first.
+func (r *Report) byHarm() service.Coverage {
+	return slices.SortedStableFunc(slices.Values(r.Situations), func(a, b service.Result) int { return cmp.Compare(r.harmOf(a), r.harmOf(b)) })
+}
+
+// warnings returns all of them, the worst first.
+func (r *Report) warnings() (list []warning) {
+	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
+		list = append(list, warning{r.harmOf(x), x.Where(), x.Why})
+	}
+	for _, text := range r.Warnings {
+		headline, _ := promise.Lines(text)
+		list = append(list, warning{harm: promise.WrongEffect, what: headline})
+	}
+	slices.SortStableFunc(list, func(a, b warning) int { return cmp.Compare(a.harm, b.harm) })
+	return list
+}
+
+func (w warning) isSilentLoss() bool { return w.harm == promise.SilentLoss }
+
+func (w warning) remark() remark {
+	mark := ""
+	if w.isSilentLoss() {
+		mark = "SILENT LOSS: "
+	}
+	return remark{"warning", mark + strings.TrimPrefix(w.where+": "+w.what, ": "), mark + cmp.Or(w.where, w.what)}
+}
