@@ -76,13 +76,18 @@ func Continued(s *spec.Spec, sends []Send, n int) []Send {
 	for i := range all {
 		all[i] = Send{index: first.index + i, Number: first.Number + i}
 	}
-	for i, x := range sends {
-		x.After, x.partition = 0, 0
-		if x != all[i] {
-			return nil
-		}
+	if !Same(sends, all[:len(sends)]) {
+		return nil
 	}
 	return Packed(s, all)
+}
+
+// Same reports whether two lists have units with the same content, in the same order.
+func Same(a, b []Send) bool {
+	return slices.EqualFunc(a, b, func(x, y Send) bool {
+		x.After, x.partition = y.After, y.partition
+		return x == y
+	})
 }
 
 // Rushed returns the units as a service meets them after an outage: at once, and one partition after the other. Requests may depend

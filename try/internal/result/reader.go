@@ -20,6 +20,8 @@ type Reader struct {
 	refs       *References
 	play       Player
 	Comparison Comparison
+	nextLoad   time.Duration // see ExpectLoad
+	pair       *Reference    // the latest one
 
 	stores map[string][]stores.Store // by machine
 	// tables and unread are those of the last readTables. unread has the errors by service.

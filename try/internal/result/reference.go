@@ -30,7 +30,8 @@ type Errand struct {
 	// sample makes it send a load of its own.
 	sample bool
 	sends  []load.Send
-	steps  []load.Send // of a series
+	steps  []load.Send   // of a series
+	sequel time.Duration // the last load of a pair
 	// rests are the times after the load at which it reads its result.
 	rests []time.Duration
 	// chatty says that the services never fall silent, so it does not wait for that.
@@ -44,6 +45,7 @@ type Reference struct {
 	before   reading   // the load of a sample
 	readings []reading // for each rest
 	steps    []reading // of a series
+	sequel   reading   // of a pair
 	sends    []load.Send
 	inputs   []compare.Row  // of a sample
 	answers  map[int]string // by the number of a unit; see unit.why
@@ -93,6 +95,9 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, verdict.Ruling) 
 		x.readings = append(x.readings, c.readResult())
 	}
 	x.steps = c.playSteps(e)
+	if e.sequel > 0 {
+		x.sequel = c.playSequel(e)
+	}
 	x.sends, x.answers = c.traffic.Sends(), c.traffic.Answers()
 	if e.sample {
 		mask := &compare.Mask{Epoch: c.w.Epoch}

@@ -25,6 +25,7 @@ type comparer struct {
 	got      reading
 	releases []compare.Result // of the new and the previous releases, after a rollout
 	gaps     []string         // about the databases that were not read
+	confirms bool             // a difference
 	ruling   verdict.Ruling
 }
 
@@ -48,6 +49,7 @@ func (c *Reader) CheckSameResult() verdict.Ruling {
 		return x.ruling
 	}
 	compared := x.await()
+	c.nextLoad = 0
 	if len(x.gaps) > 0 && compared.Status.Held() {
 		compared.Status, compared.Why = verdict.Unreadable, x.gaps[0]
 	}
@@ -170,7 +172,7 @@ func (c *Reader) doubtful(ref *Reference) map[int]bool {
 func (c *comparer) confirm(waited time.Duration) checker.Compared {
 	sends := c.traffic.Sends()
 	c.errand.sends, c.errand.rests = sends, []time.Duration{max(waited, longestRest)}
-	c.errand.jumps = c.jumps()
+	c.errand.jumps, c.confirms = c.jumps(), true
 	compared := c.compare()
 	runs := []*Reference{c.refer(c.errand)}
 	others := []Errand{{Seed: c.w.Seed, future: 1, sends: load.Rushed(c.w.Spec, sends)}, {Seed: c.w.Seed + 1, sends: load.Packed(c.w.Spec, sends)}}

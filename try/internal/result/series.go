@@ -21,9 +21,12 @@ func (c *Reader) playSteps(e Errand) (steps []reading) {
 	return steps
 }
 
-// referCheaply is refer. It takes the reference from a series if that has the result of this run.
+// referCheaply is refer. It takes the reference from a series or a pair if that has the result of this run.
 func (c *comparer) referCheaply(e Errand) *Reference {
 	x := c.fromSeries(e)
+	if x == nil {
+		x = c.fromPair(e)
+	}
 	if x == nil || len(c.model.Compare(c.got.Result, x.last().Result)) > 0 {
 		return c.refer(e)
 	}

@@ -21,6 +21,11 @@ func invoices(n int) reading {
 	return reading{Result: compare.Result{{Kind: compare.Topic, Name: "invoices"}: rows}}
 }
 
+func newComparer(t *testing.T, s *spec.Spec, play Player) *comparer {
+	return &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), refs: &References{}, play: play},
+		model: compare.Learn(compare.Rules{}, compare.Origins{}, []compare.Result{invoices(5).Result, invoices(5).Result})}
+}
+
 func TestASeriesServesOnlyRunsWithItsResult(t *testing.T) {
 	s := &spec.Spec{Situations: service.Selection{service.LikelyList}, Loads: []*spec.Load{{Rate: 10, Templates: make([]spec.Template, 1)}}}
 	for name, x := range map[string]struct{ lostInRun, lostInSeries, runs int }{
@@ -37,8 +42,7 @@ func TestASeriesServesOnlyRunsWithItsResult(t *testing.T) {
 			}
 			return ref, &world.Outcome{}
 		}
-		c := &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), refs: &References{}, play: play},
-			model: compare.Learn(compare.Rules{}, compare.Origins{}, []compare.Result{invoices(5).Result, invoices(5).Result})}
+		c := newComparer(t, s, play)
 		for n := seriesSteps + 1; n <= seriesSteps+10; n++ {
 			c.got = invoices(n - x.lostInRun)
 			ref := c.referCheaply(Errand{sends: load.Continued(s, []load.Send{{}}, n), rests: []time.Duration{time.Second}})
@@ -48,6 +52,25 @@ func TestASeriesServesOnlyRunsWithItsResult(t *testing.T) {
 		}
 		if runs != x.runs {
 			t.Errorf("%s: %d runs", name, runs)
+		}
+	}
+}
+
+func TestAPairServesBothComparisonsOfARound(t *testing.T) {
+	s := &spec.Spec{Loads: []*spec.Load{{Rate: 10, Templates: make([]spec.Template, 1)}}}
+	units, runs := load.Continued(s, []load.Send{{}}, 9), 0
+	play := func(e Errand) (*Reference, *world.Outcome) {
+		runs++
+		return &Reference{readings: []reading{invoices(len(e.sends))}, sends: units[:8], sequel: invoices(8)}, &world.Outcome{}
+	}
+	c := newComparer(t, s, play)
+	c.ExpectLoad(time.Second)
+	for _, x := range []struct{ sent, got, runs int }{{5, 5, 1}, {8, 8, 1}, {8, 7, 2}, {9, 8, 3}} {
+		c.got = invoices(x.got)
+		ref := c.referCheaply(Errand{sends: units[:x.sent]})
+		c.ExpectLoad(0)
+		if runs != x.runs || len(c.model.Compare(invoices(x.sent).Result, ref.last().Result)) > 0 {
+			t.Errorf("%+v: %d runs, %v", x, runs, ref.last())
 		}
 	}
 }

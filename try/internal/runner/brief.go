@@ -35,6 +35,7 @@ func (r *run) playBriefly(round service.Round) {
 	r.settle(false)
 	r.judge()
 	r.enterPhase(service.Over)
+	r.results.ExpectLoad(lastLoad)
 	r.checkResult()
 	r.traffic.Resume()
 	r.traffic.SendFor(lastLoad)

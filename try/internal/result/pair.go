@@ -1,0 +1,46 @@
+package result
+
+import (
+	"slices"
+	"time"
+
+	"trial/try/internal/load"
+	"trial/try/internal/spec"
+)
+
+// A brief round compares its result before and after its last load. A pair is one reference for both comparisons: it sends that load,
+// too. Like a series it can only show that a result is right.
+
+// ExpectLoad tells that the next comparison is followed by the whole load for some time, and by another comparison.
+func (c *Reader) ExpectLoad(d time.Duration) { c.nextLoad = d }
+
+// playSequel sends the last load of a pair, and returns the result after it.
+func (c *Reader) playSequel(e Errand) reading {
+	c.traffic.SendFor(e.sequel)
+	c.effects.Watch(e.rests[0])
+	if !e.chatty {
+		c.effects.AwaitSilence()
+	}
+	return c.readResult()
+}
+
+// fromPair returns the half of a pair that has had the units of an errand, or nil.
+func (c *comparer) fromPair(e Errand) *Reference {
+	s := c.w.Spec
+	if c.confirms || slices.ContainsFunc(s.Loads, func(l *spec.Load) bool { return l.HasTimes() || l.IsCommand() }) {
+		return nil
+	}
+	if x := c.pair; x != nil && load.Same(load.Packed(s, x.sends), e.sends) {
+		return &Reference{readings: []reading{x.sequel}, answers: x.answers}
+	}
+	if c.nextLoad == 0 || len(e.sends) < len(c.errand.sends) { // without some units, the last load would get other numbers
+		return nil
+	}
+	e.sequel = c.nextLoad
+	x := c.refer(e)
+	if x.err != nil || x.standsStill(c.model) != "" {
+		return nil
+	}
+	c.pair = x
+	return x
+}
