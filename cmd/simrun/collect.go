@@ -23,15 +23,19 @@ func newCollect() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "collect FILE|FOLDER|- ...",
-		Short: "Merge the output of hunts on several machines into one report",
+		Short: "Merge the shards of a trial or a hunt into one report",
 		Long: `collect reads what "simrun hunt --json" and "simrun run --json" have printed, on any
 number of machines, and prints one report: the failures by rule, the quickest to
 find first, each with its smallest plan. Lines of other programs are skipped, and
 so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
-or if a part is missing or incomplete.`,
+or if a part is missing or incomplete.
+
+For "simrun try --shard" it reads the folders of artifacts, or the output of --json,
+and gives the verdict of the whole trial. A missing shard is no pass.`,
 		Example: `  kubectl logs -l batch.kubernetes.io/job-name=simrun-hunt-x7b2f --tail=-1 \
     --ignore-errors | simrun collect -
-  simrun collect shard-*.jsonl -o failures`,
+  simrun collect shard-*.jsonl -o failures
+  simrun collect simrun-try`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return usagef("collect needs at least one file, folder or - for standard input")
@@ -39,7 +43,14 @@ or if a part is missing or incomplete.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r, err := hunt.Collect(args, cmd.InOrStdin())
+			var shards command.Shards
+			r, err := hunt.Collect(args, cmd.InOrStdin(), shards.Take)
+			if err == nil && !shards.IsEmpty() {
+				if r != nil || output != "" {
+					return usagef("these are shards of simrun try; collect them without -o, and apart from hunts")
+				}
+				return shards.Print(cmd.OutOrStdout(), asJSON)
+			}
 			if err == nil && output != "" {
 				err = r.WritePlans(output)
 			}

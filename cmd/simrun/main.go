@@ -61,7 +61,7 @@ default is 100 seeds with 3 brokers, consumer groups, transactions and faults.`,
 	r.flags(root)
 	root.SetFlagErrorFunc(cli.FlagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", cli.LineWidth)))
-	addGroup(root, "Test your service", command.Try(), newTest(), newOverlay())
+	addGroup(root, "Test your service", command.Try(), command.Keep(), command.Accept(), newTest(), newOverlay())
 	addGroup(root, "Check your cluster (for Strimzi files, see run --cluster)", newMatrix(), newDelivery(), newCheck(), newBench(), newSize())
 	addGroup(root, "Replace a Kafka container", newServe(), newCtl(), newWait(), newContainer())
 	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())

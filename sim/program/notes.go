@@ -13,6 +13,7 @@ type supervised interface {
 	Refusals() []supervisor.Refusal
 	Activity() supervisor.Activity
 	HostView() supervisor.HostView
+	HostLooks() supervisor.HostLooks
 	Interrupt()
 	Obstacle() error
 	CatchingUp() error
@@ -42,6 +43,14 @@ func (w *World) Refusals() []supervisor.Refusal {
 func (w *World) HostView() supervisor.HostView {
 	if s, ok := w.computers.(supervised); ok {
 		return s.HostView()
+	}
+	return nil
+}
+
+// HostLooks returns the paths from which HostView is made. It is nil in real time.
+func (w *World) HostLooks() supervisor.HostLooks {
+	if s, ok := w.computers.(supervised); ok {
+		return s.HostLooks()
 	}
 	return nil
 }

@@ -41,6 +41,7 @@ const (
 	NotReached = "not reached"
 	NotTried   = "not tried"
 	Failed     = "failed"
+	Accepted   = "accepted" // it has shown only mistakes that the user accepts
 )
 
 // Apart reports whether this is a failure that does not fail the trial.
@@ -87,7 +88,7 @@ func (c Coverage) Gap() string {
 	switch {
 	case c.Tried() == 0:
 		return "no situation was tried, because none of those selected fits the services"
-	case len(c.With(Occurred))+len(c.With(Unchecked)) == 0:
+	case len(c.With(Occurred))+len(c.With(Unchecked))+len(c.With(Accepted)) == 0:
 		return fmt.Sprintf("no situation has occurred, of %d that were tried", c.Tried())
 	}
 	return ""
@@ -101,13 +102,14 @@ type Tally struct {
 	NotReached int    `json:"notReached"`
 	NotTried   int    `json:"notTried"`
 	Unchecked  int    `json:"unchecked,omitempty"`
+	Accepted   int    `json:"accepted,omitempty"`
 }
 
 // Tallies returns one for each family.
 func (c Coverage) Tallies() []Tally {
 	return xslices.Map(Families, func(f Family) Tally {
 		own := c.In(f)
-		return Tally{f, len(own.With(Occurred)), len(own.With(Failed)), len(own.With(NotReached)), len(own.With(NotTried)), len(own.With(Unchecked))}
+		return Tally{f, len(own.With(Occurred)), len(own.With(Failed)), len(own.With(NotReached)), len(own.With(NotTried)), len(own.With(Unchecked)), len(own.With(Accepted))}
 	})
 }
 

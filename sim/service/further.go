@@ -43,9 +43,12 @@ func (s *Search) Next() (Situation, bool) {
 
 func (s *Search) beginFurther() {
 	s.random, s.tried = engine.NewStream(s.Seed, fmt.Sprint("service/further/", s.Kept)), map[string]bool{} // each night has other draws
+	if s.Shard.Of > 0 {
+		s.random = engine.NewStream(s.Seed, fmt.Sprint("service/further/", s.Kept, s.Shard))
+	}
 	s.Kept = xslices.Filter(s.Kept, s.survivable)
-	for _, x := range s.required(s.Seed) {
-		if r := s.Coverage.Of(x); r == nil || r.Result == NotTried {
+	for _, x := range s.Shard.own(s.required(s.Seed)) {
+		if r := s.Coverage.Of(x); r == nil || r.Result == NotTried && !s.Selection.has(x) {
 			s.listed = append(s.listed, x)
 		}
 	}

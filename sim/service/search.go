@@ -15,13 +15,14 @@ type Selection []string
 
 // The lists of situations.
 const (
+	QuickList  = "quick"
 	LikelyList = "likely"
 	WholeList  = "all"
 )
 
 // Check returns an error for an unknown name.
 func (s Selection) Check() error {
-	known := append([]string{LikelyList, WholeList}, xslices.Map(Families, func(f Family) string { return string(f) })...)
+	known := append([]string{QuickList, LikelyList, WholeList}, xslices.Map(Families, func(f Family) string { return string(f) })...)
 	for _, word := range s {
 		if !slices.Contains(known, word) {
 			return fmt.Errorf("there is no list or family %q; write %s", word, phrase.List(known, "or"))
@@ -31,7 +32,13 @@ func (s Selection) Check() error {
 }
 
 func (s Selection) has(x Situation) bool {
-	return slices.Contains(s, WholeList) || slices.Contains(s, string(x.Family)) || x.Likely() && slices.Contains(s, LikelyList)
+	return slices.Contains(s, WholeList) || slices.Contains(s, string(x.Family)) || x.Likely() && slices.Contains(s, LikelyList) ||
+		x.quick && slices.Contains(s, QuickList)
+}
+
+// isFixed reports whether the runs of a search add no situation to it.
+func (s Selection) isFixed() bool {
+	return !slices.ContainsFunc(s.Lists(), func(word string) bool { return word != QuickList })
 }
 
 // Requires reports whether the failure of a situation fails the trial. That of an advisory one does so only if its family is named.
@@ -59,6 +66,7 @@ type Search struct {
 	Map       *Map // of a run without faults; the runs that pass add to it
 	Seed      uint64
 	Selection Selection
+	Shard     Shard
 	Coverage  Coverage
 	further
 
@@ -89,15 +97,15 @@ func (s *Search) Stages() iter.Seq[Stage] {
 			optional = append(optional, slices.DeleteFunc(slices.Clone(list), s.Selection.Requires)...)
 			return xslices.Filter(list, s.Selection.Requires)
 		}
-		listed := required(s.admit(s.Setting.Situations(s.Map, s.Seed, false)))
+		listed := required(s.List())
 		more := yield(Stage{Situations: listed, Later: s.mostAims() + len(optional)})
-		if !more {
+		if !more || s.Selection.isFixed() {
 			return
 		}
 		all := s.Setting.Situations(s.Map, s.Seed, true)
 		added := required(s.admit(all))
 		missed := xslices.Filter(all, func(x Situation) bool { return s.Coverage.Of(x).Result == NotReached })
-		more = yield(Stage{Situations: append(added, missed...), History: true, Later: s.mostAims() + len(optional)})
+		more = yield(Stage{Situations: append(added, missed...), History: s.Shard.IsLast(), Later: s.mostAims() + len(optional)})
 		if !more {
 			return
 		}
@@ -109,19 +117,41 @@ func (s *Search) Stages() iter.Seq[Stage] {
 	}
 }
 
+// Selected returns the situations that the selection has for the present map, in all shards.
+func (s *Search) Selected() []Situation {
+	return xslices.Filter(s.Setting.Situations(s.Map, s.Seed, false), s.Selection.has)
+}
+
+// List adds the situations of the present map to the coverage. It returns the selected ones of the shard that have not run.
+func (s *Search) List() []Situation {
+	s.admit(s.Setting.Situations(s.Map, s.Seed, false))
+	return xslices.Filter(s.Shard.own(s.Selected()), func(x Situation) bool { return s.Coverage.Of(x).Result == NotTried })
+}
+
+// Admit adds a situation to the coverage that the search has not handed out.
+func (s *Search) Admit(x Situation) { s.admit([]Situation{x}) }
+
+// Accepted notes a run that has shown only accepted mistakes.
+func (s *Search) Accepted(x Situation) {
+	if !x.Further {
+		s.Admit(x)
+		s.Coverage.Of(x).Result = Accepted
+	}
+}
+
 // So many situations aim at reactions: beside some families, beside the likely ones, and beside the whole list.
 const familyAims, likelyAims, allAims = 6, 20, 120
 
 func (s *Search) mostAims() int {
 	switch {
-	case !s.Setting.Programs:
+	case !s.Setting.Programs || s.Selection.isFixed():
 		return 0
 	case slices.Contains(s.Selection, WholeList):
-		return allAims
+		return s.Shard.aims(allAims)
 	case slices.Contains(s.Selection, LikelyList):
-		return likelyAims
+		return s.Shard.aims(likelyAims)
 	}
-	return familyAims
+	return s.Shard.aims(familyAims)
 }
 
 func (s *Search) aimAtReactions() []Situation {

@@ -46,6 +46,7 @@ type Situation struct {
 	Further bool
 	rank    rank
 	aimed   bool // at a reaction
+	quick   bool
 }
 
 // rank orders situations by how often they show a mistake.
@@ -88,6 +89,7 @@ func (s *Setting) Situations(m *Map, seed uint64, secondTry bool) []Situation {
 	slices.SortStableFunc(l.list, byRank)
 	bound(l.list)
 	slices.SortStableFunc(l.list, byRank)
+	markQuick(l.list)
 	return l.list
 }
 

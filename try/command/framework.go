@@ -89,20 +89,23 @@ func (t *tryCommand) joinTest(replay string) error {
 	return nil
 }
 
-// conclude adds to a report what replayVariable has done, and saves its text in dir, or beside the files of its run.
-func (f *frameworkTest) conclude(rep *report.Report, dir string) {
+// conclude adds to a report what replayVariable has done.
+func (f *frameworkTest) conclude(rep *report.Report) {
 	switch {
 	case f.name == "":
-		return
 	case f.replayed && rep.Verdict == report.Pass:
 		rep.LeaveOut(replayVariable + " has limited the trial to one run")
 	case !f.replayed && os.Getenv(replayVariable) != "":
 		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
 	}
+}
+
+// save writes the text of a report to dir, or beside the files of its run.
+func (f *frameworkTest) save(rep *report.Report, dir string) {
 	if output := rep.Artifacts["output"]; output != "" {
 		dir = filepath.Dir(output)
 	}
-	if dir == "" {
+	if dir == "" || f.name == "" {
 		return
 	}
 	err := os.MkdirAll(dir, 0o777)

@@ -20,9 +20,9 @@ var tryFlagGroups = []flagGroup{
 	{"What must happen to each record", "calls lines dead-letter within unless by as"},
 	{"Your service", "port volume previous code init"},
 	{"Kafka", "topic partitions group-config schema-registry engine"},
-	{"Which faults to try, and for how long", "situations for corpus keep-going faults rounds seed jobs shrink-runs"},
+	{"Which faults to try, and for how long", "situations list budget shard for corpus keep-going faults rounds seed jobs shrink-runs"},
 	{"Examine a failure (add these to its replay line, or to --recorded FILE)", "debug confirm at on exec shell exec-timeout recorded"},
-	{"Results, CI and test frameworks", "verbose artifacts keep-output json junit summary test test-command attached"},
+	{"Results, CI and test frameworks", "verbose strict artifacts keep-output json junit summary test test-command attached"},
 	{"The simulation", "real-time date patience no-shortcuts verify cold"},
 }
 

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"strings"
 
 	"trial/internal/cli"
@@ -44,6 +45,10 @@ func ReadHunt(f HuntFlags) (*Hunt, error) {
 	o := runner.Options{
 		FirstSeed: f.FirstSeed, Jobs: parallel.Workers(f.Jobs), ShrinkRuns: tryShrinkRuns, Patience: tryPatience, PreferSituations: true, Corpus: f.Corpus,
 		Options: report.Options{Artifacts: cmp.Or(f.Corpus, tryArtifacts), Line: huntLine(f.File, f.Engine)},
+	}
+	err = readMistakes(trial, filepath.Base(f.File), &o)
+	if err != nil {
+		return nil, err
 	}
 	_, why := runner.Prepare(trial, &o)
 	if why != nil {

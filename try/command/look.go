@@ -54,7 +54,7 @@ func (l *lookFlags) question(f *pflag.FlagSet) (*look.Question, error) {
 	case l.limit <= 0 || l.limit > 24*time.Hour:
 		return nil, input.Errorf("--exec-timeout must be above 0, and at most 24h")
 	}
-	if other := firstGiven(f, "verify", "junit", "summary", "attached", "situations", "rounds", "keep-going"); other != "" {
+	if other := firstGiven(f, "verify", "junit", "summary", "attached", "situations", "list", "budget", "shard", "strict", "rounds", "keep-going"); other != "" {
 		return nil, input.Errorf("--at looks at one run and gives no verdict; leave out --%s", other)
 	}
 	q := &look.Question{On: l.on, Command: strings.TrimSpace(l.exec), Limit: l.limit}

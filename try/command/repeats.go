@@ -22,11 +22,11 @@ const (
 var neverReplaced = map[string]string{
 	"out": severalPromises, "calls": severalPromises, "lines": severalPromises, "dead-letter": severalPromises, "by": severalPromises, "as": severalPromises,
 	"key": severalLoads, "value": severalLoads, "load": severalLoads, "schema": severalLoads, "load-command": severalLoads,
-	"file": "list Compose files under include: in a trial.yaml", "previous": severalTrials, "exec": "join the commands with ;",
+	"file": "list Compose files under include: in a trial.yaml", "shard": severalTrials, "previous": severalTrials, "exec": "join the commands with ;",
 }
 
 // withoutBearing are the flags that do not change what a pass means. Scripts and the packages replace their own defaults of them.
-var withoutBearing = strings.Fields("verbose artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold")
+var withoutBearing = strings.Fields("verbose artifacts keep-output json junit summary test test-command attached jobs patience shrink-runs keep-going cold strict budget")
 
 // settleRepeats joins or refuses the values of a flag that takes one, or keeps for the report that the last one has replaced others.
 func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {

@@ -46,6 +46,8 @@ type tryCommand struct {
 	test                             frameworkTest
 	artifacts                        string // the flag; a test has a folder in it
 	trial                            *spec.Spec
+	shard                            string
+	strict                           bool
 	rounds                           int
 	json, init                       bool
 	situations                       []string
@@ -104,7 +106,8 @@ simulation cannot continue, and 130 after an interrupt.`,
 	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
 	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'. A second one adds kinds or rounds")
 	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
-	f.StringSliceVar(&t.situations, "situations", nil, "the `list` of situations to try, each a few faults at chosen moments: likely (the default), all, or families such as pairs")
+	f.Var(nameList{&t.situations}, "situations", "the `list` of situations to try, each a few faults at chosen moments: quick, likely (the default), all, families such as pairs, or the name after \"found by:\"")
+	t.scopeFlags(f)
 	f.Var(cli.TimeFlag(&t.For), "for", "search on for this `time` after the situations, as in 10m or 8h")
 	f.StringVar(&t.Corpus, "corpus", "", "with --for: the `folder` that keeps the most useful runs for the next search")
 	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
@@ -127,6 +130,7 @@ simulation cannot continue, and 130 after an interrupt.`,
 }
 
 func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
+	started := time.Now()
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	err := t.settleRepeats(cmd)
@@ -174,7 +178,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if t.RealTime && trial.ComposeFiles != nil {
 		return input.Errorf("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
-	err = t.checkSearch()
+	err = cmp.Or(t.checkSearch(), t.checkScope(cmd.Flags(), started))
 	if err != nil {
 		return err
 	}
@@ -188,6 +192,9 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if t.List && rep.Verdict == report.Pass {
+		return t.printList(cmd, rep)
+	}
 	if t.confirm.wanted {
 		t.confirmFailure(ctx, cmd, args, rep)
 	}
@@ -197,7 +204,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 // announce says what will be tried. why is the reason for real time, if the user has not asked for that.
 func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 	out, trial := cmd.OutOrStdout(), t.trial
-	if t.json {
+	if t.json || t.List {
 		out = cmd.ErrOrStderr()
 	}
 	text := trial.DescribeProject()
@@ -258,7 +265,7 @@ func (t *tryCommand) read(ctx context.Context, cmd *cobra.Command, args []string
 	if err != nil {
 		return err
 	}
-	return t.options(cmd, args)
+	return cmp.Or(t.options(cmd, args), readMistakes(t.trial, t.trialName(cmd, args), &t.Options))
 }
 
 // findTopics completes --in and --out for a command without them.
@@ -306,7 +313,13 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 		rep.LeaveOut(text)
 	}
 	rep.End(took)
-	t.test.conclude(rep, t.Artifacts)
+
+	t.test.conclude(rep)
+	if t.strict {
+		rep.ApplyStrict()
+	}
+	t.test.save(rep, t.Artifacts)
+	unshared := t.saveShard(rep)
 	t.summary.report = rep
 	unsaved := t.junit.Write(func(w io.Writer) error { return rep.WriteJUnit(w, took) })
 	var err error
@@ -317,7 +330,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 	} else {
 		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal().Text())
 	}
-	return cmp.Or(unsaved, tryErrors[rep.Verdict], err)
+	return cmp.Or(unsaved, unshared, tryErrors[rep.Verdict], err)
 }
 
 // describe returns the trial of the command or of the file, with the changes of the flags that describe it.

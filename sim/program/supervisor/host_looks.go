@@ -3,8 +3,6 @@
 package supervisor
 
 import (
-	"slices"
-
 	"golang.org/x/sys/unix"
 )
 
@@ -35,18 +33,21 @@ func (s *Supervisor) lookInto(dir string) []string {
 
 // HostView returns what the programs have seen of the host. It reads all files that they have opened. It returns nil if something
 // has changed since they have seen it.
-func (s *Supervisor) HostView() HostView {
-	view := HostView{}
+func (s *Supervisor) HostView() HostView { return s.HostLooks().View(s.cfg.Hidden) }
+
+// HostLooks returns the paths that the programs have looked at. It reads no file.
+func (s *Supervisor) HostLooks() HostLooks {
+	all := HostLooks{}
 	for path, look := range s.looks {
-		read := look.listed || s.read[path]
-		view[path] = HostEntry{Read: read, State: stateOf(path, read, s.cfg.Hidden)}
-		var st unix.Stat_t
-		_ = unix.Lstat(path, &st)
-		onlyPassed := st.Mode&unix.S_IFMT == unix.S_IFDIR && !look.listed
-		same := st.Ino == look.number && (onlyPassed || st.Ctim == look.changed)
-		if !same && !slices.Contains(s.cfg.Hidden, path) {
-			return nil
-		}
+		all[pathLook{path, look.listed || s.read[path], look}] = true
 	}
-	return view
+	return all
+}
+
+// holds reports whether a path is as it was at the look.
+func (look hostLook) holds(path string) bool {
+	var st unix.Stat_t
+	_ = unix.Lstat(path, &st)
+	onlyPassed := st.Mode&unix.S_IFMT == unix.S_IFDIR && !look.listed
+	return st.Ino == look.number && (onlyPassed || st.Ctim == look.changed)
 }

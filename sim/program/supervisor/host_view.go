@@ -30,6 +30,38 @@ func (v HostView) Holds(hidden []string) bool {
 	return true
 }
 
+// Add adds the entries of another view of the same files.
+func (v HostView) Add(other HostView) {
+	for path, e := range other {
+		if !v[path].Read {
+			v[path] = e
+		}
+	}
+}
+
+// HostLooks is a set of the looks that runs have had at the host's files.
+type HostLooks map[pathLook]bool
+
+type pathLook struct {
+	path  string
+	read  bool
+	first interface{ holds(path string) bool }
+}
+
+// View reads the files. It returns nil if one has changed since a look. hidden is Config.Hidden.
+func (all HostLooks) View(hidden []string) HostView {
+	view := HostView{}
+	for look := range all {
+		if !view[look.path].Read {
+			view[look.path] = HostEntry{Read: look.read, State: stateOf(look.path, look.read, hidden)}
+		}
+		if !look.first.holds(look.path) && !slices.Contains(hidden, look.path) {
+			return nil
+		}
+	}
+	return view
+}
+
 func stateOf(path string, read bool, hidden []string) string {
 	info, err := os.Lstat(path)
 	if err != nil || slices.Contains(hidden, path) {

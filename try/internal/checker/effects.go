@@ -3,6 +3,7 @@ package checker
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -72,6 +73,27 @@ func Effects(r Run, f Flow) (verdict.Ruling, Excuse) {
 		e.Records, e.Note = b.Excused()
 	}
 	return verdict.Ruling{Account: []verdict.Round{f.account(r, b.Records, e.Records)}}, e
+}
+
+// Tolerated returns the ids of the records whose failures are tolerated, up to the first other failure. One mistake hits many
+// records, and not each story proves its cause. So a further record is another failure only with another symptom or a cause.
+func Tolerated(r Run, f Flow, tolerates func(*verdict.Failure) bool) (ids []string) {
+	exempt := map[string]bool{}
+	maps.Copy(exempt, f.Exempt)
+	f.Exempt = exempt
+	var symptoms []promise.Symptom
+	for {
+		v, _ := Effects(r, f)
+		x := v.Failure
+		if x == nil || x.Record.Topic == "" || exempt[x.Record.ID()] {
+			return ids
+		}
+		isTolerated := slices.Contains(symptoms, x.Kind) && x.Advice.Cause == "" || tolerates(x)
+		if !isTolerated {
+			return ids
+		}
+		exempt[x.Record.ID()], ids, symptoms = true, append(ids, x.Record.ID()), xslices.AppendNew(symptoms, x.Kind)
+	}
 }
 
 // check returns the comparison, without the records for which the promise need not hold, and without their effects.

@@ -24,7 +24,7 @@ type flow struct {
 	known     map[string]bool // the ids of all records that were sent
 	missing   map[string]bool // the ids of acknowledged records without an effect
 	has       map[string]bool
-	exempt    map[string]bool          // the ids of records that have met a fault of Unless
+	exempt    map[string]bool          // the ids of records that have met a fault of Unless, or an accepted mistake
 	excused   map[string]bool          // the ids of records that a share group has archived because of faults
 	lastRow   map[string]time.Duration // when a command last printed a row with the id
 	places    map[string]string        // the ids of acknowledged records, by promise.Place

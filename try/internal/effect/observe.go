@@ -63,7 +63,15 @@ func (t *Tracker) Judge() (v verdict.Ruling) {
 
 // judge checks a flow, and ends the wait for its excused records.
 func (t *Tracker) judge(f *flow) verdict.Ruling {
-	v, excuse := checker.Effects(t.observeFlow(f))
+	run, flow := t.observeFlow(f)
+	if t.w.Tolerates != nil {
+		for _, id := range checker.Tolerated(run, flow, t.w.Tolerates) {
+			f.exempt[id] = true
+			delete(f.missing, id)
+		}
+		run, flow = t.observeFlow(f)
+	}
+	v, excuse := checker.Effects(run, flow)
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true
 		delete(f.missing, x.ID())

@@ -89,7 +89,7 @@ func (c *coverage) report(rep *Report) {
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
 		rep.LeaveOut(c.aboutGiven())
-	case rep.Map != nil && rep.Verdict == Pass && rep.Situations.Gap() != "":
+	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil && rep.Situations.Gap() != "":
 		rep.LeaveOut(rep.Situations.Gap())
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":

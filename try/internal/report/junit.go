@@ -52,7 +52,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		c := junitCase{Name: p, Class: name}
 		if p == r.Promise {
 			c.Failure, suite.Failures = problem, suite.Failures+1
-		} else if r.Verdict != Pass {
+		} else if r.Verdict != Pass && !r.Strict {
 			c.Skipped, suite.Skipped = &junitProblem{Message: "the trial has ended early"}, suite.Skipped+1
 		} else if i < len(r.Account) && !r.Account[i].Shown(r.RoundsPassed) {
 			c.Skipped, suite.Skipped = &junitProblem{Message: "it was not checked"}, suite.Skipped+1
@@ -67,6 +67,9 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		suite.Cases, suite.Errors = append(suite.Cases, c), 1
 	} else if r.Verdict != Pass && suite.Failures == 0 {
 		c.Failure = problem
+		if r.Strict {
+			c.Name = "no new warning, and nothing incomplete"
+		}
 		suite.Cases, suite.Failures = append(suite.Cases, c), 1
 	}
 	for i, other := range r.Others {

@@ -74,7 +74,7 @@ func (r *Report) outcomeText() string {
 	if code := findingsText(xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" })); code != "" {
 		line("%s", code[1:])
 	}
-	if r.Verdict == Fail || len(r.Faults) > 0 {
+	if r.Verdict == Fail && !r.Strict || len(r.Faults) > 0 {
 		line("%s", r.faultsHead())
 	}
 	for _, f := range r.Faults {
@@ -185,7 +185,7 @@ func (r *Report) coverageText() (text string) {
 	if r.Map == nil {
 		return ""
 	}
-	if r.Verdict == Pass || r.KeptGoing {
+	if r.Verdict == Pass || r.Strict || r.KeptGoing {
 		text += r.byHarm().Text(r.Map, func(name string) string { return "--situations " + name })
 	}
 	if s := r.Search; s != nil {

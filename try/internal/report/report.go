@@ -104,6 +104,8 @@ type Report struct {
 	// Harms ranks the warnings in Situations, by their names.
 	Harms map[string]promise.Harm `json:"harms,omitempty"`
 
+	Memory
+
 	// Warnings are about records in wrong places. Those of advisory situations are in Situations.
 	Warnings    []string `json:"warnings,omitempty"`
 	Notes       []string `json:"notes,omitempty"`
@@ -281,6 +283,7 @@ func (r *Report) Conclude(o *Run) error {
 	r.Verdict, r.last = o.Verdict(), o
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	r.coverage.report(r)
+	r.concludeMemory()
 	if r.options.Replays && r.RecordedOn == "" {
 		r.LeaveOut(onlyReplayed)
 	}

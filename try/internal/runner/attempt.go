@@ -20,8 +20,9 @@ type attempt struct {
 	length    length
 	without   aids // each of them needs a cold run
 	// branch starts the run from a copy of the warm state of its seed. That does not change its outcome.
-	branch bool
-	spares bool // its restarts continue spares; see spared
+	branch   bool
+	spares   bool // its restarts continue spares; see spared
+	required bool // a known problem does not excuse its failure
 	// instead, if it is not nil, replaces the rounds and the checks; see observe.
 	instead func(*run) any
 	// roles are those of the brokers in the run from which the schedule comes; nil if its names of brokers hold as they are.

@@ -21,7 +21,7 @@ import (
 	"trial/try/internal/world"
 )
 
-// cache keeps the archives of services between calls. Only speed depends on it, so its errors are not reported. Calls need no
+// cache keeps archives and memos between calls. Only speed depends on it, so its errors are not reported. Calls need no
 // lock: an entry is one file, which gets its name when it is complete, and has a checksum.
 type cache struct {
 	dir   string // "" if there is none
@@ -32,6 +32,7 @@ type cache struct {
 type cacheEntry struct {
 	Host     supervisor.HostView
 	Archives map[string]world.Archive
+	Memo     memo
 }
 
 const cacheLimit = 512 << 20

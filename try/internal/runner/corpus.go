@@ -55,6 +55,15 @@ func (c *corpus) read(check func(string, faults.Fault) error) (list []service.Ro
 func (c *corpus) keep(what string, round service.Round)        { c.write("reaction", what, round) }
 func (c *corpus) keepFailure(kind string, round service.Round) { c.write("failure", kind, round) }
 
+// keepInCorpus saves the round of a failure that comes before the further search.
+func (x *search) keepInCorpus(o *outcome) {
+	if n := o.BlamedRound(); n > 0 && !o.warnsOnly() && !x.wentOn {
+		c := corpus{dir: x.o.Corpus}
+		c.keepFailure(o.Kind(), o.Schedule[n-1])
+		x.rep.Notes = append(x.rep.Notes, c.notes()...)
+	}
+}
+
 // write renames a complete file, because another search may read the corpus now.
 func (c *corpus) write(prefix, what string, round service.Round) {
 	if c.dir == "" {

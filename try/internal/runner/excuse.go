@@ -9,7 +9,7 @@ import (
 // excuse makes a run of a search advisory if a known problem explains its failure. Given faults, random rounds without situations, and
 // a family that the user has named still fail.
 func (t *trial) excuse(o outcome) outcome {
-	if o.Failure == nil || o.Failure.Known == nil || o.Rounds == 0 || o.warnsOnly() || len(t.spec.Situations) == 0 {
+	if o.Failure == nil || o.Failure.Known == nil || o.Rounds == 0 || o.warnsOnly() || o.attempt.required || len(t.spec.Situations) == 0 {
 		return o
 	}
 	round := o.Schedule[o.Rounds-1]

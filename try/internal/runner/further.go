@@ -18,7 +18,7 @@ type further struct {
 }
 
 func (t *trial) newSituations(calm *outcome) *service.Search {
-	e := &service.Search{Setting: t.spec.Setting(false), Map: calm.Seen, Seed: t.o.FirstSeed, Selection: t.spec.Situations}
+	e := &service.Search{Setting: t.spec.Setting(false), Map: calm.Seen, Seed: t.o.FirstSeed, Selection: t.spec.Situations, Shard: t.o.Shard}
 	e.Map.Inputs = t.spec.Variations()
 	return e
 }
@@ -58,6 +58,7 @@ func (f *further) learn(o *outcome) {
 // goOn searches until Options.For has passed. The order of its runs depends only on the seed, the corpus and the number of jobs.
 func (x *search) goOn() {
 	x.expect(0)
+	x.wentOn = true
 	f, begun := x.openFurther(x.situations), time.Now()
 	ctx, cancel := context.WithTimeout(x.ctx, x.o.For)
 	defer cancel()
@@ -80,12 +81,13 @@ func (x *search) goOn() {
 				x.add(o)
 			} else {
 				x.rep.Cover(&o.Run)
+				x.count(&o)
 			}
 		}
 	}
 	sum.Seconds, sum.NewReactions = time.Since(begun).Round(time.Second).Seconds(), x.situations.Map.Reactions()-known
 	x.rep.Search, x.rep.Notes = sum, append(x.rep.Notes, f.corpus.notes()...)
-	if x.ctx.Err() != nil {
+	if x.ctx.Err() != nil && !x.isOutOfTime() {
 		x.rep.Notes = append(x.rep.Notes, "the search was interrupted before the end of its time")
 	}
 }

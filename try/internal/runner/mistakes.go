@@ -80,7 +80,8 @@ func (x *search) concludeEach() error {
 	rep, list := x.rep, x.distinct()
 	first := list[0].report
 	rep.KeptGoing, rep.Before, rep.ShrinkRuns, list[0].report = true, first.Before, first.ShrinkRuns, rep
-	rep.Notes = append(rep.Notes, first.Notes...)
+	x.remember(&list[0].outcome, &list[0].outcome)
+	rep.Notes, rep.Offers = append(rep.Notes, first.Notes...), append(rep.Offers, first.Offers...)
 	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.found), "run"), phrase.Count(len(list), "distinct mistake")))
 	if v := x.last.Verdict(); v != report.Pass {
 		end := rep.EndingOf(&x.last.Run)

@@ -27,6 +27,11 @@ type outcome struct {
 	excused     bool          // it was required until it failed; see excuse
 	spareFailed bool          // see program.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
+
+	accepted    []string // the ids of the accepted mistakes that it has met
+	endAccepted bool     // its failure is one of them
+	recurs      bool     // an earlier trial has shrunk and rechecked its failure
+	reused      bool     // it is from the journal
 }
 
 func (a attempt) outcome() outcome {
@@ -49,6 +54,7 @@ type run struct {
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 	roles       service.Roles
 	standIns    []service.StandIn
+	accepted    []acceptance
 }
 
 // observe runs a function in place of the rounds of an attempt, and returns its value. That is zero if the run has not got so far.
@@ -101,6 +107,9 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 		Archives: t.archives, MakesArchives: a.purpose == archiving, Recorded: a.purpose == showing, Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
 		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
+	if len(t.o.Mistakes.Accepted()) > 0 {
+		r.w.Tolerates = r.accepts
+	}
 	if t.trace != nil {
 		r.w.Trace = func(e supervisor.Event) { t.trace(r, e) }
 	}
@@ -136,6 +145,7 @@ func (r *run) all() outcome {
 			o.Timeline = report.Timeline(r.w, r.traffic.EverySent(), r.effects.Logs())
 		}
 	}
+	r.bookAccepted(&o)
 	return o
 }
 
@@ -182,6 +192,9 @@ func (r *run) sumUp(o *outcome) {
 		r.traffic.TellVaried(&f.Failure)
 	}
 	r.w.SumUp()
+	if j := r.trial.journal; j != nil {
+		j.see(r.w.Programs.HostLooks())
+	}
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Schedule, o.Roles, o.StandIns = r.a.schedule, r.roles, r.standIns

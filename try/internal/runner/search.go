@@ -20,17 +20,29 @@ type search struct {
 	*trial
 	ctx        context.Context
 	rep        *report.Report
-	situations *service.Search // nil for random or given faults
+	situations *service.Search // nil for given faults, and in real time
 	// last is the run that has ended the search, or else the first one that was interrupted, or else the last one.
 	last   outcome
 	found  []outcome // the failures after which the search has gone on
 	warned []outcome // those of advisory situations that may need fewer faults
+
+	listed   bool                // the kept and the named situations have run, and the list has begun
+	quick    []service.Situation // of that list
+	cutShort bool                // a stage has not had all its runs
+	wentOn   bool                // see goOn
 }
+
+func (x *search) hasEnded() bool { return x.last.Failed() || x.last.Interrupted }
 
 // all runs the services without faults, and then with the situations, the random rounds or the given faults.
 func (x *search) all() {
 	s := x.spec
 	x.last = x.prepare(x.ctx, s.Schedule != nil || x.o.RealTime && s.Rounds > 0)
+	calm := x.last
+	x.rep.ExpectAccepted(x.o.Mistakes.Accepted())
+	if x.o.Shard.Of > 0 && !x.o.List {
+		x.rep.Part = x.part()
+	}
 	if s.Rounds == 0 || x.last.Failed() || x.last.Interrupted {
 		x.rep.Add(&x.last.Run)
 	} else {
@@ -39,13 +51,26 @@ func (x *search) all() {
 		x.withFaults()
 	}
 	x.replayForeign()
+	x.endInTime(calm)
 }
 
 func (x *search) withFaults() {
 	s, seed := x.spec, x.o.FirstSeed
+	if s.Schedule == nil && !x.o.RealTime {
+		x.situations = x.newSituations(&x.last)
+		x.recall()
+	}
+	onlyNamed := len(s.Situations) > 0 && len(s.Situations.Lists()) == 0
+	if s.Schedule == nil && !onlyNamed && !x.o.List {
+		x.tryKept()
+	}
 	switch {
+	case x.o.List:
+		x.list()
 	case len(s.Situations) > 0:
+		x.tryNamed()
 		x.explore()
+	case x.hasEnded():
 	case s.Schedule != nil:
 		x.try([]attempt{{seed: seed, schedule: s.Schedule, purpose: showing}})
 	default:
@@ -61,13 +86,29 @@ func (x *search) withFaults() {
 	}
 }
 
+// list gives the report the situations with which the search would begin.
+func (x *search) list() {
+	for _, s := range x.situations.List() {
+		x.rep.Situations = append(x.rep.Situations, *x.situations.Coverage.Of(s))
+	}
+	x.rep.LeaveOut("--list tries no situation")
+}
+
 // explore tries the situations that the run without faults suggests.
 func (x *search) explore() {
-	e := x.newSituations(&x.last)
-	x.situations = e
+	e := x.situations
 	history := e.Selection.HistoryRounds(x.perSeed)
-	x.rep.Rounds = history
+	if e.Shard.IsLast() {
+		x.rep.Rounds += history
+	}
 	for stage := range e.Stages() {
+		if x.hasEnded() {
+			break
+		}
+		if !x.listed && x.o.Budget > 0 {
+			stage.Situations, x.quick = quickFirst(stage.Situations), xslices.Filter(stage.Situations, service.Situation.Quick)
+		}
+		x.listed = true
 		attempts := xslices.Map(stage.Situations, func(s service.Situation) attempt {
 			if stage.Optional {
 				return attemptAt(s, e.Seed, advising)
@@ -87,7 +128,7 @@ func (x *search) explore() {
 		}
 		x.assignSpares(attempts)
 		x.try(attempts)
-		if x.last.Failed() || x.last.Interrupted {
+		if x.hasEnded() {
 			break
 		}
 	}
@@ -101,19 +142,40 @@ func (x *search) explore() {
 	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
 }
 
-// confirmed runs an attempt of a search. Its waits are short, and a run with the whole waits confirms a failure.
+// confirmed returns the outcome of an attempt of a search.
 func (t *trial) confirmed(ctx context.Context, a attempt) outcome {
+	o, ok := t.reused(a)
+	if ok {
+		t.progress(o.Passed, "")
+	} else {
+		o = t.hastyFirst(ctx, a)
+		t.record(a, &o)
+	}
+	return t.settled(o)
+}
+
+// hastyFirst runs an attempt with short waits. A run with the whole waits confirms a failure.
+func (t *trial) hastyFirst(ctx context.Context, a attempt) outcome {
 	a.onRound = func() { t.progress(1, "") }
 	if a.purpose == judging {
 		a.waiting.Haste = world.HasteIfCommitted
 	}
 	o := t.spared(ctx, a)
-	if !o.Unconfirmed {
-		return t.excuse(o)
+	if !o.Unconfirmed || len(o.accepted) > 0 && !o.Failed() {
+		return o
 	}
 	a.purpose, a.waiting.Haste, a.branch, a.spares, a.onRound = showing, world.NoHaste, true, false, nil
 	t.progress(0, "a record seems lost; the run is repeated with longer waits")
-	return t.excuse(t.verified(ctx, a))
+	return t.confirming(ctx, a)
+}
+
+// confirming is verified for the second run of a failure. A budget that ends it leaves a doubt.
+func (t *trial) confirming(ctx context.Context, a attempt) outcome {
+	o := t.verified(ctx, a)
+	if o.Interrupted {
+		t.unconfirmed.Store(true)
+	}
+	return o
 }
 
 // runAll runs attempts side by side, until one ends the search.
@@ -133,7 +195,10 @@ func (x *search) try(attempts []attempt) {
 	}
 	switch {
 	case left == 0 || x.last.Failed():
+	case attempts[0].purpose == advising && x.isOutOfTime():
+		x.cutShort = true
 	case attempts[0].purpose == advising:
+		x.rep.Unwarned = true
 		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s", phrase.Count(left, "advisory situation")))
 	default:
 		x.last.Interrupted = true
@@ -148,27 +213,31 @@ func (x *search) goesOn(o *outcome) bool {
 
 // add adds a run to the coverage and to the report. An optional one counts only if it has passed.
 func (x *search) add(o outcome) {
-	if o.warnsOnly() && o.Schedule.Count() > 1 && o.Verdict() == report.Fail {
-		x.warned = append(x.warned, o)
+	if o.warnsOnly() && !o.endAccepted && o.Verdict() == report.Fail {
+		x.offer(x.rep, &o, &o)
+		if o.Schedule.Count() > 1 {
+			x.warned = append(x.warned, o)
+		}
 	}
+	x.keepInCorpus(&o)
 	switch {
 	case o.Situation == nil || o.Interrupted || o.Rounds == 0:
+	case o.endAccepted:
+		x.situations.Accepted(*o.Situation)
 	case o.Failed():
 		x.noteFailed(*o.Situation, &o)
 	default:
-		x.situations.Passed(*o.Situation, o.missed, o.Seen)
-		if why := o.Unchecked(); why != "" {
-			x.situations.Unchecked(*o.Situation, why)
-		}
+		x.notePassed(&o)
 	}
 	if o.excused {
 		x.rep.Rounds -= len(o.Schedule)
 	}
 	if o.warnsOnly() && (o.Failed() || o.Interrupted) {
 		x.rep.AddWarning(&o.Run)
+		x.count(&o)
 		return
 	}
-	x.rep.Add(&o.Run)
+	x.addToReport(&o)
 	switch {
 	case o.warnsOnly():
 		x.rep.Rounds++
@@ -176,6 +245,32 @@ func (x *search) add(o outcome) {
 		x.found = append(x.found, o)
 	case o.Failed() || !x.last.Interrupted:
 		x.last = o
+	}
+}
+
+func (x *search) addToReport(o *outcome) {
+	x.rep.Add(&o.Run)
+	x.count(o)
+	if len(o.Effects.Misplaced) > 0 {
+		x.rep.Offer(x.misplacedEntry(o), true)
+	}
+}
+
+// count tells the report what a run owes to earlier trials.
+func (x *search) count(o *outcome) {
+	x.rep.CountAccepted(o.accepted)
+	if o.reused {
+		x.rep.Reused++
+	}
+}
+
+// notePassed gives a situation the result of a run that has not failed.
+func (x *search) notePassed(o *outcome) {
+	x.situations.Passed(*o.Situation, o.missed, o.Seen)
+	if len(o.accepted) > 0 {
+		x.situations.Accepted(*o.Situation)
+	} else if why := o.Unchecked(); why != "" {
+		x.situations.Unchecked(*o.Situation, why)
 	}
 }
 

@@ -87,7 +87,9 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 		s.running.RLock()
 		defer s.running.RUnlock()
 		o := t.confirmed(ctx, a)
-		if o.excused { // a hunt has no warnings
+		if o.endAccepted {
+			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at an accepted mistake"), nil
+		} else if o.excused { // a hunt has no warnings
 			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at "+o.Failure.Known.Name+"; simrun try --for shows such runs"), nil
 		}
 		x := SeedRun{o.Summary(), huntVerdict(&o), false, o}

@@ -12,7 +12,12 @@ import (
 
 // shrink returns the run that the report of a run shows.
 func (t *trial) shrink(ctx context.Context, rep *report.Report, o outcome) outcome {
-	return t.rechecked(ctx, t.shrunk(ctx, rep, o))
+	small := o
+	if !o.recurs {
+		small = t.rechecked(ctx, t.shrunk(ctx, rep, o))
+	}
+	t.offer(rep, &o, &small)
+	return small
 }
 
 // shrunk returns the run of the smallest schedule that it finds, or o if that is no failure under faults.

@@ -117,7 +117,7 @@ func (t *trial) spared(ctx context.Context, a attempt) outcome {
 		}
 		return first
 	}
-	cold := t.verified(ctx, a)
+	cold := t.confirming(ctx, a)
 	if first.Failure != nil && !first.Unconfirmed && !cold.Failed() && !cold.Interrupted {
 		cold.Notes = append(cold.Notes, "a failure has not repeated with cold restarts, so it may be a rare race or an effect of Trial's spares; --cold turns them off")
 	}

@@ -9,12 +9,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/try/internal/load"
+	"trial/try/internal/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
 	"trial/try/internal/spec"
@@ -41,6 +43,15 @@ type Options struct {
 	For time.Duration
 	// Corpus is the folder in which that search keeps rounds for a later one, or "".
 	Corpus string
+	// Name tells the trials of a folder apart, and Mistakes has the kept and accepted ones of this trial.
+	Name     string
+	Mistakes mistakes.List
+	// Budget, unless it is 0, is the time of the whole command, which ends at Deadline.
+	Budget   time.Duration
+	Deadline time.Time
+	Shard    service.Shard
+	// List puts the selected situations into the report, and tries none.
+	List bool
 	// Progress gets the number of rounds that have passed, and what happens now. Several goroutines call it, one at a time.
 	Progress func(rounds int, note string)
 	// Expect, unless it is nil, gets the number of rounds that a search of situations expects, or 0. Its runs may change that.
@@ -70,12 +81,15 @@ type trial struct {
 	warm       warmStates
 	spares     sparePlan
 	references result.References
+	journal    *journal
+	// unconfirmed says that the repetition of a failed run was interrupted.
+	unconfirmed atomic.Bool
 }
 
 func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 	o.Begun = time.Now()
 	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, spec.DefaultDate), perSeed: seedRounds, interrupt: ctx.Done()}
-	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus) {
+	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus, filepath.Join(s.Dir, mistakes.FileName)) {
 		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
 			dir, _ = filepath.EvalSymlinks(dir)
 			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
@@ -132,7 +146,10 @@ func Run(ctx context.Context, s *spec.Spec, o Options) (*report.Report, error) {
 	} else {
 		defer supervisor.RelaxTimers()()
 	}
+	ctx, cancel := o.withinBudget(ctx)
+	defer cancel()
 	t := newTrial(ctx, s, o)
+	t.journal = t.openJournal()
 	defer t.keepTelling()()
 	defer t.warm.release()
 	rep, _, err := t.findFailure(ctx)
@@ -152,6 +169,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 		return x.rep, x.last, x.concludeEach()
 	}
 	last := t.shrink(ctx, x.rep, x.last)
+	x.remember(&x.last, &last)
 	return x.rep, last, t.conclude(x.rep, last)
 }
 

@@ -112,7 +112,7 @@ func FaultsText(s service.Schedule, brief bool) string {
 
 // completeSituations checks Spec.Situations.
 func (s *Spec) completeSituations() error {
-	if err := s.Situations.Check(); err != nil {
+	if err := s.Situations.Lists().Check(); err != nil {
 		return s.SituationsPlace.Errorf("%v", err)
 	}
 	switch {

@@ -31,6 +31,7 @@ func (w *World) Accept(v verdict.Ruling) {
 	w.outcome.Add(v)
 	switch {
 	case f == nil || w.Over():
+	case f.Kind == promise.WrongResult && w.Tolerates != nil && w.Tolerates(f):
 	case f.Traced() || f.Kind == promise.Unmatched && f.Promise != "":
 		w.failWithStory(*f)
 	default:

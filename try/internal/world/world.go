@@ -21,6 +21,7 @@ import (
 	"trial/sim/service/rounds"
 	"trial/try/internal/formats"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
 
 // Config is what a world depends on.
@@ -33,6 +34,8 @@ type Config struct {
 	Waiting     Waiting
 	Patience    time.Duration
 	Hidden      []string // files that programs do not see
+	// Tolerates, unless it is nil, reports whether the run goes on after a wrong effect or result.
+	Tolerates func(*verdict.Failure) bool
 	// Archives are by service. With MakesArchives the programs write them; see CollectArchives.
 	Archives      map[string]Archive
 	MakesArchives bool

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,6 +22,8 @@ import (
 
 // collector fills a Report from lines.
 type collector struct {
+	take  func(line string) bool
+	taken int
 	Report
 	runs      map[string]bool       // by seed and trace hash: a part that ran again prints the same runs
 	plain     map[string]*Collected // rule -> runs that failed by it, from outputs that name no kinds
@@ -34,8 +37,9 @@ type collector struct {
 }
 
 // Collect merges the JSON lines of hunts and runs. args are files, folders, or - for stdin.
-func Collect(args []string, stdin io.Reader) (*Report, error) {
-	c := &collector{runs: map[string]bool{}, plain: map[string]*Collected{}, unreached: map[string]bool{}, parts: map[string]*part{}}
+// take, unless it is nil, gets each line first, and reports whether it is of another kind. With only such lines the report is nil.
+func Collect(args []string, stdin io.Reader, take func(line string) bool) (*Report, error) {
+	c := &collector{take: take, runs: map[string]bool{}, plain: map[string]*Collected{}, unreached: map[string]bool{}, parts: map[string]*part{}}
 	c.Failures, c.Unfinished, c.Missing = []*Collected{}, []string{}, []string{} // empty lists in JSON
 	c.Engines, c.summed = map[string][]string{}, map[string]bool{}
 	for _, a := range args {
@@ -47,8 +51,10 @@ func Collect(args []string, stdin io.Reader) (*Report, error) {
 			c.empty = append(c.empty, input.Name(a))
 		}
 	}
-	if c.objects == 0 {
-		return nil, input.Errorf("%s: no line comes from simrun hunt --json or simrun run --json", strings.Join(args, ", "))
+	if c.objects == 0 && c.taken > 0 {
+		return nil, nil
+	} else if c.objects == 0 {
+		return nil, input.Errorf("%s: no line comes from simrun hunt --json or simrun run --json, or from simrun try --shard", strings.Join(args, ", "))
 	}
 	c.addUnprinted()
 	for _, rule := range sorted(c.plain) {
@@ -87,6 +93,9 @@ func (c *collector) read(name string, stdin io.Reader) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
+		if isBesideShard(path) && path != name {
+			return nil
+		}
 		f, err := textfile.Open(path)
 		if err != nil {
 			return err
@@ -95,6 +104,12 @@ func (c *collector) read(name string, stdin io.Reader) error {
 		c.input = path
 		return c.lines(f)
 	})
+}
+
+// isBesideShard reports whether a file is a page or the output of a trial, whose services may print anything.
+func isBesideShard(path string) bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(path), "situations.html"))
+	return err == nil && slices.Contains([]string{"output.log", "report.txt", "situations.html", "timeline.html"}, filepath.Base(path))
 }
 
 // Limits of what collect reads. A line can have two plans.
@@ -143,6 +158,11 @@ type anyLine struct {
 
 func (c *collector) line(text string) {
 	if strings.TrimSpace(text) == "" {
+		return
+	}
+	isTaken := c.take != nil && c.take(text)
+	if isTaken {
+		c.taken++
 		return
 	}
 	var l anyLine

@@ -22,7 +22,7 @@ func TestPartsThatHaveOneMistakeAreMerged(t *testing.T) {
 		part(3, "fail released", ""),
 	}
 	for range 2 {
-		r, err := Collect([]string{"-"}, strings.NewReader(strings.Join(parts, "")))
+		r, err := Collect([]string{"-"}, strings.NewReader(strings.Join(parts, "")), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

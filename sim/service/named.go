@@ -1,0 +1,110 @@
+package service
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
+)
+
+// A name finds its situation again after the services have changed. Its faults come from the present map.
+
+// incidental matches the parts of a name that a harmless edit changes: line numbers, and brokers, whose roles follow from names.
+var incidental = regexp.MustCompile(`:\d+\b|\bn\d+\b`)
+
+func shapeOf(name string) string { return incidental.ReplaceAllString(name, "#") }
+
+// like returns the situations whose names differ from one only in incidental parts. That with the same name is the first.
+func like(list []Situation, name string) []Situation {
+	same := xslices.Filter(list, func(x Situation) bool { return x.Name == name })
+	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && shapeOf(x.Name) == shapeOf(name) })...)
+}
+
+// expected lists the situations with those that appear when a member of a group commits later than the map shows.
+func (s *Search) expected(secondTry bool) []Situation {
+	m := *s.Map
+	m.Services = xslices.Map(m.Services, func(v Service) Service {
+		if len(v.Groups) > 0 {
+			v.CommitsSeldom, v.Steps = true, xslices.Union(v.Steps, []faults.RequestKind{faults.CommitRequest})
+		}
+		return v
+	})
+	return s.Setting.Situations(&m, s.Seed, secondTry)
+}
+
+// Named returns the listed situations that a name may mean today.
+func (s *Search) Named(name string, secondTry bool) []Situation {
+	list := like(s.Setting.Situations(s.Map, s.Seed, secondTry), name)
+	if len(list) == 0 {
+		return like(s.expected(true), name)
+	}
+	return list
+}
+
+// Parents returns the listed situations at whose reactions a situation with a name may aim.
+func (s *Search) Parents(name string) []Situation {
+	parent, _, isDerived := strings.Cut(name, "; ")
+	if !isDerived {
+		return nil
+	}
+	return s.Named(parent, false)
+}
+
+// Aimed returns the situations that a name may mean, among those that aim at the reactions of a parent's run.
+func (s *Search) Aimed(name string, parent Situation, b Behaviour) []Situation {
+	return like(xslices.Map(s.followUps(&observed{parent, b}), func(x followUp) Situation { return x.Situation }), name)
+}
+
+// Stretched returns a pair whose second fault comes later, so that a longer interval of commits or flushes ends before it.
+// The first result stays within a usual session. Other situations have no such timings.
+func (s *Search) Stretched(x Situation) []Situation {
+	mayWait := !slices.ContainsFunc(s.Map.Services, func(v Service) bool { return !v.mayWait() })
+	if x.Family != Pairs || x.aimed || !mayWait || len(x.Round) < 2 || x.Round[0].For >= longWait {
+		return nil
+	}
+	return xslices.Map([]clock.Duration{25 * clock.Second, clock.Minute}, func(by clock.Duration) Situation {
+		later := x
+		later.Round = slices.Concat(x.Round[:1], x.Round[1:].Shifted(by))
+		later.Round[0].For += by
+		return later
+	})
+}
+
+// Rotations returns a schedule once for each other broker that may have the role of one that it names.
+func (s *Setting) Rotations(schedule Schedule) (list []Schedule) {
+	brokers := (&lister{Setting: s}).brokers()
+	for by := 1; by < len(brokers); by++ {
+		text := faultWord.ReplaceAllStringFunc(schedule.String(), func(word string) string {
+			if i := slices.Index(brokers, word); i >= 0 {
+				return brokers[(i+by)%len(brokers)]
+			}
+			return word
+		})
+		other, err := ParseSchedule(text, func(string, faults.Fault) error { return nil })
+		if err == nil && text != schedule.String() {
+			list = append(list, other)
+		}
+	}
+	return list
+}
+
+// IsName reports whether a word of a selection may be the name of one situation. Only a run shows whether it exists.
+func IsName(word string) bool {
+	return strings.Contains(strings.TrimSpace(word), " ") || slices.Contains(events, faults.Action(word))
+}
+
+// Names returns the words that name single situations, without the family that a report prints after a name.
+func (s Selection) Names() []string {
+	return xslices.Map(xslices.Filter(s, IsName), func(name string) string {
+		for _, f := range Families {
+			name = strings.TrimSuffix(strings.TrimSpace(name), " ("+string(f)+")")
+		}
+		return name
+	})
+}
+
+// Lists returns the words that name lists and families.
+func (s Selection) Lists() Selection { return slices.DeleteFunc(slices.Clone(s), IsName) }

@@ -1,0 +1,134 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"trial/internal/cli"
+	"trial/internal/input"
+	"trial/sim/service"
+	"trial/try/internal/report"
+	"trial/try/internal/shard"
+)
+
+// Shards collects the reports of try --shard.
+type Shards struct{ shard.Collection }
+
+// Print writes the verdict of all shards. The error has its exit status.
+func (s *Shards) Print(out io.Writer, asJSON bool) (err error) {
+	r := s.Result()
+	if asJSON {
+		err = json.NewEncoder(out).Encode(r)
+	} else {
+		_, err = fmt.Fprint(out, r.Text)
+	}
+	unsaved := new(jobSummary).append(summarySection(string(r.Verdict), "", r.Text))
+	return cmp.Or(tryErrors[r.Verdict], err, unsaved)
+}
+
+// scopeFlags adds the flags that say how much of a trial runs, and what its pass requires.
+func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
+	f.BoolVar(&t.List, "list", false, "print the names of the selected situations, after one run without faults")
+	f.Var(cli.TimeFlag(&t.Budget), "budget", "end within this `time`, as in 3m, with a verdict on what was tried; the most promising situations come first")
+	f.StringVar(&t.shard, "shard", "", "try one `part` of the situations, as in 1/4 to 4/4; simrun collect gives the verdict of all")
+	f.BoolVar(&t.strict, "strict", false, "fail also on a warning that is not accepted, and on INCOMPLETE")
+}
+
+// checkScope checks these flags for a command that has begun at a time. The replay of a test ignores the shard of that test.
+func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
+	if t.look.debugs() { // the user decides how long that takes
+		t.Budget = 0
+	} else if f.Changed("budget") && t.Budget <= 0 {
+		return input.Errorf("--budget must be above 0, as in --budget 3m")
+	}
+	t.Deadline = begun.Add(t.Budget)
+	switch isShard := f.Changed("shard"); {
+	case t.Budget > 0 && t.confirm.wanted:
+		return input.Errorf("--budget does not limit --confirm, which has its own time, as in --confirm=5m")
+	case t.test.replayed:
+		t.List = false
+	case (isShard || t.List) && len(t.trial.Situations) == 0:
+		return input.Errorf("--%s is about situations, so it needs virtual time, and neither rounds nor given faults", firstGiven(f, "shard", "list"))
+	case isShard:
+		t.Shard, err = service.ParseShard(t.shard)
+		if err != nil {
+			return input.Errorf("--shard %q: %v", t.shard, err)
+		}
+		if t.Artifacts != "" && !t.List {
+			_ = os.Remove(t.shardFile()) // an earlier pass must not stand for a shard that is killed
+		}
+	}
+	return nil
+}
+
+func (t *tryCommand) shardFile() string {
+	return filepath.Join(t.Artifacts, fmt.Sprintf("shard-%d-of-%d.json", t.Shard.Number, t.Shard.Of))
+}
+
+// saveShard writes the report of a shard for simrun collect.
+func (t *tryCommand) saveShard(rep *report.Report) error {
+	if rep.Part == nil {
+		return nil
+	}
+	rep.Part.Strict = t.strict
+	if t.Artifacts == "" {
+		return nil
+	}
+	text, err := json.Marshal(newReportJSON(rep))
+	if err == nil {
+		err = os.MkdirAll(t.Artifacts, 0o777)
+	}
+	if err != nil {
+		return err
+	}
+	return cli.ReplaceFile(t.shardFile(), append(text, '\n'))
+}
+
+// printList prints the situations of --list as a report names them.
+func (t *tryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
+	var b strings.Builder
+	for _, x := range rep.Situations {
+		fmt.Fprintf(&b, "%s (%s)\n", x.Name, x.Family)
+	}
+	if t.json {
+		return json.NewEncoder(cmd.OutOrStdout()).Encode(reportJSON{Report: rep, Text: b.String()})
+	}
+	_, err := fmt.Fprint(cmd.OutOrStdout(), b.String())
+	return err
+}
+
+// nameList is a flag with a list of situations. Their names have quotes, and commas before spaces.
+type nameList struct{ words *[]string }
+
+var listedName = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|, |[^,])+`)
+
+func (l nameList) Set(text string) error {
+	for _, word := range listedName.FindAllString(text, -1) {
+		if !service.IsName(word) {
+			word = strings.Trim(word, `"`) // as in other lists
+		}
+		*l.words = append(*l.words, word)
+	}
+	return nil
+}
+
+func (l nameList) Append(word string) error { return l.Replace(append(*l.words, word)) }
+
+func (l nameList) Replace(words []string) error {
+	*l.words = words
+	return nil
+}
+
+func (l nameList) GetSlice() []string { return *l.words }
+func (l nameList) String() string     { return strings.Join(*l.words, ",") }
+func (l nameList) Type() string       { return "stringSlice" }

@@ -1,0 +1,217 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/internal/escape"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/try/internal/mistakes"
+)
+
+// Memory is the part of a report about earlier trials, and about the limits of this one.
+type Memory struct {
+	Kept     []Kept     `json:"kept,omitempty"`
+	Accepted []Accepted `json:"accepted,omitempty"`
+	// Offers has the mistake of the failure, and those of the warnings.
+	Offers []Offer `json:"mistakes,omitempty"`
+	// FailedAgain says that the failure is that of the last trial, which has run first.
+	FailedAgain bool `json:"failedAgain,omitempty"`
+	// Reused counts the runs whose results are from an earlier trial.
+	Reused      int   `json:"reused,omitempty"`
+	BudgetEnded bool  `json:"budgetEnded,omitempty"`
+	Part        *Part `json:"part,omitempty"`
+	// Unwarned says that an interrupt has left out situations that may give warnings.
+	Unwarned bool `json:"-"`
+	// Strict says that the trial fails only because of its warnings or shortfalls.
+	Strict bool `json:"strict,omitempty"`
+}
+
+// Part identifies a shard.
+type Part struct {
+	service.Shard
+	Trial string `json:"trial"`
+	// Checksum is equal for the shards of one trial of the same code.
+	Checksum string `json:"checksum"`
+	Strict   bool   `json:"strict,omitempty"`
+}
+
+// Kept says what has become of a kept mistake.
+type Kept struct {
+	Mistake string `json:"mistake"`
+	Result  string `json:"result"` // as that of a situation
+}
+
+// HasFailed reports whether a run of the kept mistake has failed.
+func (k Kept) HasFailed() bool { return k.Result == service.Failed }
+
+// Accepted says how often an accepted mistake has occurred.
+type Accepted struct {
+	ID      string `json:"id"`
+	Mistake string `json:"mistake"`
+	Reason  string `json:"reason"`
+	Runs    int    `json:"runs"`
+	// Passed says that the situation that once found it has passed.
+	Passed bool `json:"passed,omitempty"`
+
+	situation string
+}
+
+func (a Accepted) String() string {
+	switch text := a.Mistake + ": " + strings.Join(strings.Fields(a.Reason), " "); {
+	case a.Runs > 0:
+		return fmt.Sprintf("in %s, %s", phrase.Count(a.Runs, "run"), text)
+	case a.Passed:
+		return fmt.Sprintf("no longer occurs, so remove its line accepted: from %s: %s", mistakes.FileName, text)
+	default:
+		return "did not occur in these runs: " + text
+	}
+}
+
+// Offer has the commands that add a mistake to the file of the trial.
+type Offer struct {
+	Mistake string `json:"mistake"`
+	Warning bool   `json:"warning,omitempty"`
+	Keep    string `json:"keep,omitempty"`
+	Accept  string `json:"accept"`
+
+	entry mistakes.Entry
+}
+
+// ExpectAccepted adds the accepted mistakes, which have not occurred yet.
+func (r *Report) ExpectAccepted(list mistakes.List) {
+	for _, e := range list {
+		r.Accepted = append(r.Accepted, Accepted{ID: e.ID(), Mistake: e.String(), Reason: e.Accepted, situation: e.Situation})
+	}
+}
+
+// CountAccepted adds a run with the accepted mistakes of some ids.
+func (r *Report) CountAccepted(ids []string) {
+	for i, a := range r.Accepted {
+		if slices.Contains(ids, a.ID) {
+			r.Accepted[i].Runs++
+		}
+	}
+}
+
+// AddKept adds the result of a kept mistake. why is "" if its situation has occurred.
+func (r *Report) AddKept(e mistakes.Entry, result, why string) {
+	r.Kept = append(r.Kept, Kept{e.String(), result})
+	switch name := cmp.Or(e.Situation, e.String()); result {
+	case service.NotTried:
+		r.LeaveOut(fmt.Sprintf("the kept failure %q was not tried, because %s", name, why))
+	case service.NotReached:
+		r.LeaveOut(fmt.Sprintf("the kept failure %q can no longer occur, because %s", name, why))
+	}
+}
+
+// Offer adds a mistake that the user may keep or accept. Warnings with one mistake share an offer.
+func (r *Report) Offer(e mistakes.Entry, isWarning bool) {
+	if r.options.Artifacts == "" {
+		return
+	}
+	o := xslices.FindOrAdd(&r.Offers, Offer{Mistake: e.String(), Warning: isWarning, entry: e}, func(o *Offer) bool { return o.entry.ID() == e.ID() })
+	o.entry.Only = xslices.Union(o.entry.Only, e.Only)
+}
+
+// concludeMemory writes the files of the offers, and looks for accepted mistakes that are gone.
+func (r *Report) concludeMemory() {
+	for i, a := range r.Accepted {
+		x := r.Situations.Of(service.Situation{Name: a.situation})
+		r.Accepted[i].Passed = x != nil && x.Result == service.Occurred && r.Verdict == Pass
+	}
+	program := strings.TrimSuffix(r.options.Line.Command, " try")
+	for i := range r.Offers {
+		o := &r.Offers[i]
+		file, err := mistakes.WriteOffer(r.options.Artifacts, r.spec.Dir, o.entry)
+		if err != nil { // the other files of the run fail too, and leave a note
+			r.Offers = nil
+			return
+		}
+		o.Accept = program + " " + escape.ShellLine([]string{"accept", file, mistakes.ReasonPlaceholder})
+		if o.entry.Kind != mistakes.Misplaced { // it fails no run
+			o.Keep = program + " " + escape.ShellLine([]string{"keep", file})
+		}
+	}
+}
+
+// ApplyStrict makes a pass with a warning or a shortfall a failure. Nothing may be added to the report after it.
+func (r *Report) ApplyStrict() {
+	if r.Unwarned {
+		r.LeaveOut("the trial was interrupted before the situations that give warnings")
+	}
+	var reasons []string
+	if n := len(r.Warnings) + xslices.Count(r.Situations, service.Result.Apart); n > 0 {
+		reasons = append(reasons, phrase.Count(n, "new warning"))
+	}
+	if len(r.Shortfalls) > 0 {
+		reasons = append(reasons, "INCOMPLETE: "+strings.Join(r.Shortfalls, "; "))
+	}
+	if r.Verdict != Pass || reasons == nil {
+		return
+	}
+	r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
+	r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
+}
+
+// ownLines returns the lines of Text about the Memory.
+func (r *Report) ownLines() string {
+	var b strings.Builder
+	line := func(head, text string) {
+		if text != "" {
+			fmt.Fprintf(&b, "%-9s %s\n", head, text)
+		}
+	}
+	line("tried:", r.triedText())
+	line("kept:", KeptText(r.Kept))
+	for _, a := range r.Accepted {
+		a.Passed = a.Passed && r.Part == nil // another shard may have it
+		if a.Runs > 0 || r.Verdict == Pass || r.Strict {
+			line("accepted:", a.String())
+		}
+	}
+	for _, o := range r.Offers {
+		switch {
+		case !o.Warning && !slices.ContainsFunc(r.Kept, Kept.HasFailed):
+			line("keep:", o.Keep)
+			line("accept:", o.Accept)
+		case !o.Warning:
+			line("accept:", o.Accept)
+		case r.Strict:
+			line("accept:", o.Accept+"  # "+strings.Join(strings.Fields(cmp.Or(strings.Join(o.entry.Only, ", "), o.Mistake)), " "))
+		}
+	}
+	return b.String()
+}
+
+func (r *Report) triedText() string {
+	var parts []string
+	if r.FailedAgain {
+		parts = append(parts, "the last failure first, and it is still there")
+	}
+	if r.Part != nil {
+		parts = append(parts, fmt.Sprintf("only shard %v, and simrun collect gives the verdict of all", r.Part.Shard))
+	}
+	if r.BudgetEnded {
+		parts = append(parts, "only "+phrase.Count(xslices.Count(r.Runs, func(s Summary) bool { return !s.Interrupted }), "run")+", until the budget ended")
+	}
+	if r.Reused > 0 {
+		parts = append(parts, phrase.Count(r.Reused, "run")+" reused from the last trial, because no file, variable or flag has changed")
+	}
+	return strings.Join(parts, "; ")
+}
+
+// KeptText says in one line what has become of the kept mistakes. It is "" if none was tried.
+func KeptText(list []Kept) string {
+	if i := slices.IndexFunc(list, Kept.HasFailed); i >= 0 {
+		return "the situation of " + list[i].Mistake + " fails"
+	} else if !slices.ContainsFunc(list, func(k Kept) bool { return k.Result != service.NotTried }) {
+		return ""
+	}
+	passed := xslices.Count(list, func(k Kept) bool { return k.Result == service.Occurred })
+	return fmt.Sprintf("%d of %s passed", passed, phrase.Count(len(list), "earlier failure"))
+}

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+	"trial/try/internal/result"
+	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
+	"trial/try/internal/world"
+)
+
+// PassedRun has what a report and a search need of a run that has passed. Package gob can encode it.
+type PassedRun struct {
+	Hash                    uint64
+	Virtual                 time.Duration
+	Jumps, Shares, Archived bool
+	Rounds, Passed          int
+	Faults                  promise.Faults
+	Skipped                 []world.SkippedFault
+	Seen                    *service.Map
+	Notes, Gaps, Limits     []string
+	Account                 []passedRound
+	Checks                  map[string]int64
+	Code                    program.Coverage
+	Load                    load.Totals
+	Effects                 effect.Totals
+	Result                  result.Comparison
+}
+
+// passedRound is a verdict.Round with the index of its promise.
+type passedRound struct {
+	Promise, Number int
+	Status          verdict.Status
+	Why             string
+	Records         verdict.Records
+}
+
+// PassedRunOf returns the lasting form of a run.
+func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
+	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Shares, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Gaps, o.Limits,
+		nil, o.Checks, o.Code, o.Load, o.Effects, o.Result}
+	for _, x := range o.Account {
+		if i := slices.Index(s.Promises, x.Promise); i >= 0 {
+			p.Account = append(p.Account, passedRound{i, x.Number, x.Status, x.Why, x.Records})
+		}
+	}
+	return p
+}
+
+// Restore completes a run that has only its input.
+func (p PassedRun) Restore(s *spec.Spec, o *Run) {
+	o.Outcome = world.Outcome{Hash: p.Hash, Virtual: p.Virtual, Jumps: p.Jumps, Shares: p.Shares, Rounds: p.Rounds, Passed: p.Passed, Faults: p.Faults,
+		Skipped: p.Skipped, Seen: p.Seen, Ruling: verdict.Ruling{Notes: p.Notes, Gaps: p.Gaps}, Limits: p.Limits, Checks: p.Checks, Code: p.Code}
+	o.Archived, o.Load, o.Effects, o.Result = p.Archived, p.Load, p.Effects, p.Result
+	for _, x := range p.Account {
+		o.Account = append(o.Account, verdict.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
+	}
+}
