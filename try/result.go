@@ -14,7 +14,7 @@ type Verdict string
 const (
 	Pass       Verdict = "pass"       // each promise was checked and kept
 	Incomplete Verdict = "incomplete" // nothing has failed, but a part of what was asked was not checked
-	Fail       Verdict = "fail"       // the service has broken a promise
+	Fail       Verdict = "fail"       // the service has broken a promise, or --strict forbids a warning or a shortfall
 	Broken     Verdict = "broken"     // the service does not work, even without faults
 )
 

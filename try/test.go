@@ -18,7 +18,7 @@ import (
 )
 
 // Test tries a service. It ends the test with the report, unless the verdict is Pass or Incomplete. An incomplete trial prints
-// a warning; check the verdict of the result to forbid it.
+// a warning; the flag --strict forbids it.
 //
 // The report and the files of a failure are in a folder for the test, below simrun-try. The trial stops shortly before the
 // -timeout of go test, and says how far it has come. go test never takes the result from its cache.

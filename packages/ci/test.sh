@@ -36,4 +36,10 @@ expect 0 'Trial: PASS' "--in orders --out invoices --faults none -- '$BILLING'"
 expect 2 'there is no trial.yaml' ''
 expect 2 'not closed' "--in 'orders"
 expect 2 "\$(echo x).yaml" "\"\$(echo x).yaml\""
+
+shard="--in orders --out invoices --strict --situations 'app: a replica is added' -- '$BILLING'"
+INPUT_NAME=first expect 0 'only shard 1/2' "--shard 1/2 $shard"
+INPUT_COLLECT=simrun-try expect 1 'shard 2/2 is missing' ''
+INPUT_NAME=second expect 0 'only shard 2/2' "--shard 2/2 $shard"
+INPUT_COLLECT=simrun-try expect 0 'Trial: PASS' ''
 echo 'the Action has passed'

@@ -20,7 +20,7 @@ class TrialFailure extends Error {
 
 /** The options that do not change which trial it is, so a value of TRIAL_REPLAY holds with a debugger. */
 const notInName = Object.fromEntries(
-  ["env", "signal", "artifacts", "debug", "at", "on"].map((key) => [key, undefined]),
+  ["env", "signal", "artifacts", "debug", "at", "on", "strict", "budget", "shard"].map((key) => [key, undefined]),
 );
 
 /**

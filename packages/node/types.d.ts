@@ -30,6 +30,12 @@ export interface TrialOptions extends ProcessOptions {
   promise?: string | readonly string[];
   /** Further variables for the service. */
   env?: Readonly<Record<string, Value>> | readonly string[];
+  /** Fails also on a warning that is not accepted, and on an incomplete pass. */
+  strict?: boolean;
+  /** The time within which the trial ends, such as "3m". */
+  budget?: string;
+  /** One part of the situations, such as "1/4". `simrun collect` gives the verdict of all. */
+  shard?: string;
   /** Lets a replica of the failure wait for a debugger, at the usual port or at this one. */
   debug?: boolean | number;
   /** The folder for the files of all tests. The default is simrun-try. */

@@ -45,6 +45,6 @@ func newRoot() *cobra.Command {
 	root.SetFlagErrorFunc(cli.FlagError)
 	why := &cobra.Command{Use: "why"}
 	why.AddCommand(WhyTry())
-	root.AddCommand(Try(), why)
+	root.AddCommand(Try(), Keep(), Accept(), why)
 	return root
 }

@@ -42,7 +42,7 @@ func Accept() *cobra.Command {
 		Long: `accept adds a mistake and your reason to ` + mistakes.FileName + `, which you commit.
 Later trials name it in one line, and go on. Other mistakes still fail. The report
 of a failure prints this command, and try --strict prints it for each warning.`,
-		Example: "  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'a bug of the client, SHOP-412'",
+		Example: "  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'a bug of the client'",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			reason := strings.Join(args[min(len(args), 1):], " ")
 			if !mistakes.IsReason(reason) {

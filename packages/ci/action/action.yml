@@ -6,6 +6,9 @@ inputs:
       The arguments of simrun try. Quotes group words, and nothing is expanded.
       The default is trial.yaml, or else the Compose file.
     default: ""
+  collect:
+    description: In place of a trial, give the verdict of the shards whose artifacts are in this folder.
+    default: ""
   name:
     description: The name of the trial and of its artifact. Each trial of a workflow run needs its own.
     default: trial
@@ -30,6 +33,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         INPUT_ARGS: ${{ inputs.args }}
+        INPUT_COLLECT: ${{ inputs.collect }}
         INPUT_NAME: ${{ inputs.name }}
         INPUT_SIMRUN: ${{ inputs.simrun }}
       run: exec bash "$GITHUB_ACTION_PATH/try.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The step of the Action: gets simrun, and runs one trial. simrun itself writes the summary and the files.
+# The step of the Action: gets simrun, and runs one trial or collects its shards. simrun itself writes the summary and the files.
 set -euo pipefail
 
 fail() {
@@ -36,22 +36,28 @@ command -v "$simrun" >/dev/null || fail "The input simrun names no program."
 # The folder is relative, so that the replay line also works in another checkout.
 name=${INPUT_NAME:-trial}
 artifacts=simrun-try/${name//[^A-Za-z0-9_-]/-}
-args=(--test "$name" --artifacts "$artifacts" --summary "$GITHUB_STEP_SUMMARY" --junit "$artifacts/junit.xml")
+args=(try --test "$name" --artifacts "$artifacts" --summary "$GITHUB_STEP_SUMMARY" --junit "$artifacts/junit.xml")
 
 # xargs understands quotes, but runs and expands nothing.
 if [[ ${INPUT_ARGS:-} == *[![:space:]]* ]]; then
   xargs printf '%s\0' <<<"${INPUT_ARGS//$'\\\n'/}" >"$work/args" || fail "A quote in the input args is not closed."
   while IFS= read -r -d '' word; do args+=("$word"); done <"$work/args"
 fi
-unset INPUT_ARGS INPUT_NAME INPUT_SIMRUN # the service would inherit them
+collect=${INPUT_COLLECT:-}
+unset INPUT_ARGS INPUT_COLLECT INPUT_NAME INPUT_SIMRUN # the service would inherit them
 mkdir -p "$artifacts"
 find "$artifacts" -name annotations.txt -delete
-echo "artifacts=$(pwd -W 2>/dev/null || pwd)/$artifacts" >>"$GITHUB_OUTPUT" # -W is for Windows
+if [ -n "$collect" ]; then
+  args=(collect -- "$collect")
+  export TRIAL_SUMMARY=$GITHUB_STEP_SUMMARY
+else
+  echo "artifacts=$(pwd -W 2>/dev/null || pwd)/$artifacts" >>"$GITHUB_OUTPUT" # -W is for Windows
+fi
 
 # The report quotes the output of the service, which must not give commands to the runner.
 token=$(head -c 32 /dev/urandom | sha256)
 echo "::stop-commands::$token"
-(exec -a simrun "$simrun" try "${args[@]}" 2>&1) &
+(exec -a simrun "$simrun" "${args[@]}" 2>&1) &
 trial=$!
 trap 'kill "$trial" 2>/dev/null || true' INT TERM
 status=0

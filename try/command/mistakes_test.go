@@ -1,0 +1,101 @@
+//go:build full
+
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/cli"
+	"trial/try/internal/report"
+)
+
+// inProject moves a test to an empty folder. Its result tries a test service there, with flags that commas separate.
+func inProject(t *testing.T) func(flags, service string, want report.Verdict) reportJSON {
+	needVirtualTime(t)
+	t.Setenv("TRIAL_CACHE", t.TempDir())
+	t.Chdir(t.TempDir())
+	return func(flags, service string, want report.Verdict) (r reportJSON) {
+		t.Helper()
+		_, stdout, stderr := simrun(t, slices.Concat([]string{"try", "--json", "--in=orders"}, strings.Split(flags, ","), []string{"--", testBinary(), serviceFlag}, strings.Fields(service))...)
+		err := json.Unmarshal([]byte(stdout), &r)
+		if err != nil || r.Verdict != want {
+			t.Fatalf("%s, %s: want %s: %v\n%s%s", flags, service, want, err, r.Text, stderr)
+		}
+		return r
+	}
+}
+
+// follow runs a command that a report has printed.
+func follow(t *testing.T, line string) {
+	t.Helper()
+	code, stdout, stderr := simrun(t, strings.Fields(strings.Replace(strings.TrimPrefix(line, cli.Program), "REASON", "later", 1))...)
+	expect(t, code, stdout+stderr, cli.ExitPass, "commit that file")
+}
+
+func TestTheLastAndTheKeptFailuresRunFirst(t *testing.T) {
+	try := inProject(t)
+	const flags = "--out=invoices,--for=1s,--corpus=corpus"
+	first, again := try(flags, "commit-first", report.Fail), try(flags, "commit-first", report.Fail)
+	if !again.FailedAgain || len(again.Runs) != 1 || again.Hash != first.Hash || len(fatal(os.ReadDir("corpus/situations"))) != 1 {
+		t.Error(again.Text)
+	}
+	follow(t, first.Offers[0].Keep)
+	kept := try("--out=invoices,--situations=operations", "commit-first", report.Fail)
+	if len(kept.Runs) != 1 || !kept.Kept[0].HasFailed() {
+		t.Error(kept.Text)
+	}
+	const short = "--out=invoices,--strict,--situations=quick,--shard=1/10"
+	try(short, "", report.Pass)
+	fatal(0, os.WriteFile("trial-mistakes.yaml", []byte("- {kind: crashing, found-by: 'app: db is killed', faults: 1s kill db for 1s}"), 0o666))
+	gone := try(short, "", report.Fail)
+	expect(t, 0, gone.Text, 0, "can no longer occur")
+}
+
+func TestAnAcceptedMistakeHidesNoOther(t *testing.T) {
+	try := inProject(t)
+	const flags, service = "--calls=/charge,--promise=once,--situations=quick,--strict", "call checks-status ignores-429"
+	first := try(flags, service, report.Fail)
+	follow(t, first.Offers[0].Accept)
+	second := try(flags, service, report.Fail)
+	if second.Broken.Kind == first.Broken.Kind {
+		t.Error(second.Text)
+	}
+	follow(t, second.Offers[0].Accept)
+	half := try(flags, "call checks-status", report.Pass)
+	expect(t, 0, half.Text, 0, `accepted: in \d+ run`, "accepted: no longer occurs")
+}
+
+func TestASearchContinuesOnlyIfNothingHasChanged(t *testing.T) {
+	try := inProject(t)
+	const flags = "--out=invoices,--situations=quick,--shard=1/5,--load=orders.jsonl"
+	write := func(value string) {
+		fatal(0, os.WriteFile("orders.jsonl", []byte(`{"key":"{{id}}","value":"`+value+`"}`), 0o666))
+	}
+	write("a")
+	first, longer := try(flags, "", report.Pass), try(flags+",--for=1ms", "", report.Pass)
+	if longer.Reused != 2 || !reflect.DeepEqual(first.Runs, longer.Runs) || !reflect.DeepEqual(first.Account, longer.Account) {
+		t.Error(longer.Text)
+	}
+	for _, change := range []func(){func() { write("b") }, func() { t.Setenv("MODE", "other") }} {
+		change()
+		r := try(flags+",--for=1ms", "", report.Pass)
+		if r.Reused > 0 {
+			t.Error(r.Text)
+		}
+	}
+}
+
+func TestABudgetEndsATrialWithAVerdict(t *testing.T) {
+	try, begun := inProject(t), time.Now()
+	r := try("--out=invoices,--situations=all,--budget=5s", "", report.Pass)
+	if !r.BudgetEnded || time.Since(begun) > 10*time.Second {
+		t.Error(time.Since(begun), r.Text)
+	}
+	try("--out=invoices,--budget=1ms", "", report.Stuck)
+}
