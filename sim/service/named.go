@@ -15,12 +15,15 @@ import (
 // incidental matches the parts of a name that a harmless edit changes: line numbers, and brokers, whose roles follow from names.
 var incidental = regexp.MustCompile(`:\d+\b|\bn\d+\b`)
 
-func shapeOf(name string) string { return incidental.ReplaceAllString(name, "#") }
+// MeansSame reports whether two names of situations differ only in line numbers and brokers.
+func MeansSame(a, b string) bool {
+	return incidental.ReplaceAllString(a, "#") == incidental.ReplaceAllString(b, "#")
+}
 
 // like returns the situations whose names differ from one only in incidental parts. That with the same name is the first.
 func like(list []Situation, name string) []Situation {
 	same := xslices.Filter(list, func(x Situation) bool { return x.Name == name })
-	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && shapeOf(x.Name) == shapeOf(name) })...)
+	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && MeansSame(x.Name, name) })...)
 }
 
 // expected lists the situations with those that appear when a member of a group commits later than the map shows.

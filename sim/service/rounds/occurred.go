@@ -34,16 +34,26 @@ func (in *Injection) Reason(complete bool) string {
 // Missed returns why the last round of a complete run does not count as a situation, or "". All its faults must have happened as
 // they are written, and one of them while a record was unfinished.
 func (j *Injector) Missed(work []Work) string {
-	own := xslices.Filter(j.Injections, func(in *Injection) bool { return in.Place.Round == j.round })
+	why := j.Deviation()
+	if why == "" && !slices.ContainsFunc(j.ofLastRound(), func(in *Injection) bool { return len(in.Hits) > 0 && in.meets(work) }) {
+		return "no record was unfinished at that moment"
+	}
+	return why
+}
+
+func (j *Injector) ofLastRound() []*Injection {
+	return xslices.Filter(j.Injections, func(in *Injection) bool { return in.Place.Round == j.round })
+}
+
+// Deviation returns why a fault of the last round has not happened as it is written, or "".
+func (j *Injector) Deviation() string {
+	own := j.ofLastRound()
 	for _, in := range own {
 		if why := in.Reason(true); why != "" && !(service.DelaysLine(in.Fault) && slices.ContainsFunc(own, (*Injection).hasDelayedLine)) {
 			return why
 		} else if in.idle {
 			return "the services sent no such request in that time"
 		}
-	}
-	if !slices.ContainsFunc(own, func(in *Injection) bool { return len(in.Hits) > 0 && in.meets(work) }) {
-		return "no record was unfinished at that moment"
 	}
 	return ""
 }

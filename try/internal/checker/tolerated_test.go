@@ -10,7 +10,7 @@ import (
 
 func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
-	f := Flow{Promise: p, Records: records("a b c d"), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
+	f := Flow{Promise: p, Records: records("a b c d").By(promise.Key), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
 	ids := Tolerated(r, f, func(x *verdict.Failure) bool { return x.Kind == promise.Lost })
 	if !slices.Equal(ids, []string{"b", "d"}) {
 		t.Errorf("%q", ids)

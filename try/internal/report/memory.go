@@ -55,7 +55,7 @@ type Accepted struct {
 	Mistake string `json:"mistake"`
 	Reason  string `json:"reason"`
 	Runs    int    `json:"runs"`
-	// Passed says that the situation that once found it has passed.
+	// Passed says that the situation that once found it has run to its end.
 	Passed bool `json:"passed,omitempty"`
 
 	situation string
@@ -98,6 +98,13 @@ func (r *Report) CountAccepted(ids []string) {
 	}
 }
 
+// PassAccepted notes that a situation has had its faults, and has not failed.
+func (r *Report) PassAccepted(situation string) {
+	for i, a := range r.Accepted {
+		r.Accepted[i].Passed = a.Passed || service.MeansSame(a.situation, situation)
+	}
+}
+
 // AddKept adds the result of a kept mistake. why is "" if its situation has occurred.
 func (r *Report) AddKept(e mistakes.Entry, result, why string) {
 	r.Kept = append(r.Kept, Kept{e.String(), result})
@@ -118,12 +125,8 @@ func (r *Report) Offer(e mistakes.Entry, isWarning bool) {
 	o.entry.Only = xslices.Union(o.entry.Only, e.Only)
 }
 
-// concludeMemory writes the files of the offers, and looks for accepted mistakes that are gone.
-func (r *Report) concludeMemory() {
-	for i, a := range r.Accepted {
-		x := r.Situations.Of(service.Situation{Name: a.situation})
-		r.Accepted[i].Passed = x != nil && x.Result == service.Occurred && r.Verdict == Pass
-	}
+// writeOffers writes the files of the offers, and gives these their commands.
+func (r *Report) writeOffers() {
 	program := strings.TrimSuffix(r.options.Line.Command, " try")
 	for i := range r.Offers {
 		o := &r.Offers[i]

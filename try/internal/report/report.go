@@ -283,7 +283,7 @@ func (r *Report) Conclude(o *Run) error {
 	r.Verdict, r.last = o.Verdict(), o
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	r.coverage.report(r)
-	r.concludeMemory()
+	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {
 		r.LeaveOut(onlyReplayed)
 	}

@@ -122,8 +122,9 @@ func (j *journal) see(looks supervisor.HostLooks) {
 
 // passedRun is an outcome as the journal has it.
 type passedRun struct {
-	Run    report.PassedRun
-	Missed string
+	Run       report.PassedRun
+	Missed    string
+	AsPlanned bool
 }
 
 func (a attempt) key() string {
@@ -141,7 +142,7 @@ func (t *trial) reused(a attempt) (o outcome, ok bool) {
 		return o, false
 	}
 	o = a.outcome()
-	o.missed, o.reused = p.Missed, true
+	o.missed, o.asPlanned, o.reused = p.Missed, p.AsPlanned, true
 	p.Run.Restore(t.spec, &o.Run)
 	return o, true
 }
@@ -153,7 +154,7 @@ func (t *trial) record(a attempt, o *outcome) {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(t.spec, &o.Run), o.missed})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(t.spec, &o.Run), o.missed, o.asPlanned})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {

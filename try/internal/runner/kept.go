@@ -140,7 +140,9 @@ func (r *retrial) book(o outcome) {
 	}
 	r.addToReport(&o)
 	r.passed = &o
-	r.occurred = r.occurred || o.missed == "" && o.Unchecked() == ""
+	// A correction often leaves no record unfinished at the moment of the fault.
+	hasHit := o.missed == "" || o.asPlanned && !r.once
+	r.occurred = r.occurred || hasHit && o.Unchecked() == ""
 }
 
 // tryKept tries the kept mistakes. A pass is incomplete if one of them cannot occur.

@@ -22,6 +22,7 @@ type outcome struct {
 	attempt     attempt
 	observed    any           // by attempt.instead
 	missed      string        // see rounds.Injector.Missed
+	asPlanned   bool          // all faults of its last round have happened
 	took        time.Duration // of real time
 	branched    bool          // its rounds have run in a copy
 	excused     bool          // it was required until it failed; see excuse
@@ -202,6 +203,6 @@ func (r *run) sumUp(o *outcome) {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())
 		seen.Behaviour = r.behaviour()
-		o.missed = r.w.Injector.Missed(r.effects.Work())
+		o.missed, o.asPlanned = r.w.Injector.Missed(r.effects.Work()), r.w.Injector.Deviation() == ""
 	}
 }

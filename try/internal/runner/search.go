@@ -267,6 +267,9 @@ func (x *search) count(o *outcome) {
 // notePassed gives a situation the result of a run that has not failed.
 func (x *search) notePassed(o *outcome) {
 	x.situations.Passed(*o.Situation, o.missed, o.Seen)
+	if o.asPlanned && o.Unchecked() == "" {
+		x.rep.PassAccepted(o.Situation.Name)
+	}
 	if len(o.accepted) > 0 {
 		x.situations.Accepted(*o.Situation)
 	} else if why := o.Unchecked(); why != "" {
