@@ -128,6 +128,9 @@ func (c Coverage) Covered() string {
 	if n := len(c.With(NotReached)); n > 0 {
 		others += fmt.Sprintf("; %d did not happen as planned", n)
 	}
+	if n := len(c.With(Accepted)); n > 0 {
+		others += fmt.Sprintf("; %d showed an accepted mistake", n)
+	}
 	if n := len(c.With(Unchecked)); n > 0 {
 		others += fmt.Sprintf("; in %d no promise could be checked", n)
 	}

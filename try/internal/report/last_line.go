@@ -37,6 +37,11 @@ func (r *Report) verdictWords() string {
 	case len(r.Shortfalls) > 0:
 		text += " (INCOMPLETE)"
 	}
+	return text + r.SilentLoss()
+}
+
+// SilentLoss returns the words that follow a verdict if a warning is about the loss of ordinary records, or "".
+func (r *Report) SilentLoss() (text string) {
 	if losses := xslices.Filter(r.warnings(), warning.isSilentLoss); len(losses) > 0 {
 		where := losses[0].where
 		if len(losses) > 1 {
@@ -60,8 +65,12 @@ func (r *Report) counts() (list []string) {
 		count(len(all.With(service.Failed))-xslices.Count(all, service.Result.Apart), "failed")
 		count(len(all.With(service.NotReached)), "not reached")
 		count(len(all.With(service.Unchecked)), "not checked")
+		count(len(all.With(service.Accepted)), "accepted")
 	} else {
 		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "round")))
+	}
+	if r.BudgetEnded {
+		list = append(list, "the rest beyond the budget")
 	}
 	warnings := len(r.warnings())
 	add(warnings, phrase.Count(warnings, "warning"))

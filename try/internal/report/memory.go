@@ -161,34 +161,32 @@ func (r *Report) ApplyStrict() {
 	r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
 }
 
-// ownLines returns the lines of Text about the Memory.
-func (r *Report) ownLines() string {
-	var b strings.Builder
-	line := func(head, text string) {
-		if text != "" {
-			fmt.Fprintf(&b, "%-9s %s\n", head, text)
-		}
-	}
-	line("tried:", r.triedText())
-	line("kept:", KeptText(r.Kept))
+// memoryRemarks returns the lines of a report about its Memory.
+func (r *Report) memoryRemarks() []remark {
+	list := []remark{{label: "tried", text: r.triedText()}, {label: "kept", text: KeptText(r.Kept)}}
 	for _, a := range r.Accepted {
 		a.Passed = a.Passed && r.Part == nil // another shard may have it
 		if a.Runs > 0 || r.Verdict == Pass || r.Strict {
-			line("accepted:", a.String())
+			list = append(list, remark{label: "accepted", text: a.String()})
 		}
 	}
+	return xslices.Filter(list, func(x remark) bool { return x.text != "" })
+}
+
+// offersText returns the commands for the mistake of a failure, or else for those of the warnings.
+func (r *Report) offersText() (text string) {
 	for _, o := range r.Offers {
 		switch {
 		case !o.Warning && !slices.ContainsFunc(r.Kept, Kept.HasFailed):
-			line("keep:", o.Keep)
-			line("accept:", o.Accept)
+			text += labelled("keep", o.Keep) + labelled("accept", o.Accept)
 		case !o.Warning:
-			line("accept:", o.Accept)
-		case r.Strict:
-			line("accept:", o.Accept+"  # "+strings.Join(strings.Fields(cmp.Or(strings.Join(o.entry.Only, ", "), o.Mistake)), " "))
+			text += labelled("accept", o.Accept)
+		case r.Strict || r.Verdict == Pass:
+			about := cmp.Or(strings.Join(o.entry.Only, ", "), o.entry.Known, o.Mistake)
+			text += labelled("accept", o.Accept+"  # "+strings.Join(strings.Fields(about), " "))
 		}
 	}
-	return b.String()
+	return text
 }
 
 func (r *Report) triedText() string {

@@ -97,6 +97,9 @@ func (r *Report) outcomeText() string {
 // details returns what was covered, the whole warnings, and the notes.
 func (r *Report) details() string {
 	text := r.comparedText() + r.coverageText() + r.Code.text() + r.Remarks()
+	for _, x := range r.memoryRemarks() {
+		text += labelled(x.label, x.text)
+	}
 	if len(r.Undescribed) > 0 {
 		text += labelled("not described", strings.Join(r.Undescribed, ", "))
 	}
@@ -104,7 +107,8 @@ func (r *Report) details() string {
 }
 
 // nextSteps returns the commands and the files.
-func (r *Report) nextSteps(look, debug, confirm string) (text string) {
+func (r *Report) nextSteps(look, debug, confirm string) string {
+	text := r.offersText()
 	for _, field := range [][2]string{{"rerun", r.Rerun}, {"replay", r.Replay}, {"look", look}, {"debug", debug}, {"confirm", confirm}, {"hash", r.Hash},
 		{"timeline", r.Artifacts["timeline"]}, {"output", r.Artifacts["output"]},
 		{"stacks", r.Artifacts["stacks"]}, {"page", r.Artifacts["situations"]}, {"coverage", r.Artifacts["lcov"]}} {

@@ -22,7 +22,7 @@ func labelled(label, text string) string { return fmt.Sprintf("%-9s %s\n", label
 
 // remarks returns what limits the verdict or casts doubt on it, the most important first.
 func (r *Report) remarks() []remark {
-	list := xslices.Map(r.warnings(), warning.remark)
+	list := append(xslices.Map(r.warnings(), warning.remark), r.memoryRemarks()...)
 	add := func(label string, texts ...string) {
 		for _, text := range texts {
 			if text != "" {

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -77,7 +78,10 @@ type Trial struct {
 // Result merges the reports.
 func (c *Collection) Result() Result {
 	r := Result{Verdict: report.Pass, Trials: xslices.Map(c.trials, merge)}
-	tried := 0
+	tried, loss := 0, ""
+	for _, o := range slices.Concat(c.trials...) {
+		loss = cmp.Or(loss, o.SilentLoss())
+	}
 	for _, t := range r.Trials {
 		r.Text, tried = r.Text+t.text(), tried+t.Situations.Tried()
 		if t.Verdict != report.Pass {
@@ -87,7 +91,7 @@ func (c *Collection) Result() Result {
 	if xslices.Count(r.Trials, func(t Trial) bool { return t.Missing != nil }) > 1 {
 		r.Text += "note:     shards belong to one trial only if they have the same flags, files and situations\n"
 	}
-	r.Text += fmt.Sprintf("result:   %s, %s in %s\n", strings.ToUpper(string(r.Verdict)), phrase.Count(tried, "situation"), phrase.Count(len(r.Trials), "trial"))
+	r.Text += fmt.Sprintf("result:   %s%s; %s in %s\n", strings.ToUpper(string(r.Verdict)), loss, phrase.Count(tried, "situation"), phrase.Count(len(r.Trials), "trial"))
 	return r
 }
 

@@ -11,7 +11,7 @@ import (
 func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 	const line = `[pod] {"verdict":%q,"part":{"number":%s,"of":2,"checksum":%q},"situations":[{"name":"s%[2]s","result":"occurred"}]}`
 	for shards, want := range map[string]string{
-		"pass,1,a pass,2,a":          "PASS, 2 situations",
+		"pass,1,a pass,2,a":          "PASS; 2 situations",
 		"pass,1,a pass,1,a":          "shard 2/2 is missing",
 		"pass,1,a pass,2,b":          "same flags, files",
 		"pass,1,a interrupted,2,a":   "no pass in shard 2/2",
