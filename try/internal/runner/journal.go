@@ -98,9 +98,18 @@ func (x *search) recall() {
 	}
 }
 
-// tryLast repeats the last failure. Any other result of its run does not count, so the trial then is one without a memory.
+// tryLast repeats the faults of the last failure, and then its situation as the list has it now. Only the same mistake counts.
+// After any other result the trial is one without a memory.
 func (x *search) tryLast(e mistakes.Entry, family service.Family) {
-	for _, a := range x.stored(e, family) {
+	attempts := x.stored(e, family)
+	for _, s := range x.situations.Selected() {
+		isNew := len(attempts) == 0 || attempts[0].schedule.String() != s.Round.String()
+		if isNew && service.MeansSame(s.Name, e.Situation) && x.spec.Situations.Requires(s) {
+			attempts = append(attempts, attemptAt(s, x.situations.Seed, judging))
+		}
+	}
+	defer x.progress(0, "")
+	for _, a := range attempts {
 		x.progress(0, "the last failure runs first")
 		a.purpose = showing
 		o := x.settled(x.execute(x.ctx, a))
@@ -108,8 +117,8 @@ func (x *search) tryLast(e mistakes.Entry, family service.Family) {
 			o.recurs, x.rep.FailedAgain = true, true
 			x.rep.Rounds += len(o.Schedule)
 			x.add(o)
+			return
 		}
-		x.progress(0, "")
 	}
 }
 
