@@ -4,12 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/xslices"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
 )
 
 // A brief round compares its result before and after its last load. A pair is one reference for both comparisons: it sends that load,
-// too. Like a series it can only show that a result is right.
+// too. The confirmation of a difference uses no pair.
 
 // ExpectLoad tells that the next comparison is followed by the whole load for some time, and by another comparison.
 func (c *Reader) ExpectLoad(d time.Duration) { c.nextLoad = d }
@@ -17,6 +18,7 @@ func (c *Reader) ExpectLoad(d time.Duration) { c.nextLoad = d }
 // playSequel sends the last load of a pair, and returns the result after it.
 func (c *Reader) playSequel(e Errand) reading {
 	c.traffic.SendFor(e.sequel)
+	c.w.Accept(c.effects.Settle(false))
 	c.effects.Watch(e.rests[0])
 	if !e.chatty {
 		c.effects.AwaitSilence()
@@ -30,10 +32,13 @@ func (c *comparer) fromPair(e Errand) *Reference {
 	if c.confirms || slices.ContainsFunc(s.Loads, func(l *spec.Load) bool { return l.HasTimes() || l.IsCommand() }) {
 		return nil
 	}
-	if x := c.pair; x != nil && load.Same(load.Packed(s, x.sends), e.sends) {
-		return &Reference{readings: []reading{x.sequel}, answers: x.answers}
+	for _, x := range c.pairs {
+		if load.Same(load.Packed(s, x.sends), e.sends) {
+			return &Reference{readings: []reading{x.sequel}, answers: x.answers}
+		}
 	}
-	if c.nextLoad == 0 || len(e.sends) < len(c.errand.sends) { // without some units, the last load would get other numbers
+	hasLatest := slices.ContainsFunc(e.sends, func(x load.Send) bool { return x.Number == c.traffic.Sent }) // the last load continues there
+	if c.nextLoad == 0 || !hasLatest {
 		return nil
 	}
 	e.sequel = c.nextLoad
@@ -41,6 +46,6 @@ func (c *comparer) fromPair(e Errand) *Reference {
 	if x.err != nil || x.standsStill(c.model) != "" {
 		return nil
 	}
-	c.pair = x
+	c.pairs = xslices.AppendNew(c.pairs, x)
 	return x
 }

@@ -21,7 +21,7 @@ type Reader struct {
 	play       Player
 	Comparison Comparison
 	nextLoad   time.Duration // see ExpectLoad
-	pair       *Reference    // the latest one
+	pairs      []*Reference  // of this run
 
 	stores map[string][]stores.Store // by machine
 	// tables and unread are those of the last readTables. unread has the errors by service.

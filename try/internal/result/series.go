@@ -21,13 +21,13 @@ func (c *Reader) playSteps(e Errand) (steps []reading) {
 	return steps
 }
 
-// referCheaply is refer. It takes the reference from a series or a pair if that has the result of this run.
+// referCheaply is refer. It takes the reference from a series that has the result of this run, or else from a pair.
 func (c *comparer) referCheaply(e Errand) *Reference {
 	x := c.fromSeries(e)
-	if x == nil {
+	if x == nil || len(c.model.Compare(c.got.Result, x.last().Result)) > 0 {
 		x = c.fromPair(e)
 	}
-	if x == nil || len(c.model.Compare(c.got.Result, x.last().Result)) > 0 {
+	if x == nil {
 		return c.refer(e)
 	}
 	return x

@@ -22,7 +22,7 @@ func invoices(n int) reading {
 }
 
 func newComparer(t *testing.T, s *spec.Spec, play Player) *comparer {
-	return &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), refs: &References{}, play: play},
+	return &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), traffic: &load.Traffic{}, refs: &References{}, play: play},
 		model: compare.Learn(compare.Rules{}, compare.Origins{}, []compare.Result{invoices(5).Result, invoices(5).Result})}
 }
 
@@ -65,7 +65,7 @@ func TestAPairServesBothComparisonsOfARound(t *testing.T) {
 	}
 	c := newComparer(t, s, play)
 	c.ExpectLoad(time.Second)
-	for _, x := range []struct{ sent, got, runs int }{{5, 5, 1}, {8, 8, 1}, {8, 7, 2}, {9, 8, 3}} {
+	for _, x := range []struct{ sent, got, runs int }{{5, 5, 1}, {8, 8, 1}, {8, 7, 1}, {9, 8, 2}} {
 		c.got = invoices(x.got)
 		ref := c.referCheaply(Errand{sends: units[:x.sent]})
 		c.ExpectLoad(0)
