@@ -71,6 +71,14 @@ func TestAnAcceptedMistakeHidesNoOther(t *testing.T) {
 	expect(t, 0, half.Text, 0, `accepted: in \d+ run`, "accepted: no longer occurs")
 }
 
+func TestOneEntryAcceptsAStandstillWithItsCrashLoop(t *testing.T) {
+	try := inProject(t)
+	const flags = "--out=invoices,--situations=malformed-record"
+	follow(t, try(flags, "parses", report.Fail).Offers[0].Accept)
+	try(flags, "parses", report.Pass)
+	try("--out=invoices,--situations=tombstone", "parses", report.Fail)
+}
+
 func TestASearchContinuesOnlyIfNothingHasChanged(t *testing.T) {
 	try := inProject(t)
 	const flags = "--out=invoices,--situations=quick,--shard=1/5,--load=orders.jsonl"

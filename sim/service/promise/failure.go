@@ -126,6 +126,12 @@ func (f *Failure) Missing() bool { return f.trail.Lost }
 // MissingToTheEnd reports whether the last record in the partition of that record has no effect either.
 func (f *Failure) MissingToTheEnd() bool { return f.Missing() && f.check.missingToTheEnd() }
 
+// StandsStill reports whether the service has not got past the missing record.
+func (f *Failure) StandsStill() bool {
+	step := f.WrongEvent().step
+	return f.Kind == Lost && (step == "" || step == atDelivery) && f.MissingToTheEnd()
+}
+
 // Work returns the machine that had the record, and the time of its work on it. The machine is "" if the story names none.
 func (f *Failure) Work() (machine string, from, to time.Duration) {
 	return f.work.machine, f.work.from, min(f.work.to, f.work.from+recently)

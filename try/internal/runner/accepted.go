@@ -55,10 +55,11 @@ type acceptance struct {
 	round int
 }
 
-// accepts reports whether a check goes on after a failure, so that it can find another mistake in the same run.
+// accepts reports whether a check goes on after a failure, so that it can find another mistake in the same run. After a
+// standstill, later checks would only find other symptoms of it, such as its crash loop.
 func (r *run) accepts(f *verdict.Failure) bool {
 	round := r.w.Round()
-	if round == 0 || r.a.instead != nil {
+	if round == 0 || r.a.instead != nil || f.StandsStill() {
 		return false
 	}
 	entries := r.trial.o.Mistakes.Accepting(r.trial.entryFor(f, r.a.schedule[:round], r.a.situation))
