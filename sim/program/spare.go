@@ -35,8 +35,8 @@ type spareComputer interface {
 }
 
 const (
-	// SpareTakes is the time in which a spare must reach the network.
-	SpareTakes = 5 * time.Second
+	// spareTakes is the time in which a spare must reach the network.
+	spareTakes = 5 * time.Second
 	// A program that ends within spareProbation after it has continued may have ended because of the step of its wall clock.
 	spareProbation = time.Second
 	// mostSpareLines bounds the output that a spare keeps.
@@ -58,7 +58,7 @@ func (m *Machine) AddSpare() {
 		return // a cold restart reports it
 	}
 	m.spares = append(m.spares, x)
-	m.w.At(m.w.Now()+SpareTakes, func() {
+	m.w.At(m.w.Now()+spareTakes, func() {
 		if x.owner != m && (x.ended || !x.computer.StandsBy()) {
 			x.computer.kill()
 		}
