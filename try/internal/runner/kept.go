@@ -41,9 +41,12 @@ type retrial struct {
 	passed   *outcome // the latest such run
 	occurred bool
 	failed   bool
+	masked   bool // a warning or an accepted mistake has ended a run
 }
 
-func (r *retrial) isOver() bool { return r.failed || r.once && r.occurred || r.hasEnded() }
+func (r *retrial) isOver() bool {
+	return r.failed || r.once && (r.occurred || r.masked) || r.hasEnded()
+}
 
 // run tries the situation of the entry with a few timings, the likeliest first.
 func (r *retrial) run() {
@@ -134,6 +137,7 @@ func (r *retrial) book(o outcome) {
 	r.rep.Rounds += len(o.Schedule)
 	if o.Verdict() != report.Pass {
 		r.failed = o.Failed() && !o.warnsOnly()
+		r.masked = r.masked || o.warnsOnly()
 		o.recurs = r.failed && o.Failure != nil && r.entry.Covers(r.entryOf(&o))
 		r.add(o)
 		return
@@ -148,7 +152,8 @@ func (r *retrial) book(o outcome) {
 // tryKept tries the kept mistakes. A pass is incomplete if one of them cannot occur.
 func (x *search) tryKept() {
 	for i, e := range x.o.Mistakes.Kept() {
-		if !x.o.Shard.Has(i) {
+		isOfOtherTest := x.o.Rerun != nil && x.lacksPromise(e) // tests of one service often differ only in their promises
+		if !x.o.Shard.Has(i) || isOfOtherTest {
 			continue
 		}
 		r := &retrial{search: x, entry: e}
@@ -166,6 +171,8 @@ func (x *search) tryKept() {
 			x.rep.AddKept(e, service.NotReached, "the trial does not have its promise")
 		case r.occurred:
 			x.rep.AddKept(e, service.Occurred, "")
+		case r.masked:
+			x.rep.AddKept(e, service.NotReached, "another mistake ends its runs")
 		case r.passed != nil:
 			x.rep.AddKept(e, service.NotReached, cmp.Or(r.passed.missed, r.passed.Unchecked()))
 		default:
