@@ -11,6 +11,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/sim/program"
+	"trial/try/internal/spec"
 )
 
 // Code says which parts of the user's code have run in any run of a trial. It counts the files that programs have loaded.
@@ -28,7 +29,7 @@ func (r *Report) addCode(c program.Coverage) {
 	for _, v := range r.spec.Services {
 		own, wanted := c[v.Name]
 		if wanted && len(own) == 0 {
-			r.Notes = append(r.Notes, "the code of "+v.Name+" is not watched: its runtime has not loaded an agent, or --code must name its folders or packages")
+			r.noteUnwatched(v)
 		}
 		for path, lines := range own {
 			name := cmp.Or(sources.Find(v.Name, path), path)
@@ -40,6 +41,15 @@ func (r *Report) addCode(c program.Coverage) {
 	}
 	if len(files) > 0 {
 		r.Code, r.lcov = summarize(files)
+	}
+}
+
+// noteUnwatched adds a note. It is only a detail if no program has a runtime with an agent, because the user can change nothing then.
+func (r *Report) noteUnwatched(v *spec.Service) {
+	note := "the code of " + v.Name + " is not watched: its runtime has not loaded an agent, or --code must name its folders or packages"
+	r.Notes = append(r.Notes, note)
+	if len(v.Code) == 0 && v.Container == nil && !r.coverage.hasRuntime {
+		r.minorNotes = append(r.minorNotes, note)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/program"
+	"trial/try/internal/debugger"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -17,15 +18,16 @@ import (
 
 // coverage collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
 type coverage struct {
-	notes     verdict.Notes
-	limits    []string
-	hasStrays bool // the first run with some has left its notes about them
-	skipped   []world.SkippedFault
-	faults    int              // of the rounds that have begun
-	loads     []load.LoadCount // the most of any run that has passed
-	results   comparisons
-	code      program.Coverage
-	refused   string // about a run without faults whose load was not all accepted
+	notes      verdict.Notes
+	limits     []string
+	hasStrays  bool // the first run with some has left its notes about them
+	skipped    []world.SkippedFault
+	faults     int              // of the rounds that have begun
+	loads      []load.LoadCount // the most of any run that has passed
+	results    comparisons
+	code       program.Coverage
+	hasRuntime bool   // a run has started a JVM, Node or Python
+	refused    string // about a run without faults whose load was not all accepted
 }
 
 // LoadFile says how much of a file was sent.
@@ -38,6 +40,7 @@ type LoadFile struct {
 func (c *coverage) add(o *Run) {
 	c.addLimits(o.Limits)
 	c.code.Add(o.Code)
+	c.hasRuntime = c.hasRuntime || slices.ContainsFunc(o.Files, debugger.Supports)
 	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
 	if o.Failed() || o.Interrupted { // conclude adds the notes of the run that it reports
 		return

@@ -32,7 +32,7 @@ func (r *Report) remarks() []remark {
 	}
 	add("skipped", r.skippedGiven()...)
 	add("left out", r.LeftOut...)
-	add("note", r.Notes...)
+	add("note", xslices.Filter(r.Notes, func(text string) bool { return !slices.Contains(r.minorNotes, text) })...)
 	if r.Verdict == Pass || r.RealTime {
 		special := xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(usualAssumptions, text) })
 		add("assumed", strings.Join(special, "; "))

@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/try/internal/world"
 )
 
 // warned returns a pass with a warning for each harm.
@@ -71,5 +73,16 @@ func TestEachTrialEndsWithItsVerdict(t *testing.T) {
 	} {
 		r.End(1230 * time.Millisecond)
 		match(t, r.Text(), `\nresult:   `+want+`[^\n]*, in 1.2s\n$`)
+	}
+}
+
+func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
+	for file, shown := range map[string]bool{"/srv/billing": false, "/usr/bin/python3": true} {
+		r := sketch(t, "none")
+		concluded(t, r, ended(world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{file}}))
+		match(t, r.FullText(), "is not watched")
+		if strings.Contains(r.Text(), "is not watched") != shown {
+			t.Errorf("with %s:\n%s", file, r.Text())
+		}
 	}
 }

@@ -115,6 +115,7 @@ type Report struct {
 	options              Options
 	account              verdict.Account
 	coverage             coverage
+	minorNotes           []string // those of Notes that a short report leaves out
 	lcov                 []byte
 	replay               *Line          // the value of Replay
 	look, debug, confirm []Flag         // what their commands add to it
