@@ -6,6 +6,9 @@ import threading
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
 
+# The default limit of the brokers. That of the client is lower, so one large order would stop the service for good.
+LARGEST_BATCH = 1048588
+
 
 def delivered(error: KafkaError | None, _: Message) -> None:
     if error:
@@ -19,12 +22,14 @@ def main() -> None:
     orders = Consumer(
         {"bootstrap.servers": brokers, "group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False}
     )
-    invoices = Producer({"bootstrap.servers": brokers, "enable.idempotence": True})
+    invoices = Producer({"bootstrap.servers": brokers, "enable.idempotence": True, "message.max.bytes": LARGEST_BATCH})
     orders.subscribe(["orders"])
     while not stopping.is_set():
         order = orders.poll(1.0)
-        if order is None or order.error():
+        if order is None:
             continue
+        if order.error():  # after some errors librdkafka reads no more, and only a restart helps
+            raise KafkaException(order.error())
         invoices.produce("invoices", order.value(), order.key(), on_delivery=delivered)
         invoices.flush()
         try:

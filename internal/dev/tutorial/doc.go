@@ -11,7 +11,8 @@
 //
 //	UPDATE_GOLDEN=1 go test -count=1 -tags full -timeout 1h ./internal/dev/tutorial
 //
-// A quote that ends with a line "..." is cut after the line with the label of its last line, or else after "covered:".
+// A quote that ends with a line "..." is cut after the line with the label of its last line, or else after "result:". One that begins
+// with its verdict has only the story and the lines with its labels. A command that succeeds must print no warning.
 //
 // Not here: other blocks and pages, which the tests of cmd/simrun run.
 package tutorial

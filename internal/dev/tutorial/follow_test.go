@@ -126,6 +126,9 @@ func (r *reader) expect(t *testing.T, s step) string {
 	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once")) || !s.fails && status != "0" {
 		t.Fatalf("%s has the status %s, and must fail: %t\n%s", s.command, status, s.fails, output)
 	}
+	if !s.fails && strings.Contains(output, "warning:  ") {
+		t.Errorf("%s: a corrected service has a warning", s.command)
+	}
 	t.Logf("%.0f s: %s\n%s", time.Since(begun).Seconds(), s.command, output)
 	return output
 }

@@ -91,10 +91,12 @@ func requoted(quote, output string) string {
 		output = "...\n" + strings.ReplaceAll(output[m[3]:], "\n"+output[m[2]:m[3]], "\n")
 	}
 	kept, isCut := strings.CutSuffix(quote, "\n...\n")
-	if !isCut {
+	if strings.HasPrefix(quote, "FAIL: ") && !isCut {
+		return excerpt(quote, output)
+	} else if !isCut {
 		return output
 	}
-	end := cmp.Or(label.FindString(kept[strings.LastIndexByte(kept, '\n')+1:]), "covered:")
+	end := cmp.Or(label.FindString(kept[strings.LastIndexByte(kept, '\n')+1:]), "result:")
 	var b strings.Builder
 	for line := range strings.Lines(output) {
 		b.WriteString(line)
@@ -103,6 +105,20 @@ func requoted(quote, output string) string {
 		}
 	}
 	return b.String() + "...\n"
+}
+
+// excerpt returns the lines of an output whose labels a quote has, with the indented lines below them.
+func excerpt(quote, output string) (text string) {
+	wanted := false
+	for line := range strings.Lines(output) {
+		if head, _, _ := strings.Cut(line, ":"); line[0] != ' ' {
+			wanted = strings.Contains("\n"+quote, "\n"+head+":")
+		}
+		if wanted {
+			text += line
+		}
+	}
+	return text
 }
 
 func TestTheBlocksOfAPageBecomeSteps(t *testing.T) {

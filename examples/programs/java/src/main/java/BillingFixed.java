@@ -1,6 +1,7 @@
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -9,7 +10,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes an invoice for each order. It commits an offset when the brokers have acknowledged the invoice. */
 public class BillingFixed {
+    private static volatile boolean stopping;
+
     public static void main(String[] args) throws Exception {
+        var closed = new CompletableFuture<Void>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> { // SIGTERM: finish the batch, and leave the group
+            stopping = true;
+            closed.join();
+        }));
         String brokers = System.getenv("KAFKA_BOOTSTRAP_SERVERS");
         Map<String, Object> reading = Map.of(
             "bootstrap.servers", brokers, "group.id", "billing", "auto.offset.reset", "earliest", "enable.auto.commit", false);
@@ -17,7 +25,7 @@ public class BillingFixed {
         try (var orders = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
              var invoices = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer())) {
             orders.subscribe(List.of("orders"));
-            while (true) {
+            while (!stopping) {
                 var batch = orders.poll(Duration.ofSeconds(1));
                 for (var order : batch) {
                     invoices.send(new ProducerRecord<>("invoices", order.key(), order.value())).get();
@@ -26,6 +34,8 @@ public class BillingFixed {
                     orders.commitAsync();
                 }
             }
+        } finally {
+            closed.complete(null);
         }
     }
 }
