@@ -110,7 +110,7 @@ func (f *frameworkTest) save(rep *report.Report, dir string) {
 	}
 	err := os.MkdirAll(dir, 0o777)
 	if err == nil {
-		err = cli.ReplaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.FullText())))
+		err = cli.ReplaceFile(filepath.Join(dir, "report.txt"), []byte(escape.Text(rep.Text())))
 	}
 	if err == nil {
 		err = saveAnnotations(filepath.Join(dir, "annotations.txt"), rep.Annotations())

@@ -132,7 +132,7 @@ func TestAServiceThatStandsStillShowsItsStacksAndOutput(t *testing.T) {
 	_, output := tryService(t, "--out,invoices,--faults,calm,--within,5s,--json,-e,DB_PASSWORD=hunter2hunter2,--artifacts,"+t.TempDir(), "hangs")
 	var r report.Report
 	fatal(0, json.NewDecoder(strings.NewReader(output)).Decode(&r))
-	expect(t, 0, r.Text(), 0, `the threads of app-\d`, `goroutine 1: sync.Mutex.Lock`, `lockTwice \(services_test.go:\d+\)`,
+	expect(t, 0, r.FullText(), 0, `the threads of app-\d`, `goroutine 1: sync.Mutex.Lock`, `lockTwice \(services_test.go:\d+\)`,
 		`look: +simrun try --at end --on app-\d --shell --in orders`)
 	expect(t, 0, string(fatal(os.ReadFile(r.Artifacts["stacks"]))), 0, "== app-", "lockTwice", "== app-", "PollRecords")
 	page := timelineData(t, r.Artifacts["timeline"])

@@ -42,7 +42,7 @@ func (s testService) runReacting() {
 }
 
 func tryReacting(t *testing.T, service string, flags ...string) (code int, output string) {
-	args := append([]string{"try", "--in", "orders", "--calls", "/charge", "--replicas", "1", "--artifacts", "", "--shrink-runs", "0", "--within", "2m", "--code", "off"}, flags...)
+	args := append([]string{"try", "-v", "--in", "orders", "--calls", "/charge", "--replicas", "1", "--artifacts", "", "--shrink-runs", "0", "--within", "2m", "--code", "off"}, flags...)
 	code, stdout, stderr := simrun(t, append(append(args, "--", testBinary(), reactingFlag), strings.Fields(service)...)...)
 	return code, stdout + stderr
 }

@@ -34,7 +34,7 @@ func TestTrySituations(t *testing.T) {
 			[]string{"PASS: once from orders to calls /charge unless crashes", "was checked in 1 of 2 rounds"}},
 		"no such exception":          {"--out,invoices,--unless,pairs", "", 2, []string{`"pairs" is no kind or family of single faults`}},
 		"odd input that is required": {"--out,invoices,--situations,odd-input", "parses", 1, []string{"FAIL", "found by: malformed-record"}},
-		"no such family":             {"--out,invoices,--situations,pears", "", 2, []string{`no list or family "pears"; write likely, all,\s+replica-ends`}},
+		"no such family":             {"--out,invoices,--situations,pears", "", 2, []string{`no list or family "pears"; write quick, likely,\s+all,\s+replica-ends`}},
 		"also given faults":          {"--out,invoices,--situations,all,--faults,1s kill app-1 for 1s", "", 2, []string{"situations have their own faults"}},
 		"no status":                  {"--out,invoices,--faults,1s refuse call at endpoint with 200 for 1s", "", 2, []string{"a status from 400 to 599"}},
 	} {
