@@ -123,7 +123,7 @@ func (p *parser) moment(f *Fault) error {
 	}
 	f.File.When, f.File.Op = when, Operation(p.next())
 	if !slices.Contains(Operations(), f.File.Op) {
-		return fmt.Errorf("unknown operation %q; known are %s; for a timer write: %s election timer", f.File.Op, joinWords(Operations()), when)
+		return fmt.Errorf("unknown operation %q; known are %s; for a timer write: %s election timer; a client has send, commit, fetch, join and call", f.File.Op, joinWords(Operations()), when)
 	}
 	if when == Between {
 		if p.next() != "and" || p.next() != string(ToSync) {

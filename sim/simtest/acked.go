@@ -35,7 +35,7 @@ func (c *Cluster) Acked(topics ...string) Records {
 	}
 	for _, t := range topics {
 		if c.Partitions(t) == 0 && !slices.ContainsFunc(out, func(r Record) bool { return r.Topic == t }) {
-			c.fatal(c.where(), "Acked: there is no topic %s", t)
+			c.misuse("Acked: there is no topic %s", t)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Record) int { return cmp.Compare(a.At, b.At) })

@@ -42,6 +42,7 @@ type Cluster struct {
 	found     *promise.Failure // the first broken promise
 
 	// Only for Run.
+	uses         map[string]bool // see noteUse
 	threads      []*thread
 	thread       *thread // that has its turn; nil if the test function or the simulation has
 	halted       bool    // no thread continues

@@ -186,6 +186,9 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	c := e.c
 	defer c.own()()
 	b := compare()
+	if c.live == nil && len(b.Records) > 0 {
+		c.noteUse(b.Title+" has seen no effect", len(b.Effects) > 0)
+	}
 	if s := c.situation; s != nil {
 		s.work = append(s.work, rounds.WorkOn(b.Records, b.Effects)...)
 	}
@@ -214,18 +217,23 @@ func (e *Effects) report(compare func() *promise.Check) {
 	c.mu.Unlock()
 	where := c.where()
 	found := b.Explain(c.saw, faults)
+	key := found.Key()
 	if len(b.Records) == 0 {
-		found.Kind = promise.NotWorking
+		key, found.Kind = emptyKey, promise.NotWorking
 		found.Headline = b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
 	}
 	c.tellVaried(found)
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found
 	}
+	text := found.Text()
+	if should := found.Should(); should != "" {
+		text += "\n  right: " + should
+	}
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}
-	c.failed(failure{found.Key() + " " + where, c.now(), where + ": " + found.Text()})
+	c.failed(failure{key + " " + where, c.now(), where + ": " + text})
 }
 
 // step is the time between two checks for missing effects.

@@ -98,6 +98,18 @@ func (c *Cluster) fatal(where, format string, args ...any) {
 	c.stop()
 }
 
+// misuseKey begins the key of a call that is wrong with any seed, such as a fault with a typo. Such a failure is not stored.
+const misuseKey = "misuse "
+
+func (c *Cluster) misuse(format string, args ...any) {
+	c.misusedAt(c.where(), fmt.Sprintf(format, args...))
+	c.stop()
+}
+
+func (c *Cluster) misusedAt(where, text string) {
+	c.failed(failure{misuseKey + where, c.now(), where + ": " + text})
+}
+
 // stop ends the goroutine of the function. Its deferred calls run.
 func (c *Cluster) stop() {
 	c.exit.stopped.Store(true)
@@ -112,7 +124,7 @@ func (c *Cluster) stop() {
 // must fails the test after an invalid call, unless the run has already ended.
 func (c *Cluster) must(err error) {
 	if err != nil && c.ended() == nil {
-		c.fatal(c.where(), "%v", err)
+		c.misuse("%v", err)
 	}
 	c.judge(err)
 }

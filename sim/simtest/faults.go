@@ -59,6 +59,11 @@ func (c *Cluster) struck(f cluster.Struck) {
 	if f.Skipped != "" && waited && c.situation == nil {
 		c.line("fault %q did not occur: %s", f.Fault, f.Skipped)
 	}
+	if waited && !f.Ended && c.clientFaults.begun {
+		missed := f.Fault.Request.Missed
+		f.Fault.Request.Missed = false
+		c.noteUse(fmt.Sprintf("the trigger or the moment of the fault %q has not come", f.Fault), f.Skipped == "" && !missed)
+	}
 }
 
 // Fault injects a fault now, which ends by itself: "kill leader of orders-0 for 3s", "cut n3 | rest for 5s", "pause controller
@@ -66,7 +71,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 // Targets are nodes (n1, or the name of a client) or roles. With a trigger, "after 3
 // acks of orders-0: kill leader of orders-0 for 2s", the fault starts when the trigger
 // occurs. With a moment, "kill payments-1 after commit for 1s", it starts at such a request, or after six seconds without one.
-// For a service on simulated clients, "before call" and "after call" are the moments around Effects.Add.
+// For a service on simulated clients, "before call" and "after call" are the moments around Effects.Add and Process.Sleep.
 //
 // A fault that can never apply fails the test. Fault returns false if no node has the role at the moment, or if it is down.
 func (c *Cluster) Fault(line string) bool {
@@ -85,7 +90,7 @@ func (c *Cluster) checkWritten(check func() error) {
 	c.lateChecks = append(c.lateChecks, func() {
 		defer c.own()()
 		if err := check(); errors.Is(err, run.ErrNoPartition) {
-			c.fail(where, "%v", err)
+			c.misusedAt(where, err.Error())
 		}
 	})
 }
@@ -227,7 +232,7 @@ func (c *Cluster) took(err error) bool {
 	if e := c.ended(); e != nil {
 		c.judge(e)
 	}
-	c.fatal(c.where(), "%v", err)
+	c.misuse("%v", err)
 	return false
 }
 

@@ -75,7 +75,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 		c.checkSession(name, cfg)
 		for _, t := range cfg.Topics {
 			if c.Partitions(t) == 0 {
-				c.fatal(c.where(), "group consumer %s: there is no topic %s", name, t)
+				c.misuse("group consumer %s: there is no topic %s", name, t)
 			}
 		}
 	})...)
@@ -94,7 +94,7 @@ func (c *Cluster) checkSession(name string, cfg *GroupConfig) {
 	switch {
 	case cfg.Protocol != client.ConsumerProtocol, cfg.SessionTimeout == usual.SessionTimeout && cfg.HeartbeatInterval == usual.HeartbeatInterval:
 	case c.thread != nil || c.cfg.hitsSimulatedClients():
-		c.fatal(c.where(), text, name)
+		c.misuse(text, name)
 	default:
 		c.line(text, name)
 	}

@@ -2,8 +2,10 @@ package simtest
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -110,9 +112,18 @@ func (r *runner) replayed(t *testing.T) (in input, replays bool) {
 	return in, true
 }
 
+// noteUse notes whether a part of the test has checked or done anything in this run. If it has in no run, the test fails with
+// the complaint. One run is not enough, because faults can prevent every effect.
+func (c *Cluster) noteUse(complaint string, used bool) { c.uses[complaint] = c.uses[complaint] || used }
+
 // passed notes a run without a failure.
 func (r *runner) passed(o *outcome) {
 	r.passes++
+	for complaint, used := range o.uses {
+		if !used {
+			r.unused[complaint]++
+		}
+	}
 	r.occurred = append(r.occurred, o.script.tally...)
 	r.hasTargets = r.hasTargets || o.machines > 0
 }
@@ -141,6 +152,11 @@ const enoughRuns = 10
 // conclude judges the runs of a test together.
 func (r *runner) conclude(t *testing.T) {
 	t.Helper()
+	for _, complaint := range slices.Sorted(maps.Keys(r.unused)) {
+		if r.unused[complaint] == r.passes && (r.passes >= enoughRuns || r.cfg.Faults == NoFaults && !r.seeds.single) {
+			t.Errorf("%s in %s, so it tests nothing; correct or remove it", escape.Text(complaint), count(r.passes, "run"))
+		}
+	}
 	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
 	switch {
 	case t.Failed() || r.found || r.passes == 0:

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/faults"
+	"trial/sim/cluster"
 	"trial/sim/simtest"
 )
 
@@ -151,4 +153,41 @@ func TestCorrectionsPass(t *testing.T) {
 	cfg := shopConfig
 	cfg.Seeds = 2
 	eachMistake(t, false, func(string) simtest.Config { return cfg })
+}
+
+// The service checks its database, waits, and then writes. A pause in between lets another member do the same.
+func TestFaultsHitAServiceWhileItSleeps(t *testing.T) {
+	t.Setenv("SIM_RUNS", "20")
+	cfg := shopConfig
+	cfg.WantFailure = "twice"
+	simtest.Run(t, cfg, func(c *simtest.Cluster) {
+		charged := map[string]bool{}
+		c.Service("payments", 2, func(p *simtest.Process) error {
+			for in := p.GroupConsumer("shop", "orders", simtest.Earliest); ; {
+				for _, r := range in.Poll(time.Second) {
+					if !charged[r.Value] {
+						p.Sleep(20 * time.Millisecond)
+						c.Check(!charged[r.Value], "%s is charged twice", r.Value)
+						charged[r.Value] = true
+					}
+				}
+			}
+		})
+		sendOrders(c)
+	})
+}
+
+func TestReportsHaveTheDecisiveEvent(t *testing.T) {
+	for _, x := range []struct {
+		mistake     int
+		fault, want string
+	}{
+		{3, "deny write to service 1 before send for 0.1s", "right: billing-1 should have gone back to its committed offsets"},
+		{4, "pause service 1 before commit 5 for 60s", "fault: pause payments-1"},
+	} {
+		simtest.Run(t, simtest.Config{Topics: shopConfig.Topics, Seeds: 1, WantFailure: x.want, Plan: func(p *cluster.Plan) {
+			f, _ := faults.ParseFault("0s " + x.fault)
+			p.Faults = faults.Schedule{f}
+		}}, func(c *simtest.Cluster) { mistakes[x.mistake].test(variant{true, classic}, c) })
+	}
 }

@@ -29,6 +29,6 @@ func runCase(c property.Case) (property.Outcome, error) {
 	}
 	return property.Outcome{
 		Failed: true, Text: escape.Text(r.describe(a, &o, &o, shrinking{})), Faults: escape.Text(o.faults(0, 0)), Panic: o.panicked,
-		Empty: !slices.ContainsFunc(o.fails, func(f failure) bool { return f.key != emptyKey }),
+		Empty: !slices.ContainsFunc(o.fails, func(f failure) bool { return !strings.HasPrefix(f.key+" ", emptyKey+" ") }),
 	}, nil
 }

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -47,7 +48,7 @@ func withError(fn any) func(*Cluster) error {
 
 // newRunner returns the runner for a call of Run, Live or Fuzz.
 func newRunner(name string, cfg Config, fn any) *runner {
-	r := &runner{cfg: cfg.withDefaults(), name: name}
+	r := &runner{cfg: cfg.withDefaults(), name: name, unused: map[string]int{}}
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	pc, caller, _, _ := runtime.Caller(2)
 	r.dirs, r.pkg = []string{path.Dir(file), path.Dir(caller)}, packageOf(pc)
@@ -70,6 +71,7 @@ type runner struct {
 
 	// Of the runs that have passed.
 	passes     int
+	unused     map[string]int // in how many of them a part of the test was of no use
 	occurred   tally
 	hasTargets bool // for the faults of services
 
@@ -119,7 +121,8 @@ type outcome struct {
 	ends   []string // of processes of services that no fault caused, and differences from real crashes
 
 	// Only for Run.
-	machines int // that the faults of services can hit
+	machines int             // that the faults of services can hit
+	uses     map[string]bool // see Cluster.noteUse
 	panicked any
 
 	// Only for Live.
@@ -210,6 +213,7 @@ func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want strin
 
 // open starts the simulation of a run of Run.
 func (c *Cluster) open(p cluster.Plan, opts cluster.RunOptions) {
+	c.uses = map[string]bool{}
 	p, c.clientFaults = splitFaults(p)
 	c.stage = cluster.Open(p, opts)
 	run.TapClients(c.stage)
@@ -220,7 +224,7 @@ func (c *Cluster) open(p cluster.Plan, opts cluster.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish(want string) outcome {
-	o := outcome{panicked: c.exit.panicked}
+	o := outcome{panicked: c.exit.panicked, uses: c.uses}
 	if c.clientFaults.begun {
 		o.machines = len(run.Machines(c.stage))
 	}
@@ -306,6 +310,9 @@ func (c *Cluster) panicked(p any) {
 
 const failNowText = "the function called FailNow of a testing.T; call Fatalf of the Cluster instead, so that the failure can be shrunk and replayed"
 
+// panicRule is violated by a program that panics.
+const panicRule = "ASSERT"
+
 // emptyKey is the key of a run without records.
 const emptyKey = "empty"
 
@@ -334,6 +341,9 @@ func (c *Cluster) verdict(r *cluster.Result) {
 	case len(r.Violations) > 0:
 		v := r.Violations[0]
 		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
+		if v.Rule == panicRule && c.cfg.Engine != nil {
+			f.text += "\n  " + strings.Join(v.Events, "\n  ") // its stack
+		}
 		// A violation from before the function failed comes first.
 		i := slices.IndexFunc(c.fails, func(f failure) bool { return f.at > v.At })
 		if i < 0 {

@@ -15,7 +15,7 @@ const mostStoryLines = 6
 // runStory tells what led to the violation of a rule, or how a record was lost within what the configuration allows.
 func runStory(o *outcome, rec *recording.Recording) string {
 	v := rec.Result.Violations
-	rule := len(v) > 0 && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == v[0].Rule })
+	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == v[0].Rule })
 	lost := rec.Result.Lost > 0 && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == "lossless" })
 	if !rule && !lost {
 		return ""

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/client"
+	"trial/faults"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
 	"trial/sim/guest"
@@ -15,7 +16,8 @@ import (
 // three replicas. main is the main function of a process. It creates its clients with p, and usually polls in an endless loop.
 //
 // Faults hit these machines, also between two calls of main. A kill ends main where it is, without its deferred calls. A
-// restart calls main again, so its variables are lost; state that must survive, such as a database, belongs outside main. A
+// restart calls main again, so its variables are lost; state that must survive, such as a database, belongs outside main. No fault
+// comes between two steps without such a call, so give each access to that database a Process.Sleep or an Effects.Add. A
 // clean stop ends main at its next Poll, runs its deferred calls and closes its clients. If main returns an error, the process
 // crashes and starts again. If it returns nil, the machine has finished.
 //
@@ -24,9 +26,9 @@ import (
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
 	if c.live != nil {
-		c.fatal(c.where(), "a service on simulated clients needs simtest.Run; in Live, call Service of the LiveCluster")
+		c.misuse("a service on simulated clients needs simtest.Run; in Live, call Service of the LiveCluster")
 	} else if replicas < 1 {
-		c.fatal(c.where(), "service %s has %d replicas; it needs at least one", name, replicas)
+		c.misuse("service %s has %d replicas; it needs at least one", name, replicas)
 	}
 	c.script.call(c, "Service %s with %d replicas", name, replicas)
 	s := &simulatedService{name: name, main: main}
@@ -66,8 +68,14 @@ type Process struct{ t *thread }
 // and StaticMember.
 func (p *Process) Name() string { return p.t.replica.name }
 
-// Sleep lets virtual time pass, as slow work does. The heartbeats of the process continue.
-func (p *Process) Sleep(d time.Duration) { p.t.c.RunFor(d) }
+// Sleep lets virtual time pass, as slow work or a call of a database does. The heartbeats of the process continue. Faults aim at
+// its beginning and its end, as they do at Effects.Add.
+func (p *Process) Sleep(d time.Duration) {
+	p.needTurn()
+	p.t.atEffect(faults.Before)
+	p.t.c.RunFor(d)
+	p.t.atEffect(faults.After)
+}
 
 // GroupConsumer starts a member of a group, as Cluster.GroupConsumer does with ManualPoll.
 func (p *Process) GroupConsumer(group, topic string, change ...func(*GroupConfig)) (g *GroupConsumer) {
@@ -89,11 +97,15 @@ func (p *Process) TransactionalProducer(transactionalID string, change ...func(*
 	return t
 }
 
-func (p *Process) start(client func(*Cluster)) {
-	t, c := p.t, p.t.c
-	if c.thread != t {
-		c.fatal(c.where(), "only the main function of %s can start a client with its Process", p.Name())
+func (p *Process) needTurn() {
+	if c := p.t.c; c.thread != p.t {
+		c.misuse("only the main function of %s can use its Process", p.Name())
 	}
+}
+
+func (p *Process) start(client func(*Cluster)) {
+	p.needTurn()
+	t, c := p.t, p.t.c
 	t.starting = true
 	defer func() { t.starting = false }()
 	t.host.Starts(func() { client(c) })
@@ -102,7 +114,7 @@ func (p *Process) start(client func(*Cluster)) {
 // newClient checks that the caller may start a client with this name.
 func (c *Cluster) newClient(name string) {
 	if c.thread != nil && !c.thread.starting {
-		c.fatal(c.where(), "client %s would outlive the process of its service; start it with the Process, as in p.Producer()", name)
+		c.misuse("client %s would outlive the process of its service; start it with the Process, as in p.Producer()", name)
 	}
 	c.needUser(name)
 }
@@ -110,6 +122,6 @@ func (c *Cluster) newClient(name string) {
 // outsideServices fails the test if a service on simulated clients calls a method that is for the test function.
 func (c *Cluster) outsideServices(method string) {
 	if c.thread != nil {
-		c.fatal(c.where(), "%s is for the test function, but the service %s has called it", method, c.thread.replica.service.name)
+		c.misuse("%s is for the test function, but the service %s has called it", method, c.thread.replica.service.name)
 	}
 }

@@ -76,7 +76,7 @@ func (r *runner) readStored(file string) (attempt, error) {
 func (r *runner) store(t *testing.T, in *input, o *outcome) {
 	t.Helper()
 	expected := r.cfg.WantFailure != "" || r.cfg.Mutant != ""
-	if in.final || expected || r.seeds.pinned || r.fuzzing || !r.repeats() || o.endsTest() {
+	if in.final || expected || r.seeds.pinned || r.fuzzing || !r.repeats() || o.endsTest() || strings.HasPrefix(o.key(), misuseKey) {
 		return
 	}
 	a := in.attempt

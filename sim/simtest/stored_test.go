@@ -22,6 +22,9 @@ func usersTest() (simtest.Config, func(*simtest.Cluster)) {
 	has := func(word string) bool { return slices.Contains(strings.Fields(os.Getenv(envCase)), word) }
 	cfg := shopConfig
 	cfg.RandomSeeds, cfg.ShrinkRuns = has("random"), 10
+	if has("useless") {
+		cfg.Faults = simtest.NoFaults
+	}
 	if has("wanted") {
 		cfg.WantFailure = "AtMostOnce"
 	}
@@ -33,7 +36,14 @@ func usersTest() (simtest.Config, func(*simtest.Cluster)) {
 		if has("calm") {
 			c.Calm()
 		}
+		if has("typo") {
+			c.Fault("kil n1 for 1s")
+		}
 		mistakes[1].test(variant{has("wrong"), classic}, c)
+		if has("useless") {
+			c.Fault("kill payments-1 before send for 1s")
+			c.Effects("chrages").AtMostOnce(c.Acked("orders"))
+		}
 	}
 }
 
@@ -102,6 +112,8 @@ func TestOnlyUnexpectedFailuresAreStored(t *testing.T) {
 	u.run("wrong wanted", `the wanted failure: .*\nPASS\n`)
 	u.run("right wanted", `no failure with "AtMostOnce" in 1 run.*\nFAIL\n`, "SIM_RUNS=1")
 	u.run("wrong calm", `no fault has hit a client in 10 runs.*\nFAIL\n`, "SIM_RUNS=10")
+	u.run("calm useless", `chrages.AtMostOnce has seen no effect in 1 run.*before send for 1s" has not come`, "SIM_RUNS=1")
+	u.run("typo", `"kil".*\nFAIL\n`, "SIM_RUNS=1")
 	if files, _ := os.ReadDir(u.dir); len(files) > 0 {
 		t.Errorf("the test has written %v", files)
 	}
@@ -132,10 +144,12 @@ func TestRapidFindsAMistake(t *testing.T) {
 	cfg, body := usersTest()
 	rapid.Check(t, func(t *rapid.T) {
 		if os.Getenv(envCase) == "draws" {
-			body = func(*simtest.Cluster) {
-				if n := rapid.IntRange(0, 3).Draw(t, "n"); n > 2 {
+			body = func(c *simtest.Cluster) {
+				n := rapid.IntRange(0, 3).Draw(t, "n")
+				if n > 2 {
 					t.Fatalf("%d is too large", n)
 				}
+				c.Effects("none").AtLeastOnce(c.Acked()) // a run without records is skipped
 			}
 		}
 		gen.Run(t, cfg, body)

@@ -56,6 +56,11 @@ func (s *Stage) checkTargets(f faults.Fault) error {
 	if len(f.Left) == 1 && slices.Equal(f.Left, f.Right) {
 		return errors.New("both sides are the same; write two different ones, as in: n1 | rest")
 	}
+	if f.Topic != "" {
+		if err := s.checkPartition(faults.Target{Node: faults.Leader, Of: plan.PartitionName(f.Topic, 0)}); err != nil {
+			return err
+		}
+	}
 	for _, t := range slices.Concat(f.Left, f.Right) {
 		switch {
 		case t.Node == faults.Zone && len(s.targets().Zone(t.Of)) == 0:

@@ -120,7 +120,10 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 		return
 	}
 	interrupted := min(end, s.firstEnd(commit.Machine, got.At))
-	if last, ok := s.abandoned(r, commit.Machine, got.At, interrupted); ok {
+	if s.aborted(id, got, commit, interrupted) {
+		s.act(atRelease, commit.Machine, own.at, "%s. That was in a later transaction", did)
+		s.should = advise(noRewind, commit.Machine, "should have gone back to its committed offsets, because the transaction with the output of %s was not committed", r.place())
+	} else if last, ok := s.abandoned(r, commit.Machine, got.At, interrupted); ok {
 		release.Blamed = false
 		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAtTheEnd(r, commit))
 		s.ranOn(last)

@@ -19,6 +19,7 @@ const (
 	notDurable       Cause = "not-durable"
 	noDeadLetters    Cause = "no-dead-letters"
 	missedTruncation Cause = "missed-truncation"
+	noRewind         Cause = "no-rewind" // after a transaction has failed
 	reusedSequence   Cause = "reused-sequence"
 
 	notIdempotent     Cause = "not-idempotent" // an effect outside Kafka

@@ -95,6 +95,23 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 	}
 }
 
+// aborted reports whether a process has sent the output of a delivery in a transaction that it has not committed, and has then
+// committed the offset in another transaction. The process has run until end. It tells the abort, if the process sent one.
+func (s *recordStory) aborted(id string, got, commit *ClientEvent, end time.Duration) bool {
+	attempts := s.outputs(id)
+	if len(attempts) == 0 || commit.Txn == nil || commit.At > end {
+		return false
+	}
+	m := attempts[len(attempts)-1].sent
+	if !m.txn.Uncommitted() || m.txn == commit.Txn || m.producer != commit.Machine || m.at < got.At || m.at > commit.At {
+		return false
+	}
+	if m.txn.State == wiretap.TxnAborted {
+		s.tell(m.txn.Ended, "%s aborted the transaction of that output", m.producer)
+	}
+	return true
+}
+
 // openTxn tells the faults of the coordinator of a transaction that has not ended.
 func (s *recordStory) openTxn(m *sending) {
 	if m.txn.State != wiretap.TxnOpen && m.txn.State != wiretap.TxnEnding {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/faults"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -37,6 +38,11 @@ func (s *recordStory) repeated(b *Check) {
 	if first.Machine != "" {
 		s.hit(first.Machine, first.At, second.At)
 		s.crashed(first.Machine, first.At, second.At)
+	}
+	for _, f := range s.faults { // a pause may have made the second machine a zombie before the record existed
+		if at := time.Duration(f.At); second.Machine != "" && f.Action() == faults.Pause && at < first.At && s.lastsUntil(f, first.At) {
+			s.hit(second.Machine, at, at)
+		}
 	}
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
 	s.blameRevocation(b.record, early, again)
