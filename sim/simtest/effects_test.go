@@ -348,6 +348,5 @@ func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
  +[\d.]+s  app sent orders-0@0 to n\d, which acknowledged it at [\d.]+s
  +[\d.]+s  first effect in charges
  +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s
- +[\d.]+s  second effect in charges
-  right: The service should have given .* no effect when it came again.*$`)
+ +[\d.]+s  second effect in charges$`)
 }

@@ -89,7 +89,7 @@ func (w *World) failedRun() *blame.Run {
 func (w *World) withSources(all []blame.Finding) (list []verdict.Finding) {
 	for _, f := range all {
 		m := w.Machine(f.Machine)
-		x := verdict.Finding{f, m.Service.Name, m.CodeFiles(), map[string][]byte{}}
+		x := verdict.Finding{Finding: f, Service: m.Service.Name, Files: m.CodeFiles(), Sources: map[string][]byte{}}
 		for _, p := range f.Places {
 			if path.IsAbs(p.Path) && x.Sources[p.Path] == nil {
 				x.Sources[p.Path] = m.Source(p.Path)

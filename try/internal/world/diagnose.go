@@ -111,7 +111,7 @@ func (w *World) excerptOf(f *promise.Failure) verdict.Excerpt {
 		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
 		return verdict.Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
 	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.outcome.Faults) == 0 {
-		return verdict.Excerpt{machine, from, to}
+		return verdict.Excerpt{Machine: machine, From: from, To: to}
 	}
 	return verdict.Excerpt{}
 }
