@@ -18,6 +18,6 @@ await consumer.connect();
 await consumer.subscribe({ topic: "orders", fromBeginning: true });
 await consumer.run({
   eachMessage: async ({ message }) => {
-    await charge(message);
+    if (message.value) await charge(message); // a tombstone has nothing to charge
   },
 });

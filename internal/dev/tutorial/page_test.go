@@ -79,9 +79,9 @@ var (
 	stable      = regexp.MustCompile(`(?m)^PASS: .*\n|^FAIL: [a-z-]+|^1 fault:|` + label.String() + `|\w+\.(py|mjs|java|go):\d+`)
 )
 
-// missing returns the stable parts of a quote that the output lacks.
+// missing returns the stable parts of a quote that the output lacks. A note may depend on the timing of one run.
 func missing(quote, output string) []string {
-	return slices.DeleteFunc(stable.FindAllString(quote, -1), func(part string) bool { return strings.Contains(output, part) })
+	return slices.DeleteFunc(stable.FindAllString(quote, -1), func(part string) bool { return part == "note:" || strings.Contains(output, part) })
 }
 
 // requoted returns the output in place of a quote, without the lines of progress.

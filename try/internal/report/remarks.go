@@ -45,6 +45,9 @@ func (r *Report) passText() string {
 	const firstAndLast = 2
 	room, list := max(passLines-firstAndLast-r.options.Printed, 1), r.remarks()
 	details := "add -v"
+	if r.options.Rerun != nil { // the command of a test has a -v of its own
+		details += " to the flags of the trial"
+	}
 	if file := cmp.Or(r.Artifacts["situations"], r.Artifacts["output"]); file != "" {
 		details += ", or see " + file
 	}
