@@ -35,7 +35,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"rum"}, "did you mean run?; known are bench, check, collect,"},
+		{[]string{"rum"}, "did you mean run?; known are accept, bench,"},
 		{[]string{"run", "extra"}, "takes no argument"},
 		{[]string{"run", "0x135"}, "simrun replay 0x135"},
 		{[]string{"run", "--seeds", "0"}, "at least one seed"},
