@@ -64,3 +64,16 @@ func TestANameFindsItsSituationAfterAnEdit(t *testing.T) {
 		t.Error(list)
 	}
 }
+
+func TestThePlanCountsASecondTryOnce(t *testing.T) {
+	s := shopSearch(LikelyList, Shard{})
+	for stage := range s.Stages() {
+		planned := s.Planned(stage)
+		for _, x := range stage.Situations {
+			s.Passed(x, "it was too late", nil)
+		}
+		if want := s.Coverage.Tried() + stage.Later; planned != want {
+			t.Errorf("%d are planned, want %d", planned, want)
+		}
+	}
+}

@@ -117,6 +117,11 @@ func (s *Search) Stages() iter.Seq[Stage] {
 	}
 }
 
+// Planned returns how many situations will have had a run after a stage that begins now, and after the later ones.
+func (s *Search) Planned(next Stage) int {
+	return s.Coverage.Tried() + xslices.Count(next.Situations, func(x Situation) bool { return s.Coverage.Of(x).Result == NotTried }) + next.Later
+}
+
 // Selected returns the situations that the selection has for the present map, in all shards.
 func (s *Search) Selected() []Situation {
 	return xslices.Filter(s.Setting.Situations(s.Map, s.Seed, false), s.Selection.has)

@@ -94,8 +94,9 @@ func defaultFile(trial *spec.Spec) string {
 func readMistakes(trial *spec.Spec, name string, o *runner.Options) error {
 	all, err := mistakes.Read(filepath.Join(trial.Dir, mistakes.FileName))
 	o.Name, o.Mistakes = name, all.For(name)
+	o.Others = xslices.Filter(all, func(e mistakes.Entry) bool { return e.Trial != "" && e.Trial != name })
 	if len(all) > 0 && len(o.Mistakes) == 0 {
-		trial.Notes = append(trial.Notes, fmt.Sprintf("%s has no entry for the trial %q", mistakes.FileName, name))
+		trial.Notes = append(trial.Notes, fmt.Sprintf("no kept or accepted mistake is for this trial; if it was %q before, %s", all[0].Trial, mistakes.Repair(name)))
 	}
 	return err
 }

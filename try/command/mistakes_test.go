@@ -68,7 +68,7 @@ func TestAnAcceptedMistakeHidesNoOther(t *testing.T) {
 	}
 	follow(t, second.Offers[0].Accept)
 	half := try(flags, "call checks-status", report.Pass)
-	expect(t, 0, half.Text, 0, `accepted: in \d+ run`, "accepted: no longer occurs")
+	expect(t, 0, half.Text, 0, `accepted: in \d+ run`, "accepted: did not occur in these runs, which include")
 }
 
 func TestOneEntryAcceptsAStandstillWithItsCrashLoop(t *testing.T) {
@@ -102,7 +102,7 @@ func TestASearchContinuesOnlyIfNothingHasChanged(t *testing.T) {
 func TestABudgetEndsATrialWithAVerdict(t *testing.T) {
 	try, begun := inProject(t), time.Now()
 	r := try("--out=invoices,--situations=all,--budget=5s", "", report.Pass)
-	if !r.BudgetEnded || time.Since(begun) > 10*time.Second {
+	if !r.BudgetEnded || r.Untried == 0 || time.Since(begun) > 10*time.Second {
 		t.Error(time.Since(begun), r.Text)
 	}
 	try("--out=invoices,--budget=1ms", "", report.Stuck)

@@ -28,6 +28,8 @@ type Entry struct {
 	Cause   promise.Cause    `yaml:"cause,omitempty"`
 	Known   string           `yaml:"known,omitempty"` // the problem of a library or of Kafka
 	Needs   []service.Family `yaml:"needs,omitempty,flow"`
+	// Code limits an accepted mistake to its files. A kept one must not occur in any file.
+	Code Code `yaml:"code,omitempty,flow"`
 	// Only limits a warning to the situations that have given it. Each odd input needs its own code, with the same symptom.
 	Only []string `yaml:"only,omitempty"`
 
@@ -53,19 +55,29 @@ func (e Entry) String() string {
 	return e.mistake().String()
 }
 
-// ID is equal for entries that are about the same mistake of one trial.
+// ID is equal for entries that are about the same mistake of one trial. It may be accepted in several files, each with a reason.
 func (e Entry) ID() string {
+	identity := e.identity()
+	if e.Accepted != "" && len(e.Code) > 0 {
+		identity += fmt.Sprintln(e.Code)
+	}
+	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(identity)))
+}
+
+func (e Entry) identity() string {
 	identity := fmt.Sprintln(e.Trial, e, len(e.Only) > 0)
 	if e.Known == "" {
 		identity += fmt.Sprintln(e.Step, e.Needs)
 	}
-	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(identity)))
+	return identity
 }
 
 // Covers reports whether a run shows no more than this mistake. A cause that only the run proves is news.
 func (e Entry) Covers(seen Entry) bool {
 	switch {
 	case e.Known != seen.Known, e.Cause == "" && seen.Cause != "":
+		return false
+	case e.Accepted != "" && !e.Code.Covers(seen.Code):
 		return false
 	case len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
 		return false
@@ -81,6 +93,11 @@ type List []Entry
 // For returns the entries that hold for a trial.
 func (l List) For(trial string) List {
 	return xslices.Filter(l, func(e Entry) bool { return e.Trial == "" || e.Trial == trial })
+}
+
+// Repair says how the entries of another trial come to hold for this one.
+func Repair(trial string) string {
+	return fmt.Sprintf("write %q after trial: in %s, or remove that line to use an entry in all trials", trial, FileName)
 }
 
 // Kept returns the mistakes that must not occur.

@@ -43,6 +43,8 @@ func read(file string) (list List, text string, err error) {
 		switch {
 		case e.Kind == "":
 			return nil, "", input.Errorf("%s: entry %d lacks its kind; simrun keep and simrun accept write whole entries", file, i+1)
+		case e.Code.hasUnknownRole():
+			return nil, "", input.Errorf("%s: entry %d: code: needs files after one of %s", file, i+1, strings.Join(roles, ", "))
 		case e.Accepted == "" && e.Situation == "" && e.Faults == "":
 			return nil, "", input.Errorf("%s: entry %d needs a reason after accepted:, or a situation after found-by:", file, i+1)
 		case e.Accepted != "" && !IsReason(e.Accepted):
@@ -95,12 +97,13 @@ func With(file string, e Entry) ([]byte, error) {
 	entries.Content = slices.DeleteFunc(entries.Content, func(n *yaml.Node) bool { return n.Tag == "!!null" }) // list lacks them
 	// A kept warning runs in one situation, so it replaces only an entry that has this one.
 	i := slices.IndexFunc(list, func(old Entry) bool {
-		return old.ID() == e.ID() && (old.Covers(e) || old.Accepted != "" && e.Accepted != "")
+		return old.identity() == e.identity() && old.Code.Covers(e.Code) && (old.Covers(e) || old.Accepted != "" && e.Accepted != "")
 	})
 	if i < 0 {
 		entries.Content = append(entries.Content, node)
 	} else {
 		node, e.Only = entries.Content[i], xslices.Union(list[i].Only, e.Only)
+		e.Code = list[i].Code.With(e.Code)
 	}
 	comment := node.HeadComment
 	err = node.Encode(e)

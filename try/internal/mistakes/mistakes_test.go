@@ -67,6 +67,7 @@ func TestAnOfferReplacesItsEntryAndKeepsComments(t *testing.T) {
 func TestAWrongFileIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"- {kind: lost, acepted: x}":      "acepted",
+		"- {kind: lost, code: {x: [a]}}":  "setting",
 		"- {accepted: all}":               "lacks its kind",
 		"- {kind: lost, accepted: false}": "needs a reason",
 		"- {kind: lost}":                  "found-by",
@@ -78,6 +79,34 @@ func TestAWrongFileIsRefused(t *testing.T) {
 		_, err := Read(file)
 		if unwritten != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, %v", text, unwritten, err)
+		}
+	}
+}
+
+func TestAMistakeIsAcceptedOnlyInItsFiles(t *testing.T) {
+	library := changed(func(e *Entry) { e.Accepted, e.Code = "theirs", Code{"setting": {"lib/bus.py"}, "send": {"a.py"}} })
+	for _, c := range []struct {
+		seen Code
+		same bool
+	}{
+		{nil, true},
+		{Code{"commit": {"b.py"}}, true},
+		{Code{"setting": {"lib/bus.py"}, "send": {"b.py"}}, true},
+		{Code{"setting": {".../bus.py"}}, true},
+		{Code{"setting": {"bus.py"}, "send": {"a.py"}}, false},
+		{Code{"setting": {"lib/bus.py", "a.py"}}, false},
+		{Code{"send": {"b.py"}}, false},
+	} {
+		seen, file := changed(func(e *Entry) { e.Code = c.seen }), filepath.Join(t.TempDir(), FileName)
+		if accepted := len(List{library}.Accepting(seen)) > 0; accepted != c.same {
+			t.Errorf("%v: accepted is %v", c.seen, accepted)
+		}
+		seen.Accepted = "ours"
+		first, _ := With(file, library)
+		unwritten := os.WriteFile(file, first, 0o666)
+		both, err := With(file, seen)
+		if unwritten != nil || err != nil || strings.Contains(string(both), "theirs") == c.same {
+			t.Errorf("%v: %v, %v:\n%s", c.seen, unwritten, err, both)
 		}
 	}
 }

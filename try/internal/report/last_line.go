@@ -69,7 +69,8 @@ func (r *Report) counts() (list []string) {
 	} else {
 		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "round")))
 	}
-	if r.BudgetEnded {
+	add(r.Untried, phrase.Count(r.Untried, "planned situation")+" not tried within the budget")
+	if r.BudgetEnded && r.Untried == 0 {
 		list = append(list, "the rest beyond the budget")
 	}
 	warnings := len(r.warnings())

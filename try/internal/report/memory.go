@@ -25,6 +25,8 @@ type Memory struct {
 	Reused      int   `json:"reused,omitempty"`
 	BudgetEnded bool  `json:"budgetEnded,omitempty"`
 	Part        *Part `json:"part,omitempty"`
+	// Untried counts the planned situations that the budget has left out.
+	Untried int `json:"untried,omitempty"`
 	// Unwarned says that an interrupt has left out situations that may give warnings.
 	Unwarned bool `json:"-"`
 	// Strict says that the trial fails only because of its warnings or shortfalls.
@@ -66,7 +68,7 @@ func (a Accepted) String() string {
 	case a.Runs > 0:
 		return fmt.Sprintf("in %s, %s", phrase.Count(a.Runs, "run"), text)
 	case a.Passed:
-		return fmt.Sprintf("no longer occurs, so remove its line accepted: from %s: %s", mistakes.FileName, text)
+		return "did not occur in these runs, which include the situation that found it: " + text
 	default:
 		return "did not occur in these runs: " + text
 	}
@@ -123,6 +125,7 @@ func (r *Report) Offer(e mistakes.Entry, isWarning bool) {
 	}
 	o := xslices.FindOrAdd(&r.Offers, Offer{Mistake: e.String(), Warning: isWarning, entry: e}, func(o *Offer) bool { return o.entry.ID() == e.ID() })
 	o.entry.Only = xslices.Union(o.entry.Only, e.Only)
+	o.entry.Code = o.entry.Code.With(e.Code)
 }
 
 // writeOffers writes the files of the offers, and gives these their commands.

@@ -46,16 +46,19 @@ type Place struct {
 const contextLines, longestSource, largestFile = 3, 160, 1 << 20
 
 // findings returns those of a failure, which may be nil, with the lines of the project.
-func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
+func findings(s *spec.Spec, f *verdict.Failure) []Finding {
 	if f == nil {
 		return nil
 	}
-	sources := NewSources(s)
-	for _, x := range f.InCode {
-		if x.Behaviour != nil && !x.Locate(sources.project(x)) {
+	return NewSources(s).findings(f.InCode)
+}
+
+func (x *Sources) findings(found []verdict.Finding) (list []Finding) {
+	for _, f := range found {
+		if f.Behaviour != nil && !f.Locate(x.project(f)) {
 			continue
 		}
-		list = append(list, Finding{Text: x.Text, Places: append([]Place{}, xslices.Map(x.Places, func(p blame.Place) Place { return sources.place(x, p) })...)})
+		list = append(list, Finding{Text: f.Text, Places: append([]Place{}, xslices.Map(f.Places, func(p blame.Place) Place { return x.place(f, p) })...)})
 	}
 	return list
 }

@@ -35,3 +35,16 @@ func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
 		t.Errorf("the machine has another line than the project, but the place is %+v", p)
 	}
 }
+
+func TestABlamedFileHasOneNameOnAllMachines(t *testing.T) {
+	x := NewSources(sketch(t, "none").spec)
+	for want, p := range map[string]Place{
+		"vendor/bus.py":   {File: "vendor/bus.py", InProject: true},
+		".../acme/bus.py": {File: "venv/lib/python3.11/site-packages/acme/bus.py", InProject: true},
+		".../bus.py":      {File: "/opt/acme-1.2/bus.py"},
+	} {
+		if got := x.portable(p); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -86,3 +86,10 @@ func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
 		}
 	}
 }
+
+func TestAPassClaimsOnlyWhatWasTried(t *testing.T) {
+	r := warned()
+	r.BudgetEnded, r.Untried, r.Accepted = true, 56, []Accepted{{Passed: true}}
+	match(t, r.Text(), `accepted: did not occur in these runs, which include`)
+	match(t, r.Text(), `result: .*, 56 planned situations not tried within the budget, 0 records`)
+}

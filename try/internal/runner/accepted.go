@@ -28,6 +28,7 @@ func (t *trial) entryFor(f *verdict.Failure, rounds service.Schedule, x *service
 func (t *trial) entryOf(o *outcome) mistakes.Entry {
 	e := t.entryFor(o.Failure, o.Schedule[:o.Rounds], o.attempt.situation)
 	e.Seed, e.Faults = o.Seed, t.spec.Hide(o.FaultsText())
+	e.Code = report.NewSources(t.spec).Blamed(o.Failure.InCode)
 	if x := o.attempt.situation; x != nil && e.Known == "" && (o.warnsOnly() || x.Family == service.OddInput) {
 		e.Only = []string{e.Situation}
 	}
@@ -38,6 +39,7 @@ func (t *trial) entryOf(o *outcome) mistakes.Entry {
 func (t *trial) shrunkEntry(found, small *outcome) mistakes.Entry {
 	first, e := t.entryOf(found), t.entryOf(small)
 	e.Cause, e.Only = cmp.Or(e.Cause, first.Cause), first.Only
+	e.Code = e.Code.With(first.Code)
 	if !e.Covers(first) {
 		return first
 	}
@@ -62,7 +64,12 @@ func (r *run) accepts(f *verdict.Failure) bool {
 	if round == 0 || r.a.instead != nil || f.StandsStill() {
 		return false
 	}
-	entries := r.trial.o.Mistakes.Accepting(r.trial.entryFor(f, r.a.schedule[:round], r.a.situation))
+	seen := r.trial.entryFor(f, r.a.schedule[:round], r.a.situation)
+	entries := r.trial.o.Mistakes.Accepting(seen)
+	if f.Traced() && slices.ContainsFunc(entries, func(e mistakes.Entry) bool { return len(e.Code) > 0 }) {
+		seen.Code = r.sources.Blamed(r.w.Blame(f.Failure))
+		entries = r.trial.o.Mistakes.Accepting(seen)
+	}
 	for _, e := range entries {
 		r.accepted = append(r.accepted, acceptance{e, round})
 	}
@@ -101,6 +108,12 @@ func (t *trial) settled(o outcome) outcome {
 // offer lets a report print the commands that keep or accept the mistake of a run.
 func (t *trial) offer(rep *report.Report, found, small *outcome) {
 	if found.Verdict() == report.Fail && small.Rounds > 0 && !t.o.Replays {
-		rep.Offer(t.shrunkEntry(found, small), found.warnsOnly())
+		e := t.shrunkEntry(found, small)
+		rep.Offer(e, found.warnsOnly())
+		anywhere := e
+		anywhere.Code = nil
+		if len(t.o.Mistakes.Accepting(e)) == 0 && len(t.o.Mistakes.Accepting(anywhere)) > 0 {
+			rep.Notes = xslices.AppendNew(rep.Notes, mistakes.FileName+" accepts "+e.String()+" only in the files after code:")
+		}
 	}
 }

@@ -38,6 +38,7 @@ func (x *search) endInTime(calm outcome) {
 		return
 	}
 	x.rep.BudgetEnded, x.last = true, calm
+	x.rep.Untried = max(x.planned-x.rep.Situations.Tried(), 0)
 	untried := xslices.Count(x.quick, func(s service.Situation) bool { return x.situations.Coverage.Of(s).Result == service.NotTried })
 	switch {
 	case calm.Interrupted:

@@ -2,6 +2,9 @@ package runner
 
 import (
 	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -151,6 +154,9 @@ func (r *retrial) book(o outcome) {
 
 // tryKept tries the kept mistakes. A pass is incomplete if one of them cannot occur.
 func (x *search) tryKept() {
+	for _, e := range xslices.Filter(x.o.Others.Kept(), x.isStray) {
+		x.rep.LeaveOut(fmt.Sprintf("kept failures of this service were not tried, because they are for the trial %q; %s", e.Trial, mistakes.Repair(x.o.Name)))
+	}
 	for i, e := range x.o.Mistakes.Kept() {
 		isOfOtherTest := x.o.Rerun != nil && x.lacksPromise(e) // tests of one service often differ only in their promises
 		if !x.o.Shard.Has(i) || isOfOtherTest {
@@ -181,9 +187,34 @@ func (x *search) tryKept() {
 	}
 }
 
+// isStray reports whether an entry seems to be from this trial under an earlier name, so that nothing tries it any more.
+func (t *trial) isStray(e mistakes.Entry) bool {
+	_, err := os.Stat(filepath.Join(t.spec.Dir, e.Trial))
+	hasOwnFile := err == nil
+	isOfOtherService := e.Service != "" && t.spec.Service(e.Service) == nil
+	isCopied := slices.ContainsFunc(t.o.Mistakes, func(own mistakes.Entry) bool { return own.Covers(e) })
+	// Each command has a service app, so only a promise tells.
+	sharesPromise := slices.ContainsFunc(t.o.Others, func(other mistakes.Entry) bool { return other.Trial == e.Trial && t.states(other.Promise) })
+	return sharesPromise && !t.lacksPromise(e) && !hasOwnFile && !isOfOtherService && !isCopied
+}
+
+func (t *trial) states(name string) bool {
+	return slices.ContainsFunc(t.spec.Promises, func(p *spec.Promise) bool { return t.spec.Hide(p.String()) == name })
+}
+
 func (t *trial) lacksPromise(e mistakes.Entry) bool {
 	isStated := (&promise.Failure{Kind: e.Kind}).Traced() // each trial has the other promises
-	return isStated && !slices.ContainsFunc(t.spec.Promises, func(p *spec.Promise) bool { return t.spec.Hide(p.String()) == e.Promise })
+	return isStated && !t.states(e.Promise)
+}
+
+// named returns the number of situations that tryNamed tries.
+func (x *search) named() (n int) {
+	for i := range x.spec.Situations.Names() {
+		if x.o.Shard.Has(i) {
+			n++
+		}
+	}
+	return n
 }
 
 // tryNamed tries the situations that the user has named. An earlier report knows the faults of one that no list has.
@@ -205,5 +236,6 @@ func (x *search) tryNamed() {
 			x.situations.Admit(*r.passed.Situation)
 			x.notePassed(r.passed)
 		}
+		x.showTried()
 	}
 }

@@ -10,16 +10,29 @@ import (
 
 // reporter passes the progress of all runs to Options.Progress.
 type reporter struct {
-	mu     sync.Mutex
-	rounds int            // that have passed
-	stage  string         // of the trial
-	active []*world.World // the oldest first
+	mu           sync.Mutex
+	rounds       int            // that have passed
+	inSituations bool           // only showTried changes rounds
+	stage        string         // of the trial
+	active       []*world.World // the oldest first
 }
 
 // progress adds rounds that have passed, and sets what the trial does now.
 func (t *trial) progress(more int, stage string) {
-	t.reporter.change(func(p *reporter) { p.rounds, p.stage = p.rounds+more, stage })
+	t.reporter.change(func(p *reporter) {
+		p.stage = stage
+		if !p.inSituations {
+			p.rounds += more
+		}
+	})
 	t.tell()
+}
+
+// showTried makes the progress of a list count as its verdict does: without kept failures, second tries and random rounds.
+func (x *search) showTried() {
+	if x.situations != nil && len(x.spec.Situations) > 0 && x.o.Expect != nil && !x.wentOn {
+		x.reporter.change(func(p *reporter) { p.rounds, p.inSituations = x.situations.Coverage.Tried(), true })
+	}
 }
 
 func (t *trial) expect(rounds int) {

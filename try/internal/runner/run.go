@@ -56,6 +56,7 @@ type run struct {
 	roles       service.Roles
 	standIns    []service.StandIn
 	accepted    []acceptance
+	sources     *report.Sources // nil unless mistakes are accepted
 }
 
 // observe runs a function in place of the rounds of an attempt, and returns its value. That is zero if the run has not got so far.
@@ -109,7 +110,7 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
 	if len(t.o.Mistakes.Accepted()) > 0 {
-		r.w.Tolerates = r.accepts
+		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
 	}
 	if t.trace != nil {
 		r.w.Trace = func(e supervisor.Event) { t.trace(r, e) }

@@ -28,6 +28,7 @@ type search struct {
 
 	listed   bool                // the kept and the named situations have run, and the list has begun
 	quick    []service.Situation // of that list
+	planned  int                 // the number of situations, with those that have run
 	cutShort bool                // a stage has not had all its runs
 	wentOn   bool                // see goOn
 }
@@ -58,6 +59,7 @@ func (x *search) withFaults() {
 	s, seed := x.spec, x.o.FirstSeed
 	if s.Schedule == nil && !x.o.RealTime {
 		x.situations = x.newSituations(&x.last)
+		x.showTried()
 		x.recall()
 	}
 	onlyNamed := len(s.Situations) > 0 && len(s.Situations.Lists()) == 0
@@ -102,6 +104,7 @@ func (x *search) explore() {
 		x.rep.Rounds += history
 	}
 	for stage := range e.Stages() {
+		x.planned = max(e.Planned(stage), x.named())
 		if x.hasEnded() {
 			break
 		}
@@ -118,11 +121,7 @@ func (x *search) explore() {
 		if !stage.Optional {
 			x.rep.Rounds += len(attempts)
 		}
-		if stage.Optional {
-			x.expect(x.rep.Rounds + len(attempts))
-		} else {
-			x.expect(x.rep.Rounds + stage.Later)
-		}
+		x.expect(x.planned)
 		if stage.History && history > 0 { // the longest run begins first
 			attempts = slices.Insert(attempts, 0, attempt{seed: e.Seed, schedule: e.Setting.History(e.Seed, history), branch: true})
 		}
@@ -137,6 +136,7 @@ func (x *search) explore() {
 		x.noteFailed(*o.Situation, &small)
 	}
 	if x.o.For > 0 && !x.last.Failed() && x.ctx.Err() == nil {
+		x.reporter.change(func(p *reporter) { p.inSituations = false })
 		x.goOn()
 	}
 	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
@@ -192,6 +192,7 @@ func (x *search) try(attempts []attempt) {
 			left--
 		}
 		x.add(o)
+		x.showTried()
 	}
 	switch {
 	case left == 0 || x.last.Failed():

@@ -46,6 +46,8 @@ type Options struct {
 	// Name tells the trials of a folder apart, and Mistakes has the kept and accepted ones of this trial.
 	Name     string
 	Mistakes mistakes.List
+	// Others has the entries of the same file for other trials.
+	Others mistakes.List
 	// Budget, unless it is 0, is the time of the whole command, which ends at Deadline.
 	Budget   time.Duration
 	Deadline time.Time
@@ -54,7 +56,8 @@ type Options struct {
 	List bool
 	// Progress gets the number of rounds that have passed, and what happens now. Several goroutines call it, one at a time.
 	Progress func(rounds int, note string)
-	// Expect, unless it is nil, gets the number of rounds that a search of situations expects, or 0. Its runs may change that.
+	// Expect, unless it is nil, gets the number of situations that a search plans, or 0. Its runs may change that. Progress then
+	// counts the situations that were tried.
 	Expect func(rounds int)
 }
 

@@ -155,6 +155,8 @@ func (p *PromiseAccount) shortfall(rounds int) string {
 		return fmt.Sprintf("%q was checked in %d of %d rounds, and suspended in %d", p.Promise, held, rounds, p.Rounds[Suspended])
 	case held > 0 && p.Rounds[Checked] == 0:
 		return "no result with faults was compared as a whole"
+	case held == 0 && p.Rounds[Broken] > 0: // by an accepted mistake
+		return fmt.Sprintf("%q was broken in each round that checked it", p.Promise)
 	case first(Checked) == nil:
 		return fmt.Sprintf("%q had nothing to check%s", p.Promise, why)
 	case !p.Shown(rounds):

@@ -19,6 +19,8 @@ func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
 		{[]Status{Checked}, "", true},
 		{[]Status{""}, "had nothing to check", true},
 		{[]Status{Checked, ""}, "had nothing to check under faults", true},
+		{[]Status{Checked, Broken}, "was broken in each round that checked it", true},
+		{[]Status{Checked, Broken, Checked}, "", false},
 		{[]Status{Checked, Suspended}, "checked only without faults", true},
 		{[]Status{Checked, Suspended, Checked}, "checked in 1 of 2 rounds, and suspended in 1", false},
 		{[]Status{Checked, Unreadable, Checked}, "could not be checked", false},

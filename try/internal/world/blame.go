@@ -13,11 +13,15 @@ import (
 	"trial/try/internal/verdict"
 )
 
-// blameStory returns the code behind the story of a failure, and corrects what that settles in the story.
-func (w *World) blameStory(failure *promise.Failure) []verdict.Finding {
+// Blame returns the code behind the story of a failure after which the run may go on.
+func (w *World) Blame(f promise.Failure) []verdict.Finding { return w.blameStory(&f, true) }
+
+// blameStory returns the code behind the story of a failure, and corrects what that settles in the story. It reads Go programs
+// only if the failure is final. One that must still be confirmed saves that work.
+func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Finding {
 	run, trail, compiled := w.failedRun(), failure.Trail(), map[string][]string{}
 	for _, name := range xslices.Union([]string{trail.Machine, trail.SetOn}) {
-		if m, ok := run.Machines[name]; ok && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
+		if m, ok := run.Machines[name]; ok && isFinal && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
 			compiled[name] = w.goFiles(w.Machine(name))
 			m.Compiled = compiled[name] != nil
 			run.Machines[name] = m
@@ -37,19 +41,27 @@ func (w *World) blameStory(failure *promise.Failure) []verdict.Finding {
 	return list
 }
 
-// goFiles returns the source files of the Go program that the command of a machine names. A run whose failure must still be confirmed
-// saves that work.
+// goFiles returns the source files of the Go program that the command of a machine names.
 func (w *World) goFiles(m *program.Machine) []string {
 	const mostWords = 4 // as in sh -c 'exec ./billing'
-	if w.Waiting.Hasty() || w.outcome.Unconfirmed || m.Service.Code == nil {
+	if m.Service.Code == nil {
 		return nil
+	}
+	if w.compiled == nil {
+		w.compiled = map[string][]string{}
 	}
 	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).Command, " "))
 	for _, name := range words[:min(len(words), mostWords)] {
 		if !path.IsAbs(name) {
 			name = path.Join(m.Release().Dir, name)
 		}
-		if files := blame.GoFiles(m.Source(name)); files != nil {
+		key := m.Name() + ":" + name
+		files, isRead := w.compiled[key]
+		if !isRead {
+			files = blame.GoFiles(m.Source(name))
+			w.compiled[key] = files
+		}
+		if files != nil {
 			return files
 		}
 	}

@@ -70,7 +70,7 @@ func (w *World) failWithStory(f verdict.Failure) {
 	if f.Record.Topic != "" {
 		f.Round = w.Observe(nil).RoundAt(f.Record.At)
 	}
-	f.InCode = w.blameStory(&f.Failure)
+	f.InCode = w.blameStory(&f.Failure, !w.Waiting.Hasty() && !w.outcome.Unconfirmed)
 	f.Excerpt, f.Causes = w.excerptOf(&f.Failure), w.Injector.Causes(f.Suspects())
 	w.fail(f)
 	w.noteLostFiles()

@@ -50,6 +50,8 @@ type Config struct {
 // World is the cluster and the programs of one run.
 type World struct {
 	Config
+	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs
+
 	Ctx       context.Context
 	Live      *cluster.Live
 	Stage     *cluster.Stage
