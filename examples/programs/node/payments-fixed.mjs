@@ -4,9 +4,10 @@ import { Kafka, logLevel } from "kafkajs";
 
 /** @param {import("kafkajs").KafkaMessage} order */
 async function charge(order) {
-  const headers = { "Idempotency-Key": String(order.key) };
+  const headers = { "Idempotency-Key": encodeURIComponent(String(order.key)) }; // a header takes no Unicode
   await new Promise((done) => setTimeout(done, 20)); // it looks up the price
-  const response = await fetch(`${process.env.ENDPOINT_URL}/charge`, { method: "POST", headers, body: String(order.value) });
+  const signal = AbortSignal.timeout(10_000); // a call that hangs would delay the stop at SIGTERM
+  const response = await fetch(`${process.env.ENDPOINT_URL}/charge`, { method: "POST", headers, body: String(order.value), signal });
   if (!response.ok) throw new Error(await response.text());
 }
 

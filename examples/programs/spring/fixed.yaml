@@ -3,6 +3,7 @@ services:
     command: |
       test -d data/base || initdb -D data -U postgres
       exec postgres -D data -k /tmp
+    stop_signal: SIGINT # at SIGTERM, PostgreSQL waits until its clients have left
     port: 5432
     volumes: [data]
     ready: {command: pg_isready -h localhost}

@@ -1,3 +1,4 @@
+import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -30,7 +31,8 @@ public class TotalsFixed {
                 Runtime.getRuntime().halt(1);
             }
         });
-        Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
+        // Without a limit, close waits for an absent broker until SIGKILL comes.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofSeconds(20))));
         streams.start();
     }
 }

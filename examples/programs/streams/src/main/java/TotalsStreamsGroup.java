@@ -1,3 +1,4 @@
+import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -32,7 +33,8 @@ public class TotalsStreamsGroup {
                 Runtime.getRuntime().halt(1);
             }
         });
-        Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
+        // Without a limit, close waits for an absent broker until SIGKILL comes.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofSeconds(20))));
         streams.start();
     }
 }

@@ -5,6 +5,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Profile;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.DefaultErrorHandler;
@@ -34,6 +35,9 @@ public class Ledger {
     record Fixed(JdbcTemplate db) {
         @KafkaListener(topics = "orders")
         public void book(ConsumerRecord<String, String> order) {
+            if (order.value() == null) {
+                return; // a tombstone has nothing to book
+            }
             db.update("insert into bookings (order_id, body, once) values (?, ?, ?) on conflict do nothing",
                 order.key(), order.value(), order.key());
         }
@@ -43,6 +47,9 @@ public class Ledger {
     @Bean
     @Profile("fixed")
     DefaultErrorHandler retryForever() {
-        return new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS));
+        var handler = new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS));
+        // No retry helps an order whose text the database refuses. The handler logs it and goes on.
+        handler.addNotRetryableExceptions(DataIntegrityViolationException.class);
+        return handler;
     }
 }
