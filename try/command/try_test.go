@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -195,7 +196,6 @@ func TestTryReadsAFile(t *testing.T) {
 	}{
 		"an early response": {apiFile, "early", cli.ExitFail, []string{`client sent request \d+ to api-1, which answered with status 200`, "fault: kill api-1", "no machine sent a record with its id to orders", "right: api-1 should have answered only"}},
 		"a late response":   {apiFile, "", cli.ExitPass, []string{"PASS: at-least-once from requests to orders"}},
-		"no sync":           {rowsFile, "", cli.ExitFail, []string{`at-least-once \(rows\)`, "no effect", "fault: power db-1", "db-1 .*should have kept"}},
 		"a sync":            {rowsFile, "sync", cli.ExitPass, []string{"PASS"}},
 		"lines and a registry": {"\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +
 			"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n", "", cli.ExitPass, []string{"PASS"}},
@@ -207,6 +207,23 @@ func TestTryReadsAFile(t *testing.T) {
 			expect(t, code, output, c.code, c.want...)
 		})
 	}
+}
+
+// A power failure loses a random part of a file. The run proves the cause only if that part has a row that a query has seen.
+func TestTryFindsAMissingSync(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Normal, "it runs many programs")
+	t.Parallel()
+	for seed := 1; seed <= 8; seed++ {
+		code, output := tryFile(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, "--seed", strconv.Itoa(seed))
+		expect(t, code, output, cli.ExitFail, `at-least-once \(rows\)`, "no effect", "fault: power db-1")
+		if strings.Contains(output, "and later it was gone") {
+			expect(t, code, output, cli.ExitFail, "right: db-1 should have kept")
+			return
+		}
+		expect(t, code, output, cli.ExitFail, "not known: whether db-1 had the effect")
+	}
+	t.Error("no seed has lost a row that was seen")
 }
 
 // In real time one kill does not always lose a record, so there are three.
