@@ -64,7 +64,7 @@ func testExitError(t *testing.T, start startFunc) {
 
 func testKillRestart(t *testing.T, start startFunc) {
 	var server *LogServer
-	client := &LogClient{Chunk: 700, Until: 100_000, Reads: 1, Keeps: true, Alone: true}
+	client := &LogClient{Chunk: 700, Reads: 1, Keeps: true, Alone: true}
 	w := &world{t: t, Harness: start(t, Spec{Nodes: []NodeSpec{
 		{ID: 1, New: func() engine.Program { server = &LogServer{}; return server }, Listeners: 1, Volumes: 1},
 		{ID: 2, New: func() engine.Program { return client }},
@@ -73,14 +73,17 @@ func testKillRestart(t *testing.T, start startFunc) {
 	w.Start(1)
 	w.await(1, "recovery", func() bool { return server.Ready })
 	w.Start(2)
-	for round := int64(1); round <= 3; round++ {
-		w.await(2, "some appends", func() bool { return client.Acked >= round*20_000 })
+	// The client gets its limit only after the kills. In real time it could reach a fixed one before the first.
+	for range 3 {
+		before := get(w, 2, func() int64 { return client.Acked })
+		w.await(2, "some appends", func() bool { return client.Acked >= before+20_000 })
 		w.Kill(1)
 		if ended, _ := w.Ended(1); ended {
 			t.Error("a killed node is said to have ended by Exit")
 		}
 		w.Start(1)
 	}
+	w.Do(2, func() { client.Until = client.End + 40_000 })
 	w.await(2, "the whole copy", client.Done)
 	w.Do(2, func() {
 		if client.Lost == 0 {
