@@ -45,8 +45,8 @@ func (s *recordStory) repeated(b *Check) {
 		}
 	}
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
-	s.blameRevocation(b.record, early, again)
-	if s.should.Cause != noFinalCommit {
+	blamed := s.blameRevocation(b.record, early, again)
+	if !blamed {
 		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
 	}
 	late := first.record != nil && s.txnCommit(*first.record)

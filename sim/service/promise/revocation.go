@@ -77,16 +77,24 @@ func (s *recordStory) couldCommit(machine string, from, to time.Duration) bool {
 }
 
 // blameRevocation blames the revocation after which the record r came again, if the machine could have committed its work before.
-// first is the effect of that work.
-func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) {
+// first is the effect of that work. It reports whether it has blamed one.
+func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) bool {
 	e := again.revocation
 	inTransaction := first.record != nil && first.record.sent.txn != nil // that should have had the offset
 	if e == nil || inTransaction || s.should.Text != "" || !doneBy(s.writes(r, r.ID()), again.At) {
-		return
+		return false
 	}
 	s.revoked(e.Machine, e.At, e.At, withoutCommit(again.Offset))
 	s.latest().blame("", e.Machine)
-	s.should = advise(noFinalCommit, e.Machine, "should have finished its work and committed offset %d before it gave up %s-%d", again.Offset+1, e.in.Topic, e.in.Number)
+	// A crash repeats such an effect too. The change that prevents that also prevents this, so both are one mistake.
+	mistake := noFinalCommit
+	if first.record == nil {
+		mistake = notIdempotent
+	} else if !s.usesStores(e.Machine) {
+		mistake = noTransaction
+	}
+	s.should = advise(mistake, e.Machine, "should have finished its work and committed offset %d before it gave up %s-%d", again.Offset+1, e.in.Topic, e.in.Number)
+	return true
 }
 
 func withoutCommit(offset int64) string {

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -30,14 +31,32 @@ func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
 		s.write("app-2", 1)
 		f := s.broken(Once)
 		tells(t, f, "in-0 was revoked from app-1", "app-2 received it again")
-		want := Failure{Replica: "app-2", Advice: Advice{Cause: noTransaction}}
+		replica, advice := "app-2", "in one transaction"
 		if c.blamed {
 			tells(t, f, "without committing offset 2")
-			want = Failure{Replica: "app-1", Advice: Advice{Cause: noFinalCommit}}
+			replica, advice = "app-1", "before it gave up in-0"
 		}
-		if f.Replica != want.Replica || f.Advice.Cause != want.Advice.Cause || f.Service != "app" {
+		if f.Replica != replica || !strings.Contains(f.Advice.Text, advice) || f.Advice.Cause != noTransaction || f.Service != "app" {
 			t.Errorf("%s: %s is blamed with %+v", name, f.Replica, f.Advice)
 		}
+	}
+}
+
+func TestARevocationIsNoSecondMistakeBesideAMissingKey(t *testing.T) {
+	s := newScene(t, "a")
+	var calls []Call
+	for _, machine := range []string{"app-1", "app-2"} {
+		s.assign(machine, false)
+		s.fetch(machine, 0)
+		s.now += time.Second
+		s.out.Add(Effect{ID: "a", At: s.now, Machine: machine})
+		calls = append(calls, Call{At: s.now, Machine: machine, Status: 200, Effect: true})
+		s.leave(machine)
+	}
+	s.check.Calls = func(string) []Call { return calls }
+	f := s.broken(Once)
+	if !strings.Contains(f.Advice.Text, "before it gave up in-0") || f.Advice.Cause != notIdempotent {
+		t.Errorf("%+v", f.Advice)
 	}
 }
 
