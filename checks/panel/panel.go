@@ -150,7 +150,7 @@ func (p *Panel) AddGroupMember(group int32, settle clock.Duration, mixed bool) {
 	}
 }
 
-// AddOffsetRetention says that a member that is not in the configuration commits offsets with their own retention time.
+// AddOffsetRetention lets the offsets of a group expire after the retention time that a test's consumer sends with its commits.
 func (p *Panel) AddOffsetRetention(group int32, retention clock.Duration) {
 	others, kept := p.cfg.OffsetsKept, max(retention-p.cfg.ClockSkew, 1)
 	p.cfg.OffsetsKept = func(g int32) (least clock.Duration) {

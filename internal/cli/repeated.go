@@ -10,7 +10,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// argsKey finds the command line in the context of a command.
+// argsKey is the context key of the command line.
 type argsKey struct{}
 
 // Repeat is a flag for one value that was given several different ones. The flag has only the last of them.

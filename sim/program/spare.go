@@ -43,7 +43,7 @@ const (
 	mostSpareLines = 10_000
 )
 
-// AddSpare prepares a restart of the machine, which then costs little. Its program sees a step of the wall clock at its first use of
+// AddSpare starts a copy of the program in advance, to make a restart cheap. The copy sees the wall clock jump at its first use of
 // the network, so the caller must confirm a failure without spares. A machine with volumes or in real time gets none.
 func (m *Machine) AddSpare() {
 	computers, ok := m.w.computers.(sparing)

@@ -102,7 +102,7 @@ func (t *thread) Stop() { t.stopping = true }
 // Ended implements run.Code. The goroutine waits until the run is over, because a kill runs no deferred call.
 func (t *thread) Ended() { t.dead = true }
 
-// giveTurn lets the thread run until it waits. It returns false if the thread keeps its turn; the run is unusable then.
+// giveTurn lets the thread run until it waits. It returns false if that takes longer than Config.Patience; the run cannot continue then.
 func (t *thread) giveTurn() bool {
 	patience := time.NewTimer(t.c.cfg.Patience)
 	defer patience.Stop()

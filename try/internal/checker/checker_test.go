@@ -36,7 +36,7 @@ func observed(t *testing.T, text string) (Run, *spec.Promise) {
 		Surroundings: promise.Check{Sent: func() promise.Records { return nil }}, Activity: func(*spec.Promise) string { return "" }}, s.Promises[0]
 }
 
-// records takes words such as key=value. The first one is from before the faults.
+// records returns a record for each key=value in text. The first record is sent before the faults.
 func records(text string) (list promise.Records) {
 	for i, word := range strings.Fields(text) {
 		key, value, _ := strings.Cut(word, "=")

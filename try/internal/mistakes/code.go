@@ -15,10 +15,10 @@ type Code map[string][]string
 // Anywhere stands for the folders of a path that differ between machines.
 const Anywhere = ".../"
 
-// roles begin with those that are nearest to a mistake. One wrong setting or handler may serve the calls of many files.
+// roles are sorted by how precisely they locate a mistake. One wrong setting or handler may serve the calls of many files.
 var roles = []string{"handler", "setting", "acknowledgement", "commit", "exception", "send", "call", "statement"}
 
-// Covers reports whether a run blames no other file. Runs with one mistake show different parts of it, so only the first role
+// Covers reports whether c has all files that a run blames. Runs with one mistake show different parts of it, so only the first role
 // that both have counts.
 func (c Code) Covers(seen Code) bool {
 	for _, role := range roles {

@@ -72,7 +72,7 @@ func (e Entry) identity() string {
 	return identity
 }
 
-// Covers reports whether a run shows no more than this mistake. A cause that only the run proves is news.
+// Covers reports whether e matches the mistake seen in a run. An entry without a cause matches no mistake that has one.
 func (e Entry) Covers(seen Entry) bool {
 	switch {
 	case e.Known != seen.Known, e.Cause == "" && seen.Cause != "":

@@ -44,7 +44,7 @@ func (r *Report) byHarm() service.Coverage {
 	return slices.SortedStableFunc(slices.Values(r.Situations), func(a, b service.Result) int { return cmp.Compare(r.harmOf(a), r.harmOf(b)) })
 }
 
-// warnings returns all of them, the worst first.
+// warnings returns the warnings of the report, the most harmful first.
 func (r *Report) warnings() (list []warning) {
 	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
 		list = append(list, warning{r.harmOf(x), x.Where(), x.Why})

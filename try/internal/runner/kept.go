@@ -126,7 +126,7 @@ func (r *retrial) try(attempts []attempt) {
 			s.Advisory, s.Round, a.situation = false, a.schedule[0], &s
 			a.waiting = attemptAt(s, a.seed, advising).waiting
 		}
-		// A failure is likely here, so the first run already makes its report.
+		// This run is likely to fail, so it records the details for the report. That saves a second run.
 		a.purpose, a.required = showing, r.once || r.entry.Known != ""
 		r.tried = append(r.tried, a.schedule.String())
 		r.book(r.confirmed(r.ctx, a))

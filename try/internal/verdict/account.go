@@ -91,7 +91,7 @@ func NewAccount(promises []*spec.Promise) Account {
 // mostGaps limits the gaps of runs, whose texts may differ only in numbers.
 const mostGaps = 6
 
-// Add books a run of which so many rounds have passed. situation is "" unless the run is a listed one. Those share their first
+// Add counts a run; passed is the number of its passed rounds. situation is "" unless the run is a listed one. Those share their first
 // records with the run without faults, so these count only there.
 func (a *Account) Add(situation string, run Ruling, passed int) {
 	a.Passed += passed
@@ -134,12 +134,12 @@ func (a *Account) Shortfalls() []string {
 	return list
 }
 
-// Shown reports whether the promise has held in any of so many rounds, or without faults if there were no rounds.
+// Shown reports whether the promise has held in a round with faults. If rounds is 0, the run without faults counts.
 func (p *PromiseAccount) Shown(rounds int) bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Status.Held() && (e.Rounds > 0 || rounds == 0) })
 }
 
-// shortfall says what a pass of so many rounds has not shown about the promise, or "".
+// shortfall says what the passed rounds have left unchecked about the promise, or "".
 func (p *PromiseAccount) shortfall(rounds int) string {
 	first := func(s Status) *Entry { return xslices.Find(p.Entries, func(e *Entry) bool { return e.Status == s }) }
 	why := ""
