@@ -3,8 +3,10 @@ package seeds
 import (
 	"flag"
 	"hash/crc32"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,27 +16,45 @@ import (
 	"trial/sim/cluster/plan"
 )
 
+// otherEngines are the folders with plans that do not run on Trial's engine.
+var otherEngines = []string{"kafka", "zookeeper"}
+
+// stored returns the paths of all plans for Trial's engine.
+func stored(t *testing.T) []string {
+	t.Helper()
+	var files []string
+	err := fs.WalkDir(os.DirFS("."), ".", func(name string, _ fs.DirEntry, err error) error {
+		if slices.Contains(otherEngines, name) {
+			return fs.SkipDir
+		}
+		if strings.HasSuffix(name, ".plan") {
+			files = append(files, name)
+		}
+		return err
+	})
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %d plans: %v", len(files), err)
+	}
+	return files
+}
+
 // sampled reports whether a plan runs in this tier. The name decides, so a new plan does not change the sample.
 func sampled(name string) bool {
 	oneIn := uint32(30)
 	if tier.Is(tier.Long) {
 		oneIn = 5
 	}
-	return tier.Is(tier.Full) || crc32.ChecksumIEEE([]byte(name))%oneIn == 0
+	return tier.Is(tier.Full) || crc32.ChecksumIEEE([]byte(filepath.Base(name)))%oneIn == 0
 }
 
 // The full tier runs every plan twice. The others run a sample, the plans that a pattern of -run names, and in a binary
 // with mutants all plans that need them.
 func TestCorpus(t *testing.T) {
 	named := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
-	files, err := filepath.Glob("*.plan")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no plan in this folder: %v", err)
-	}
 	requests := apis{seen: map[int16]plan.Senders{}}
 	t.Cleanup(func() { requests.check(t) })
-	for _, name := range files {
-		t.Run(strings.TrimSuffix(name, ".plan"), func(t *testing.T) {
+	for _, name := range stored(t) {
+		t.Run(strings.TrimSuffix(filepath.Base(name), ".plan"), func(t *testing.T) {
 			t.Parallel()
 			b, err := os.ReadFile(name)
 			if err != nil {
@@ -66,12 +86,8 @@ func TestCorpus(t *testing.T) {
 
 // A coverage plan must exist for every loss case that the checkers only count.
 func TestCanariesCoverTheLedger(t *testing.T) {
-	files, err := filepath.Glob("*.plan")
-	if err != nil {
-		t.Fatal(err)
-	}
 	seen := map[string]bool{}
-	for _, name := range files {
+	for _, name := range stored(t) {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

@@ -98,7 +98,7 @@ func seed(t *testing.T, name string) (*recording.Recording, *Doc) {
 }
 
 func TestMovedReplicasAndDamagedDisks(t *testing.T) {
-	r, d := seed(t, "moved-replica-begins-anew")
+	r, d := seed(t, "engine/moved-replica-begins-anew")
 	moves := 0
 	for _, p := range d.Partitions {
 		moves += len(p.Moves)
@@ -121,7 +121,7 @@ func TestMovedReplicasAndDamagedDisks(t *testing.T) {
 }
 
 func TestAReassignmentIsVisible(t *testing.T) {
-	_, d := seed(t, "reassigned-away-from-its-last-leader")
+	_, d := seed(t, "engine/reassigned-away-from-its-last-leader")
 	for _, p := range d.Partitions {
 		for i, m := range p.Meta {
 			if i > 0 && m.Replicas != nil && len(p.Replicas) >= len(m.Replicas) {
