@@ -1,0 +1,153 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strconv"
+)
+
+// outcome is a verdict of the board.
+type outcome string
+
+const (
+	found     outcome = "found"
+	warned    outcome = "warned"
+	missed    outcome = "missed"
+	bothFail  outcome = "both fail"
+	noVerdict outcome = "no verdict"
+
+	passes     outcome = "passes"
+	incomplete outcome = "incomplete"
+	fails      outcome = "FAILS"
+	notRun     outcome = "-"
+)
+
+// row has the trials of one service. The twin is nil if it has not run.
+type row struct {
+	name         string
+	faulty, twin *trial
+}
+
+// mistake says what the trial has made of the faulty service.
+func (r row) mistake() (outcome, find) {
+	var twin report
+	if r.twin != nil {
+		twin = r.twin.report
+	}
+	switch own := r.faulty.report; {
+	case !own.decided():
+		return noVerdict, find{}
+	case own.failed() && twin.failed() && own.failure().situation == twin.failure().situation:
+		return bothFail, own.failure()
+	case own.Verdict == "broken" && !twin.decided(): // only a twin can show that the set-up works
+		return noVerdict, own.failure()
+	case own.failed():
+		return found, own.failure()
+	}
+	warning, ok := r.faulty.report.ownWarning(twin)
+	if ok {
+		return warned, warning
+	}
+	return missed, find{}
+}
+
+// correction says what the trial has made of the twin.
+func (r row) correction() outcome {
+	switch {
+	case r.twin == nil:
+		return notRun
+	case !r.twin.report.decided():
+		return noVerdict
+	case r.twin.report.failed():
+		return fails
+	case len(r.twin.report.Shortfalls) > 0:
+		return incomplete
+	}
+	return passes
+}
+
+func (r row) invalid() bool {
+	mistake, _ := r.mistake()
+	return mistake == noVerdict || r.correction() == noVerdict || r.correction() == fails
+}
+
+const columns = "%-24s %-10s %8s %6s  %-10s %6s  %s\n"
+
+func printHeader(w io.Writer) {
+	fmt.Fprintf(w, columns, "service", "mistake", "position", "CPU s", "twin", "CPU s", "situation")
+}
+
+func (r row) print(w io.Writer) {
+	mistake, at := r.mistake()
+	position := "-"
+	if at.situation != "" && at.position != noPosition {
+		position = strconv.Itoa(at.position)
+	}
+	fmt.Fprintf(w, columns, printable(r.name), mistake, position, seconds(r.faulty), r.correction(), seconds(r.twin), printable(at.situation))
+	if mistake == noVerdict {
+		fmt.Fprintf(w, "  %s\n", printable(cmp.Or(r.faulty.problem, r.faulty.report.Headline)))
+	}
+	switch r.correction() {
+	case noVerdict:
+		fmt.Fprintf(w, "  twin: %s\n", printable(r.twin.problem))
+	case fails:
+		fmt.Fprintf(w, "  twin: %s: %s\n", printable(r.twin.report.failure().situation), printable(r.twin.report.Headline))
+	}
+}
+
+func seconds(t *trial) string {
+	if t == nil {
+		return "-"
+	}
+	return fmt.Sprintf("%.1f", t.Seconds)
+}
+
+// printable escapes the control characters of a text.
+func printable(text string) string {
+	quoted := strconv.QuoteToGraphic(text)
+	return quoted[1 : len(quoted)-1]
+}
+
+func printTotals(w io.Writer, rows []row) {
+	mistakes, twins := map[outcome]int{}, map[outcome]int{}
+	var faultySeconds, twinSeconds float64
+	for _, r := range rows {
+		mistake, _ := r.mistake()
+		mistakes[mistake]++
+		twins[r.correction()]++
+		faultySeconds += r.faulty.Seconds
+		if r.twin != nil {
+			twinSeconds += r.twin.Seconds
+		}
+	}
+	printParts(w, rows)
+	fmt.Fprintf(w, "\n%d mistakes: %d found, %d warned of, %d missed, in %.0f CPU s\n",
+		len(rows), mistakes[found], mistakes[warned], mistakes[missed], faultySeconds)
+	if twins[notRun] > 0 {
+		fmt.Fprintln(w, "The twins have not run, so a failure or a warning may have another cause than the mistake.")
+		return
+	}
+	fmt.Fprintf(w, "%d twins: %d pass, %d are incomplete, %d fail, in %.0f CPU s\n",
+		len(rows), twins[passes], twins[incomplete], twins[fails], twinSeconds)
+}
+
+// printParts lists the parts of the search by their finds for a run. A part gets only the mistakes that the earlier runs
+// of their trials have missed.
+func printParts(w io.Writer, rows []row) {
+	finds, runs := map[string]int{}, map[string]int{}
+	for _, r := range rows {
+		mistake, at := r.mistake()
+		if mistake == found || mistake == warned {
+			finds[at.part]++
+		}
+		r.faulty.report.countRuns(runs)
+	}
+	byYield := func(a, b string) int { return cmp.Or(finds[b]*runs[a]-finds[a]*runs[b], cmp.Compare(a, b)) }
+	fmt.Fprintf(w, "\n%-24s %6s %6s\n", "part of the search", "finds", "runs")
+	for _, part := range slices.SortedFunc(maps.Keys(runs), byYield) {
+		fmt.Fprintf(w, "%-24s %6d %6d\n", printable(part), finds[part], runs[part])
+	}
+}

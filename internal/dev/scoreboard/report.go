@@ -1,0 +1,91 @@
+package main
+
+import "slices"
+
+// report has the keys that the board reads from simrun try --json. It reads those of earlier releases, too.
+type report struct {
+	Verdict, Headline string
+	Shortfalls        []string
+	Situations        []situation
+	Runs              []trialRun
+}
+
+type situation struct {
+	Family, Name string
+	Aimed        bool
+	Replay       string // of a warning
+}
+
+type trialRun struct {
+	Failed    bool
+	Situation string
+}
+
+// The parts of a trial that are no family of situations.
+const (
+	withoutFaults = "without faults"
+	randomRounds  = "random rounds"
+	reactions     = "at reactions"
+)
+
+// find is a run that has shown a mistake.
+type find struct {
+	situation, part string
+	position        int // the run without faults has 0
+}
+
+// noPosition is that of a warning: a report does not list its run.
+const noPosition = -1
+
+func (s situation) part() string {
+	if s.Aimed {
+		return reactions
+	}
+	return s.Family
+}
+
+func (s situation) warns() bool { return s.Replay != "" }
+
+func (r report) failed() bool  { return r.Verdict == "fail" || r.Verdict == "broken" }
+func (r report) decided() bool { return r.failed() || r.Verdict == "pass" }
+
+// at describes the run with a position.
+func (r report) at(position int) find {
+	if position <= 0 {
+		return find{withoutFaults, withoutFaults, 0}
+	}
+	for _, s := range r.Situations {
+		if s.Name == r.Runs[position].Situation {
+			return find{s.Name, s.part(), position}
+		}
+	}
+	return find{randomRounds, randomRounds, position}
+}
+
+// failure returns the run that has failed the trial.
+func (r report) failure() find {
+	return r.at(slices.IndexFunc(r.Runs, func(run trialRun) bool { return run.Failed }))
+}
+
+// ownWarning returns the first situation with a warning that the twin does not give.
+func (r report) ownWarning(twin report) (find, bool) {
+	for _, s := range r.Situations {
+		shared := slices.ContainsFunc(twin.Situations, func(other situation) bool { return other.Name == s.Name && other.warns() })
+		if s.warns() && !shared {
+			return find{s.Name, s.part(), noPosition}, true
+		}
+	}
+	return find{}, false
+}
+
+// countRuns adds the runs of each part of the search.
+func (r report) countRuns(runs map[string]int) {
+	for position := range r.Runs {
+		runs[r.at(position).part]++
+	}
+	for _, s := range r.Situations {
+		if s.warns() {
+			runs[s.part()]++
+		}
+	}
+}

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// variant is one of the two forms of a service.
+type variant struct{ name, variable string }
+
+var (
+	faulty = variant{"faulty", "FIXED=0"}
+	twin   = variant{"twin", "FIXED=1"}
+)
+
+// trialFlags make the costs comparable. Without artifacts, no trial reuses an earlier one.
+var trialFlags = []string{"--json", "--jobs", "1", "--shrink-runs", "0", "--artifacts", ""}
+
+// trial is the result of one script, as in the files of -out.
+type trial struct {
+	Setup   string          `json:"setup"` // the checksum of simrun, and the flags
+	Seconds float64         `json:"cpuSeconds"`
+	JSON    json.RawMessage `json:"report"`
+
+	report  report
+	problem string // why there is no verdict
+}
+
+// runner starts the scripts.
+type runner struct {
+	options
+	simrun, setup string
+}
+
+func newRunner(ctx context.Context, o options, scratch string) (*runner, error) {
+	simrun, err := findSimrun(ctx, scratch)
+	if err != nil {
+		return nil, err
+	}
+	program, err := os.ReadFile(simrun)
+	if err == nil && o.out != "" {
+		err = os.MkdirAll(o.out, 0o777)
+	}
+	return &runner{o, simrun, fmt.Sprintf("%x %q", sha256.Sum256(program), o.flags)}, err
+}
+
+// findSimrun returns an absolute path, because the scripts change their directory.
+func findSimrun(ctx context.Context, scratch string) (string, error) {
+	if name := os.Getenv("SIMRUN"); name != "" {
+		path, err := exec.LookPath(name)
+		if err != nil {
+			return "", fmt.Errorf("SIMRUN must name the program simrun: %w", err)
+		}
+		return filepath.Abs(path)
+	}
+	path := filepath.Join(scratch, "simrun")
+	output, err := exec.CommandContext(ctx, "go", "build", "-o", path, "trial/cmd/simrun").CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("cannot build simrun; run in Trial's module, or set SIMRUN: %w\n%s", err, output)
+	}
+	return path, nil
+}
+
+// result returns the stored trial of a service, or else runs it. A trial without a verdict is not stored.
+func (r *runner) result(ctx context.Context, s service, v variant) (*trial, error) {
+	if r.out == "" {
+		return r.start(ctx, s, v)
+	}
+	file := filepath.Join(r.out, s.name+"."+v.name+".json")
+	t, err := readTrial(file)
+	if err == nil && t.Setup == r.setup {
+		return t, nil
+	}
+	t, err = r.start(ctx, s, v)
+	if err != nil || t.problem != "" {
+		return t, err
+	}
+	data, err := json.MarshalIndent(t, "", " ")
+	if err != nil {
+		return nil, err
+	}
+	return t, os.WriteFile(file, data, 0o666)
+}
+
+func readTrial(file string) (*trial, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	t := &trial{}
+	err = json.Unmarshal(data, t)
+	if err != nil {
+		return nil, err
+	}
+	return t, json.Unmarshal(t.JSON, &t.report)
+}
+
+func (r *runner) start(ctx context.Context, s service, v variant) (*trial, error) {
+	cmd := exec.CommandContext(ctx, "sh", slices.Concat([]string{filepath.Join(s.folder, script)}, trialFlags, r.flags)...)
+	cmd.Dir = s.folder
+	cmd.Env = append(cmd.Environ(), "SIMRUN="+r.simrun, v.variable)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // simrun then ends its programs
+	cmd.WaitDelay = 10 * time.Second
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	output, err := cmd.Output()
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	state := cmd.ProcessState
+	if state == nil {
+		return nil, err
+	}
+	t := &trial{Setup: r.setup, Seconds: (state.UserTime() + state.SystemTime()).Seconds(), JSON: output}
+	err = json.Unmarshal(output, &t.report)
+	switch {
+	case err != nil:
+		t.problem = fmt.Sprintf("no report, %s: %s", state, strings.TrimSpace(stderr.String()))
+	case !t.report.decided():
+		t.problem = t.report.Verdict + ": " + t.report.Headline
+	}
+	return t, nil
+}
