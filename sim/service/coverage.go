@@ -20,6 +20,8 @@ type Result struct {
 	Service string `json:"service,omitempty"`
 	Fault   string `json:"fault,omitempty"`
 	Step    string `json:"step,omitempty"`
+	// Values are those of a listed dense round.
+	Values []Ingredient `json:"values,omitempty"`
 
 	// Advisory says that its failure is only a warning.
 	Advisory bool `json:"advisory,omitempty"`
@@ -151,6 +153,9 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	}
 	if c.Tried() > 0 {
 		line("covered", "%s", c.Covered())
+	}
+	if pairs := c.Pairs(); pairs != nil {
+		line("dense", "%v pairs of values occurred and passed", pairs)
 	}
 	if aimed := xslices.Count(c, func(r Result) bool { return r.Aimed }); aimed > 0 {
 		line("aimed", "%d of these situations aim at what the services did only under faults (%s)", aimed, phrase.Count(m.Reactions(), "reaction"))

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/clock"
 	"trial/engine"
-	"trial/faults"
 	"trial/internal/xslices"
 )
 
@@ -17,15 +15,14 @@ type further struct {
 	// OnNew, if it is not nil, gets each round of Next that has shown something new, with a text that is the same in each search.
 	OnNew func(what string, round Round)
 
-	random *engine.Stream
-	listed []Situation // that have not run
-	rows   []Situation // that may be combined
-	tried  map[string]bool
-	drawn  int
+	random  *engine.Stream
+	listed  []Situation // that have not run
+	tried   map[string]bool
+	triples triples
 }
 
 // Next returns a situation for a search that has time left, or that has no list. It is one of the list that has not run, one that
-// aims at a reaction, or a combination. The caller runs it, and calls Passed or Failed. It returns false if there is none.
+// aims at a reaction, or a dense round with new triples. The caller runs it, and calls Passed or Failed. It returns false if there is none.
 func (s *Search) Next() (Situation, bool) {
 	if s.random == nil {
 		s.beginFurther()
@@ -47,16 +44,11 @@ func (s *Search) beginFurther() {
 		s.random = engine.NewStream(s.Seed, fmt.Sprint("service/further/", s.Kept, s.Shard))
 	}
 	s.Kept = xslices.Filter(s.Kept, s.survivable)
-	for _, x := range s.Shard.own(s.required(s.Seed)) {
+	for _, x := range s.Shard.own(slices.DeleteFunc(s.all(), func(x Situation) bool { return x.Advisory })) {
 		if r := s.Coverage.Of(x); r == nil || r.Result == NotTried && !s.Selection.has(x) {
 			s.listed = append(s.listed, x)
 		}
 	}
-}
-
-// required returns the rows that every correct service survives.
-func (s *Search) required(seed uint64) []Situation {
-	return xslices.Filter(s.Setting.Situations(s.Map, seed, false), func(x Situation) bool { return !x.Advisory })
 }
 
 // draw gives the runs of Next their shares. Nothing can be aimed before the likely situations have shown reactions.
@@ -71,46 +63,12 @@ func (s *Search) draw() (Situation, bool) {
 		return take(&s.listed, s.random.Pick(len(s.listed))), true
 	case share < 55 && len(s.waiting) > 0:
 		return s.nextFollowUp(func() int { return s.random.Pick(25) })
-	case len(s.passed) == 0:
-		return s.ingredient()
 	}
-	run := s.passed[s.random.Pick(len(s.passed))]
-	if len(s.novel) > 0 && s.random.Chance(2, 3) {
-		run = s.novel[s.random.Pick(len(s.novel))]
-	}
-	other, ok := s.ingredient()
-	if !ok || run.Ended > 2*clock.Minute && s.random.Chance(3, 4) {
-		return other, false
-	}
-	return s.combined(run, other)
+	return s.nextTriples()
 }
 
 func take[T any](list *[]T, i int) T {
 	x := (*list)[i]
 	*list = slices.Delete(*list, i, i+1)
 	return x
-}
-
-// ingredient returns a change of the load, random faults, or a row. Long faults cost most, so they are seldom.
-func (s *Search) ingredient() (Situation, bool) {
-	const sameRows = 50 // draws with the same times and replicas
-	seed := s.Seed + uint64(s.random.Pick(1<<30))
-	if s.drawn%sameRows == 0 {
-		s.rows = xslices.Filter(s.required(seed), func(x Situation) bool { return s.survivable(x.Round) })
-	}
-	s.drawn++
-	x := Situation{Family: Sequences, Name: "random faults", rank: rare}
-	switch share := s.random.Pick(100); {
-	case share < 20:
-		event := []faults.Fault{{Action: Burst, For: 300 * clock.Millisecond}, {Action: Burst, For: clock.Second}, {Action: LargeRecords, For: 2 * clock.Second},
-			{Action: HotKey, For: 3 * clock.Second}, {Action: EndLoad}, {Action: EndHalfLoad}}[s.random.Pick(6)]
-		x.Name, x.Round = string(event.Action), Round{event}
-	case share < 30 || len(s.rows) == 0:
-		const rounds = 8 // the first ones are always crashes
-		x.Round = s.Setting.Draw(seed, rounds)[s.random.Pick(rounds)]
-	default:
-		x = s.rows[s.random.Pick(len(s.rows))]
-	}
-	isLong := faults.Schedule(x.Round).End() > clock.Instant(2*clock.Minute)
-	return x, s.survivable(x.Round) && (!isLong || s.random.Chance(1, 4))
 }

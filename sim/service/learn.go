@@ -10,7 +10,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// learn notes the reactions of a run that has passed. A listed run always gets situations that aim at them, and another one only if
+// learn notes the reactions of a run that has passed. A row of the table always gets situations that aim at them, and another one only if
 // it has shown something new.
 func (s *Search) learn(run *observed) {
 	if s.shown == nil {
@@ -26,12 +26,9 @@ func (s *Search) learn(run *observed) {
 	if run.Advisory || !s.survivable(run.Round) {
 		return
 	}
-	isListed := !run.aimed && !run.Further || run.Likely()
+	isListed := (!run.aimed && !run.Further || run.Likely()) && run.Family != Dense
 	if isListed || news != "" {
-		s.passed, s.waiting = append(s.passed, run), append(s.waiting, s.followUps(run)...)
-	}
-	if news != "" {
-		s.novel = append(s.novel, run)
+		s.waiting = append(s.waiting, s.followUps(run)...)
 	}
 	if news != "" && run.Further && !run.Likely() && s.OnNew != nil {
 		s.OnNew(news, run.Round)

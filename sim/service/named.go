@@ -40,6 +40,13 @@ func (s *Search) expected(secondTry bool) []Situation {
 
 // Named returns the listed situations that a name may mean today.
 func (s *Search) Named(name string, secondTry bool) []Situation {
+	if strings.HasPrefix(name, densePrefix) {
+		seed := s.Seed
+		if secondTry {
+			seed++
+		}
+		return s.dense().named(name, seed, s.dense().odd)
+	}
 	list := like(s.Setting.Situations(s.Map, s.Seed, secondTry), name)
 	if len(list) == 0 {
 		return like(s.expected(true), name)

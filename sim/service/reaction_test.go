@@ -62,7 +62,7 @@ func TestAHandlerStandsForTheOutputThatComesWithIt(t *testing.T) {
 func reactingSearch(t *testing.T) (s *Search, run func(Situation), aimed []Situation) {
 	setting, m := shop(AllFaults)
 	setting.Programs, setting.Endpoint = true, "endpoint"
-	s = &Search{Setting: setting, Map: m, Seed: 1, Selection: Selection{LikelyList}}
+	s = &Search{Setting: setting, Map: m, Seed: 1, Selection: Selection{WholeList}}
 	run = func(x Situation) {
 		if read := parse(t, x.Round.String())[0]; read.String() != x.Round.String() {
 			t.Errorf("%s: %v is read as %v", x.Name, x.Round, read)
@@ -95,7 +95,7 @@ func TestAFixedNumberOfSituationsAimsAtReactions(t *testing.T) {
 			t.Errorf("no situation has %q:\n%s", want, all)
 		}
 	}
-	if len(aimed) != likelyAims || strings.Contains(all, "tick") {
+	if len(aimed) != allAims || strings.Contains(all, "tick") {
 		t.Errorf("%d situations; none may aim at what also happens without a fault:\n%s", len(aimed), all)
 	}
 	if text := s.Coverage.Text(s.Map, strings.ToUpper); !strings.Contains(text, "app: db is away for minutes: the service never reacted within 30 minutes") {

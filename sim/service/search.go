@@ -32,6 +32,9 @@ func (s Selection) Check() error {
 }
 
 func (s Selection) has(x Situation) bool {
+	if x.IsOddAmongOthers() && !x.isOddInBatch() && !s.has(Situation{Family: Dense, rank: likely}) { // it belongs to both families
+		return false
+	}
 	return slices.Contains(s, WholeList) || slices.Contains(s, string(x.Family)) || x.Likely() && slices.Contains(s, LikelyList) ||
 		x.quick && slices.Contains(s, QuickList)
 }
@@ -46,15 +49,16 @@ func (s Selection) Requires(x Situation) bool {
 	return !x.Advisory || slices.Contains(s, string(x.Family))
 }
 
-// ShortHistory is the number of random rounds after the likely situations.
+// ShortHistory is the number of random rounds in a short run.
 const ShortHistory = 4
 
-// HistoryRounds returns how many random rounds of a life with so many follow the situations.
-func (s Selection) HistoryRounds(life int) int {
+// HistoryRounds returns how many random rounds of a life with so many follow the situations. The likely ones need some only for
+// a load from a long file, because each situation sends the same first lines.
+func (s Selection) HistoryRounds(life int, hasLongFile bool) int {
 	switch {
 	case slices.Contains(s, WholeList):
 		return life
-	case slices.Contains(s, LikelyList):
+	case slices.Contains(s, LikelyList) && hasLongFile:
 		return min(life, ShortHistory)
 	}
 	return 0
@@ -70,11 +74,11 @@ type Search struct {
 	Coverage  Coverage
 	further
 
-	passed, novel []*observed     // the runs that may be combined, and those of them that have shown something new
-	shown         map[string]bool // reactions, and pairs of them
-	periodic      map[string]bool // what services do after some time, also without a fault
-	waiting       []followUp
-	chosen        map[string]int // see nextFollowUp
+	rounds   *denseRounds    // see dense
+	shown    map[string]bool // reactions, and pairs of them
+	periodic map[string]bool // what services do after some time, also without a fault
+	waiting  []followUp
+	chosen   map[string]int // see nextFollowUp
 }
 
 // Stage is a part of a search whose runs do not depend on each other.
@@ -97,24 +101,51 @@ func (s *Search) Stages() iter.Seq[Stage] {
 			optional = append(optional, slices.DeleteFunc(slices.Clone(list), s.Selection.Requires)...)
 			return xslices.Filter(list, s.Selection.Requires)
 		}
-		listed := required(s.List())
-		more := yield(Stage{Situations: listed, Later: s.mostAims() + len(optional)})
+		listed := s.List()
+		mixed := xslices.Filter(listed, Situation.IsOddAmongOthers)
+		listed = required(slices.DeleteFunc(listed, Situation.IsOddAmongOthers))
+		more := yield(Stage{Situations: listed, Later: s.mostAims() + len(optional) + len(mixed)})
 		if !more || s.Selection.isFixed() {
 			return
 		}
 		all := s.Setting.Situations(s.Map, s.Seed, true)
 		added := required(s.admit(all))
 		missed := xslices.Filter(all, func(x Situation) bool { return s.Coverage.Of(x).Result == NotReached })
-		more = yield(Stage{Situations: append(added, missed...), History: s.Shard.IsLast(), Later: s.mostAims() + len(optional)})
+		more = yield(Stage{Situations: append(added, missed...), History: s.Shard.IsLast(), Later: s.mostAims() + len(optional) + len(mixed)})
 		if !more {
 			return
 		}
 		aimed := required(s.aimAtReactions())
-		more = yield(Stage{Situations: aimed, Later: len(optional)})
+		more = yield(Stage{Situations: aimed, Later: len(optional) + len(mixed)})
+		if !more {
+			return
+		}
+		more = yield(Stage{Situations: optional, Optional: true, Later: len(mixed)})
 		if more {
-			yield(Stage{Situations: optional, Optional: true})
+			s.mixOddRecords(mixed, yield)
 		}
 	}
+}
+
+// mixOddRecords yields the dense rounds with odd records. The simplest one has its own stage, because the others need its result.
+func (s *Search) mixOddRecords(list []Situation, yield func(Stage) bool) {
+	later := len(list)
+	for _, part := range [][]Situation{xslices.Filter(list, Situation.isOddInBatch), slices.DeleteFunc(list, Situation.isOddInBatch)} {
+		part, later = s.withSurvivedRecords(part), later-len(part)
+		if len(part) == 0 {
+			continue
+		}
+		more := yield(Stage{Situations: part, Optional: !s.Selection.Requires(part[0]), Later: later})
+		if !more {
+			return
+		}
+	}
+}
+
+// all returns the rows of the table for the present map. The dense rounds follow the likely ones.
+func (s *Search) all() []Situation {
+	list := s.Setting.Situations(s.Map, s.Seed, false)
+	return slices.Insert(list, xslices.Count(list, Situation.Likely), s.dense().listed...)
 }
 
 // Planned returns how many situations will have had a run after a stage that begins now, and after the later ones.
@@ -124,12 +155,12 @@ func (s *Search) Planned(next Stage) int {
 
 // Selected returns the situations that the selection has for the present map, in all shards.
 func (s *Search) Selected() []Situation {
-	return xslices.Filter(s.Setting.Situations(s.Map, s.Seed, false), s.Selection.has)
+	return xslices.Filter(s.all(), s.Selection.has)
 }
 
 // List adds the situations of the present map to the coverage. It returns the selected ones of the shard that have not run.
 func (s *Search) List() []Situation {
-	s.admit(s.Setting.Situations(s.Map, s.Seed, false))
+	s.admit(s.all())
 	return xslices.Filter(s.Shard.own(s.Selected()), func(x Situation) bool { return s.Coverage.Of(x).Result == NotTried })
 }
 
@@ -144,8 +175,8 @@ func (s *Search) Accepted(x Situation) {
 	}
 }
 
-// So many situations aim at reactions: beside some families, beside the likely ones, and beside the whole list.
-const familyAims, likelyAims, allAims = 6, 20, 120
+// So many situations aim at reactions: beside some families, and beside the whole list.
+const familyAims, allAims = 6, 120
 
 func (s *Search) mostAims() int {
 	switch {
@@ -154,7 +185,7 @@ func (s *Search) mostAims() int {
 	case slices.Contains(s.Selection, WholeList):
 		return s.Shard.aims(allAims)
 	case slices.Contains(s.Selection, LikelyList):
-		return s.Shard.aims(likelyAims)
+		return 0
 	}
 	return s.Shard.aims(familyAims)
 }
@@ -178,7 +209,7 @@ func (s *Search) admit(all []Situation) (selected []Situation) {
 			continue
 		}
 		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Round.String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step,
-			Advisory: !s.Selection.Requires(x), Aimed: x.aimed})
+			Advisory: !s.Selection.Requires(x), Aimed: x.aimed, Values: s.listedIngredients(x)})
 		if s.Selection.has(x) || x.aimed {
 			selected = append(selected, x)
 		}
@@ -191,6 +222,9 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 	if seen != nil {
 		s.Map.Join(seen)
 		s.learn(&observed{x, seen.Behaviour})
+	}
+	if x.Family == Dense && x.ingredients != nil && missed == "" {
+		s.triples.passed = append(s.triples.passed, x.ingredients)
 	}
 	r := s.Coverage.Of(x)
 	if r == nil {
@@ -207,6 +241,7 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 
 // Unchecked follows Passed if the run has checked no promise.
 func (s *Search) Unchecked(x Situation, why string) {
+	s.triples.passed = slices.DeleteFunc(s.triples.passed, func(ingredients []Ingredient) bool { return slices.Equal(ingredients, x.ingredients) })
 	if r := s.Coverage.Of(x); r != nil && r.Result == Occurred {
 		r.Result, r.Why = Unchecked, why
 	}

@@ -38,6 +38,8 @@ type Setting struct {
 	Deployed []Deployment
 	// Possible, unless it is nil, reports whether the run can have a fault.
 	Possible func(faults.Fault) bool
+	// Suspends, unless it is nil, reports whether no promise is checked in a round with a fault.
+	Suspends func(faults.Fault) bool
 }
 
 // Topic is a topic that exists from the start.

@@ -33,8 +33,12 @@ func (s Shard) Has(i int) bool { return s.Of == 0 || i%s.Of == s.Number-1 }
 // IsLast reports whether the shard has the work that cannot be divided. The last one has the fewest items.
 func (s Shard) IsLast() bool { return s.Number == s.Of }
 
+// own gives all odd records to the first shard, because dense rounds need the results of the single ones.
 func (s Shard) own(list []Situation) (own []Situation) {
 	for i, x := range list {
+		if x.isOddAlone() || x.IsOddAmongOthers() {
+			i = 0
+		}
 		if s.Has(i) {
 			own = append(own, x)
 		}

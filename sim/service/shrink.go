@@ -45,11 +45,31 @@ func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 		s.try(withOneLongDelay(s.best[0]))
 	}
 	s.repeat(withFewerOfMany)
+	if len(s.best) == 1 {
+		s.thin()
+	}
 	s.repeat(withoutOneFault)
 	if len(s.best) == 1 {
 		s.simplify()
 	}
 	return s.best, most - s.left
+}
+
+// thin tries once to remove each fault of a dense round, two at a time at first. Most of them do not matter, and a new beginning after
+// each success would try the others again and again.
+func (s *shrinker) thin() {
+	const few, many = 3, 6
+	for _, pass := range []struct{ step, above int }{{2, many}, {1, few}} {
+		if len(s.best[0]) <= pass.above {
+			continue
+		}
+		for i := 0; i+pass.step <= len(s.best[0]); {
+			removed := s.try([]Schedule{{slices.Concat(s.best[0][:i], s.best[0][i+pass.step:])}})
+			if !removed {
+				i += pass.step
+			}
+		}
+	}
 }
 
 // simplify looks for milder actions and fewer targets, such as a kill in place of a power failure. Other times and durations

@@ -25,13 +25,14 @@ const (
 	Sequences  Family = "sequences"
 	Load       Family = "load"
 	Operations Family = "operations"
+	Dense      Family = "dense" // see dimensions
 	OddInput   Family = "odd-input"
 	Time       Family = "time"
 	Limits     Family = "limits" // of memory and of permissions
 )
 
 // Families has all families.
-var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, Releases, Probes, Limits, OddInput}
+var Families = []Family{Ends, PeerFails, Refusals, Pairs, Sequences, Load, Operations, Time, Releases, Probes, Limits, Dense, OddInput}
 
 // Situation is one round that a service should survive.
 type Situation struct {
@@ -43,10 +44,11 @@ type Situation struct {
 	// Advisory says that a failure is only a warning, unless the user requires the family.
 	Advisory bool
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
-	Further bool
-	rank    rank
-	aimed   bool // at a reaction
-	quick   bool
+	Further     bool
+	rank        rank
+	aimed       bool // at a reaction
+	quick       bool
+	ingredients []Ingredient // of a dense round
 }
 
 // rank orders situations by how often they show a mistake.
@@ -176,18 +178,9 @@ func (l *lister) addAs(x Situation, text string) {
 		replica, from = replica+1, clock.Ms(own.Between(900, 1000)) // just before the next batch of the load
 	}
 	if l.of != nil {
-		machines, n := l.of.Machines, len(l.of.Machines)
-		if n == 1 && strings.Contains(text, "{B}") {
-			return
-		}
-		others := slices.Delete(slices.Clone(machines), replica%n, replica%n+1)
-		text = strings.ReplaceAll(text, "{others}", strings.Join(others, ", "))
-		text = strings.NewReplacer("{A}", machines[replica%n], "{B}", machines[(replica+1)%n], "{all}", strings.Join(machines, ", ")).Replace(text)
 		x.Service, x.Name = l.of.Name, l.of.Name+": "+x.Name
 	}
-	s, err := ParseSchedule(text, func(string, faults.Fault) error { return nil })
-	must.Hold(err == nil, "a situation cannot be read: %v", err)
-	round := s[0].Shifted(from)
+	round := l.of.roundOf(text, replica).Shifted(from)
 	for i := range round {
 		f := &round[i]
 		if l.secondTry && f.Request.When != "" {
@@ -195,10 +188,26 @@ func (l *lister) addAs(x Situation, text string) {
 		}
 	}
 	known := slices.ContainsFunc(l.list, func(s Situation) bool { return s.Name == x.Name })
-	if !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
+	if len(round) > 0 && !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
 		x.Round = round
 		l.list = append(l.list, x)
 	}
+}
+
+// roundOf reads the faults of a row, in which {A} is a given replica. It returns nil if the service has too few. s is nil for shared rows.
+func (s *Service) roundOf(text string, replica int) Round {
+	if s != nil {
+		machines, n := s.Machines, len(s.Machines)
+		if n == 1 && strings.Contains(text, "{B}") {
+			return nil
+		}
+		others := slices.Delete(slices.Clone(machines), replica%n, replica%n+1)
+		text = strings.ReplaceAll(text, "{others}", strings.Join(others, ", "))
+		text = strings.NewReplacer("{A}", machines[replica%n], "{B}", machines[(replica+1)%n], "{all}", strings.Join(machines, ", ")).Replace(text)
+	}
+	rounds, err := ParseSchedule(text, func(string, faults.Fault) error { return nil })
+	must.Hold(err == nil, "a situation cannot be read: %v", err)
+	return rounds[0]
 }
 
 // allows reports whether a fault is of a selected kind, and possible.
@@ -241,7 +250,7 @@ func (s *Setting) KindOf(f faults.Fault) string {
 	return Crashes
 }
 
-// FamilyOf returns the family that a fault belongs to by itself. So it is never Pairs or Sequences.
+// FamilyOf returns the family that a fault belongs to by itself. So it is never Pairs, Sequences or Dense.
 func (s *Setting) FamilyOf(f faults.Fault) Family {
 	switch kind := s.KindOf(f); {
 	case ChangesClocks(f):

@@ -281,8 +281,10 @@ func (l *lister) operations() {
 	}
 }
 
+var oddRecords = []faults.Action{RepeatedRecord, MalformedRecord, Tombstone, OversizedRecord}
+
 func (l *lister) oddInput() {
-	for _, odd := range []faults.Action{RepeatedRecord, MalformedRecord, Tombstone, OversizedRecord} {
+	for _, odd := range oddRecords {
 		l.advise(likely, OddInput, string(odd), "0s %s", odd)
 	}
 }

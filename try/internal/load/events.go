@@ -57,7 +57,7 @@ func (t *Traffic) beginBurst(end time.Duration) {
 	for at := t.w.Now(); at < end; at += every {
 		t.w.At(at, func() {
 			for k, l := range t.w.Spec.Loads {
-				for i := 0; l.IsEndless() && i < int(service.BurstRate*every.Seconds()); i++ {
+				for i := 0; i < int(t.w.Spec.BurstRate(l)*every.Seconds()); i++ {
 					t.SendOne(k)
 				}
 			}

@@ -194,6 +194,9 @@ func (r *Report) coverageText() (text string) {
 	}
 	if s := r.Search; s != nil {
 		text += fmt.Sprintf("searched: %s in %v, with %s\n", phrase.Count(s.Runs, "further run"), time.Duration(s.Seconds)*time.Second, phrase.Count(s.NewReactions, "new reaction"))
+		if s.Triples != nil {
+			text += fmt.Sprintf("dense:    %v triples of values occurred and passed\n", s.Triples)
+		}
 	}
 	return text
 }

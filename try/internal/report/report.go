@@ -65,6 +65,7 @@ type Report struct {
 	Map        *service.Map     `json:"map,omitempty"`
 	Situations service.Coverage `json:"situations,omitempty"`
 	Families   []service.Tally  `json:"families,omitempty"`
+	Pairs      *service.Tuples  `json:"pairs,omitempty"`  // of the values of dense rounds
 	Search     *Search          `json:"search,omitempty"` // that has gone on after them
 
 	// Only unless the verdict is Pass.
@@ -130,6 +131,8 @@ type Search struct {
 	Runs         int     `json:"runs"`
 	Seconds      float64 `json:"seconds"`
 	NewReactions int     `json:"newReactions"`
+	// Triples are those of the values of dense rounds.
+	Triples *service.Tuples `json:"triples,omitempty"`
 }
 
 // Options say how a trial has run, and what its report writes.

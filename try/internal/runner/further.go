@@ -52,6 +52,9 @@ func (f *further) learn(o *outcome) {
 		f.corpus.keepFailure(o.Kind(), o.Situation.Round)
 	case !o.Failed():
 		f.situations.Passed(*o.Situation, o.missed, o.Seen)
+		if why := o.Unchecked(); why != "" {
+			f.situations.Unchecked(*o.Situation, why)
+		}
 	}
 }
 
@@ -86,6 +89,7 @@ func (x *search) goOn() {
 		}
 	}
 	sum.Seconds, sum.NewReactions = time.Since(begun).Round(time.Second).Seconds(), x.situations.Map.Reactions()-known
+	sum.Triples = x.situations.Triples()
 	x.rep.Search, x.rep.Notes = sum, append(x.rep.Notes, f.corpus.notes()...)
 	if x.ctx.Err() != nil && !x.isOutOfTime() {
 		x.rep.Notes = append(x.rep.Notes, "the search was interrupted before the end of its time")

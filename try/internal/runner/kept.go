@@ -65,6 +65,10 @@ func (r *retrial) run() {
 	stored = xslices.Filter(stored, func(a attempt) bool {
 		return len(listed) == 0 || !slices.ContainsFunc(slices.Concat(a.schedule...), service.AwaitsLine)
 	})
+	// The name of a dense round does not say which odd records it had, and others may fail for reasons of their own.
+	if len(stored) > 0 && slices.ContainsFunc(listed, service.Situation.IsOddAmongOthers) {
+		listed = nil
+	}
 	if r.once && len(stored) > 0 && len(listed) == 0 || !r.once {
 		r.try(stored)
 	}

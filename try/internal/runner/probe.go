@@ -40,7 +40,7 @@ func (r *run) probe() probed {
 	r.w.AwaitProject()
 	r.w.Await(probeLimit, func() bool { return len(r.topicsSeen().named) > 0 })
 	r.w.Sleep(probeWait)
-	r.traffic.SendLoad(r.w.Now()+firstLoad, r.firstShare)
+	r.traffic.SendLoad(r.w.Now()+firstLoad, firstShare)
 	r.w.Sleep(firstLoad + probeWait)
 	return probed{r.topicsSeen(), *r.drawMap()}
 }

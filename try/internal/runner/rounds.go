@@ -35,7 +35,7 @@ func (r *run) firstRecords() {
 	r.w.Enter("the first records")
 	r.enterPhase(service.Working)
 	r.atStart, r.sentAtStart = r.usage(), r.traffic.Sent
-	r.traffic.SendLoad(r.w.Now()+firstLoad, r.firstShare)
+	r.traffic.SendLoad(r.w.Now()+firstLoad, firstShare)
 	r.w.Sleep(firstLoad)
 	r.settle(false)
 	r.w.Accept(r.effects.CheckWorks())
@@ -148,14 +148,14 @@ func (r *run) start() {
 }
 
 // firstShare returns how many records a load may send before the faults.
-func (r *run) firstShare(l *spec.Load) int {
+func firstShare(l *spec.Load) int {
 	return max(min(l.Size()/5, int(l.Rate*firstLoad.Seconds())), 1)
 }
 
 // round sends records and injects faults, until these have ended.
 func (r *run) round(round service.Round) {
 	r.beginRound(round)
-	r.traffic.SendLoad(r.w.Now()+load.RoundLoad, func(l *spec.Load) int { return (l.Size() - r.firstShare(l) + r.trial.perSeed - 1) / r.trial.perSeed })
+	r.traffic.SendLoad(r.w.Now()+load.RoundLoad, func(l *spec.Load) int { return (l.Size() - firstShare(l) + r.trial.perSeed - 1) / r.trial.perSeed })
 	r.w.Sleep(load.RoundLoad)
 	for r.faultsLast() {
 		for k, l := range r.w.Spec.Loads {

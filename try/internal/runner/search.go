@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/try/internal/report"
+	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 
@@ -99,7 +100,8 @@ func (x *search) list() {
 // explore tries the situations that the run without faults suggests.
 func (x *search) explore() {
 	e := x.situations
-	history := e.Selection.HistoryRounds(x.perSeed)
+	hasLongFile := slices.ContainsFunc(x.spec.Loads, func(l *spec.Load) bool { return l.Lines() > firstShare(l) })
+	history := e.Selection.HistoryRounds(x.perSeed, hasLongFile)
 	if e.Shard.IsLast() {
 		x.rep.Rounds += history
 	}
@@ -134,12 +136,25 @@ func (x *search) explore() {
 	for _, o := range x.warned {
 		small, _ := x.smallest(x.ctx, o)
 		x.noteFailed(*o.Situation, &small)
+		x.tryRequiredPart(&o, &small)
 	}
 	if x.o.For > 0 && !x.last.Failed() && x.ctx.Err() == nil {
 		x.reporter.change(func(p *reporter) { p.inSituations = false })
 		x.goOn()
 	}
 	x.rep.Map, x.rep.Situations, x.rep.Families = e.Map, e.Coverage, e.Coverage.Tallies()
+	x.rep.Pairs = e.Coverage.Pairs()
+}
+
+// tryRequiredPart repeats a dense round without its odd records, because their warning must not hide a failure.
+func (x *search) tryRequiredPart(found, small *outcome) {
+	for _, round := range slices.CompactFunc([]service.Round{small.Schedule[0], found.Schedule[0]}, func(a, b service.Round) bool { return len(a) == len(b) }) {
+		part, ok := found.Situation.RequiredPart(round)
+		if ok && !x.hasEnded() && x.ctx.Err() == nil {
+			x.rep.Rounds++
+			x.try([]attempt{attemptAt(part, found.Seed, judging)})
+		}
+	}
 }
 
 // confirmed returns the outcome of an attempt of a search.

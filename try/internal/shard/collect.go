@@ -66,6 +66,7 @@ type Trial struct {
 	Shortfalls []string          `json:"shortfalls,omitempty"`
 	Warnings   []string          `json:"warnings,omitempty"`
 	Situations service.Coverage  `json:"situations"`
+	Pairs      *service.Tuples   `json:"pairs,omitempty"`
 	Kept       []report.Kept     `json:"kept,omitempty"`
 	Accepted   []report.Accepted `json:"accepted,omitempty"`
 	// BudgetEnded are the shards that have not tried all their situations.
@@ -107,6 +108,7 @@ func merge(all []*output) Trial {
 		worst := slices.IndexFunc(own, func(o *output) bool { return o.Verdict != report.Pass }) // of several reports of one shard
 		t.add(own[max(worst, 0)])
 	}
+	t.Pairs = t.Situations.Pairs()
 	gap := t.Situations.Gap()
 	if gap != "" {
 		t.Shortfalls = xslices.AppendNew(t.Shortfalls, gap)

@@ -39,6 +39,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
 		return "it needs a load without an end whose keys repeat, as with keys: 10"
 	case event == service.EndHalfLoad:
+	case event == service.Burst && slices.ContainsFunc(s.Loads, func(l *Load) bool { return s.BurstRate(l) > 0 }):
 	case !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
 		return "it needs a load for a topic that has no end; write {{id}} into the records of a file"
 	case event == service.LargeRecords || event == service.OversizedRecord:
@@ -51,6 +52,21 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 
 // IsEndless reports whether the load makes records for a topic without end.
 func (l *Load) IsEndless() bool { return l.Topic != "" && !l.Finite }
+
+// requestBurstRate is lower than that of records, because each request has a connection, and often a thread.
+const requestBurstRate = 100
+
+// BurstRate returns how many more units a load sends in each second of a burst. Requests have bursts only if no topic has them, and
+// only with different keys, because concurrent requests have no order.
+func (s *Spec) BurstRate(l *Load) float64 {
+	switch {
+	case l.IsEndless():
+		return service.BurstRate
+	case (l.Request != "" || l.Steps != nil) && !l.Finite && l.Keys == 0 && len(l.Templates) <= 1 && !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
+		return requestBurstRate
+	}
+	return 0
+}
 
 // RepeatsKeys reports whether the load has no end, and sends each key again and again.
 func (l *Load) RepeatsKeys() bool { return !l.Finite && (!l.OwnKeys || l.Keys > 0) }

@@ -8,6 +8,7 @@ import (
 	"trial/faults"
 	"trial/internal/input"
 	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
 )
@@ -78,6 +79,12 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, Coarse: realTime, Programs: true, ReplicaLag: s.cluster.ReplicaLag}
 	x.Deployed = s.deployments()
 	x.Possible = func(f faults.Fault) bool { return s.engineRefuses(f) == "" }
+	x.Suspends = func(f faults.Fault) bool {
+		excepts := func(p *Promise) bool {
+			return slices.Contains(p.Unless, x.KindOf(f)) || slices.Contains(p.Unless, string(x.FamilyOf(f)))
+		}
+		return len(s.Promises) > 0 && xslices.Count(s.Promises, excepts) == len(s.Promises)
+	}
 	for _, v := range s.Services {
 		switch {
 		case v.Spared || v.Restart == program.Never:
