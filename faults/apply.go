@@ -266,6 +266,9 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 	if f.Action == Deny {
 		return in.deny(f, n)
 	}
+	if f.RefusesClient() {
+		return in.refuseClient(f, n)
+	}
 	if !w.Up(n) {
 		in.skip(f, []string{n}, "its process is down already")
 		return false

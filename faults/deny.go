@@ -30,7 +30,7 @@ func (p *parser) permission(f *Fault) error {
 		f.Topic = p.next()
 	}
 	to := p.next()
-	if !slices.Contains([]string{DenyWrite, DenyRead, DenyGroup, DenyLogin}, f.Class) || to != Deny.preposition() {
+	if !slices.Contains([]string{DenyWrite, DenyRead, DenyGroup, DenyLogin}, f.Class) || to != f.preposition() {
 		return errDenySyntax
 	}
 	return nil

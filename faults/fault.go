@@ -47,7 +47,7 @@ const (
 	Roll         Action = "roll"         // a rolling update: the targets are replaced one after the other, each is down for For
 	Hold         Action = "hold"         // requests or responses of one class from a node are delayed until For has passed
 	Late         Action = "late"         // the next message of one class from a node arrives only after another change, at the latest after For
-	Refuse       Action = "refuse"       // a node responds to half of the requests of one class with a retriable error for For
+	Refuse       Action = "refuse"       // requests of one class, at a node or from a client, get an error for For
 	Deny         Action = "deny"         // the brokers withdraw a permission of a client for For
 )
 
@@ -129,11 +129,11 @@ func (a Action) Damages() bool { s, _ := syntaxOf(a); return s.damages }
 func (a Action) affectsDisks() bool { s, _ := syntaxOf(a); return s.affectsDisks }
 
 // preposition is the word between the class of requests and the targets.
-func (a Action) preposition() string {
-	switch a {
-	case Refuse:
+func (f Fault) preposition() string {
+	switch {
+	case f.Action == Refuse && !f.OneWay:
 		return "at"
-	case Deny:
+	case f.Action == Deny:
 		return "to"
 	}
 	return "from"
@@ -155,14 +155,14 @@ type Fault struct {
 	Timer  TimerFault // the timer with which the fault begins, if any
 	Left   []Target   // the targets; the sending side if OneWay
 	Right  []Target   // the other side of a cut, clog, slow, reset or flip
-	OneWay bool       // only packets from Left to Right
+	OneWay bool       // only packets from Left to Right. Of Refuse: see RefusesClient
 	After  Change     // of Late: the messages arrive after this change, and By later
 	By     clock.Duration
 	For    clock.Duration
 
 	Request RequestFault // the moment of a client with which the fault begins, if any
 	Thread  string       // of Stall, in the log: the name of the thread that was delayed
-	Topic   string       // of Deny: the only topic that it concerns, if any
+	Topic   string       // of Deny and Refuse: the only topic that it concerns, if any. Refuse may name a partition
 	Detail  string       // of an event of a service's load: the words after the action
 	// Until is a moment of a client that the fault awaits from its beginning. The fault ends when that moment or the limit of the
 	// wait has come, and For has passed. For may be zero then. The log of its end has its true duration as For.
@@ -177,9 +177,9 @@ func (f Fault) String() string {
 		b.WriteString(" " + f.Detail)
 	}
 	if f.Topic != "" {
-		b.WriteString(" " + f.Class + " of " + f.Topic + " " + f.Action.preposition())
+		b.WriteString(" " + f.Class + " of " + f.Topic + " " + f.preposition())
 	} else if f.Class != "" {
-		b.WriteString(" " + f.Class + " " + f.Action.preposition())
+		b.WriteString(" " + f.Class + " " + f.preposition())
 	}
 	if f.File.Kind != "" && f.File.When == "" {
 		b.WriteString(" " + f.File.Kind + " of")

@@ -107,7 +107,10 @@ func (p *parser) fault(f *Fault) (err error) {
 		if strings.TrimSuffix(f.Class, "s") == timerWord {
 			return fmt.Errorf("%s delays requests; for timers write: %s election of n1 by 0.8s for 5s", f.Action, LateTimer)
 		}
-		if f.Class == "" || p.next() != f.Action.preposition() {
+		if sh.hasError {
+			p.refusedPart(f)
+		}
+		if f.Class == "" || p.next() != f.preposition() {
 			if sh.hasError {
 				return errRefuseSyntax
 			}

@@ -14,10 +14,30 @@ type Refuser interface {
 	Refuse(node, class, errorName string, until clock.Instant) (end func(), why string)
 }
 
+// ClientRefuser is an optional interface of a World whose brokers can refuse the requests of one client.
+type ClientRefuser interface {
+	// RefuseClient applies a fault to the requests of a node until end is called, also across its restarts. If end is nil, why is
+	// the reason.
+	RefuseClient(node string, f Fault) (end func(), why string)
+}
+
+// RefusesClient reports whether this is "refuse CLASS from CLIENTS". Its targets send the requests, and all brokers refuse them.
+func (f Fault) RefusesClient() bool { return f.Action == Refuse && f.OneWay }
+
 // AnyError, as the error of a refuse fault, stands for all retriable errors of the class. Each refused request gets one of them.
 const AnyError = "any"
 
-var errRefuseSyntax = errors.New("refuse needs a request class, a node and an error, as in: refuse heartbeat at controller with REQUEST_TIMED_OUT for 4s")
+var errRefuseSyntax = errors.New("refuse needs a request class, a node and an error, as in: refuse heartbeat at controller with REQUEST_TIMED_OUT for 4s, " +
+	"or: refuse fetch of orders-0 from app-1 with NOT_LEADER_OR_FOLLOWER for 4s")
+
+// refusedPart parses "of TOPIC", which only the form with "from" can have.
+func (p *parser) refusedPart(f *Fault) {
+	f.OneWay = p.peek() == "of" || p.peek() == "from"
+	if p.peek() == "of" {
+		p.next()
+		f.Topic = p.next()
+	}
+}
 
 // errorName parses "with ERROR".
 func (p *parser) errorName(f *Fault) error {
@@ -34,6 +54,15 @@ func (in *Injector) refuse(f Fault, n string) bool {
 	why := "the nodes of this simulation cannot refuse requests"
 	if w, ok := in.world.(Refuser); ok {
 		end, why = w.Refuse(n, f.Class, f.Error, f.At.Add(f.Longest()))
+	}
+	return in.lastUntilEnd(f, n, end, why)
+}
+
+func (in *Injector) refuseClient(f Fault, n string) bool {
+	var end func()
+	why := "this simulation cannot refuse the requests of one client"
+	if w, ok := in.world.(ClientRefuser); ok {
+		end, why = w.RefuseClient(n, f)
 	}
 	return in.lastUntilEnd(f, n, end, why)
 }

@@ -26,7 +26,8 @@ func TestGeneratedRefusalsRoundTrip(t *testing.T) {
 
 func TestIncompleteRefusalsAreRejected(t *testing.T) {
 	for _, line := range []string{
-		"1s refuse vote from n1 with A for 1s", "1s refuse vote at n1 for 1s", "1s refuse vote at n1 with for 1s", "1s refuse vote at n1 with A", "1s hold vote at n1 for 1s",
+		"1s refuse vote to n1 with A for 1s", "1s refuse fetch of t at n1 with A for 1s", "1s refuse fetch of from c1 with A for 1s",
+		"1s refuse vote at n1 for 1s", "1s refuse vote at n1 with for 1s", "1s refuse vote at n1 with A", "1s hold vote at n1 for 1s",
 	} {
 		if f, err := ParseFault(line); err == nil {
 			t.Errorf("%q was read as %q", line, f)

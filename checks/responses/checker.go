@@ -38,6 +38,8 @@ type Config struct {
 	ClientName func(id int32) string
 	// Denied reports whether a fault has withdrawn a permission of a client; nil: none has.
 	Denied func(client int32) bool
+	// Refused reports whether a fault has given a client an error for an API; nil: none has.
+	Refused func(client int32, key, code int16) bool
 	// LostGroups reports whether the logs of group coordinators may have lost committed records; nil: they have not.
 	LostGroups func() bool
 	State      State // nil for an engine other than Trial's own

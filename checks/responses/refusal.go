@@ -43,6 +43,9 @@ func (x *exchange) judge(code int16, s subject) {
 	if retriable(code) || x.request() == nil || fromNode(x.decoded) {
 		return
 	}
+	if x.cfg.Refused != nil && x.cfg.Refused(x.client, int16(x.key), code) {
+		return
+	}
 	r := &refusal{exchange: x, subject: s}
 	var missing []string
 	found := slices.ContainsFunc(causes, func(c cause) bool {

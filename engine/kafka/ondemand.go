@@ -52,8 +52,11 @@ func (r *request) rules() (list []*ondemand.Rule) {
 	return list
 }
 
-// matches reports whether a rule can match the request, by its listener and its header.
+// matches reports whether a rule can match the request, by its sender, its listener and its header.
 func (r *request) matches(x *ondemand.Rule) bool {
+	if x.Host != "" && (x.Host != r.subject.Host || !ondemand.CanGet(r.body, x.Error)) {
+		return false
+	}
 	return !x.Isolate && x.Listeners.Has(r.conn.listener == controllerListener) && x.Matches(r.hdr.Key, r.hdr.ClientID)
 }
 
@@ -101,7 +104,7 @@ func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
 	switch req := hit.(type) {
 	case *kmsg.ProduceRequest:
 		r.disturbance.errors = append(r.disturbance.errors, x)
-		if followsAppend(code) {
+		if followsAppend(x) {
 			r.whenAnswered(func(resp kmsg.Response) { r.failAppended(resp.(*kmsg.ProduceResponse), x) })
 		}
 		return true
@@ -124,6 +127,10 @@ func (r *request) fail(x *ondemand.Rule, hit, rest kmsg.Request) bool {
 		return false
 	}
 	resp := errorResponse(hit, code)
+	if x.AfterEffect {
+		r.whenAnswered(func(answer kmsg.Response) { ondemand.ReplaceSuccess(answer, resp) })
+		return true
+	}
 	if x.Topic != "" || len(x.Partitions) > 0 {
 		resp = ondemand.Errors(hit, code, true)
 	}
@@ -153,14 +160,14 @@ func failedTransactions(req *kmsg.AddPartitionsToTxnRequest, code int16) kmsg.Re
 	return resp
 }
 
-// followsAppend reports whether a broker returns an error of a produce request after it has appended the records.
-func followsAppend(code int16) bool {
-	return code == kerr.RequestTimedOut.Code || code == kerr.NotEnoughReplicasAfterAppend.Code
+// followsAppend reports whether a broker returns the error of a rule for a produce request after it has appended the records.
+func followsAppend(x *ondemand.Rule) bool {
+	return x.AfterEffect || x.Error == kerr.RequestTimedOut.Code || x.Error == kerr.NotEnoughReplicasAfterAppend.Code
 }
 
 // produceError returns the error on demand that prevents the append to a partition.
 func (r *request) produceError(topic string, partition int32) int16 {
-	if x := r.produceRule(topic, partition); x != nil && !followsAppend(x.Error) {
+	if x := r.produceRule(topic, partition); x != nil && !followsAppend(x) {
 		return x.Error
 	}
 	return 0

@@ -236,6 +236,8 @@ func (s *Setting) KindOf(f faults.Fault) string {
 	switch {
 	case IsRollout(f):
 		return Deployments
+	case f.RefusesClient():
+		return Brokers
 	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || f.Action == faults.Refuse && slices.Contains(CallClasses, f.Class):
 		return AllFaults
 	case f.Right != nil || f.Action == faults.Hold:

@@ -99,19 +99,6 @@ func (l *lister) peersRefuse() {
 	}
 }
 
-func (l *lister) brokersRefuse() {
-	for _, class := range l.classes(decisive, frequent) {
-		if plan.CheckRefusal(class, faults.AnyError) == nil {
-			l.require(rankIf(slices.Contains(decisive, class)), Refusals, "retriable errors for "+class, "0s refuse %s at rest with any for 6s", class)
-		}
-	}
-	for _, class := range l.classes(starting) {
-		l.require(rare, Refusals, "a loading coordinator refuses "+class+" after a restart",
-			"0s refuse %s at rest with COORDINATOR_LOAD_IN_PROGRESS for 20s; 0s stop {A} for 1s", class)
-		l.require(rare, Refusals, "retriable errors for "+class+" after a restart", "0s refuse %s at rest with any for 20s; 0s stop {A} for 1s", class)
-	}
-}
-
 // volumesRefuse has no power failure after a failed sync: Linux has dropped the pages then, and even databases do not survive that.
 func (l *lister) volumesRefuse() {
 	if l.of.WritesFiles {

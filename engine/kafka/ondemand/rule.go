@@ -18,13 +18,15 @@ type Rule struct {
 	Partitions []int32 // empty: all
 	Client     string  // client id; it may be that of a broker
 	Group      string
-	Replicas   bool // affects requests of other brokers, too
-	NoClients  bool // with Replicas: affects only requests of other brokers
+	Host       string // of the client. Such a rule skips the requests that cannot get its error; see CanGet
+	Replicas   bool   // affects requests of other brokers, too
+	NoClients  bool   // with Replicas: affects only requests of other brokers
 	Listeners  Listeners
 
-	Error    int16          // code; 0: none
-	Delay    clock.Duration // of the response
-	Throttle clock.Duration // the throttle time in the response
+	Error       int16          // code; 0: none
+	AfterEffect bool           // the request is handled, and the error replaces its success
+	Delay       clock.Duration // of the response
+	Throttle    clock.Duration // the throttle time in the response
 
 	// Isolate makes the rule close the connections on which other nodes send requests. It has no other effect.
 	Isolate bool

@@ -56,7 +56,8 @@ func (s *Stage) checkTargets(f faults.Fault) error {
 	if len(f.Left) == 1 && slices.Equal(f.Left, f.Right) {
 		return errors.New("both sides are the same; write two different ones, as in: n1 | rest")
 	}
-	if f.Topic != "" {
+	namesPartition := f.RefusesClient() && s.checkPartition(faults.Target{Node: faults.Leader, Of: f.Topic}) == nil
+	if f.Topic != "" && !namesPartition {
 		if err := s.checkPartition(faults.Target{Node: faults.Leader, Of: plan.PartitionName(f.Topic, 0)}); err != nil {
 			return err
 		}
@@ -115,6 +116,11 @@ func (s *Stage) checkAction(f faults.Fault) error {
 	for _, t := range f.Left {
 		broker, c := plan.NamesBrokers(s.run.Plan, t), s.manualClient(t)
 		switch {
+		case f.RefusesClient() && (broker || c != nil && !c.Service):
+			return errors.New("from names a service; name brokers with at, as in: refuse produce at n1 with any for 3s")
+		case f.RefusesClient():
+			_, err := plan.RefusalOf(f)
+			return err
 		case broker && f.Action == faults.Refuse:
 			return plan.CheckRefusal(f.Class, f.Error)
 		case broker && s.exceedsClocks(f):

@@ -21,6 +21,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 		Buggify: p.Buggify, Logins: p.Secured(), Authorizer: p.Authorizes(), Prepared: p.Start != plan.Start{},
 		ClientName: func(id int32) string { return r.NodeName(engine.NodeID(id)) },
 		Denied:     func(id int32) bool { return slices.Contains(r.Denied, engine.NodeID(id)) },
+		Refused:    func(id int32, key, code int16) bool { return r.HasRefused(id, key, code) },
 		LostGroups: func() bool { return !r.panel.Logs().Allow("G12") },
 	}
 	for _, u := range p.Updates {
@@ -71,3 +72,6 @@ func (s brokerStates) LowestVerified(node int32, tp view.TP, producer int64) (in
 }
 
 func (s brokerStates) Refuses(node int32) bool { return kafka.Inspect(s.r.Broker(node)).Disturbed() }
+
+// RefusalsOf returns the faults that have refused the requests of single clients so far, once for each client.
+func RefusalsOf(s *Stage) []*world.ClientRefusal { return s.run.ClientRefusals }

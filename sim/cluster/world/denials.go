@@ -3,6 +3,7 @@ package world
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine"
 	"trial/engine/kafka/acl"
 	"trial/faults"
 	"trial/internal/xslices"
@@ -20,14 +21,13 @@ type GuestLogins interface {
 // Deny withdraws a permission of a service. See faults.Denier.
 func (t Target) Deny(node, permission, topic string) (end func(), why string) {
 	id := t.NodeID(node)
-	guest, simulated := t.guestProcess(id), t.manualClient(id)
 	switch {
-	case guest == nil && (simulated == nil || !simulated.Service) || id < FirstClientID:
+	case !t.isService(id):
 		return nil, "only a service can lose a permission"
 	case t.Plan.Audited():
 		return nil, "the cluster has its own users, ACLs or quotas; remove an ACL or a user instead"
 	case permission == faults.DenyLogin:
-		if logins, ok := guest.(GuestLogins); ok {
+		if logins, ok := t.guestProcess(id).(GuestLogins); ok {
 			return logins.DenyLogins(), ""
 		}
 		return nil, "it does not log in"
@@ -42,4 +42,9 @@ func (t Target) Deny(node, permission, topic string) (end func(), why string) {
 	}
 	t.Denied = xslices.AppendNew(t.Denied, id)
 	return t.denials.Add(d), ""
+}
+
+func (t Target) isService(id engine.NodeID) bool {
+	simulated := t.manualClient(id)
+	return id >= FirstClientID && (t.guestProcess(id) != nil || simulated != nil && simulated.Service)
 }

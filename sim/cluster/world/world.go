@@ -90,7 +90,8 @@ type Cluster struct {
 	RunAs        map[string]string // users by the names of manual clients, see LogIn
 	newPasswords map[string]string // see NotePassword
 	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
-	Refusing bool
+	Refusing       bool
+	ClientRefusals []*ClientRefusal
 	// Denied has the clients that a deny fault has hit.
 	Denied  []engine.NodeID
 	denials acl.Denials

@@ -35,6 +35,7 @@ func (s *recordStory) surroundings() {
 	s.loadEvents(r)
 	s.clocks()
 	s.expired()
+	s.refusals(w)
 	s.calls(r)
 	s.statements(r.ID())
 	for _, x := range s.w.spans { // faults that were in progress when the machine got the record

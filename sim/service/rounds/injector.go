@@ -174,6 +174,9 @@ func (j *Injector) hit(in *Injection, s cluster.Struck) {
 	}
 	in.Hits.Add(s.At, 0, promise.TextOf(f), s.Nodes)
 	in.open = f.Until.When != ""
+	if f.RefusesClient() { // see hasRefused
+		return
+	}
 	if class := strings.TrimSuffix(f.Class, "-answer"); class != "" && f.For > 0 && class != plan.ReplicationClass && f.Action != faults.Deny {
 		before := j.Host.Requests(class)
 		j.Host.At(time.Duration(s.At.Add(f.For)), func() { in.idle = j.Host.Requests(class) == before })

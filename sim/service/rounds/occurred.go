@@ -51,11 +51,16 @@ func (j *Injector) Deviation() string {
 	for _, in := range own {
 		if why := in.Reason(true); why != "" && !(service.DelaysLine(in.Fault) && slices.ContainsFunc(own, (*Injection).hasDelayedLine)) {
 			return why
-		} else if in.idle {
+		} else if in.idle || in.RefusesClient() && !slices.ContainsFunc(own, j.hasRefused) {
 			return "the services sent no such request in that time"
 		}
 	}
 	return ""
+}
+
+// hasRefused is enough for a round with several refusals, because one error can keep a client from its other requests.
+func (j *Injector) hasRefused(in *Injection) bool {
+	return slices.ContainsFunc(in.Hits, func(f promise.Fault) bool { return f.HasRefused(j.Stage) })
 }
 
 // hasDelayedLine is enough for a round with several such faults, because some lines run only for the first record.

@@ -14,7 +14,7 @@ type host struct{ *run }
 
 func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 	node := cmp.Or(nodes...)
-	if m := h.w.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && f.File.Hit == "" {
+	if m := h.w.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && !f.RefusesClient() && f.File.Hit == "" {
 		switch loses := f.Action == faults.Power || f.Action == faults.Lose; {
 		case !m.Running() && !loses:
 			in.Explain("%s: its program was not running", node)

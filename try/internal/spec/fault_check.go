@@ -59,6 +59,9 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 		return err
 	}
 	err := cmp.Or(s.checkAction(f), s.checkVolumes(f), checkClass(f))
+	if f.RefusesClient() {
+		err = s.checkClientRefusal(f)
+	}
 	for _, t := range slices.Concat(f.Left, f.Right) {
 		err = cmp.Or(err, s.checkTarget(t))
 	}
@@ -122,6 +125,22 @@ func (s *Spec) checkAction(f faults.Fault) error {
 			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
 	}
 	return nil
+}
+
+// checkClientRefusal checks a fault with which the brokers refuse the requests of some machines.
+func (s *Spec) checkClientRefusal(f faults.Fault) error {
+	_, err := plan.RefusalOf(f)
+	switch {
+	case f.At.Add(f.Longest()+f.Request.Within) > clock.Instant(service.LongestRound):
+		return errors.New(roundTooLong)
+	case slices.ContainsFunc(f.Left, func(t faults.Target) bool {
+		return t.Node != faults.Service && !slices.Contains(s.MachineNames(), t.Node)
+	}):
+		return errors.New("from names the machines of services; name brokers with at, as in: refuse produce at n1 with any for 3s")
+	case err != nil || slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Name == f.Topic }):
+		return err
+	}
+	return s.checkTarget(faults.Target{Node: faults.Leader, Of: f.Topic})
 }
 
 // isGuest reports whether a target stands for other nodes than brokers.

@@ -1,0 +1,46 @@
+package promise
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// HasRefused reports whether this is a fault for the Kafka requests of some clients, and has met one.
+func (e Fault) HasRefused(stage *cluster.Stage) bool {
+	for _, x := range run.RefusalsOf(stage) {
+		if len(x.Requests) > 0 && x.Fault.At == e.At && TextOf(x.Fault) == e.Text {
+			return true
+		}
+	}
+	return false
+}
+
+// refusals tells, for each such fault, the last request of the machine that was refused around its work on the record.
+func (s *recordStory) refusals(w work) {
+	if s.w.stage == nil {
+		return
+	}
+	for _, x := range run.RefusalsOf(s.w.stage) {
+		for _, q := range slices.Backward(x.Requests) {
+			at := time.Duration(q.At)
+			if x.Client != w.machine || at < w.from-time.Second || at > w.to {
+				continue
+			}
+			text := fmt.Sprintf("%s responded to %s of %s with %s", q.Broker, kmsg.NameForKey(x.Key), x.Client, q.Error)
+			if x.Fault.Topic != "" {
+				text += ", only for " + x.Fault.Topic
+			}
+			if x.AfterItsEffect(q.Error) {
+				text += ", after the request had its effect"
+			}
+			s.tell(at, "%s", text)
+			break
+		}
+	}
+}
