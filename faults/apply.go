@@ -295,7 +295,7 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 		return in.setClock(f, n)
 	}
 	if f.Action == Refuse {
-		return in.refuse(f, n)
+		return in.refuseCalls(f, n) || in.refuse(f, n)
 	}
 	if f.Action == Hold && f.Until.When != "" {
 		return in.holdUntilMoment(f, n)

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"trial/clock"
@@ -163,6 +164,7 @@ type Fault struct {
 	Request RequestFault // the moment of a client with which the fault begins, if any
 	Thread  string       // of Stall, in the log: the name of the thread that was delayed
 	Topic   string       // of Deny and Refuse: the only topic that it concerns, if any. Refuse may name a partition
+	Text    string       // of Refuse: selects the statements or calls, if not all
 	Detail  string       // of an event of a service's load: the words after the action
 	// Until is a moment of a client that the fault awaits from its beginning. The fault ends when that moment or the limit of the
 	// wait has come, and For has passed. For may be zero then. The log of its end has its true duration as For.
@@ -178,6 +180,8 @@ func (f Fault) String() string {
 	}
 	if f.Topic != "" {
 		b.WriteString(" " + f.Class + " of " + f.Topic + " " + f.preposition())
+	} else if f.Text != "" {
+		b.WriteString(" " + f.Class + " " + strconv.Quote(f.Text) + " " + f.preposition())
 	} else if f.Class != "" {
 		b.WriteString(" " + f.Class + " " + f.preposition())
 	}

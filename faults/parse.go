@@ -104,6 +104,9 @@ func (p *parser) fault(f *Fault) (err error) {
 	}
 	if sh.hasClass {
 		f.Class = p.next()
+		if err := p.refusedText(f); err != nil {
+			return err
+		}
 		if strings.TrimSuffix(f.Class, "s") == timerWord {
 			return fmt.Errorf("%s delays requests; for timers write: %s election of n1 by 0.8s for 5s", f.Action, LateTimer)
 		}

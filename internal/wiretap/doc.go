@@ -2,7 +2,7 @@
 // reader of frames. Tap writes the history of external clients: which records a client sent, which ones were
 // acknowledged to it, which machine received a record, and which group member committed an offset. It works for every
 // client library, because it needs only the frames. Shares writes the history of share groups. Stores reads the statements
-// that clients send to PostgreSQL, MySQL and Redis. None is safe for concurrent use.
+// that clients send to PostgreSQL, MySQL and Redis, and can make one fail. None is safe for concurrent use.
 //
 // # Invariants
 //

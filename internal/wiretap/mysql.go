@@ -22,15 +22,20 @@ type mysql struct {
 }
 
 type myPrepared struct {
-	text   string
-	params int
-	types  []uint64 // of the parameters, from the last execution that had them
+	text     string
+	params   int
+	types    []uint64 // of the parameters, from the last execution that had them
+	withheld []byte   // see keepTypes
 }
+
+// mySection is a part of a packet. Both positions count back from its end.
+type mySection struct{ from, to int }
 
 // myAwaited is a command whose response has not ended.
 type myAwaited struct {
 	command     byte
-	*myPrepared // of myPrepare
+	own         bool // Trial has sent it, for a refusal
+	*myPrepared      // of myPrepare
 }
 
 // Commands. myLogin stands for the handshake.
@@ -91,6 +96,7 @@ func (m *mysql) request(b []byte) int {
 	} else if sequence != 0 { // of the handshake
 		return n
 	}
+	body := f.b
 	x := myAwaited{command: byte(f.little(1))}
 	switch x.command {
 	case myQuery:
@@ -99,11 +105,11 @@ func (m *mysql) request(b []byte) int {
 			f.length() // the number of sets, which is 1
 			m.params(f, &myPrepared{}, count)
 		}
-		m.c.sql(string(f.b), nil)
+		m.refuse(m.c.sql(string(f.b), nil))
 	case myPrepare:
 		x.myPrepared = &myPrepared{text: string(f.b)}
 	case myExecute:
-		known := m.execute(f)
+		known := m.execute(f, body)
 		if !known {
 			return unreadable
 		}
@@ -121,7 +127,7 @@ func (m *mysql) request(b []byte) int {
 }
 
 // execute adds the statement of the command. It returns false if that is not known, or opens a cursor.
-func (m *mysql) execute(f *fields) bool {
+func (m *mysql) execute(f *fields, body []byte) bool {
 	const cursor, hasCount = 7, 8
 	id, flags := f.little(4), f.little(1)
 	f.next(4) // the number of iterations, which is 1
@@ -133,15 +139,19 @@ func (m *mysql) execute(f *fields) bool {
 	if m.capabilities&myAttributes != 0 && (count > 0 || flags&hasCount != 0) {
 		count = f.length()
 	}
-	m.c.sql(p.text, m.params(f, p, count))
+	args, types := m.params(f, p, count)
+	s := m.c.sql(p.text, args)
+	m.refuse(s)
+	m.keepTypes(p, s, body, types)
 	return true
 }
 
-func (m *mysql) params(f *fields, p *myPrepared, count uint64) []string {
+func (m *mysql) params(f *fields, p *myPrepared, count uint64) (values []string, types mySection) {
 	if count == 0 || count > math.MaxUint16 {
-		return nil
+		return nil, types
 	}
 	nulls := f.next(int(count+7) / 8)
+	types.from = len(f.b)
 	if f.little(1) == 1 {
 		p.types = nil
 		for range count {
@@ -151,7 +161,8 @@ func (m *mysql) params(f *fields, p *myPrepared, count uint64) []string {
 			}
 		}
 	}
-	return myValues(f, p.types, nulls, 0)
+	types.to = len(f.b)
+	return myValues(f, p.types, nulls, 0), types
 }
 
 // myUnsigned is set in a type whose numbers have no sign.
@@ -198,6 +209,9 @@ func (m *mysql) response(b []byte) int {
 	case len(f.b) == 0:
 		return unreadable
 	case len(m.awaited) == 0: // an error before the server closes the connection
+	case m.awaited[0].own: // its response is one packet
+		m.awaited = m.awaited[1:]
+		m.c.hide()
 	case f.b[0] == myError:
 		m.fail(f)
 	case m.columns > 0:

@@ -16,6 +16,7 @@ type postgres struct {
 	portals    map[string]pgPortal
 	awaited    []pgAwaited
 	failed     bool // the transaction cannot commit
+	aborted    bool // the server takes only a rollback
 }
 
 type pgPrepared struct {
@@ -30,9 +31,10 @@ type pgPortal struct {
 	formats []uint64 // of the columns
 }
 
-// pgAwaited is a message of the client whose response has not ended: Describe, Execute, Query or Sync.
+// pgAwaited is a message of the client whose response has not ended: Parse, Bind, Close, Describe, Execute, Query or Sync.
 type pgAwaited struct {
 	kind byte
+	own  bool // Trial has sent it, for a refusal
 	pgPortal
 }
 
@@ -86,10 +88,9 @@ func (p *postgres) request(b []byte) int {
 	case 'P':
 		name := f.text()
 		p.prepared[name] = &pgPrepared{text: f.text(), params: pgList(f, 4)}
-		return n
 	case 'B':
 		p.bind(f)
-		return n
+	case 'C':
 	case 'D':
 		kind, name := f.big(1), f.text()
 		if kind == 'S' && p.prepared[name] != nil {
@@ -102,9 +103,9 @@ func (p *postgres) request(b []byte) int {
 		if portal.pgPrepared == nil { // a cursor or a statement that SQL has made
 			portal.pgPrepared = &pgPrepared{text: "EXECUTE"}
 		}
-		p.c.sql(portal.text, portal.args)
+		p.refuse('E', p.c.sql(portal.text, portal.args))
 	case 'Q':
-		p.c.sql(f.text(), nil)
+		p.refuse('Q', p.c.sql(f.text(), nil))
 	case 'd': // the data of COPY
 		p.c.stores.Partial = true
 		return n
@@ -114,7 +115,7 @@ func (p *postgres) request(b []byte) int {
 	default:
 		return n
 	}
-	p.awaited = append(p.awaited, pgAwaited{b[0], portal})
+	p.awaited = append(p.awaited, pgAwaited{kind: b[0], pgPortal: portal})
 	return n
 }
 
@@ -178,6 +179,13 @@ func (p *postgres) response(b []byte) int {
 	first := p.awaited[0]
 	executes := first.kind == 'E' || first.kind == 'Q'
 	switch kind := b[0]; {
+	case kind == '1' && first.kind == 'P', kind == '2' && first.kind == 'B', kind == '3' && first.kind == 'C':
+		if first.own {
+			p.c.hide()
+		}
+		p.next()
+	case kind == 'C' && p.isOwnRollback(f.b):
+		p.c.hide()
 	case kind == 't' && first.kind == 'D':
 		first.params = pgList(f, 4)
 	case (kind == 'T' || kind == 'n') && first.kind == 'D':
@@ -195,8 +203,14 @@ func (p *postgres) response(b []byte) int {
 	case kind == 'E':
 		p.fail(f)
 	case kind == 'Z':
+		p.skip("an earlier statement has failed") // the client may have sent more before it has read the error
+		if len(p.awaited) == 0 {
+			return unreadable
+		}
 		p.next()
-		p.c.settle(f.big(1) != 'I', !p.failed)
+		status := f.big(1)
+		p.aborted = status == 'E'
+		p.c.settle(status != 'I', !p.failed)
 	}
 	return n
 }
@@ -241,13 +255,17 @@ func (p *postgres) fail(f *fields) {
 			message = text
 		}
 	}
-	for len(p.awaited) > 0 && p.awaited[0].kind != 'S' {
-		kind := p.awaited[0].kind
-		if kind != 'D' {
+	p.skip(message)
+	if len(p.awaited) > 0 && p.awaited[0].kind == 'Q' {
+		p.c.pending[0].Err = message
+	}
+}
+
+// skip fails the messages before the next one that ends with ReadyForQuery.
+func (p *postgres) skip(message string) {
+	for len(p.awaited) > 0 && p.awaited[0].kind != 'S' && p.awaited[0].kind != 'Q' {
+		if p.awaited[0].kind == 'E' {
 			p.c.pending[0].Err = message
-		}
-		if kind == 'Q' { // it ends with ReadyForQuery
-			return
 		}
 		p.next()
 	}

@@ -9,8 +9,9 @@ import (
 
 // redis reads RESP2 and RESP3.
 type redis struct {
-	c      *StoreConn
-	queued []*Statement // since MULTI
+	c                 *StoreConn
+	queued            []*Statement // since MULTI
+	watches, version3 bool
 }
 
 // redisReads are the usual commands that change no data.
@@ -33,9 +34,13 @@ func (r *redis) request(b []byte) int {
 	if slices.Contains(redisStreams, name) {
 		return unreadable
 	} else if name == "AUTH" || name == "HELLO" { // they have passwords
+		r.version3 = r.version3 || name == "HELLO" && len(args) > 0 && args[0] == "3"
 		args = nil
 	}
-	r.c.add(name, args, !slices.Contains(redisReads, name))
+	s := r.c.add(name, args, !slices.Contains(redisReads, name))
+	s.watches = r.watches
+	r.watches = name == "WATCH" || r.watches && name != "EXEC" && name != "DISCARD" && name != "UNWATCH"
+	r.refuse(s)
 	return n
 }
 
@@ -48,6 +53,10 @@ func (r *redis) response(b []byte) int {
 		return unreadable
 	}
 	s, queues := r.c.pending[0], r.c.txn != nil
+	if s.refusal != nil {
+		b, values = r.reword(s), nil
+		resp(b, 0, &values)
+	}
 	if b[0] == '-' || b[0] == '!' {
 		s.Err = strings.Join(values, " ")
 	} else if !queues || s.Text == "EXEC" {

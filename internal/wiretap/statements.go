@@ -27,6 +27,9 @@ type Statement struct {
 
 	firstWrite int // the number of its first command that writes, if its transaction has savepoints
 	size       int
+	product    string
+	watches    bool        // its connection to Redis watches keys
+	refusal    *StoreError // nil if the server has got it
 }
 
 // Took reports whether the client has learned that a statement has changed data, and that the change is committed.
@@ -51,6 +54,8 @@ type Stores struct {
 	Partial bool
 	// OnStatement, if it is not nil, gets each statement when it is sent.
 	OnStatement func(*Statement)
+	// Refuse, if it is not nil, may return one of the Errors of a statement. The statement then fails with it.
+	Refuse func(*Statement) *StoreError
 
 	size int
 }
@@ -76,7 +81,12 @@ type StoreConn struct {
 	machine, server string
 	protocol        protocol
 	over            bool
-	out, in         []byte // incomplete messages
+	product         string
+	out, in         direction
+	proven          bool // the server has responded as a database does; first bytes may also be those of another protocol
+	edited          bool // a statement was refused
+	replaced        bool // see replace
+	substitute      []byte
 	now             time.Duration
 	pending         []*Statement // without a complete response
 	txn             *StoreTxn
@@ -84,53 +94,73 @@ type StoreConn struct {
 	commands        int // that followSavepoints has read
 }
 
+// direction has the incomplete message of one side.
+type direction struct {
+	rest   []byte
+	passed int // so many of these bytes have been passed on
+}
+
 // Open begins to follow a connection.
 func (s *Stores) Open(machine, server string) *StoreConn {
 	return &StoreConn{stores: s, machine: machine, server: server}
 }
 
-// Sent reads bytes of the client.
-func (c *StoreConn) Sent(at time.Duration, b []byte) {
+// Sent reads bytes of the client, and returns those that the server gets.
+func (c *StoreConn) Sent(at time.Duration, b []byte) []byte {
 	if c.protocol == nil && !c.over && len(b) > 0 {
 		switch b[0] {
 		case 0: // of the length of a startup message
-			c.protocol = newPostgres(c)
+			c.protocol, c.product = newPostgres(c), postgresName
 		case '*':
-			c.protocol = &redis{c: c}
+			c.protocol, c.product = &redis{c: c}, redisName
 		default:
 			c.over = true
 		}
 	}
-	if c.protocol != nil {
-		c.out = c.read(at, c.out, b, c.protocol.request)
+	if c.protocol == nil {
+		return b
 	}
+	return c.read(at, &c.out, b, c.protocol.request)
 }
 
-// Received reads bytes of the server.
-func (c *StoreConn) Received(at time.Duration, b []byte) {
+// Received reads bytes of the server, and returns those that the client gets.
+func (c *StoreConn) Received(at time.Duration, b []byte) []byte {
 	if c.protocol == nil { // only MySQL begins with a message of the server
-		c.protocol = newMySQL(c)
+		c.protocol, c.product = newMySQL(c), mysqlName
 	}
-	c.in = c.read(at, c.in, b, c.protocol.response)
+	return c.read(at, &c.in, b, c.protocol.response)
 }
 
-// read passes on the messages in rest and b, and returns the bytes after the last one.
-func (c *StoreConn) read(at time.Duration, rest, b []byte, message func([]byte) int) []byte {
-	if c.over {
-		return nil
+// read reads the messages that b completes, and returns the bytes to pass on. An incomplete message waits if it may be replaced.
+func (c *StoreConn) read(at time.Duration, d *direction, b []byte, message func([]byte) int) (out []byte) {
+	if c.over && len(d.rest) == 0 {
+		return b
 	}
-	c.now, rest = at, append(rest, b...)
-	for len(rest) > 0 {
-		n := message(rest)
-		if n == unreadable || n == 0 && len(rest) > largestMessage {
+	c.now, d.rest = at, append(d.rest, b...)
+	for len(d.rest) > 0 && !c.over {
+		c.replaced = false
+		n := message(d.rest)
+		if n == unreadable || n == 0 && len(d.rest) > largestMessage {
 			c.giveUp()
-			return nil
-		} else if n == 0 {
+		}
+		if n <= 0 {
 			break
 		}
-		rest = rest[n:]
+		if c.replaced {
+			out = append(out, c.substitute...)
+		} else {
+			out = append(out, d.rest[min(d.passed, n):n]...)
+		}
+		d.rest, d.passed = d.rest[n:], max(d.passed-n, 0)
 	}
-	return rest
+	mayReplace := c.edited || c.stores.Refuse != nil && c.proven
+	if c.over || !mayReplace {
+		out, d.passed = append(out, d.rest[d.passed:]...), len(d.rest)
+	}
+	if c.over {
+		*d = direction{}
+	}
+	return out
 }
 
 func (c *StoreConn) giveUp() {
@@ -151,7 +181,7 @@ func (c *StoreConn) sql(text string, args []string) *Statement {
 }
 
 func (c *StoreConn) add(text string, args []string, writes bool) *Statement {
-	s := &Statement{Machine: c.machine, Server: c.server, Sent: c.now, Text: text, Args: args, Writes: writes, Changed: -1, Txn: c.txn}
+	s := &Statement{Machine: c.machine, Server: c.server, Sent: c.now, Text: text, Args: args, Writes: writes, Changed: -1, Txn: c.txn, product: c.product}
 	if c.txn != nil {
 		c.txn.Last = s
 	}
@@ -202,6 +232,7 @@ func (c *StoreConn) answer() {
 
 // settle notes what a response says about the transaction: it is open, or it has ended.
 func (c *StoreConn) settle(open, committed bool) {
+	c.proven = true
 	switch {
 	case c.txn == nil:
 		return

@@ -52,26 +52,31 @@ func (l *Link) ID() engine.ConnID { return l.id }
 
 // Send sends a message. It needs an event of the node.
 func (l *Link) Send(m Message) {
-	l.tap(m, (*wiretap.StoreConn).Sent)
+	m, passes := l.tap(m, (*wiretap.StoreConn).Sent)
+	if !passes {
+		return
+	}
 	h := l.n.host()
 	b := h.Buf(l.Framing.Size(m))
 	b.B = l.Framing.encode(b.B, m)
 	h.Send(l.id, b)
 }
 
-// tap shows the tap of the run the data of calls to other nodes, which may be statements for a database.
-func (l *Link) tap(m Message, read func(*wiretap.StoreConn, time.Duration, []byte)) {
-	if l.Callee == "" || m.Kind != Data {
-		return
+// tap shows the tap of the run the data of calls to other nodes, which may be statements for a database. It returns the
+// message to pass on, which differs if a statement is refused.
+func (l *Link) tap(m Message, read func(*wiretap.StoreConn, time.Duration, []byte) []byte) (_ Message, passes bool) {
+	if l.Callee == "" || m.Kind != Data || len(m.Data) == 0 {
+		return m, true
 	}
 	if l.store == nil {
 		tap := run.TapOf(l.n.stage)
 		if !tap.KeepBatches || l.Callee == l.n.name() {
-			return
+			return m, true
 		}
 		l.store = tap.Stores.Open(l.n.name(), l.Callee)
 	}
-	read(l.store, time.Duration(l.n.stage.Now()), m.Data)
+	m.Data = read(l.store, time.Duration(l.n.stage.Now()), m.Data)
+	return m, len(m.Data) > 0
 }
 
 // Close ends the connection after the messages that were sent. It needs an event of the node.
@@ -103,9 +108,10 @@ func (h handler) Opened(engine.ConnID) {
 func (h handler) Frame(id engine.ConnID, b *engine.Buf) {
 	host := h.l.n.host()
 	host.Unmute(id) // a guest decides itself when it reads the next request
-	m := h.l.Framing.decode(b.B)
-	h.l.tap(m, (*wiretap.StoreConn).Received)
-	h.l.to.Received(m)
+	m, passes := h.l.tap(h.l.Framing.decode(b.B), (*wiretap.StoreConn).Received)
+	if passes {
+		h.l.to.Received(m)
+	}
 	host.Release(b)
 }
 

@@ -17,8 +17,9 @@ import (
 // Act is something that a program does, as its traffic and its output show it. Each act is a moment for faults.
 type Act struct {
 	faults.RequestFault
-	Node string // that gets the request or the statement, or whose call has timed out
-	Key  int16  // of a Kafka request; NoKey for other acts
+	Node      string             // that gets the request or the statement, or whose call has timed out
+	Key       int16              // of a Kafka request; NoKey for other acts
+	Statement *wiretap.Statement // nil for other acts
 }
 
 // NoKey is the Key of an act that is no Kafka request.
@@ -79,7 +80,7 @@ func (m *Machine) endedByItself() {
 func (w *World) statementSent(s *wiretap.Statement) {
 	if i := slices.IndexFunc(w.nodes, func(n *Node) bool { return n.name == s.Machine }); i >= 0 {
 		a := newAct(faults.After, faults.StatementSent, s.Text)
-		a.Node = s.Server
+		a.Node, a.Statement = s.Server, s
 		w.nodes[i].did(a)
 	}
 }
@@ -147,6 +148,15 @@ func (l *link) getsResponse(x *wiretap.Exchange[struct{}], committed bool) {
 
 var requestLine = regexp.MustCompile(`^([A-Z]{3,7} /\S*) HTTP/1\.[01]\r?$`)
 
+// methodAndPath returns the method and the path with which some bytes begin, or "".
+func methodAndPath(b []byte) string {
+	first, _, _ := bytes.Cut(b[:min(len(b), longestLine)], []byte("\n"))
+	if m := requestLine.FindSubmatch(first); m != nil {
+		return string(m[1])
+	}
+	return ""
+}
+
 // writesCall is called before a program writes to another node than a broker.
 func (l *link) writesCall(b []byte) {
 	if l.wire.Callee == "" || len(l.awaited) > 0 && l.awaited[0].written {
@@ -154,9 +164,8 @@ func (l *link) writesCall(b []byte) {
 	}
 	l.awaited = append(l.awaited[:0], awaited{l.wire.Callee, l.n.w.Now(), true})
 	l.n.retried()
-	first, _, _ := bytes.Cut(b[:min(len(b), longestLine)], []byte("\n"))
-	if m := requestLine.FindSubmatch(first); m != nil {
-		a := newAct(faults.Before, faults.NamedRequest, string(m[1]))
+	if request := methodAndPath(b); request != "" {
+		a := newAct(faults.Before, faults.NamedRequest, request)
 		a.Node = l.wire.Callee
 		l.n.did(a)
 	}

@@ -2,6 +2,7 @@ package program
 
 import (
 	"slices"
+	"strings"
 	"syscall"
 
 	"trial/engine"
@@ -21,6 +22,7 @@ type link struct {
 	kafka   *kafkaLink                  // nil between guests
 	watcher Watcher                     // may be nil
 	awaited []awaited                   // the oldest first
+	proxy   proxy
 	over    bool
 	queued  int // bytes that the cluster has not got yet
 	unsent  int // at the last check; -1 if the link is not in World.sending
@@ -88,6 +90,10 @@ func (l *link) Write(b []byte) {
 	case l.kafka != nil:
 		l.writeKafka(b)
 	default:
+		refused := l.refusesResponse(b)
+		if refused {
+			return
+		}
 		if l.watcher != nil {
 			l.watcher.Sent(l.n.w.Now(), b)
 		}
@@ -196,6 +202,7 @@ func (l *link) Received(m guest.Message) {
 func (l *link) segment(m guest.Message) {
 	switch m.Kind {
 	case guest.Hello:
+		l.proxy.client, _, _ = strings.Cut(string(m.Data), ":")
 		if accept := l.port.Listener; accept != nil {
 			l.peer = accept(l, l.n.w.source(string(m.Data)))
 		}
@@ -204,6 +211,10 @@ func (l *link) segment(m guest.Message) {
 			l.Close(true)
 		}
 	case guest.Data:
+		refused := l.refusesCall(m.Data)
+		if refused {
+			return
+		}
 		l.awaited = nil
 		alive := l.n.survives(func() { l.wire.Arriving("") })
 		if alive {

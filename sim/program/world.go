@@ -45,6 +45,8 @@ type World struct {
 	OnCode func(m *Machine, l CodeLine)
 	// OnOverdue, if it is not nil, is called before a program is killed that has not ended within its grace period.
 	OnOverdue func(m *Machine, grace time.Duration)
+	// OnRefused, if it is not nil, gets the first statement or call of each client that a fault makes fail.
+	OnRefused func(Refused)
 	// OnSurge, if it is not nil, gets each machine that a rollout adds.
 	OnSurge func(m *Machine)
 	// Changes has what rollouts and probes have done, in order.
@@ -68,6 +70,7 @@ type World struct {
 	nodes     []*Node
 	services  []*Service
 	routes    map[Endpoint]Endpoint
+	refusals  []*refusal
 	aliases   []alias
 	queue     []func()
 	sending   []*link // whose peers wait for Drained

@@ -173,6 +173,9 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	if n := len(c.With(NotTried)); n > 0 {
 		line("not tried", "%d more; %s tries them", n, option(WholeList))
 	}
+	if names := m.unreadPeers(); len(names) > 0 {
+		line("not simulated", "errors of single statements or calls at %s: the connections are encrypted, or have another protocol", phrase.List(names, "and"))
+	}
 	for i, r := range xslices.Filter(c, Result.Apart) {
 		line("warning", "%s: %s", r.Where(), r.Why)
 		if r.Story != "" && i < mostStories {

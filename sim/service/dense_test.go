@@ -81,8 +81,10 @@ func TestDenseRoundsFollowTheMap(t *testing.T) {
 		"a load of requests": {func(s *Search) { s.Map.Services[0].Reads = nil }, "pause app-1, app-2", "hold fetch"},
 		"one replica":        {func(s *Search) { s.Map.Services[0].Machines = []string{"app-1"} }, "stop app-1", "app-2"},
 		"a spared database":  {func(s *Search) { s.Setting.Dependencies, s.Setting.Spared = nil, []string{"db"} }, "endpoint", "db"},
-		"unless crashes":     {func(s *Search) { s.Setting.Suspends = func(f faults.Fault) bool { return s.Setting.KindOf(f) == Crashes } }, "stop app", "kill app"},
-		"only odd input":     {func(s *Search) { s.Selection = Selection{string(OddInput)} }, "hold fetch", "kill"},
+		"unless crashes": {func(s *Search) {
+			s.Setting.Suspends = func(f faults.Fault) bool { return s.Setting.KindOf(f) == Crashes }
+		}, "stop app", "kill app"},
+		"only odd input": {func(s *Search) { s.Selection = Selection{string(OddInput)} }, "hold fetch", "kill"},
 	} {
 		s := shopSearch(string(Dense), Shard{})
 		c.change(s)

@@ -53,6 +53,9 @@ type Peer struct {
 	Name    string `json:"name"`
 	Calls   int    `json:"calls"` // for a record or a batch
 	Refuses bool   `json:"-"`     // it is Trial's endpoint, which can respond with errors
+	// Requests are the kinds of statements or calls that a program gets. Unread says that Trial cannot read its connections.
+	Requests []Request `json:"-"`
+	Unread   bool      `json:"unread,omitempty"`
 }
 
 // batchCalls stands for the calls of a service that stores many records at once: it begins a transaction, writes, and commits.

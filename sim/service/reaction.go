@@ -66,6 +66,7 @@ type Observer struct {
 	texts     map[string][]string // by service: an example of each shape of its output and its statements
 	lines     map[string][]string // by service: the lines of code that it has first reached at work
 	reactions []Reaction
+	sent      []sentRequest
 }
 
 // Enter begins a phase at a time of the run, unless a later phase has begun.

@@ -181,7 +181,9 @@ func withoutOneFault(s Schedule) (candidates []Schedule) {
 // withFewerOfMany returns the schedules with one half of the varied records or the delayed lines of a round, and then those without a
 // quarter. A round has dozens of them, and mostly one matters.
 func withFewerOfMany(s Schedule) (candidates []Schedule) {
-	isOneOfMany := func(f faults.Fault) bool { return f.Action == VariedRecord || DelaysLine(f) || f.RefusesClient() }
+	isOneOfMany := func(f faults.Fault) bool {
+		return f.Action == VariedRecord || DelaysLine(f) || f.RefusesClient() || RefusesCalls(f)
+	}
 	for n, r := range s {
 		count := xslices.Count(r, isOneOfMany)
 		for _, parts := range []int{2, 4} {

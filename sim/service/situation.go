@@ -218,7 +218,7 @@ func (l *lister) allows(f faults.Fault) bool {
 	return l.Has(l.KindOf(f)) && (l.Possible == nil || l.Possible(f))
 }
 
-// The classes of the fault refuse for the endpoint.
+// The classes of the fault refuse for the endpoint and for HTTP services.
 const (
 	EachCall   = "call"        // before its effect
 	CallAnswer = "call-answer" // after its effect
@@ -238,7 +238,7 @@ func (s *Setting) KindOf(f faults.Fault) string {
 		return Deployments
 	case f.RefusesClient():
 		return Brokers
-	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || f.Action == faults.Refuse && slices.Contains(CallClasses, f.Class):
+	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || RefusesCalls(f):
 		return AllFaults
 	case f.Right != nil || f.Action == faults.Hold:
 		return Network

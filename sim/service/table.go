@@ -16,7 +16,7 @@ import (
 var (
 	serviceRows = []func(*lister){
 		(*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
-		(*lister).permissions, (*lister).memory,
+		(*lister).requestsFail, (*lister).permissions, (*lister).memory,
 		(*lister).peersFail, (*lister).linksFail,
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,
 		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores,

@@ -66,7 +66,7 @@ func (s *recordStory) couldCommit(machine string, from, to time.Duration) bool {
 			return false
 		case f.Action() == faults.Refuse:
 			entry, _ := service.ParseEntry("0s " + f.Text)
-			return entry.Class != service.EachCall && entry.Class != service.CallAnswer
+			return !f.Implied && entry.Class != service.EachCall && entry.Class != service.CallAnswer
 		case coordinator != "" && wholeWord(coordinator).MatchString(targets):
 			return true
 		}

@@ -81,7 +81,9 @@ func (t *Tracker) Logs() []*promise.Log {
 // Requests returns how many calls or requests of a class the services have sent.
 func (t *Tracker) Requests(class string) int {
 	if slices.Contains(service.CallClasses, class) {
-		return len(t.endpoint.calls)
+		return len(t.endpoint.calls) + len(t.w.Refused)
+	} else if slices.Contains(service.StatementClasses, class) {
+		return len(t.w.Refused)
 	}
 	return rounds.SentRequests(t.w.Witness.Tap, xslices.Map(t.w.Machines, (*program.Machine).Name), class)
 }

@@ -22,6 +22,7 @@ func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 		case loses && h.w.RealTime && h.w.Spec.Schedule != nil: // for generated faults it is an assumption of the report
 			in.Explain("%s: in real time a power failure is only a kill, and loses no data", node)
 		}
+		h.expectRefusal(in, f)
 	}
 	h.w.AddFault(f, nodes)
 	return true

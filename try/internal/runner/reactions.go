@@ -22,6 +22,9 @@ func (r *run) watchReactions() {
 		see(m, service.Reaction{Moment: faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: l.Text}, Handler: l.Handler})
 	}
 	r.w.Programs.OnAct = func(m *program.Machine, a program.Act) {
+		if request, ok := r.requestOf(a); ok && !m.Service.Dependency {
+			r.observer.Sends(m.Service.Name, request)
+		}
 		if class := service.ClassOf(a.Key); class != "" || a.Key == program.NoKey {
 			see(m, service.Reaction{Moment: a.RequestFault, Node: a.Node, Class: class})
 		}

@@ -69,6 +69,9 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 		if isNew(before, c.Count) {
 			peer := service.NewPeer(c.Peer, c.Count-before, r.traffic.Sent-r.sentAtStart)
 			peer.Refuses = c.Peer == spec.EndpointNode
+			if r.w.Machine(c.Peer) != nil {
+				r.observer.Complete(&peer, v.Name)
+			}
 			s.Peers = append(s.Peers, peer)
 		}
 	}

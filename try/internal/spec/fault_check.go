@@ -58,8 +58,8 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 		faults.CheckFiles(one, plan.FileKindNames()), faults.CheckTimers(one, plan.TimerClassNames())); err != nil {
 		return err
 	}
-	err := cmp.Or(s.checkAction(f), s.checkVolumes(f), checkClass(f))
-	if f.RefusesClient() {
+	err := cmp.Or(s.checkProgramRefusal(f), s.checkAction(f), s.checkVolumes(f), checkClass(f))
+	if f.RefusesClient() && !service.RefusesCalls(f) {
 		err = s.checkClientRefusal(f)
 	}
 	for _, t := range slices.Concat(f.Left, f.Right) {
@@ -120,7 +120,7 @@ func (s *Spec) checkAction(f faults.Fault) error {
 		return errors.New("only the machine of a service can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
-	case guest != nil && !atEndpoint(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
+	case guest != nil && !atEndpoint(f) && !atPrograms(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
 		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, deny, clockahead, clockback, "+
 			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
 	}
@@ -189,7 +189,9 @@ func (s *Spec) checkTarget(t faults.Target) error {
 }
 
 func checkClass(f faults.Fault) error {
-	if atEndpoint(f) {
+	if atPrograms(f) {
+		return nil
+	} else if atEndpoint(f) {
 		return checkEndpointRefusal(f.Class, f.Error)
 	} else if f.Action == faults.Refuse {
 		return plan.CheckRefusal(f.Class, f.Error)

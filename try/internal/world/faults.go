@@ -103,3 +103,13 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) {
 	w.note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 }
+
+// refused tells the stories which machine a refusal has hit, because the fault names only the server.
+func (w *World) refused(x program.Refused) {
+	text := fmt.Sprintf("%s %q of %s at %s with %s", faults.Refuse, w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
+	if x.Fault.Class == service.CallAnswer {
+		text += ", after its effect"
+	}
+	w.Refused = append(w.Refused, x)
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: w.Stage.Now(), Text: text, Implied: true})
+}

@@ -49,6 +49,9 @@ type Config struct {
 
 // World is the cluster and the programs of one run.
 type World struct {
+	// Refused has the first statement or call of each client that a fault has made fail.
+	Refused []program.Refused
+
 	Config
 	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs
 
@@ -144,7 +147,7 @@ func (w *World) Open(host Host) (err error) {
 		return err
 	}
 	w.publish()
-	w.Programs.OnOverdue = w.overdue
+	w.Programs.OnOverdue, w.Programs.OnRefused = w.overdue, w.refused
 	w.client, err = w.Programs.AddNode(spec.ClientNode)
 	return err
 }

@@ -1,0 +1,40 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+	"trial/sim/program"
+	"trial/sim/service"
+	"trial/sim/service/rounds"
+)
+
+// requestOf returns the kind of a request, or false for another act.
+func (r *run) requestOf(a program.Act) (service.Request, bool) {
+	switch s := a.Statement; {
+	case s != nil:
+		errs := xslices.Map(s.Errors(), func(e wiretap.StoreError) service.PeerError {
+			return service.PeerError{Name: e.Name, Advisory: e.Conditional}
+		})
+		return service.Request{Class: service.EachStatement, Peer: r.peerOf(a.Node), Text: s.Kind(), Writes: s.Writes, Errors: errs}, true
+	case a.Kind == faults.NamedRequest && a.Key == program.NoKey:
+		return service.NewCall(r.peerOf(a.Node), a.Text), true
+	}
+	return service.Request{}, false
+}
+
+// expectRefusal reports a given fault at a program if it refuses nothing, as with a misspelled text.
+func (r *run) expectRefusal(in *rounds.Injection, f faults.Fault) {
+	if r.w.Spec.Schedule == nil || !service.RefusesCalls(f) || f.Until.When != "" {
+		return
+	}
+	r.w.At(time.Duration(f.At.Add(f.For)), func() {
+		if !slices.ContainsFunc(r.w.Refused, func(x program.Refused) bool { return x.Fault.At == f.At && x.Fault.String() == f.String() }) {
+			in.Hits = nil
+			in.Explain("no such statement or call came that can get this error; Trial reads only PostgreSQL, MySQL, Redis and HTTP/1 without TLS")
+		}
+	})
+}
