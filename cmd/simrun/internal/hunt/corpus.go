@@ -135,50 +135,81 @@ type planFile struct {
 	plan plan.Plan
 }
 
-// read reads the plans of a directory, the smallest first. It names files that are not valid plans, and
-// leaves them as they are.
+// read reads the plans of a directory and of its folders, the smallest first. It names files that are not valid
+// plans, and leaves them as they are.
 func (c *corpusFiles) read(dir string, o *explore.Options) ([]planFile, error) {
-	entries, err := os.ReadDir(dir)
+	removeOld(dir)
+	names, folders, err := listPlans(dir)
 	if err != nil {
 		return nil, input.Errorf("--corpus: %w", err)
 	}
+	for _, folder := range folders {
+		inner, below, _ := listPlans(filepath.Join(dir, folder)) // a volume has the unreadable folder lost+found
+		anotherCorpus := slices.Contains(below, corpusFailures)
+		if folder == corpusFailures || anotherCorpus {
+			continue
+		}
+		for _, name := range inner {
+			names = append(names, filepath.Join(folder, name))
+		}
+	}
 	var list []planFile
-	for _, e := range entries {
-		name := filepath.Join(dir, e.Name())
-		if strings.HasPrefix(e.Name(), unfinished) {
-			removeOld(name, e)
-		}
-		if e.IsDir() || !strings.HasSuffix(e.Name(), planSuffix) || strings.HasPrefix(e.Name(), ".") {
-			continue
-		}
-		p, err := readPlan(name, o)
-		if err != nil {
-			fmt.Fprintf(c.warnings, "simrun: %s is skipped: %v\n", name, err)
-			continue
-		}
-		if slices.ContainsFunc(o.Scenarios, func(name string) bool { return scenario.Includes(name, p.Scenario) }) {
-			list = append(list, planFile{e.Name(), p})
+	for _, name := range names {
+		p, err := readPlan(dir, name, o)
+		switch {
+		case errors.Is(err, errOtherEngine):
+		case err != nil:
+			fmt.Fprintf(c.warnings, "simrun: %s is skipped: %v\n", filepath.Join(dir, name), err)
+		case slices.ContainsFunc(o.Scenarios, func(name string) bool { return scenario.Includes(name, p.Scenario) }):
+			list = append(list, planFile{name, p})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b planFile) int { return len(a.plan.Faults) - len(b.plan.Faults) })
 	return list, nil
 }
 
-// removeOld removes a file that an earlier process did not finish. Another process may still write a new one.
-func removeOld(name string, e fs.DirEntry) {
-	if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > time.Hour {
-		_ = os.Remove(name) // it is only in the way
+// listPlans returns the names of the plans and of the folders in a directory.
+func listPlans(dir string) (plans, folders []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		switch name := e.Name(); {
+		case strings.HasPrefix(name, "."):
+		case e.IsDir():
+			folders = append(folders, name)
+		case strings.HasSuffix(name, planSuffix):
+			plans = append(plans, name)
+		}
+	}
+	return plans, folders, err
+}
+
+// removeOld removes the files that an earlier process did not finish. Another process may still write a new one.
+func removeOld(dir string) {
+	entries, _ := os.ReadDir(dir) // the files are only in the way
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), unfinished) {
+			continue
+		}
+		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > time.Hour {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
 	}
 }
 
-func readPlan(name string, o *explore.Options) (plan.Plan, error) {
-	text, err := planfile.Read(nil, name) // the name is never "-"
+var errOtherEngine = errors.New("the plan is in the folder of another engine")
+
+func readPlan(dir, name string, o *explore.Options) (plan.Plan, error) {
+	text, err := planfile.Read(nil, filepath.Join(dir, name)) // the name is never "-"
 	if err != nil {
 		return plan.Plan{}, err
 	}
 	p, err := plan.ParsePlan(text)
 	if err != nil {
 		return p, err
+	}
+	inFolder := filepath.Dir(name) != "."
+	if inFolder && p.Engine != nil && o.Draw.Engine == nil {
+		return p, errOtherEngine
 	}
 	p.Mutant = o.Draw.Mutant
 	p.SetEngine(o.Draw.Engine)
