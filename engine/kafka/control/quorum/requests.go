@@ -99,7 +99,7 @@ func (m *Member) notReady(c Responder, req kmsg.Request) {
 // crash could leave observers in an epoch that no voter has, and they would never follow the leader.
 func (m *Member) toldEpoch() int32 {
 	if m.vote.ID == m.cfg.NodeID && m.Leader() < 0 {
-		return max(m.store.durable.Epoch, 1) // each leader has at least epoch 1
+		return m.store.durable.Epoch
 	}
 	return m.epoch
 }
