@@ -189,8 +189,11 @@ func (f *futureLog) retryLater(offset int64, err error) {
 func (f *futureLog) divergence() int64 {
 	end := f.log.End()
 	epoch, any := f.log.LastEpoch()
-	if !any { // it has no records; the current log may begin again at a lower offset
-		return min(end, f.p.log.End())
+	switch {
+	case !any && end > f.p.log.End(): // the current log has begun again below the empty copy, which needs all its records
+		return f.p.log.Start()
+	case !any:
+		return end
 	}
 	epoch = f.bugBLD27(epoch)
 	known, upto := f.p.log.EndOffsetFor(epoch)
