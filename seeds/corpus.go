@@ -2,7 +2,7 @@
 // and the expected result. A plan of a fixed bug stays here as a regression test. Files
 // store the plan, because a seed generates the same plan only in one commit. A coverage
 // plan (canary-*) passes and must reach a rare case. It fails when changes of the
-// simulator make this case too rare. docs/inside/broker-failures.md describes how to write a file.
+// simulator make this case too rare. README.md describes the folders and how to write a file.
 //
 // Not here: how plans are generated and run (sim/cluster).
 package seeds

@@ -40,15 +40,12 @@ func stored(t *testing.T) []string {
 
 // sampled reports whether a plan runs in this tier. The name decides, so a new plan does not change the sample.
 func sampled(name string) bool {
-	oneIn := uint32(30)
-	if tier.Is(tier.Long) {
-		oneIn = 5
-	}
-	return tier.Is(tier.Full) || crc32.ChecksumIEEE([]byte(filepath.Base(name)))%oneIn == 0
+	const oneIn = 30
+	return tier.Is(tier.Long) || crc32.ChecksumIEEE([]byte(filepath.Base(name)))%oneIn == 0
 }
 
-// The full tier runs every plan twice. The others run a sample, the plans that a pattern of -run names, and in a binary
-// with mutants all plans that need them.
+// The full tier runs every plan twice, and the long tier once. The others run a sample, the plans that a pattern of -run
+// names, and in a binary with mutants all plans that need them.
 func TestCorpus(t *testing.T) {
 	named := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
 	requests := apis{seen: map[int16]plan.Senders{}}
@@ -56,20 +53,17 @@ func TestCorpus(t *testing.T) {
 	for _, name := range stored(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".plan"), func(t *testing.T) {
 			t.Parallel()
-			b, err := os.ReadFile(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			needsMutants := strings.Contains(string(b), "\nmutant")
+			text := read(t, name)
+			needsMutants := strings.Contains(text, "\nmutant")
 			if !mutant.Enabled && needsMutants {
 				t.Skip("needs the planted bugs: go test -tags mutants ./seeds")
 			}
-			f, err := Parse(string(b))
+			f, err := Parse(text)
 			if err != nil {
 				t.Fatalf("seeds/%s: %v", name, err)
 			}
 			if !needsMutants && !named && !sampled(name) {
-				tier.Need(t, tier.Full, "it is not in the sample")
+				tier.Need(t, tier.Long, "it is not in the sample")
 			}
 			o := requests.options(t, &f.Plan)
 			if !tier.Is(tier.Full) {
@@ -88,14 +82,11 @@ func TestCorpus(t *testing.T) {
 func TestCanariesCoverTheLedger(t *testing.T) {
 	seen := map[string]bool{}
 	for _, name := range stored(t) {
-		b, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.Contains(string(b), "\nmutant") {
+		text := read(t, name)
+		if strings.Contains(text, "\nmutant") {
 			continue // this plan can be parsed only in a binary with mutants
 		}
-		f, err := Parse(string(b))
+		f, err := Parse(text)
 		if err != nil {
 			t.Fatalf("seeds/%s: %v", name, err)
 		}

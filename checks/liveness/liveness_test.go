@@ -321,3 +321,17 @@ func TestAReplicaThatRemovesSegmentsHasMoreTime(t *testing.T) {
 		}
 	}
 }
+
+// An idle cluster is not observed. A record that waits at the next observation may be new.
+func TestAStalledHighWatermarkCountsFromItsFirstObservation(t *testing.T) {
+	checker := New(heal, checks.Timeouts{})
+	checker.Observe(healthy(end))
+	for i, stalled := range []bool{false, true} {
+		v := healthy(end.Add(clock.Duration(i+1) * clock.Hour))
+		v.Partitions[0].LEO++
+		checker.Observe(v)
+		if checker.Findings().Failed() != stalled {
+			t.Errorf("observation %d of the record: violations %v", i+1, checker.Findings().Violations())
+		}
+	}
+}

@@ -560,6 +560,7 @@ func TestAFetchDoesNotWaitForBytesThatItCannotRead(t *testing.T) {
 		waits             bool
 	}{
 		{"in an older segment", 1, 1500, 1 << 20, false},
+		{"in an older segment, with a limit below the minimum", 1, 1500, 1400, false},
 		{"in the active segment", 3, 1500, 1 << 20, true},
 		{"the next batch does not fit", 2, 1500, 1600, false},
 		{"the limit is below the minimum", 2, 1500, 1400, true},

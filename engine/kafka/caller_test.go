@@ -302,3 +302,15 @@ func values(t testing.TB, data []byte) []string {
 	}
 	return out
 }
+
+// restartAfter shuts broker 1 down, calls change, and starts the broker again.
+func (c *cluster) restartAfter(change func()) {
+	c.t.Helper()
+	c.Stop(1)
+	if err := c.AwaitExit(1, 20*clock.Second); err != nil {
+		c.t.Fatal(err)
+	}
+	change()
+	c.Start(1)
+	c.Run(0)
+}

@@ -324,3 +324,11 @@ func TestTransactionStateChangesWaitForTheTransactionTimeout(t *testing.T) {
 		t.Errorf("%v after %v", kerr.ErrorForCode(code), took)
 	}
 }
+
+func TestTheLargestOffsetRetentionDoesNotOverflow(t *testing.T) {
+	c := single(t, "offsets.retention.minutes", "2147483647")
+	const year = 365 * 24 * clock.Hour
+	if got := (groupEnv{b: c.broker(1)}).Settings().OffsetsRetention; got < 10*year {
+		t.Errorf("offsets expire after %v", got)
+	}
+}

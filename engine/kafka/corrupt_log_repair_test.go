@@ -11,6 +11,8 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/plog"
+	"trial/engine/kafka/plog/format"
 )
 
 // corruptLeader returns a partition whose leader has a corrupt byte in its first
@@ -87,5 +89,50 @@ func TestRefetchedRecordsAreVerified(t *testing.T) {
 	got := c.conn(1).call(fetchReq("t", id, 0, 0, 0, 0), 13).(*kmsg.FetchResponse).Topics[0].Partitions[0]
 	if log := c.broker(1).parts.get(id, 0).log; log.End() == 20 && got.ErrorCode != kerr.CorruptMessage.Code {
 		t.Errorf("code %d from a log that goes on to %d", got.ErrorCode, log.End())
+	}
+}
+
+// The repair removes everything from the reported offset on.
+func TestTheCleanerReportsTheSegmentThatIsDamaged(t *testing.T) {
+	s := newCompactedCluster(t, 1, "internal.segment.bytes", "1000")
+	s.put(30)
+	damaged := s.hosted(1).log.SegmentBase(20)
+	s.restartAfter(func() { s.Rot(1, 0, "t-0/"+format.SegmentName(damaged, format.Log), 100, 1) })
+	s.up()
+	s.alter("cleanup.policy", "compact")
+	p := s.hosted(1)
+	s.Until("the cleaner finds the damage", clock.Minute, func() bool { return p.uncleanable })
+	if damaged == 0 || p.corruption.offset != damaged {
+		t.Errorf("damage is reported from offset %d on, but its segment begins at %d", p.corruption.offset, damaged)
+	}
+}
+
+// The leader may be adding the follower to the ISR, which the follower does not know yet.
+func TestACorruptFollowerTellsTheControllerBeforeItTruncates(t *testing.T) {
+	c, id := three(t, nil)
+	c.produceAll(id, "a")
+	b := c.broker(c.leader()%3 + 1)
+	p := b.parts.get(id, 0)
+	outdated := *p.reg
+	outdated.ISR = []int32{c.leader()}
+	p.reg = &outdated
+	b.onCorruption(p, 0, plog.ErrDamaged)
+	c.Until("the follower truncates", 10*clock.Second, func() bool { return p.log.End() == 0 })
+	if isr := b.image.Partition("t", 0).ISR; slices.Contains(isr, b.cfg.NodeID) {
+		t.Errorf("broker %d has removed its log, but the ISR is %v", b.cfg.NodeID, isr)
+	}
+}
+
+func TestTheOnlyReplicaIsIntactAfterItsCorruptSegmentIsDeleted(t *testing.T) {
+	c, id, leader, _ := corruptLeader(t, 1, 1)
+	b := c.broker(leader)
+	p := b.parts.get(id, 0)
+	b.onCorruption(p, 0, plog.ErrDamaged)
+	for _, start := range []int64{1, 15} {
+		p.log.RaiseStart(start)
+		b.expireSegments()
+		if want := start == 1; p.corruption.found != want {
+			t.Errorf("the log starts at %d and counts as corrupt: %v, want %v", start, p.corruption.found, want)
+		}
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/internal/replica"
+	"trial/engine/kafka/view"
 )
 
 // A directory that was kept because the disk with the current one is offline belongs
@@ -58,4 +61,19 @@ func TestACorruptReplicaMovesAfterItsRepair(t *testing.T) {
 	if got, want := c.bytes(old), c.bytes(old%3+1); string(got) != string(want) {
 		t.Errorf("%d bytes, another replica has %d", len(got), len(want))
 	}
+}
+
+// Checkers would take these facts for those of a new replica on another volume.
+func TestARemovedReplicaReportsNoAppendsAndSyncs(t *testing.T) {
+	c, p := oneRecord(t)
+	p.part.Produce(&replica.ProduceWaiter{Done: func(*replica.ProduceWaiter) {}}, batch("late"), 1)
+	p.log.Sync(nil)
+	c.broker(1).unhost(p)
+	c.OnFact = func(_ engine.NodeID, f engine.Fact) {
+		switch f.(type) {
+		case view.Appended, view.LogSynced:
+			t.Errorf("the removed replica reports %s %+v", f.FactName(), f)
+		}
+	}
+	c.Until("the log is deleted", clock.Second, func() bool { return len(c.dirsOf(1, "t-0")) == 0 })
 }

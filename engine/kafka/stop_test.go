@@ -4,11 +4,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
+	"trial/engine/kafka/view"
 )
 
 // A clean shutdown may interrupt a start at any time. The next registration must then
@@ -152,5 +154,46 @@ func TestAMarkerThatCannotBeRead(t *testing.T) {
 	c.up()
 	if got := c.broker(1).lifecycle.previous; got != -1 || !opened || c.file(1, 0, cleanShutdownFile) != nil {
 		t.Errorf("previous epoch %d, the marker was opened: %v, and is still there: %v", got, opened, c.file(1, 0, cleanShutdownFile) != nil)
+	}
+}
+
+// Nothing would sync the records of such a log before the clean-shutdown marker is written.
+func TestABrokerThatClosesItsLogsOpensNoOther(t *testing.T) {
+	c := single(t, "controlled.shutdown.enable", "false")
+	id := c.createTopic("t", 1, 1)
+	b := c.broker(1)
+	reg := b.parts.get(id, 0).reg
+	b.host(view.TP{Topic: "t", ID: id, Partition: 1}, reg) // begins to create its directory
+	b.Stop()
+	b.host(view.TP{Topic: "t", ID: id, Partition: 2}, reg)
+	if err := c.AwaitExit(1, 20*clock.Second); err != nil {
+		t.Fatal(err)
+	}
+	if b.parts.get(id, 1).log != nil {
+		t.Error("the broker has opened t-1")
+	}
+	if dirs := c.dirsOf(1, "t-2"); len(dirs) > 0 {
+		t.Errorf("the broker has created %v", dirs)
+	}
+}
+
+// A broker that closes its logs ignores most metadata, but still responds to clients.
+func TestAStoppingBrokerAppliesNewACLs(t *testing.T) {
+	c, admin, alice := withTopics(t, []string{"t"})
+	allow(t, admin, "alice", kmsg.ACLOperationRead, kmsg.ACLResourceTypeTopic, "t")
+	c.Run(clock.Second)
+	c.broker(1).lifecycle.end() // the first step of a shutdown
+	var old, fresh fetchSession
+	if code := old.fetch(alice, -1).Topics[0].Partitions[0].ErrorCode; code != 0 {
+		t.Fatalf("code %d with permission", code)
+	}
+	old.fetch(alice, -1) // the session keeps the decision of this fetch
+	allow(t, admin, "alice", kmsg.ACLOperationRead, kmsg.ACLResourceTypeTopic, "t", true)
+	c.Run(100 * clock.Millisecond)
+	for _, s := range []*fetchSession{&old, &fresh} {
+		got := s.fetch(alice, -1).Topics
+		if len(got) == 0 || got[0].Partitions[0].ErrorCode != kerr.TopicAuthorizationFailed.Code {
+			t.Errorf("fetch %d of a session, without permission: %+v", s.epoch, got)
+		}
 	}
 }

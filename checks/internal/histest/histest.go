@@ -147,6 +147,11 @@ func (h *H) Reset(session int32, offset int64, why string, epoch int32) {
 	h.add(history.Event{Kind: history.Positioned, Session: session, Offset: offset, Why: why, LeaderEpoch: epoch, Committed: h.Committed})
 }
 
+// ResetByFollower writes a reset after an out-of-range error of a follower.
+func (h *H) ResetByFollower(session int32, offset int64, epoch int32) {
+	h.add(history.Event{Kind: history.Positioned, Session: session, Offset: offset, Why: history.WhyReset, LeaderEpoch: epoch, Lagging: true})
+}
+
 // Query writes an offset query: -1 latest, -2 earliest.
 func (h *H) Query(query int64, committed bool) int64 {
 	op := h.NewOp()

@@ -2,6 +2,7 @@ package control
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -97,5 +98,31 @@ func TestReassignmentsStartChangeAndAreCancelled(t *testing.T) {
 	}
 	if got := reassign(0, 7, 1); got != kerr.UnknownTopicOrPartition {
 		t.Errorf("an unknown partition: %v", got)
+	}
+}
+
+// lastKnownLeaderIsNew returns a partition without a leader. Replica 2 is eligible, but may still crash. Then only
+// replica 1 can lead, which a reassignment is adding.
+func lastKnownLeaderIsNew(t *testing.T) (*testWorld, *controller) {
+	w, ctl := office(t)
+	cluster(ctl, 3, 1, 2)
+	partition(ctl, image.Partition{Replicas: ints(2, 3, 1), Adding: ints(3, 1), ELR: ints(2), LastKnownELR: ints(1), Leader: image.NoLeader})
+	return w, ctl
+}
+
+func TestACancellationMustNotRemoveTheLastKnownLeader(t *testing.T) {
+	w, ctl := lastKnownLeaderIsNew(t)
+	if got := w.reassign(ctl, 0, 0); got != kerr.InvalidReplicaAssignment {
+		t.Errorf("%v, want INVALID_REPLICA_ASSIGNMENT", got)
+	}
+}
+
+func TestANewTargetKeepsTheLastKnownLeader(t *testing.T) {
+	w, ctl := lastKnownLeaderIsNew(t)
+	if err := w.reassign(ctl, 0, 0, 2); err != nil {
+		t.Fatal(err)
+	}
+	if got := ctl.workingImage.Partition("t", 0).Replicas; !slices.Contains(got, 1) {
+		t.Errorf("the replicas are %v", got)
 	}
 }

@@ -512,3 +512,21 @@ func TestTombstonesOfUnknownMembersAreIgnored(t *testing.T) {
 		t.Errorf("%d records more, groups %v", len(w.log)-before, w.c.groupIDs())
 	}
 }
+
+// The matching topics are deleted with the last member that has the expression.
+func TestARegexIsResolvedAgainAfterItsLastMemberHasExpired(t *testing.T) {
+	w := newWorld(t)
+	stays := w.consumerClient("g", "k0", "a") // keeps the group alive
+	for _, id := range []string{"k1", "k2"} {
+		k := w.consumerClient("g", id)
+		k.regex = new("b")
+		stays.heartbeat()
+		k.heartbeat()
+		w.untilStable(k, stays)
+		w.wantOwned(k, "b0 b1 ")
+		for range 12 { // longer than the session of k
+			w.run(5 * clock.Second)
+			stays.heartbeat()
+		}
+	}
+}

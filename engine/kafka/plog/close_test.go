@@ -1,6 +1,7 @@
 package plog
 
 import (
+	"errors"
 	"testing"
 
 	"trial/engine"
@@ -80,5 +81,26 @@ func TestALoadEndsWhenItsLogIsDeleted(t *testing.T) {
 				t.Fatalf("after %d steps: the load has ended: %v, offline %d times", steps, ended, b.offline)
 			}
 		}
+	}
+}
+
+// The deletion renames the directory, so the index files seem to be missing.
+func TestADeletedLogReportsNoDamagedIndex(t *testing.T) {
+	cfg := Config{SegmentBytes: 300}
+	b := start(t, cfg)
+	for range 3 {
+		b.put(batch(1, 200), 0)
+	}
+	b = b.stopped(Known{Clean: true}, cfg)
+	var result error
+	b.l.loadIndex(b.l.segs[0], func(err error) { result = err })
+	slow := b.h.pending
+	b.h.pending = nil
+	b.l.Delete(b.must)
+	b.h.settle()
+	b.h.pending = slow
+	b.h.settle()
+	if rebuilt := b.h.probes["plog.index.rebuilt"]; !errors.Is(result, ErrClosed) || rebuilt > 0 {
+		t.Errorf("the load ended with %v, and rebuilt %d indexes", result, rebuilt)
 	}
 }

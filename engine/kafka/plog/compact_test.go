@@ -346,3 +346,50 @@ func TestMeasureEndsIfASegmentBeginsWithTimestampZero(t *testing.T) {
 		t.Error("Measure has not ended without an error")
 	}
 }
+
+// startCompaction begins to compact all segments but the active one.
+func (b *bench) startCompaction(done func(error)) {
+	dirty := b.l.Dirt(-1, b.l.End()).Dirty(b.h.wallMs)
+	b.l.Compact(&Compactor{Keys: clean.NewOffsetMap(1<<20, clean.One)}, dirty, func(_ int64, err error) { done(err) })
+}
+
+// A replica that copies the compacted log must recognize a retry of each recent batch.
+func TestCompactionKeepsTheBatchesThatAProducerMayRetry(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 1000, Gaps: true, Keyed: true})
+	for sequence := range int32(8) {
+		var w record.Builder
+		w.Reset(nil)
+		w.SetProducer(7, 0, sequence)
+		w.Add(b.h.wallMs, []byte("k"), []byte("v"))
+		b.put(w.Batch(), 0)
+	}
+	b.put(batch(1, 800), 0) // rolls the segment
+	b.h.settle()
+	b.startCompaction(b.must)
+	b.h.settle()
+	var left []int64
+	b.l.forEachBatch(0, 8, func(e *entry) bool { left = append(left, e.base); return true }, b.must)
+	b.h.settle()
+	if !slices.Equal(left, []int64{3, 4, 5, 6, 7}) {
+		t.Errorf("the batches at %v are left, want the last five", left)
+	}
+}
+
+func TestACancelledCompactionReportsAFileThatItCannotDelete(t *testing.T) {
+	cfg := Config{SegmentBytes: 300, Gaps: true, Keyed: true}
+	b := start(t, cfg)
+	for range 3 {
+		b.put(batch(1, 200), 0)
+	}
+	b.h.settle()
+	var result error
+	b.startCompaction(func(err error) { result = err })
+	b.stepUntil("the new segment exists", func() bool { return b.segmentFile(0, format.Log+format.Cleaned) != nil })
+	b.h.failRemovals(format.Cleaned)
+	cfg.Keyed = false
+	b.l.SetConfig(cfg)
+	b.h.settle()
+	if !errors.Is(result, ErrKept) || b.offline != 1 {
+		t.Errorf("compaction ended with %v, and the log went offline %d times", result, b.offline)
+	}
+}

@@ -370,3 +370,13 @@ func (h *fakeHost) tear(i *inode) {
 	}
 	i.durable = slices.Clone(i.data)
 }
+
+// failRemovals makes the removal of each file with this suffix fail.
+func (h *fakeHost) failRemovals(suffix string) {
+	h.fault = func(op *engine.DiskOp) bool {
+		if op.Kind == engine.OpRemove && strings.HasSuffix(op.Path, suffix) {
+			op.Err = engine.ErrIO
+		}
+		return op.Err != nil
+	}
+}

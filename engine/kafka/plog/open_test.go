@@ -375,3 +375,15 @@ func TestADeletionDuringALoadLeavesNoFileOpen(t *testing.T) {
 		}
 	}
 }
+
+// A clean start reads the first batch of the active segment only for its timestamp.
+func TestACleanStartSurvivesADamagedFirstBatch(t *testing.T) {
+	cfg := Config{IndexIntervalBytes: 300}
+	b := start(t, cfg)
+	for range 10 {
+		b.put(batch(1, 200), 0)
+	}
+	b.h.settle()
+	b.segmentFile(0, format.Log).data[100] ^= 4
+	b.stopped(Known{Clean: true}, cfg).offsets(0, 10, 10)
+}

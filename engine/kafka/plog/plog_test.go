@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/plog/format"
 	"trial/internal/record"
 )
 
@@ -425,6 +426,8 @@ func TestAFullTruncationIsNotDurableBeforeItsEnd(t *testing.T) {
 		b.put(batch(2, 50), 1)
 	}
 	b.h.settle()
+	b.l.RaiseStart(2) // otherwise the leader epoch file alone keeps the recovery point at 0
+	b.h.settle()
 	var synced []int64
 	b.l.OnSynced(func(end int64) { synced = append(synced, end) })
 	b.l.Sync(b.must) // in progress when the truncation begins
@@ -580,5 +583,55 @@ func BenchmarkAppend(b *testing.B) {
 			}
 			op.Done(op)
 		}
+	}
+}
+
+// Appends that are in flight after a failed one must not take its place in the file. Recovery would find only valid batches.
+func TestAFailedAppendLeavesNoHole(t *testing.T) {
+	cfg := Config{Gaps: true}
+	b := start(t, cfg).filled(1)
+	lost := b.l.Size()
+	b.h.fault = func(op *engine.DiskOp) bool {
+		if op.Kind != engine.OpAppend {
+			return false
+		}
+		misplaced := op.AtPos && op.Pos != int64(len(b.h.handles[op.File].data))
+		if op.Pos == lost || misplaced {
+			op.Err = engine.ErrIO
+		}
+		return op.Err != nil
+	}
+	b.put(batch(1, 10), 0)
+	b.put(batch(1, 10), 0)
+	b.h.settle()
+	reopen(t, b.h.crash(false), cfg).offsets(0, 4, 4)
+}
+
+// stepUntil delivers events until ok returns true.
+func (b *bench) stepUntil(what string, ok func() bool) {
+	b.Helper()
+	for !ok() {
+		if !b.h.step() {
+			b.Fatalf("the log is idle before %s", what)
+		}
+	}
+}
+
+// segmentFile returns a file of a segment, or nil.
+func (b *bench) segmentFile(base int64, suffix string) *inode {
+	return b.h.disk.names["t-0/"+format.SegmentName(base, suffix)]
+}
+
+// A finalized segment gets no new producer snapshot when it expires.
+func TestATruncationCancelsTheFinalizationOfItsSegment(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 600})
+	for range 3 {
+		b.put(batch(1, 200), 0)
+	}
+	b.stepUntil("it finalizes a segment", func() bool { return b.l.finalizing.busy })
+	b.l.TruncateTo(1, b.must)
+	b.h.settle()
+	if b.l.active().finalized {
+		t.Error("the truncated segment counts as finalized")
 	}
 }

@@ -201,3 +201,51 @@ func TestBatchesAreServedByteForByte(t *testing.T) {
 		t.Fatalf("%+v", v)
 	}
 }
+
+// putAged appends one batch whose records are so many milliseconds old.
+func (b *bench) putAged(ages ...int64) {
+	var w record.Builder
+	w.Reset(nil)
+	for _, age := range ages {
+		w.Add(b.h.wallMs-age, nil, nil)
+	}
+	b.put(w.Batch(), 0)
+	b.h.settle()
+}
+
+// wantNewest checks the offset of the largest timestamp.
+func (b *bench) wantNewest(want int64) {
+	b.Helper()
+	got := int64(-1)
+	b.l.MaxTimestamp(b.l.End(), func(offset, _ int64, _ int32, err error) { b.must(err); got = offset })
+	b.h.settle()
+	if got != want {
+		b.Errorf("the largest timestamp is at offset %d, want %d", got, want)
+	}
+}
+
+func TestTheLargestTimestampOfAPartlyDeletedBatch(t *testing.T) {
+	b := start(t, Config{})
+	b.putAged(0, 10, 30)
+	b.putAged(20)
+	b.l.RaiseStart(1)
+	b.wantNewest(1)
+	b.l.RaiseStart(2)
+	b.wantNewest(3)
+}
+
+func TestAQueryForTheLargestTimestampRestartsIfItsBatchIsDeleted(t *testing.T) {
+	b := start(t, Config{})
+	b.putAged(0)
+	b.putAged(20, 10)
+	b.h.fault = func(op *engine.DiskOp) bool {
+		if op.Kind == engine.OpReadAt {
+			b.l.RaiseStart(1)
+		}
+		return false
+	}
+	b.wantNewest(2)
+	if n := b.h.probes["plog.search.again"]; n != 1 {
+		t.Errorf("the query restarted %d times, want once", n)
+	}
+}

@@ -413,3 +413,24 @@ func TestPowerFailureDuringATruncationLeavesAPrefix(t *testing.T) {
 		}
 	}
 }
+
+// Recovery removes a log that ends below its start offset. If it is interrupted, no snapshot may outlive the segments.
+func TestAnEmptiedLogGetsNoOldProducerSnapshot(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 100}).filled(3)
+	known := Known{Start: 100, Recovery: 12}
+	d := b.h.crash(false)
+	d.names["t-0/"+format.LeaderEpochs].data = []byte("0\n1\n0 100\n") // confirms the start offset
+	h := newHost(d, 1)
+	h.failRemovals(format.Snapshot)
+	var result error
+	New(h, 0, "t-0", Config{}).Open(known, func(err error) { result = err })
+	h.settle()
+	if !errors.Is(result, engine.ErrIO) {
+		t.Fatalf("the first start ended with %v", result)
+	}
+	b = reopenKnowing(t, h.crash(false), known, Config{})
+	b.offsets(100, 100, 100)
+	if got := b.l.Producers(); len(got) > 0 {
+		t.Errorf("the empty log has the producers %+v", got)
+	}
+}

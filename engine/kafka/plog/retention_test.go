@@ -273,3 +273,44 @@ func TestATruncationRightAfterRetentionKeepsTheProducers(t *testing.T) {
 		}
 	}
 }
+
+// After a restart, retention verifies the largest timestamp of a segment. That ends at once if its batches are in memory.
+func TestRetentionAfterARestartRemovesSegmentsOnce(t *testing.T) {
+	cfg := Config{SegmentBytes: 300, Delete: true, RetentionMs: 1000, RetentionBytes: -1}
+	b := start(t, cfg)
+	for range 8 {
+		b.put(batch(1, 200), 0)
+	}
+	b = b.stopped(Known{Clean: true}, cfg)
+	b.everything(0)
+	b.age(5000)
+	b.l.RaiseStart(2)
+	b.l.Expire(func() int64 { return 3 })
+	b.h.settle()
+	b.offsets(3, 8, 8)
+}
+
+// A restart trusts the segments below the recovery point or a snapshot. A removed segment belongs to the log again if
+// it still has its name, so it needs its own snapshot first.
+func TestARemovedSegmentIsNotTrustedWithoutItsSnapshot(t *testing.T) {
+	const segments, removed = 8, 6
+	for seed := range uint64(20) {
+		b := start(t, Config{SegmentBytes: 100})
+		b.h.rand = engine.NewStream(seed, "order")
+		for id := range int64(segments) {
+			b.put(idempotent(id, 0, 0, 1), 0)
+		}
+		b.stepUntil("all batches are written", func() bool { return b.l.End() == segments })
+		b.l.RaiseStart(removed)
+		b.l.Expire(b.l.End)
+		for b.h.step() {
+			laterSnapshot := b.segmentFile(removed+1, format.Snapshot) != nil
+			for base := range int64(removed) {
+				incomplete := b.segmentFile(base, format.Log) != nil && b.segmentFile(base+1, format.Snapshot) == nil
+				if point := b.l.RecoveryPoint(); incomplete && (laterSnapshot || point > base) {
+					t.Fatalf("seed %d: segment %d has no snapshot; recovery point %d, later snapshot: %v", seed, base, point, laterSnapshot)
+				}
+			}
+		}
+	}
+}

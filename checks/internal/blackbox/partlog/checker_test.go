@@ -580,3 +580,14 @@ func sendABC(h *H) {
 	h.Sent(b, All, 1)
 	h.Sent(c, All, 2)
 }
+
+// Java's consumer trusts a follower if its preferred read replica has expired during the fetch.
+func TestAConsumerMayResetAfterTheResponseOfAFollower(t *testing.T) {
+	run(t, testCase{events: func(h *H) {
+		h.Sent(a, All, 0)
+		h.Deliver(1, 0, a, 4)
+		h.ResetByFollower(1, 0, 4)
+		h.Deliver(1, 0, a, 4)
+		h.Dump(At(a, 4))
+	}})
+}

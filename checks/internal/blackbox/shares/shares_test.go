@@ -109,3 +109,20 @@ func TestOnlyCorruptionExplainsAStateThatNobodyStored(t *testing.T) {
 		}
 	}
 }
+
+// A transaction without a marker (case T) blocks read_committed members, even after retention has deleted its records.
+func TestADeletedOpenTransactionExplainsMissingProgress(t *testing.T) {
+	for _, open := range []bool{false, true} {
+		s := script{Run: Run{
+			Brokers: 1, Due: []Key{{"g", part}}, Settings: []Settings{{Broker: 1, Group: "g", Limit: 5, Lock: lock, Earliest: true, Committed: true}},
+			Logs: map[checks.Part]*Log{part: {Records: []Record{{ShareRecord: history.ShareRecord{Offset: 1}}}, Start: 1, HW: 2, End: 2, Stable: 2}},
+		}}
+		s.begin()
+		s.At = s.now
+		deleted := checks.Unmarked{Part: part, Ranges: []checks.Range{{From: 0, To: 1}}, Open: open}
+		found := Check(&s.Run, &checks.Allowances{Recovered: 1, Unmarked: []checks.Unmarked{deleted}})
+		if explained := found.Rule("S9").Failed == 0; explained != open {
+			t.Errorf("the transaction is open: %v; violations %v", open, found.Violations())
+		}
+	}
+}

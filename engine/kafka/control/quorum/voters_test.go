@@ -3,6 +3,7 @@ package quorum
 import (
 	"bytes"
 	"encoding/hex"
+	"slices"
 	"testing"
 
 	"trial/internal/record"
@@ -88,5 +89,18 @@ func TestReplicaKeysIncludeTheDirectory(t *testing.T) {
 	}
 	if s = (voterSet{{ReplicaKey: ReplicaKey{ID: 1}}}); !s.has(a) || !s.has(b) || s.has(ReplicaKey{ID: 2}) {
 		t.Error("a voter of the configuration is known by its id")
+	}
+}
+
+// The first record of a log may be uncommitted.
+func TestATruncationAtTheLogStartRestoresTheEarlierVoters(t *testing.T) {
+	var h voterHistory
+	committed := voterSet{{ReplicaKey: ReplicaKey{ID: 1}}}
+	h.add(2, controlRecord{set: committed})
+	h.add(10, controlRecord{set: committed.with(voter{ReplicaKey: ReplicaKey{ID: 2}})})
+	h.removeBefore(10)
+	h.truncate(10)
+	if set, _ := h.valuesBefore(10); !slices.Equal(set.ids(), committed.ids()) {
+		t.Errorf("the voters are %v, want %v", set.ids(), committed.ids())
 	}
 }

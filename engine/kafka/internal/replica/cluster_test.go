@@ -58,6 +58,7 @@ type node struct {
 
 	checkpoint int64  // the highest high watermark that a crash could restore; 0 none
 	lowering   func() // ends a LowerCheckpoint
+	recovery   int64  // recovery point after a restart
 
 	stored  int64  // log start offset after a restart
 	storing func() // ends a StoreStart while slow is set
@@ -152,7 +153,7 @@ func (n *node) start() {
 	n.epoch += 10
 	log := plog.New(n.h, 0, "t-0", plog.Config{SegmentBytes: 2000, Mutant: n.c.mutant, Warm: true})
 	n.log = log
-	log.Open(plog.Known{Start: n.stored}, func(err error) {
+	log.Open(plog.Known{Start: n.stored, Recovery: n.recovery}, func(err error) {
 		if err != nil {
 			n.c.t.Fatalf("node %d: open: %v", n.id, err)
 		}
