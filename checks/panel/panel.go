@@ -22,6 +22,7 @@ import (
 	"trial/checks/internal/blackbox/linear"
 	"trial/checks/internal/blackbox/partlog"
 	"trial/checks/internal/blackbox/removal"
+	"trial/checks/internal/model/isr"
 	"trial/checks/internal/whitebox/allowedloss"
 	"trial/checks/internal/whitebox/background"
 	"trial/checks/internal/whitebox/converge"
@@ -36,6 +37,7 @@ import (
 type Panel struct {
 	cfg        checks.Config
 	invariants *invariant.Checker
+	leaders    *isr.Model
 	losses     *allowedloss.Tracker
 	progress   *liveness.Checker
 	recovery   *liveness.Checker // progress before RestartDeadlines; nil without that
@@ -50,7 +52,7 @@ type Panel struct {
 
 // New returns the checkers for a run with this configuration.
 func New(cfg checks.Config) *Panel {
-	return &Panel{cfg: cfg, invariants: invariant.New(cfg), losses: allowedloss.New(cfg), quorum: liveness.NewQuorum(cfg.Timeouts)}
+	return &Panel{cfg: cfg, invariants: invariant.New(cfg), leaders: isr.New(cfg), losses: allowedloss.New(cfg), quorum: liveness.NewQuorum(cfg.Timeouts)}
 }
 
 // ReadFrom gives the checkers access to the disks during the run. They need it only for the parts
@@ -79,6 +81,9 @@ func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnat
 		}
 	}
 	p.invariants.OnFact(at, node, inc, f)
+	if !p.muted && p.invariants.Logs()[checks.MetadataLog] != checks.Untrusted {
+		p.leaders.OnFact(at, int32(node), f)
+	}
 }
 
 // OnClientFact checks one fact of a client.
@@ -103,6 +108,7 @@ func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
 		p.elections.OnFault(e)
 	} else {
 		p.invariants.OnFault(e)
+		p.leaders.OnFault(e)
 	}
 	p.noteCorruption(e)
 	p.quorum.OnFault(e)
@@ -198,15 +204,15 @@ func (p *Panel) Deadlines() (d liveness.Deadlines, healed bool) {
 
 // Failed reports whether a white-box rule was violated: the run can stop.
 func (p *Panel) Failed() bool {
-	return p.invariants.Findings().Failed() || p.access != nil && p.access.Findings().Failed()
+	return p.invariants.Findings().Failed() || p.leaders.Findings().Failed() || p.access != nil && p.access.Findings().Failed()
 }
 
 // immediate returns the findings of the checkers that report during the run.
 func (p *Panel) immediate() []*checks.Findings {
 	if p.access == nil {
-		return []*checks.Findings{p.invariants.Findings()}
+		return []*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}
 	}
-	return []*checks.Findings{p.invariants.Findings(), p.access.Findings()}
+	return []*checks.Findings{p.invariants.Findings(), p.leaders.Findings(), p.access.Findings()}
 }
 
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their
@@ -246,6 +252,9 @@ func (p *Panel) Violations() (all []checks.Violation) {
 	for _, f := range p.immediate() {
 		all = append(all, f.Violations()...)
 	}
+	slices.SortStableFunc(all, func(a, b checks.Violation) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), checks.CompareRules(a.Rule, b.Rule))
+	})
 	return all
 }
 

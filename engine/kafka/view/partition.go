@@ -162,7 +162,7 @@ type ISRProposed struct {
 	Added                       []AddedReplica
 }
 
-// ISRCheckSkipped: the simulation made a leader leave out one periodic check for slow followers.
+// ISRCheckSkipped: a leader left out one periodic check for slow followers, or postponed an expansion of the ISR.
 type ISRCheckSkipped struct{ TP }
 
 // ISRRefused: the controller rejected an ISR change of a leader with Code. The leader assumes

@@ -78,6 +78,8 @@ var ImportRules = []ImportRule{
 		Why: "for another engine they get the facts that the network and the disks show"},
 	{Of: []string{"checks/responses"}, May: []string{"engine", "engine/kafka/view", "engine/kafka/control/image", "engine/kafka/control/configs", "clock", "checks", "checks/internal/pace", "internal/javahash", "internal/record", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},
+	{Of: []string{"checks/internal/model/isr"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/internal/pace", "internal/timers", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr"}, Why: "a model shares no code with the engine, and no state with other checkers"},
 	{Of: []string{"checks/znodes"}, May: []string{"clock", "checks", "internal/xslices"}, Third: []string{"github.com/anishathalye/porcupine"}, Why: "it knows ZooKeeper only by its responses"},
 	{Of: []string{"checks/access"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "internal/xslices"}, Why: "it decides from metadata records, without the authorizer of the engine"},
 	{Of: []string{"checks", "checks/..."}, May: []string{"internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers", "internal/xslices"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"},

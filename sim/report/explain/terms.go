@@ -124,6 +124,7 @@ var allTerms = map[string]terms{
 	"W27":                  {"A snapshot has the state of the log below its offset.", "The node should have written all of its state, and nothing newer."},
 	"W28":                  {"Each producer id is assigned once.", "The broker should have got a block of ids that no broker had before."},
 	"W29":                  {"Replicas with all committed records stay eligible as leaders.", "The controller should have kept exactly these replicas in the ELR."},
+	"W30":                  {"A follower stays in the ISR while it keeps up, and the ISR changes one step at a time.", "The leader should have waited with its proposal."},
 
 	"S1": {"A share group skips no record.", "The leader should have kept the record available."},
 	"S2": {"A record that was accepted or rejected is not delivered again.", "The leader should have left the record out."},

@@ -1,5 +1,5 @@
 // Package invariant checks what brokers, controllers and coordinators do, by the facts
-// that the engine emits. It evaluates the white-box rules W1 to W28, V11 and V12, and for coordinators
+// that the engine emits. It evaluates most of the white-box rules W1 to W29, V12 and V13, and for coordinators
 // T4, T6, T9, G1, G2, G5, G8, G9, G10 and G11.
 //
 // # Terms
@@ -24,7 +24,8 @@
 //   - after a violation the reference state follows the engine, so that one bug is
 //     reported once
 //
-// Not here: what clients saw (partlog, linear), the loss of committed metadata (allowedloss).
+// Not here: what clients saw (partlog, linear), the loss of committed metadata (allowedloss), the decisions of
+// a leader about its ISR and its high watermark (isr).
 package invariant
 
 import (
@@ -81,7 +82,6 @@ type Checker struct {
 	lagging        []checks.LaggingOffset
 
 	followed followedHW
-	newISRs  []newISR
 
 	producerIDs []assignedIDs
 
@@ -139,15 +139,15 @@ type applied struct {
 }
 
 type rules struct {
-	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w11, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, w28, w29, v11, v12, v13 *checks.Rule
+	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, w28, w29, v12, v13 *checks.Rule
 
 	t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule
 }
 
 func newRules(f *checks.Findings) rules {
 	return rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
-		f.Rule("W9"), f.Rule("W10"), f.Rule("W11"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
-		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V11"), f.Rule("V12"), f.Rule("V13"),
+		f.Rule("W9"), f.Rule("W10"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
+		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V12"), f.Rule("V13"),
 		f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
 }
 
@@ -254,9 +254,6 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 	if c.followed.p != nil && (now > c.now || !c.deletes(id, f)) {
 		c.endFollowed()
 	}
-	if len(c.newISRs) > 0 && now > c.now {
-		c.checkNewISRs()
-	}
 	c.now = now
 	if len(c.assignments.late)+len(c.assignments.missed) > 0 {
 		c.assignments.onFact(now, id, f)
@@ -334,19 +331,6 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onHW(n, &f)
 	case view.FollowerFetched:
 		c.onFetched(n, &f)
-	case view.ISRProposed:
-		c.onProposed(n, &f)
-	case view.ISRUsed:
-		c.onISRUsed(n, &f)
-		c.noteNewISR(n, c.part(&f.TP), &f)
-	case view.ISRChangeFailed:
-		c.onISRChangeFailed(n, &f)
-	case view.ISRChangeRetried:
-		c.part(&f.TP).rep(n).due.failedAt = 0
-	case view.ISRCheckSkipped:
-		c.part(&f.TP).changedAt = c.now
-	case view.ISRRefused:
-		c.onRefusedISR(&f)
 	case view.ProduceAcked:
 		c.onAcked(n, &f)
 	case view.FetchServed:
@@ -501,7 +485,6 @@ func (r *replica) close() {
 	}
 	r.open, r.leading, r.hwGiven = false, false, false
 	r.crashed = r.crashed || r.seen
-	r.fetched, r.due = r.fetched[:0], due{}
 	r.producers, r.groups = nil, nil
 }
 

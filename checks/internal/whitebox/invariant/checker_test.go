@@ -152,21 +152,6 @@ func TestReplicationRules(t *testing.T) {
 			w.replicated(1, 0, 2, 3)
 			w.truncate(2, view.Truncated{To: 0, End: 1})
 		}},
-		{name: "W4 fetched in an earlier leader epoch only", want: []string{"W4"}, events: func(w *world) {
-			w.replicated(1, 0, 2, 3)
-			w.append(0, 1, 2, 3)
-			w.fetched(1, 0, 2, 3)
-			elect2(w)
-			w.advance(2, 1, 2, 2, 3)
-		}},
-		{name: "W4 a fetch for another leader epoch", want: []string{"W4"}, events: func(w *world) {
-			w.append(0, 1, 2)
-			w.fact(1, view.FollowerFetched{TP: tp, AskedEpoch: 1, Follower: 2, BrokerEpoch: w.broker2(2), Offset: 1})
-		}},
-		{name: "W4 allowed: an old follower sends no leader epoch", events: func(w *world) {
-			w.append(0, 1, 2)
-			w.fact(1, view.FollowerFetched{TP: tp, AskedEpoch: -1, Follower: 2, BrokerEpoch: w.broker2(2), Offset: 1})
-		}},
 		{name: "W4 confirmed ISR only, while the controller has admitted another", want: []string{"W4"}, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
 			w.replicated(1, 0, 2)
@@ -237,32 +222,7 @@ func TestReplicationRules(t *testing.T) {
 			b := batch(5, 0)
 			w.fact(2, view.Appended{TP: tp, Batch: b, AsLeader: true})
 		}},
-		{name: "W11 below the start of the leader epoch", want: []string{"W11"}, events: func(w *world) {
-			w.isr(1, 0, 1, 2)
-			w.replicated(1, 0, 2)
-			w.isr(2, 1, 2)
-			w.lead(2, 1)
-			w.fetched(2, 1, 3)
-			w.fact(2, view.ISRProposed{TP: tp, LeaderEpoch: 1, HW: 0, EpochStart: 1, Added: []view.AddedReplica{{Broker: 3, End: 0}}})
-		}},
-		{name: "W11 has not fetched in this epoch", want: []string{"W11"}, events: func(w *world) {
-			w.fact(1, view.ISRProposed{TP: tp, Added: []view.AddedReplica{{Broker: 3, End: 0}}})
-		}},
-		{name: "W11 the fetch was from an earlier incarnation", want: []string{"W11"}, events: func(w *world) {
-			w.fetched(1, 0, 3)
-			w.fact(1, view.ISRProposed{TP: tp, ISR: []view.ISRMember{{Broker: 3, Epoch: 9}}, Added: []view.AddedReplica{{Broker: 3, End: 0}}})
-		}},
-		{name: "W12 the high watermark moves with fewer replicas than min.insync.replicas", want: []string{"W12"}, events: func(w *world) {
-			w.isr(1, 0, 1)
-			w.append(0, 1)
-			w.advance(1, 0, 1, 1)
-		}},
-		{name: "W12 allowed: the high watermark does not depend on min.insync.replicas", cfg: checks.Config{LooseHW: true}, events: func(w *world) {
-			w.isr(1, 0, 1)
-			w.append(0, 1)
-			w.advance(1, 0, 1, 1)
-		}},
-		{name: "W12 acknowledged with fewer replicas than min.insync.replicas", want: []string{"W12"}, cfg: checks.Config{LooseHW: true}, events: func(w *world) {
+		{name: "W12 acknowledged with fewer replicas than min.insync.replicas", want: []string{"W12"}, events: func(w *world) {
 			w.isr(1, 0, 1)
 			b := w.append(0, 1)
 			w.advance(1, 0, 1, 1)
@@ -282,7 +242,7 @@ func TestReplicationRules(t *testing.T) {
 			b.CRC++
 			w.fact(1, view.ProduceAcked{TP: tp, Batch: b, Acks: -1, HW: w.hw(1), MaximalISR: []int32{1, 2, 3}, MinISR: 2, StillThere: true, Duplicate: true})
 		}},
-		{name: "W12 nothing is committed there: the high watermark was above the log end", want: []string{"W12", "W3", "W4", "W6"}, events: func(w *world) {
+		{name: "W12 nothing is committed there: the high watermark was above the log end", want: []string{"W12", "W3", "W6"}, events: func(w *world) {
 			w.replicated(1, 0, 2, 3)
 			w.advance(1, 0, 2, 1, 2, 3)
 			w.ack(1, 0, w.append(0, 1, 2, 3), 1, 2, 3)
@@ -564,7 +524,6 @@ func TestEveryRuleIsEvaluatedInOneRun(t *testing.T) {
 	w.fact(1, view.AppendDuplicate{TP: tp, Base: 9})
 	w.truncate(3, view.Truncated{To: 1, End: 1})
 	w.fetched(1, 0, 2)
-	w.fact(1, view.ISRProposed{TP: tp, HW: 1, Added: []view.AddedReplica{{Broker: 2, End: 1}}})
 	w.fact(1, view.VolumeOffline{Volume: 1, Reason: "input/output error"})
 	w.OnKill(w.at, 1)
 	w.ReadFrom(nil) // the batches of this test are in no file

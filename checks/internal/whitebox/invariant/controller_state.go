@@ -29,30 +29,3 @@ func (c *Checker) checkDecided(f *view.MetadataApplied) {
 	}
 	c.decided = slices.DeleteFunc(c.decided, func(d decidedImage) bool { return d.Offset <= f.Offset })
 }
-
-// onISRUsed checks W15 for the ISR of a leader: it is in the committed metadata, and not older than the one before. Otherwise another
-// controller may elect a replica that the leader does not wait for.
-func (c *Checker) onISRUsed(n int, f *view.ISRUsed) {
-	p := c.part(&f.TP)
-	if !p.reg.known {
-		return
-	}
-	p.changedAt = c.now // until now the leader may have waited for the result of its last proposal
-	c.r.w15.Evaluated++
-	isr := slices.Clone(p.reg.isr)
-	slices.Sort(isr)
-	r := p.rep(n)
-	before := r.partitionEpoch
-	r.partitionEpoch = f.PartitionEpoch
-	switch {
-	case r.leading && r.epoch == f.LeaderEpoch && f.PartitionEpoch < before:
-		c.r.w15.Fail(-1, c.now, []string{p.name}, "n%d, leader of %s, has returned from partition epoch %d to the ISR %v of partition epoch %d",
-			c.id(n), p.name, before, f.ISR, f.PartitionEpoch)
-	case f.PartitionEpoch > p.reg.partitionEpoch:
-		c.r.w15.Fail(-1, c.now, []string{p.name}, "n%d, leader of %s, uses the ISR %v of partition epoch %d, but the committed partition epoch is only %d",
-			c.id(n), p.name, f.ISR, f.PartitionEpoch, p.reg.partitionEpoch)
-	case f.PartitionEpoch == p.reg.partitionEpoch && !slices.Equal(f.ISR, isr):
-		c.r.w15.Fail(-1, c.now, []string{p.name}, "n%d, leader of %s, uses the ISR %v of partition epoch %d, but the committed ISR is %v",
-			c.id(n), p.name, f.ISR, f.PartitionEpoch, isr)
-	}
-}

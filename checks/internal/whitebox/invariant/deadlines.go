@@ -71,7 +71,6 @@ func (c *Checker) checkDeadlines() {
 	c.checkOpenTxns()
 	c.checkApplied()
 	c.checkGroupDeadlines()
-	c.checkSlowFollowers()
 }
 
 // checkOpenTxns checks V12 for all open transactions: soon after the timeout of a transaction, the

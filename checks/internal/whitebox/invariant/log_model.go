@@ -73,12 +73,8 @@ type replica struct {
 	readded          bool  // it has deleted records after its removal, and is a replica again
 
 	leading        bool
-	ledSince       clock.Instant // when it began to lead
 	epoch          int32
-	partitionEpoch int32 // of the ISR that it uses, while leading
 	epochStart     int64
-	fetched        []fetchNote    // by node index, while leading
-	due            due            // what the leader must do next, see due
 	hwGiven        bool           // it has followed the leader's high watermark since the last role change, truncation or restart
 	admitted       int64          // broker epoch in which it last proved that it has all committed records; -1 none
 	synced         int64          // durable end of the log, as the broker reports it
@@ -94,15 +90,6 @@ type replica struct {
 	// partial: the files may be of another log, with other batches below the start offset. That is a copy on another volume,
 	// or a log that the broker had begun to delete. A full truncation clears the flag.
 	partial bool
-}
-
-type fetchNote struct {
-	at          clock.Instant
-	behind      clock.Instant // when the follower was first seen to lack records since then; 0: it has all
-	offset      int64
-	brokerEpoch int64
-	valid       bool
-	slow        bool // since then the leader has proposed to remove the follower from the ISR
 }
 
 type epochEnd struct {

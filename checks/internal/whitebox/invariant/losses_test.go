@@ -296,15 +296,6 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 		{name: "not N: the controller waits for the leader", cfg: changing(true), want: []string{"W2", "W3", "W4"}, events: tooEarly},
 		{name: "N still eligible by a min.insync.replicas that the leader did not have", loses: "N in 2 from 1", cfg: changing(false), events: tooLong},
 		{name: "not N: still eligible, and the controller waits for the leader", cfg: changing(true), want: []string{"W2", "W3", "W4"}, events: tooLong},
-		{name: "not N: the leader has the new min.insync.replicas", cfg: changing(false), want: []string{"W12"}, events: func(w *world) {
-			w.isr(2, 1, 1, 2, 3)
-			w.lead(2, 1)
-			w.eligible(2, 1, []int32{2}, []int32{1, 3})
-			w.eligible(2, 1, []int32{1, 2}, []int32{3})
-			w.append(1, 2, 1)
-			w.fetched(2, 1, 1)
-			w.fact(2, view.HWMoved{TP: tp, LeaderEpoch: 1, To: 1, End: 1, Leader: true, MaximalISR: []int32{1, 2}, MinISR: 3})
-		}},
 		{name: "C2 the last known leader leads again", loses: "C2 in 2 from 1 to 2", cfg: elr, events: func(w *world) {
 			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))

@@ -76,7 +76,7 @@ type partition struct {
 	recreated    bool     // a deleted partition had the same name
 	retained     retained // if it is recreated
 
-	changedAt clock.Instant // when a node first applied the registration, or the leader last skipped a check of the ISR
+	changedAt clock.Instant // when a node first applied the registration
 
 	coordinator    coordinator // in a partition of __transaction_state
 	leaderless     []int32     // leader epochs in which there was no leader

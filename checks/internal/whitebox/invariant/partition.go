@@ -140,9 +140,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	r.seen, r.open, r.leading, r.hwGiven = true, true, true, false
-	r.epoch, r.epochStart, r.hw, r.ledSince = f.LeaderEpoch, f.Start, f.HW, c.now
+	r.epoch, r.epochStart, r.hw = f.LeaderEpoch, f.Start, f.HW
 	r.tookRole(f.PartitionEpoch)
-	r.fetched, r.due, r.partitionEpoch = r.fetched[:0], due{}, f.PartitionEpoch
 	c.r.w6.Evaluated++
 	if f.HW > f.Start {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",
@@ -173,7 +172,6 @@ func (c *Checker) onFollower(n int, f *view.BecameFollower) {
 	r.seen, r.open, r.leading, r.hwGiven = true, true, false, false
 	r.epoch, r.hw = f.LeaderEpoch, f.HW
 	r.tookRole(f.PartitionEpoch)
-	r.fetched, r.due = r.fetched[:0], due{}
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became follower")
 	}

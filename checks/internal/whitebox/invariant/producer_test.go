@@ -101,7 +101,7 @@ func TestProducerStateOfALog(t *testing.T) {
 			w.OnFact(w.at, 2, w.inc[2], view.LogStartMoved{TP: tp, To: 3})
 			w.remembers(2, known(8, 0, 0, 3))
 		}},
-		{name: "W12 a leader commits records with too small an ISR at the instant of a move", want: []string{"W12", "W3", "W4"}, events: func(w *world) {
+		{name: "W4 a leader commits records with too small an ISR at the instant of a move", want: []string{"W3", "W4"}, events: func(w *world) {
 			sent(w, 1, 7, 3)
 			w.fact(1, view.ReplicaMoved{TP: tp, To: 1, End: 3})
 			w.OnFact(w.at, 1, w.inc[1], view.HWMoved{TP: tp, To: 3, End: 3, Leader: true, MaximalISR: []int32{1}, MinISR: 2})

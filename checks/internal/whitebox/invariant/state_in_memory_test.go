@@ -57,9 +57,6 @@ func TestStateInMemory(t *testing.T) {
 			w.lead(1, 0)
 			w.fact(3, view.HWMoved{TP: tp, LeaderEpoch: 1, To: w.end(3), End: w.end(3)})
 		}},
-		{name: "a leader uses the committed ISR", events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe, ISR: []int32{1, 2, 3}}) }},
-		{name: "W15 a leader uses another ISR", want: []string{"W15"}, events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe, ISR: []int32{1, 2}}) }},
-		{name: "W15 a leader uses an ISR before it is committed", want: []string{"W15"}, events: func(w *world) { w.fact(1, view.ISRUsed{TP: tp, PartitionEpoch: w.pe + 1, ISR: []int32{1, 2}}) }},
 		{name: "the controller decides by the committed image", events: func(w *world) { decided(w, 1, uint64(w.meta)) }},
 		{name: "W15 the controller decides by another image", want: []string{"W15"}, events: func(w *world) { decided(w, 1, 99) }},
 		{name: "the records of a controller are overwritten", events: func(w *world) { decided(w, 0, 99) }},

@@ -54,6 +54,13 @@ func (p *Partition) emitISR() {
 	}
 }
 
+// emitSkipped emits a fact: this leader leaves out a check of the ISR that Kafka would make now.
+func (p *Partition) emitSkipped() {
+	if p.h.Observed() {
+		p.h.Emit(view.ISRCheckSkipped{TP: p.tp})
+	}
+}
+
 // emitRefused emits a fact for a batch that was rejected because of the producer
 // state.
 func (p *Partition) emitRefused(data []byte, code int16) {

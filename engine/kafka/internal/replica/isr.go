@@ -72,9 +72,11 @@ func (p *Partition) maybeExpand(f *follower) {
 		// The follower may have been offline when records were deleted. As leader it would
 		// make them visible again. The response to this fetch contains the new log start.
 		p.h.Probe("replica.expand.log-start")
+		p.emitSkipped()
 		return
 	}
 	if p.siteLate.Hit() {
+		p.emitSkipped()
 		return
 	}
 	isr := append(slices.Clone(p.isr.committed), f.id)
@@ -92,8 +94,8 @@ func (p *Partition) TickISR() {
 	if p.isr.proposed == nil {
 		if !p.siteLate.Hit() {
 			p.shrink()
-		} else if p.h.Observed() {
-			p.h.Emit(view.ISRCheckSkipped{TP: p.tp})
+		} else {
+			p.emitSkipped()
 		}
 	}
 	p.finish()
