@@ -35,6 +35,9 @@ func (l *leader) onFetch(fetch *view.FollowerFetched) {
 	case fetch.AskedEpoch != none && fetch.AskedEpoch != l.epoch: // the log of that follower may differ (KIP-320)
 		l.fail(l.w4, fetch.Offset, "counted a fetch of n%d at offset %d, but the request was for leader epoch %d", fetch.Follower, fetch.Offset, fetch.AskedEpoch)
 		return
+	case fetch.Offset < 0 || fetch.Offset > l.end:
+		l.fail(l.w4, none, "counted a fetch of n%d at offset %d, which is outside its log", fetch.Follower, fetch.Offset)
+		return
 	case f == nil:
 		l.fail(l.w4, fetch.Offset, "counted a fetch of n%d, which is none of the replicas %v", fetch.Follower, l.state.Replicas)
 		return

@@ -116,6 +116,7 @@ func TestDecisions(t *testing.T) {
 		{"W4", "fetches of an earlier leader epoch", three + "lead 1 2 3; hw 5"},
 		{"W4", "a fetch for another leader epoch", three + "fetch 2 5 10 0"},
 		{"W4", "a fetch of an earlier process", three + "fetch 2 5 9"},
+		{"W4", "a fetch beyond the log end", three + "fetch 2 6"},
 		{"W4", "a fetch of no replica", three + "fetch 4 5"},
 		{"", "a fetch without epochs", three + "fetch 2 5 -1 -1"},
 		{"W4", "a pending removal", shrinking + "hw 6"},
