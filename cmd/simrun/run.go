@@ -42,7 +42,7 @@ func newRun() *cobra.Command {
 		Short: "Run seeds and check Kafka's guarantees",
 		Long: `run expands each seed into a plan, runs it, and checks the result. The default
 scenario has replication, consumer groups with stalled heartbeats, and
-transactions.
+transactions. With the defaults it is the gate: a failure is a bug.
 
 Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage.`,
 		Args: noArgs,
@@ -55,7 +55,7 @@ Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage.
 
 func (r *runCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	r.common(f, 100)
+	r.common(f, 150)
 	f.BoolVar(&r.verify, "verify", false, "run every seed twice and compare (default: one in 64)")
 	r.plan.scenario = plan.Core
 	r.plan.register(f)

@@ -207,6 +207,7 @@ func (c Config) planWith(seed uint64, setFaults func(*cluster.Plan)) (cluster.Pl
 	for _, g := range c.Groups {
 		p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
 	}
+	p.Inspect = e == nil
 	setFaults(&p)
 	c.fit(&p, e)
 	if c.Plan != nil {

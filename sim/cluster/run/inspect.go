@@ -16,7 +16,6 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/faults"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 )
@@ -42,7 +41,6 @@ func (r *run) startInspection(p *plan.Plan) {
 		return
 	}
 	r.inspection.nodes = slices.Repeat([]inspectedNode{{torn: p.Start != plan.Start{}}}, int(p.Brokers)+1)
-	r.inspection.flips = slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.Action == faults.Flip })
 }
 
 func (in *inspection) onFault(e *checks.FaultEvent) {

@@ -405,6 +405,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 	default:
 		r.Triggers.OnFault(f, nodes)
 		r.activity.onInjected(&f)
+		r.inspection.flips = r.inspection.flips || f.Action == faults.Flip
 		at := ""
 		if f.File.Hit != "" {
 			at = ": " + f.File.Hit

@@ -26,10 +26,14 @@ func probedUsers(p *plan.Plan, s *engine.Stream) {
 		p.Users = append(p.Users, plan.User{Name: name, Password: "secret"})
 	}
 	if s.Chance(1, 2) { // nodes that were away get their ACLs from a snapshot
-		p.Set("metadata.log.max.record.bytes.between.snapshots", strconv.FormatInt(s.Between(1500, 3000), 10))
-		p.Set("metadata.max.retention.bytes", "1000")
-		p.Set("internal.metadata.log.segment.bytes", "1500")
+		frequentSnapshots(p, s)
 	}
+}
+
+func frequentSnapshots(p *plan.Plan, s *engine.Stream) {
+	p.Set("metadata.log.max.record.bytes.between.snapshots", strconv.FormatInt(s.Between(1500, 3000), 10))
+	p.Set("metadata.max.retention.bytes", "1000")
+	p.Set("internal.metadata.log.segment.bytes", "1500")
 }
 
 // drawAccess gives the clients of a plan users with the permissions that they need. It adds an admin who changes the

@@ -13,7 +13,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// coreOdds leave most work of administrators to other scenarios. It takes the time that groups and transactions need here.
+// coreOdds apply where a subject has no others. They make the work of administrators rare, because it takes much time.
 var coreOdds = odds{
 	withChurn: never, withDeletions: never, withSecondOperator: never, withMoreBrokers: never,
 	withLateDeletions: 8, withReassignments: 10, withConfigChanges: 10, withGroupChanges: 10, withRolls: 8, withAdminChanges: always,

@@ -53,7 +53,7 @@ var dimensions = []dimension{
 	{"requests", 3, []choice{{share: 1, shape: addRequester}}},
 	{"shares", 2, []choice{{share: 1, shape: addShareGroups, moreFaults: sharerFaults, possible: hasShareGroups}}},
 	{"inspection", 0, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Inspect = true }, possible: ownClientsAndEngine}}},
-	{"rest", 1, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Rest = true }, possible: ownClientsAndEngine}}},
+	{"rest", 1, []choice{{share: 1, shape: rest, possible: ownClientsAndEngine}}},
 	{"faults", 9, []choice{
 		{share: 1, calm: true},
 		{share: 2, faultMix: electionFaults},
@@ -74,6 +74,8 @@ var crossedOdds = administered.and(odds{
 	withBatching: always, withLateDeletions: 4, withUpkeep: 4, withGroupChanges: 3, withReassignments: 3, withConfigChanges: 3,
 	withRecreation: 3, withRolls: 4, withLightLoad: always, withTableConfigs: always,
 })
+
+func rest(p *plan.Plan, _ *engine.Stream) { p.Rest = true }
 
 func freeTopics(o *Options) bool { return len(o.Topics) == 0 }
 

@@ -75,6 +75,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
 		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant,
 	}
+	if sc.Name == plan.Core {
+		sc, p.Inspect = sc.about(subjectOf(seed, &o)), o.Engine == nil
+	}
 	if err := p.CheckSize(); err != nil { // before generating anything that depends on the duration
 		return p, err
 	}
@@ -112,6 +115,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	drawSchedule(&p, seed, sc, &o)
 	fitAssignors(&p)
 	sc.maybe(withLightLoad, &p, drawLightLoad)
+	sc.maybe(withRest, &p, rest)
 	if len(o.Set) == 0 {
 		fitShareWrites(&p)
 	}
@@ -189,11 +193,11 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		if !o.steady {
 			easeAfterFaults(p)
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
-			drawInterruptions(p, engine.NewStream(seed, "plan/interruptions"))
+			sc.maybe(withInterruptions, p, drawInterruptions)
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
 			drawRetries(p, engine.NewStream(seed, "plan/retries"))
 			sc.maybe(withAdminChanges, p, o.drawAdminChanges)
-			drawOldTransactions(p, engine.NewStream(seed, "plan/old-transactions"))
+			sc.maybe(withOldTxns, p, drawOldTransactions)
 			if len(o.Set) == 0 {
 				drawProducerExpiration(p, engine.NewStream(seed, "plan/producer-expiration"))
 			}

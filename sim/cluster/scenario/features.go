@@ -30,6 +30,17 @@ const (
 	withLightLoad      feature = "light-load"
 	withTableConfigs   feature = "table-configs"
 	withAccess         feature = "access"
+	withRest           feature = "rest"
+
+	withSlowMembers     feature = "slow-members"
+	withResubscriptions feature = "resubscriptions"
+	withInterruptions   feature = "interruptions"
+	withImpatience      feature = "impatience"
+	withImpatientTxns   feature = "txn-impatience"
+	withShortTxns       feature = "txn-timeouts"
+	withSplitTxns       feature = "split-transactions"
+	withTxnExpiry       feature = "txn-expiration"
+	withOldTxns         feature = "old-transactions"
 )
 
 // odds say that one plan in so many has a feature.
@@ -42,7 +53,11 @@ const (
 
 var (
 	// usualOdds apply to the features that a scenario does not name.
-	usualOdds = odds{withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2}
+	usualOdds = odds{
+		withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2,
+		withSlowMembers: 5, withResubscriptions: 4, withInterruptions: 3, withImpatience: 8,
+		withImpatientTxns: 5, withShortTxns: 4, withSplitTxns: 6, withTxnExpiry: 6, withOldTxns: 3,
+	}
 	// administered are the odds of scenarios that combine their workload with the work of administrators.
 	administered = odds{withReassignments: 5, withConfigChanges: 5, withRecreation: 6, withNewCopies: always, withAdminChanges: always}
 )

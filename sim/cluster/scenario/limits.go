@@ -50,12 +50,9 @@ func drawSlowMoves(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawSplitTransactions gives the topics of one in six plans with transactions a max.message.bytes below the batch size of
-// their clients. The producers then split batches within transactions.
+// drawSplitTransactions gives the topics of a plan with transactions a max.message.bytes below the batch size of their
+// clients. The producers then split batches within transactions.
 func drawSplitTransactions(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 6) {
-		return
-	}
 	limit := int(s.Between(2000, 3000))
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Difficult != 0 || c.EdgeBytes != 0 || c.MaxMessage != 0 || c.Role == workload.Producer && c.Acks == 0 {

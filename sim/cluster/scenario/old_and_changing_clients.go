@@ -67,12 +67,9 @@ func drawPatterns(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawResubscriptions makes a third of the members change their subscription during the fault phase, in one of four plans.
-// Static members of the classic protocol do not: if one restarts with another subscription, Kafka does not rebalance.
+// drawResubscriptions makes a third of the members change their subscription during the fault phase. Static members of the
+// classic protocol do not: if one restarts with another subscription, Kafka does not rebalance.
 func drawResubscriptions(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 4) {
-		return
-	}
 	for i := range p.Clients {
 		c := &p.Clients[i]
 		if c.Role == workload.Worker && (c.Static == 0 || c.Protocol == client.ConsumerProtocol) && s.Chance(1, 3) {

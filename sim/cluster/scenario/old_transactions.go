@@ -12,11 +12,11 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// drawOldTransactions makes most clients with transactions use version 1, in a third of the plans. Java's producer
-// before 4.0 and librdkafka have only this version. These clients renew their producer epoch when a delayed request could
-// count for their next transaction. Scenario kip-890 shows what happens otherwise.
+// drawOldTransactions makes most clients with transactions use version 1. Java's producer before 4.0 and librdkafka have
+// only this version. These clients renew their producer epoch when a delayed request could count for their next
+// transaction. Scenario kip-890 shows what happens otherwise.
 func drawOldTransactions(p *plan.Plan, s *engine.Stream) {
-	if p.Txn != 2 || p.Recreates() || !s.Chance(1, 3) {
+	if p.Txn != 2 || p.Recreates() {
 		return
 	}
 	// Producers that share a transactional id use the same transaction version. Otherwise a coordinator could treat the abort

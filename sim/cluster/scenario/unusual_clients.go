@@ -19,14 +19,14 @@ func drawUnusualClients(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	drawSeeks(p, engine.NewStream(seed, "plan/seeks"))
 	drawMonitoring(p, engine.NewStream(seed, "plan/monitoring"))
 	drawSubscriptions(p, engine.NewStream(seed, "plan/subscriptions"))
-	drawImpatience(p, engine.NewStream(seed, "plan/impatience"))
-	drawSlowMembers(p, engine.NewStream(seed, "plan/slow-members"))
+	sc.maybe(withImpatience, p, drawImpatience)
+	sc.maybe(withSlowMembers, p, drawSlowMembers)
 	drawFewConfigs(p, engine.NewStream(seed, "plan/few-configs"))
 	sc.maybe(withSecondOperator, p, drawSecondOperator)
 	if p.Transacts() && len(o.Set) == 0 {
-		drawShortTxnExpiration(p, engine.NewStream(seed, "plan/txn-expiration"))
-		drawImpatientTransactors(p, engine.NewStream(seed, "plan/txn-impatience"))
-		drawShortTxnTimeouts(p, engine.NewStream(seed, "plan/txn-timeouts"))
+		sc.maybe(withTxnExpiry, p, drawShortTxnExpiration)
+		sc.maybe(withImpatientTxns, p, drawImpatientTransactors)
+		sc.maybe(withShortTxns, p, drawShortTxnTimeouts)
 	}
 	if len(o.Set) == 0 {
 		if p.Transacts() {
@@ -37,20 +37,17 @@ func drawUnusualClients(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		drawSlowMoves(p, engine.NewStream(seed, "plan/slow-moves"))
 	}
 	if p.Transacts() && len(o.Set) == 0 && len(o.Topics) == 0 {
-		drawSplitTransactions(p, engine.NewStream(seed, "plan/split-transactions"))
+		sc.maybe(withSplitTxns, p, drawSplitTransactions)
 	}
 	drawStickyAssignors(p, engine.NewStream(seed, "plan/sticky"))
 	drawPatterns(p, engine.NewStream(seed, "plan/patterns"))
-	drawResubscriptions(p, engine.NewStream(seed, "plan/resubscriptions"))
+	sc.maybe(withResubscriptions, p, drawResubscriptions)
 	drawReleases(p, engine.NewStream(seed, "plan/releases"))
 }
 
-// drawImpatientTransactors gives the transactors of one plan in five a delivery timeout that is much shorter than their
-// transaction timeout. Their batches then expire in a transaction that could still be committed.
+// drawImpatientTransactors gives transactors a delivery timeout that is much shorter than their transaction timeout. Their
+// batches then expire in a transaction that could still be committed.
 func drawImpatientTransactors(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 5) {
-		return
-	}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor {
 			drawShortDelivery(c, s)
@@ -124,13 +121,10 @@ func drawSubscriptions(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawShortTxnExpiration lets unused transactional ids expire within seconds, in one of six plans. A worker initializes
-// its id before it joins its group, and may then wait for the sessions of failed members. If the id expired in that time,
-// the worker would restart without end.
+// drawShortTxnExpiration lets unused transactional ids expire within seconds. A worker initializes its id before it joins
+// its group, and may then wait for the sessions of failed members. If the id expired in that time, the worker would
+// restart without end.
 func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 6) {
-		return
-	}
 	session := 0
 	for i := range p.Clients {
 		session = max(session, p.Clients[i].GroupSessionMs)
@@ -139,12 +133,9 @@ func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
 	p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
 }
 
-// drawShortTxnTimeouts gives transactional producers a transaction.timeout.ms of less than a second, in one of four
-// plans. The coordinator uses it as the timeout of its own writes, too, so a slow follower makes their outcome unknown.
+// drawShortTxnTimeouts gives transactional producers a transaction.timeout.ms of less than a second. The coordinator uses
+// it as the timeout of its own writes, too, so a slow follower makes their outcome unknown.
 func drawShortTxnTimeouts(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 4) {
-		return
-	}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor {
 			c.TxnTimeoutMs = int(s.Between(400, 900))
@@ -152,12 +143,9 @@ func drawShortTxnTimeouts(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// drawImpatience gives producers about the shortest delivery.timeout.ms that Kafka's client accepts, in one of eight
-// plans. Batches then expire while they are in flight, several in a row.
+// drawImpatience gives producers about the shortest delivery.timeout.ms that Kafka's client accepts. Batches then expire
+// while they are in flight, several in a row.
 func drawImpatience(p *plan.Plan, s *engine.Stream) {
-	if !s.Chance(1, 8) {
-		return
-	}
 	producers(p, func(c *plan.Client) { drawShortDelivery(c, s) })
 }
 
@@ -167,11 +155,11 @@ func drawShortDelivery(c *plan.Client, s *engine.Stream) {
 	c.DeliveryMs = c.RequestMs + max(c.LingerMs, 5) + int(s.Between(0, 500))
 }
 
-// drawSlowMembers makes the application of a group slow during the fault phase, in one of five plans with groups. Its
-// assignor and its revocations then sometimes take longer than a rebalance waits.
+// drawSlowMembers makes the application of a group slow during the fault phase. Its assignor and its revocations then
+// sometimes take longer than a rebalance waits.
 func drawSlowMembers(p *plan.Plan, s *engine.Stream) {
 	groups := groupsOf(p)
-	if len(groups) == 0 || !s.Chance(1, 5) {
+	if len(groups) == 0 {
 		return
 	}
 	group, wait := groups[s.Pick(len(groups))], int(s.Between(4000, 6000))
@@ -243,10 +231,10 @@ func drawShortOffsetRetention(p *plan.Plan, s *engine.Stream) {
 // memberRequests are the classes of requests with which members of groups change their state.
 var memberRequests = [...]string{"join-group", "sync-group", "group-heartbeat", "consumer-group-heartbeat", "offset-commit", "offset-fetch", "find-coordinator", "init-producer-id", "end-txn"}
 
-// drawInterruptions stops or kills members of groups while one of their requests or its response is in flight, in one of three
-// plans with groups. A fault with a fixed time rarely hits these milliseconds.
+// drawInterruptions stops or kills members of groups while one of their requests or its response is in flight. A fault
+// with a fixed time rarely hits these milliseconds.
 func drawInterruptions(p *plan.Plan, s *engine.Stream) {
-	if len(groupsOf(p)) == 0 || !s.Chance(1, 3) {
+	if len(groupsOf(p)) == 0 {
 		return
 	}
 	for range s.Between(2, 8) {

@@ -31,7 +31,7 @@ func Plan(o Options) *rapid.Generator[cluster.Plan] {
 	}
 	return rapid.Custom(func(t *rapid.T) cluster.Plan {
 		p := cluster.Plan{
-			Scenario: cluster.Mixed, Mode: o.Mode, For: o.For,
+			Scenario: cluster.Mixed, Mode: o.Mode, For: o.For, Inspect: true,
 			Seed:    rapid.Uint64().Draw(t, "seed"),
 			Brokers: rapid.Int32Range(1, 4).Draw(t, "brokers"),
 			Buggify: rapid.Bool().Draw(t, "buggify"),

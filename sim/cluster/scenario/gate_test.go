@@ -1,0 +1,41 @@
+package scenario
+
+import (
+	"testing"
+
+	"trial/faults"
+	"trial/sim/cluster/plan"
+)
+
+func TestTheGateIsWhatCoreDraws(t *testing.T) {
+	g := NewGate()
+	for seed := uint64(900_000); seed < 900_100; seed++ {
+		p, err := Draw(seed, Options{Scenario: plan.Core})
+		if outside := g.Outside(&p); err != nil || len(outside) > 0 || !p.Inspect {
+			t.Errorf("seed %d: %v, outside: %v, inspect: %v", seed, err, outside, p.Inspect)
+		}
+	}
+	for want, change := range map[string]func(*plan.Plan){
+		"mode unbounded":                      func(p *plan.Plan) { p.Mode = plan.Unbounded },
+		"another engine":                      func(p *plan.Plan) { p.Engine = newest },
+		"transaction.version=1":               func(p *plan.Plan) { p.Txn = 1 },
+		"other nodes or log directories":      func(p *plan.Plan) { nodeOf(p, 1).Volumes = 2 },
+		"the fault rot":                       func(p *plan.Plan) { p.Faults[0].Action = faults.Rot },
+		"unclean.leader.election.enable=true": func(p *plan.Plan) { p.Set(plan.UncleanElection, "true") },
+		"replica.lag.time.max.ms=600":         func(p *plan.Plan) { p.Set("replica.lag.time.max.ms", "600") },
+		"min.insync.replicas=1":               func(p *plan.Plan) { p.Topics[0].Configs = plan.SetConfig(nil, plan.MinISR, "1") },
+	} {
+		p, _ := Draw(1, Options{Scenario: plan.Core})
+		change(&p)
+		outside := g.Outside(&p)
+		if len(outside) != 1 || outside[0].Name != want {
+			t.Fatalf("outside: %v, want %s", outside, want)
+		}
+		if remove := outside[0].Remove; remove != nil {
+			remove(&p)
+			if left := g.Outside(&p); len(left) > 0 {
+				t.Errorf("without %s: %v", want, left)
+			}
+		}
+	}
+}
