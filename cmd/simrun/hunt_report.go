@@ -74,6 +74,7 @@ type (
 		Try        *hunt.ServiceRun `json:"try,omitempty"`      // in place of a plan
 		Occurred   []string         `json:"occurred,omitempty"` // the situations of a derived plan
 		Weakness   string           `json:"weakness,omitempty"` // of an older release
+		*hunt.Tier                  // nil for services
 	}
 	summaryJSON struct {
 		progressJSON
@@ -179,7 +180,7 @@ func (r *huntReport) Found(f *hunt.Failure) {
 func replayOf(f *hunt.Failure) string { return replayFile(f.File, f.Plan.Engine) }
 
 func newFailureJSON(f *hunt.Failure) failureJSON {
-	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), "", f.Logs, nil, timedNames(f.Occurred), f.Weakness}
+	o := failureJSON{"failure", f.Kind, f.Rule, f.Reason, f.Runs, f.CPUSeconds, f.Known, f.File, f.Plan.String(), "", f.Logs, nil, timedNames(f.Occurred), f.Weakness, f.Tier()}
 	if f.Shrunk != nil {
 		o.Shrunk = f.Shrunk.String()
 	}
@@ -253,6 +254,9 @@ func (r *huntReport) summary(interrupted bool) {
 			what = "a known weakness: " + f.Weakness
 		}
 		w.Say(4, "  "+times(f.Times, "time")+" "+what)
+		if f.Weakness == "" {
+			w.Say(6, "    "+f.Tier().Sentence())
+		}
 		if w.Command(4, "replay", replayOf(f)); f.Logs != "" {
 			w.Say(8, "    logs: "+f.Logs)
 		}

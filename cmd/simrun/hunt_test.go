@@ -45,6 +45,9 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if code != cli.ExitFail || !strings.Contains(unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
+	if !strings.Contains(unbroken(out), "outside the gate, so a checker may be wrong") {
+		t.Errorf("the tier is missing:\n%s", out)
+	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {
 		t.Errorf("a damaged file must be named and stay as it is: %v\n%s", err, errs)
 	}
@@ -53,6 +56,9 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	}
 	_, out, errs = simrun(t, append(args, "2", "--json")...)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
+	if !strings.Contains(out, `"gate":false,"outside":[`) {
+		t.Errorf("the tier is missing:\n%s", out)
+	}
 	var s summaryJSON
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &s); err != nil {
 		t.Fatalf("%v\n%s%s", err, out, errs)

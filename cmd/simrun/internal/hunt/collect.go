@@ -154,6 +154,7 @@ type anyLine struct {
 	Engine, Logs                   string
 	Try                            *ServiceRun
 	Kinds                          map[string]int
+	*Tier
 }
 
 func (c *collector) line(text string) {
@@ -254,7 +255,7 @@ func (c *collector) failure(l *anyLine) {
 	}
 	if f.Plan == "" || x.better(f) {
 		f.Plan, f.Reason, f.Problem, f.shrunk, f.size = x.Plan, l.Reason, x.Problem, x.shrunk, x.size
-		f.Engine, f.Logs = p.Engine, l.Logs
+		f.Engine, f.Logs, f.Tier = p.Engine, l.Logs, l.Tier
 	}
 }
 

@@ -47,6 +47,7 @@ type Collected struct {
 	File       string      `json:"file,omitempty"`
 	Logs       string      `json:"logs,omitempty"` // a directory on the machine of the part
 	Try        *ServiceRun `json:"try,omitempty"`  // in place of a plan
+	*Tier                  // nil for services, and in the output of earlier releases
 
 	Engine *plan.Engine `json:"-"` // that the plan names
 

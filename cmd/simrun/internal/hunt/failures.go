@@ -189,6 +189,10 @@ func (h *Hunt) shrink(ctx context.Context) {
 		if f.Limited = used >= o.Budget || stop(); f.result != nil {
 			f.result = &res
 		}
+		if res.Failed() && best.Engine == nil && ctx.Err() == nil {
+			nearer, runs := towardGate(res, func(p plan.Plan) run.Result { return run.Run(p, run.RunOptions{}) }, stop)
+			best, res, used = nearer.Plan, nearer, used+runs
+		}
 		if f.Attempts = isolating + used; res.Failed() {
 			f.Shrunk, f.Reason = &best, res.Sentence()+remark(f.Weakness)
 		}
