@@ -37,6 +37,7 @@ func (n *Node) did(a Act) {
 	if n.w.OnAct != nil {
 		n.w.OnAct(n.machine, a)
 	}
+	n.machine.sendsWithinGuards(a)
 	if n.awaits(a.Kind) {
 		n.later(func() { n.reach(a) })
 	}

@@ -89,10 +89,11 @@ func (w *World) addEvent(e CodeEvent) {
 type LineCoverage struct {
 	Reached          bool
 	Handler, Handled bool // an error handler begins there, and it has run
+	Guards           bool // the lines before the handler have made a request
 }
 
 func (l LineCoverage) with(o LineCoverage) LineCoverage {
-	return LineCoverage{l.Reached || o.Reached, l.Handler || o.Handler, l.Handled || o.Handled}
+	return LineCoverage{l.Reached || o.Reached, l.Handler || o.Handler, l.Handled || o.Handled, l.Guards || o.Guards}
 }
 
 // FileCoverage has the lines with code, by their numbers.

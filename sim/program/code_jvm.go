@@ -178,7 +178,7 @@ func (j *jvm) load(c supervisor.AgentCall, name string, data []byte) []byte {
 	}
 	sites, flags := make([]site, len(class.Sites)), make([]byte, len(class.Sites))
 	for i, s := range class.Sites {
-		sites[i] = site{Line: s.Line, Function: s.Function, Handler: s.Kind == jvmcode.Handler}
+		sites[i] = site{Line: s.Line, Function: s.Function, Handler: s.Kind == jvmcode.Handler, From: s.From}
 		if s.Line != 0 {
 			flags[i] = flagNew
 		}

@@ -54,6 +54,7 @@ type site struct {
 	Line     int
 	Function string // "" repeats that of the site before
 	Handler  bool
+	From     int // of a handler: the first line that it guards, if that is known
 	Call     string
 
 	reached bool
@@ -77,6 +78,7 @@ type machineCode struct {
 	jvms   map[int]*jvm // by the ids of their processes
 	drafts map[draft][]byte
 	codeMoments
+	codeGuards
 }
 
 // onAgent returns the reply to a message.
@@ -167,6 +169,7 @@ func (m *Machine) declare(path string, sites []site) *codePart {
 	for i := range sites {
 		function = cmp.Or(sites[i].Function, function)
 		sites[i].Function = function
+		m.code.declareGuard(path, sites[i])
 	}
 	return part
 }
@@ -211,6 +214,8 @@ func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervi
 	if flag&flagNew != 0 {
 		part.sites[index].reached = true
 		m.cover(part.path, s.Line, LineCoverage{Reached: true, Handled: s.Handler})
+		thread, _ := c.Thread()
+		m.code.atNewLine(m.w.Now(), thread, part.place(index))
 		if m.w.OnCode != nil {
 			m.w.OnCode(m, CodeLine{part.path, s.Line, s.Function, s.Handler, m.w.CodeText(part.path, s.Line)})
 		}
@@ -239,6 +244,7 @@ func (m *Machine) newEvent(kind CodeEventKind, d details, c supervisor.AgentCall
 		Receiver: d.Receiver, Error: d.Error, Values: d.Values, Record: d.Record}
 	if len(d.Frames) > 0 {
 		e.Place = d.Frames[0]
+		m.code.atEvent(&e, id)
 	}
 	return e
 }

@@ -162,3 +162,16 @@ func TestALineIsAMomentAndStacksShowWhereTheCodeWaits(t *testing.T) {
 		}
 	})
 }
+
+func TestAgentsTellWhichLinesAHandlerGuards(t *testing.T) {
+	eachShop(t, func(t *testing.T, start func(string, *CodeSetting) *shop) {
+		x := start("end", &CodeSetting{})
+		var guards []*guard
+		x.OnCode = func(m *Machine, l CodeLine) { guards = m.code.guards[l.Path] }
+		x.runFor(time.Second)
+		i := slices.IndexFunc(guards, func(g *guard) bool { return slices.Contains(g.handlers, x.line("swallows")) })
+		if i < 0 || !strings.Contains(strings.Split(x.source, "\n")[guards[i].from-1], "try") {
+			t.Errorf("none of %d guards reaches from a try to the handler", len(guards))
+		}
+	})
+}

@@ -43,6 +43,8 @@ type World struct {
 	// OnCode, if it is not nil, gets each line of the user's code when a process reaches it for the first time. It is
 	// called during a system call of the program, so it must change nothing.
 	OnCode func(m *Machine, l CodeLine)
+	// OnGuarded, if it is not nil, gets each request within the lines of a handler. It must change nothing.
+	OnGuarded func(m *Machine, g Guarded)
 	// OnOverdue, if it is not nil, is called before a program is killed that has not ended within its grace period.
 	OnOverdue func(m *Machine, grace time.Duration)
 	// OnRefused, if it is not nil, gets the first statement or call of each client that a fault makes fail.

@@ -25,7 +25,7 @@ type Result struct {
 
 	// Advisory says that its failure is only a warning.
 	Advisory bool `json:"advisory,omitempty"`
-	// Aimed says that it is an earlier situation with one change at a reaction.
+	// Aimed says that it is an earlier situation with one change at a reaction, or that it aims at a handler.
 	Aimed bool `json:"aimed,omitempty"`
 	// Outlasted, unless it is "", says that a fault has lasted up to its limit, so a later reaction was not tried.
 	Outlasted string `json:"outlasted,omitempty"`
@@ -158,7 +158,7 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		line("dense", "%v pairs of values occurred and passed", pairs)
 	}
 	if aimed := xslices.Count(c, func(r Result) bool { return r.Aimed }); aimed > 0 {
-		line("aimed", "%d of these situations aim at what the services did only under faults (%s)", aimed, phrase.Count(m.Reactions(), "reaction"))
+		line("aimed", "%d of these situations aim at handlers that had not run, or at what the services did only under faults (%s)", aimed, phrase.Count(m.Reactions(), "reaction"))
 	}
 	for _, r := range xslices.Filter(c, func(r Result) bool { return r.Outlasted != "" && !r.Aimed }) {
 		line("waited", "%s: %s", r.Name, r.Outlasted)

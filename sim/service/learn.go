@@ -13,6 +13,7 @@ import (
 // learn notes the reactions of a run that has passed. A row of the table always gets situations that aim at them, and another one only if
 // it has shown something new.
 func (s *Search) learn(run *observed) {
+	s.learnHandlers(run)
 	if s.shown == nil {
 		s.shown, s.periodic, s.chosen = map[string]bool{}, map[string]bool{}, map[string]int{}
 	}

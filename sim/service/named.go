@@ -49,7 +49,7 @@ func (s *Search) Named(name string, secondTry bool) []Situation {
 	}
 	list := like(s.Setting.Situations(s.Map, s.Seed, secondTry), name)
 	if len(list) == 0 {
-		return like(s.expected(true), name)
+		return like(append(s.expected(true), s.atGuards(s.Map.Guards, Situation{})...), name)
 	}
 	return list
 }
@@ -65,7 +65,8 @@ func (s *Search) Parents(name string) []Situation {
 
 // Aimed returns the situations that a name may mean, among those that aim at the reactions of a parent's run.
 func (s *Search) Aimed(name string, parent Situation, b Behaviour) []Situation {
-	return like(xslices.Map(s.followUps(&observed{parent, b}), func(x followUp) Situation { return x.Situation }), name)
+	list := xslices.Map(s.followUps(&observed{parent, b}), func(x followUp) Situation { return x.Situation })
+	return like(append(list, s.atGuards(b.Guards, parent)...), name)
 }
 
 // Stretched returns a pair whose second fault comes later, so that a longer interval of commits or flushes ends before it.

@@ -40,6 +40,9 @@ type Behaviour struct {
 	Ended     clock.Duration // the end of the last fault, since the beginning of the round
 	// Outlasted says that a fault has waited in vain until a service gives up.
 	Outlasted bool
+	// Guards and Handled are those of Observer. They include the time before the faults.
+	Guards  []Guard
+	Handled []string
 }
 
 // Phase is a part of a run.
@@ -67,6 +70,8 @@ type Observer struct {
 	lines     map[string][]string // by service: the lines of code that it has first reached at work
 	reactions []Reaction
 	sent      []sentRequest
+	guards    []Guard
+	handled   []string
 }
 
 // Enter begins a phase at a time of the run, unless a later phase has begun.
@@ -87,6 +92,9 @@ const mostShapes, mostReactions = 4000, 60
 
 // See gets all that a machine does. The Text of the moment is whole, and At is a time of the run.
 func (o *Observer) See(r Reaction) {
+	if r.Handler {
+		o.handled = xslices.AppendNew(o.handled, Guard{Service: r.Service, Handler: r.Moment.Text}.key())
+	}
 	kind := r.Moment.Kind
 	isText := kind == faults.LinePrinted || kind == faults.StatementSent
 	if o.phase == Over || kind == faults.GaveUp || isText && len(o.texts[r.Service]) >= mostShapes || slices.Contains(handshakes, r.Class) {

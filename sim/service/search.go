@@ -77,6 +77,7 @@ type Search struct {
 	rounds   *denseRounds    // see dense
 	shown    map[string]bool // reactions, and pairs of them
 	periodic map[string]bool // what services do after some time, also without a fault
+	handlers handlers
 	waiting  []followUp
 	chosen   map[string]int // see nextFollowUp
 }
@@ -93,7 +94,7 @@ type Stage struct {
 }
 
 // Stages yields the likeliest situations first, then those that their runs suggest and another try of those that were not reached,
-// then those that aim at reactions, and last those that are not required. The caller runs each situation from a healthy state, and calls Passed or Failed.
+// then those that aim at handlers and reactions, and last those that are not required. The caller runs each situation from a healthy state, and calls Passed or Failed.
 func (s *Search) Stages() iter.Seq[Stage] {
 	return func(yield func(Stage) bool) {
 		var optional []Situation
@@ -115,12 +116,17 @@ func (s *Search) Stages() iter.Seq[Stage] {
 		if !more {
 			return
 		}
+		more = s.aimAtHandlers(true, s.mostAims()+len(optional)+len(mixed), yield)
+		if !more {
+			return
+		}
 		aimed := required(s.aimAtReactions())
 		more = yield(Stage{Situations: aimed, Later: len(optional) + len(mixed)})
 		if !more {
 			return
 		}
 		more = yield(Stage{Situations: optional, Optional: true, Later: len(mixed)})
+		more = more && s.aimAtHandlers(false, len(mixed), yield)
 		if more {
 			s.mixOddRecords(mixed, yield)
 		}

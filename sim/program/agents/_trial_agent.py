@@ -91,14 +91,14 @@ class Rewriter:
 
     def __init__(self, first: int) -> None:
         self.first = first
-        self.sites: list[tuple[int, str, bool, str]] = []
+        self.sites: list[tuple[int, str, bool, str, int]] = []
         self.function = "<module>"
         self.parameters: list[str] = []
         self.line = 0
         self.at: dict[str, Any] = {}
 
-    def add(self, node: "Any", line: int, handler: bool = False, call: str = "") -> int:
-        self.sites.append((line, self.function, handler, call))
+    def add(self, node: "Any", line: int, handler: bool = False, call: str = "", guarded: int = 0) -> int:
+        self.sites.append((line, self.function, handler, call, guarded))
         self.move(node)
         return self.first + len(self.sites) - 1
 
@@ -172,7 +172,7 @@ class Rewriter:
                     case.body = self.block(case.body)
             elif field == "handlers":
                 for handler in children:
-                    site = self.add(handler, handler.lineno, True)
+                    site = self.add(handler, handler.lineno, True, guarded=node.lineno)
                     probe, self.line = self.probe(site, ast.Constant(..., **self.at)), handler.lineno
                     handler.body = [probe, *self.guard(self.block(handler.body), "__trial_raised__", site)]
 
@@ -272,12 +272,12 @@ def compile_with_sites(source: bytes, name: str, path: str, first: int, key: str
     return result
 
 
-def declare(path: str, first: int, part: "list[tuple[int, str, bool, str]]") -> None:
+def declare(path: str, first: int, part: "list[tuple[int, str, bool, str, int]]") -> None:
     items, previous = [], ""
-    for i, (line, function, handler, call) in enumerate(part):
+    for i, (line, function, handler, call, guarded) in enumerate(part):
         flags[first + i] = DETAILS if not line else NEW | DETAILS if handler or call else NEW
         text = f',"function":{quote(function)}' if function != previous else ""
-        text += (',"handler":true' if handler else "") + (f',"call":{quote(call[:200])}' if call else "")
+        text += (f',"handler":true,"from":{guarded}' if handler else "") + (f',"call":{quote(call[:200])}' if call else "")
         items.append(f'{{"line":{line}{text}}}')
         previous = function
     reply = send("file", f'"path":{path},"sites":[{",".join(items)}]')

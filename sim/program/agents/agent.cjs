@@ -14,7 +14,7 @@ const [MOST_SITES, MOST_FRAMES, SITES_IN_MESSAGE, LONGEST_SOURCE] = [1 << 17, 8,
 
 /** @typedef {{path: string, line: number}} Place */
 /** @typedef {Place & {function: string}} Frame */
-/** @typedef {Frame & {handler?: boolean, throws?: boolean, call?: string, flag: number, file?: number, index?: number}} Site */
+/** @typedef {Frame & {handler?: boolean, from?: number, throws?: boolean, call?: string, flag: number, file?: number, index?: number}} Site */
 /** @typedef {(line: number, column: number) => Place | undefined} Locate Both count from 1. */
 
 const flags = new Uint8Array(MOST_SITES);
@@ -73,7 +73,7 @@ function declare(all) {
     for (let start = 0; start < own.length; start += SITES_IN_MESSAGE) {
       const part = own.slice(start, start + SITES_IN_MESSAGE);
       const first = sites.length;
-      const file = Number(send({ op: "file", path, sites: part.map((s) => ({ line: s.line, function: s.function, handler: s.handler, call: s.call })) }));
+      const file = Number(send({ op: "file", path, sites: part.map((s) => ({ line: s.line, function: s.function, handler: s.handler, from: s.from, call: s.call })) }));
       part.forEach((site, index) => {
         sites.push(Object.assign(site, { flag: first + index, file, index }));
         flags[site.flag] = (site.line ? NEW : 0) | (site.handler || site.call || !site.line ? DETAILS : 0);

@@ -115,6 +115,8 @@ function rewrite(source, locate, notable) {
   /** The function around a node: its name, its variables so far, and what its statements must tell. */
   let scope = { name: "<module>", variables: /** @type {string[]} */ ([]), error: "", waits: true, inHandler: false };
   let moduleAwaits = false;
+  /** The first line that a catch clause or a callback guards. @type {Map<any, number | undefined>} */
+  const guarded = new Map();
 
   /** @param {number} at @param {() => string} text */
   const insert = (at, text) => edits.push({ at, text });
@@ -191,7 +193,7 @@ function rewrite(source, locate, notable) {
    * @param {any} node the catch clause or the callback @param {string} error */
   function handler(node, error) {
     const { body } = node;
-    const site = body.body.some((/** @type {any} */ s) => s.directive) ? undefined : addSite(node, { handler: true });
+    const site = body.body.some((/** @type {any} */ s) => s.directive) ? undefined : addSite(node, { handler: true, from: guarded.get(node) });
     const wraps = site && canWrap(body);
     const outer = scope.inHandler;
     if (site) {
@@ -214,7 +216,7 @@ function rewrite(source, locate, notable) {
       error: /^(err|error)$/.test(first) && !getsErrors ? first : "" };
     if (body.type !== "BlockStatement") {
       const call = search({ body }).calls.join(" ").slice(0, 200) || undefined;
-      const site = call || getsErrors ? addSite(getsErrors ? node : body, { call, handler: getsErrors || undefined }) : undefined;
+      const site = call || getsErrors ? addSite(getsErrors ? node : body, { call, handler: getsErrors || undefined, from: guarded.get(node) }) : undefined;
       const test = site && probe(site, getsErrors ? first : "");
       let start = body.start;
       while (source[Number(before.get(start)) - 1] === "(") start = Number(before.get(start)) - 1;
@@ -254,6 +256,7 @@ function rewrite(source, locate, notable) {
     }
     if (node.type === "ForOfStatement" && node.left.declarations) scope.variables.push(...namesOf(node.left));
     const callback = node.type === "CallExpression" && errorCallback(node);
+    if (callback || node.handler) guarded.set(callback || node.handler, locate(node.loc.start.line, node.loc.start.column + 1)?.line);
     for (const child of childrenOf(node)) {
       const error = scope.error && child === node.consequent && node.type === "IfStatement" && node.test.name === scope.error ? scope.error : undefined;
       if (isFunction(child)) define(child, node.key?.name ?? node.id?.name ?? "<anonymous>", child === callback);

@@ -25,6 +25,7 @@ type Site struct {
 	Kind     SiteKind
 	Line     int // of a Line or a Handler
 	Function string
+	From     int // of a Handler: the first line of its try block
 }
 
 // SiteKind says when a site reports.
@@ -145,7 +146,8 @@ func (w *rewriter) own(m *classfile.Method) {
 		if line == 0 {
 			continue
 		}
-		call := w.call("caught", Site{Handler, line, function})
+		guarded := m.Catches[slices.IndexFunc(m.Catches, func(c classfile.Catch) bool { return c.Handler == at })]
+		call := w.call("caught", Site{Handler, line, function, w.SourceLine(m.LineAt(guarded.From))})
 		call.WithException, call.WithLocals = true, true
 		m.Insert(at, call)
 		for _, throw := range throwsOf(m, at) {
@@ -154,7 +156,7 @@ func (w *rewriter) own(m *classfile.Method) {
 	}
 	for _, l := range m.Lines {
 		if line := w.SourceLine(l.Number); line > 0 {
-			m.Insert(l.At, w.call("line", Site{Line, line, function}))
+			m.Insert(l.At, w.call("line", Site{Kind: Line, Line: line, Function: function}))
 		}
 	}
 	call := w.call("escaped", Site{Kind: Exit})

@@ -21,6 +21,9 @@ type Code struct {
 	Handlers    int      `json:"handlers"`
 	HandlersRun int      `json:"handlersRun"`
 	NeverRun    []string `json:"handlersNeverRun"` // as in billing.py:41
+	// CallHandlers counts the handlers whose guarded lines have made a request of Kafka, SQL, Redis or HTTP.
+	CallHandlers    int `json:"callHandlers"`
+	CallHandlersRun int `json:"callHandlersRun"`
 }
 
 // addCode completes the report of a pass with the coverage of its runs.
@@ -65,6 +68,7 @@ func summarize(files map[string]program.FileCoverage) (*Code, []byte) {
 			l.Reached = l.Reached || l.Handled
 			c.Lines, c.LinesRun = c.Lines+1, c.LinesRun+count[l.Reached]
 			c.Handlers, c.HandlersRun = c.Handlers+count[l.Handler], c.HandlersRun+count[l.Handled]
+			c.CallHandlers, c.CallHandlersRun = c.CallHandlers+count[l.Guards], c.CallHandlersRun+count[l.Guards && l.Handled]
 			fmt.Fprintf(&lcov, "DA:%d,%d\n", n, count[l.Reached])
 			if l.Handler {
 				fmt.Fprintf(&lcov, "BRDA:%d,0,0,%d\n", n, count[l.Handled])

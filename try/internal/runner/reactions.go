@@ -21,6 +21,7 @@ func (r *run) watchReactions() {
 	r.w.Programs.OnCode = func(m *program.Machine, l program.CodeLine) {
 		see(m, service.Reaction{Moment: faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: l.Text}, Handler: l.Handler})
 	}
+	r.w.Programs.OnGuarded = r.guarded
 	r.w.Programs.OnAct = func(m *program.Machine, a program.Act) {
 		if request, ok := r.requestOf(a); ok && !m.Service.Dependency {
 			r.observer.Sends(m.Service.Name, request)
@@ -35,5 +36,6 @@ func (r *run) enterPhase(p service.Phase) { r.observer.Enter(p, clock.Duration(r
 
 // behaviour returns what the first round has shown.
 func (r *run) behaviour() service.Behaviour {
-	return service.Behaviour{Reactions: r.observer.Reactions(), Ended: clock.Duration(r.w.Injector.Until - r.w.Began(1)), Outlasted: r.w.Injector.Outlasted()}
+	return service.Behaviour{Reactions: r.observer.Reactions(), Ended: clock.Duration(r.w.Injector.Until - r.w.Began(1)), Outlasted: r.w.Injector.Outlasted(),
+		Guards: r.observer.Guards(), Handled: r.observer.Handled()}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -12,7 +13,7 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// requestOf returns the kind of a request, or false for another act.
+// requestOf returns the kind of a statement or an HTTP request, or false for another act.
 func (r *run) requestOf(a program.Act) (service.Request, bool) {
 	switch s := a.Statement; {
 	case s != nil:
@@ -24,6 +25,15 @@ func (r *run) requestOf(a program.Act) (service.Request, bool) {
 		return service.NewCall(r.peerOf(a.Node), a.Text), true
 	}
 	return service.Request{}, false
+}
+
+// guarded is program.World.OnGuarded.
+func (r *run) guarded(m *program.Machine, g program.Guarded) {
+	request, ok := r.requestOf(g.Act)
+	if !ok {
+		request.Class = service.ClassOf(g.Key)
+	}
+	r.observer.Guarded(service.Guard{Request: request, Service: m.Service.Name, Machine: m.Name(), Handler: g.Handler, Line: g.Line, At: clock.Duration(r.w.Now())})
 }
 
 // expectRefusal reports a given fault at a program if it refuses nothing, as with a misspelled text.

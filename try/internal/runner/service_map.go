@@ -43,6 +43,7 @@ func (r *run) peerOf(node string) string {
 // drawMap returns what the services have done since the first record.
 func (r *run) drawMap() *service.Map {
 	m, used := &service.Map{Events: r.w.Spec.HarmlessEvents()}, r.usage()
+	m.Guards = r.observer.Guards()
 	for _, v := range r.w.Spec.Services {
 		if !v.Single && !v.Fragile && !r.w.HasCompleted(v) {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))

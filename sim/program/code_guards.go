@@ -1,0 +1,131 @@
+package program
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/faults"
+)
+
+// Libraries send from their own threads, so the order of events tells which request the lines before a handler make: the first one
+// of the machine after a thread has entered these lines, unless that thread was seen elsewhere before. Agents report the first
+// time at each line, and each notable call. A wrong guess costs one run, and changes no verdict.
+
+// Guarded is a request that the lines before an error handler make.
+type Guarded struct {
+	Act
+	Handler, Line string // as in moments; Line is the guarded one
+}
+
+// guard has the lines whose errors some handlers get.
+type guard struct {
+	path, function string
+	from, to       int
+	handlers       []int
+	file           string // as in moments; "" until it is needed
+}
+
+func (g *guard) has(f CodeFrame) bool { return f.Path == g.path && g.from <= f.Line && f.Line <= g.to }
+
+// guardVisit is a thread within guarded lines, which have made no request yet.
+type guardVisit struct {
+	*guard
+	line, thread int
+	at           time.Duration
+	functions    int // that the machine had reached before
+}
+
+// codeGuards follows the guards of a machine.
+type codeGuards struct {
+	guards    map[string][]*guard // by path
+	visits    []guardVisit
+	functions map[CodeFrame]int // without lines: in which order they were first reached, from 1
+}
+
+// longestVisit leaves time for a new connection.
+const longestVisit = time.Second
+
+func (c *codeGuards) declareGuard(path string, s site) {
+	if !s.Handler || s.From <= 0 || s.From > s.Line {
+		return
+	}
+	if c.guards == nil {
+		c.guards = map[string][]*guard{}
+	}
+	own, to := c.guards[path], max(s.Line-1, s.From)
+	i := slices.IndexFunc(own, func(g *guard) bool { return g.from == s.From })
+	if i < 0 {
+		c.guards[path] = append(own, &guard{path, s.Function, s.From, to, []int{s.Line}, ""})
+	} else if !slices.Contains(own[i].handlers, s.Line) {
+		own[i].to, own[i].handlers = min(own[i].to, to), append(own[i].handlers, s.Line)
+	}
+}
+
+// atNewLine ends the visits whose function has gone on, or has returned to an older one.
+func (c *codeGuards) atNewLine(now time.Duration, thread int, at CodeFrame) {
+	function := CodeFrame{Path: at.Path, Function: at.Function}
+	if c.functions == nil {
+		c.functions = map[CodeFrame]int{}
+	}
+	if c.functions[function] == 0 {
+		c.functions[function] = len(c.functions) + 1
+	}
+	c.visits = slices.DeleteFunc(c.visits, func(v guardVisit) bool {
+		goesOn, returned := at.Path == v.path && at.Function == v.function, v.thread == thread && c.functions[function] <= v.functions
+		return !v.has(at) && (goesOn || returned)
+	})
+	c.enter(now, thread, at)
+}
+
+// atEvent gets a stack, which tells exactly in which guards a thread is.
+func (c *codeGuards) atEvent(e *CodeEvent, thread int) {
+	c.visits = slices.DeleteFunc(c.visits, func(v guardVisit) bool { return v.thread == thread && !slices.ContainsFunc(e.Frames, v.has) })
+	if e.Kind == Called {
+		for _, f := range e.Frames {
+			c.enter(e.At, thread, f)
+		}
+	}
+}
+
+func (c *codeGuards) enter(now time.Duration, thread int, at CodeFrame) {
+	for _, g := range c.guards[at.Path] {
+		if g.has(at) {
+			c.visits = slices.DeleteFunc(c.visits, func(v guardVisit) bool { return v.guard == g })
+			c.visits = append(c.visits, guardVisit{g, at.Line, thread, now, len(c.functions)})
+		}
+	}
+}
+
+// calledFor are the Kafka requests that a call of the application causes. Clients send the others by themselves.
+var calledFor = []kmsg.Key{kmsg.Produce, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.EndTxn, kmsg.ShareAcknowledge}
+
+// sendsWithinGuards gives a request to the visits. A fetch may belong to another thread, so it does not end them.
+func (m *Machine) sendsWithinGuards(a Act) {
+	c := &m.code.codeGuards
+	c.visits = slices.DeleteFunc(c.visits, func(v guardVisit) bool { return m.w.Now() > v.at+longestVisit })
+	if len(c.visits) == 0 {
+		return
+	}
+	isRequest, key := a.Kind == faults.NamedRequest, kmsg.Key(a.Key)
+	isOwn := a.Statement != nil && len(a.Statement.Errors()) > 0 || isRequest && (a.Key == NoKey || slices.Contains(calledFor, key))
+	if fetches := isRequest && (key == kmsg.Fetch || key == kmsg.ShareFetch); !isOwn && !fetches {
+		return
+	}
+	for _, v := range c.visits {
+		if v.file == "" {
+			v.file, _ = splitLine(m.w.CodeText(v.path, v.line))
+		}
+		for _, line := range v.handlers {
+			m.cover(v.path, line, LineCoverage{Guards: true})
+			if m.w.OnGuarded != nil {
+				m.w.OnGuarded(m, Guarded{a, fmt.Sprint(v.file, ":", line), fmt.Sprint(v.file, ":", v.line)})
+			}
+		}
+	}
+	if isOwn {
+		c.visits = nil
+	}
+}
