@@ -434,3 +434,24 @@ func TestAnEmptiedLogGetsNoOldProducerSnapshot(t *testing.T) {
 		t.Errorf("the empty log has the producers %+v", got)
 	}
 }
+
+// Appends that are in flight after a failed one must not take its place in the file. Recovery would find only valid batches.
+func TestAFailedAppendLeavesNoHole(t *testing.T) {
+	cfg := Config{Gaps: true}
+	b := start(t, cfg).filled(1)
+	lost := b.l.Size()
+	b.h.fault = func(op *engine.DiskOp) bool {
+		if op.Kind != engine.OpAppend {
+			return false
+		}
+		misplaced := op.AtPos && op.Pos != int64(len(b.h.handles[op.File].data))
+		if op.Pos == lost || misplaced {
+			op.Err = engine.ErrIO
+		}
+		return op.Err != nil
+	}
+	b.put(batch(1, 10), 0)
+	b.put(batch(1, 10), 0)
+	b.h.settle()
+	reopen(t, b.h.crash(false), cfg).offsets(0, 4, 4)
+}
