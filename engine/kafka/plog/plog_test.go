@@ -8,7 +8,6 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/plog/format"
 	"trial/internal/record"
 )
 
