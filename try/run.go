@@ -52,7 +52,7 @@ func run(ctx context.Context, trial Trial) (*Result, error) {
 	return result, err
 }
 
-// prepare builds the programs of a trial, and returns its command.
+// prepare builds simrun, and returns the command of a trial.
 func prepare(ctx context.Context, trial Trial) (*exec.Cmd, error) {
 	err := trial.check()
 	if err != nil {
@@ -64,12 +64,6 @@ func prepare(ctx context.Context, trial Trial) (*exec.Cmd, error) {
 	}
 	if testing.Testing() {
 		avoidTestCache()
-	}
-	if trial.Package != "" {
-		trial.Command, err = build(ctx, dir, trial.Package, tagFlags()...)
-		if err != nil {
-			return nil, err
-		}
 	}
 	simrun, inShell, err := findSimrun(ctx, dir)
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 // Trial describes a service and its promises. At most one of Package, Command and File may be set. With none of them, the
 // services are those of trial.yaml, or else of the Compose file.
 type Trial struct {
-	// Package is a main package, as go build takes it: "." or "./cmd/billing". It is built with the tags of the test.
+	// Package is a main package, as go build takes it: "." or "./cmd/billing". It is built with the tags of the test, and
+	// its code is watched.
 	Package string
 	// Command is any program, such as "python3" or "./billing".
 	Command string
@@ -47,7 +48,7 @@ func (t Trial) check() error {
 	return nil
 }
 
-// arguments returns those of simrun for a trial whose Package has become a Command.
+// arguments returns those of simrun.
 func (t Trial) arguments() []string {
 	args := []string{"try", "--attached", "--json"}
 	add := func(flag string, values ...string) {
@@ -63,7 +64,9 @@ func (t Trial) arguments() []string {
 	add("promise", t.Promises...)
 	add("env", t.Env...)
 	args = append(args, t.Flags...)
-	if t.Command == "" {
+	if t.Package != "" {
+		return slices.Concat(args, []string{"--", "go", "run"}, tagFlags(), []string{t.Package}, t.Args)
+	} else if t.Command == "" {
 		return args
 	}
 	return slices.Concat(args, []string{"--", t.Command}, t.Args)

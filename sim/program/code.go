@@ -162,10 +162,10 @@ func (m *Machine) Source(path string) []byte {
 	return nil
 }
 
-// HasThread reports whether the thread of a CodeEvent still runs.
+// HasThread reports whether the thread of a CodeEvent still runs. The end of a goroutine is not known.
 func (m *Machine) HasThread(id int) bool {
 	c, ok := m.agentHost()
-	return ok && c.HasThread(id)
+	return ok && (id < 0 || c.HasThread(id))
 }
 
 // CodeText returns a line as moments and reports name it.

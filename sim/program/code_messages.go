@@ -38,6 +38,8 @@ type message struct {
 	File, Site int    // hit, raised, uncaught: the reply to the message file, and an index of its sites
 	Text       string // problem: a note; serve, keep: a part of the content, in hexadecimal
 	Call, Ends string
+	Goroutine  int    // the sender, in Go
+	Trimmed    string // file, in Go: the path with -trimpath
 	details
 }
 
@@ -56,6 +58,7 @@ type site struct {
 	Handler  bool
 	From     int // of a handler: the first line that it guards, if that is known
 	Call     string
+	Receiver string // of the call, in Go
 
 	reached bool
 	// busyUntil is when the events so far would have been sent at the rate of one each eventGap.
@@ -67,9 +70,10 @@ const mostEvents, eventGap, mutedFor = 1000, 20 * time.Millisecond, 2 * time.Sec
 
 // codePart is a file, or a class of one, as a process has loaded it.
 type codePart struct {
-	table int
-	path  string
-	sites []site
+	table   int
+	path    string
+	sites   []site
+	trimmed string // see message
 }
 
 // machineCode is what the agents of a machine have told since its start.
@@ -89,6 +93,9 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 		return "invalid"
 	}
 	part, known := m.partOf(&x)
+	if known && x.Goroutine != 0 {
+		c = m.fromGoroutine(c, &x, part.sites[x.Site])
+	}
 	switch x.Op {
 	case "hello":
 		c.Greet(x.Signal, x.Worker)
@@ -99,6 +106,7 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 		return map[bool]string{true: "yes", false: "no"}[m.Service.Code.owns(x.Path, x.Library)]
 	case "file":
 		part = m.declare(x.Path, x.Sites)
+		part.trimmed = x.Trimmed
 		m.coverPart(part)
 		if x.Flags != 0 {
 			m.onFlags(c, part.table, x.Flags)
@@ -120,6 +128,10 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 	case "raised":
 		if known {
 			m.raised(part.place(x.Site), x.Error, c)
+		}
+	case "exits":
+		if known {
+			m.exitsIn(part.place(x.Site), c)
 		}
 	case "uncaught", "call":
 		e := m.newEvent(map[string]CodeEventKind{"uncaught": Uncaught, "call": Called}[x.Op], x.details, c)
@@ -163,7 +175,7 @@ func (p *codePart) place(index int) CodeFrame {
 
 // declare adds the sites of a file. They count for the coverage after coverPart.
 func (m *Machine) declare(path string, sites []site) *codePart {
-	part := &codePart{len(m.code.parts) + 1, path, sites}
+	part := &codePart{table: len(m.code.parts) + 1, path: path, sites: sites}
 	m.code.parts = append(m.code.parts, part)
 	function := ""
 	for i := range sites {

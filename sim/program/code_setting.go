@@ -24,6 +24,9 @@ func (s *CodeSetting) includesNothing() bool {
 	return !slices.ContainsFunc(s.Patterns, func(p string) bool { return !strings.HasPrefix(p, "!") })
 }
 
+// Owns reports whether a file outside of libraries is the user's.
+func (s *CodeSetting) Owns(file string) bool { return s.owns(file, nil) }
+
 // owns reports whether a file is the user's. library, unless it is nil, is the folder of libraries in which an agent has found it.
 // A pattern includes a library only if it reaches into that folder, so /app does not include /app/node_modules.
 func (s *CodeSetting) owns(file string, library *string) bool {

@@ -344,6 +344,7 @@ func (m *Machine) restarts(e Exit) bool {
 
 func (m *Machine) exited(status supervisor.Status) {
 	m.note("has ended: %v", status)
+	m.notePanic()
 	m.leave()
 	if !m.stopping || m.probes.verdict != "" {
 		m.restartAfter(status)

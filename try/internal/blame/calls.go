@@ -13,11 +13,11 @@ import (
 
 // The methods that make each kind of request, in lower case and without underscores.
 var (
-	commits = regexp.MustCompile(`^(commit(sync|async|records|(marked|uncommitted)?offsets\w*|message\w*)?|sendoffsets\w*)$`)
+	commits = regexp.MustCompile(`^(commit(sync|async|records|(marked|uncommitted)?offsets\w*|message\w*)?|sendoffsets\w*|add\w+totxn|end)$`)
 	marks   = regexp.MustCompile(`^(storeoffsets?|storemessage|offsetsstore|resolveoffset|ack|acknowledge|mark(acks|commit\w+|message|offset))$`)
 	closes  = regexp.MustCompile(`^(close\w*|disconnect|unsubscribe)$`)
 	methods = map[promise.Medium]*regexp.Regexp{
-		promise.BySend:      regexp.MustCompile(`^(send(andwait|batch|messages?)?|(try)?produce(sync)?|publish|writemessages)$`),
+		promise.BySend:      regexp.MustCompile(`^(send(andwait|batch|messages?)?|(try)?produce(sync)?|publish|writemessages|input)$`),
 		promise.ByCall:      regexp.MustCompile(`^(post\w*|put|patch|request|urlopen|fetch|send|do)$`),
 		promise.ByStatement: regexp.MustCompile(`^(exec\w*|query\w*|save|insert\w*|update\w*)$`),
 	}

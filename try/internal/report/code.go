@@ -31,7 +31,7 @@ func (r *Report) addCode(c program.Coverage) {
 	sources, files := NewSources(r.spec), map[string]program.FileCoverage{}
 	for _, v := range r.spec.Services {
 		own, wanted := c[v.Name]
-		if wanted && len(own) == 0 {
+		if wanted && len(own) == 0 && !v.IsGoPackage() && !v.IsGoExecutable() { // these have notes of their own
 			r.noteUnwatched(v)
 		}
 		for path, lines := range own {
@@ -44,6 +44,16 @@ func (r *Report) addCode(c program.Coverage) {
 	}
 	if len(files) > 0 {
 		r.Code, r.lcov = summarize(files)
+	}
+}
+
+// noteGoExecutables says how the code of a Go program gets watched.
+func (r *Report) noteGoExecutables() {
+	for _, v := range r.spec.Services {
+		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() {
+			r.Notes = append(r.Notes, "the code of "+v.Name+" is not watched: name its Go package in place of the executable, as in go run ./cmd/app")
+			return
+		}
 	}
 }
 

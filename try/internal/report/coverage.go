@@ -100,6 +100,7 @@ func (c *coverage) report(rep *Report) {
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
 		rep.LeaveOut("no fault was generated, because no machine may have faults of these kinds")
 	}
+	rep.noteGoExecutables()
 	if rep.Verdict != Pass {
 		return
 	}

@@ -45,7 +45,8 @@ type Service struct {
 
 	Single     bool // it is a dependency or a job with one machine, which has its name if that is free
 	Job        bool
-	shellStays bool // its command is a script whose shell gets the signals
+	shellStays bool           // its command is a script whose shell gets the signals
+	built      *builtCommands // nil unless its command names a Go package
 	ofProject
 	Platform
 }
@@ -193,7 +194,11 @@ func (s *Spec) completeService(v *Service) error {
 	if err := s.CheckPlaceholders(v.Place, v.templates...); err != nil {
 		return err
 	}
-	for _, args := range [][]string{v.Command, v.HealthCommand} {
+	err = s.buildGo(v)
+	if err != nil {
+		return v.Errorf("%v", err)
+	}
+	for _, args := range [][]string{v.CommandLine(false), v.HealthCommand} {
 		if args == nil {
 			continue
 		}
@@ -206,8 +211,12 @@ func (s *Spec) completeService(v *Service) error {
 
 // findProgram returns an error if the host does not have the program of a command.
 func (v *Service) findProgram(args []string) error {
-	_, err := supervisor.LookPath(supervisor.Command{Args: WithVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir})
+	_, err := v.programOf(args)
 	return err
+}
+
+func (v *Service) programOf(args []string) (string, error) {
+	return supervisor.LookPath(supervisor.Command{Args: WithVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir})
 }
 
 // NoteShells names the services whose shell gets the signals in real time. In virtual time its commands get them.
@@ -222,6 +231,7 @@ func (s *Spec) NoteShells() {
 // builders are commands that would build the program again at each start, or start it outside the simulation.
 var builders = []struct{ begins, instead string }{
 	{"go run", "build it with go build, and name the result"},
+	{"sh -c exec go run", "write go run without the syntax of a shell, so that Trial builds the package"},
 	{"cargo run", "build it with cargo build, and name the file in target"},
 	{"dotnet run", "build it with dotnet build, and write dotnet with the name of the .dll"},
 	{"mvn", "build it with mvn package, and write java -jar"},
@@ -233,7 +243,8 @@ var builders = []struct{ begins, instead string }{
 }
 
 func (v *Service) checkCommand() error {
-	line := filepath.Base(v.Command[0]) + " " + strings.Join(v.Command[1:], " ") + " "
+	command := v.CommandLine(false)
+	line := filepath.Base(command[0]) + " " + strings.Join(command[1:], " ") + " "
 	for _, b := range builders {
 		if strings.HasPrefix(line, b.begins+" ") {
 			return v.Errorf("Trial starts the program many times and must run it itself, so it does not work with %s: %s", b.begins, b.instead)

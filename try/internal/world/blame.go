@@ -50,7 +50,7 @@ func (w *World) goFiles(m *program.Machine) []string {
 	if w.compiled == nil {
 		w.compiled = map[string][]string{}
 	}
-	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).Command, " "))
+	words := strings.Fields(strings.Join(w.Spec.Service(m.Service.Name).On(m).CommandLine(false), " "))
 	for _, name := range words[:min(len(words), mostWords)] {
 		if !path.IsAbs(name) {
 			name = path.Join(m.Release().Dir, name)

@@ -27,7 +27,7 @@ func (w *World) AddServices() error {
 		s.Root, s.MemoryLimit, s.Passwords = w.rootOf(v), v.MemoryLimit, w.passwords
 		s.Command = func(m *program.Machine) ([]string, []string) {
 			env := w.Environment(v, m)
-			return spec.WithVariables(w.Spec.Expand(m, v.On(m).Command), env), env
+			return spec.WithVariables(w.Spec.Expand(m, v.On(m).CommandLine(s.Code != nil && !w.RealTime)), env), env
 		}
 		if c := v.Composed; c != nil {
 			s.GuessedPort, s.OwnLocalhost, s.KnowsBrokers = v.GuessedPort, c.NetworkMode != "host", w.Spec.Project.Cluster.Brokers > 0
