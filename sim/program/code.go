@@ -154,6 +154,15 @@ func (m *Machine) Watched() bool { return len(m.Service.code.files) > 0 }
 // CodeFiles returns the paths of the user's files that the service of the machine has loaded.
 func (m *Machine) CodeFiles() []string { return slices.Sorted(maps.Keys(m.Service.code.files)) }
 
+// Unreached returns the lines of CodeFiles that have not run, by path.
+func (m *Machine) Unreached() map[string][]int {
+	all := map[string][]int{}
+	for path, lines := range m.Service.code.files { // unordered: each file is changed alone
+		all[path] = slices.DeleteFunc(slices.Sorted(maps.Keys(lines)), func(n int) bool { return lines[n].Reached })
+	}
+	return all
+}
+
 // Source returns a file as the programs of the machine see it, or nil.
 func (m *Machine) Source(path string) []byte {
 	if c, ok := m.agentHost(); ok {

@@ -18,10 +18,11 @@ import (
 
 // The bits of a flag.
 const (
-	flagNew     = 1 << iota // the process has not reached the site; the agent clears it
-	flagAwaited             // a fault waits for the site
-	flagDetails             // the site is a handler or has a notable call, and is not muted
-	flagStacks              // the agent must print the stacks
+	flagNew      = 1 << iota // the process has not reached the site; the agent clears it
+	flagAwaited              // a fault waits for the site
+	flagDetails              // the site is a handler or has a notable call, and is not muted
+	flagStacks               // the agent must print the stacks
+	flagFollowed             // each hit is a step; see code_steps.go
 )
 
 // message is what an agent sends, as JSON.
@@ -123,7 +124,11 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 		m.addProblem(x.Text)
 	case "hit":
 		if known {
-			m.hit(part, x.Site, byte(x.Flags), x.details, c)
+			return m.hit(part, x.Site, byte(x.Flags), x.details, c)
+		}
+	case "step":
+		if known {
+			m.completeStep(part, x.Site, x.details, c)
 		}
 	case "raised":
 		if known {
@@ -220,8 +225,8 @@ func (m *Machine) onFlags(c supervisor.AgentCall, table int, address uint64) {
 	}
 }
 
-// hit is called before a thread executes a site whose flag is set.
-func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervisor.AgentCall) {
+// hit is called before a thread executes a site whose flag is set. The reply "step" asks for that message.
+func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervisor.AgentCall) (reply string) {
 	s := part.sites[index]
 	if flag&flagNew != 0 {
 		part.sites[index].reached = true
@@ -248,6 +253,11 @@ func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervi
 	if flag&flagAwaited != 0 {
 		m.reachLine(part.place(index), c)
 	}
+	wantsVariables := m.follow(part, index, flag, d, c)
+	if wantsVariables {
+		return "step"
+	}
+	return "ok"
 }
 
 func (m *Machine) newEvent(kind CodeEventKind, d details, c supervisor.AgentCall) CodeEvent {

@@ -86,6 +86,7 @@ type World struct {
 	idle      idle
 	notes     []string
 	events    []CodeEvent
+	followed  followedCode
 	frozen    bool // see Freeze
 	jumping   bool // see Jump
 	err       error

@@ -39,16 +39,32 @@ func TestAFailureNamesTheHandlerThatSwallowedItsRecord(t *testing.T) {
 	needVirtualTime(t)
 	t.Parallel()
 	python := fatal(exec.Command(tier.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())
-	file := `
-services:
-  app: {command: ` + strings.TrimSpace(string(python)) + ` app.py, port: 8080, replicas: 1}
-load: {service: app, request: POST /orders, body: {id: "{{id}}"}}
-promises:
-  - at-least-once: {calls: /charge}`
+	file := ordersTrial(strings.TrimSpace(string(python)) + " app.py")
 	code, output := tryFile(t, file, map[string]string{"app.py": swallowingService}, "--shrink-runs", "0", "--faults", "brief: 1s refuse call at endpoint with 503 for 1s")
 	expect(t, code, output, cli.ExitFail, `right: app-1 should have tried again`, `code: at \S+ app-1 caught OSError, and did not try the record again \(not charged\)\n`+
 		`    caught at app.py:14 in Orders.do_POST: except OSError:\n    raised at app.py:7 in charge: raise OSError\("not charged"\)\n      called from app.py:13`)
 	if strings.Contains(output, "not known") || strings.Contains(output, "ValueError") {
 		t.Errorf("the report has a doubt or a harmless handler:\n%s", output)
+	}
+}
+
+const skippingService = `require("http").createServer((request, response) => request.on("data", async (order) => {
+  if (order.includes("7")) {
+    return response.end();
+  }
+  require("http").request(process.env.ENDPOINT_URL + "/charge", { method: "POST" }, (reply) => reply.pipe(response)).end(order);
+})).listen(8080);
+`
+
+func TestAFailureShowsWhereItsRecordLeftTheUsualPath(t *testing.T) {
+	needVirtualTime(t)
+	tier.Need(t, tier.Long, "it starts Python and Node")
+	t.Parallel()
+	python := strings.TrimSpace(string(fatal(exec.Command(tier.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())))
+	files := map[string]string{"app.js": skippingService,
+		"app.py": strings.Replace(swallowingService, "def charge(order):\n", "def charge(order):\n    if b'7' in order:\n        return\n", 1)}
+	for command, want := range map[string]string{python + " app.py": "app.py:5 .* because of app.py:4", tier.Tool(t, "node") + " app.js": "app.js:3 .* because of app.js:2"} {
+		code, output := tryFile(t, ordersTrial(command), files, "--faults", "none")
+		expect(t, code, output, cli.ExitFail, "this line ran for it, and for no healthy record\n    "+want)
 	}
 }

@@ -390,7 +390,9 @@ def hit(site: int, error: "Any" = None) -> None:
     fields = f'"file":{file},"site":{index},"flags":{flag}'
     if flag & DETAILS:
         fields += details(sys._getframe(1), sys.exc_info()[1] if error is ... else error, receiver)
-    send("hit", fields)
+    reply = send("hit", fields)
+    if reply == "step":
+        send("step", fields + details(sys._getframe(1), None, ""))
 
 
 def raised(site: int) -> None:

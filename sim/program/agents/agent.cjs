@@ -240,7 +240,8 @@ function hit(flag, variables, error) {
   const value = flags[flag];
   flags[flag] &= ~NEW;
   if (value & STACKS) printStacks(framesAbove(hit));
-  send({ op: "hit", file, site: index, flags: value, ...(value & DETAILS ? details(framesAbove(hit), error, variables, throws) : {}) });
+  const reply = send({ op: "hit", file, site: index, flags: value, ...(value & DETAILS ? details(framesAbove(hit), error, variables, throws) : {}) });
+  if (reply === "step") send({ op: "step", file, site: index, ...details([], undefined, variables) });
 }
 
 /** @param {number} flag */

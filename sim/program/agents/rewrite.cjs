@@ -154,7 +154,7 @@ function rewrite(source, locate, notable) {
 
   /** Returns the statement that tests a flag. @param {Site} site @param {string} [error] */
   function probe(site, error) {
-    const values = site.handler || site.call ? variables() : "[]";
+    const values = variables();
     return () => `if(__trial__[${site.flag}])${tell("__trial_hit__", site, values, error)}`;
   }
 
@@ -164,7 +164,7 @@ function rewrite(source, locate, notable) {
     const beginsLine = /[\r\n]/.test(source.slice(at, node.start));
     const hasCode = !node.directive && !WITHOUT_CODE.test((node.declaration ?? node).type) && (node.type !== "ExportNamedDeclaration" || node.declaration);
     const { calls, awaits } = hasCode ? search(node) : { calls: [], awaits: false };
-    const wanted = hasCode && (beginsLine || calls.length > 0 || awaits || error !== undefined);
+    const wanted = hasCode && (beginsLine || (alone && JUMP.test(node.type)) || calls.length > 0 || awaits || error !== undefined);
     const site = wanted ? addSite(node, { call: calls.join(" ").slice(0, 200) || undefined, handler: error !== undefined || undefined }) : undefined;
     /** @type {(() => string)[]} */
     const parts = site ? [probe(site, error)] : [];

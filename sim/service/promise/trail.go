@@ -31,6 +31,15 @@ type Trail struct {
 
 	// Finished reports whether the record at an offset has an effect.
 	Finished func(topic string, partition int, offset int64) bool
+	// Healthy returns the other records that have an effect. Beside a repeated record these have fewer effects than it has.
+	Healthy func() []Healthy
+}
+
+// Healthy is a record that has not shared the fate of a story's record.
+type Healthy struct {
+	Record   Record
+	ID       string
+	Finished time.Duration // the time of its first effect
 }
 
 // Medium is a kind of request.
@@ -214,5 +223,21 @@ func (s *recordStory) completeTrail() Trail {
 			return r.Topic == topic && r.Partition == partition && r.Offset == offset && first[r.ID()].ID != ""
 		})
 	}
+	effects, id := s.effects, t.ID
+	t.Healthy = func() []Healthy { return healthy(b.Records, id, effects, first) }
 	return *t
+}
+
+func healthy(records []Record, broken string, effects []Effect, first map[string]Effect) (list []Healthy) {
+	counts := map[string]int{}
+	for _, x := range effects {
+		counts[x.ID]++
+	}
+	own := counts[broken]
+	for _, r := range records {
+		if id := r.ID(); id != broken && counts[id] > 0 && (own <= 1 || counts[id] < own) {
+			list = append(list, Healthy{r, id, first[id].At})
+		}
+	}
+	return list
 }

@@ -23,8 +23,14 @@ const (
 	Call            Role = "call"
 	Statement       Role = "statement"
 	Setting         Role = "setting"
-	Caller          Role = "caller" // has called the function of the place before
+	Caller          Role = "caller"    // has called the function of the place before
+	Unusual         Role = "unusual"   // is the first one outside the usual path
+	Further         Role = "further"   // is a later one outside that path
+	Condition       Role = "condition" // has led to the unusual one
 )
+
+// IsOfPath reports whether a line tells the path of a record. That depends on the faults, so it does not identify a mistake.
+func (r Role) IsOfPath() bool { return r == Unusual || r == Further || r == Condition }
 
 // Place is a line of a machine's code.
 type Place struct {
@@ -60,6 +66,7 @@ type Machine struct {
 // Run is a failed run.
 type Run struct {
 	Events   []program.CodeEvent
+	Steps    []*program.CodeStep
 	Machines map[string]Machine // of the services
 	Crashes  []promise.Crash
 	Now      time.Duration
@@ -69,8 +76,18 @@ type Run struct {
 }
 
 // Story returns the findings for the story of a broken promise.
-func (r *Run) Story(t promise.Trail) (all []Finding) {
+func (r *Run) Story(t promise.Trail) []Finding {
 	x := &inquiry{r, t}
+	all := x.withPath(x.causes())
+	if len(all) == 0 && t.Kept {
+		return r.lastDetour(t.Machine)
+	}
+	return all
+}
+
+// causes returns the exceptions, calls and settings behind the steps of the story.
+func (x *inquiry) causes() (all []Finding) {
+	t := x.Trail
 	switch {
 	case t.Marked:
 	case t.Release != nil:
@@ -93,7 +110,7 @@ func (r *Run) Story(t promise.Trail) (all []Finding) {
 				Dropped: a.Refused && t.Release != nil && !t.Release.Early && x.ranOn(a.At)})
 		}
 	}
-	if b := r.behaviour(t.SetOn, t.Setting, library); b != nil {
+	if b := x.behaviour(t.SetOn, t.Setting, library); b != nil {
 		all = append(all, Finding{Machine: t.SetOn, Behaviour: b, Proven: true})
 	}
 	return all

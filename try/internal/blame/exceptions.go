@@ -225,7 +225,7 @@ func (r *Run) Stopped(machine string) []Finding {
 	if dead := x.deadThread(machine); dead != nil {
 		return dead
 	} else if m := r.Machines[machine]; m.HasThread != nil && m.Started+longestShutdown < r.Now { // it has recovered from its crashes
-		return nil
+		return r.lastDetour(machine)
 	}
 	return x.crash(machine, 0)
 }

@@ -34,6 +34,9 @@ func (p Project) lacks(pattern *regexp.Regexp) bool {
 	return len(p.Loaded) > 0 && !slices.ContainsFunc(p.Loaded, func(x File) bool { return slices.ContainsFunc(x.Lines, pattern.MatchString) })
 }
 
+// IsComment reports whether a line is a comment or an import.
+func IsComment(line string) bool { return comment.MatchString(line) }
+
 // IsConfig reports whether a file has settings instead of code.
 func IsConfig(path string) bool { return configFile.MatchString(path) }
 

@@ -100,7 +100,7 @@ func load(packages []listed, code *program.CodeSetting) (all []*source, err erro
 			Scopes: map[ast.Node]*types.Scope{}}
 		var trees []*ast.File
 		for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
-			s := &source{path: filepath.Join(p.Dir, name), trimmed: p.trimmedDir() + "/" + name, info: info, own: own}
+			s := &source{path: filepath.Join(p.Dir, name), trimmed: filepath.Join(p.trimmedDir(), name), info: info, own: own}
 			s.text, err = os.ReadFile(s.path)
 			if err == nil {
 				s.tree, err = parser.ParseFile(fset, s.path, s.text, parser.ParseComments|parser.SkipObjectResolution)

@@ -14,6 +14,9 @@ import (
 func (x *Sources) Blamed(found []verdict.Finding) (code mistakes.Code) {
 	for _, f := range x.findings(found) {
 		for _, p := range f.Places {
+			if p.Role.IsOfPath() {
+				continue
+			}
 			code = code.With(mistakes.Code{string(p.Role): {x.spec.Hide(x.portable(p))}})
 		}
 	}

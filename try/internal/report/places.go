@@ -58,9 +58,37 @@ func (x *Sources) findings(found []verdict.Finding) (list []Finding) {
 		if f.Behaviour != nil && !f.Locate(x.project(f)) {
 			continue
 		}
-		list = append(list, Finding{Text: f.Text, Places: append([]Place{}, xslices.Map(f.Places, func(p blame.Place) Place { return x.place(f, p) })...)})
+		list = append(list, Finding{Text: f.Text, Places: append([]Place{}, xslices.Map(x.withCondition(f), func(p blame.Place) Place { return x.place(f, p) })...)})
 	}
 	return list
+}
+
+// condition matches a line that chooses whether its block runs.
+var condition = regexp.MustCompile(`^\s*(\}\s*)?(if|elif|else if)\b`)
+
+// withCondition returns the places of a finding. An unusual line that begins a block gets the condition of that block.
+func (x *Sources) withCondition(f verdict.Finding) []blame.Place {
+	if len(f.Places) == 0 || f.Places[0].Role != blame.Unusual {
+		return f.Places
+	}
+	at := f.Places[0]
+	lines := splitLines(f.Sources[at.Path])
+	if len(lines) == 0 {
+		lines = x.lines(x.Find(f.Service, at.Path))
+	}
+	if at.Line > len(lines) {
+		return f.Places
+	}
+	depth := func(n int) int { return len(lines[n-1]) - len(strings.TrimLeft(lines[n-1], " \t")) }
+	n := at.Line - 1
+	for n > 0 && (lines[n-1] == "" || blame.IsComment(lines[n-1])) {
+		n--
+	}
+	if n < 1 || depth(n) >= depth(at.Line) || !condition.MatchString(lines[n-1]) {
+		return f.Places
+	}
+	at.Line, at.Role = n, blame.Condition
+	return slices.Insert(slices.Clone(f.Places), 1, at)
 }
 
 // lines returns those of a result of Find, or nil.
@@ -87,6 +115,9 @@ func (x *Sources) project(f verdict.Finding) (p blame.Project) {
 	for _, name := range f.Files {
 		file := x.Find(f.Service, name)
 		if lines := x.lines(file); lines != nil {
+			for _, n := range xslices.Filter(f.Unreached[name], func(n int) bool { return 0 < n && n <= len(lines) }) {
+				lines[n-1] = "" // it has set nothing
+			}
 			p.Loaded = append(p.Loaded, blame.File{Path: file, Lines: lines})
 		}
 	}
@@ -156,7 +187,8 @@ func safeSource(s *spec.Spec, line string) string {
 }
 
 // roleWords come before the name of a line.
-var roleWords = map[blame.Role]string{blame.Handler: "caught at ", blame.Exception: "raised at ", blame.Caller: "  called from ", blame.Setting: "see "}
+var roleWords = map[blame.Role]string{blame.Handler: "caught at ", blame.Exception: "raised at ", blame.Caller: "  called from ", blame.Setting: "see ",
+	blame.Condition: "  because of ", blame.Further: "then "}
 
 func (p Place) title() string {
 	text := fmt.Sprint(roleWords[p.Role], p.short, ":", p.Line)
@@ -201,7 +233,7 @@ func (r *Report) Annotations() (text string) {
 	for _, f := range r.InCode {
 		for _, p := range xslices.Filter(f.Places, func(p Place) bool { return p.InProject }) {
 			level := "error"
-			if p.Role == blame.Caller {
+			if p.Role == blame.Caller || p.Role == blame.Further || p.Role == blame.Condition {
 				level = "notice"
 			} else if f.Situation != "" {
 				level = "warning"

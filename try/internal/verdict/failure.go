@@ -33,9 +33,10 @@ type Failure struct {
 // Finding is a fact about the code of a failure, with what a report needs after the run.
 type Finding struct {
 	blame.Finding
-	Service string
-	Files   []string          // that the service has loaded
-	Sources map[string][]byte // of its places, as the machine has them
+	Service   string
+	Files     []string          // that the service has loaded
+	Unreached map[string][]int  // the lines of these files that have not run
+	Sources   map[string][]byte // of its places, as the machine has them
 }
 
 // Excerpt is the output of a machine between two times.

@@ -31,7 +31,7 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Fin
 	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
 		failure.Dropped()
 	}
-	if len(all) > 0 {
+	if slices.ContainsFunc(all, func(f blame.Finding) bool { return len(f.Places) == 0 || !f.Places[0].Role.IsOfPath() }) {
 		failure.Located()
 	}
 	list := w.withSources(all)
@@ -83,7 +83,7 @@ func (w *World) blameStop(f *verdict.Failure) []verdict.Finding {
 }
 
 func (w *World) failedRun() *blame.Run {
-	r := &blame.Run{Events: w.Programs.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Spec.Hide}
+	r := &blame.Run{Events: w.Programs.CodeEvents(), Steps: w.Programs.CodeSteps(), Machines: map[string]blame.Machine{}, Crashes: w.Crashes(), Now: w.Now(), Hide: w.Spec.Hide}
 	if len(w.begins) > 1 {
 		r.CalmFrom, r.CalmTo = w.begins[0], w.begins[1]
 	}
@@ -101,7 +101,7 @@ func (w *World) failedRun() *blame.Run {
 func (w *World) withSources(all []blame.Finding) (list []verdict.Finding) {
 	for _, f := range all {
 		m := w.Machine(f.Machine)
-		x := verdict.Finding{Finding: f, Service: m.Service.Name, Files: m.CodeFiles(), Sources: map[string][]byte{}}
+		x := verdict.Finding{Finding: f, Service: m.Service.Name, Files: m.CodeFiles(), Unreached: m.Unreached(), Sources: map[string][]byte{}}
 		for _, p := range f.Places {
 			if path.IsAbs(p.Path) && x.Sources[p.Path] == nil {
 				x.Sources[p.Path] = m.Source(p.Path)

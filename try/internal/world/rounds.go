@@ -6,10 +6,18 @@ import (
 	"trial/sim/service"
 )
 
+// A line that is new in a round is followed for so many executions. In round 0 all lines are new.
+const calmSteps, laterSteps = 16, 200
+
 // BeginRound begins the first records, which are round 0, or else the next round.
 func (w *World) BeginRound() {
 	w.outcome.Rounds = len(w.begins)
 	w.begins = append(w.begins, w.Now())
+	if w.Round() == 0 {
+		w.Programs.FollowNewLines(calmSteps)
+	} else {
+		w.Programs.FollowNewLines(laterSteps)
+	}
 }
 
 // EndFaults ends all faults of the current round.

@@ -1,0 +1,56 @@
+package blame
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/sim/program"
+	"trial/sim/service/promise"
+)
+
+// step adds a step with the record at an offset among its variables, unless that is negative.
+func (s *scene) step(seconds, line int, offset int64) *program.CodeStep {
+	step := &program.CodeStep{CodeEvent: *newScene().add(seconds, line, offset, event{}), Of: &program.FollowedLine{}}
+	for _, earlier := range s.Steps {
+		if earlier.Place.Line == line {
+			step.Of = earlier.Of
+		}
+	}
+	s.Steps, step.Of.Steps = append(s.Steps, step), append(step.Of.Steps, step)
+	return step
+}
+
+func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
+	for _, c := range []struct {
+		name, places, text string
+		play               func(*scene)
+	}{
+		{"alone", "unusual:5 further:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
+		{"shared retry", "unusual:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
+		{"not all steps", "unusual:5", "not known", func(s *scene) { s.step(21, 5, 7).Of.Cut = true }},
+		{"frequent from the start", "", "^$", func(s *scene) { s.step(1, 5, -1); s.step(21, 5, 7).Of.Cut = true }},
+		{"no variables", "unusual:5", "while it had the record.* 7 healthy", func(s *scene) { s.step(21, 5, -1) }},
+		{"mixed batch", "unusual:5", "while it had the record", func(s *scene) { s.step(21, 5, -1).Values = "rec-6 rec-7" }},
+		{"outside its work", "", "^$", func(s *scene) { s.step(19, 5, -1); s.step(31, 6, 7) }},
+		{"after a restart", "", "^$", func(s *scene) { s.step(25, 5, -1); s.trail.Ended = 24 * time.Second }},
+		{"other machine", "", "^$", func(s *scene) { s.step(21, 5, -1).Machine = "app-2" }},
+		{"nothing healthy", "", "^$", func(s *scene) { s.step(21, 5, 7); s.trail.Healthy = func() []promise.Healthy { return nil } }},
+		{"standstill", "unusual:6", "last left", func(s *scene) { s.step(12, 5, 2); s.step(15, 6, 3); s.trail.Release, s.trail.Kept = nil, true }},
+	} {
+		s := newScene()
+		s.trail.Release.Blamed = false
+		s.trail.Healthy = func() (all []promise.Healthy) {
+			for n := range int64(7) {
+				all = append(all, promise.Healthy{Record: promise.Record{Topic: "orders", Offset: n}, ID: fmt.Sprint("rec-", n), Finished: 5 * time.Second})
+			}
+			return all
+		}
+		c.play(s)
+		if places, text := describe(s.Story(s.trail), Project{}); strings.TrimSpace(places) != c.places || !regexp.MustCompile(c.text).MatchString(text) {
+			t.Errorf("%s: %q with %q", c.name, text, places)
+		}
+	}
+}
