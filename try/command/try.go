@@ -87,6 +87,7 @@ The exit code is 0 for a pass, 1 for a failure, 2 for wrong input, 3 if the
 simulation cannot continue, and 130 after an interrupt.`,
 		Example: `  simrun try --in orders --out invoices -- java -jar billing.jar
   simrun try --in orders --out invoices --promise once -- python billing.py
+  simrun try --in orders --out invoices -- go run ./cmd/billing
   simrun try trial.yaml --for 10m --junit results.xml`,
 		RunE: t.run,
 	}

@@ -23,7 +23,7 @@ var (
 	}
 )
 
-// Objects of databases also have the methods commit and close.
+// Objects of databases also have the methods commit and close, and spans have end.
 var (
 	kafkaType    = regexp.MustCompile(`(?i)kafka|cimpl|consumer|producer|faust|quixstreams|kgo|sarama`)
 	databaseName = regexp.MustCompile(`(?i)(db|conn\w*|session|tx|trx|cursor|cur|database|uow|client|pool)\.\w+$`)
@@ -41,7 +41,7 @@ func calls(e *program.CodeEvent, methods *regexp.Regexp) bool {
 // callsKafka is calls for the objects of a Kafka client. Receiver is only that of the first call in a statement.
 func callsKafka(e *program.CodeEvent, methods *regexp.Regexp) bool {
 	for i, call := range strings.Fields(e.Call) {
-		isKafka := len(method(call)) > len("commit") || !databaseName.MatchString(call)
+		isKafka := len(method(call)) > len("commit") || !databaseName.MatchString(call) && method(call) != "end"
 		if i == 0 && e.Receiver != "" {
 			isKafka = kafkaType.MatchString(e.Receiver)
 		}

@@ -1,6 +1,7 @@
 package blame
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -64,18 +65,25 @@ func (c *comparison) unusual(matches func(*program.CodeStep) bool) []*program.Co
 	return briefly(xslices.Filter(c.Steps, func(s *program.CodeStep) bool { return matches(s) && !c.isUsual(s.Of) }))
 }
 
-// briefly returns the first step, and a few with other lines of its machine. It prefers rare lines, and then the end of the path.
+// briefly returns the first step, and a few with other lines of its machine. It prefers rare lines, and then the ends of blocks.
 func briefly(all []*program.CodeStep) (steps []*program.CodeStep) {
 	for _, s := range all {
 		if s.Machine == all[0].Machine && !slices.ContainsFunc(steps, func(other *program.CodeStep) bool { return sameLine(other.Place, s.Place) }) {
 			steps = append(steps, s)
 		}
 	}
-	for len(steps) > mostUnusual {
-		commonest := slices.MaxFunc(steps[1:], func(a, b *program.CodeStep) int { return len(a.Of.Steps) - len(b.Of.Steps) })
-		steps = slices.DeleteFunc(steps, func(s *program.CodeStep) bool { return s == commonest })
+	if len(steps) <= mostUnusual {
+		return steps
 	}
-	return steps
+	successors := map[*program.CodeStep]int{}
+	for _, s := range steps {
+		next := program.CodeFrame{Path: s.Place.Path, Line: s.Place.Line + 1}
+		successors[s] = xslices.Count(steps, func(other *program.CodeStep) bool { return sameLine(other.Place, next) })
+	}
+	ranked := slices.SortedStableFunc(slices.Values(steps[1:]), func(a, b *program.CodeStep) int {
+		return cmp.Or(len(a.Of.Steps)-len(b.Of.Steps), successors[a]-successors[b])
+	})
+	return xslices.Filter(steps, func(s *program.CodeStep) bool { return s == steps[0] || slices.Contains(ranked[:mostUnusual-1], s) })
 }
 
 // isUsual reports whether a line has run for a healthy record. A frequent line also is, unless healthy records have done without it.

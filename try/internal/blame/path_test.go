@@ -30,6 +30,11 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 	}{
 		{"alone", "unusual:5 further:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
 		{"shared retry", "unusual:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
+		{"long", "unusual:1 further:4 further:6 further:9", "", func(s *scene) {
+			for _, line := range []int{1, 2, 3, 4, 20, 6, 20, 8, 9} {
+				s.step(21, line, 7)
+			}
+		}},
 		{"not all steps", "unusual:5", "not known", func(s *scene) { s.step(21, 5, 7).Of.Cut = true }},
 		{"frequent from the start", "", "^$", func(s *scene) { s.step(1, 5, -1); s.step(21, 5, 7).Of.Cut = true }},
 		{"no variables", "unusual:5", "while it had the record.* 7 healthy", func(s *scene) { s.step(21, 5, -1) }},
