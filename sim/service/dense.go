@@ -80,11 +80,15 @@ func (p space) withOddRecords() space {
 	return append(slices.Clone(p), axis{d.name, []option{{}, {value: d.values[0]}}})
 }
 
-// array returns a covering array without rows.
-func (p space) array(strength int) *covering.Array {
-	return covering.New(xslices.Map(p, func(a axis) int { return len(a.options) }), strength, func(a, b covering.Value) bool {
+// array returns a covering array with some rows.
+func (p space) array(strength int, rows ...covering.Row) *covering.Array {
+	array := covering.New(xslices.Map(p, func(a axis) int { return len(a.options) }), strength, func(a, b covering.Value) bool {
 		return slices.Contains(p[a.Dimension].options[a.Index].excludes, p[b.Dimension].name)
 	})
+	for _, r := range rows {
+		array.Add(r)
+	}
+	return array
 }
 
 // pairs returns the fewest rows that it finds for the pairs that some rows lack. They are the same for each seed.
@@ -92,16 +96,28 @@ func (p space) pairs(known []covering.Row) (best []covering.Row) {
 	const attempts = 16
 	random := engine.NewStream(1, "service/dense")
 	for range attempts {
-		a := p.array(2)
-		for _, r := range known {
-			a.Add(r)
-		}
-		rows := a.Complete(random)
+		rows := p.array(2, known...).Complete(random)
 		if best == nil || len(rows) < len(best) {
 			best = rows
 		}
 	}
+	for _, r := range best {
+		p.shorten(r, slices.Concat(known, best))
+	}
 	return best
+}
+
+// shorten takes the history out of one of some rows, if they have all pairs without it. A history nearly doubles the cost of a round.
+func (p space) shorten(r covering.Row, all []covering.Row) {
+	for d, index := range r {
+		if p[d].options[index].lead == 0 {
+			continue
+		}
+		r[d] = 0
+		if p.array(2, all...).Missing() > 0 || slices.Max(r) == 0 {
+			r[d] = index
+		}
+	}
 }
 
 // rowOf returns the row with some values, or false if it is not possible.

@@ -8,7 +8,6 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/cluster/plan"
 )
 
 // dimension is one respect in which rounds differ. A dense round has one of its values, or none.
@@ -40,35 +39,35 @@ const (
 )
 
 // dimensions is the table of dense rounds. All values follow one plan, so that they meet: links fail and peers refuse from 0s to 8s,
-// most records come at 3s, and replicas end with work in hand at 6.5s, after an automatic commit.
+// most records come at 1s, and replicas end with work in hand at 6.5s, an interval of automatic commits later.
 var dimensions = []dimension{
 	{"history", []value{
 		{name: "an earlier restart", ways: written("0s stop {A} for 1s"), lead: 5 * clock.Second},
 		{name: "an earlier crash", rank: rare, ways: written("0s kill {A} for 1s"), lead: clock.Minute},
-		{name: "an earlier outage", rank: rare, ways: (*lister).outputAway, lead: 15 * clock.Second},
+		{name: "an earlier outage", rank: rare, ways: during((*lister).outages), lead: 15 * clock.Second},
 		{name: "an earlier silence", rank: rare, ways: written("0s silence for 70s"), lead: 70 * clock.Second},
 	}},
 	{paceDimension, []value{
-		{name: "bursts of load", ways: written("3s burst for 0.06s; 6.44s burst for 0.04s")},
+		{name: "bursts of load", ways: written("1s burst for 0.06s; 6.44s burst for 0.04s")},
 		{name: backlogValue, ways: (*lister).inputWaits},
-		{name: "a long burst", rank: rare, ways: written("2.5s burst for 1s", "5.5s burst for 1s")},
-		{name: "large records", rank: rare, ways: written("2s large-records for 4.5s")},
-		{name: "a hot key", rank: rare, ways: written("2s hot-key for 4.5s")},
+		{name: "a long burst", rank: rare, ways: written("0.5s burst for 1s", "5.5s burst for 1s")},
+		{name: "large records", rank: rare, ways: written("0.5s large-records for 6s")},
+		{name: "a hot key", rank: rare, ways: written("0.5s hot-key for 6s")},
 	}},
 	{linksDimension, []value{
 		{name: "slow links", ways: (*lister).slowLinks},
 		{name: "lost responses", ways: (*lister).lostResponses},
-		{name: "an output is away", rank: rare, ways: (*lister).outputAway},
+		{name: "an output is away", rank: rare, ways: during((*lister).outages)},
 	}},
 	{refusalsDimension, []value{
 		{name: "refused sends", ways: refused("produce")},
 		{name: "refused fetches and commits", ways: refused("fetch", "offset-commit", "end-txn")},
 		{name: "refused calls", ways: (*lister).refusedCalls},
-		{name: "refused heartbeats", rank: rare, ways: refused("group-heartbeat", "consumer-group-heartbeat")},
+		{name: "other errors of brokers", rank: rare, ways: during((*lister).kafkaRefusals)},
 	}},
 	{brokersDimension, []value{
-		{name: "a broker restarts", ways: ofBroker("3.03s stop %s for 3s")},
-		{name: "a broker is killed", ways: ofBroker("3.03s kill %s for 12s")},
+		{name: "a broker restarts", ways: ofBroker("1.03s stop %s for 3s")},
+		{name: "a broker is killed", ways: ofBroker("1.03s kill %s for 12s")},
 		{name: "the coordinator moves", rank: rare, ways: (*lister).coordinatorMoves},
 		{name: "a dependency restarts", rank: rare, ways: (*lister).dependencyRestarts},
 	}},
@@ -91,7 +90,7 @@ var dimensions = []dimension{
 }
 
 // oddAt puts odd records between the ordinary ones of a burst.
-const oddAt = 3010 * clock.Millisecond
+const oddAt = 1010 * clock.Millisecond
 
 func written(ways ...string) func(*lister) []string {
 	return func(*lister) []string { return ways }
@@ -108,11 +107,11 @@ func (l *lister) everyReplica() string {
 
 // inputWaits lets records or requests pile up without a restart, which would cost more.
 func (l *lister) inputWaits() []string {
-	waits := "2s hold fetch from " + l.everyReplica() + " for 4.2s"
+	waits := "0s hold fetch from " + l.everyReplica() + " for 6.2s"
 	if len(l.of.Reads) == 0 || !slices.Contains(l.of.Requests, "fetch") || !l.combines(waits) {
-		waits = "2.9s pause {all} for 3.3s"
+		waits = "0.9s pause {all} for 5.3s"
 	}
-	if more := waits + "; 3s burst for 0.06s"; l.combines(more) {
+	if more := waits + "; 1s burst for 0.06s"; l.combines(more) {
 		return []string{more}
 	}
 	return []string{waits}
@@ -128,30 +127,39 @@ func (l *lister) slowLinks() []string {
 
 func (l *lister) lostResponses() []string {
 	ways := xslices.Map(l.peers(), func(p Peer) string {
-		return fmt.Sprintf("3s clog %[1]s > {A} for 3.4s; 6.35s reset {A} | %[1]s", p.Name)
+		return fmt.Sprintf("1s clog %[1]s > {A} for 5.4s; 6.35s reset {A} | %[1]s", p.Name)
 	})
 	if len(l.of.Writes) > 0 || len(ways) == 0 {
-		ways = append(ways, "3.04s clog "+strings.Join(l.brokers(), ", ")+" > {A} for 2s; 5s reset {A} | rest")
+		ways = append(ways, "1.04s clog "+strings.Join(l.brokers(), ", ")+" > {A} for 4s; 5s reset {A} | rest")
 	}
 	return ways
 }
 
-func (l *lister) outputAway() []string {
-	return xslices.Map(l.outages(), func(o outage) string { return o.fault + " for 8s" })
-}
-
-// refused returns the way in which brokers refuse those of some classes that a service sends.
-func refused(classes ...string) func(*lister) []string {
+// during returns a way for each of some outages.
+func during(outages func(*lister) []outage) func(*lister) []string {
 	return func(l *lister) []string {
-		own := xslices.Filter(l.classes(classes), func(class string) bool { return plan.CheckRefusal(class, faults.AnyError) == nil })
-		return []string{strings.Join(xslices.Map(own, func(class string) string { return "0s refuse " + class + " at rest with any for 8s" }), "; ")}
+		return xslices.Map(outages(l), func(o outage) string { return o.fault + " for 8s" })
 	}
 }
 
-func (l *lister) refusedCalls() (ways []string) {
+// refused returns the way in which brokers refuse those of some classes that a service sends. It hits the other services, too.
+func refused(classes ...string) func(*lister) []string {
+	return func(l *lister) []string {
+		each := xslices.Map(l.classes(classes), func(class string) string {
+			return "0s refuse " + class + " from " + l.everyReplica() + " with any for 8s"
+		})
+		return []string{strings.Join(each, "; ")}
+	}
+}
+
+func (l *lister) refusedCalls() []string {
+	if !l.of.mayWait() {
+		return nil
+	}
+	ways := during((*lister).refusals)(l)
 	for _, p := range l.peers() {
-		if p.Refuses && l.of.mayWait() {
-			ways = append(ways, "2s refuse call at "+p.Name+" with 503 for 6s", "2s refuse one-call at "+p.Name+" with 503 for 6s", "2s refuse call-answer at "+p.Name+" with 500 for 3s")
+		if p.Refuses {
+			ways = append(ways, "0s refuse call at "+p.Name+" with 503 for 8s", "0s refuse one-call at "+p.Name+" with 503 for 8s", "0s refuse call-answer at "+p.Name+" with 500 for 3s")
 		}
 	}
 	return ways
@@ -167,13 +175,13 @@ func (l *lister) coordinatorMoves() []string {
 	if l.of.Coordinator == "" {
 		return nil
 	}
-	return []string{"3.03s kill " + l.of.Coordinator + " for 12s", "6.4s stop " + l.of.Coordinator + " for 3s"}
+	return []string{"1.03s kill " + l.of.Coordinator + " for 12s", "6.4s stop " + l.of.Coordinator + " for 3s"}
 }
 
 func (l *lister) dependencyRestarts() (ways []string) {
 	for _, p := range l.peers() {
 		if slices.Contains(l.Dependencies, p.Name) {
-			ways = append(ways, "3.03s kill "+p.Name+" for 5s", "3.03s stop "+p.Name+" for 3s")
+			ways = append(ways, "1.03s kill "+p.Name+" for 5s", "1.03s stop "+p.Name+" for 3s")
 		}
 	}
 	return ways

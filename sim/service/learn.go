@@ -10,8 +10,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// learn notes the reactions of a run that has passed. A row of the table always gets situations that aim at them, and another one only if
-// it has shown something new.
+// learn notes the reactions of a run that has passed. A row of the table always gets situations that aim at them, a listed dense round
+// never, and another run only if it has shown something new.
 func (s *Search) learn(run *observed) {
 	s.learnHandlers(run)
 	if s.shown == nil {
@@ -24,10 +24,10 @@ func (s *Search) learn(run *observed) {
 		return
 	}
 	news := s.newsOf(run)
-	if run.Advisory || !s.survivable(run.Round) {
+	if run.Advisory || run.Family == Dense && run.Likely() || !s.survivable(run.Round) {
 		return
 	}
-	isListed := (!run.aimed && !run.Further || run.Likely()) && run.Family != Dense
+	isListed := !run.aimed && !run.Further || run.Likely()
 	if isListed || news != "" {
 		s.waiting = append(s.waiting, s.followUps(run)...)
 	}

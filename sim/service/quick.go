@@ -1,40 +1,67 @@
 package service
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
-	"trial/clock"
-	"trial/faults"
 	"trial/internal/xslices"
 )
 
 // quickLength is the number of situations in the quick list.
 const quickLength = 10
 
-// quickFamilies are those in which most mistakes show.
-var quickFamilies = []Family{Ends, Pairs, Refusals, PeerFails, Sequences, Releases}
+// head has the names of the situations that find most mistakes for their cost, the best first. The scoreboard of
+// internal/dev/scoreboard decides this order. A line that fits no service gives its place to the next one.
+var head = xslices.Map([]string{
+	`kill after commit`,
+	`kill before send`,
+	`a rollout`,
+	`kill after call to PEER`,
+	`PEER is away, and then the replica is killed`,
+	`PEER refuses( .*)?, and then the replica is killed`,
+	`its records do not arrive, and then the replica is killed`,
+	`PEER is killed`,
+	`its volume is full`,
+	`it may not write for a minute`,
+	`PEER responds with 429`,
+	`a backlog after downtime`,
+	`partitions move away and come back`,
+	`a pause beyond the session .*, and the load ends during it`,
+	`pause beyond the session before commit`,
+	`responses to offset-commit are lost`,
+	`one broker is away for minutes`,
+	`retriable errors for its work`,
+	`partitions are added`,
+	`kill before commit`,
+	`short pause before call .*`,
+	`a backlog meets a stalled link to PEER`,
+}, func(name string) *regexp.Regexp {
+	return regexp.MustCompile("^" + strings.ReplaceAll(name, "PEER", `[^# ]+`) + "$")
+})
 
 // Quick reports whether the situation is in the quick list.
 func (s Situation) Quick() bool { return s.quick }
 
-// markQuick chooses the quick list among situations in the order of their ranks. Services and families take turns, and the
-// first rank has a lead.
-func markQuick(list []Situation) {
-	const leadOfFirst = 2 // turns
-	type candidate struct {
-		*Situation
-		turn int
-	}
-	var all []candidate
-	for i, x := range list {
-		isLong := slices.ContainsFunc(x.Round, func(f faults.Fault) bool { return f.Longest() > clock.Minute })
-		if x.Likely() && !x.Advisory && !isLong && slices.Contains(quickFamilies, x.Family) {
-			before := xslices.Count(all, func(c candidate) bool { return c.Family == x.Family && (c.Service == x.Service || x.Service == "") })
-			all = append(all, candidate{&list[i], before + leadOfFirst*int(x.rank)})
+// putHeadFirst orders the likely situations of a list, and marks the first required ones as the quick list. Each further situation
+// of one line comes some lines later, so that a trial with several services or peers still begins with different faults.
+func putHeadFirst(list []Situation) {
+	const repeatDelay = 9 // lines
+	short := list[:xslices.Count(list, Situation.Likely)]
+	places, repeats := map[string]int{}, make([]int, len(head))
+	for _, x := range short {
+		name := incidental.ReplaceAllString(strings.TrimPrefix(x.Name, x.Service+": "), "#") // a broker is no PEER
+		places[x.Name] = len(head)
+		if line := slices.IndexFunc(head, func(r *regexp.Regexp) bool { return r.MatchString(name) }); line >= 0 {
+			places[x.Name] = min(line+repeatDelay*repeats[line], len(head))
+			repeats[line]++
 		}
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return a.turn - b.turn })
-	for _, c := range all[:min(len(all), quickLength)] {
-		c.quick = true
+	slices.SortStableFunc(short, func(a, b Situation) int { return places[a.Name] - places[b.Name] })
+	for i, left := 0, quickLength; i < len(short) && left > 0; i++ {
+		if !short[i].Advisory {
+			short[i].quick = true
+			left--
+		}
 	}
 }

@@ -50,7 +50,7 @@ func (l *lister) ends() {
 	}
 	l.require(rankIf(len(l.of.Groups) == 0 || len(l.of.Machines) == 1), Ends, "clean stop", "1s stop {A} for 1s")
 	l.require(rare, Ends, "kill", "1s kill {A} for 3s")
-	l.require(likely, Ends, "power failure", "2s power {A} for 3s")
+	l.require(rankIf(keeps), Ends, "power failure", "2s power {A} for 3s")
 	l.require(likely, Ends, "one thread stalls", "0s stall {A} for 12s")
 }
 
@@ -168,7 +168,7 @@ func (l *lister) linksFail() {
 func (l *lister) brokersFail() {
 	for _, t := range l.Topics {
 		leader := "leader of " + plan.PartitionName(t.Name, int32(l.Pick(t.Partitions)))
-		l.require(likely, PeerFails, "a leader of "+t.Name+" is killed", "0s kill %s for 12s", leader)
+		l.require(rare, PeerFails, "a leader of "+t.Name+" is killed", "0s kill %s for 12s", leader)
 		l.require(rare, PeerFails, "a leader of "+t.Name+" restarts", "0s stop %s for 3s", leader)
 		l.require(rare, PeerFails, "a leader of "+t.Name+" is paused", "0s pause %s for 14s", leader)
 	}
@@ -179,7 +179,7 @@ func (l *lister) brokersFail() {
 	}
 	l.require(likely, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
 	l.advise(rare, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))
-	l.require(likely, Sequences, "a rolling restart of brokers", "%s", strings.Join(restarts[:min(len(restarts), 3)], "; "))
+	l.require(rare, Sequences, "a rolling restart of brokers", "%s", strings.Join(restarts[:min(len(restarts), 3)], "; "))
 }
 
 // uncleanElections shortens a log below the position of its consumers, and fills it again while they are paused. The silence lets
@@ -198,7 +198,7 @@ func (l *lister) uncleanElections() {
 
 func (l *lister) sequences() {
 	session := l.of.beyondSession()
-	l.require(likely, Sequences, "a rolling restart", "0s stop {A} for 1s; 3s stop {B} for 1s")
+	l.require(rare, Sequences, "a rolling restart", "0s stop {A} for 1s; 3s stop {B} for 1s")
 	l.require(rare, Sequences, "each replica is killed", "0s kill {A} for 1s; 3s kill {B} for 1s")
 	l.require(rare, Sequences, "a kill during the start after a stop", "0s stop {A} for 0.5s; 4s kill {A} for 1s")
 	l.require(rare, Sequences, "all replicas lose power", "2s power {all} for 2s")
@@ -233,9 +233,9 @@ func (l *lister) backlog() {
 	l.require(rare, Load, "a long backlog", "%s; 2s burst for 5s", down)
 	l.require(rare, Load, "a backlog of large records", "%s; 0s large-records for 8s", down)
 	l.require(rare, Load, "a kill during a burst", "0s burst for 0.2s; 0.15s kill {A} for 1s")
-	l.require(likely, Load, "a clean stop during a burst", "0s burst for 0.3s; 0.25s stop {A} for 1s")
+	l.require(rare, Load, "a clean stop during a burst", "0s burst for 0.3s; 0.25s stop {A} for 1s")
 	if t := xslices.Find(l.Topics, func(t *Topic) bool { return slices.Contains(l.of.Reads, t.Name) }); t != nil {
-		l.require(likely, Load, "a leader moves during a burst", "0s burst for 0.2s; 0.15s stop leader of %s for 3s", plan.PartitionName(t.Name, 0))
+		l.require(rare, Load, "a leader moves during a burst", "0s burst for 0.2s; 0.15s stop leader of %s for 3s", plan.PartitionName(t.Name, 0))
 	}
 	l.require(rare, Load, "a kill during large records", "0s large-records for 4s; 2s kill {A} for 1s")
 	for _, o := range l.outages() {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"trial/internal/phrase"
@@ -25,11 +24,6 @@ func (o Options) withinBudget(ctx context.Context) (context.Context, context.Can
 }
 
 func (x *search) isOutOfTime() bool { return errors.Is(context.Cause(x.ctx), errBudget) }
-
-// quickFirst puts the situations of the quick list before the others.
-func quickFirst(list []service.Situation) []service.Situation {
-	return append(xslices.Filter(list, service.Situation.Quick), slices.DeleteFunc(slices.Clone(list), service.Situation.Quick)...)
-}
 
 // endInTime gives a search that its budget has ended the verdict of its runs. calm is the run without faults. A pass is complete
 // if it has the quick list, so that the verdict of a check does not depend on small differences in speed.

@@ -111,7 +111,7 @@ func (x *search) explore() {
 			break
 		}
 		if !x.listed && x.o.Budget > 0 {
-			stage.Situations, x.quick = quickFirst(stage.Situations), xslices.Filter(stage.Situations, service.Situation.Quick)
+			x.quick = xslices.Filter(stage.Situations, service.Situation.Quick)
 		}
 		x.listed = true
 		attempts := xslices.Map(stage.Situations, func(s service.Situation) attempt {
