@@ -71,8 +71,7 @@ func (s *Setting) waysOf(m *Map, v value) (ways []way) {
 // combines reports whether some faults may be in a dense round. One that suspends all promises would waste the others.
 func (l *lister) combines(text string) bool {
 	round := l.of.roundOf(text, 0)
-	suspends := l.Suspends != nil && slices.ContainsFunc(round, l.Suspends)
-	return !suspends && l.survivable(round)
+	return !l.suspends(round) && l.survivable(round)
 }
 
 func (p space) withOddRecords() space {

@@ -46,6 +46,24 @@ func TestTheQuickListHasAFixedLength(t *testing.T) {
 	}
 }
 
+func TestTheDefaultBeginsWithTheQuickList(t *testing.T) {
+	quick, short := names(shopSearch(QuickList, Shard{}).List()), names(shopSearch(LikelyList, Shard{}).List())
+	if !slices.Equal(quick, short[:quickLength]) {
+		t.Errorf("%q, want %q", short[:quickLength], quick)
+	}
+}
+
+func TestEachLineOfTheHeadNamesASituation(t *testing.T) {
+	s := shopSearch(WholeList, Shard{})
+	s.Map.Services[0].WritesFiles = true
+	all := names(s.List())
+	for _, line := range head {
+		if !slices.ContainsFunc(all, func(name string) bool { return line.MatchString(strings.TrimPrefix(name, "app: ")) }) {
+			t.Errorf("no situation fits %v", line)
+		}
+	}
+}
+
 func TestANameFindsItsSituationAfterAnEdit(t *testing.T) {
 	s := shopSearch(LikelyList, Shard{})
 	v := &s.Map.Services[0]

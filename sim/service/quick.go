@@ -17,7 +17,7 @@ var head = xslices.Map([]string{
 	`kill after commit`,
 	`kill before send`,
 	`a rollout`,
-	`kill after call to PEER`,
+	`kill before commit`,
 	`PEER is away, and then the replica is killed`,
 	`PEER refuses( .*)?, and then the replica is killed`,
 	`its records do not arrive, and then the replica is killed`,
@@ -29,11 +29,12 @@ var head = xslices.Map([]string{
 	`partitions move away and come back`,
 	`a pause beyond the session .*, and the load ends during it`,
 	`pause beyond the session before commit`,
-	`responses to offset-commit are lost`,
+	`responses of PEER are lost`,
 	`one broker is away for minutes`,
 	`retriable errors for its work`,
 	`partitions are added`,
-	`kill before commit`,
+	`responses to offset-commit are lost`,
+	`kill after call to PEER`,
 	`short pause before call .*`,
 	`a backlog meets a stalled link to PEER`,
 }, func(name string) *regexp.Regexp {
@@ -45,14 +46,16 @@ func (s Situation) Quick() bool { return s.quick }
 
 // putHeadFirst orders the likely situations of a list, and marks the first required ones as the quick list. Each further situation
 // of one line comes some lines later, so that a trial with several services or peers still begins with different faults.
-func putHeadFirst(list []Situation) {
+func (s *Setting) putHeadFirst(list []Situation) {
 	const repeatDelay = 9 // lines
 	short := list[:xslices.Count(list, Situation.Likely)]
 	places, repeats := map[string]int{}, make([]int, len(head))
 	for _, x := range short {
 		name := incidental.ReplaceAllString(strings.TrimPrefix(x.Name, x.Service+": "), "#") // a broker is no PEER
 		places[x.Name] = len(head)
-		if line := slices.IndexFunc(head, func(r *regexp.Regexp) bool { return r.MatchString(name) }); line >= 0 {
+		if s.suspends(x.Round) {
+			places[x.Name]++
+		} else if line := slices.IndexFunc(head, func(r *regexp.Regexp) bool { return r.MatchString(name) }); line >= 0 {
 			places[x.Name] = min(line+repeatDelay*repeats[line], len(head))
 			repeats[line]++
 		}

@@ -62,3 +62,7 @@ func SettingOf(p *plan.Plan) *Setting {
 func (s *Setting) Has(kind string) bool {
 	return slices.Contains(s.Kinds, kind) || slices.Contains(s.Kinds, AllFaults)
 }
+
+func (s *Setting) suspends(round Round) bool {
+	return s.Suspends != nil && slices.ContainsFunc(round, s.Suspends)
+}

@@ -91,7 +91,7 @@ func (s *Setting) Situations(m *Map, seed uint64, secondTry bool) []Situation {
 	slices.SortStableFunc(l.list, byRank)
 	bound(l.list)
 	slices.SortStableFunc(l.list, byRank)
-	putHeadFirst(l.list)
+	s.putHeadFirst(l.list)
 	return l.list
 }
 

@@ -53,7 +53,7 @@ func TestAServiceMayDropALateRecordButNotThoseAfterOneThatIsAhead(t *testing.T) 
 		return
 	}
 	tier.Need(t, tier.Long, "it has many runs")
-	for name, want := range map[string]string{"trusting": "the load sent a varied record with (timestamp) ", "correct": "odd-input 7 of 7"} {
+	for name, want := range map[string]string{"trusting": "the load sent a varied record with (timestamp) ", "correct": "odd-input 8 of 8"} {
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
 		cmd.Env = append(os.Environ(), envCase+"="+name)
 		out, err := cmd.CombinedOutput()

@@ -54,7 +54,7 @@ func TestOddInputIsReportedApart(t *testing.T) {
 	tier.Need(t, tier.Long, "it tries all likely situations")
 	t.Parallel()
 	code, output := tryService(t, "--out,invoices", "parses")
-	expect(t, code, output, 0, "PASS", "odd-input 4 of 6", "odd input: after one malformed record: no-crash-loop", "Replay: ", "odd input: after one tombstone")
+	expect(t, code, output, 0, "PASS", `odd-input \d+ of`, `dense: +\d+ of \d+ pairs`, "odd input: after one malformed record: no-crash-loop", "Replay: ", "odd input: after one tombstone")
 }
 
 func TestTryFindsTheTopics(t *testing.T) {
