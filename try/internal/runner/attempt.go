@@ -76,7 +76,7 @@ const limitedWait = 2 * time.Minute
 // attemptAt returns the attempt that tries a situation.
 func attemptAt(s service.Situation, seed uint64, p purpose) attempt {
 	a := attempt{purpose: p, seed: seed, schedule: service.Schedule{s.Round}, situation: &s, length: briefRounds, branch: true}
-	if p == advising && s.Family == service.OddInput {
+	if p == advising && s.Family == service.OddInput && !s.IsOddAmongOthers() { // other faults may need the whole wait
 		a.waiting.Limit = limitedWait
 	}
 	return a
