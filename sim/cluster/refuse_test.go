@@ -54,3 +54,36 @@ func TestEveryClassOfRequestsHasRetriableErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsGetOnlyErrorsOfTheirRequests(t *testing.T) {
+	for _, c := range plan.RefusedClasses() {
+		for kind := plan.AfterEffect; kind < plan.ErrorKinds; kind++ {
+			for _, name := range plan.Errors(c.Name, kind) {
+				if !slices.Contains(ondemand.Possible(c.Key), name) {
+					t.Errorf("Kafka does not return %s for %s", name, c.Name)
+				}
+			}
+		}
+	}
+	for line, want := range map[string]string{
+		"one-produce-answer of t-0 from c1, c2 with any":    "",
+		"fetch of t from c1 with CORRUPT_MESSAGE":           "",
+		"fetch from c1 with OFFSET_OUT_OF_RANGE":            "possible are NOT_LEADER",
+		"offset-commit from c1 with UNKNOWN_MEMBER_ID":      "possible are COORDINATOR",
+		"offset-commit of t-0 from c1 with NOT_COORDINATOR": "possible are UNKNOWN_TOPIC",
+		"produce-answer from c1 with NOT_ENOUGH_REPLICAS":   "possible are NOT_ENOUGH_REPLICAS_AFTER_APPEND",
+		"join-group of t from c1 with any":                  "leave out: of t",
+		"fetch-answer from c1 with any":                     "leave out -answer",
+		"vote from c1 with any":                             "possible are produce",
+	} {
+		line = "refuse " + line + " for 1s"
+		f, err := faults.ParseFault("1s " + line)
+		if err != nil || f.String() != line {
+			t.Fatalf("%s is read as %v: %v", line, f, err)
+		}
+		_, err = plan.RefusalOf(f)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", line, err, want)
+		}
+	}
+}

@@ -21,7 +21,7 @@ const (
 	RepeatedRecord  faults.Action = "repeated-record"  // the latest record is sent again
 	Tombstone       faults.Action = "tombstone"        // a record without a value
 	MalformedRecord faults.Action = "malformed-record" // a record whose value is cut off
-	OversizedRecord faults.Action = "oversized-record" // a record with OversizedSize bytes
+	OversizedRecord faults.Action = "oversized-record" // a record with OversizedSize bytes, or at the limit that its topic sets
 )
 
 // The events that vary the input within what its description allows.
@@ -30,6 +30,14 @@ const (
 	HotKey           faults.Action = "hot-key"           // all records and requests have the same {{key}}, several at once
 	ConcurrentCopies faults.Action = "concurrent-copies" // some records or requests are sent twice at once
 	ReversedParts    faults.Action = "reversed-parts"    // one more entity, with its last part first
+)
+
+// The events that give the topics of the load the gaps that real logs have.
+const (
+	Transactions  faults.Action = "transactions"   // records are sent in transactions, whose markers take offsets
+	AbortedRecord faults.Action = "aborted-record" // one more record, in a transaction that is aborted
+	DeleteRecords faults.Action = "delete-records" // all records so far are deleted, as by retention
+	Compaction    faults.Action = "compaction"     // brokers compact without waiting for full segments
 )
 
 // The sizes of events. An oversized record fits the default limit of a broker, but not that of librdkafka.
@@ -42,13 +50,16 @@ const (
 )
 
 var (
-	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey}
+	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction}
 	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
-		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts}, lasting...)
+		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts, AbortedRecord, DeleteRecords}, lasting...)
 )
 
 // Events returns all events.
 func Events() []faults.Action { return slices.Clone(events) }
+
+// RemovesRecords reports whether an event makes the brokers remove records of the load.
+func RemovesRecords(event faults.Action) bool { return event == DeleteRecords || event == Compaction }
 
 // IsEvent reports whether an entry of a round is an event.
 func IsEvent(f faults.Fault) bool { return slices.Contains(events, f.Action) || OfPlatform(f) }

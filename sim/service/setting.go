@@ -44,16 +44,20 @@ type Setting struct {
 
 // Topic is a topic that exists from the start.
 type Topic struct {
-	Name       string
-	Partitions int
-	Unclean    bool // a replica outside the ISR may become its leader
+	Name               string
+	Partitions         int
+	Unclean            bool // a replica outside the ISR may become its leader
+	Loaded             bool // a load sends to it
+	Expires, Compacted bool // its configs let brokers remove records in these ways
 }
 
 // SettingOf returns the part of a setting that describes the cluster of a plan.
 func SettingOf(p *plan.Plan) *Setting {
 	s := &Setting{Brokers: len(p.BrokerNames()), Controller: true, ReplicaLag: clock.Ms(p.SettingOr("replica.lag.time.max.ms", 30_000))}
 	for i, t := range p.Topics {
-		s.Topics = append(s.Topics, Topic{t.Name, int(max(t.Partitions, 1)), p.CheckerTopic(&p.Topics[i]).Unclean && t.Replicas > 1})
+		c := p.CheckerTopic(&p.Topics[i])
+		s.Topics = append(s.Topics, Topic{Name: t.Name, Partitions: int(max(t.Partitions, 1)), Unclean: c.Unclean && t.Replicas > 1,
+			Expires: c.Retention.ByTime || c.Retention.BySize, Compacted: c.Compacted})
 	}
 	return s
 }

@@ -255,7 +255,7 @@ func (s *Setting) KindOf(f faults.Fault) string {
 // FamilyOf returns the family that a fault belongs to by itself. So it is never Pairs, Sequences or Dense.
 func (s *Setting) FamilyOf(f faults.Fault) Family {
 	switch kind := s.KindOf(f); {
-	case ChangesClocks(f):
+	case ChangesClocks(f) || f.Action == DeleteRecords:
 		return Time
 	case IsRollout(f):
 		return Releases
@@ -263,7 +263,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return Probes
 	case f.Action == AddPartitions || f.Action == AddReplica:
 		return Operations
-	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad:
+	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad || f.Action == AbortedRecord:
 		return Load
 	case IsEvent(f):
 		return OddInput

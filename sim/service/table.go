@@ -19,7 +19,7 @@ var (
 		(*lister).requestsFail, (*lister).permissions, (*lister).memory,
 		(*lister).peersFail, (*lister).linksFail,
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,
-		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores,
+		(*lister).endingLoads, (*lister).stalledLoads, (*lister).restores, (*lister).logs,
 		(*lister).longTimes, (*lister).wrongClocks,
 		(*lister).mixedReleases, (*lister).liveness, (*lister).ownLines,
 	}

@@ -83,12 +83,16 @@ func (l *lister) partitionFor(class string) string {
 
 // singleErrors returns one fault for each error of a kind. Each refuses one request of {A}, so they meet a request and its retries.
 func (l *lister) singleErrors(class string, kind plan.ErrorKind) []string {
+	wait := 12 * clock.Second // two automatic commits
+	if slices.Contains(l.recovering(), class) {
+		wait = 20 * clock.Second // a restart, and the first rebalance of a group
+	}
 	return xslices.Map(plan.Errors(class, kind), func(name string) string {
 		part := ""
 		if p := l.partitionFor(class); class == "metadata" && p != "" && plan.OfPartition(class, name) { // an old topic never lacks its partitions
 			part = " of " + p
 		}
-		return fmt.Sprintf("0s refuse one-%s%s from {A} with %s for 12s", refusedClass(class, kind), part, name)
+		return fmt.Sprintf("0s refuse one-%s%s from {A} with %s for %v", refusedClass(class, kind), part, name, wait)
 	})
 }
 
@@ -182,8 +186,8 @@ func (l *lister) singleRefusals() {
 	for _, class := range l.recovering() {
 		for kind := range plan.ErrorKinds {
 			name := errorKinds[kind] + " for " + class + " after a restart"
-			if class == "list-offsets" && l.of.has(faults.CommitRequest) { // it asks only if its committed offset is gone
-				l.refusalRow(rare, false, name, l.singleErrors(class, kind), restartOfA)
+			if class == "list-offsets" && l.of.has(faults.CommitRequest) && l.readsLoad(*l.of) { // it asks only if its committed offset is gone
+				l.refusalRow(rare, false, name, l.singleErrors(class, kind), overtaken)
 			} else {
 				l.refusalRow(rare, l.of.survives(class, kind), name, l.singleErrors(class, kind), restartOfA)
 			}

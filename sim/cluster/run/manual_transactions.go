@@ -92,11 +92,17 @@ func (x *transaction) fail(err error) {
 
 // Send sends a record in the open transaction, see Producer.Send.
 func (t *TransactionalProducer) Send(topic string, partition int32, key, value []byte) (*Sent, error) {
+	return SendInTransaction(t, topic, partition, key, value, nil, 0)
+}
+
+// SendInTransaction is Producer.SendSkewed for the open transaction of a producer.
+func SendInTransaction(t *TransactionalProducer, topic string, partition int32, key, value []byte, headers []client.Header, skew clock.Duration) (*Sent, error) {
 	x := t.txn
 	if x == nil || x.closed && x.ending != nil {
 		return nil, ErrNoTransaction
 	}
 	m := t.p.newRecord(topic, partition, key, value)
+	m.Headers, m.skew = headers, skew
 	x.records = append(x.records, m)
 	if x.by == nil || x.by != t.program() || !t.p.node.Call(func() { x.by.sendIn(x, m) }) {
 		t.p.done(m, t.s.Now(), outcomeOf(ErrDown, false), -1, ErrDown)

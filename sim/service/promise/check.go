@@ -27,6 +27,7 @@ type Check struct {
 	Title   string // of the promise, at the beginning of a headline
 	Kind    Kind
 	Records Records
+	Aborted Records // of the load, with ids that no other record has
 	Effects []Effect
 	Sent    func() Records // every attempt to send a record, acknowledged or not
 
@@ -93,6 +94,8 @@ func (b *Check) Broken() bool {
 	case !matched && len(b.Effects) > 0:
 		b.symptom, b.headline = Unmatched, b.Title+": no effect has the id of a record. "+b.HowToMatch
 		return true
+	case b.aborted(byID):
+		return true
 	case b.Kind == InOrderByKey:
 		return b.order(byID)
 	}
@@ -131,8 +134,7 @@ func (b *Check) foreign() bool {
 		}
 		b.at = []Effect{x}
 		if r, ok := uncommitted[x.ID]; ok {
-			b.record, b.symptom = r, Uncommitted
-			b.headline = fmt.Sprintf("%s: %v has an effect, but its transaction was not committed", b.Title, r)
+			b.uncommitted(r, x)
 			return true
 		}
 		if b.Unknown {

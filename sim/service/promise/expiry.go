@@ -29,6 +29,15 @@ type Deletion struct {
 	At time.Duration
 	wiretap.Partition
 	Below int64
+	// Compaction says that the last of these records with each key has stayed.
+	Compaction bool
+}
+
+// removes reports whether a record is gone. A record with its key whose offset is not known may have replaced it.
+func (d *Deletion) removes(r Record, sameKey Records) bool {
+	isBelow := func(x Record) bool { return x.Topic == d.Topic && x.Partition == d.Number && x.Offset < d.Below }
+	replaces := func(x Record) bool { return isBelow(x) && (x.Offset > r.Offset || x.Offset < 0 && x.At > 0) }
+	return r.Offset >= 0 && isBelow(r) && (!d.Compaction || slices.ContainsFunc(sameKey, replaces))
 }
 
 type expiredOffsets struct {
@@ -48,7 +57,11 @@ func (x *expiry) fact(at time.Duration, node string, f engine.Fact) {
 	case view.LogStartMoved:
 		p := wiretap.Partition{Topic: f.Topic, Number: int(f.Partition)}
 		if !strings.HasPrefix(f.Topic, "__") && f.To > 0 {
-			x.deletions = append(x.deletions, Deletion{at, p, f.To})
+			x.deletions = append(x.deletions, Deletion{At: at, Partition: p, Below: f.To})
+		}
+	case view.LogCleaned:
+		if !strings.HasPrefix(f.Topic, "__") {
+			x.deletions = append(x.deletions, Deletion{At: at, Partition: wiretap.Partition{Topic: f.Topic, Number: int(f.Partition)}, Below: f.To, Compaction: true})
 		}
 	case view.GroupOffsetsRemoved:
 		if f.Why == "expiry" {
@@ -72,9 +85,13 @@ func (w *Witness) Unfinished(records Records, deletions []Deletion) Records {
 	for _, e := range commits {
 		groups[e.in.Topic], byPartition[e.in] = xslices.AppendNew(groups[e.in.Topic], e.Group), append(byPartition[e.in], e)
 	}
+	byKey := map[string]Records{}
+	for _, r := range records {
+		byKey[r.Key] = append(byKey[r.Key], r)
+	}
 	return xslices.Filter(records, func(r Record) bool {
 		p := wiretap.Partition{Topic: r.Topic, Number: r.Partition}
-		d := xslices.Find(deletions, func(d *Deletion) bool { return d.Partition == p && 0 <= r.Offset && r.Offset < d.Below })
+		d := xslices.Find(deletions, func(d *Deletion) bool { return d.removes(r, byKey[r.Key]) })
 		if d == nil || !w.Tap.Reads(p) {
 			return false
 		}
@@ -133,7 +150,7 @@ func (s *recordStory) expired() {
 	if ids := s.w.expiredIDs; len(ids) > 0 {
 		s.tell(ids[0].at, "the transactional id %q expired, and %s deleted it (transactional.id.expiration.ms)", ids[0].id, ids[0].node)
 	}
-	d := xslices.Find(s.w.deletions, func(d *Deletion) bool { return d.Partition == in })
+	d := xslices.Find(s.w.deletions, func(d *Deletion) bool { return d.Partition == in && !d.Compaction })
 	jumps := func(f Fault) bool { return service.Jumps(faults.Fault{Action: f.Action()}) }
 	if d != nil && slices.ContainsFunc(s.faults, jumps) {
 		s.detail(d.At, "the records of %s-%d below offset %d were deleted (retention or DeleteRecords)", in.Topic, in.Number, d.Below)

@@ -2,7 +2,6 @@ package promise
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,15 +20,18 @@ func (e Fault) HasRefused(stage *cluster.Stage) bool {
 	return false
 }
 
-// refusals tells, for each such fault, the last request of the machine that was refused around its work on the record.
+// onePoll is how long before a record an error may arrive that the application gets together with it.
+const onePoll = 200 * time.Millisecond
+
+// refusals tells, for each such fault, the first request of the machine that was refused during its work on the record.
 func (s *recordStory) refusals(w work) {
 	if s.w.stage == nil {
 		return
 	}
 	for _, x := range run.RefusalsOf(s.w.stage) {
-		for _, q := range slices.Backward(x.Requests) {
+		for _, q := range x.Requests {
 			at := time.Duration(q.At)
-			if x.Client != w.machine || at < w.from-time.Second || at > w.to {
+			if x.Client != w.machine || at < w.from-onePoll || at > w.to {
 				continue
 			}
 			text := fmt.Sprintf("%s responded to %s of %s with %s", q.Broker, kmsg.NameForKey(x.Key), x.Client, q.Error)

@@ -35,6 +35,7 @@ func (s *recordStory) surroundings() {
 	s.loadEvents(r)
 	s.clocks()
 	s.expired()
+	s.gaps(r)
 	s.refusals(w)
 	s.calls(r)
 	s.statements(r.ID())

@@ -24,6 +24,7 @@ type Flow struct {
 	Known, Exempt map[string]bool
 
 	// See promise.Check for these.
+	Aborted  promise.Records
 	IDs      func(promise.Record) []string
 	CallsFor func(id string) []promise.Call
 	Stores   []string
@@ -101,6 +102,7 @@ func (f Flow) check(r Run) *promise.Check {
 	b := r.Surroundings
 	b.Name, b.Title, b.Kind, b.Output, b.Untimed, b.Unknown = f.Target(), spec.Name(f.Kind), f.Kind, f.Topic, f.Rows != nil, true
 	b.IDs, b.Calls, b.Stores, b.LastSeen = f.IDs, f.CallsFor, f.Stores, f.LastSeen
+	b.Aborted = f.Aborted
 	b.HowToMatch = fmt.Sprintf(`The id of a record is its %s. Select another one with "by", and that of an effect with "as". `+
 		"A number within a text does not count as an id, because it may be an amount", r.Spec.IDOf(f.Promise).Text)
 	b.HowToCount = `select another id with "by"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/verdict"
@@ -19,6 +20,9 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	t.exemptSuspended(r, f)
 	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
 		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids}
+	seen.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
+		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
+	})
 	if f.Calls != nil {
 		seen.CallsFor = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
 	}

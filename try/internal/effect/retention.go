@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 )
@@ -25,6 +26,9 @@ const recovery = time.Minute
 func (t *Tracker) followRetention() {
 	e, all := &t.expiry, t.w.Witness.Deletions()
 	during := xslices.Filter(all[e.seen:], func(d promise.Deletion) bool {
+		if d.Compaction && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == d.Topic }) { // a service has chosen these keys
+			return false
+		}
 		return t.w.Round() > 0 && len(t.w.Faults()) > 0 && t.w.Began(t.w.Round()) <= d.At && d.At <= t.w.Injector.Until+recovery
 	})
 	e.seen = len(all)
@@ -63,15 +67,17 @@ func (t *Tracker) addExpired(records promise.Records) {
 	}
 }
 
-// HasExpired reports whether retention has deleted an unfinished record, or one with its key that a service had passed on.
+// HasExpired reports whether compaction or retention has deleted an unfinished record, or one with its key that a service had passed on.
 func (t *Tracker) HasExpired(x promise.Record) bool {
 	return t.expiry.places[promise.Place(x)] || t.expiry.keys[x.Key]
 }
 
-func (e *expiry) note() string {
-	if len(e.records) == 0 {
+// note is "" if an event has removed the records on purpose.
+func (e *expiry) note(faults promise.Faults) string {
+	removes := func(f promise.Fault) bool { return service.RemovesRecords(f.Action()) }
+	if len(e.records) == 0 || slices.ContainsFunc(faults, removes) {
 		return ""
 	}
 	topics := xslices.Union(xslices.Map(e.records, func(x promise.Record) string { return x.Topic }))
-	return "during faults, retention has deleted records of " + phrase.List(topics, "and") + " that no commit had passed; they do not count as lost"
+	return "during faults, compaction or retention has deleted records of " + phrase.List(topics, "and") + " that no commit had passed; they do not count as lost"
 }

@@ -99,7 +99,7 @@ type Totals struct {
 
 // Totals returns those of the run so far.
 func (t *Tracker) Totals() Totals {
-	all := Totals{Excused: t.excused, Expired: t.expiry.note()}
+	all := Totals{Excused: t.excused, Expired: t.expiry.note(t.w.Faults())}
 	if o := t.w.Outcome(); o.Err == nil && (o.Failure == nil || o.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
 	}

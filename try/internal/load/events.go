@@ -46,6 +46,12 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 		t.sendCopies()
 	case service.ReversedParts:
 		t.sendReversed()
+	case service.Transactions, service.AbortedRecord:
+		t.beginTransactions(in)
+	case service.DeleteRecords:
+		t.deleteRecords(in)
+	case service.Compaction:
+		t.compact(in)
 	default:
 		t.sendOdd(in.Action)
 	}
@@ -114,8 +120,7 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 	})
 	l, x := t.w.Spec.Loads[k], t.latest[k]
 	if kind != service.RepeatedRecord {
-		t.Sent++
-		x = t.recordOf(l, &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()})
+		x = t.extraRecord(k)
 	}
 	switch kind {
 	case service.Tombstone:
@@ -123,7 +128,13 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 	case service.MalformedRecord:
 		x.Value.Text = x.Value.Text[:len(x.Value.Text)/2]
 	case service.OversizedRecord:
-		x.Value = spec.Padded(x.Value, service.OversizedSize)
+		x.Value = oversized(x, t.w.Spec.SizeLimit(l.Topic))
 	}
 	t.produce(l, x, nil)
+}
+
+// extraRecord returns a record of the k-th load with a new id, which belongs to no unit.
+func (t *Traffic) extraRecord(k int) spec.Template {
+	t.Sent++
+	return t.recordOf(t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()})
 }

@@ -30,6 +30,7 @@ type Traffic struct {
 	OnIncomplete func(promise.Record)
 	loadChanges
 	variations
+	txns transactions
 
 	producer    *cluster.Producer
 	commanders  []*commander
@@ -59,8 +60,15 @@ func New(w *world.World) (t *Traffic, err error) {
 	t = &Traffic{w: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
 	t.optionalIDs = map[string]bool{}
-	t.producer, err = w.Stage.Producer(spec.LoadNode, func(c *client.ProducerConfig) { c.BufferMemory = service.MostBacklog })
+	t.producer, err = w.Stage.Producer(spec.LoadNode, t.configure)
 	return t, err
+}
+
+func (t *Traffic) configure(c *client.ProducerConfig) {
+	c.BufferMemory = service.MostBacklog
+	for _, l := range t.w.Spec.Loads {
+		c.MaxRequestSize = max(c.MaxRequestSize, 2*t.w.Spec.SizeLimit(l.Topic)) // the client only estimates sizes
+	}
 }
 
 // SentRecord is a record of a load, or odd input.
@@ -68,12 +76,13 @@ type SentRecord struct {
 	*cluster.Sent
 	At    time.Duration
 	unit  *unit
-	value string // all its promise.Records share it
+	value string       // all its promise.Records share it
+	txn   *transaction // nil without one
 }
 
 // Record returns it as promises see it.
 func (s SentRecord) Record() promise.Record {
-	r := promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, nil)
+	r := promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, s.txn.seen())
 	r.Value = s.value
 	return r
 }
@@ -172,8 +181,11 @@ func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 	if t.w.Now() < t.largeUntil && t.w.Spec.CanPad(l) {
 		x.Value = spec.Padded(x.Value, service.LargeSize)
 	}
-	s := t.produce(l, x, u)
-	t.open = append(t.open, s)
+	if t.inTransactions() {
+		t.txns.queue = append(t.txns.queue, queued{l, x, u})
+	} else {
+		t.open = append(t.open, t.produce(l, x, u))
+	}
 	if u.change == nil {
 		t.latest[u.load] = x
 	}
@@ -181,9 +193,21 @@ func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 
 // produce sends a record to the topic of a load. u is nil for odd input.
 func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
-	var headers []client.Header
+	return t.produceIn(nil, l, x, u)
+}
+
+func headersOf(x spec.Template) (headers []client.Header) {
 	for _, h := range x.Headers {
 		headers = append(headers, client.Header{Key: h.Name, Value: h.Value.Bytes()})
+	}
+	return headers
+}
+
+// produceIn is produce in the open transaction, unless txn is nil.
+func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *unit) SentRecord {
+	send := t.producer.SendSkewed
+	if txn != nil {
+		send = t.txns.send
 	}
 	var skew clock.Duration
 	if u != nil {
@@ -191,7 +215,7 @@ func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
 	}
 	partition := t.partitionFor(l, u)
 	t.Placed = t.Placed || partition >= 0
-	s := SentRecord{Sent: t.producer.SendSkewed(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headers, skew), At: t.w.Now(), unit: u}
+	s := SentRecord{Sent: send(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headersOf(x), skew), At: t.w.Now(), unit: u, txn: txn}
 	s.value = string(s.Value)
 	t.noteVaried(l, u, s.Record)
 	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.w.Decoded(s.Record()))
@@ -302,7 +326,7 @@ func (t *Traffic) Inputs() (all promise.Records) {
 // Unacknowledged returns what was sent to a topic, or as requests, and may have an effect or not.
 func (t *Traffic) Unacknowledged(from string) (list promise.Records) {
 	acked := map[[2]string]int{}
-	for _, x := range t.Acked[from] {
+	for _, x := range slices.Concat(t.Acked[from], t.Aborted(from)) {
 		acked[[2]string{x.Key, x.Value}]++
 	}
 	for _, x := range t.Tried[from] {
@@ -317,11 +341,11 @@ func (t *Traffic) Unacknowledged(from string) (list promise.Records) {
 
 // HasOddInput reports whether the run has sent a record that a service may skip, or take for a change or a deletion.
 func (t *Traffic) HasOddInput() bool {
-	return slices.ContainsFunc(t.Records, func(s SentRecord) bool { return s.unit == nil })
+	return slices.ContainsFunc(t.Records, func(s SentRecord) bool { return s.unit == nil && s.txn == nil })
 }
 
 // Pending returns the number of records, requests and executions without a result.
-func (t *Traffic) Pending() int { return len(t.open) + t.requests }
+func (t *Traffic) Pending() int { return len(t.open) + t.requests + t.txns.pending() }
 
 // Work returns when units were sent, and when executions had begun to write and had not ended.
 func (t *Traffic) Work() (all []rounds.Work) {

@@ -28,7 +28,8 @@ type stand struct {
 	kind    promise.Kind
 	within  time.Duration
 	unless  []string
-	byValue bool // work gets the value of a record in place of its key
+	configs map[string]string // of orders
+	byValue bool              // work gets the value of a record in place of its key
 	// work returns the keys of the effects of a record, and when they follow. The default is its own key, at once.
 	work func(key string) ([]string, time.Duration)
 }
@@ -42,7 +43,7 @@ func (s stand) spec(t *testing.T) *spec.Spec {
 		}
 	}
 	s.load.Topic = "orders"
-	described := &spec.Spec{Dir: dir, Faults: cmp.Or(s.faults, "calm"), Loads: []*spec.Load{&s.load}, Topics: []spec.Topic{{Name: "orders", Partitions: 1}, {Name: "invoices", Partitions: 1}},
+	described := &spec.Spec{Dir: dir, Faults: cmp.Or(s.faults, "calm"), Loads: []*spec.Load{&s.load}, Topics: []spec.Topic{{Name: "orders", Partitions: 1, Configs: s.configs}, {Name: "invoices", Partitions: 1}},
 		Services: []*spec.Service{{Name: "app", Command: []string{"sleep", "1000000"}}},
 		Promises: []*spec.Promise{{Kind: cmp.Or(s.kind, promise.AtLeastOnce), Topic: "invoices", Within: s.within, Unless: s.unless}}}
 	if err := described.Complete(); err != nil {

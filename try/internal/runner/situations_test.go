@@ -61,10 +61,10 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		"an order":         {stand{kind: promise.InOrderByKey}, []string{"add-partitions"}},
 		"keys that repeat": {stand{load: spec.Load{Keys: 3}}, []string{"add-partitions"}},
 		"no JSON":          {stand{load: spec.Load{Value: "order {{id}}"}}, []string{"oversized-record", "large-records"}},
-		"a file":           {stand{lines: 3}, []string{"add-partitions", "repeated-record", "tombstone", "malformed-record", "oversized-record", "burst", "large-records"}},
+		"a file":           {stand{lines: 3}, []string{"add-partitions", "repeated-record", "tombstone", "malformed-record", "oversized-record", "delete-records", "burst", "large-records", "transactions"}},
 	} {
 		var lacks []string
-		described := []faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts} // see TestEventsOfInputFollowTheDescription
+		described := []faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts, service.AbortedRecord, service.Compaction} // see TestEventsOfInputFollowTheDescription
 		for _, event := range service.Events() {
 			if !slices.Contains(c.spec(t).HarmlessEvents(), event) && !slices.Contains(described, event) && event != service.EndHalfLoad {
 				lacks = append(lacks, string(event))

@@ -74,6 +74,9 @@ func (s Spec) CheckFaultsOnKafka(name string) error {
 
 // engineRefuses returns why the brokers cannot have a fault, or "".
 func (s *Spec) engineRefuses(f faults.Fault) string {
+	if service.RemovesRecords(f.Action) && s.LoadedEngine != nil {
+		return "Trial does not see which records other brokers remove"
+	}
 	if service.IsEvent(f) || atEndpoint(f) || service.SetsClock(f) {
 		return ""
 	}

@@ -42,6 +42,12 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 	case event == service.Burst && slices.ContainsFunc(s.Loads, func(l *Load) bool { return s.BurstRate(l) > 0 }):
 	case !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
 		return "it needs a load for a topic that has no end; write {{id}} into the records of a file"
+	case event == service.AbortedRecord:
+		return needs((*Load).CanAbort, "a load with aborts: true")
+	case event == service.DeleteRecords:
+		return needs(s.CanExpire, "a load whose topic has cleanup.policy=delete and a limited retention")
+	case event == service.Compaction:
+		return needs(s.CanCompact, "a load whose keys repeat, for a topic with cleanup.policy=compact")
 	case event == service.LargeRecords || event == service.OversizedRecord:
 		if !slices.ContainsFunc(s.Loads, s.CanPad) {
 			return "it needs records whose value is a JSON object, and is not their id"
@@ -117,7 +123,7 @@ func (s *Spec) HarmlessEvents() []faults.Action {
 	timed := s.Promised(promise.Within)                     // the user has chosen its deadline for the rate of the load
 	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
-		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys ||
+		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || service.RemovesRecords(event)) && s.OtherEngine() ||
 			(event == service.Burst || event == service.HotKey) && timed || event == service.ConcurrentCopies && !counted
 	})
 }

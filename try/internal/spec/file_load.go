@@ -69,6 +69,7 @@ func (v value) load() *Load {
 	known := contentFields(l)
 	maps.Copy(known, fields{
 		"file": text(&l.File), "entity": text(&l.Entity),
+		"aborts":      func(v value) { l.Aborts = v.yes() },
 		"after":       func(v value) { l.After = v.duration() },
 		"steps":       func(v value) { v.items(func(v value) { l.Steps = append(l.Steps, v.step()) }) },
 		"command":     func(v value) { l.Command = v.command() },

@@ -30,6 +30,7 @@ type Load struct {
 	File       string // JSON Lines
 	Keys       int    // the number of different keys; 0: each record has its own
 	Rate       float64
+	Aborts     bool // the real producers of the topic use transactions, and abort some
 
 	SQL, Database string // for the database of Service
 	Steps         []*Load
@@ -164,6 +165,8 @@ func (s *Spec) completeContent(l *Load) (err error) {
 		return l.Errorf("a load needs either topic: or request:, or else sql:, steps: or command:")
 	case l.Request != "" && !requestLine.MatchString(l.Request):
 		return l.Errorf("%q is no request; write a method and a path, as in POST /orders", l.Request)
+	case l.Aborts && l.Topic == "":
+		return l.Errorf("aborts: belongs to a topic:")
 	case l.File != "" && l.Value != "":
 		return l.Errorf("a load has either a value or a file")
 	case l.Topic+l.Request == "" && (l.File+l.Value != "" || l.Headers != nil):

@@ -98,7 +98,8 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 	}
 	for _, t := range s.Topics {
 		unclean := slices.ContainsFunc(s.cluster.Topics, func(c service.Topic) bool { return c.Name == t.Name && c.Unclean })
-		x.Topics = append(x.Topics, service.Topic{Name: t.Name, Partitions: t.Partitions, Unclean: unclean})
+		loaded := slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic == t.Name })
+		x.Topics = append(x.Topics, service.Topic{Name: t.Name, Partitions: t.Partitions, Unclean: unclean, Loaded: loaded})
 	}
 	if slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.Calls != nil }) {
 		x.Endpoint = EndpointNode

@@ -115,17 +115,22 @@ func (s *Spec) Complete() error {
 	}
 	s.Registry = s.Registry || s.HasFraming()
 	s.Brokers, s.Takes = cmp.Or(s.Brokers, defaultBrokers), cmp.Or(s.Takes, defaultTakes)
-	for _, step := range []func() error{s.completeImages, s.completeServices, s.completePlatform, s.completeLoads, s.completePromises, s.completeTopics, s.readTopicFormats, s.readSchemas, s.completeFaults, s.completeSituations} {
+	for _, step := range []func() error{s.completeImages, s.completeServices, s.completePlatform, s.completeLoads, s.completePromises, s.completeTopics, s.readTopicFormats, s.readSchemas} {
 		if err := step(); err != nil {
 			return err
 		}
 	}
 	s.findSecrets()
 	p, err := s.Plan(1)
-	if err == nil {
-		s.cluster = *service.SettingOf(&p)
+	if err != nil {
+		return err
 	}
-	return err
+	s.cluster = *service.SettingOf(&p) // the configs of topics decide about some events
+	err = cmp.Or(s.completeFaults(), s.checkFaultsOnEngine())
+	if err != nil {
+		return err
+	}
+	return s.completeSituations()
 }
 
 // Service returns the service with a name, or nil.

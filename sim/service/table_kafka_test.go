@@ -1,0 +1,51 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+func TestEachRequestMeetsEachKindOfError(t *testing.T) {
+	s, m := shop(AllFaults)
+	s.Programs = true
+	m.Services[0].Requests = slices.Concat(decisive, frequent, starting, []string{"add-to-txn", "metadata", "find-coordinator", "list-offsets", "leave-group"})
+	listed, short := map[string]bool{}, map[string]bool{}
+	for _, x := range s.Situations(m, 1, false) {
+		for _, f := range xslices.Filter(x.Round, faults.Fault.RefusesClient) {
+			r, err := plan.RefusalOf(f)
+			if err != nil || !x.Advisory && (r.Kind == plan.Unknown || r.Kind == plan.Unexpected) {
+				t.Errorf("%s: %v must be possible, and required only if libraries survive it: %v", x.Name, f, err)
+			}
+			cell := fmt.Sprint(r.Name, r.Kind)
+			listed[cell], short[cell] = true, short[cell] || x.Likely()
+		}
+	}
+	for _, class := range m.Services[0].Requests {
+		for kind := range plan.ErrorKinds {
+			isMain := slices.Contains([]string{"produce", "fetch", "offset-commit"}, class) && kind != plan.Denied // deny has that kind
+			if cell := fmt.Sprint(class, kind); len(plan.Errors(class, kind)) > 0 && (!listed[cell] || isMain && !short[cell]) {
+				t.Errorf("%s does not meet %s", class, errorKinds[kind])
+			}
+		}
+	}
+}
+
+func TestMarkersAreRequiredOnlyOfKnownLibrariesOrByTheDescription(t *testing.T) {
+	for _, c := range []struct {
+		library  string
+		event    faults.Action
+		advisory bool
+	}{{"", Burst, true}, {"kgo", Burst, false}, {"", AbortedRecord, false}} {
+		s, m := shop(AllFaults)
+		s.Topics[0].Loaded = true
+		m.Services[0].Library, m.Events = c.library, []faults.Action{Transactions, EndLoad, c.event}
+		if list := like(s.Situations(m, 1, false), "app: its input ends with a transaction marker"); len(list) != 1 || list[0].Advisory != c.advisory {
+			t.Errorf("%+v: %+v", c, list)
+		}
+	}
+}
