@@ -3,6 +3,7 @@ package run
 import (
 	"slices"
 
+	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -26,7 +27,26 @@ func (r *run) awaitRecovery() bool {
 	if r.Other != nil {
 		r.Other.Healed()
 	}
-	return r.observeUntilSettled(false)
+	return r.observeUntilSettled(false) && r.awaitFirstRecord()
+}
+
+// firstRecordLimit is how long a recovered cluster waits for producers that have sent nothing yet.
+const firstRecordLimit = 10 * clock.Second
+
+// awaitFirstRecord continues the workload if no producer has begun. Faults may have delayed the creation of the topics
+// until now, and the run would end without having tested anything.
+func (r *run) awaitFirstRecord() bool {
+	begun := len(r.acks.asked) > 0
+	if begun || !slices.ContainsFunc(r.Plan.Clients, func(c plan.Client) bool { return c.Role == workload.Producer }) {
+		return true
+	}
+	for limit := r.Now().Add(firstRecordLimit); r.Now() < limit && r.acks.acked == 0; {
+		if !r.until(r.Now().Add(observeEvery)) {
+			return false
+		}
+		r.observe(false)
+	}
+	return true
 }
 
 // heal ends all faults.
