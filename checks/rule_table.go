@@ -200,7 +200,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A replica is proposed for the ISR only after a fetch in the current leader epoch, at or above both the high watermark and the start offset of that epoch. Its broker is active, and has the broker epoch of that fetch",
 		Source:  "KIP-497, KIP-903, `Partition.canAddReplicaToIsr`", Packages: []string{"isr"}},
 	{Code: "W12", Name: "batch acknowledged too early", Area: AreaReplication, Needs: trustedMetadata,
-		Promise: "When an acks=all request is acknowledged, its batch is still in the log, below the high watermark, and on at least `min.insync.replicas` replicas",
+		Promise: "When an acks=all request is acknowledged, its batch is still in the log, below the high watermark, and on at least `min.insync.replicas` replicas. A new leader refuses such requests until its ISR has that size",
 		Source:  "KAFKA-15583, `Partition.checkEnoughReplicasReachOffset`", Packages: []string{"invariant", "isr"}},
 	{Code: "W13", Name: "committed records truncated", Area: AreaReplication, Needs: trustedMetadata,
 		Promise: "Only followers truncate their logs, and they never remove committed records. The metadata log is never truncated below its high watermark",

@@ -1,6 +1,10 @@
 package isr
 
-import "slices"
+import (
+	"slices"
+
+	"trial/engine/kafka/view"
+)
 
 // inMaximalISR reports whether a replica is in the committed ISR or in the pending one. The controller may have
 // either (KIP-497).
@@ -11,6 +15,15 @@ func (l *leader) inMaximalISR(id int32) bool {
 // minISR is Partition.effectiveMinIsr. Only committed members count for it (KIP-966).
 func (l *leader) minISR() int { return min(l.broker.minISR[l.state.ID], len(l.state.Replicas)) }
 
+func (l *leader) noteMinISR() { l.hadMinISR = l.hadMinISR || len(l.state.ISR) >= l.minISR() }
+
+// onAck checks the refusal of Partition.appendRecordsToLeader. Only an acknowledgement shows the acks of a batch.
+func (l *leader) onAck(f *view.ProduceAcked) {
+	if base := f.Batch.Base; f.Acks == -1 && !f.Duplicate && l.epochStart <= base && base < l.refusedEnd {
+		l.fail(l.w12, base, "acknowledged the batch at offset %d with acks=all, but had to refuse it, because the ISR was smaller than min.insync.replicas at its append", base)
+	}
+}
+
 func (l *leader) onAppend(end int64) {
 	for i := range l.followers {
 		if f := &l.followers[i]; f.offset == l.end {
@@ -18,6 +31,9 @@ func (l *leader) onAppend(end int64) {
 		}
 	}
 	l.end = end
+	if !l.hadMinISR {
+		l.refusedEnd = end
+	}
 	l.oweHW()
 }
 

@@ -23,6 +23,10 @@ type leader struct {
 
 	epochStart, end, hw int64
 
+	// Until its ISR is large enough for the first time, it must refuse acks=all. Later an append may have begun in time.
+	hadMinISR  bool
+	refusedEnd int64 // the log end offset up to then
+
 	freeSince clock.Instant // since then nothing has kept it from removing a follower
 	movedAt   clock.Instant // when its log moved to another directory
 
@@ -63,6 +67,7 @@ func (l *leader) use(partitionEpoch int32, isr []int32) {
 	}
 	l.state = state
 	l.assign()
+	l.noteMinISR()
 	l.oweHW()
 }
 

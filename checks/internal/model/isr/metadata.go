@@ -109,9 +109,19 @@ func (m *Model) onMetadata(node int32, fact engine.Fact) {
 	case view.StaticConfigs:
 		m.broker(node).lag = lagOf(f.Configs)
 	case view.TopicConfigsUsed:
-		m.broker(node).minISR[f.ID] = int(f.Values[slices.Index(view.TopicConfigNames[:], "min.insync.replicas")])
+		m.setMinISR(m.broker(node), f.ID, int(f.Values[slices.Index(view.TopicConfigNames[:], "min.insync.replicas")]))
 	case view.VolumeOffline:
 		m.broker(node).Ending = true
+	}
+}
+
+func (m *Model) setMinISR(b *broker, topic view.TopicID, value int) {
+	lowered := value < b.minISR[topic]
+	b.minISR[topic] = value
+	for i := 0; lowered && i < len(m.inOrder); i++ {
+		for _, l := range m.inOrder[i].leaders {
+			l.noteMinISR()
+		}
 	}
 }
 

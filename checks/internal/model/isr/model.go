@@ -95,6 +95,8 @@ func (m *Model) OnFact(now clock.Instant, node int32, fact engine.Fact) {
 		}
 	case *view.FollowerFetched:
 		m.with(node, &f.TP, func(l *leader) { l.onFetch(f) })
+	case *view.ProduceAcked:
+		m.with(node, &f.TP, func(l *leader) { l.onAck(f) })
 	case view.ISRProposed:
 		m.with(node, &f.TP, func(l *leader) { l.onProposal(&f) })
 	case view.ISRUsed:

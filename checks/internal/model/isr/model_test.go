@@ -75,6 +75,8 @@ func (s *script) step(verb string, n []int32) {
 		s.emit(&view.Appended{TP: tp, AsLeader: true, Batch: view.Batch{Last: int64(n[0] - 1)}})
 	case "fetch": // follower, offset, broker epoch, leader epoch
 		s.emit(&view.FollowerFetched{TP: tp, Follower: n[0], Offset: int64(n[1]), BrokerEpoch: int64(optional(2, 10)), AskedEpoch: optional(3, s.state.LeaderEpoch)})
+	case "ack": // offset, acks
+		s.emit(&view.ProduceAcked{TP: tp, Batch: view.Batch{Base: int64(n[0])}, Acks: int16(n[1])})
 	case "hw":
 		s.emit(&view.HWMoved{TP: tp, Leader: true, To: int64(n[0])})
 	case "propose":
@@ -132,6 +134,9 @@ func TestDecisions(t *testing.T) {
 		{"V11", "it waits for a fenced follower", joining + "error 107; fence 3; end 6; fetch 2 6"},
 		{"W12", "too few members", "lead 1; hw 5"},
 		{"W12", "a pending member counts for the minimum", "lead 1; fetch 2 5; propose 1 2; hw 5"},
+		{"W12", "an append with too few members", "lead 1; end 6; commit 1 2; use 2 1 2; fetch 2 6; hw 6; ack 5 -1"},
+		{"", "the same with acks=1", "lead 1; end 6; ack 5 1"},
+		{"", "an append after a lower minimum", "lead 1; min 1; end 6; hw 6; ack 5 -1"},
 		{"", "a minimum above the replicas", "min 4; " + three + "wait 1"},
 		{"", "a moved log restores its high watermark", three + "lead 1; move; hw 5"},
 		{"W12", "a moved log commits more", "lead 1; move; hw 5"},
