@@ -67,6 +67,18 @@ func pendingISR(s *engine.Stream, on aim) faults.Schedule {
 	return append(list, hold(plan.QuorumFetchClass, on.leader, from-500, lasts), hold("alter-partition-answer", faults.Target{Node: faults.Controller}, from, s.Between(1, lasts)))
 }
 
+// lastReplica ends a leader that has lost its followers. Only eligible replicas can take over (KIP-966).
+func lastReplica(s *engine.Stream, on aim) faults.Schedule {
+	alone := s.Between(2500, 3500)
+	end := faults.Fault{At: clock.Instant(clock.Ms(alone)), Action: [...]faults.Action{faults.Kill, faults.Stop}[s.Pick(2)], Left: []faults.Target{on.leader}, For: clock.Ms(s.Between(100, 4000))}
+	return faults.Schedule{hold(plan.ReplicationClass+"-answer", on.leader, 0, alone+100), end}
+}
+
+// powerFailure has an episode of its own, because the fault budget rejects it during any other fault.
+func powerFailure(s *engine.Stream, on aim) faults.Schedule {
+	return faults.Schedule{{Action: faults.Power, Left: []faults.Target{on.broker}, For: clock.Ms(s.Between(100, 2000))}}
+}
+
 // slowFailover makes the next coordinator load its state for so long that requests arrive meanwhile.
 func slowFailover(s *engine.Stream, on aim) faults.Schedule {
 	slow := faults.Fault{Action: faults.SlowDisk, Left: []faults.Target{on.follower}, By: clock.Ms(s.Between(10, 80)), For: clock.Ms(s.Between(2000, 4000))}
@@ -141,8 +153,10 @@ func disturbRequests(p *plan.Plan, s *engine.Stream, longestPauseMs int64, names
 }
 
 func leaderFaults(p *plan.Plan, s *engine.Stream) {
-	addEpisodes(p, s, faultScope(p).Partitions, 2000, pendingISR, pendingISR, failover, failover, slowWrites, isolation, corruptFetches)
-	disturbRequests(p, s, 8000, "produce", "alter-partition", plan.ReplicationClass)
+	addEpisodes(p, s, faultScope(p).Partitions, 2000, pendingISR, pendingISR, failover, failover, lastReplica, powerFailure, slowWrites, isolation, corruptFetches)
+	if s.Chance(1, 2) { // a fault that waits for a message excludes power failures
+		disturbRequests(p, s, 6000, "produce", "alter-partition", plan.ReplicationClass)
+	}
 }
 
 func quorumFaults(p *plan.Plan, s *engine.Stream) {
@@ -167,12 +181,17 @@ func transactionFaults(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// holdRequests keeps single clients in one step of their protocol, for about as long as a coordinator waits.
+// holdRequests keeps single clients in one step of their protocol, for about as long as a coordinator waits. Some
+// are killed there, so that their successors meet the unfinished work.
 func holdRequests(p *plan.Plan, s *engine.Stream, of func(plan.Client) bool, classes ...string) {
 	clients := xslices.Filter(p.Clients, of)
 	for at := s.Between(2000, 6000); at < p.For.Ms() && len(clients) > 0; at += s.Between(1000, 7000) {
 		from := faults.Target{Node: clients[s.Pick(len(clients))].Name}
-		p.Faults = append(p.Faults, hold(classes[s.Pick(len(classes))], from, at, min(s.Between(1000, 8000), p.For.Ms()-at)))
+		f := hold(classes[s.Pick(len(classes))], from, at, min(s.Between(1000, 8000), p.For.Ms()-at))
+		p.Faults = append(p.Faults, f)
+		if s.Chance(1, 3) {
+			p.Faults = append(p.Faults, faults.Fault{At: f.At.Add(clock.Ms(s.N(f.For.Ms()))), Action: faults.Kill, Left: []faults.Target{from}, For: clock.Ms(s.Between(20, 500))})
+		}
 	}
 	p.Faults = p.Faults.Sorted()
 }

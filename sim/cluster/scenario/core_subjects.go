@@ -16,15 +16,16 @@ var (
 
 	onReplicas = choice{shape: smallReplication, faultMix: briefFaults, moreFaults: leaderFaults, odds: odds{
 		withRacks: 3, withChurn: 4, withLateDeletions: 3, withNewCopies: always, withReassignments: 3, withUpkeep: 3, withConfigChanges: 3,
-		withRecreation: 6, withHugeRecords: 3, withImpatience: 3, withRest: 4}}
+		withRecreation: 6, withHugeRecords: 3, withImpatience: 3, withRest: 4, withLateMessages: 2, withRetries: never, withAdminChanges: 2}}
 	onGroups = choice{shape: smallGroups, faultMix: rareFaults, moreFaults: rebalanceFaults, odds: odds{
 		withGroupChanges: 3, withOffsetExpiry: 4, withRecreation: 6, withSlowMembers: 3, withResubscriptions: 2, withInterruptions: 2,
 		withRolls: never, withRest: 6}}
 	onTransactions = choice{shape: smallTransactions, faultMix: rareFaults, moreFaults: transactionFaults, odds: odds{
 		withReassignments: 5, withImpatientTxns: 3, withShortTxns: 3, withSplitTxns: 3, withTxnExpiry: 4, withOldTxns: 2, withRest: 8}}
 
-	onRestarts   = choice{shape: both(smallReplication, smallSegments), faultMix: restarts, odds: odds{withLateDeletions: 2}}
-	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults}
+	onRestarts = choice{shape: both(smallReplication, smallSegments), faultMix: restarts, odds: odds{
+		withLateDeletions: 2, withLateMessages: never, withRetries: never, withAdminChanges: never}}
+	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults, possible: timeToCompact}
 	onVoters     = choice{shape: both(smallReplication, threeVoters), faultMix: briefFaults, moreFaults: quorumFaults, odds: odds{withChurn: always}, possible: freeNodes}
 	onAccess     = choice{shape: both(smallReplication, probedUsers), faultMix: rareFaults, moreFaults: quorumFaults, odds: odds{withAccess: always, withLightLoad: always}}
 	onShares     = choice{shape: smallShares, faultMix: briefFaults, moreFaults: sharerFaults}
@@ -48,6 +49,9 @@ func subjectOf(seed uint64, o *Options) *choice {
 	}
 	return c
 }
+
+// timeToCompact excludes short runs, in which producers that stop early would write nothing.
+func timeToCompact(o *Options) bool { return o.For == 0 || o.For >= plan.DefaultFor }
 
 // about returns the scenario with one subject.
 func (sc Scenario) about(c *choice) *Scenario {
@@ -165,8 +169,14 @@ func smallGroups(p *plan.Plan, s *engine.Stream) {
 }
 
 func smallTransactions(p *plan.Plan, s *engine.Stream) {
-	transactions(p, s)
-	keepClients(p, map[workload.Role]int{workload.Producer: 1, workload.Consumer: 1, workload.Worker: 2})
+	if s.Chance(1, 6) { // only these have a group with several topics
+		pipelines(p, s)
+		p.Clients = slices.DeleteFunc(p.Clients, func(c plan.Client) bool { return c.Group == 2 })
+	} else {
+		transactions(p, s)
+		keepClients(p, map[workload.Role]int{workload.Worker: 2})
+	}
+	keepClients(p, map[workload.Role]int{workload.Producer: 1, workload.Consumer: 1})
 	fewRequests(p, s, s.Between(1, 2), 2)
 	for i := range p.Clients {
 		switch c := &p.Clients[i]; c.Role {

@@ -188,14 +188,14 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 		sc.maybe(withRolls, p, sc.drawRolls)
 		drawReplacement(p, engine.NewStream(seed, "plan/replacement"))
 		drawZombies(p, engine.NewStream(seed, "plan/zombies"))
-		drawLate(p, engine.NewStream(seed, "plan/late"))
+		sc.maybe(withLateMessages, p, drawLate)
 		addFaults(p, faults.DrawClocks(engine.NewStream(seed, "plan/clocks"), faultScope(p)))
 		if !o.steady {
 			easeAfterFaults(p)
 			drawAbsences(p, engine.NewStream(seed, "plan/absences"))
 			sc.maybe(withInterruptions, p, drawInterruptions)
 			drawRefusals(p, engine.NewStream(seed, "plan/refusals"))
-			drawRetries(p, engine.NewStream(seed, "plan/retries"))
+			sc.maybe(withRetries, p, drawRetries)
 			sc.maybe(withAdminChanges, p, o.drawAdminChanges)
 			sc.maybe(withOldTxns, p, drawOldTransactions)
 			if len(o.Set) == 0 {

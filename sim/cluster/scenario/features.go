@@ -31,6 +31,8 @@ const (
 	withTableConfigs   feature = "table-configs"
 	withAccess         feature = "access"
 	withRest           feature = "rest"
+	withLateMessages   feature = "late"
+	withRetries        feature = "retries"
 
 	withSlowMembers     feature = "slow-members"
 	withResubscriptions feature = "resubscriptions"
@@ -54,7 +56,7 @@ const (
 var (
 	// usualOdds apply to the features that a scenario does not name.
 	usualOdds = odds{
-		withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2,
+		withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2, withLateMessages: always, withRetries: always,
 		withSlowMembers: 5, withResubscriptions: 4, withInterruptions: 3, withImpatience: 8,
 		withImpatientTxns: 5, withShortTxns: 4, withSplitTxns: 6, withTxnExpiry: 6, withOldTxns: 3,
 	}
