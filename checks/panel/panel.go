@@ -46,6 +46,7 @@ type Panel struct {
 	outside    *Outside               // nil unless FromOutside was called
 	elections  *allowedloss.Elections // decides the losses in that case
 	access     *access.Checker        // nil unless AddAccess was called
+	requests   Requests
 	muted      bool
 	corrupted  checks.LogStates // see noteCorruption
 }
@@ -74,6 +75,7 @@ func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
 
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
+	p.requests.onFact(at, node, f)
 	if p.outside != nil {
 		if _, leftOut := f.(view.TxnMarkerLeftOut); !leftOut {
 			p.elections.OnFact(at, int32(node), f)
@@ -110,6 +112,7 @@ func (p *Panel) OnFault(e *checks.FaultEvent, d checks.Disk) {
 		p.invariants.OnFault(e)
 		p.leaders.OnFault(e)
 	}
+	p.requests.onFault(e)
 	p.noteCorruption(e)
 	p.quorum.OnFault(e)
 	p.losses.OnFault(e, d)
@@ -204,15 +207,16 @@ func (p *Panel) Deadlines() (d liveness.Deadlines, healed bool) {
 
 // Failed reports whether a white-box rule was violated: the run can stop.
 func (p *Panel) Failed() bool {
-	return p.invariants.Findings().Failed() || p.leaders.Findings().Failed() || p.access != nil && p.access.Findings().Failed()
+	return slices.ContainsFunc(p.immediate(), (*checks.Findings).Failed)
 }
 
 // immediate returns the findings of the checkers that report during the run.
 func (p *Panel) immediate() []*checks.Findings {
-	if p.access == nil {
-		return []*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}
+	list := append([]*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}, p.requests.findings()...)
+	if p.access != nil {
+		list = append(list, p.access.Findings())
 	}
-	return []*checks.Findings{p.invariants.Findings(), p.leaders.Findings(), p.access.Findings()}
+	return list
 }
 
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their

@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/internal/model/traffic"
 	"trial/checks/internal/pace"
 	"trial/clock"
 	"trial/engine"
@@ -43,6 +44,8 @@ type Config struct {
 	// LostGroups reports whether the logs of group coordinators may have lost committed records; nil: they have not.
 	LostGroups func() bool
 	State      State // nil for an engine other than Trial's own
+	// Models, if not nil, get the requests of clients and nodes with their responses.
+	Models traffic.Observer
 }
 
 // Checker checks the responses of one run.

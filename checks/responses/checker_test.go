@@ -231,7 +231,6 @@ func TestResponses(t *testing.T) {
 		{"its role has just changed", "", "", func(b *bench) { b.reload(); b.fetch(5, kerr.NotLeaderForPartition.Code) }},
 		{"an error on demand", "", "", func(b *bench) { b.refuses = true; b.fetch(5, kerr.NotLeaderForPartition.Code) }},
 		{"a known partition", "R4", "", func(b *bench) { b.produce(5)(kerr.UnknownTopicOrPartition.Code) }},
-		{"the current leader epoch", "R4", "", func(b *bench) { b.fetch(5, kerr.FencedLeaderEpoch.Code) }},
 		{"enough replicas", "R4", "", func(b *bench) { b.produce(5)(kerr.NotEnoughReplicas.Code) }},
 		{"too few", "", "", func(b *bench) { b.set("min.insync.replicas", "2"); b.produce(5)(kerr.NotEnoughReplicas.Code) }},
 

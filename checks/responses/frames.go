@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/internal/model/traffic"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
@@ -18,6 +19,7 @@ type Frame struct {
 	Incarnation  engine.Incarnation // of the node
 	Conn         engine.ConnID      // at the node
 	Data         []byte
+	OfNode       bool // a node has sent the request, so it is only for Config.Models
 }
 
 // tick orders the events that the checker sees. Several can have the same time.
@@ -32,6 +34,9 @@ type frames struct {
 	produced  kmsg.ProduceResponse
 	fetched   kmsg.FetchResponse
 	described kmsg.MetadataResponse
+	frequent  [kmsg.Fetch + 1]kmsg.Request // the latest Produce and Fetch request, which are decoded only at their responses
+	parser    wire.Parser
+	shown     traffic.Exchange
 }
 
 // Requests with acks=0, and those of closed connections, get no response. These limits drop them.
@@ -51,6 +56,7 @@ type exchange struct {
 	key          kmsg.Key
 	version      int16
 	node, client int32
+	ofNode       bool
 	arrived, now clock.Instant
 	began        tick
 	from         int64  // the offset of the oldest metadata that may decide the response
@@ -65,13 +71,13 @@ func (f *frames) next() tick {
 	return f.ticks
 }
 
-// OnRequest handles a request of a client.
+// OnRequest handles a request of a client or a node.
 func (c *Checker) OnRequest(f *Frame) {
 	n := &c.nodes[f.Node]
 	if n.incarnation != f.Incarnation {
 		n.incarnation, n.moved, n.waiting = f.Incarnation, c.next(), nil
 	}
-	if len(f.Data) < 8 {
+	if len(f.Data) < 8 || f.OfNode && !c.modelled(kmsg.Key(binary.BigEndian.Uint16(f.Data))) {
 		return
 	}
 	var x *exchange
@@ -82,8 +88,8 @@ func (c *Checker) OnRequest(f *Frame) {
 	}
 	x.frame, x.node, x.client, x.arrived, x.began = append(x.frame[:0], f.Data...), f.Node, f.Client, f.At, c.next()
 	x.key, x.version = kmsg.Key(binary.BigEndian.Uint16(f.Data)), int16(binary.BigEndian.Uint16(f.Data[2:]))
-	x.changes, x.decoded, x.from = nil, nil, unknownOffset
-	if x.key != kmsg.Fetch { // no rule reads the metadata for it
+	x.changes, x.decoded, x.from, x.ofNode, x.resp = nil, nil, unknownOffset, f.OfNode, nil
+	if x.key != kmsg.Fetch && !x.ofNode { // no rule reads the metadata for it
 		x.from = x.oldestOffset()
 	}
 	oldest, same := 0, 0
@@ -103,7 +109,25 @@ func (c *Checker) OnRequest(f *Frame) {
 	}
 }
 
+func (c *Checker) modelled(key kmsg.Key) bool { return c.cfg.Models != nil && c.cfg.Models.Reads(key) }
+
+// show passes the exchange to a method of the models.
+func (x *exchange) show(to func(traffic.Observer, *traffic.Exchange)) {
+	if !x.modelled(x.key) || x.key == kmsg.Fetch && len(x.fetched.Topics) == 0 || x.request() == nil {
+		return
+	}
+	x.shown = traffic.Exchange{
+		ID: uint64(x.began), Node: x.node, Arrived: x.arrived, Now: max(x.now, x.arrived), Request: x.decoded, Response: x.resp,
+		Forced: x.cfg.State != nil && x.cfg.State.Refuses(x.node),
+	}
+	to(x.cfg.Models, &x.shown)
+}
+
 func (x *exchange) onArrival() {
+	x.show(traffic.Observer.OnRequest)
+	if x.ofNode {
+		return
+	}
 	if slices.Contains(coordinatorWrites, x.key) {
 		x.largest = max(x.largest, len(x.frame))
 	}
@@ -122,7 +146,7 @@ func (f *frames) release(n *node, i int) {
 	n.waiting = append(n.waiting[:i], n.waiting[i+1:]...)
 }
 
-// OnResponse checks a response to a client.
+// OnResponse checks a response.
 func (c *Checker) OnResponse(f *Frame) {
 	n, found := &c.nodes[f.Node], -1
 	if len(f.Data) < 6 || n.incarnation != f.Incarnation {
@@ -141,7 +165,10 @@ func (c *Checker) OnResponse(f *Frame) {
 	}
 	x := n.waiting[found].x
 	if x.now = f.At; x.decode(f.Data) {
-		x.check()
+		x.show(traffic.Observer.OnResponse)
+		if !x.ofNode && judged(x.key) {
+			x.check()
+		}
 	}
 	c.release(n, found)
 }
@@ -164,7 +191,7 @@ func (x *exchange) decode(frame []byte) bool {
 			x.resp = &kmsg.ApiVersionsResponse{ErrorCode: code}
 		}
 		return code != 0
-	case !judged(x.key):
+	case !judged(x.key) && !x.modelled(x.key):
 		return false
 	default:
 		x.resp = x.key.Response()
@@ -176,10 +203,16 @@ func (x *exchange) decode(frame []byte) bool {
 
 // request returns the request, or nil if it cannot be decoded. Its byte fields are valid until the response.
 func (x *exchange) request() kmsg.Request {
-	if x.decoded == nil {
-		if h, body, err := wire.ParseRequest(x.frame); err == nil {
-			x.decoded, _ = wire.DecodeRequest(h, body)
-		}
+	if x.decoded != nil {
+		return x.decoded
+	}
+	switch h, body, err := x.parser.Request(x.frame); {
+	case err != nil:
+	case x.key <= kmsg.Fetch:
+		x.decoded, _ = wire.DecodeNext(x.frequent[x.key], h, body)
+		x.frequent[x.key] = x.decoded
+	default:
+		x.decoded, _ = wire.DecodeRequest(h, body)
 	}
 	return x.decoded
 }

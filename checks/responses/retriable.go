@@ -3,7 +3,6 @@ package responses
 import (
 	"cmp"
 	"math"
-	"reflect"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -18,8 +17,7 @@ import (
 )
 
 var (
-	withEpochs = apis{kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch}
-	ofLeaders  = slices.Concat(withEpochs, apis{kmsg.Produce, kmsg.DeleteRecords, kmsg.DescribeProducers})
+	ofLeaders = apis{kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.Produce, kmsg.DeleteRecords, kmsg.DescribeProducers}
 	// TxnOffsetCommit is in neither list, because it has the errors of both coordinators.
 	toGroups = slices.Concat(join, heartbeat, otherBeats, apis{
 		kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.OffsetDelete, kmsg.DescribeGroups,
@@ -32,8 +30,6 @@ var passingCauses = []cause{
 	{kerr.UnknownTopicOrPartition, slices.Concat(ofLeaders, commits), "its metadata lacks the partition", lacksPartition},
 	{kerr.UnknownTopicID, slices.Concat(ofLeaders, commits), "its metadata lacks the topic", lacksPartition},
 	{kerr.NotLeaderForPartition, ofLeaders, "it does not lead the partition", notLeader},
-	{kerr.FencedLeaderEpoch, withEpochs, "the request has an older leader epoch", otherLeaderEpoch(-1)},
-	{kerr.UnknownLeaderEpoch, withEpochs, "the request has a newer leader epoch", otherLeaderEpoch(1)},
 	{kerr.NotEnoughReplicas, produce, "the ISR is smaller than min.insync.replicas", smallISR},
 	{kerr.RequestTimedOut, apis{kmsg.Produce, kmsg.DeleteRecords}, "the timeout of the request has passed", timedOut},
 	{kerr.NotCoordinator, toGroups, "it does not lead the partition of the group", notCoordinator(checks.GroupTopic)},
@@ -97,33 +93,6 @@ func lacksPartition(r *refusal) bool {
 }
 
 func notLeader(r *refusal) bool { return r.refusedLeader() == nil }
-
-// otherLeaderEpoch is the cause that the epoch in the request compares to that of the leader with this sign.
-func otherLeaderEpoch(sign int) func(*refusal) bool {
-	return func(r *refusal) bool {
-		p := r.refusedLeader()
-		if p == nil {
-			return true
-		}
-		epochs := r.requestedEpochs() // none if the partition is only in the fetch session
-		return len(epochs) == 0 || slices.ContainsFunc(epochs, func(e int32) bool { return e != -1 && cmp.Compare(e, p.LeaderEpoch) == sign })
-	}
-}
-
-// requestedEpochs returns the current leader epochs that the request has for the refused partition.
-func (r *refusal) requestedEpochs() (epochs []int32) {
-	for _, t := range reflect.ValueOf(r.decoded).Elem().FieldByName("Topics").Seq2() {
-		if id := t.FieldByName("TopicID"); t.FieldByName("Topic").String() != r.topic || id.IsValid() && [16]byte(id.Bytes()) != r.topicID {
-			continue
-		}
-		for _, p := range t.FieldByName("Partitions").Seq2() {
-			if p.FieldByName("Partition").Int() == int64(r.partition) {
-				epochs = append(epochs, int32(p.FieldByName("CurrentLeaderEpoch").Int()))
-			}
-		}
-	}
-	return epochs
-}
 
 func smallISR(r *refusal) bool {
 	p := r.refusedLeader()

@@ -38,11 +38,12 @@ const (
 	Sharer                      // reads as a member of a share group
 	ShareAdmin                  // configures, describes and resets a share group
 	ZNodes                      // changes and reads the znodes of ZooKeeper
+	Zombie                      // sends requests with old and future epochs, and misses the timeouts of its group
 
-	lastRole = ZNodes
+	lastRole = Zombie
 )
 
-var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober", Requester: "requester", Sharer: "sharer", ShareAdmin: "share-admin", ZNodes: "znodes"}
+var roleNames = [...]string{Setup: "setup", Producer: "producer", Consumer: "consumer", Lister: "lister", Admin: "admin", Deleter: "deleter", Mover: "mover", Compacter: "compacter", Operator: "operator", Worker: "worker", Transactor: "transactor", Keeper: "keeper", Dumper: "dumper", AccessAdmin: "access-admin", Prober: "prober", Requester: "requester", Sharer: "sharer", ShareAdmin: "share-admin", ZNodes: "znodes", Zombie: "zombie"}
 
 // String returns the role's name in a plan.
 func (r Role) String() string {

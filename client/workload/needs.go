@@ -50,8 +50,9 @@ func (c Config) Needs() (list []Need) {
 		{c.Role == AccessAdmin, Need{3, 5, false, "an access admin", nil}},
 		// KIP-848.
 		{worker && c.Protocol == client.ConsumerProtocol, Need{4, 0, true, "group.protocol=consumer", func(c *Config) { c.Protocol, c.Pattern = client.ClassicProtocol, 0 }}},
-		// It uses both protocols in one group.
+		// They use both protocols in one group.
 		{c.Role == Requester, Need{4, 0, true, "a requester", nil}},
+		{c.Role == Zombie, Need{4, 0, true, "a zombie", nil}},
 		// KIP-853 is from 3.9, but the operator may have to raise kraft.version first.
 		{operator && c.Recreate == 0 && c.Voters != 0, Need{4, 1, true, "an operator that changes voters", nil}},
 		// KIP-516: without topic ids in Produce, a producer cannot know which topic of a name has its record.

@@ -112,6 +112,8 @@ func New(run *Run, cfg Config) Program {
 		p.role = &sharer{program: p, cfg: settings[SharerSettings](&cfg)}
 	case ShareAdmin:
 		p.role = &shareAdmin{adminBase: admin, cfg: settings[ShareAdminSettings](&cfg)}
+	case Zombie:
+		p.role = &zombie{program: p, cfg: settings[zombieSettings](&cfg)}
 	case ZNodes:
 		p.role = &znodeClient{program: p, cfg: settings[znodeSettings](&cfg)}
 	default:

@@ -57,13 +57,17 @@ func (l *listing) list(out *kmsg.ListOffsetsResponseTopicPartition, req *kmsg.Li
 	if code == 0 {
 		p, code = l.r.b.partitionOf(topic, in.Partition)
 	}
-	if code != 0 || in.Timestamp == latestTiered || in.Timestamp == earliestPendingUpload {
+	if code != 0 {
 		out.ErrorCode = code
 		return
 	}
 	epoch := in.CurrentLeaderEpoch
 	if req.Version < 4 {
 		epoch = -1
+	}
+	if in.Timestamp == latestTiered || in.Timestamp == earliestPendingUpload { // the leader and its epoch are checked as for any query
+		out.ErrorCode, _, _ = p.part.OffsetForLeaderEpoch(epoch, -1, false)
+		return
 	}
 	l.all.add()
 	p.part.ListOffsets(in.Timestamp, epoch, req.IsolationLevel == 1, req.ReplicaID >= 0,

@@ -299,6 +299,11 @@ func TestListOffsetsAndEpochs(t *testing.T) {
 		if got.ErrorCode != row.code || got.Offset != row.offset {
 			t.Errorf("query %d in v%d: code %d, offset %d; want %d, %d", row.timestamp, row.version, got.ErrorCode, got.Offset, row.code, row.offset)
 		}
+		req.Topics[0].Partitions[0].CurrentLeaderEpoch = 1
+		got = conn.call(req, 11).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
+		if got.ErrorCode != kerr.UnknownLeaderEpoch.Code {
+			t.Errorf("query %d in a future leader epoch: code %d", row.timestamp, got.ErrorCode)
+		}
 	}
 	req := kmsg.NewPtrOffsetForLeaderEpochRequest()
 	et := kmsg.NewOffsetForLeaderEpochRequestTopic()

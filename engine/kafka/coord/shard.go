@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/view"
 	"trial/internal/record"
 	"trial/internal/timers"
 )
@@ -104,6 +105,7 @@ func (s *Shard) End() {
 	}
 	was := s.state
 	s.state = ended
+	s.emit(view.CoordinatorEnds, nil)
 	s.part.Unwatch(&s.watcher)
 	s.h.StopTimer(&s.timer)
 	s.commitWaiters, s.buf = nil, nil
@@ -131,6 +133,7 @@ func (s *Shard) onPartitionChange(w *replica.Watcher) {
 func (s *Shard) startLoading() {
 	if s.state == electing && s.part.Role() == replica.RoleLeader && s.part.LeaderEpoch() == s.epoch {
 		s.state, s.next = loading, s.part.Log().Start()
+		s.emit(view.CoordinatorBegins, nil)
 		s.load()
 	}
 }
@@ -194,11 +197,19 @@ func (s *Shard) loaded() {
 	s.state, s.buf, s.decompressed = active, nil, nil
 	s.next = s.part.Log().Next()
 	s.h.Logf(engine.Info, "coordinator: loaded %s-%d up to offset %d, leader epoch %d", s.part.TP().Topic, s.part.TP().Partition, s.next, s.epoch)
+	s.emit(view.CoordinatorLoaded, nil)
 	s.machine.Loaded(s.epoch)
+}
+
+func (s *Shard) emit(step view.CoordinatorStep, batches []byte) {
+	if s.h.Observed() {
+		s.h.Emit(view.CoordinatorLog{TP: s.part.TP(), LeaderEpoch: s.epoch, Step: step, Data: batches})
+	}
 }
 
 // apply passes the records of complete batches to the state machine.
 func (s *Shard) apply(data []byte) error {
+	s.emit(view.CoordinatorReads, data)
 	for len(data) > 0 {
 		b, rest, err := record.Next(data)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )
 
@@ -38,10 +39,13 @@ func (s *Shard) Write(b Batch, done func(code int16)) (code int16) {
 	for i := range b.Records {
 		s.builder.Add(now, b.Records[i].Key, b.Records[i].Value)
 	}
-	base, code := s.append(&write{respond: done}, b.Timeout, func(w *replica.ProduceWaiter) { s.part.ProduceAs(w, s.builder.Batch(), plog.OriginCoordinator) })
+	batch := s.builder.Batch()
+	base, code := s.append(&write{respond: done}, b.Timeout, func(w *replica.ProduceWaiter) { s.part.ProduceAs(w, batch, plog.OriginCoordinator) })
 	if code != 0 {
+		s.emit(view.CoordinatorRefused, nil)
 		return code
 	}
+	s.emit(view.CoordinatorWrites, batch)
 	e := Entry{Batch: base, TimestampMs: now, Transactional: b.Transactional, ProducerID: -1, ProducerEpoch: -1}
 	if b.Transactional {
 		e.ProducerID, e.ProducerEpoch = b.ProducerID, b.ProducerEpoch

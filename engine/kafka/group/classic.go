@@ -337,7 +337,7 @@ func (g *classicGroup) validateOffsetFetch(*string, int32) int16 { return 0 }
 // stop ends the group in memory.
 func (g *classicGroup) stop(c *Coordinator, code int16) {
 	if c.env.Observed() {
-		c.env.Emit(view.GroupPhaseChanged{Group: g.id, Phase: "Dead", TimeoutMs: -1})
+		c.env.Emit(view.GroupPhaseChanged{Group: g.id, Phase: "Dead"})
 	}
 	g.writingAssignment = false
 	c.env.StopTimer(&g.joinTimer)

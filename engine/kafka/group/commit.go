@@ -199,7 +199,7 @@ func (c *Coordinator) validateOffsetCommit(id string, by committer) (checkPartit
 		return nil, 0
 	}
 	if !by.transactional {
-		c.emitSeen(id, by.member, 0)
+		c.emitSeen(id, by.member)
 	}
 	if g == nil {
 		switch {

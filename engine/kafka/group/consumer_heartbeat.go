@@ -55,7 +55,7 @@ func draftOf(e *edit[*consumerGroup]) *draft {
 // (GroupMetadataManager.consumerGroupHeartbeat). A regular expression matches only the topics for which
 // sees is true; nil: all.
 func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, from Client, sees func(topic string) bool, done func(*kmsg.ConsumerGroupHeartbeatResponse)) {
-	c.emitSeen(req.Group, req.MemberID, 0)
+	c.emitSeen(req.Group, req.MemberID)
 	resp := kmsg.NewPtrConsumerGroupHeartbeatResponse()
 	resp.Version = req.Version
 	refuse := func(r *requestError) { done(r.writeTo(resp)) }
@@ -89,7 +89,6 @@ func (c *Coordinator) ConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest,
 	}
 	if r != nil {
 		c.env.Probe("group.consumer.rejected")
-		c.emitHeartbeatRefused(req.Group, id, req.InstanceID, req.MemberEpoch, r.code)
 		refuse(r)
 		return
 	}

@@ -83,22 +83,14 @@ func (c *Coordinator) emitRebalanceStarted(g *classicGroup, why string) {
 
 // emitPhase emits a fact: a classic group begins a phase, or another wait in it.
 func (c *Coordinator) emitPhase(g *classicGroup) {
-	if !c.env.Observed() {
-		return
+	if c.env.Observed() {
+		c.env.Emit(view.GroupPhaseChanged{Group: g.id, Phase: g.phase.String()})
 	}
-	f := view.GroupPhaseChanged{Group: g.id, Phase: g.phase.String(), TimeoutMs: -1}
-	switch {
-	case g.phase == preparing:
-		f.TimeoutMs = max(g.rebalanceTimeout(), c.env.Settings().InitialRebalanceDelay).Ms()
-	case g.phase == completing && !g.writingAssignment:
-		f.TimeoutMs = g.rebalanceTimeout().Ms()
-	}
-	c.env.Emit(f)
 }
 
-func (c *Coordinator) emitSeen(group, member string, sessionMs int32) {
+func (c *Coordinator) emitSeen(group, member string) {
 	if c.env.Observed() && member != "" {
-		c.env.Emit(view.GroupMemberSeen{Group: group, ID: member, SessionMs: sessionMs})
+		c.env.Emit(view.GroupMemberSeen{Group: group, ID: member})
 	}
 }
 
@@ -356,17 +348,6 @@ func (g *consumerGroup) loadedView(c *Coordinator) view.GroupState {
 		to.Details.Members = append(to.Details.Members, d)
 	}
 	return to
-}
-
-func (c *Coordinator) emitHeartbeatRefused(group, id string, instance *string, memberEpoch int32, code int16) {
-	if g, ok := c.groups[group].(*consumerGroup); ok && instance != nil && memberEpoch != epochJoin {
-		if m := g.members[id]; m != nil && (m.instance == nil || *m.instance != *instance) {
-			return // the cause is the instance id in the request
-		}
-	}
-	if c.env.Observed() {
-		c.env.Emit(view.GroupHeartbeatRefused{Group: group, ID: id, Partition: c.log.Partition(), Epoch: c.epoch, End: c.end, MemberEpoch: memberEpoch, Code: code})
-	}
 }
 
 // emitTarget reports a new target assignment. offered returns the partitions of a topic that can be assigned.

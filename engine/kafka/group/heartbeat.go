@@ -11,7 +11,7 @@ import (
 // Heartbeat handles a heartbeat of the classic protocol. The response tells a member to join
 // again if there is a rebalance.
 func (c *Coordinator) Heartbeat(req *kmsg.HeartbeatRequest, done func(*kmsg.HeartbeatResponse)) {
-	c.emitSeen(req.Group, req.MemberID, 0)
+	c.emitSeen(req.Group, req.MemberID)
 	resp := kmsg.NewPtrHeartbeatResponse()
 	resp.Version = req.Version
 	if resp.ErrorCode = c.heartbeat(req); resp.ErrorCode != 0 {

@@ -58,7 +58,7 @@ func InvalidJoin(req *kmsg.JoinGroupRequest, s Settings) int16 {
 // Join handles a JoinGroup of the classic protocol
 // (GroupMetadataManager.classicGroupJoinToClassicGroup).
 func (c *Coordinator) Join(req *kmsg.JoinGroupRequest, from Client, done func(*kmsg.JoinGroupResponse)) {
-	c.emitSeen(req.Group, req.MemberID, req.SessionTimeoutMillis)
+	c.emitSeen(req.Group, req.MemberID)
 	j := c.newJoinRequest(req, from, done)
 	s := c.env.Settings()
 	if code := InvalidJoin(req, s); code != 0 {

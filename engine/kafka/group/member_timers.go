@@ -5,7 +5,6 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka/view"
 	"trial/internal/timers"
 )
 
@@ -48,9 +47,6 @@ func (c *Coordinator) fence(in managedGroup, id, why string) {
 	g, m := in.header(), in.member(id)
 	if m == nil || why == goneLate && m.classic == nil && (m.state != unrevokedPartitions || m.epoch != g.timers[id].rebalanceEpoch) {
 		return
-	}
-	if c.env.Observed() {
-		c.env.Emit(view.GroupMemberSeen{Group: g.id, ID: id, TimedOut: true})
 	}
 	c.env.Logf(engine.Info, "group %s: removed member %s because %s", g.id, id, m.fencingReason(why))
 	if code := in.expel(c, id, why, ignoreResult); code != 0 { // the member stays, and its timer tries again

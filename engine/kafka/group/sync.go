@@ -21,7 +21,7 @@ func syncError(code int16) kmsg.SyncGroupResponse {
 // Sync handles a SyncGroup: the group leader sends the assignment, and all members get their
 // part of it (GroupMetadataManager.classicGroupSyncToClassicGroup).
 func (c *Coordinator) Sync(req *kmsg.SyncGroupRequest, done func(*kmsg.SyncGroupResponse)) {
-	c.emitSeen(req.Group, req.MemberID, 0)
+	c.emitSeen(req.Group, req.MemberID)
 	respond := func(r kmsg.SyncGroupResponse) {
 		r.Version = req.Version
 		done(&r)
@@ -106,7 +106,6 @@ func (c *Coordinator) writeAssignment(g *classicGroup, from []kmsg.SyncGroupRequ
 	assignmentOf := func(m *classicMember) []byte { return append([]byte{}, assignments[m.id]...) }
 	generation, end := g.generation, c.end
 	g.writingAssignment = true
-	c.emitPhase(g)
 	written := func(code int16) {
 		if !g.writingAssignment || g.generation != generation {
 			return // a rebalance has started in the meantime

@@ -61,7 +61,6 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 			clientVersion = 2
 		}
 		respond := c.trackRequest(func(r result) {
-			c.emitRejected(req.TransactionalID, sender, r.code)
 			done(transactionError(req, wire.CodeFor(kmsg.AddPartitionsToTxn, version, r.code)))
 		})
 		c.addToTransaction(req.TransactionalID, sender, all, clientVersion, respond)
@@ -72,7 +71,6 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 // transaction.version 2 does not send this request.
 func (c *Coordinator) AddOffsets(req *kmsg.AddOffsetsToTxnRequest, offsetsPartition int32, done func(*kmsg.AddOffsetsToTxnResponse)) {
 	respond := c.trackRequest(func(r result) {
-		c.emitRejected(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, r.code)
 		resp := kmsg.NewPtrAddOffsetsToTxnResponse()
 		resp.Version, resp.ErrorCode = req.Version, wire.CodeFor(kmsg.AddOffsetsToTxn, req.Version, r.code)
 		done(resp)

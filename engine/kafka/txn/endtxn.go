@@ -28,7 +28,6 @@ func (c *Coordinator) EndTxn(req *kmsg.EndTxnRequest, done func(*kmsg.EndTxnResp
 		e.prepareState = prepareCommit
 	}
 	e.respond = c.trackRequest(func(r result) {
-		c.emitRejected(e.name, e.sender, r.code)
 		resp := kmsg.NewPtrEndTxnResponse()
 		resp.Version, resp.ErrorCode = req.Version, wire.CodeFor(kmsg.EndTxn, req.Version, r.code)
 		resp.ProducerID, resp.ProducerEpoch = r.id, r.epoch

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"trial/engine/kafka/view"
 )
 
@@ -52,13 +50,6 @@ func (c *Coordinator) emitProducerConfirmed(name string, next producer) {
 func (c *Coordinator) emitOldEnd(name string) {
 	if t := c.txns[name]; c.env.Observed() && t.state == ongoing && t.clientVersion >= 2 {
 		c.env.Emit(view.TxnProtocolsMixed{ID: name, StartMs: t.startMs})
-	}
-}
-
-// emitRejected emits a fact if the code ends the work of a producer.
-func (c *Coordinator) emitRejected(name string, sender producer, code int16) {
-	if c.env.Observed() && (code == kerr.ProducerFenced.Code || code == kerr.InvalidProducerIDMapping.Code) {
-		c.env.Emit(view.TxnProducerRejected{Partition: c.log.Partition(), Epoch: c.epoch, ID: name, ProducerID: sender.id, ProducerEpoch: sender.epoch, Code: code})
 	}
 }
 

@@ -64,20 +64,10 @@ type GroupRebalanceStarted struct {
 
 // GroupPhaseChanged: a classic group is in another state, or begins to wait again in the same one. Phase is Empty,
 // PreparingRebalance, CompletingRebalance, Stable, or Dead if the coordinator no longer has it as a classic group.
-// In a rebalance the group waits for its members for TimeoutMs; -1 if it waits for none.
-type GroupPhaseChanged struct {
-	Group     string
-	Phase     string
-	TimeoutMs int64
-}
+type GroupPhaseChanged struct{ Group, Phase string }
 
-// GroupMemberSeen: a coordinator has received a request of a member. With TimedOut it tries to remove a member of a
-// consumer group (KIP-848) instead.
-type GroupMemberSeen struct {
-	Group, ID string
-	TimedOut  bool
-	SessionMs int32 // the session timeout in a JoinGroup request, else 0
-}
+// GroupMemberSeen: a coordinator begins to handle a request of a member.
+type GroupMemberSeen struct{ Group, ID string }
 
 // GroupMemberRemoved: a member was removed from its group, and its later requests are rejected.
 // Why is left, expired (its session timed out), late (it did not rejoin, or did not request its
@@ -176,17 +166,6 @@ type MemberDetails struct {
 	PreviousEpoch          int32
 }
 
-// GroupHeartbeatRefused: a coordinator responds to a ConsumerGroupHeartbeat (KIP-848) with an error, because
-// of its state after applying its partition's log below End. MemberEpoch is that of the request.
-type GroupHeartbeatRefused struct {
-	Group, ID   string
-	Partition   int32
-	Epoch       int32 // leader epoch of the partition
-	End         int64
-	MemberEpoch int32
-	Code        int16
-}
-
 // CommittedOffset is a committed offset of a group.
 type CommittedOffset struct {
 	Group, Topic string
@@ -247,7 +226,6 @@ type GroupWriteConfirmed struct {
 	End       int64
 }
 
-func (GroupHeartbeatRefused) FactName() string     { return "group-heartbeat-refused" }
 func (GroupOffsetsFetched) FactName() string       { return "group-offsets-told" }
 func (GroupMemberConfirmed) FactName() string      { return "group-member-confirmed" }
 func (GroupFull) FactName() string                 { return "group-full" }

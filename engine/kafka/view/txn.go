@@ -75,17 +75,6 @@ type TxnProtocolsMixed struct {
 	StartMs int64 // of the transaction
 }
 
-// TxnProducerRejected: a coordinator answers a producer with PRODUCER_FENCED or INVALID_PRODUCER_ID_MAPPING, after which the
-// producer cannot continue. The fields are those of TxnEndConfirmed, with the producer id and epoch of the request.
-type TxnProducerRejected struct {
-	Partition     int32
-	Epoch         int32
-	ID            string
-	ProducerID    int64
-	ProducerEpoch int16
-	Code          int16
-}
-
 // TxnMarkerLeftOut: a coordinator completes a transaction without a marker in a partition, which
 // has no leader in the metadata of the coordinator. LeaderEpoch is the partition's there. The
 // producer epoch is the marker's.
@@ -103,7 +92,6 @@ func (TxnMarkerLeftOut) FactName() string { return "txn-marker-left-out" }
 
 func (TxnEndConfirmed) FactName() string     { return "txn-told" }
 func (TxnProtocolsMixed) FactName() string   { return "txn-protocols-mixed" }
-func (TxnProducerRejected) FactName() string { return "txn-producer-rejected" }
 func (TxnEndStarted) FactName() string       { return "txn-end-started" }
 func (TxnTimeoutDeferred) FactName() string  { return "txn-timeout-deferred" }
 func (TxnChanged) FactName() string          { return "txn" }

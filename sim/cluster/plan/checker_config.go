@@ -206,8 +206,19 @@ func (p *Plan) CheckerConfig() checks.Config {
 	}
 	c.Default = p.CheckerTopic(&Topic{Partitions: 1, Replicas: 1})
 	c.Topics = append(c.Topics, p.requesterTopics(c.Default)...)
+	c.Topics = append(c.Topics, p.zombieTopics()...)
 	c.OffsetsKept = p.offsetsKept
 	return c
+}
+
+func (p *Plan) zombieTopics() (list []checks.Topic) {
+	for i := range p.Clients {
+		if c := &p.Clients[i]; c.Role == workload.Zombie {
+			configs := []Setting{{MinISR, strconv.Itoa(c.MinISR)}}
+			list = append(list, p.CheckerTopic(&Topic{Name: workload.ZombieName(FirstClient + i), Partitions: 1, Replicas: int32(c.Replicas), Configs: configs}))
+		}
+	}
+	return list
 }
 
 // requesterTopics returns the topics of requesters, which change their configs and delete their records at random.

@@ -93,9 +93,9 @@ func Unchecked(e *plan.Engine) (rules []string) {
 	if e == nil || e.IsEnsemble() {
 		return nil
 	}
-	hidden := map[string]bool{"C3": true, "R3": true, "R4": true, "V16": true, "G13": true, "C1": !e.KafkaLogs, "V1": e.Metadata == plan.FromRequests}
+	hidden := map[string]bool{"C3": true, "R3": true, "R4": true, "V16": true, "G11": true, "G13": true, "T9": true, "C1": !e.KafkaLogs, "V1": e.Metadata == plan.FromRequests}
 	for _, r := range checks.Rules() {
-		if hidden[r.Code] || r.Area == checks.AreaAccess || r.Code[0] == 'W' || slices.Equal(r.Packages, []string{"invariant"}) {
+		if hidden[r.Code] || r.Area == checks.AreaAccess || r.Code[0] == 'W' || slices.Equal(r.Packages, []string{"invariant"}) || slices.Contains(r.Packages, "membership") {
 			rules = append(rules, r.Code)
 		}
 	}

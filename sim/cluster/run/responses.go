@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/sim"
@@ -14,7 +15,7 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// checkResponses makes the checker of responses, and lets it see the frames between clients and brokers.
+// checkResponses makes the checker of responses, and lets it see the requests to brokers and their responses.
 func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 	cfg := responses.Config{
 		Nodes: p.Brokers, Settings: []map[string]string{p.BrokerSettings()}, ClusterID: world.ClusterID, EpochMs: epochMs,
@@ -23,6 +24,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 		Denied:     func(id int32) bool { return slices.Contains(r.Denied, engine.NodeID(id)) },
 		Refused:    func(id int32, key, code int16) bool { return r.HasRefused(id, key, code) },
 		LostGroups: func() bool { return !r.panel.Logs().Allow("G12") },
+		Models:     r.panel.Requests(),
 	}
 	for _, u := range p.Updates {
 		cfg.Settings = append(cfg.Settings, p.SettingsAt(u.At))
@@ -34,15 +36,18 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 	r.panel.AllowMarkers(r.responses.MarkedByClient)
 	onFrame, onSend := h.OnFrame, h.OnSend
 	h.OnFrame = func(f sim.Frame) {
-		if !f.Response && f.From >= world.FirstClientID && f.To < world.FirstClientID {
-			r.responses.OnRequest(&responses.Frame{At: f.At, Node: int32(f.To), Client: int32(f.From), Incarnation: r.Incarnation(f.To), Conn: f.Accepted, Data: f.Data})
+		if !f.Response && f.To < world.FirstClientID {
+			r.responses.OnRequest(&responses.Frame{
+				At: f.At, Node: int32(f.To), Client: int32(f.From), Incarnation: r.Incarnation(f.To), Conn: f.Accepted, Data: f.Data,
+				OfNode: f.From < world.FirstClientID,
+			})
 		}
 		if onFrame != nil {
 			onFrame(f)
 		}
 	}
 	h.OnSend = func(f sim.Frame, arrives clock.Instant) {
-		if f.Response && f.To >= world.FirstClientID && f.From < world.FirstClientID {
+		if f.Response && f.From < world.FirstClientID {
 			r.responses.OnResponse(&responses.Frame{At: f.At, Node: int32(f.From), Incarnation: r.Incarnation(f.From), Conn: f.Accepted, Data: f.Data})
 		}
 		if onSend != nil {
@@ -51,7 +56,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 	}
 }
 
-// brokerStates implements responses.State.
+// brokerStates implements responses.State, and shows the metadata to the reference models.
 type brokerStates struct{ r *run }
 
 func (s brokerStates) Image(node int32) *image.Image {
@@ -71,7 +76,28 @@ func (s brokerStates) LowestVerified(node int32, tp view.TP, producer int64) (in
 	return kafka.Inspect(s.r.Broker(node)).LowestVerified(tp, producer)
 }
 
-func (s brokerStates) Refuses(node int32) bool { return kafka.Inspect(s.r.Broker(node)).Disturbed() }
-
 // RefusalsOf returns the faults that have refused the requests of single clients so far, once for each client.
 func RefusalsOf(s *Stage) []*world.ClientRefusal { return s.run.ClientRefusals }
+
+func (s brokerStates) Refuses(node int32) bool {
+	b := s.r.Broker(node)
+	return b != nil && kafka.Inspect(b).Disturbed()
+}
+
+func (s brokerStates) Topic(node int32, name string) (id [16]byte, partitions int32) {
+	if im := s.Image(node); im != nil {
+		if t := im.Topic(name); t != nil {
+			return t.ID, int32(len(t.Partitions))
+		}
+	}
+	return id, 0
+}
+
+func (s brokerStates) GroupTimeouts(node int32, group string) (session, initialDelay clock.Duration) {
+	l := configs.Lookup{Image: s.Image(node), Node: node, Static: s.r.responses.Static(node)}
+	if l.Image == nil {
+		return 0, 0
+	}
+	delay := l.Broker(configs.Broker("group.initial.rebalance.delay.ms")).Value
+	return clock.Ms(l.GroupNumber(group, "consumer.session.timeout.ms")), clock.Ms(configs.Whole(delay))
+}

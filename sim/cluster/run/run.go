@@ -228,6 +228,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	} else {
 		r.BeforeRename = r.beforeRename
 	}
+	r.panel.StartModels(brokerStates{r})
 	r.watch = watch{w: r.Cluster, checkers: r.panel, index: map[checks.Part]int{}, failed: map[int32]bool{}}
 	r.startAudit()
 	return r

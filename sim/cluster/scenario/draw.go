@@ -203,6 +203,7 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 			}
 		}
 	}
+	sc.maybe(withZombie, p, o.addZombie)
 	sc.maybe(withAccess, p, o.drawAccess) // now that all other clients are known
 }
 

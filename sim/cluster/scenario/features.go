@@ -29,6 +29,7 @@ const (
 	withAdminChanges   feature = "admin-changes"
 	withLightLoad      feature = "light-load"
 	withTableConfigs   feature = "table-configs"
+	withZombie         feature = "zombie"
 	withAccess         feature = "access"
 	withRest           feature = "rest"
 	withLateMessages   feature = "late"

@@ -87,7 +87,7 @@ func lighten(p *plan.Plan) {
 			c.FetchWaitMs = max(c.FetchWaitMs, shortestWaitMs)
 		case workload.Sharer:
 			c.FetchWaitMs, c.ThinkMs = max(c.FetchWaitMs, shortestWaitMs), max(c.ThinkMs, shortestWaitMs)
-		case workload.Lister, workload.Requester:
+		case workload.Lister, workload.Requester, workload.Zombie:
 			c.EveryMs = max(c.EveryMs, shortestWaitMs)
 		case workload.Transactor, workload.Admin, workload.Operator, workload.Mover, workload.Keeper, workload.ShareAdmin:
 			c.EveryMs = max(c.EveryMs, 4*shortestWaitMs)

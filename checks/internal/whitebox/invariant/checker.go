@@ -1,6 +1,6 @@
 // Package invariant checks what brokers, controllers and coordinators do, by the facts
 // that the engine emits. It evaluates most of the white-box rules W1 to W29, V12 and V13, and for coordinators
-// T4, T6, T9, G1, G2, G5, G8, G9, G10 and G11.
+// T4, T6, T9, G1, G2, G8, G9, G10 and G11.
 //
 // # Terms
 //
@@ -141,14 +141,14 @@ type applied struct {
 type rules struct {
 	w1, w2, w3, w4, w5, w6, w7, w8, w9, w10, w12, w13, w14, w15, w16, w17, w18, w19, w20, w21, w22, w23, w24, w25, w26, w27, w28, w29, v12, v13 *checks.Rule
 
-	t4, t6, t9, g1, g2, g5, g8, g9, g10, g11 *checks.Rule
+	t4, t6, t9, g1, g2, g8, g9, g10, g11 *checks.Rule
 }
 
 func newRules(f *checks.Findings) rules {
 	return rules{f.Rule("W1"), f.Rule("W2"), f.Rule("W3"), f.Rule("W4"), f.Rule("W5"), f.Rule("W6"), f.Rule("W7"), f.Rule("W8"),
 		f.Rule("W9"), f.Rule("W10"), f.Rule("W12"), f.Rule("W13"), f.Rule("W14"), f.Rule("W15"), f.Rule("W16"),
 		f.Rule("W17"), f.Rule("W18"), f.Rule("W19"), f.Rule("W20"), f.Rule("W21"), f.Rule("W22"), f.Rule("W23"), f.Rule("W24"), f.Rule("W25"), f.Rule("W26"), f.Rule("W27"), f.Rule("W28"), f.Rule("W29"), f.Rule("V12"), f.Rule("V13"),
-		f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G5"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
+		f.Rule("T4"), f.Rule("T6"), f.Rule("T9"), f.Rule("G1"), f.Rule("G2"), f.Rule("G8"), f.Rule("G9"), f.Rule("G10"), f.Rule("G11")}
 }
 
 // New returns a checker for a run with this configuration.
@@ -363,8 +363,6 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 		c.onPendingMemberRemoved(n, &f)
 	case view.GroupMemberConfirmed:
 		c.onMemberConfirmed(n, &f)
-	case view.GroupHeartbeatRefused:
-		c.onHeartbeatRefused(n, &f)
 	case view.GroupOffsetsFetched:
 		c.onOffsetFetch(n, &f)
 	case view.GroupRemovalRefused:
@@ -382,7 +380,7 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 	case view.GroupMemberRemoved:
 		c.onMemberRemoved(n, &f)
 	case view.GroupPhaseChanged:
-		c.onPhase(n, &f)
+		c.onPhase(n, f.Group, f.Phase)
 	case view.GroupMemberSeen:
 		c.onMemberSeen(n, &f)
 	case view.GroupMemberChanged:
@@ -391,8 +389,6 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 		c.onGroupAssigned(n, &f)
 	case view.GroupOffsetsRemoved:
 		c.onOffsetsRemoved(n, &f)
-	case view.GroupOffsetsCommitted:
-		c.onOffsets(n, &f)
 	case view.LastStableOffsetMoved:
 		c.onStable(n, &f)
 	case view.TxnChanged:
@@ -403,8 +399,6 @@ func (c *Checker) onCoordinatorFact(n int, f engine.Fact) {
 		if t := c.txns.ids[f.ID]; t != nil {
 			t.mixedMs = f.StartMs
 		}
-	case view.TxnProducerRejected:
-		c.onProducerRejected(n, &f)
 	case view.TxnEndStarted:
 		c.onTxnEndStarted(&f)
 	case view.TxnTimeoutDeferred:

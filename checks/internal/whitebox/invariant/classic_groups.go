@@ -37,7 +37,7 @@ func (c *Checker) onPendingMemberRemoved(n int, f *view.GroupPendingMemberRemove
 func (c *Checker) onJoinAsked(n int, f *view.GroupJoinReceived) {
 	g := c.groupOn(n, f.Group)
 	if g.lastChange, g.joinedWithoutID = c.now, g.joinedWithoutID || f.Old; f.ID != "" && !slices.Contains(g.joinedIDs, f.ID) {
-		g.joinedIDs, g.joining = append(g.joinedIDs, f.ID), append(g.joining, f.ID)
+		g.joinedIDs = append(g.joinedIDs, f.ID)
 	}
 }
 

@@ -75,29 +75,3 @@ func samePartitions[T any](a []view.TP, b []T, same func(view.TP, T) bool) bool 
 		return !slices.ContainsFunc(b, func(y T) bool { return same(x, y) })
 	})
 }
-
-// Error codes with which a coordinator makes a member give up its partitions.
-const unknownMemberID, fencedMemberEpoch = 25, 110
-
-// onHeartbeatRefused checks G11 for a consumer group (KIP-848): a member may always join again with epoch 0, and
-// may continue with the epoch that it has in the log (GroupMetadataManager.throwIfConsumerGroupMemberEpochIsInvalid).
-func (c *Checker) onHeartbeatRefused(n int, f *view.GroupHeartbeatRefused) {
-	if f.Code != unknownMemberID && f.Code != fencedMemberEpoch {
-		return
-	}
-	p, log := c.groupsAt(n, f.Partition, f.Epoch, f.End)
-	if p == nil || f.Code == unknownMemberID && log.missed {
-		return // a member that was loaded again may have taken the instance id of this one with it
-	}
-	c.r.g11.Evaluated++
-	why := "but a member may always join"
-	if f.MemberEpoch != 0 {
-		current := log.consumerGroups.current(f.Group, f.ID)
-		if current == nil || current.Epoch != f.MemberEpoch {
-			return
-		}
-		why = fmt.Sprintf("but the member has this epoch in the record at offset %d", current.RecordAt)
-	}
-	c.r.g11.Fail(-1, c.now, []string{f.Group}, "n%d, coordinator of %s in leader epoch %d, rejected the heartbeat of member %q of group %q with member epoch %d (error %d), %s",
-		c.id(n), p.name, f.Epoch, f.ID, f.Group, f.MemberEpoch, f.Code, why)
-}

@@ -1,15 +1,11 @@
 package invariant
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
-	"trial/checks"
 	"trial/checks/bytes"
-	"trial/clock"
-	"trial/engine/kafka/view"
 	"trial/internal/xslices"
 )
 
@@ -158,79 +154,4 @@ func (c *Checker) checkOneOwner(p *partition, id string, g *consumerGroup) {
 			holder[k] = m
 		}
 	}
-}
-
-// consumerGroupLog returns the partition with the committed records of a consumer group (KIP-848), or nil.
-// Facts of the coordinator are not enough: it emits none for a write that timed out, although the
-// records may be committed later.
-func (c *Checker) consumerGroupLog(group string) *partition {
-	for _, p := range c.parts {
-		if p.consumerGroups[group] != nil {
-			return p
-		}
-	}
-	return nil
-}
-
-// onMemberOffsets checks G5 for a consumer group (KIP-848): offsets are committed by a member, in
-// its current epoch or in an earlier one in which it already owned the partition.
-func (c *Checker) onMemberOffsets(n int, p *partition, f *view.GroupOffsetsCommitted) {
-	last := len(p.reached) - 1
-	if !p.isComplete() || last >= 0 && p.reached[last].epoch > f.LeaderEpoch { // or an old coordinator that has not applied the leader change yet
-		return
-	}
-	c.r.g5.Evaluated++
-	why := whyOutdated(p.consumerGroups, f)
-	if why == "" {
-		return
-	}
-	// The coordinator also decides by its uncommitted records.
-	switch log, known := c.replayGroups(p, n, p.rep(n).end); {
-	case known && log.consumerGroups[f.Group] == nil:
-		c.onClassicOffsets(n, f)
-	case !known || whyOutdated(log.consumerGroups, f) != "":
-		c.r.g5.Fail(-1, c.now, []string{f.Group}, "n%d accepted a commit from member %q%s", c.id(n), f.Member, why)
-	}
-}
-
-// whyOutdated describes a commit that a state of the groups does not permit; "" if it does.
-func whyOutdated(groups consumerGroups, f *view.GroupOffsetsCommitted) string {
-	m := groups.current(f.Group, f.Member)
-	for _, o := range f.Offsets {
-		had := func(h bytes.OwnedPartition) bool {
-			// The topics of a task are not decoded, so any task with this index counts.
-			return (h.Topic == o.ID || m.Type == bytes.StreamsGroup) && h.Partition == o.Partition && h.Since <= f.Generation
-		}
-		switch {
-		case m == nil || f.Generation > m.Epoch:
-			return fmt.Sprintf(" in epoch %d, with offset %d of %s-%d, for group %q, but the log of the group has no such member",
-				f.Generation, o.Offset, o.Topic, o.Partition, f.Group)
-		case f.Generation < m.Epoch && !slices.ContainsFunc(m.Has, had) && !slices.ContainsFunc(m.Revoking, had):
-			return fmt.Sprintf(", which is in epoch %d, with offset %d of %s-%d, for group %q in epoch %d, but the member did not own the partition in that epoch",
-				m.Epoch, o.Offset, o.Topic, o.Partition, f.Group, f.Generation)
-		}
-	}
-	return ""
-}
-
-// sessionOf returns the session timeout of a member, by the committed log and the configuration; 0
-// if it is unknown. After a loss, the log of node n counts.
-func (c *Checker) sessionOf(n int, group, member string) clock.Duration {
-	for _, p := range c.parts {
-		log := groupsOf{groups: p.generations, consumerGroups: p.consumerGroups}
-		if !p.isComplete() && p.topic.Name == checks.GroupTopic {
-			log, _ = c.replayGroups(p, n, p.rep(n).end)
-		}
-		if g := log.consumerGroups[group]; g != nil && g.metadata[member] != nil && g.metadata[member].Type == bytes.ConsumerGroup {
-			return cmp.Or(clock.Ms(int64(max(g.metadata[member].SessionMs, 0))), c.cfg.ConsumerSession) // only a classic member has its own
-		}
-		if r := log.groups[group]; r != nil {
-			for i := range r.Members {
-				if r.Members[i].ID == member {
-					return clock.Ms(int64(r.Members[i].SessionMs))
-				}
-			}
-		}
-	}
-	return 0
 }

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/checks"
 	"trial/checks/bytes"
-	"trial/clock"
 	"trial/engine/kafka/view"
 	encode "trial/internal/record"
 )
@@ -59,22 +57,11 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 			f(w)
 		}
 	}
-	commit := func(w *world, member string, epoch, partition int32) {
-		w.fact(1, view.GroupOffsetsCommitted{Group: "g", Generation: epoch, Member: member, Offsets: []view.GroupOffset{{TP: view.TP{Topic: "a", ID: topicA, Partition: partition}}}})
-	}
 	type held = map[int32]uint32
 	reader := func(topic byte) []byte { // without an instance id, with the KIP-848 protocol
 		return []byte{0, 0, 0, 0, 1, 1, 2, 2, topic, 1, 0, 0, 0, 0, 0, 1, 0, 1, 0}
 	}
 	member := reader('a')
-	gone := func(w *world, member string) {
-		w.fact(1, view.GroupMemberRemoved{Group: "g", Generation: 1, ID: member, Why: "expired"})
-	}
-	cfg := func() checks.Config {
-		c := single()
-		c.ConsumerSession = 10 * clock.Second
-		return c
-	}
 	loaded := func(w *world, epoch int32, members ...string) {
 		g := view.GroupState{ID: "g", Generation: epoch, Members: members, Epochs: []int32{}}
 		for range members {
@@ -83,7 +70,7 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 		w.loads([]view.GroupState{g})
 	}
 	run(t, []testCase{
-		{name: "the coordinator loads its log", cfg: cfg(), events: tell(func(w *world) {
+		{name: "the coordinator loads its log", cfg: single(), events: tell(func(w *world) {
 			w.epoch(3)
 			w.modern(bytes.GroupMemberRecord, "a", member)
 			w.holds("a", 3, held{0: 3}, nil)
@@ -94,91 +81,39 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 			w.modern(bytes.GroupEpochRecord, "", nil)
 			w.loads(nil)
 		})},
-		{name: "G2 a member keeps a partition of another topic", cfg: cfg(), want: []string{"G2"}, events: tell(func(w *world) {
+		{name: "G2 a member keeps a partition of another topic", cfg: single(), want: []string{"G2"}, events: tell(func(w *world) {
 			w.fact(1, view.LogOpening{TP: view.TP{Topic: "a", ID: topicA}})
 			w.epoch(3)
 			w.modern(bytes.GroupMemberRecord, "a", member)
 			w.holds("a", 3, held{0: 3}, nil)
 			w.modern(bytes.GroupMemberRecord, "a", reader('b'))
 		})},
-		{name: "G9 an older epoch is loaded", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.epoch(4); loaded(w, 3) })},
-		{name: "G9 a member is missing", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.holds("a", 3, nil, nil); loaded(w, 3) })},
-		{name: "G9 the group is missing", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.loads(nil) })},
-		{name: "a partition moves after it was revoked", cfg: cfg(), events: tell(func(w *world) {
+		{name: "G9 an older epoch is loaded", cfg: single(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.epoch(4); loaded(w, 3) })},
+		{name: "G9 a member is missing", cfg: single(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.holds("a", 3, nil, nil); loaded(w, 3) })},
+		{name: "G9 the group is missing", cfg: single(), want: []string{"G9"}, events: tell(func(w *world) { w.epoch(3); w.loads(nil) })},
+		{name: "a partition moves after it was revoked", cfg: single(), events: tell(func(w *world) {
 			w.epoch(1)
 			w.holds("a", 1, held{0: 1, 1: 1}, nil)
 			w.epoch(2)
 			w.holds("a", 1, held{0: 1}, held{1: 1})
 			w.holds("b", 2, nil, nil)
-			commit(w, "a", 1, 1) // it must revoke the partition, but still owns it
 			w.holds("a", 2, held{0: 1}, nil)
 			w.holds("b", 2, held{1: 2}, nil)
-			commit(w, "a", 1, 0) // it already owned the partition in that epoch
-			commit(w, "b", 2, 1)
 			w.modern(bytes.GroupCurrentRecord, "a", nil)
 			w.holds("b", 3, held{0: 3, 1: 2}, nil)
 		})},
-		{name: "a member is removed after its session timeout", cfg: cfg(), events: tell(func(w *world) {
-			w.epoch(1)
-			w.modern(bytes.GroupMemberRecord, "a", member)
-			w.at += clock.Instant(10 * clock.Second)
-			gone(w, "a")
-		})},
-		{name: "G9 a member is removed before its session timeout", cfg: cfg(), want: []string{"G9"}, events: tell(func(w *world) {
-			w.epoch(1)
-			w.modern(bytes.GroupMemberRecord, "a", member)
-			gone(w, "a")
-		})},
-		{name: "the record with its session timeout is lost", cfg: cfg(), events: tell(func(w *world) {
-			w.modern(bytes.GroupMemberRecord, "a", member)
-			p := w.Checker.part(&groupAt)
-			p.truncateLog(p.rep(w.node(1)), 0)
-			w.shorten(p, 0, 1)
-			gone(w, "a")
-		})},
-		{name: "a member has joined with a shorter session timeout", cfg: cfg(), events: tell(func(w *world) {
-			w.modern(bytes.GroupMemberRecord, "a", member)
-			w.fact(1, view.GroupMemberSeen{Group: "g", ID: "a", SessionMs: 1})
-			gone(w, "a")
-		})},
-		{name: "G2 assigned before it was revoked", cfg: cfg(), want: []string{"G2"}, events: tell(func(w *world) {
+		{name: "G2 assigned before it was revoked", cfg: single(), want: []string{"G2"}, events: tell(func(w *world) {
 			w.epoch(1)
 			w.holds("a", 1, nil, held{1: 1})
 			w.holds("b", 2, held{1: 2}, nil)
 		})},
-		{name: "G1 the group epoch decreases", cfg: cfg(), want: []string{"G1"}, events: tell(func(w *world) { w.epoch(2); w.epoch(1) })},
-		{name: "G1 a member epoch decreases", cfg: cfg(), want: []string{"G1"}, events: tell(func(w *world) { w.epoch(2); w.holds("a", 2, nil, nil); w.holds("a", 1, nil, nil) })},
-		{name: "a deleted group starts again", cfg: cfg(), events: tell(func(w *world) {
+		{name: "G1 the group epoch decreases", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { w.epoch(2); w.epoch(1) })},
+		{name: "G1 a member epoch decreases", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { w.epoch(2); w.holds("a", 2, nil, nil); w.holds("a", 1, nil, nil) })},
+		{name: "a deleted group starts again", cfg: single(), events: tell(func(w *world) {
 			w.epoch(2)
 			w.modern(bytes.GroupEpochRecord, "", nil)
 			w.epoch(1)
 		})},
-		{name: "a commit of a member whose record is not committed", cfg: cfg(), events: tell(func(w *world) {
-			w.epoch(1)
-			w.uncommitted = true
-			w.holds("a", 1, nil, nil)
-			commit(w, "a", 1, 0)
-		})},
-		{name: "G5 a commit without a member", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); commit(w, "a", 1, 0) })},
-		{name: "G5 a commit with a future epoch", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); w.holds("a", 1, nil, nil); commit(w, "a", 2, 0) })},
-		{name: "G5 a commit for a partition that the member did not own then", cfg: cfg(), want: []string{"G5"}, events: tell(func(w *world) { w.epoch(1); w.holds("a", 3, held{0: 3}, nil); commit(w, "a", 2, 0) })},
-	})
-}
-
-func TestOnlyMembersWithAnotherEpochAreFenced(t *testing.T) {
-	refuse := func(epoch int32, code int16) func(w *world) {
-		return func(w *world) {
-			w.alone()
-			w.epoch(2)
-			w.holds("m", 2, nil, nil)
-			w.fact(1, view.GroupHeartbeatRefused{Group: "g", ID: "m", End: w.Checker.part(&groupAt).rep(w.node(1)).end, MemberEpoch: epoch, Code: code})
-		}
-	}
-	run(t, []testCase{
-		{name: "an old epoch", cfg: single(), events: refuse(1, fencedMemberEpoch)},
-		{name: "another error", cfg: single(), events: refuse(0, 81)},
-		{name: "G11 it joins", want: []string{"G11"}, cfg: single(), events: refuse(0, fencedMemberEpoch)},
-		{name: "G11 its current epoch", want: []string{"G11"}, cfg: single(), events: refuse(2, unknownMemberID)},
 	})
 }
 

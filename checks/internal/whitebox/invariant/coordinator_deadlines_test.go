@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"trial/checks"
-	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
@@ -42,20 +41,11 @@ func TestStepsOfTransactionCoordinators(t *testing.T) {
 	})
 }
 
-func TestTimeoutsOfGroups(t *testing.T) {
-	phase := func(w *world, name string, ms int64) {
-		w.fact(1, view.GroupPhaseChanged{Group: "g", Phase: name, TimeoutMs: ms})
+func TestEndsOfMembersAndOffsets(t *testing.T) {
+	phase := func(w *world, name string) {
+		w.fact(1, view.GroupPhaseChanged{Group: "g", Phase: name})
 	}
 	cfg := single()
-	cfg.ConsumerSession = 3 * clock.Second
-	member := func(f func(w *world)) func(w *world) { // of a consumer group
-		return func(w *world) {
-			w.alone()
-			w.fact(1, view.GroupCoordinatorState{Loaded: true})
-			w.Checker.part(&groupAt).consumerGroups.apply(&bytes.ConsumerGroupRecord{Kind: bytes.GroupMemberRecord, Type: bytes.ConsumerGroup, Group: "g", Member: "m"})
-			f(w)
-		}
-	}
 	closed := func(w *world, since clock.Instant) {
 		w.OnMemberLeft(w.at, &history.MemberLeft{Group: "g", ID: "m", Since: since})
 	}
@@ -65,7 +55,7 @@ func TestTimeoutsOfGroups(t *testing.T) {
 			w.alone()
 			w.fact(1, view.GroupMemberSeen{Group: "g", ID: "m"})
 			w.generation(200, "m")
-			phase(w, phaseStable, -1)
+			phase(w, phaseStable)
 			since := w.at
 			between(w)
 			w.OnMemberExpelled(w.at, &history.MemberExpelled{Group: "g", ID: "m", Generation: 1, Since: since})
@@ -74,24 +64,10 @@ func TestTimeoutsOfGroups(t *testing.T) {
 	expire := func(w *world, name string) {
 		w.alone()
 		w.commitsAt(100, 300)
-		phase(w, name, -1)
+		phase(w, name)
 		w.fact(1, view.GroupOffsetsRemoved{Group: "g", Why: "expiry", End: 1, NowMs: 9000, Partitions: []view.TP{soloA}})
 	}
 	run(t, []testCase{
-		{name: "V12 a rebalance does not end", want: []string{"V12"}, events: func(w *world) { phase(w, "CompletingRebalance", 2000); w.pass(4 * clock.Second) }},
-		{name: "it ends after its timeout", events: func(w *world) {
-			phase(w, "CompletingRebalance", 2000)
-			w.pass(2500 * clock.Millisecond)
-			phase(w, "Dead", -1)
-			w.pass(4 * clock.Second)
-		}},
-		{name: "V12 a silent member stays", cfg: cfg, want: []string{"V12"}, events: member(func(w *world) { w.pass(5 * clock.Second) })},
-		{name: "the member sends heartbeats", cfg: cfg, events: member(func(w *world) {
-			for range 3 {
-				w.pass(3 * clock.Second)
-				w.fact(1, view.GroupMemberSeen{Group: "g", ID: "m"})
-			}
-		})},
 		{name: "G11 a closed member was not removed", want: []string{"G11"}, events: func(w *world) { closed(w, w.at) }},
 		{name: "G11 it was removed before it joined again", want: []string{"G11"}, events: func(w *world) { remove(w); w.pass(clock.Second); closed(w, w.at) }},
 		{name: "a closed member was removed", events: func(w *world) { since := w.at; remove(w); closed(w, since) }},

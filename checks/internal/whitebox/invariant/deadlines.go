@@ -70,7 +70,6 @@ func (c *Checker) checkDeadlines() {
 	c.nextScan = c.now.Add(scanEvery)
 	c.checkOpenTxns()
 	c.checkApplied()
-	c.checkGroupDeadlines()
 }
 
 // checkOpenTxns checks V12 for all open transactions: soon after the timeout of a transaction, the

@@ -50,7 +50,7 @@ func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engin
 	switch f := f.(type) {
 	case view.GroupMemberSeen:
 		i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool { return h.Node == node && h.of(f.Group, f.ID) && h.handled == clock.Never })
-		if i >= 0 && !f.TimedOut {
+		if i >= 0 {
 			a.late[i].handled = at
 		}
 	case view.GroupMemberConfirmed:

@@ -50,15 +50,11 @@ func groupOf(f engine.Fact) string {
 		return f.Group
 	case view.GroupMemberRemoved:
 		return f.Group
-	case view.GroupOffsetsCommitted:
-		return f.Group
 	case view.GroupOffsetsRemoved:
 		return f.Group
 	case view.GroupMemberChanged:
 		return f.Group
 	case view.GroupMemberConfirmed:
-		return f.Group
-	case view.GroupHeartbeatRefused:
 		return f.Group
 	case view.GroupOffsetsFetched:
 		return f.Group

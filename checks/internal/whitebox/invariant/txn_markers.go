@@ -177,7 +177,7 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	}
 	t := c.txns.byProducer[id]
 	switch {
-	case again && m.CoordinatorEpoch < last.coordinator:
+	case again && m.CoordinatorEpoch < last.coordinator && !p.expired[id]:
 		fail("is after a marker with coordinator epoch %d at offset %d", last.coordinator, last.offset)
 	case c.MarkedByClient != nil && c.MarkedByClient(id): // an administrator needs no decision of the coordinator (KIP-664)
 	case t == nil:
@@ -201,7 +201,8 @@ func (c *Checker) checkAllMarked(p *partition, o *knownBatch, t *txnID, was *byt
 		}
 		c.r.t6.Evaluated++
 		m := q.txns.marked[was.ProducerID]
-		if m.order <= t.decided || m.commit != t.commit {
+		byClient := c.MarkedByClient != nil && c.MarkedByClient(was.ProducerID) // its marker may follow that of the coordinator
+		if m.order <= t.decided || m.commit != t.commit && !byClient {
 			c.r.t6.Fail(-1, c.now, p.where(o.Base), "the coordinator of %q completed the transaction (%s), but %s does not have its marker",
 				t.ID, showTxn(was), q.name)
 		}
@@ -244,19 +245,5 @@ func (c *Checker) onTxnProducer(n int, f *view.TxnEndConfirmed) {
 	if f.ProducerID != id || f.ProducerEpoch != epoch {
 		c.r.t9.Fail(-1, c.now, nil, "n%d assigned to %q the producer id %d and producer epoch %d, but its log has producer id %d and producer epoch %d",
 			c.id(n), f.ID, f.ProducerID, f.ProducerEpoch, id, epoch)
-	}
-}
-
-// onProducerRejected checks T9: a coordinator does not reject the producer id and epoch that its log has. It is not checked while
-// the log has uncommitted records, because the coordinator may have applied them, nor after an allowed loss.
-func (c *Checker) onProducerRejected(n int, f *view.TxnProducerRejected) {
-	t, p := c.txns.ids[f.ID], c.coordinatedBy(n, checks.TxnTopic, f.Partition, f.Epoch)
-	if !c.txnsComplete() || p == nil || t == nil || !p.isComplete() || f.Epoch < p.led || p.rep(n).end != p.trueHW {
-		return
-	}
-	c.r.t9.Evaluated++
-	if f.ProducerID == t.ProducerID && f.ProducerEpoch == t.ProducerEpoch {
-		c.r.t9.Fail(-1, c.now, nil, "n%d rejected the producer id %d and producer epoch %d of %q with error %d, but they are the latest ones in its log",
-			c.id(n), f.ProducerID, f.ProducerEpoch, f.ID, f.Code)
 	}
 }

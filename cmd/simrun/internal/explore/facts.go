@@ -31,7 +31,7 @@ func (o *Observer) onFact(at clock.Instant, on engine.NodeID, _ engine.Incarnati
 	case view.Appended, view.HWMoved, view.LogSynced, view.FollowerFetched, view.FetchServed, view.ProduceAcked, view.LogOpening, view.OffsetFound,
 		view.LastStableOffsetMoved, view.ProducerStates, view.QuorumAppended, view.QuorumSynced, view.QuorumHW, view.MetadataApplied,
 		view.GroupOffsetsCommitted, view.GroupOffsetsFetched, view.GroupWriteConfirmed, view.GroupCoordinatorState,
-		view.TxnCoordinatorState, view.TxnEndConfirmed, view.GroupJoinReceived, view.BrokerContact:
+		view.TxnCoordinatorState, view.TxnEndConfirmed, view.GroupJoinReceived, view.BrokerContact, view.CoordinatorLog:
 	case view.FetchApplied:
 		if f.AskedEpoch != f.NowEpoch || f.AskedOffset != f.NowOffset {
 			o.add(at, on, "outdated fetch response", o.of(&f.TP))
