@@ -166,3 +166,22 @@ func (s *Statement) Kind() string {
 	_, work := s.split()
 	return strings.Join(strings.Fields(leadingNames.FindString(strings.TrimLeft(work, "("))), " ")
 }
+
+// betweenPhrases matches the values, the comments and the separators of SQL.
+var betweenPhrases = regexp.MustCompile(sqlText.String() + `|[$-]?\b\d[\w.]*|[?,;(){}]`)
+
+// Phrases returns the last words before each value or separator. They tell statements of one Kind apart. A long batch has none.
+func (s *Statement) Phrases() (list []string) {
+	const longestText, mostWords = 4000, 5
+	if len(s.Text) > longestText {
+		return nil
+	}
+	_, work := s.split()
+	for _, part := range betweenPhrases.Split(work, -1) {
+		words := strings.Fields(part)
+		if phrase := strings.Join(words[max(len(words)-mostWords, 0):], " "); len(words) > 1 && !slices.Contains(list, phrase) {
+			list = append(list, phrase)
+		}
+	}
+	return list
+}

@@ -69,3 +69,10 @@ func TestTheClientOfARefusedCommitGetsOnlyTheError(t *testing.T) {
 		t.Errorf("the server got %q, and the client %q", sent, got)
 	}
 }
+
+func TestPhrasesHaveNoValues(t *testing.T) {
+	s := Statement{Text: "update t1 set a = 'x y', b = -1.5 where id in (1, $2, NULL) /* job a */"}
+	if got := s.Phrases(); !slices.Equal(got, []string{"update t1 set a =", "b =", "where id in"}) {
+		t.Errorf("%q", got)
+	}
+}

@@ -18,6 +18,7 @@ import (
 type Guarded struct {
 	Act
 	Handler, Line string // as in moments; Line is the guarded one
+	Clause        int    // so many handlers of the same lines come before it
 }
 
 // guard has the lines whose errors some handlers get.
@@ -118,10 +119,10 @@ func (m *Machine) sendsWithinGuards(a Act) {
 		if v.file == "" {
 			v.file, _ = splitLine(m.w.CodeText(v.path, v.line))
 		}
-		for _, line := range v.handlers {
+		for clause, line := range v.handlers {
 			m.cover(v.path, line, LineCoverage{Guards: true})
 			if m.w.OnGuarded != nil {
-				m.w.OnGuarded(m, Guarded{a, fmt.Sprint(v.file, ":", line), fmt.Sprint(v.file, ":", v.line)})
+				m.w.OnGuarded(m, Guarded{a, fmt.Sprint(v.file, ":", line), fmt.Sprint(v.file, ":", v.line), clause})
 			}
 		}
 	}

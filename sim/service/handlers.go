@@ -19,6 +19,7 @@ type Guard struct {
 	Request
 	Service, Machine string
 	Handler, Line    string // as in moments
+	Clause           int    // so many handlers of the same lines come before it
 	// At, unless it is 0, is the time in the round at which a fault has first led to these lines.
 	At clock.Duration
 }
@@ -125,8 +126,8 @@ func (s *Search) situationsAt(a handlerAim, required bool) (probe Situation, end
 	}
 	if len(ways) == 0 {
 		return probe, nil, false
-	} else if a.At > 0 {
-		return s.situationsAfter(a, like, name, ways[0])
+	} else if a.At > 0 { // the lines may run only once, and an earlier handler may take the usual error
+		return s.situationsAfter(a, like, name, ways[a.Clause%len(ways)])
 	}
 	row := func(name, text string) []Situation {
 		l.list, like.Name = nil, name
@@ -208,7 +209,7 @@ func (s *Search) handlerProbes(required bool) (list []handlerProbe) {
 		if ok {
 			shared := xslices.FindOrAdd(&list, handlerProbe{Situation: probe, ended: ended}, func(p *handlerProbe) bool {
 				other := p.aims[0]
-				return other.Service == a.Service && other.is(a.Request) && other.At == a.At
+				return other.Service == a.Service && other.is(a.Request) && other.At == a.At && (a.At == 0 || other.Clause == a.Clause)
 			})
 			shared.aims = append(shared.aims, a)
 		}

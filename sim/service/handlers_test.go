@@ -65,3 +65,13 @@ func TestTheSearchAimsAtHandlersThatNeverRan(t *testing.T) {
 		t.Errorf("its name finds %v", again)
 	}
 }
+
+func TestStatementsWithTheSameBeginningGetDifferentTexts(t *testing.T) {
+	var o Observer
+	for range 2 {
+		claim, mark := o.TextFor("update t", []string{"set a =", "where id in"}), o.TextFor("update t", []string{"set a =", "where id ="})
+		if claim != "update t" || mark != "where id =" {
+			t.Errorf("the texts are %q and %q", claim, mark)
+		}
+	}
+}

@@ -70,6 +70,7 @@ type Observer struct {
 	lines     map[string][]string // by service: the lines of code that it has first reached at work
 	reactions []Reaction
 	sent      []sentRequest
+	shapes    []statementShape
 	guards    []Guard
 	handled   []string
 }

@@ -89,3 +89,28 @@ func (m *Map) unreadPeers() (names []string) {
 	}
 	return names
 }
+
+// statementShape is a statement without its values.
+type statementShape struct {
+	kind, text string
+	phrases    []string
+}
+
+// TextFor returns the words that select a statement: its kind, or a phrase of its own if an earlier one begins with the same words.
+// So a relay can claim its rows, and then fail to mark them.
+func (o *Observer) TextFor(kind string, phrases []string) string {
+	like := xslices.Filter(o.shapes, func(s statementShape) bool { return s.kind == kind })
+	if same := xslices.Find(like, func(s *statementShape) bool { return slices.Equal(s.phrases, phrases) }); same != nil {
+		return same.text
+	} else if len(o.shapes) >= mostSent {
+		return kind
+	}
+	text, own := kind, xslices.Find(phrases, func(phrase *string) bool {
+		return !slices.ContainsFunc(like, func(s statementShape) bool { return slices.Contains(s.phrases, *phrase) })
+	})
+	if len(like) > 0 && own != nil {
+		text = *own
+	}
+	o.shapes = append(o.shapes, statementShape{kind, text, phrases})
+	return text
+}

@@ -64,6 +64,11 @@ func TestSitesOfAClass(t *testing.T) {
 		t.Fatal(c, err)
 	}
 	source, _ := os.ReadFile("agent/Probes.java")
+	for _, s := range c.Sites {
+		if s.Kind == Handler && (s.From < 2 || !strings.Contains(strings.Join(strings.Split(string(source), "\n")[s.From-2:s.From], ""), "try")) {
+			t.Errorf("the handler at line %d guards from line %d", s.Line, s.From)
+		}
+	}
 	for i, text := range strings.Split(string(source), "\n") {
 		if got := slices.Contains(linesOf(c, Handler), i+1); got != strings.Contains(text, "} catch (") {
 			t.Errorf("line %d is a handler: %v\n%s", i+1, got, text)

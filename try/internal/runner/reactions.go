@@ -23,7 +23,11 @@ func (r *run) watchReactions() {
 	}
 	r.w.Programs.OnGuarded = r.guarded
 	r.w.Programs.OnAct = func(m *program.Machine, a program.Act) {
-		if request, ok := r.requestOf(a); ok && !m.Service.Dependency {
+		if m.Service.Dependency {
+			return
+		}
+		request, ok := r.requestOf(a)
+		if ok {
 			r.observer.Sends(m.Service.Name, request)
 		}
 		if class := service.ClassOf(a.Key); class != "" || a.Key == program.NoKey {

@@ -20,7 +20,7 @@ func (r *run) requestOf(a program.Act) (service.Request, bool) {
 		errs := xslices.Map(s.Errors(), func(e wiretap.StoreError) service.PeerError {
 			return service.PeerError{Name: e.Name, Advisory: e.Conditional}
 		})
-		return service.Request{Class: service.EachStatement, Peer: r.peerOf(a.Node), Text: s.Kind(), Writes: s.Writes, Errors: errs}, true
+		return service.Request{Class: service.EachStatement, Peer: r.peerOf(a.Node), Text: r.observer.TextFor(s.Kind(), s.Phrases()), Writes: s.Writes, Errors: errs}, true
 	case a.Kind == faults.NamedRequest && a.Key == program.NoKey:
 		return service.NewCall(r.peerOf(a.Node), a.Text), true
 	}
@@ -33,7 +33,8 @@ func (r *run) guarded(m *program.Machine, g program.Guarded) {
 	if !ok {
 		request.Class = service.ClassOf(g.Key)
 	}
-	r.observer.Guarded(service.Guard{Request: request, Service: m.Service.Name, Machine: m.Name(), Handler: g.Handler, Line: g.Line, At: clock.Duration(r.w.Now())})
+	r.observer.Guarded(service.Guard{Request: request, Service: m.Service.Name, Machine: m.Name(), Handler: g.Handler, Line: g.Line, Clause: g.Clause,
+		At: clock.Duration(r.w.Now())})
 }
 
 // expectRefusal reports a given fault at a program if it refuses nothing, as with a misspelled text.
