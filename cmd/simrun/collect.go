@@ -95,7 +95,7 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 		out.Say(4, "\n"+out.Verdict(cmp.Or(f.Reason, "fail: "+f.Kind)))
 		out.Say(4, fmt.Sprintf("  %s failed in this way, the first after %.0f CPU seconds", times(f.Runs, "run"), f.CPUSeconds))
 		if f.Tier != nil {
-			out.Say(4, "  "+f.Tier.Sentence())
+			out.Say(4, "  "+tierText(f.Tier))
 		}
 		if f.Problem != "" {
 			out.Say(4, "  The plan needs another simrun: "+f.Problem)

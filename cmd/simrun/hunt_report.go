@@ -255,7 +255,7 @@ func (r *huntReport) summary(interrupted bool) {
 		}
 		w.Say(4, "  "+times(f.Times, "time")+" "+what)
 		if f.Weakness == "" {
-			w.Say(6, "    "+f.Tier().Sentence())
+			w.Say(6, "    "+tierText(f.Tier()))
 		}
 		if w.Command(4, "replay", replayOf(f)); f.Logs != "" {
 			w.Say(8, "    logs: "+f.Logs)
@@ -269,6 +269,19 @@ func (r *huntReport) summary(interrupted bool) {
 		r.covered(covered)
 	}
 	r.untested(probes, rules)
+}
+
+// tierText says how far a failure can be trusted.
+func tierText(t *hunt.Tier) string {
+	if t.Gate {
+		return "The plan lies within the gate, so this is a bug."
+	}
+	const named = 4
+	list := t.Outside
+	if len(list) > named {
+		list = append(list[:named:named], fmt.Sprintf("%d more", len(list)-named))
+	}
+	return "The plan lies outside the gate, so a checker may be wrong. It has " + phrase.List(list, "and") + "."
 }
 
 // untested says how much no run has tested.

@@ -59,6 +59,13 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if !strings.Contains(out, `"gate":false,"outside":[`) {
 		t.Errorf("the tier is missing:\n%s", out)
 	}
+	part := filepath.Join(t.TempDir(), "part.jsonl")
+	if err := os.WriteFile(part, []byte(out), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(unbroken(merged), "outside the gate") {
+		t.Errorf("collect drops the tier:\n%s", merged)
+	}
 	var s summaryJSON
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &s); err != nil {
 		t.Fatalf("%v\n%s%s", err, out, errs)

@@ -3,12 +3,17 @@ package scenario
 import (
 	"slices"
 
-	"trial/checks"
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+)
+
+// The partitions of the coordinators. Small plans have no others.
+const (
+	groupLog = "__consumer_offsets-0"
+	txnLog   = "__transaction_state-0"
 )
 
 // briefFaults keeps the random kinds of faults, but ends each soon after the timeouts of quick. A cluster that is down
@@ -167,14 +172,13 @@ func rebalanceFaults(p *plan.Plan, s *engine.Stream) {
 	memberFaults(p, s)
 	stallHeartbeats(p, s)
 	holdRequests(p, s, func(c plan.Client) bool { return c.GroupSessionMs > 0 }, "join-group", "sync-group", "sync-group", "offset-commit", "offset-fetch")
-	addEpisodes(p, s, []string{plan.PartitionName(checks.GroupTopic, 0)}, 9000, slowWrites, failover, slowFailover)
+	addEpisodes(p, s, []string{groupLog}, 9000, slowWrites, failover, slowFailover)
 	disturbRequests(p, s, 8000, "join-group", "sync-group", "offset-commit", "offset-fetch", "find-coordinator", plan.ConsumerHeartbeatClass)
 }
 
 func transactionFaults(p *plan.Plan, s *engine.Stream) {
 	stallHeartbeats(p, s)
-	log := plan.PartitionName(checks.TxnTopic, 0)
-	addEpisodes(p, s, []string{log, log, plan.PartitionName(checks.GroupTopic, 0), faultScope(p).Partitions[0]}, 6000, slowWrites, slowWrites, failover, slowFailover, clockStep)
+	addEpisodes(p, s, []string{txnLog, txnLog, groupLog, faultScope(p).Partitions[0]}, 6000, slowWrites, slowWrites, failover, slowFailover, clockStep)
 	if p.Txn != 1 { // see drawRetries
 		holdRequests(p, s, func(c plan.Client) bool { return c.TxnID > 0 }, "produce", "end-txn", "txn-offsets")
 		disturbRequests(p, s, 4000, "produce", "add-to-txn", "end-txn", "markers", "markers", "txn-offsets", "init-producer-id")

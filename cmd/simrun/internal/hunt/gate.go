@@ -1,10 +1,8 @@
 package hunt
 
 import (
-	"fmt"
 	"sync"
 
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -34,19 +32,6 @@ func (f *Failure) Tier() *Tier {
 		return tierOf(f.Shrunk)
 	}
 	return tierOf(&f.Plan)
-}
-
-// Sentence says how far the failure can be trusted.
-func (t *Tier) Sentence() string {
-	if t.Gate {
-		return "The plan lies within the gate, so this is a bug."
-	}
-	const named = 4
-	list := t.Outside
-	if len(list) > named {
-		list = append(list[:named:named], fmt.Sprintf("%d more", len(list)-named))
-	}
-	return "The plan lies outside the gate, so a checker may be wrong. It has " + phrase.List(list, "and") + "."
 }
 
 // towardGate removes the traits outside the gate that a failure does not need: all at once, or else one by one.

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -16,17 +17,14 @@ func TestAFailureKeepsOnlyTheTraitsThatItNeeds(t *testing.T) {
 	}
 	p.Mode = plan.Unbounded
 	p.Set(plan.UncleanElection, "true")
-	for ruleInBudget, want := range map[string]string{
-		"L3": "The plan lies within the gate, so this is a bug.",
-		"V4": "The plan lies outside the gate, so a checker may be wrong. It has mode unbounded.",
-	} {
+	for ruleInBudget, want := range map[string][]string{"L3": nil, "V4": {"mode unbounded"}} {
 		try := func(p plan.Plan) run.Result {
 			rule := map[plan.Mode]string{plan.Budget: ruleInBudget, plan.Unbounded: "L3"}[p.Mode]
 			return run.Result{Plan: p, Verdict: run.Failed, Violations: []checks.Violation{{Rule: rule}}}
 		}
 		res, _ := towardGate(try(p), try, func() bool { return false })
-		if got := tierOf(&res.Plan).Sentence(); got != want {
-			t.Errorf("%s in budget mode: %s", ruleInBudget, got)
+		if got := tierOf(&res.Plan); got.Gate != (want == nil) || !slices.Equal(got.Outside, want) {
+			t.Errorf("%s in budget mode: %+v", ruleInBudget, got)
 		}
 	}
 }
