@@ -58,7 +58,6 @@ const skippingService = `require("http").createServer((request, response) => req
 
 func TestAFailureShowsWhereItsRecordLeftTheUsualPath(t *testing.T) {
 	needVirtualTime(t)
-	tier.Need(t, tier.Long, "it starts Python and Node")
 	t.Parallel()
 	python := strings.TrimSpace(string(fatal(exec.Command(tier.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())))
 	files := map[string]string{"app.js": skippingService,

@@ -16,7 +16,7 @@ import (
 	"trial/sim/program"
 )
 
-// A Go program has no events. But it lists its source files, so a report can say which of their lines can commit. The run
+// A prebuilt Go program has no events. But it lists its source files, so a report can say which of their lines can commit. The run
 // does not show whether such a line has run.
 
 // GoFiles returns the user's source files of an executable, or nil if it is no Go program.

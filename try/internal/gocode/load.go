@@ -45,14 +45,15 @@ func list(ctx context.Context, p gobuild.Package) (all []listed, err error) {
 	return all, err
 }
 
-// isLocal reports whether a package is in a main module, or in a folder that replaces a module.
+// isLocal reports whether a package is in a main module, or in a folder that replaces a module without a release. One that
+// replaces a release is the fork of a library.
 func (p listed) isLocal() bool {
 	m := p.Module
 	if m == nil {
 		return p.ImportPath == ofFiles
 	}
 	isVendored := strings.HasSuffix(p.Dir, "/vendor/"+p.ImportPath)
-	return m.Main || m.Replace != nil && m.Replace.Version == "" && !isVendored
+	return m.Main || m.Replace != nil && m.Replace.Version == "" && strings.HasPrefix(m.Version, "v0.0.0") && !isVendored
 }
 
 // trimmedDir returns the folder of a package as -trimpath writes it.
