@@ -45,7 +45,7 @@ Other commands check your cluster, serve ordinary Kafka clients, and search for
 failures of brokers.
 
 Without a command, simrun tests its own brokers with the flags below. The
-default is 150 seeds with 3 brokers, consumer groups, transactions and faults.`,
+default is 125 seeds with 3 brokers, consumer groups, transactions and faults.`,
 		Args:          noArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,

@@ -39,7 +39,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"run", "extra"}, "takes no argument"},
 		{[]string{"run", "0x135"}, "simrun replay 0x135"},
 		{[]string{"run", "--seeds", "0"}, "at least one seed"},
-		{[]string{"run", "--seeds", "many"}, `--seeds "many": write a whole number, as in --seeds 150`},
+		{[]string{"run", "--seeds", "many"}, `--seeds "many": write a whole number, as in --seeds 125`},
 		{[]string{"run", "--json=maybe"}, "true or false"},
 		{[]string{"run", "--seed", "5"}, "--first-seed 3 --seeds 1"},
 		{[]string{"run", "--asks", "all"}, "did you mean --acks?"},

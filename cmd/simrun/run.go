@@ -55,7 +55,7 @@ Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage.
 
 func (r *runCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	r.common(f, 150)
+	r.common(f, 125)
 	f.BoolVar(&r.verify, "verify", false, "run every seed twice and compare (default: one in 64)")
 	r.plan.scenario = plan.Core
 	r.plan.register(f)
