@@ -178,7 +178,7 @@ func withoutOneFault(s Schedule) (candidates []Schedule) {
 	return candidates
 }
 
-// withFewerOfMany returns the schedules with one half of the varied records or the delayed lines of a round, and then those without a
+// withFewerOfMany returns the schedules with one half of the varied records, refusals or delayed lines of a round, and then those without a
 // quarter. A round has dozens of them, and mostly one matters.
 func withFewerOfMany(s Schedule) (candidates []Schedule) {
 	isOneOfMany := func(f faults.Fault) bool {

@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/must"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // Family is a group of situations.
@@ -237,6 +238,9 @@ func (s *Setting) KindOf(f faults.Fault) string {
 	case IsRollout(f):
 		return Deployments
 	case f.RefusesClient():
+		if r, _ := plan.RefusalOf(f); r.Kind == plan.Denied { // as Deny
+			return AllFaults
+		}
 		return Brokers
 	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || RefusesCalls(f):
 		return AllFaults

@@ -15,10 +15,10 @@ var _ faults.ClientRefuser = Target{}
 // ClientRefusal is a fault that refuses the requests of one client, with the requests that it has met.
 type ClientRefusal struct {
 	plan.Refusal
-	Fault    faults.Fault
-	Client   string
-	Requests []RefusedRequest
-	ended    bool
+	Fault       faults.Fault
+	Client, API string
+	Requests    []RefusedRequest
+	ended       bool
 }
 
 // RefusedRequest is a request that has got an error from a fault.
@@ -58,7 +58,7 @@ func (t Target) RefuseClient(node string, f faults.Fault) (end func(), why strin
 	case meaning.Kind >= plan.Denied && t.Plan.Audited():
 		return nil, "a cluster with its own users, ACLs or quotas returns only retriable errors on demand"
 	}
-	x := &ClientRefusal{Refusal: meaning, Fault: f, Client: node}
+	x := &ClientRefusal{Refusal: meaning, Fault: f, Client: node, API: ondemand.APIName(meaning.Key)}
 	t.Refusing, t.ClientRefusals = true, append(t.ClientRefusals, x)
 	choices := engine.NewStream(t.Plan.Seed, fmt.Sprint("world/refusals/", node, "/", f.Class, "/", f.At))
 	shares := len(x.Errors) // see Refuse

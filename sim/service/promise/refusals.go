@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -34,7 +32,7 @@ func (s *recordStory) refusals(w work) {
 			if x.Client != w.machine || at < w.from-onePoll || at > w.to {
 				continue
 			}
-			text := fmt.Sprintf("%s responded to %s of %s with %s", q.Broker, kmsg.NameForKey(x.Key), x.Client, q.Error)
+			text := fmt.Sprintf("%s responded to %s of %s with %s", q.Broker, x.API, x.Client, q.Error)
 			if x.Fault.Topic != "" {
 				text += ", only for " + x.Fault.Topic
 			}
