@@ -43,11 +43,15 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 		}
 		return slices.Insert(all, 0, f)
 	}
-	if steps := c.unusual(c.isMeanwhile); steps != nil && !isExplained {
-		const format = "%s left the usual path while it had the record: this line had not run for the first %d healthy records"
-		return append(all, pathFinding(steps, fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of))))
+	steps, others := c.unusual(c.isMeanwhile), ""
+	if steps == nil && len(all) == 0 { // the line may do harm only together with a fault that the healthy records have escaped
+		steps, others = briefly(xslices.Filter(c.Steps, c.isMeanwhile)), ", but it ran for other healthy ones"
 	}
-	return all
+	if steps == nil || isExplained {
+		return all
+	}
+	const format = "%s left the usual path while it had the record: this line had not run for the first %d healthy records%s"
+	return append(all, pathFinding(steps, fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of), others)))
 }
 
 func isAnonymous(s *program.CodeStep) bool { return s.Record == nil && s.Values == "" }
@@ -123,7 +127,11 @@ func (c *comparison) isMeanwhile(s *program.CodeStep) bool {
 
 // finishedBefore counts the healthy records that had their effects before a line first ran.
 func (c *comparison) finishedBefore(line *program.FollowedLine) int {
-	return xslices.Count(c.healthy, func(h promise.Healthy) bool { return h.Finished < line.Steps[0].At })
+	first := line.Steps[0].At
+	return xslices.Count(c.healthy, func(h promise.Healthy) bool {
+		wasChecked := h.Record.At < c.CalmTo && c.CalmTo <= first // a row has only the time of the latest query
+		return wasChecked || h.Finished < first
+	})
 }
 
 // lastDetour returns the last lines outside the usual path of a process that lives, but has stopped its work.

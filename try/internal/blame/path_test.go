@@ -35,6 +35,7 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 				s.step(21, line, 7)
 			}
 		}},
+		{"only shared", "unusual:5", "but it ran for other healthy", func(s *scene) { s.step(21, 5, 7); s.step(22, 5, 2) }},
 		{"not all steps", "unusual:5", "not known", func(s *scene) { s.step(21, 5, 7).Of.Cut = true }},
 		{"frequent from the start", "", "^$", func(s *scene) { s.step(1, 5, -1); s.step(21, 5, 7).Of.Cut = true }},
 		{"no variables", "unusual:5", "while it had the record.* 7 healthy", func(s *scene) { s.step(21, 5, -1) }},
@@ -49,7 +50,7 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 		s.trail.Release.Blamed = false
 		s.trail.Healthy = func() (all []promise.Healthy) {
 			for n := range int64(7) {
-				all = append(all, promise.Healthy{Record: promise.Record{Topic: "orders", Offset: n}, ID: fmt.Sprint("rec-", n), Finished: 5 * time.Second})
+				all = append(all, promise.Healthy{Record: promise.Record{Topic: "orders", Offset: n}, ID: fmt.Sprint("rec-", n), Finished: time.Minute})
 			}
 			return all
 		}
