@@ -56,21 +56,23 @@ func (l *lister) ends() {
 
 // pairs takes an output away for longer than the interval of automatic commits, and then ends the same replica.
 func (l *lister) pairs() {
-	for _, o := range l.outages() {
+	const heldRecords = "0s hold produce from {A} for 7s"
+	for i, o := range l.outages() {
 		kill := first
-		if !o.main {
+		isBroker := i == 0 && len(l.of.Leaders) > 0
+		if !o.main || isBroker && l.allows(l.of.roundOf(heldRecords, 0)[0]) { // held records show more than a cut to a broker
 			kill = rare
 		}
 		l.require(kill, Pairs, o.name+", and then the replica is killed", "%s for 9s; 6.5s kill {A} for 1s", o.fault)
 		l.require(rankIf(o.main), Pairs, o.name+", and then the replica is stopped", "%s for 45s; 6.5s stop {A} for 1s", o.fault)
-		l.require(rankIf(o.main), Pairs, o.name+", and then the partitions move", "%s for 14s; 6.5s stop {B} for 1s", o.fault)
+		l.require(max(kill, likely), Pairs, o.name+", and then the partitions move", "%s for 14s; 6.5s stop {B} for 1s", o.fault)
 		if l.of.CommitsSeldom {
 			l.require(rankIf(o.main), Pairs, o.name+" for a minute, and then the replica is killed", "%s for 65s; 62s kill {A} for 1s", o.fault)
 		}
 	}
 	if l.of.has(faults.SendRequest) {
 		// A cut may also take the input away, if that has the same leader. The reset drops the records that are held.
-		l.require(first, Pairs, "its records do not arrive, and then the replica is killed", "0s hold produce from {A} for 7s; 6.5s reset {A} | rest; 6.5s kill {A} for 1s")
+		l.require(first, Pairs, "its records do not arrive, and then the replica is killed", heldRecords+"; 6.5s reset {A} | rest; 6.5s kill {A} for 1s")
 		// A listener may commit all that was received when its partitions are revoked.
 		l.require(rankIf(len(l.of.Groups) > 0), Pairs, "its records do not arrive during a rebalance, and then the replica is killed",
 			"0s hold produce from {A} for 9s; 1s stop {B} for 1s; 8.5s reset {A} | rest; 8.5s kill {A} for 1s")
@@ -247,7 +249,8 @@ func (l *lister) backlog() {
 }
 
 func (l *lister) loads() {
-	l.require(likely, Load, "large records", "0s large-records for 3s")
+	hasLarge := slices.ContainsFunc(l.list, func(x Situation) bool { return x.Likely() && !x.Advisory && x.Round[0].Action == LargeRecords })
+	l.require(rankIf(!hasLarge), Load, "large records", "0s large-records for 3s")
 	l.require(rare, Load, "a burst", "0s burst for 3s")
 	l.require(likely, Load, "a long silence", "0s silence for %v", beyond(idleConnection))
 }
