@@ -16,7 +16,7 @@ func TestTrySituations(t *testing.T) {
 		want           []string
 	}{
 		"a status is ignored": {"--calls,/charge,--situations,peer-refuses", "call", 1,
-			[]string{"FAIL: at-least-once", "refuse call at endpoint with 503", `found by: app: endpoint responds with 503 \(peer-refuses\)`, "replay: .*--faults"}},
+			[]string{"FAIL: at-least-once", "refuse call at endpoint with 429", `found by: app: endpoint responds with 429 \(peer-refuses\)`, "replay: .*--faults"}},
 		"a call is repeated without its key": {"--calls,/charge,--promise,once,--faults,1s refuse call-answer at endpoint with 500 for 1s", "call checks-status", 1,
 			[]string{"FAIL: once"}},
 		"a call is repeated with its key": {"--calls,/charge,--promise,once,--faults,1s refuse call-answer at endpoint with 500 for 1s", "call checks-status keyed", 0,
