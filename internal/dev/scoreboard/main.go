@@ -49,7 +49,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	set := flag.NewFlagSet("scoreboard [flags] FOLDER... [-- flags of simrun try]", flag.ContinueOnError)
 	set.SetOutput(stderr)
 	set.BoolVar(&o.twins, "twins", true, "also try the corrected twins")
-	set.StringVar(&o.out, "out", "", "keep the reports in this `folder`, and reuse those of the same simrun and flags")
+	set.StringVar(&o.out, "out", "", "keep the reports in this `folder`, and reuse those of the same simrun, flags and files beside try.sh")
 	if i := slices.Index(args, "--"); i >= 0 {
 		args, o.flags = args[:i], args[i+1:]
 	}

@@ -27,7 +27,7 @@ var trialFlags = []string{"--json", "--jobs", "1", "--shrink-runs", "0", "--arti
 
 // trial is the result of one script, as in the files of -out.
 type trial struct {
-	Setup   string          `json:"setup"` // the checksum of simrun, and the flags
+	Setup   string          `json:"setup"` // the flags, and the checksums of simrun and the service
 	Seconds float64         `json:"cpuSeconds"`
 	JSON    json.RawMessage `json:"report"`
 
@@ -76,14 +76,16 @@ func (r *runner) result(ctx context.Context, s service, v variant) (*trial, erro
 		return r.start(ctx, s, v)
 	}
 	file := filepath.Join(r.out, s.name+"."+v.name+".json")
+	setup := r.setup + " " + s.checksum()
 	t, err := readTrial(file)
-	if err == nil && t.Setup == r.setup {
+	if err == nil && t.Setup == setup {
 		return t, nil
 	}
 	t, err = r.start(ctx, s, v)
 	if err != nil || t.problem != "" {
 		return t, err
 	}
+	t.Setup = setup
 	data, err := json.MarshalIndent(t, "", " ")
 	if err != nil {
 		return nil, err
@@ -120,7 +122,7 @@ func (r *runner) start(ctx context.Context, s service, v variant) (*trial, error
 	if state == nil {
 		return nil, err
 	}
-	t := &trial{Setup: r.setup, Seconds: (state.UserTime() + state.SystemTime()).Seconds(), JSON: output}
+	t := &trial{Seconds: (state.UserTime() + state.SystemTime()).Seconds(), JSON: output}
 	err = json.Unmarshal(output, &t.report)
 	switch {
 	case err != nil:

@@ -86,6 +86,11 @@ func TestOnlyReportsOfTheSameSetupAreReused(t *testing.T) {
 			t.Fatalf("%q: want %d calls and a find, got\n%s%s", c.args, c.calls, calls, text)
 		}
 	}
+	text, _ := board(t, "-out", out, printing(t, failing, passing))
+	changed, _ := board(t, "-out", out, printing(t, passing, passing))
+	if !strings.Contains(changed, "1 missed") {
+		t.Errorf("a changed service has the report of before:\n%s%s", text, changed)
+	}
 }
 
 func TestWrongArguments(t *testing.T) {

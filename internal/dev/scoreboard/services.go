@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,19 @@ import (
 const script = "try.sh"
 
 type service struct{ name, folder string }
+
+// checksum covers the files that are directly in the folder.
+func (s service) checksum() string {
+	sum := sha256.New()
+	entries, _ := os.ReadDir(s.folder) // the trial reports what it cannot read
+	for _, entry := range entries {
+		data, err := os.ReadFile(filepath.Join(s.folder, entry.Name()))
+		if err == nil {
+			fmt.Fprintf(sum, "%q %q", entry.Name(), data)
+		}
+	}
+	return fmt.Sprintf("%x", sum.Sum(nil))
+}
 
 // findServices returns the services below the folders, each once.
 func findServices(folders []string) ([]service, error) {
