@@ -54,6 +54,13 @@ func (r row) mistake() (outcome, find) {
 	return missed, find{}
 }
 
+// needsTwin reports whether the faulty service alone proves nothing: most services get some warning, and a broken
+// set-up fails without faults.
+func (r row) needsTwin() bool {
+	mistake, at := r.mistake()
+	return mistake == warned || at.situation == withoutFaults
+}
+
 // correction says what the trial has made of the twin.
 func (r row) correction() outcome {
 	switch {
@@ -126,12 +133,8 @@ func printTotals(w io.Writer, rows []row) {
 	printParts(w, rows)
 	fmt.Fprintf(w, "\n%d mistakes: %d found, %d warned of, %d missed, in %.0f CPU s\n",
 		len(rows), mistakes[found], mistakes[warned], mistakes[missed], faultySeconds)
-	if twins[notRun] > 0 {
-		fmt.Fprintln(w, "The twins have not run, so a failure or a warning may have another cause than the mistake.")
-		return
-	}
-	fmt.Fprintf(w, "%d twins: %d pass, %d are incomplete, %d fail, in %.0f CPU s\n",
-		len(rows), twins[passes], twins[incomplete], twins[fails], twinSeconds)
+	fmt.Fprintf(w, "%d twins were tried: %d pass, %d are incomplete, %d fail, in %.0f CPU s\n",
+		len(rows)-twins[notRun], twins[passes], twins[incomplete], twins[fails], twinSeconds)
 }
 
 // printParts lists the parts of the search by their finds for a run. A part gets only the mistakes that the earlier runs

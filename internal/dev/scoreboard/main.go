@@ -13,7 +13,7 @@
 //
 // # Invariants
 //
-//   - a failure or a warning counts only if the twin, where it has run, does not give it
+//   - a warning counts only if the twin does not give it, and so does a failure if the twin has run
 //
 // Not here: whether a report names the right cause. A reader judges that from the files of -out.
 package main
@@ -48,7 +48,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var o options
 	set := flag.NewFlagSet("scoreboard [flags] FOLDER... [-- flags of simrun try]", flag.ContinueOnError)
 	set.SetOutput(stderr)
-	set.BoolVar(&o.twins, "twins", true, "also try the corrected twins")
+	set.BoolVar(&o.twins, "twins", true, "try all twins; with false, only those that a verdict depends on")
 	set.StringVar(&o.out, "out", "", "keep the reports in this `folder`, and reuse those of the same simrun, flags and files beside try.sh")
 	if i := slices.Index(args, "--"); i >= 0 {
 		args, o.flags = args[:i], args[i+1:]
@@ -95,7 +95,7 @@ func measure(ctx context.Context, o options, w io.Writer) ([]row, error) {
 	for _, s := range services {
 		next := row{name: s.name}
 		next.faulty, err = r.result(ctx, s, faulty)
-		if err == nil && o.twins {
+		if err == nil && (o.twins || next.needsTwin()) {
 			next.twin, err = r.result(ctx, s, twin)
 		}
 		if err != nil {

@@ -18,6 +18,7 @@ type situation struct {
 
 type trialRun struct {
 	Failed    bool
+	Rounds    int
 	Situation string
 }
 
@@ -49,17 +50,17 @@ func (s situation) warns() bool { return s.Replay != "" }
 func (r report) failed() bool  { return r.Verdict == "fail" || r.Verdict == "broken" }
 func (r report) decided() bool { return r.failed() || r.Verdict == "pass" }
 
-// at describes the run with a position.
-func (r report) at(position int) find {
-	if position <= 0 {
+// at describes Runs[i]. The run without faults is listed only if no other follows it.
+func (r report) at(i int) find {
+	if i < 0 || r.Runs[i].Rounds == 0 {
 		return find{withoutFaults, withoutFaults, 0}
 	}
 	for _, s := range r.Situations {
-		if s.Name == r.Runs[position].Situation {
-			return find{s.Name, s.part(), position}
+		if s.Name == r.Runs[i].Situation {
+			return find{s.Name, s.part(), i + 1}
 		}
 	}
-	return find{randomRounds, randomRounds, position}
+	return find{randomRounds, randomRounds, i + 1}
 }
 
 // failure returns the run that has failed the trial.
@@ -80,8 +81,8 @@ func (r report) ownWarning(twin report) (find, bool) {
 
 // countRuns adds the runs of each part of the search.
 func (r report) countRuns(runs map[string]int) {
-	for position := range r.Runs {
-		runs[r.at(position).part]++
+	for i := range r.Runs {
+		runs[r.at(i).part]++
 	}
 	for _, s := range r.Situations {
 		if s.warns() {

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	passing = `{"verdict":"pass","runs":[{},{"situation":"kill"}],"situations":[{"family":"replica-ends","name":"kill"}]}`
-	warning = `{"verdict":"pass","runs":[{}],
+	passing = `{"verdict":"pass","runs":[{"rounds":1,"situation":"kill"}],"situations":[{"family":"replica-ends","name":"kill"}]}`
+	warning = `{"verdict":"pass","runs":[],
 		"situations":[{"family":"odd-input","name":"tombstone","replay":"simrun try"}]}`
-	failing = `{"verdict":"fail","headline":"lost\u001b","runs":[{},{},{"situation":"kill","failed":true}],
+	failing = `{"verdict":"fail","headline":"lost\u001b","runs":[{"rounds":4},{"rounds":1,"situation":"kill","failed":true}],
 		"situations":[{"family":"odd-input","name":"tombstone","replay":"simrun try"},{"family":"replica-ends","name":"kill"}]}`
-	failingAtRandom = `{"verdict":"fail","runs":[{},{"failed":true}]}`
+	failingAtRandom = `{"verdict":"fail","runs":[{"rounds":4,"failed":true}]}`
 	notWorking      = `{"verdict":"broken","runs":[{"failed":true}]}`
 )
 
@@ -64,6 +64,13 @@ func TestRows(t *testing.T) {
 		if status != c.status || !regexp.MustCompile(c.want).MatchString(out) {
 			t.Errorf("%s: status %d, want %d and %s in\n%s", name, status, c.status, c.want, out)
 		}
+	}
+}
+
+func TestAWarningAlwaysNeedsTheTwin(t *testing.T) {
+	out, _ := board(t, "-twins=false", printing(t, warning, warning))
+	if !strings.Contains(out, "1 missed") {
+		t.Error(out)
 	}
 }
 
