@@ -113,7 +113,7 @@ linted_python() {
   python_tools &&
     "$bin/ruff" check --no-cache . &&
     "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings sim/program/supervisor/conformance/testdata/driver.py sim/program/agents &&
-    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null try/internal/debugger
+    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null try/internal/debugger examples/mistakes
 }
 
 # shellcheck source=packages.sh
