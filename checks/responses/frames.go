@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/internal/model/traffic"
@@ -36,7 +37,6 @@ type frames struct {
 	described kmsg.MetadataResponse
 	frequent  [kmsg.Fetch + 1]kmsg.Request // the latest Produce and Fetch request, which are decoded only at their responses
 	parser    wire.Parser
-	shown     traffic.Exchange
 }
 
 // Requests with acks=0, and those of closed connections, get no response. These limits drop them.
@@ -64,6 +64,7 @@ type exchange struct {
 
 	decoded kmsg.Request
 	resp    kmsg.Response
+	shown   traffic.Exchange
 }
 
 func (f *frames) next() tick {
@@ -85,6 +86,7 @@ func (c *Checker) OnRequest(f *Frame) {
 		x, c.free = c.free[last], c.free[:last]
 	} else {
 		x = &exchange{Checker: c}
+		x.shown.Forced = x.forced
 	}
 	x.frame, x.node, x.client, x.arrived, x.began = append(x.frame[:0], f.Data...), f.Node, f.Client, f.At, c.next()
 	x.key, x.version = kmsg.Key(binary.BigEndian.Uint16(f.Data)), int16(binary.BigEndian.Uint16(f.Data[2:]))
@@ -118,9 +120,17 @@ func (x *exchange) show(to func(traffic.Observer, *traffic.Exchange)) {
 	}
 	x.shown = traffic.Exchange{
 		ID: uint64(x.began), Node: x.node, Arrived: x.arrived, Now: max(x.now, x.arrived), Request: x.decoded, Response: x.resp,
-		Forced: x.cfg.State != nil && x.cfg.State.Refuses(x.node),
+		Forced: x.shown.Forced,
 	}
 	to(x.cfg.Models, &x.shown)
+}
+
+// forced reports whether a fault may have chosen an error. One for all senders has only errors after which they try again.
+func (x *exchange) forced(code int16) bool {
+	if x.cfg.Refused != nil && x.cfg.Refused(x.client, int16(x.key), code) {
+		return true
+	}
+	return (retriable(code) || code == kerr.OffsetOutOfRange.Code) && x.cfg.State != nil && x.cfg.State.Refuses(x.node)
 }
 
 func (x *exchange) onArrival() {

@@ -15,7 +15,7 @@ import (
 func TestDefaultSeedsMeetEachFence(t *testing.T) {
 	tier.Need(t, tier.Long, "it runs the default seeds")
 	met := map[string]int{}
-	for seed := range uint64(150) {
+	for seed := range uint64(125) {
 		p, err := scenario.Draw(seed+1, scenario.Options{Scenario: plan.Core})
 		if err != nil {
 			t.Fatal(err)

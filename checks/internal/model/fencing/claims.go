@@ -104,18 +104,16 @@ func (m *Model) checkClaim(x *traffic.Exchange) {
 	case *member:
 		rule, judged, about.Group = "G11", memberAnswers, c.group
 	}
-	if p.allowed&accepted == 0 {
-		rule = "R5"
-	}
 	for _, code := range slices.Compact(traffic.Codes(x.Response)) {
 		got := answerOf(x, code) & judged
 		if got == 0 {
 			continue
 		}
-		m.findings.Rule(rule).Evaluated++
-		if p.value != "" && p.allowed&accepted == 0 {
+		if p.allowed&accepted == 0 && (p.value != "" || got == accepted) {
+			rule = "R5"
 			m.met[Case{key, p.value, p.future}]++
 		}
+		m.findings.Rule(rule).Evaluated++
 		if got&p.allowed == 0 && m.cfg.Trusted(p.log) {
 			m.fail(rule, x, about, "of %v with %s, but the answer must be %v%s", p.claim, codeName(code), p.allowed, p.reason())
 			return

@@ -61,7 +61,7 @@ var answerCodes = []int16{
 // answerOf returns the empty set for a code that is not judged.
 func answerOf(x *traffic.Exchange, code int16) answers {
 	switch {
-	case x.Forced && code != 0:
+	case code != 0 && x.Forced(code):
 		return 0
 	case code == kerr.InvalidProducerEpoch.Code: // of versions before KIP-588
 		return fencedProducer

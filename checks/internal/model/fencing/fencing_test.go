@@ -168,6 +168,19 @@ func TestCommitMustBeValidAtItsWrite(t *testing.T) {
 	b.expect(t, "a write in the next generation", "G5")
 }
 
+func TestOnlyTheProducerThatRaisedItsEpochMayRetry(t *testing.T) {
+	key, value := kmsg.TxnMetadataKey{TransactionalID: "x"}, kmsg.TxnMetadataValue{ProducerEpoch: 5}
+	for raisedBy, want := range map[int64]string{0: "", -1: "R5"} {
+		b := newBench(true)
+		inTxn(kmsg.TransactionStateEmpty)(b)
+		b.Receive(&kmsg.InitProducerIDRequest{TransactionalID: new("x"), ProducerID: raisedBy, ProducerEpoch: 4})(&kmsg.InitProducerIDResponse{ProducerEpoch: 5})
+		respond := b.ask(kmsg.InitProducerID, 4)
+		b.Log(checks.TxnTopic, view.CoordinatorWrites, modeltest.Record{key.AppendTo(nil), value.AppendTo(nil)})
+		respond(0)
+		b.expect(t, "a retry", want)
+	}
+}
+
 func TestErrorOfAFaultIsNoDecision(t *testing.T) {
 	b := newBench(true)
 	leads(b)

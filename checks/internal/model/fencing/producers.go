@@ -83,11 +83,12 @@ func (m *Model) onTxnLog(now clock.Instant, node int32, f *view.CoordinatorLog) 
 			co.State[s.ID] = &txn{states: []bytes.TxnState{{Removed: true}}}
 		}
 		t := co.State[s.ID]
+		was := t.states[len(t.states)-1]
 		t.states = append(t.states, s)
 		switch {
 		case prepared(&s) && s.ClientVersion >= 2: // also after a timeout: the producer can go on (KIP-890)
 			t.retry = accepted
-		case !completed(&s):
+		case s.State == bytes.TxnOngoing || s.ProducerID != was.ProducerID || s.ProducerEpoch != was.ProducerEpoch:
 			t.retry = accepted | fencedProducer
 		}
 	})

@@ -184,7 +184,8 @@ func (m *Model) OnResponse(x *traffic.Exchange) {
 		return
 	}
 	codes := traffic.Codes(x.Response)
-	succeeds, rebalances := slices.Contains(codes, 0), slices.Contains(codes, kerr.RebalanceInProgress.Code) && !x.Forced
+	succeeds := slices.Contains(codes, 0)
+	rebalances := slices.Contains(codes, kerr.RebalanceInProgress.Code) && !x.Forced(kerr.RebalanceInProgress.Code)
 	renews := succeeds && !g.Classic && a.epoch >= 0
 	switch a.key {
 	case kmsg.Heartbeat:

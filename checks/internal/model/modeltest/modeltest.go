@@ -86,7 +86,7 @@ func (n *Node) Receive(req kmsg.Request) func(kmsg.Response) {
 		m.OnRequest(x)
 	}
 	return func(resp kmsg.Response) {
-		x.Now, x.Response, x.Forced = n.Now, resp, n.Forced
+		x.Now, x.Response, x.Forced = n.Now, resp, func(int16) bool { return n.Forced }
 		for _, m := range n.Models {
 			m.OnResponse(x)
 		}

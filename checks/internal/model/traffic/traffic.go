@@ -22,8 +22,8 @@ type Exchange struct {
 	Arrived, Now clock.Instant
 	Request      kmsg.Request
 	Response     kmsg.Response
-	// Forced means that an error may come from a fault, and not from a decision of the node.
-	Forced bool
+	// Forced reports whether an error may come from a fault, and not from a decision of the node.
+	Forced func(code int16) bool
 }
 
 // Observer follows the requests of clients and nodes. OnRequest is not called for Produce, Fetch and ListOffsets.

@@ -179,6 +179,22 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			w.marks(soloA, 0, false, 2)
 			w.marks(soloA, 0, false, 1)
 		})},
+		{name: "the same after the producer has expired", cfg: single(), events: tell(func(w *world) {
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			w.goes(toAbort, 0, soloA)
+			w.marks(soloA, 0, false, 2)
+			w.fact(1, view.ProducersExpired{TP: soloA, IDs: []int64{5}, NowMs: 1 << 50})
+			w.marks(soloA, 0, false, 1)
+		})},
+		{name: "a client's marker follows that of the coordinator", cfg: single(), events: tell(func(w *world) {
+			w.MarkedByClient = func(int64) bool { return true }
+			w.opensFirstTxn()
+			w.goes(toCommit, 0, soloA)
+			w.marks(soloA, 0, true, 0)
+			w.marks(soloA, 0, false, 0)
+			w.goes(ended, 0)
+		})},
 		{name: "T6 complete without a marker", cfg: single(), want: []string{"T6"}, events: tell(func(w *world) {
 			w.goes(empty, 0)
 			w.goes(ongoing, 0, soloA, soloB)
