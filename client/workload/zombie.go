@@ -59,7 +59,6 @@ func (z *zombie) boot() error {
 			return err
 		}
 		s := &sender{zombie: z, c: c, coordinators: [2]int32{-1, -1}}
-		s.timer.Class = timers.Application
 		z.senders = append(z.senders, s)
 	}
 	return nil
@@ -68,15 +67,17 @@ func (z *zombie) boot() error {
 func (z *zombie) begin() {
 	for i, s := range z.senders {
 		s.c.Want(z.topics()[0])
+		var step func()
 		switch {
 		case i < ZombieMembers:
 			z.members = append(z.members, newZombieMember(s, i))
-			s.timer.Fire = z.members[i].step
+			step = z.members[i].step
 		case i == ZombieMembers:
-			s.timer.Fire = (&zombieTransactor{sender: s}).step
+			step = (&zombieTransactor{sender: s}).step
 		default:
-			s.timer.Fire = (&zombieOfLeaders{sender: s, producer: -1}).step
+			step = (&zombieOfLeaders{sender: s, producer: -1}).step
 		}
+		s.timer.Class, s.timer.Fire = timers.Application, step
 		s.pause()
 	}
 }

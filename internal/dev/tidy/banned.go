@@ -51,6 +51,8 @@ const fieldsByName = "fields of requests are read by name, and lists in their or
 var allowedImports = []allowedImport{
 	{"engine/kafka/ondemand", "reflect", "ValueOf Value Type New MakeSlice Append Struct Slice String Pointer", fieldsByName},
 	{"checks/responses", "reflect", "ValueOf Value Type Indirect Struct Slice String Int32", fieldsByName},
+	{"checks/internal/model/fencing", "reflect", "ValueOf Value", fieldsByName},
+	{"checks/internal/model/traffic", "reflect", "ValueOf", fieldsByName},
 	{"client/requests", "reflect", "ValueOf Value New MakeSlice Indirect Struct Slice String Pointer Bool Uint8", fieldsByName},
 	{"client/workload", "reflect", "ValueOf", "the fields of settings are read in the order of their declaration"},
 	{"sim/cluster/run", "runtime", "Callers CallersFrames", "where a test's callback panicked is shown with the verdict; it reaches no hash and no decision"},

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"math"
 	"slices"
 
 	"trial/clock"
@@ -106,6 +107,9 @@ func (m *Model) onGeneration(c *coordinator, g *Group, f *view.GroupFormed) {
 		member := g.Member(o.ID)
 		if member == nil {
 			member = g.admit(o.ID, o.Instance, m.now)
+		}
+		if !member.rebalance.known { // its request was delayed from before the group existed
+			g.longest = clock.Ms(math.MaxInt32)
 		}
 		member.renewed, member.join, member.sync = exactly(m.now), missing, missing
 	}

@@ -187,6 +187,9 @@ func (m *Model) OnFact(now clock.Instant, node int32, f engine.Fact) {
 	case view.GroupMemberSeen:
 		m.onHandled(node, &f)
 	case view.GroupPhaseChanged:
+		if c, g := m.group(node, f.Group); c != nil && g == nil && Phase(f.Phase) == Preparing { // a group with only offsets has no record
+			m.applyClassic(c, &bytes.GroupRecord{Group: f.Group})
+		}
 		m.inClassic(node, f.Group, func(_ *coordinator, g *Group) { g.enter(Phase(f.Phase), now) })
 	case view.GroupFormed:
 		m.inClassic(node, f.Group, func(c *coordinator, g *Group) { m.onGeneration(c, g, &f) })

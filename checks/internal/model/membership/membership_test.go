@@ -32,6 +32,8 @@ func play(t *testing.T, script string) checks.Violation {
 	}
 	join := &kmsg.JoinGroupRequest{Version: 5, Group: "g", MemberID: "a", SessionTimeoutMillis: modeltest.SessionMs, RebalanceTimeoutMillis: modeltest.RebalanceMs}
 	steps := map[string]func(){
+		"none":      func() { n.Load(checks.GroupTopic) },
+		"store":     func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Classic("")) },
 		"classic":   func() { n.Load(checks.GroupTopic, modeltest.Classic("")) },
 		"static":    func() { n.Load(checks.GroupTopic, modeltest.Classic("i")) },
 		"consumer":  func() { n.Load(checks.GroupTopic, modeltest.Consumer(false)...) },
@@ -99,6 +101,9 @@ func TestLifeOfAMember(t *testing.T) {
 		"classic prepare join form sync 5000 remove":             "G9",
 		"classic prepare join form sync 4500 stable 2999 remove": "G9",
 		"classic prepare join form sync 4500 prepare 4100":       "V12",
+
+		"none join prepare form sync store 4500": "",
+		"none join prepare form 4500":            "V12",
 
 		"consumer 2999 tombstone":                      "G9",
 		"consumer 3000 tombstone":                      "",
