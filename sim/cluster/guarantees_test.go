@@ -127,6 +127,7 @@ func TestEveryCheckedRuleIsInTheTable(t *testing.T) {
 func checkedRules() []string {
 	all := panel.New(checks.Config{})
 	all.AddAccess(access.New(access.Config{}))
+	all.StartModels(nil)
 	all.OnFact(0, 1, 1, view.TxnCoordinatorState{}) // the rules of coordinators are registered with the first coordinator
 	all.OnFault(&checks.FaultEvent{Kind: checks.HealAll}, nil)
 	all.Observe(&liveness.View{Groups: []liveness.Group{{}}})

@@ -69,7 +69,7 @@ func subtest(s step) string {
 	return "pass"
 }
 
-// reader has a shell, which begins in an empty folder that stands for the clone.
+// reader has a shell, which begins in a folder that stands for the clone.
 type reader struct {
 	in        io.Writer
 	out       *bufio.Reader
@@ -94,11 +94,17 @@ go() {
 // mavenRepository replaces the user's, which must get no artifact of a test.
 var mavenRepository = filepath.Join(must(os.UserCacheDir()), "trial", "test-repository")
 
+// readmeService is the only package that the clone has, because simrun builds it there.
+const readmeService = "examples/programs/billing/fixed"
+
 func newReader(t *testing.T) *reader {
 	r := &reader{home: t.TempDir()}
 	r.dir = filepath.Join(r.home, "trial")
 	bin := filepath.Join(r.home, "bin")
-	must(0, os.Mkdir(r.dir, 0o777))
+	must(0, os.CopyFS(filepath.Join(r.dir, readmeService), os.DirFS(filepath.Join(root, readmeService))))
+	for _, file := range []string{"go.mod", "go.sum"} {
+		must(0, os.WriteFile(filepath.Join(r.dir, file), must(os.ReadFile(filepath.Join(root, file))), 0o666))
+	}
 	shell := exec.Command(tier.Tool(t, "bash"))
 	shell.Dir = r.dir
 	shell.Env = append(shell.Environ(), "CHECKOUT="+must(filepath.Abs(root)), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"),
