@@ -71,6 +71,9 @@ func TestTestsOfErrorsAreHandlers(t *testing.T) {
 			if strings.Contains(line, ".Caught(") != strings.HasSuffix(line, "// handler") {
 				t.Errorf("%s:%d: %s", s.path, i+1, line)
 			}
+			if strings.Contains(line, ".Caught(") && strings.Contains(line, "b.Err") {
+				t.Errorf("%s:%d follows a pointer that may be nil: %s", s.path, i+1, line)
+			}
 		}
 	}
 }

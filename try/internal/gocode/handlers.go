@@ -74,11 +74,11 @@ func (r *rewriter) handlerIf(condition ast.Expr, holds bool, before []ast.Stmt) 
 		differs := (e.Op != token.EQL) == holds
 		switch {
 		case e.Op == token.LAND || e.Op == token.LOR:
-			second := r.handlerIf(y, holds, before)
-			if mayBeSkipped := (e.Op == token.LOR) == holds; second != nil && mayBeSkipped && !token.IsIdentifier(second.value) {
-				second.value = "nil" // the first condition may guard a pointer
+			h := cmp.Or(r.handlerIf(x, holds, before), r.handlerIf(y, holds, before))
+			if oneSuffices := (e.Op == token.LOR) == holds; h != nil && oneSuffices && !token.IsIdentifier(h.value) {
+				h.value = "nil" // the other condition may lead here while a pointer in the value is nil
 			}
-			return cmp.Or(r.handlerIf(x, holds, before), second)
+			return h
 		case e.Op != token.EQL && e.Op != token.NEQ && e.Op != token.GTR:
 		case isCallOf(x, "len") && differs && types.ExprString(y) == "0":
 			list := x.(*ast.CallExpr).Args[0]

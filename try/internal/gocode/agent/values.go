@@ -4,6 +4,7 @@ package agent
 
 import (
 	"reflect"
+	"runtime/debug"
 	"strconv"
 	"strings"
 )
@@ -24,7 +25,10 @@ type values struct {
 
 // valuesOf returns the fields of a message.
 func valuesOf(variables []any) (fields string) {
-	defer func() { _ = recover() }() // another goroutine has changed a value
+	// Another goroutine may change a value, and a slice may outlive its mapped file.
+	before := debug.SetPanicOnFault(true)
+	defer debug.SetPanicOnFault(before)
+	defer func() { _ = recover() }()
 	var x values
 	for _, v := range variables {
 		x.add(reflect.ValueOf(v), deepest)
