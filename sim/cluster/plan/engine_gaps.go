@@ -165,7 +165,7 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 	if p.Engine.IsEnsemble() {
 		return ensembleRefuses(f)
 	}
-	needs := []string{actionNeeds[f.Action], changeNeeds[f.After.Kind], eventNeeds[f.Before.What]}
+	needs := []string{actionNeedOf(f), changeNeeds[f.After.Kind], eventNeeds[f.Before.What]}
 	if f.Class != HeartbeatClass || slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
 		needs = append(needs, classNeeds(strings.TrimSuffix(f.Class, AnswerSuffix)))
 	}
@@ -185,6 +185,15 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 		return *lacking
 	}
 	return ""
+}
+
+// actionNeedOf returns what an engine needs for the action of a fault. Statements and calls fail without the brokers.
+func actionNeedOf(f *faults.Fault) string {
+	kind := faults.RequestKind(strings.TrimSuffix(strings.TrimPrefix(f.Class, OnePrefix), AnswerSuffix))
+	if kind == faults.StatementSent || kind == faults.CallRequest {
+		return ""
+	}
+	return actionNeeds[f.Action]
 }
 
 // classNeeds returns what an engine needs to send the requests of a class.

@@ -59,6 +59,23 @@ func TestAFaultThatCanHappenIsAccepted(t *testing.T) {
 	}
 }
 
+func TestOnlyTheRefusalsOfBrokersNeedTheOwnEngine(t *testing.T) {
+	for text, want := range map[string]bool{
+		`1s refuse one-statement "update" at db with deadlock for 1s`: true,
+		"1s refuse call-answer at app-1 with 504 for 1s":              true,
+		"1s refuse one-produce from app-1 with any for 1s":            false,
+		"1s refuse produce at n1 with any for 1s":                     false,
+	} {
+		s, err := givenFaults(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := s.CheckFaultsOnKafka("kafka:4.4.0"); (err == nil) != want {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
 func TestFaultsOfVolumesNeedVirtualTime(t *testing.T) {
 	for _, text := range []string{"1s fulldisk db for 5s", "1s failsync n1, db for 1s", "1s power db after sync 2 for 1s"} {
 		s, err := givenFaults(text)
