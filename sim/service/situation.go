@@ -47,7 +47,7 @@ type Situation struct {
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
 	Further     bool
 	rank        rank
-	aimed       bool // at a reaction
+	aimed       bool // at a reaction or a handler
 	quick       bool
 	ingredients []Ingredient // of a dense round
 }
