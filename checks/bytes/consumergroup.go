@@ -25,6 +25,7 @@ type ConsumerGroupRecord struct {
 	SessionMs     int32 // session timeout of a member that uses the classic protocol; 0: the broker's config applies
 	Has           []OwnedPartition
 	Revoking      []OwnedPartition // partitions that the member must revoke and may still have
+	Unrevoked     bool             // its state is UNREVOKED_PARTITIONS. A static member that leaves keeps it, without Revoking
 }
 
 // OwnedPartition is a partition of a member, with the member epoch in which it was assigned.
@@ -78,7 +79,7 @@ func DecodeConsumerGroup(rec *Record) (g ConsumerGroupRecord, ok bool) {
 	case GroupCurrentRecord:
 		g.Epoch = v.i32()
 		g.PreviousEpoch = v.i32()
-		v.i8() // state
+		g.Unrevoked = v.i8() == 1
 		g.Has, g.Revoking = heldPartitions(&v, g.Type, g.Epoch), heldPartitions(&v, g.Type, g.Epoch)
 		v.tags(nil)
 	default:

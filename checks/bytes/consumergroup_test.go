@@ -16,7 +16,7 @@ func TestConsumerGroupsReadAsKafkaWritesThem(t *testing.T) {
 		"000500016700016d 0000026900046170700a2f31302e302e302e31030261026204622e2a000075300001000100": {Kind: GroupMemberRecord, Group: "g", Member: "m", Instance: "i", Topics: []string{"a", "b"}, Regex: "b.*", RebalanceMs: 30000},
 		"000500016700016d 000000000101010100000009000100110100000008020672616e67650301020000":         {Kind: GroupMemberRecord, Group: "g", Member: "m", SessionMs: 8, RebalanceMs: 9},
 		"000800016700016d 000000000007000000060102010000000000000000000000000000000200000003010005020000000502020000000000000000000000000000000200000000010005020000000400": {
-			Kind: GroupCurrentRecord, Group: "g", Member: "m", Epoch: 7, PreviousEpoch: 6, Has: []OwnedPartition{{[16]byte{1}, 3, 5, ""}}, Revoking: []OwnedPartition{{[16]byte{2}, 0, 4, ""}}},
+			Kind: GroupCurrentRecord, Group: "g", Member: "m", Epoch: 7, PreviousEpoch: 6, Unrevoked: true, Has: []OwnedPartition{{[16]byte{1}, 3, 5, ""}}, Revoking: []OwnedPartition{{[16]byte{2}, 0, 4, ""}}},
 		"000800016700016d ": {Kind: GroupCurrentRecord, Group: "g", Member: "m", Removed: true},
 	} {
 		key, value, _ := strings.Cut(text, " ")

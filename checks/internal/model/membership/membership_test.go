@@ -38,6 +38,7 @@ func play(t *testing.T, script string) checks.Violation {
 		"static":    func() { n.Load(checks.GroupTopic, modeltest.Classic("i")) },
 		"consumer":  func() { n.Load(checks.GroupTopic, modeltest.Consumer(false)...) },
 		"revoking":  func() { n.Load(checks.GroupTopic, modeltest.Consumer(true)...) },
+		"away":      func() { n.Load(checks.GroupTopic, modeltest.Away()...) },
 		"revoked":   func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Consumer(false)...) },
 		"tombstone": func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Tombstone()) },
 		"downgrade": func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Tombstone(), modeltest.Classic("")) },
@@ -113,6 +114,8 @@ func TestLifeOfAMember(t *testing.T) {
 		"revoking 2500 beat848 2499 tombstone":         "G9",
 		"revoking 2500 beat848 2500 tombstone":         "",
 		"revoking 2500 beat848 revoked 2500 tombstone": "G9",
+		"away 2500 beat848 2500 tombstone":             "",
+		"away 2500 beat848 2499 tombstone":             "G9",
 		"revoking 2500 beat848 3600":                   "V12",
 	} {
 		if got := play(t, script); got.Rule != want {

@@ -52,7 +52,9 @@ func (m *Model) onLoaded(c *coordinator) {
 		for _, member := range g.Members {
 			member.renewed = exactly(m.now)
 			if !g.Classic { // Kafka uses the config here for members of both protocols
-				member.revoking = max(member.revoking, m.now)
+				if member.Current.Unrevoked {
+					member.revoking = m.now
+				}
 				m.useConfig(c, g, member)
 			}
 		}

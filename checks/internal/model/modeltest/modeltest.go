@@ -135,10 +135,21 @@ func Consumer(revoking bool) []Record {
 	current := append([]byte{0, 0, 0, 0, 0, 5, 0, 0, 0, 3, 0}, held(0)...)
 	if revoking {
 		current = append(current, held(1)...)
+		current[stateAt] = unrevoked
 	} else {
 		current = append(current, 1)
 	}
 	return []Record{{memberKey(bytes.GroupMemberRecord), metadata}, {memberKey(bytes.GroupCurrentRecord), append(current, 0)}}
+}
+
+// The position of a member's state in its record, and UNREVOKED_PARTITIONS.
+const stateAt, unrevoked = 10, 1
+
+// Away is the member of Consumer with the state of one that has left during a revocation.
+func Away() []Record {
+	records := Consumer(false)
+	records[1][1][stateAt] = unrevoked
+	return records
 }
 
 // Tombstone removes the member of Consumer.
