@@ -114,6 +114,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	}
 	drawSchedule(&p, seed, sc, &o)
 	fitAssignors(&p)
+	if sc.Name == plan.Core && o.Engine == nil {
+		migrateEagerly(&p)
+	}
 	sc.maybe(withLightLoad, &p, drawLightLoad)
 	sc.maybe(withRest, &p, rest)
 	if len(o.Set) == 0 {

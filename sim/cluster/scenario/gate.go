@@ -100,6 +100,7 @@ func traitsOf(p *plan.Plan) (list traits) {
 	}
 	for i := range p.Clients {
 		list.addClient(&p.Clients[i])
+		list.add(migratesUnsafely(p, &p.Clients[i]), "cooperative exactly-once with both group protocols", migrateEagerly)
 	}
 	list.addConfigs(p.Settings, func(p *plan.Plan) *[]plan.Setting { return &p.Settings })
 	for i, t := range p.Topics {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strconv"
 
 	"trial/client"
@@ -33,4 +34,22 @@ func drawProtocols(p *plan.Plan, s *engine.Stream) {
 	p.Set("group.consumer.min.heartbeat.interval.ms", beat)
 	p.Set("group.consumer.heartbeat.interval.ms", beat)
 	p.Set("group.consumer.assignment.interval.ms", strconv.FormatInt(s.Between(0, 1000), 10))
+}
+
+// migratesUnsafely reports whether a client is a cooperative classic member that needs exactly-once in a group with both
+// protocols. A downgrade of the group stores the target assignment, and an upgrade takes that for what members own. So
+// after both, this member can commit offsets of a partition that has another owner.
+func migratesUnsafely(p *plan.Plan, c *plan.Client) bool {
+	cooperative := c.Protocol == client.ClassicProtocol && c.Assignor == int(client.CooperativeSticky)
+	return cooperative && c.Promise == workload.ExactlyOnce &&
+		slices.ContainsFunc(p.Clients, func(o plan.Client) bool { return o.Group == c.Group && o.Protocol == client.ConsumerProtocol })
+}
+
+// migrateEagerly gives these members an assignor with which they revoke all partitions before they join.
+func migrateEagerly(p *plan.Plan) {
+	for i := range p.Clients {
+		if c := &p.Clients[i]; migratesUnsafely(p, c) {
+			c.Assignor = int(client.RoundRobin)
+		}
+	}
 }
