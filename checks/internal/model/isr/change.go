@@ -38,6 +38,8 @@ func (l *leader) onProposal(p *view.ISRProposed) {
 		} else if l.caughtUp(f, 0) {
 			l.fail(l.w30, none, "proposed to remove n%d from the ISR, but n%[1]d is in sync: it has fetched up to offset %d of %d, and was caught up at %v (replica.lag.time.max.ms: %v)",
 				id, f.offset, l.end, f.caughtUpAt, l.broker.lag)
+		} else {
+			f.dropped = true
 		}
 	}
 	for _, m := range p.ISR {

@@ -25,6 +25,7 @@ type follower struct {
 	fetchedAt   clock.Instant
 	caughtUpAt  clock.Instant // it has all that the leader had then
 	behindSince clock.Instant // when the log last grew beyond its offset
+	dropped     bool          // since that fetch the leader has proposed its removal, so no unreported fetch keeps it caught up
 }
 
 // onFetch is Replica.updateFetchStateOrThrow, with the duties that follow from a fetch.
@@ -51,6 +52,7 @@ func (l *leader) onFetch(fetch *view.FollowerFetched) {
 	}
 	moved := f.offset != fetch.Offset
 	f.offset, f.brokerEpoch, f.leaderEnd, f.fetchedAt = fetch.Offset, fetch.BrokerEpoch, l.end, l.now
+	f.dropped = false
 	l.oweExpansion(f)
 	if moved {
 		l.oweHW()

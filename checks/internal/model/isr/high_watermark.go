@@ -69,7 +69,7 @@ func (l *leader) leastHW() int64 {
 	to := l.end
 	for i := range l.followers {
 		f := &l.followers[i]
-		if f.offset < to && (l.inMaximalISR(f.id) || l.caughtUp(f, unreported) && l.eligible(f)) {
+		if f.offset < to && (l.inMaximalISR(f.id) || !f.dropped && l.caughtUp(f, unreported) && l.eligible(f)) {
 			to = f.offset
 		}
 	}

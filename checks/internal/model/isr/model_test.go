@@ -124,6 +124,7 @@ func TestDecisions(t *testing.T) {
 		{"W4", "a pending removal", shrinking + "hw 6"},
 		{"", "a committed removal", shrinking + "commit 1 2; use 2 1 2; hw 6"},
 		{"V11", "no move after a removal", shrinking + "commit 1 2; use 2 1 2"},
+		{"V11", "no move after a prompt removal", "lag 10900; " + shrinking + "commit 1 2; use 2 1 2"},
 		{"", "too few members after a removal", shrinking + "min 3; commit 1 2; use 2 1 2"},
 		{"W4", "a pending member", expanding + "end 6; fetch 2 6; hw 6"},
 		{"W4", "a pending member after an unclear error", expanding + "commit 1 2 3; error 95; end 6; fetch 2 6; hw 6"},
