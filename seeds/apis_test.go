@@ -21,9 +21,9 @@ type apis struct {
 	seen map[int16]plan.Senders
 }
 
-// options returns the options of one run. A plan with a requester does not count: it sends every request, also those of brokers.
+// options returns the options of one run. A plan with a requester or a zombie does not count: they also send requests of brokers.
 func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
-	if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester }) {
+	if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester || c.Role == workload.Zombie }) {
 		return cluster.RunOptions{}
 	}
 	seen := map[int16]plan.Senders{}

@@ -117,6 +117,17 @@ func (c *Checker) followDivergent(p *partition, r *replica, leaderEpoch int32) {
 	}
 }
 
+// sharedWithLeader returns how many of a follower's committed records it can keep. If they end among the divergent records
+// that a crash has restored on its leader, it must truncate to where those begin. All of them had been deleted (case S).
+func (c *Checker) sharedWithLeader(p *partition, leaderEpoch int32, committed int64) int64 {
+	for _, d := range c.divergent {
+		if d.Part == p.part() && d.Epoch == leaderEpoch && d.Case == checks.CaseRestoredRecords && committed <= d.Ranges[0].To {
+			committed = min(committed, d.Offset)
+		}
+	}
+	return committed
+}
+
 // differs notes that the records from match up to an offset are not the committed ones, and that no leader will notice it.
 func (r *replica) differs(to int64) {
 	if r.differed == 0 {

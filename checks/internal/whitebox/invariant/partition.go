@@ -98,6 +98,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	if r.differed > 0 && committed <= r.differed { // a crash has restored records that count as equal, but are not
 		committed = min(committed, r.differsFrom)
 	}
+	committed = c.sharedWithLeader(p, f.LeaderEpoch, committed)
 	switch {
 	case r.repairs(f.To), f.Full && f.To < r.start && r.repairs(r.start): // a damaged first segment takes the whole log with it
 		r.removeDamaged(f.To)
