@@ -173,12 +173,22 @@ func (l *Log) renameRemoved() {
 		return
 	}
 	s := d.waiting[0]
-	if s.dirty || l.queue.writes(s) {
+	// Recovery trusts the segment as soon as keepProducers has written the snapshot at its end.
+	syncing := !s.finalized && l.sync.ops > 0 && l.synced < l.firstBase(d.waiting[1:])
+	if s.dirty || syncing || l.queue.writes(s) {
 		return // endSync and onWritten call renameRemoved again
 	}
 	d.waiting, d.moving = d.waiting[1:], s
 	f, steps := l.renameSteps(s)
 	l.runDeletion(func() { d.moving, d.renamed = nil, append(d.renamed, f) }, steps)
+}
+
+// firstBase returns the base offset of the first of some removed segments, or without any that of the log.
+func (l *Log) firstBase(removed []*segment) int64 {
+	if len(removed) > 0 {
+		return removed[0].base
+	}
+	return l.segs[0].base
 }
 
 // runDeletion runs steps on the files of removed segments, and then continues with the next
@@ -248,10 +258,7 @@ func (l *Log) keepProducers(s *segment) []step {
 	if s.finalized || s.snapshot == nil {
 		return nil
 	}
-	end := l.segs[0].base
-	if len(l.pendingDeletion.waiting) > 0 {
-		end = l.pendingDeletion.waiting[0].base
-	}
+	end := l.firstBase(l.pendingDeletion.waiting)
 	steps := l.txnSteps(s, "")
 	if s.txnFile {
 		steps = append(steps, onPath(engine.OpSyncDir, l.dir))

@@ -1,6 +1,7 @@
 package plog
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -312,5 +313,26 @@ func TestARemovedSegmentIsNotTrustedWithoutItsSnapshot(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// Recovery neither reads nor syncs a segment that ends at a snapshot.
+func TestARemovedSegmentGetsItsSnapshotAfterItsSync(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 1000, Delete: true, RetentionMs: 10, RetentionBytes: -1})
+	b.put(idempotent(1, 0, 0, 1), 0)
+	b.h.settle()
+	b.age(100)
+	b.l.Expire(b.l.End)
+	sync := &b.l.pendingDeletion.firstUnfinalized().syncOp
+	b.stepUntil("it syncs the segment", func() bool { return slices.Contains(b.h.pending, sync) })
+	b.h.pending = slices.DeleteFunc(b.h.pending, func(op *engine.DiskOp) bool { return op == sync })
+	b.h.settle()
+	if b.segmentFile(1, format.Snapshot) != nil {
+		t.Fatal("the snapshot is written during the sync")
+	}
+	b.h.pending = append(b.h.pending, sync)
+	b.h.settle()
+	if b.segmentFile(1, format.Snapshot) == nil || b.segmentFile(0, format.Log) != nil {
+		t.Error("the removal does not go on after the sync")
 	}
 }
