@@ -277,11 +277,15 @@ func (l *Log) firstTimestamp(s *segment, done func(err error)) {
 		if len(s.index) > 0 {
 			end = int64(s.index[0].Pos)
 		}
+		s.firstKnown = false // until the read has ended
 		l.readBatches(s, 0, end, func(e *entry) {
 			if e.pos == 0 {
 				s.firstTs = e.maxTs
 			}
-		}, done)
+		}, func(err error) {
+			s.firstKnown = true
+			done(err)
+		})
 	}
 }
 
