@@ -43,7 +43,7 @@ type StoreError struct {
 	rollsBack bool // MySQL ends the transaction, and not only the statement
 }
 
-// storeErrors has the errors that pass by themselves or by the work of an operator. Violated constraints are missing, because they
+// storeErrors has the errors that are transient, or that an operator can clear. Violated constraints are missing, because they
 // would claim something about the data. The first row that fits a statement is its usual error.
 var storeErrors = []StoreError{
 	{Name: "deadlock", product: postgresName, of: locking | writing | committing, state: "40P01", message: "deadlock detected", waits: true},

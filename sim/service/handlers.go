@@ -174,7 +174,7 @@ func (s *Search) atGuards(guards []Guard, parent Situation) (list []Situation) {
 	return list
 }
 
-// So many requests fail for their handlers, and as many runs have endings: beside the likely situations, and beside the whole list.
+// These limit the runs that aim at handlers, in the lists likely and all. The runs with endings have the same limit.
 const likelyHandlers, allHandlers = 3, 60
 
 func (s *Search) mostHandlers() int {

@@ -181,7 +181,7 @@ func (s *Search) Accepted(x Situation) {
 	}
 }
 
-// So many situations aim at reactions: beside some families, and beside the whole list.
+// These limit the situations that aim at reactions, for named families and for the list all.
 const familyAims, allAims = 6, 120
 
 func (s *Search) mostAims() int {

@@ -183,7 +183,7 @@ func (l *Log) renameRemoved() {
 	l.runDeletion(func() { d.moving, d.renamed = nil, append(d.renamed, f) }, steps)
 }
 
-// firstBase returns the base offset of the first of some removed segments, or without any that of the log.
+// firstBase returns the base offset of removed[0]. If the list is empty, it returns that of the log's first segment.
 func (l *Log) firstBase(removed []*segment) int64 {
 	if len(removed) > 0 {
 		return removed[0].base

@@ -118,7 +118,7 @@ func (a *Array) gain(r Row) (n int) {
 	return n
 }
 
-// Add notes the tuples of a row.
+// Add marks the tuples of a row as covered.
 func (a *Array) Add(r Row) {
 	a.missing -= a.gain(r)
 	for _, g := range a.groups {
