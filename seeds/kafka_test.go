@@ -100,8 +100,10 @@ func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
 
 func TestRoundsOnApacheKafkaPassAndRepeat(t *testing.T) {
 	tier.Need(t, tier.Full, "it starts Apache Kafka")
-	for _, name := range []string{"kafka:4.4.0", "kafka:3.9.0,zookeeper=3", "kafka:3.9.0,upgrade=kafka:4.4.0"} {
+	names := []string{"kafka:4.4.0", "kafka:3.9.0,zookeeper=3", "kafka:3.9.0,upgrade=kafka:4.4.0"}
+	for i, name := range names {
 		t.Run(name, func(t *testing.T) {
+			tier.Rotate(t, i, len(names))
 			e, err := engines.Load(name, io.Discard)
 			if err != nil {
 				t.Fatal(err)

@@ -1,0 +1,21 @@
+package tier
+
+import (
+	"testing"
+	"time"
+)
+
+func TestEachSubtestIsDueOnceInARotation(t *testing.T) {
+	const days = 7
+	for i := range 2 * days {
+		turns := 0
+		for day := range days {
+			if due(time.Date(2025, time.December, 28+day, 3*day, 0, 0, 0, time.UTC), i, days) {
+				turns++
+			}
+		}
+		if turns != 1 {
+			t.Errorf("subtest %d is due on %d of %d days", i, turns, days)
+		}
+	}
+}
