@@ -203,15 +203,14 @@ func (t *thread) trace(n int) (seen []string, other *unix.WaitStatus) {
 // thread at a place that does not depend on where it was stopped. Otherwise it returns the stop to handle.
 func (t *thread) inspect(status unix.WaitStatus, longest int) (_ unix.WaitStatus, spins bool) {
 	seen, other := t.trace(longest + 1)
-	if len(seen) > longest && slices.Contains(seen[1:], seen[0]) {
-		// All states must repeat. One of them also repeats in a loop whose counter is in a register only for a moment.
-		period := 1 + slices.Index(seen[1:], seen[0])
+	if period := periodOf(seen); len(seen) > longest && period > 0 {
 		n := 2 * max(period, shortLoop)
 		seen, other = t.trace(n)
 		if len(seen) == n && slices.Equal(seen[period:], seen[:len(seen)-period]) {
 			loop := seen[len(seen)-1-period : len(seen)-1] // the thread is at its beginning again
-			t.spin = spin{state: slices.Min(loop), period: period}
-			t.trace(1 + slices.Index(loop, t.spin.state))
+			rest := leastRotation(loop)
+			t.spin = spin{state: loop[rest], period: period}
+			t.trace(1 + rest)
 			return status, true
 		}
 	}
@@ -219,6 +218,29 @@ func (t *thread) inspect(status unix.WaitStatus, longest int) (_ unix.WaitStatus
 		return *other, false
 	}
 	return status, false
+}
+
+// periodOf returns the shortest distance at which all states repeat, or 0. A single state can repeat sooner, in an inner
+// loop whose counter is in a register only for a moment.
+func periodOf(states []string) int {
+	for period := 1; period < len(states); period++ {
+		if slices.Equal(states[period:], states[:len(states)-period]) {
+			return period
+		}
+	}
+	return 0
+}
+
+// leastRotation returns the index from which the states of a loop sort first. That is the same place of the loop wherever
+// the list begins, also if a state occurs several times.
+func leastRotation(loop []string) (least int) {
+	n, twice := len(loop), slices.Concat(loop, loop)
+	for i := range loop {
+		if slices.Compare(twice[i:i+n], twice[least:least+n]) < 0 {
+			least = i
+		}
+	}
+	return least
 }
 
 // stillSpins reports whether nothing can have ended the loop of a thread since it was found there.
