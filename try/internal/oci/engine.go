@@ -9,11 +9,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
 	"trial/sim/program/supervisor"
 )
@@ -33,11 +32,15 @@ var engines = []engine{
 	{"podman", []string{"image", "inspect", "--format", "{{.Id}}"}, []string{"build", "--format", "docker"}, "{{.Host.Kernel}}", saveArguments},
 	// The format of OCI has no HEALTHCHECK. Without --layers each build would give another image.
 	{"buildah", []string{"inspect", "--type", "image", "--format", "{{.FromImageID}}"}, []string{"build", "--format", "docker", "--layers"}, "",
-		func(id, file string) []string { return []string{"push", "--quiet", id, dockerArchive + ":" + file} }},
+		func(id, file string) []string {
+			return []string{"push", "--quiet", hexOf(id), dockerArchive + ":" + file}
+		}},
 }
 
 // saveArguments names no file, because Docker's snap cannot use the hidden folders of a home, such as the cache.
 func saveArguments(id, _ string) []string { return []string{"save", id} }
+
+func hexOf(id string) string { return strings.TrimPrefix(id, "sha256:") }
 
 // chosenEngines returns the engines for a value of Options.Engine.
 func chosenEngines(choice string) ([]engine, error) {
@@ -88,15 +91,37 @@ func (e engine) works(ctx context.Context) bool {
 
 // ask returns the answer to a quick question. ok is false if the engine is missing, fails or hangs.
 func (e engine) ask(ctx context.Context, args ...string) (answer string, ok bool) {
+	answer, err := e.query(ctx, args...)
+	return answer, err == nil
+}
+
+func (e engine) query(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, e.name, args...).Output()
-	return strings.TrimSpace(string(out)), err == nil
+	return strings.TrimSpace(string(out)), cmp.Or(ctx.Err(), err)
 }
 
 // find returns the id of an image.
 func (e engine) find(ctx context.Context, reference string) (id string, ok bool) {
 	return e.ask(ctx, append(slices.Clone(e.inspect), reference)...)
+}
+
+// Docker has the exit status 1 for each error, so only the text tells an absent image from a daemon that cannot read its store.
+var daemonError, noImage = regexp.MustCompile(`Error response from daemon: .*`), regexp.MustCompile(`(?i)no such image|image not known`)
+
+// lookUp is find with an error for an engine that runs and may have the image. The id is "" if it has none, or does not run.
+func (e engine) lookUp(ctx context.Context, reference string) (id string, err error) {
+	id, err = e.query(ctx, append(slices.Clone(e.inspect), reference)...)
+	switch exit, failed := errors.AsType[*exec.ExitError](err); {
+	case err == nil:
+		return id, nil
+	case errors.Is(err, context.DeadlineExceeded):
+		return "", fmt.Errorf("%s may have it, but does not respond", e.name)
+	case failed && daemonError.Match(exit.Stderr) && !noImage.Match(exit.Stderr):
+		return "", fmt.Errorf("%s may have it, but fails: %s", e.name, daemonError.Find(exit.Stderr))
+	}
+	return "", nil
 }
 
 // run returns an error with the end of the output. stdout may be nil.
@@ -114,9 +139,9 @@ func (e engine) run(ctx context.Context, stdin string, stdout io.Writer, args ..
 	return nil
 }
 
+// fromEngine takes the id as the engine has printed it. The containerd store refuses one without its sha256:.
 func (s *Store) fromEngine(ctx context.Context, e engine, title, id string) (*Image, error) {
-	id = strings.TrimPrefix(id, "sha256:")
-	if im := s.recall(id); im != nil {
+	if im := s.recall(hexOf(id)); im != nil {
 		return im, nil
 	}
 	fmt.Fprintf(s.Progress, "reading %s from %s\n", title, e.name)
@@ -135,9 +160,5 @@ func (s *Store) fromEngine(ctx context.Context, e engine, title, id string) (*Im
 	if err != nil {
 		return nil, err
 	}
-	source, err := tarball.ImageFromPath(file.Name(), nil)
-	if err != nil {
-		return nil, err
-	}
-	return s.add(source, title, id, "")
+	return s.fromFile(File{Format: dockerArchive, Path: file.Name()}, title, hexOf(id))
 }

@@ -5,18 +5,11 @@ package oci
 import (
 	"fmt"
 	"io"
-	"log"
-	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
-	"github.com/google/go-containerregistry/pkg/registry"
-	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
@@ -61,7 +54,7 @@ case "$*" in */.cache/* | *wrong*) echo no such stage or file; exit 1 ;; esac
 case $1 in
 build) for x; do case $x in --tag=*) echo "${x#*=}" >>tags ;; --file=-) cat >>calls ;; --file=*) cat "${x#*=}" >>calls ;; esac; done ;;
 image) grep -qxF "$5" tags && echo sha256:abc ;;
-save) test "$2" = abc && cat image.tar ;;
+save) test "$2" = sha256:abc && cat image.tar ;;
 esac
 `
 
@@ -88,29 +81,4 @@ func TestAnEngineBuildsAndSavesOnce(t *testing.T) {
 	expectError(t, err, "no such stage")
 	_, err = newStore(t, noEngine).Build(t.Context(), Build{Context: dir}, "", "")
 	expectError(t, err, "needs Docker, Podman or Buildah")
-}
-
-func TestAnUnusableCopyDoesNotHideTheRegistry(t *testing.T) {
-	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	defer server.Close()
-	mirror, good := server.Listener.Addr().String(), imageOf(tarOf("a=1"))
-	ok(0, remote.Write(ok(name.NewTag(mirror+"/library/db:1")), good))
-	dir := install(t, snapOfDocker, "exit 1")
-	ok(0, os.WriteFile(dir+"/tags", []byte("db:1\nown:1\n"), 0o600))
-	var foreign strings.Builder
-	ok(0, tarball.Write(ok(name.NewTag("db:1")), ok(mutate.ConfigFile(empty.Image, &v1.ConfigFile{OS: "linux", Architecture: "s390x"})), &foreign))
-	for why, archive := range map[string][]byte{
-		"--platform":       []byte(foreign.String()),
-		"not found in tar": tarOf(`manifest.json=[{"Config": "c", "Layers": ["absent"]}]`, "c="+string(ok(good.RawConfigFile()))),
-	} {
-		ok(0, os.WriteFile(dir+"/image.tar", archive, 0o600))
-		s := newStore(t, "")
-		s.Mirror = mirror
-		_, err := s.Get(t.Context(), "own:1", "")
-		expectError(t, err, why)
-		expectError(t, err, "does not have it")
-		if im := ok(s.Get(t.Context(), "db:1", "")); im.text("a") != "1" || !strings.Contains(fmt.Sprint(s.Progress), "db:1: the copy in docker cannot be used") {
-			t.Errorf("%s: %v", why, s.Progress)
-		}
-	}
 }

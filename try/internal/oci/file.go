@@ -1,21 +1,20 @@
 package oci
 
 import (
-	"archive/tar"
-	"compress/gzip"
+	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"math"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
@@ -31,120 +30,192 @@ func ParseFile(reference string) (f File, ok bool) {
 	return f, ok && slices.Contains([]string{ociLayout, ociArchive, dockerArchive}, f.Format)
 }
 
-// open returns an archive, which may be compressed with gzip.
-func (f File) open() (io.ReadCloser, error) {
-	if info, err := os.Stat(f.Path); err == nil && !info.Mode().IsRegular() { // it is read several times
-		return nil, fmt.Errorf("%s is no regular file; save the archive in one", f.Path)
-	}
-	file, err := os.Open(f.Path)
-	if err != nil {
-		return nil, err
-	}
-	plain, err := gzip.NewReader(io.NewSectionReader(file, 0, math.MaxInt64))
-	if err != nil {
-		return file, nil
-	}
-	return struct {
-		io.Reader
-		io.Closer
-	}{plain, file}, nil
-}
-
-func (s *Store) fromFile(f File, dir string) (*Image, error) {
-	title := f.Path
-	if !filepath.IsAbs(f.Path) {
-		f.Path = filepath.Join(dir, f.Path)
-	}
-	work, err := s.workDir()
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(work)
-	source, err := s.openFile(f, work)
-	if err != nil {
-		return nil, err
-	}
-	return s.add(source, title, "", "")
-}
-
-func (s *Store) openFile(f File, work string) (v1.Image, error) {
-	switch {
-	case f.Format == dockerArchive && f.Tag == "":
-		return tarball.Image(f.open, nil)
-	case f.Format == dockerArchive:
-		tag, err := name.NewTag(f.Tag)
+// fromFile keeps the image for a key, unless that is "".
+func (s *Store) fromFile(f File, title, key string) (*Image, error) {
+	files := saved(func(name string) (io.ReadCloser, error) { return openRegular(filepath.Join(f.Path, name)) })
+	if f.Format != ociLayout {
+		a, err := s.openArchive(f.Path)
 		if err != nil {
 			return nil, err
 		}
-		return tarball.Image(f.open, &tag)
-	case f.Format == ociArchive:
-		err := s.extractLayout(f, work)
-		if err != nil {
-			return nil, err
-		}
-		f.Path = work
+		defer a.close()
+		files = a.open
 	}
-	index, err := layout.ImageIndexFromPath(f.Path)
+	from, err := files.choose(f)
 	if err != nil {
 		return nil, err
 	}
-	return choose(index, f.Tag)
+	return s.addSource(from, title, key, "")
 }
 
-// choose returns the only image of an index that has the platform, and the tag unless that is "".
-func choose(index v1.ImageIndex, tag string) (v1.Image, error) {
-	const deepest = 4
-	for range deepest {
-		manifest, err := index.IndexManifest()
-		if err != nil {
-			return nil, err
-		}
-		var fit []v1.Descriptor
-		var tags []string
-		for _, d := range manifest.Manifests {
-			own := d.Annotations["org.opencontainers.image.ref.name"]
-			tags = append(tags, own)
-			if (tag == "" || tag == own) && (d.Platform == nil || d.Platform.Satisfies(platform)) {
-				fit = append(fit, d)
-			}
-		}
-		if len(fit) != 1 {
-			return nil, fmt.Errorf("it has %d such images for %s; write one of the tags %q after the path and a colon", len(fit), platform, tags)
-		} else if !fit[0].MediaType.IsIndex() {
-			return index.Image(fit[0].Digest)
-		}
-		tag = ""
-		index, err = index.ImageIndex(fit[0].Digest)
-		if err != nil {
-			return nil, err
-		}
+func openRegular(name string) (*os.File, error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is no regular file; save the archive in one", name)
 	}
-	return nil, fmt.Errorf("it has more than %d indexes inside each other", deepest)
+	return os.Open(name)
 }
 
-// layoutFile matches the only names that are taken from the archive of a layout.
-var layoutFile = regexp.MustCompile(`^(index\.json|blobs/sha256/[0-9a-f]{64})$`)
+// saved opens the files of an archive or of a layout.
+type saved func(name string) (io.ReadCloser, error)
 
-func (s *Store) extractLayout(file File, dir string) error {
-	f, err := file.open()
+// choose finds the image. An archive of Docker may have two lists: manifest.json has only the platform of the engine that saved it,
+// and index.json, which old engines lack, has all.
+func (files saved) choose(f File) (source, error) {
+	if f.Format != dockerArchive {
+		return files.fromIndex(f.Tag)
+	}
+	from, err := files.fromManifest(f.Tag)
+	if err == nil {
+		return from, nil
+	}
+	from, ofIndex := files.fromIndex(f.Tag)
+	if ofIndex != nil {
+		return source{}, err
+	}
+	return from, nil
+}
+
+func (files saved) fromManifest(tag string) (source, error) {
+	var list tarball.Manifest
+	_, err := files.decode("manifest.json", &list)
 	if err != nil {
-		return err
+		return source{}, err
 	}
-	defer f.Close()
-	err = os.MkdirAll(filepath.Join(dir, "blobs", "sha256"), 0o700)
-	for archive, room := tar.NewReader(f), s.limits.bytes; err == nil; {
-		var h *tar.Header
-		h, err = archive.Next()
-		if err == io.EOF {
-			return nil
-		} else if err != nil || !layoutFile.MatchString(path.Clean(h.Name)) {
+	var tags []string
+	var fit tarball.Manifest
+	for _, d := range list {
+		tags = append(tags, d.RepoTags...)
+		if selects(tag, d.RepoTags...) {
+			fit = append(fit, d)
+		}
+	}
+	if len(fit) != 1 {
+		return source{}, notOne(len(fit), tags)
+	}
+	return files.image(fit[0].Config, fit[0].Layers)
+}
+
+func (files saved) fromIndex(tag string) (source, error) {
+	var index v1.IndexManifest
+	_, err := files.decode("index.json", &index)
+	if err != nil {
+		return source{}, err
+	}
+	var tags []string
+	var last source
+	var unusable error
+	configs := map[string]bool{} // an image has an entry for each of its tags
+	for _, d := range index.Manifests {
+		short, long := d.Annotations["org.opencontainers.image.ref.name"], d.Annotations["io.containerd.image.name"]
+		tags = append(tags, cmp.Or(long, short))
+		if !selects(tag, short, long) || !mayRun(d) {
 			continue
 		}
-		room -= max(h.Size, 0)
-		if room < 0 {
-			return fmt.Errorf("%w: an archive may have %d MB", errHuge, s.limits.bytes>>20)
+		from, err := files.resolve(d, map[v1.Hash]bool{})
+		switch {
+		case errors.Is(err, errPlatform):
+			unusable = err
+		case err != nil:
+			return source{}, err
+		default:
+			last, configs[string(from.config)] = from, true
 		}
-		err = writeFile(filepath.Join(dir, path.Clean(h.Name)), archive)
 	}
-	return err
+	if len(configs) == 0 && unusable != nil {
+		return source{}, unusable
+	} else if len(configs) != 1 {
+		return source{}, notOne(len(configs), tags)
+	}
+	return last, nil
+}
+
+func notOne(images int, tags []string) error {
+	return fmt.Errorf("it has %d such images for %s; write one of the tags %q after the path and a colon", images, platform, tags)
+}
+
+// selects reports whether a tag is one of the names of an image. "" selects each image.
+func selects(tag string, names ...string) bool {
+	return tag == "" || slices.ContainsFunc(names, func(own string) bool { return fullName(own) == fullName(tag) })
+}
+
+// fullName adds the default registry and tag to a reference.
+func fullName(reference string) string {
+	ref, err := name.ParseReference(reference)
+	if err != nil {
+		return reference
+	}
+	return ref.Name()
+}
+
+// mayRun is false for other platforms. Attestations have the platform unknown/unknown.
+func mayRun(d v1.Descriptor) bool { return d.Platform == nil || d.Platform.Satisfies(platform) }
+
+// resolve returns the image of a manifest, or the one of an index that asks the least of the processor. An index also lists the
+// platforms that the engine has not pulled.
+func (files saved) resolve(d v1.Descriptor, seen map[v1.Hash]bool) (source, error) {
+	const mostManifests = 100
+	if seen[d.Digest] || len(seen) == mostManifests {
+		return source{}, errors.New("it is damaged: its indexes do not end")
+	}
+	seen[d.Digest] = true
+	var m struct {
+		Config            v1.Descriptor
+		Layers, Manifests []v1.Descriptor
+	}
+	_, err := files.decode(blobPath(d), &m)
+	if err != nil {
+		return source{}, err
+	}
+	if !d.MediaType.IsIndex() {
+		var layers []string
+		for _, layer := range m.Layers {
+			layers = append(layers, blobPath(layer))
+		}
+		return files.image(blobPath(m.Config), layers)
+	}
+	variant := func(d v1.Descriptor) string { return cmp.Or(d.Platform, &platform).Variant }
+	slices.SortStableFunc(m.Manifests, func(a, b v1.Descriptor) int { return cmp.Compare(variant(a), variant(b)) })
+	for _, child := range m.Manifests {
+		if !mayRun(child) {
+			continue
+		}
+		from, err := files.resolve(child, seen)
+		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errPlatform) {
+			return from, err
+		}
+	}
+	return source{}, fmt.Errorf("it has no files for this processor; %w", errPlatform)
+}
+
+func blobPath(d v1.Descriptor) string { return path.Join("blobs", d.Digest.Algorithm, d.Digest.Hex) }
+
+// image reads no layer, because the cache may have those that an archive lacks.
+func (files saved) image(config string, layers []string) (from source, err error) {
+	var own v1.Platform
+	from.config, err = files.decode(config, &own)
+	if err != nil {
+		return source{}, err
+	}
+	for _, layer := range layers {
+		from.layers = append(from.layers, func() (io.ReadCloser, error) { return files(layer) })
+	}
+	return from, checkPlatform(own.OS, own.Architecture)
+}
+
+// decode reads a file of JSON, and also returns its text.
+func (files saved) decode(name string, value any) ([]byte, error) {
+	const largest = 16 << 20
+	f, err := files(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, largest))
+	if err == nil {
+		err = json.Unmarshal(text, value)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("its file %q is damaged: %w", name, err)
+	}
+	return text, nil
 }

@@ -74,14 +74,19 @@ func (s *Store) workDir() (string, error) {
 }
 
 // unpack adds a layer to the cache. Its directory gets its name when it is complete and has the right digest.
-func (s *Store) unpack(layer v1.Layer, id v1.Hash, title string) error {
+func (s *Store) unpack(open opener, id v1.Hash, title string) error {
 	fmt.Fprintln(s.Progress, "unpacking", title)
 	dir, err := s.workDir()
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	stream, err := layer.Uncompressed()
+	raw, err := open()
+	if err != nil {
+		return err
+	}
+	defer raw.Close()
+	stream, _, err := decompress(raw)
 	if err != nil {
 		return err
 	}

@@ -56,15 +56,25 @@ func (s *Store) Pin(ctx context.Context, reference string) (string, error) {
 	return ref.Context().Digest(found.Digest.String()).Name(), nil
 }
 
-func (s *Store) pull(ctx context.Context, title string, ref name.Reference) (*Image, error) {
-	fmt.Fprintf(s.Progress, "pulling %s from %s\n", title, ref.Context().RegistryStr())
+// pull refuses another image than want, unless that is nil.
+func (s *Store) pull(ctx context.Context, title string, ref name.Reference, want identity) (*Image, error) {
+	registry := ref.Context().RegistryStr()
+	if want == nil {
+		fmt.Fprintf(s.Progress, "pulling %s from %s\n", title, registry)
+	}
 	found, err := describe(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
-	source, err := found.Image()
+	im, err := found.Image()
 	if err != nil {
 		return nil, err
 	}
-	return s.add(source, title, ref.Name(), found.Digest.String())
+	id, err := im.ConfigName()
+	if err != nil {
+		return nil, err
+	} else if want != nil && !want.matches(id.String(), found.Digest.String()) {
+		return nil, fmt.Errorf("%s has another one with this name", registry)
+	}
+	return s.add(im, title, ref.Name(), found.Digest.String())
 }

@@ -77,42 +77,57 @@ func Open(dir string, o Options) (*Store, error) {
 // platform is the only one that machines can run.
 var platform = v1.Platform{OS: "linux", Architecture: runtime.GOARCH}
 
+var errPlatform = fmt.Errorf("get or build it with --platform %s", platform)
+
+func checkPlatform(system, architecture string) error {
+	if system != platform.OS || architecture != platform.Architecture {
+		return fmt.Errorf("it is for %q; %w", system+"/"+architecture, errPlatform)
+	}
+	return nil
+}
+
 // Get returns the image with a reference. It looks in the container engines, in the cache and in the registry, in this order. The
 // paths of oci:, oci-archive: and docker-archive: are relative to dir.
 func (s *Store) Get(ctx context.Context, reference, dir string) (*Image, error) {
 	if f, ok := ParseFile(reference); ok {
-		return s.fromFile(f, dir)
+		title := f.Path
+		if !filepath.IsAbs(f.Path) {
+			f.Path = filepath.Join(dir, f.Path)
+		}
+		return s.fromFile(f, title, "")
 	}
 	ref, err := s.locate(reference)
 	if err != nil {
 		return nil, err
 	}
 	if s.Pull == pullAlways {
-		return s.pull(ctx, reference, ref)
+		return s.pull(ctx, reference, ref, nil)
 	}
-	var unusable error
-	for _, e := range s.engines {
-		id, has := e.find(ctx, reference)
-		if !has {
+	for i, e := range s.engines {
+		id, err := e.lookUp(ctx, reference)
+		if err != nil {
+			return nil, fmt.Errorf("%w\n%s", err, takeFromRegistry)
+		} else if id == "" {
 			continue
 		}
-		im, err := s.fromEngine(ctx, e, reference, id)
-		if err == nil || ctx.Err() != nil {
-			return im, err
+		im, unusable := s.fromEngine(ctx, e, reference, id)
+		if unusable == nil || ctx.Err() != nil {
+			return im, unusable
 		}
-		// An engine may have the image for another processor, or without the layers that it had unpacked before the pull.
-		unusable = errors.Join(unusable, fmt.Errorf("the copy in %s cannot be used: %w", e.name, err))
-		fmt.Fprintf(s.Progress, "%s: the copy in %s cannot be used: %v\n", reference, e.name, err)
+		im, err = s.replace(ctx, reference, ref, e.identify(ctx, id), s.engines[i+1:])
+		if err != nil {
+			return nil, fmt.Errorf("the copy in %s cannot be used: %w\n%w\n%s", e.name, unusable, err, takeFromRegistry)
+		}
+		fmt.Fprintf(s.Progress, "%s: the copy in %s cannot be used, and one with the same digest replaces it: %v\n", reference, e.name, unusable)
+		return im, nil
 	}
 	if im := s.recall(ref.Name()); im != nil {
 		return im, nil
 	}
-	im, err := s.pull(ctx, reference, ref)
-	if err != nil {
-		return nil, errors.Join(unusable, err)
-	}
-	return im, nil
+	return s.pull(ctx, reference, ref, nil)
 }
+
+const takeFromRegistry = "if you mean the image in the registry, set TRIAL_PULL=always"
 
 // note is what the cache keeps of an image beside its layers.
 type note struct {
@@ -136,21 +151,40 @@ func (s *Store) recall(key string) *Image {
 	return im
 }
 
-// add unpacks the layers that the cache lacks. It keeps the image for a key, unless that is "".
-func (s *Store) add(source v1.Image, title, key, digest string) (*Image, error) {
-	config, err := source.RawConfigFile()
+// source is an image outside the cache.
+type source struct {
+	config []byte
+	layers []opener
+}
+
+// opener opens a layer, which may be compressed.
+type opener func() (io.ReadCloser, error)
+
+// add is addSource for an image of a registry.
+func (s *Store) add(im v1.Image, title, key, digest string) (*Image, error) {
+	config, err := im.RawConfigFile()
 	if err != nil {
 		return nil, err
 	}
-	n := note{Config: config, Digest: digest}
+	layers, err := im.Layers()
+	if err != nil {
+		return nil, err
+	}
+	from := source{config: config}
+	for _, layer := range layers {
+		from.layers = append(from.layers, layer.Compressed)
+	}
+	return s.addSource(from, title, key, digest)
+}
+
+// addSource unpacks the layers that the cache lacks. It keeps the image for a key, unless that is "".
+func (s *Store) addSource(from source, title, key, digest string) (*Image, error) {
+	n := note{Config: from.config, Digest: digest}
 	im, err := s.assemble(n, func(i int, id v1.Hash) error {
-		layers, err := source.Layers()
-		if err != nil {
-			return err
-		} else if i >= len(layers) {
+		if i >= len(from.layers) {
 			return errors.New("the manifest does not have it")
 		}
-		return s.unpack(layers[i], id, fmt.Sprintf("%s: layer %d of %d", title, i+1, len(layers)))
+		return s.unpack(from.layers[i], id, fmt.Sprintf("%s: layer %d of %d", title, i+1, len(from.layers)))
 	})
 	if err == nil && key != "" {
 		text, _ := json.Marshal(n)
@@ -164,8 +198,8 @@ func (s *Store) assemble(n note, fetch func(index int, id v1.Hash) error) (*Imag
 	config, err := v1.ParseConfigFile(bytes.NewReader(n.Config))
 	if err != nil {
 		return nil, fmt.Errorf("its configuration is damaged: %w", err)
-	} else if config.OS != platform.OS || config.Architecture != platform.Architecture {
-		return nil, fmt.Errorf("it is for %q; get or build it with --platform %s", config.OS+"/"+config.Architecture, platform)
+	} else if err := checkPlatform(config.OS, config.Architecture); err != nil {
+		return nil, err
 	}
 	im := &Image{ID: fmt.Sprintf("sha256:%x", sha256.Sum256(n.Config)), Digest: n.Digest, Config: config.Config, Files: newDirectory(), note: n}
 	for i, id := range config.RootFS.DiffIDs {
