@@ -110,7 +110,11 @@ func mutantSummary(rates []measured, firsts map[string]firstDetection) string {
 		if d := firsts[q.ID]; d.Rule != "" {
 			seeds = append(seeds, d.Seeds)
 		} else {
-			fmt.Fprintf(&missed, "| **not found** in %d seeds: %s, %s | seeds lack %s |\n", d.Seeds, q.ID, q.What, cmp.Or(q.Lacks, "something unknown"))
+			reason := "the reason is not known"
+			if q.Lacks != "" {
+				reason = "seeds lack " + q.Lacks
+			}
+			fmt.Fprintf(&missed, "| **not found** in %d seeds: %s, %s | %s |\n", d.Seeds, q.ID, q.What, reason)
 		}
 	}
 	var black, small int
