@@ -9,6 +9,10 @@ import (
 
 // EraEnd is an allowed loss, which ends an era of a partition. From leader epoch Epoch on, committed
 // records at and above Offset may be missing.
+//
+// Offset queries (L8) are compared only within an era. These rules need every earlier record, and end for the partition: those of
+// transactions with V6, W6 for the last stable offset, W17 for removed records, L3 for transactions in a compacted log, L4 for
+// resent batches, L11, and G1, G2 and G5 where they need the log of the groups.
 type EraEnd struct {
 	Part
 	Epoch  int32

@@ -12,6 +12,15 @@ import (
 // ShareConsumer is a member of a share group (KIP-932), as Java's KafkaShareConsumer is. It joins at its first poll, and
 // fetches only after a poll has found no records. Acknowledgements go with the next fetch, or with a commit.
 //
+// These things are also as in Java's:
+//
+//   - A fetch that is still waiting acquires records while the application works, and their locks run from then on.
+//   - A commit waits for the fetch that is in flight to the same broker, and holds back the fetches from all others.
+//   - Acknowledgements fail with NOT_LEADER_OR_FOLLOWER if their share session has ended or the leader has changed. After
+//     the end of a connection they are not sent again.
+//   - Close accepts nothing, also in implicit mode.
+//   - The records of a corrupt batch are rejected.
+//
 // It differs from Java's in one point: it waits for retry.backoff.ms after a failed fetch.
 type ShareConsumer struct {
 	h      engine.Host

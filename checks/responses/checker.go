@@ -10,6 +10,22 @@
 //   - what the checker cannot know counts as a cause
 //   - no request is a violation, however wrong it is
 //
+// # Limits
+//
+//   - A member or producer is known from a confirmation by its coordinator until its timeout, the next request that can
+//     replace it, or a change of the coordinator. Members of a group with both protocols are not followed.
+//   - A log is compared only with a response that leaves at once.
+//   - R4 skips transactional batches and brokers with errors on demand. It does not compare the replicas of a broker that
+//     has had a disk error, or was slow or changed a role in the last second.
+//   - On another engine UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION, denials and the errors of older releases are accepted.
+//     Members and producers are followed until the first fault.
+//   - The codec of fetched batches and the refusal of a transactional batch are checked until the first fault.
+//   - Refusals of logins, of most changes of tokens, voters and features, and of configs other than a topic's need only be
+//     errors of their API. The contents of ApiVersions, DescribeQuorum and DescribeDelegationToken are not compared.
+//   - Telemetry is not checked.
+//
+// A violation does not end the run, and is listed after those of other rules.
+//
 // Not here: permissions (checks/access), the contents of responses between nodes.
 package responses
 

@@ -15,6 +15,10 @@ import (
 // an error handler, tests one byte of a table of flags, and sends the message hit unless that is zero. Trial writes to these tables,
 // so a fault can wait for a line that a process has reached before. All runs gather the same, because more work of an agent
 // would change the run.
+//
+// The Java agent only hands each class to Trial, because the rewriting would be slow in a JVM that has just started. An agent keeps
+// no value alive, except in Go until the end of a call or of a turn of a loop. In a JVM a handler reads the locals of its method,
+// which therefore live as long as in the interpreter.
 
 // The bits of a flag.
 const (

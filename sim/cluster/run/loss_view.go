@@ -11,7 +11,12 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// lossEffects says which progress allowed losses may prevent. No effect ends during a run.
+// lossEffects says which progress allowed losses may prevent. No effect ends during a run. V5 and V7 leave out:
+//
+//   - after a loss in a data partition: that partition, and the clients that have written to it in a transaction
+//   - after a loss in a coordinator's topic, or while one of its partitions cannot have a leader: all transactional clients, and
+//     the partitions with transactions
+//   - after an omitted marker in __consumer_offsets: all transactional clients, and all partitions until the marker comes
 type lossEffects struct {
 	asked           bool // it is known whether the coordinators have leaders
 	noGroups        bool // no group needs to work

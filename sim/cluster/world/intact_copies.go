@@ -17,7 +17,8 @@ type corruptLog struct {
 }
 
 // mayCorrupt returns "" if the budget allows the corruption of size bytes of a log, else the reason.
-// Other nodes must have intact copies of the batches.
+// The other in-sync replicas must have so many intact copies of the batches that at most one is missing from min.insync.replicas.
+// For the metadata log, a majority of the controllers must have them.
 func (w *Cluster) mayCorrupt(s *filePosition, size int64) (why string) {
 	file, err := w.Volume(s.node, s.volume).ReadFile(s.path)
 	if err != nil {

@@ -5,6 +5,9 @@
 //   - On Trial's own engine, the records of a coordinator and the role of a replica determine the answer, in both
 //     directions: a wrong value is refused with Kafka's error (R5, G5), and a right one is not (R4, G11, T9).
 //
+// Producer epochs and coordinator epochs at a partition, and leader epochs at a controller, have only the first part. That part
+// ends when any log is shortened. The model skips requests for several members, groups or transactions.
+//
 // # Invariants
 //
 //   - an answer is right if it was right at any instant between the arrival of its request and its departure

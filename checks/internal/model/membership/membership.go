@@ -4,6 +4,12 @@
 // The model computes the timeouts from requests, configs and the records of the coordinator. From facts it takes only
 // events: a request is handled, a phase or a generation begins, a member is gone. It ignores their reasons and timeouts.
 //
+// All timeouts begin again when a coordinator has loaded its log. A member is removed:
+//
+//   - after its session timeout without a valid heartbeat or classic commit, unless its JoinGroup or SyncGroup waits
+//   - after the longest rebalance timeout of its classic group, if it sends no SyncGroup, or does not join and is not static
+//   - after its own rebalance timeout, if it does not revoke, join or sync in a consumer group
+//
 // # Invariants
 //
 //   - where the inputs leave a time open, the model has its earliest and its latest value
