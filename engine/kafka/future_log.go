@@ -190,7 +190,7 @@ func (f *futureLog) divergence() int64 {
 	end := f.log.End()
 	epoch, any := f.log.LastEpoch()
 	switch {
-	case !any && end > f.p.log.End(): // the current log has begun again below the empty copy, which needs all its records
+	case f.log.Start() > f.p.log.Start(): // the current log has begun again below the copy, or a crash has restored its records
 		return f.p.log.Start()
 	case !any:
 		return end

@@ -30,7 +30,7 @@ func (f *futureLog) renameDir() {
 	b, p := f.b, f.p
 	for _, e := range p.log.Epochs() { // the last epoch may have no record yet
 		if last, any := f.log.LastEpoch(); !any || e.Epoch > last {
-			f.log.AssignEpoch(e.Epoch, max(e.Start, f.log.Start())) // after a crash the copy may begin above the log
+			f.log.AssignEpoch(e.Epoch, e.Start)
 		}
 	}
 	f.stage = moveRenaming

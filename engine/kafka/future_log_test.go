@@ -45,9 +45,9 @@ func TestACopyGetsNoLeaderEpochBelowItsStart(t *testing.T) {
 	}
 }
 
-// The original has started again at offset 0. The copy has no leader epoch by which to notice that.
+// The original has started again at offset 0, and may have grown past the start of the copy since.
 func TestAnEmptyCopyFollowsAnOriginalThatEndsBelowIt(t *testing.T) {
-	for _, records := range []int{0, 5} {
+	for _, records := range []int{0, 5, 20, 25} {
 		c, p, _ := interruptedMove(t, records, 20)
 		c.awaitMove(p)
 		if p.log.Start() != 0 || p.log.End() != int64(records) {
@@ -58,10 +58,10 @@ func TestAnEmptyCopyFollowsAnOriginalThatEndsBelowIt(t *testing.T) {
 
 // The leader epoch of an empty copy is that of a lost record, and says nothing about the record before it.
 func TestAnEmptyCopyReportsNoLastRecord(t *testing.T) {
-	c, p, copyDir := interruptedMove(t, 5, 2)
-	c.Volume(1, 1).WriteFile(copyDir+"/"+format.LeaderEpochs, []byte("0\n1\n0 2\n"))
+	c, p, copyDir := interruptedMove(t, 5, 0)
+	c.Volume(1, 1).WriteFile(copyDir+"/"+format.LeaderEpochs, []byte("0\n1\n0 0\n"))
 	c.OnFact = func(_ engine.NodeID, f engine.Fact) {
-		if f, ok := f.(view.CopyContinues); ok && f.End == 2 {
+		if f, ok := f.(view.CopyContinues); ok && f.End == 0 {
 			t.Errorf("the empty copy reports %+v", f)
 		}
 	}

@@ -37,9 +37,8 @@ func (c *Checker) onCopyContinues(n int, f *view.CopyContinues) {
 	}
 }
 
-// justCopied reports whether a replica has just switched to a copy. The copy may begin above the original:
-// after a crash the original has deleted records again. The log start offset then increases, and so do the
-// high watermark and the first record that the producer state covers.
+// justCopied reports whether a replica has just switched to a copy. It then gives the copy the log start offset and
+// the high watermark of the original.
 func (c *Checker) justCopied(r *replica) bool { return r.copiedAt > 0 && r.copiedAt == c.now }
 
 // neverCopied returns a function that reports whether a copy on another volume lacks a batch of the reference log, because
