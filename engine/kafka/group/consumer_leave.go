@@ -51,6 +51,9 @@ func (g *consumerGroup) expel(c *Coordinator, id, why string, done func(code int
 func (g *consumerGroup) resume(c *Coordinator) {
 	for _, id := range g.memberIDs() {
 		c.restartTimers(g, g.members[id])
+		if g.members[id].classic != nil { // its own timeout applies from its next request on (GroupMetadataManager.onLoaded)
+			c.env.SetTimer(&g.timers[id].session, c.env.Now().Add(c.limits(g.header()).Session))
+		}
 		c.bugSynG9(&g.timers[id].session, c.limits(g.header()).Session, g.targetTimeMs)
 		c.bugSyn21(&g.timers[id].session)
 	}

@@ -314,3 +314,14 @@ func TestStaticClassicMemberRestartsWithTheConsumerProtocol(t *testing.T) {
 		t.Errorf("the group has %v", g.memberIDs())
 	}
 }
+
+func TestALoadedClassicMemberHasTheSessionOfTheConsumerGroup(t *testing.T) {
+	w := newWorld(t)
+	w.consumerClient("g", "k1", "a").heartbeat()
+	p := w.classicClient("g").joinGroup().sendSync()
+	w.failover(0)
+	w.run(20 * clock.Second)
+	w.want("a heartbeat within the configured session", p.heartbeat(), 0)
+	w.run(11 * clock.Second)
+	w.want("a heartbeat after its own session", p.heartbeat(), unknownMember)
+}
