@@ -29,6 +29,10 @@ type Member struct {
 	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
 	// topic. With Java's clients such a group makes no progress either.
 	StaleClaim bool
+	// Uniform means that it has the consumer protocol (KIP-848) and asks for the uniform assignor.
+	Uniform bool
+	// Blocked is how long after the deadline of V3 it still waited in a send to a deleted topic (max.block.ms).
+	Blocked clock.Duration
 }
 
 // Reading is the position of a member in a partition, -1 while it is unknown.
@@ -44,6 +48,16 @@ type Reading struct {
 type backlog struct {
 	topic [16]byte
 	end   int64
+}
+
+// scheduleGroups adds V7 as the last rule when the first group appears, and updates its deadline.
+func (c *Checker) scheduleGroups(v *View) {
+	if c.backlog == nil {
+		c.backlog, c.read = map[string]backlog{}, map[string]bool{}
+		c.rules = append(c.rules, rule{counter: c.f.Rule("V7"), holds: c.groupsComplete})
+	}
+	c.due.V7 = max(c.due.V7, c.groupsDue(v))
+	c.rules[len(c.rules)-1].due = c.due.V7
 }
 
 // groupsComplete is V7: all members of a group are in one generation, every partition of its topics has
@@ -74,7 +88,9 @@ func (c *Checker) groupComplete(v *View, g *Group) string {
 		newest = max(newest, g.Members[i].Generation)
 	}
 	for i := range g.Members {
-		if m := &g.Members[i]; m.Generation < newest || newest == 0 {
+		m := &g.Members[i]
+		rejected := m.Uniform && m.Generation <= 0 && g.keepsDeletedPartition(v)
+		if m.Generation < newest && !rejected || newest == 0 {
 			return fmt.Sprintf("client %d is in generation %d, but the latest generation is %d", m.Client, max(m.Generation, 0), newest)
 		}
 	}
@@ -111,6 +127,16 @@ func (g *Group) skipped(partition string) bool {
 	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Skipped, partition) })
 }
 
+// keepsDeletedPartition reports whether a member owns a partition that its topic lacks, while the group leader sees no
+// reason to assign again. Each upgrade of the group then fails (UniformHomogeneousAssignmentBuilder).
+func (g *Group) keepsDeletedPartition(v *View) bool {
+	deleted := func(r Reading) bool {
+		return !slices.ContainsFunc(v.Partitions, func(p Partition) bool { return p.Name == r.Partition })
+	}
+	return slices.ContainsFunc(g.Members, func(m Member) bool { return len(m.Skipped) > 0 }) &&
+		slices.ContainsFunc(g.Members, func(m Member) bool { return slices.ContainsFunc(m.Reads, deleted) })
+}
+
 // missed reports whether the owner of a partition has not received its assignment.
 func (g *Group) missed(partition string) bool {
 	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Missed, partition) })
@@ -118,7 +144,13 @@ func (g *Group) missed(partition string) bool {
 
 // groupsDue returns the deadline of V7. After all partitions have leaders, the coordinator may have
 // to remove a member, the others wait for a rebalance, and open transactions delay read_committed
-// consumers.
-func (c *Checker) groupsDue() clock.Instant {
-	return c.due.V3.Add(c.t.Group + c.t.Transaction + c.t.LongestClient)
+// consumers. A blocked member begins with all that later.
+func (c *Checker) groupsDue(v *View) clock.Instant {
+	var blocked clock.Duration
+	for _, g := range v.Groups {
+		for i := range g.Members {
+			blocked = max(blocked, g.Members[i].Blocked)
+		}
+	}
+	return c.due.V3.Add(blocked + c.t.Group + c.t.Transaction + c.t.LongestClient)
 }

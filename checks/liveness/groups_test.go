@@ -135,3 +135,44 @@ func TestAfterALossAPartitionNeedsAnOwnerButNoProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestABlockedMemberJoinsLater(t *testing.T) {
+	checker := New(heal, checks.Timeouts{})
+	v := gathering(heal, 5)
+	late := &v.Groups[0].Members[1]
+	late.Generation = 1
+	checker.Observe(v)
+	due := checker.Deadlines().V7
+	late.Blocked = clock.Minute
+	for _, after := range []clock.Duration{0, clock.Minute - 1, clock.Minute} {
+		v.At = due.Add(after)
+		checker.Observe(v)
+		if checker.Findings().Failed() != (after == clock.Minute) {
+			t.Errorf("%v after the usual deadline: %v", after, checker.Findings().Violations())
+		}
+	}
+}
+
+func TestADeletedPartitionPreventsAnUpgrade(t *testing.T) {
+	for name, change := range map[string]func(leader, joining *Member){
+		"allowed":                 func(_, _ *Member) {},
+		"the leader has assigned": func(leader, _ *Member) { leader.Skipped = nil },
+		"all partitions exist":    func(leader, _ *Member) { leader.Reads = leader.Reads[:1] },
+		"another assignor":        func(_, joining *Member) { joining.Uniform = false },
+		"the member has joined":   func(_, joining *Member) { joining.Generation = 1 },
+		"the others do not read":  func(leader, _ *Member) { leader.Reads[0].Position = 4 },
+	} {
+		checker := New(heal, checks.Timeouts{})
+		v := gathering(heal, 5)
+		leader, joining := &v.Groups[0].Members[0], &v.Groups[0].Members[1]
+		leader.Skipped, leader.Reads = []string{"t-0"}, append(leader.Reads, Reading{Partition: "t-9"})
+		joining.Uniform, joining.Generation = true, 0
+		change(leader, joining)
+		checker.Observe(v)
+		v.At = checker.Deadlines().V7
+		checker.Observe(v)
+		if checker.Findings().Failed() != (name != "allowed") {
+			t.Errorf("%s: %v", name, checker.Findings().Violations())
+		}
+	}
+}

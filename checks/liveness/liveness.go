@@ -206,10 +206,8 @@ func (c *Checker) Settled() bool { return c.lastHolds }
 
 // Observe checks one view.
 func (c *Checker) Observe(v *View) {
-	if len(v.Groups) > 0 && c.backlog == nil {
-		c.backlog, c.read = map[string]backlog{}, map[string]bool{}
-		c.due.V7 = c.groupsDue()
-		c.rules = append(c.rules, rule{counter: c.f.Rule("V7"), due: c.due.V7, holds: c.groupsComplete})
+	if len(v.Groups) > 0 {
+		c.scheduleGroups(v)
 	}
 	var stalled []string
 	for i := range c.rules {
@@ -433,7 +431,7 @@ func (c *Checker) progress(v *View) string {
 		if !p.Probed || p.MayBeOffline {
 			continue
 		}
-		written, stalled := false, false
+		written := false
 		// A consumer may have nothing to read. Either the first record was sent only recently (allLate), or the
 		// consumer was at the high watermark after the last write (allRead), for example after a topic was recreated.
 		allLate, allRead := len(p.Producers) > 0, v.At >= c.due.V5 && p.AtEnd > c.heal
@@ -446,12 +444,13 @@ func (c *Checker) progress(v *View) string {
 				continue
 			}
 			if v.At >= c.due.V5 && v.At < due.Add(client.Stall) {
-				c.stalled, stalled = true, true
+				c.stalled = true
 			} else {
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
 			}
 		}
-		if p.LastFetch <= c.heal && !p.Withheld && (written || !stalled) && !allLate && !allRead { // else there is nothing to read
+		unwritten := len(p.Producers) > 0 && !written && v.At >= c.due.V5 // its producers stall, have ended, or were reported above
+		if p.LastFetch <= c.heal && !p.Withheld && !unwritten && !allLate && !allRead { // else there is nothing to read
 			if p.CommittedOnly && v.At >= c.due.V5 && v.At < c.due.V5.Add(c.t.Transaction+markerRetry) {
 				c.stalled = true
 			} else {

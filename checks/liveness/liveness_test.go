@@ -335,3 +335,16 @@ func TestAStalledHighWatermarkCountsFromItsFirstObservation(t *testing.T) {
 		}
 	}
 }
+
+// The only producer was fenced, and sends nothing more.
+func TestAPartitionWithoutANewRecordNeedsNoFetch(t *testing.T) {
+	for _, written := range []clock.Instant{0, heal + 2} {
+		checker := New(heal, checks.Timeouts{})
+		v := healthy(end)
+		v.Partitions[0].LastFetch, v.Partitions[0].Producers = 0, []Producer{{Client: 1, Since: heal + 1, LastSend: heal + 1, LastProduce: written}}
+		checker.Observe(v)
+		if checker.Findings().Failed() != (written > 0) {
+			t.Errorf("written at %v: %v", written, checker.Findings().Violations())
+		}
+	}
+}

@@ -38,6 +38,7 @@ func (t *watch) groups() []liveness.Group {
 			continue
 		}
 		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
+		m.Uniform, m.Blocked = c.Protocol == client.ConsumerProtocol && serverAssignor(&c) == "uniform", t.blockedFor(int32(id))
 		for _, r := range is.Reads {
 			m.Reads = append(m.Reads, liveness.Reading{
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),
@@ -68,12 +69,16 @@ func (t *watch) joinTimesOut(c *plan.Client) bool {
 
 // mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.
 func (t *watch) mayJoin(c *plan.Client) bool {
-	assignor := "uniform"
-	if client.Assignor(c.Assignor) == client.Range {
-		assignor = "range"
-	}
 	offered := t.w.Plan.Setting("group.consumer.assignors") // names or Java classes
-	return c.Protocol != client.ConsumerProtocol || offered == "" || strings.Contains(strings.ToLower(offered), assignor)
+	return c.Protocol != client.ConsumerProtocol || offered == "" || strings.Contains(strings.ToLower(offered), serverAssignor(c))
+}
+
+// serverAssignor returns the assignor for which a member asks if it has the consumer protocol.
+func serverAssignor(c *plan.Client) string {
+	if client.Assignor(c.Assignor) == client.Range {
+		return "range"
+	}
+	return "uniform"
 }
 
 // outputOffline reports whether a member of a group writes to a topic with a partition that may stay without a leader, or

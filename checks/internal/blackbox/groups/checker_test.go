@@ -563,3 +563,20 @@ func TestGenerationsAreComparedAtTheTimeOfTheJoinRequest(t *testing.T) {
 	run(t, testCase{name: "paused, with two responses waiting", events: tell(clock.Instant(clock.Second / 2))})
 	run(t, testCase{name: "it joined after another member got a newer generation", want: "G4", events: tell(clock.Instant(2 * clock.Second))})
 }
+
+func TestAMemberGetsItsGenerationAgainInANewGroup(t *testing.T) {
+	again := func(h *H) {
+		h.Assign(1, 2, 1)
+		h.Lose(2, 1)
+		h.Assign(2, 5, 2)
+		h.Assign(1, 2, 3)
+		joined := &h.Events[len(h.Events)-1]
+		joined.Timestamp = int64(joined.At)
+		h.Commit(2, 5, history.OK)
+	}
+	run(t, testCase{name: "the group had no offsets", events: again})
+	run(t, testCase{name: "the group had to be kept", want: "G5", events: func(h *H) {
+		stored(h)
+		again(h)
+	}})
+}

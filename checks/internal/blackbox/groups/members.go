@@ -126,14 +126,16 @@ func (g *group) queriedAfter(e *history.Event) int64 {
 // nextGeneration checks G4: a member that joins again gets no generation older than one that a member
 // had received before the join request.
 func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
+	// A group that was deleted can give a member the same generation again.
+	joined := e.Generation != m.generation || m.seq != never && e.Timestamp > c.h.At(m.seq).Timestamp
+	if joined && e.Generation < g.newest && !c.mustKeep(g) {
+		c.restartGenerations(g)
+		g.restarted = clock.Instant(e.Timestamp)
+	}
 	if e.Generation == m.generation {
 		return
 	}
 	c.r.g4.Evaluated++
-	if e.Generation < g.newest && !c.mustKeep(g) {
-		c.restartGenerations(g)
-		g.restarted = clock.Instant(e.Timestamp)
-	}
 	known := c.knownAt(g, clock.Instant(e.Timestamp))
 	if e.Generation >= known {
 		return

@@ -3,6 +3,7 @@ package invariant
 import (
 	"testing"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
 )
@@ -40,5 +41,24 @@ func TestAFollowerDiffersBelowTheLogStartOfItsLeader(t *testing.T) {
 		{name: "W22 it deletes too few", want: []string{"W22"}, events: deletes(1, 1, 0)},
 		{name: "W22 another replica deletes them", want: []string{"W22"}, events: deletes(2, 2, 0)},
 		{name: "W22 it keeps them until it is killed", want: []string{"W22"}, events: func(w *world) { differs(w); w.OnKill(w.at, 1) }},
+	})
+}
+
+func TestADeposedLeaderCommitsWhatTheLastKnownLeaderHas(t *testing.T) {
+	commitsLate := func(holders ...int32) func(w *world) {
+		return func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			w.append(0, holders...)
+			w.isr(3, 1, 3)
+			w.OnKill(w.at, 3)
+			w.isr(-1, 2)
+			w.returnAsLeader(3, 3)
+			w.advance(1, 0, 2, 1, 2, 3)
+			w.follow(1, 3, 3)
+		}
+	}
+	run(t, []testCase{
+		{name: "it has the record", cfg: checks.Config{ELR: true}, events: commitsLate(1, 2, 3)},
+		{name: "W22 it never had the record", cfg: checks.Config{ELR: true}, want: []string{"W22"}, events: commitsLate(1, 2)},
 	})
 }

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/engine/kafka/view"
 )
@@ -55,8 +56,8 @@ func (p *partition) leaderHas(epoch int32, hw int64) bool {
 // advanced checks a leader that increases its high watermark: W4, W2 and W3.
 func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 	c.quorumSuperset(n, p, f)
-	if !p.current(f.LeaderEpoch) || f.To <= p.trueHW {
-		return // the leader is still in an ended era, or nothing new is committed
+	if f.To <= p.trueHW || !p.current(f.LeaderEpoch) && !p.inherited(r, f.To) {
+		return // nothing new is committed, or the leader is still in an ended era
 	}
 	c.r.w2.Evaluated++
 	if r.match < p.trueHW {
@@ -81,6 +82,16 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 			c.failComplete(p, i, fmt.Sprintf("n%d moved the high watermark", c.id(n)))
 		}
 	}
+}
+
+// inherited reports whether the latest leader has the records of a deposed one up to an offset, and no election has lost
+// any. A late fetch can then commit them on the deposed leader, as after a clean election.
+func (p *partition) inherited(deposed *replica, end int64) bool {
+	last, there := batchAt(deposed.log, end-1)
+	return there && p.isComplete() && slices.ContainsFunc(p.reps, func(r replica) bool {
+		own, _ := batchAt(r.log, end-1)
+		return r.leading && r.epoch == p.led && own == last
+	})
 }
 
 // quorumSuperset checks the part of W4 that no leader can know: its maximal ISR contains the controller's ISR and ELR,
