@@ -58,10 +58,12 @@ func TestAnEmptyCopyFollowsAnOriginalThatEndsBelowIt(t *testing.T) {
 
 // The leader epoch of an empty copy is that of a lost record, and says nothing about the record before it.
 func TestAnEmptyCopyReportsNoLastRecord(t *testing.T) {
-	c, p, copyDir := interruptedMove(t, 5, 0)
-	c.Volume(1, 1).WriteFile(copyDir+"/"+format.LeaderEpochs, []byte("0\n1\n0 0\n"))
+	c, p, copyDir := interruptedMove(t, 5, 2)
+	c.Volume(1, 1).WriteFile(copyDir+"/"+format.LeaderEpochs, []byte("0\n1\n0 2\n"))
+	c.Until("the move continues", 10*clock.Second, func() bool { return p.future != nil })
+	p.log.RaiseStart(2)
 	c.OnFact = func(_ engine.NodeID, f engine.Fact) {
-		if f, ok := f.(view.CopyContinues); ok && f.End == 0 {
+		if f, ok := f.(view.CopyContinues); ok && f.End == 2 {
 			t.Errorf("the empty copy reports %+v", f)
 		}
 	}

@@ -38,7 +38,7 @@ func drawProtocols(p *plan.Plan, s *engine.Stream) {
 
 // migratesUnsafely reports whether a client is a cooperative classic member that needs exactly-once in a group with both
 // protocols. A downgrade of the group stores the target assignment, and an upgrade takes that for what members own. So
-// after both, this member can commit offsets of a partition that has another owner.
+// after both, this member can commit offsets of a partition that has another owner. Kafka has this weakness, too.
 func migratesUnsafely(p *plan.Plan, c *plan.Client) bool {
 	cooperative := c.Protocol == client.ClassicProtocol && c.Assignor == int(client.CooperativeSticky)
 	return cooperative && c.Promise == workload.ExactlyOnce &&
