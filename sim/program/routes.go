@@ -39,6 +39,9 @@ func (w *World) Alias(target string, names ...string) {
 	}
 }
 
+// SetDomains lets later machines also resolve each name with one of these domains after it, in virtual time.
+func (w *World) SetDomains(domains []string) { w.domains = domains }
+
 // Route passes the connections for one endpoint to another one, in virtual time.
 func (w *World) Route(from, to Endpoint) { w.routes[from] = to }
 

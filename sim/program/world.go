@@ -74,6 +74,7 @@ type World struct {
 	routes    map[Endpoint]Endpoint
 	refusals  []*refusal
 	aliases   []alias
+	domains   []string
 	queue     []func()
 	sending   []*link // whose peers wait for Drained
 	links     int

@@ -38,6 +38,7 @@ func ReadHunt(f HuntFlags) (*Hunt, error) {
 	if err != nil {
 		return nil, err
 	}
+	trial.HideFromBuilds(f.Corpus, mistakesOf(trial))
 	err = cmp.Or(chooseEngine(trial, f.Engine, false), trial.Complete())
 	if err != nil {
 		return nil, err

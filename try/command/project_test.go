@@ -25,7 +25,7 @@ services:
   seed:
     build: .
     x-trial:
-      command: [bash, -ec, 'for a in events/9092 sr/8085 host.docker.internal/{18085,39092}; do : </dev/tcp/$$a; done; ! : </dev/tcp/localhost/39092']
+      command: [bash, -ec, 'for a in events{,.project_default}/9092 sr/8085 host.docker.internal/{18085,39092}; do : </dev/tcp/$$a; done; ! : </dev/tcp/localhost/39092']
   billing:
     build: .
     environment: {KAFKA_BOOTSTRAP_SERVERS: "kafka1:19091"}

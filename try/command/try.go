@@ -143,6 +143,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	if trial := t.projectToRelaunch(cmd, args); trial != nil {
+		t.hideOutputs(trial)
 		return t.relaunch(ctx, cmd, args, trial)
 	}
 	if t.init {
@@ -384,6 +385,7 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, 
 	if err := chooseEngine(trial, t.engine, t.RealTime); err != nil {
 		return nil, err
 	}
+	t.hideOutputs(trial)
 	return trial, trial.Complete()
 }
 

@@ -129,7 +129,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"try/internal/gobuild", "try/internal/gocode/agent"}, Why: "the tests and the programs of users compile them"},
 	{Of: []string{"try/internal/gocode"}, May: []string{"try/internal/gobuild", "sim/program"}, Third: []string{"golang.org/x/mod"}, Why: "it builds a program, and runs none"},
 	{Of: []string{"try/internal/relaunch"}, Why: "it starts a container, and knows nothing of a trial"},
-	{Of: []string{"try/internal/oci"}, May: []string{"sim/program/supervisor"}, Third: []string{"github.com/google/go-containerregistry", "github.com/klauspost/compress/zstd"}, Why: "it turns images into the files of machines, and runs none"},
+	{Of: []string{"try/internal/oci"}, May: []string{"sim/program/supervisor"}, Third: []string{"github.com/google/go-containerregistry", "github.com/klauspost/compress/zstd", "github.com/compose-spec/compose-go/v2/types", "github.com/moby/patternmatcher"}, Why: "it turns images into the files of machines, and runs none"},
 	{Of: []string{"try/internal/result/compare", "try/internal/stores"}, Why: "they know rows, and nothing of a run"},
 	{Of: []string{"try/internal/formula"}, May: []string{"try/internal/result/compare"}, Third: []string{"github.com/expr-lang/expr"}, Why: "it evaluates expressions about rows"},
 	{Of: []string{"try/internal/stacks"}, May: []string{"sim/program/jvmcode", "internal/phrase", "internal/xslices"}, Why: "it reads text"},

@@ -121,6 +121,11 @@ func (m *Machine) resolve(query []byte, overUDP bool) []byte {
 func (m *Machine) answer(a *dnsmessage.Message, q dnsmessage.Question) {
 	name := strings.ToLower(strings.TrimSuffix(q.Name.String(), "."))
 	records, exists := m.records(name, q.Type)
+	for _, domain := range m.cfg.Domains {
+		if host, has := strings.CutSuffix(name, "."+strings.ToLower(domain)); has && !exists {
+			records, exists = m.records(host, q.Type)
+		}
+	}
 	for _, body := range records {
 		a.Answers = append(a.Answers, dnsmessage.Resource{Body: body,
 			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: dnsmessage.ClassINET, TTL: nameLifetime}})

@@ -23,6 +23,8 @@ type MachineConfig struct {
 	Net      Network
 	// Hosts returns the lines of /etc/hosts for the other machines.
 	Hosts func() string
+	// Domains may follow each of these names in a query of DNS.
+	Domains []string
 	// Home is the home directory of the user that runs the programs.
 	Home string
 	// Volumes are directories whose files outlast Kill and PowerFail. They are made if they do not exist.

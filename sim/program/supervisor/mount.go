@@ -78,6 +78,9 @@ func (m *Machine) mount() {
 			return unsafe.String(unsafe.SliceData(b), len(b))
 		})
 	}
+	if m.hasRoot() {
+		m.writeTexts()
+	}
 	m.mountVolumes()
 	if m.hasRoot() {
 		m.emptyTmpfsInVolumes()

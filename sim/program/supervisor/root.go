@@ -89,6 +89,16 @@ func (m *Machine) bindMounts() {
 	}
 }
 
+// writeTexts adds Root.Texts. A volume keeps the file that it has got at the first start.
+func (m *Machine) writeTexts() {
+	for _, t := range m.cfg.Root.Texts {
+		in := m.newInodeIn(m.directory(path.Dir(t.Target)), unix.S_IFREG|t.Mode)
+		in.guarded, in.owner, in.times = true, &owner{t.UID, t.GID}, allTimes(mountedAt)
+		in.text = func(*thread) string { return t.Content }
+		m.mountAt(t.Target, in)
+	}
+}
+
 // mountAt puts a file or directory at a path. It follows a link there.
 func (m *Machine) mountAt(name string, in *inode) {
 	dir := m.directory(path.Dir(name))

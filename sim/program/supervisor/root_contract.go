@@ -5,6 +5,7 @@ type Root struct {
 	Files  *RootFile
 	Mounts []Mount
 	Tmpfs  []Tmpfs
+	Texts  []Text
 	// User runs each command that Machine.Start starts.
 	User User
 	// Init gives the machine an init process. Without one its first process has the id 1.
@@ -26,6 +27,12 @@ type RootFile struct {
 type Mount struct {
 	Source string // absolute, and without links
 	Target string
+}
+
+// Text is a file that a machine has in memory at each start. So a secret never reaches a disk of the host.
+type Text struct {
+	Target, Content string
+	Mode, UID, GID  uint32
 }
 
 // Tmpfs is a file system in memory, which is empty at each start.

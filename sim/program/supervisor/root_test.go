@@ -120,6 +120,20 @@ func TestAMachineRunsAnImage(t *testing.T) {
 	}
 }
 
+func TestAContainerHasItsTextsAtEachStart(t *testing.T) {
+	root := newRoot(t)
+	root.Texts = []Text{{"/run/secrets/a", "sesame\n", 0o400, 70, 71}, {"/app/modules/run", "#!/own/sh\necho ran", 0o555, 0, 0}}
+	c := newContainer(t, root, nil)
+	defer c.Close()
+	for range 2 {
+		ok(0, c.start("sh", "-c", "cd /run/secrets; stat -c '%a %u %g %s' a; cat a; setpriv --reuid 5 cat a 2>/dev/null; /app/modules/run; echo >a"))
+		c.pass(time.Minute)
+		if want := "400 70 71 7|sesame|ran|"; c.output != want {
+			t.Errorf("%q, want %q", c.output, want)
+		}
+	}
+}
+
 func TestAContainerHasItsTmpfsAndHostname(t *testing.T) {
 	root := newRoot(t)
 	root.Tmpfs = []Tmpfs{{Target: "/new/open", Mode: 0o1777}, {Target: "/app", Mode: 0o700, UID: 70}, {Target: "/app/modules/cache", Mode: 0o755}}

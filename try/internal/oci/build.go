@@ -6,9 +6,13 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
-	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
 )
 
 // Build is the key build of Compose.
@@ -18,40 +22,43 @@ type Build struct {
 	Inline     string // the text of the Dockerfile
 	Target     string
 	Args       []string // NAME=value
-	// Without is a folder that the build does not see, although the context may have it.
-	Without string
+	// More is nil if the build has no other keys.
+	More *MoreKeys `json:"-"`
 }
 
-// Build lets the first engine that works build an image. Without an engine it gets tag, which may be "".
-// The context must be absolute.
-func (s *Store) Build(ctx context.Context, b Build, title, tag string) (*Image, error) {
+// MoreKeys are the keys of a build that only a Compose file has, with the parts of the project that they name.
+type MoreKeys struct {
+	types.BuildConfig
+	// Sources has the secrets by their names. One from a variable has its value as Content.
+	Sources types.Secrets
+	// Services has the builds of the additional contexts service:NAME. They have no cycle.
+	Services map[string]*Build
+}
+
+var remoteContext = regexp.MustCompile(`://|^(git@|github\.com/|` + types.ServicePrefix + `)`)
+
+// IsFolder tells the path of a context from a URL, an image and a service.
+func IsFolder(context string) bool { return !remoteContext.MatchString(context) }
+
+// Build lets the first engine that works build an image. Without an engine it gets tag, which may be "". The build does not see the
+// cache, nor the files and folders in outputs. All paths but that of the Dockerfile must be absolute.
+func (s *Store) Build(ctx context.Context, b Build, title, tag string, outputs []string) (*Image, error) {
 	i := slices.IndexFunc(s.engines, func(e engine) bool { return e.works(ctx) })
 	if i < 0 && tag != "" {
 		fmt.Fprintf(s.Progress, "no container engine can build %s, so it runs %s\n", title, tag)
+		if s.Engine != noEngine {
+			s.doubt("%s was not built, and %s may have other code", title, tag)
+		}
 		return s.Get(ctx, tag, "")
 	} else if i < 0 {
 		return nil, errors.New("build needs Docker, Podman or Buildah, and none works here; start or install one, or name a built image")
 	}
-	if info, err := os.Stat(b.Context); err != nil || !info.IsDir() {
-		return nil, fmt.Errorf("the context %s of its build is no directory", b.Context)
-	}
 	e := s.engines[i]
 	// With the containerd store, Docker does not know an image by the id that the build reports. So each build has a tag.
 	tag = cmp.Or(tag, b.ownTag())
-	work, err := s.workDirFor(e, b)
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(work)
-	flags, err := b.prepare(e, work)
-	if err != nil {
-		return nil, err
-	}
-	if e.name == "docker" && os.Getenv("BUILDX_BUILDER") != "" { // else the tag may stay with an older image
-		flags = append(flags, "--load")
-	}
 	fmt.Fprintf(s.Progress, "building %s with %s\n", title, e.name)
-	err = e.run(ctx, b.Inline, nil, slices.Concat(e.build, flags, b.arguments(tag))...)
+	x := &builder{engine: e, store: s, outputs: append(slices.Clone(outputs), s.dir), legacy: e.mayUseLegacyBuilder(ctx)}
+	err := x.make(ctx, b, tag)
 	if err != nil {
 		return nil, err
 	}
@@ -59,86 +66,113 @@ func (s *Store) Build(ctx context.Context, b Build, title, tag string) (*Image, 
 	if !has {
 		return nil, fmt.Errorf("%s has built %s, but does not have it; choose a builder that loads its images", e.name, tag)
 	}
-	return s.fromEngine(ctx, e, title, id)
+	im, err := s.fromEngine(ctx, e, title, id)
+	for _, name := range append([]string{tag}, b.more().Tags...) {
+		s.built[fullName(name)] = im
+	}
+	return im, err
 }
+
+func (b Build) more() *MoreKeys { return cmp.Or(b.More, &MoreKeys{}) }
 
 // ownTag is the same for each build of a service, so that the engine does not collect tags.
 func (b Build) ownTag() string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", []string{b.Context, b.Dockerfile, b.Inline, b.Target}, b.Args))
-	return fmt.Sprintf("localhost/trial-build:%x", sum[:6])
+	text := fmt.Appendf(nil, "%q %q", []string{b.Context, b.Dockerfile, b.Inline, b.Target}, b.Args)
+	if b.More != nil {
+		text = fmt.Appendf(text, "%q", b.More.flags())
+	}
+	return fmt.Sprintf("localhost/trial-build:%.6x", sha256.Sum256(text))
 }
 
-// workDirFor returns a new folder for prepare. Docker's snap can read the context, but not the cache.
-func (s *Store) workDirFor(e engine, b Build) (string, error) {
-	if e.name == "docker" && b.hidden() != "" {
-		dir, err := os.MkdirTemp(b.Without, "build")
-		if err == nil {
-			return dir, nil
+// builder makes one image, and those that are its contexts.
+type builder struct {
+	engine
+	store   *Store
+	outputs []string
+	legacy  bool
+	hidden  []string // the outputs that a context had
+	folders []string // temporary ones
+}
+
+// step is a build as the engine gets it.
+type step struct {
+	Build
+	tag        string
+	ignoreFile string // for Podman and Buildah
+}
+
+// make hands a build with MoreKeys to Compose. Flags serve the other builds, and the engines without Compose.
+func (x *builder) make(ctx context.Context, b Build, tag string) error {
+	defer x.removeFolders()
+	steps, err := x.addSteps(nil, b, tag)
+	if err != nil {
+		return err
+	}
+	if b.More != nil && x.hasComposeFor(ctx, b.More) {
+		err = x.withCompose(ctx, steps)
+	} else {
+		err = x.withFlags(ctx, steps)
+	}
+	if err != nil && x.hidden != nil {
+		slices.Sort(x.hidden)
+		return fmt.Errorf("%w\nthe build does not see Trial's output: %s", err, strings.Join(slices.Compact(x.hidden), ", "))
+	}
+	return err
+}
+
+// addSteps appends a build after those that it needs.
+func (x *builder) addSteps(steps []step, b Build, tag string) (_ []step, err error) {
+	if info, err := os.Stat(b.Context); IsFolder(b.Context) && (err != nil || !info.IsDir()) {
+		return nil, fmt.Errorf("the context %s of its build is no directory", b.Context)
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.more().Services)) {
+		base := *b.More.Services[name]
+		if slices.ContainsFunc(steps, func(s step) bool { return s.tag == base.ownTag() }) {
+			continue
+		}
+		steps, err = x.addSteps(steps, base, base.ownTag())
+		if err != nil {
+			return nil, err
 		}
 	}
-	return s.workDir()
+	s := step{Build: b, tag: tag}
+	s.More = new(*b.more())
+	s.More.AdditionalContexts = s.More.AdditionalContexts.Clone()
+	err = x.hideOutputs(&s)
+	return append(steps, s), err
 }
 
-func (b Build) arguments(tag string) (args []string) {
-	add := func(flag, value string) {
-		if value != "" {
-			args = append(args, "--"+flag+"="+value)
+// linkServices replaces each context service:NAME by the result of a function for the tag of its step.
+func (s step) linkServices(link func(tag string) string) {
+	for key, context := range s.More.AdditionalContexts {
+		if name, is := strings.CutPrefix(context, types.ServicePrefix); is {
+			s.More.AdditionalContexts[key] = link(s.More.Services[name].ownTag())
 		}
 	}
-	add("file", b.Dockerfile)
-	add("target", b.Target)
-	add("tag", tag)
-	for _, arg := range b.Args {
-		add("build-arg", arg)
-	}
-	return append(args, b.Context)
 }
 
-// prepare writes the files of a build that are not in its context to the folder work. It returns further flags for the engine.
-func (b *Build) prepare(e engine, work string) (flags []string, err error) {
-	if b.Dockerfile != "" && !filepath.IsAbs(b.Dockerfile) {
-		b.Dockerfile = filepath.Join(b.Context, b.Dockerfile)
-	}
-	original, own := cmp.Or(b.Dockerfile, filepath.Join(b.Context, "Dockerfile")), filepath.Join(work, "Dockerfile")
-	text, hidden := []byte(b.Inline), b.hidden()
-	if hidden == "" && b.Inline != "" && e.name == "docker" {
-		b.Dockerfile = "-"
-		return nil, nil
-	}
-	if hidden != "" {
-		lists := []string{original + ".dockerignore", filepath.Join(b.Context, ".dockerignore")}
-		if e.name != "docker" {
-			lists = []string{original + ".containerignore", lists[0], filepath.Join(b.Context, ".containerignore"), lists[1]}
-			flags = []string{"--ignorefile=" + own + ".dockerignore"}
-		} else if b.Inline == "" { // Docker has no such flag, but reads the list beside the Dockerfile
-			text = firstFile(original)
-		}
-		err = os.WriteFile(own+".dockerignore", fmt.Appendf(firstFile(lists...), "\n%s\n", hidden), 0o600)
-	}
-	if err != nil || len(text) == 0 {
-		return flags, err
-	}
-	b.Dockerfile = own
-	return flags, os.WriteFile(own, text, 0o600)
-}
+// secretVariable gives the engine the value of a secret, which so is in no command line and no file. The user's own variable may be
+// only in a .env.
+func secretVariable(name string) string { return fmt.Sprintf("TRIAL_SECRET_%X", name) }
 
-// hidden returns the path of Without in the context, or "" if it is not there.
-func (b *Build) hidden() string {
-	_, missing := os.Stat(b.Without)
-	path, err := filepath.Rel(b.Context, b.Without)
-	if missing != nil || err != nil || !filepath.IsLocal(path) || path == "." {
-		return ""
-	}
-	return filepath.ToSlash(path)
-}
-
-// firstFile returns the content of the first file that can be read, or nil.
-func firstFile(names ...string) []byte {
-	for _, name := range names {
-		content, err := os.ReadFile(name)
-		if err == nil {
-			return content
+func (m *MoreKeys) secretValues() (env []string) {
+	for name, source := range m.Sources {
+		if source.File == "" {
+			env = append(env, secretVariable(name)+"="+source.Content)
 		}
 	}
-	return nil
+	return env
+}
+
+// sshKeys returns the key ssh in the form that Compose and the flag share.
+func (m *MoreKeys) sshKeys() (list []string) {
+	for _, key := range m.SSH {
+		if key.ID == "default" && key.Path == "" {
+			list = append(list, key.ID)
+		} else {
+			list = append(list, key.ID+"="+key.Path)
+		}
+	}
+	slices.Sort(list)
+	return list
 }

@@ -124,13 +124,21 @@ func (e engine) lookUp(ctx context.Context, reference string) (id string, err er
 	return "", nil
 }
 
-// run returns an error with the end of the output. stdout may be nil.
-func (e engine) run(ctx context.Context, stdin string, stdout io.Writer, args ...string) error {
+// call has the optional parts of a command.
+type call struct {
+	stdin  string
+	stdout io.Writer
+	env    []string
+}
+
+// run returns an error with the end of the output.
+func (e engine) run(ctx context.Context, c call, args ...string) error {
 	const quotedLines = 20
 	var out strings.Builder
 	cmd := exec.CommandContext(ctx, e.name, args...)
 	cmd.Env = append(os.Environ(), "BUILDX_NO_DEFAULT_ATTESTATIONS=1") // they give each build another id
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), cmp.Or[io.Writer](stdout, &out), &out
+	cmd.Env = append(cmd.Env, c.env...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(c.stdin), cmp.Or[io.Writer](c.stdout, &out), &out
 	err := cmd.Run()
 	if err != nil {
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
@@ -155,7 +163,7 @@ func (s *Store) fromEngine(ctx context.Context, e engine, title, id string) (*Im
 		return nil, err
 	}
 	// With a pipe in place of the file, the snap needs no right to it.
-	err = e.run(ctx, "", struct{ io.Writer }{file}, e.save(id, file.Name())...)
+	err = e.run(ctx, call{stdout: struct{ io.Writer }{file}}, e.save(id, file.Name())...)
 	err = errors.Join(err, file.Close())
 	if err != nil {
 		return nil, err

@@ -224,31 +224,6 @@ func TestFilesHaveTheSameImage(t *testing.T) {
 	expectError(t, err, `"v1"`)
 }
 
-func TestABuildIgnoresAFolderBesideWhatTheUserIgnores(t *testing.T) {
-	dir := t.TempDir()
-	ok(0, os.Mkdir(dir+"/out", 0o700))
-	ok(0, os.WriteFile(dir+"/Dockerfile", []byte("FROM a"), 0o600))
-	ok(0, os.WriteFile(dir+"/.dockerignore", []byte(".env"), 0o600))
-	for _, e := range engines {
-		b := Build{Context: dir, Without: dir + "/out"}
-		flags := ok(b.prepare(e, t.TempDir()))
-		list := b.Dockerfile + ".dockerignore"
-		if len(flags) > 0 {
-			list = strings.TrimPrefix(flags[0], "--ignorefile=")
-		} else if got := string(firstFile(b.Dockerfile)); got != "FROM a" {
-			t.Errorf("%s builds %q", e.name, got)
-		}
-		if got := string(firstFile(list)); got != ".env\nout\n" {
-			t.Errorf("%s ignores %q", e.name, got)
-		}
-		b = Build{Context: dir + "/out", Without: dir}
-		flags = ok(b.prepare(e, t.TempDir()))
-		if flags != nil || b.Dockerfile != "" {
-			t.Errorf("a folder outside the context gives %s the flags %q and the file %q", e.name, flags, b.Dockerfile)
-		}
-	}
-}
-
 func TestBytecodeOfPython(t *testing.T) {
 	const lib = "usr/local/lib/python3.13/"
 	s, sources := newStore(t, noEngine), tarOf(lib+"os.py=12345", lib+"abc.py", lib+"re.py")

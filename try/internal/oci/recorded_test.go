@@ -30,6 +30,8 @@ func recordedDocker(t *testing.T) (s *Store, dir string) {
 	own := platform
 	platform.Architecture = "amd64"
 	t.Cleanup(func() { platform = own })
+	t.Setenv(buildKitVariable, "")
+	t.Setenv("BUILDX_BUILDER", "")
 	t.Setenv("RECORDED", ok(filepath.Abs("testdata/docker")))
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(server.Close)
@@ -131,4 +133,32 @@ func TestOnlyTheSameImageReplacesTheCopyOfAnEngine(t *testing.T) {
 	t.Setenv("INSPECT_FAILS", "no space left on device")
 	_, err = s.Get(t.Context(), "plain:1", "")
 	expectError(t, err, "docker may have it")
+}
+
+func TestAnArchiveHasMorePlatformsThanThatOfItsEngine(t *testing.T) {
+	s, _ := recordedDocker(t)
+	withZstd := ok(s.Get(t.Context(), "docker-archive:z.tar.gz", "testdata/docker"))
+	own := ok(s.Get(t.Context(), "oci-archive:multi.tar.gz", "testdata/docker"))
+	platform.Architecture = "arm64"
+	other := ok(s.Get(t.Context(), "docker-archive:multi.tar.gz:multi:1", "testdata/docker"))
+	if withZstd.ID != own.ID || other.ID == own.ID {
+		t.Error(withZstd.ID, own.ID, other.ID)
+	}
+	_, err := s.Get(t.Context(), "docker-archive:z.tar.gz", "testdata/docker")
+	expectError(t, err, `it is for "linux/amd64"`)
+}
+
+func TestAStoppedEngineMayHaveANewerImage(t *testing.T) {
+	s, dir := recordedDocker(t)
+	for _, image := range []string{"plain:1", "db:1"} {
+		ok(0, remote.Write(ok(name.NewTag(s.Mirror+"/library/"+image)), imageOf()))
+		ok(s.Get(t.Context(), image, ""))
+	}
+	t.Setenv("STOPPED", "1")
+	ok(s.Get(t.Context(), "db:1", ""))
+	ok(s.Get(t.Context(), "plain:1", ""))
+	ok(s.Build(t.Context(), Build{Context: dir}, "app", "db:1", nil))
+	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0], "may have another plain:1") || !strings.Contains(s.Doubts[1], "app was not built") {
+		t.Errorf("%q", s.Doubts)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -70,4 +71,31 @@ func (s *Store) replace(ctx context.Context, title string, ref name.Reference, w
 		}
 	}
 	return nil, fmt.Errorf("no other source has the same image: %w", ofTag)
+}
+
+// doubt adds to Store.Doubts.
+func (s *Store) doubt(format string, args ...any) {
+	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...)+" (start the engine, or set TRIAL_CONTAINER_ENGINE=none)")
+}
+
+// lastSeenPath is the file with the ID that a name had in an engine at the last look.
+func (s *Store) lastSeenPath(e engine, reference string) string {
+	return s.notePath(e.name + " " + fullName(reference))
+}
+
+// doubtStopped takes the engines that have not offered an image. One that does not run may still have a newer one. Many computers
+// have a client that is never used, so it counts only if the user has chosen it, or if it had another image with this name.
+func (s *Store) doubtStopped(ctx context.Context, passed []engine, reference string, im *Image) {
+	for _, e := range passed {
+		last, err := os.ReadFile(s.lastSeenPath(e, reference))
+		inUse := err == nil || s.Engine == e.name
+		same := string(last) == im.ID || strings.Contains(reference, "@")
+		switch {
+		case !inUse || same:
+		case e.works(ctx):
+			_ = os.Remove(s.lastSeenPath(e, reference))
+		default:
+			s.doubt("%s does not respond, and may have another %s than the one that ran", e.name, reference)
+		}
+	}
 }

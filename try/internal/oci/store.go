@@ -19,6 +19,7 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
 	"trial/sim/program/supervisor"
@@ -51,6 +52,10 @@ type Options struct {
 // Store is a cache of images. Several processes may use one directory at a time.
 type Store struct {
 	Options
+	// Doubts say why an image that was returned may not be the one that the user means.
+	Doubts []string
+
+	built   map[string]*Image // by the full names of their tags
 	dir     string
 	engines []engine
 	limits  limits
@@ -71,7 +76,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, err
 	}
 	dir, err = filepath.EvalSymlinks(dir)
-	return &Store{Options: o, dir: dir, engines: chosen, limits: limits{bytes: 16 << 30, entries: 1 << 20}}, err
+	return &Store{Options: o, built: map[string]*Image{}, dir: dir, engines: chosen, limits: limits{bytes: 16 << 30, entries: 1 << 20}}, err
 }
 
 // platform is the only one that machines can run.
@@ -100,31 +105,46 @@ func (s *Store) Get(ctx context.Context, reference, dir string) (*Image, error) 
 	if err != nil {
 		return nil, err
 	}
-	if s.Pull == pullAlways {
+	if im := s.built[fullName(reference)]; im != nil {
+		return im, nil
+	} else if s.Pull == pullAlways {
 		return s.pull(ctx, reference, ref, nil)
 	}
+	im, passed, err := s.fromEngines(ctx, reference, ref)
+	if im == nil && err == nil {
+		im = s.recall(ref.Name())
+	}
+	if im == nil && err == nil {
+		im, err = s.pull(ctx, reference, ref, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.doubtStopped(ctx, passed, reference, im)
+	return im, nil
+}
+
+// fromEngines returns the image of the first engine that has one, or nil, and the engines before that one.
+func (s *Store) fromEngines(ctx context.Context, reference string, ref name.Reference) (_ *Image, passed []engine, _ error) {
 	for i, e := range s.engines {
 		id, err := e.lookUp(ctx, reference)
 		if err != nil {
-			return nil, fmt.Errorf("%w\n%s", err, takeFromRegistry)
+			return nil, nil, fmt.Errorf("%w\n%s", err, takeFromRegistry)
 		} else if id == "" {
 			continue
 		}
 		im, unusable := s.fromEngine(ctx, e, reference, id)
-		if unusable == nil || ctx.Err() != nil {
-			return im, unusable
+		if unusable != nil {
+			im, err = s.replace(ctx, reference, ref, e.identify(ctx, id), s.engines[i+1:])
+			if err != nil {
+				return nil, nil, fmt.Errorf("the copy in %s cannot be used: %w\n%w\n%s", e.name, unusable, err, takeFromRegistry)
+			}
+			fmt.Fprintf(s.Progress, "%s: the copy in %s cannot be used, and one with the same digest replaces it: %v\n", reference, e.name, unusable)
 		}
-		im, err = s.replace(ctx, reference, ref, e.identify(ctx, id), s.engines[i+1:])
-		if err != nil {
-			return nil, fmt.Errorf("the copy in %s cannot be used: %w\n%w\n%s", e.name, unusable, err, takeFromRegistry)
-		}
-		fmt.Fprintf(s.Progress, "%s: the copy in %s cannot be used, and one with the same digest replaces it: %v\n", reference, e.name, unusable)
-		return im, nil
+		_ = os.WriteFile(s.lastSeenPath(e, reference), []byte(im.ID), 0o600) // a full cache may be read-only
+		return im, s.engines[:i], nil
 	}
-	if im := s.recall(ref.Name()); im != nil {
-		return im, nil
-	}
-	return s.pull(ctx, reference, ref, nil)
+	return nil, s.engines, nil
 }
 
 const takeFromRegistry = "if you mean the image in the registry, set TRIAL_PULL=always"

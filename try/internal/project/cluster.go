@@ -118,7 +118,8 @@ func (c *Cluster) addConfigs(s *Service, written map[string]string) {
 			c.Configs[key] = value
 		}
 	}
-	if slices.ContainsFunc(s.Files, func(m Mount) bool { return strings.HasSuffix(m.Target, ".properties") }) {
+	if slices.ContainsFunc(s.Files, func(m Mount) bool { return strings.HasSuffix(m.Target, ".properties") }) ||
+		slices.ContainsFunc(s.Texts, func(t Text) bool { return strings.HasSuffix(t.Target, ".properties") }) {
 		c.ignored = xslices.AppendNew(c.ignored, "mounted properties")
 	}
 }

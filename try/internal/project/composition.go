@@ -103,7 +103,7 @@ func compositionOf(model *types.Project) (*strimzi.Composition, error) {
 	x := &strimzi.Composition{Name: model.Name}
 	for _, name := range model.ServiceNames() {
 		s := &Service{ServiceConfig: model.Services[name]}
-		s.Files = filesOf(model, s)
+		s.Files, s.Texts = filesOf(model, s), textsOf(model, s)
 		n, err := s.asNode()
 		if err == nil {
 			err = s.addTopicsTo(x, n)

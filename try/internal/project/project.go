@@ -45,6 +45,8 @@ type Service struct {
 	Published map[uint16]uint16
 	// Files are its bind mounts, configs and secrets.
 	Files []Mount
+	// Texts are its configs and secrets that have no file.
+	Texts []Text
 	// InMemory has its tmpfs of both forms.
 	InMemory []Tmpfs
 
@@ -81,7 +83,7 @@ func newProject(model *types.Project, o Options) (*Project, error) {
 	p := &Project{model: model, Cluster: Cluster{Configs: map[string]string{}}}
 	for _, name := range slices.Sorted(maps.Keys(model.Services)) {
 		s := &Service{ServiceConfig: model.Services[name]}
-		s.Names, s.Files = p.hostNames(s), filesOf(model, s)
+		s.Names, s.Files, s.Texts = p.hostNames(s), filesOf(model, s), textsOf(model, s)
 		s.readPorts()
 		err := s.readTmpfs()
 		if err == nil {
@@ -112,6 +114,18 @@ func (p *Project) hostNames(s *Service) []string {
 	}
 	slices.Sort(names)
 	return xslices.Filter(slices.Compact(names), isHostName)
+}
+
+// Networks returns the names that Docker has for the networks. Its name server also knows each host name with one of them as its domain.
+func (p *Project) Networks() (names []string) {
+	for _, key := range p.model.NetworkNames() {
+		name := p.model.Networks[key].Name
+		names = append(names, name)
+		if name == defaultName+"_"+key {
+			names = append(names, p.composeName()+"_"+key)
+		}
+	}
+	return names
 }
 
 // debugPorts are those of the debuggers of Java, Node, Python and Go.

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"archive/tar"
 	"context"
 	"errors"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"trial/internal/textfile"
+	"trial/internal/xslices"
 )
 
 // Scripts that create topics have loops, arrays and functions. So an interpreter of the shell follows them. It starts no program:
@@ -87,7 +89,7 @@ func (x *script) run(ctx context.Context, outer interp.HandlerContext, text stri
 	}
 	shell, err := interp.New(interp.Env(outer.Env), interp.StdIO(nil, outer.Stdout, io.Discard), interp.Params(append([]string{"-f", "--"}, args...)...),
 		interp.CallHandler(x.count), interp.OpenHandler(x.open),
-		interp.StatHandler(func(_ context.Context, name string, _ bool) (fs.FileInfo, error) { return os.Stat(x.onHost(name)) }),
+		interp.StatHandler(x.stat),
 		interp.ExecHandlers(func(interp.ExecHandlerFunc) interp.ExecHandlerFunc { return x.exec }))
 	if err != nil {
 		return err
@@ -113,13 +115,29 @@ func (x *script) count(_ context.Context, args []string) ([]string, error) {
 	return args, nil
 }
 
+func (x *script) absolute(name string) string {
+	if path.IsAbs(name) {
+		return path.Clean(name)
+	}
+	return path.Join("/", x.service.WorkingDir, name)
+}
+
+// text returns the config or secret at a path, or nil.
+func (x *script) text(name string) *Text {
+	return xslices.Find(x.service.Texts, func(t *Text) bool { return t.Err == nil && path.Clean(t.Target) == x.absolute(name) })
+}
+
+func (x *script) stat(_ context.Context, name string, _ bool) (fs.FileInfo, error) {
+	if t := x.text(name); t != nil {
+		return (&tar.Header{Name: name, Size: int64(len(t.Content)), Mode: int64(t.Mode)}).FileInfo(), nil
+	}
+	return os.Stat(x.onHost(name))
+}
+
 // onHost returns the source of a mounted file, or "".
 func (x *script) onHost(name string) string {
-	if !path.IsAbs(name) {
-		name = path.Join("/", x.service.WorkingDir, name)
-	}
 	for _, m := range x.service.Files {
-		if rest, ok := strings.CutPrefix(path.Clean(name)+"/", path.Clean(m.Target)+"/"); ok {
+		if rest, ok := strings.CutPrefix(x.absolute(name)+"/", path.Clean(m.Target)+"/"); ok {
 			return filepath.Join(m.Source, rest)
 		}
 	}
@@ -128,6 +146,9 @@ func (x *script) onHost(name string) string {
 
 // read returns the text of a mounted file.
 func (x *script) read(name string) (text string, ok bool) {
+	if t := x.text(name); t != nil {
+		return t.Content, true
+	}
 	info, err := os.Stat(x.onHost(name))
 	if err != nil || !info.Mode().IsRegular() || info.Size() > textfile.MiB {
 		return "", false

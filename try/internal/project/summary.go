@@ -46,14 +46,15 @@ func (p *Project) Summary() []Line {
 var readKeys = strings.Fields(`name image command entrypoint environment env_file working_dir user init volumes tmpfs configs secrets
 	depends_on healthcheck restart scale stop_signal stop_grace_period ports expose networks links hostname container_name profiles extends
 	labels label_file annotations logging attach develop pull_policy extra_hosts network_mode
-	build build.context build.dockerfile build.dockerfile_inline build.target build.args build.labels build.tags build.cache_from build.cache_to
 	deploy deploy.replicas deploy.mode deploy.labels deploy.resources mem_limit mem_reservation`)
 
 // notSimulated returns keys, each with its services.
 func (p *Project) notSimulated() (list []string) {
 	services := map[string][]string{}
 	for _, s := range p.Running() {
-		keys := slices.Concat(keysOf("", s.ServiceConfig), keysOf("build.", s.Build), keysOf("deploy.", s.Deploy))
+		config := s.ServiceConfig
+		config.Build = nil
+		keys := slices.Concat(keysOf("", config), p.unreadOfBuild(s), keysOf("deploy.", s.Deploy))
 		unread := slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(readKeys, key) })
 		for _, key := range append(unread, p.unreadValues(s)...) {
 			services[key] = xslices.AppendNew(services[key], s.Name)
@@ -114,10 +115,10 @@ func (p *Project) unreadValues(s *Service) (list []string) {
 		}
 	}
 	for _, c := range s.Configs {
-		add(p.model.Configs[c.Source].File == "", "configs without a file")
+		add(bool(p.model.Configs[c.Source].External), "external configs")
 	}
 	for _, c := range s.Secrets {
-		add(p.model.Secrets[c.Source].File == "", "secrets without a file")
+		add(p.isExternal(c), "external secrets")
 	}
 	for _, v := range s.Volumes {
 		declared := p.model.Volumes[v.Source]

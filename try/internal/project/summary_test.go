@@ -9,6 +9,7 @@ import (
 func TestWhatIsAcceptedIsSimulatedOrNamed(t *testing.T) {
 	for keys, want := range map[string]string{
 		"hostname: h, tmpfs: [/a, '/b:rw,mode=770,uid=5'], pull_policy: missing, extra_hosts: ['host.docker.internal:host-gateway']": "",
+		"build: {ssh: [a=/key], network: host, cache_to: [a], platforms: [linux/s390x]}, pid: host":                                  "build.cache_to (x), build.platforms (x), pid (x)",
 		"tmpfs: '/a:size=1m,noexec'":                                                            "the option noexec of tmpfs (x), the option size of tmpfs (x)",
 		"volumes: [{type: tmpfs, target: /a, tmpfs: {size: 1m}}]":                               "the option size of tmpfs (x)",
 		"volumes: [{type: image, source: i, target: /a}]":                                       "volumes of the type image (x)",
@@ -48,5 +49,13 @@ func TestServersThatCannotStartAreRefused(t *testing.T) {
 		if err := CheckImage(words[0], words[1:]); (err != nil) != refused {
 			t.Errorf("%s: %v", line, err)
 		}
+	}
+}
+
+func TestAScriptForTopicsMayBeAConfig(t *testing.T) {
+	p := loadServices(t, `x: {image: apache/kafka, command: sh /init, configs: [init]}
+configs: {init: {content: "test -f /init && kafka-topics.sh --create --topic a"}}`)
+	if len(p.Cluster.Topics) != 1 {
+		t.Error(p.Cluster.Topics)
 	}
 }

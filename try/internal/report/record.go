@@ -30,6 +30,8 @@ type Record struct {
 	// Images are by service.
 	Images map[string]spec.ImageRecord `json:"images,omitempty"`
 	Origin Origin                      `json:"origin,omitzero"`
+	// Outputs are the paths that the builds of images did not see.
+	Outputs []string `json:"outputs,omitempty"`
 	// Line is nil in older records.
 	Line *SavedLine `json:"line,omitempty"`
 }
@@ -60,7 +62,7 @@ func DescribeHost() map[string]string {
 
 func newRecord(s *spec.Spec, o *Run) *Record {
 	r := &Record{Format: recordFormat, Seed: o.Seed, Faults: o.FaultsText(), Hash: hashText(o.Hash), Host: DescribeHost(),
-		Environment: s.RecordVariables(recordFormat), Files: map[string]string{}, Images: s.RecordImages()}
+		Environment: s.RecordVariables(recordFormat), Files: map[string]string{}, Images: s.RecordImages(), Outputs: s.HiddenFromBuilds()}
 	for _, name := range o.Files {
 		r.Files[name] = s.RecordFile(name)
 	}

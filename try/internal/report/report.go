@@ -178,6 +178,9 @@ var usualAssumptions = []string{ownBrokers, freeComputing, slowHost, clockJumps}
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
 		spec: s, options: o, account: verdict.NewAccount(s.Promises)}
+	for _, doubt := range s.Doubts {
+		rep.account.LeaveOut(doubt)
+	}
 	if len(s.Situations) > 0 { // the first run decides their number
 		rep.Rounds = 0
 	}

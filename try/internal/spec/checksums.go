@@ -42,7 +42,7 @@ func (s *Spec) RecordVariables(format int) map[string]string {
 	for _, v := range all {
 		name, value, _ := strings.Cut(v, "=")
 		sums[name] = Checksum(strings.NewReader(value))[:4]
-		if kind, _ := classify(name, value); format > 1 && (kind != plain || s.Redaction.Text(value) != value) {
+		if kind, _ := classify(name, value); format > 1 && (kind != plain || s.Redaction.Text(value) != value || slices.Contains(s.declaredSecrets(), v)) {
 			sums[name] = NotRecorded
 		}
 	}

@@ -141,7 +141,7 @@ func (r *reader) loadProject() error {
 	}
 	s.adoptCluster(first, &p.Cluster)
 	for _, c := range p.Running() {
-		v, err := composedService(cmp.Or(r.places[c.Name], first), c)
+		v, err := composedService(cmp.Or(r.places[c.Name], first), p, c)
 		if err != nil {
 			return err
 		}
@@ -214,7 +214,7 @@ func (s *Service) change(v value) {
 func (s *Service) changeImage(c *Service) {
 	old, now := cmp.Or(s.Container, &Container{}), c.Container
 	now.User, now.WorkingDir, now.Mounts = cmp.Or(now.User, old.User), cmp.Or(now.WorkingDir, old.WorkingDir), slices.Concat(old.Mounts, now.Mounts)
-	now.Init, now.NoHealthCheck, now.Tmpfs = now.Init || old.Init, old.NoHealthCheck, old.Tmpfs
+	now.Init, now.NoHealthCheck, now.Tmpfs, now.Texts = now.Init || old.Init, old.NoHealthCheck, old.Tmpfs, old.Texts
 	if now.Image == "" && now.Build == nil {
 		now.Image, now.Build = old.Image, old.Build
 	}

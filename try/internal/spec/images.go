@@ -33,6 +33,7 @@ type Container struct {
 	User       string // NAME or ID, and optionally :GROUP
 	WorkingDir string // a path in the image
 	Mounts     []Mount
+	Texts      []project.Text
 	Tmpfs      []supervisor.Tmpfs
 	// Init gives the signals of the program their default actions, which they do not have for process 1.
 	Init bool
@@ -80,7 +81,7 @@ func (s *Spec) withImages() []*Service {
 			others = append(others, v)
 		}
 	}
-	return append(built, others...)
+	return append(inBuildOrder(built), others...)
 }
 
 // completeImages gets the images, and gives their services what those leave to them.
@@ -121,6 +122,7 @@ func (s *Spec) completeImages() error {
 			return err
 		}
 	}
+	s.Doubts = store.Doubts
 	return nil
 }
 
@@ -146,10 +148,7 @@ func (s *Spec) getImage(store *oci.Store, v *Service) (*oci.Image, error) {
 	} else if c.Build == nil {
 		return store.Get(context.Background(), c.Image, s.Dir)
 	}
-	b := *c.Build
-	b.Context = s.path(b.Context)
-	b.Without, _ = filepath.Abs(DefaultArtifacts) // else COPY . . gives the replay of a failure another image
-	return store.Build(context.Background(), b, v.ReleaseName(), c.Image)
+	return s.build(store, v)
 }
 
 // adopt merges the configuration of an image into a service, by the rules of Docker.
@@ -212,6 +211,12 @@ func (s *Spec) completeMounts(v *Service) error {
 		if !path.IsAbs(target) || path.Clean(target) == "/" {
 			return v.Errorf("the target %q of a volume of service %s must be an absolute path other than /", target, v.Name)
 		}
+	}
+	for _, t := range c.Texts {
+		if t.Err != nil {
+			return v.Errorf("service %s: %v", v.Name, t.Err)
+		}
+		c.Root.Texts = append(c.Root.Texts, supervisor.Text{Target: t.Target, Content: t.Content, Mode: t.Mode, UID: t.UID, GID: t.GID})
 	}
 	for _, m := range c.Mounts {
 		info, err := os.Stat(s.path(m.Source))

@@ -75,10 +75,16 @@ func (s *Spec) defaultPartitions() int {
 	return min(max(n, 1), mostPartitions)
 }
 
-func composedService(at Place, c *project.Service) (v *Service, err error) {
+func composedService(at Place, p *project.Project, c *project.Service) (v *Service, err error) {
 	v = &Service{Place: at, Name: c.Name, Command: c.Command, Replicas: c.GetScale(), Env: assignments(c.Env()), Port: c.Port,
 		Container: containerOf(c), Grace: containerGrace}
 	v.ofProject = ofProject{Composed: c, GuessedPort: true, Fragile: c.Role == project.Server}
+	if c.Build != nil {
+		v.Container.Build, err = composedBuild(p, c.Name, map[string]*Build{})
+		if err != nil {
+			return nil, at.Errorf("%v", err)
+		}
+	}
 	if c.StopGracePeriod != nil {
 		v.Grace = max(time.Duration(*c.StopGracePeriod), 1)
 	}
@@ -108,10 +114,7 @@ func composedService(at Place, c *project.Service) (v *Service, err error) {
 }
 
 func containerOf(c *project.Service) *Container {
-	x := &Container{Image: c.Image, Entrypoint: c.Entrypoint, User: c.User, WorkingDir: c.WorkingDir, Init: orZero(c.Init)}
-	if b := c.Build; b != nil {
-		x.Build = &Build{Context: b.Context, Dockerfile: b.Dockerfile, Inline: b.DockerfileInline, Target: b.Target, Args: assignments(b.Args.ToMapping())}
-	}
+	x := &Container{Image: c.Image, Entrypoint: c.Entrypoint, User: c.User, WorkingDir: c.WorkingDir, Init: orZero(c.Init), Texts: c.Texts}
 	for _, t := range c.InMemory {
 		x.Tmpfs = append(x.Tmpfs, supervisor.Tmpfs(t))
 	}

@@ -36,7 +36,8 @@ const (
 )
 
 // newRedaction takes variables as NAME=VALUE. It does not hide the public words: a gap in their place would give them away.
-func newRedaction(variables, public []string) (r Redaction) {
+// The declared variables are secrets whatever their names and values are.
+func newRedaction(variables, public []string, declared ...string) (r Redaction) {
 	add := func(h hidden) {
 		_, err := strconv.Atoi(h.text)
 		known := slices.Contains(public, h.text) || slices.ContainsFunc(r, func(o hidden) bool { return o.text == h.text })
@@ -44,10 +45,12 @@ func newRedaction(variables, public []string) (r Redaction) {
 			r = append(r, h)
 		}
 	}
-	for _, v := range variables {
+	for _, v := range slices.Concat(declared, variables) {
 		name, value, _ := strings.Cut(v, "=")
 		s, parts := classify(name, value)
-		if s != secret {
+		if slices.Contains(declared, v) {
+			parts = append(parts, strings.TrimSpace(value))
+		} else if s != secret {
 			continue
 		}
 		add(hidden{value, name, true})
@@ -104,7 +107,7 @@ func (s *Spec) findSecrets() {
 	if s.variables == nil { // a program may read .env itself
 		s.variables = newVariables(s.Dir)
 	}
-	s.Redaction = newRedaction(slices.Concat(os.Environ(), variables, s.variables.ofFiles), public)
+	s.Redaction = newRedaction(slices.Concat(os.Environ(), variables, s.variables.ofFiles), public, s.declaredSecrets()...)
 }
 
 // index returns the position of the first occurrence of h in a text, or -1.

@@ -96,3 +96,16 @@ func MayHaveSecret(text string) bool {
 	}
 	return secretPart.MatchString(text) || loginOption.MatchString(text)
 }
+
+// declaredSecrets returns the variables that the key secrets of a project names, as NAME=VALUE.
+func (s *Spec) declaredSecrets() []string {
+	values := map[string]string{}
+	if s.Project != nil {
+		for _, secret := range s.Project.Secrets() {
+			if secret.Environment != "" {
+				values[secret.Environment] = secret.Content
+			}
+		}
+	}
+	return assignments(values)
+}

@@ -59,7 +59,10 @@ type Spec struct {
 
 	// Notes say what the description may not mean as its author expects.
 	Notes []string
+	// Doubts say why an image may not be the one that the user means. They make a pass incomplete.
+	Doubts []string
 
+	outputs      []string // see HideFromBuilds
 	variables    *variables
 	Redaction    Redaction    `json:"-"`
 	LoadedEngine *plan.Engine `json:"-"`

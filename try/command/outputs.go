@@ -1,0 +1,24 @@
+package command
+
+import (
+	"path/filepath"
+
+	"trial/try/internal/mistakes"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+// hideOutputs keeps the files of this command out of the images of a trial. A replay line has no --junit, so it takes the files of
+// the recorded command from its record.
+func (t *tryCommand) hideOutputs(trial *spec.Spec) {
+	trial.HideFromBuilds(t.artifacts, t.junit.Name, t.summary.file(), mistakesOf(trial))
+	if t.Recorded == "" {
+		return
+	}
+	record, err := report.ReadRecord(t.Recorded)
+	if err == nil { // the report names a record that cannot be read
+		trial.HideFromBuilds(record.Outputs...)
+	}
+}
+
+func mistakesOf(trial *spec.Spec) string { return filepath.Join(trial.Dir, mistakes.FileName) }
