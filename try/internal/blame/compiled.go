@@ -61,6 +61,15 @@ var (
 	manualCommits = regexp.MustCompile(`DisableAutoCommit\(|\.FetchMessage\(|"enable\.auto\.commit":\s*"?false`)
 )
 
+// commitWords has a part of each name that locateRelease looks for.
+var commitWords = []string{"commit", "offset", "message", "ack", "txn"}
+
+// mayConcernCommits keeps most lines from the regular expressions, which take seconds for the source of a large module.
+func mayConcernCommits(line string) bool {
+	line = strings.ToLower(line)
+	return slices.ContainsFunc(commitWords, func(word string) bool { return strings.Contains(line, word) })
+}
+
 // commitsIn reports whether a line has the call that both reads and commits in the library of a behaviour.
 func (b *Behaviour) commitsIn(line string) bool {
 	return b != nil && slices.Contains(b.options, readMessage) && strings.Contains(line, "."+readMessage.name)
@@ -72,7 +81,7 @@ func (f *Finding) locateRelease(p Project) bool {
 	manual, implicit := false, false
 	for _, file := range p.Loaded {
 		for i, line := range file.Lines {
-			if comment.MatchString(line) {
+			if !mayConcernCommits(line) || comment.MatchString(line) {
 				continue
 			}
 			at := program.CodeFrame{Path: file.Path, Line: i + 1}
