@@ -29,6 +29,7 @@ func TestTrySaysWhichGivenFaultsHaveNotHappened(t *testing.T) {
 }
 
 func TestTrySendsAFileWhole(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	lines := func(from, to int) (name string) {
 		var text strings.Builder

@@ -63,7 +63,7 @@ func TestTryStartsServicesAsComposeDoes(t *testing.T) {
 
 func TestTryRunsServicesAsComposeDoes(t *testing.T) {
 	needVirtualTime(t)
-	tier.Need(t, tier.Normal, "it runs many programs")
+	tier.Need(t, tier.Long, "it runs many programs")
 	for name, c := range map[string]struct {
 		services, faults string
 		want             []string // in the output of the programs

@@ -19,6 +19,7 @@ const onlyOurs = "; 0s refuse list-offsets at n1 with any for 0.1s"
 const lossFlags = "--out,invoices,--within,8s,--replicas,1,--faults,brief: 1s kill app-1 after commit for 0.2s"
 
 func TestConfirmSaysWhatItDoesNotTry(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const noKafka = `beside kafka:4.4.0: not tried: the engine kafka:4.4.0 cannot have the fault "refuse`

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // Under the name java, the test binary also plays the agent of a JVM. examples/programs has the tests with real ones.
@@ -119,6 +120,7 @@ func (r *debugRun) end() error {
 }
 
 func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	t.Parallel()
 	r := startDebugRun(t, "brief: 0.5s kill app-1 after commit for 1s")
 	address := r.await(`app-1 waits for a debugger at (127.0.0.1:\d+)`)

@@ -13,11 +13,13 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
 
 func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()

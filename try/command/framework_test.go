@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 func TestEachTestHasASafeFolderOfItsOwn(t *testing.T) {
@@ -23,6 +24,7 @@ func TestEachTestHasASafeFolderOfItsOwn(t *testing.T) {
 }
 
 func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	dir := t.TempDir()
 	t.Setenv(summaryVariable, filepath.Join(dir, "summary.md"))

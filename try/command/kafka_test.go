@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 func TestTryRefusesTheRequestsOfOneMachine(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s refuse "
@@ -22,6 +24,7 @@ func TestTryRefusesTheRequestsOfOneMachine(t *testing.T) {
 }
 
 func TestTryDoesNotMissRecordsThatBrokersHaveRemoved(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const file = `services: {app: {command: SERVICE skips-errors, replicas: 1}}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // hoard has what the test service never frees.
@@ -29,6 +30,7 @@ func (s testService) login() []kgo.Opt {
 const ordersToInvoices = "\nload: {topic: orders}\npromises: [at-least-once: {topic: invoices}]\n"
 
 func TestTryReportsAKillAtTheMemoryLimit(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const file = "services: {app: {command: SERVICE hoards, mem_limit: 64m, replicas: 1}}" + ordersToInvoices
@@ -39,6 +41,7 @@ func TestTryReportsAKillAtTheMemoryLimit(t *testing.T) {
 }
 
 func TestTryWithdrawsPermissions(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const write = "--out,invoices,--faults,brief: 1s deny write of invoices to app-1 for 5s; 1s deny write to app-2 for 5s"

@@ -71,7 +71,7 @@ const lossOfShop = "brief: 0s kill app-1 before send for 1s"
 
 func TestTryWithALoadCommand(t *testing.T) {
 	needVirtualTime(t)
-	tier.Need(t, tier.Normal, "it runs many programs")
+	tier.Need(t, tier.Long, "it runs many programs")
 	fresh, fixed := strings.Replace(smokeTest, "USER", "u$$", 1), strings.Replace(smokeTest, "USER", "ann", 1)
 	for name, c := range map[string]struct {
 		script, service, faults string
@@ -118,6 +118,7 @@ promises: [at-least-once: {topic: invoices, by: field id}]`, files, "--faults", 
 }
 
 func TestTryWithSteps(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	const file = `
 services: {app: {command: SERVICE api shop MODE, port: 8080, replicas: 1}}
@@ -208,6 +209,7 @@ promises: [at-least-once: {lines: 'sent (\d+)'}]`, map[string]string{"relay.sh":
 }
 
 func TestTrySendsASingleExecutionToTheReplicaOfTheFault(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	for _, replica := range []string{"app-1", "app-2"} {

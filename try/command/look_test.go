@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 	"trial/sim/report/timeline"
 	"trial/try/internal/look"
 	"trial/try/internal/report"
@@ -35,6 +36,7 @@ func answersIn(t *testing.T, output string) (all []commandJSON) {
 }
 
 func TestACommandSeesTheStateOfItsMoment(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const faults = "2s pause app-1 for 2s; 6s kill app-1 for 2s"
@@ -144,6 +146,7 @@ func TestAServiceThatStandsStillShowsItsStacksAndOutput(t *testing.T) {
 }
 
 func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	why := func(faults string) (int, string) {

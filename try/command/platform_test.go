@@ -25,6 +25,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // With the argument podFlag the test binary is a service with releases and a health check.
@@ -82,6 +83,7 @@ func tryPod(t *testing.T, keys, promise string, flags ...string) (code int, outp
 const allInvoices, fromRelease1 = "at-least-once: {topic: invoices}", "previous: {environment: {RELEASE: 1}}\n    "
 
 func TestTryRunsTheNewReleaseOnTheStateOfThePreviousOne(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	code, stdout, stderr := simrun(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
@@ -103,6 +105,7 @@ func writeReleaseImage(t *testing.T, release string) {
 }
 
 func TestTryKeepsVolumesWhenTheImageOrTheFolderChanges(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Chdir(t.TempDir())
 	t.Setenv("TRIAL_CACHE", t.TempDir())
@@ -120,28 +123,33 @@ func TestTryKeepsVolumesWhenTheImageOrTheFolderChanges(t *testing.T) {
 }
 
 func TestTryComparesWhatBothReleasesWriteAlike(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	code, output := tryPod(t, fromRelease1+"strategy: RollingUpdate\n    readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}", "same-result",
 		"--faults", "brief: 1s roll-halfway app; 10s roll-forward")
 	expect(t, code, output, 0, "PASS: same-result\n", "format", "only what both releases write alike")
 }
 
 func TestTryFindsAMigrationThatFails(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	code, output := tryPod(t, fromRelease1+"depends_on: {schema: {condition: service_completed_successfully}}\n  schema: {command: 'false', previous: {command: 'true'}}", allInvoices,
 		"--faults", "brief: 1s roll-forward")
 	expect(t, code, output, cli.ExitFail, "FAIL: rollout: it has not advanced since .* the job schema has failed")
 }
 
 func TestTryFindsAReleaseThatNeverGetsReady(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	code, output := tryPod(t, fromRelease1+"readinessProbe: {httpGet: {path: /release-1, port: 8080}}", allInvoices, "--faults", "none")
 	expect(t, code, output, cli.ExitFail, "FAIL: rollout: ", "app-1 is not ready: it must pass its readiness probe; the last result: status 503")
 }
 
 func TestTryWarnsOfALivenessProbeThatFailsInARebalance(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	code, output := tryPod(t, "livenessProbe: {httpGet: {path: /busy, port: 8080}, periodSeconds: 4}", allInvoices, "--situations", "probes", "--shrink-runs", "0")
 	expect(t, code, output, cli.ExitFail, `FAIL: watch-liveness: .*its liveness probe has failed 3 times in a row \(status 503\)`, "fault: kill app-", "during a long rebalance")
 }
 
 func TestTryCountsStopsByAProbeAsCrashes(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	code, output := tryPod(t, "replicas: 1\n    livenessProbe: {httpGet: {path: /release-1, port: 8080}}", allInvoices, "--faults", "none")
 	expect(t, code, output, cli.ExitFail, "FAIL: no-crash-loop: app-1 has crashed 6 times", "app-1 ended: a stop, because its liveness probe has failed")
 }

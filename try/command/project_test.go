@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // The job seed fails unless the names and ports are as in Docker.
@@ -34,6 +35,7 @@ services:
 `
 
 func TestTryDraftsAndRunsAProject(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	project := strings.ReplaceAll(shopProject, "SERVICE", testBinary()+" "+serviceFlag)
 	t.Chdir(t.TempDir())

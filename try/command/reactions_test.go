@@ -48,6 +48,7 @@ func tryReacting(t *testing.T, service string, flags ...string) (code int, outpu
 }
 
 func TestAFaultBeginsAndEndsAtWhatAProgramDoes(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const refuse = "brief: 1s refuse call at endpoint with 503 "
@@ -99,6 +100,7 @@ func TestTheFlagsOfASearchNeedSituations(t *testing.T) {
 }
 
 func TestAServiceThatCannotRunWithAnAgentIsTriedWithout(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	code, output := tryService(t, "--out,invoices,--faults,brief: 1s kill app-1 after commit for 1s", "shy commit-first")

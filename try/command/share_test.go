@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // share handles the records of a poll in a share group.
@@ -31,6 +32,7 @@ func (s testService) share(cl *kgo.Client, orders []*kgo.Record) {
 }
 
 func TestTryJudgesShareConsumers(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	const one, letters = "--out,invoices,--replicas,1,--partitions,1,--shrink-runs,0,", "--group-config,g:errors.deadletterqueue.topic.name=dlq.orders,"
 	for _, x := range []struct {

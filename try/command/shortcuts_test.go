@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // The service has a session of six seconds, and drops all records after it has expired.
 func TestTryExpiresNoSessionOfAnIdleService(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	code, output := tryService(t, "--out,invoices,--verify,--faults,brief: 1s silence for 300s", "one-session")
@@ -16,6 +18,7 @@ func TestTryExpiresNoSessionOfAnIdleService(t *testing.T) {
 }
 
 func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
@@ -33,6 +36,7 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 }
 
 func TestTrySaysThatAFailureNeedsTheAgents(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	code, output := tryService(t, "--out,invoices,--no-shortcuts,--faults,brief: 1s kill app-1 after commit for 1s", "hasty-if-watched")

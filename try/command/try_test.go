@@ -96,6 +96,7 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 }
 
 func TestTryKeepsAFailureIfShrinkingIsInterrupted(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	t.Parallel()
 	flags := spec.Flags{In: []string{"orders"}, Out: "invoices", Replicas: 2, Partitions: 4}
@@ -188,7 +189,7 @@ promises:
 
 func TestTryReadsAFile(t *testing.T) {
 	needVirtualTime(t)
-	tier.Need(t, tier.Normal, "it runs many programs")
+	tier.Need(t, tier.Long, "it runs many programs")
 	for name, c := range map[string]struct {
 		file, mode string
 		code       int
@@ -212,7 +213,7 @@ func TestTryReadsAFile(t *testing.T) {
 // A power failure loses a random part of a file. The run proves the cause only if that part has a row that a query has seen.
 func TestTryFindsAMissingSync(t *testing.T) {
 	needVirtualTime(t)
-	tier.Need(t, tier.Normal, "it runs many programs")
+	tier.Need(t, tier.Long, "it runs many programs")
 	t.Parallel()
 	for seed := 1; seed <= 8; seed++ {
 		code, output := tryFile(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, "--seed", strconv.Itoa(seed))

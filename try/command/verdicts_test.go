@@ -13,6 +13,7 @@ import (
 )
 
 func TestAPassClaimsOnlyWhatWasChecked(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs processes for seconds")
 	needVirtualTime(t)
 	const calm, load = "--faults,calm", "\nload: {topic: orders}\n"
 	service := func(words string) string {
