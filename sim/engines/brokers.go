@@ -107,6 +107,9 @@ func (b *brokers) Suspects() (notes []string) {
 // Close implements world.Brokers.
 func (b *brokers) Close() world.EngineReport {
 	r := world.EngineReport{Hash: b.s.Hash(), Notes: slices.Clone(b.excused)}
+	for _, m := range supervisor.MissingMechanisms() {
+		r.Notes = append(r.Notes, m.Note())
+	}
 	var old []string
 	for _, n := range b.nodes {
 		if r.Logs = append(r.Logs, n.log.String()); n.software != n.upgrade {

@@ -383,7 +383,7 @@ func differ(a, b *outcome) string {
 	if a.result.Hash == b.result.Hash && a.result.Events == b.result.Events && a.key() == b.key() && slices.Equal(a.script.calls, b.script.calls) {
 		return ""
 	}
-	s := "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
+	s := engineLimits(a.result.Plan.Engine, a.result.Notes) + "the test is not deterministic: two runs with one seed differ, so a failure cannot be replayed"
 	n := 0
 	for n < len(a.script.calls) && n < len(b.script.calls) && a.script.calls[n] == b.script.calls[n] {
 		n++

@@ -18,7 +18,8 @@ const (
 	loaderAt     = 0x5100_0000_0000
 	trampolineAt = 0x5180_0000_0000 // the kernel's vDSO, with keepsKernelVDSO
 	stackSize    = 8 << 20
-	stackTop     = sharedAt - 1<<20
+	stackGuard   = 1 << 20 // on each side
+	stackTop     = sharedAt - stackGuard
 	// reservedSize is the size of the addresses that a program gets without asking for them.
 	reservedSize = memoryEnd - sharedAt + stackSize
 
@@ -51,9 +52,10 @@ func (t *thread) loaded(beside *binaryFile) {
 	t.syscall(unix.SYS_CLOSE, fd)
 	t.poke(entry, code)
 	t.prepareProcessor()
+	t.rewriteProgram()
 
 	moved := t.moveProgram()
-	t.must("mmap of the stack", t.syscall(unix.SYS_MMAP, stackTop-stackSize-1<<20, stackSize+2<<20, unix.PROT_NONE, anonymous))
+	t.must("mmap of the stack", t.syscall(unix.SYS_MMAP, stackTop-stackSize-stackGuard, stackSize+2*stackGuard, unix.PROT_NONE, anonymous))
 	t.must("mprotect of the stack", t.syscall(unix.SYS_MPROTECT, stackTop-stackSize, stackSize, unix.PROT_READ|unix.PROT_WRITE))
 	t.regs.jump(moved(entry), t.moveStack(moved, t.ownVector(beside)))
 	// The kernel looks for free addresses downwards from a random one, so everything above the shared pages is taken.
@@ -95,13 +97,18 @@ func (t *thread) moveProgram() (moved func(uint64) uint64) {
 	return moved
 }
 
+// startLists reads the stack of a new program. vector is the address of the auxiliary vector.
+func (t *thread) startLists() (args, env []uint64, vector uint64) {
+	at := t.regs.sp() + 8
+	args = t.loadPointers(at)
+	env = t.loadPointers(at + 8*uint64(len(args)+1))
+	return args, env, at + 8*uint64(len(args)+len(env)+2)
+}
+
 // moveStack copies the arguments, the environment and the auxiliary vector to the new stack. It returns the stack pointer.
 // own replaces entries of the vector.
 func (t *thread) moveStack(moved func(uint64) uint64, own map[uint64]uint64) uint64 {
-	at := t.regs.sp() + 8
-	args := t.loadPointers(at)
-	env := t.loadPointers(at + 8*uint64(len(args)+1))
-	at += 8 * uint64(len(args)+len(env)+2)
+	args, env, at := t.startLists()
 
 	// The strings stay in one piece and in their order, because programs overwrite them to change their title.
 	var text []byte

@@ -4,6 +4,8 @@ import (
 	"debug/elf"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/program/rdtsc"
 )
 
 const (
@@ -11,6 +13,11 @@ const (
 	elfMachine  = elf.EM_X86_64
 	machineName = "x86_64"
 	syscallCode = "\x0f\x05"
+
+	nopCode, breakpointCode = "\x90", "\xcc"
+
+	canRewriteReaders  = true
+	withoutCounterTrap = "Trial rewrites the instructions rdtsc that it finds in programs and libraries; with others, as in generated code, a seed may give different runs"
 
 	// The kernel puts a program below sharedAt, and its loader above.
 	sharedAt, memoryEnd = 0x6f00_0000_0000, 0x7fff_ffff_f000
@@ -20,6 +27,9 @@ const (
 	largeFile               = 0x8000 // O_LARGEFILE, which Linux adds to each open
 	cloneChildTID, cloneTLS = 3, 4   // among the arguments of clone
 )
+
+// counterReadings are the instructions that the trap must stop.
+var counterReadings = [...]string{rdtsc.RDTSC, rdtsc.RDTSCP}
 
 // linkCount is nlink_t.
 type linkCount = uint64

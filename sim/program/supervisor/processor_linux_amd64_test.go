@@ -8,6 +8,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/program/rdtsc"
 )
 
 // loaderDir has the loader of programs, and ownLoaderDir is another name of the same length.
@@ -63,7 +65,7 @@ func TestOnlyKnownCodeGetsAShortcut(t *testing.T) {
 func counterGuest() {
 	for _, after := range []string{paddings[0], "\x31\xc0"} {
 		code := ok(unix.Mmap(-1, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_PRIVATE|unix.MAP_ANON))
-		copy(code, counterFunction+after)
+		copy(code, rdtsc.Function+after)
 		closure := new(&code[0])
 		read := *(*func() uint64)(unsafe.Pointer(&closure))
 		first := read()

@@ -13,6 +13,11 @@ const (
 	machineName = "aarch64"
 	syscallCode = "\x01\x00\x00\xd4" // svc #0
 
+	nopCode, breakpointCode = "\x1f\x20\x03\xd5", "\x00\x00\x20\xd4" // nop; brk #0
+
+	canRewriteReaders  = false
+	withoutCounterTrap = "if a program reads cntvct_el0, a seed may give different runs"
+
 	// The kernel puts a program below sharedAt, and its loader above, even with the largest vm.mmap_rnd_bits.
 	sharedAt, memoryEnd = 0xd000_0000_0000, 1 << 48
 	// keepsKernelVDSO is set because a signal handler returns to code in that library. Programs are not told its address.
@@ -22,6 +27,9 @@ const (
 	largeFile               = 0x20000 // O_LARGEFILE, which Linux adds to each open
 	cloneChildTID, cloneTLS = 4, 3    // among the arguments of clone
 )
+
+// counterReadings are the instructions that the trap must stop.
+var counterReadings = [...]string{string(le.AppendUint32(nil, mrsCounter))}
 
 // linkCount is nlink_t.
 type linkCount = uint32

@@ -1,9 +1,12 @@
 package supervisor
 
 import (
+	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/program/rdtsc"
 )
 
 // registers are those of a stopped thread.
@@ -69,6 +72,17 @@ func (t *thread) state() (state string, ok bool) {
 	return string(bytesOf(&r)) + string(floats[32:416]), true
 }
 
+// originalCode returns n bytes of code, with the first instruction as it was before rewriteReaders.
+func (t *thread) originalCode(at uint64, n int) string {
+	code := string(t.peek(at, n))
+	for _, x := range standIns {
+		if rest, ok := strings.CutPrefix(code, x.faulting); ok && t.s.rewrites {
+			return x.original + rest
+		}
+	}
+	return code
+}
+
 // readCounter emulates rdtsc and rdtscp. It returns false if another instruction has faulted.
 func (t *thread) readCounter() bool {
 	r := &t.regs
@@ -77,10 +91,10 @@ func (t *thread) readCounter() bool {
 	if shortened {
 		return true
 	}
-	switch code := string(t.peek(r.Rip, 3)); {
-	case code[:2] == "\x0f\x31":
+	switch code := t.originalCode(r.Rip, 3); {
+	case code[:2] == rdtsc.RDTSC:
 		r.Rip += 2
-	case code == "\x0f\x01\xf9":
+	case code == rdtsc.RDTSCP:
 		r.Rip, r.Rcx = r.Rip+3, 0
 	default:
 		return false

@@ -168,7 +168,7 @@ func (t *thread) mapSegment(s elf.Prog64, base, fd uint64) {
 	at, before := base+s.Vaddr, s.Vaddr%pageSize
 	zeros := at - before
 	if s.Filesz > 0 {
-		t.must("mmap of the program", t.syscall(unix.SYS_MMAP, at-before, s.Filesz+before, access, unix.MAP_PRIVATE|unix.MAP_FIXED, fd, s.Off-before))
+		t.must("mmap of the program", t.mapFile([6]uint64{at - before, s.Filesz + before, access, unix.MAP_PRIVATE | unix.MAP_FIXED, fd, s.Off - before}))
 		zeros = wholePages(at + s.Filesz)
 		if s.Memsz > s.Filesz && has(elf.PF_W) {
 			t.store(at+s.Filesz, zeroPage[:zeros-at-s.Filesz])

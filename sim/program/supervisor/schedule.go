@@ -177,6 +177,11 @@ func (s *Supervisor) step(t *thread) {
 		t.getRegs(&t.regs)
 		t.call = call{inCall: true, first: true, began: s.now, deadline: never}
 		t.nr, t.arg = t.regs.call()
+		if t.stopsOnlyForRewriting() {
+			t.regs.finish(t.mapFile(t.arg))
+			t.inCall, t.changed = false, true
+			continue
+		}
 		if t.free > mostFree && t.free%freeBetweenRests == 0 {
 			t.free++
 			t.park(s.now + t.loopRest())

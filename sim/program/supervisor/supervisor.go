@@ -50,6 +50,7 @@ type Supervisor struct {
 	now      int64
 	jumped   int64 // see Jump
 	stands   bool  // see StepAlone
+	rewrites bool  // the readers of the counter; see host_counter.go
 	rand     *rand.Rand
 	odds     int // a thread that could continue is replaced at one of so many system calls
 	shared   shared
@@ -79,6 +80,19 @@ type Supervisor struct {
 // New returns a supervisor without machines. It locks the goroutine to its thread for good, because the kernel knows a
 // tracer as a thread. The caller runs Watch in another goroutine, and ends with Close.
 func New(cfg Config) (*Supervisor, error) {
+	missing, err := probeOnce()
+	if err != nil {
+		return nil, err
+	}
+	s, err := newSupervisor(cfg)
+	if err != nil {
+		return nil, err
+	}
+	s.rewrites = canRewriteReaders && slices.Contains(missing, counterTrap)
+	return s, nil
+}
+
+func newSupervisor(cfg Config) (*Supervisor, error) {
 	err := checkHost()
 	if err != nil {
 		return nil, err
@@ -96,21 +110,6 @@ func New(cfg Config) (*Supervisor, error) {
 	s.unpin = pin()
 	muteStops()
 	return s, limitStack()
-}
-
-// Available returns nil if programs can run here, else the reason why they cannot.
-func Available() error {
-	result := make(chan error)
-	go func() {
-		s, err := New(Config{})
-		if err == nil {
-			// The process never runs: its start needs all permissions.
-			_, err = s.NewMachine(MachineConfig{}).Start(Command{Args: []string{"/proc/self/exe"}, Dir: "/"})
-			s.Close()
-		}
-		result <- err
-	}()
-	return <-result
 }
 
 // Close kills all programs and releases their files.

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"trial/sim/program/rdtsc"
 )
 
 // The version of the library's symbols, with its ELF hash.
@@ -91,16 +93,13 @@ func (t *thread) shortenGettid() {
 	}
 }
 
-// counterFunction is a function that returns the time stamp counter: rdtsc; shl rdx, 32; or rax, rdx; ret.
-const counterFunction = "\x0f\x31\x48\xc1\xe2\x20\x48\x09\xd0\xc3"
-
 // paddings are the beginnings of what compilers put between functions.
 var paddings = []string{"\x66\x0f", "\x66\x2e", "\x66\x66", "\x66\x90", "\x0f\x1f", "\xcc\xcc"}
 
-// shortenCounter makes such a function read the clockPage, and reports whether one is at the address. MySQL times every lock with
+// shortenCounter makes an rdtsc.Function read the clockPage, and reports whether one is at the address. MySQL times every lock with
 // it, and each trap costs as much as a system call.
 func (t *thread) shortenCounter(at uint64) bool {
-	rest, found := strings.CutPrefix(string(t.peek(at, len(counterFunction)+2)), counterFunction)
+	rest, found := strings.CutPrefix(t.originalCode(at, len(rdtsc.Function)+2), rdtsc.Function)
 	if !found || !slices.Contains(paddings, rest) {
 		return false
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,6 +14,7 @@ import (
 
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/sim/program/supervisor"
 	"trial/try/internal/spec"
 )
 
@@ -22,7 +24,7 @@ type Record struct {
 	Seed   uint64 `json:"seed"`
 	Faults string `json:"faults"`
 	Hash   string `json:"hash"`
-	// Host has the versions of Trial and Linux, and the processor.
+	// Host has the versions of Trial and Linux, the processor, and the mechanisms of determinism that it lacks.
 	Host map[string]string `json:"host"`
 	// Environment and Files have checksums, by name. What may be a secret has notRecorded, because a checksum confirms a guess.
 	Environment map[string]string `json:"environment"`
@@ -56,6 +58,9 @@ func DescribeHost() map[string]string {
 		host["the processor"] = m[0][2] + " with the features " + spec.Checksum(strings.NewReader(m[1][2]))
 	} else if m := armLines.FindStringSubmatch(string(cpus)); m != nil {
 		host["the processor"] = "arm64 part " + m[3] + " of maker " + m[2] + " with the features " + spec.Checksum(strings.NewReader(m[1]))
+	}
+	if missing := supervisor.MissingMechanisms(); len(missing) > 0 {
+		host["the mechanism without effect"] = strings.Join(xslices.Map(missing, func(m supervisor.Mechanism) string { return m.Name }), " and ")
 	}
 	return host
 }
@@ -93,7 +98,7 @@ func (r *Report) compare(o *Run) []string {
 	}
 	lines := []string{fmt.Sprintf("this run has the same faults as the recorded one, but the hash %s in place of %s", now.Hash, was.Hash)}
 	for _, name := range differing(was.Host, now.Host) {
-		lines = append(lines, fmt.Sprintf("%s was %s, and is %s", name, was.Host[name], now.Host[name]))
+		lines = append(lines, fmt.Sprintf("%s was %s, and is %s", name, cmp.Or(was.Host[name], "none"), cmp.Or(now.Host[name], "none")))
 	}
 	lines = append(lines, spec.CompareImages(was.Images, now.Images)...)
 	changed := slices.DeleteFunc(differing(was.Files, now.Files), func(name string) bool { return was.Files[name] == "" || now.Files[name] == "" })

@@ -180,7 +180,7 @@ func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Optio
 
 // conclude completes a report with its last run, and with the notes of the trial.
 func (t *trial) conclude(rep *report.Report, last outcome) error {
-	rep.Notes = slices.Concat(rep.Notes, t.notes, t.warm.coldNotes())
+	rep.Notes = slices.Concat(rep.Notes, t.hostNotes(), t.notes, t.warm.coldNotes())
 	return rep.Conclude(&last.Run)
 }
 

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
 )
@@ -35,6 +37,14 @@ func (e event) String() string {
 		text += fmt.Sprintf(" and data that begins with %q (checksum %08x)", e.text, e.sum)
 	}
 	return text
+}
+
+// hostNotes names the mechanisms of determinism that the trial needs and that this computer lacks.
+func (t *trial) hostNotes() []string {
+	if t.o.RealTime {
+		return nil
+	}
+	return xslices.Map(supervisor.MissingMechanisms(), supervisor.Mechanism.Note)
 }
 
 // verified runs an attempt. With Options.Verify it does so twice, and fails if the runs differ. The second run is cold.
@@ -80,7 +90,10 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	if first.branched {
 		text += "\nThe first run is a branch, and the second is cold. With --cold both are cold."
 	}
-	first.Failure, first.Err = nil, fmt.Errorf("%s\nA program may use the instruction rdrand, or a file of this computer that has changed. The runs have ended at %s and %s",
-		text, promise.When(first.Virtual), promise.When(second.Virtual))
+	cause := "A program may use the instruction rdrand, or a file of this computer that has changed"
+	if notes := t.hostNotes(); len(notes) > 0 {
+		cause = "The cause may be that " + strings.Join(notes, ". Also ")
+	}
+	first.Failure, first.Err = nil, fmt.Errorf("%s\n%s. The runs have ended at %s and %s", text, cause, promise.When(first.Virtual), promise.When(second.Virtual))
 	return first
 }
