@@ -17,6 +17,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/testkit/tier"
+	"trial/sim/program/supervisor"
 )
 
 // The tests run every command of README.md and docs as written. The output must match
@@ -428,10 +429,14 @@ var (
 	progressLine = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
 )
 
-// printed returns the output of a command without reports of progress, and with the commands that
-// simrun prints if it is started as in the docs.
+// printed returns the output of a command without reports of progress and notes about this computer,
+// and with the commands that simrun prints if it is started as in the docs.
 func (c quoted) printed(out string) string {
 	out = progressLine.ReplaceAllString(out, "")
+	for _, m := range supervisor.MissingMechanisms() {
+		note := strings.ReplaceAll(regexp.QuoteMeta("note: "+m.Note()), " ", `\s+`)
+		out = regexp.MustCompile(note+`\n`).ReplaceAllString(out, "")
+	}
 	if start := goRun.FindString(c.cmd); start != "" {
 		out = strings.ReplaceAll(out, ": simrun ", ": "+start+" ")
 	}
