@@ -102,6 +102,7 @@ func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []st
 	if err != nil {
 		return nil, input.Errorf("a project of images runs in Trial's own image, but %v. Services with a command in place of an image need no container", err)
 	}
+	t.hideOutputs(trial)
 	images, cache, err := trial.HandOverImages()
 	if err != nil {
 		return nil, err

@@ -143,7 +143,6 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	if trial := t.projectToRelaunch(cmd, args); trial != nil {
-		t.hideOutputs(trial)
 		return t.relaunch(ctx, cmd, args, trial)
 	}
 	if t.init {

@@ -5,6 +5,7 @@ package oci
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -20,25 +21,28 @@ func install(t *testing.T, docker, podman string) (dir string) {
 }
 
 func TestAnEngineMustWorkAndHaveTheImage(t *testing.T) {
-	const stopped, bare, ready, old = "exit 1", "test $1 = version", "", "echo 4.15.0-20-generic"
+	recordedDocker(t)
+	const ready = `. "$RECORDED/docker.sh"`
+	const stopped, old = "STOPPED=1; " + ready, "KERNEL=4.15.0-20-generic; " + ready
 	for _, c := range []struct {
-		docker, podman, choice string
-		pull                   bool
-		want                   string
+		docker, podman, choice, image string
+		pull                          bool
+		want                          string
 	}{
-		{bare, ready, "", false, "podman <nil>"},
-		{stopped, bare, "", true, "podman <nil>"},
-		{bare, stopped, "", false, "docker does not have the image trial:1"},
-		{stopped, ready, "docker", true, "neither Docker nor Podman"},
-		{old, stopped, "", true, "the kernel of docker is too old: virtual time on " + platform.Architecture},
-		{old, "echo 6.12.5-linuxkit", "", true, "podman <nil>"},
-		{ready, ready, "colima", true, "write docker, podman"},
+		{ready, stopped, "", "plain:1", false, "docker <nil>"},
+		{ready, "echo trial:1 >tags; " + ready, "", "trial:1", false, "podman <nil>"},
+		{stopped, ready, "", "trial:1", true, "podman <nil>"},
+		{ready, stopped, "", "trial:1", false, "docker does not have the image trial:1"},
+		{stopped, ready, "docker", "trial:1", true, "neither Docker nor Podman"},
+		{old, stopped, "", "trial:1", true, "the kernel of docker is too old: virtual time on " + runtime.GOARCH},
+		{old, ready, "", "trial:1", true, "podman <nil>"},
+		{ready, ready, "colima", "trial:1", true, "write docker, podman"},
 	} {
-		if c.docker == old && !strings.HasSuffix(platform.Architecture, "64") {
+		if c.docker == old && !strings.HasSuffix(runtime.GOARCH, "64") {
 			continue // only amd64 and arm64 have an oldest kernel
 		}
 		install(t, c.docker, c.podman)
-		if got := fmt.Sprintln(FindEngine(t.Context(), c.choice, "trial:1", c.pull)); !strings.Contains(got, c.want) {
+		if got := fmt.Sprintln(FindEngine(t.Context(), c.choice, c.image, c.pull)); !strings.Contains(got, c.want) {
 			t.Errorf("%+v: %s", c, got)
 		}
 	}

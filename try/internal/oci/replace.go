@@ -75,7 +75,7 @@ func (s *Store) replace(ctx context.Context, title string, ref name.Reference, w
 
 // doubt adds to Store.Doubts.
 func (s *Store) doubt(format string, args ...any) {
-	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...)+" (start the engine, or set TRIAL_CONTAINER_ENGINE=none)")
+	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...)+"; start the engine, or set TRIAL_CONTAINER_ENGINE=none")
 }
 
 // lastSeenPath is the file with the ID that a name had in an engine at the last look.

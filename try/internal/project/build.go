@@ -17,6 +17,9 @@ func (p *Project) Build(service string) types.BuildConfig {
 	b := *s.Build
 	b.CacheTo, b.Provenance, b.SBOM, b.Platforms, b.Isolation, b.Extensions = nil, "", "", nil, "", nil
 	b.Secrets = slices.DeleteFunc(slices.Clone(b.Secrets), p.isExternal)
+	for i, use := range b.Secrets { // a build ignores the owner and the mode, and versions of Compose differ in the type of the mode
+		b.Secrets[i] = types.ServiceSecretConfig{Source: use.Source, Target: use.Target}
+	}
 	// Another service may run the image by the name that Compose gives it. Without the tag it would get an older build.
 	tag := p.composeName() + "-" + service
 	isNamed := slices.ContainsFunc(p.Services, func(other *Service) bool { return strings.TrimSuffix(other.Image, ":latest") == tag })

@@ -17,7 +17,6 @@ func (w *World) addProjectNames() {
 	}
 	at := func(host string, port uint16) program.Endpoint { return program.Endpoint{Host: host, Port: port} }
 	registry := at(spec.RegistryNode, spec.RegistryPort)
-	programs.SetDomains(p.Networks())
 	programs.Alias(program.Localhost, project.HostAliases...)
 	programs.Alias(program.Cluster, p.Cluster.Hosts...)
 	for _, port := range p.Cluster.LocalPorts {

@@ -21,6 +21,9 @@ const StartLimit = 5 * time.Minute
 // AddServices adds the machines of all services.
 func (w *World) AddServices() error {
 	w.outcome.Notes = append(w.outcome.Notes, w.Spec.Notes...)
+	if p := w.Spec.Project; p != nil {
+		w.Programs.SetDomains(p.Networks())
+	}
 	for _, v := range w.Spec.Services {
 		s := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
 			Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health}
