@@ -14,7 +14,7 @@ import (
 )
 
 func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
-	tier.Need(t, tier.Normal, "starts seven processes")
+	tier.Need(t, tier.Long, "starts seven processes")
 	t.Setenv(asCommand, "1")
 	data, artifacts := t.TempDir(), t.TempDir()
 	code, out, errs := simrun(t, "bench", "--engine", "trial", "--engine", os.Args[0]+",processes=3,name=other", "--engine", "floor",

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 )
 
 // A hunt without --scenario runs the stored plans of all scenarios that must pass.
@@ -28,6 +29,7 @@ func TestHuntOpensTheCorpusOfOtherScenarios(t *testing.T) {
 
 // A hunt with the failure of an earlier one, a plan of the user and a damaged file.
 func TestHuntContinuesFromItsCorpus(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	dir := t.TempDir()
 	known, err := os.ReadFile("../../seeds/kip-890-version-1.plan") // fails without any mutant
 	if err != nil {

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/tier"
 	"trial/sim/learn/stories"
 )
 
 // The output of each story is in testdata/stories. UPDATE_GOLDEN=1 writes it.
 func TestStoriesPrintTheirAnswers(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	for _, s := range stories.All() {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()

@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"testing"
+
+	"trial/internal/testkit/tier"
 )
 
 // Brokers join, leave and are replaced during the fault phase without a violation.
 func TestFleetsChange(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	left, dead := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {

@@ -11,6 +11,7 @@ import (
 
 // Each delivery guarantee holds under every fault of the table.
 func TestWhatDeliveryIsWorth(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	lost, twice := map[string]int64{}, map[string]int64{}
 	for _, c := range DeliveryCases() {

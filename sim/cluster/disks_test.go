@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/testkit/tier"
 )
 
 // runFaults runs seed 1 of the scenario calm with the given faults.
@@ -30,6 +31,7 @@ func runFaults(t *testing.T, o Options, schedule string, change func(p *Plan)) (
 // Every disk fault has its described effect, and the cluster recovers from those that corrupt
 // nothing.
 func TestFaultsOfDisksStrike(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	two := func(p *Plan) { p.Nodes = []Node{{ID: 2, Volumes: 2}} }
 	for _, c := range []struct {

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/internal/testkit/tier"
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the
 // timeouts (docs/reference/rules.md).
 func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	for _, timeouts := range [][2]int64{{0, 0}, {9000, 2000}, {6000, 500}, {2000, 1000}, {2000, 50}, {12_000, 6000}} {
 		var set []Setting

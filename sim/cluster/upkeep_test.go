@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"trial/client/workload"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
 // No rule is violated when an admin workload elects leaders, sets min.insync.replicas and adds
 // partitions.
 func TestUpkeepBreaksNothing(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	for _, mode := range []Mode{Budget, Unbounded} {
 		for _, seed := range seeds(t, 6) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/simtest"
 )
@@ -141,6 +142,7 @@ func eachMistake(t *testing.T, wrong bool, config func(failure string) simtest.C
 }
 
 func TestRandomFaultsFindEachMistake(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	t.Setenv("SIM_RUNS", "20") // the default, also with -short
 	eachMistake(t, true, func(failure string) simtest.Config {
 		cfg := shopConfig

@@ -50,6 +50,7 @@ func skipper(careless bool) func(*LiveCluster) {
 }
 
 func TestACorrectServicePassesItsSituations(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	Live(t, Config{Topics: orders, Situations: "load"}, skipper(false))
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/internal/testkit/tier"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
 )
@@ -85,6 +86,7 @@ func (u user) stored() []string {
 }
 
 func TestAFailureStaysATest(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	u, isUser := newUser(t)
 	if isUser {
 		return
@@ -104,6 +106,7 @@ func TestAFailureStaysATest(t *testing.T) {
 }
 
 func TestOnlyUnexpectedFailuresAreStored(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	u, isUser := newUser(t)
 	if isUser {
 		return
@@ -136,6 +139,7 @@ func TestFreshSeeds(t *testing.T) {
 
 func TestRapidFindsAMistake(t *testing.T) {
 	if os.Getenv(envCase) == "" {
+		tier.Need(t, tier.Long, "rapid shrinks for many seconds")
 		u := user{t, t.TempDir()}
 		u.run("wrong", `\[rapid\] failed after .*charges.AtMostOnce: .*draw faults: \s+\S+ +\w+ `)
 		u.run("draws", `\[rapid\] failed after \d+ tests: 3 is too large`)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/faults"
+	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
@@ -17,6 +18,7 @@ var (
 )
 
 func TestGeneratedPlansFitTheirEngine(t *testing.T) {
+	tier.Need(t, tier.Long, "it takes seconds")
 	for _, e := range []*plan.Engine{newest, middle, oldest} {
 		hitsServer := false
 		for _, sc := range Scenarios {
