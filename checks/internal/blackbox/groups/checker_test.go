@@ -580,3 +580,31 @@ func TestAMemberGetsItsGenerationAgainInANewGroup(t *testing.T) {
 		again(h)
 	}})
 }
+
+func TestADeletionThatNoGenerationShows(t *testing.T) {
+	for name, s := range map[string]testCase{
+		"a member of the new group reports late": {want: "G4", events: func(h *H) {
+			h.Assign(1, 2, 1)
+			h.Lose(2, 1)
+			h.Later(clock.Second)
+			h.Assign(2, 2, 2)
+			h.Commit(2, 5, history.OK)
+			h.Assign(1, 1, 3)
+		}},
+		"a member of the old group reports late": {want: "G5", events: func(h *H) {
+			h.Start(1)
+			h.Start(2)
+			h.Later(clock.Second)
+			h.Assign(1, 2, 1)
+			h.Assign(2, 5, 2)
+			h.Client = 1
+			h.Commit(2, 5, history.OK)
+		}},
+	} {
+		run(t, testCase{name: name, events: s.events})
+		run(t, testCase{name: name + ", but the group had offsets", want: s.want, events: func(h *H) {
+			stored(h)
+			s.events(h)
+		}})
+	}
+}

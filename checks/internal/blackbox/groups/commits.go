@@ -62,7 +62,8 @@ func (c *checker) onCommit(e *history.Event) {
 	g, m := c.group(e.Group), c.member(e.Group, e.Client)
 	c.checkComplete(g)
 	a := commitRequest{partition: i, at: -1, txn: e.Txn, seq: e.Seq, offset: e.Offset, newer: never, fenced: m.fenced, member: e.Generation > 0, unsettled: e.Why == history.WhyUnsettled}
-	if a.member && s.newest > e.Generation && !g.renews && !c.ownedDeleted(s, cmp.Or(c.session(e.Session).generation, e.Generation)) {
+	outdated := a.member && s.newest > e.Generation && !g.renews && !c.mayBeDeletedBetween(g, s.seq, m.seq)
+	if outdated && !c.ownedDeleted(s, cmp.Or(c.session(e.Session).generation, e.Generation)) {
 		a.newer = s.seq
 	}
 	a.owned = slices.ContainsFunc(s.owners, func(o owner) bool { return o.client == e.Client })

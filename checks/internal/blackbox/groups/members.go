@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -137,21 +138,34 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 	}
 	c.r.g4.Evaluated++
 	known := c.knownAt(g, clock.Instant(e.Timestamp))
-	if e.Generation >= known {
+	if e.Generation >= known.generation || c.mayBeDeletedBetween(g, known.seq, e.Seq) {
 		return
 	}
 	c.r.g4.FailWith(e.Seq, e.At, nil, []string{c.event(g.seq), c.event(m.seq), c.event(e.Seq)},
-		"group %d returned to generation %d: client %d joined it, but a member had already got generation %d before the client sent its request", g.id, e.Generation, e.Client, known)
+		"group %d returned to generation %d: client %d joined it, but a member had already got generation %d before the client sent its request", g.id, e.Generation, e.Client, known.generation)
 }
 
 // knownAt returns the newest generation that a member had received at the given time.
-func (c *checker) knownAt(g *group, at clock.Instant) int32 {
+func (c *checker) knownAt(g *group, at clock.Instant) firstSeen {
 	for i := len(g.generations) - 1; i >= 0; i-- {
 		if c.h.At(g.generations[i].seq).At <= at {
-			return g.generations[i].generation
+			return g.generations[i]
 		}
 	}
-	return 0
+	return firstSeen{seq: never}
+}
+
+// mayBeDeletedBetween reports whether the coordinator may have deleted a group after one assignment, and made the other
+// in a new group. Members report their assignments in any order, so restartGenerations does not notice each deletion.
+func (c *checker) mayBeDeletedBetween(g *group, first, second int64) bool {
+	if first == never || second == never {
+		return false
+	}
+	requested, until := cmp.Or(clock.Instant(c.h.At(first).Timestamp), c.h.At(first).At), c.h.At(second).At
+	if c.mustKeep(g) {
+		until = min(until, g.keptSince)
+	}
+	return until.Sub(requested) > shortestSession
 }
 
 // restartGenerations deletes what the checker has stored about the generations of a group. The
