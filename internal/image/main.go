@@ -33,7 +33,7 @@ const defaultTag = "trial:4.3.0"
 
 const allPlatforms = "linux/amd64,linux/arm64"
 
-const usage = `Usage: go -C internal/image run . [-o DIR] [-tag NAME] [-push]
+const usage = `Usage: go -C internal/image run . [-o DIR] [-platforms LIST] [-tag NAME] [-push]
 
 builds the container image from the working tree, and writes
 

@@ -30,6 +30,9 @@ type Task struct {
 	// Watch is called for each connection, except for those to brokers.
 	Watch  func() Watcher
 	Exited func(supervisor.Status)
+	// Lookups and OnSocket are those of supervisor.Command. Only virtual time has them.
+	Lookups  *supervisor.Lookups
+	OnSocket func(supervisor.Socket)
 }
 
 // pick returns the replica of a service that the task reaches at localhost.
@@ -42,9 +45,9 @@ func (t Task) pick(s *Service) *Machine {
 	return s.Pick(t.Number)
 }
 
-// AddClient adds a client with the files of the host. dir is its working directory.
-func (w *World) AddClient(name, dir string) (Client, error) {
-	m, err := w.AddMachine(&Service{Name: name, Names: []string{name}, Dir: dir, Dependency: true}, name)
+// AddClient adds a client with the files of an image, or for nil those of the host. dir is its working directory.
+func (w *World) AddClient(name, dir string, root *supervisor.Root) (Client, error) {
+	m, err := w.AddMachine(&Service{Name: name, Names: []string{name}, Dir: dir, Root: root, Dependency: true}, name)
 	if err == nil {
 		m.done, m.printed = true, true
 	}
@@ -62,12 +65,14 @@ func (c Client) Start(t Task) {
 	if ids, ok := c.computer.(interface{ SkipIDs(int) }); ok {
 		ids.SkipIDs(t.Number % distinctTasks * idsOfTask)
 	}
-	_, err := c.computer.start(supervisor.Command{Args: t.Args, Env: t.Env, Dir: c.Service.Dir, Output: c.print, Exited: func(status supervisor.Status) {
+	command := supervisor.Command{Args: t.Args, Env: t.Env, Dir: c.Service.Dir, Lookups: t.Lookups, OnSocket: t.OnSocket, Output: c.print}
+	command.Exited = func(status supervisor.Status) {
 		c.later(func() {
 			c.note("has ended: %v", status)
 			t.Exited(status)
 		})
-	}})
+	}
+	_, err := c.computer.start(command)
 	if err != nil {
 		c.w.fail(fmt.Errorf("%s cannot start: %w", c.name, err))
 	}

@@ -1,6 +1,8 @@
 package program
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,8 +35,19 @@ func (m *Machine) TryExec(args []string, done func(lines []string, err error)) {
 }
 
 func (m *Machine) exec(args []string, done func(lines []string, err error)) *execution {
+	return m.execOrFail(args, func(lines []string, err error) {
+		m.noteLack(args, err)
+		done(lines, err)
+	})
+}
+
+// execOrFail ends the run if the command cannot start. As in Docker, it only fails if an image lacks its program.
+func (m *Machine) execOrFail(args []string, done func(lines []string, err error)) *execution {
 	x, err := m.startCommand(args, done)
-	if err != nil {
+	if LacksProgram(err) && m.Release().Root != nil {
+		x.signal, x.finished = func(syscall.Signal) {}, false
+		m.later(func() { x.finish(err) })
+	} else if err != nil {
 		m.w.fail(fmt.Errorf("%s cannot run a command: %w", m.name, err))
 	}
 	return x
@@ -44,21 +57,18 @@ func (m *Machine) startCommand(args []string, done func(lines []string, err erro
 	x := &execution{done: done}
 	m.executions = append(slices.DeleteFunc(m.executions, func(x *execution) bool { return x.finished }), x)
 	_, env := m.Service.Command(m)
-	c := supervisor.Command{Args: args, Env: env, Dir: m.Release().Dir}
+	c := supervisor.Command{Args: args, Env: env, Dir: m.Release().Dir, Lookups: &supervisor.Lookups{}}
 	c.Output = func(stream int, text string) {
 		if m.w.countOutput(m.w.Now(), m.name, text) {
 			x.print(stream, text)
 		}
 	}
-	c.Exited = func(status supervisor.Status) { m.later(func() { x.exited(args[0], status) }) }
+	c.Exited = func(status supervisor.Status) {
+		m.later(func() { x.exited(args[0], status, m.noProgram(c.Lookups.Lacked(status))) })
+	}
 	var err error
 	x.signal, err = m.computer.start(c)
-	if err != nil && m.Release().Root != nil { // as in Docker, a health check fails if the image lacks its program
-		x.signal = func(syscall.Signal) {}
-		m.later(func() { x.finish(err) })
-	} else if err != nil {
-		x.finished = true
-	}
+	x.finished = err != nil
 	return x, err
 }
 
@@ -70,7 +80,7 @@ func (x *execution) print(stream int, text string) {
 	}
 }
 
-func (x *execution) exited(name string, status supervisor.Status) {
+func (x *execution) exited(name string, status supervisor.Status, lack error) {
 	if status.OK() {
 		x.finish(nil)
 		return
@@ -79,7 +89,8 @@ func (x *execution) exited(name string, status supervisor.Status) {
 	if len(lines) == 0 {
 		lines = x.out[max(len(x.out)-quotedLines, 0):]
 	}
-	x.finish(fmt.Errorf("%s: %v%s", name, status, strings.Join(slices.Insert(slices.Clone(lines), 0, ""), "\n")))
+	why := cmp.Or(lack, errors.New(status.String()))
+	x.finish(fmt.Errorf("%s: %w%s", name, why, strings.Join(slices.Insert(slices.Clone(lines), 0, ""), "\n")))
 }
 
 func (x *execution) finish(err error) {

@@ -83,7 +83,7 @@ func (m *Machine) checkHealth(failures int) {
 
 // runCheck calls done with the result of one check, unless the program ends before it.
 func (m *Machine) runCheck(timeout time.Duration, done func(error)) {
-	x := m.exec(m.Service.HealthCommand(m), func(_ []string, err error) {
+	x := m.execOrFail(m.Service.HealthCommand(m), func(_ []string, err error) {
 		if m.Running() {
 			done(err)
 		}

@@ -42,6 +42,8 @@ type Machine struct {
 	// wasReady and wasHealthy stay set.
 	wasReady, wasHealthy bool
 	executions           []*execution
+	lookups              supervisor.Lookups // of all starts of the program
+	lack                 lack
 	paused               bool
 	probes               probeState
 	ailing               bool          // a probe has failed, and the liveness probe has not succeeded since
@@ -171,7 +173,9 @@ func (m *Machine) boot() {
 	m.pace, m.code = pace{}, machineCode{}
 	m.restartAt = min(m.restartAt, m.w.Now())
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
-	signal, err := m.start(m.debugged(m.command()))
+	command := m.debugged(m.command())
+	command.Lookups = &m.lookups
+	signal, err := m.start(command)
 	if err != nil {
 		m.w.fail(fmt.Errorf("%s cannot start: %w", m.name, err))
 		return

@@ -78,6 +78,9 @@ func TestTryStartsItselfInItsImage(t *testing.T) {
 		t.Error("the command line has a secret")
 	}
 
+	code, stdout, _ = simrun(t, "try", "--for", "1m", "--corpus", outside+"/corpus")
+	expect(t, code, stdout, cli.ExitFail, "target="+outside+"/corpus ", "--env=TRIAL_HOST_USER=")
+
 	code, stdout, _ = simrun(t, "try", "--at", "end", "--exec", "ls")
 	expect(t, code, stdout, cli.ExitFail, " own:1 try --at=end --exec=ls\n")
 

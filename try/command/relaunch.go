@@ -38,7 +38,7 @@ var releaseImage string
 // projectToRelaunch returns the trial if it must run in Trial's image. It returns nil for wrong input, which the caller then reports.
 func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.Spec {
 	wanted := runtime.GOOS != "linux" || os.Getenv(runInVariable) != ""
-	if !wanted || os.Getenv(spec.HandoverVariable) != "" || t.RealTime || cmd.ArgsLenAtDash() >= 0 {
+	if !wanted || spec.Relaunched() || t.RealTime || cmd.ArgsLenAtDash() >= 0 {
 		return nil
 	}
 	files := args
@@ -62,7 +62,7 @@ func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.
 // relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
 func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
 	if t.look.debugs() {
-		return input.Errorf("--debug needs Linux: this trial would run in a container, whose ports a debugger cannot reach")
+		return input.Errorf("--debug needs Linux without %s: this trial would run in a container, whose ports a debugger cannot reach", runInVariable)
 	}
 	l, err := cli.UnlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, trial) })
 	if errors.Is(err, cli.ErrInterrupted) {
@@ -97,6 +97,10 @@ func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []st
 }
 
 func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []string, trial *spec.Spec) (*relaunch.Launch, error) {
+	err := t.checkOutputs()
+	if err != nil {
+		return nil, err
+	}
 	image := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage)
 	engine, err := oci.FindEngine(ctx, os.Getenv("TRIAL_CONTAINER_ENGINE"), image, image != localImage)
 	if err != nil {
@@ -115,11 +119,16 @@ func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []st
 	l := &relaunch.Launch{Engine: engine, Image: image, Dir: dir, Args: relaunchArguments(flags, args), Inherited: os.Environ(),
 		Set: []string{spec.HandoverVariable + "=" + images, cli.ProgramVariable + "=" + cli.Program, "TRIAL_CACHE=" + innerPath(cache),
 			summaryVariable + "=" + innerPath(t.summary.file()), "HOME=" + innerPath(home), "PWD=" + innerPath(dir)}}
-	if t.artifacts != "" && !filepath.IsLocal(t.artifacts) {
-		err = os.MkdirAll(t.artifacts, 0o777)
+	l.Set = append(l.Set, relaunch.UserVariables(cache)...)
+	cached, _ := filepath.Glob(filepath.Join(cache, "*"))
+	err = notOfRoot(cached...)
+	for _, folder := range []string{t.artifacts, t.Corpus} {
+		if err == nil && folder != "" && !filepath.IsLocal(folder) {
+			err = os.MkdirAll(folder, 0o777)
+		}
 	}
-	l.Mounts = slices.Concat(mountsOf(true, dir, cache, t.artifacts, filepath.Dir(t.junit.Name), t.summary.file()),
-		mountsOf(false, append(trial.Inputs(), t.Recorded, repositoryOf(dir))...))
+	l.Mounts = slices.Concat(mountsOf(true, dir, cache, t.artifacts, t.Corpus, filepath.Dir(t.junit.Name), t.summary.file()),
+		mountsOf(false, append(trial.Inputs(), t.Recorded, spec.RepositoryOf(dir))...))
 	return l, err
 }
 
@@ -134,21 +143,28 @@ func mountsOf(writable bool, paths ...string) (mounts []relaunch.Mount) {
 	return mounts
 }
 
-// repositoryOf returns the root of the git repository that contains a folder, or "". Files and scripts often refer to others in it.
-func repositoryOf(dir string) string {
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if exists(filepath.Join(dir, ".git")) {
-			return dir
-		}
+// checkOutputs refuses results that root has left, before a search whose files would be lost.
+func (t *tryCommand) checkOutputs() error {
+	paths := []string{t.Corpus}
+	if t.artifacts != "" {
+		paths = append(paths, t.artifacts, report.OutputIn(t.artifacts))
 	}
-	return ""
+	return notOfRoot(paths...)
+}
+
+func notOfRoot(paths ...string) error {
+	err := relaunch.CheckNotOfRoot(paths...)
+	if err != nil {
+		return input.Errorf("%v", err)
+	}
+	return nil
 }
 
 // innerPath returns what the container calls an absolute or a relative path.
 func innerPath(name string) string { return filepath.ToSlash(relaunch.Path(name)) }
 
 // pathFlags are the flags of a project whose values are paths.
-var pathFlags = []string{"file", "artifacts", "recorded", "junit", "summary", "load", "schema"}
+var pathFlags = []string{"file", "artifacts", "corpus", "recorded", "junit", "summary", "load", "schema"}
 
 // relaunchArguments returns the arguments of this command for the container.
 func relaunchArguments(flags *pflag.FlagSet, files []string) []string {

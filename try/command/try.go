@@ -24,6 +24,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
+	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 	"trial/try/internal/spec"
@@ -89,7 +90,8 @@ simulation cannot continue, and 130 after an interrupt.`,
   simrun try --in orders --out invoices --promise once -- python billing.py
   simrun try --in orders --out invoices -- go run ./cmd/billing
   simrun try trial.yaml --for 10m --junit results.xml`,
-		RunE: t.run,
+		PreRunE: func(*cobra.Command, []string) error { return relaunch.BecomeUser() },
+		RunE:    t.run,
 	}
 	f := cmd.Flags()
 	f.SortFlags = false
@@ -179,7 +181,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if t.RealTime && trial.ComposeFiles != nil {
 		return input.Errorf("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
-	err = cmp.Or(t.checkSearch(), t.checkScope(cmd.Flags(), started))
+	err = cmp.Or(t.checkOutputs(), t.checkSearch(), t.checkScope(cmd.Flags(), started))
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,8 @@ type Command struct {
 	Exited func(Status)
 	// OnSocket, unless it is nil, is called when the process or one of its descendants listens at a TCP port, or dials one.
 	OnSocket func(Socket)
+	// Lookups, unless it is nil, gets the searches for programs.
+	Lookups *Lookups
 }
 
 // Socket is a TCP socket that listens or dials, with its process.

@@ -61,6 +61,7 @@ type program struct {
 func (t *thread) findProgram(name string, follow bool) (program, unix.Errno) {
 	f, no := t.walk(t.p.cwd, name, follow)
 	in := f.inode
+	t.p.lookups.looked(name, in != nil, true)
 	switch {
 	case no != 0 || in == nil:
 		return program{}, cmp.Or(no, unix.ENOENT)

@@ -4,6 +4,7 @@ package supervisor
 
 import (
 	"fmt"
+	"os"
 	"runtime"
 	"strings"
 	"testing"
@@ -34,11 +35,11 @@ func deniedCalls() [][2]uint32 {
 	return calls
 }
 
-func installDockersFilter() {
+func denyCalls(calls [][2]uint32) {
 	runtime.LockOSThread() // PR_SET_NO_NEW_PRIVS is for one thread
 	const load, equal = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ
 	var code []unix.SockFilter
-	for _, c := range deniedCalls() {
+	for _, c := range calls {
 		no := unix.EPERM
 		if c[0] == unix.SYS_CLONE3 {
 			no = unix.ENOSYS
@@ -65,7 +66,11 @@ func superviseDeniedCalls() {
 
 var _ = addGuests(map[string]func(){
 	"on a host":      superviseDeniedCalls,
-	"in a container": func() { installDockersFilter(); superviseDeniedCalls() },
+	"in a container": func() { denyCalls(deniedCalls()); superviseDeniedCalls() },
+	"without a call": func() {
+		denyCalls([][2]uint32{{uint32(callNumber(os.Args[len(os.Args)-1]))}})
+		fmt.Println(Available())
+	},
 	"denied calls": func() {
 		if unix.Getpid() != firstAfterInit {
 			panic("these calls are only for the supervisor")
@@ -76,6 +81,15 @@ var _ = addGuests(map[string]func(){
 		}
 	},
 })
+
+func TestAForbiddenCallIsNamedWithTheRemedy(t *testing.T) {
+	for _, call := range []string{"ptrace", "process_vm_readv", "process_vm_writev", "seccomp", "memfd_create"} {
+		got := string(ok(self("without a call", call).Output()))
+		if !strings.Contains(got, call+" is not allowed") || !strings.Contains(got, "--cap-add SYS_PTRACE") {
+			t.Errorf("without %s: %s", call, got)
+		}
+	}
+}
 
 func TestARunIsTheSameUnderDockersFilter(t *testing.T) {
 	host, container := string(ok(self("on a host").Output())), string(ok(self("in a container").Output()))

@@ -16,22 +16,31 @@ func LookPath(c Command) (string, error) {
 	}
 	name := c.Args[0]
 	if c.inPath() {
-		return "", fmt.Errorf("there is no program %q in PATH; write ./%s for a file in %s", name, name, c.Dir)
+		return "", NoProgramError(fmt.Sprintf("there is no program %q in PATH; write ./%s for a file in %s", name, name, c.Dir))
 	}
-	return "", fmt.Errorf("there is no executable file %q in %s", name, c.Dir)
+	return "", NoProgramError(fmt.Sprintf("there is no executable file %q in %s", name, c.Dir))
 }
 
 func (c Command) inPath() bool {
 	return !strings.ContainsAny(c.Args[0], `/`+string(filepath.Separator))
 }
 
+// searchPath returns the directories of the command's PATH.
+func (c Command) searchPath() []string {
+	dirs := []string{""}
+	for _, v := range c.Env {
+		if key, list, _ := strings.Cut(v, "="); strings.EqualFold(key, "PATH") {
+			dirs = filepath.SplitList(list)
+		}
+	}
+	return dirs
+}
+
 // candidates returns the paths at which the program may be.
 func (c Command) candidates() (files []string) {
 	dirs := []string{""}
-	for _, v := range c.Env {
-		if key, list, _ := strings.Cut(v, "="); c.inPath() && strings.EqualFold(key, "PATH") {
-			dirs = filepath.SplitList(list)
-		}
+	if c.inPath() {
+		dirs = c.searchPath()
 	}
 	for _, dir := range dirs {
 		file := filepath.Join(dir, c.Args[0])

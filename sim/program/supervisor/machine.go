@@ -108,7 +108,8 @@ func (m *Machine) Start(c Command) (p *Process, err error) {
 	}
 	t := m.newProcess(l.real, nil)
 	p, t.name = t.p, l.name
-	p.exited, p.onSocket, p.prefixes = c.Exited, c.OnSocket, c.Prefixes
+	p.exited, p.onSocket, p.lookups, p.prefixes = c.Exited, c.OnSocket, c.Lookups, c.Prefixes
+	p.lookups.begin(c)
 	m.Progress()
 	return p, m.s.guard(func() {
 		t.takeOver()

@@ -53,7 +53,7 @@ func (t *thread) move(nr uintptr, b []byte, spans []span) int {
 	local := unix.Iovec{Base: &b[0], Len: uint64(len(b))}
 	n, _, no := unix.RawSyscall6(nr, uintptr(t.real), uintptr(unsafe.Pointer(&local)), 1, uintptr(unsafe.Pointer(&spans[0])), uintptr(len(spans)), 0)
 	if no == unix.EPERM || no == unix.ENOSYS {
-		check(&forbidden{"process_vm_readv", no})
+		check(&forbidden{callName(uint64(nr)), no})
 	}
 	return when(no == 0, int(n))
 }
@@ -64,7 +64,12 @@ type forbidden struct {
 	err  error
 }
 
-func (e *forbidden) Error() string { return e.what + " is not allowed here: " + e.err.Error() }
+// Error has the remedy. Without that capability Docker 20.10 refuses process_vm_readv and process_vm_writev, and older profiles
+// also ptrace. Only a custom profile refuses the other calls.
+func (e *forbidden) Error() string {
+	return e.what + " is not allowed here: " + e.err.Error() + ". Start a container with --cap-add SYS_PTRACE and the default seccomp profile"
+}
+
 func (e *forbidden) Unwrap() error { return e.err }
 
 func (t *thread) gather(b []byte, spans ...span) int {

@@ -61,6 +61,7 @@ type Process struct {
 	unreported bool            // no wait has returned the status
 	exited     func(Status)
 	onSocket   func(Socket)
+	lookups    *Lookups
 	atEnd      []func() // see SignalService
 }
 
@@ -74,7 +75,7 @@ func (m *Machine) newProcess(real int, parent *Process) *thread {
 	if o := parent; o != nil {
 		p.group, p.session, p.exe, p.strings, p.heapEnd = o.group, o.session, o.exe, o.strings, o.heapEnd
 		p.actions, p.limits, p.settings, p.account = o.actions, o.limits, o.settings, o.account
-		p.onSocket, p.prefixes, p.agent = o.onSocket, o.prefixes, o.agent.inherited()
+		p.onSocket, p.lookups, p.prefixes, p.agent = o.onSocket, o.lookups, o.prefixes, o.agent.inherited()
 	}
 	p.inheritFiles(parent)
 	m.processes = append(m.processes, p)

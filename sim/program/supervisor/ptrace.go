@@ -26,6 +26,8 @@ func (t *thread) ptrace(request int, addr uintptr, data unsafe.Pointer) {
 	_, _, no := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(t.real), addr, uintptr(data), 0, 0)
 	if no == unix.ESRCH {
 		t.lost()
+	} else if no == unix.EPERM {
+		check(&forbidden{fmt.Sprintf("ptrace request %#x", request), no})
 	} else if no != 0 {
 		check(fmt.Errorf("ptrace request %#x: %w", request, no))
 	}

@@ -114,7 +114,7 @@ func (m *Machine) launch(c Command) (launch, error) {
 			return m.launchInRoot(c, dir, name)
 		}
 	}
-	return launch{}, fmt.Errorf("its image has no executable file %q%s", c.Args[0], when(c.inPath(), " in PATH"))
+	return launch{}, NoProgramError(fmt.Sprintf("its image has no executable file %q%s", c.Args[0], when(c.inPath(), " in PATH")))
 }
 
 func (m *Machine) launchInRoot(c Command, dir *inode, name string) (launch, error) {
@@ -122,7 +122,7 @@ func (m *Machine) launchInRoot(c Command, dir *inode, name string) (launch, erro
 	for range mostInterpreters {
 		f, no := m.executableAt(dir, name)
 		if no != 0 {
-			return l, fmt.Errorf("the interpreter %q of %s: %w", name, l.name, no)
+			return l, NoProgramError(fmt.Sprintf("the interpreter %q of %s: %v", name, l.name, no))
 		}
 		if line := m.interpreterLine(f.inode); line != nil {
 			c.Args, name = slices.Concat(line, []string{name}, c.Args[1:]), line[0]

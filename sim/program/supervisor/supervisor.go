@@ -206,7 +206,7 @@ func check(err error) {
 }
 
 // inRealTime is the way out of most problems.
-const inRealTime = "With --real-time the program runs without the supervisor"
+const inRealTime = "With --real-time a program that needs no image runs without the supervisor"
 
 // stuck ends the run because of this thread.
 func (t *thread) stuck(wayOut, format string, args ...any) {

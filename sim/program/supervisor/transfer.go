@@ -55,6 +55,12 @@ func (t *thread) read(flags uint64, spans ...span) int64 {
 }
 
 func (t *thread) write(flags uint64, spans ...span) int64 {
+	if t.int(0) == unix.Stderr {
+		t.p.lookups.wroteError(func() []byte {
+			b := make([]byte, pageSize)
+			return b[:t.gather(b, spans...)]
+		})
+	}
 	f := t.file(0)
 	if s, ok := objectOf[*socket](f); ok {
 		return t.writeSocket(s, spans)

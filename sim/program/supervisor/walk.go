@@ -23,6 +23,9 @@ type found struct {
 // isDots reports whether the path names a directory without its entry.
 func (f found) isDots() bool { return f.name == "." || f.name == ".." }
 
+// isProgram reports whether the path names a file that somebody may execute.
+func (f found) isProgram() bool { return f.inode != nil && !f.inode.isDir() && f.inode.mode&0o111 != 0 }
+
 // Limits of a path.
 const (
 	mostLinks    = 40
@@ -168,6 +171,7 @@ func (t *thread) at(arg int) at {
 // on calls f with the inode at a path.
 func (t *thread) on(a at, follow bool, f func(in *inode) int64) int64 {
 	end, no := t.resolve(a, follow)
+	t.p.lookups.looked(a.name, end.isProgram(), false)
 	if no != 0 {
 		return fail(no)
 	} else if end.inode == nil {

@@ -218,6 +218,7 @@ func (t *Tracker) rows(f *flow) (rows []string, err error) {
 		if !t.w.Await(world.LongestQuery, func() bool { return done }) {
 			return nil, fmt.Errorf("%s has not ended within %v", f.Rows[0], world.LongestQuery)
 		} else if err != nil {
+			t.w.AbortIfLacking(m, "the command of rows", err)
 			return nil, err
 		}
 	}

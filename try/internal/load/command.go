@@ -57,6 +57,12 @@ type execution struct {
 	ending  string // its exit status in words
 	expired bool
 	round   int // in which it has ended
+
+	// These tell whether it has lacked a program.
+	lookups    supervisor.Lookups
+	status     supervisor.Status
+	hasDialled bool
+	output     []string // its last lines
 }
 
 // AddCommanders adds the machines of all commands. habits has those that Study has found.
@@ -67,12 +73,15 @@ func (t *Traffic) AddCommanders(habits map[int]Habit) error {
 			continue
 		}
 		c := &commander{Load: l, load: k, habit: habits[k], acked: defaultAcked}
+		if lack := c.habit.Lack; lack.Fatal {
+			return t.w.Spec.LackError(l, lack.Programs, lack.output)
+		}
 		if l.Acked != "" {
 			c.acked = regexp.MustCompile(l.Acked) // the reader of the file has checked it
 		}
 		for range c.concurrency() {
 			machines++
-			client, err := t.w.Programs.AddClient(fmt.Sprint(commandMachine, "-", machines), l.Dir)
+			client, err := t.w.Programs.AddClient(fmt.Sprint(commandMachine, "-", machines), l.Dir, l.Root())
 			if err != nil {
 				return err
 			}
@@ -115,15 +124,18 @@ func (t *Traffic) startQueued(c *commander) {
 		return xslices.Map(texts, func(text string) string { return spec.Fill(text, values) })
 	}
 	own := append([]string{"TRIAL_ID={{id}}", "TRIAL_N={{n}}", "TRIAL_UUID={{uuid}}"}, c.Env...)
+	env := slices.Concat(c.ImageVariables(), filled(own))
 	x.on.Start(program.Task{
-		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: filled(own)}, x.on.Machine), Number: x.number,
-		Prefers: c.targets,
+		Args: t.w.Spec.Expand(x.on.Machine, filled(c.Command)), Env: t.w.Environment(&spec.Service{Env: env}, x.on.Machine), Number: x.number,
+		Prefers: c.targets, Lookups: &x.lookups,
+		OnSocket: func(supervisor.Socket) { x.hasDialled = true },
 		Watch: func() program.Watcher {
 			conn := &exchange.Conn{}
 			x.conns = append(x.conns, conn)
 			return conn
 		},
 		Exited: func(status supervisor.Status) {
+			x.status = status
 			t.endExecution(c, x, !status.OK(), fmt.Sprint("has ended with ", status))
 		},
 	})
@@ -139,6 +151,7 @@ func (t *Traffic) Printed(m *program.Machine, l program.Line) bool {
 	for _, c := range t.commanders {
 		for _, x := range c.running {
 			if x.on.Machine == m {
+				x.output = append(x.output[max(len(x.output)-quotedLines+1, 0):], l.Text)
 				t.notePrinted(x, c.acked.FindStringSubmatch(l.Text))
 				return true
 			}

@@ -20,6 +20,7 @@ import (
 // Habit is how a command behaves without faults.
 type Habit struct {
 	Known        bool
+	Lack         Lack
 	first, later exchange.Tally
 	Single       bool          // it runs once in a life
 	alone        bool          // executions do not overlap
@@ -82,11 +83,15 @@ func (h Habit) Pace(l *spec.Load) {
 
 func (t *Traffic) habitOf(c *commander) Habit {
 	first := t.tryCommand(c, 1, 0)
-	if t.w.Over() || first[0].result != unitAcked || first[0].expired {
+	if t.w.Over() {
 		return Habit{alone: true}
 	}
 	x := first[0]
-	h := Habit{Known: true, first: x.tally, later: x.tally, takes: x.ended - x.begun, lead: t.leadOf(x), Single: c.Repeat == spec.Never}
+	lack := x.lack()
+	if x.result != unitAcked || x.expired || lack.Fatal {
+		return Habit{alone: true, Lack: lack}
+	}
+	h := Habit{Known: true, Lack: lack, first: x.tally, later: x.tally, takes: x.ended - x.begun, lead: t.leadOf(x), Single: c.Repeat == spec.Never}
 	if h.Single {
 		return h
 	}
@@ -148,7 +153,10 @@ func (t *Traffic) tryCommand(c *commander, n int, gap time.Duration) []*executio
 	for i := range n {
 		t.w.At(t.w.Now()+time.Duration(i)*gap, func() { t.sendNext(c.load) })
 	}
-	t.w.Await(time.Duration(n)*(c.timeout()+gap+world.Tick), func() bool { return len(c.ended) == executions+n })
+	t.w.Await(time.Duration(n)*(c.timeout()+gap+world.Tick), func() bool {
+		t.endFutile(c)
+		return len(c.ended) == executions+n
+	})
 	t.w.Sleep(CommandRest)
 	return c.ended[executions:]
 }
@@ -209,6 +217,15 @@ func targetsOf(round service.Round) (nodes []string) {
 // AwaitsSingle reports whether a command that runs only once is still to come.
 func (t *Traffic) AwaitsSingle() bool {
 	return slices.ContainsFunc(t.commanders, func(c *commander) bool { return c.habit.Single && t.counts[c.load] == 0 })
+}
+
+// notes says where a command runs, and what limits it.
+func (c *commander) notes() []string {
+	notes := []string{c.Moved(), c.aboutHabit()}
+	if programs := c.habit.Lack.Programs; len(programs) > 0 {
+		notes = append(notes, c.Lacks(programs)+", and goes on without that")
+	}
+	return xslices.Filter(notes, func(text string) bool { return text != "" })
 }
 
 // aboutHabit says what limits the load of a command, or "".

@@ -165,9 +165,7 @@ func (t *Traffic) Totals() Totals {
 func (t *Traffic) Ruling() verdict.Ruling {
 	v := verdict.Ruling{Gaps: slices.Clone(t.failedReads)}
 	for i, c := range t.Commands() {
-		if text := t.commanders[i].aboutHabit(); text != "" {
-			v.Notes = append(v.Notes, text)
-		}
+		v.Notes = append(v.Notes, t.commanders[i].notes()...)
 		v.Add(checker.CommandPasses(c))
 	}
 	return v

@@ -72,6 +72,14 @@ func (p *Project) Disabled(name string) bool {
 	return slices.Contains(p.model.DisabledServiceNames(), name)
 }
 
+// Declared returns the configuration of a service of any profile, without its mounts, or nil.
+func (p *Project) Declared(name string) *Service {
+	if config, ok := p.model.AllServices()[name]; ok {
+		return &Service{ServiceConfig: config}
+	}
+	return nil
+}
+
 // Env returns the variables that have a value.
 func (s *Service) Env() map[string]string { return s.Environment.ToMapping() }
 

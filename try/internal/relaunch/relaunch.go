@@ -4,6 +4,7 @@
 //
 //   - the container has no network and no socket of the engine, so the caller gets the images of services
 //   - paths keep their places relative to each other
+//   - the files that the container writes belong to the user
 //   - no value of the user's variables is in a command line
 //
 // Not here: which engine works (oci), which trials need this, and which files they read (try/command).
@@ -37,7 +38,7 @@ var (
 	ofHost = regexp.MustCompile(`^(?i:PATH|TMPDIR|TE?MP|SHELL|JAVA_HOME|(LD|XDG)_\w+)$`)
 )
 
-// arguments returns the command line of the engine. Docker Desktop and rootless Podman give the files of root to the user. Older
+// arguments returns the command line of the engine. The container starts as root; see BecomeUser. Older
 // seccomp profiles allow process_vm_readv only with SYS_PTRACE, and SELinux in Podman's machine would forbid the mounts.
 func (l Launch) arguments() []string {
 	args := []string{"run", "--rm", "--init", "--interactive", "--network=none", "--user=0", "--cap-add=SYS_PTRACE", "--security-opt=label=disable",

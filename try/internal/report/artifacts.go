@@ -41,6 +41,9 @@ var brokerLog = regexp.MustCompile(`^n\d+\.log$`)
 // RecordIn returns the file with the Record in a folder of artifacts.
 func RecordIn(dir string) string { return filepath.Join(dir, recordFile) }
 
+// OutputIn returns the file that each trial replaces in a folder of artifacts.
+func OutputIn(dir string) string { return filepath.Join(dir, outputFile) }
+
 // writeArtifacts saves the files of a run, and gives the report of a failure its replay line.
 func (r *Report) writeArtifacts(o *Run) {
 	if o.Failed() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/internal/xslices"
+	"trial/try/internal/spec"
 )
 
 // Recurrence says whether a failure has occurred in another setting.
@@ -78,7 +79,7 @@ func (r *Report) ConfirmedBy(other *Report, c *Confirmation) {
 
 // addConfirm adds the line that repeats a failure in other settings.
 func (r *Report) addConfirm() {
-	if r.Verdict != Fail || r.replay == nil {
+	if r.Verdict != Fail || r.replay == nil || spec.Relaunched() { // the container has neither Java nor a network
 		return
 	}
 	r.confirm = []Flag{{Name: "confirm", Form: Bare}}

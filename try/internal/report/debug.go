@@ -16,7 +16,7 @@ const debugMargin = 500 * time.Millisecond
 // addDebug adds the line that waits for a debugger, if the machine of the failure may run a program that has one.
 func (r *Report) addDebug(o *Run) {
 	f := o.Failure
-	if f == nil || r.RealTime || f.Kind == promise.BrokenRule {
+	if f == nil || r.RealTime || spec.Relaunched() || f.Kind == promise.BrokenRule {
 		return
 	}
 	machine := f.Machines(r.spec)[0]

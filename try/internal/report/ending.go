@@ -104,7 +104,10 @@ func (r *Report) describeEnd(o *Run) (details string) {
 		for _, call := range r.Refused[1:min(len(r.Refused), mostRefusals)] {
 			details += "\n  also refused: " + call
 		}
-		details += "\n  after that: " + f.Text() + "\n  --real-time runs programs without this limit"
+		details += "\n  after that: " + f.Text()
+		if r.spec.ComposeFiles == nil && len(r.spec.RecordImages()) == 0 {
+			details += "\n  --real-time runs programs without this limit"
+		}
 	default:
 		r.Broken, r.Headline, details = breachOf(f), f.Title(), f.Details()
 		r.Promise, r.Should, suspects = f.Promise, f.Should(), f.Suspect

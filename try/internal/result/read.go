@@ -68,6 +68,7 @@ func (c *Reader) readTablesOn(m *program.Machine) error {
 	service := m.Service.Name
 	if p := c.w.Spec.SameResult(); p != nil && p.Rows != nil && p.On == service {
 		lines, err := c.w.OutputOf(m, c.w.Spec.Expand(m, p.Rows))
+		c.w.AbortIfLacking(m, "the command of rows", err)
 		for _, line := range lines {
 			c.tables[service+".rows"] = append(c.tables[service+".rows"], promise.Text(c.w.Now(), "", line, nil))
 		}

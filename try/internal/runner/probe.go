@@ -126,6 +126,10 @@ func (p *prober) run(t Topics) topicsSeen {
 func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
 	_, _ = Prepare(s, &o) // the trial says why it runs in real time
 	t := newTrial(ctx, s, o)
+	if spec.Relaunched() { // only the study finds the image for a load command
+		t.studyCommands(ctx)
+		t.habits = nil
+	}
 	p, out := observe(ctx, t, attempt{seed: 1}, (*run).probe)
 	if !out.Failed() {
 		return p, nil
@@ -146,20 +150,35 @@ func (p *prober) doubt(flag spec.Place, verb string, candidates []string) error 
 
 // studyCommands learns the habits of all commands. If that fails, the next run fails too, and reports why.
 func (t *trial) studyCommands(ctx context.Context) {
-	known := xslices.Count(slices.Collect(maps.Values(t.habits)), func(h load.Habit) bool { return h.Known })
+	known := xslices.Count(slices.Collect(maps.Values(t.habits)), func(h load.Habit) bool { return h.Known || h.Lack.Fatal })
 	if known == xslices.Count(t.spec.Loads, (*spec.Load).IsCommand) {
 		return
 	}
-	t.habits, _ = observe(ctx, t, attempt{seed: 1}, func(r *run) map[int]load.Habit {
-		r.start()
-		return r.traffic.Study()
-	})
+	for again := true; again; {
+		t.habits, _ = observe(ctx, t, attempt{seed: 1}, func(r *run) map[int]load.Habit {
+			r.start()
+			return r.traffic.Study()
+		})
+		again = t.moveCommands()
+	}
 	for k, h := range t.habits {
 		h.Pace(t.spec.Loads[k])
 		if h.Single {
 			t.perSeed = 1
 		}
 	}
+}
+
+// moveCommands gives other images to the commands that lack programs. It reports whether they need another study.
+func (t *trial) moveCommands() (again bool) {
+	for k, h := range t.habits {
+		moved := t.spec.MoveCommand(t.spec.Loads[k], h.Lack.Programs)
+		again = again || moved
+	}
+	if again {
+		t.habits = nil
+	}
+	return again
 }
 
 // Survey completes the spec of a project, and returns the map of a short run, which checks nothing. The spec may lack a load.

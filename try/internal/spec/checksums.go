@@ -82,7 +82,7 @@ func (s *Spec) RecordImages() map[string]ImageRecord {
 
 // inherited returns the variables of this process on which a run depends.
 func (s *Spec) inherited() []string {
-	if n := len(s.withImages()); n > 0 && n == len(s.releases()) && !slices.ContainsFunc(s.Loads, (*Load).IsCommand) {
+	if n := len(s.withImages()); n > 0 && n == len(s.releases())+len(s.loadImages()) && !slices.ContainsFunc(s.Loads, (*Load).inherits) {
 		return nil
 	}
 	return program.Inherited()

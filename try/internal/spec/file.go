@@ -77,6 +77,7 @@ func (r *reader) finish() (*Spec, error) {
 		r.readPlatform(v)
 	}
 	s.linkProject()
+	r.err = cmp.Or(r.err, s.linkLoads())
 	s.Notes = append(s.Notes, s.variables.notes...)
 	if len(s.Services) == 0 {
 		root.failf("the file has no services; add one with its command")

@@ -13,6 +13,19 @@ import (
 // for the images that the first one has put into the cache.
 const HandoverVariable = "TRIAL_CACHED_IMAGES"
 
+// Relaunched reports whether another simrun has started this one in a container. That has no network and few programs.
+func Relaunched() bool { return os.Getenv(HandoverVariable) != "" }
+
+// RepositoryOf returns the root of the git repository that contains a folder, or "". Files and scripts often refer to others in it.
+func RepositoryOf(dir string) string {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
+			return dir
+		}
+	}
+	return ""
+}
+
 // OnlyImages reports whether all services run images, so that they need no program of the host.
 func (s *Spec) OnlyImages() bool {
 	ofHost := func(v *Service) bool {

@@ -18,6 +18,11 @@ func (s *Spec) applyPins() error {
 		if v != nil && v.Name != name {
 			v = v.Previous
 		}
+		for _, lent := range s.loadImages() {
+			if lent.Name == name {
+				v, lent.Container.Image, lent.Container.Build = lent, image, nil
+			}
+		}
 		if v == nil || v.Container == nil || image == "" {
 			return Place(pinsVariable).Errorf("%q does not name a service with an image; write SERVICE=IMAGE, as in db=postgres:17", pin)
 		}

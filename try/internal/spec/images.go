@@ -74,7 +74,7 @@ func openImages() (*oci.Store, error) {
 // withImages returns the services that have an image. Those with a build come first, because others may name their tags.
 func (s *Spec) withImages() []*Service {
 	var built, others []*Service
-	for _, v := range s.releases() {
+	for _, v := range append(s.releases(), s.loadImages()...) {
 		if v.Container != nil && v.Container.Build != nil {
 			built = append(built, v)
 		} else if v.Container != nil {

@@ -49,6 +49,7 @@ type Load struct {
 	Repeat       Repetition
 	Concurrency  int
 	Timeout      time.Duration
+	commandImage
 
 	taken     []string // the placeholders that earlier steps have added
 	OwnRate   bool     // the user has chosen the rate

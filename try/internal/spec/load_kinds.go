@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
 )
 
 // The rates of loads that start a program for each unit: a command, or the client of a database.
@@ -26,9 +24,12 @@ func (s *Spec) completeCommand(l *Load) error {
 		return l.Errorf("the working directory %s does not exist", s.path(l.Dir))
 	}
 	l.Dir = dir
-	_, err = supervisor.LookPath(supervisor.Command{Args: l.Command, Env: append(program.Inherited(), l.Env...), Dir: dir})
+	if name := filepath.Base(l.Command[0]); slices.Contains([]string{"docker", "docker-compose", "podman"}, name) {
+		return l.Errorf("a trial has no %s, but it runs a load in the image of a service itself; in trial.yaml write load: {command: ..., service: NAME}", name)
+	}
+	err = s.placeCommand(l)
 	if err != nil {
-		return l.Errorf("%v", err)
+		return err
 	}
 	unfilled := xslices.Map(slices.Concat(l.Command, l.Env), func(text string) string { return Fill(text, l.Values(0, 1, time.Time{})) })
 	return cmp.Or(l.refuse(l.misspelt(strings.Join(unfilled, " "))), s.CheckPlaceholders(l.Place, unfilled...), (&Service{Place: l.Place, Command: l.Command}).checkCommand())

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
+	"trial/internal/input"
 	"trial/internal/xslices"
+	"trial/sim/program"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/verdict"
@@ -39,8 +41,25 @@ func (w *World) Accept(v verdict.Ruling) {
 	}
 }
 
-// Abort ends the run without a verdict if err is not nil. The first error counts.
-func (w *World) Abort(err error) { w.outcome.Err = cmp.Or(w.outcome.Err, err) }
+// Abort ends the run without a verdict if err is not nil. The first error counts. A program that is missing before the
+// faults is an error of the set-up.
+func (w *World) Abort(err error) {
+	if w.isOfSetUp(err) {
+		err = input.Errorf("%s", w.Spec.Hide(err.Error()))
+	}
+	w.outcome.Err = cmp.Or(w.outcome.Err, err)
+}
+
+func (w *World) isOfSetUp(err error) bool {
+	return err != nil && w.Round() == 0 && program.LacksProgram(err)
+}
+
+// AbortIfLacking ends the run if a command of the user has failed on a machine before the faults, for want of a program.
+func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
+	if w.isOfSetUp(err) && !w.Over() {
+		w.Abort(fmt.Errorf("%s cannot run %s: %w", m.Name(), command, err))
+	}
+}
 
 // Outcome returns a copy of the outcome so far.
 func (w *World) Outcome() Outcome { return w.outcome }
@@ -80,6 +99,12 @@ func (w *World) failWithStory(f verdict.Failure) {
 func (w *World) fail(f verdict.Failure) {
 	if w.Over() {
 		return
+	}
+	for _, m := range w.Machines {
+		if err := m.Lack(); w.isOfSetUp(err) && !w.isOptional(m.Service) {
+			w.Abort(err)
+			return
+		}
 	}
 	f.At = w.Now()
 	if m := w.Machine(f.Replica); m != nil {

@@ -121,6 +121,8 @@ const mostStarts, mostAttempts = 4, 10
 func (w *World) CheckStarts(working bool) {
 	for _, m := range w.Machines {
 		if need := m.Awaited(); need != nil && need.FailedAt() != nil {
+			_, err := need.FailedAt().Health()
+			w.AbortIfLacking(need.FailedAt(), "its health check", err)
 			w.broken([]string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), trouble(need.FailedAt()))
 		}
 	}
