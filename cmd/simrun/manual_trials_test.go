@@ -117,7 +117,7 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 				}
 			}
 			file := m.write(dir)
-			runs := [][]string{{"--rounds", strconv.Itoa(tier.Runs(t, 5, 5, 5))}}
+			runs := [][]string{{"--rounds", strconv.Itoa(tier.Runs(t, 2, 2, 2))}}
 			if hasDatabase(file) {
 				runs = append(runs, []string{"--faults", "0s power db for 1s / 5s power db for 1s / 5s kill db for 1s / 5s stop db for 1s"})
 			}

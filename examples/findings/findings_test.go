@@ -38,8 +38,8 @@ func pipelines() []string {
 }
 
 // run returns the verdict and the report of the script.
-func run(t *testing.T, name string) (verdict, text string) {
-	cmd := exec.CommandContext(t.Context(), "./run", name, "--json", "--artifacts", "")
+func run(t *testing.T, name string, flags ...string) (verdict, text string) {
+	cmd := exec.CommandContext(t.Context(), "./run", append([]string{name, "--json", "--artifacts", ""}, flags...)...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, status := cmd.Output()
@@ -68,7 +68,7 @@ func TestEachFindingRepeats(t *testing.T) {
 	tier.Need(t, tier.Full, "it installs packages")
 	for _, f := range table(t) {
 		t.Run(f.name, func(t *testing.T) {
-			if verdict, text := run(t, f.name); verdict != "fail" || !regexp.MustCompile("(?s)"+f.report).MatchString(text) {
+			if verdict, text := run(t, f.name, "--shrink-runs", "0"); verdict != "fail" || !regexp.MustCompile("(?s)"+f.report).MatchString(text) {
 				t.Errorf("want a failure with %q:\n%s", f.report, text)
 			}
 		})
@@ -77,14 +77,17 @@ func TestEachFindingRepeats(t *testing.T) {
 
 func TestPipelinesWithoutAFindingPass(t *testing.T) {
 	tier.Need(t, tier.Full, "it installs packages")
+	const days = 20
 	findings := table(t)
-	for _, file := range pipelines() {
+	for i, file := range pipelines() {
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.pipeline == file }) {
 			continue
 		}
 		t.Run(file, func(t *testing.T) {
-			if verdict, text := run(t, file); verdict != "pass" {
-				t.Error(text)
+			shard := tier.Shard(i, days)
+			verdict, text := run(t, file, "--shard", shard)
+			if verdict != "pass" {
+				t.Errorf("with --shard %s:\n%s", shard, text)
 			}
 		})
 	}

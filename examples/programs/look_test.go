@@ -9,7 +9,7 @@ import (
 
 func TestToolsLookIntoPostgreSQLAndAJVM(t *testing.T) {
 	withSimrun(t)
-	dir := build(t, "spring", maven)
+	dir := sharedBuild(t, "spring", maven)
 	const count = `psql -h localhost -U postgres -Atc "select count(*) from bookings"`
 	out, err := shell(t, dir, "exec simrun try trial.yaml --faults calm --at 22s,end --on ledger-1 --exec '"+count+"; jcmd 100 Thread.print; sleep 10; "+count+"'")
 	counts := regexp.MustCompile(`(?m)^\d+$`).FindAllString(out, -1)
@@ -20,7 +20,7 @@ func TestToolsLookIntoPostgreSQLAndAJVM(t *testing.T) {
 
 func TestAJVMThatStandsStillShowsItsStacks(t *testing.T) {
 	withSimrun(t)
-	out, _ := shell(t, build(t, "java", maven), "exec simrun try --in other --out invoices --topic orders --replicas 1 --faults none -- java -cp 'target/*' Billing")
+	out, _ := shell(t, sharedBuild(t, "java", maven), "exec simrun try --in other --out invoices --topic orders --replicas 1 --faults none -- java -cp 'target/*' Billing")
 	if !regexp.MustCompile(`"main": .*\n.*KafkaConsumer.poll .*\n +Billing.main \(Billing.java:\d+\)`).MatchString(out) {
 		t.Error(out)
 	}

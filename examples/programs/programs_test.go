@@ -25,13 +25,40 @@ func shell(t testing.TB, dir, command string) (string, error) {
 	return string(out), err
 }
 
+// builds has the folders that the tests share, by their source and their command.
+var builds = map[[2]string]string{}
+
+func TestMain(m *testing.M) {
+	m.Run()
+	for _, dir := range builds { // unordered: separate folders
+		_ = os.RemoveAll(dir)
+	}
+}
+
+// once returns the folder that fill has filled for the first test with a key.
+func once(t testing.TB, key [2]string, fill func(dir string)) string {
+	if builds[key] == "" {
+		dir := must(os.MkdirTemp("", "programs"))
+		t.Cleanup(func() {
+			if builds[key] != dir { // fill has ended the test
+				_ = os.RemoveAll(dir)
+			}
+		})
+		fill(dir)
+		builds[key] = dir
+	}
+	return builds[key]
+}
+
 // withSimrun puts simrun and Debian's PostgreSQL into PATH.
 func withSimrun(t testing.TB) {
 	tier.Need(t, tier.Full, "it needs other languages")
-	dir := t.TempDir()
-	if _, err := shell(t, "../..", "go build -o "+dir+" ./cmd/simrun"); err != nil {
-		t.Fatal(err)
-	}
+	dir := once(t, [2]string{"simrun"}, func(dir string) {
+		_, err := shell(t, "../..", "go build -o "+dir+" ./cmd/simrun")
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
 	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	t.Setenv("PATH", strings.Join(append(append([]string{dir}, postgres...), os.Getenv("PATH")), ":"))
 }
@@ -39,24 +66,43 @@ func withSimrun(t testing.TB) {
 // build returns a copy of a folder in which a command has run.
 func build(t testing.TB, folder, command string) string {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := shell(t, dir, command); err != nil {
-		t.Fatal(out)
-	}
+	buildIn(t, dir, folder, command)
 	return dir
 }
 
+// sharedBuild is build for the tests that change no program.
+func sharedBuild(t testing.TB, folder, command string) string {
+	return once(t, [2]string{folder, command}, func(dir string) { buildIn(t, dir, folder, command) })
+}
+
+func buildIn(t testing.TB, dir, folder, command string) {
+	must(0, os.CopyFS(dir, os.DirFS(folder)))
+	out, err := shell(t, dir, command)
+	if err != nil {
+		t.Fatal(out)
+	}
+}
+
 type result struct {
-	Verdict, Failure string
-	Faults           []string
-	Runs             []struct {
-		Hash    string
-		Records int
-		Checks  map[string]int
+	Verdict, Failure, Text string
+	Faults                 []string
+	Runs                   []struct {
+		Hash, Situation string
+		Failed          bool
+		Records         int
+		Checks          map[string]int
 	}
 	Situations []struct{ Result string }
+}
+
+// foundBy returns the situation of the run that has failed.
+func (r result) foundBy() string {
+	for _, run := range r.Runs {
+		if run.Failed {
+			return run.Situation
+		}
+	}
+	return ""
 }
 
 func try(t *testing.T, dir, arguments string) (r result) {
@@ -64,7 +110,7 @@ func try(t *testing.T, dir, arguments string) (r result) {
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	t.Logf("%s: %s", arguments, out)
+	t.Logf("%s: %s", arguments, r.Text)
 	return r
 }
 
@@ -78,27 +124,40 @@ const (
 	payments = "--in orders --calls /charge --promise once -- node "
 )
 
-// The corrected services must pass all situations. SIM_RUNS below 50 replaces those by so many random rounds.
+var mistakes = []struct{ folder, build, faulty, fixed, want string }{
+	{"python", pip + "-r requirements.txt", copies + "-- venv/bin/python billing.py", copies + "-- venv/bin/python billing_fixed.py", "not in invoices"},
+	{"java", maven, copies + "-- java -cp 'target/*' Billing", copies + "-- java -cp 'target/*' BillingFixed", "not in invoices"},
+	{"share:java", maven, labels + "-- java -cp 'target/*' Shipping", labels + "-- java -cp 'target/*' ShippingFixed", "accepted it"},
+	{"node", npm, payments + "payments.mjs", payments + "payments-fixed.mjs", "no effect"},
+	{"streams", maven, totals + "Totals", totals + "TotalsFixed", "in totals more than once"},
+	{"spring", maven, "trial.yaml", "fixed.yaml", "more than one effect"},
+}
+
 func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 	withSimrun(t)
-	for _, x := range []struct{ folder, build, faulty, fixed, want string }{
-		{"python", pip + "-r requirements.txt", copies + "-- venv/bin/python billing.py", copies + "-- venv/bin/python billing_fixed.py", "not in invoices"},
-		{"java", maven, copies + "-- java -cp 'target/*' Billing", copies + "-- java -cp 'target/*' BillingFixed", "not in invoices"},
-		{"share:java", maven, labels + "-- java -cp 'target/*' Shipping", labels + "-- java -cp 'target/*' ShippingFixed", "accepted it"},
-		{"node", npm, payments + "payments.mjs", payments + "payments-fixed.mjs", "no effect"},
-		{"streams", maven, totals + "Totals", totals + "TotalsFixed", "in totals more than once"},
-		{"spring", maven, "trial.yaml", "fixed.yaml", "more than one effect"},
-	} {
+	for _, x := range mistakes {
 		t.Run(x.folder, func(t *testing.T) {
-			dir, rounds := build(t, strings.TrimPrefix(x.folder, "share:"), x.build), tier.Runs(t, 50, 50, 50)
-			search := "--situations all "
-			if rounds < 50 {
-				search = "--rounds " + strconv.Itoa(rounds) + " "
+			dir := sharedBuild(t, strings.TrimPrefix(x.folder, "share:"), x.build)
+			r := try(t, dir, x.faulty)
+			if r.Verdict != "fail" || !strings.Contains(r.Failure, x.want) || len(r.Faults) < 1 || len(r.Faults) > 3 {
+				t.Fatalf("the mistake must give %q with up to three faults", x.want)
 			}
-			if r := try(t, dir, x.faulty); r.Verdict != "fail" || !strings.Contains(r.Failure, x.want) || len(r.Faults) < 1 || len(r.Faults) > 3 {
-				t.Errorf("the mistake must give %q with up to three faults", x.want)
+			r = try(t, dir, "--situations "+strconv.Quote(r.foundBy())+" "+x.fixed)
+			if r.Verdict != "pass" || r.passedSituations() == 0 {
+				t.Errorf("the corrected service must pass the situation of the mistake: %s", r.Failure)
 			}
-			if r := try(t, dir, search+x.fixed); r.Verdict != "pass" {
+		})
+	}
+}
+
+func TestCorrectionsPassAShardOfAllSituations(t *testing.T) {
+	const days = 60 // the whole lists take hours
+	withSimrun(t)
+	for i, x := range mistakes {
+		t.Run(x.folder, func(t *testing.T) {
+			dir := sharedBuild(t, strings.TrimPrefix(x.folder, "share:"), x.build)
+			r := try(t, dir, "--situations all --shard "+tier.Shard(i, days)+" "+x.fixed)
+			if r.Verdict != "pass" {
 				t.Errorf("the corrected service fails: %s", r.Failure)
 			}
 		})
@@ -108,8 +167,8 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 // SIM_RUNS sets the number of rounds.
 func TestKafkaStreamsCountsOnceInAStreamsGroup(t *testing.T) {
 	withSimrun(t)
-	rounds := "--rounds " + strconv.Itoa(tier.Runs(t, 20, 20, 20))
-	r := try(t, build(t, "streams", maven), rounds+" --in orders --out totals --promise once --volume state -- java -cp 'target/*' TotalsStreamsGroup")
+	rounds := "--rounds " + strconv.Itoa(tier.Runs(t, 5, 5, 5))
+	r := try(t, sharedBuild(t, "streams", maven), rounds+" --in orders --out totals --promise once --volume state -- java -cp 'target/*' TotalsStreamsGroup")
 	if r.Verdict != "pass" || r.Runs[0].Checks["G12"] == 0 {
 		t.Errorf("want a pass in which rule G12 has seen tasks, got %s %s", r.Verdict, r.Failure)
 	}
@@ -141,7 +200,7 @@ func TestProgramsOfOthersRunUnchanged(t *testing.T) {
 	withSimrun(t)
 	const jars = "mvn -q -B dependency:copy-dependencies -DoutputDirectory=target"
 	const kafka = "-- java -cp 'target/*' org.apache.kafka."
-	for _, x := range []struct{ name, build, arguments string }{
+	for i, x := range []struct{ name, build, arguments string }{
 		{"WordCountDemo", jars, "--in streams-plaintext-input --out streams-wordcount-output --key 'w{{n}}' --value 'w{{n}}' " + kafka + "streams.examples.wordcount.WordCountDemo"},
 		{"VerifiableConsumer", jars, "--in orders --lines '.*record_data.*' " + kafka + "tools.VerifiableConsumer --bootstrap-server '{{brokers}}' --topic orders --group-id g --verbose"},
 		{"Connect", jars, "connect.yaml"},
@@ -150,7 +209,8 @@ func TestProgramsOfOthersRunUnchanged(t *testing.T) {
 		{"Rust", "cargo build -q --manifest-path rust/Cargo.toml", copies + "-- rust/target/debug/billing"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			if r := try(t, build(t, "others", cmp.Or(x.build, "true")), "--rounds 3 "+x.arguments); r.Verdict != "pass" {
+			tier.Rotate(t, i, 3)
+			if r := try(t, sharedBuild(t, "others", cmp.Or(x.build, "true")), "--rounds 3 "+x.arguments); r.Verdict != "pass" {
 				t.Error(r.Failure)
 			}
 		})

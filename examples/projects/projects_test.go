@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/internal/testkit/tier"
 )
 
 func run(t *testing.T, name string, args ...string) {
@@ -35,23 +37,41 @@ func withImages(t *testing.T) {
 	run(t, "testdata/bases/build.sh")
 }
 
-func try(t *testing.T, simrun, dir, fixed string) (verdict, failure string) {
-	cmd := exec.CommandContext(t.Context(), simrun, "try", "--json")
+type report struct {
+	Verdict, Failure, Text string
+	Situations             []struct{ Name, Result string }
+}
+
+// first returns the name of the first situation with a result, or "".
+func (r report) first(result string) string {
+	for _, s := range r.Situations {
+		if s.Result == result {
+			return s.Name
+		}
+	}
+	return ""
+}
+
+func try(t *testing.T, simrun, dir, fixed string, flags ...string) (r report) {
+	cmd := exec.CommandContext(t.Context(), simrun, append([]string{"try", "--json", "--shrink-runs", "0"}, flags...)...)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "FIXED="+fixed), t.Output()
 	out, _ := cmd.Output() // the verdict says more than the status
-	var report struct{ Verdict, Failure string }
-	err := json.Unmarshal(out, &report)
+	err := json.Unmarshal(out, &r)
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	return report.Verdict, report.Failure
+	t.Logf("FIXED=%s %q: %s", fixed, flags, r.Text)
+	return r
 }
 
 func TestEachProjectFailsAndItsCorrectionPasses(t *testing.T) {
 	withImages(t)
 	simrun := filepath.Join(t.TempDir(), "simrun")
 	run(t, "go", "build", "-o", simrun, "trial/cmd/simrun")
-	for _, x := range []struct{ folder, pom, want string }{{"saga", "connect", "accounts"}, {"sums", ".", "totals"}} {
+	for i, x := range []struct {
+		folder, pom, want string
+		days              int // for the default trial of the correction
+	}{{"saga", "connect", "accounts", 40}, {"sums", ".", "totals", 20}} {
 		t.Run(x.folder, func(t *testing.T) {
 			dir := t.TempDir()
 			err := os.CopyFS(dir, os.DirFS(x.folder))
@@ -59,13 +79,17 @@ func TestEachProjectFailsAndItsCorrectionPasses(t *testing.T) {
 				t.Fatal(err)
 			}
 			run(t, "mvn", "-q", "-B", "-f", filepath.Join(dir, x.pom), "package")
-			verdict, failure := try(t, simrun, dir, "")
-			if verdict != "fail" || !strings.Contains(failure, x.want) {
-				t.Errorf("the mistake must change %s; %s: %s", x.want, verdict, failure)
+			r := try(t, simrun, dir, "")
+			if r.Verdict != "fail" || !strings.Contains(r.Failure, x.want) {
+				t.Fatalf("the mistake must change %s", x.want)
 			}
-			verdict, failure = try(t, simrun, dir, "1")
-			if verdict != "pass" {
-				t.Errorf("the correction: %s: %s", verdict, failure)
+			r = try(t, simrun, dir, "1", "--situations", r.first("failed"))
+			if r.Verdict != "pass" || r.first("occurred") == "" {
+				t.Error("the correction must pass the situation of the mistake")
+			}
+			r = try(t, simrun, dir, "1", "--shard", tier.Shard(i, x.days))
+			if r.Verdict != "pass" {
+				t.Error("the correction must pass the default trial")
 			}
 		})
 	}
@@ -81,17 +105,23 @@ func TestTheReceiptsHaveOneMistakeOfEachKind(t *testing.T) {
 	run(t, "python3", "-m", "venv", filepath.Join(dir, "venv"))
 	run(t, filepath.Join(dir, "venv/bin/pip"), "install", "-q", "-r", "receipts/requirements.txt")
 	signs := map[string]string{"release": "KeyError: 'cents'", "probe": "its liveness probe has failed", "memory": "killed at its memory limit"}
-	for _, x := range []struct{ fixed, left string }{{"probe,memory", "release"}, {"release,memory", "probe"}, {"release,probe", "memory"}, {"release,probe,memory", ""}} {
+	for _, x := range []struct {
+		fixed, flag, verdict, reported string
+	}{
+		{"probe,memory", "--situations=likely", "fail", "release"},
+		{"release", "--situations=likely", "pass", "probe,memory"},
+		{"release,probe", "--situations=receipts: its liveness probe during a long rebalance", "pass", ""},
+		{"release,memory", "--situations=receipts: a backlog beyond its memory while its outputs stall", "pass", ""},
+		{"release,probe,memory", "--shard=" + tier.Shard(0, 10), "pass", ""},
+	} {
 		t.Run(x.fixed, func(t *testing.T) {
-			cmd := exec.CommandContext(t.Context(), simrun, "try")
-			cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "FIXED="+x.fixed), t.Output()
-			out, err := cmd.Output()
-			if x.left == "" && err != nil {
-				t.Errorf("the corrections do not pass: %v\n%s", err, out)
+			r := try(t, simrun, dir, x.fixed, x.flag)
+			if r.Verdict != x.verdict || r.Verdict == "pass" && r.first("occurred") == "" {
+				t.Errorf("want the verdict %s from a situation that has occurred", x.verdict)
 			}
 			for mistake, sign := range signs { // unordered: separate checks
-				if found := strings.Contains(string(out), sign); found != (mistake == x.left) {
-					t.Errorf("the mistake %q is reported: %v\n%s", mistake, found, out)
+				if found := strings.Contains(r.Text, sign); found != strings.Contains(x.reported, mistake) {
+					t.Errorf("the mistake %q is reported: %v", mistake, found)
 				}
 			}
 		})

@@ -5,14 +5,14 @@ package main
 import (
 	"os"
 	"os/exec"
-	"strings"
 	"testing"
 
 	"trial/internal/testkit/tier"
 )
 
+// Each twin runs the situation of its mistake, and one twin a day the whole default trial.
 func TestTheBoardOfTheExamples(t *testing.T) {
-	tier.Need(t, tier.Full, "it makes 24 trials, with Python and Redis")
+	tier.Need(t, tier.Full, "it makes many trials, with Python and Redis")
 	const examples = "../../../examples/mistakes"
 	clients := t.TempDir()
 	install := exec.Command("sh", "-c", `python3 -m venv "$0" && "$0/bin/pip" install -q -r "$1/requirements.txt"`, clients, examples)
@@ -21,9 +21,43 @@ func TestTheBoardOfTheExamples(t *testing.T) {
 		t.Fatalf("%v\n%s", err, output)
 	}
 	t.Setenv("PATH", clients+"/bin:"+os.Getenv("PATH"))
-	out, status := board(t, examples)
-	t.Log("\n" + out)
-	if status != 0 || !strings.Contains(out, "12 found") || !strings.Contains(out, "12 pass") {
-		t.Errorf("status %d; want that each mistake is found, and each twin passes", status)
+	services, err := findServices([]string{examples})
+	if err != nil || len(services) != 12 {
+		t.Fatalf("%d services: %v", len(services), err)
+	}
+	simrun, err := findSimrun(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, s := range services {
+		try := func(t *testing.T, v variant, flags ...string) *trial {
+			r := runner{options: options{flags: flags}, simrun: simrun}
+			result, err := r.result(t.Context(), s, v)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return result
+		}
+		t.Run(s.name, func(t *testing.T) {
+			r := row{name: s.name, faulty: try(t, faulty)}
+			mistake, at := r.mistake()
+			if mistake == found {
+				r.twin = try(t, twin, "--situations", at.situation)
+			}
+			wantFoundAndCorrected(t, r)
+			t.Run("whole", func(t *testing.T) {
+				tier.Rotate(t, i, len(services))
+				r.twin = try(t, twin)
+				wantFoundAndCorrected(t, r)
+			})
+		})
+	}
+}
+
+func wantFoundAndCorrected(t *testing.T, r row) {
+	t.Helper()
+	r.print(t.Output())
+	if mistake, _ := r.mistake(); mistake != found || r.correction() != passes {
+		t.Error("want that the mistake is found, and its twin passes")
 	}
 }

@@ -2,6 +2,7 @@ package tier
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -21,7 +22,19 @@ func Rotate(t testing.TB, i, days int) {
 	}
 }
 
-func due(now time.Time, i, days int) bool {
-	day := int(now.Unix() / (24 * 60 * 60))
-	return day%days == i%days
+// Shard spreads the situations of trial number i over some days. It returns today's value for simrun try --shard, and with
+// SIM_LONG=1 that of the whole trial. The first and the last shard cost most, so each trial has them on other days.
+func Shard(i, days int) string {
+	if os.Getenv(longVariable) != "" {
+		return "1/1"
+	}
+	return shardAt(time.Now(), i, days)
 }
+
+func shardAt(now time.Time, i, days int) string {
+	return fmt.Sprintf("%d/%d", (dayOf(now)+i)%days+1, days)
+}
+
+func due(now time.Time, i, days int) bool { return dayOf(now)%days == i%days }
+
+func dayOf(now time.Time) int { return int(now.Unix() / (24 * 60 * 60)) }

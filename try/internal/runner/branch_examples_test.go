@@ -22,7 +22,7 @@ import (
 type example struct {
 	name, folder, build, file string
 	targets                   []string // of faults
-	branches                  int
+	branches                  int      // eight have each action for two targets
 }
 
 const (
@@ -58,11 +58,11 @@ const withPostgres = `services:
     depends_on: [db]` + ofOrders + `{rows: "psql -h localhost -U postgres -Atc 'select id from orders'", on: db}`
 
 var examples = []example{
-	{"Python", "python", withPip, inPython, []string{"app-1", "n1"}, 50},
+	{"Python", "python", withPip, inPython, []string{"app-1", "n1"}, 8},
 	{"Asyncio", "python", withPip + " aiokafka==0.15.0", "services: {app: {command: venv/bin/python billing_asyncio.py}}" + invoices, []string{"app-1"}, 2},
-	{"Java", "java", withMaven, "services: {app: {command: java -cp 'target/*' BillingFixed}}" + invoices, []string{"app-1", "n1"}, 50},
-	{"PostgreSQL", "python", withPip + " 'psycopg[binary]'", withPostgres, []string{"db", "app-1"}, 50},
-	{"ApacheKafka", "python", withPip, inPython + "\nkafka: {engine: 'kafka:4.4.0'}", []string{"n1", "app-1"}, 5},
+	{"Java", "java", withMaven, "services: {app: {command: java -cp 'target/*' BillingFixed}}" + invoices, []string{"app-1", "n1"}, 8},
+	{"PostgreSQL", "python", withPip + " 'psycopg[binary]'", withPostgres, []string{"db", "app-1"}, 8},
+	{"ApacheKafka", "python", withPip, inPython + "\nkafka: {engine: 'kafka:4.4.0'}", []string{"n1", "app-1"}, 2},
 	{"Node", "node", "npm install --no-audit --no-fund", "services: {app: {command: node payments-fixed.mjs}}" + ofOrders + "{calls: /charge}", []string{"app-1"}, 2},
 	{"RocksDB", "streams", withMaven, "services: {app: {command: java -cp 'target/*' TotalsFixed, volumes: [state]}}" + ofOrders + "{topic: totals}", []string{"app-1"}, 2},
 	{"Spring", "spring", withMaven, "fixed.yaml", []string{"db"}, 2},
@@ -153,11 +153,12 @@ func addCPU(sum *time.Duration, f func()) {
 	*sum += used() - before
 }
 
-// Each branch has its own fault, and its own cold run. SIM_RUNS lowers the number of those, so that branches share them.
+// Each branch has its own fault, and its own cold run. SIM_RUNS sets their number.
 func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
-	for _, x := range examples {
+	for n, x := range examples {
 		t.Run(x.name, func(t *testing.T) {
-			tr, schedules := x.warmTrial(t), min(x.branches, tier.Runs(t, x.branches, x.branches, x.branches))
+			tier.Rotate(t, n, 3)
+			tr, schedules := x.warmTrial(t), tier.Runs(t, x.branches, x.branches, x.branches)
 			var ofBranches, ofCold time.Duration
 			hashes := map[uint64]bool{}
 			for i := range schedules {
@@ -165,15 +166,13 @@ func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
 				a := x.attempt(t, tr, i)
 				addCPU(&ofCold, func() { cold = tr.executeFrom(t.Context(), a, nil) })
 				hashes[cold.Hash] = true
-				for k := i; k < x.branches; k += schedules {
-					addCPU(&ofBranches, func() { branch = tr.execute(t.Context(), a) })
-					if !branch.branched || branch.Hash != cold.Hash || branch.Verdict() != cold.Verdict() || cold.Err != nil {
-						t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.schedule, branch.Hash, branch.Err, cold.Hash, cold.Err, tr.warm.coldNotes())
-					}
+				addCPU(&ofBranches, func() { branch = tr.execute(t.Context(), a) })
+				if !branch.branched || branch.Hash != cold.Hash || branch.Verdict() != cold.Verdict() || cold.Err != nil {
+					t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.schedule, branch.Hash, branch.Err, cold.Hash, cold.Err, tr.warm.coldNotes())
 				}
 			}
-			t.Logf("user %d: %d branches of %.2f CPU seconds, %d cold runs of %.2f, %d hashes", os.Getuid(),
-				x.branches, ofBranches.Seconds()/float64(x.branches), schedules, ofCold.Seconds()/float64(schedules), len(hashes))
+			t.Logf("user %d: %d branches of %.2f CPU seconds, cold runs of %.2f, %d hashes", os.Getuid(),
+				schedules, ofBranches.Seconds()/float64(schedules), ofCold.Seconds()/float64(schedules), len(hashes))
 		})
 	}
 }
@@ -221,6 +220,7 @@ func memoryInUse() (kb, descriptors int) {
 
 // It measures at the end of each round, while the copies run.
 func TestBranchesOfExamplesDoNotAddUpInMemory(t *testing.T) {
+	tier.Rotate(t, 0, 3)
 	x := examples[0]
 	tr := x.warmTrial(t)
 	type peak struct{ kb, descriptors int }
