@@ -70,6 +70,9 @@ func TestAnInterruptKeepsAVerdictThatIsKnown(t *testing.T) {
 	tier.Need(t, tier.Long, "it tries all likely situations")
 	r = interruptedAt(t, "a month ends", "likely")
 	expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n", "interrupted after its verdict was known")
+	if strings.Count(strings.Join(r.Notes, "\n"), "was interrupted") != 1 {
+		t.Errorf("want one note about the interrupt: %q", r.Notes)
+	}
 	if r.RoundsPassed != r.Rounds {
 		t.Errorf("%d of %d rounds", r.RoundsPassed, r.Rounds)
 	}

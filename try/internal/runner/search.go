@@ -31,6 +31,7 @@ type search struct {
 	quick    []service.Situation // of that list
 	planned  int                 // the number of situations, with those that have run
 	cutShort bool                // a stage has not had all its runs
+	leftOut  int                 // the advisory situations that an interrupt has kept from running
 	wentOn   bool                // see goOn
 }
 
@@ -51,6 +52,9 @@ func (x *search) all() {
 		x.rep.Cover(&x.last.Run)
 		x.progress(0, "")
 		x.withFaults()
+	}
+	if x.leftOut > 0 {
+		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s", phrase.Count(x.leftOut, "advisory situation")))
 	}
 	x.replayForeign()
 	x.endInTime(calm)
@@ -215,7 +219,7 @@ func (x *search) try(attempts []attempt) {
 		x.cutShort = true
 	case attempts[0].purpose == advising:
 		x.rep.Unwarned = true
-		x.rep.Notes = append(x.rep.Notes, fmt.Sprintf("the trial was interrupted after its verdict was known, and has left out %s", phrase.Count(left, "advisory situation")))
+		x.leftOut += left
 	default:
 		x.last.Interrupted = true
 	}
