@@ -104,8 +104,9 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	t.Setenv("PATH", strings.Join(append(postgres, os.Getenv("PATH")), ":"))
 	folders := t.TempDir()
-	for _, m := range manualTrials(t) {
+	for i, m := range manualTrials(t) {
 		t.Run(m.name, func(t *testing.T) {
+			tier.Rotate(t, i, 3)
 			x := exampleBuilds[m.example(t)]
 			dir := filepath.Join(folders, x.folder)
 			if !exists(dir) {

@@ -77,14 +77,15 @@ func TestEachFindingRepeats(t *testing.T) {
 
 func TestPipelinesWithoutAFindingPass(t *testing.T) {
 	tier.Need(t, tier.Full, "it installs packages")
-	const days = 20
+	const turns, shards = 3, 10 // without a common factor, so each pipeline has each shard within 30 days
 	findings := table(t)
 	for i, file := range pipelines() {
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.pipeline == file }) {
 			continue
 		}
 		t.Run(file, func(t *testing.T) {
-			shard := tier.Shard(i, days)
+			tier.Rotate(t, i, turns)
+			shard := tier.Shard(i, shards)
 			verdict, text := run(t, file, "--shard", shard)
 			if verdict != "pass" {
 				t.Errorf("with --shard %s:\n%s", shard, text)

@@ -151,12 +151,13 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 }
 
 func TestCorrectionsPassAShardOfAllSituations(t *testing.T) {
-	const days = 60 // the whole lists take hours
+	const turns, shards = 3, 40 // without a common factor, so each service has each shard. The whole lists take hours
 	withSimrun(t)
 	for i, x := range mistakes {
 		t.Run(x.folder, func(t *testing.T) {
+			tier.Rotate(t, i, turns)
 			dir := sharedBuild(t, strings.TrimPrefix(x.folder, "share:"), x.build)
-			r := try(t, dir, "--situations all --shard "+tier.Shard(i, days)+" "+x.fixed)
+			r := try(t, dir, "--situations all --shard "+tier.Shard(i, shards)+" "+x.fixed)
 			if r.Verdict != "pass" {
 				t.Errorf("the corrected service fails: %s", r.Failure)
 			}

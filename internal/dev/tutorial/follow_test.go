@@ -20,7 +20,10 @@ const root = "../../.."
 // allTests is the only command of a page that does not run here. It is a step of .ci/run.
 const allTests = "go test ./..."
 
-// The commands with a report are the subtests failure, test and pass. So -skip '//pass' leaves out the costly ones.
+const tryCommand = "simrun try "
+
+// The commands with a report are the subtests failure, test and pass. A pass of simrun try first has the subtest quick, with the
+// quick list of situations. Such a pass and a test run on one day in three. -skip '//pass' leaves out the whole trials.
 func TestAReaderFollows(t *testing.T) {
 	tier.Need(t, tier.Full, "it installs packages of other languages, and runs whole trials")
 	pages := must(filepath.Glob(filepath.Join(root, "docs/start/*.md")))
@@ -34,8 +37,8 @@ func TestAReaderFollows(t *testing.T) {
 
 func follow(t *testing.T, file string) {
 	r, page := newReader(t), string(must(os.ReadFile(file)))
-	fresh, growth := page, 0
-	for _, s := range stepsOf(page) {
+	fresh, growth, updates := page, 0, os.Getenv("UPDATE_GOLDEN") != ""
+	for i, s := range stepsOf(page) {
 		switch {
 		case s.file != "":
 			r.save(filepath.Join(r.dir, s.file), s.text)
@@ -45,9 +48,16 @@ func follow(t *testing.T, file string) {
 		case s.quote == "" && !s.fails:
 			r.expect(t, s)
 		default:
+			hasQuick := !s.fails && !updates && strings.Contains(s.command, tryCommand)
+			if hasQuick {
+				t.Run("quick", func(t *testing.T) { r.expectQuickPass(t, s) })
+			}
 			t.Run(subtest(s), func(t *testing.T) {
+				if hasQuick || s.quote == "" {
+					tier.Rotate(t, i, 3)
+				}
 				output := r.expect(t, s)
-				if s.quote != "" && os.Getenv("UPDATE_GOLDEN") != "" {
+				if s.quote != "" && updates {
 					quote, at := requoted(s.quote, r.asPrinted(output)), s.at+growth
 					fresh, growth = fresh[:at]+quote+fresh[at+len(s.quote):], growth+len(quote)-len(s.quote)
 					must(0, os.WriteFile(file, []byte(fresh), 0o666))
@@ -137,6 +147,15 @@ func (r *reader) expect(t *testing.T, s step) string {
 	}
 	t.Logf("%.0f s: %s\n%s", time.Since(begun).Seconds(), s.command, output)
 	return output
+}
+
+// expectQuickPass tries only the quick list, which has the situations that find the mistakes of the pages.
+func (r *reader) expectQuickPass(t *testing.T, s step) {
+	s.command = strings.Replace(s.command, tryCommand, tryCommand+"--situations quick ", 1)
+	parts := missing(s.quote, r.expect(t, s))
+	if len(parts) > 0 {
+		t.Errorf("%s does not print %q", s.command, parts)
+	}
 }
 
 // asPrinted gives the paths in an output the home folder of a reader.

@@ -157,7 +157,7 @@ func addCPU(sum *time.Duration, f func()) {
 func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
 	for n, x := range examples {
 		t.Run(x.name, func(t *testing.T) {
-			tier.Rotate(t, n, 3)
+			tier.Rotate(t, n, 5)
 			tr, schedules := x.warmTrial(t), tier.Runs(t, x.branches, x.branches, x.branches)
 			var ofBranches, ofCold time.Duration
 			hashes := map[uint64]bool{}
@@ -220,7 +220,7 @@ func memoryInUse() (kb, descriptors int) {
 
 // It measures at the end of each round, while the copies run.
 func TestBranchesOfExamplesDoNotAddUpInMemory(t *testing.T) {
-	tier.Rotate(t, 0, 3)
+	tier.Rotate(t, 0, 5)
 	x := examples[0]
 	tr := x.warmTrial(t)
 	type peak struct{ kb, descriptors int }
