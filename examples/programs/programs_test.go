@@ -89,7 +89,7 @@ type result struct {
 	Runs                   []struct {
 		Hash, Situation string
 		Failed          bool
-		Records         int
+		Records, Faults int
 		Checks          map[string]int
 	}
 	Situations []struct{ Result string }
@@ -143,7 +143,8 @@ func TestEachMistakeIsFoundAndItsCorrectionPasses(t *testing.T) {
 				t.Fatalf("the mistake must give %q with up to three faults", x.want)
 			}
 			r = try(t, dir, "--situations "+strconv.Quote(r.foundBy())+" "+x.fixed)
-			if r.Verdict != "pass" || r.passedSituations() == 0 {
+			// The situation need not count as occurred: a correction may have no unfinished record at the moment of its fault.
+			if r.Verdict != "pass" || r.Runs[0].Faults == 0 {
 				t.Errorf("the corrected service must pass the situation of the mistake: %s", r.Failure)
 			}
 		})

@@ -39,6 +39,7 @@ func withImages(t *testing.T) {
 
 type report struct {
 	Verdict, Failure, Text string
+	Runs                   []struct{ Faults int }
 	Situations             []struct{ Name, Result string }
 }
 
@@ -65,13 +66,14 @@ func try(t *testing.T, simrun, dir, fixed string, flags ...string) (r report) {
 }
 
 func TestEachProjectFailsAndItsCorrectionPasses(t *testing.T) {
+	const turns = 3 // no factor of the shards, so that each of them has its day
 	withImages(t)
 	simrun := filepath.Join(t.TempDir(), "simrun")
 	run(t, "go", "build", "-o", simrun, "trial/cmd/simrun")
 	for i, x := range []struct {
 		folder, pom, want string
-		days              int // for the default trial of the correction
-	}{{"saga", "connect", "accounts", 40}, {"sums", ".", "totals", 20}} {
+		shards            int // for the default trial of the correction
+	}{{"saga", "connect", "accounts", 20}, {"sums", ".", "totals", 10}} {
 		t.Run(x.folder, func(t *testing.T) {
 			dir := t.TempDir()
 			err := os.CopyFS(dir, os.DirFS(x.folder))
@@ -84,13 +86,16 @@ func TestEachProjectFailsAndItsCorrectionPasses(t *testing.T) {
 				t.Fatalf("the mistake must change %s", x.want)
 			}
 			r = try(t, simrun, dir, "1", "--situations", r.first("failed"))
-			if r.Verdict != "pass" || r.first("occurred") == "" {
+			if r.Verdict != "pass" || r.Runs[0].Faults == 0 {
 				t.Error("the correction must pass the situation of the mistake")
 			}
-			r = try(t, simrun, dir, "1", "--shard", tier.Shard(i, x.days))
-			if r.Verdict != "pass" {
-				t.Error("the correction must pass the default trial")
-			}
+			t.Run("shard", func(t *testing.T) {
+				tier.Rotate(t, i, turns)
+				r := try(t, simrun, dir, "1", "--shard", tier.Shard(i, x.shards))
+				if r.Verdict != "pass" {
+					t.Error("the correction must pass the default trial")
+				}
+			})
 		})
 	}
 }
