@@ -336,7 +336,8 @@ func (c *Checker) readCompacted(n int, p *partition, start int64, what string) r
 }
 
 // checkTombstones checks W17 for each tombstone that compaction has removed from a replica: the records
-// that it deletes must be gone, too, or lie below the log start offset.
+// that it deletes must be gone, too, or lie below the log start offset. The cleaner reads no keys below that offset
+// (LogCleanerManager.cleanableOffsets), so a tombstone there deletes nothing, and a crash can restore its records (case S).
 func (c *Checker) checkTombstones(n int, p *partition, log *bytes.Log, start int64, what string) {
 	there, last := map[int64]bool{}, map[uint64]int64{}
 	for i := range log.Batches {
@@ -358,7 +359,7 @@ func (c *Checker) checkTombstones(n int, p *partition, log *bytes.Log, start int
 		o := p.origin(b)
 		for i := 0; o != nil && !o.aborted && b.Last < log.End(0) && p.rep(n).cleanedAt(b.Base) == nil && i < len(o.records); i++ {
 			r := &o.records[i]
-			if old, known := last[r.key]; r.tombstone && !there[r.offset] && known && old < r.offset {
+			if old, known := last[r.key]; r.tombstone && !there[r.offset] && known && old < r.offset && r.offset >= p.highestStart {
 				c.r.w17.Fail(-1, c.now, p.where(r.offset), "n%d %s %s without the tombstone at offset %d, but with the record at offset %d that it deletes",
 					c.id(n), what, p.name, r.offset, old)
 				return

@@ -229,3 +229,20 @@ func TestCompactedLogsAgree(t *testing.T) {
 		}
 	}
 }
+
+func TestACrashRestoresTheRecordOfADeletedTombstone(t *testing.T) {
+	one := func(o int64, key, value string) []byte {
+		return bytestest.Keyed(o, o, 0, -1, bytestest.Rec{Offset: o, Key: key, Value: value})
+	}
+	for start, want := range map[int64][]string{1: {"W17"}, 2: nil} {
+		s := newShop(checks.Topic{})
+		s.sell(one(0, "k", "a"), one(1, "k", ""), one(2, "l", "c"))
+		s.fact(1, view.LogStartMoved{TP: tp, To: start})
+		s.clean(1, one(0, "k", "a"), one(2, "l", "c"))
+		s.killAndStart(1)
+		s.fact(1, view.LogOpened{TP: tp, End: 3, Epochs: []view.EpochStart{{}}})
+		if got := s.broken(t); !slices.Equal(got, want) {
+			t.Errorf("after the log start offset %d: broken rules %v, want %v", start, got, want)
+		}
+	}
+}
