@@ -133,8 +133,9 @@ edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
 # build_on_32_bits builds the command with the compiler flags $1. Go's runtime always needs the optimizer: without
 # inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
 build_on_32_bits() {
-  GOARCH=386 go build -gcflags="all=$quick $1" -gcflags="runtime=$quick" -gcflags="internal/...=$quick" \
-    -o "$scratch/simrun-32" ./cmd/simrun
+  local flags=() # without any, the tests on 32 bits share the build
+  [ -z "$1" ] || flags=(-gcflags="all=$quick $1" -gcflags="runtime=$quick" -gcflags="internal/...=$quick")
+  GOARCH=386 go build "${flags[@]}" -o "$scratch/simrun-32" ./cmd/simrun
 }
 
 # same_on_32_bits compares $1 seeds of each mode on 64 and on 32 bits. --json has the trace hash, the verdict and every

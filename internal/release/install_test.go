@@ -42,7 +42,9 @@ type user struct {
 
 func newUser(t *testing.T, env ...string) *user {
 	dir := t.TempDir()
-	return &user{dir, slices.Concat(os.Environ(), []string{"GOPATH=" + dir + "/go", "GOMODCACHE=" + dir + "/go/mod", "GOBIN=" + dir, "GOFLAGS=-modcacherw -trimpath",
+	// Without cgo, the dependencies are those that the release has compiled. Two seeds need no optimizer.
+	const flags = "GOFLAGS=-modcacherw -trimpath -vet=off -ldflags=-w '-gcflags=" + address + "/...=-N -l -dwarf=false'"
+	return &user{dir, slices.Concat(os.Environ(), []string{"GOPATH=" + dir + "/go", "GOMODCACHE=" + dir + "/go/mod", "GOBIN=" + dir, flags, "CGO_ENABLED=0",
 		"GOWORK=off", "GOSUMDB=off", "GOTOOLCHAIN=local", "SIM_RUNS=", "SIM_SEED=", "SIM_PLAN="}, env)}
 }
 

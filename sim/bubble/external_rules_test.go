@@ -34,7 +34,7 @@ func TestRulesForExternalClientsAcceptCorrectRuns(t *testing.T) {
 		return
 	}
 	scenarios := []string{"elections", "power", "compaction", "disks", "mixed", "blackouts"}
-	for seed := range uint64(tier.Runs(t, 0, 0, 120)) {
+	for _, seed := range tier.Sweep(t, 0, 0, 120) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed+1, cluster.Options{Scenario: scenarios[seed%6], Mode: cluster.Unbounded, For: 20 * clock.Second})
 			if err != nil {

@@ -22,7 +22,7 @@ import (
 
 // Members of a streams group come and go, hang and commit late, during the faults of a plan. Rule G12 must follow them.
 func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
-	for seed := range uint64(tier.Runs(t, 1, 2, 60)) {
+	for _, seed := range tier.Sweep(t, 1, 2, 60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed, cluster.Options{Scenario: "elections"})
 			if err != nil {

@@ -19,3 +19,17 @@ func TestEachSubtestIsDueOnceInARotation(t *testing.T) {
 		}
 	}
 }
+
+func TestASweepKeepsTheSeedsOfLowerTiers(t *testing.T) {
+	for _, c := range []struct {
+		long, runs string
+		want       int
+	}{{"", "", Pick(2, 3, 13)}, {"1", "", Pick(2, 3, 73)}, {"", "20", 20}} {
+		t.Setenv(longVariable, c.long)
+		t.Setenv("SIM_RUNS", c.runs)
+		seeds := Sweep(t, 2, 3, 73)
+		if len(seeds) != c.want || seeds[1] != 1 {
+			t.Errorf("%+v: %v", c, seeds)
+		}
+	}
+}

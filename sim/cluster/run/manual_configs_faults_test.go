@@ -22,7 +22,7 @@ var extremeRows = []fieldRow{
 
 // No combination of accepted values makes the checkers report a correct cluster.
 func TestFieldsRaiseNoFalseAlarmUnderFaults(t *testing.T) {
-	for seed := range uint64(tier.Runs(t, 5, 10, 500)) {
+	for _, seed := range tier.Sweep(t, 5, 10, 500) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := scenario.Draw(seed, scenario.Options{Brokers: 3, Mode: plan.Budget, For: 20 * clock.Second, NoClients: true,
 				Topics: []plan.Topic{{Name: "orders", Partitions: 2, Replicas: 3}, {Name: "bills", Partitions: 1, Replicas: 3}}})

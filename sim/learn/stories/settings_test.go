@@ -114,10 +114,14 @@ var (
 // The checks here use the result of the run and the settings, and not the evidence of the stories.
 func TestEveryStoryWithEverySetting(t *testing.T) {
 	tier.Need(t, tier.Normal, "it runs stories")
-	step := tier.Pick(0, 149, 1) // a prime, so that the sample has different settings
+	const sample = 149 // a prime, so that the sample has different settings
+	step := tier.Pick(0, sample, 1)
 	for i := 0; i < len(all)*len(tried); i += step {
 		s, set := all[i/len(tried)], tried[i%len(tried)]
 		t.Run(s.Name+"/"+set, func(t *testing.T) {
+			if i%sample != 0 {
+				tier.Rotate(t, i, 7)
+			}
 			t.Parallel()
 			r, text := told(s.Name, set)
 			t.Log(text)

@@ -17,9 +17,9 @@ func init() { lessgc.Set() }
 // What a story teaches must not depend on the seed or on the latency of the network. SIM_RUNS is the number of seeds.
 func TestEveryStoryHoldsWithOtherSeedsAndLatencies(t *testing.T) {
 	tier.Need(t, tier.Long, "it runs every story")
-	runs := tier.Runs(t, 0, 1, 8)
+	seeds := tier.Sweep(t, 0, 1, 8)
 	for k, s := range All() {
-		for seed := range uint64(runs) {
+		for _, seed := range seeds {
 			t.Run(s.Name, func(t *testing.T) {
 				t.Parallel()
 				p, err := s.PlanWith(uint64(k)+2+seed, nil)

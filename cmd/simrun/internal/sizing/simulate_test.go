@@ -56,7 +56,7 @@ func TestTheModelFollowsTheInput(t *testing.T) {
 // The computation leaves reserves, so the simulation must not contradict it.
 func TestTheSimulationCarriesWhatWasComputed(t *testing.T) {
 	tier.Need(t, tier.Long, "it simulates clusters")
-	for seed := range uint64(tier.Runs(t, 0, 1, 150)) {
+	for _, seed := range tier.Sweep(t, 0, 1, 150) {
 		seed += 25 // from here on the first inputs use their disks up to the limit
 		s, ok := anySize(seed)
 		if !ok {

@@ -8,7 +8,7 @@ def test_mistake(trial: Trial) -> None:
 
 
 def test_correction(trial: Trial) -> None:
-    trial.python("billing_fixed.py", in_="orders", out="invoices")
+    trial.python("billing_fixed.py", in_="orders", out="invoices", situations="quick")
 
 
 @pytest.mark.trial_broker(topic="orders:3")

@@ -9,6 +9,6 @@ class BillingTest {
 
     @TrialTest
     void correction(Trial trial) {
-        trial.in("orders").out("invoices").run(BillingFixed.class);
+        trial.in("orders").out("invoices").flags("--situations", "quick").run(BillingFixed.class);
     }
 }
