@@ -49,8 +49,9 @@ func runPlans(t *testing.T, dir string, ranOnEngine func(*cluster.Result) bool) 
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no plan in %s/: %v", dir, err)
 	}
-	for _, name := range files {
+	for i, name := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".plan"), func(t *testing.T) {
+			tier.Rotate(t, i, 3)
 			text, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
