@@ -25,7 +25,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	t.Parallel()
 	clean := CleanSeeds{}
 	firsts := loadFirstDetections(t)
-	for _, m := range loadHunts(t) {
+	for i, m := range loadHunts(t) {
 		if d := firsts[m.ID]; d.Rule != "" {
 			m.Seed = d.seed()
 		}
@@ -36,6 +36,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			}
 			if m.oneIn() > oftenSeeds {
 				tier.Need(t, tier.Full, fmt.Sprintf("one in %.0f seeds finds it", m.oneIn()))
+				tier.Rotate(t, i, 3)
 			}
 			h, err := Hunt(m.ID, m.Seed, m.window(), HuntOptions{Clean: clean})
 			if err != nil {

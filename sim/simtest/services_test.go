@@ -1,9 +1,11 @@
 package simtest
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -51,8 +53,11 @@ func TestExampleServices(t *testing.T) {
 	}
 	t.Run("without the patched runtime", func(t *testing.T) { run("4", []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly") })
 	seeds := strconv.Itoa(tier.Runs(t, 0, 0, 30))
-	for n := range mistakes { // unordered: each service has its own command
-		t.Run(n, func(t *testing.T) { run(seeds, []string{n}, "tool", "simrun", "test", "-vet=off", "-count=1") })
+	for i, n := range slices.Sorted(maps.Keys(mistakes)) {
+		t.Run(n, func(t *testing.T) {
+			tier.Rotate(t, i, 3)
+			run(seeds, []string{n}, "tool", "simrun", "test", "-vet=off", "-count=1")
+		})
 	}
 }
 

@@ -35,9 +35,11 @@ func TestSuitesOfOthers(t *testing.T) {
 	if work == "" {
 		work = newDirectory(t, "")
 	}
-	var passed, all int
+	var suites, passed, all int
 	try := func(name string, open func(t *testing.T) suite) {
+		suites++
 		t.Run(name, func(t *testing.T) {
+			tier.Rotate(t, suites, 3)
 			n, of := compare(t, name, open(t), work)
 			t.Logf("%s: %d of %d pass", name, n, of)
 			passed, all = passed+n, all+of
