@@ -3,7 +3,7 @@
 //	go test -short ./...       Short: starts no go command, Java or browser
 //	go test ./...              Normal: needs only Go, and compiles the module once
 //	SIM_LONG=1 go test ./...   Long: also further builds, and tests of many CPU seconds; .ci/run runs it
-//	go test -tags full ./...   Full: everything; .ci/full runs it
+//	go test -tags full ./...   Full: all tests, with a share of wide sweeps ([Rotate]); .ci/full runs it
 //
 // # Invariants
 //
