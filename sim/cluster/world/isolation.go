@@ -48,17 +48,25 @@ func (i *isolation) voters(k int) []int32 {
 // refresh checks all links again. It is called after a change of a link.
 func (i *isolation) refresh() {
 	for k, id := range i.nodes {
-		voters := i.voters(k)
-		heard := xslices.Count(voters, func(from int32) bool {
-			return from == id || !i.w.devices.Blocked(engine.NodeID(from), engine.NodeID(id))
-		})
-		i.partly[k] = heard > 1
-		if isolated := len(voters) > 0 && 2*heard <= len(voters); !isolated {
+		isolated, partly := isolatedAmong(id, i.voters(k), i.w.devices.Blocked)
+		i.partly[k] = partly
+		if !isolated {
 			i.since[k] = clock.Never
 		} else if i.since[k] == clock.Never {
 			i.since[k] = i.w.Now()
 		}
 	}
+}
+
+// isolatedAmong reports whether a node receives data from no majority of the voters, and whether it still does from
+// another voter. A leader that removes itself is not among the voters.
+func isolatedAmong(id int32, voters []int32, blocked func(from, to engine.NodeID) bool) (isolated, partly bool) {
+	heard := xslices.Count(voters, func(from int32) bool { return from != id && !blocked(engine.NodeID(from), engine.NodeID(id)) })
+	partly = heard > 0
+	if slices.Contains(voters, id) {
+		heard++
+	}
+	return len(voters) > 0 && 2*heard <= len(voters), partly
 }
 
 // restart restarts the time of a node's isolation, because the node was paused or not running.

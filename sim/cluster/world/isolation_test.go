@@ -40,3 +40,21 @@ func TestIsolationFollowsTheLinks(t *testing.T) {
 	block(faults.Clog, 3, 1, false)
 	check("n3 is heard again")
 }
+
+func TestALeaderCountsItselfOnlyAsAVoter(t *testing.T) {
+	cutOff := func(from, _ engine.NodeID) bool { return from == 1 }
+	for _, c := range []struct {
+		voters           []int32
+		isolated, partly bool
+	}{
+		{[]int32{1, 2, 3}, false, true},
+		{[]int32{1, 3}, true, false},
+		{[]int32{1, 2}, true, true},
+		{[]int32{1}, true, false},
+		{nil, false, false},
+	} {
+		if isolated, partly := isolatedAmong(3, c.voters, cutOff); isolated != c.isolated || partly != c.partly {
+			t.Errorf("%+v: n3 is isolated: %v, partly: %v", c, isolated, partly)
+		}
+	}
+}
