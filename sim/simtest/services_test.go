@@ -71,3 +71,14 @@ func TestExampleClientsNeedNoDialler(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
+
+// A new dependency of simrun must also be in the go.mod of the examples, which have simrun as a tool.
+func TestExampleServicesRequireWhatTheirToolsNeed(t *testing.T) {
+	tier.Need(t, tier.Long, "it loads another module")
+	cmd := exec.Command("go", "-C", "../../examples/services", "list", "-mod=readonly", "-deps", "-f", "{{/* only errors */}}", "tool")
+	cmd.Env = append(os.Environ(), "GOWORK=off")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Errorf("in examples/services: %v\n%s", err, out)
+	}
+}
