@@ -40,7 +40,7 @@ func withImages(t *testing.T) {
 type report struct {
 	Verdict, Failure, Text string
 	Runs                   []struct{ Faults int }
-	Situations             []struct{ Name, Result string }
+	Situations             []struct{ Name, Result, Why string }
 }
 
 // first returns the name of the first situation with a result, or "".
@@ -124,8 +124,12 @@ func TestTheReceiptsHaveOneMistakeOfEachKind(t *testing.T) {
 			if r.Verdict != x.verdict || r.Verdict == "pass" && r.first("occurred") == "" {
 				t.Errorf("want the verdict %s from a situation that has occurred", x.verdict)
 			}
+			text := r.Text
+			for _, s := range r.Situations { // the text has only the names of later warnings
+				text += "\n" + s.Why
+			}
 			for mistake, sign := range signs { // unordered: separate checks
-				if found := strings.Contains(r.Text, sign); found != strings.Contains(x.reported, mistake) {
+				if found := strings.Contains(text, sign); found != strings.Contains(x.reported, mistake) {
 					t.Errorf("the mistake %q is reported: %v", mistake, found)
 				}
 			}
