@@ -92,7 +92,7 @@ func defaultFile(trial *spec.Spec) string {
 
 // readMistakes gives options the name of their trial, and its mistakes.
 func readMistakes(trial *spec.Spec, name string, o *runner.Options) error {
-	all, err := mistakes.Read(filepath.Join(trial.Dir, mistakes.FileName))
+	all, err := mistakes.Read(mistakesOf(trial))
 	o.Name, o.Mistakes = name, all.For(name)
 	o.Others = xslices.Filter(all, func(e mistakes.Entry) bool { return e.Trial != "" && e.Trial != name })
 	if len(all) > 0 && len(o.Mistakes) == 0 {

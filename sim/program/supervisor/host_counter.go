@@ -3,7 +3,6 @@
 package supervisor
 
 import (
-	"fmt"
 	"os"
 	"strconv"
 	"strings"
@@ -73,18 +72,14 @@ func (t *thread) rewriteProgram() {
 	if !t.s.rewrites {
 		return
 	}
-	for line := range strings.Lines(t.kernelMaps()) {
-		var from, to, offset uint64
-		var access string
-		_, _ = fmt.Sscanf(line, "%x-%x %s %x", &from, &to, &access, &offset)
-		_, name, isFile := strings.Cut(strings.TrimSuffix(line, "\n"), " /")
-		switch {
-		case !isFile || !strings.HasSuffix(access, "xp"):
-		case strings.HasSuffix(name, " (deleted)"): // a machine has written it
-			t.rewriteReaders(t.proc("exe"), from, to-from, offset)
-		default:
-			t.rewriteReaders("/"+name, from, to-from, offset)
+	for m := range t.kernelMappings() {
+		if m.file == "" || !strings.HasSuffix(m.access, "xp") {
+			continue
 		}
+		if strings.HasSuffix(m.file, " (deleted)") { // a machine has written it
+			m.file = t.proc("exe")
+		}
+		t.rewriteReaders(m.file, m.from, m.to-m.from, m.offset)
 	}
 }
 

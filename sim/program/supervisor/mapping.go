@@ -3,7 +3,6 @@
 package supervisor
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -78,12 +77,9 @@ func (t *thread) remap() int64 {
 
 // isShared asks the kernel whether an address still has shared memory.
 func (t *thread) isShared(at uint64) bool {
-	for line := range strings.Lines(t.kernelMaps()) {
-		var from, to uint64
-		var access string
-		_, _ = fmt.Sscanf(line, "%x-%x %s", &from, &to, &access)
-		if at < to {
-			return strings.HasSuffix(access, "s")
+	for m := range t.kernelMappings() {
+		if at < m.to {
+			return strings.HasSuffix(m.access, "s")
 		}
 	}
 	return false

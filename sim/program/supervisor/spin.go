@@ -266,12 +266,9 @@ func (t *thread) spun() {
 
 // place describes an address of code.
 func (t *thread) place(pc uint64) string {
-	for line := range strings.Lines(t.kernelMaps()) {
-		var from, to, offset uint64
-		var access string
-		_, _ = fmt.Sscanf(line, "%x-%x %s %x", &from, &to, &access, &offset)
-		if _, file, ok := strings.Cut(line, " /"); ok && from <= pc && pc < to {
-			return fmt.Sprintf("in /%s at %#x", strings.TrimSpace(file), pc-from+offset)
+	for m := range t.kernelMappings() {
+		if m.file != "" && m.from <= pc && pc < m.to {
+			return fmt.Sprintf("in %s at %#x", m.file, pc-m.from+m.offset)
 		}
 	}
 	return "in code that was compiled at run time"

@@ -55,7 +55,8 @@ func (p *Project) unreadOfBuild(s *Service) []string {
 	if len(passed.Secrets) < len(written.Secrets) {
 		passed.Secrets = nil
 	}
-	return slices.DeleteFunc(keysOf("build.", written), func(key string) bool { return slices.Contains(keysOf("build.", passed), key) })
+	passedKeys := keysOf("build.", passed)
+	return slices.DeleteFunc(keysOf("build.", written), func(key string) bool { return slices.Contains(passedKeys, key) })
 }
 
 // Builds reports whether a service has a build.

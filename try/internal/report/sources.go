@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -25,14 +26,7 @@ func NewSources(s *spec.Spec) *Sources {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		dir = resolved
 	}
-	x := &Sources{Root: dir, spec: s, names: map[string]map[string][]string{}}
-	for ; filepath.Dir(dir) != dir; dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
-			x.Root = dir
-			break
-		}
-	}
-	return x
+	return &Sources{Root: cmp.Or(spec.RepositoryOf(dir), dir), spec: s, names: map[string]map[string][]string{}}
 }
 
 // Find returns the file for a path of a service's machine, or "". The result is relative to Root if the file is below it.

@@ -39,10 +39,11 @@ func (s *Spec) RecordVariables(format int) map[string]string {
 			}
 		}
 	}
+	declared := s.declaredSecrets()
 	for _, v := range all {
 		name, value, _ := strings.Cut(v, "=")
 		sums[name] = Checksum(strings.NewReader(value))[:4]
-		if kind, _ := classify(name, value); format > 1 && (kind != plain || s.Redaction.Text(value) != value || slices.Contains(s.declaredSecrets(), v)) {
+		if kind, _ := classify(name, value); format > 1 && (kind != plain || s.Redaction.Text(value) != value || slices.Contains(declared, v)) {
 			sums[name] = NotRecorded
 		}
 	}

@@ -121,9 +121,9 @@ func (s *Spec) betterImage(l *Load, programs []string) (best *Service) {
 	count := func(v *Service, names []string) int {
 		return xslices.Count(names, func(name string) bool { return l.has(v, name) })
 	}
-	all := slices.Concat(l.lacked, programs)
+	first, all := l.firstProgram(), slices.Concat(l.lacked, programs)
 	for _, v := range s.Services {
-		if v.Container == nil || !l.has(v, l.firstProgram()) || count(v, programs) == 0 {
+		if v.Container == nil || !l.has(v, first) || count(v, programs) == 0 {
 			continue
 		}
 		wasTried := slices.ContainsFunc(l.tried, func(o *Service) bool { return o.Container.image.ID == v.Container.image.ID })
@@ -137,8 +137,11 @@ func (s *Spec) betterImage(l *Load, programs []string) (best *Service) {
 
 // MoveCommand lets a command that lacks programs run in another image. It reports whether it has found one.
 func (s *Spec) MoveCommand(l *Load, programs []string) bool {
+	if l.Service != "" || !Relaunched() {
+		return false
+	}
 	v := s.betterImage(l, programs)
-	if v == nil || l.Service != "" || !Relaunched() {
+	if v == nil {
 		return false
 	}
 	l.In, l.tried, l.lacked = v, append(l.tried, v), xslices.Union(l.lacked, programs)
