@@ -10,9 +10,13 @@ import (
 // EraEnd is an allowed loss, which ends an era of a partition. From leader epoch Epoch on, committed
 // records at and above Offset may be missing.
 //
-// Offset queries (L8) are compared only within an era. These rules need every earlier record, and end for the partition: those of
-// transactions with V6, W6 for the last stable offset, W17 for removed records, L3 for transactions in a compacted log, L4 for
-// resent batches, L11, and G1, G2 and G5 where they need the log of the groups.
+// Offset queries (L8) are compared only within an era. The following rules need every earlier record, so they no longer
+// apply to the partition after the loss:
+//
+//   - the rules of transactions, V6 and L11
+//   - W6 for the last stable offset, and W17 for removed records
+//   - L3 for transactions in a compacted log, and L4 for resent batches
+//   - G1, G2 and G5 where they need the log of the groups
 type EraEnd struct {
 	Part
 	Epoch  int32

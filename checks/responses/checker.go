@@ -12,8 +12,8 @@
 //
 // # Limits
 //
-//   - A member or producer is known from a confirmation by its coordinator until its timeout, the next request that can
-//     replace it, or a change of the coordinator. Members of a group with both protocols are not followed.
+//   - The checker tracks a member or producer once its coordinator has accepted it. Tracking ends at its timeout, at a
+//     request that can replace it, or when the coordinator changes. Members of a group with both protocols are not tracked.
 //   - A log is compared only with a response that leaves at once.
 //   - R4 skips transactional batches and brokers with errors on demand. It does not compare the replicas of a broker that
 //     has had a disk error, or was slow or changed a role in the last second.

@@ -41,7 +41,8 @@ func (m *Machine) exec(args []string, done func(lines []string, err error)) *exe
 	})
 }
 
-// execOrFail ends the run if the command cannot start. As in Docker, it only fails if an image lacks its program.
+// execOrFail ends the run if the command cannot start. If an image lacks the program, the command fails and the run
+// continues, as in Docker.
 func (m *Machine) execOrFail(args []string, done func(lines []string, err error)) *execution {
 	x, err := m.startCommand(args, done)
 	if LacksProgram(err) && m.Release().Root != nil {

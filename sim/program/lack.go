@@ -9,7 +9,7 @@ import (
 	"trial/sim/program/supervisor"
 )
 
-// lack is a command whose latest execution has failed for want of a program.
+// lack is a command whose latest execution has failed because a program is missing.
 type lack struct {
 	args []string
 	err  error
@@ -38,8 +38,8 @@ func (m *Machine) noteLack(args []string, err error) {
 	}
 }
 
-// Lack returns an error if a job, a start script, a ready command or a probe fails for want of a program. Health has that error
-// for a health check, which matters only if another service waits for it.
+// Lack returns an error if a job, a start script, a ready command or a probe fails because a program is missing.
+// For a health check, Health returns that error; it matters only if another service waits for the check.
 func (m *Machine) Lack() error {
 	var names []string
 	switch n := len(m.Exits); {

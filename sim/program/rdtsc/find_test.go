@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// assemble returns the bytes of a text in hexadecimal, and the positions in a file of those after a star.
+// assemble decodes hexadecimal machine code. A star marks an instruction, and marks has the file offsets of those.
 func assemble(text string) (code []byte, marks []uint64) {
 	for word := range strings.FieldsSeq(text) {
 		if word[0] == '*' {

@@ -14,7 +14,7 @@
 // What a machine writes is kept in memory, so nothing has to be removed after a crash of the caller. Below a Disk that
 // memory is the page cache of a simdisk.Volume, and each change waits for an operation of the volume.
 //
-// mechanismRows has what a computer must apply so that runs repeat. Each process probes them once.
+// mechanismRows lists the features of the kernel and the processor that determinism needs. Each process probes them once.
 //
 // A Snapshot lets runs share their beginning. tape.go rebuilds the state of the supervisor, image*.go keep the processes, and
 // thaw.go copies them.

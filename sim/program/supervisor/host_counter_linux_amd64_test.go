@@ -24,8 +24,7 @@ var _ = addGuests(map[string]func(){
 	"readers": readersGuest,
 })
 
-// readersGuest reads the counter in its own runtime, in a file that it maps like a library, in a program that it has written,
-// and in the loader of glibc.
+// readersGuest executes rdtsc in four places: Go's runtime, a mapped file, a copy of its own executable, and glibc's loader.
 func readersGuest() {
 	fmt.Println("ticks", cputicks())
 	fmt.Println("point")

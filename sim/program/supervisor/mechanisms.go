@@ -65,7 +65,7 @@ func probeOnce() (_ []Mechanism, err error) {
 	return slices.Clone(probed.missing), err
 }
 
-// probeHost tests all mechanisms in a process that is prepared like any other, and that never runs its own code.
+// probeHost starts a supervised process, and tests each mechanism by injecting instructions into it.
 func probeHost() (missing []Mechanism, err error) {
 	s, err := newSupervisor(Config{})
 	if err != nil {

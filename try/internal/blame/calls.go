@@ -12,7 +12,7 @@ import (
 )
 
 // The methods that make each kind of request, in lower case and without underscores.
-// A new name in commits or marks must contain one of commitWords.
+// If you add a method to commits or marks, check that commitWords matches it. locateRelease skips all other lines.
 var (
 	commits = regexp.MustCompile(`^(commit(sync|async|records|(marked|uncommitted)?offsets\w*|message\w*)?|sendoffsets\w*|add\w+totxn|end)$`)
 	marks   = regexp.MustCompile(`^(storeoffsets?|storemessage|offsetsstore|resolveoffset|ack|acknowledge|mark(acks|commit\w+|message|offset))$`)

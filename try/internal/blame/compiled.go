@@ -61,10 +61,10 @@ var (
 	manualCommits = regexp.MustCompile(`DisableAutoCommit\(|\.FetchMessage\(|"enable\.auto\.commit":\s*"?false`)
 )
 
-// commitWords has a part of each name that locateRelease looks for.
+// commitWords has a substring of each method and option that locateRelease looks for.
 var commitWords = []string{"commit", "offset", "message", "ack", "txn"}
 
-// mayConcernCommits keeps most lines from the regular expressions, which take seconds for the source of a large module.
+// mayConcernCommits is a quick filter. Without it, the regular expressions take seconds for a large module.
 func mayConcernCommits(line string) bool {
 	line = strings.ToLower(line)
 	return slices.ContainsFunc(commitWords, func(word string) bool { return strings.Contains(line, word) })

@@ -164,7 +164,7 @@ func (m *MoreKeys) secretValues() (env []string) {
 	return env
 }
 
-// sshKeys returns the key ssh in the form that Compose and the flag share.
+// sshKeys returns the entries of build.ssh as "default" or ID=PATH. Both Compose and --ssh accept that form.
 func (m *MoreKeys) sshKeys() (list []string) {
 	for _, key := range m.SSH {
 		if key.ID == "default" && key.Path == "" {

@@ -83,8 +83,8 @@ func (s *Store) lastSeenPath(e engine, reference string) string {
 	return s.notePath(e.name + " " + fullName(reference))
 }
 
-// doubtStopped takes the engines that have not offered an image. One that does not run may still have a newer one. Many computers
-// have a client that is never used, so it counts only if the user has chosen it, or if it had another image with this name.
+// doubtStopped records a doubt for each stopped engine in passed, because it may have a newer image. Many computers have an
+// unused client, so an engine counts only if the user has chosen it, or if it had another image with this name.
 func (s *Store) doubtStopped(ctx context.Context, passed []engine, reference string, im *Image) {
 	for _, e := range passed {
 		last, err := os.ReadFile(s.lastSeenPath(e, reference))

@@ -169,7 +169,7 @@ func (t *trial) studyCommands(ctx context.Context) {
 	}
 }
 
-// moveCommands gives other images to the commands that lack programs. It reports whether they need another study.
+// moveCommands moves each load command with a missing program to an image that has it. It reports whether any has moved.
 func (t *trial) moveCommands() (again bool) {
 	for k, h := range t.habits {
 		moved := t.spec.MoveCommand(t.spec.Loads[k], h.Lack.Programs)

@@ -135,7 +135,8 @@ func (s *Spec) betterImage(l *Load, programs []string) (best *Service) {
 	return best
 }
 
-// MoveCommand lets a command that lacks programs run in another image. It reports whether it has found one.
+// MoveCommand moves a load command to an image that has one of its missing programs, and reports whether it did.
+// It does so only in Trial's container, and only if the user has named no service.
 func (s *Spec) MoveCommand(l *Load, programs []string) bool {
 	if l.Service != "" || !Relaunched() {
 		return false

@@ -54,7 +54,7 @@ func (w *World) isOfSetUp(err error) bool {
 	return err != nil && w.Round() == 0 && program.LacksProgram(err)
 }
 
-// AbortIfLacking ends the run if a command of the user has failed on a machine before the faults, for want of a program.
+// AbortIfLacking ends the run if a command of the user has failed on a machine before the faults, because a program is missing.
 func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
 	if w.isOfSetUp(err) && !w.Over() {
 		w.Abort(fmt.Errorf("%s cannot run %s: %w", m.Name(), command, err))
