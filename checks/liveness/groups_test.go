@@ -1,34 +1,35 @@
-package liveness
+package liveness_test
 
 import (
 	"slices"
 	"testing"
 
 	"trial/checks"
+	"trial/checks/liveness"
 	"trial/clock"
 )
 
 // gathering is a healthy cluster with a group of two members, one of which has read t-0 up to an
 // offset.
-func gathering(at clock.Instant, position int64) *View {
+func gathering(at clock.Instant, position int64) *liveness.View {
 	v := healthy(at)
-	v.Groups = []Group{{Name: "g", Topics: []string{"t"}, Members: []Member{
-		{Client: 1, Generation: 2, Reads: []Reading{{Partition: "t-0", Position: position}}}, {Client: 2, Generation: 2},
+	v.Groups = []liveness.Group{{Name: "g", Topics: []string{"t"}, Members: []liveness.Member{
+		{Client: 1, Generation: 2, Reads: []liveness.Reading{{Partition: "t-0", Position: position}}}, {Client: 2, Generation: 2},
 	}}}
 	return v
 }
 
 func TestGroupsCompleteTheirRebalanceAfterHealing(t *testing.T) {
-	for name, spoil := range map[string]func(v *View){
-		"no member has joined":               func(v *View) { v.Groups[0].Members[0].Generation, v.Groups[0].Members[1].Generation = 0, 0 },
-		"one member has an older generation": func(v *View) { v.Groups[0].Members[1].Generation = 1 },
-		"a partition without an owner":       func(v *View) { v.Groups[0].Members[0].Reads = nil },
-		"a partition with two owners":        func(v *View) { v.Groups[0].Members[1].Reads = v.Groups[0].Members[0].Reads },
-		"one member makes no progress":       func(v *View) { v.Groups[0].Members[0].Reads[0].Position = 4 },
-		"one member has no position":         func(v *View) { v.Groups[0].Members[0].Reads[0].Position = -1 },
+	for name, spoil := range map[string]func(v *liveness.View){
+		"no member has joined":               func(v *liveness.View) { v.Groups[0].Members[0].Generation, v.Groups[0].Members[1].Generation = 0, 0 },
+		"one member has an older generation": func(v *liveness.View) { v.Groups[0].Members[1].Generation = 1 },
+		"a partition without an owner":       func(v *liveness.View) { v.Groups[0].Members[0].Reads = nil },
+		"a partition with two owners":        func(v *liveness.View) { v.Groups[0].Members[1].Reads = v.Groups[0].Members[0].Reads },
+		"one member makes no progress":       func(v *liveness.View) { v.Groups[0].Members[0].Reads[0].Position = 4 },
+		"one member has no position":         func(v *liveness.View) { v.Groups[0].Members[0].Reads[0].Position = -1 },
 	} {
 		t.Run(name, func(t *testing.T) {
-			checker := New(heal, checks.Timeouts{})
+			checker := liveness.New(heal, checks.Timeouts{})
 			v := gathering(heal, 5)
 			spoil(v)
 			checker.Observe(v)
@@ -52,7 +53,7 @@ func TestGroupsCompleteTheirRebalanceAfterHealing(t *testing.T) {
 // Consumers may wait for an omitted marker. Their group must still complete its rebalance.
 func TestAGroupMayWaitForAnOmittedMarker(t *testing.T) {
 	for position, generation := range map[int64]int32{4: 2, 5: 1} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, position)
 		v.Partitions[0].Withheld = true
 		v.Groups[0].Members[1].Generation = generation
@@ -67,7 +68,7 @@ func TestAGroupMayWaitForAnOmittedMarker(t *testing.T) {
 // A position from a deleted topic can have a later leader epoch than the new topic has.
 func TestAGroupMayWaitForALeaderEpoch(t *testing.T) {
 	for _, outdated := range []bool{false, true} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		checker.Observe(gathering(heal, 4))
 		v := gathering(checker.Deadlines().V7, 4)
 		v.Groups[0].Members[0].Reads[0].Outdated = outdated
@@ -80,7 +81,7 @@ func TestAGroupMayWaitForALeaderEpoch(t *testing.T) {
 // The group must read what was there at healing. Later records may be unread, and the next reader
 // of a partition may start again at the committed offset.
 func TestAGroupMustReadTheRecordsFromBeforeHealing(t *testing.T) {
-	checker := New(heal, checks.Timeouts{})
+	checker := liveness.New(heal, checks.Timeouts{})
 	checker.Observe(gathering(heal, 5))
 	v := gathering(heal+1, 3)
 	v.Partitions[0].HW, v.Partitions[0].LEO = 50, 50
@@ -96,7 +97,7 @@ func TestAnAddedPartitionMayWaitForTheNextRebalance(t *testing.T) {
 		skipped []string
 		fail    bool
 	}{{true, []string{"t-0"}, false}, {false, []string{"t-0"}, true}, {true, []string{"t-1"}, true}, {true, nil, true}} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, 5)
 		v.Partitions[0].Added, v.Groups[0].Members[0].Reads, v.Groups[0].Members[1].Skipped = c.added, nil, c.skipped
 		checker.Observe(v)
@@ -109,7 +110,7 @@ func TestAnAddedPartitionMayWaitForTheNextRebalance(t *testing.T) {
 
 func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 	for _, missed := range []string{"t-0", "t-1"} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, 5)
 		v.Groups[0].Members[0].Reads, v.Groups[0].Members[0].Missed = nil, []string{missed}
 		checker.Observe(v)
@@ -122,7 +123,7 @@ func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 
 func TestAfterALossAPartitionNeedsAnOwnerButNoProgress(t *testing.T) {
 	for _, owned := range []bool{false, true} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, 4)
 		v.Partitions[0].AfterLoss = true
 		if !owned {
@@ -137,7 +138,7 @@ func TestAfterALossAPartitionNeedsAnOwnerButNoProgress(t *testing.T) {
 }
 
 func TestABlockedMemberJoinsLater(t *testing.T) {
-	checker := New(heal, checks.Timeouts{})
+	checker := liveness.New(heal, checks.Timeouts{})
 	v := gathering(heal, 5)
 	late := &v.Groups[0].Members[1]
 	late.Generation = 1
@@ -154,18 +155,18 @@ func TestABlockedMemberJoinsLater(t *testing.T) {
 }
 
 func TestADeletedPartitionPreventsAnUpgrade(t *testing.T) {
-	for name, change := range map[string]func(leader, joining *Member){
-		"allowed":                 func(_, _ *Member) {},
-		"the leader has assigned": func(leader, _ *Member) { leader.Skipped = nil },
-		"all partitions exist":    func(leader, _ *Member) { leader.Reads = leader.Reads[:1] },
-		"another assignor":        func(_, joining *Member) { joining.Uniform = false },
-		"the member has joined":   func(_, joining *Member) { joining.Generation = 1 },
-		"the others do not read":  func(leader, _ *Member) { leader.Reads[0].Position = 4 },
+	for name, change := range map[string]func(leader, joining *liveness.Member){
+		"allowed":                 func(_, _ *liveness.Member) {},
+		"the leader has assigned": func(leader, _ *liveness.Member) { leader.Skipped = nil },
+		"all partitions exist":    func(leader, _ *liveness.Member) { leader.Reads = leader.Reads[:1] },
+		"another assignor":        func(_, joining *liveness.Member) { joining.Uniform = false },
+		"the member has joined":   func(_, joining *liveness.Member) { joining.Generation = 1 },
+		"the others do not read":  func(leader, _ *liveness.Member) { leader.Reads[0].Position = 4 },
 	} {
-		checker := New(heal, checks.Timeouts{})
+		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, 5)
 		leader, joining := &v.Groups[0].Members[0], &v.Groups[0].Members[1]
-		leader.Skipped, leader.Reads = []string{"t-0"}, append(leader.Reads, Reading{Partition: "t-9"})
+		leader.Skipped, leader.Reads = []string{"t-0"}, append(leader.Reads, liveness.Reading{Partition: "t-9"})
 		joining.Uniform, joining.Generation = true, 0
 		change(leader, joining)
 		checker.Observe(v)

@@ -1,4 +1,4 @@
-package panel
+package panel_test
 
 import (
 	"slices"
@@ -11,6 +11,7 @@ import (
 	"trial/checks/internal/histest"
 	"trial/checks/internal/whitebox/converge"
 	"trial/checks/liveness"
+	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -22,7 +23,7 @@ var tp = view.TP{Topic: "t", ID: view.TopicID(histest.Topic)}
 type scene struct {
 	disk bytestest.Disk
 	h    *histest.H
-	p    *Panel
+	p    *panel.Panel
 }
 
 func newScene() *scene {
@@ -42,13 +43,13 @@ func newScene() *scene {
 	return s
 }
 
-func newPanel() *Panel {
-	return New(checks.Config{
+func newPanel() *panel.Panel {
+	return panel.New(checks.Config{
 		Brokers: []int32{1, 2, 3}, Voters: []int32{1, 2, 3}, Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 2}},
 	})
 }
 
-func (s *scene) end() *Report {
+func (s *scene) end() *panel.Report {
 	heal := checks.FaultEvent{At: clock.Instant(clock.Second), Kind: checks.HealAll}
 	s.p.OnFault(&heal, s.disk)
 	v := &liveness.View{At: clock.Instant(clock.Hour)}
@@ -56,13 +57,13 @@ func (s *scene) end() *Report {
 		v.Nodes = append(v.Nodes, liveness.Node{ID: id, Up: true, Active: id == 1, Controller: 1, Registered: true, Unfenced: true})
 	}
 	s.p.Observe(v)
-	return s.p.End(End{
+	return s.p.End(panel.End{
 		At: v.At, History: &s.h.History, Disk: s.disk, Quiescent: true,
 		Images: []converge.Image{{Node: 1, Offset: 5, Hash: 1}, {Node: 2, Offset: 5, Hash: 1}},
 	})
 }
 
-func rules(t *testing.T, r *Report) []string {
+func rules(t *testing.T, r *panel.Report) []string {
 	var list []string
 	for _, v := range r.Violations {
 		t.Log(v)
@@ -137,7 +138,7 @@ func TestHistoryCheckersGetTheAllowedLosses(t *testing.T) {
 }
 
 func TestTransactionsAndGroupsAreCheckedWhereThereAreAny(t *testing.T) {
-	listed := func(r *Report, rule string) bool {
+	listed := func(r *panel.Report, rule string) bool {
 		return slices.ContainsFunc(r.Evaluations, func(e checks.Evaluation) bool { return e.Rule == rule && e.Evaluated > 0 })
 	}
 	s := newScene()

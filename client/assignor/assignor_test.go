@@ -1,4 +1,4 @@
-package assignor
+package assignor_test
 
 import (
 	"fmt"
@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"trial/client/assignor"
 )
 
-func five(string) Topic { return Topic{Partitions: 5} }
+func five(string) assignor.Topic { return assignor.Topic{Partitions: 5} }
 
-func shown(given [][]Partition) string {
+func shown(given [][]assignor.Partition) string {
 	var parts []string
 	for _, list := range given {
 		s := ""
@@ -25,19 +27,19 @@ func shown(given [][]Partition) string {
 
 // A cooperative member gets a partition of another member only after that member has revoked it.
 func TestCooperativeMembersWaitForPartitions(t *testing.T) {
-	members := []Member{
+	members := []assignor.Member{
 		{ID: "m1", Topics: []string{"a"}, Generation: 3, Assigned: -1},
 		{ID: "m2", Topics: []string{"a"}, Generation: -1, Assigned: -1},
 	}
 	for p := range int32(5) {
-		members[0].Owned = append(members[0].Owned, Partition{"a", p})
+		members[0].Owned = append(members[0].Owned, assignor.Partition{"a", p})
 	}
-	given, more, err := CooperativeSticky.Assign(NewState(), members, five)
+	given, more, err := assignor.CooperativeSticky.Assign(assignor.NewState(), members, five)
 	if got, want := shown(given), "a0a1a2 "; got != want || !more || err != nil {
 		t.Errorf("%q, more to come: %v, %v; want %q", got, more, err, want)
 	}
 	members[0].Owned = given[0]
-	given, more, err = CooperativeSticky.Assign(NewState(), members, five)
+	given, more, err = assignor.CooperativeSticky.Assign(assignor.NewState(), members, five)
 	if got, want := shown(given), "a0a1a2 a3a4"; got != want || more || err != nil {
 		t.Errorf("%q, more to come: %v, %v; want %q", got, more, err, want)
 	}
@@ -45,13 +47,13 @@ func TestCooperativeMembersWaitForPartitions(t *testing.T) {
 
 // A member that missed a generation does not get back the partitions that it had before.
 func TestLaterGenerationWins(t *testing.T) {
-	both := []Partition{{"a", 0}, {"a", 1}}
-	members := []Member{
+	both := []assignor.Partition{{"a", 0}, {"a", 1}}
+	members := []assignor.Member{
 		{ID: "m1", Topics: []string{"a"}, Owned: both, Generation: 3, Assigned: 3},
 		{ID: "m2", Topics: []string{"a"}, Owned: both, Generation: 4, Assigned: 4},
 	}
-	for _, a := range []Assignor{Sticky, CooperativeSticky} {
-		given, _, err := a.Assign(NewState(), members, five)
+	for _, a := range []assignor.Assignor{assignor.Sticky, assignor.CooperativeSticky} {
+		given, _, err := a.Assign(assignor.NewState(), members, five)
 		if err != nil || !slices.Contains(given[1], both[0]) || !slices.Contains(given[1], both[1]) {
 			t.Errorf("%v: %s, %v", a, shown(given), err)
 		}
@@ -61,17 +63,17 @@ func TestLaterGenerationWins(t *testing.T) {
 // With any subscriptions, each partition is assigned to one member that reads its topic.
 func TestEveryPartitionHasOneReader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var members []Member
+		var members []assignor.Member
 		for i := range rapid.IntRange(1, 6).Draw(t, "members") {
 			topics := strings.Split(rapid.SampledFrom([]string{"a", "a b", "b", "a b c"}).Draw(t, "reads"), " ")
-			members = append(members, Member{ID: fmt.Sprint("m", i), Topics: topics, Generation: -1, Assigned: -1})
+			members = append(members, assignor.Member{ID: fmt.Sprint("m", i), Topics: topics, Generation: -1, Assigned: -1})
 		}
-		for a := Range; a <= Sticky; a++ {
-			given, more, err := a.Assign(NewState(), members, five)
+		for a := assignor.Range; a <= assignor.Sticky; a++ {
+			given, more, err := a.Assign(assignor.NewState(), members, five)
 			if err != nil || more {
 				t.Fatal(more, err)
 			}
-			owners := map[Partition]int{}
+			owners := map[assignor.Partition]int{}
 			for i, list := range given {
 				for _, p := range list {
 					if owners[p]++; owners[p] > 1 || !slices.Contains(members[i].Topics, p.Topic) {
@@ -80,9 +82,9 @@ func TestEveryPartitionHasOneReader(t *testing.T) {
 				}
 			}
 			for _, name := range []string{"a", "b", "c"} {
-				read := slices.ContainsFunc(members, func(m Member) bool { return slices.Contains(m.Topics, name) })
+				read := slices.ContainsFunc(members, func(m assignor.Member) bool { return slices.Contains(m.Topics, name) })
 				for p := range int32(5) {
-					if read != (owners[Partition{name, p}] == 1) {
+					if read != (owners[assignor.Partition{name, p}] == 1) {
 						t.Fatalf("%v: %s%d in %s", a, name, p, shown(given))
 					}
 				}

@@ -1,4 +1,4 @@
-package inject
+package inject_test
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/sim"
 	"trial/sim/climate"
+	"trial/sim/inject"
 )
 
 // idle is a program that does nothing.
@@ -23,22 +24,22 @@ func (p *idle) Stop()                                                           
 // The end of a fault leaves the other faults of the same disk in place.
 func TestFaultsOfADiskEndOneByOne(t *testing.T) {
 	const all, first = faults.Volumes(0), faults.Volumes(1)
-	slow := func(vs faults.Volumes, syncs, on bool) func(*Devices) {
-		return func(d *Devices) { d.SlowDisk("n1", vs, 5*clock.Millisecond, syncs, on) }
+	slow := func(vs faults.Volumes, syncs, on bool) func(*inject.Devices) {
+		return func(d *inject.Devices) { d.SlowDisk("n1", vs, 5*clock.Millisecond, syncs, on) }
 	}
-	next := func(what faults.Action) func(*Devices) {
-		return func(d *Devices) { d.FailNext("n1", all, what) }
+	next := func(what faults.Action) func(*inject.Devices) {
+		return func(d *inject.Devices) { d.FailNext("n1", all, what) }
 	}
 	for name, c := range map[string]struct {
-		steps []func(*Devices)
+		steps []func(*inject.Devices)
 		want  string // the delay of all operations and of syncs in ms, for both disks
 	}{
-		"slowsync begins during slowdisk": {[]func(*Devices){slow(all, false, true), slow(all, true, true)}, "5+5 5+5"},
-		"slowsync ends during slowdisk":   {[]func(*Devices){slow(all, false, true), slow(all, true, true), slow(all, true, false)}, "5+0 5+0"},
-		"slowdisk ends during slowsync":   {[]func(*Devices){slow(all, false, true), slow(all, true, true), slow(all, false, false)}, "0+5 0+5"},
-		"shortread ends during slowdisk":  {[]func(*Devices){slow(all, false, true), next(faults.ShortRead), next("")}, "5+0 5+0"},
-		"one of two slowdisks ends":       {[]func(*Devices){slow(all, false, true), slow(first, false, true), slow(all, false, false)}, "5+0 0+0"},
-		"both slowdisks end":              {[]func(*Devices){slow(all, false, true), slow(first, false, true), slow(all, false, false), slow(first, false, false)}, "0+0 0+0"},
+		"slowsync begins during slowdisk": {[]func(*inject.Devices){slow(all, false, true), slow(all, true, true)}, "5+5 5+5"},
+		"slowsync ends during slowdisk":   {[]func(*inject.Devices){slow(all, false, true), slow(all, true, true), slow(all, true, false)}, "5+0 5+0"},
+		"slowdisk ends during slowsync":   {[]func(*inject.Devices){slow(all, false, true), slow(all, true, true), slow(all, false, false)}, "0+5 0+5"},
+		"shortread ends during slowdisk":  {[]func(*inject.Devices){slow(all, false, true), next(faults.ShortRead), next("")}, "5+0 5+0"},
+		"one of two slowdisks ends":       {[]func(*inject.Devices){slow(all, false, true), slow(first, false, true), slow(all, false, false)}, "5+0 0+0"},
+		"both slowdisks end":              {[]func(*inject.Devices){slow(all, false, true), slow(first, false, true), slow(all, false, false), slow(first, false, false)}, "0+0 0+0"},
 	} {
 		var trace bytes.Buffer
 		net, disk := climate.Net{BytesPerMs: 1000, TCPTimeout: clock.Second}, climate.Disk{BytesPerMs: 1000}
@@ -46,7 +47,7 @@ func TestFaultsOfADiskEndOneByOne(t *testing.T) {
 			Seed: 1, Net: net.Links(), Disk: disk.Costs(), Limits: net.Limits(), Trace: &trace,
 			Nodes: []sim.NodeSpec{{ID: 1, Volumes: 2, Factory: func() engine.Program { return &idle{} }}},
 		})
-		d := New(w, func(string) engine.NodeID { return 1 }, func(Change) {})
+		d := inject.New(w, func(string) engine.NodeID { return 1 }, func(inject.Change) {})
 		for _, step := range c.steps {
 			step(d)
 		}

@@ -1,4 +1,4 @@
-package trialrun
+package trialrun_test
 
 import "trial/internal/lessgc"
 

@@ -1,4 +1,4 @@
-package trialrun
+package trialrun_test
 
 import (
 	"fmt"
@@ -9,27 +9,28 @@ import (
 	"trial/faults"
 	"trial/internal/testkit/echo"
 	"trial/sim"
+	"trial/sim/trialrun"
 )
 
 // watcher is a checker that consists of functions. It stores all calls.
 type watcher struct {
-	facts  []Fact
-	events []FaultEvent
-	ends   []End
-	fault  func(w *watcher, e FaultEvent, out *Findings)
-	end    func(w *watcher, e End, out *Findings)
+	facts  []trialrun.Fact
+	events []trialrun.FaultEvent
+	ends   []trialrun.End
+	fault  func(w *watcher, e trialrun.FaultEvent, out *trialrun.Findings)
+	end    func(w *watcher, e trialrun.End, out *trialrun.Findings)
 }
 
-func (w *watcher) OnFact(f Fact, _ *Findings) { w.facts = append(w.facts, f) }
+func (w *watcher) OnFact(f trialrun.Fact, _ *trialrun.Findings) { w.facts = append(w.facts, f) }
 
-func (w *watcher) OnFault(e FaultEvent, out *Findings) {
+func (w *watcher) OnFault(e trialrun.FaultEvent, out *trialrun.Findings) {
 	w.events = append(w.events, e)
 	if w.fault != nil {
 		w.fault(w, e, out)
 	}
 }
 
-func (w *watcher) End(e End, out *Findings) {
+func (w *watcher) End(e trialrun.End, out *trialrun.Findings) {
 	w.ends = append(w.ends, e)
 	if w.end != nil {
 		w.end(w, e, out)
@@ -38,8 +39,8 @@ func (w *watcher) End(e End, out *Findings) {
 	out.Hold("RULE", true, "")
 }
 
-func (w *watcher) did(a faults.Action, ends bool) []FaultEvent {
-	var out []FaultEvent
+func (w *watcher) did(a faults.Action, ends bool) []trialrun.FaultEvent {
+	var out []trialrun.FaultEvent
 	for _, e := range w.events {
 		if e.Action == a && e.Ends == ends {
 			out = append(out, e)
@@ -50,33 +51,33 @@ func (w *watcher) did(a faults.Action, ends bool) []FaultEvent {
 
 // pingPong is a system of echo servers, and clients that send to n1. *last is the checker of the
 // latest run. tamper changes the cast.
-func pingPong(last **watcher, tamper func(p *Plan, c *Cast, w *watcher)) *System {
+func pingPong(last **watcher, tamper func(p *trialrun.Plan, c *trialrun.Cast, w *watcher)) *trialrun.System {
 	addr := func(i int) string { return fmt.Sprintf("n%d:7000", i+1) }
-	return &System{
+	return &trialrun.System{
 		Name: "echo", Servers: 3, Clients: 2, For: 10 * clock.Second, Liveness: 20 * clock.Second,
-		Knobs: []Knob{{Name: "size", Default: 64, Min: 8, Max: 4096}}, Mutants: []string{"first", "second"},
-		Groups: []string{"all"}, Resolve: func(w *sim.World, p *Plan, role, of string) (engine.NodeID, bool) {
-			return ServerID(p.Servers - 1), role == faults.Leader && of == "all" && w.Running(ServerID(p.Servers-1))
+		Knobs: []trialrun.Knob{{Name: "size", Default: 64, Min: 8, Max: 4096}}, Mutants: []string{"first", "second"},
+		Groups: []string{"all"}, Resolve: func(w *sim.World, p *trialrun.Plan, role, of string) (engine.NodeID, bool) {
+			return trialrun.ServerID(p.Servers - 1), role == faults.Leader && of == "all" && w.Running(trialrun.ServerID(p.Servers-1))
 		},
 		Classes: []string{"ping"}, Class: func(_, to engine.NodeID, _ []byte) string {
-			if to < ClientID(0) {
+			if to < trialrun.ClientID(0) {
 				return "ping"
 			}
 			return ""
 		},
-		New: func(p *Plan) *Cast {
-			c, w := &Cast{}, &watcher{}
+		New: func(p *trialrun.Plan) *trialrun.Cast {
+			c, w := &trialrun.Cast{}, &watcher{}
 			for i := range p.Servers {
-				c.Servers = append(c.Servers, Node{
+				c.Servers = append(c.Servers, trialrun.Node{
 					New: func() engine.Program { return echo.New(echo.Config{Serve: true}) }, Listeners: []string{addr(i)}, Volumes: 1,
 				})
 			}
 			for range p.Clients {
-				c.Clients = append(c.Clients, Node{New: func() engine.Program {
+				c.Clients = append(c.Clients, trialrun.Node{New: func() engine.Program {
 					return echo.New(echo.Config{Peers: []string{addr(0)}, Size: int(p.Knob("size")), Timeout: clock.Second})
 				}})
 			}
-			c.Judges = []Judge{w}
+			c.Judges = []trialrun.Judge{w}
 			if last != nil {
 				*last = w
 			}
@@ -88,7 +89,7 @@ func pingPong(last **watcher, tamper func(p *Plan, c *Cast, w *watcher)) *System
 	}
 }
 
-func draw(t *testing.T, s *System, seed uint64, o Options) Plan {
+func draw(t *testing.T, s *trialrun.System, seed uint64, o trialrun.Options) trialrun.Plan {
 	t.Helper()
 	p, err := s.Draw(seed, o)
 	if err != nil {
@@ -98,9 +99,9 @@ func draw(t *testing.T, s *System, seed uint64, o Options) Plan {
 }
 
 // calm returns a plan with the faults in the text.
-func calm(t *testing.T, s *System, text string) Plan {
+func calm(t *testing.T, s *trialrun.System, text string) trialrun.Plan {
 	t.Helper()
-	p := draw(t, s, 1, Options{Calm: true})
+	p := draw(t, s, 1, trialrun.Options{Calm: true})
 	var err error
 	if p.Faults, err = faults.Parse(text); err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package trialrun
+package trialrun_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/faults"
+	"trial/sim/trialrun"
 )
 
 func TestPlansPrintAndReadBack(t *testing.T) {
@@ -14,9 +15,9 @@ func TestPlansPrintAndReadBack(t *testing.T) {
 	actions := map[faults.Action]bool{}
 	var leaders int
 	for seed := uint64(1); seed <= 200; seed++ {
-		o := Options{}
+		o := trialrun.Options{}
 		if seed%2 == 0 {
-			o = Options{Mutant: "second", Servers: 5, Clients: 1, Knobs: []Setting{{"size", 99}}}
+			o = trialrun.Options{Mutant: "second", Servers: 5, Clients: 1, Knobs: []trialrun.Setting{{"size", 99}}}
 		}
 		p := draw(t, s, seed, o)
 		back, err := s.ParsePlan(p.String())
@@ -58,7 +59,7 @@ func TestOnlyTheActionsThatTheUserWants(t *testing.T) {
 	s := pingPong(nil, nil)
 	s.Actions = []faults.Action{faults.Pause}
 	for seed := uint64(1); seed <= 20; seed++ {
-		for _, f := range draw(t, s, seed, Options{}).Faults {
+		for _, f := range draw(t, s, seed, trialrun.Options{}).Faults {
 			if f.Action != faults.Pause {
 				t.Errorf("seed %d: %v", seed, f)
 			}
@@ -68,9 +69,9 @@ func TestOnlyTheActionsThatTheUserWants(t *testing.T) {
 
 func TestAKnobMovesNothingElse(t *testing.T) {
 	s := pingPong(nil, nil)
-	before := draw(t, s, 7, Options{})
-	s.Knobs = append([]Knob{{Name: "new", Max: 1000}}, s.Knobs...)
-	after := draw(t, s, 7, Options{})
+	before := draw(t, s, 7, trialrun.Options{})
+	s.Knobs = append([]trialrun.Knob{{Name: "new", Max: 1000}}, s.Knobs...)
+	after := draw(t, s, 7, trialrun.Options{})
 	if before.Faults.String() != after.Faults.String() || before.Net != after.Net || before.Knob("size") != after.Knob("size") {
 		t.Errorf("a new knob has changed the rest:\n%s\n%s", before, after)
 	}
@@ -116,16 +117,16 @@ func TestWrongPlansSayWhatIsWrongAndWhere(t *testing.T) {
 }
 
 func TestWrongSystemsSayWhatIsWrong(t *testing.T) {
-	for want, spoil := range map[string]func(s *System){
-		"must be one word": func(s *System) { s.Groups = []string{"a b"} },
-		"New is missing":   func(s *System) { s.New = nil },
-		"Resolve must":     func(s *System) { s.Resolve = nil },
-		"Class must":       func(s *System) { s.Class = nil },
-		"is not in [":      func(s *System) { s.Knobs[0].Default = 1 },
+	for want, spoil := range map[string]func(s *trialrun.System){
+		"must be one word": func(s *trialrun.System) { s.Groups = []string{"a b"} },
+		"New is missing":   func(s *trialrun.System) { s.New = nil },
+		"Resolve must":     func(s *trialrun.System) { s.Resolve = nil },
+		"Class must":       func(s *trialrun.System) { s.Class = nil },
+		"is not in [":      func(s *trialrun.System) { s.Knobs[0].Default = 1 },
 	} {
 		s := pingPong(nil, nil)
 		spoil(s)
-		if _, err := s.Draw(1, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := s.Draw(1, trialrun.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v; want %q", err, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package trialrun
+package trialrun_test
 
 import (
 	"bytes"
@@ -11,14 +11,15 @@ import (
 	"trial/faults"
 	"trial/internal/testkit/echo"
 	"trial/sim"
+	"trial/sim/trialrun"
 )
 
 func TestEqualPlansGiveEqualRuns(t *testing.T) {
 	s := pingPong(nil, nil)
 	hashes := map[uint64]bool{}
 	for seed := uint64(1); seed <= 10; seed++ {
-		p := draw(t, s, seed, Options{})
-		r := s.Verify(p, RunOptions{})
+		p := draw(t, s, seed, trialrun.Options{})
+		r := s.Verify(p, trialrun.RunOptions{})
 		if r.Failed() || r.Events < 1000 {
 			t.Errorf("seed %d: %s after %d events", seed, r.Sentence(), r.Events)
 		}
@@ -32,9 +33,9 @@ func TestEqualPlansGiveEqualRuns(t *testing.T) {
 // The output of a run does not change the run.
 func TestATraceChangesNothing(t *testing.T) {
 	s := pingPong(nil, nil)
-	p := draw(t, s, 3, Options{})
+	p := draw(t, s, 3, trialrun.Options{})
 	var trace bytes.Buffer
-	if a, b := s.Run(p, RunOptions{}), s.Run(p, RunOptions{Trace: &trace}); a.Hash != b.Hash {
+	if a, b := s.Run(p, trialrun.RunOptions{}), s.Run(p, trialrun.RunOptions{Trace: &trace}); a.Hash != b.Hash {
 		t.Errorf("hash %#x without a trace and %#x with one", a.Hash, b.Hash)
 	}
 	for _, want := range []string{" fault: ", " fault ends: ", "n1 boot"} {
@@ -47,70 +48,72 @@ func TestATraceChangesNothing(t *testing.T) {
 // A hidden input makes two runs differ, and the note names the first event that differs.
 func TestHiddenInputsAreFound(t *testing.T) {
 	hidden := 0
-	s := pingPong(nil, func(_ *Plan, c *Cast, _ *watcher) {
+	s := pingPong(nil, func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 		hidden++
 		size := 100 + hidden
 		c.Clients[0].New = func() engine.Program {
 			return echo.New(echo.Config{Peers: []string{"n1:7000"}, Size: size, Timeout: clock.Second})
 		}
 	})
-	r := s.Verify(draw(t, s, 1, Options{}), RunOptions{})
-	if r.Verdict != Nondeterministic || !strings.Contains(r.Sentence(), "n1 frame") {
+	r := s.Verify(draw(t, s, 1, trialrun.Options{}), trialrun.RunOptions{})
+	if r.Verdict != trialrun.Nondeterministic || !strings.Contains(r.Sentence(), "n1 frame") {
 		t.Errorf("two runs with different clients: %s", r.Sentence())
 	}
-	h, err := s.Hunt(1, 5, HuntOptions{})
-	if err != nil || h.Seeds != 1 || len(h.Failed) != 1 || h.Failed[0].Verdict != Nondeterministic {
+	h, err := s.Hunt(1, 5, trialrun.HuntOptions{})
+	if err != nil || h.Seeds != 1 || len(h.Failed) != 1 || h.Failed[0].Verdict != trialrun.Nondeterministic {
 		t.Errorf("a hunt verifies its first seed; it said %+v, %v", h, err)
 	}
 }
 
 func TestVerdicts(t *testing.T) {
 	for name, c := range map[string]struct {
-		tamper  func(p *Plan, c *Cast, w *watcher)
-		verdict Verdict
+		tamper  func(p *trialrun.Plan, c *trialrun.Cast, w *watcher)
+		verdict trialrun.Verdict
 		first   string
 		says    string
 	}{
-		"no violation": {func(_ *Plan, _ *Cast, w *watcher) {}, Pass, "pass", "pass"},
-		"a violation at the end": {func(_ *Plan, _ *Cast, w *watcher) {
-			w.end = func(w *watcher, e End, out *Findings) { out.Hold("R1", !e.Whole, "seven of %d", 8) }
-		}, Failed, "R1", "seven of 8"},
-		"a violation at a fault": {func(_ *Plan, _ *Cast, w *watcher) {
-			w.fault = func(w *watcher, e FaultEvent, out *Findings) { out.Hold("R2", e.Action != Heal, "healed") }
-		}, Failed, "R2", "rule R2 at 10s: healed"},
-		"no rule was checked": {func(_ *Plan, _ *Cast, w *watcher) {
-			w.end = func(*watcher, End, *Findings) {}
-		}, Empty, "empty", "no checker checked a rule"},
-		"no progress": {func(_ *Plan, c *Cast, _ *watcher) {
+		"no violation": {func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) {}, trialrun.Pass, "pass", "pass"},
+		"a violation at the end": {func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) {
+			w.end = func(w *watcher, e trialrun.End, out *trialrun.Findings) { out.Hold("R1", !e.Whole, "seven of %d", 8) }
+		}, trialrun.Failed, "R1", "seven of 8"},
+		"a violation at a fault": {func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) {
+			w.fault = func(w *watcher, e trialrun.FaultEvent, out *trialrun.Findings) {
+				out.Hold("R2", e.Action != trialrun.Heal, "healed")
+			}
+		}, trialrun.Failed, "R2", "rule R2 at 10s: healed"},
+		"no rule was checked": {func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) {
+			w.end = func(*watcher, trialrun.End, *trialrun.Findings) {}
+		}, trialrun.Empty, "empty", "no checker checked a rule"},
+		"no progress": {func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 			c.Progress = func(*sim.World) string { return "the answer" }
-		}, Failed, RuleLiveness, "rule LIVENESS at 30s: not done 20s after the end of all faults or of the clients: the answer"},
-		"no rest": {func(_ *Plan, c *Cast, _ *watcher) {
+		}, trialrun.Failed, trialrun.RuleLiveness, "rule LIVENESS at 30s: not done 20s after the end of all faults or of the clients: the answer"},
+		"no rest": {func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 			c.Rest = func(*sim.World) string { return "peace" }
-		}, Failed, RuleRest, "clients: peace"},
-		"a client that does not stop": {func(_ *Plan, c *Cast, _ *watcher) {
+		}, trialrun.Failed, trialrun.RuleRest, "clients: peace"},
+		"a client that does not stop": {func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 			c.Clients[1].New = func() engine.Program { return deaf{} }
-		}, Failed, RuleLiveness, "c2 was stopped and has not"},
-		"a program panics": {func(_ *Plan, c *Cast, _ *watcher) {
+		}, trialrun.Failed, trialrun.RuleLiveness, "c2 was stopped and has not"},
+		"a program panics": {func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 			c.Servers[2].New = func() engine.Program { return &bomb{after: clock.Second} }
-		}, Failed, RuleAssert, "rule ASSERT at 1s: n3: seven"},
-		"far too much happens": {func(_ *Plan, c *Cast, _ *watcher) {
+		}, trialrun.Failed, trialrun.RuleAssert, "rule ASSERT at 1s: n3: seven"},
+		"far too much happens": {func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 			for i := range c.Servers {
 				c.Servers[i].New = func() engine.Program { return &bomb{} }
 			}
-		}, Stuck, "stuck", "events by"},
+		}, trialrun.Stuck, "stuck", "events by"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := pingPong(nil, c.tamper)
-			o := Options{Calm: true}
-			if c.verdict == Stuck {
+			o := trialrun.Options{Calm: true}
+			if c.verdict == trialrun.Stuck {
 				o.Servers = 20
 			}
 			p := draw(t, s, 1, o)
-			r := s.Run(p, RunOptions{})
+			r := s.Run(p, trialrun.RunOptions{})
 			if r.Verdict != c.verdict || r.First() != c.first || !strings.Contains(r.Sentence(), c.says) {
 				t.Errorf("%s (%s), want %s, %s and %q", r.Sentence(), r.First(), c.verdict, c.first, c.says)
 			}
-			if r.First() == RuleAssert && !strings.Contains(r.Violations[0].Stack, "bomb") {
+			if r.First() == trialrun.RuleAssert && !strings.Contains(r.Violations[0].Stack, "bomb") {
 				t.Errorf("nobody says where the program panicked: %q", r.Violations[0].Stack)
 			}
 		})
@@ -149,8 +152,8 @@ func TestFaultsStrikeWhomTheyNameAndJudgesHearOfIt(t *testing.T) {
 	var w *watcher
 	s := pingPong(&w, nil)
 	s.Damage = func(frame []byte, _ *engine.Stream) bool { frame[7] ^= 1; return true }
-	s.Allow = func(_ *sim.World, _ *Plan, a faults.Action, node engine.NodeID) (bool, string) {
-		return a != faults.Power || node != ServerID(1), "n2 must stay"
+	s.Allow = func(_ *sim.World, _ *trialrun.Plan, a faults.Action, node engine.NodeID) (bool, string) {
+		return a != faults.Power || node != trialrun.ServerID(1), "n2 must stay"
 	}
 	p := calm(t, s, `
 1s  kill leader of all for 1s
@@ -164,7 +167,7 @@ func TestFaultsStrikeWhomTheyNameAndJudgesHearOfIt(t *testing.T) {
 6.5s hold ping from c1 for 1s
 7s  kill follower of all for 1s
 9s  kill c1 for 20s`)
-	r := s.Run(p, RunOptions{})
+	r := s.Run(p, trialrun.RunOptions{})
 	if r.Failed() || r.Faults != 9 || r.Skipped != 2 {
 		t.Errorf("%s, %d faults and %d skipped; want pass, 9 and 2", r.Sentence(), r.Faults, r.Skipped)
 	}
@@ -183,14 +186,14 @@ func TestFaultsStrikeWhomTheyNameAndJudgesHearOfIt(t *testing.T) {
 		{faults.SlowDisk, true}:  "6.5s n1",
 		{faults.Stop, false}:     "6s n2",
 		{faults.Hold, false}:     "6.5s c1",
-		{Heal, false}:            "10s",
+		{trialrun.Heal, false}:   "10s",
 	} {
 		var got []string
 		for _, e := range w.did(h.action, h.ends) {
 			line := e.At.String()
 			for _, id := range []engine.NodeID{e.Node, e.Peer} {
 				if id != 0 {
-					line += " " + Name(id)
+					line += " " + trialrun.Name(id)
 				}
 			}
 			got = append(got, line)
@@ -200,15 +203,15 @@ func TestFaultsStrikeWhomTheyNameAndJudgesHearOfIt(t *testing.T) {
 		}
 	}
 	var starts []string
-	for _, e := range w.did(Start, false) {
+	for _, e := range w.did(trialrun.Start, false) {
 		if e.At > 0 {
-			starts = append(starts, fmt.Sprintf("%v %s", e.At, Name(e.Node)))
+			starts = append(starts, fmt.Sprintf("%v %s", e.At, trialrun.Name(e.Node)))
 		}
 	}
 	if got, want := strings.Join(starts, ", "), "2s n3, 3.5s n3, 7s n2, 10s c1"; got != want {
 		t.Errorf("started again: %q, want %q", got, want)
 	}
-	if exits := w.did(Exit, false); len(exits) != 3 || exits[0].Node != ServerID(1) || exits[0].Err != nil {
+	if exits := w.did(trialrun.Exit, false); len(exits) != 3 || exits[0].Node != trialrun.ServerID(1) || exits[0].Err != nil {
 		t.Errorf("who has ended by itself: %+v; want n2 and, at the end, both clients", exits)
 	}
 	if len(w.ends) != 1 || !w.ends[0].Whole {
@@ -223,8 +226,8 @@ func TestFlipsDamageWhatTheUserSays(t *testing.T) {
 		frame[draw.Pick(8)] ^= 1
 		return true
 	}
-	r := s.Run(calm(t, s, "2s flip n1 > c1 for 1s"), RunOptions{})
-	if r.First() != RuleAssert || !strings.Contains(r.Sentence(), "echo: sent ping") {
+	r := s.Run(calm(t, s, "2s flip n1 > c1 for 1s"), trialrun.RunOptions{})
+	if r.First() != trialrun.RuleAssert || !strings.Contains(r.Sentence(), "echo: sent ping") {
 		t.Error(r.Sentence())
 	}
 }
@@ -232,16 +235,16 @@ func TestFlipsDamageWhatTheUserSays(t *testing.T) {
 // A failed disk operation ends the process. At the end of the fault the process is restarted.
 func TestDiskFaultsReachTheProgram(t *testing.T) {
 	var w *watcher
-	s := pingPong(&w, func(_ *Plan, c *Cast, _ *watcher) {
+	s := pingPong(&w, func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) {
 		c.Servers[1].New = func() engine.Program { return &writer{} }
 	})
-	r := s.Run(calm(t, s, "2s failappend n2 for 1s\n5s failsync n2 for 1s\n7s power n2 for 1s"), RunOptions{})
+	r := s.Run(calm(t, s, "2s failappend n2 for 1s\n5s failsync n2 for 1s\n7s power n2 for 1s"), trialrun.RunOptions{})
 	if r.Failed() {
 		t.Fatal(r.Sentence())
 	}
 	var ends []string
-	for _, e := range w.did(Exit, false) {
-		if e.Node == ServerID(1) {
+	for _, e := range w.did(trialrun.Exit, false) {
+		if e.Node == trialrun.ServerID(1) {
 			ends = append(ends, e.Err.Error())
 		}
 	}
@@ -251,7 +254,7 @@ func TestDiskFaultsReachTheProgram(t *testing.T) {
 	if p := w.did(faults.Power, false); len(p) != 1 || len(p[0].Lost) == 0 {
 		t.Errorf("the power failure lost %+v; the last append was not synced", p)
 	}
-	if len(w.facts) == 0 || w.facts[0].Node != ServerID(1) || w.facts[0].FactName() != "wrote" {
+	if len(w.facts) == 0 || w.facts[0].Node != trialrun.ServerID(1) || w.facts[0].FactName() != "wrote" {
 		t.Errorf("facts: %v", w.facts)
 	}
 }
@@ -298,9 +301,9 @@ func (w *writer) write() {
 
 // A plan that does not fit the cast is a mistake of the caller. The panic describes it.
 func TestWhatDoesNotFitPanics(t *testing.T) {
-	s := pingPong(nil, func(_ *Plan, c *Cast, _ *watcher) { c.Clients = c.Clients[:1] })
-	wrong := draw(t, pingPong(nil, nil), 1, Options{})
-	for want, p := range map[string]Plan{
+	s := pingPong(nil, func(_ *trialrun.Plan, c *trialrun.Cast, _ *watcher) { c.Clients = c.Clients[:1] })
+	wrong := draw(t, pingPong(nil, nil), 1, trialrun.Options{})
+	for want, p := range map[string]trialrun.Plan{
 		"has 3 servers and 1 clients; the plan has 3 and 2": wrong,
 		"must be for the system":                            {},
 	} {
@@ -310,7 +313,7 @@ func TestWhatDoesNotFitPanics(t *testing.T) {
 					t.Errorf("%q, want %q", said, want)
 				}
 			}()
-			s.Run(p, RunOptions{})
+			s.Run(p, trialrun.RunOptions{})
 		}()
 	}
 }

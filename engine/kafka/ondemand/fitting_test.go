@@ -1,10 +1,12 @@
-package ondemand
+package ondemand_test
 
 import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/ondemand"
 )
 
 func TestAnErrorNeedsTheFieldsThatItIsAbout(t *testing.T) {
@@ -13,7 +15,7 @@ func TestAnErrorNeedsTheFieldsThatItIsAbout(t *testing.T) {
 	}
 	old, recent := &kmsg.FetchRequest{Version: 5, Topics: topics(-1)}, &kmsg.FetchRequest{Version: 13, SessionID: 7, SessionEpoch: 1, Topics: topics(0)}
 	for _, e := range []*kerr.Error{kerr.FetchSessionIDNotFound, kerr.UnknownTopicID, kerr.KafkaStorageError, kerr.UnknownLeaderEpoch} {
-		if CanGet(old, e.Code) || !CanGet(recent, e.Code) {
+		if ondemand.CanGet(old, e.Code) || !ondemand.CanGet(recent, e.Code) {
 			t.Errorf("only the recent request can get %s", e.Message)
 		}
 	}
@@ -22,7 +24,7 @@ func TestAnErrorNeedsTheFieldsThatItIsAbout(t *testing.T) {
 func TestAnErrorAfterTheEffectHidesNoOtherError(t *testing.T) {
 	for before, want := range map[int16]int16{0: kerr.NotCoordinator.Code, kerr.ProducerFenced.Code: kerr.ProducerFenced.Code} {
 		resp := &kmsg.EndTxnResponse{Version: 3, ErrorCode: before}
-		ReplaceSuccess(resp, &kmsg.EndTxnResponse{ErrorCode: kerr.NotCoordinator.Code})
+		ondemand.ReplaceSuccess(resp, &kmsg.EndTxnResponse{ErrorCode: kerr.NotCoordinator.Code})
 		if resp.ErrorCode != want || resp.Version != 3 {
 			t.Errorf("after %d: %+v", before, resp)
 		}

@@ -1,4 +1,4 @@
-package recording
+package recording_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/sim/cluster"
+	"trial/sim/report/recording"
 )
 
 // A recording does not change the run, and contains the events of brokers, clients and faults.
@@ -15,7 +16,7 @@ func TestARecordingHasTheWholeRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := Run(p)
+	r := recording.Run(p)
 	if want := cluster.Run(p, cluster.RunOptions{}).Hash; r.Result.Hash != want {
 		t.Errorf("the recorded run has the hash %x, the run without a recording %x", r.Result.Hash, want)
 	}
@@ -53,7 +54,7 @@ func TestARecordingKnowsTheClientsOfActions(t *testing.T) {
 		a.At = clock.Instant(clock.Second)
 		p.Actions = append(p.Actions, a)
 	}
-	r, groups, acked := Run(p), map[string]bool{}, 0
+	r, groups, acked := recording.Run(p), map[string]bool{}, 0
 	for _, e := range r.History {
 		switch r.Name(e.Client) {
 		case "billing-1":

@@ -1,4 +1,4 @@
-package recording
+package recording_test
 
 import (
 	"testing"
@@ -8,6 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/report/recording"
 )
 
 // The requests of a run agree with what its clients observed, and name clients by member and producer id.
@@ -16,7 +17,7 @@ func TestRequestsAgreeWithTheHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := Run(p)
+	r := recording.Run(p)
 	acked := map[int32]map[int64]bool{}
 	for _, e := range r.History {
 		if e.Kind == history.SendDone && e.Outcome == history.OK && e.Offset >= 0 {

@@ -1,4 +1,4 @@
-package rounds
+package rounds_test
 
 import (
 	"testing"
@@ -6,11 +6,12 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 func TestASituationNeedsAnUnfinishedRecord(t *testing.T) {
 	const s = time.Second
-	work := WorkOn(promise.Records{{Value: "a", At: 4 * s}}, []promise.Effect{{ID: "a", At: 6 * s}, {ID: "a", At: 20 * s}})
+	work := rounds.WorkOn(promise.Records{{Value: "a", At: 4 * s}}, []promise.Effect{{ID: "a", At: 6 * s}, {ID: "a", At: 20 * s}})
 	for line, occurs := range map[string]bool{
 		"1s kill app-1 for 1s":               false,
 		"1s kill app-1 for 4s":               true,
@@ -21,11 +22,11 @@ func TestASituationNeedsAnUnfinishedRecord(t *testing.T) {
 		"9s tombstone":                       true,
 	} {
 		f, err := service.ParseEntry(line)
-		j := Injector{Injections: []*Injection{{Fault: f, Hits: promise.Faults{{At: f.At}}}}}
+		j := rounds.Injector{Injections: []*rounds.Injection{{Fault: f, Hits: promise.Faults{{At: f.At}}}}}
 		if why := j.Missed(work); err != nil || (why == "") != occurs {
 			t.Errorf("%s: %q, %v", line, why, err)
 		}
-		j.Injections = append(j.Injections, &Injection{Fault: f})
+		j.Injections = append(j.Injections, &rounds.Injection{Fault: f})
 		if j.Missed(work) == "" {
 			t.Errorf("%s occurs although a second fault has not happened", line)
 		}

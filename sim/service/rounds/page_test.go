@@ -1,4 +1,4 @@
-package rounds
+package rounds_test
 
 import (
 	"regexp"
@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"trial/sim/service"
+	"trial/sim/service/rounds"
 )
 
 func TestThePageHasTheMapAndTheGrid(t *testing.T) {
 	at := func(fault, step, result string) service.Result {
 		return service.Result{Family: service.Ends, Service: "app", Fault: fault, Step: step, Result: result}
 	}
-	rep := Page{Verdict: "fail", Headline: "a <b>record</b> is lost",
+	rep := rounds.Page{Verdict: "fail", Headline: "a <b>record</b> is lost",
 		Map: &service.Map{Services: []service.Service{{Name: "app", Machines: []string{"app-1"}, Reads: []string{"orders"}, Groups: []string{"<script>"}, Peers: []service.Peer{{Name: "db"}}}}},
 		Situations: []service.Result{at("kill", "before commit", service.Occurred), at("pause", "before commit", service.Failed), at("pause", "after send", service.NotTried),
 			{Family: service.Pairs, Name: "db is away", Result: service.NotReached, Why: "no record"}}}

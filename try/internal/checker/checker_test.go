@@ -1,4 +1,4 @@
-package checker
+package checker_test
 
 import (
 	"cmp"
@@ -13,13 +13,14 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
 
 // observed returns a run in its first round, which began at 10s. Its spec has one promise, as a file writes it.
-func observed(t *testing.T, text string) (Run, *spec.Promise) {
+func observed(t *testing.T, text string) (checker.Run, *spec.Promise) {
 	t.Helper()
 	self, _ := os.Executable()
 	file := t.TempDir() + "/trial.yaml"
@@ -32,7 +33,7 @@ func observed(t *testing.T, text string) (Run, *spec.Promise) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Run{Spec: s, Now: time.Minute, Begins: []time.Duration{0, 10 * time.Second}, Witness: idleWitness(t, s),
+	return checker.Run{Spec: s, Now: time.Minute, Begins: []time.Duration{0, 10 * time.Second}, Witness: idleWitness(t, s),
 		Surroundings: promise.Check{Sent: func() promise.Records { return nil }}, Activity: func(*spec.Promise) string { return "" }}, s.Promises[0]
 }
 
@@ -72,11 +73,11 @@ func TestEffects(t *testing.T) {
 		"effects of no record":        {"once", "a b", "x", "unmatched"},
 	} {
 		r, p := observed(t, c.kind+": {topic: out}")
-		f := Flow{Promise: p, Acked: 1, Records: records(c.sent).By(promise.Key), Known: map[string]bool{"a": true, "": true}, Exempt: map[string]bool{"exempt": true},
+		f := checker.Flow{Promise: p, Acked: 1, Records: records(c.sent).By(promise.Key), Known: map[string]bool{"a": true, "": true}, Exempt: map[string]bool{"exempt": true},
 			Effects: xslices.Map(records(c.done), func(x promise.Record) promise.Effect { return promise.Effect{ID: x.Key, At: x.At} })}
-		v := Works(r, f)
+		v := checker.Works(r, f)
 		if !v.Failed() {
-			v, _ = Effects(r, f)
+			v, _ = checker.Effects(r, f)
 		}
 		if got := outcome(v); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
@@ -98,7 +99,7 @@ func TestAnExceptionLastsUntilTheEndOfItsRound(t *testing.T) {
 func TestOnlyCrashesAfterTheFaultsAreALoop(t *testing.T) {
 	r, p := observed(t, "no-crash-loop")
 	r.Crashes = slices.Repeat([]promise.Crash{{At: 20 * time.Second, Machine: "app-2"}}, 6)
-	loop, rest := Rest(r, p.Kind, 15*time.Second), Rest(r, p.Kind, 25*time.Second)
+	loop, rest := checker.Rest(r, p.Kind, 15*time.Second), checker.Rest(r, p.Kind, 25*time.Second)
 	if outcome(loop) != "crashing" || loop.Failure.Replica != "app-2" || outcome(rest) != "checked {0 0 0}" {
 		t.Errorf("%+v and %+v", loop, rest)
 	}
@@ -106,20 +107,20 @@ func TestOnlyCrashesAfterTheFaultsAreALoop(t *testing.T) {
 
 func TestALoadCommandMustPassWithoutFaults(t *testing.T) {
 	r, _ := observed(t, "same-result")
-	green, red := Execution{Worked: true}, Execution{Worked: true, Failed: true}
+	green, red := checker.Execution{Worked: true}, checker.Execution{Worked: true, Failed: true}
 	for name, c := range map[string]struct {
-		Command
+		checker.Command
 		fails, incomplete bool
 	}{
-		"it passes":                  {Command: Command{Executions: []Execution{green}}},
-		"it fails under faults":      {Command: Command{Executions: []Execution{green, {Failed: true, Round: 1}}}},
-		"it always fails":            {Command: Command{Executions: []Execution{red, red}}, incomplete: true},
-		"it fails later":             {Command: Command{Executions: []Execution{green, red}}, incomplete: true},
-		"it has failed in its study": {Command: Command{FailedAlone: true}, incomplete: true},
-		"it sends nothing":           {Command: Command{Executions: []Execution{{Silent: true}}}, fails: true},
+		"it passes":                  {Command: checker.Command{Executions: []checker.Execution{green}}},
+		"it fails under faults":      {Command: checker.Command{Executions: []checker.Execution{green, {Failed: true, Round: 1}}}},
+		"it always fails":            {Command: checker.Command{Executions: []checker.Execution{red, red}}, incomplete: true},
+		"it fails later":             {Command: checker.Command{Executions: []checker.Execution{green, red}}, incomplete: true},
+		"it has failed in its study": {Command: checker.Command{FailedAlone: true}, incomplete: true},
+		"it sends nothing":           {Command: checker.Command{Executions: []checker.Execution{{Silent: true}}}, fails: true},
 	} {
-		v := CommandWorks(r, c.Command)
-		v.Add(CommandPasses(c.Command))
+		v := checker.CommandWorks(r, c.Command)
+		v.Add(checker.CommandPasses(c.Command))
 		if v.Failed() != c.fails || (len(v.Gaps) > 0) != c.incomplete {
 			t.Errorf("%s: %+v", name, v)
 		}
@@ -140,7 +141,7 @@ func TestStatements(t *testing.T) {
 	} {
 		r, p := observed(t, c.promise)
 		in, out := records("a=1 a=2 b=4"), map[string]promise.Records{"out": records(c.out), "db.rows": records(c.out)}
-		v, found := Statement(r, p, Result{Inputs: in, Acked: map[string]promise.Records{"in": in}, Topics: []string{"out"}, Records: out,
+		v, found := checker.Statement(r, p, checker.Result{Inputs: in, Acked: map[string]promise.Records{"in": in}, Topics: []string{"out"}, Records: out,
 			Tables: func() map[string]promise.Records { return out }, HasExpired: func(promise.Record) bool { return false },
 			Unacknowledged: func(string) promise.Records { return records("b=10") }})
 		if found != nil {
@@ -159,28 +160,28 @@ func TestSameResult(t *testing.T) {
 	r, p := observed(t, "same-result")
 	for name, c := range map[string]struct {
 		got             []int
-		doubtful, loose Units
+		doubtful, loose checker.Units
 		err             error
 		want            string
 	}{
 		"the same rows":              {got: []int{3, 2, 1}, want: "checked {1 0 0}"},
 		"a loss":                     {got: []int{1, 3}, want: "wrong-result"},
-		"no doubtful input is there": {got: []int{1}, doubtful: Units{2: true, 3: true}, want: "checked {1 0 0}"},
-		"some are":                   {got: []int{1, 3}, doubtful: Units{2: true, 3: true}, want: "partly {1 0 0}"},
-		"a loss beside them":         {got: []int{3}, doubtful: Units{2: true, 3: true}, want: "wrong-result"},
-		"a varied input":             {got: []int{1, 3}, loose: Units{2: true}, want: "partly {1 0 0}"},
+		"no doubtful input is there": {got: []int{1}, doubtful: checker.Units{2: true, 3: true}, want: "checked {1 0 0}"},
+		"some are":                   {got: []int{1, 3}, doubtful: checker.Units{2: true, 3: true}, want: "partly {1 0 0}"},
+		"a loss beside them":         {got: []int{3}, doubtful: checker.Units{2: true, 3: true}, want: "wrong-result"},
+		"a varied input":             {got: []int{1, 3}, loose: checker.Units{2: true}, want: "partly {1 0 0}"},
 		"no reference":               {err: errors.New("it crashes"), want: "unreadable {0 0 1}"},
 	} {
-		without := func(left ...Units) Reference {
-			sent := slices.DeleteFunc([]int{1, 2, 3}, func(n int) bool { return slices.ContainsFunc(left, func(u Units) bool { return u[n] }) })
-			return Reference{Result: rows(sent), Sent: len(sent), Doubtful: func() Units { return c.doubtful }, Err: c.err}
+		without := func(left ...checker.Units) checker.Reference {
+			sent := slices.DeleteFunc([]int{1, 2, 3}, func(n int) bool { return slices.ContainsFunc(left, func(u checker.Units) bool { return u[n] }) })
+			return checker.Reference{Result: rows(sent), Sent: len(sent), Doubtful: func() checker.Units { return c.doubtful }, Err: c.err}
 		}
-		compared := SameResult(Results{Model: compare.Learn(p.Rules, nil), Got: rows(c.got), Without: without, Loose: c.loose})
+		compared := checker.SameResult(checker.Results{Model: compare.Learn(p.Rules, nil), Got: rows(c.got), Without: without, Loose: c.loose})
 		if got := outcome(compared.Ruling(r, p, records("rec-1 rec-2"), nil)); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
-	if v := (Compared{Status: verdict.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
+	if v := (checker.Compared{Status: verdict.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
 		t.Errorf("a field that differs leaves a plain pass: %+v", v)
 	}
 }

@@ -1,17 +1,18 @@
-package checker
+package checker_test
 
 import (
 	"slices"
 	"testing"
 
 	"trial/sim/service/promise"
+	"trial/try/internal/checker"
 	"trial/try/internal/verdict"
 )
 
 func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
-	f := Flow{Promise: p, Records: records("a b c d").By(promise.Key), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
-	ids := Tolerated(r, f, func(x *verdict.Failure) bool { return x.Kind == promise.Lost })
+	f := checker.Flow{Promise: p, Records: records("a b c d").By(promise.Key), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
+	ids := checker.Tolerated(r, f, func(x *verdict.Failure) bool { return x.Kind == promise.Lost })
 	if !slices.Equal(ids, []string{"b", "d"}) {
 		t.Errorf("%q", ids)
 	}

@@ -1,4 +1,4 @@
-package look
+package look_test
 
 import (
 	"strings"
@@ -10,18 +10,19 @@ import (
 	"trial/sim/program"
 	"trial/sim/report/explain"
 	"trial/sim/report/why"
+	"trial/try/internal/look"
 	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
 func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
-	for text, want := range map[string]Moment{"12.345s": Moment(12346*time.Millisecond - 1), "1.000002s": Moment(1000002 * time.Microsecond), "end": End} {
-		got, err := ParseMoment(text)
+	for text, want := range map[string]look.Moment{"12.345s": look.Moment(12346*time.Millisecond - 1), "1.000002s": look.Moment(1000002 * time.Microsecond), "end": look.End} {
+		got, err := look.ParseMoment(text)
 		if err != nil || got != want || got.String() != text {
 			t.Errorf("%s: %d (%v), %v", text, got, got, err)
 		}
 	}
-	_, err := ParseMoment("-1s")
+	_, err := look.ParseMoment("-1s")
 	if err == nil {
 		t.Error("a time before the start is accepted")
 	}
@@ -33,7 +34,7 @@ func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
 	between := func(from, to clock.Duration) string {
 		var turn why.Turn
 		turn.Before.At, turn.After.At = clock.Instant(from), clock.Instant(to)
-		return strings.Join(xslices.Map(EventsAt(o, turn), func(s explain.Step) string { return s.Text }), "; ")
+		return strings.Join(xslices.Map(look.EventsAt(o, turn), func(s explain.Step) string { return s.Text }), "; ")
 	}
 	if got := between(clock.Second, 4*clock.Second); got != "fault: kill app-1" {
 		t.Errorf("with a fault at the turn: %s", got)

@@ -1,4 +1,4 @@
-package verdict
+package verdict_test
 
 import (
 	"strings"
@@ -6,33 +6,34 @@ import (
 
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
+	"trial/try/internal/verdict"
 )
 
 func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
 	p := &spec.Promise{Kind: promise.Once, From: "in", Topic: "out"}
 	for _, c := range []struct {
-		rounds    []Status // the first is that without faults; "" has no entry
+		rounds    []verdict.Status // the first is that without faults; "" has no entry
 		want      string
 		unchecked bool
 	}{
-		{[]Status{Checked, Checked, Empty, Partly}, "", false},
-		{[]Status{Checked}, "", true},
-		{[]Status{""}, "had nothing to check", true},
-		{[]Status{Checked, ""}, "had nothing to check under faults", true},
-		{[]Status{Checked, Broken}, "was broken in each round that checked it", true},
-		{[]Status{Checked, Broken, Checked}, "", false},
-		{[]Status{Checked, Suspended}, "checked only without faults", true},
-		{[]Status{Checked, Suspended, Checked}, "checked in 1 of 2 rounds, and suspended in 1", false},
-		{[]Status{Checked, Unreadable, Checked}, "could not be checked", false},
-		{[]Status{Checked, Partly}, "compared as a whole", false},
+		{[]verdict.Status{verdict.Checked, verdict.Checked, verdict.Empty, verdict.Partly}, "", false},
+		{[]verdict.Status{verdict.Checked}, "", true},
+		{[]verdict.Status{""}, "had nothing to check", true},
+		{[]verdict.Status{verdict.Checked, ""}, "had nothing to check under faults", true},
+		{[]verdict.Status{verdict.Checked, verdict.Broken}, "was broken in each round that checked it", true},
+		{[]verdict.Status{verdict.Checked, verdict.Broken, verdict.Checked}, "", false},
+		{[]verdict.Status{verdict.Checked, verdict.Suspended}, "checked only without faults", true},
+		{[]verdict.Status{verdict.Checked, verdict.Suspended, verdict.Checked}, "checked in 1 of 2 rounds, and suspended in 1", false},
+		{[]verdict.Status{verdict.Checked, verdict.Unreadable, verdict.Checked}, "could not be checked", false},
+		{[]verdict.Status{verdict.Checked, verdict.Partly}, "compared as a whole", false},
 	} {
-		var run Ruling
+		var run verdict.Ruling
 		for n, s := range c.rounds {
 			if s != "" {
-				run.Add(Ruling{Account: []Round{{Promise: p, Number: n, Status: Checked}, {Promise: p, Number: n, Status: s}}})
+				run.Add(verdict.Ruling{Account: []verdict.Round{{Promise: p, Number: n, Status: verdict.Checked}, {Promise: p, Number: n, Status: s}}})
 			}
 		}
-		a := NewAccount([]*spec.Promise{p})
+		a := verdict.NewAccount([]*spec.Promise{p})
 		a.Add("", run, len(c.rounds)-1)
 		got := strings.Join(a.Shortfalls(), "; ")
 		if (got == "") != (c.want == "") || !strings.HasSuffix(got, c.want) || (run.Unchecked() != "") != c.unchecked {

@@ -1,4 +1,4 @@
-package groups
+package groups_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/groups"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -53,7 +54,7 @@ func run(t *testing.T, s testCase) {
 		if s.deleted != (history.TopicID{}) {
 			in.Topics[s.deleted] = checks.KnownTopic{Topic: s.topic, Removed: true}
 		}
-		f := Check(&h.History, in)
+		f := groups.Check(&h.History, in)
 		var rules []string
 		said := s.message == ""
 		for _, v := range f.Violations() {

@@ -1,4 +1,4 @@
-package groups
+package groups_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/groups"
 	. "trial/checks/internal/histest"
 )
 
@@ -16,7 +17,7 @@ func play(t *rapid.T) *Model {
 }
 
 func findings(h *history.History) *checks.Findings {
-	return Check(h, &checks.Allowances{Default: checks.Topic{Name: "t", Partitions: Inputs}, Timeouts: settlesInAMinute})
+	return groups.Check(h, &checks.Allowances{Default: checks.Topic{Name: "t", Partitions: Inputs}, Timeouts: settlesInAMinute})
 }
 
 // No rule is violated on a correct history, and every rule is evaluated on some history.

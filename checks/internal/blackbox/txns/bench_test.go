@@ -1,20 +1,21 @@
-package txns
+package txns_test
 
 import (
 	"testing"
 
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 )
 
 // The target is a million records per second for all checkers of client histories together.
 func BenchmarkCheck(b *testing.B) {
-	const txns, each = 10_000, 10
+	const transactions, each = 10_000, 10
 	h := New()
 	h.Client, h.Committed = 1, true
 	log, rc := []Slot(nil), []Slot(nil)
 	h.Position(1, 0, history.WhyStart)
-	for i := range txns {
+	for i := range transactions {
 		n := h.Begin(1)
 		for k := range each {
 			id := ID(1, uint64(i*each+k+1))
@@ -31,9 +32,9 @@ func BenchmarkCheck(b *testing.B) {
 	h.Dump(log...)
 	h.DumpCommitted(rc...)
 	for b.Loop() {
-		if f, _ := Check(&h.History, allowing()); f.Failed() {
+		if f, _ := txns.Check(&h.History, allowing()); f.Failed() {
 			b.Fatal(f.Violations())
 		}
 	}
-	b.ReportMetric(float64(txns*each*b.N)/b.Elapsed().Seconds(), "records/s")
+	b.ReportMetric(float64(transactions*each*b.N)/b.Elapsed().Seconds(), "records/s")
 }

@@ -1,4 +1,4 @@
-package txns
+package txns_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -47,7 +48,7 @@ func run(t *testing.T, s testCase) {
 		if s.posed {
 			in.Damage = []checks.Damage{{Partition: "t-0", Misplaced: checks.Range{To: 1 << 62}}}
 		}
-		f, _ := Check(&h.History, in)
+		f, _ := txns.Check(&h.History, in)
 		var rules []string
 		said := s.message == ""
 		for _, v := range f.Violations() {

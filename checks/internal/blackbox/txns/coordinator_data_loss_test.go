@@ -1,4 +1,4 @@
-package txns
+package txns_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 )
 
@@ -48,7 +49,7 @@ func TestAcknowledgementsAfterCoordinatorDataLoss(t *testing.T) {
 		"another topic":       {history.TopicID{2}, []history.Outcome{ok, ok, ok, ok, ok, ok}},
 	} {
 		ends := []checks.EraEnd{{Part: checks.Part{Topic: c.lost}, FromSeq: loss}}
-		if got := outcomes(WithoutUnreliableAcks(&h.History, allowing(ends...))); !slices.Equal(got, c.want) {
+		if got := outcomes(txns.WithoutUnreliableAcks(&h.History, allowing(ends...))); !slices.Equal(got, c.want) {
 			t.Errorf("%s is lost: outcomes %v, want %v", name, got, c.want)
 		}
 	}
@@ -81,7 +82,7 @@ func TestAcknowledgementsOfSharedSequenceNumbers(t *testing.T) {
 		op := h.Send(ID(1, 2), how)
 		h.Ack(op, 7)
 		h.End(n, c.committed, history.OK)
-		for e := range WithoutUnreliableAcks(&h.History, allowing()).All() {
+		for e := range txns.WithoutUnreliableAcks(&h.History, allowing()).All() {
 			if e.Kind == history.SendDone && e.Op == op && e.Outcome != c.want {
 				t.Errorf("%s: outcome %v, want %v", name, e.Outcome, c.want)
 			}

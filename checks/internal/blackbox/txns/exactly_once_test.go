@@ -1,4 +1,4 @@
-package txns
+package txns_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package txns
+package txns_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -19,7 +20,7 @@ func play(t *rapid.T) *Model {
 func findings(h *history.History) *checks.Findings {
 	in := allowing()
 	in.Timeouts.Transaction = clock.Millisecond
-	f, _ := Check(h, in)
+	f, _ := txns.Check(h, in)
 	return f
 }
 

@@ -1,4 +1,4 @@
-package txns
+package txns_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 	"trial/clock"
 )
@@ -77,7 +78,7 @@ func TestTransactionsWithoutAMarker(t *testing.T) {
 			c.tell(h)
 			in := allowing()
 			in.Unmarked = c.unmarked
-			f, allowed := Check(&h.History, in)
+			f, allowed := txns.Check(&h.History, in)
 			got := map[string]int64{}
 			for _, a := range allowed {
 				got[a.What] = a.Count

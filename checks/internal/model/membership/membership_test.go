@@ -1,4 +1,4 @@
-package membership
+package membership_test
 
 import (
 	"strconv"
@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/internal/model/membership"
 	"trial/checks/internal/model/modeltest"
 	"trial/engine/kafka/view"
 )
@@ -16,7 +17,7 @@ import (
 // play runs a script about the member "a". A number lets so many milliseconds pass.
 func play(t *testing.T, script string) checks.Violation {
 	n, trusted := &modeltest.Node{}, true
-	n.Models = []modeltest.Model{New(n, func(string) bool { return trusted })}
+	n.Models = []modeltest.Model{membership.New(n, func(string) bool { return trusted })}
 	handle := func(req kmsg.Request) func(kmsg.Response) {
 		respond := n.Receive(req)
 		n.Fact(view.GroupMemberSeen{Group: "g", ID: "a"})
@@ -25,9 +26,9 @@ func play(t *testing.T, script string) checks.Violation {
 	beat := func(generation int32, code int16) {
 		handle(&kmsg.HeartbeatRequest{Group: "g", MemberID: "a", Generation: generation})(&kmsg.HeartbeatResponse{ErrorCode: code})
 	}
-	enter := func(p Phase) { n.Fact(view.GroupPhaseChanged{Group: "g", Phase: string(p)}) }
+	enter := func(p membership.Phase) { n.Fact(view.GroupPhaseChanged{Group: "g", Phase: string(p)}) }
 	form := func(id string) {
-		enter(Completing)
+		enter(membership.Completing)
 		n.Fact(view.GroupFormed{Group: "g", Generation: 2, Members: []view.GroupMember{{ID: id}}})
 	}
 	join := &kmsg.JoinGroupRequest{Version: 5, Group: "g", MemberID: "a", SessionTimeoutMillis: modeltest.SessionMs, RebalanceTimeoutMillis: modeltest.RebalanceMs}
@@ -46,8 +47,8 @@ func play(t *testing.T, script string) checks.Violation {
 		"unload":    func() { n.Log(checks.GroupTopic, view.CoordinatorEnds) },
 		"untrusted": func() { trusted = false },
 		"pause":     func() { n.Fault(checks.Pause) },
-		"prepare":   func() { enter(Preparing) },
-		"stable":    func() { enter(Stable) },
+		"prepare":   func() { enter(membership.Preparing) },
+		"stable":    func() { enter(membership.Stable) },
 		"form":      func() { form("a") },
 		"without":   func() { form("b") },
 		"remove":    func() { n.Fact(view.GroupMemberRemoved{Group: "g", Generation: 2, ID: "a", Why: "left"}) },

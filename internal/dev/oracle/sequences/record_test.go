@@ -1,19 +1,21 @@
-package sequences
+package sequences_test
 
 import (
 	"reflect"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/dev/oracle/sequences"
 )
 
 // The generated requests must also succeed. Otherwise the differential test would compare only error responses.
 func TestSequencesRepeatAndReachDeepStates(t *testing.T) {
-	first, _, err := Record(1, nil)
+	first, _, err := sequences.Record(1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, _, _ := Record(1, nil)
+	second, _, _ := sequences.Record(1, nil)
 	if !reflect.DeepEqual(first, second) {
 		t.Error("one seed has given two recordings")
 	}

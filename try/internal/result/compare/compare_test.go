@@ -1,4 +1,4 @@
-package compare
+package compare_test
 
 import (
 	"fmt"
@@ -6,20 +6,22 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/try/internal/result/compare"
 )
 
-var orders = Part{Table, "db.orders"}
+var orders = compare.Part{compare.Table, "db.orders"}
 
 // table returns a result with the rows of a text, in which ' stands for ".
-func table(text string) Result {
-	mask, r := &Mask{Epoch: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Machines: []string{"app-1", "app-2"}}, Result{}
+func table(text string) compare.Result {
+	mask, r := &compare.Mask{Epoch: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Machines: []string{"app-1", "app-2"}}, compare.Result{}
 	for row := range strings.FieldsSeq(strings.ReplaceAll(text, "'", `"`)) {
 		r[orders] = append(r[orders], mask.Row("", row))
 	}
 	return r
 }
 
-func expect(t *testing.T, name string, list []Difference, want string) {
+func expect(t *testing.T, name string, list []compare.Difference, want string) {
 	t.Helper()
 	got := ""
 	for _, d := range list {
@@ -41,11 +43,11 @@ func TestCompare(t *testing.T) {
 	const uuid = "{'of':'00000000-0000-4000-8000-%012d'}"
 	for name, c := range map[string]struct {
 		clean, other, got, want string // other is a second run without faults
-		rules                   Rules
+		rules                   compare.Rules
 	}{
 		"another order":       {clean: "a b", got: "b a"},
 		"a repeat":            {clean: "a b", got: "a b a"},
-		"a forbidden repeat":  {clean: "a b", got: "a b b", rules: Rules{Once: true}, want: "(value b) is repeated"},
+		"a forbidden repeat":  {clean: "a b", got: "a b b", rules: compare.Rules{Once: true}, want: "(value b) is repeated"},
 		"a loss":              {clean: "rec-1 rec-2", got: "rec-1 rec-1", want: "(value rec-2) is missing"},
 		"a loss among equals": {clean: "a a", got: "a", want: "or one like it, is missing"},
 		"an addition":         {clean: "a", got: "a hunter2", want: "(value hidden) exists only with faults"},
@@ -61,22 +63,22 @@ func TestCompare(t *testing.T) {
 		"floats":                 {clean: "0.3", got: "0.30000000000000004"},
 		"bookkeeping":            {clean: "{'a':1,'retryCount':0}", got: "{'a':1,'retryCount':2}"},
 		"a payload":              {clean: `{'p':'{\'a\':1,\'b\':2}'}`, got: `{'p':'{\'b\':3,\'a\':1}'}`, want: "has p.b 3, and 2"},
-		"an ignored field":       {clean: "{'status':'a'}", got: "{'status':'b'}", rules: Rules{Ignore: []string{"orders.status"}}},
+		"an ignored field":       {clean: "{'status':'a'}", got: "{'status':'b'}", rules: compare.Rules{Ignore: []string{"orders.status"}}},
 		"heartbeats":             {clean: "up up up", other: "up up", got: "up"},
 		"ranks": {clean: "{'of':'rec-1','a':1} {'of':'rec-2','a':2}", other: "{'of':'rec-1','a':2} {'of':'rec-2','a':1}",
 			got: "{'of':'rec-1','a':3} {'of':'rec-1','a':4}", want: "(of rec-2) is missing"},
 	} {
-		group := []Result{table(c.clean)}
+		group := []compare.Result{table(c.clean)}
 		if c.other != "" {
 			group = append(group, table(c.other))
 		}
-		expect(t, name, Learn(c.rules, nil, group).Compare(table(c.got), group[0]), c.want)
+		expect(t, name, compare.Learn(c.rules, nil, group).Compare(table(c.got), group[0]), c.want)
 	}
 }
 
 func TestInputsWithAnUnknownOutcomeMayHaveAnyEffect(t *testing.T) {
-	m := Learn(Rules{}, nil)
-	between := func(got, least, most string) []Difference {
+	m := compare.Learn(compare.Rules{}, nil)
+	between := func(got, least, most string) []compare.Difference {
 		return m.CompareBetween(table(got), table(least), table(most))
 	}
 	expect(t, "half of it", between("rec-1 rec-2:open", "rec-1", "rec-1 rec-2:paid rec-3:paid"), "")
@@ -87,24 +89,24 @@ func TestInputsWithAnUnknownOutcomeMayHaveAnyEffect(t *testing.T) {
 }
 
 func TestLastValuesCountIfTheOthersVary(t *testing.T) {
-	totals := func(values ...string) Result {
-		r, mask := Result{}, &Mask{}
+	totals := func(values ...string) compare.Result {
+		r, mask := compare.Result{}, &compare.Mask{}
 		for _, v := range values {
-			r[Part{Topic, "t"}], r[Part{LastValues, "t"}] = append(r[Part{Topic, "t"}], mask.Row("k", v)), []Row{mask.Row("k", v)}
+			r[compare.Part{compare.Topic, "t"}], r[compare.Part{compare.LastValues, "t"}] = append(r[compare.Part{compare.Topic, "t"}], mask.Row("k", v)), []compare.Row{mask.Row("k", v)}
 		}
 		return r
 	}
 	clean := totals("1", "2", "3")
-	m := Learn(Rules{}, nil, []Result{clean, totals("3")})
+	m := compare.Learn(compare.Rules{}, nil, []compare.Result{clean, totals("3")})
 	expect(t, "fewer updates", m.Compare(totals("2", "3"), clean), "")
 	expect(t, "a wrong end", m.Compare(totals("1", "\x00\x00\x00\x04"), clean), "the last values of topic t, the record (key k) has value 4, and 3")
-	added := Learn(Rules{}, nil, []Result{clean, clean}).Compare(totals("1", "1.5", "2.5", "3.5"), clean)
+	added := compare.Learn(compare.Rules{}, nil, []compare.Result{clean, clean}).Compare(totals("1", "1.5", "2.5", "3.5"), clean)
 	expect(t, "an amount that is added twice", added, "has value 3.5, and 3")
 	if excess := added[0].Excess(); excess.FloatString(1) != "0.5" {
 		t.Errorf("the total is too high by %v", excess)
 	}
-	expect(t, "a late repeat", Learn(Rules{}, nil, []Result{clean, clean}).Compare(totals("1", "2", "3", "1"), clean), "")
-	if s := m.Scopes(clean); len(s) != 2 || s[0].LeftOut != nil || !slices.Equal(s[1].LeftOut, []string{ValueField}) || !s[1].Uncounted {
+	expect(t, "a late repeat", compare.Learn(compare.Rules{}, nil, []compare.Result{clean, clean}).Compare(totals("1", "2", "3", "1"), clean), "")
+	if s := m.Scopes(clean); len(s) != 2 || s[0].LeftOut != nil || !slices.Equal(s[1].LeftOut, []string{compare.ValueField}) || !s[1].Uncounted {
 		t.Errorf("%+v", s)
 	}
 }
@@ -113,7 +115,7 @@ func TestNames(t *testing.T) {
 	for name, want := range map[string]bool{
 		"db": true, "orders": true, "user": true, "name": true, "orders.user.name": true, "us*": true, "order": false, "items.user": false,
 	} {
-		if Names(name, orders, "user.name") != want {
+		if compare.Names(name, orders, "user.name") != want {
 			t.Errorf("%s: want %v", name, want)
 		}
 	}

@@ -1,12 +1,14 @@
-package compare
+package compare_test
 
 import (
 	"fmt"
 	"testing"
+
+	"trial/try/internal/result/compare"
 )
 
 // shop returns the rows that a service writes for the inputs with some numbers. row also gets the next value of a sequence.
-func shop(row func(n, serial int) string, numbers ...int) Result {
+func shop(row func(n, serial int) string, numbers ...int) compare.Result {
 	text := ""
 	for i, n := range numbers {
 		if n > 0 { // 0 is a rollback
@@ -51,7 +53,7 @@ func TestValuesDecideWhetherAFieldIsCompared(t *testing.T) {
 			}
 		}
 		clean, got := shop(rowWith(0), all...), shop(rowWith(1), all...)
-		m := Learn(Rules{}, Trace(inputs, clean, shop(rowWith(0), 1, 2, 8, 9, 10, 11, 12)), []Result{clean, clean})
+		m := compare.Learn(compare.Rules{}, compare.Trace(inputs, clean, shop(rowWith(0), 1, 2, 8, 9, 10, 11, 12)), []compare.Result{clean, clean})
 		is := passes
 		if len(m.Compare(got, clean)) > 0 {
 			is = fails
@@ -67,13 +69,13 @@ func TestValuesDecideWhetherAFieldIsCompared(t *testing.T) {
 func TestASequenceInRowsThatAreOtherwiseEqualMayHaveGaps(t *testing.T) {
 	row := func(_, serial int) string { return fmt.Sprintf("{'id':%d}", serial) }
 	clean := shop(row, 1, 2, 3, 4)
-	m := Learn(Rules{}, Trace(clean[orders], clean, shop(row, 1, 4)), []Result{clean, clean})
+	m := compare.Learn(compare.Rules{}, compare.Trace(clean[orders], clean, shop(row, 1, 4)), []compare.Result{clean, clean})
 	expect(t, "a gap", m.Compare(shop(row, 1, 0, 2, 3, 4), clean), "")
 	expect(t, "a loss", m.Compare(shop(row, 1, 0, 2, 3), clean), "missing")
 }
 
 func TestAnIDOfTheInputThatVariesWithTheSeedStaysMasked(t *testing.T) {
 	clean := table("{'user_id':731} {'user_id':518}")
-	m := Learn(Rules{}, Trace(clean[orders], clean, nil), []Result{clean, table("{'user_id':944} {'user_id':207}")})
+	m := compare.Learn(compare.Rules{}, compare.Trace(clean[orders], clean, nil), []compare.Result{clean, table("{'user_id':944} {'user_id':207}")})
 	expect(t, "other ids", m.Compare(table("{'user_id':611} {'user_id':612}"), clean), "")
 }
