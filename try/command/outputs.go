@@ -11,7 +11,7 @@ import (
 // hideOutputs keeps the files of this command out of the images of a trial. A replay line has no --junit, so it takes the files of
 // the recorded command from its record.
 func (t *tryCommand) hideOutputs(trial *spec.Spec) {
-	trial.HideFromBuilds(t.artifacts, t.junit.Name, t.summary.file(), mistakesOf(trial))
+	trial.HideFromBuilds(t.artifacts, t.junit.Name, t.summary.file(), t.Corpus, mistakesOf(trial))
 	if t.Recorded == "" {
 		return
 	}

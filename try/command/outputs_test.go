@@ -1,0 +1,24 @@
+package command
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"trial/try/internal/mistakes"
+	"trial/try/internal/spec"
+)
+
+func TestBuildsSeeNothingThatTheCommandWrites(t *testing.T) {
+	t.Setenv(summaryVariable, "")
+	var c tryCommand
+	err := c.command().ParseFlags([]string{"--artifacts", "failed", "--junit", "results.xml", "--corpus", "kept"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	trial := &spec.Spec{Services: []*spec.Service{{Container: &spec.Container{Build: &spec.Build{}}}}}
+	c.hideOutputs(trial)
+	if diff := cmp.Diff([]string{"failed", "results.xml", "kept", mistakes.FileName}, trial.HiddenFromBuilds()); diff != "" {
+		t.Errorf("hidden from builds (-want +got):\n%s", diff)
+	}
+}
