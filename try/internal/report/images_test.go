@@ -1,6 +1,10 @@
 package report
 
 import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -13,5 +17,22 @@ func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {
 	r.readAccount()
 	if !slices.Equal(r.Shortfalls, s.Doubts) {
 		t.Error(r.Shortfalls)
+	}
+}
+
+func TestAReplayWithTheSameHashNamesAChangedImage(t *testing.T) {
+	s, run, file := &spec.Spec{}, &Run{}, filepath.Join(t.TempDir(), "run.json")
+	record := Record{
+		Format: recordFormat, Faults: spec.FaultsText(s.Schedule, s.Brief), Hash: hashText(run.Hash),
+		Images: map[string]spec.ImageRecord{"app": {ID: "sha256:01"}},
+	}
+	text, err := json.Marshal(record)
+	err = errors.Join(err, os.WriteFile(file, text, 0o666))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"this run is the recorded one, bit for bit", "the image of app was sha256:01, and is none"}
+	if got := New(s, Options{Recorded: file}).compare(run); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

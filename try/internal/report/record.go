@@ -87,7 +87,7 @@ func (r *Report) compare(o *Run) []string {
 	case was.Seed != o.Seed || was.Faults != spec.FaultsText(r.spec.Schedule, r.spec.Brief):
 		return []string{fmt.Sprintf("%s is the record of other faults, so this run is not compared with it", r.options.Recorded)}
 	case was.Hash == hashText(o.Hash):
-		return []string{"this run is the recorded one, bit for bit"}
+		return append([]string{"this run is the recorded one, bit for bit"}, spec.CompareImages(was.Images, r.spec.RecordImages())...)
 	}
 	now := newRecord(r.spec, o)
 	now.Environment = r.spec.RecordVariables(was.Format)
