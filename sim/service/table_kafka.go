@@ -49,12 +49,11 @@ func (l *lister) kafkaRefusals() (list []outage) {
 	for _, class := range l.working() {
 		for _, kind := range []plan.ErrorKind{plan.Retriable, plan.AfterEffect} {
 			if len(plan.Errors(class, kind)) > 0 {
-				list = append(list, outage{errorKinds[kind] + " for " + class, "0s refuse " + refusedClass(class, kind) + " from {all} with any",
-					kind == plan.Retriable && slices.Contains(decisive, class)})
+				list = append(list, outage{name: errorKinds[kind] + " for " + class, fault: "0s refuse " + refusedClass(class, kind) + " from {all} with any"})
 			}
 		}
 		if p := l.partitionFor(class); p != "" && plan.OfPartition(class, plan.Errors(class, plan.Retriable)[0]) {
-			list = append(list, outage{"retriable errors for one partition of " + class, fmt.Sprintf("0s refuse %s of %s from {all} with any", class, p), class == "fetch"})
+			list = append(list, outage{name: "retriable errors for one partition of " + class, fault: fmt.Sprintf("0s refuse %s of %s from {all} with any", class, p)})
 		}
 	}
 	return list
