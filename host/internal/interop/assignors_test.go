@@ -67,11 +67,11 @@ func TestAssignorsAsKafka(t *testing.T) {
 	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = &in, &out, &complaints
 	if err := cmd.Run(); err != nil {
-		t.Fatalf("%v\n%s", err, tail(complaints.String()))
+		t.Fatalf("%v\n%s", err, &complaints)
 	}
 	results := strings.Split(strings.TrimSuffix(out.String(), "\n"), "\n")
 	if len(results) != len(groups) {
-		t.Fatalf("%d results of %d groups: %s", len(results), len(groups), tail(complaints.String()))
+		t.Fatalf("%d results of %d groups: %s", len(results), len(groups), &complaints)
 	}
 	wrong, table := map[string]int{}, []string{}
 	for i, g := range groups {

@@ -3,8 +3,9 @@
 // Trial, and Trial's brokers on those of Kafka. Kafka Streams must count exactly once while
 // Trial's brokers are killed.
 //
-// The tests belong to the full tier, and need Java. Maven downloads Kafka's jars the first time, unless
-// the environment variable KAFKA_LIBS names their directory (libs of a release of Kafka 4.4).
+// Only the test with the stored results of Kafka's assignors runs without the tag full. Most others need Java.
+// Maven downloads Kafka's jars the first time, unless the environment variable KAFKA_LIBS names their directory
+// (libs of a release of Kafka 4.4).
 //
 // TestKafkaAnswersAlike records the responses of Kafka to sequences of requests in virtual time, and compares those of
 // Trial's engine with them (internal/dev/oracle). Environment variables configure it:

@@ -1,3 +1,5 @@
+//go:build full || lint
+
 package interop
 
 import (

@@ -1,4 +1,4 @@
-//go:build full && linux && (amd64 || arm64)
+//go:build (full || lint) && linux && (amd64 || arm64)
 
 package runner
 
