@@ -92,6 +92,8 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 
 // noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
 // It returns other records than the committed ones in that range (case S).
+// If compaction has removed the first batches of a leader epoch from restored records, recovery takes a later offset for its
+// start (LogSegment.recover). The leader then cannot see whether followers diverge before that offset (case S, too).
 // If its first batch is corrupt, it may lack the first leader epochs, and cannot see whether followers diverge there (case F).
 func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
 	note := func(from, to int64, why string) {
@@ -99,6 +101,15 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 	}
 	if r.differed > f.LogStart {
 		note(r.differsFrom, r.differed, checks.CaseRestoredRecords)
+	}
+	for _, e := range f.Epochs {
+		restored := min(e.Start, p.highestStart)
+		if p.cleaned == nil || restored <= f.LogStart {
+			continue
+		}
+		if written := &p.epochLog(e.Epoch).batches; written.Len() > 0 && written.At(0).Base < restored {
+			note(written.At(0).Base, restored, checks.CaseRestoredRecords)
+		}
 	}
 	if len(f.Epochs) > 0 && f.Epochs[0].Start > max(f.LogStart, r.damage.from) {
 		note(f.LogStart, f.Epochs[0].Start, checks.CaseCorruption)
