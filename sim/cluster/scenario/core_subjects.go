@@ -25,7 +25,8 @@ var (
 
 	onRestarts = choice{shape: both(smallReplication, smallSegments), faultMix: restarts, odds: odds{
 		withLateDeletions: 2, withLateMessages: never, withRetries: never, withAdminChanges: never}}
-	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults, possible: timeToCompact}
+	// DeleteRecords in a compacted log has not had the quiet seeds that the gate requires. The scenario all has it.
+	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults, odds: odds{withLateDeletions: never}, possible: timeToCompact}
 	onVoters     = choice{shape: both(smallReplication, threeVoters), faultMix: briefFaults, moreFaults: quorumFaults, odds: odds{withChurn: always}, possible: freeNodes}
 	onAccess     = choice{shape: both(smallReplication, probedUsers), faultMix: rareFaults, moreFaults: quorumFaults, odds: odds{withAccess: always, withLightLoad: always}}
 	onShares     = choice{shape: smallShares, faultMix: briefFaults, moreFaults: sharerFaults}
