@@ -53,6 +53,7 @@ func TestARestoredLeaderEpochStartsLate(t *testing.T) {
 		s.lead(2, 2)
 		s.follow(1, 2, 2)
 		s.fact(1, view.HWMoved{TP: tp, LeaderEpoch: 2, From: 1, To: 2, End: 2})
+		s.OnKill(s.at, 1) // W22 waits for the next event
 		if got := s.broken(t); !slices.Equal(got, want) {
 			t.Errorf("after a deletion below offset %d: broken rules %v, want %v", deletedBelow, got, want)
 		}
