@@ -144,13 +144,13 @@ func (g *group) noteAssigned(list []kmsg.SyncGroupRequestGroupAssignment) {
 	}
 }
 
-// missingAssigned reports whether the leader of a classic group has assigned a partition that its topic lacks. Members keep
-// it when the group is upgraded.
+// missingAssigned reports whether a classic group may have had a partition that its topic lacks. Members keep it when the
+// group is upgraded. It comes from the group leader, or from a downgrade, which replaces the ids of topics with their names.
 func missingAssigned(r *refusal) bool {
 	g := r.group(r.groupID())
-	return len(g.assigned) > 0 && g.types&consumer != 0 && r.inImage(func(im *image.Image) bool {
-		return slices.ContainsFunc(im.Topics(), func(t *image.Topic) bool { return int(g.assigned[t.Name]) >= len(t.Partitions) })
-	})
+	lacks := func(t *image.Topic) bool { return int(g.assigned[t.Name]) >= len(t.Partitions) || r.replacesLarger(t) }
+	return g.types&classic != 0 && g.types&consumer != 0 &&
+		r.inImage(func(im *image.Image) bool { return slices.ContainsFunc(im.Topics(), lacks) })
 }
 
 func (x *exchange) groupResponse() {

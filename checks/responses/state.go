@@ -47,6 +47,14 @@ func (m *metadata) find(offset int64) (int, bool) {
 	return slices.BinarySearchFunc(m.images, offset, func(im *image.Image, o int64) int { return cmp.Compare(im.Offset(), o) })
 }
 
+// replacesLarger reports whether another topic of the same name had more partitions.
+func (m *metadata) replacesLarger(t *image.Topic) bool {
+	return slices.ContainsFunc(m.images, func(im *image.Image) bool {
+		old := im.Topic(t.Name)
+		return old != nil && old.ID != t.ID && len(old.Partitions) > len(t.Partitions)
+	})
+}
+
 const unknownOffset = math.MaxInt64
 
 // imageOffset adds the image of a node to the history, and returns its offset.
