@@ -122,9 +122,9 @@ func (f *Fetcher) onPartition(item *roundItem, rp *kmsg.FetchResponseTopicPartit
 	}
 	// Without the tagged field, the epoch is -1.
 	if d := rp.DivergingEpoch; d.Epoch >= 0 || d.EndOffset >= 0 {
-		if start := rp.LogStartOffset; start > 0 && d.EndOffset == start && p.hw == start && p.log.Start() < start {
-			// The records below the high watermark are committed, so the logs diverge exactly there. This replica may be in
-			// the ISR, and would lose its log end offset in a crash during a full truncation.
+		if start := rp.LogStartOffset; start > 0 && d.EndOffset == start && p.log.Start() <= start && (p.electable || p.hw == start) {
+			// This replica has the committed records up to that offset, so the logs diverge exactly there. It may become
+			// leader, and would lose its log end offset in a crash during a full truncation.
 			p.truncate(start)
 		} else if start > 0 && d.EndOffset >= 0 && d.EndOffset <= start {
 			// The leader cannot find the point where the logs diverge: it is below its log

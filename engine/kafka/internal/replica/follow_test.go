@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/plog"
+	"trial/engine/kafka/view"
 	"trial/internal/record"
 )
 
@@ -86,6 +87,32 @@ func TestAFollowerThatDivergesAtItsHighWatermarkKeepsItsLog(t *testing.T) {
 	rp.LogStartOffset, rp.DivergingEpoch.Epoch, rp.DivergingEpoch.EndOffset = 2, 1, 2
 	n.receive(rp)
 	n.wantLog(0, 2)
+}
+
+func TestAnInSyncFollowerKeepsItsLogAtTheLeadersStart(t *testing.T) {
+	for name, x := range map[string]struct {
+		isr       []int32
+		hw, start int64
+		full      bool
+	}{
+		"it has the leader's start": {isr: []int32{1, 2}, hw: 2, start: 2},
+		"its high watermark lags":   {isr: []int32{1, 2}, hw: 1},
+		"its metadata may lag":      {isr: []int32{2}, hw: 2, start: 2},
+		"it is not in sync":         {isr: []int32{2}, hw: 1, full: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, n := soloFollower(t, 3)
+			c.setISR(x.isr...)
+			n.p.applyLeaderHW(x.hw)
+			n.p.applyLeaderStart(x.start)
+			rp := kmsg.NewFetchResponseTopicPartition()
+			rp.LogStartOffset, rp.DivergingEpoch.Epoch, rp.DivergingEpoch.EndOffset = 2, 1, 2
+			n.receive(rp)
+			if got := facts[view.Truncated](n); len(got) != 1 || got[0].To != 2 || got[0].Full != x.full {
+				t.Errorf("truncations %+v; want one to offset 2, full: %t", got, x.full)
+			}
+		})
+	}
 }
 
 // After a crash a log counts as compacted up to its recovery point, which may cover uncommitted records.
