@@ -17,9 +17,9 @@ import (
 // be missing when a later one of its key is committed, or when it is a tombstone older than
 // delete.retention.ms. The last batch of each producer and the last batch of the log must stay.
 type cleaned struct {
-	// markerMissed: a replica has records of a transaction, but the leader had removed its marker before that replica
+	// missedMarkers: a replica has records of a transaction, but the leader had removed its marker before that replica
 	// fetched it. There the next marker of the producer decides, so its cleaner may keep other records.
-	markerMissed bool
+	missedMarkers []missedMarker
 	// replicas is Untrusted if the same has happened to a tombstone, so that a replica may keep a deleted record.
 	replicas checks.LogState
 	reached  int64 // the highest offset up to which a replica was compacted
@@ -27,6 +27,12 @@ type cleaned struct {
 	epochMs  int64
 	byKey    map[uint64][]keyedRecord // committed records
 	last     map[int64]lastData
+}
+
+// missedMarker is the offset of a marker, and the index of a node that lacks it.
+type missedMarker struct {
+	offset int64
+	node   int
 }
 
 // lastData is the last data batch that any leader appended for a producer. It is deleted when a
@@ -112,7 +118,7 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 		}
 	}
 	switch {
-	case r.key == 0, log.markerMissed:
+	case r.key == 0, len(log.missedMarkers) > 0:
 		return ""
 	case !r.tombstone:
 		return fmt.Sprintf("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
@@ -223,7 +229,7 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 			p.cleaned.noteMissedTombstones(r, o, func(offset int64) bool { return r.lacks(o, offset) })
 		}
 		if _, there := bytes.DecodeEndTxn(&b); full.Control && !there {
-			c.noteMissedMarker(p, r, p.origin(full))
+			c.noteMissedMarker(n, p, p.origin(full))
 		}
 		f.Batch = full
 	}
@@ -238,7 +244,7 @@ func (c *Checker) checkCopied(n int, p *partition, r *replica, f *view.Appended)
 		if !c.mayLackBatch(n, &p.logModel, o, "copied") {
 			return
 		}
-		c.noteMissedMarker(p, r, o)
+		c.noteMissedMarker(n, p, o)
 		p.cleaned.noteMissedTombstones(r, o, func(int64) bool { return true })
 	}
 }
@@ -258,10 +264,11 @@ func (c *cleaned) noteMissedTombstones(r *replica, o *knownBatch, missed func(of
 
 // noteMissedMarker handles a batch that a replica does not get, because the cleaner has removed it. If it is the marker
 // of records that the replica has, the next marker of their producer ends them on this replica (case T).
-func (c *Checker) noteMissedMarker(p *partition, r *replica, marker *knownBatch) {
+func (c *Checker) noteMissedMarker(n int, p *partition, marker *knownBatch) {
 	if marker == nil || !marker.Control {
 		return
 	}
+	r := p.rep(n)
 	var ranges []checks.Range
 	for _, b := range slices.Backward(r.log) {
 		o := p.origin(b)
@@ -277,7 +284,7 @@ func (c *Checker) noteMissedMarker(p *partition, r *replica, marker *knownBatch)
 	}
 	if len(ranges) > 0 {
 		slices.Reverse(ranges)
-		p.cleaned.markerMissed = true
+		p.cleaned.missedMarkers = append(p.cleaned.missedMarkers, missedMarker{marker.Base, n})
 		c.unmarked = append(c.unmarked, checks.Unmarked{Part: p.part(), Ranges: ranges, Compacted: true})
 	}
 }

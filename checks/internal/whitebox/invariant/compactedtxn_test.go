@@ -89,3 +89,29 @@ func TestMarkersStayLongerThanTheirRecords(t *testing.T) {
 		})
 	}
 }
+
+func TestALeaderThatMissedAMarkerDoesNotVerify(t *testing.T) {
+	cfg := single()
+	cfg.Topics[1].Compacted = true // soloA
+	writesAgain := func(missedBy int32, epoch int16) func(*world) {
+		return func(w *world) {
+			w.alone()
+			w.goes(empty, 0)
+			w.goes(ongoing, 0, soloA)
+			w.writes(soloA, 0, 0)
+			w.goes(toAbort, 0, soloA)
+			w.marks(soloA, 0, false, 0)
+			p := w.Checker.part(&soloA)
+			log := p.rep(w.node(1)).log
+			p.rep(w.node(missedBy)).log = log[:1]
+			w.noteMissedMarker(w.node(missedBy), p, p.origin(log[1]))
+			p.rep(w.node(1)).log = log
+			w.writes(soloA, epoch, int32(1-epoch)) // a new epoch begins with sequence number 0
+		}
+	}
+	run(t, []testCase{
+		{name: "it continues the transaction", cfg: cfg, events: writesAgain(1, 0)},
+		{name: "T4 another replica has missed it", cfg: cfg, want: []string{"T4"}, events: writesAgain(2, 0)},
+		{name: "T4 the batch has a newer epoch", cfg: cfg, want: []string{"T4"}, events: writesAgain(1, 1)},
+	})
+}

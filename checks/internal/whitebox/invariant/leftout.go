@@ -151,11 +151,8 @@ func (c *Checker) lacksMarker(chosen func(topic, name string) bool) bool {
 		}
 	}
 	for _, p := range c.parts {
-		if len(p.txns.left) == 0 || !chosen(p.topic.Name, p.name) {
-			continue
-		}
-		for id := range p.txns.left { // unordered: whether there is any
-			if t := p.txns.open[id]; t != nil && t.unmarked {
+		for _, t := range p.txns.open { // unordered: whether there is any
+			if t.unmarked && chosen(p.topic.Name, p.name) {
 				return true
 			}
 		}

@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
@@ -61,6 +63,8 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 			// The records were appended or verified before the partition lost its leader. So they belong to the
 			// transaction whose marker was omitted.
 			t.unmarked = true
+		} else if p.appendedUnverified(o) && c.whyHanging(p, id, t) != "" {
+			t.unmarked = true
 		} else if p.isComplete() && c.txnsComplete() {
 			c.checkOpened(p, id, t)
 		}
@@ -71,6 +75,17 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 			t.batches = append(t.batches, o.Batch)
 		}
 	}
+}
+
+// appendedUnverified reports whether the leader of a batch has missed the producer's latest marker, which has the same epoch.
+// It takes the transaction for ongoing, and does not ask the coordinator (UnifiedLog.hasOngoingTransaction; case T).
+func (p *partition) appendedUnverified(o *knownBatch) bool {
+	last, marked := p.txns.marked[o.producer.ID]
+	if !marked || p.cleaned == nil || last.epoch != o.producer.Epoch {
+		return false
+	}
+	leader := int(p.epochLog(o.LeaderEpoch).appender) - 1
+	return slices.Contains(p.cleaned.missedMarkers, missedMarker{last.offset, leader})
 }
 
 // checkOpened checks T4: a transaction has records in a partition only if its coordinator has the
