@@ -73,7 +73,9 @@ func TestUsersTestWithThePackages(t *testing.T) {
 					found := p.expect(t, c.test, 1, `(?s)FAIL: (?:at-least-)?once.*?fault: .*?TRIAL_REPLAY='(.*?)'.*timeline: `, "TEST=mistake")
 					p.expect(t, c.test, 1, "bit for bit", "TEST=mistake", "TRIAL_REPLAY="+found[1])
 				})
-				t.Run("correction", func(t *testing.T) { p.expect(t, c.test, 0, `PASS; [1-9]\d* of \d+ situations passed`, "TEST=correction") })
+				t.Run("correction", func(t *testing.T) {
+					p.expect(t, c.test, 0, `PASS; [1-9]\d* of \d+ situations passed`, "TEST=correction")
+				})
 			}
 			t.Run("broker", func(t *testing.T) { p.expect(t, c.test, 0, c.passed, "TEST=broker") })
 		})
