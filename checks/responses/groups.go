@@ -145,7 +145,7 @@ func (g *group) noteAssigned(list []kmsg.SyncGroupRequestGroupAssignment) {
 }
 
 // missingAssigned reports whether a classic group may have had a partition that its topic lacks. Members keep it when the
-// group is upgraded. It comes from the group leader, or from a downgrade, which replaces the ids of topics with their names.
+// group is upgraded. Either the group leader has assigned it, or a downgrade has stored an old assignment by topic name.
 func missingAssigned(r *refusal) bool {
 	g := r.group(r.groupID())
 	lacks := func(t *image.Topic) bool { return int(g.assigned[t.Name]) >= len(t.Partitions) || r.replacesLarger(t) }

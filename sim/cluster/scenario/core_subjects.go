@@ -12,8 +12,8 @@ import (
 // The subjects of core. The time of a run depends on its records and fetches, and its finds on the decisions of leaders and
 // coordinators. So most plans have few clients and records, and faults that aim at one kind of decision.
 //
-// Two combinations have not had the quiet seeds that the gate requires: DeleteRecords in a compacted log, and groups whose topic
-// is created again. The scenario all has both.
+// These plans omit DeleteRecords in a compacted log, and groups whose topic is created again, because both cause
+// false alarms. A feature must pass 10,000 seeds before it is added here. The scenario "all" has both.
 var (
 	everything = choice{shape: core, moreFaults: stallHeartbeats}
 

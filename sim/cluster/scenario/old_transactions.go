@@ -42,7 +42,7 @@ func drawOldTransactions(p *plan.Plan, s *engine.Stream) {
 // arrive after its retry.
 func fitRenewals(p *plan.Plan) {
 	late := clock.Ms(p.SettingOr("request.timeout.ms", 30_000)) < p.For || slices.ContainsFunc(p.Faults, func(f faults.Fault) bool {
-		// Trial's brokers send both requests on one connection, so a marker can be late behind the other one.
+		// Trial's brokers send AddPartitionsToTxn and WriteTxnMarkers on one connection, so a delay affects both.
 		behind := p.Engine == nil && f.Class == "add-to-txn" && f.After.Kind == faults.Retried
 		return behind || strings.HasPrefix(f.Class, "markers")
 	})

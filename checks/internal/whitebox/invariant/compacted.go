@@ -17,8 +17,8 @@ import (
 // be missing when a later one of its key is committed, or when it is a tombstone older than
 // delete.retention.ms. The last batch of each producer and the last batch of the log must stay.
 type cleaned struct {
-	// missedMarkers: a replica has records of a transaction, but the leader had removed its marker before that replica
-	// fetched it. There the next marker of the producer decides, so its cleaner may keep other records.
+	// missedMarkers lists the markers that compaction removed before a replica with their records had fetched them.
+	// On that replica the producer's next marker ends the transaction, so its cleaner may keep other records.
 	missedMarkers []missedMarker
 	// replicas is Untrusted if the same has happened to a tombstone, so that a replica may keep a deleted record.
 	replicas checks.LogState

@@ -92,8 +92,8 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 
 // noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
 // It returns other records than the committed ones in that range (case S).
-// If compaction has removed the first batches of a leader epoch from restored records, recovery takes a later offset for its
-// start (LogSegment.recover). The leader then cannot see whether followers diverge before that offset (case S, too).
+// Recovery rebuilds the leader epoch cache from the restored batches (LogSegment.recover). An epoch starts too late in it
+// if compaction has removed its first batches. The leader cannot detect divergence in that gap (case S, too).
 // If its first batch is corrupt, it may lack the first leader epochs, and cannot see whether followers diverge there (case F).
 func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
 	note := func(from, to int64, why string) {

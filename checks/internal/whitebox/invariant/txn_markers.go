@@ -78,7 +78,7 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 }
 
 // appendedUnverified reports whether the leader of a batch has missed the producer's latest marker, which has the same epoch.
-// It takes the transaction for ongoing, and does not ask the coordinator (UnifiedLog.hasOngoingTransaction; case T).
+// That leader still sees an open transaction, so it skips verification (UnifiedLog.hasOngoingTransaction; case T).
 func (p *partition) appendedUnverified(o *knownBatch) bool {
 	last, marked := p.txns.marked[o.producer.ID]
 	if !marked || p.cleaned == nil || last.epoch != o.producer.Epoch {
