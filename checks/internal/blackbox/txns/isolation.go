@@ -1,6 +1,8 @@
 package txns
 
 import (
+	"slices"
+
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 )
@@ -57,7 +59,13 @@ func (c *checker) onDelivered(e *history.Event) {
 func (c *checker) onPositioned(e *history.Event) {
 	pi := c.part(e)
 	if at, p := c.cursor(e.Session), &c.parts[pi]; e.Committed && (e.Why == history.WhyReset || e.Why == history.WhyTruncation) && at.part == pi+1 && e.Offset > at.next && p.complete {
-		p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
+		// Offsets of a deleted topic count from Config.FirstOffset, and those of the new topic from 0. So a position that is
+		// truncated from the old topic to the new one can look like a move forward.
+		old := e.Why == history.WhyTruncation && slices.ContainsFunc(c.parts[:pi], func(o part) bool { return o.name == p.name })
+		excused := old && marks.OldPosition.Excuses("T3", c.findings)
+		if !excused {
+			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
+		}
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
 	if e.Why == history.WhyRecreated && marks.OldPosition.Excuses("T3", c.findings) {

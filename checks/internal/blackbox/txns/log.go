@@ -53,12 +53,10 @@ func (c *checker) part(e *history.Event) int32 {
 		i = int32(len(c.parts))
 		c.index[key] = i
 		t := c.a.Topic(e.Topic)
-		// No white-box rule reads the markers of a described engine, so its time of retention counts only if a record gets that old.
-		deletes := t.Retention.BySize || t.Retention.ByTime && !c.a.Described
 		c.parts = append(c.parts, part{
 			key: key, name: c.a.Name(key),
 			ended:    checks.EndedFrom(marks.Losses(c.a), func(p checks.Part) bool { return p == key }),
-			complete: !t.Compacted && !deletes && !t.Removed, compacted: t.Compacted,
+			complete: !t.Compacted && !t.Retention.BySize && !t.Removed, compacted: t.Compacted,
 		})
 	}
 	c.latest = i
