@@ -11,63 +11,6 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// form is a kind of faults in a test with simulated clients.
-type form struct {
-	kind        string
-	action      faults.Action
-	class       string
-	moment      faults.RequestFault
-	least, most int64 // duration in milliseconds
-	weight      int   // among the faults of a seed
-}
-
-// The moments of simulated clients beside those of cards. A call is an effect.
-var (
-	beforeEffect = faults.RequestFault{When: faults.Before, Kind: faults.CallRequest}
-	afterEffect  = faults.RequestFault{When: faults.After, Kind: faults.CallRequest}
-	afterRecords = faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}
-)
-
-// Durations that outlast Kafka's default timeouts, in milliseconds.
-const (
-	pastSession     = 52_000
-	pastTransaction = 72_000
-)
-
-// forms begins with the faults that are the easiest to understand, because rapid shrinks toward them. Stored inputs of the fuzzer
-// and of rapid contain positions in this table.
-var forms = []form{
-	{Crashes, faults.Kill, "", afterCommit, 100, 3000, 4},
-	{Crashes, faults.Kill, "", beforeCommit, 100, 3000, 4},
-	{Crashes, faults.Kill, "", beforeEffect, 100, 3000, 2},
-	{Crashes, faults.Kill, "", afterEffect, 100, 3000, 2},
-	{Crashes, faults.Kill, "", beforeSend, 100, 3000, 2},
-	{Crashes, faults.Kill, "", afterSend, 100, 3000, 1},
-	{Crashes, faults.Kill, "", anyTime, 100, 8000, 1},
-	{Deployments, faults.Stop, "", anyTime, 100, 3000, 1},
-	{Deployments, faults.Stop, "", afterRecords, 100, 3000, 1},
-	{Crashes, faults.Pause, "", beforeEffect, pastSession, 60_000, 4},
-	{Crashes, faults.Pause, "", beforeSend, pastSession, 60_000, 3},
-	{Crashes, faults.Pause, "", beforeCommit, pastSession, 60_000, 4},
-	{Crashes, faults.Pause, "", anyTime, 1000, 20_000, 1},
-	{Network, faults.Hold, plan.HeartbeatClass, afterRecords, pastSession, 90_000, 4},
-	{Network, faults.Hold, plan.HeartbeatClass, anyTime, 1000, 60_000, 1},
-	{Network, faults.Hold, "produce", beforeSend, pastTransaction, 80_000, 1},
-	{Network, faults.Hold, "end-txn", afterSend, pastTransaction, 80_000, 1},
-	{Network, faults.Cut, "", beforeCommit, pastSession, 70_000, 1},
-	{Network, faults.Cut, "", anyTime, 500, 14_000, 1},
-	{Network, faults.Reset, "", afterRecords, 0, 0, 1},
-	// No other fault aborts a transaction while its producer and its consumer both continue.
-	{AllFaults, faults.Deny, faults.DenyWrite, beforeSend, 100, 1000, 9},
-	// A seed has the faults of its scenario for brokers.
-	{Brokers, faults.Stop, "", anyTime, 500, 5000, 0},
-	{Brokers, faults.Kill, "", anyTime, 500, 12_000, 0},
-	{Brokers, faults.Pause, "", anyTime, 1000, 14_000, 0},
-	{Brokers, faults.Cut, "", anyTime, 500, 14_000, 0},
-	{Brokers, faults.Hold, plan.HeartbeatClass, anyTime, 1000, 14_000, 0},
-	{Brokers, faults.Power, "", anyTime, 500, 12_000, 0},
-}
-
 // Choices are the faults from which a seed, rapid or the fuzzer chooses for a test with simulated clients.
 type Choices struct {
 	p     *plan.Plan
@@ -105,7 +48,6 @@ func (c Choices) fault(x form, choice Choice) faults.Fault {
 	early := func(grade int, most int64) int64 {
 		return most * int64(grade*grade*grade) / ((Grades - 1) * (Grades - 1) * (Grades - 1))
 	}
-	tenths := func(ms int64) clock.Duration { return clock.Ms(ms / 100 * 100) }
 	f := faults.Fault{Action: x.action, Class: x.class, Request: x.moment, For: tenths(x.least + (x.most-x.least)*int64(choice.For)/(Grades-1))}
 	f.Left = []faults.Target{{Node: faults.Service, Of: strconv.Itoa(1 + choice.Target)}}
 	if x.kind == Brokers {
@@ -125,17 +67,14 @@ func (c Choices) fault(x form, choice Choice) faults.Fault {
 
 // Draw returns the faults of services for the seed of the plan.
 func (c Choices) Draw() (list faults.Schedule) {
-	var deck []form
-	for _, x := range c.forms {
-		deck = append(deck, slices.Repeat([]form{x}, x.weight)...)
-	}
-	if len(deck) == 0 {
+	pool := weighted(c.forms, func(x form) int { return x.clients })
+	if len(pool) == 0 {
 		return nil
 	}
 	s := engine.NewStream(c.p.Seed, "plan/choices")
 	grade := func() int { return s.Pick(2) * s.Pick(Grades) }
 	for range s.Between(6, 14) * max(1, int64(c.p.For/plan.DefaultFor)) {
-		list = append(list, c.fault(deck[s.Pick(len(deck))], Choice{Target: s.Pick(Grades), Skip: grade(), At: grade(), For: s.Pick(Grades)}))
+		list = append(list, c.fault(pool[s.Pick(len(pool))], Choice{Target: s.Pick(Grades), Skip: grade(), At: grade(), For: s.Pick(Grades)}))
 	}
 	return list.Sorted()
 }

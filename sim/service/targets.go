@@ -2,6 +2,7 @@ package service
 
 import (
 	"slices"
+	"strings"
 
 	"trial/faults"
 	"trial/internal/xslices"
@@ -101,4 +102,10 @@ var (
 // classes returns those of some classes that the service sends.
 func (l *lister) classes(lists ...[]string) []string {
 	return xslices.Filter(slices.Concat(lists...), func(class string) bool { return slices.Contains(l.of.Requests, class) })
+}
+
+// target returns the target for the name of a machine, or for "service K".
+func target(name string) faults.Target {
+	node, number, _ := strings.Cut(name, " ")
+	return faults.Target{Node: node, Of: number}
 }
