@@ -40,7 +40,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/dev/mutation/runner"}, May: []string{"internal/dev/mutation/planted", "internal/dev/oracle", "internal/lessgc", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},
 	{Of: []string{"internal/dev/oracle"}, May: []string{"sim", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "net/simnet", "disk/simdisk", "engine", "engine/kafka", "engine/kafka/view", "client/requests", "clock", "internal/record", "internal/record/codec", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/klauspost/compress"}, Why: "a replay needs one broker, and judges no guarantee"},
-	{Of: []string{"internal/dev/oracle/sequences"}, May: []string{"internal/dev/oracle", "sim/cluster/plan", "sim/cluster/world", "engine/kafka/control/image", "checks", "client/requests", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices"},
+	{Of: []string{"internal/dev/oracle/sequences"}, May: []string{"internal/dev/oracle", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "engine/kafka/control/image", "checks", "client/requests", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it sends requests to any engine, and compares nothing"},
 	{Of: []string{"internal/dev/mutation"}, May: []string{"internal/dev/mutation/planted", "internal/xslices"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads the engine as source, and runs it in other processes"},
 	{Of: []string{"internal/release/binary"}, Why: "it runs the go command"},

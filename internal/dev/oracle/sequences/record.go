@@ -24,6 +24,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/internal/dev/oracle"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
 
@@ -109,6 +110,7 @@ func Record(seed uint64, e *plan.Engine) (rec *oracle.Recording, output string, 
 	}
 	p.Engine, p.Kafka = e, "4.4"
 	w := world.New(&p, world.Hooks{Spare: 1, OnFault: func(checks.FaultEvent) {}})
+	run.StartEngine(w)
 	if v := w.Violation(); v != nil {
 		return nil, "", v
 	}
