@@ -150,5 +150,24 @@ func DrawInto(p *plan.Plan, kind string) {
 	for at := first; at < p.For; at += clock.Ms(r.Between(gap/4, 7*gap/4)) {
 		p.Faults = append(p.Faults, r.fault(list[r.Pick(len(list))], at))
 	}
-	p.Faults = p.Faults.Sorted()
+	p.Faults = append(p.Faults, r.jointFaults(p.For)...).Sorted()
+}
+
+// jointFaults returns a fault that hits two machines at once, and one that hits a machine and a broker. They come in the last
+// quarter of the fault phase, because they stop the most work.
+func (r random) jointFaults(phase clock.Duration) (list faults.Schedule) {
+	plain := r.forms(func(x form) bool { return x.hitsMachine() && x.moment == anyTime })
+	if len(plain) == 0 {
+		return nil
+	}
+	partners := []faults.Target{r.oneOf(r.Machines)}
+	if r.Has(Brokers) {
+		partners = append(partners, r.broker())
+	}
+	for i, partner := range partners {
+		f := r.fault(plain[i%len(plain)], clock.Ms(phase.Ms()*r.Between(75, 99)/100))
+		f.Left = slices.Compact(append(f.Left, partner))
+		list = append(list, f)
+	}
+	return list
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestNoOldReportReplacesANewOne(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "accounts", Partitions: 6}}, Faults: simtest.Budget}
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "accounts", Partitions: 6}}, Faults: simtest.Budget, Seeds: 30}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		reports := c.Effects("reports")
 		run := func(ctx context.Context, m *simtest.Machine) error {
