@@ -8,20 +8,22 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// form is a kind of random faults.
+// form is the template of a random fault. A seed chooses its target, start and duration.
 type form struct {
 	kind        string
 	action      faults.Action
 	class       string
 	moment      faults.RequestFault
 	least, most int64 // duration in milliseconds
-	// clients is the weight among the faults of a seed with simulated clients, and machines is that in simtest.Live. There,
-	// plain ends weigh most, because the effects of a Go service have no moments. Long faults weigh least, because their
-	// machine can have no other fault meanwhile. The rounds of programs have each form whose machines is not 0.
-	clients, machines int
+	// clients is the weight of the form in tests with simulated clients.
+	clients int
+	// machines is its weight in simtest.Live. Kills and stops at any time have the highest weights, because a fault cannot wait for
+	// a function call of a Go service. Long faults have the lowest, because they block other faults of their machine.
+	// simrun try uses each form with a weight above 0.
+	machines int
 }
 
-// The moments at which a fault shows most. A call is an effect.
+// A fault can wait for one of these steps of a client. An effect counts as a call.
 var (
 	anyTime      faults.RequestFault
 	beforeSend   = faults.RequestFault{When: faults.Before, Kind: faults.SendRequest}
@@ -74,7 +76,7 @@ var forms = []form{
 	{Brokers, faults.Power, "", anyTime, 500, 12_000, 0, 0},
 }
 
-// ofDependency is the class of a form that hits a service on which others depend.
+// ofDependency marks a form that hits a dependency, such as a database.
 const ofDependency = "dependency"
 
 // machineForms are the forms that simulated clients do not have.
@@ -101,4 +103,5 @@ func weighted(list []form, weight func(form) int) (pool []form) {
 	return pool
 }
 
+// tenths rounds milliseconds down to tenths of a second.
 func tenths(ms int64) clock.Duration { return clock.Ms(ms / 100 * 100) }

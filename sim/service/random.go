@@ -53,7 +53,8 @@ func (r random) broker() faults.Target {
 	return r.oneOf(r.brokerNames)
 }
 
-// peer returns the other side of a fault of the network. A moment may come on any link, so its fault hits all of them.
+// peer returns the other side of a network fault. A fault that waits for a request hits all links, because the request may go
+// to any broker.
 func (r random) peer(x form) faults.Target {
 	switch k := r.Pick(4); {
 	case k == 0 || x.moment != anyTime:
@@ -99,7 +100,7 @@ func (x form) isLikely() bool {
 
 // Draw generates rounds. A shorter schedule is the beginning of a longer one. A round has one fault of a machine, because
 // after a kill the group waits for its dead member. Two of three rounds also have a fault of the network, a broker or the
-// endpoint. A form is repeated only after all others, so that few rounds try much.
+// endpoint. The forms take turns, so that a short schedule has many different faults.
 func (s *Setting) Draw(seed uint64, rounds int) (schedule Schedule) {
 	r := random{engine.NewStream(seed, "try/faults"), s, s.brokers()}
 	ordered := func(hitsMachine bool) []form {
@@ -122,7 +123,8 @@ func (s *Setting) Draw(seed uint64, rounds int) (schedule Schedule) {
 	return schedule
 }
 
-// History generates the rounds of a long life that follows the situations. It leaves out the likely kills, which those have tried.
+// History generates the rounds of the long run that follows the situations. It skips the first rounds, whose kills the
+// situations have already tried.
 func (s *Setting) History(seed uint64, rounds int) Schedule {
 	tried := xslices.Count(forms, func(x form) bool { return x.machines > 0 && x.isLikely() })
 	return s.Draw(seed, tried+rounds)[tried:]
@@ -133,7 +135,7 @@ func (s *Setting) History(seed uint64, rounds int) Schedule {
 const mostNumber = 6
 
 // DrawInto adds faults of a kind for services to a plan. A Go test has no rounds, so the faults follow each other closely
-// during the fault phase. They never affect Kafka's guarantees.
+// during the fault phase. None of them allows Kafka to lose a committed record.
 func DrawInto(p *plan.Plan, kind string) {
 	r := random{engine.NewStream(p.Seed, "plan/services"), SettingOf(p), p.BrokerNames()}
 	r.Kinds, r.Coarse = []string{kind}, true
@@ -142,9 +144,10 @@ func DrawInto(p *plan.Plan, kind string) {
 	}
 	list := weighted(r.forms(func(x form) bool { return x.kind != Brokers }), func(x form) int { return x.machines })
 	gap := r.Between(500, 3000)
-	// After the first kill a group seldom works again before the faults end. So that kill should meet work in progress.
+	// After the first kill a group seldom works again before the faults end. So the first fault is delayed, to give
+	// the service time to begin its work.
 	first := min(plan.FaultsFrom, p.For/4) + clock.Ms(r.Between(0, p.For.Ms()/4))
-	if p.Seed%4 == 0 { // other mistakes need an undisturbed rebalance
+	if p.Seed%4 == 0 { // some mistakes appear only in a rebalance without faults
 		first += p.For / 2
 	}
 	for at := first; at < p.For; at += clock.Ms(r.Between(gap/4, 7*gap/4)) {
