@@ -23,7 +23,7 @@ guest_sources() {
 
 # private_apt runs the apt command $2 for $1, which is host or guest. For the host it knows the installed packages.
 private_apt() {
-  local state=$machine/apt-$1 options=(-o Dir::State::status=/var/lib/dpkg/status)
+  local state=$machine/apt-$1 options=(-o Dir::State::status=/var/lib/dpkg/status -o DPkg::Lock::Timeout=600)
   mkdir -p "$state"/{lists,archives}/partial
   if [ "$1" = guest ]; then
     guest_sources >"$state/sources.list"
