@@ -30,7 +30,12 @@ type shareScript struct {
 	epochs map[string]int32
 	held   map[string][][2]int64 // ranges that are not acknowledged
 	lines  []string
+	// waitMs is the wait of a fetch, by its line. Kafka releases the fetch lock of a partition after the response, so the
+	// next fetch can miss records unless it waits. The run on Trial sets a wait where it has got records.
+	waitMs *[shareLines]int32
 }
+
+const shareScripts, shareLines = 40, 250
 
 func (s *shareScript) ask(req kmsg.Request) kmsg.Response {
 	resp, err := s.broker.Request(s.t.Context(), req)
@@ -52,6 +57,7 @@ func (s *shareScript) fetch(member string, waitMs int32) {
 		line += fmt.Sprintf(", code %d, %d bytes", t.Partitions[0].ErrorCode, len(batches.Trim(t.Partitions[0].Records))) // Kafka may add a part of a batch
 		for _, a := range t.Partitions[0].AcquiredRecords {
 			line += fmt.Sprintf(" %d-%d#%d", a.FirstOffset, a.LastOffset, a.DeliveryCount)
+			s.waitMs[len(s.lines)] = 5000
 			s.held[member] = append(s.held[member], [2]int64{a.FirstOffset, a.LastOffset})
 		}
 	}
@@ -105,20 +111,20 @@ func (s *shareScript) run() {
 	})
 	s.fetch("a", 60_000)
 	s.fetch("b", 60_000)
-	for len(s.lines) < 250 {
+	for len(s.lines) < shareLines {
 		switch member, n := []string{"a", "b"}[s.random.IntN(2)], s.random.IntN(20); {
 		case n == 0:
 			s.readState()
 		case n < 8:
-			s.fetch(member, 0)
+			s.fetch(member, s.waitMs[len(s.lines)])
 		default:
 			s.acknowledge(member)
 		}
 	}
 }
 
-// shareTranscripts returns the requests and responses of 40 scripts.
-func shareTranscripts(t *testing.T, addrs []string) (all [40][]string) {
+// shareTranscripts returns the requests and responses of all scripts.
+func shareTranscripts(t *testing.T, addrs []string, waitMs *[shareScripts][shareLines]int32) (all [shareScripts][]string) {
 	cl := client(t, addrs, kgo.DefaultProduceTopic(jobsTopic), kgo.ProducerLinger(time.Minute), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	topic, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, jobsTopic)
 	if err != nil {
@@ -137,7 +143,7 @@ func shareTranscripts(t *testing.T, addrs []string) (all [40][]string) {
 	for seed := range all { // at the same time, because Kafka is slow to answer a fetch without records
 		running.Go(func() {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				s := shareScript{t, client(t, addrs).Broker(1), topic.ID, fmt.Sprint("g", seed), rand.New(rand.NewPCG(uint64(seed), 0)), map[string]int32{}, map[string][][2]int64{}, nil}
+				s := shareScript{t, client(t, addrs).Broker(1), topic.ID, fmt.Sprint("g", seed), rand.New(rand.NewPCG(uint64(seed), 0)), map[string]int32{}, map[string][][2]int64{}, nil, &waitMs[seed]}
 				s.run()
 				all[seed] = s.lines
 			})
@@ -158,11 +164,12 @@ func TestSharePartitionsAnswerAsKafkas(t *testing.T) {
 		"group.share.record.lock.duration.ms": "3600000", "group.share.max.record.lock.duration.ms": "3600000", // no lock expires
 	}
 	c := ours(t, serve.Config{Brokers: 1, Settings: settings})
-	got := shareTranscripts(t, c.Addrs())
+	var waitMs [shareScripts][shareLines]int32
+	got := shareTranscripts(t, c.Addrs(), &waitMs)
 	k := newKafka(t, c.ClusterID(), settings, t.TempDir())
 	k.format()
 	k.start()
-	for seed, want := range shareTranscripts(t, k.addrs) {
+	for seed, want := range shareTranscripts(t, k.addrs, &waitMs) {
 		for i := range want {
 			if got[seed][i] != want[i] {
 				t.Errorf("seed %d, after\n%s\nKafka: %s\nTrial: %s", seed, strings.Join(want[:i], "\n"), want[i], got[seed][i])
