@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -149,11 +150,13 @@ func (r *reader) expect(t *testing.T, s step) string {
 	return output
 }
 
+// ofWholeList matches the lines of a quoted pass that report on situations outside the quick list.
+var ofWholeList = regexp.MustCompile(`(?m)^(note|waited): .*\n`)
+
 // expectQuickPass tries only the quick list, which has the situations that find the mistakes of the pages.
 func (r *reader) expectQuickPass(t *testing.T, s step) {
 	s.command = strings.Replace(s.command, tryCommand, tryCommand+"--situations quick ", 1)
-	// The page quotes the whole list. Only that has the lasting outages whose standstill this line reports.
-	parts := slices.DeleteFunc(missing(s.quote, r.expect(t, s)), func(part string) bool { return part == "waited:" })
+	parts := missing(ofWholeList.ReplaceAllString(s.quote, ""), r.expect(t, s))
 	if len(parts) > 0 {
 		t.Errorf("%s does not print %q", s.command, parts)
 	}
