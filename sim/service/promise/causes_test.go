@@ -25,13 +25,16 @@ func TestTheCallsOfARecordAreTold(t *testing.T) {
 }
 
 func TestACommitDuringARebalanceIsNamed(t *testing.T) {
-	s := started(t)
-	s.assign("app-1", false)
-	s.fetch("app-1", 1)
-	s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now + time.Second/2, group: "g"})
-	s.commit("app-1", 2, 0)
-	s.leave("app-1")
-	s.commit("app-2", 2, 0)
-	s.fetchWith("app-2", 2, s.holding(2, "c"))
-	tells(t, s.broken(AtLeastOnce), "began a rebalance", "committed offset 2", "in-0 was revoked from app-1", "right: $")
+	for _, next := range []string{"app-2", "app-1"} {
+		s := started(t)
+		s.assign("app-1", false)
+		s.fetch("app-1", 1)
+		s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now + time.Second/2, group: "g"})
+		s.commit("app-1", 2, 0)
+		s.leave("app-1")
+		s.assign(next, false)
+		s.commit(next, 2, 0)
+		s.fetchWith(next, 2, s.holding(2, "c"))
+		tells(t, s.broken(AtLeastOnce), "began a rebalance", "committed offset 2", "in-0 was revoked from app-1", "right: $")
+	}
 }

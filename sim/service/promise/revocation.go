@@ -37,9 +37,10 @@ func (s *recordStory) revoked(machine string, from, to time.Duration, how string
 	return e
 }
 
-// revokedAtCommit tells the rebalance during which a member has committed and given up the partition. It does nothing for other commits.
+// revokedAtCommit tells the rebalance during which a member has committed and given up the partition, also if it has got
+// the partition back. It does nothing for other commits.
 func (s *recordStory) revokedAtCommit(got, commit, next *ClientEvent) {
-	if next == nil || next.Machine == commit.Machine {
+	if next == nil {
 		return
 	}
 	revocation := s.revoked(commit.Machine, got.At, min(next.At, commit.At+Heartbeats), "")
