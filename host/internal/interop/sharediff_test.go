@@ -30,8 +30,9 @@ type shareScript struct {
 	epochs map[string]int32
 	held   map[string][][2]int64 // ranges that are not acknowledged
 	lines  []string
-	// waitMs is the wait of a fetch, by its line. Kafka releases the fetch lock of a partition after the response, so the
-	// next fetch can miss records unless it waits. The run on Trial sets a wait where it has got records.
+	// waitMs holds MaxWaitMillis for the fetch at each index of lines. Kafka releases a partition's fetch lock only after it
+	// has responded, so the next fetch can miss records unless it waits. The script runs on Trial first, and sets a wait
+	// for each fetch that returns records there.
 	waitMs *[shareLines]int32
 }
 

@@ -37,8 +37,8 @@ func (s *recordStory) revoked(machine string, from, to time.Duration, how string
 	return e
 }
 
-// revokedAtCommit tells the rebalance during which a member has committed and given up the partition, also if it has got
-// the partition back. It does nothing for other commits.
+// revokedAtCommit adds a rebalance to the report if the member committed and gave up the partition during it. The next
+// owner may be the same member, because an eager rebalance revokes all partitions.
 func (s *recordStory) revokedAtCommit(got, commit, next *ClientEvent) {
 	if next == nil {
 		return
