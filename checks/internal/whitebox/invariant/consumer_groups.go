@@ -12,7 +12,6 @@ import (
 // consumerGroup is the state of a consumer, share or streams group that results from its records.
 type consumerGroup struct {
 	typ     bytes.GroupType
-	last    int64                      // offset of the latest record
 	epoch   *bytes.ConsumerGroupRecord // nil: the group has no such record
 	members map[string]int32           // the epoch of each member
 	// metadata and current are the latest records of each member. converted is its metadata record at the conversion of the
@@ -35,7 +34,6 @@ func (all consumerGroups) apply(r *bytes.ConsumerGroupRecord) {
 		g = &consumerGroup{typ: r.Type, members: map[string]int32{}, metadata: memberRecords{}, current: memberRecords{}, converted: memberRecords{}}
 		all[r.Group] = g
 	}
-	g.last = r.RecordAt
 	_, member := g.members[r.Member]
 	switch {
 	case r.Kind == bytes.GroupEpochRecord && r.Removed:

@@ -174,3 +174,27 @@ func TestOnlyOrphansOutliveTheirGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestATombstoneOfAClassicGroupDeletesOnlyTheMembersBeforeIt(t *testing.T) {
+	member := func(id string, at int64) []bytes.ConsumerGroupRecord {
+		return []bytes.ConsumerGroupRecord{{Kind: bytes.GroupCurrentRecord, Member: id, Epoch: 1, RecordAt: at}}
+	}
+	g := newGroupsOf()
+	g.missed = true
+	g.apply(&knownBatch{content: &content{assign: member("old", 0)}})
+	g.apply(&knownBatch{content: &content{groups: []bytes.GroupRecord{{Removed: true, RecordAt: 5}}, assign: member("new", 6)}})
+	for _, row := range []struct {
+		members []string
+		right   bool
+	}{
+		{[]string{"new"}, true},
+		{[]string{"new", "old"}, true}, // the cleaner has removed the tombstone
+		{[]string{"old"}, false},
+		{[]string{"new", "unknown"}, false},
+	} {
+		got := view.GroupState{Generation: 1, Members: row.members, Epochs: []int32{1, 1}}
+		if why := epochsDiffer(g.consumerGroups[""], g.orphans[""], &got); (why == "") != row.right {
+			t.Errorf("%v: %q", row.members, why)
+		}
+	}
+}

@@ -71,36 +71,47 @@ func (g *groupsOf) apply(o *knownBatch) {
 		}
 		delete(g.pending, id)
 	}
-	for i := range o.content.assign {
-		if r := &o.content.assign[i]; !g.lacks(o, r.RecordAt) {
-			g.applyConsumerGroup(r)
+	// The conversion of a group writes records of both lists into one batch, and their order matters.
+	assign, groups := o.content.assign, o.content.groups
+	for len(assign)+len(groups) > 0 {
+		if len(groups) == 0 || len(assign) > 0 && assign[0].RecordAt < groups[0].RecordAt {
+			if !g.lacks(o, assign[0].RecordAt) {
+				g.applyConsumerGroup(&assign[0])
+			}
+			assign = assign[1:]
+			continue
 		}
+		if !g.lacks(o, groups[0].RecordAt) {
+			g.applyGroupRecord(o, &groups[0])
+		}
+		groups = groups[1:]
 	}
-	for i := range o.content.groups {
-		r := &o.content.groups[i]
-		k := offsetKey{r.Group, r.At}
-		if e := g.consumerGroups[r.Group]; g.missed && e != nil && !r.IsOffset && e.last < r.RecordAt && !g.lacks(o, r.RecordAt) {
-			delete(g.consumerGroups, r.Group)
+}
+
+// applyGroupRecord applies a committed offset, or a record of a classic group. The latter replaces or deletes a group of
+// any type (GroupMetadataManager.replay).
+func (g *groupsOf) applyGroupRecord(o *knownBatch, r *bytes.GroupRecord) {
+	if g.missed && !r.IsOffset {
+		g.orphanMembers(r.Group)
+	}
+	id, k := o.producer.ID, offsetKey{r.Group, r.At}
+	switch {
+	case !r.IsOffset && r.Removed:
+		delete(g.groups, r.Group)
+	case !r.IsOffset:
+		g.groups[r.Group] = r
+	case r.Removed:
+		delete(g.offsets, k)
+		for _, open := range g.pending { // unordered: all of them
+			delete(open, k)
 		}
-		switch {
-		case g.lacks(o, r.RecordAt):
-		case !r.IsOffset && r.Removed:
-			delete(g.groups, r.Group)
-		case !r.IsOffset:
-			g.groups[r.Group] = r
-		case r.Removed:
-			delete(g.offsets, k)
-			for _, open := range g.pending { // unordered: all of them
-				delete(open, k)
-			}
-		case o.producer.Transactional:
-			if g.pending[id] == nil {
-				g.pending[id] = map[offsetKey]*bytes.GroupRecord{}
-			}
-			g.pending[id][k] = r
-		default:
-			g.offsets[k] = r
+	case o.producer.Transactional:
+		if g.pending[id] == nil {
+			g.pending[id] = map[offsetKey]*bytes.GroupRecord{}
 		}
+		g.pending[id][k] = r
+	default:
+		g.offsets[k] = r
 	}
 }
 
@@ -114,15 +125,25 @@ func (g *groupsOf) applyConsumerGroup(r *bytes.ConsumerGroupRecord) {
 		}
 		delete(g.groups, r.Group)
 		delete(g.consumerGroups, r.Group)
-	case r.Kind == bytes.GroupEpochRecord && r.Removed && len(e.members) > 0:
-		if g.orphans[r.Group] == nil {
-			g.orphans[r.Group] = memberRecords{}
-		}
-		for id := range e.members { // unordered: each key is independent
-			g.orphans[r.Group][id] = e.current[id]
-		}
+	case r.Kind == bytes.GroupEpochRecord && r.Removed:
+		g.orphanMembers(r.Group)
 	}
 	g.consumerGroups.apply(r)
+}
+
+// orphanMembers deletes a consumer group, if it exists, and keeps its remaining members as orphans.
+func (g *groupsOf) orphanMembers(group string) {
+	e := g.consumerGroups[group]
+	delete(g.consumerGroups, group)
+	if e == nil || len(e.members) == 0 {
+		return
+	}
+	if g.orphans[group] == nil {
+		g.orphans[group] = memberRecords{}
+	}
+	for id := range e.members { // unordered: each key is independent
+		g.orphans[group][id] = e.current[id]
+	}
 }
 
 // deletedGroups returns the groups for which a batch has a tombstone.
