@@ -19,7 +19,7 @@ import (
 const largestBatch = 1048588
 
 // watchdog works around a bug of franz-go 1.22.2. After some errors the client takes broker 0 for the leader of a partition, and
-// never reads that partition again. Only its log shows that, and only a new client helps.
+// never reads that partition again. Only its log shows that, and only a new client helps. Release 1.22.3 corrects it.
 type watchdog struct{}
 
 func (watchdog) Level() kgo.LogLevel { return kgo.LogLevelInfo }
