@@ -16,9 +16,10 @@ replays() {
   shows 'bit for bit'
 }
 
-# check_go uses random rounds, because a situation has too few faults to shrink.
+# check_go uses random rounds, because a situation has too few faults to shrink. With this seed the first round passes,
+# so the failure has several faults.
 check_go() {
-  exits 1 try --rounds 10 -- billing
+  exits 1 try --rounds 10 --seed 5 -- billing
   shows '^[0-9]+ faults shrunk to 1 '
   replays
 }
