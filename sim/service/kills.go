@@ -1,0 +1,31 @@
+package service
+
+import (
+	"slices"
+
+	"trial/internal/green"
+	"trial/internal/xslices"
+)
+
+// Kills says which services a search has tried to kill, and which of them a kill has met at a step. Only such a kill shows a commit
+// that comes too early.
+type Kills struct {
+	Planned []string `json:"planned,omitempty"`
+	Met     []string `json:"met,omitempty"`
+}
+
+// Join adds the kills of another run or shard.
+func (k *Kills) Join(other Kills) {
+	k.Planned, k.Met = xslices.Union(k.Planned, other.Planned), xslices.Union(k.Met, other.Met)
+}
+
+// Shortfalls has one for each service that no kill has met.
+func (k Kills) Shortfalls() (list []green.Shortfall) {
+	for _, name := range k.Planned {
+		if !slices.Contains(k.Met, name) {
+			list = append(list, green.Shortfall{Subject: "kills of " + name,
+				Text: "no kill has met a step of " + name + ", such as a commit or a send, so a commit that comes too early would pass"})
+		}
+	}
+	return list
+}
