@@ -93,5 +93,5 @@ func memoryFile(flags int) (*os.File, error) {
 
 // pathOf returns the path by which programs open a file of the supervisor.
 func pathOf(f *os.File) string {
-	return fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), f.Fd())
+	return fmt.Sprintf("/proc/%d/fd/%d", unix.Getpid(), f.Fd()) // the deterministic runtime of Go tests fakes os.Getpid
 }

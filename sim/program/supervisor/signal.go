@@ -4,7 +4,6 @@ package supervisor
 
 import (
 	"math/bits"
-	"os"
 	"slices"
 	"unsafe"
 
@@ -233,7 +232,7 @@ func (t *thread) received(sig unix.Signal) unix.Signal {
 	var info siginfo
 	t.query(unix.PTRACE_GETSIGINFO, 0, bytesOf(&info))
 	p := t.p
-	switch ours := (info.code == sentByTgkill || info.code == sentByKill) && int(info.pid) == os.Getpid(); {
+	switch ours := (info.code == sentByTgkill || info.code == sentByKill) && int(info.pid) == unix.Getpid(); {
 	case ours:
 		queue := &p.signals
 		if info.code == sentByTgkill {
