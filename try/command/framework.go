@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/sim/cluster/plan"
 	"trial/try/internal/report"
@@ -94,7 +95,7 @@ func (f *frameworkTest) conclude(rep *report.Report) {
 	switch {
 	case f.name == "":
 	case f.replayed && rep.Verdict == report.Pass:
-		rep.LeaveOut(replayVariable + " has limited the trial to one run")
+		rep.LeaveOut(green.Shortfall{Subject: replayVariable, Text: replayVariable + " has limited the trial to one run"})
 	case !f.replayed && os.Getenv(replayVariable) != "":
 		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
 	}

@@ -113,7 +113,7 @@ type collected struct {
 
 // Print writes the verdict of all shards. The error has its exit status.
 func (s *Shards) Print(out io.Writer) (err error) {
-	all := collected{Verdict: report.Pass, Trials: s.Trials(s.Verbose)}
+	all := collected{Trials: s.Trials(s.Verbose)}
 	for _, t := range all.Trials {
 		if (t.KeptGoing || t.Strict) && len(t.WithMistakes) > 0 { // the command of one shard has only its own situations
 			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine(append(t.WithMistakes, mistakes.ReasonPlaceholder))
@@ -121,8 +121,10 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	}
 	unwritten := s.writePages(all.Trials)
 	passed := xslices.Count(all.Trials, func(t shard.Trial) bool { return t.Verdict == report.Pass })
-	if passed < len(all.Trials) {
-		all.Verdict = report.Fail
+	all.Verdict = shard.VerdictOf(all.Trials...)
+	word := strings.ToUpper(string(all.Verdict))
+	if all.Verdict == report.Stuck {
+		word = report.NoVerdict
 	}
 	all.Text = all.Trials[0].Text()
 	if n := len(all.Trials); n > 1 {
@@ -132,7 +134,7 @@ func (s *Shards) Print(out io.Writer) (err error) {
 			fmt.Fprintf(&b, "Trial %d of %d: %s\n%s\n", i+1, n, cmp.Or(t.Trial, "not known"), t.Text())
 			loss = cmp.Or(loss, t.SilentLoss())
 		}
-		all.Text = fmt.Sprintf("%sresult:   %s%s; %d of %d trials passed\n", &b, strings.ToUpper(string(all.Verdict)), loss, passed, n)
+		all.Text = fmt.Sprintf("%sresult:   %s%s; %d of %d trials passed\n", &b, word, loss, passed, n)
 	}
 	all.Text = escape.Text(all.Text)
 	if s.JSON {
@@ -140,8 +142,8 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	} else {
 		_, err = fmt.Fprint(out, all.Text)
 	}
-	unsaved := new(jobSummary).append(summarySection(string(all.Verdict), "", all.Text))
-	return cmp.Or(tryErrors[all.Verdict], err, unsaved, unwritten)
+	unsaved := new(jobSummary).append(summarySection(word, "", all.Text))
+	return cmp.Or(statusOf(shard.Decide(all.Trials...)), err, unsaved, unwritten)
 }
 
 // writePages gives each further trial a folder with its number. Only a folder that the user has named must be writable.

@@ -46,7 +46,7 @@ func (s *jobSummary) file() string { return cmp.Or(s.name, os.Getenv(summaryVari
 func (s *jobSummary) end(test string, err error) error {
 	section := ""
 	if s.report != nil {
-		section = summarySection(string(s.report.Verdict), test, s.report.Text())
+		section = summarySection(s.report.Word(), test, s.report.Text())
 	} else if err != nil {
 		section = summarySection("error", test, err.Error())
 	}

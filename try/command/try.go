@@ -19,6 +19,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/escape"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
@@ -288,13 +289,29 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	return nil
 }
 
-// tryErrors give the verdicts their exit codes.
-var tryErrors = map[report.Verdict]error{report.Fail: cli.ErrVerdict, report.Broken: cli.ErrVerdict, report.Stuck: cli.ExitError(cli.ExitStuck), report.Interrupted: cli.ErrInterrupted}
+// statusOf returns the error with the exit status of a verdict.
+func statusOf(v green.Verdict) error {
+	switch {
+	case v.IsGreen():
+		return nil
+	case v == green.None:
+		return cli.ExitError(cli.ExitStuck)
+	}
+	return cli.ErrVerdict
+}
+
+// statusOfReport is statusOf for a trial. An interrupt has a status of its own.
+func statusOfReport(rep *report.Report) error {
+	if rep.Verdict == report.Interrupted {
+		return cli.ErrInterrupted
+	}
+	return statusOf(green.Decide(rep.Facts()))
+}
 
 // print writes the file first, because the terminal may be gone.
 func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
 	for _, text := range t.dropped {
-		rep.LeaveOut(text)
+		rep.LeaveOut(green.Shortfall{Subject: "repeated flag", Text: text})
 	}
 	rep.End(took)
 
@@ -315,7 +332,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 	} else {
 		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal().Text())
 	}
-	return cmp.Or(unsaved, unshared, tryErrors[rep.Verdict], err)
+	return cmp.Or(unsaved, unshared, statusOfReport(rep), err)
 }
 
 // describe returns the trial of the command or of the file, with the changes of the flags that describe it.

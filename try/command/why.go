@@ -108,7 +108,7 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	default:
 		printCause(out, cause)
 	}
-	return tryErrors[cause.Report.Verdict]
+	return statusOfReport(cause.Report)
 }
 
 func printCause(out *cli.Screen, c *runner.Cause) {

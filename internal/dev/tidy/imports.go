@@ -200,7 +200,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "golang.org/x/net/http/httpguts", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
 	{Of: []string{"try/internal/blame"}, May: []string{"internal/xslices", "sim/program", "sim/service/promise"}, Why: "it reads the events of a run that has ended"},
 	{Of: []string{"sim/service/mistakes"}, May: []string{"internal/green", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "sim/service/..."}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it only reads and writes a file"},
-	{Of: []string{"try/internal/shard"}, May: []string{"internal/atomicfile", "try/internal/report", "internal/phrase", "internal/xslices", "sim/service/..."}, Why: "it only merges reports"},
+	{Of: []string{"try/internal/shard"}, May: []string{"internal/green", "internal/atomicfile", "try/internal/report", "internal/phrase", "internal/xslices", "sim/service/..."}, Why: "it only merges reports"},
 	{Of: []string{"try/internal/verdict"}, May: []string{"internal/wiretap", "try/internal/blame", "try/internal/spec", "internal/xslices", "sim/program/supervisor", "sim/service/..."}, Why: "it has only values"},
 	{Of: []string{"try/internal/checker"}, May: []string{"checks", "sim/cluster", "try/internal/formula", "try/internal/result/compare", "try/internal/spec", "try/internal/verdict", "internal/phrase", "internal/xslices", "sim/service/..."},
 		Why: "it judges observations, and reaches no world and no program"},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/program"
@@ -95,14 +96,14 @@ func (c *coverage) report(rep *Report) {
 	rep.SkippedFaults = c.skipped
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
-		rep.LeaveOut(c.aboutGiven())
+		rep.LeaveOut(green.Shortfall{Subject: "given faults", Text: c.aboutGiven()})
 	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil && rep.Situations.Gap() != "":
-		rep.LeaveOut(rep.Situations.Gap())
+		rep.LeaveOut(green.Shortfall{Subject: "situations", Text: rep.Situations.Gap()})
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
 		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
-		rep.LeaveOut("no fault was generated, because no machine may have faults of these kinds")
+		rep.LeaveOut(green.Shortfall{Subject: "generated faults", Text: "no fault was generated, because no machine may have faults of these kinds"})
 	}
 	rep.noteGoExecutables()
 	if rep.Verdict != Pass {
@@ -114,7 +115,7 @@ func (c *coverage) report(rep *Report) {
 	c.results.report(rep)
 	c.results.reportCalls(rep, s)
 	if c.refused != "" {
-		rep.LeaveOut(c.refused)
+		rep.LeaveOut(green.Shortfall{Subject: "refused load", Text: c.refused})
 	}
 	for k, n := range c.loads {
 		if l := s.Loads[k]; l.File != "" {
@@ -144,7 +145,7 @@ func (c *coverage) aboutFaults() string {
 // judgeLoad says what was left out of a file. Another shard may send more of it.
 func (r *Report) judgeLoad(l LoadFile, hasRounds bool) {
 	if l.Sent < l.Lines && r.Part == nil {
-		r.LeaveOut(l.shortfall())
+		r.LeaveOut(green.Shortfall{Subject: "lines of " + l.File, Text: l.shortfall()})
 	}
 	if hasRounds && l.InRounds < l.Lines {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, l.assumption())

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/debugger"
 	"trial/try/internal/spec"
@@ -57,7 +58,7 @@ func (r *Report) Debugged(o, plain *Run, recorded string) {
 		r.OccurredAgain, note = new(false), "the recorded failure has not occurred, neither with the debugger nor without it"
 	case got == "":
 		r.OccurredAgain, note = new(false), "the failure has not occurred with the debugger, which changes the order of threads; another --at may show it"
-		r.LeaveOut("the failure has not occurred with the debugger")
+		r.LeaveOut(green.Shortfall{Subject: "replay with a debugger", Text: "the failure has not occurred with the debugger"})
 	default:
 		r.OccurredAgain, note = new(false), "the failure has not occurred with the debugger; the run has failed in another way"
 	}

@@ -30,7 +30,7 @@ func (r *Report) lastLine() string {
 }
 
 func (r *Report) verdictWords() string {
-	text := strings.ToUpper(string(r.Verdict))
+	text := r.Word()
 	switch {
 	case r.Verdict == Broken:
 		text = "FAIL without faults"

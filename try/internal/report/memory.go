@@ -113,15 +113,9 @@ func (r *Report) PassAccepted(situation string) {
 	}
 }
 
-// AddKept adds the result of a kept mistake. why is "" if its situation has occurred.
-func (r *Report) AddKept(e mistakes.Entry, result, why string) {
+// AddKept adds the result of a kept mistake.
+func (r *Report) AddKept(e mistakes.Entry, result string) {
 	r.Kept = append(r.Kept, Kept{e.String(), result})
-	switch name := cmp.Or(e.Situation, e.String()); result {
-	case service.NotTried:
-		r.LeaveOut(fmt.Sprintf("the kept failure %q was not tried, because %s", name, why))
-	case service.NotReached:
-		r.LeaveOut(fmt.Sprintf("the kept failure %q can no longer occur, because %s", name, why))
-	}
 }
 
 // Offer adds a mistake that the user may keep or accept. Warnings with one mistake share an offer.
@@ -181,25 +175,6 @@ func (r *Report) writeOffers() {
 			o.Keep = r.simrun("keep", file)
 		}
 	}
-}
-
-// ApplyStrict makes a pass with a warning or a shortfall a failure. Nothing may be added to the report after it.
-func (r *Report) ApplyStrict() {
-	if r.Unwarned {
-		r.LeaveOut("the trial was interrupted before the situations that give warnings")
-	}
-	var reasons []string
-	if n := len(r.Warnings) + xslices.Count(r.Situations, service.Result.Apart); n > 0 {
-		reasons = append(reasons, phrase.Count(n, "new warning"))
-	}
-	if len(r.Shortfalls) > 0 && r.Part == nil { // only all shards together can be complete
-		reasons = append(reasons, "INCOMPLETE: "+strings.Join(r.Shortfalls, "; "))
-	}
-	if r.Verdict != Pass || reasons == nil {
-		return
-	}
-	r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
-	r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
 }
 
 // memoryRemarks returns the lines of a report about its Memory.

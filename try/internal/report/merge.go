@@ -2,11 +2,12 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
@@ -14,7 +15,7 @@ import (
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are
-// missing or unfit; with any, the trial fails. The result has no spec.
+// missing or unfit; with any, the trial cannot pass. The result has no spec.
 func Merge(shards []*Report, problems []string, verbose bool) *Report {
 	r := &Report{Verdict: Pass, options: Options{Verbose: verbose}, took: new(time.Duration), lines: map[string]program.FileCoverage{},
 		Harms: map[string]promise.Harm{}}
@@ -28,21 +29,17 @@ func Merge(shards []*Report, problems []string, verbose bool) *Report {
 	}
 	r.Families, r.Pairs = r.Situations.Tallies(), r.Situations.Pairs()
 	r.mergeFailures(shards)
-	r.addProblems(problems)
-	if r.Verdict == Pass {
+	r.mergeUndone(shards, problems)
+	if r.Verdict == Pass && len(r.Undone) == 0 {
 		r.concludeMerged(shards)
 	} else {
 		r.Compared, r.LeftOut, r.LoadFiles, r.Undescribed = nil, nil, nil, nil
 	}
 	r.readAccount()
-	if slices.ContainsFunc(shards, func(s *Report) bool { return s.Part.Strict }) {
-		r.ApplyStrict()
-	}
+	r.isStrict = slices.ContainsFunc(shards, func(s *Report) bool { return s.Part.Strict })
+	r.decide()
 	return r
 }
-
-// HasPassedRuns reports whether the verdict is Pass, or would be that without --strict.
-func (r *Report) HasPassedRuns() bool { return r.Verdict == Pass || r.Strict }
 
 // joined appends the texts that a list lacks, except some.
 func joined(list, more []string, except ...string) []string {
@@ -121,7 +118,7 @@ func (r *Report) mergeWarnings(s *Report) {
 // mergeCoverage takes the values of a shard, and those of its sentences that concludeMerged does not make again.
 func (r *Report) mergeCoverage(s *Report) {
 	v := s.Part.Values
-	derived := slices.Concat(v.Notes.OfAll(), s.Exits.Notes(briefExits), s.Exits.Notes(len(s.Exits)), s.uncompared(v.SameResult), []string{untriedQuick(v.UntriedQuick)})
+	derived := slices.Concat(v.Notes.OfAll(), s.Exits.Notes(briefExits), s.Exits.Notes(len(s.Exits)), s.uncompared(v.SameResult))
 	for _, p := range s.Account { // an older shard has judged its own account
 		derived = append(derived, p.Shortfall(s.RoundsPassed))
 	}
@@ -139,6 +136,7 @@ func (r *Report) mergeCoverage(s *Report) {
 	r.Assumptions, r.settings, r.minorNotes = joined(r.Assumptions, s.Assumptions, derived...), v.Settings, joined(r.minorNotes, v.MinorNotes)
 	r.Notes, r.LeftOut = joined(r.Notes, s.Notes, derived...), joined(r.LeftOut, s.LeftOut, derived...)
 	r.Compared, r.Undescribed = joined(r.Compared, s.Compared), joined(r.Undescribed, s.Undescribed)
+	r.kills.Join(v.Kills)
 	r.coverage.notes.Merge(v.Notes)
 	r.coverage.exits.Merge(s.Exits)
 	for name, lines := range v.Lines {
@@ -151,17 +149,8 @@ func (r *Report) mergeCoverage(s *Report) {
 
 // concludeMerged says what all shards together have left out.
 func (r *Report) concludeMerged(shards []*Report) {
-	quick := 0
-	for _, s := range shards {
-		quick += s.Part.Values.UntriedQuick
-	}
-	switch gap := r.Situations.Gap(); {
-	case quick > 0:
-		r.LeaveOutQuick(quick)
-	case r.BudgetEnded && r.account.Passed == 0:
-		r.LeaveOut(NoFaultsInBudget)
-	case gap != "":
-		r.LeaveOut(gap)
+	if gap := r.Situations.Gap(); gap != "" {
+		r.LeaveOut(green.Shortfall{Subject: "situations", Text: gap})
 	}
 	for _, l := range r.LoadFiles {
 		r.judgeLoad(l, shards[0].Part.Digest != nil) // an older report lacks InRounds
@@ -195,6 +184,10 @@ func (r *Report) mergeFailures(shards []*Report) {
 			}
 		}
 	}
+	isFailure := func(f *Report) bool { return f.Facts().Failed }
+	if slices.ContainsFunc(all, isFailure) { // a shard that is stuck takes no verdict away, and is no further mistake
+		all = xslices.Filter(all, isFailure)
+	}
 	if len(all) > 0 {
 		r.takeFailure(all[0])
 		r.Others = all[1:]
@@ -219,22 +212,27 @@ func (r *Report) failsLike(other *Report) bool {
 	return slices.EqualFunc(r.Offers, other.Offers, func(a, b Offer) bool { return a.Mistake == b.Mistake && a.ID == b.ID })
 }
 
-// ofShards is the Breach.Kind of a trial that fails because of its shards, and not in a run.
-const ofShards = "shards"
-
-func (r *Report) addProblems(problems []string) {
-	if r.Verdict != Pass {
-		r.Notes = slices.Concat(problems, r.Notes)
-	} else if len(problems) > 0 {
-		r.Verdict, r.Headline, r.Failure = Fail, problems[0], strings.Join(problems, "\n  ")
-		r.Broken = &Breach{Kind: ofShards, Headline: r.Headline, Events: []Event{}}
+// mergeUndone adds the work that the shards lack. Beside a failure, its sentences are only notes.
+func (r *Report) mergeUndone(shards []*Report, problems []string) {
+	undone := slices.Clone(problems)
+	for _, s := range shards {
+		for _, text := range s.UndoneOfPart() {
+			undone, r.lacksTime = append(undone, fmt.Sprintf("shard %v: %s", s.Part.Shard, text)), r.lacksTime || s.BudgetEnded
+		}
+	}
+	// An older shard does not say so if its budget has ended before its first round, and it has had none of the quick list.
+	if r.Verdict == Pass && len(undone) == 0 && r.BudgetEnded && r.account.Passed+r.Situations.Tried() == 0 {
+		undone, r.lacksTime = []string{"the time budget has ended before the faults were tried"}, true
+	}
+	if r.Verdict == Pass {
+		r.Undone = undone
+	} else {
+		r.Notes = slices.Concat(undone, r.Notes)
 	}
 }
 
 // hasFailedRun reports whether a run has broken a promise.
-func (r *Report) hasFailedRun() bool {
-	return r.Verdict == Fail && !r.Strict && (r.Broken == nil || r.Broken.Kind != ofShards)
-}
+func (r *Report) hasFailedRun() bool { return r.Verdict == Fail && !r.Strict }
 
 // WriteMerged saves the page and the coverage of a merged report in a folder.
 func (r *Report) WriteMerged(dir, title string) error {

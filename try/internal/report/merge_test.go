@@ -17,11 +17,10 @@ func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 		r := &Report{Verdict: Pass, Warnings: []string{warning}}
 		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]repairs.Warning{0: {Kind: repairs.Crash}}}}
 		r.noteExits(repairs.Tally{{Service: "app", Cause: repairs.Cause{Error: "KeyError"}, Times: handled}})
-		r.LeaveOutQuick(2)
 		return r
 	}
 	r := Merge([]*Report{shard(1, "a crash at 1s"), shard(2, "a crash at 2s")}, nil, false)
-	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Warnings) != 1 || !slices.Equal(r.Shortfalls, []string{untriedQuick(4)}) ||
+	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Warnings) != 1 ||
 		!slices.Equal(r.Notes, []string{"app has ended by itself 3 times: 3 with KeyError"}) {
 		t.Error(r.FullText())
 	}

@@ -1,10 +1,11 @@
 package report
 
 import (
+	"regexp"
 	"slices"
 	"time"
 
-	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/repairs"
@@ -28,15 +29,15 @@ type Part struct {
 
 // partValues are the values behind the sentences of a report. Merge makes the sentences of the whole trial from them.
 type partValues struct {
-	Took         time.Duration           `json:"took,omitempty"`
-	Notes        verdict.Notes           `json:"notes,omitzero"`
-	MinorNotes   []string                `json:"minorNotes,omitempty"`
-	Settings     string                  `json:"settings,omitempty"`
-	Repairs      map[int]repairs.Warning `json:"repairs,omitempty"` // by their indexes in Warnings
-	Lines        map[string]packedLines  `json:"lines,omitempty"`
-	FoundBy      []service.Coverage      `json:"foundBy,omitempty"` // of the report, and of each of Others
-	SameResult   string                  `json:"sameResult,omitempty"`
-	UntriedQuick int                     `json:"untriedQuick,omitempty"`
+	Took       time.Duration           `json:"took,omitempty"`
+	Notes      verdict.Notes           `json:"notes,omitzero"`
+	MinorNotes []string                `json:"minorNotes,omitempty"`
+	Settings   string                  `json:"settings,omitempty"`
+	Repairs    map[int]repairs.Warning `json:"repairs,omitempty"` // by their indexes in Warnings
+	Lines      map[string]packedLines  `json:"lines,omitempty"`
+	FoundBy    []service.Coverage      `json:"foundBy,omitempty"` // of the report, and of each of Others
+	SameResult string                  `json:"sameResult,omitempty"`
+	Kills      service.Kills           `json:"kills,omitzero"`
 }
 
 // packedLines is the coverage of a file with a bit for each flag, so that the report of a large service stays small.
@@ -101,7 +102,7 @@ func (r *Report) EndPart(strict bool) {
 	for name, lines := range r.lines {
 		v.Lines[name] = pack(lines)
 	}
-	v.Notes, v.MinorNotes, v.Settings = r.coverage.notes, r.minorNotes, r.settings
+	v.Notes, v.MinorNotes, v.Settings, v.Kills = r.coverage.notes, r.minorNotes, r.settings, r.kills
 	v.Repairs = map[int]repairs.Warning{}
 	for k, i := range r.ofRepairs {
 		v.Repairs[i] = r.repairs[k]
@@ -118,17 +119,10 @@ func (r *Report) EndPart(strict bool) {
 	r.hideSecrets()
 }
 
-// NoFaultsInBudget is the shortfall of a trial whose budget has ended before any round has passed.
-const NoFaultsInBudget = "the time budget has ended before the faults were tried"
+// olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it.
+var olderUndone = regexp.MustCompile(`^the time budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
 
-// LeaveOutQuick makes a pass incomplete, because the budget has ended before so many situations of the quick list.
-func (r *Report) LeaveOutQuick(n int) {
-	if r.Part != nil {
-		r.Part.Values.UntriedQuick = n
-	}
-	r.LeaveOut(untriedQuick(n))
-}
-
-func untriedQuick(n int) string {
-	return "the time budget has ended before " + phrase.Count(n, "situation") + " of the quick list"
+// UndoneOfPart returns the undone work of a shard, also if an earlier release has called it a pass.
+func (r *Report) UndoneOfPart() []string {
+	return slices.Concat(r.Undone, xslices.Filter(r.Shortfalls, olderUndone.MatchString))
 }

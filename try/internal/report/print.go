@@ -63,7 +63,7 @@ func (r *Report) outcomeText() string {
 	case Broken:
 		line("FAIL: the service does not work even without faults: %s", r.Failure)
 	case Stuck:
-		line("STUCK: %s", r.Failure)
+		line("%s: %s", r.Word(), r.Failure)
 	default:
 		line("FAIL: %s", r.Failure)
 	}
@@ -195,7 +195,7 @@ func (r *Report) coverageText() (text string) {
 	if r.Map == nil {
 		return ""
 	}
-	if r.Verdict == Pass || r.Strict || r.KeptGoing {
+	if r.HasPassedRuns() || r.KeptGoing {
 		text += r.byHarm().Text(r.Map, func(name string) string { return "--situations " + name })
 	}
 	if s := r.Search; s != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/engine/kafka/control/configs"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -32,7 +33,7 @@ const (
 	Pass   Verdict = "pass"
 	Fail   Verdict = "fail"   // a promise is broken
 	Broken Verdict = "broken" // the service does not work even without faults
-	Stuck  Verdict = "stuck"  // the simulation cannot continue, so there is no verdict about the service
+	Stuck  Verdict = "stuck"  // no verdict about the service: the simulation cannot continue, or the least work was not done
 	// Interrupted says that the trial was ended from outside before any run had failed.
 	Interrupted Verdict = "interrupted"
 )
@@ -73,6 +74,9 @@ type Report struct {
 	Families   []service.Tally  `json:"families,omitempty"`
 	Pairs      *service.Tuples  `json:"pairs,omitempty"`  // of the values of dense rounds
 	Search     *Search          `json:"search,omitempty"` // that has gone on after them
+
+	// Undone says why runs that have passed give no verdict: each sentence is about a part of the least work.
+	Undone []string `json:"undone,omitempty"`
 
 	// Only unless the verdict is Pass.
 	Headline   string   `json:"headline,omitempty"` // the first line of Failure
@@ -129,7 +133,11 @@ type Report struct {
 	spec                 *spec.Spec
 	options              Options
 	account              verdict.Account
-	settings             string // the assumption about them, which is not in a short report
+	kills                service.Kills
+	unaccepted           []green.Shortfall // the values of Shortfalls
+	isStrict             bool              // see ApplyStrict
+	lacksTime            bool              // the budget of a merged shard has left work undone
+	settings             string            // the assumption about them, which is not in a short report
 	coverage             coverage
 	evidence             evidence
 	minorNotes           []string // those of Notes that a short report leaves out
@@ -283,26 +291,6 @@ func (r *Report) AddWarning(o *Run) {
 	r.readAccount()
 }
 
-// LeaveOut makes a pass incomplete, because something was asked for and not tried.
-func (r *Report) LeaveOut(text string) {
-	r.account.LeaveOut(text)
-	r.readAccount()
-}
-
-// readAccount sets the fields that follow from the account. Nothing else writes them.
-func (r *Report) readAccount() {
-	r.Account, r.RoundsPassed, r.Shortfalls = r.account.Promises, r.account.Passed, nil
-	switch {
-	case r.Verdict != Pass:
-	case r.spec == nil: // its shards have hidden the secrets
-		r.Shortfalls = r.account.Shortfalls()
-	case r.Part != nil: // another shard may check what this one has not
-		r.Shortfalls = xslices.Map(r.account.Gaps(), r.spec.Hide)
-	default:
-		r.Shortfalls = xslices.Map(r.account.Shortfalls(), r.spec.Hide)
-	}
-}
-
 // noteShareGroups adds what a report must say about the share groups of a run.
 func (r *Report) noteShareGroups(o *Run) {
 	const earliest = "a share group without the group config share.auto.offset.reset begins at the first record; Kafka's default is latest"
@@ -322,11 +310,14 @@ func (r *Report) Conclude(o *Run) error {
 	}
 	defer r.hideSecrets()
 	r.Verdict, r.last = o.Verdict(), o
+	if r.Verdict != Pass {
+		r.Undone = nil
+	}
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	r.coverage.report(r)
 	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {
-		r.LeaveOut(onlyReplayed)
+		r.LeaveOut(green.Shortfall{Subject: "replay", Text: onlyReplayed})
 	}
 	r.readAccount()
 	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {
@@ -347,6 +338,7 @@ func (r *Report) Conclude(o *Run) error {
 		r.addDebug(o)
 		r.addConfirm()
 	}
+	r.decide()
 	return nil
 }
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
+	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
-	"trial/try/internal/report"
 )
 
 // errBudget is why the context of a trial has ended at Options.Deadline.
@@ -25,8 +25,8 @@ func (o Options) withinBudget(ctx context.Context) (context.Context, context.Can
 
 func (x *search) isOutOfTime() bool { return errors.Is(context.Cause(x.ctx), errBudget) }
 
-// endInTime gives a search that its budget has ended the verdict of its runs. calm is the run without faults. A pass is complete
-// if it has the quick list, so that the verdict of a check does not depend on small differences in speed.
+// endInTime gives a search that its budget has ended the verdict of its runs. calm is the run without faults. A pass needs
+// only the quick list, so that the verdict of a check does not depend on small differences in speed.
 func (x *search) endInTime(calm outcome) {
 	if !x.isOutOfTime() || x.last.Failed() || !x.last.Interrupted && !x.cutShort {
 		return
@@ -38,10 +38,10 @@ func (x *search) endInTime(calm outcome) {
 	case calm.Interrupted:
 		x.last.Interrupted, x.last.Err = false, fmt.Errorf("the time budget of %v has ended in the first run, which has no faults; give more time", x.o.Budget)
 	case x.unconfirmed.Load():
-		x.rep.LeaveOut("the time budget has ended while a failure was being confirmed")
+		x.rep.LeaveUndone("the time budget has ended while a failure was being confirmed")
 	case untried > 0:
-		x.rep.LeaveOutQuick(untried)
+		x.rep.LeaveUndone("the time budget has ended before " + phrase.Count(untried, "situation") + " of the quick list")
 	case x.rep.RoundsPassed == 0 && x.rep.Part == nil || x.spec.Schedule != nil || x.situations != nil && len(x.spec.Situations) > 0 && !x.listed:
-		x.rep.LeaveOut(report.NoFaultsInBudget)
+		x.rep.LeaveUndone("the time budget has ended before the faults were tried")
 	}
 }

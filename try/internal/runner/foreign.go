@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/sim/service"
 	"trial/try/internal/report"
@@ -83,7 +84,7 @@ func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *out
 	case last.Interrupted:
 	case !last.Failed():
 		rep.OccurredAgain = new(false)
-		rep.LeaveOut("the run from " + from.Architecture + " cannot be repeated exactly")
+		rep.LeaveOut(green.Shortfall{Subject: "replay from " + from.Architecture, Text: "the run from " + from.Architecture + " cannot be repeated exactly"})
 		text += "; it has not occurred again " + how
 	case from.Kind == "":
 		text += "; its record is too old to tell whether this failure " + how + " is the same"

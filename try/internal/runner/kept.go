@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -151,7 +152,8 @@ func (r *retrial) book(o outcome) {
 // tryKept tries the kept mistakes. A pass is incomplete if one of them cannot occur.
 func (x *search) tryKept() {
 	for _, e := range xslices.Filter(x.o.Others.Kept(), x.isStray) {
-		x.rep.LeaveOut(fmt.Sprintf("kept failures of this service were not tried, because they are for the trial %q; %s", e.Trial, mistakes.Repair(x.o.Name)))
+		x.rep.LeaveOut(green.Shortfall{Subject: "kept failures of " + e.Trial,
+			Text: fmt.Sprintf("kept failures of this service were not tried, because they are for the trial %q; %s", e.Trial, mistakes.Repair(x.o.Name))})
 	}
 	for i, e := range x.o.Mistakes.Kept() {
 		isOfOtherTest := x.o.Rerun != nil && x.lacksPromise(e) // tests of one service often differ only in their promises
@@ -164,23 +166,31 @@ func (x *search) tryKept() {
 		}
 		switch {
 		case r.failed:
-			x.rep.AddKept(e, service.Failed, "")
+			x.rep.AddKept(e, service.Failed)
 		case x.situations == nil:
-			x.rep.AddKept(e, service.NotTried, "it needs virtual time")
+			x.missKept(e, service.NotTried, "it needs virtual time")
 		case x.hasEnded():
-			x.rep.AddKept(e, service.NotTried, "the trial has ended before")
+			x.rep.AddKept(e, service.NotTried)
+			x.rep.LeaveUndone(fmt.Sprintf("the kept failure %q was not tried", cmp.Or(e.Situation, e.String())))
 		case x.lacksPromise(e):
-			x.rep.AddKept(e, service.NotReached, "the trial does not have its promise")
+			x.missKept(e, service.NotReached, "the trial does not have its promise")
 		case r.occurred:
-			x.rep.AddKept(e, service.Occurred, "")
+			x.rep.AddKept(e, service.Occurred)
 		case r.masked:
-			x.rep.AddKept(e, service.NotReached, "another mistake ends its runs")
+			x.missKept(e, service.NotReached, "another mistake ends its runs")
 		case r.passed != nil:
-			x.rep.AddKept(e, service.NotReached, cmp.Or(r.passed.missed, r.passed.Unchecked()))
+			x.missKept(e, service.NotReached, cmp.Or(r.passed.missed, r.passed.Unchecked()))
 		default:
-			x.rep.AddKept(e, service.NotReached, "the services do not reach its situation")
+			x.missKept(e, service.NotReached, "the services do not reach its situation")
 		}
 	}
+}
+
+// missKept adds a kept mistake that this trial cannot have.
+func (x *search) missKept(e mistakes.Entry, result, why string) {
+	what := map[string]string{service.NotTried: "was not tried", service.NotReached: "can no longer occur"}[result]
+	x.rep.AddKept(e, result)
+	x.rep.LeaveOut(green.Shortfall{Subject: "kept failure " + e.ID(), Text: fmt.Sprintf("the kept failure %q %s, because %s", cmp.Or(e.Situation, e.String()), what, why)})
 }
 
 // isStray reports whether an entry seems to be from this trial under an earlier name, so that nothing tries it any more.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
@@ -106,7 +107,7 @@ func (x *search) list() {
 	for _, s := range x.situations.List() {
 		x.rep.Situations = append(x.rep.Situations, *x.situations.Coverage.Of(s))
 	}
-	x.rep.LeaveOut("--list tries no situation")
+	x.rep.LeaveOut(green.Shortfall{Subject: "--list", Text: "--list tries no situation"})
 }
 
 // explore tries the situations that the run without faults suggests.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
@@ -101,7 +102,7 @@ func (g group) chosen() (reports group, missing []string) {
 }
 
 func badness(r *report.Report) int {
-	signs := []bool{r.Part.Strict, len(r.Shortfalls) > 0, r.Strict, !r.HasPassedRuns()}
+	signs := []bool{r.Part.Strict, len(r.Shortfalls) > 0, r.Strict, len(r.UndoneOfPart()) > 0, !r.HasPassedRuns(), r.Facts().Failed}
 	for i, shows := range slices.Backward(signs) {
 		if shows {
 			return i + 1
@@ -117,7 +118,7 @@ func (g group) names() []string {
 // Trial is the merged report of one trial.
 type Trial struct {
 	Trial   string         `json:"trial"`
-	Verdict report.Verdict `json:"verdict"` // Pass or Fail
+	Verdict report.Verdict `json:"verdict"` // Pass, Fail or Stuck
 	Shards  int            `json:"shards"`
 	// Missing are the shards without a report, and Failed those whose report is no pass.
 	Missing []string `json:"missing,omitempty"`
@@ -185,9 +186,6 @@ func (t *Trial) explainByOthers(own group, others *[]group) (problems []string, 
 		problems = append(problems, t.differ(own, g))
 		failed = append(failed, xslices.Filter(g, func(r *report.Report) bool { return !r.HasPassedRuns() })...)
 	}
-	if len(problems) > 0 {
-		problems = append(problems, "run all shards again, with the same commit, build and flags")
-	}
 	return problems, failed
 }
 
@@ -229,8 +227,30 @@ func (t *Trial) merge(reports group, problems []string, verbose bool) {
 		t.WithMistakes = xslices.AppendNew(t.WithMistakes, r.Part.Folder)
 	}
 	t.BudgetEnded = group(xslices.Filter(reports, func(r *report.Report) bool { return r.BudgetEnded })).names()
-	t.Report, t.Verdict = report.Merge(reports, problems, verbose), report.Pass
-	if t.Report.Verdict != report.Pass {
-		t.Verdict, t.Failed = report.Fail, group(xslices.Filter(reports, func(r *report.Report) bool { return r.Verdict != report.Pass })).names()
+	t.Report = report.Merge(reports, problems, verbose)
+	t.Verdict = VerdictOf(*t)
+	if t.Verdict != report.Pass {
+		t.Failed = group(xslices.Filter(reports, func(r *report.Report) bool { return r.Verdict != report.Pass || len(r.UndoneOfPart()) > 0 })).names()
 	}
+}
+
+// Decide returns the verdict of several trials. Each has its own --strict, so only its verdict counts.
+func Decide(trials ...Trial) green.Verdict {
+	var all green.Facts
+	for _, t := range trials {
+		f := t.Facts()
+		all.Join(green.Facts{Failed: f.Failed || green.Decide(f) == green.FailStrict, Undone: f.Undone, Shortfalls: f.Shortfalls})
+	}
+	return green.Decide(all)
+}
+
+// VerdictOf returns that verdict as JSON has it.
+func VerdictOf(trials ...Trial) report.Verdict {
+	switch v := Decide(trials...); {
+	case v.IsGreen():
+		return report.Pass
+	case v == green.None:
+		return report.Stuck
+	}
+	return report.Fail
 }

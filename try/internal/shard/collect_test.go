@@ -29,7 +29,7 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 		"pass,1,old pass,2,old":                "PASS; 2 of 2 situations",
 		"pass,1,a pass,1,b pass,2,b pass,2,a":  "PASS; 2 of 2 situations",
 		"pass,1,a pass,1,a":                    "shard 2/2 is missing",
-		"pass,1,a pass,2,b":                    "FAIL: shard 2/2 differs from shard 1/2 in app.py",
+		"pass,1,a pass,2,b":                    "NO VERDICT: shard 2/2 differs from shard 1/2 in app.py",
 		"pass,1,a fail,2,b":                    "no pass in shard 2/2",
 		"pass,1,a pass,2,a pass,2,b":           "in app.py; if its report is from an earlier trial",
 		"pass,1,old pass,2,older":              "their flags, files",

@@ -1,0 +1,98 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"trial/internal/green"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+)
+
+// LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a
+// sentence without the remedy. A failure and an interrupt keep their verdicts.
+func (r *Report) LeaveUndone(text string) {
+	if !r.HasPassedRuns() {
+		return
+	}
+	r.Undone = xslices.AppendNew(r.Undone, r.hide(text))
+	if r.last != nil {
+		r.decide()
+	}
+}
+
+// HasPassedRuns reports whether the verdict is Pass, or would be that without --strict and without undone work.
+func (r *Report) HasPassedRuns() bool { return r.Verdict == Pass || r.Strict || r.isUndone() }
+
+func (r *Report) isUndone() bool { return r.Verdict == Stuck && len(r.Undone) > 0 }
+
+// ApplyStrict makes a pass with a warning or a shortfall a failure. Nothing may be added to the report after it.
+func (r *Report) ApplyStrict() {
+	if r.Unwarned {
+		r.LeaveUndone("the trial was interrupted before the situations that give warnings, which --strict needs")
+	}
+	r.isStrict = true
+	r.decide()
+}
+
+// Facts returns all that the verdict and the exit status depend on.
+func (r *Report) Facts() green.Facts {
+	switch {
+	case r.HasPassedRuns():
+	case r.Verdict == Fail || r.Verdict == Broken:
+		return green.Facts{Failed: true}
+	default:
+		return green.Facts{Undone: []string{r.Headline}}
+	}
+	f := green.Facts{Undone: r.Undone, Warnings: len(r.warnings()), Strict: r.isStrict}
+	if r.Part == nil { // only all shards together can be complete
+		f.Shortfalls = r.unaccepted
+	}
+	return f
+}
+
+// decide gives runs that have passed the verdict of green.Decide. Any other report has the verdict and the words of its last run.
+func (r *Report) decide() {
+	if !r.HasPassedRuns() {
+		return
+	}
+	switch f := r.Facts(); green.Decide(f) {
+	case green.None:
+		r.Verdict, r.Headline, r.Shortfalls = Stuck, f.Undone[0], nil
+		r.Failure = strings.Join(slices.Concat(f.Undone, []string{"remedy: " + r.remedy()}), "\n  ")
+	case green.FailStrict:
+		var reasons []string
+		if f.Warnings > 0 {
+			reasons = append(reasons, phrase.Count(f.Warnings, "new warning"))
+		}
+		if len(f.Shortfalls) > 0 {
+			reasons = append(reasons, "INCOMPLETE: "+strings.Join(r.Shortfalls, "; "))
+		}
+		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
+		r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
+	}
+}
+
+// remedy says how a trial with undone work gets a verdict.
+func (r *Report) remedy() string {
+	switch isMerged := r.spec == nil; {
+	case isMerged && r.lacksTime:
+		return "run the shards again with a larger --budget, or use more shards"
+	case isMerged:
+		return "give simrun collect a finished report of each shard, all from the same commit, build and flags"
+	case r.BudgetEnded:
+		return "give the trial a larger --budget"
+	}
+	return "run the trial again, and let it end by itself"
+}
+
+// Word returns the verdict as a text has it.
+func (r *Report) Word() string {
+	if r.isUndone() {
+		return NoVerdict
+	}
+	return strings.ToUpper(string(r.Verdict))
+}
+
+// NoVerdict is the Word of a trial whose least work was not done.
+const NoVerdict = "NO VERDICT"
