@@ -1,9 +1,7 @@
 package program
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 	"syscall"
 
 	"trial/engine"
@@ -224,8 +222,6 @@ func (l *link) Received(m guest.Message) {
 func (l *link) segment(m guest.Message) {
 	switch m.Kind {
 	case guest.Hello:
-		client, _, _ := strings.Cut(string(m.Data), ":")
-		l.proxy.client = cmp.Or(l.proxy.client, client)
 		if accept := l.port.Listener; accept != nil {
 			l.peer = accept(l, l.n.w.source(string(m.Data)))
 		}

@@ -158,9 +158,8 @@ func (g process) Refuse(class, errorName string) (end func()) {
 func (g process) Accept(id engine.ConnID, listener engine.ListenerID, peer string) engine.ConnHandler {
 	l := g.newLink(nil)
 	l.port = g.ports[listener]
-	if g.w.host != nil {
-		l.proxy.client = g.w.cluster.NodeName(peerID(peer))
-	}
+	// The address in its guest.Hello does not name a client that has dialled localhost.
+	l.proxy.client = g.w.cluster.NodeName(peerID(peer))
 	return l.wire.Accept(id)
 }
 

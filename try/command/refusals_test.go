@@ -34,15 +34,20 @@ class Orders(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Length", "0")
         self.end_headers()
 
-http.server.ThreadingHTTPServer(("", 8080), Orders).serve_forever()
+http.server.ThreadingHTTPServer(("", 8080 if sys.argv[1:] else 8090), Orders).serve_forever()
 `
 
 func tryPassing(t *testing.T, promise string, flags ...string) (code int, output string) {
+	return tryPassingAt(t, "bank-1", promise, flags...)
+}
+
+// tryPassingAt lets the shop call the bank at a host.
+func tryPassingAt(t *testing.T, host, promise string, flags ...string) (code int, output string) {
 	python := fatal(exec.Command(tier.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())
 	file := `
 services:
-  bank: {command: PYTHON app.py, port: 8080, replicas: 1}
-  shop: {command: "PYTHON app.py http://bank-1:8080", port: 8080, replicas: 1}
+  bank: {command: PYTHON app.py, port: 8090, replicas: 1}
+  shop: {command: "PYTHON app.py http://` + host + `:8090", port: 8080, replicas: 1}
 load: {service: shop, request: POST /orders, body: {id: "{{id}}"}}
 promises:
   - ` + promise + `: {calls: /charge}`
@@ -61,6 +66,15 @@ func TestACallBetweenServicesFailsBeforeOrAfterItsEffect(t *testing.T) {
 	expect(t, code, output, cli.ExitFail, `fault: refuse "POST /charge" of shop-1 at bank-1 with 502`, "caught at app.py:17")
 	code, output = tryPassing(t, "at-least-once", "--situations", "shop: POST /charge fails before the handler at app.py:17")
 	expect(t, code, output, cli.ExitFail, "caught at app.py:17")
+}
+
+func TestACallThroughLocalhostIsRefused(t *testing.T) {
+	needVirtualTime(t)
+	t.Parallel()
+	for _, host := range []string{"127.0.0.1", "[::1]"} {
+		code, output := tryPassingAt(t, host, "at-least-once", "--faults", "brief: 1s refuse one-call at bank-1 with 502 for 2s")
+		expect(t, code, output, cli.ExitFail, `fault: refuse "POST /charge" of shop-1 at bank-1 with 502`)
+	}
 }
 
 func TestAWrongRefusalSaysWhatIsRight(t *testing.T) {
