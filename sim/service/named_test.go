@@ -40,16 +40,16 @@ func TestShardsDivideTheListWithoutOverlap(t *testing.T) {
 	}
 }
 
-func TestTheQuickListHasAFixedLength(t *testing.T) {
-	if names := handedOut(shopSearch(QuickList, Shard{})); len(names) != quickLength {
+func TestItsRunsAddNothingToTheQuickList(t *testing.T) {
+	if names := handedOut(shopSearch(QuickList, Shard{})); len(names) != len(shopSearch(QuickList, Shard{}).List()) {
 		t.Errorf("%q", names)
 	}
 }
 
 func TestTheDefaultBeginsWithTheQuickList(t *testing.T) {
 	quick, short := names(shopSearch(QuickList, Shard{}).List()), names(shopSearch(LikelyList, Shard{}).List())
-	if !slices.Equal(quick, short[:quickLength]) {
-		t.Errorf("%q, want %q", short[:quickLength], quick)
+	if !slices.Equal(quick, short[:len(quick)]) {
+		t.Errorf("%q, want %q", short[:len(quick)], quick)
 	}
 }
 

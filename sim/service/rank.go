@@ -7,9 +7,6 @@ import (
 	"trial/internal/xslices"
 )
 
-// quickLength is the number of situations in the quick list.
-const quickLength = 10
-
 // rank orders situations by how often they show a mistake.
 type rank struct {
 	level int
@@ -72,11 +69,13 @@ func (r rank) atIf(is bool, p place) rank {
 	return r
 }
 
-// Quick reports whether the situation is in the quick list.
-func (s Situation) Quick() bool { return s.quick }
+// sortByLevel keeps the order of the table within each level.
+func sortByLevel(list []Situation) {
+	slices.SortStableFunc(list, func(a, b Situation) int { return cmp.Compare(a.rank.level, b.rank.level) })
+}
 
-// putHeadFirst orders the likely situations of a list, and marks the first required ones as the quick list. Each further situation
-// with the same place comes some places later, so that a trial with several services or peers still begins with different faults.
+// putHeadFirst orders the likely situations of a list, beginning with the quick list. Each further situation with the same place
+// comes some places later, so that a trial with several services or peers still begins with different faults.
 func (s *Setting) putHeadFirst(list []Situation) {
 	const repeatDelay = 9
 	short := list[:xslices.Count(list, Situation.Likely)]
@@ -91,10 +90,5 @@ func (s *Setting) putHeadFirst(list []Situation) {
 		}
 	}
 	slices.SortStableFunc(short, func(a, b Situation) int { return cmp.Compare(places[a.Name], places[b.Name]) })
-	for i, left := 0, quickLength; i < len(short) && left > 0; i++ {
-		if !short[i].Advisory {
-			short[i].quick = true
-			left--
-		}
-	}
+	copy(short, append(xslices.Filter(short, Situation.Quick), xslices.Filter(short, func(x Situation) bool { return !x.quick })...))
 }

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,9 +57,19 @@ type Situation struct {
 // A second try has other times and other replicas, and waits longer for moments.
 func (s *Setting) Situations(m *Map, seed uint64, secondTry bool) []Situation {
 	l := &lister{Setting: s, Map: m, Stream: engine.NewStream(seed, "service/situations"), seed: seed, secondTry: secondTry}
-	for i := range m.Services {
-		l.of = &m.Services[i]
-		if slices.Contains(s.Machines, l.of.Machines[0]) {
+	l.addRows()
+	s.markQuick(m, l.list)
+	sortByLevel(l.list)
+	bound(l.list)
+	sortByLevel(l.list)
+	s.putHeadFirst(l.list)
+	return l.list
+}
+
+func (l *lister) addRows() {
+	for i := range l.Services {
+		l.of = &l.Services[i]
+		if slices.Contains(l.Machines, l.of.Machines[0]) {
 			for _, rows := range serviceRows {
 				rows(l)
 			}
@@ -70,18 +79,13 @@ func (s *Setting) Situations(m *Map, seed uint64, secondTry bool) []Situation {
 	for _, rows := range sharedRows {
 		rows(l)
 	}
-	byRank := func(a, b Situation) int { return cmp.Compare(a.rank.level, b.rank.level) }
-	slices.SortStableFunc(l.list, byRank)
-	bound(l.list)
-	slices.SortStableFunc(l.list, byRank)
-	s.putHeadFirst(l.list)
-	return l.list
 }
 
 // mostLikely limits the short list for many services and peers.
 const mostLikely = 150
 
-// bound takes situations out of the short list: always the last one of the service and family that has most.
+// bound takes situations out of the short list: always the last one of the service and family that has most. It spares the quick
+// list. The coverage counts the others as not tried.
 func bound(list []Situation) {
 	type share struct {
 		service string
@@ -90,8 +94,13 @@ func bound(list []Situation) {
 	short := list[:xslices.Count(list, Situation.Likely)]
 	for range len(short) - mostLikely {
 		counts, last, most := map[share]int{}, 0, 0
+		for _, x := range short {
+			if x.quick {
+				counts[share{x.Service, x.Family}]++
+			}
+		}
 		for i, x := range short {
-			if !x.Likely() {
+			if !x.Likely() || x.quick {
 				continue
 			}
 			key := share{x.Service, x.Family}
@@ -115,6 +124,7 @@ type lister struct {
 	list      []Situation
 	seed      uint64
 	secondTry bool
+	forQuick  bool // it lists only the likely, required rows
 }
 
 // require adds a situation that every correct service survives, if its faults are allowed. In them {A} and {B} stand for two replicas
@@ -155,6 +165,9 @@ func (l *lister) requireAt(r rank, family Family, fault string, step faults.Requ
 }
 
 func (l *lister) addAs(x Situation, text string) {
+	if l.forQuick && (x.Advisory || !x.Likely()) {
+		return
+	}
 	own := engine.NewStream(l.seed, "service/situations/"+x.Name) // a new row changes no other one
 	replica, from := own.Pick(1<<20), clock.Ms(own.Between(500, 1900))
 	if l.secondTry {
