@@ -57,7 +57,9 @@ folder of artifacts, or the folders of all shards.
 
 An entry lists the situations in which its mistake occurs. A failure in another
 situation fails the trial, unless the run proves the same cause at the same call
-of the same function. Another harm, cause or place fails it in any situation.`,
+of the same function. An early commit has no such exception, because one commit
+serves all work that the code puts off. Another harm, cause or place fails the
+trial in any situation.`,
 		Example: `  simrun accept simrun-try 'present when we added the check'
   simrun accept simrun-try/mistakes/5c1e0a77.yaml 'a bug of the client'`,
 		RunE: accept,

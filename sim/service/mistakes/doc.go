@@ -4,6 +4,7 @@
 //
 //   - an entry has no line number, broker or time in its identity
 //   - outside its situations, an exact entry accepts only a proven cause at its place, or faults that are drawn anew
+//   - no place proves an early commit, except for an entry of an earlier release
 //   - adding an entry keeps the comments and the line ends of the user
 //
 // Not here: the runs that try an entry (try/internal/runner, sim/report/failure), and the identity of a failure (sim/service/promise).

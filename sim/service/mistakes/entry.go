@@ -44,6 +44,9 @@ type Entry struct {
 	// Unproven says that some records in these situations do not prove the cause.
 	Unproven bool             `yaml:"unproven,omitempty"`
 	Needs    []service.Family `yaml:"needs,omitempty,flow"`
+	// Under has the smallest sets of families of faults under which an early commit has lost records. No place proves the mistake of
+	// such an entry, because one commit serves all work that the code puts off. Entries of earlier releases lack it.
+	Under [][]service.Family `yaml:"under,omitempty,flow"`
 
 	// Earlier releases have limited an accepted mistake to the files in Code, and a warning to the situations in Only.
 	Code Code     `yaml:"code,omitempty,flow"`
@@ -76,7 +79,11 @@ func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }
 
 // Of returns an entry that has only a mistake.
 func Of(m promise.Mistake) Entry {
-	return Entry{Kind: m.Kind, Promise: m.Promise, Subject: m.Subject, Service: m.Service, Step: m.Step, Cause: m.Cause, Needs: m.Needs}
+	e := Entry{Kind: m.Kind, Promise: m.Promise, Subject: m.Subject, Service: m.Service, Step: m.Step, Cause: m.Cause, Needs: m.Needs}
+	if m.Cause.IsEarlyRelease() {
+		e.Under = [][]service.Family{m.Needs}
+	}
+	return e
 }
 
 func (e Entry) mistake() promise.Mistake {
@@ -206,6 +213,8 @@ func (l List) WhyNew(seen Entry) (why string) {
 		case !e.IsExact() || !e.Resembles(seen):
 		case e.Fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
 			return begin + ", but this run does not show that cause"
+		case e.Fits(seen) && e.isLimited():
+			why = begin + ", but not in this situation; the code may now put off more work than before"
 		case e.Fits(seen):
 			why = begin + ", but not in this situation, and the run does not prove the same cause at the same place"
 		case why == "":

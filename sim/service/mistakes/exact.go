@@ -17,10 +17,8 @@ const Dropped promise.Cause = "dropped-after-error"
 // IsExact reports whether an entry is limited to its situations, its harm and its place.
 func (e Entry) IsExact() bool { return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 }
 
-// IsWide reports whether an entry accepts a broken promise by the rules of earlier releases, which may hide other mistakes.
-func (e Entry) IsWide() bool {
-	return e.Accepted != "" && !e.IsExact() && !e.FailsNoRun() && !e.isOfBroker()
-}
+// isLimited reports whether an entry accepts an early commit only where it has lost records before.
+func (e Entry) isLimited() bool { return len(e.Under) > 0 }
 
 // sourceFile matches a line of code in the name of a situation.
 var sourceFile = regexp.MustCompile(`\S+\.\w+:\d+\b`)
@@ -42,18 +40,42 @@ func (e Entry) accepts(seen Entry) bool {
 	}
 	// No list can have faults that are drawn anew.
 	isDrawn := seen.Drawn == AtRandom || seen.Drawn == BySeed && seen.Seed != e.Seed
-	return isDrawn && (seen.Cause != "" || e.MayOccurUnder(seen.Needs))
+	if seen.Cause == "" {
+		return isDrawn && includes(seen.Needs, e.Needs)
+	}
+	return isDrawn && (!e.isLimited() || e.MayOccurUnder(seen.Needs))
 }
 
-// IsProvedBy reports whether a run that fits the entry shows its cause at its place, or the evidence of its known problem.
+// IsProvedBy reports whether a run that fits the entry shows its cause at its place, or the evidence of its known problem. The entry
+// accepts such a run in any situation.
 func (e Entry) IsProvedBy(seen Entry) bool {
 	inFiles := xslices.Filter(e.At, func(p Place) bool { return p.File != "" })
-	return known.NameOf(seen.Known) != "" || seen.Located && seen.Cause != "" && hasPlaces(inFiles, seen.At)
+	return known.NameOf(seen.Known) != "" || !e.isLimited() && seen.Located && seen.Cause != "" && hasPlaces(inFiles, seen.At)
 }
 
 // MayOccurUnder reports whether some families of faults include those that the mistake needs.
 func (e Entry) MayOccurUnder(families []service.Family) bool {
-	return !slices.ContainsFunc(e.Needs, func(f service.Family) bool { return !slices.Contains(families, f) })
+	return includes(families, e.Needs) || includesOne(families, e.Under)
+}
+
+func includes(families, part []service.Family) bool {
+	return !slices.ContainsFunc(part, func(f service.Family) bool { return !slices.Contains(families, f) })
+}
+
+func includesOne(families []service.Family, sets [][]service.Family) bool {
+	return slices.ContainsFunc(sets, func(set []service.Family) bool { return includes(families, set) })
+}
+
+// underWith returns the smallest sets of families among those of two entries.
+func (e Entry) underWith(other Entry) (smallest [][]service.Family) {
+	all := append(slices.Concat(e.Under, other.Under), e.Needs, other.Needs)
+	slices.SortFunc(all, func(a, b []service.Family) int { return cmp.Or(len(a)-len(b), slices.Compare(a, b)) })
+	for _, set := range all {
+		if !includesOne(set, smallest) {
+			smallest = append(smallest, set)
+		}
+	}
+	return smallest
 }
 
 // Fits reports whether a run has the harm of an entry, and proves no other cause or place.
@@ -91,6 +113,9 @@ func (e Entry) Survives(small Entry) bool { return small.Fits(e) }
 
 // Shrunk returns the entry with the faults of such a run, and with what only that run proves.
 func (e Entry) Shrunk(small Entry) Entry {
+	if e.isLimited() || small.isLimited() {
+		e.Under = e.underWith(small)
+	}
 	e.Faults, e.Needs = small.Faults, small.Needs
 	if e.Cause == "" && small.Cause != "" {
 		e.Cause, e.Unproven = small.Cause, true
@@ -107,6 +132,9 @@ func (e *Entry) Join(other Entry) {
 		if !e.Lists(name) {
 			e.Situations = xslices.Union(e.Situations, []string{name})
 		}
+	}
+	if e.isLimited() {
+		e.Under = e.underWith(other)
 	}
 	e.Only, e.Code = xslices.Union(e.Only, other.Only), e.Code.With(other.Code)
 	e.Unproven = e.Cause != "" && e.IsExact() && (e.Unproven || other.Unproven || other.Cause == "")
@@ -161,5 +189,5 @@ func (e Entry) Explains(seen Entry) bool {
 	// A call that loses records needs one entry, whichever fault makes it fail.
 	isSameCall := seen.Kind == promise.Lost && len(seen.At) > 0 && slices.Contains(effectRoles, seen.At[0].Role) && hasPlaces(e.At, seen.At)
 	hasEvidence := seen.Cause != "" || seen.Known != "" || seen.hasDecidingPlace() || isSameCall && e.Cause == ""
-	return e.Fits(seen) && (hasEvidence || (e.Cause == "" || e.Unproven) && e.MayOccurUnder(seen.Needs))
+	return e.Fits(seen) && (hasEvidence || (e.Cause == "" || e.Unproven) && includes(seen.Needs, e.Needs))
 }

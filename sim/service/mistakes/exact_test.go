@@ -2,6 +2,7 @@ package mistakes
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -28,6 +29,7 @@ var changes = map[string]func(*Entry){
 	"dense":     func(e *Entry) { e.Drawn = BySeed },
 	"seed":      func(e *Entry) { e.Seed++ },
 	"refusal":   func(e *Entry) { e.Needs = []service.Family{service.Refusals} },
+	"pair":      func(e *Entry) { e.Needs = []service.Family{service.PeerFails, service.Ends} },
 	"default":   func(e *Entry) { e.At, e.Located = []Place{{Role: settingRole}}, false },
 	"setting":   func(e *Entry) { e.At = []Place{{Role: settingRole, File: "a.py", Call: "reset = latest"}} },
 	"consumer":  func(e *Entry) { e.Known = "librdkafka-5586" },
@@ -115,6 +117,53 @@ func TestOneSendThatLosesRecordsHasOneEntry(t *testing.T) {
 		groups := Grouped(List{a, b})
 		if len(groups) != want || !groups[0].Covers(a) || !groups[want-1].Covers(b) {
 			t.Errorf("%s: %+v", role, groups)
+		}
+	}
+}
+
+// early returns the mistake of a run with an early commit.
+func early(words string) Entry {
+	e := dropped("cause " + words)
+	e.At[0].Role, e.Under = "commit", Of(e.mistake()).Under
+	return e
+}
+
+func TestAnEarlyCommitIsAcceptedOnlyWhereItHasLostRecords(t *testing.T) {
+	e := Grouped(List{early("pair"), early("refusal")})[0].Entry
+	old := e
+	old.Under = nil
+	for run, want := range map[string]bool{
+		"pair": true, "pair moved": true, "unlisted pair random": true, "unlisted refusal random": true, "unlisted pair dense seed": true,
+		"unlisted": false, "unlisted pair": false, "unlisted pair dense": false, "unlisted random": false, "unlisted dense seed": false,
+	} {
+		if seen := early(run); e.Covers(seen) != want || e.IsProvedBy(seen) || !old.Covers(seen) {
+			t.Errorf("%q: the entry accepts it: %t; that of an earlier release: %t", run, e.Covers(seen), old.Covers(seen))
+		}
+	}
+	if shrunk := dropped("no-cause pair").Shrunk(early("")); fmt.Sprint(shrunk.Under) != "[[replica-ends]]" {
+		t.Errorf("after shrinking: %v", shrunk.Under)
+	}
+}
+
+func TestAcceptingAnEarlyCommitAgain(t *testing.T) {
+	for _, c := range []struct {
+		before func(*Entry)
+		under  string
+		notes  int
+	}{
+		{func(*Entry) {}, "[[replica-ends]]", 0},
+		{func(e *Entry) { e.Under = nil }, "[]", 1},
+		{func(e *Entry) { e.Under, e.Accepted = nil, "" }, "[[replica-ends]]", 0},
+	} {
+		file, first := filepath.Join(t.TempDir(), FileName), early("pair")
+		c.before(&first)
+		err := Add(file, first, early("unlisted"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		l, err := Read(file)
+		if err != nil || len(l) != 1 || len(l[0].Situations) != 2 || fmt.Sprint(l[0].Under) != c.under || len(l.Notes()) != c.notes {
+			t.Errorf("want %s: %v %q\n%s", c.under, err, l.Notes(), encode(l))
 		}
 	}
 }

@@ -169,6 +169,10 @@ func (e Entry) updated(by Entry) Entry {
 	if e.IsExact() != by.IsExact() {
 		return by
 	}
+	// An accepted entry of an earlier release keeps its rules, because the offer lacks the situations that these rules have accepted.
+	if e.Accepted == "" && !e.isLimited() {
+		e.Under = by.Under
+	}
 	e.Join(by)
 	if by.Accepted == "" { // the latest faults fit the present code
 		e.Situation, e.Seed, e.Faults = by.Situation, by.Seed, by.Faults

@@ -40,6 +40,9 @@ const (
 var Causes = []Cause{earlyRelease, startsAtEnd, weakAcks, notDurable, noDeadLetters, missedTruncation, noRewind, reusedSequence, notIdempotent, changingKey,
 	producerRetries, noFinalCommit, noTransaction, outputOutside, offsetsOutside, writtenAgain, noFencing, readsUncommitted, worksAfterLoss, orderInShareGroup}
 
+// IsEarlyRelease reports whether the cause is a commit, an acceptance or a response during the work.
+func (c Cause) IsEarlyRelease() bool { return c == earlyRelease }
+
 // Step is where a record was lost. Several mistakes can lose records at the same step. JSON has its values.
 type Step string
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -69,10 +68,7 @@ func (t *trial) prepareAccepted() {
 	if len(t.o.Mistakes) > 0 {
 		t.o.Mistakes = t.o.Mistakes.InSource(report.NewSources(t.spec).LinesOf)
 	}
-	if n := xslices.Count(t.o.Mistakes, mistakes.Entry.IsWide); n > 0 {
-		t.notes = append(t.notes, fmt.Sprintf("%s accepts %s without situations:, which may hide new ones; to make such an entry exact, "+
-			"remove it, run the trial with --keep-going, and then the accept command that it prints last", mistakes.FileName, phrase.Count(n, "mistake")))
-	}
+	t.notes = append(t.notes, t.o.Mistakes.Notes()...)
 	was, err := report.ReadRecord(t.o.Recorded)
 	if err == nil {
 		t.foundBy = was.Origin.Situation
