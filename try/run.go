@@ -10,16 +10,17 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
+
+	"trial/internal/testcache"
 )
 
 // stopTime is longer than simrun's own limit for a clean stop.
 const stopTime = 40 * time.Second
 
 // Run tries a service, and returns the result for any verdict. An error means that there is no verdict: the input is wrong,
-// the simulation cannot continue, or ctx has ended. The files of a failure are in the folder simrun-try, so trials that run at
-// the same time each need the flag --artifacts.
+// the simulation cannot continue, the --budget is too short, or ctx has ended. The files of a failure are in the folder simrun-try,
+// so trials that run at the same time each need the flag --artifacts.
 func Run(ctx context.Context, trial Trial) (*Result, error) {
 	result, err := run(ctx, trial)
 	if err != nil {
@@ -62,9 +63,7 @@ func prepare(ctx context.Context, trial Trial) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	if testing.Testing() {
-		avoidTestCache()
-	}
+	testcache.Avoid()
 	simrun, inShell, err := findSimrun(ctx, dir)
 	if err != nil {
 		return nil, err

@@ -113,13 +113,3 @@ func testCommand(name string) string {
 	}
 	return escape.ShellLine(slices.Concat([]string{"go", "test"}, tagFlags(), []string{"-run", pattern, pkg}))
 }
-
-// avoidTestCache keeps go test from repeating an old pass after the service has changed. go test does not see the files that other
-// processes read. But it caches no test that has opened a file of its module with a time in the future.
-func avoidTestCache() {
-	name := filepath.Join(startDir, "simrun-try", ".no-test-cache")
-	// A module that cannot be written does not change, so errors do not matter.
-	_ = os.MkdirAll(filepath.Dir(name), 0o777)
-	_ = os.WriteFile(name, nil, 0o666)
-	_ = os.Chtimes(name, time.Time{}, time.Now().Add(24*time.Hour))
-}

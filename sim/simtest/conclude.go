@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/testcache"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/report/overview"
@@ -86,7 +87,7 @@ func (r *runner) conclude(t testing.TB) {
 		return
 	}
 	if r.cutShort {
-		avoidTestCache()
+		testcache.Avoid()
 		r.warn(t, fmt.Sprintf("INCOMPLETE: the build has used a part of the -timeout, so the test ends after %s; run it again, or raise -timeout", count(r.passes, "run")))
 		return
 	}

@@ -17,6 +17,7 @@ import (
 	"trial/internal/detruntime"
 	"trial/internal/escape"
 	"trial/internal/process"
+	"trial/internal/testcache"
 )
 
 // envProcess selects where the runs of Live happen.
@@ -55,7 +56,7 @@ func (r *runner) prepare(t testing.TB) (stop func()) {
 		twin, err := buildTwin(t)
 		if err != nil {
 			r.warn(t, fmt.Sprintf("the runs have Go's own runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
-			avoidTestCache()
+			testcache.Avoid()
 			break
 		}
 		exe, r.twin = twin, true

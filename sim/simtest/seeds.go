@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/testcache"
 	"trial/sim/cluster"
 	"trial/sim/simtest/internal/property"
 )
@@ -66,7 +67,7 @@ func selectSeeds(t testing.TB, cfg Config) seedSelection {
 	}
 	if s.fresh {
 		s.base = property.FreshSeed()
-		avoidTestCache()
+		testcache.Avoid()
 	}
 	if text := os.Getenv(envRuns); text != "" {
 		count, errCount := strconv.Atoi(text)
@@ -79,11 +80,6 @@ func selectSeeds(t testing.TB, cfg Config) seedSelection {
 		s.count, s.time = shortSeeds, 0
 	}
 	return s
-}
-
-// avoidTestCache makes the next go test run the test again. Go caches no result without the log of its inputs.
-func avoidTestCache() {
-	_ = os.Remove(flagValue("test.testlogfile")) // there is none with -count=1
 }
 
 func hashOf(name string) uint64 {
