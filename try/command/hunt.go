@@ -3,13 +3,16 @@ package command
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"path/filepath"
 	"strings"
 
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/service/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 	"trial/try/internal/spec"
@@ -20,6 +23,7 @@ type Hunt struct {
 	*runner.Seeds // nil until Open
 	Trial         *spec.Spec
 	options       runner.Options
+	hasRun        bool // a run has ended, and has had faults if the trial has any
 }
 
 // HuntRun is one run of a hunt.
@@ -64,6 +68,22 @@ func (h *Hunt) Open(ctx context.Context, does func(string)) {
 	h.Seeds = runner.OpenSeeds(ctx, h.Trial, h.options)
 }
 
+// Add adds a run to the report of Close.
+func (h *Hunt) Add(x HuntRun) {
+	h.Seeds.Add(x)
+	h.hasRun = h.hasRun || !x.Interrupted && (x.Rounds > 0 || h.Trial.Rounds == 0)
+}
+
+// Close returns a report with the notes of all runs, and without their failures.
+func (h *Hunt) Close(ctx context.Context) (*report.Report, error) {
+	rep, err := h.Seeds.Close(ctx)
+	rep.ExpectAccepted(xslices.Filter(h.options.Mistakes.Accepted(), func(e mistakes.Entry) bool { return e.Kind == mistakes.Incomplete }))
+	if !h.hasRun {
+		rep.LeaveUndone("the hunt has ended before a run under faults was complete")
+	}
+	return rep, err
+}
+
 func huntLine(file, engine string) report.Line {
 	line := report.Line{Command: cli.Command("simrun try"), Flags: []report.Flag{{Name: "file", Value: file}}, Hex: true}
 	if engine != "" {
@@ -82,13 +102,19 @@ func HuntReplay(file, engine, seed, faults string) string {
 
 // HuntNotes says what the runs have left out, and where an interrupt has found the hunt.
 func HuntNotes(r *report.Report) string {
+	text := r.Remarks()
+	for _, a := range r.Accepted {
+		if a.Runs > 0 {
+			text += fmt.Sprintln("accepted:", a)
+		}
+	}
 	switch {
 	case r.Verdict == report.Interrupted:
 		return r.Text()
 	case len(r.Shortfalls) > 0:
-		return "INCOMPLETE: " + strings.Join(r.Shortfalls, "; ") + "\n" + r.Remarks()
+		return "INCOMPLETE: " + strings.Join(r.Shortfalls, "; ") + "\n" + text
 	}
-	return r.Remarks()
+	return text
 }
 
 // ReadFile reads the file of a trial, and does not complete it.

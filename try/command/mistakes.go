@@ -50,7 +50,8 @@ func Accept() *cobra.Command {
 		Short: "Let try or a broker pass in spite of known mistakes",
 		Long: `accept adds mistakes and your reason to ` + mistakes.FileName + `, which you commit.
 The report of a failure prints this command, and try --strict prints it for each
-warning. For the description of a broker, run and hunt print it.
+warning. A trial that is INCOMPLETE prints it for each part that it has left out.
+For the description of a broker, run and hunt print it.
 
 To accept all present mistakes, run try with --keep-going, and give accept its
 folder of artifacts, or the folders of all shards.
@@ -134,6 +135,19 @@ func addMistakes(cmd *cobra.Command, file string, entries ...mistakes.Entry) err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "%s now %ss %s; commit that file%s\n", file, cmd.Name(), what, list)
 	return nil
+}
+
+// offerShortfalls lets the user accept what a pass has left out. The remedy for a replay is the whole trial, so a replay has offers
+// only if --strict fails it, and leaves the file with all mistakes of that trial alone.
+func (t *tryCommand) offerShortfalls(rep *report.Report) {
+	isReplay := t.Replays || t.test.replayed || t.look.debugs()
+	if isReplay && !rep.Strict {
+		return
+	}
+	offered := rep.OfferShortfalls(t.Name)
+	if offered && !isReplay {
+		rep.OfferAll(t.Shard, t.KeepGoing)
+	}
 }
 
 // trialName tells the trials of a folder apart: by their files, or by the topics of their commands. Names of tests, paths of

@@ -105,8 +105,10 @@ func TestASearchContinuesOnlyIfNothingHasChanged(t *testing.T) {
 
 func TestABudgetEndsATrialWithAVerdict(t *testing.T) {
 	try, begun := inProject(t), time.Now()
-	r := try("--out=invoices,--situations=all,--budget=5s", "", report.Pass)
-	if !r.BudgetEnded || r.Untried == 0 || time.Since(begun) > 10*time.Second {
+	try("--out=invoices,--situations=quick", "", report.Pass)
+	budget, begun := 4*time.Since(begun), time.Now() // a pass needs the quick list
+	r := try("--out=invoices,--situations=all,--budget="+budget.String(), "", report.Pass)
+	if !r.BudgetEnded || r.Untried == 0 || time.Since(begun) > budget+5*time.Second {
 		t.Error(time.Since(begun), r.Text)
 	}
 	try("--out=invoices,--budget=1ms", "", report.Stuck)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/try/internal/spec"
 )
@@ -42,7 +43,7 @@ func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
 		default:
 			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
 			if !slices.Contains(withoutBearing, r.Name) {
-				t.dropped = append(t.dropped, r.String())
+				t.dropped = append(t.dropped, green.Shortfall{Subject: "values of --" + r.Name, Text: r.String()})
 			}
 		}
 	}

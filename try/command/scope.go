@@ -19,9 +19,9 @@ import (
 // scopeFlags adds the flags that say how much of a trial runs, and what its pass requires.
 func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
 	f.BoolVar(&t.List, "list", false, "print the names of the selected situations, after one run without faults")
-	f.Var(cli.TimeFlag(&t.Budget), "budget", "end within this `time`, as in 3m, with a verdict on what was tried; the most promising situations come first")
+	f.Var(cli.TimeFlag(&t.Budget), "budget", "end within this `time`, as in 3m, with the most promising situations first; there is no verdict (status 3) without the kept failures and the quick list")
 	f.StringVar(&t.shard, "shard", "", "try one `part` of the situations, as in 1/4 to 4/4; simrun collect gives the verdict of all")
-	f.BoolVar(&t.strict, "strict", false, "fail also on a warning that is not accepted, and on INCOMPLETE")
+	f.BoolVar(&t.strict, "strict", false, "fail also on a warning and on INCOMPLETE, unless you have accepted it")
 }
 
 // checkScope checks these flags for a command that has begun at a time. The replay of a test ignores the shard of that test.

@@ -114,7 +114,11 @@ type collected struct {
 // Print writes the verdict of all shards. The error has its exit status.
 func (s *Shards) Print(out io.Writer) (err error) {
 	all := collected{Trials: s.Trials(s.Verbose)}
-	for _, t := range all.Trials {
+	for i, t := range all.Trials {
+		offered := t.OfferMerged(t.Trial, report.Options{Artifacts: s.folder(i), Line: report.Line{Command: cli.Command("simrun try")}})
+		if offered {
+			t.WithMistakes = append(t.WithMistakes, s.folder(i))
+		}
 		if (t.KeptGoing || t.Strict) && len(t.WithMistakes) > 0 { // the command of one shard has only its own situations
 			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine(append(t.WithMistakes, mistakes.ReasonPlaceholder))
 		}
@@ -146,14 +150,19 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	return cmp.Or(statusOf(shard.Decide(all.Trials...)), err, unsaved, unwritten)
 }
 
-// writePages gives each further trial a folder with its number. Only a folder that the user has named must be writable.
+// folder returns that of the trial with an index. Each further trial has one with its number.
+func (s *Shards) folder(i int) string {
+	dir := cmp.Or(s.Output, filepath.Join(tryArtifacts, "collected"))
+	if i > 0 {
+		dir = filepath.Join(dir, strconv.Itoa(i+1))
+	}
+	return dir
+}
+
+// writePages writes the page of each trial. Only a folder that the user has named must be writable.
 func (s *Shards) writePages(trials []shard.Trial) (unwritten error) {
 	for i, t := range trials {
-		dir := cmp.Or(s.Output, filepath.Join(tryArtifacts, "collected"))
-		if i > 0 {
-			dir = filepath.Join(dir, strconv.Itoa(i+1))
-		}
-		err := t.WriteMerged(dir, cmp.Or(t.Trial, "simrun collect"))
+		err := t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect"))
 		if err != nil {
 			t.Notes = append(t.Notes, "the page cannot be written: "+err.Error())
 		}

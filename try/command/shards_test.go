@@ -65,5 +65,5 @@ func TestShardsOfTwoCheckoutsGiveTheReportOfOneTrial(t *testing.T) {
 		t.Errorf("%v\n%s%+v\n%s%+v", err, &out, merged.Account, whole.Text, whole.Account)
 	}
 	try(flags + ",--shard=2/2,--env=DIR=other,--rate=20")
-	expect(t, 0, shardsIn(t, first).Trials(false)[0].Text(), 0, "NO VERDICT: shard 2/2 differs from shard 1/2 in --rate", "the variable DIR of app")
+	expect(t, 0, shardsIn(t, first).Trials(false)[0].Text(), 0, "FAIL: shard 2/2 differs from shard 1/2 in --rate", "the variable DIR of app")
 }

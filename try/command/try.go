@@ -53,9 +53,9 @@ type tryCommand struct {
 	rounds                           int
 	json, init                       bool
 	situations                       []string
-	replayed                         []string // the names of the flags that a replay line has
-	found                            []string // the names of those for which short runs have found a value
-	dropped                          []string // a sentence for each flag that has lost a value
+	replayed                         []string          // the names of the flags that a replay line has
+	found                            []string          // the names of those for which short runs have found a value
+	dropped                          []green.Shortfall // one for each flag that has lost a value
 }
 
 // Try returns the command try.
@@ -310,8 +310,8 @@ func statusOfReport(rep *report.Report) error {
 
 // print writes the file first, because the terminal may be gone.
 func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Duration) error {
-	for _, text := range t.dropped {
-		rep.LeaveOut(green.Shortfall{Subject: "repeated flag", Text: text})
+	for _, s := range t.dropped {
+		rep.LeaveOut(s)
 	}
 	rep.End(took)
 
@@ -319,6 +319,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 	if t.strict {
 		rep.ApplyStrict()
 	}
+	t.offerShortfalls(rep)
 	rep.WritePage(cmp.Or(t.test.name, t.Name, "simrun try"))
 	t.test.save(rep, t.Artifacts)
 	unshared := t.saveShard(rep)

@@ -36,6 +36,8 @@ func (e Entry) whyWrong() string {
 	switch {
 	case e.Kind == "":
 		return "lacks its kind; simrun keep and simrun accept write whole entries"
+	case e.Kind == Incomplete && (e.Subject == "" || e.Accepted == ""):
+		return "is about a shortfall, so it needs a subject: and a reason after accepted:; remove it, or copy the line accept: of the report"
 	case e.Code.hasUnknownRole():
 		return "has a wrong code:, which needs files after one of " + strings.Join(roles, ", ")
 	case e.Accepted == "" && e.Situation == "" && e.Faults == "":

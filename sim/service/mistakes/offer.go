@@ -60,11 +60,14 @@ func WriteOffer(artifacts, dir string, e Entry) (string, error) {
 func (o Offer) Write(file string) error {
 	dir := filepath.Dir(file)
 	err := os.MkdirAll(dir, 0o777)
-	o.SavedIn, o.Home, o.Folder = resolved(dir), relative(".", o.Folder), relative(dir, o.Folder)
+	o.SavedIn, o.Home, o.Folder = resolved(dir), HomeOf(o.Folder), relative(dir, o.Folder)
 	o.Entry, o.All = o.Entry.stored(), xslices.Map(o.All, Entry.stored)
 	text, _ := yaml.Marshal(o) // it has only texts and numbers
 	return cmp.Or(err, os.WriteFile(file, text, 0o666))
 }
+
+// HomeOf returns the Home of the trial in a folder.
+func HomeOf(dir string) string { return relative(".", dir) }
 
 func resolved(dir string) string {
 	dir, _ = filepath.Abs(dir)

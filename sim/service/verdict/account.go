@@ -2,9 +2,9 @@ package verdict
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 )
 
@@ -94,7 +94,7 @@ func (p *PromiseAccount) merge(x Entry) {
 type Account[F Failure] struct {
 	Promises []PromiseAccount
 	Passed   int // rounds
-	gaps     []string
+	gaps     []green.Shortfall
 	runs     int // of AddStated
 }
 
@@ -104,9 +104,6 @@ func (a *Account[F]) Expect(p Promise) {
 		a.Promises = append(a.Promises, PromiseAccount{Promise: p.String(), Rounds: map[Status]int{}, Entries: []Entry{}, of: p})
 	}
 }
-
-// mostGaps limits the gaps of runs, whose texts may differ only in numbers.
-const mostGaps = 6
 
 // Add counts a run; passed is the number of its passed rounds. situation is "" unless the run is a listed one. Those share their first
 // records with the run without faults, so these count only there.
@@ -128,9 +125,9 @@ func (a *Account[F]) Add(situation string, run Ruling[F], passed int) {
 			p.add(name, Round{Number: round, Status: Broken})
 		}
 	}
-	for _, text := range run.Gaps {
-		if len(a.gaps) < mostGaps && !run.Failed() {
-			a.LeaveOut(text)
+	for _, gap := range run.Gaps {
+		if !run.Failed() {
+			a.LeaveOut(gap)
 		}
 	}
 }
@@ -148,57 +145,14 @@ func (a *Account[F]) Merge(promises []PromiseAccount, passed int) {
 	}
 }
 
-// Gaps returns the shortfalls that are not about the checks of a promise.
-func (a *Account[F]) Gaps() []string { return slices.Clone(a.gaps) }
-
 // Of returns the account of one of its promises.
 func (a *Account[F]) Of(p Promise) *PromiseAccount {
 	return xslices.Find(a.Promises, func(x *PromiseAccount) bool { return x.of == p })
 }
 
-// LeaveOut adds something that was asked for and not tried.
-func (a *Account[F]) LeaveOut(text string) { a.gaps = xslices.AppendNew(a.gaps, text) }
-
-// Shortfalls says why a pass with this account is incomplete.
-func (a *Account[F]) Shortfalls() []string {
-	list := a.Gaps()
-	for _, p := range a.Promises {
-		if text := p.Shortfall(a.Passed); text != "" {
-			list = xslices.AppendNew(list, text)
-		}
-	}
-	return list
-}
-
 // Shown reports whether the promise has held in a round with faults. If rounds is 0, the run without faults counts.
 func (p *PromiseAccount) Shown(rounds int) bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Status.Held() && (e.Rounds > 0 || rounds == 0) })
-}
-
-// Shortfall says what the passed rounds have left unchecked about the promise, or "".
-func (p *PromiseAccount) Shortfall(rounds int) string {
-	first := func(s Status) *Entry { return xslices.Find(p.Entries, func(e *Entry) bool { return e.Status == s }) }
-	why := ""
-	if e := first(Empty); e != nil && e.Why != "" {
-		why = ", because " + e.Why
-	}
-	switch held := p.Rounds[Checked] + p.Rounds[Partly]; {
-	case first(Unreadable) != nil:
-		return cmp.Or(first(Unreadable).Why, fmt.Sprintf("%q could not be checked", p.Promise))
-	case rounds > 0 && p.Rounds[Suspended] == rounds:
-		return fmt.Sprintf("each round had an exception of %q, so it was checked only without faults", p.Promise)
-	case p.Rounds[Suspended] > 0:
-		return fmt.Sprintf("%q was checked in %d of %d rounds, and suspended in %d", p.Promise, held, rounds, p.Rounds[Suspended])
-	case held > 0 && p.Rounds[Checked] == 0:
-		return "no result with faults was compared as a whole"
-	case held == 0 && p.Rounds[Broken] > 0: // by an accepted mistake
-		return fmt.Sprintf("%q was broken in each round that checked it", p.Promise)
-	case first(Checked) == nil:
-		return fmt.Sprintf("%q had nothing to check%s", p.Promise, why)
-	case !p.Shown(rounds):
-		return fmt.Sprintf("%q had nothing to check under faults%s", p.Promise, why)
-	}
-	return ""
 }
 
 // Unchecked says why the rounds of a run have shown of no promise that it holds, or "".

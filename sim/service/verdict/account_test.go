@@ -12,7 +12,7 @@ type failure struct{}
 func (*failure) Breaks() (string, int) { return "once", 1 }
 
 func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
-	p := verdict.Name("once")
+	p, subjects := verdict.Name("once"), map[string]bool{}
 	for _, c := range []struct {
 		rounds    []verdict.Status // the first is that without faults; "" has no entry
 		want      string
@@ -38,7 +38,13 @@ func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
 		var a verdict.Account[*failure]
 		a.Expect(p)
 		a.Add("", run, len(c.rounds)-1)
-		got := strings.Join(a.Shortfalls(), "; ")
+		for _, s := range a.Shortfalls() {
+			if subjects[s.Subject] {
+				t.Errorf("%v: another case has the subject %q", c.rounds, s.Subject)
+			}
+			subjects[s.Subject] = true
+		}
+		got := strings.Join(verdict.Texts(a.Shortfalls()), "; ")
 		if (got == "") != (c.want == "") || !strings.HasSuffix(got, c.want) || (run.Unchecked() != "") != c.unchecked {
 			t.Errorf("%v: %q, want %q; unchecked: %q", c.rounds, got, c.want, run.Unchecked())
 		}

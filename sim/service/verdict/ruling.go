@@ -3,6 +3,7 @@ package verdict
 import (
 	"fmt"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 )
 
@@ -28,7 +29,7 @@ type Ruling[F Failure] struct {
 	// Unconfirmed says that a wait has ended early, so only a run without haste can confirm a failure.
 	Unconfirmed bool
 	Notes       []string
-	Gaps        []string // they make a pass incomplete
+	Gaps        []green.Shortfall // they make a pass incomplete
 	Account     []Round
 }
 
@@ -58,8 +59,8 @@ func (r *Ruling[F]) Add(later Ruling[F]) {
 	for _, text := range later.Notes {
 		r.Notes = xslices.AppendNew(r.Notes, text)
 	}
-	for _, text := range later.Gaps {
-		r.Gaps = xslices.AppendNew(r.Gaps, text)
+	for _, gap := range later.Gaps {
+		r.Gaps = xslices.AppendNew(r.Gaps, gap)
 	}
 	for _, x := range later.Account {
 		r.Account = append(xslices.Filter(r.Account, func(old Round) bool { return old.Promise != x.Promise || old.Number != x.Number }), x)

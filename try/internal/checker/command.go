@@ -1,9 +1,11 @@
 package checker
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -11,6 +13,7 @@ import (
 
 // Command has what a load command has done.
 type Command struct {
+	Number     int // among the commands of the trial. Its words may have secrets and local paths
 	Executions []Execution
 	// Acked matches the lines with which it reports ids, and HasIDs says that the load has some.
 	Acked  *regexp.Regexp
@@ -51,16 +54,15 @@ func CommandWorks(r Run, c Command) verdict.Ruling {
 
 // CommandPasses judges the exit statuses of a command. Faults may fail a test, but one that fails without them vouches for nothing.
 func CommandPasses(c Command) verdict.Ruling {
+	red := []green.Shortfall{{Subject: fmt.Sprint("load command ", c.Number), Text: "the load command fails even without faults"}}
 	failed := xslices.Find(c.Executions, func(x *Execution) bool { return x.Failed })
 	switch {
 	case failed != nil && failed.Round == 0:
-		return verdict.Ruling{Gaps: []string{redCommand}, Notes: []string{failed.Ending + ", even without faults; --keep-output saves its output"}}
+		return verdict.Ruling{Gaps: red, Notes: []string{failed.Ending + ", even without faults; --keep-output saves its output"}}
 	case c.FailedAlone:
-		return verdict.Ruling{Gaps: []string{redCommand}}
+		return verdict.Ruling{Gaps: red}
 	case failed != nil:
 		return verdict.Ruling{Notes: []string{"the load command has failed under faults, which breaks no promise"}}
 	}
 	return verdict.Ruling{}
 }
-
-const redCommand = "the load command fails even without faults"

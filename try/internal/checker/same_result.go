@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
@@ -123,7 +124,8 @@ func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores 
 		v.Account = append(v.Account, r.Book(p, round, inputs, c.Status, c.Why))
 	}
 	for _, name := range c.Doubts {
-		v.Gaps = append(v.Gaps, fmt.Sprintf("%s differs under faults, but may be generated or count the work; if so, write %s", name, ignoring([]string{name})))
+		v.Gaps = append(v.Gaps, green.Shortfall{Subject: "comparison of " + name,
+			Text: fmt.Sprintf("%s differs under faults, but may be generated or count the work; if so, write %s", name, ignoring([]string{name}))})
 	}
 	return v
 }
@@ -164,10 +166,10 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 // Sample is a run without faults that has sent a load of its own.
 type Sample struct {
 	Model         *compare.Model
-	Before, After compare.Result // that load
-	Answers       map[int]string // by unit: why it was no success, or ""
-	Unread        []string       // a sentence for each database that was not read
-	Standstill    string         // a sign that the services have stopped to work, or ""
+	Before, After compare.Result    // that load
+	Answers       map[int]string    // by unit: why it was no success, or ""
+	Unread        []string          // a sentence for each database that was not read
+	Standstill    []green.Shortfall // the signs that the services have stopped to work
 }
 
 // Comparable requires that the load has a result, and says what a comparison of it cannot show.
@@ -181,9 +183,9 @@ func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
 		v = notWorking(r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
 			r.Activity(&spec.Promise{From: r.Spec.Loads[0].Source()}))
 	case len(s.Model.Compare(s.Before, s.After)) == 0:
-		v.Gaps = []string{"after its first records the load changes nothing that is compared"}
-	case s.Standstill != "":
-		v.Gaps = []string{s.Standstill}
+		v.Gaps = []green.Shortfall{{Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}
+	default:
+		v.Gaps = s.Standstill
 	}
 	for _, name := range p.Rules.Ignore {
 		scopes := s.Model.Scopes(s.After)

@@ -238,7 +238,8 @@ func (x *execution) describe() string {
 // Commands returns what each load command has done so far.
 func (t *Traffic) Commands() []checker.Command {
 	return xslices.Map(t.commanders, func(c *commander) checker.Command {
-		return checker.Command{Executions: xslices.Map(c.ended, (*execution).observed), Acked: c.acked, HasIDs: len(t.Acked[spec.Requests]) > 0, FailedAlone: c.habit.first.Failed}
+		return checker.Command{Number: slices.Index(t.commanders, c) + 1, Executions: xslices.Map(c.ended, (*execution).observed),
+			Acked: c.acked, HasIDs: len(t.Acked[spec.Requests]) > 0, FailedAlone: c.habit.first.Failed}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
@@ -237,7 +238,9 @@ func (s *sequence) fail(result unitResult, err error) {
 		result = unitUnknown
 	}
 	if result == unitAcked && s.t.w.Round() == 0 {
-		s.t.failedReads = xslices.AppendNew(s.t.failedReads, why+", even without faults")
+		step := s.step()
+		subject := "step " + cmp.Or(step.Request, step.SQL) + " of " + step.Service
+		s.t.failedReads = xslices.AppendNew(s.t.failedReads, green.Shortfall{Subject: subject, Text: why + ", even without faults"})
 	}
 	s.end(result, why)
 	if s.step().Once {

@@ -11,6 +11,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
@@ -45,11 +46,12 @@ type Traffic struct {
 	units       []*unit
 	Times       []time.Duration // at which records and requests were sent
 	Records     []SentRecord
-	open        []SentRecord // without a result
-	requests    int          // without a result
-	refused     int          // results that were no success
-	Refusal     string       // the latest of them
-	failedReads []string     // about steps that have failed without faults, after their unit had written
+	open        []SentRecord      // without a result
+	requests    int               // without a result
+	refused     int               // results that were no success
+	Refusal     string            // the latest of them
+	refusers    []string          // see Totals.RefusedBy
+	failedReads []green.Shortfall // about steps that have failed without faults, after their unit had written
 	// Tried and Acked have the records by topic, and the requests as Requests.
 	Tried, Acked map[string]promise.Records
 	warmAt       time.Duration // the branch point
@@ -149,14 +151,15 @@ func (t *Traffic) SendRemainder(check func()) bool {
 type Totals struct {
 	Records     int
 	Loads       []LoadCount
-	Refused     int    // records
-	Refusal     string // the result of the last of those
-	InRemainder bool   // lines of files that the rounds had left were sent
+	Refused     int      // records
+	Refusal     string   // the result of the last of those
+	RefusedBy   []string // their topics and services
+	InRemainder bool     // lines of files that the rounds had left were sent
 }
 
 // Totals returns what the loads have sent so far.
 func (t *Traffic) Totals() Totals {
-	all := Totals{Records: max(t.Sent, len(t.units)), Refused: t.refused, Refusal: t.Refusal, InRemainder: t.inRemainder}
+	all := Totals{Records: max(t.Sent, len(t.units)), Refused: t.refused, Refusal: t.Refusal, RefusedBy: slices.Clone(t.refusers), InRemainder: t.inRemainder}
 	for k, n := range t.inRounds {
 		all.Loads = append(all.Loads, LoadCount{t.counts[k], n})
 	}

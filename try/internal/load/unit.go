@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -115,6 +116,8 @@ func (t *Traffic) endUnit(u *unit, result unitResult, why string) {
 	}
 	if result != unitAcked && !u.optional {
 		t.refused++
+		l := t.w.Spec.Loads[u.load]
+		t.refusers = xslices.AppendNew(t.refusers, cmp.Or(l.Service, l.Source()))
 		t.Refusal = why
 	}
 	t.exemptIncomplete(u)

@@ -47,7 +47,7 @@ func (s *Store) Build(ctx context.Context, b Build, title, tag string, outputs [
 	if i < 0 && tag != "" {
 		fmt.Fprintf(s.Progress, "no container engine can build %s, so it runs %s\n", title, tag)
 		if s.Engine != noEngine {
-			s.doubt("%s was not built, and %s may have other code", title, tag)
+			s.doubt("build of "+title, "%s was not built, and %s may have other code", title, tag)
 		}
 		return s.Get(ctx, tag, "")
 	} else if i < 0 {

@@ -157,7 +157,7 @@ func TestAStoppedEngineMayHaveANewerImage(t *testing.T) {
 	ok(s.Get(t.Context(), "db:1", ""))
 	ok(s.Get(t.Context(), "plain:1", ""))
 	ok(s.Build(t.Context(), Build{Context: dir}, "app", "db:1", nil))
-	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0], "may have another plain:1") || !strings.Contains(s.Doubts[1], "app was not built") {
+	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0].Text, "may have another plain:1") || !strings.Contains(s.Doubts[1].Text, "app was not built") {
 		t.Errorf("%q", s.Doubts)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
+
+	"trial/internal/green"
 )
 
 // identity has the digests that prove an image to be the same as an engine's copy. A tag proves nothing: the engine may have a new
@@ -74,8 +76,9 @@ func (s *Store) replace(ctx context.Context, title string, ref name.Reference, w
 }
 
 // doubt adds to Store.Doubts.
-func (s *Store) doubt(format string, args ...any) {
-	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...)+"; start the engine, or set TRIAL_CONTAINER_ENGINE=none")
+func (s *Store) doubt(subject, format string, args ...any) {
+	s.Doubts = append(s.Doubts, green.Shortfall{Subject: subject,
+		Text: fmt.Sprintf(format, args...) + "; start the engine, or set TRIAL_CONTAINER_ENGINE=none"})
 }
 
 // lastSeenPath is the file with the ID that a name had in an engine at the last look.
@@ -95,7 +98,7 @@ func (s *Store) doubtStopped(ctx context.Context, passed []engine, reference str
 		case e.works(ctx):
 			_ = os.Remove(s.lastSeenPath(e, reference))
 		default:
-			s.doubt("%s does not respond, and may have another %s than the one that ran", e.name, reference)
+			s.doubt("lookup of the image "+reference, "%s does not respond, and may have another %s than the one that ran", e.name, reference)
 		}
 	}
 }

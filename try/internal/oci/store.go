@@ -22,6 +22,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
+	"trial/internal/green"
 	"trial/sim/program/supervisor"
 )
 
@@ -53,7 +54,7 @@ type Options struct {
 type Store struct {
 	Options
 	// Doubts say why an image that was returned may not be the one that the user means.
-	Doubts []string
+	Doubts []green.Shortfall
 
 	built   map[string]*Image // by the full names of their tags
 	dir     string

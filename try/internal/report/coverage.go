@@ -1,8 +1,8 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -28,8 +28,8 @@ type coverage struct {
 	loads      []load.LoadCount // the most of any run that has passed
 	results    comparisons
 	code       program.Coverage
-	hasRuntime bool   // a run has started a JVM, Node or Python
-	refused    string // about a run without faults whose load was not all accepted
+	hasRuntime bool              // a run has started a JVM, Node or Python
+	refused    []green.Shortfall // about a run without faults whose load was not all accepted
 }
 
 // LoadFile says how much of a file was sent.
@@ -62,9 +62,12 @@ func (c *coverage) add(o *Run) {
 	for k, n := range o.Load.Loads {
 		c.loads[k] = load.LoadCount{Sent: max(c.loads[k].Sent, n.Sent), InRounds: max(c.loads[k].InRounds, n.InRounds)}
 	}
-	if o.Load.Refused > 0 && len(o.Faults) == 0 {
-		c.refused = cmp.Or(c.refused, fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
-			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal))
+	if o.Load.Refused > 0 && len(o.Faults) == 0 && c.refused == nil {
+		text := fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
+			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal)
+		c.refused = xslices.Map(o.Load.RefusedBy, func(name string) green.Shortfall {
+			return green.Shortfall{Subject: "load of " + name + ", refused without faults", Text: text}
+		})
 	}
 }
 
@@ -96,9 +99,13 @@ func (c *coverage) report(rep *Report) {
 	rep.SkippedFaults = c.skipped
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
-		rep.LeaveOut(green.Shortfall{Subject: "given faults", Text: c.aboutGiven()})
-	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil && rep.Situations.Gap() != "":
-		rep.LeaveOut(green.Shortfall{Subject: "situations", Text: rep.Situations.Gap()})
+		about := c.aboutGiven()
+		for _, f := range c.skipped {
+			how := map[bool]string{true: "changed", false: "skipped"}[f.Happened]
+			rep.LeaveOut(green.Shortfall{Subject: fmt.Sprintf("fault %s, %s in round %d", f.Fault, how, f.Round), Text: about})
+		}
+	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil:
+		rep.judgeSituations()
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
 		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
@@ -114,8 +121,8 @@ func (c *coverage) report(rep *Report) {
 	rep.addCode(c.code)
 	c.results.report(rep)
 	c.results.reportCalls(rep, s)
-	if c.refused != "" {
-		rep.LeaveOut(green.Shortfall{Subject: "refused load", Text: c.refused})
+	for _, s := range c.refused {
+		rep.LeaveOut(s)
 	}
 	for k, n := range c.loads {
 		if l := s.Loads[k]; l.File != "" {
@@ -142,10 +149,21 @@ func (c *coverage) aboutFaults() string {
 	return phrase.List(parts, "and")
 }
 
+// judgeSituations makes the pass of a whole trial incomplete if no situation has shown anything.
+func (r *Report) judgeSituations() {
+	subject := "situations, of which none occurs"
+	if r.Situations.Tried() == 0 {
+		subject = "situations, of which none fits"
+	}
+	if gap := r.Situations.Gap(); gap != "" {
+		r.LeaveOut(green.Shortfall{Subject: subject, Text: gap})
+	}
+}
+
 // judgeLoad says what was left out of a file. Another shard may send more of it.
 func (r *Report) judgeLoad(l LoadFile, hasRounds bool) {
 	if l.Sent < l.Lines && r.Part == nil {
-		r.LeaveOut(green.Shortfall{Subject: "lines of " + l.File, Text: l.shortfall()})
+		r.LeaveOut(green.Shortfall{Subject: "lines of " + filepath.Base(l.File), Text: l.shortfall()})
 	}
 	if hasRounds && l.InRounds < l.Lines {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, l.assumption())

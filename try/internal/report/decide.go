@@ -79,7 +79,7 @@ func (r *Report) remedy() string {
 	case isMerged && r.lacksTime:
 		return "run the shards again with a larger --budget, or use more shards"
 	case isMerged:
-		return "give simrun collect a finished report of each shard, all from the same commit, build and flags"
+		return "run these shards again, and let them end by themselves"
 	case r.BudgetEnded:
 		return "give the trial a larger --budget"
 	}

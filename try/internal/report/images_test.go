@@ -8,14 +8,15 @@ import (
 	"slices"
 	"testing"
 
+	"trial/internal/green"
 	"trial/try/internal/spec"
 )
 
 func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {
-	s := &spec.Spec{Doubts: []string{"app was not built"}}
+	s := &spec.Spec{Doubts: []green.Shortfall{{Subject: "build of app", Text: "app was not built"}}}
 	r := New(s, Options{})
 	r.readAccount()
-	if !slices.Equal(r.Shortfalls, s.Doubts) {
+	if !slices.Equal(r.Facts().Shortfalls, s.Doubts) {
 		t.Error(r.Shortfalls)
 	}
 }

@@ -64,6 +64,9 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 	}
 	if c := (junitCase{Name: cmp.Or(r.Promise, "the services run"), Class: name}); r.Verdict == Stuck || r.Verdict == Interrupted {
 		c.Error = problem
+		if r.isUndone() {
+			c.Name = "the work for a verdict is done"
+		}
 		suite.Cases, suite.Errors = append(suite.Cases, c), 1
 	} else if r.Verdict != Pass && suite.Failures == 0 {
 		c.Failure = problem

@@ -59,12 +59,16 @@ type Accepted struct {
 	Situations []string `json:"situations,omitempty"`
 	// Passed says that the situation that once found it has run to its end.
 	Passed bool `json:"passed,omitempty"`
+	// Shortfall is the subject of an accepted shortfall. Runs is then 1 if the trial has it.
+	Shortfall string `json:"shortfall,omitempty"`
 
 	situation string
 }
 
 func (a Accepted) String() string {
 	switch text := mistakes.Title(a.Mistake, a.Place) + ": " + strings.Join(strings.Fields(a.Reason), " "); {
+	case a.Runs > 0 && a.Shortfall != "":
+		return text
 	case a.Runs > 0:
 		return fmt.Sprintf("in %s, %s", phrase.Count(a.Runs, "run"), text)
 	case a.Passed:
@@ -86,11 +90,22 @@ type Offer struct {
 	entry mistakes.Entry
 }
 
+// commented returns the command that accepts a warning, with a comment that names it.
+func (o Offer) commented() string {
+	about := cmp.Or(o.entry.Known, strings.Join(o.entry.Situations, ", "), o.Mistake)
+	return o.Accept + "  # " + strings.Join(strings.Fields(about), " ")
+}
+
 // ExpectAccepted adds the accepted mistakes, which have not occurred yet.
 func (r *Report) ExpectAccepted(list mistakes.List) {
 	for _, e := range list {
-		r.Accepted = append(r.Accepted, Accepted{ID: e.ID(), Mistake: e.String(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation})
+		a := Accepted{ID: e.ID(), Mistake: e.String(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation}
+		if e.Kind == mistakes.Incomplete {
+			a.Shortfall = e.Subject
+		}
+		r.Accepted = append(r.Accepted, a)
 	}
+	r.readAccount()
 }
 
 // CountAccepted adds a run with the accepted mistakes of some ids.
@@ -137,15 +152,24 @@ func (r *Report) OfferAll(shard service.Shard, keptGoing bool) {
 	for _, own := range append([]*Report{r}, r.Others...) {
 		all.All = append(all.All, xslices.Map(own.Offers, func(o Offer) mistakes.Entry { return o.entry })...)
 	}
+	file := r.saveAll(all, shard)
+	if file != "" && keptGoing && len(all.All) > 1 {
+		r.AcceptAll = r.simrun("accept", file, mistakes.ReasonPlaceholder)
+	}
+}
+
+// saveAll replaces the file with all offers, and returns its name, or "" if there is none.
+func (r *Report) saveAll(all mistakes.Offer, shard service.Shard) string {
 	file := mistakes.FileOfAll(r.options.Artifacts, shard)
 	_ = os.Remove(file) // most trials have left none
 	if len(all.All) == 0 {
-		return
+		return ""
 	}
 	err := all.Write(file)
-	if err == nil && keptGoing && len(all.All) > 1 {
-		r.AcceptAll = r.simrun("accept", file, mistakes.ReasonPlaceholder)
+	if err != nil { // nothing gets accepted, so the verdict stays
+		return ""
 	}
+	return file
 }
 
 func (r *Report) acceptAllText() string {
@@ -198,8 +222,7 @@ func (r *Report) offersText() (text string) {
 		case !o.Warning:
 			text += labelled("accept", o.Accept)
 		case r.Strict || r.Verdict == Pass:
-			about := cmp.Or(o.entry.Known, strings.Join(o.entry.Situations, ", "), o.Mistake)
-			text += labelled("accept", o.Accept+"  # "+strings.Join(strings.Fields(about), " "))
+			text += labelled("accept", o.commented())
 		}
 	}
 	return text

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/internal/green"
@@ -29,7 +30,8 @@ func Merge(shards []*Report, problems []string, verbose bool) *Report {
 	}
 	r.Families, r.Pairs = r.Situations.Tallies(), r.Situations.Pairs()
 	r.mergeFailures(shards)
-	r.mergeUndone(shards, problems)
+	r.addProblems(problems)
+	r.mergeUndone(shards)
 	if r.Verdict == Pass && len(r.Undone) == 0 {
 		r.concludeMerged(shards)
 	} else {
@@ -130,13 +132,18 @@ func (r *Report) mergeCoverage(s *Report) {
 		sum := &r.LoadFiles[i]
 		sum.Sent, sum.InRounds = max(sum.Sent, l.Sent), max(sum.InRounds, l.InRounds)
 	}
-	for _, text := range joined(nil, s.Shortfalls, derived...) {
-		r.account.LeaveOut(text)
+	for _, gap := range v.Gaps {
+		r.account.LeaveOut(gap)
+		derived = append(derived, gap.Text)
+	}
+	for _, text := range joined(nil, s.Shortfalls, derived...) { // an older shard has no subjects
+		r.account.LeaveOut(green.Shortfall{Text: text})
 	}
 	r.Assumptions, r.settings, r.minorNotes = joined(r.Assumptions, s.Assumptions, derived...), v.Settings, joined(r.minorNotes, v.MinorNotes)
 	r.Notes, r.LeftOut = joined(r.Notes, s.Notes, derived...), joined(r.LeftOut, s.LeftOut, derived...)
 	r.Compared, r.Undescribed = joined(r.Compared, s.Compared), joined(r.Undescribed, s.Undescribed)
 	r.kills.Join(v.Kills)
+	r.home = v.Home
 	r.coverage.notes.Merge(v.Notes)
 	r.coverage.exits.Merge(s.Exits)
 	for name, lines := range v.Lines {
@@ -149,9 +156,7 @@ func (r *Report) mergeCoverage(s *Report) {
 
 // concludeMerged says what all shards together have left out.
 func (r *Report) concludeMerged(shards []*Report) {
-	if gap := r.Situations.Gap(); gap != "" {
-		r.LeaveOut(green.Shortfall{Subject: "situations", Text: gap})
-	}
+	r.judgeSituations()
 	for _, l := range r.LoadFiles {
 		r.judgeLoad(l, shards[0].Part.Digest != nil) // an older report lacks InRounds
 	}
@@ -212,10 +217,28 @@ func (r *Report) failsLike(other *Report) bool {
 	return slices.EqualFunc(r.Offers, other.Offers, func(a, b Offer) bool { return a.Mistake == b.Mistake && a.ID == b.ID })
 }
 
+// ofShards is the Breach.Kind of a trial that fails because of its shards, and not in a run.
+const ofShards = "shards"
+
+func (r *Report) addProblems(problems []string) {
+	if r.Verdict != Pass {
+		r.Notes = slices.Concat(problems, r.Notes)
+	} else if len(problems) > 0 {
+		r.Verdict, r.Headline, r.Failure = Fail, problems[0], strings.Join(problems, "\n  ")
+		r.Broken = &Breach{Kind: ofShards, Headline: r.Headline, Events: []Event{}}
+	}
+}
+
 // mergeUndone adds the work that the shards lack. Beside a failure, its sentences are only notes.
-func (r *Report) mergeUndone(shards []*Report, problems []string) {
-	undone := slices.Clone(problems)
+func (r *Report) mergeUndone(shards []*Report) {
+	var undone []string
 	for _, s := range shards {
+		switch {
+		case s.Verdict == Interrupted:
+			undone = append(undone, fmt.Sprintf("no pass in shard %v, which was interrupted: %s", s.Part.Shard, s.Headline))
+		case !s.HasPassedRuns():
+			undone = append(undone, fmt.Sprint("no pass in shard ", s.Part.Shard))
+		}
 		for _, text := range s.UndoneOfPart() {
 			undone, r.lacksTime = append(undone, fmt.Sprintf("shard %v: %s", s.Part.Shard, text)), r.lacksTime || s.BudgetEnded
 		}
@@ -232,7 +255,9 @@ func (r *Report) mergeUndone(shards []*Report, problems []string) {
 }
 
 // hasFailedRun reports whether a run has broken a promise.
-func (r *Report) hasFailedRun() bool { return r.Verdict == Fail && !r.Strict }
+func (r *Report) hasFailedRun() bool {
+	return r.Verdict == Fail && !r.Strict && (r.Broken == nil || r.Broken.Kind != ofShards)
+}
 
 // WriteMerged saves the page and the coverage of a merged report in a folder.
 func (r *Report) WriteMerged(dir, title string) error {

@@ -133,6 +133,7 @@ func (r *Report) failures() []*Report {
 func (r *Report) addPageNotes(t *overview.Trial) {
 	t.Note("Tried", r.triedText())
 	t.Note("Kept failures", keptText(r.Kept))
+	t.Note("Accept a shortfall", r.shortfallCommands()...)
 	t.Note("Skipped", r.skippedGiven()...)
 	t.Note("Compared", strings.Join(r.Compared, ", "))
 	t.Note("Left out", r.LeftOut...)

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/repairs"
 	"trial/try/internal/digest"
 	"trial/try/internal/verdict"
@@ -38,6 +40,8 @@ type partValues struct {
 	FoundBy    []service.Coverage      `json:"foundBy,omitempty"` // of the report, and of each of Others
 	SameResult string                  `json:"sameResult,omitempty"`
 	Kills      service.Kills           `json:"kills,omitzero"`
+	Gaps       []green.Shortfall       `json:"gaps,omitempty"` // also the accepted ones
+	Home       string                  `json:"home,omitempty"` // the folder of the trial, from the working directory
 }
 
 // packedLines is the coverage of a file with a bit for each flag, so that the report of a large service stays small.
@@ -103,6 +107,7 @@ func (r *Report) EndPart(strict bool) {
 		v.Lines[name] = pack(lines)
 	}
 	v.Notes, v.MinorNotes, v.Settings, v.Kills = r.coverage.notes, r.minorNotes, r.settings, r.kills
+	v.Gaps, v.Home = r.account.Gaps(), mistakes.HomeOf(r.spec.Dir)
 	v.Repairs = map[int]repairs.Warning{}
 	for k, i := range r.ofRepairs {
 		v.Repairs[i] = r.repairs[k]
@@ -120,7 +125,7 @@ func (r *Report) EndPart(strict bool) {
 }
 
 // olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it.
-var olderUndone = regexp.MustCompile(`^the time budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
+var olderUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
 
 // UndoneOfPart returns the undone work of a shard, also if an earlier release has called it a pass.
 func (r *Report) UndoneOfPart() []string {

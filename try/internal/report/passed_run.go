@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
@@ -25,7 +26,8 @@ type PassedRun struct {
 	Faults                  promise.Faults
 	Skipped                 []world.SkippedFault
 	Seen                    *service.Map
-	Notes, Gaps, Limits     []string
+	Notes, Limits           []string
+	Gaps                    []green.Shortfall
 	Account                 []passedRound
 	Checks                  map[string]int64
 	Code                    program.Coverage
@@ -46,7 +48,7 @@ type passedRound struct {
 
 // PassedRunOf returns the lasting form of a run.
 func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
-	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Shares, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Gaps, o.Limits,
+	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Shares, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Limits, o.Gaps,
 		nil, o.Checks, o.Code, o.Load, o.Effects, o.Result, o.Exits, o.Overdue}
 	for _, x := range o.Account {
 		if i := slices.IndexFunc(s.Promises, func(p *spec.Promise) bool { return p == x.Promise }); i >= 0 {

@@ -57,6 +57,9 @@ func (r *Report) passText() string {
 	}
 	list = append(list, remark{label: "details", text: details})
 	text := r.outcomeText() + fit(list, room)
+	for _, command := range r.shortfallCommands() { // each must be copied, so it has its own line, also beyond passLines
+		text += labelled("accept", command)
+	}
 	if r.Map == nil && len(r.Runs) == 1 && len(list) < room {
 		return r.Runs[0].String() + "\n" + text
 	}

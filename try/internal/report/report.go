@@ -137,6 +137,7 @@ type Report struct {
 	unaccepted           []green.Shortfall // the values of Shortfalls
 	isStrict             bool              // see ApplyStrict
 	lacksTime            bool              // the budget of a merged shard has left work undone
+	home                 string            // see partValues.Home
 	settings             string            // the assumption about them, which is not in a short report
 	coverage             coverage
 	evidence             evidence
@@ -331,7 +332,7 @@ func (r *Report) Conclude(o *Run) error {
 	if r.Verdict != Pass {
 		r.describeEnd(o)
 	}
-	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil || len(r.Warnings) > 0) {
+	if o.Failed() || o.Interrupted && len(o.Output) > 0 || r.Verdict == Pass && (r.options.KeepOutput || r.Map != nil || r.Code != nil || len(r.Warnings)+len(r.Undone) > 0) {
 		r.writeArtifacts(o)
 		r.saved = r.replay != nil && r.replay.isSaved(r.spec)
 		r.addLook(o)

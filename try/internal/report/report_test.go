@@ -194,6 +194,7 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 
 	refused := sent(500, 500)
 	refused.Load.Records, refused.Load.Refused, refused.Load.Refusal = 500, 2, "status 400"
+	refused.Load.RefusedBy = []string{"api"}
 	rep, _ = concluded(t, withFile(), refused)
 	match(t, rep.FullText(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
 }

@@ -1,14 +1,17 @@
 package report
 
 import (
+	"slices"
 	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/try/internal/verdict"
 )
 
 // LeaveOut makes a pass incomplete, because something was asked for and not tried.
 func (r *Report) LeaveOut(s green.Shortfall) {
-	r.account.LeaveOut(s.Text)
+	r.account.LeaveOut(s)
 	r.readAccount()
 }
 
@@ -20,18 +23,66 @@ func (r *Report) AddKills(k service.Kills) {
 
 // readAccount sets the fields that follow from the account.
 func (r *Report) readAccount() {
-	r.Account, r.RoundsPassed, r.Shortfalls = r.account.Promises, r.account.Passed, nil
+	r.Account, r.RoundsPassed, r.unaccepted = r.account.Promises, r.account.Passed, nil
+	var all []green.Shortfall
 	switch {
 	case r.Verdict != Pass:
 	case r.Part != nil: // another shard may check what this one has not
-		r.Shortfalls = xslices.Map(r.account.Gaps(), r.hide)
+		all = r.account.Gaps()
 	default:
-		r.Shortfalls = xslices.Map(r.account.Shortfalls(), r.hide)
-		for _, s := range r.kills.Shortfalls() {
-			r.Shortfalls = append(r.Shortfalls, s.Text)
+		all = append(r.account.Shortfalls(), r.kills.Shortfalls()...)
+	}
+	for _, s := range all {
+		r.unaccepted = append(r.unaccepted, green.Shortfall{Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
+	}
+	for i, a := range r.Accepted {
+		if a.Shortfall != "" {
+			others := xslices.Filter(r.unaccepted, func(s green.Shortfall) bool { return s.Subject != a.Shortfall })
+			r.Accepted[i].Runs, r.unaccepted = len(r.unaccepted)-len(others), others
 		}
 	}
-	r.unaccepted = xslices.Map(r.Shortfalls, func(text string) green.Shortfall { return green.Shortfall{Text: text} })
+	r.Shortfalls = verdict.Texts(r.unaccepted)
+}
+
+// OfferShortfalls saves an offer for each shortfall of a report that has its verdict, and reports whether there is any.
+func (r *Report) OfferShortfalls(trial string) bool {
+	if r.options.Artifacts == "" {
+		return false
+	}
+	return len(r.offerShortfalls(trial, r.spec.Dir)) > 0
+}
+
+// OfferMerged is OfferShortfalls and OfferAll for a merged report. o has its folder and the command.
+func (r *Report) OfferMerged(trial string, o Options) bool {
+	r.options.Artifacts, r.options.Line = o.Artifacts, o.Line
+	all := mistakes.Offer{Folder: r.home}
+	if r.home != "" { // older shards cannot read such entries
+		all.All = r.offerShortfalls(trial, r.home)
+	}
+	return r.saveAll(all, service.Shard{}) != ""
+}
+
+func (r *Report) offerShortfalls(trial, folder string) (offered mistakes.List) {
+	if len(r.Shortfalls) == 0 { // a trial without a verdict shows none
+		return nil
+	}
+	for _, s := range r.unaccepted {
+		e := mistakes.OfShortfall(trial, s)
+		file, err := mistakes.WriteOffer(r.options.Artifacts, folder, e)
+		if err != nil {
+			r.Notes = append(r.Notes, "the file for simrun accept cannot be written: "+err.Error())
+			break
+		}
+		r.Offers = slices.DeleteFunc(r.Offers, func(ofShard Offer) bool { return ofShard.ID == e.ID() })
+		r.Offers = append(r.Offers, Offer{Mistake: e.String(), Warning: true, Accept: r.simrun("accept", file, mistakes.ReasonPlaceholder), entry: e})
+		offered = append(offered, e)
+	}
+	return offered
+}
+
+// shortfallCommands returns the commands that accept the shortfalls.
+func (r *Report) shortfallCommands() []string {
+	return xslices.Map(xslices.Filter(r.Offers, func(o Offer) bool { return o.entry.Kind == mistakes.Incomplete }), Offer.commented)
 }
 
 // hide returns a text without secrets. A merged report has no spec, and its shards have hidden them.

@@ -43,7 +43,7 @@ func (c *comparer) fromPair(e Errand) *Reference {
 	}
 	e.sequel = c.nextLoad
 	x := c.refer(e)
-	if x.err != nil || x.standsStill(c.model) != "" {
+	if x.err != nil || x.standsStill(c.model) != nil {
 		return nil
 	}
 	c.pairs = xslices.AppendNew(c.pairs, x)

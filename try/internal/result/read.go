@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service/promise"
@@ -41,7 +42,7 @@ func (c *Reader) readTables() {
 }
 
 // unknownStores notes what the services keep where Trial has no reader. It returns a gap for each well-known store.
-func (c *Reader) unknownStores(p *spec.Promise) (gaps []string) {
+func (c *Reader) unknownStores(p *spec.Promise) (gaps []green.Shortfall) {
 	told := &c.Comparison
 	for _, v := range c.w.Spec.Services {
 		machines := c.w.Services[v.Name].Machines()
@@ -49,7 +50,7 @@ func (c *Reader) unknownStores(p *spec.Promise) (gaps []string) {
 		switch {
 		case isRead || v.Job || p.On == v.Name || slices.Contains(p.Rules.Ignore, v.Name):
 		case v.IsStore():
-			gaps = append(gaps, fmt.Sprintf("the database of %s was not read (Trial has no reader for it; same-result takes one with rows: and on:)", v.Name))
+			gaps = append(gaps, unreadDatabase(v.Name, "Trial has no reader for it; same-result takes one with rows: and on:"))
 		case v.Single:
 			told.Unknown = xslices.AppendNew(told.Unknown, "what "+v.Name+" stores")
 		case slices.ContainsFunc(machines, func(m *program.Machine) bool { return m.VolumeUse().Writes > 0 }):
@@ -101,12 +102,16 @@ type reading struct {
 
 func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
 
-// gaps returns a sentence for each database that was not read, unless a promise ignores it.
-func (x reading) gaps(p *spec.Promise) (list []string) {
+func unreadDatabase(service, why string) green.Shortfall {
+	return green.Shortfall{Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
+}
+
+// gaps returns a shortfall for each database that was not read, unless a promise ignores it.
+func (x reading) gaps(p *spec.Promise) (list []green.Shortfall) {
 	for _, service := range x.unreadServices() {
 		if !slices.Contains(p.Rules.Ignore, service) {
 			why := strings.Join(strings.Fields(x.unread[service].Error()), " ")
-			list = append(list, fmt.Sprintf("the database of %s was not read (%s)", service, why))
+			list = append(list, unreadDatabase(service, why))
 		}
 	}
 	return list

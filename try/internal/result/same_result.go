@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
@@ -23,9 +24,9 @@ type comparer struct {
 	model    *compare.Model
 	errand   Errand
 	got      reading
-	releases []compare.Result // of the new and the previous releases, after a rollout
-	gaps     []string         // about the databases that were not read
-	confirms bool             // a difference
+	releases []compare.Result  // of the new and the previous releases, after a rollout
+	gaps     []green.Shortfall // about the databases that were not read
+	confirms bool              // a difference
 	ruling   verdict.Ruling
 }
 
@@ -44,14 +45,14 @@ func (c *Reader) CheckSameResult() verdict.Ruling {
 	x := &comparer{Reader: c, promise: p, base: b, model: b.model, gaps: append(sample.gaps(p), c.unknownStores(p)...)}
 	c.Comparison.Scopes = b.model.Scopes(sample.Result)
 	x.ruling = checker.Comparable(c.effects.Observe(), p, checker.Sample{Model: b.model, Before: b.sample.before.Result, After: sample.Result,
-		Answers: b.sample.answers, Unread: x.gaps, Standstill: b.sample.standsStill(b.model)})
+		Answers: b.sample.answers, Unread: verdict.Texts(x.gaps), Standstill: b.sample.standsStill(b.model)})
 	if x.ruling.Failed() || c.w.Over() {
 		return x.ruling
 	}
 	compared := x.await()
 	c.nextLoad = 0
 	if len(x.gaps) > 0 && compared.Status.Held() {
-		compared.Status, compared.Why = verdict.Unreadable, x.gaps[0]
+		compared.Status, compared.Why = verdict.Unreadable, x.gaps[0].Text
 	}
 	v := verdict.Ruling{Gaps: x.gaps}
 	v.Add(x.ruling)
@@ -138,9 +139,7 @@ func (c *comparer) noteScope(x *Reference) {
 	c.Comparison.Scopes = c.model.Scopes(want.Result)
 	c.Comparison.OnlyWithFaults = xslices.Filter(compare.Parts(c.got.Result), func(p compare.Part) bool { return p.Kind != compare.LastValues && want.Result[p] == nil })
 	c.gaps = append(c.gaps, want.gaps(c.promise)...)
-	if text := x.standsStill(c.model); text != "" {
-		c.ruling.Gaps = append(c.ruling.Gaps, text)
-	}
+	c.ruling.Gaps = append(c.ruling.Gaps, x.standsStill(c.model)...)
 }
 
 func (c *comparer) referWithout(left ...checker.Units) checker.Reference {

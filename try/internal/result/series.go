@@ -57,6 +57,6 @@ func (c *comparer) fromSeries(e Errand) *Reference {
 
 // endAlike reports whether the pauses of a series have changed nothing, and the services have worked up to its end.
 func (c *comparer) endAlike(series, plain *Reference) bool {
-	return plain.err == nil && len(alike(plain, series)) == 2 && plain.standsStill(c.model) == "" &&
+	return plain.err == nil && len(alike(plain, series)) == 2 && plain.standsStill(c.model) == nil &&
 		len(c.model.Compare(series.steps[seriesSteps-1].Result, plain.last().Result)) == 0
 }

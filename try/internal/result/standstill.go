@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
@@ -17,8 +18,8 @@ import (
 // standstill has the signs that the services of a reference have stopped to work. A run that stops at the same record has the same
 // result, so its comparison shows nothing.
 type standstill struct {
-	// uncommitted describes records that a group has not committed, although it had committed all before the load.
-	uncommitted string
+	// uncommitted has the groups that have not committed some records, although they had committed all before the load.
+	uncommitted lag
 	// further is the result after more input. It is read only if no commits tell, and is nil otherwise.
 	further *reading
 }
@@ -52,11 +53,11 @@ func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 	prompt := xslices.Filter(slices.Sorted(maps.Keys(before)), func(group string) bool { return before[group] == "" })
 	for end := c.w.Now() + longestRest; len(prompt) > 0 && !c.w.Over(); c.effects.Watch(effect.Silence) {
 		now := c.lag()
-		group := xslices.Find(prompt, func(group *string) bool { return now[*group] != "" })
-		if group == nil {
+		maps.DeleteFunc(now, func(group, topic string) bool { return topic == "" || !slices.Contains(prompt, group) })
+		if len(now) == 0 {
 			break
 		} else if c.w.Now() >= end {
-			s.uncommitted = fmt.Sprintf("group %s does not commit all records of %s", *group, now[*group])
+			s.uncommitted = now
 			break
 		}
 	}
@@ -68,13 +69,15 @@ func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 	return s
 }
 
-// standsStill returns a sentence if the services of a reference have stopped to work, or else "".
-func (x *Reference) standsStill(model *compare.Model) string {
+// standsStill returns the signs that the services of a reference have stopped to work.
+func (x *Reference) standsStill(model *compare.Model) (list []green.Shortfall) {
 	const consequence = " even without faults, so a service may stand still in both runs that are compared"
-	if x.uncommitted != "" {
-		return x.uncommitted + consequence
-	} else if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
-		return "further input changes nothing that is compared" + consequence
+	for _, group := range slices.Sorted(maps.Keys(x.uncommitted)) {
+		list = append(list, green.Shortfall{Subject: "commits of group " + group,
+			Text: fmt.Sprintf("group %s does not commit all records of %s%s", group, x.uncommitted[group], consequence)})
 	}
-	return ""
+	if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
+		list = append(list, green.Shortfall{Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
+	}
+	return list
 }

@@ -59,7 +59,7 @@ func (c *Reader) checkStatement(p *spec.Promise) (verdict.Ruling, *checker.Objec
 		unread = append(unread, c.unknownStores(p)...)
 	}
 	if found == nil && needsTables && len(unread) > 0 {
-		v.Add(verdict.Ruling{Gaps: unread, Account: []verdict.Round{run.Book(p, run.Round(), seen.Inputs, verdict.Unreadable, unread[0])}})
+		v.Add(verdict.Ruling{Gaps: unread, Account: []verdict.Round{run.Book(p, run.Round(), seen.Inputs, verdict.Unreadable, unread[0].Text)}})
 	}
 	return v, found
 }

@@ -186,6 +186,9 @@ func (t *Trial) explainByOthers(own group, others *[]group) (problems []string, 
 		problems = append(problems, t.differ(own, g))
 		failed = append(failed, xslices.Filter(g, func(r *report.Report) bool { return !r.HasPassedRuns() })...)
 	}
+	if len(problems) > 0 {
+		problems = append(problems, "run all shards again, with the same commit, build and flags")
+	}
 	return problems, failed
 }
 
@@ -217,12 +220,6 @@ func (t *Trial) differ(a, b group) string {
 }
 
 func (t *Trial) merge(reports group, problems []string, verbose bool) {
-	if failed := group(xslices.Filter(reports, func(r *report.Report) bool { return !r.HasPassedRuns() })); len(failed) > 0 {
-		problems = append(problems, "no pass in shard "+phrase.List(failed.names(), "and"))
-	}
-	for _, r := range xslices.Filter(reports, func(r *report.Report) bool { return r.Verdict == report.Interrupted }) {
-		problems = append(problems, fmt.Sprintf("shard %v was interrupted: %s", r.Part.Shard, r.Headline))
-	}
 	for _, r := range xslices.Filter(reports, func(r *report.Report) bool { return len(r.Offers) > 0 && r.Part.Folder != "" }) {
 		t.WithMistakes = xslices.AppendNew(t.WithMistakes, r.Part.Folder)
 	}

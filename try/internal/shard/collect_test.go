@@ -29,7 +29,7 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 		"pass,1,old pass,2,old":                "PASS; 2 of 2 situations",
 		"pass,1,a pass,1,b pass,2,b pass,2,a":  "PASS; 2 of 2 situations",
 		"pass,1,a pass,1,a":                    "shard 2/2 is missing",
-		"pass,1,a pass,2,b":                    "NO VERDICT: shard 2/2 differs from shard 1/2 in app.py",
+		"pass,1,a pass,2,b":                    "FAIL: shard 2/2 differs from shard 1/2 in app.py",
 		"pass,1,a fail,2,b":                    "no pass in shard 2/2",
 		"pass,1,a pass,2,a pass,2,b":           "in app.py; if its report is from an earlier trial",
 		"pass,1,old pass,2,older":              "their flags, files",
@@ -46,6 +46,28 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 		}
 		if text, passes := verdictOf(&c); !strings.Contains(text, want) || passes != strings.HasPrefix(want, "PASS") {
 			t.Errorf("%s: %v:\n%s", shards, passes, text)
+		}
+	}
+}
+
+func TestAShardWithoutAVerdictLeavesNoneUnlessAnotherFails(t *testing.T) {
+	const line = `{"verdict":%s,"part":{"number":%d,"of":2,"checksum":"1"},"roundsPassed":1,"situations":[{"name":"s","result":"occurred"}]}`
+	for _, shard := range []string{
+		`"stuck"`, `"interrupted"`, `"stuck","undone":["a run is left"]`,
+		`"pass","shortfalls":["the time budget has ended before 2 situations of the quick list"]`, // as earlier releases have written
+		`"pass","shortfalls":["the budget has ended while a failure was being confirmed"]`,
+		`"pass","shortfalls":["the kept failure \"a\" was not tried, because the trial has ended before"]`,
+	} {
+		for other, want := range map[string]report.Verdict{`"pass"`: report.Stuck, `"fail"`: report.Fail} {
+			for number := range 2 { // the other report is of the same shard, or of the second one
+				var c Collection
+				c.Take("log", fmt.Sprintf(line, shard, 1))
+				c.Take("log", fmt.Sprintf(line, other, number+1))
+				c.Take("log", fmt.Sprintf(line, `"pass"`, 2))
+				if got := c.Trials(false)[0]; got.Verdict != want {
+					t.Errorf("%s and %s: %s, want %s:\n%s", shard, other, got.Verdict, want, got.Text())
+				}
+			}
 		}
 	}
 }

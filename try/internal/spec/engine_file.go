@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
@@ -47,7 +48,7 @@ func ReadEngine(name string) (*engines.Machines, error) {
 		return nil, err
 	}
 	m := &engines.Machines{Services: xslices.Map(s.Services, (*Service).inPlans), Programs: s.enginePrograms, Env: node.Env,
-		Notes: slices.Concat(s.Notes, s.variables.notes, s.Doubts)}
+		Notes: slices.Concat(s.Notes, s.variables.notes, xslices.Map(s.Doubts, func(x green.Shortfall) string { return x.Text }))}
 	if c := node.Container; c != nil {
 		m.Image = &engines.Image{Root: c.Root, Command: node.Command, Env: node.ImageVariables(), Dir: node.Dir, Volumes: node.Volumes,
 			Stop: node.StopSignal.Number, Split: SplitCommand}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -60,7 +61,7 @@ type Spec struct {
 	// Notes say what the description may not mean as its author expects.
 	Notes []string
 	// Doubts say why an image may not be the one that the user means. They make a pass incomplete.
-	Doubts []string
+	Doubts []green.Shortfall
 
 	outputs      []string // see HideFromBuilds
 	variables    *variables

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"trial/internal/green"
 	"trial/sim/service/verdict"
 	"trial/try/internal/spec"
 )
@@ -27,6 +28,9 @@ const (
 	Broken        = verdict.Broken
 	WithoutFaults = verdict.WithoutFaults
 )
+
+// Texts returns the distinct texts of shortfalls.
+func Texts(list []green.Shortfall) []string { return verdict.Texts(list) }
 
 // NewAccount returns an account in which nothing is checked.
 func NewAccount(promises []*spec.Promise) (a Account) {
