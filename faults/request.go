@@ -24,7 +24,7 @@ const (
 	SyncRequest   RequestKind = "sync"   // a program syncs a file or a directory on one of its volumes
 )
 
-// The other things that a program does. Services that are Go functions have no such moments.
+// The other things that a program does. Services of simtest.Live have only GaveUp.
 const (
 	NamedRequest  RequestKind = "request"   // a request of Kafka or HTTP whose name begins with Text
 	StatementSent RequestKind = "statement" // a statement for a database that contains Text has left the machine

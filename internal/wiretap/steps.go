@@ -75,3 +75,21 @@ func stepAfter(req kmsg.Request, response kmsg.Response) Step {
 		return slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 })
 	}), Fetch)
 }
+
+// LeavesGroup reports whether the sender of a request leaves its group.
+func LeavesGroup(frame []byte) bool {
+	h, body, err := wire.ParseRequest(frame)
+	if err != nil {
+		return false
+	}
+	request, _ := wire.DecodeRequest(h, body) // the broker handles a broken one
+	switch req := request.(type) {
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.MemberEpoch < 0
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		return req.MemberEpoch < 0
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return req.MemberEpoch < 0
+	}
+	return h.Key == int16(kmsg.LeaveGroup)
+}

@@ -22,7 +22,8 @@ type node struct {
 
 	// Used only by the driver.
 	h     engine.Host
-	conns []*Conn // connections that are dialling or open, ordered by number
+	guest *guest.Node // see net
+	conns []*Conn     // connections that are dialling or open, ordered by number
 	ports guest.Ports[*listener]
 	lost  []arrival // ends of connections that the test function notices at the next Boot
 	life  int       // number of starts
@@ -30,7 +31,20 @@ type node struct {
 }
 
 // net returns the node in the simulated network.
-func (n *node) net() *guest.Node { return guest.Client(n.d.live.Stage(), n.index) }
+func (n *node) net() *guest.Node {
+	if n.guest == nil {
+		n.guest = guest.Client(n.d.live.Stage(), n.index)
+	}
+	return n.guest
+}
+
+// retried counts a dial or a call, between two events.
+func (n *node) retried() {
+	givesUp := n.net().Retried()
+	if givesUp {
+		n.net().GiveUp()
+	}
+}
 
 // Boot starts the node, also after a fault.
 func (n *node) Boot(h engine.Host) {

@@ -150,6 +150,9 @@ func (r *replica) exited(p *incarnation, err error) {
 	if !r.done {
 		r.restart(p)
 	}
+	if r.n.d.broken == nil {
+		r.n.net().GiveUp()
+	}
 }
 
 // exit ends the process in the simulated world, which closes its connections.

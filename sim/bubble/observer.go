@@ -3,8 +3,8 @@ package bubble
 import (
 	"time"
 
-	"trial/internal/wiretap"
 	"trial/sim/cluster/world"
+	"trial/sim/guest"
 )
 
 // Observer sees the Kafka frames between client nodes and brokers, as the clients see them. So it
@@ -33,6 +33,9 @@ type Observer interface {
 // beforeSending lets the faults begin that wait for one of the requests or calls.
 func (d *driver) beforeSending(orders []order) {
 	for _, o := range orders {
+		if calls := len(o.frames) > 0 && o.c.link != nil && o.c.link.Callee != ""; (o.dial || calls) && d.broken == nil {
+			o.c.n.retried()
+		}
 		for _, frame := range o.frames {
 			if (o.c.seen || o.c.stream && !o.c.over) && d.broken == nil {
 				o.c.link.Leaving(frame)
@@ -42,9 +45,9 @@ func (d *driver) beforeSending(orders []order) {
 }
 
 // beforeReceiving lets the faults begin that wait for a response.
-func (d *driver) beforeReceiving(c *Conn, step wiretap.Step) {
+func (d *driver) beforeReceiving(c *Conn, r guest.Response) {
 	if d.broken == nil && !d.quit {
-		c.link.Arriving(step)
+		c.link.Arriving(r)
 	}
 }
 
@@ -63,7 +66,7 @@ func (d *driver) sawArrival(a arrival) {
 	switch c := a.c; {
 	case c.stream:
 		if a.frame != nil && !c.over && !c.closed() {
-			d.beforeReceiving(c, "")
+			d.beforeReceiving(c, guest.Response{})
 		}
 	case a.open:
 		c.seen = true
@@ -71,11 +74,11 @@ func (d *driver) sawArrival(a arrival) {
 			d.observe.Opened(time.Duration(d.now()), c.n.name, c.num, c.to)
 		}
 	case a.frame != nil && c.seen && !c.closed():
-		step := d.tap.Received(time.Duration(d.now()), c.num, a.frame[4:])
+		r := guest.TapResponse(d.tap, time.Duration(d.now()), c.num, a.frame[4:])
 		if d.observe != nil {
 			d.observe.Received(time.Duration(d.now()), c.n.name, c.num, a.frame[4:])
 		}
-		d.beforeReceiving(c, step)
+		d.beforeReceiving(c, r)
 	}
 }
 

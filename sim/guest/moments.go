@@ -13,6 +13,9 @@ import (
 func (l *Link) Leaving(m Message) {
 	switch {
 	case l.Framing == Kafka:
+		if l.n.awaitsGiveUp() && wiretap.LeavesGroup(m.Data) {
+			l.n.GiveUp()
+		}
 		run.BeforeRequest(l.n.stage, l.n.name(), m.Data)
 	case l.Callee != "" && !l.inCall && m.Kind == Data:
 		l.inCall = true
@@ -20,12 +23,15 @@ func (l *Link) Leaving(m Message) {
 	}
 }
 
-// Arriving is called between two events, before a client gets data. For a Kafka response, step is what the tap has seen in it.
+// Arriving is called between two events, before a client gets data. For a Kafka response, r is the result of TapResponse.
 // A fault may end the node.
-func (l *Link) Arriving(step wiretap.Step) {
+func (l *Link) Arriving(r Response) {
 	switch {
 	case l.Framing == Kafka:
-		run.AfterResponse(l.n.stage, l.n.name(), string(step))
+		run.AfterResponse(l.n.stage, l.n.name(), string(r.step))
+		if r.step == wiretap.Commit && r.Moved { // it confirms a further offset
+			l.n.GiveUp()
+		}
 	case l.inCall:
 		l.inCall = false
 		run.AtCall(l.n.stage, l.n.name(), faults.After, l.Callee)

@@ -17,7 +17,8 @@ type Node struct {
 	id    engine.NodeID
 	stage *run.Stage
 	// stores is nil for a client, whose statements go to the tap of the run.
-	stores *wiretap.Stores
+	stores  *wiretap.Stores
+	retries int // see Retried
 }
 
 // Client returns the guest of a Live run with a number.

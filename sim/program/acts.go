@@ -49,21 +49,14 @@ func (n *Node) awaits(kind faults.RequestKind) bool {
 	return slices.ContainsFunc(run.Awaited(n.w.live.Stage(), n.name), func(m faults.RequestFault) bool { return m.Kind == kind })
 }
 
-var gaveUp = newAct(faults.After, faults.GaveUp, "")
-
-// mostRetries is the number of calls, connections and lines of output that count as giving up. A program that retries without a
-// pause would otherwise make a long fault cost minutes of processor time.
-const mostRetries = 3000
-
 // retried counts what a program does while a fault waits until it gives up.
 func (n *Node) retried() {
-	if n.machine == nil || !n.awaits(faults.GaveUp) {
-		n.retries = 0
+	if n.machine == nil {
 		return
 	}
-	n.retries++
-	if n.retries%mostRetries == 0 {
-		n.did(gaveUp)
+	givesUp := n.net.Retried()
+	if givesUp {
+		n.later(n.net.GiveUp)
 	}
 }
 
@@ -74,7 +67,7 @@ func (m *Machine) endedByItself() {
 		m.w.OnAct(m, exit)
 	}
 	m.reach(exit)
-	m.reach(gaveUp)
+	m.net.GiveUp()
 }
 
 // statementSent is wiretap.Stores.OnStatement.
@@ -116,30 +109,11 @@ func (l *link) sendsRequest(x *wiretap.Exchange[struct{}]) {
 	for _, a := range l.requestActs(faults.Before, x.Request) {
 		l.n.did(a)
 	}
-	if leavesGroup(x.Request) {
-		l.n.did(gaveUp)
-	}
 }
 
-func leavesGroup(request kmsg.Request) bool {
-	switch req := request.(type) {
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.MemberEpoch < 0
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		return req.MemberEpoch < 0
-	case *kmsg.ShareGroupHeartbeatRequest:
-		return req.MemberEpoch < 0
-	}
-	return request.Key() == int16(kmsg.LeaveGroup)
-}
-
-// getsResponse is called between two events, before a program gets the response to a Kafka request. committed says that the
-// response confirms a further offset. A fault may end the node.
-func (l *link) getsResponse(x *wiretap.Exchange[struct{}], committed bool) {
+// getsResponse is called between two events, before a program gets the response to a Kafka request. A fault may end the node.
+func (l *link) getsResponse(x *wiretap.Exchange[struct{}]) {
 	l.awaited = l.awaited[min(1, len(l.awaited)):]
-	if committed {
-		l.n.reach(gaveUp)
-	}
 	if l.n.awaits(faults.NamedRequest) {
 		for _, a := range l.requestActs(faults.After, x.Request) {
 			l.n.reach(a)

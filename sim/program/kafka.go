@@ -89,17 +89,15 @@ func (l *link) request(frame []byte) {
 
 func (l *link) response(frame []byte) {
 	w := l.n.w
-	before := w.tap.LastMove()
-	step := w.tap.Received(w.clusterTime(), l.number, frame)
-	moved := w.tap.LastMove() != before
+	seen := guest.TapResponse(w.tap, w.clusterTime(), l.number, frame)
 	l.n.later(func() {
 		l.release()
-		alive := l.n.survives(func() { l.wire.Arriving(step) })
+		alive := l.n.survives(func() { l.wire.Arriving(seen) })
 		if !alive {
 			return
 		}
 		x, _ := l.kafka.pairs.Response(struct{}{}, frame)
-		alive = x == nil || l.n.survives(func() { l.getsResponse(x, moved && step == wiretap.Commit) })
+		alive = x == nil || l.n.survives(func() { l.getsResponse(x) })
 		if !alive {
 			return
 		}
@@ -112,7 +110,7 @@ func (l *link) response(frame []byte) {
 			l.endIfAnswered()
 		}
 		if m := l.n.machine; m != nil && x != nil {
-			m.noteResponse(x.Response, moved)
+			m.noteResponse(x.Response, seen.Moved)
 		}
 		if d := l.holdFor(x); d > 0 {
 			l.hold(d)

@@ -235,7 +235,7 @@ func (l *link) segment(m guest.Message) {
 			return
 		}
 		l.awaited = nil
-		alive := l.n.survives(func() { l.wire.Arriving("") })
+		alive := l.n.survives(func() { l.wire.Arriving(guest.Response{}) })
 		if alive {
 			l.peer.Data(m.Data)
 		}

@@ -32,7 +32,6 @@ type Node struct {
 	ports      guest.Ports[guest.Acceptor]
 	listenedAt time.Duration // when it has last opened a port
 	links      []*link
-	retries    int      // see retried
 	machine    *Machine // nil without programs
 	task       Task     // the latest one of a Client
 	// translate changes the address of a broker in responses. It is nil if clients can use the addresses of the simulation.

@@ -15,7 +15,7 @@ var updateOfStock = Request{Class: EachStatement, Peer: "db", Text: `update "sto
 
 func TestEachErrorOfAStatementHasARow(t *testing.T) {
 	s, m := shop(AllFaults)
-	s.Programs, m.Services[0].Peers[0].Requests = true, []Request{updateOfStock}
+	m.Services[0].Peers[0].Requests = []Request{updateOfStock}
 	for _, e := range updateOfStock.Errors {
 		rows := xslices.Filter(s.Situations(m, 1, false), func(x Situation) bool { return x.Round[0].Error == e.Name })
 		if len(rows) == 0 || rows[0].Advisory != e.Advisory || parse(t, rows[0].Round.String())[0][0].Text != updateOfStock.Text {
@@ -26,7 +26,6 @@ func TestEachErrorOfAStatementHasARow(t *testing.T) {
 
 func TestTheSearchAimsAtHandlersThatNeverRan(t *testing.T) {
 	setting, m := shop(AllFaults)
-	setting.Programs = true
 	guard := func(handler string, r Request, at clock.Duration) Guard {
 		return Guard{Request: r, Service: "app", Machine: "app-1", Handler: handler, Line: "app.py:1", At: at}
 	}

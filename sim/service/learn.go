@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 )
 
 // observed is a situation that has passed, with what the services have done in it.
@@ -36,8 +38,11 @@ func (s *Search) learn(run *observed) {
 }
 
 // whyOutlasted says what a service has done under a fault that has ended at its limit.
-func whyOutlasted(b Behaviour) string {
+func (s *Setting) whyOutlasted(b Behaviour) string {
 	minutes := int64(Patience / clock.Minute)
+	if where.Of(s.Executor, faults.NamedRequest).Need != where.Nothing { // it shows no reactions
+		return fmt.Sprintf("the service did not give up its work within %d minutes", minutes)
+	}
 	if slices.ContainsFunc(b.Reactions, func(r Reaction) bool { return r.At < b.Ended && r.Class != "metadata" }) {
 		return fmt.Sprintf("the service reacted, but did not give up its work within %d minutes", minutes)
 	}

@@ -3,6 +3,8 @@ package service
 import (
 	"regexp"
 	"testing"
+
+	"trial/sim/cluster/where"
 )
 
 func TestRoundsBeginWithKillsAtMomentsAndThenHaveEachForm(t *testing.T) {
@@ -23,7 +25,7 @@ func TestRoundsBeginWithKillsAtMomentsAndThenHaveEachForm(t *testing.T) {
 }
 
 func TestCoarseRoundsHaveNoStallAndNoFaultOfMinutes(t *testing.T) {
-	s := &Setting{Machines: []string{"app"}, Brokers: 3, Kinds: []string{AllFaults}, Coarse: true}
+	s := &Setting{Machines: []string{"app"}, Brokers: 3, Kinds: []string{AllFaults}, Executor: where.RealTime}
 	if text := s.Draw(1, 30).String(); regexp.MustCompile(`stall|for \d{3}`).MatchString(text) {
 		t.Error(text)
 	}

@@ -98,7 +98,7 @@ func (o *Observer) See(r Reaction) {
 	}
 	kind := r.Moment.Kind
 	isText := kind == faults.LinePrinted || kind == faults.StatementSent
-	if o.phase == Over || kind == faults.GaveUp || isText && len(o.texts[r.Service]) >= mostShapes || slices.Contains(handshakes, r.Class) {
+	if o.phase == Over || isText && len(o.texts[r.Service]) >= mostShapes || slices.Contains(handshakes, r.Class) {
 		return
 	}
 	if o.known == nil {

@@ -61,7 +61,7 @@ func TestAHandlerStandsForTheOutputThatComesWithIt(t *testing.T) {
 // reactingSearch runs the stages for a service that enters a handler and aborts 2.5 s after each fault has begun.
 func reactingSearch(t *testing.T) (s *Search, run func(Situation), aimed []Situation) {
 	setting, m := shop(AllFaults)
-	setting.Programs, setting.Endpoint = true, "endpoint"
+	setting.Endpoint = "endpoint"
 	s = &Search{Setting: setting, Map: m, Seed: 1, Selection: Selection{WholeList}}
 	run = func(x Situation) {
 		if read := parse(t, x.Round.String())[0]; read.String() != x.Round.String() {

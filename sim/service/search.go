@@ -203,7 +203,7 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 		return
 	}
 	if seen != nil && seen.Outlasted {
-		r.Outlasted = whyOutlasted(seen.Behaviour)
+		r.Outlasted = s.Setting.whyOutlasted(seen.Behaviour)
 	}
 	r.Faults, r.Result, r.Why = x.Round.String(), Occurred, missed
 	if missed != "" {

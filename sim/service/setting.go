@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/where"
 )
 
 // The kinds of faults that users of services select by name.
@@ -30,10 +31,8 @@ type Setting struct {
 	ReplicaLag   clock.Duration // replica.lag.time.max.ms
 	Controller   bool           // faults can find the controller
 	Kinds        []string       // of faults; see FaultKinds
-	// Coarse says that no single thread can be delayed, and that no random fault should take minutes.
-	Coarse bool
-	// Programs says that the services are programs, which have all kinds of moments. Go functions have only the steps.
-	Programs bool
+	// Executor says how the services run. It decides which situations are possible, but changes none of them.
+	Executor where.Place
 	Spared   []string // machines that no generated fault may hit
 	Deployed []Deployment
 	// OpenPartitions says that the user has not fixed the partitions, and OpenReplicas has the services whose replicas are not fixed.
@@ -41,7 +40,7 @@ type Setting struct {
 	OpenReplicas   []string
 	// Compares says that results are compared with runs without faults. Each shape needs its own ones.
 	Compares bool
-	// Possible, unless it is nil, reports whether the run can have a fault.
+	// Possible, unless it is nil, reports whether the brokers and the test allow a fault that the executor has.
 	Possible func(faults.Fault) bool
 	// Suspends, unless it is nil, reports whether no promise is checked in a round with a fault.
 	Suspends func(faults.Fault) bool

@@ -11,6 +11,7 @@ import (
 	"trial/internal/must"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/where"
 )
 
 // Family is a group of situations.
@@ -139,19 +140,11 @@ func (l *lister) advise(r rank, family Family, name, format string, args ...any)
 }
 
 // outlast adds a required situation whose one fault lasts until the service gives up its work, and at least as long as a timeout that
-// it may have. In Go tests it has only that duration.
+// it may have.
 func (l *lister) outlast(r rank, family Family, name, fault string, least clock.Duration) {
 	until := untilGivenUp("{A}")
-	switch {
-	case l.Programs && strings.HasPrefix(fault, string(faults.Refuse)):
-	case l.Programs:
+	if !strings.HasPrefix(fault, string(faults.Refuse)) { // {A} is the first target
 		until.Of = ""
-	case strings.HasPrefix(fault, string(faults.Hold)): // the reset drops the requests that are held
-		l.require(r, family, name, "0s %s for %[2]v; %[2]v reset {A} | rest", fault, least)
-		return
-	default:
-		l.require(r, family, name, "0s %s for %v", fault, least)
-		return
 	}
 	l.require(r, family, name, "0s %s for %v until %v", fault, least, until)
 }
@@ -211,6 +204,9 @@ func (s *Service) roundOf(text string, replica int) Round {
 
 // allows reports whether a fault is of a selected kind, and possible.
 func (l *lister) allows(f faults.Fault) bool {
+	if l.gap(f).Need != where.Nothing {
+		return false
+	}
 	if IsShape(f) {
 		return l.Has(AllFaults) && l.mayShape(f)
 	}

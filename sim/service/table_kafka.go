@@ -122,15 +122,15 @@ func (l *lister) firstErrors(classes []string, kinds ...plan.ErrorKind) (list []
 	return list
 }
 
-// refusalRow adds a situation with some refusals, if there are any, and further faults. Only programs get advisory ones, because
-// nothing restarts the client of a Go test. These are in the family Limits, so that naming Refusals does not require them.
+// refusalRow adds a situation with some refusals, if there are any, and further faults. Advisory ones are in the family Limits, so
+// that naming Refusals does not require them.
 func (l *lister) refusalRow(r rank, required bool, name string, refusals []string, further ...string) {
 	text := strings.Join(slices.Concat(refusals, further), "; ")
 	switch {
 	case len(refusals) == 0:
 	case required:
 		l.require(r, Refusals, name, "%s", text)
-	case l.Programs:
+	default:
 		l.advise(r, Limits, name, "%s", text)
 	}
 }
@@ -190,7 +190,7 @@ func (l *lister) partialRefusals() {
 	for _, class := range l.classes(decisive) {
 		for kind := range plan.ErrorKinds {
 			if list := l.of.errors(class, kind); len(list) > 0 {
-				required := l.of.survives(class, kind) && (kind <= plan.AfterEffect || unordered && l.Programs)
+				required := l.of.survives(class, kind) && (kind <= plan.AfterEffect || unordered)
 				one := fmt.Sprintf("0.6s refuse one-%s from {A} with %s for 6s", refusedClass(class, kind), list[0])
 				l.refusalRow(rankIf(class == "produce" && kind == plan.Denied), required, errorKinds[kind]+" for one "+class+" among others in flight", busy, one)
 			}
@@ -212,7 +212,7 @@ func (l *lister) singleRefusals() {
 	}
 	for _, class := range l.classes(decisive) {
 		fault, required := l.of.failure(class)
-		l.refusalRow(rare, required && l.Programs, class+" fails, and then the replica is stopped", []string{"0s " + fault + " for 9s"}, "6.5s stop {A} for 1s")
+		l.refusalRow(rare, required, class+" fails, and then the replica is stopped", []string{"0s " + fault + " for 9s"}, "6.5s stop {A} for 1s")
 	}
 	for _, class := range l.recovering() {
 		for kind := range plan.ErrorKinds {
@@ -233,7 +233,7 @@ func (l *lister) singleRefusals() {
 		if class == "sync-group" { // a second one needs a join, which succeeds only after the load
 			refused = "one-sync-group from {A}"
 		}
-		l.refusalRow(rare, class != "sync-group" || !l.Programs, "a loading coordinator refuses "+class+" after a restart",
+		l.refusalRow(rare, class != "sync-group", "a loading coordinator refuses "+class+" after a restart",
 			[]string{fmt.Sprintf("0s refuse %s with COORDINATOR_LOAD_IN_PROGRESS for %v", refused, d)}, restartOfA)
 	}
 }

@@ -12,7 +12,6 @@ import (
 
 func TestEachRequestMeetsEachKindOfError(t *testing.T) {
 	s, m := shop(AllFaults)
-	s.Programs = true
 	m.Services[0].Requests = slices.Concat(decisive, frequent, starting, []string{"add-to-txn", "metadata", "find-coordinator", "list-offsets", "leave-group"})
 	listed, short := map[string]bool{}, map[string]bool{}
 	for _, x := range s.Situations(m, 1, false) {

@@ -86,7 +86,7 @@ func (l *lister) replicaStaysAway() {
 		l.require(likely, Lasting, "a replica stays dead", "0s kill {A} %s for %v", moment, ForGood)
 		l.require(rare, Lasting, "a replica stays stopped", "0s stop {A} for %v", ForGood)
 	}
-	if l.Programs && l.TakesOver(l.of.Machines[0], faults.Pause) { // in a Go test it may hold a lock of the test
+	if l.TakesOver(l.of.Machines[0], faults.Pause) {
 		l.require(rare, Lasting, "a replica stays frozen", "0s pause {A} %s for %v", moment, ForGood)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/sim/cluster"
+	"trial/sim/service/rounds"
 )
 
 // Condition is a condition that Await can wait for.
@@ -92,10 +93,21 @@ func (c *Cluster) Await(conds ...Condition) {
 }
 
 func (c *Cluster) limitForGroups() time.Duration {
-	if c.cfg.Limit == defaultLimit {
-		return groupLimit
+	if added := c.situation.length(); c.cfg.Limit == defaultLimit+added {
+		return groupLimit + added
 	}
 	return c.cfg.Limit
+}
+
+// limitForEffects returns rounds.Wait.Limit. By default a situation waits for missing effects as long as it does for a program.
+func (c *Cluster) limitForEffects(complete bool) time.Duration {
+	switch {
+	case c.situation == nil || c.cfg.Limit != defaultLimit+c.situation.length():
+		return c.cfg.Limit
+	case complete:
+		return min(c.cfg.Limit, rounds.ChatterLimit)
+	}
+	return 0
 }
 
 // groupLimit is the default limit for conditions of consumer groups. If a coordinator loses its power, a Java
@@ -106,8 +118,10 @@ const groupLimit = 15 * time.Minute
 // Holds reports whether all conditions are true now.
 func (c *Cluster) Holds(conds ...Condition) bool { return c.hold(conds) }
 
-// AwaitWithin is Await with its own limit.
-func (c *Cluster) AwaitWithin(limit time.Duration, conds ...Condition) { c.await(limit, conds) }
+// AwaitWithin is Await with its own limit. A situation adds the time for which its fault may wait until a service gives up.
+func (c *Cluster) AwaitWithin(limit time.Duration, conds ...Condition) {
+	c.await(limit+c.situation.patience(), conds)
+}
 
 func (c *Cluster) await(limit time.Duration, conds []Condition) {
 	var words []string

@@ -12,6 +12,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // Cluster is the simulated cluster of one run. The test function of Run and its services must not use it from
@@ -38,10 +39,17 @@ type Cluster struct {
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
 	timed     bool             // the test has checked a deadline
+	allowed   time.Duration    // the longest one
+	ordered   bool             // it has checked the order of keys
 	calmed    time.Duration    // when Calm has returned last
 	found     *promise.Failure // the first broken promise
 
 	db database
+
+	// Only for Live.
+	given         givenFaults
+	watchesOutage atomic.Bool
+	outages       []rounds.Ended // under the faults that have stayed
 
 	// Only for Run.
 	mains        []any               // of the services

@@ -126,7 +126,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
 	}
 	e.report(func() *promise.Check {
-		e.c.timed = true
+		e.c.timed, e.c.allowed = true, max(e.c.allowed, d)
 		b := e.compare(promise.Within, of)
 		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
 		b.Late = fmt.Sprintf(" %v after the faults", d)
@@ -163,6 +163,7 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 	e.c.mu.Lock()
 	e.c.saw.Excuse(b, e.c.script.story)
 	e.c.mu.Unlock()
+	e.c.ordered = e.c.ordered || p == promise.InOrderByKey
 	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
 	if s := e.c.situation; s != nil && s.odd {
 		b.Unknown = true
@@ -222,8 +223,8 @@ func (e *Effects) report(compare func() *promise.Check) {
 // step is the time between two checks for missing effects.
 const step = 250 * time.Millisecond
 
-// await waits until every record has an effect or nothing changes anymore, and then for repetitions. It ends
-// Config.Limit after the last record got its effect. The error says why the run has ended.
+// await waits until every record has an effect or nothing changes anymore, and then for repetitions. It has a limit
+// that counts from the last record that got its effect. The error says why the run has ended.
 func (e *Effects) await(of Records, p promise.Kind) error {
 	missing, ids := map[string]bool{}, map[string]string{}
 	for _, r := range of {
@@ -265,7 +266,7 @@ func (e *Effects) waitEnds(p promise.Kind, all []promise.Effect, progress time.D
 	for _, r := range e.readers {
 		r.Refresh()
 	}
-	wait := rounds.Wait{Witness: e.c.saw, Progress: progress, Limit: e.c.cfg.Limit}
+	wait := rounds.Wait{Witness: e.c.saw, Progress: progress, Limit: e.c.limitForEffects(complete)}
 	if e.c.live == nil {
 		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
 	}

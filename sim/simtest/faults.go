@@ -55,6 +55,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.db.disconnect(f)
+		c.followGiven(f)
 	}
 	waited := f.Fault.Anchored() || f.Fault.Request.When != "" && !service.HitsService(f.Fault)
 	if f.Skipped != "" && waited && c.situation == nil {
@@ -126,6 +127,7 @@ func (c *Cluster) Cut(a, b string) bool {
 	return c.strike(line, func() error {
 		err := c.stage.Cut(a, b)
 		if err == nil {
+			c.byHand()
 			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: faults.Cut})
 		}
 		return err
@@ -147,13 +149,16 @@ func (c *Cluster) Heal(a, b string) bool {
 
 // Calm ends every fault, cancels the remaining random faults, restarts stopped nodes
 // and waits until all replicas of all topics are in sync. The faults of a situation take their whole time first.
-// In Run, so do the random faults of services, which go on until the services rest.
+// In Run, so do the random faults of services, which go on until the services rest. In Live, a fault that keeps one broker or
+// replica away for many minutes lasts until the checks of effects can tell whether the services work under it.
 func (c *Cluster) Calm() {
 	c.script.call(c, "Calm")
 	c.outsideServices("Calm")
 	c.awaitSituation()
+	c.awaitGivenOutage()
 	c.awaitClientFaults()
 	c.judge(c.inject(0, func() error {
+		c.given = givenFaults{}
 		run.RestartStopping(c.stage)
 		return c.stage.Calm()
 	}))
@@ -171,6 +176,7 @@ func (c *Cluster) strikeNow(action faults.Action, target string, do func(string)
 	return c.strike(line, func() error {
 		err := do(target)
 		if err == nil {
+			c.byHand()
 			c.tell(at, c.script.own, line, nodes, faults.Fault{Action: action})
 		}
 		return err
@@ -213,7 +219,10 @@ func (c *Cluster) inject(n int, do func() error) (err error) {
 func (c *Cluster) undo(line, target string, do func(string) error) bool {
 	c.script.call(c, "%s", line)
 	at, nodes := c.now(), c.find(target)
-	err := c.inject(0, func() error { return do(target) })
+	err := c.inject(0, func() error {
+		c.byHand()
+		return do(target)
+	})
 	if err == nil {
 		c.tellEnd(at, line, nodes)
 	}

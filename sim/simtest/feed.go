@@ -3,10 +3,12 @@ package simtest
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )
@@ -18,13 +20,50 @@ type feed struct {
 	left    []pair
 	latest  pair
 	silence clock.Duration // by which the records that are left come later
+	reserve int            // so many of the last records wait for the end of a fault
+	overdue int            // the time of so many of these has come
 }
 
 type pair struct{ key, value string }
 
-// feedEvents are the events that a feed can have.
-var feedEvents = []faults.Action{service.Burst, service.Silence, service.RepeatedRecord, service.Tombstone, service.MalformedRecord, service.OversizedRecord,
-	service.VariedRecord}
+// harmlessEvents returns service.Map.Events.
+func (c *Cluster) harmlessEvents(acked Records) []faults.Action {
+	if len(c.feeds) == 0 {
+		return nil
+	}
+	return xslices.Filter(service.Events(), func(event faults.Action) bool {
+		switch event {
+		case service.Burst: // the test has chosen its deadline for the rate of its load
+			return !c.timed
+		case service.AddPartitions: // Live adds none, but it tells other rows that the order of records does not matter
+			return !c.ordered && !slices.ContainsFunc(c.feeds, func(f *feed) bool { return f.repeatsKeys(acked) })
+		}
+		return where.Of(where.Live, event).Need == where.Nothing
+	})
+}
+
+func (f *feed) repeatsKeys(acked Records) bool {
+	keys := xslices.Map(xslices.Filter(acked, func(r Record) bool { return r.Topic == f.topic }), Key)
+	slices.Sort(keys)
+	return len(slices.Compact(keys)) < len(keys)
+}
+
+// A long fault outlasts the load of a test. As for a program, a few records follow it, and show a client that has not recovered.
+const mostReserved, reservedEvery = 15, 100 * clock.Millisecond
+
+func (f *feed) keepReserve() { f.reserve = max(f.reserve, min(len(f.left)/4, mostReserved)) }
+
+// sendReserve returns when those records will have been sent.
+func (f *feed) sendReserve() time.Duration {
+	stage := f.p.c.stage
+	at := stage.Now()
+	for range f.overdue {
+		stage.At(at, f.next)
+		at = at.Add(reservedEvery)
+	}
+	f.reserve, f.overdue = 0, 0
+	return time.Duration(at)
+}
 
 // feedInputs returns the variations of a feed. The test owns its keys and values, so only timestamps vary. Go tests do not shrink
 // warnings, so each variation has its own situation.
@@ -84,6 +123,10 @@ func (f *feed) due() {
 
 func (f *feed) next() {
 	if len(f.left) == 0 { // a burst has sent it
+		return
+	}
+	if len(f.left) <= f.reserve {
+		f.overdue++
 		return
 	}
 	f.latest, f.left = f.left[0], f.left[1:]

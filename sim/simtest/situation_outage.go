@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
@@ -22,10 +23,10 @@ const (
 	outageStep = 2 * time.Second
 )
 
-// outageWatch ends a fault that stays, as soon as a later check of effects can judge it. The function of the test may wait anywhere.
+// outageWatch follows a fault that stays, until a later check of effects can judge it. The function of the test may wait anywhere.
 type outageWatch struct {
 	rounds.Outage
-	s       *situation
+	c       *Cluster
 	crashes []promise.Crash
 	halves  map[*feed]int // of the records that were left at the fault
 	loaded  time.Duration // when the load has ended, or 0
@@ -41,38 +42,52 @@ func (c *Cluster) watchOutage() {
 	if i < 0 {
 		return
 	}
-	w := &outageWatch{s: s, halves: map[*feed]int{}}
-	w.Outage = rounds.Outage{Injector: &s.Injector, Witness: c.saw, Services: w.services, Started: w.started}
-	go w.run(s.Injections[i])
+	go c.newOutageWatch(&s.Injector).run(s.Injections[i])
 }
 
-func (w *outageWatch) services() []service.Service { return w.s.c.surveyOf(nil).Services }
+func (c *Cluster) newOutageWatch(j *rounds.Injector) *outageWatch {
+	c.watchesOutage.Store(true)
+	w := &outageWatch{c: c, halves: map[*feed]int{}}
+	w.Outage = rounds.Outage{Injector: j, Executor: where.Live, Witness: c.saw, Services: w.services, Started: w.started}
+	return w
+}
+
+func (w *outageWatch) services() []service.Service { return w.c.surveyOf(nil).Services }
 
 func (w *outageWatch) started(machine string) time.Duration {
-	c := w.s.c
+	c := w.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return lastEnd(machine, c.script.story, w.crashes)
 }
 
 func (w *outageWatch) run(fault *rounds.Injection) {
-	c := w.s.c
-	for pause, ends := fault.Due-c.Now()+step, false; !ends; pause = outageStep {
+	c := w.c
+	ends := w.repeat(fault.Due-c.Now()+step, func(now time.Duration) bool { return w.look(fault, now) })
+	if ends {
+		c.tellEnd(c.now(), "calm", nil)
+		c.endFaults()
+	}
+}
+
+// repeat calls look after a pause and then at intervals, until that returns true. It returns false if the run has ended before.
+func (w *outageWatch) repeat(pause time.Duration, look func(now time.Duration) bool) (ends bool) {
+	for c := w.c; !ends; pause = outageStep {
 		select {
 		case <-time.After(pause):
 		case <-c.live.ctx.Done():
-			return
+			return false
 		}
-		w.crashes = crashesOf(c.hosted())
+		crashes := crashesOf(c.hosted())
 		leave, err := c.live.enter()
 		if err != nil {
-			return
+			return false
 		}
-		ends = w.look(fault, c.Now())
+		w.crashes = crashes
+		ends = look(c.Now())
 		leave()
 	}
-	c.tellEnd(c.now(), "calm", nil)
-	c.endFaults()
+	return true
 }
 
 // endFaults does not wait for the cluster. The function of the test notices if the run has ended.
@@ -82,29 +97,39 @@ func (c *Cluster) endFaults() {
 
 // look reports whether the fault ends now.
 func (w *outageWatch) look(fault *rounds.Injection, now time.Duration) bool {
-	c, isLate := w.s.c, now > fault.Due+outageLoad
+	c, isLate := w.c, now > fault.Due+outageLoad
 	lasts := w.Lasts(now)
 	if !lasts && isLate {
 		fault.Explain("the services need not work under this fault")
-		w.s.Until = now
+		w.Injector.Until = now
 		return true
 	}
 	w.pauseLoad()
 	isSent := !slices.ContainsFunc(c.producers, func(p *Producer) bool { return p.due > 0 || p.p.Open() > 0 })
-	if w.loaded == 0 && w.Ripe(now) && (isSent || isLate) {
-		w.loaded = now
-	}
-	isDecided := w.Hopeless() || w.loaded > 0 && now > w.loaded && (now > w.loaded+outagePause+w.Limit() || w.seemsDone())
-	if !lasts || !isDecided {
+	decided := w.decide(now, isSent || isLate)
+	if !lasts || !decided {
 		return false
 	}
-	w.s.outage = w.Keep(now)
-	c.noteStandstill(w.Standstill)
+	w.keep(now)
 	return w.End(now)
 }
 
+// decide reports whether a longer fault would tell no more. isLoaded says that it need not wait for further records.
+func (w *outageWatch) decide(now time.Duration, isLoaded bool) bool {
+	if w.loaded == 0 && w.Ripe(now) && isLoaded {
+		w.loaded = now
+	}
+	return w.Hopeless() || w.loaded > 0 && now > w.loaded && (now > w.loaded+outagePause+w.Limit() || w.seemsDone())
+}
+
+// keep saves the outage for reviewOutage.
+func (w *outageWatch) keep(now time.Duration) {
+	w.c.outages = w.Keep(w.c.outages, now)
+	w.c.noteStandstill(w.Standstill)
+}
+
 func (w *outageWatch) pauseLoad() {
-	for _, f := range w.s.c.feeds {
+	for _, f := range w.c.feeds {
 		w.halves[f] = cmp.Or(w.halves[f], len(f.left)/2)
 		if len(f.left) <= w.halves[f] {
 			f.silence = clock.Duration(outagePause)
@@ -115,7 +140,7 @@ func (w *outageWatch) pauseLoad() {
 // seemsDone reports whether the services have committed their input, and have had as many effects. It only saves time, because the
 // checks of effects decide.
 func (w *outageWatch) seemsDone() bool {
-	c, all := w.s.c, service.Service{}
+	c, all := w.c, service.Service{}
 	for _, s := range w.services() {
 		all.Reads, all.Writes = append(all.Reads, s.Reads...), append(all.Writes, s.Writes...)
 	}
@@ -135,8 +160,7 @@ func (w *outageWatch) seemsDone() bool {
 
 // reviewOutage follows a check whose promise holds now. It must have held before the end of a fault that has stayed, too.
 func (c *Cluster) reviewOutage(compare func() *promise.Check) {
-	s := c.situation
-	if s == nil || s.outage == nil {
+	if !c.watchesOutage.Load() {
 		return
 	}
 	crashes := crashesOf(c.hosted())
@@ -146,11 +170,14 @@ func (c *Cluster) reviewOutage(compare func() *promise.Check) {
 	if broken || b.Kind == promise.AtMostOnce || b.Kind == promise.InOrderByKey {
 		return
 	}
-	standstill, f := s.outage.Review(b)
-	c.noteStandstill(standstill)
-	if f != nil {
-		c.broke(b.Title, f, crashes)
-		c.failed(failure{f.Key() + " " + c.where(), c.now(), c.where() + ": " + f.Text()})
+	for _, outage := range c.outages {
+		standstill, f := outage.Review(b, c.allowed)
+		c.noteStandstill(standstill)
+		if f != nil {
+			c.broke(b.Title, f, crashes)
+			c.failed(failure{f.Key() + " " + c.where(), c.now(), c.where() + ": " + f.Text()})
+			return
+		}
 	}
 }
 

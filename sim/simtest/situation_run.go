@@ -1,13 +1,14 @@
 package simtest
 
 import (
-	"slices"
 	"time"
 
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
 )
 
@@ -17,6 +18,7 @@ type survey struct {
 	Events    []faults.Action // that the load allows
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
 	Missed    string          // see rounds.Injector.Missed
+	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
 }
 
@@ -28,12 +30,12 @@ type situation struct {
 	work     []rounds.Work // that the checks of effects have shown
 	odd      bool          // a record was sent that no check knows
 	varied   []varied
-	outage   *rounds.Ended // of a fault that has stayed, or nil
+	faults   service.Round
 }
 
 // beginSituation schedules a round whose times count from the start of the run.
 func (c *Cluster) beginSituation(round service.Round) {
-	s := &situation{c: c, replicas: rounds.Replicas{Tap: c.saw.Tap, Running: c.stage.Up}}
+	s := &situation{c: c, faults: round, replicas: rounds.Replicas{Tap: c.saw.Tap, Running: c.stage.Up}}
 	s.Stage, s.Host, c.situation = c.stage, s, s
 	c.stage.OnFault(s.Struck)
 	c.stage.At(round[0].At, func() {
@@ -42,8 +44,41 @@ func (c *Cluster) beginSituation(round service.Round) {
 		}
 	})
 	s.Schedule(0, round)
-	for _, f := range round { // the waits of the test must outlast them
-		c.cfg.Limit += time.Duration(f.For)
+	s.OnEnd = s.ended
+	c.cfg.Limit += s.length() // the waits of the test must outlast the faults
+}
+
+// lengthOf returns how long the faults of a round can last together.
+func lengthOf(round service.Round) (d time.Duration) {
+	for _, f := range round {
+		d += time.Duration(f.Longest())
+	}
+	return d
+}
+
+// length is lengthOf for its round. It accepts nil.
+func (s *situation) length() time.Duration {
+	if s == nil {
+		return 0
+	}
+	return lengthOf(s.faults)
+}
+
+// patience is the part of length in which faults wait until a service gives up. It accepts nil.
+func (s *situation) patience() time.Duration {
+	if s == nil {
+		return 0
+	}
+	return lengthOf(xslices.Filter(s.faults, awaitsGiveUp))
+}
+
+func awaitsGiveUp(f faults.Fault) bool { return f.Until.Kind == faults.GaveUp }
+
+// ended sends the records that the feeds have kept for the time after a long fault.
+func (s *situation) ended(promise.Fault) {
+	for _, f := range s.c.feeds {
+		sent := f.sendReserve()
+		s.Until = max(s.Until, sent)
 	}
 }
 
@@ -68,12 +103,21 @@ func (s *situation) Hit(_ *rounds.Injection, f faults.Fault, _ []string) bool {
 	if service.IsEvent(f) { // Cluster.struck gets the others
 		s.c.tell(f.At, 0, f.String(), nil, f)
 	}
+	if awaitsGiveUp(f) {
+		for _, load := range s.c.feeds {
+			load.keepReserve()
+		}
+	}
 	return true
 }
 
 func (s *situation) Cause(in *rounds.Injection) {
+	if g := where.Live.OfTarget(in.Fault); g.Need != where.Nothing {
+		in.Explain("%v", g.Need)
+		return
+	}
 	feeds := xslices.Filter(s.c.feeds, func(f *feed) bool { return len(f.left) > 0 })
-	if len(feeds) == 0 || !slices.Contains(feedEvents, in.Action) {
+	if len(feeds) == 0 {
 		in.Explain("no load of SendEvery could have this event")
 		return
 	}
@@ -130,6 +174,7 @@ func (c *Cluster) endSituation() {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
+		c.live.survey.Outlasted = s.Outlasted()
 		c.live.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
 		c.live.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
@@ -156,12 +201,7 @@ func (c *Cluster) surveyOf(acked Records) *survey {
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)
 		records = xslices.Count(acked, func(r Record) bool { return r.Topic == first.Topic })
 	}
-	if len(c.feeds) > 0 {
-		x.Events = feedEvents
-	}
-	if c.timed { // the test has chosen its deadline for the rate of its load
-		x.Events = xslices.Filter(x.Events, func(event faults.Action) bool { return event != service.Burst })
-	}
+	x.Events = c.harmlessEvents(acked)
 	for _, v := range c.hosted() {
 		s := rounds.Survey(c.saw.Tap, v.Name(), v.Machines())
 		for _, calls := range rounds.Calls(c.stage, s.Machines, func(node string) string { return node }) {

@@ -10,6 +10,7 @@ import (
 	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/verdict"
 )
@@ -69,7 +70,7 @@ func (s *situationSearch) begin(o *outcome) (report bool) {
 	}
 	s.Map, s.start = &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}, clock.Duration(o.survey.Healthy)
 	s.Setting = service.SettingOf(&s.base.plan)
-	s.Setting.Kinds = []string{service.AllFaults}
+	s.Setting.Executor, s.Setting.Kinds = where.Live, []string{service.AllFaults}
 	if kind := string(s.r.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
 		s.Setting.Kinds = []string{kind}
 	}
@@ -78,7 +79,7 @@ func (s *situationSearch) begin(o *outcome) (report bool) {
 		if service.Stays(f) && hasOwnFaults { // Kafka need not survive both
 			return false
 		}
-		return f.Action != faults.Stall && !service.SetsClock(f) && (f.Action != faults.Deny || !s.base.plan.Audited())
+		return f.Action != faults.Deny || !s.base.plan.Audited()
 	}
 	for _, v := range s.Map.Services {
 		s.Setting.Machines = append(s.Setting.Machines, v.Machines...)

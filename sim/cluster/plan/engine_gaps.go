@@ -8,6 +8,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 )
 
 // gap is a line of a plan that its engine cannot run.
@@ -111,53 +112,22 @@ func ownConfig(key string) bool {
 	return strings.HasPrefix(key, "trial.") || key == configs.InternalOffsetsRetention
 }
 
-// What a fault can need of an engine. Each text is the reason if the engine lacks it.
-const (
-	needsTimers     = "the timers inside another engine are not visible"
-	needsRecovery   = "neither the network nor the disk shows when another engine begins to load a log"
-	needsRefusals   = "only Trial's own engine can be told to refuse requests"
-	needsClocks     = "only Trial's own brokers and those with a description can have wrong clocks"
-	needsRepair     = "the rules for corrupt logs need the facts of Trial's own engine"
-	needsKRaft      = "this exists only with KRaft"
-	needsController = "the engine has no controller and no replication that the run can follow"
-	needsProposals  = "leaders propose ISR changes only from Kafka 2.7 on"
-	needsAdmin      = "this change needs a controller and the admin requests of Kafka 2.4"
-	needsLogs       = "the files of the engine are not in Kafka's format"
-)
-
-var (
-	actionNeeds = map[faults.Action]string{
-		faults.LateTimer: needsTimers, faults.Refuse: needsRefusals, faults.ClockAhead: needsClocks, faults.ClockBack: needsClocks,
-		faults.Rot: needsRepair, faults.Misdirect: needsRepair, faults.Deny: needsRefusals,
-	}
-	eventNeeds = map[faults.Happening]string{
-		faults.TimerFiring: needsTimers, faults.RecoveryStart: needsRecovery, faults.RecoveryEnd: needsLogs, faults.Vote: needsKRaft,
-		faults.ISRProposal: needsProposals, faults.ControllerElection: needsController, faults.IsController: needsController,
-		faults.FollowerHWMove: needsController, faults.Append: needsLogs, faults.LeaderAppend: needsLogs, faults.FollowerAppend: needsLogs,
-		faults.Truncation: needsLogs,
-	}
-	changeNeeds = map[faults.ChangeKind]string{
-		faults.Resigned: needsKRaft, faults.Fenced: needsKRaft, faults.Deposed: needsAdmin, faults.Reelected: needsAdmin,
-		faults.Reassigned: needsAdmin, faults.ConfigAltered: needsAdmin,
-	}
-)
-
-func (e *Engine) has(need string) bool {
+func (e *Engine) has(need where.Need) bool {
 	switch need {
-	case needsKRaft:
+	case where.KRaft:
 		return e.Metadata == FromKRaft
-	case needsController:
+	case where.Controller:
 		return e.Metadata != FromRequests
-	case needsProposals:
+	case where.Proposals:
 		return e.Metadata != FromRequests && e.Since(2, 7)
-	case needsAdmin:
+	case where.Admin:
 		return e.Metadata != FromRequests && e.Since(2, 4)
-	case needsClocks:
+	case where.Clocks:
 		return e.Described
-	case needsLogs:
+	case where.Logs:
 		return e.KafkaLogs
 	}
-	return need == ""
+	return need == where.Nothing
 }
 
 // EngineRefuses returns why the engine of the plan cannot have a fault; "" if it can.
@@ -168,47 +138,41 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 	if p.Engine.IsEnsemble() {
 		return ensembleRefuses(f)
 	}
-	needs := []string{actionNeedOf(f), changeNeeds[f.After.Kind], eventNeeds[f.Before.What]}
+	needs := []where.Need{where.Engines.OfAction(*f).Need, needFor(f.After.Kind), needFor(f.Before.What)}
 	if f.Class != HeartbeatClass || slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
 		needs = append(needs, classNeeds(strings.TrimSuffix(f.Class, AnswerSuffix)))
 	}
 	for _, s := range f.Steps {
-		needs = append(needs, eventNeeds[s.Event.What], classNeeds(strings.TrimSuffix(s.Event.Class, AnswerSuffix)))
+		needs = append(needs, needFor(s.Event.What), classNeeds(strings.TrimSuffix(s.Event.Class, AnswerSuffix)))
 	}
 	if f.Timer.Class != "" {
-		needs = append(needs, needsTimers)
+		needs = append(needs, needFor(where.AtTimer))
 	}
 	if f.File.Kind != "" {
-		needs = append(needs, needsLogs)
+		needs = append(needs, needFor(where.AtFile))
 	}
 	if slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Node == faults.Controller }) {
-		needs = append(needs, needsController)
+		needs = append(needs, where.Controller)
 	}
-	if lacking := xslices.Find(needs, func(need *string) bool { return !p.Engine.has(*need) }); lacking != nil {
-		return *lacking
+	if lacking := xslices.Find(needs, func(need *where.Need) bool { return !p.Engine.has(*need) }); lacking != nil {
+		return lacking.String()
 	}
 	return ""
 }
 
-// actionNeedOf returns what an engine needs for the action of a fault. Statements and calls fail without the brokers.
-func actionNeedOf(f *faults.Fault) string {
-	kind := faults.RequestKind(strings.TrimSuffix(strings.TrimPrefix(f.Class, OnePrefix), AnswerSuffix))
-	if kind == faults.StatementSent || kind == faults.CallRequest {
-		return ""
-	}
-	return actionNeeds[f.Action]
-}
+// needFor returns what another engine needs for a part of a fault.
+func needFor[W where.Word](word W) where.Need { return where.Of(where.Engines, word).Need }
 
 // classNeeds returns what an engine needs to send the requests of a class.
-func classNeeds(name string) string {
+func classNeeds(name string) where.Need {
 	c := xslices.Find(HoldClasses, func(c *HoldClass) bool { return c.Name == name })
 	switch {
 	case name == "alter-partition":
-		return needsProposals
+		return where.Proposals
 	case name == ReplicationClass || name == "markers":
-		return needsController
+		return where.Controller
 	case name == QuorumFetchClass || c != nil && c.From == FromBrokers:
-		return needsKRaft
+		return where.KRaft
 	}
-	return ""
+	return where.Nothing
 }

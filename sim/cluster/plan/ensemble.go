@@ -12,6 +12,7 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/climate"
+	"trial/sim/cluster/where"
 )
 
 // EnsemblePrefix begins the name of an engine that is ZooKeeper alone.
@@ -92,10 +93,10 @@ func ensembleRefuses(f *faults.Fault) (why string) {
 		return !slices.Contains(ensembleEvents, e.What) && strings.TrimSuffix(e.Class, AnswerSuffix) != PeerClass
 	}
 	switch {
-	case actionNeeds[f.Action] != "":
-		return actionNeeds[f.Action]
+	case needFor(f.Action) != where.Nothing:
+		return needFor(f.Action).String()
 	case f.Timer.Class != "":
-		return needsTimers
+		return needFor(where.AtTimer).String()
 	case f.Action == faults.LoseDisk:
 		return "ZooKeeper promises nothing after a server has lost its volume"
 	case f.Class != "" || f.Action == faults.Flip:

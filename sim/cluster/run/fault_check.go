@@ -12,6 +12,7 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/where"
 	"trial/sim/cluster/world"
 )
 
@@ -103,18 +104,27 @@ func (s *Stage) checkPartition(t faults.Target) error {
 	return fmt.Errorf("%w %s; there are %s", ErrNoPartition, t.Of, strings.Join(known, ", "))
 }
 
-// ofSimulatedClients are the actions that can affect a simulated client. It has no disk, no threads and no server.
-var ofSimulatedClients = []faults.Action{
-	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Replace, faults.Lose, faults.Roll, faults.Cut, faults.Clog, faults.Slow, faults.Reset,
-	faults.Flip, faults.Hold, faults.Late, faults.LateTimer, faults.Deny,
+// placeOf returns how a target runs. It returns false for several clients, and for programs, whose faults tell in the run why they are skipped.
+func (s *Stage) placeOf(t faults.Target) (where.Place, bool) {
+	if plan.NamesBrokers(s.run.Plan, t) {
+		return where.Brokers, !plan.HasServices(s.run.Plan)
+	} else if s.manualClient(t) != nil {
+		return where.Simulated, true
+	}
+	nodes, _ := s.Resolve(t.String()) // checkNodes reports a wrong name
+	return where.Live, t.Node != faults.Everyone && slices.ContainsFunc(s.run.Guests, func(g world.Guest) bool {
+		_, isProgram := g.Program.(world.GuestThreads)
+		return !isProgram && slices.Equal(nodes, []string{g.Name})
+	})
 }
 
 func (s *Stage) checkAction(f faults.Fault) error {
-	if why := s.run.Plan.EngineRefuses(&f); why != "" {
-		return errors.New(why)
-	}
 	for _, t := range f.Left {
 		broker, c := plan.NamesBrokers(s.run.Plan, t), s.manualClient(t)
+		need := where.Nothing
+		if place, known := s.placeOf(t); known {
+			need = place.OfTarget(f).Need
+		}
 		switch {
 		case f.RefusesClient() && (broker && !plan.MayRefuseFollowers(f) || c != nil && !c.Service):
 			return errors.New("from names a service; name brokers with at, as in: refuse produce at n1 with any for 3s")
@@ -125,14 +135,14 @@ func (s *Stage) checkAction(f faults.Fault) error {
 			return plan.CheckRefusal(f.Class, f.Error)
 		case broker && s.exceedsClocks(f):
 			return errors.New("the checkers must know a wrong clock of a broker before the run; add this fault with Config.Plan")
-		case f.Action == faults.Stall && (broker && !plan.HasServices(s.run.Plan) || c != nil):
-			return fmt.Errorf("only a program has threads; to stall heartbeats, write: hold heartbeat from %v for %v", t, f.For)
-		case f.Action == faults.Deny && (broker || c != nil && !c.Service):
-			return errors.New("only a service can lose a permission")
+		case need == where.Threads:
+			return fmt.Errorf("%v; to stall heartbeats, write: hold heartbeat from %v for %v", need, t, f.For)
+		case need != where.Nothing:
+			return fmt.Errorf("%v, so it cannot hit %v", need, t)
+		case f.Action == faults.Deny && c != nil && !c.Service:
+			return errors.New(where.Service.String())
 		case f.Action == faults.Deny && (s.run.Plan.Audited() || c != nil && f.Class == faults.DenyLogin):
 			return errors.New("the users and ACLs of the test decide that; call RemoveACL or RemoveUser")
-		case c != nil && (!slices.Contains(ofSimulatedClients, f.Action) || f.File.Kind != ""):
-			return fmt.Errorf("it needs a broker, and %v is a simulated client", t)
 		}
 	}
 	return nil
@@ -205,10 +215,7 @@ var (
 	}
 )
 
-const (
-	commonClasses  = "metadata api-versions sasl-handshake sasl-authenticate"
-	serviceMoments = "send commit fetch join call"
-)
+const commonClasses = "metadata api-versions sasl-handshake sasl-authenticate"
 
 // classesOf returns the classes that a client can send, or nil if they are not known. A service may start any client later.
 func (s *Stage) classesOf(c *world.ManualClient) []string {
@@ -230,18 +237,25 @@ func (s *Stage) classesOf(c *world.ManualClient) []string {
 
 func (s *Stage) checkMoments(f faults.Fault) error {
 	for _, moment := range []faults.RequestFault{f.Request, f.Until} {
-		c := s.manualClient(f.MachineOf(moment)[0])
-		if moment.When == "" || c == nil {
+		machine := f.MachineOf(moment)[0]
+		if moment.When == "" {
 			continue
 		}
-		kinds := strings.Fields(roleMoments[c.Role])
-		if c.Service {
-			kinds = strings.Fields(serviceMoments)
+		place, known := s.placeOf(machine)
+		if need := where.Of(place, moment.Kind).Need; known && need != where.Nothing {
+			return fmt.Errorf("%v has no such moment: %v", machine, need)
 		}
-		if len(kinds) == 0 || s.run.WrapHost == nil {
+		c := s.manualClient(machine)
+		if c == nil {
+			continue
+		}
+		switch kinds := strings.Fields(roleMoments[c.Role]); {
+		case len(kinds) == 0 && !c.Service || s.run.WrapHost == nil:
 			return fmt.Errorf("%s has no moments; leave out: %v", c.Name, moment)
-		} else if !slices.Contains(kinds, string(moment.Kind)) || moment.Peer != "" {
+		case !c.Service && !slices.Contains(kinds, string(moment.Kind)):
 			return fmt.Errorf("%s has no such moment; it has: %s", c.Name, strings.Join(kinds, ", "))
+		case moment.Peer != "":
+			return fmt.Errorf("%s has no such moment, because its calls reach no node; leave out: to %s", c.Name, moment.Peer)
 		}
 	}
 	return nil

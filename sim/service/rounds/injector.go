@@ -153,6 +153,13 @@ func (j *Injector) Struck(s cluster.Struck) {
 	}
 }
 
+// Follow adds a fault that has begun without a round, so that an Outage can watch it.
+func (j *Injector) Follow(s cluster.Struck) {
+	in := &Injection{Fault: s.Fault, Place: service.Place{Round: j.round}, Due: time.Duration(s.At), nodes: slices.Clone(s.Nodes), passed: true}
+	in.Hits.Add(s.At, 0, promise.TextOf(s.Fault), s.Nodes)
+	j.Injections = append(j.Injections, in)
+}
+
 func (in *Injection) explainMissed(m faults.RequestFault) {
 	machine, limit := in.MachineOf(m)[0], m.Limit()
 	m.Within, m.Of = 0, ""

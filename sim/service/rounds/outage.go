@@ -10,6 +10,7 @@ import (
 	"trial/faults"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )
@@ -31,6 +32,7 @@ const (
 // over, and no other fault lasts. Once Kafka has failed over, records must get their effects before that fault ends.
 type Outage struct {
 	Injector *Injector
+	Executor where.Place
 	Witness  *promise.Witness
 	// Services returns what the services have done so far.
 	Services func() []service.Service
@@ -125,7 +127,8 @@ func (o *Outage) tolerated(in *Injection) (node string, isBroker bool) {
 		fromBrokers := !slices.ContainsFunc(brokers, func(name string) bool { return !slices.Contains(in.nodes, name) })
 		isAway = fromBrokers && isBroker == slices.Contains(in.Right, faults.Target{Node: faults.Everyone}) && (isBroker || len(in.nodes) == len(brokers)+1)
 	}
-	if isAway && (isBroker && len(brokers) >= 3 || m.TakesOver(node, in.Action)) {
+	blocksOthers := in.Action == faults.Pause && where.Of(o.Executor, where.LongPause).Need != where.Nothing
+	if isAway && (isBroker && len(brokers) >= 3 || m.TakesOver(node, in.Action) && !blocksOthers) {
 		return node, isBroker
 	}
 	return "", false
@@ -173,6 +176,18 @@ func (o *Outage) Deadline() time.Duration {
 	}
 	return o.served + o.Limit()
 }
+
+// MayStay reports whether a fault is longer than the least Limit.
+func MayStay(f faults.Fault) bool { return time.Duration(f.For) > unannounced }
+
+// MayJudge reports whether the fault has a Deadline, or can still get one.
+func (o *Outage) MayJudge(now time.Duration) bool {
+	failsOver := o.served == 0 && !o.hopeless && now < o.alone+longestFailover
+	return o.Deadline() > 0 || failsOver && o.fault.end() > now+o.Limit()
+}
+
+// BeginAgain counts the times of the fault from the next call of Lasts.
+func (o *Outage) BeginAgain() { o.absence = absence{} }
 
 // Ripe reports whether enough time has passed since the failover to count a working service as having survived.
 func (o *Outage) Ripe(now time.Duration) bool {

@@ -12,26 +12,34 @@ import (
 
 // Ended is an outage that is judged afterwards, by the times of the effects. A Go test states its promises only after the faults.
 type Ended struct {
-	outage Outage
-	at     time.Duration
-	excuse service.Standstill // for a standstill
+	outage   Outage
+	at       time.Duration
+	excuse   service.Standstill // for a standstill
+	machines []string           // of the services that ran then
 }
 
-// Keep precedes End.
-func (o *Outage) Keep(now time.Duration) *Ended {
+// Keep returns a list with the present state of the outage, in place of an earlier one. It precedes End.
+func (o *Outage) Keep(list []Ended, now time.Duration) []Ended {
 	excused := *o
 	excused.Excuse()
-	return &Ended{*o, now, excused.Standstill}
+	e := Ended{outage: *o, at: now, excuse: excused.Standstill}
+	for _, s := range o.Services() {
+		e.machines = append(e.machines, s.Machines...)
+	}
+	return append(slices.DeleteFunc(list, func(old Ended) bool { return old.outage.alone == o.alone }), e)
 }
 
 // Review takes a check whose records all have their effects. It returns a failure if they have waited for the end of the fault.
-func (e *Ended) Review(b *promise.Check) (service.Standstill, *promise.Failure) {
+// allowed is Outage.Allowed.
+func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standstill, *promise.Failure) {
 	o := &e.outage
+	o.Allowed = allowed
 	if o.hopeless {
 		return o.Standstill, nil
 	}
 	effects := b.Timed()
-	if !slices.ContainsFunc(effects, func(x promise.Effect) bool { return x.At < e.at }) { // the test may copy them from a store at its end
+	hasTime := func(x promise.Effect) bool { return x.At < e.at || slices.Contains(e.machines, x.Machine) }
+	if !slices.ContainsFunc(effects, hasTime) { // the test may copy them from a store at its end
 		o.fault.Explain("all effects were noted after the fault, so their times tell nothing")
 		return service.Standstill{}, nil
 	}
@@ -39,7 +47,7 @@ func (e *Ended) Review(b *promise.Check) (service.Standstill, *promise.Failure) 
 	longest, open, since := standstills(work, o.alone, e.at)
 	switch {
 	case open < 0:
-	case e.at-max(since, o.served) < o.Limit():
+	case o.served == 0 || e.at-max(since, o.served) < o.Limit():
 		o.fault.Explain("records still waited when the fault ended, but not for long enough for a verdict")
 	case e.excuse.Warning != "":
 		return e.excuse, nil

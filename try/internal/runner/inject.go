@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 )
@@ -15,12 +16,12 @@ type host struct{ *run }
 func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 	node := cmp.Or(nodes...)
 	if m := h.w.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && !f.RefusesClient() && f.File.Hit == "" {
-		switch loses := f.Action == faults.Power || f.Action == faults.Lose; {
+		switch loses := where.Of(where.RealTime, f.Action).Need == where.LostData; {
 		case !m.Running() && !loses:
 			in.Explain("%s: its program was not running", node)
 			return false
 		case loses && h.w.RealTime && h.w.Spec.Schedule != nil: // for generated faults it is an assumption of the report
-			in.Explain("%s: in real time a power failure is only a kill, and loses no data", node)
+			in.Explain("%s: in real time %v", node, where.LostData)
 		}
 		h.expectRefusal(in, f)
 	}

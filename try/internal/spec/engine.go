@@ -9,6 +9,7 @@ import (
 	"trial/faults"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/where"
 	"trial/sim/engines"
 	"trial/sim/service"
 )
@@ -74,10 +75,10 @@ func (s Spec) CheckFaultsOnKafka(name string) error {
 
 // engineRefuses returns why the brokers cannot have a fault, or "".
 func (s *Spec) engineRefuses(f faults.Fault) string {
-	if service.RemovesRecords(f.Action) && s.LoadedEngine != nil {
-		return "Trial does not see which records other brokers remove"
+	if service.IsEvent(f) && s.LoadedEngine != nil {
+		return where.Of(where.Engines, f.Action).Need.String()
 	}
-	if service.IsEvent(f) || atEndpoint(f) || service.SetsClock(f) {
+	if service.SetsClock(f) { // a trial sets only the clocks of services
 		return ""
 	}
 	return (&plan.Plan{Engine: s.LoadedEngine}).EngineRefuses(&f)

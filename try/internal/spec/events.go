@@ -9,6 +9,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )
@@ -32,7 +33,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		return needs(s.CanReverse, "loads with the same entity:")
 	case service.Jumps(faults.Fault{Action: event}):
 		if s.OtherEngine() {
-			return "the clocks of other brokers cannot jump; write silence, which takes its whole time"
+			return where.Of(where.Engines, event).Need.String()
 		}
 	case event == service.Silence || event == service.AddReplica || event == service.EndLoad:
 		return ""
@@ -123,7 +124,7 @@ func (s *Spec) HarmlessEvents() []faults.Action {
 	timed := s.Promised(promise.Within)                     // the user has chosen its deadline for the rate of the load
 	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
-		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || service.RemovesRecords(event)) && s.OtherEngine() ||
+		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || where.Of(where.Engines, event).Need != where.Nothing) && s.OtherEngine() ||
 			(event == service.Burst || event == service.HotKey) && timed || event == service.ConcurrentCopies && !counted
 	})
 }

@@ -13,12 +13,9 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/where"
 	"trial/sim/service"
 )
-
-// machineActions are the faults of one side that can hit a machine of a service. The faults of links can hit any node.
-var machineActions = append(faults.VolumeActions(),
-	faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.Replace, faults.Lose, faults.Hold, faults.Late, faults.Deny, faults.ClockAhead, faults.ClockBack)
 
 func (s *Spec) brokerNames() (names []string) {
 	for k := range s.Brokers {
@@ -123,7 +120,7 @@ func (s *Spec) checkAction(f faults.Fault) error {
 		return errors.New("only the machine of a service can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
-	case guest != nil && !atEndpoint(f) && !atPrograms(f) && f.Right == nil && (!slices.Contains(machineActions, f.Action) || f.File != faults.FileFault{} || f.Timer.Class != ""):
+	case guest != nil && !atEndpoint(f) && f.Right == nil && where.VirtualTime.OfTarget(f).Need != where.Nothing:
 		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, deny, clockahead, clockback, "+
 			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
 	}
@@ -218,17 +215,8 @@ func (s *Spec) CheckRealTime() error {
 		return s.SituationsPlace.Errorf("situations need virtual time, because some take many minutes")
 	}
 	for _, f := range slices.Concat(s.Schedule...) {
-		if len(s.volumeTargets(f)) > 0 || f.Until.Kind == faults.SyncRequest {
-			return s.FaultsPlace.Errorf("fault %q: Trial sees the writes and syncs of a service only in virtual time", service.WithTime(f))
-		}
-		if service.ChangesClocks(f) {
-			return s.FaultsPlace.Errorf("fault %q: clocks can be changed only in virtual time", service.WithTime(f))
-		}
-		if service.AwaitsLine(f) {
-			return s.FaultsPlace.Errorf("fault %q: Trial sees the lines of a program only in virtual time", service.WithTime(f))
-		}
-		if f.Action == faults.Stall {
-			return s.FaultsPlace.Errorf("fault %q: a single thread can be delayed only in virtual time; write pause, which stops the whole machine", service.WithTime(f))
+		if g := where.RealTime.OfFault(f, service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
+			return s.FaultsPlace.Errorf("fault %q: %v", service.WithTime(f), g.Need)
 		}
 	}
 	return cmp.Or(s.checkPlatformInRealTime(), s.checkResultsInRealTime())

@@ -9,6 +9,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/cluster/where"
 	"trial/sim/program"
 	"trial/sim/service"
 )
@@ -87,7 +88,10 @@ func (s *Spec) completeFaults() error {
 
 // Setting returns what generated faults may hit.
 func (s *Spec) Setting(realTime bool) *service.Setting {
-	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, Coarse: realTime, Programs: true, ReplicaLag: s.cluster.ReplicaLag}
+	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, ReplicaLag: s.cluster.ReplicaLag}
+	if realTime {
+		x.Executor = where.RealTime
+	}
 	x.OpenPartitions, x.OpenReplicas, x.Compares = s.open.partitions && len(s.Topics) > 0, s.open.replicas, s.SameResult() != nil
 	x.Deployed = s.deployments()
 	x.Possible = func(f faults.Fault) bool { return s.engineRefuses(f) == "" }

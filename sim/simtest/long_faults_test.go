@@ -1,0 +1,92 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/internal/testkit/tier"
+)
+
+// impatientRelay gives up a send after seven minutes. Its habit says what it does then.
+func impatientRelay(ctx context.Context, c *LiveCluster, m *Machine, habit string) error {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("g"),
+		kgo.DisableAutoCommit(), kgo.DisableIdempotentWrite(), kgo.RecordDeliveryTimeout(7*time.Minute))
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for ctx.Err() == nil {
+		for _, order := range cl.PollRecords(ctx, 1).Records() {
+			err = cl.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: order.Value}).FirstErr()
+			if err != nil && habit == "exits" {
+				return err
+			}
+			_ = cl.CommitRecords(ctx, order) // the next commit covers it
+		}
+	}
+	return nil
+}
+
+func underLongFault(habit, given string) func(*LiveCluster) {
+	return func(c *LiveCluster) {
+		c.Service("app", 1, func(ctx context.Context, m *Machine) error {
+			if habit == "drops" || habit == "exits" {
+				return impatientRelay(ctx, c, m, habit)
+			}
+			return copyOrders(ctx, c, m, habit)
+		})
+		if given != "" {
+			c.Fault(given)
+		}
+		shop := c.Producer("shop")
+		shop.SendEvery(time.Second, 30, "orders", func(i int) (key, value string) { return fmt.Sprint(i), fmt.Sprint("order ", i) })
+		c.Await(shop.Settled())
+		sent := c.Now()
+		c.Calm()
+		fmt.Printf("sent after %d minutes, calm after %d\n", sent/time.Minute, c.Now()/time.Minute)
+		c.Topic("invoices", Value).AtLeastOnce(c.Acked("orders"))
+	}
+}
+
+func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
+	const envHabit, envGiven = "SERVICE_HABIT", "GIVEN_FAULT"
+	if habit := os.Getenv(envHabit); habit != "" {
+		Live(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "invoices"}}}, underLongFault(habit, os.Getenv(envGiven)))
+		return
+	}
+	const held = "situation 12s hold produce from app-1 for 308s until give-up within 30m"
+	const standstill = `has no effect while one broker is away.*\nFAIL`
+	for _, c := range []struct {
+		isMain                     bool
+		habit, given, shrunk, want string
+	}{
+		{true, "drops", "", held, `AtLeastOnce: .*is not in invoices.*\nFAIL`},
+		{true, "exits", "", held, `sent after 7 minutes, calm after 7\n.*\nPASS`},
+		{true, "needs n1", "kill n1 for 90m", "calm", standstill},
+		{true, "correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
+		{true, "correct", "stall app-1 for 1s", "calm", `can have no effect: only a program.*\nFAIL`},
+		{false, "correct", "", held, `calm after 30\n.*\nPASS`},
+		{false, "correct", "", "situation 12s silence for 3660s", `calm after 61\n.*\nPASS`},
+		{false, "needs n1", "", "12s kill n1 for 20m", standstill},
+		{false, "needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
+		{false, "needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
+	} {
+		tier.Need(t, tier.Long, "it takes seconds")
+		if !c.isMain {
+			tier.Need(t, tier.Full, "the further cases vary the first ones")
+		}
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
+		cmd.Env = append(os.Environ(), envHabit+"="+c.habit, envGiven+"="+c.given, envSeed+"=1", envShrunk+"="+c.shrunk)
+		out, _ := cmd.CombinedOutput() // the output has the verdict
+		if !regexp.MustCompile("(?s)" + c.want).Match(out) {
+			t.Errorf("%+v:\n%s", c, out)
+		}
+	}
+}
