@@ -23,7 +23,6 @@ type Hunt struct {
 	*runner.Seeds // nil until Open
 	Trial         *spec.Spec
 	options       runner.Options
-	hasRun        bool // a run has ended, and has had faults if the trial has any
 }
 
 // HuntRun is one run of a hunt.
@@ -68,19 +67,10 @@ func (h *Hunt) Open(ctx context.Context, does func(string)) {
 	h.Seeds = runner.OpenSeeds(ctx, h.Trial, h.options)
 }
 
-// Add adds a run to the report of Close.
-func (h *Hunt) Add(x HuntRun) {
-	h.Seeds.Add(x)
-	h.hasRun = h.hasRun || !x.Interrupted && (x.Rounds > 0 || h.Trial.Rounds == 0)
-}
-
-// Close returns a report with the notes of all runs, and without their failures.
+// Close returns a report with the notes of all runs, and with the shortfalls that the user has not accepted.
 func (h *Hunt) Close(ctx context.Context) (*report.Report, error) {
 	rep, err := h.Seeds.Close(ctx)
 	rep.ExpectAccepted(xslices.Filter(h.options.Mistakes.Accepted(), func(e mistakes.Entry) bool { return e.Kind == mistakes.Incomplete }))
-	if !h.hasRun {
-		rep.LeaveUndone("the hunt has ended before a run under faults was complete")
-	}
 	return rep, err
 }
 

@@ -1,10 +1,12 @@
 package command
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
 	"trial/internal/cli"
+	"trial/try/internal/spec"
 )
 
 func TestNamesOfSituationsMayHaveCommasAndQuotes(t *testing.T) {
@@ -21,5 +23,15 @@ func TestWrongLimitsAreRefused(t *testing.T) {
 	for flags, want := range map[string]string{"--shard=5/4": "1/4 to 4/4", "--shard=": "1/4 to 4/4", "--budget=0s": "above 0", "--list,--rounds=1": "--list is about situations"} {
 		code, output := tryService(t, "--out,invoices,"+flags, "")
 		expect(t, code, output, cli.ExitUsage, want)
+	}
+}
+
+func TestOnlyAFallbackToRealTimeIsAShortfall(t *testing.T) {
+	for why, want := range map[error]int{nil: 0, errors.New("ptrace is forbidden"): 1} {
+		x := tryCommand{trial: &spec.Spec{Rounds: 4}}
+		x.noteFallback(why)
+		if len(x.dropped) != want {
+			t.Errorf("%v: %v", why, x.dropped)
+		}
 	}
 }

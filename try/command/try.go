@@ -55,7 +55,7 @@ type tryCommand struct {
 	situations                       []string
 	replayed                         []string          // the names of the flags that a replay line has
 	found                            []string          // the names of those for which short runs have found a value
-	dropped                          []green.Shortfall // one for each flag that has lost a value
+	dropped                          []green.Shortfall // what the user has asked for and does not get, such as the first value of a flag
 }
 
 // Try returns the command try.
@@ -171,6 +171,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
 	}
 	begun := time.Now()
+	t.noteFallback(why)
 	t.announce(cmd, why)
 	status := t.showProgress(cmd, rounds)
 	rep, err := t.runTrial(ctx, cmd, debugging, status)
@@ -184,6 +185,14 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		t.confirmFailure(ctx, cmd, args, rep)
 	}
 	return t.print(cmd, rep, time.Since(begun))
+}
+
+// noteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
+func (t *tryCommand) noteFallback(why error) {
+	if why != nil && t.trial.Rounds > 0 {
+		t.dropped = append(t.dropped, green.Shortfall{Subject: "virtual time",
+			Text: "this computer has no virtual time, and real time finds fewer mistakes; give --real-time if that is enough"})
+	}
 }
 
 // announce says what will be tried. why is the reason for real time, if the user has not asked for that.

@@ -109,6 +109,9 @@ func (c *coverage) report(rep *Report) {
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
 		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
+		if xslices.Count(c.skipped, func(f world.SkippedFault) bool { return !f.Happened }) >= c.faults {
+			rep.LeaveOut(green.Shortfall{Subject: "generated faults, of which none happens", Text: "no generated fault has happened"})
+		}
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
 		rep.LeaveOut(green.Shortfall{Subject: "generated faults", Text: "no fault was generated, because no machine may have faults of these kinds"})
 	}

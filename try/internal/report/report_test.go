@@ -169,6 +169,9 @@ func TestGeneratedFaultsAreCounted(t *testing.T) {
 	rep, problems := concluded(t, sketch(t, "all"), first, second)
 	match(t, rep.Text(), "no-crash-loop\nnote: +of 4 generated faults, 1 did not happen.*seed 1.*down")
 	match(t, problems, "^$")
+	first.Skipped = slices.Repeat(first.Skipped, 2)
+	rep, _ = concluded(t, sketch(t, "all"), first)
+	match(t, rep.Text(), "INCOMPLETE: no generated fault has happened")
 	second.Schedule = service.Schedule{nil}
 	rep, _ = concluded(t, sketch(t, "all"), second)
 	match(t, rep.Text(), "INCOMPLETE: no fault was generated")
