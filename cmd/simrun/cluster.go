@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
+	"trial/internal/green"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -100,10 +101,7 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 			return err
 		}
 	}
-	if failed {
-		return cli.ErrVerdict
-	}
-	return nil
+	return conclude(cmd, green.Facts{Failed: failed})
 }
 
 // trials reads the files and selects the questions for each cluster in them.

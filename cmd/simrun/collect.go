@@ -28,7 +28,7 @@ func newCollect() *cobra.Command {
 number of machines, and prints one report: the failures by rule, the quickest to
 find first, each with its smallest plan. Lines of other programs are skipped, and
 so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
-or if a part is missing or incomplete.
+and otherwise 3 if a part is missing or incomplete.
 
 For "simrun try --shard" it reads the folders of artifacts, or the output of --json,
 and gives the report of the whole trial. It fails if a shard is missing, or has
@@ -64,10 +64,7 @@ run other code or settings, and names what differs.`,
 			} else {
 				printCollected(cli.NewScreen(cmd.OutOrStdout()), r)
 			}
-			if len(r.Failures) > 0 || r.Failed > 0 || !r.Complete() {
-				return cli.ErrVerdict
-			}
-			return nil
+			return conclude(cmd, r.Facts())
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")

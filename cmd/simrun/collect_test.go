@@ -129,6 +129,8 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 		summary = `{"type":"summary","shard":"0/1","runs":1}` + "\n"
 	)
 	stopped := strings.Replace(summary, "}", `,"interrupted":true}`, 1)
+	with := func(line, field string) string { return strings.Replace(line, "}", ","+field+"}", 1) }
+	short := with(summary, `"undone":["too few runs"]`)
 	alone := func(text string) string { return strings.ReplaceAll(text, `"shard":"0/1",`, "") }
 	for _, c := range []struct {
 		files []string
@@ -138,20 +140,31 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 		{[]string{start + pass + summary}, cli.ExitPass, "No failure in 1 run in 1 part."},
 		{[]string{start + pass + stopped, start + pass + summary, start + pass}, cli.ExitPass, "No failure in 1 run in 1 part."},
 		{[]string{alone(pass)}, cli.ExitPass, "No failure in 1 run."},
-		{[]string{start}, cli.ExitFail, "did not end: 0/1"},
-		{[]string{start + pass + stopped}, cli.ExitFail, "but the hunt is incomplete"},
-		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, cli.ExitFail, "no output of: 1/2"},
-		{[]string{summary}, cli.ExitFail, "the lines of 1 run are missing"},
+		{[]string{start}, cli.ExitStuck, "did not end: 0/1"},
+		{[]string{start + pass + stopped}, cli.ExitStuck, "but the hunt is incomplete"},
+		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, cli.ExitStuck, "no output of: 1/2"},
+		{[]string{summary}, cli.ExitStuck, "the lines of 1 run are missing"},
 		{[]string{strings.Replace(summary, "}", `,"kinds":{"W6 one":2}}`, 1)}, cli.ExitFail, "fail: W6 one 2 runs failed"},
-		{[]string{alone(pass + stopped)}, cli.ExitFail, "did not end:"},
-		{[]string{alone(pass + pass[:40])}, cli.ExitFail, "did not end:"},
-		{[]string{alone(pass), ""}, cli.ExitFail, "no output of:"},
+		{[]string{alone(pass + stopped)}, cli.ExitStuck, "did not end:"},
+		{[]string{alone(pass + pass[:40])}, cli.ExitStuck, "did not end:"},
+		{[]string{alone(pass), ""}, cli.ExitStuck, "no output of:"},
+		{[]string{start + pass + short}, cli.ExitStuck, "no verdict: 0/1: too few runs"},
+		{[]string{start + pass + short, start + pass + summary, start + pass + short}, cli.ExitPass, "No failure"},
+		{[]string{start + strings.Replace(summary, ":1", ":0", 1)}, cli.ExitStuck, "no run has ended"},
+		{[]string{`{"type":"start"}`}, cli.ExitStuck, "has no run"},
+		{[]string{alone(pass + stopped + pass + summary)}, cli.ExitStuck, "did not end:"},
+		{[]string{alone(with(pass, `"hunt":true`))}, cli.ExitStuck, "did not end:"},
+		{[]string{alone(with(pass, `"hunt":true`) + summary)}, cli.ExitPass, "No failure"},
+		{[]string{alone(with(pass, `"left":1`))}, cli.ExitStuck, "did not end:"},
+		{[]string{alone(with(pass, `"left":1`) + pass)}, cli.ExitPass, "No failure"},
+		{[]string{alone(with(strings.Replace(pass, "pass", "stuck", 1), `"undone":["too slow"]`))}, cli.ExitStuck, "too slow"},
+		{[]string{alone(pass + strings.Replace(pass, "pass", "nondeterministic", 1))}, cli.ExitFail, "nondeterministic"},
 	} {
 		args := []string{"collect"}
 		for _, text := range c.files {
 			args = append(args, fileWith(t, text))
 		}
-		if code, out, errs := simrun(t, args...); code != c.code || !strings.Contains(unbroken(out), c.want) {
+		if code, out, errs := simrun(t, args...); code != c.code || !strings.Contains(unbroken(out+errs), c.want) {
 			t.Errorf("%q: exit %d, want %d and %q:\n%s%s", c.files, code, c.code, c.want, out, errs)
 		}
 	}
@@ -172,7 +185,7 @@ func TestAnInterruptedHuntSaysSo(t *testing.T) {
 // The Go runtime exits with status 2 after a panic.
 func TestOnePartDoesNotEndTheJob(t *testing.T) {
 	_, text, _ := simrun(t, "hunt", "--manifest", "--jobs", "8")
-	if strings.Contains(text, "FailJob") || !strings.Contains(text, "values: [1, 2]") || !strings.Contains(text, "memory: 8192Mi") {
+	if strings.Contains(text, "FailJob") || !strings.Contains(text, "values: [1, 2, 3]") || !strings.Contains(text, "memory: 8192Mi") {
 		t.Error(text)
 	}
 }

@@ -193,3 +193,21 @@ func TestAQuorumMustSyncBeforeItAcknowledges(t *testing.T) {
 	}
 	t.Error("no seed loses a record without syncs")
 }
+
+func TestEngineWithBrokenFeaturesFailsUntilEachIsAccepted(t *testing.T) {
+	withEngines(t)
+	text := "max_brokers: 1\n" + readText(t, "serve.yaml") + "      offsets.topic.replication.factor=3\n      transaction.state.log.replication.factor=3\n"
+	fatal(0, os.WriteFile("broken.yaml", []byte(text), 0o666))
+	const flags = " --engine broken.yaml --scenario calm --seeds 1"
+	part := expectOf(t, "hunt --virtual 2s --json"+flags, cli.ExitFail)
+	expectOf(t, "collect "+fileWith(t, part), cli.ExitFail, "2 kinds of failures", "does not work: consumer groups")
+	accepts := regexp.MustCompile(`accept \S+\.yaml`).FindAllString(part, -1)
+	if len(accepts) != 2 {
+		t.Fatal(part)
+	}
+	expectOf(t, accepts[0]+" later", cli.ExitPass)
+	part = expectOf(t, "run --for 2s --json"+flags, cli.ExitFail)
+	expectOf(t, "collect "+fileWith(t, part), cli.ExitFail, "1 kind of failure", "does not work: transactions")
+	expectOf(t, accepts[1]+" later", cli.ExitPass)
+	expectOf(t, "run --for 2s"+flags, cli.ExitPass, "accepted: FEATURE .groups., left out")
+}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/sim/cluster/run"
 )
@@ -22,7 +21,7 @@ func acknowledged(r *run.Result) string {
 }
 
 // endEnsemble is the summary of simrun run for ZooKeeper alone.
-func (r *textReport) endEnsemble(verdicts string, wall time.Duration) error {
+func (r *textReport) endEnsemble(verdicts string, wall time.Duration) {
 	total, p := r.total, &r.plan
 	total.Plan = r.plan
 	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s of %s", verdicts, r.seeds, phrase.Count(int(p.Brokers), "server"), p.Engine.Name))
@@ -32,8 +31,4 @@ func (r *textReport) endEnsemble(verdicts string, wall time.Duration) error {
 	r.out.Say(4, "  "+acknowledged(&total))
 	r.out.Say(4, "  rules: linearizable znodes, order in sessions, equal servers, progress")
 	printEngineLimits(r.out, total.Notes, nil)
-	if r.failed > 0 {
-		return cli.ErrVerdict
-	}
-	return nil
 }

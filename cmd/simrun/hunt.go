@@ -55,7 +55,10 @@ where this one has ended.
 It tests Trial's own broker, and not Apache Kafka itself. Plans with share groups
 have the features of Kafka 4.4, and the others those of 4.3. With --engine it
 tests other brokers: each run starts from a copy of a warm cluster, with faults
-at the requests that earlier runs have shown. With --try it tests your services.`,
+at the requests that earlier runs have shown. With --try it tests your services.
+
+A hunt of brokers needs the failures of its corpus and 10 runs, or 2 runs on Apache
+Kafka. If --for ends earlier, there is no verdict, and the exit status is 3.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return h.run(cmd) },
 	}
@@ -103,6 +106,7 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	}
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
+	found.Broken = offerFeatures(o.Draw.Engine, cmd.ErrOrStderr())
 	out := &huntReport{h, found, cli.NewScreen(cmd.OutOrStdout()), h.startProgress(cmd)}
 	out.start()
 	err = found.Run(ctx, out)
@@ -115,7 +119,7 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	if h.corpus != "" && !h.json {
 		out.screen.Command(0, "continue", cli.Command("simrun hunt"+givenFlags(cmd.Flags())))
 	}
-	return cmp.Or(out.exit(ctx.Err() != nil), lost)
+	return cmp.Or(out.exit(cmd, ctx.Err() != nil), lost)
 }
 
 func (h *huntCommand) startProgress(cmd *cobra.Command) *cli.Progress {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
@@ -49,6 +51,7 @@ type (
 		Verdict string `json:"verdict"`
 		Changed bool   `json:"changed,omitempty"`
 		New     int    `json:"new,omitempty"`
+		Hunt    bool   `json:"hunt,omitempty"` // only without a shard
 	}
 	progressJSON struct {
 		Type       string  `json:"type"` // progress
@@ -83,9 +86,11 @@ type (
 	}
 	summaryJSON struct {
 		progressJSON
-		Kinds     map[string]int `json:"kinds"` // failures with the number of runs that had them
-		Unreached []string       `json:"unreached"`
-		Unchecked []string       `json:"unchecked"`
+		Kinds     map[string]int    `json:"kinds"` // failures with the number of runs that had them
+		Unreached []string          `json:"unreached"`
+		Unchecked []string          `json:"unchecked"`
+		Undone    []string          `json:"undone,omitempty"` // what is missing of the least work
+		Broken    []failure.Feature `json:"broken,omitempty"`
 		// Interrupted is true if a signal ended the hunt before its time or its runs were used up.
 		Interrupted bool   `json:"interrupted,omitempty"`
 		Engine      string `json:"engine,omitempty"`
@@ -114,9 +119,9 @@ func (r *huntReport) Ran(t *explore.Trial, res *run.Result, wall time.Duration, 
 		return
 	}
 	s := newSeedJSON(&timed{Result: *res, wall: wall})
-	s.Changed, s.New, s.Shard = t.Origin != explore.Seed, found, r.shards.shard
+	s.Changed, s.New, s.Shard, s.Hunt = t.Origin != explore.Seed, found, r.shards.shard, true
 	if s.Shard != "" && !res.Failed() {
-		r.object(passJSON{s.Shard, s.Seed, s.Hash, s.Verdict, s.Changed, s.New})
+		r.object(passJSON{s.Shard, s.Seed, s.Hash, s.Verdict, s.Changed, s.New, false})
 		return
 	}
 	r.object(s)
@@ -142,27 +147,19 @@ func (r *huntReport) Progress() {
 
 func (r *huntReport) progressJSON(kind string) progressJSON {
 	h := r.hunt
-	o := progressJSON{Type: kind, Runs: h.Runs, Seeds: uint64(h.Fresh), Failures: len(h.Failures), CPUSeconds: h.CPUSeconds(), Shard: r.shards.shard}
+	o := progressJSON{Type: kind, Runs: h.Runs, Seeds: uint64(h.Fresh), Failures: len(h.Failures) + len(h.Broken), CPUSeconds: h.CPUSeconds(), Shard: r.shards.shard}
 	if s := h.Search; s != nil {
 		o.Seeds, o.Plans, o.Situations = s.Seeds(), len(s.Kept()), s.Features()
 	}
 	return o
 }
 
-// failing returns the number of kinds of failures, without those of the corpus that pass now.
-func (r *huntReport) failing() int {
-	return xslices.Count(r.hunt.Failures, func(f *hunt.Failure) bool { return !f.Fixed })
-}
-
 // exit returns the error that gives a hunt its exit code.
-func (r *huntReport) exit(interrupted bool) error {
-	switch {
-	case interrupted:
+func (r *huntReport) exit(cmd *cobra.Command, interrupted bool) error {
+	if interrupted {
 		return cli.ErrInterrupted
-	case r.failing() > 0:
-		return cli.ErrVerdict
 	}
-	return nil
+	return conclude(cmd, r.hunt.Facts())
 }
 
 // Found prints a failure when it occurs for the first time.
@@ -226,9 +223,12 @@ func (r *huntReport) summary(interrupted bool) {
 	h := r.hunt
 	probes, rules := h.Missing()
 	if r.json {
-		s := summaryJSON{r.progressJSON("summary"), map[string]int{}, []string{}, []string{}, interrupted, r.engine, h.Search.Covered(), h.Summary}
+		s := summaryJSON{r.progressJSON("summary"), map[string]int{}, []string{}, []string{}, h.Facts().Undone, h.Broken, interrupted, r.engine, h.Search.Covered(), h.Summary}
 		for _, f := range h.Failures {
 			s.Kinds[f.Kind] = f.Times
+		}
+		for _, f := range h.Broken {
+			s.Kinds[f.Kind()] = 1
 		}
 		for _, p := range probes {
 			s.Unreached = append(s.Unreached, p.Name)
@@ -241,7 +241,7 @@ func (r *huntReport) summary(interrupted bool) {
 	}
 	w := r.screen
 	weak := xslices.Count(h.Failures, func(f *hunt.Failure) bool { return f.Weakness != "" })
-	result := fmt.Sprintf("%s in %s", capital(kinds(r.failing()-weak)), times(h.Runs, "run"))
+	result := fmt.Sprintf("%s in %s", capital(kinds(h.Failing()-weak)), times(h.Runs, "run"))
 	if r.service != "" { // each failure was printed in full
 		w.Say(0, result+", with the brokers of "+cmp.Or(r.engine, "Trial")+".")
 		if !r.oneSearch {
@@ -279,6 +279,7 @@ func (r *huntReport) summary(interrupted bool) {
 			w.Say(8, "    logs: "+f.Logs)
 		}
 	}
+	printFeatures(w, h.Broken)
 	fmt.Fprint(w.W, h.Summary.Text())
 	w.Say(0, "")
 	if h.Before > 0 {

@@ -55,7 +55,7 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	}
 	fmt.Fprint(notes, command.HuntNotes(all))
 	out.summary(ctx.Err() != nil)
-	return out.exit(ctx.Err() != nil)
+	return out.exit(cmd, ctx.Err() != nil)
 }
 
 func (h *huntCommand) serviceRun(seed uint64, faults string) *hunt.ServiceRun {
@@ -71,7 +71,7 @@ func (r *huntReport) serviceRan(ctx context.Context, seeds *command.Hunt, x comm
 	h := r.hunt
 	verdict := string(x.Verdict)
 	if r.json { // before shrinking, which may be killed
-		r.object(passJSON{Shard: r.shards.shard, Seed: plan.SeedString(x.Seed), Hash: x.Hash, Verdict: verdict})
+		r.object(passJSON{Shard: r.shards.shard, Seed: plan.SeedString(x.Seed), Hash: x.Hash, Verdict: verdict, Hunt: r.shards.shard == ""})
 	}
 	found, err := seeds.Examine(ctx, x)
 	if err != nil {

@@ -25,6 +25,8 @@ type jsonReport struct {
 	progress *cli.Progress
 	seeds    int
 	failed   int
+	planned  int // seeds
+	broken   []failure.Feature
 
 	sum  failure.Summary
 	held *seedJSON // the latest seed of a described engine, because the last one gets the summary
@@ -77,12 +79,18 @@ type seedJSON struct {
 	failure.Summary
 	All *allSeedsJSON `json:"summary,omitempty"`
 
+	// Only from run. Left is the number of planned seeds after this one, so collect notices an output that ends early.
+	Left   int               `json:"left,omitempty"`
+	Undone []string          `json:"undone,omitempty"` // why the run has no verdict
+	Broken []failure.Feature `json:"broken,omitempty"`
+
 	// Only from hunt: the plan does not come from its seed alone, and how many situations no earlier run
 	// had reached.
 	Changed bool `json:"changed,omitempty"`
 	New     int  `json:"new,omitempty"`
 
 	Shard string `json:"shard,omitempty"` // with hunt --shard
+	Hunt  bool   `json:"hunt,omitempty"`  // so a summary must follow
 }
 
 // allSeedsJSON merges the seeds of a described engine.
@@ -96,6 +104,7 @@ func (j *jsonReport) seed(t timed) {
 		j.failed++
 	}
 	o := newSeedJSON(&t)
+	o.Left, o.Undone, o.Broken = j.planned-j.seeds-1, t.facts().Undone, j.broken
 	if t.Failed() && t.Logs != nil {
 		if dir, err := saveLogs(defaultLogs, &t.Result); err == nil {
 			o.Logs = dir
@@ -167,12 +176,7 @@ func newSeedJSON(t *timed) seedJSON {
 	return o
 }
 
-func (j *jsonReport) end(time.Duration) error {
-	if j.failed > 0 {
-		return cli.ErrVerdict
-	}
-	return nil
-}
+func (j *jsonReport) end(time.Duration) {}
 
 // textReport prints each failure at once, and a summary at the end. It keeps sums only, so that any
 // number of seeds can run.
@@ -180,6 +184,8 @@ type textReport struct {
 	out      *cli.Screen
 	progress *cli.Progress
 	opts     scenario.Options
+	planned  int // seeds
+	broken   []failure.Feature
 
 	plan       plan.Plan // of the first seed
 	seeds      int
@@ -297,10 +303,18 @@ func (r *textReport) add(t *run.Result) {
 	}
 }
 
-func (r *textReport) end(wall time.Duration) error {
+func (r *textReport) end(wall time.Duration) {
+	r.printSeeds(wall)
+	if r.seeds < r.planned && r.failed+len(r.broken) > 0 {
+		r.out.Say(4, fmt.Sprintf("not run: %d of %s; --seeds %d runs all", r.planned-r.seeds, times(r.planned, "seed"), r.planned))
+	}
+	printFeatures(r.out, r.broken)
+}
+
+func (r *textReport) printSeeds(wall time.Duration) {
 	if r.seeds == 0 {
 		r.out.Say(0, "no seed has ended")
-		return nil
+		return
 	}
 	total := &r.total
 	var words []string
@@ -314,7 +328,8 @@ func (r *textReport) end(wall time.Duration) error {
 	}
 	p := &r.plan
 	if p.Engine.IsEnsemble() {
-		return r.endEnsemble(strings.Join(words, ", "), wall)
+		r.endEnsemble(strings.Join(words, ", "), wall)
+		return
 	}
 	brokers := fmt.Sprint(r.fewest)
 	if r.most > r.fewest {
@@ -334,10 +349,6 @@ func (r *textReport) end(wall time.Duration) error {
 	r.printUnmarked()
 	printEngineLimits(r.out, total.Notes, run.Unchecked(p.Engine))
 	fmt.Fprint(r.out.W, r.sum.Text())
-	if r.verdicts[run.Pass] != r.seeds {
-		return cli.ErrVerdict
-	}
-	return nil
 }
 
 // lossCause sums up one kind of loss over all seeds.

@@ -51,7 +51,7 @@ func saveFailure(r *failure.Report) shrunkJSON {
 }
 
 // acceptLine returns the command that accepts a failure, or "".
-func acceptLine(r *failure.Report) (string, error) {
+func acceptLine(r interface{ Offer(string) (string, error) }) (string, error) {
 	file, err := r.Offer(defaultLogs)
 	if file == "" || err != nil {
 		return "", err

@@ -20,9 +20,9 @@ func TestTheSummaryDoesNotDenyALoss(t *testing.T) {
 		r := textReport{out: cli.NewScreen(&out), progress: cli.StartProgress(io.Discard, 1, "seeds")}
 		r.seed(timed{Result: res})
 		r.progress.End()
-		err := r.end(0)
-		if (err != nil) != res.Failed() || !strings.Contains(out.String(), want) || strings.Contains(out.String(), "none of them was lost") {
-			t.Errorf("want %q, got %v and:\n%s", want, err, &out)
+		r.end(0)
+		if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "none of them was lost") {
+			t.Errorf("want %q, got:\n%s", want, &out)
 		}
 	}
 }

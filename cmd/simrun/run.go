@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"runtime"
@@ -12,7 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
+	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
+	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/internal/parallel"
@@ -36,6 +39,7 @@ type runCommand struct {
 	limited      bool          // see eachInTime
 	cancels      bool          // the user has not chosen the length of a run
 	used         time.Duration // by its runs, summed over all jobs
+	facts        green.Facts   // of the runs so far
 
 	cluster clusterFlags
 }
@@ -50,9 +54,11 @@ scenario has replication, consumer groups with stalled heartbeats, and
 transactions. With the default flags, a failure is a bug in Trial.
 
 --engine tests another broker. The default then has 2 seeds on Apache Kafka,
-and up to 10 on a broker from your own description.
+and 10 on a broker from your own description. Such a broker also fails if it
+announces a feature that does not work.
 
-Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage.`,
+Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage,
+3 for no verdict, because a run has reached its limit of real time.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 	}
@@ -77,9 +83,6 @@ func (r *runCommand) common(f *pflag.FlagSet, seeds int) {
 	f.BoolVar(&r.json, "json", false, "print JSON, one object per line")
 }
 
-// engineSeeds is the default of --seeds with another engine, where a seed takes minutes.
-const engineSeeds = 2
-
 // verifyOneIn: one of this many seeds runs twice, also without --verify.
 const verifyOneIn = 64
 
@@ -97,10 +100,10 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 		return err
 	}
 	if opts.Engine != nil && !cmd.Flags().Changed("seeds") {
-		r.seeds = engineSeeds
+		r.seeds = hunt.EngineSeeds
 		if opts.Engine.Described {
-			r.seeds, r.limited = describedSeeds, true
-			r.cancels = !cmd.Flags().Changed("rounds") && !cmd.Flags().Changed("virtual")
+			r.seeds, r.limited = hunt.DescribedSeeds, true
+			r.cancels = !cmd.Flags().Changed("rounds") && !cmd.Flags().Changed("for")
 		}
 	}
 	first, err := r.firstSeed()
@@ -110,8 +113,10 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	if _, err := scenario.Draw(first, opts); err != nil { // wrong options fail with any seed
 		return input.Wrong(err)
 	}
+	broken := offerFeatures(opts.Engine, cmd.ErrOrStderr())
+	r.facts.Failed = len(broken) > 0
 	watch := cli.StartProgress(cmd.ErrOrStderr(), r.seeds, "seeds")
-	out := r.reporter(cmd.OutOrStdout(), watch, opts)
+	out := r.reporter(cmd.OutOrStdout(), watch, opts, broken)
 	start := time.Now()
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
@@ -119,9 +124,9 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	watch.End()
 	wall := time.Since(start)
 	out.shrink(ctx, failure.ShrinkTimeAfter(r.used), cmd.ErrOrStderr())
-	err = out.end(wall)
+	out.end(wall)
 	if whole && ctx.Err() == nil {
-		return err
+		return conclude(cmd, r.facts)
 	}
 	return cli.ErrInterrupted
 }
@@ -158,6 +163,15 @@ type timed struct {
 	recorded *recording.Recording // only of a failed run on a described engine
 }
 
+// facts returns what a run of simrun run adds to the verdict.
+func (t *timed) facts() green.Facts {
+	if run.Undecided(&t.Result) { // the broker may stand still, or the computer may be slow
+		return green.Facts{Undone: []string{fmt.Sprintf("seed %#x has reached the limit of real time; with --seeds %d the same plans run without a limit",
+			t.Plan.Seed, hunt.DescribedSeeds)}}
+	}
+	return green.Facts{Failed: t.Failed()}
+}
+
 func (t *timed) addTo(sum *failure.Summary) {
 	if t.recorded != nil {
 		sum.AddRecorded(t.recorded)
@@ -172,10 +186,14 @@ func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Optio
 	if opts.For >= longRun {
 		lessgc.ForLongRuns(min(r.seeds, parallel.Workers(r.jobs)))
 	}
-	if r.limited {
-		return r.eachInTime(ctx, func(i int, limit time.Duration) timed { return r.one(first+uint64(i), opts, i, limit) }, report)
+	count := func(t timed) {
+		r.facts.Join(t.facts())
+		report(t)
 	}
-	return parallel.InOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i, 0) }, report)
+	if r.limited {
+		return r.eachInTime(ctx, func(i int, limit time.Duration) timed { return r.one(first+uint64(i), opts, i, limit) }, count)
+	}
+	return parallel.InOrder(ctx, r.seeds, r.jobs, func(i int) timed { return r.one(first+uint64(i), opts, i, 0) }, count)
 }
 
 // longRun is the length of the fault phase from which garbage is collected more often, see lessgc.ForLongRuns.
@@ -206,11 +224,11 @@ func (r *runCommand) one(seed uint64, opts scenario.Options, i int, limit time.D
 	return t
 }
 
-func (r *runCommand) reporter(stdout io.Writer, watch *cli.Progress, opts scenario.Options) reporter {
+func (r *runCommand) reporter(stdout io.Writer, watch *cli.Progress, opts scenario.Options, broken []failure.Feature) reporter {
 	if r.json {
-		return &jsonReport{out: stdout, progress: watch}
+		return &jsonReport{out: stdout, progress: watch, planned: r.seeds, broken: broken}
 	}
-	return &textReport{out: cli.NewScreen(stdout), progress: watch, opts: opts}
+	return &textReport{out: cli.NewScreen(stdout), progress: watch, opts: opts, planned: r.seeds, broken: broken}
 }
 
 // reporter receives the result of every seed, in order, and a call at the end.
@@ -218,5 +236,5 @@ type reporter interface {
 	seed(timed)
 	// shrink reports each kind of failure of a described engine, after the last seed.
 	shrink(ctx context.Context, within time.Duration, progress io.Writer)
-	end(wall time.Duration) error
+	end(wall time.Duration)
 }

@@ -4,20 +4,26 @@ import (
 	"context"
 	"time"
 
+	"trial/internal/green"
 	"trial/internal/parallel"
 	"trial/sim/cluster/run"
 	"trial/sim/report/failure"
 )
 
-// A described engine gets up to describedSeeds by default, but only as many as fit into describedTime, summed over all jobs.
-const describedSeeds, describedTime = 10, 150 * time.Second
+// describedTime is for the seeds of a described engine that can no longer pass, summed over all jobs.
+const describedTime = 150 * time.Second
 
 // eachInTime runs the default of a described engine. A standstill can make one run many times as long as the others, so each has a
 // limit. The first one runs alone, because it may need all the time.
+//
+// A pass has all seeds, on any computer. The time takes seeds away only when they could show nothing but further failures.
 func (r *runCommand) eachInTime(ctx context.Context, one func(i int, limit time.Duration) timed, report func(timed)) bool {
+	mayPass := func() bool { return green.Decide(r.facts).IsGreen() }
 	for done, next := 0, 1; next > done; {
 		var limit time.Duration
-		if r.cancels {
+		if r.cancels && mayPass() {
+			limit = failure.VerdictTime
+		} else if r.cancels {
 			limit = (failure.VerdictTime - r.used) / time.Duration(next-done)
 		}
 		whole := parallel.InOrder(ctx, next-done, r.jobs, func(i int) timed { return one(done+i, limit) }, func(t timed) {
@@ -30,8 +36,11 @@ func (r *runCommand) eachInTime(ctx context.Context, one func(i int, limit time.
 		if !whole {
 			return false
 		}
-		mean := max(r.used/time.Duration(next), time.Millisecond)
-		done, next = next, min(r.seeds, next+min(r.jobs, next), int(describedTime/mean))
+		done, next = next, min(r.seeds, next+min(r.jobs, next))
+		if !mayPass() {
+			mean := max(r.used/time.Duration(done), time.Millisecond)
+			next = min(next, int(describedTime/mean))
+		}
 	}
 	return true
 }

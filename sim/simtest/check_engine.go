@@ -24,6 +24,7 @@ import (
 //
 // Each invocation has fresh seeds, 3 by default. Each seed chooses one of the scenarios; the default is core. The first failure
 // is shrunk, told, and stored in testdata, from where it runs first. SIM_SEED, SIM_RUNS and SIM_PLAN work as for Run.
+// A feature that the broker announces, and that does not work, fails the test, too.
 //
 // It reads these fields of Config: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds, SeedsFor, WantFailure,
 // ShrinkRuns and Plan.
@@ -49,6 +50,7 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	pc, _, _, _ := runtime.Caller(1)
 	c := &engineCheck{runner: &runner{cfg: cfg, name: t.Name(), pkg: packageOf(pc), call: countCall(t), totals: &totals{}}}
 	c.search(t, c.all)
+	c.found = cfg.reportFeatures(t, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
 	if cfg.WantFailure != "" && !c.found && !t.Failed() {
 		t.Errorf("Config.WantFailure: no run has a failure with %q", cfg.WantFailure)

@@ -17,6 +17,8 @@ type Offer struct {
 	Versions, Oldest ask.Versions
 	// Lacking has the features that plans must leave out, and Configs the topic configs.
 	Lacking, Configs []Lack
+	// Broken has the features that the engine announces, and that do not work. Plans leave them out, too.
+	Broken []BrokenFeature
 	// NoCluster says why only one node works; "" if several do.
 	NoCluster string
 	// Partitions and Replicas are those of every topic; 0 if a plan can choose.
@@ -42,6 +44,13 @@ type Offer struct {
 
 // Lack is a feature or a topic config that an engine does not have. The reason has the broker's own message, if there is one.
 type Lack struct{ What, Why string }
+
+// BrokenFeature is a feature that an engine announces in ApiVersions, and that fails without faults.
+type BrokenFeature struct {
+	Lack
+	// Code identifies the feature in files of mistakes, so it must never change.
+	Code string
+}
 
 // The features that an engine may lack, as a verdict names them.
 const (

@@ -4,6 +4,7 @@
 //
 //   - the run has a fixed seed, so one engine always gives the same plan.Offer, and a seed the same plan
 //   - it checks no guarantee: it fails only if no plan could work
+//   - a feature that is announced and fails is in Offer.Broken, unless Kafka can refuse it in the same way when it is turned off
 //
 // Not here: what a plan does without a feature (sim/cluster/plan), the requests that simrun check sends, too (client/ask).
 package firstrun
@@ -34,7 +35,7 @@ func Ask(e *plan.Engine) (*plan.Engine, error) {
 	brokers := min(cmp.Or(e.MaxBrokers, plan.DefaultBrokers), plan.DefaultBrokers)
 	offer, err := askCluster(*e, brokers)
 	if err != nil && brokers > 1 { // plans with one node may still work
-		offer, _ = askCluster(*e, 1)
+		offer, _ = askCluster(*e, 1) // the error of the larger cluster is reported
 		if offer != nil {
 			offer.NoCluster = fmt.Sprintf("one node works, but %d do not. Tell each node its peers, which are in {{.Nodes}}, or write max_brokers: 1. The first run has failed: %v", brokers, err)
 		}
@@ -77,6 +78,9 @@ type session struct {
 	topic kmsg.MetadataResponseTopic // the one with the records
 	sent  kmsg.Key                   // of the latest request
 	fatal error                      // ends all retries
+
+	coordinator int32 // in the latest response to FindCoordinator
+	attempt     int   // of confirm, from 1; 0 outside it
 }
 
 func askCluster(e plan.Engine, brokers int32) (*plan.Offer, error) {

@@ -99,7 +99,7 @@ func TestPlansFitTheBroker(t *testing.T) {
 
 func TestAFullBrokerLacksNothing(t *testing.T) {
 	e := asked(t, engineWith(0, plan.InISR, unchanged))
-	if o := e.Offer; o.Lacking != nil || o.Configs != nil || o.Notes != nil || o.NoCluster != "" || !o.TxnV2 || !o.Epochs || o.Failover < clock.Second || o.PollEvery != 0 {
+	if o := e.Offer; o.Lacking != nil || o.Broken != nil || o.Configs != nil || o.Notes != nil || o.NoCluster != "" || !o.TxnV2 || !o.Epochs || o.Failover < clock.Second || o.PollEvery != 0 {
 		t.Errorf("%+v", o)
 	}
 }

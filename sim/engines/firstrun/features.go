@@ -19,14 +19,18 @@ var features = []struct {
 	name  string
 	after []string // the features that it needs
 	needs ask.Versions
-	try   func(*session) error // may be nil
+	probe *probe // nil if the announcement suffices
 }{
-	{plan.Idempotence, nil, ask.ForIdempotence, (*session).tryIdempotence},
-	{plan.Groups, nil, ask.ForGroups, (*session).tryGroups},
-	{plan.StaticMembers, []string{plan.Groups}, ask.Versions{kmsg.JoinGroup: 9}, (*session).tryStaticMember}, // KIP-814
-	{plan.ConsumerProtocol, []string{plan.Groups, plan.TopicIDs}, ask.Versions{kmsg.ConsumerGroupHeartbeat: 1}, (*session).tryConsumerProtocol},
-	{plan.Transactions, []string{plan.Idempotence}, ask.ForTransactions, (*session).tryTransaction},
-	{plan.ExactlyOnce, []string{plan.Transactions, plan.Groups}, ask.ForExactlyOnce, (*session).tryOffsetsInTransaction},
+	{plan.Idempotence, nil, ask.ForIdempotence,
+		&probe{"idempotence", (*session).tryIdempotence, []error{kerr.UnsupportedForMessageFormat}}}, // log.message.format.version
+	{plan.Groups, nil, ask.ForGroups, &probe{"groups", (*session).tryGroups, nil}},
+	{plan.StaticMembers, []string{plan.Groups}, ask.Versions{kmsg.JoinGroup: 9}, // KIP-814
+		&probe{"static-members", (*session).tryStaticMember, []error{kerr.UnsupportedVersion}}}, // inter.broker.protocol.version
+	{plan.ConsumerProtocol, []string{plan.Groups, plan.TopicIDs}, ask.Versions{kmsg.ConsumerGroupHeartbeat: 1},
+		// group.version, group.coordinator.rebalance.protocols and group.consumer.assignors
+		&probe{"consumer-protocol", (*session).tryConsumerProtocol, []error{kerr.UnsupportedVersion, kerr.UnsupportedAssignor}}},
+	{plan.Transactions, []string{plan.Idempotence}, ask.ForTransactions, &probe{"transactions", (*session).tryTransaction, nil}},
+	{plan.ExactlyOnce, []string{plan.Transactions, plan.Groups}, ask.ForExactlyOnce, &probe{"exactly-once", (*session).tryOffsetsInTransaction, nil}},
 	{plan.GroupDeletion, []string{plan.Groups}, ask.Versions{kmsg.DeleteGroups: 0}, nil},
 	{plan.TopicDeletion, nil, ask.Versions{kmsg.DeleteTopics: 0}, nil},
 	{plan.RecordDeletion, nil, ask.Versions{kmsg.DeleteRecords: 0}, nil},
@@ -40,7 +44,7 @@ func (s *session) askFeatures() error {
 	s.askLevels()
 	found, admins := &plan.Engine{Offer: &s.Offer}, ask.Versions{}
 	for _, f := range features {
-		if f.try == nil {
+		if f.probe == nil {
 			maps.Copy(admins, f.needs)
 		}
 	}
@@ -49,18 +53,20 @@ func (s *session) askFeatures() error {
 		switch {
 		case found.Lacks(f.name) != "":
 			continue
-		case f.try == nil && s.Versions.Lacks(f.needs) != "": // they share one line of the verdict
+		case f.probe == nil && s.Versions.Lacks(f.needs) != "": // they share one line of the verdict
 			why = s.Versions.Lacks(admins)
-		case f.try != nil && why == "":
-			err := s.retry(worksWithin, func() error { return f.try(s) })
-			why = s.reason(err)
+		case f.probe != nil && why == "":
+			why = s.examine(f.name, f.probe)
 		}
 		s.lack(f.name, why)
+	}
+	if s.ByMetadata { // the plans need no CreateTopics, but the broker may announce it
+		s.confirm("CreateTopics", &probe{"topic-creation", (*session).tryCreation, []error{kerr.PolicyViolation}}) // create.topic.policy.class.name
 	}
 	return nil
 }
 
-// askLevels reads the features of KIP-584.
+// askLevels reads the features of KIP-584. If the request fails, clients use its version 0, as those of Kafka do.
 func (s *session) askLevels() {
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.ClientSoftwareName, req.ClientSoftwareVersion = "trial", "1.0"

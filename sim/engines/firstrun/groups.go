@@ -14,7 +14,11 @@ import (
 
 // tryGroups finds the shortest session timeout, and sends the requests of a member.
 func (s *session) tryGroups() (err error) {
-	for _, seconds := range []clock.Duration{1, 3, 6, 10, 30, 45} {
+	const usualLeast = 6 // the default of group.min.session.timeout.ms. A broker may fail in any way below it
+	for _, seconds := range []clock.Duration{1, 3, usualLeast, 10, 30, 45} {
+		if s.confirms() && seconds < usualLeast {
+			continue
+		}
 		s.LeastSession = seconds * clock.Second
 		err = s.beMember(nil)
 		if !errors.Is(err, kerr.InvalidSessionTimeout) {
@@ -26,9 +30,32 @@ func (s *session) tryGroups() (err error) {
 
 func (s *session) tryStaticMember() error { return s.beMember(new("static")) }
 
-// beMember joins a group, commits an offset and reads it. Errors of a rebalance are no refusals; the plans judge them.
+// beMember joins a group, sends a heartbeat, commits an offset and reads it.
 func (s *session) beMember(instance *string) error {
-	group := topicName + *cmp.Or(instance, new(""))
+	group := s.unused(topicName + *cmp.Or(instance, new("")))
+	return s.asMember(group, instance, func(member string, generation int32) error {
+		beat, err := ask.Call[*kmsg.HeartbeatResponse](s.send, s.coordinator, &kmsg.HeartbeatRequest{Group: group, Generation: generation, MemberID: member, InstanceID: instance})
+		if err != nil {
+			return err
+		} else if beat.ErrorCode != 0 && beat.ErrorCode != kerr.RebalanceInProgress.Code { // a broker may rebalance at any time
+			return ask.Refusal(beat.ErrorCode, nil)
+		}
+		committed, err := ask.Call[*kmsg.OffsetCommitResponse](s.send, s.coordinator, &kmsg.OffsetCommitRequest{
+			Group: group, Generation: generation, MemberID: member, InstanceID: instance, RetentionTimeMillis: -1,
+			Topics: []kmsg.OffsetCommitRequestTopic{{Topic: topicName, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}}},
+		})
+		if err != nil || len(committed.Topics) != 1 || len(committed.Topics[0].Partitions) != 1 {
+			return cmp.Or(err, ask.ErrEmpty)
+		} else if code := committed.Topics[0].Partitions[0].ErrorCode; code != 0 {
+			return ask.Refusal(code, nil)
+		}
+		return s.fetchOffset(group)
+	})
+}
+
+// asMember joins a group, and commits. Errors of a rebalance before the commit are no refusals, because a plan fails if its clients
+// cannot join. But any commit of a plan may be outdated, so only the first run notices a broker that refuses all of them.
+func (s *session) asMember(group string, instance *string, commit func(member string, generation int32) error) error {
 	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{topicName}}
 	join := &kmsg.JoinGroupRequest{
 		Group: group, InstanceID: instance, SessionTimeoutMillis: int32(s.LeastSession.Ms()), RebalanceTimeoutMillis: 5000,
@@ -53,18 +80,11 @@ func (s *session) beMember(instance *string) error {
 	} else if synced.ErrorCode != 0 {
 		return groupRefusal(synced.ErrorCode)
 	}
-	committed, err := ask.ToCoordinator[*kmsg.OffsetCommitResponse](s.send, ask.OfGroup, group, &kmsg.OffsetCommitRequest{
-		Group: group, Generation: joined.Generation, MemberID: joined.MemberID, InstanceID: instance, RetentionTimeMillis: -1,
-		Topics: []kmsg.OffsetCommitRequestTopic{{Topic: topicName, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}}},
-	})
-	if err != nil || len(committed.Topics) != 1 || len(committed.Topics[0].Partitions) != 1 {
-		return cmp.Or(err, ask.ErrEmpty)
+	attempt := func() error { return commit(joined.MemberID, joined.Generation) }
+	if s.confirms() { // the group may become stable only after the response
+		return s.insist(s.LeastSession/2, attempt)
 	}
-	err = groupRefusal(committed.Topics[0].Partitions[0].ErrorCode)
-	if err != nil {
-		return err
-	}
-	return s.fetchOffset(group)
+	return attempt()
 }
 
 func (s *session) fetchOffset(group string) error {

@@ -125,7 +125,7 @@ func (s *session) send(broker int32, req kmsg.Request) (kmsg.Response, error) {
 	if !s.Versions.Has(key, 0) || req.GetVersion() < s.Oldest[key] {
 		return nil, client.ErrNoVersion
 	}
-	resp, err := l.exchange(req, respondsWithin)
+	resp, err := l.exchange(req, s.requestTimeout())
 	if err == errUnreadable || err == errClosed {
 		resp, err = s.sendOlder(l, req, err)
 	}
@@ -135,7 +135,9 @@ func (s *session) send(broker int32, req kmsg.Request) (kmsg.Response, error) {
 			s.advertised(b.NodeID, b.Host, b.Port)
 		}
 	case *kmsg.FindCoordinatorResponse:
-		if c := ask.Coordinator(r); c.ErrorCode == 0 && c.Host != "" {
+		c := ask.Coordinator(r)
+		s.coordinator = c.NodeID
+		if c.ErrorCode == 0 && c.Host != "" {
 			s.advertised(c.NodeID, c.Host, c.Port)
 		}
 	}
@@ -157,7 +159,9 @@ func (s *session) sendOlder(l *link, req kmsg.Request, failure error) (kmsg.Resp
 		_, err = l.exchange(req, respondsWithin)
 		if err == failure {
 			s.Versions[key] = v
-			s.lack(fmt.Sprintf("%s above v%d", key.Name(), v), fmt.Sprintf("v%d is announced, but %v", newest, failure))
+			feature, why := fmt.Sprintf("%s above v%d", key.Name(), v), fmt.Sprintf("v%d is announced, but %v", newest, failure)
+			s.lack(feature, why)
+			s.noteBroken(fmt.Sprintf("%s-above-v%d", key.Name(), v), feature, why)
 		}
 		return resp, nil
 	}

@@ -65,6 +65,11 @@ func (s *session) create(replicas int) error {
 	return err
 }
 
+// tryCreation asks for a topic like the one that a Metadata request has created.
+func (s *session) tryCreation() error {
+	return ask.CreateTopic(s.send, s.unused(topicName+"-created"), len(s.topic.Partitions), max(len(s.partition().Replicas), 1), nil)
+}
+
 // findLeader reads the metadata of the topic, whose first partition must have a leader.
 func (s *session) findLeader() error {
 	t, err := ask.Topic(func(broker int32, req kmsg.Request) (kmsg.Response, error) {

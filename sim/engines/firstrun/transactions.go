@@ -3,7 +3,6 @@ package firstrun
 import (
 	"cmp"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/client/ask"
@@ -22,11 +21,13 @@ func (s *session) transact(id string, work func(producer int64, epoch int16) err
 		return err
 	}
 	end := &kmsg.EndTxnRequest{TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, Commit: true}
-	resp, err := ask.ToCoordinator[*kmsg.EndTxnResponse](s.send, ask.OfTransactions, id, end)
-	if err != nil {
-		return err
-	}
-	return ask.Refusal(resp.ErrorCode, nil)
+	return s.retry(worksWithin, func() error { // each new transaction could get CONCURRENT_TRANSACTIONS again
+		resp, err := ask.ToCoordinator[*kmsg.EndTxnResponse](s.send, ask.OfTransactions, id, end)
+		if err != nil {
+			return err
+		}
+		return ask.Refusal(resp.ErrorCode, nil)
+	})
 }
 
 func (s *session) tryTransaction() error {
@@ -43,7 +44,7 @@ func (s *session) tryTransaction() error {
 }
 
 func (s *session) tryOffsetsInTransaction() error {
-	const id = "offsets" // also of the group
+	id := s.unused("offsets") // also of the group
 	return s.transact(id, func(producer int64, epoch int16) error {
 		add := &kmsg.AddOffsetsToTxnRequest{TransactionalID: id, ProducerID: producer, ProducerEpoch: epoch, Group: id}
 		added, err := ask.ToCoordinator[*kmsg.AddOffsetsToTxnResponse](s.send, ask.OfTransactions, id, add)
@@ -52,16 +53,20 @@ func (s *session) tryOffsetsInTransaction() error {
 		} else if added.ErrorCode != 0 {
 			return ask.Refusal(added.ErrorCode, nil)
 		}
-		resp, err := ask.ToCoordinator[*kmsg.TxnOffsetCommitResponse](s.send, ask.OfGroup, id, &kmsg.TxnOffsetCommitRequest{
-			TransactionalID: id, ProducerID: producer, ProducerEpoch: epoch, Group: id, Generation: -1,
-			Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: topicName, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}}},
-		})
-		if err != nil || len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-			return cmp.Or(err, ask.ErrEmpty)
+		commit := func(member string, generation int32) error {
+			resp, err := ask.ToCoordinator[*kmsg.TxnOffsetCommitResponse](s.send, ask.OfGroup, id, &kmsg.TxnOffsetCommitRequest{
+				TransactionalID: id, ProducerID: producer, ProducerEpoch: epoch, Group: id, MemberID: member, Generation: generation,
+				Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: topicName, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: 1, LeaderEpoch: -1}}}},
+			})
+			if err != nil || len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+				return cmp.Or(err, ask.ErrEmpty)
+			}
+			return ask.Refusal(resp.Topics[0].Partitions[0].ErrorCode, nil)
 		}
-		if code := resp.Topics[0].Partitions[0].ErrorCode; code != kerr.GroupIDNotFound.Code { // the group has no members
-			return groupRefusal(code)
+		err = commit("", -1)
+		if err != nil && ask.Final(err) { // the broker may take offsets only from members
+			return s.asMember(id, nil, commit)
 		}
-		return nil
+		return err
 	})
 }

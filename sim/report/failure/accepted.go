@@ -46,7 +46,7 @@ func ReadAccepted(e *plan.Engine) error {
 	for i, entry := range list {
 		a := checks.Acceptance{Rule: string(entry.Kind), Kind: entry.Subject, Reason: entry.Accepted}
 		a.Needs = xslices.Map(entry.Needs, func(f service.Family) string { return string(f) })
-		ofService := checks.RuleTitle(a.Rule) == a.Rule
+		ofService := checks.RuleTitle(a.Rule) == a.Rule && a.Rule != FeatureRule
 		if entry.Trial != name && (entry.Trial != "" || ofService) {
 			continue
 		}
@@ -60,7 +60,7 @@ func ReadAccepted(e *plan.Engine) error {
 
 func whyWrong(a checks.Acceptance) string {
 	switch known := run.FaultKinds(); {
-	case acceptable(a.Rule) == nil:
+	case acceptable(a.Rule) == nil && a.Rule != FeatureRule:
 		return "needs the code of a guarantee after kind:, such as L3; a difference fails no run"
 	case a.Reason == "":
 		return "needs a reason after accepted:; to keep a failure of a broker, keep its plan"

@@ -30,7 +30,8 @@ import (
 // ShrinkTime is the default of Options.Time.
 const ShrinkTime = 80 * time.Second
 
-// VerdictTime limits the runs and the shrinking of the default together, and the first run of a short hunt.
+// VerdictTime limits one run of the default, and the wait of a hunt for a run. After a failure it limits the runs and the shrinking of
+// the default together.
 const VerdictTime = 270 * time.Second
 
 // ShrinkTimeAfter returns the time for shrinking that runs have left of VerdictTime. It is negative if there is none.
@@ -109,7 +110,7 @@ func (r *Report) shrink(o Options) {
 		rec := recording.RunWith(p, run.RunOptions{Cancelled: func() bool { return !needed && (o.stopped() || time.Since(end) > o.ofLater+overtime) }})
 		took = time.Since(begun)
 		if rec.Result.Cancelled || rec.Result.Verdict == run.Stuck && !needed {
-			return run.Result{Plan: p, Verdict: run.Pass}
+			return run.Result{Plan: p, Verdict: run.Pass} // the larger plan stays, with its failure
 		}
 		if run.LeadWith(&rec.Result, lead) {
 			best = rec

@@ -56,7 +56,12 @@ func (s *Summary) Add(res *run.Result) {
 	}
 	slices.SortStableFunc(s.Differences, func(a, b Row) int { return checks.CompareRules(a.Rule, b.Rule) })
 	for _, a := range res.Plan.Engine.Accepted {
-		rowOf(&s.Accepted, a.Rule, a.Kind, a.Reason)
+		row := rowOf(&s.Accepted, a.Rule, a.Kind, a.Reason)
+		for _, b := range res.Plan.Engine.Offered().Broken {
+			if acceptsFeature(a, b) {
+				s.count(row, checks.Violation{Reason: b.Why}, res)
+			}
+		}
 	}
 	for _, a := range res.Accepted {
 		row := rowOf(&s.Accepted, a.By.Rule, a.By.Kind, a.By.Reason)
@@ -142,6 +147,8 @@ func (s *Summary) Text() string {
 		seen := fmt.Sprintf("%s in %d of %s", phrase.Count(r.Times, "time"), r.Runs, phrase.Count(s.runs, "run"))
 		if r.Runs == 0 {
 			seen = "in no run"
+		} else if r.Rule == FeatureRule {
+			seen = "left out of all runs"
 		} else if r.Following != nil {
 			seen += ", followed by " + phrase.List(r.Following, "and")
 		}

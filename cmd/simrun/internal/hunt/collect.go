@@ -18,6 +18,7 @@ import (
 	"trial/internal/textfile"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/report/failure"
 )
 
 // Shards gets the input first, and takes what comes from the shards of trials.
@@ -33,7 +34,7 @@ type collector struct {
 	shards Shards
 	taken  int
 	Report
-	runs      map[string]bool       // by seed and trace hash: a part that ran again prints the same runs
+	runs      map[string]bool       // by seed, trace hash and verdict: a part that ran again prints the same runs
 	plain     map[string]*Collected // rule -> runs that failed by it, from outputs that name no kinds
 	unreached map[string]bool
 	summed    map[string]bool // engines with a summary
@@ -89,6 +90,9 @@ func Collect(args []string, stdin io.Reader, shards Shards) (*Report, error) {
 	})
 	c.Runs, c.UpperBound, c.Unreached = len(c.runs), UpperBound(c.Failed, c.Seeds), sorted(c.unreached)
 	c.findGaps()
+	if c.Runs == 0 && c.Complete() {
+		c.Undone = []string{"the input has no run; collect the whole output of each part"}
+	}
 	return &c.Report, nil
 }
 
@@ -158,11 +162,12 @@ type anyLine struct {
 	Type, Shard                    string
 	Seed, Hash, Verdict, Reason    string
 	Rules                          []string
-	Changed, Interrupted           bool
+	Changed, Interrupted, Hunt     bool
 	Kind, Rule, Plan, Shrunk, File string
-	Runs                           int
+	Runs, Left                     int
 	CPUSeconds                     float64
-	Unreached, Unchecked           []string
+	Broken                         []failure.Feature
+	Unreached, Unchecked, Undone   []string
 	Engine, Logs                   string
 	Try                            *ServiceRun
 	Kinds                          map[string]int
@@ -189,9 +194,12 @@ func (c *collector) line(text string) {
 	}
 	c.objects++
 	c.engine(&l)
+	for _, b := range l.Broken {
+		xslices.FindOrAdd(&c.Failures, &Collected{Kind: b.Kind(), Rule: failure.FeatureRule, Reason: b.Reason}, func(f **Collected) bool { return (*f).Kind == b.Kind() })
+	}
 	switch l.Type {
 	case "":
-		c.part(&l).counted++
+		c.part(&l).ran(&l)
 		c.result(&l)
 	case "start":
 		c.part(&l).start()
@@ -221,8 +229,8 @@ func (c *collector) engine(l *anyLine) {
 
 // result counts one run, and each run once.
 func (c *collector) result(l *anyLine) {
-	key := l.Seed + l.Hash
-	if c.runs[key] {
+	key := l.Seed + l.Hash + l.Verdict // one run may pass in one part and fail in another, as with --verify
+	if c.runs[key] || len(l.Undone) > 0 {
 		return
 	}
 	c.runs[key] = true

@@ -8,11 +8,14 @@ import (
 // part is what collect has read of one shard, or of one input without shards.
 type part struct {
 	shard   bool
-	open    bool // it lacks a summary. The output of simrun run has none, so that counts as ended
-	cut     bool // it was killed in the middle of a line
+	open    bool // it lacks a summary. The output of simrun run has none, and left shows its end
+	cut     bool // it was interrupted, or killed in the middle of a line
 	ended   bool // an attempt has run to its end
 	counted int  // runs since its start
 	absent  int  // runs that it has reported, but whose lines are missing
+
+	left   map[int]int // the number of lines of simrun run with each value of their key left
+	undone []string    // of its least work
 
 	kinds map[string]int // failures in its summaries, with their runs
 	cpu   float64        // seconds in its last summary
@@ -22,13 +25,45 @@ type part struct {
 func (c *collector) part(l *anyLine) *part {
 	name := cmp.Or(l.Shard, c.input)
 	if c.parts[name] == nil {
-		c.parts[name] = &part{shard: l.Shard != "", open: l.Shard != "", kinds: map[string]int{}}
+		c.parts[name] = &part{shard: l.Shard != "", open: l.Shard != "", kinds: map[string]int{}, left: map[int]int{}}
 	}
 	return c.parts[name]
 }
 
 // start begins an attempt of a shard. It runs the same seeds as earlier attempts.
 func (p *part) start() { p.counted, p.absent = 0, 0 }
+
+// ran reads the line of a run.
+func (p *part) ran(l *anyLine) {
+	p.counted++
+	p.left[l.Left]++
+	p.open = p.open || l.Hunt && !p.shard
+	p.undone = append(p.undone, l.Undone...)
+}
+
+// lacksSeeds reports whether a line of simrun run lacks its successor. One input may mix the lines of several commands.
+func (p *part) lacksSeeds() bool {
+	for left, lines := range p.left { // unordered: any
+		if left > 0 && p.left[left-1] < lines {
+			return true
+		}
+	}
+	return false
+}
+
+// noteUndone reads what a summary lacks of the least work. One complete attempt of a shard is enough.
+func (p *part) noteUndone(l *anyLine) {
+	undone := l.Undone
+	if len(undone)+l.Runs+p.counted == 0 { // earlier releases do not report it
+		undone = []string{"no run has ended; use a longer --for"}
+	}
+	switch {
+	case !p.shard:
+		p.undone = append(p.undone, undone...)
+	case !l.Interrupted && (!p.ended || len(undone) == 0):
+		p.undone = undone
+	}
+}
 
 // progress compares the number of runs that a hunt has reported with the lines that were read. The beginning of an output
 // is missing if its log was rotated.
@@ -40,6 +75,8 @@ func (p *part) progress(l *anyLine) {
 // end reads a summary.
 func (p *part) end(l *anyLine) {
 	p.progress(l)
+	p.noteUndone(l)
+	p.cut = p.cut || l.Interrupted && !p.shard // a later hunt in the same input does not replace it
 	p.ended = p.shard && p.ended || !l.Interrupted
 	p.open, p.counted, p.cpu = !p.ended, 0, l.CPUSeconds
 	for kind, runs := range l.Kinds { // unordered: each kind has its own entry
@@ -60,7 +97,11 @@ func (c *collector) findGaps() {
 	searched := map[int]bool{} // by number of shards, because the inputs may be of several hunts
 	for _, name := range sorted(c.parts) {
 		p := c.parts[name]
-		if c.AbsentRuns += p.absent; p.open || p.cut && !sharded {
+		c.AbsentRuns += p.absent
+		for _, why := range p.undone {
+			c.Undone = append(c.Undone, name+": "+why)
+		}
+		if p.open || p.lacksSeeds() || p.cut && !sharded {
 			c.Unfinished = append(c.Unfinished, name)
 		}
 		if !p.shard {

@@ -20,9 +20,10 @@ type Report struct {
 	CPUSeconds float64      `json:"cpuSeconds"`
 	Failures   []*Collected `json:"failures"` // the quickest to find first
 	Unreached  []string     `json:"unreached"`
-	Unfinished []string     `json:"unfinished"` // parts that were killed or interrupted
-	Missing    []string     `json:"missing"`    // parts without any output
-	AbsentRuns int          `json:"absentRuns"` // runs whose lines are missing, because the beginning of an output is
+	Unfinished []string     `json:"unfinished"`       // parts that were killed or interrupted
+	Missing    []string     `json:"missing"`          // parts without any output
+	AbsentRuns int          `json:"absentRuns"`       // runs whose lines are missing, because the beginning of an output is
+	Undone     []string     `json:"undone,omitempty"` // what the parts lack of their least work
 	// Engines maps the name of an engine to the rules that were not checked on it. Trial's own engine is not listed.
 	Engines map[string][]string `json:"engines,omitempty"`
 
@@ -31,8 +32,10 @@ type Report struct {
 	Skipped   int `json:"-"` // lines that are no objects of simrun
 }
 
-// Complete reports whether every part has ended, and all its lines were read.
-func (r *Report) Complete() bool { return len(r.Unfinished)+len(r.Missing)+r.AbsentRuns == 0 }
+// Complete reports whether every part has done its work, and all its lines were read.
+func (r *Report) Complete() bool { return !r.lacksLines() && len(r.Undone) == 0 }
+
+func (r *Report) lacksLines() bool { return len(r.Unfinished)+len(r.Missing)+r.AbsentRuns > 0 }
 
 // Collected is one kind of failure in all outputs.
 type Collected struct {

@@ -41,6 +41,9 @@ type corpusFiles struct {
 	stored   map[string]string // text of a plan that runs again -> its file, relative to dir
 	saved    time.Time
 	lost     error // the first error because of which something is missing in the directory
+
+	known    int      // failures of earlier hunts that run again
+	unusable []string // the files of those that cannot run
 }
 
 // index is the content of index.json.
@@ -89,6 +92,7 @@ func (c *corpusFiles) load(s *explore.Search, o *explore.Options, rules map[stri
 	if err != nil {
 		return err
 	}
+	c.known = len(failures)
 	for _, f := range failures {
 		c.stored[f.plan.String()] = filepath.Join(corpusFailures, f.name)
 		s.Enqueue(f.plan)
@@ -143,11 +147,15 @@ func (c *corpusFiles) read(dir string, o *explore.Options) ([]planFile, error) {
 	var list []planFile
 	for _, name := range names {
 		p, err := readPlan(dir, name, o)
+		selected := slices.ContainsFunc(o.Scenarios, func(name string) bool { return scenario.Includes(name, p.Scenario) })
 		switch {
 		case errors.Is(err, errOtherEngine):
 		case err != nil:
 			fmt.Fprintf(c.warnings, "simrun: %s is skipped: %v\n", filepath.Join(dir, name), err)
-		case slices.ContainsFunc(o.Scenarios, func(name string) bool { return scenario.Includes(name, p.Scenario) }):
+			if dir == c.failures && (selected || p.Scenario == "") {
+				c.unusable = append(c.unusable, filepath.Join(dir, name))
+			}
+		case selected:
 			list = append(list, planFile{name, p})
 		}
 	}
@@ -192,7 +200,7 @@ func readPlan(dir, name string, o *explore.Options) (plan.Plan, error) {
 	}
 	p, err := plan.ParsePlan(text)
 	if err != nil {
-		return p, err
+		return plan.Plan{}, err
 	}
 	inFolder := filepath.Dir(name) != "."
 	if inFolder && p.Engine != nil && o.Draw.Engine == nil {

@@ -38,7 +38,7 @@ type Reporter interface {
 	Shrunk(*Failure)
 }
 
-// Hunt searches for failures. Callers only read its fields.
+// Hunt searches for failures. Callers only read its fields, except Broken.
 type Hunt struct {
 	Search   *explore.Search
 	Start    time.Time
@@ -47,7 +47,8 @@ type Hunt struct {
 	Failed   int // of them
 	Before   int // plans from earlier hunts
 	Failures []*Failure
-	Summary  failure.Summary // of a described engine
+	Summary  failure.Summary   // of a described engine
+	Broken   []failure.Feature // of a described engine; the caller sets it
 
 	cfg    Config
 	files  *corpusFiles
@@ -56,6 +57,8 @@ type Hunt struct {
 	rules  map[string]bool // rules that a run has checked
 	wall   time.Duration   // of all runs
 	series engines.Series  // of the derived plans on another engine
+
+	overdue []uint64 // the seeds of the runs that finish has waited for in vain
 }
 
 // New returns a hunt for RunSeeds. It has no Search and no corpus.
@@ -85,10 +88,16 @@ func Open(cfg Config) (h *Hunt, err error) {
 // Run searches until the runs or the time are used up, or the context ends. Then it shrinks the new failures.
 func (h *Hunt) Run(ctx context.Context, out Reporter) error {
 	h.out = out
-	pending, err := loop(ctx, h, h.nextPlan, h.done)
-	if err == nil && ctx.Err() == nil && h.described() {
-		err = h.finish(pending)
+	running, cancel := context.WithCancel(ctx)
+	pending, err := loop(ctx, h, func() (func(context.Context) *outcome, error) { return h.nextPlan(running) }, h.done)
+	switch {
+	case err != nil:
+	case ctx.Err() == nil && h.described():
+		err = h.finish(ctx, pending, cancel)
+	default:
+		err = h.useFailed(pending)
 	}
+	cancel()
 	h.series.Close()
 	if err != nil {
 		return err
@@ -100,18 +109,6 @@ func (h *Hunt) Run(ctx context.Context, out Reporter) error {
 func (h *Hunt) described() bool {
 	e := h.cfg.Search.Draw.Engine
 	return h.Search != nil && e != nil && e.Described
-}
-
-// finish waits for the runs that the end of the search has cancelled, and uses those with a verdict. One run may have taken most
-// of the time. Without any verdict the hunt must not pass, so the first run always counts.
-func (h *Hunt) finish(pending []attempt[*outcome]) (err error) {
-	for _, a := range pending {
-		o, begun := <-a.result
-		if begun && err == nil && (h.Runs == 0 || !run.Undecided(&o.result)) {
-			err = h.done(o)
-		}
-	}
-	return err
 }
 
 // Branches returns the number of runs that have started from a copy of warm brokers, and why a copy has failed, or nil.
@@ -151,13 +148,13 @@ type outcome struct {
 	recorded *recording.Recording // only on a described engine
 }
 
-// nextPlan returns the run of the next plan. Its context stops it only on a described engine.
-func (h *Hunt) nextPlan() (func(context.Context) *outcome, error) {
+// nextPlan returns the run of the next plan. The context stops it only on a described engine.
+func (h *Hunt) nextPlan(ctx context.Context) (func(context.Context) *outcome, error) {
 	t, err := h.next()
 	if err != nil {
 		return nil, fmt.Errorf("the plan generated from seed %#x is not valid: %w", t.Plan.Seed, err)
 	}
-	return func(ctx context.Context) *outcome {
+	return func(context.Context) *outcome {
 		start := time.Now()
 		o := &outcome{trial: t}
 		observe := func() (options run.RunOptions) {
@@ -185,7 +182,7 @@ func (h *Hunt) nextPlan() (func(context.Context) *outcome, error) {
 // mostSkipped limits the seeds in a row whose plans another engine cannot run.
 const mostSkipped = 100
 
-// next returns the next plan that the engine can run.
+// next returns the next plan that the engine can run. A skipped seed does not count for the least work.
 func (h *Hunt) next() (explore.Trial, error) {
 	for skipped := 0; ; skipped++ {
 		t, err := h.Search.Next()

@@ -20,12 +20,13 @@ spec:
         onPodConditions:
           - type: DisruptionTarget
       # Exit status 1: the part has found a failure. 2: it has crashed, and its log says where.
+      # 3: it has no verdict, as after too short a time.
       # Another attempt would end in the same way. The other parts continue.
       - action: FailIndex
         onExitCodes:
           containerName: simrun
           operator: In
-          values: [1, 2]
+          values: [1, 2, 3]
   template:
     metadata:
       labels:

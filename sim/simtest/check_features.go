@@ -1,0 +1,40 @@
+package simtest
+
+import (
+	"os"
+	"testing"
+
+	"trial/internal/escape"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	reports "trial/sim/report/failure"
+)
+
+// reportFeatures fails CheckEngine for each broken feature of the engine. It reports whether one is the wanted failure.
+func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
+	t.Helper()
+	if os.Getenv(envPlan) != "" { // a replay asks only about its plan
+		return false
+	}
+	for _, f := range reports.BrokenFeatures(e) {
+		if c.wants(f.Reason) {
+			t.Log("the wanted failure: ", escape.Text(f.Reason))
+			wanted = true
+		} else {
+			t.Error(escape.Text(f.Reason + "\n" + offerFeature(t, f)))
+		}
+	}
+	return wanted
+}
+
+// offerFeature saves the file for simrun accept, and returns the line about it.
+func offerFeature(t *testing.T, f reports.Feature) string {
+	if !kept() {
+		return "(add -artifacts to keep a file for simrun accept)"
+	}
+	file, err := f.Offer(t.ArtifactDir())
+	if err != nil {
+		return "the artifacts cannot be written: " + err.Error()
+	}
+	return "accept: simrun accept " + cluster.ShellWord(file) + " REASON"
+}
