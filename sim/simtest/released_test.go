@@ -1,13 +1,18 @@
 package simtest_test
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"trial/internal/testkit/tier"
 	"trial/sim/simtest"
+	"trial/sim/simtest/gen"
 )
 
 // Commit b0c23226 has stored the plan in testdata/released for this test. Never write it again, and never change chargeOrders.
@@ -49,4 +54,32 @@ func chargeOrders(c *simtest.Cluster, commitsFirst bool) {
 	c.Await(shop.Settled())
 	c.Calm()
 	charges.AtLeastOnce(c.Acked("orders"))
+}
+
+// rapid has stored its draws for this test with commit 82ad257d. They must give the same faults. Never change the property.
+func TestDrawsForLiveThatAReleaseHasStored(t *testing.T) {
+	if os.Getenv(envCase) != "" {
+		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Faults: simtest.Everywhere, Idle: true}
+		rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, failAfterARestart) })
+		return
+	}
+	tier.Need(t, tier.Long, "it starts the test binary again")
+	u := user{t, t.TempDir()}
+	err := os.CopyFS(u.dir, os.DirFS("testdata/released/82ad257d"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const drawn = `0.4s +kill service 26 before call for 0.1s.*hold end-txn from service 32 after send.*hold heartbeat from n2.*17.2s +stop service 32`
+	u.run("wrong", `failed after 0 tests: .*a replica has restarted.*draw faults: \s+`+drawn, "SIM_PROCESS=same")
+}
+
+func failAfterARestart(c *simtest.LiveCluster) {
+	var starts atomic.Int32
+	c.Service("app", 2, func(ctx context.Context, _ *simtest.Machine) error {
+		starts.Add(1)
+		<-ctx.Done()
+		return nil
+	})
+	time.Sleep(20 * time.Second)
+	c.Check(starts.Load() <= 2, "a replica has restarted")
 }
