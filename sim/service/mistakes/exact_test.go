@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/service"
 )
@@ -164,6 +165,35 @@ func TestAcceptingAnEarlyCommitAgain(t *testing.T) {
 		l, err := Read(file)
 		if err != nil || len(l) != 1 || len(l[0].Situations) != 2 || fmt.Sprint(l[0].Under) != c.under || len(l.Notes()) != c.notes {
 			t.Errorf("want %s: %v %q\n%s", c.under, err, l.Notes(), encode(l))
+		}
+	}
+}
+
+func TestAnEarlyCommitListsWhatOnlyChanceHasSpared(t *testing.T) {
+	parse := func(text string) service.Schedule {
+		s, err := service.ParseSchedule(text, func(string, faults.Fault) error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	const aimed, plain = "0s kill app-1 after commit for 1s", "0s burst for 1s; 1s kill app-2 for 3s"
+	for _, c := range []struct {
+		member, failed, spared string
+		want                   bool
+	}{
+		{"", aimed, plain, true},
+		{"unproven", aimed, plain, false},
+		{"guessed", aimed, plain, false},
+		{"", aimed, "0s kill app-1 before commit for 1s", false},
+		{"", aimed, "0s stop app-1 for 1s", false},
+		{"", aimed, "0s kill db-1 for 1s", false},
+		{"", "0s hold produce from app-1 for 7s; 6s kill app-1 for 1s", plain, false},
+	} {
+		g := Group{Entry: early(c.member)}
+		g.ListIfChance(g.Entry, parse(c.failed), "spared", parse(c.spared)[0])
+		if g.Lists("spared") != c.want {
+			t.Errorf("%+v", c)
 		}
 	}
 }
