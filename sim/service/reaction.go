@@ -88,7 +88,7 @@ func (o *Observer) Reactions() []Reaction { return o.reactions }
 // Lines returns the lines of a service's own code that its records have reached, and its start has not.
 func (o *Observer) Lines(service string) []string { return o.lines[service] }
 
-// The limits for services whose output has ever new shapes.
+// The limits for services whose output has ever new shapes. Reactions only add situations to the list.
 const mostShapes, mostReactions = 4000, 60
 
 // See gets all that a machine does. The Text of the moment is whole, and At is a time of the run.

@@ -53,7 +53,7 @@ type sentRequest struct {
 	ofWork  bool // and not only of its start
 }
 
-// mostSent limits the kinds that a run keeps.
+// mostSent limits the kinds that a run keeps. That is far more than get situations; see mostKinds.
 const mostSent = 500
 
 // Sends gets each statement and each HTTP request of a service.

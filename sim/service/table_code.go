@@ -8,7 +8,7 @@ import (
 	"trial/faults"
 )
 
-// mostLines limits the lines of one service at which faults aim.
+// mostLines limits the lines of one service at which faults aim. The other lines still meet the faults at steps.
 const mostLines = 24
 
 // ownLines delays the thread that works on a record. Other threads then meet its unfinished work, also between two statements that

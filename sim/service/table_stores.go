@@ -13,6 +13,7 @@ import (
 // These rows make the statements and calls of a service fail at its databases and at the user's other services.
 
 // mostKinds limits the kinds of a service's requests that get situations, and likelyKinds those with their own likely one.
+// Further kinds still meet the faults of their whole peer.
 const mostKinds, likelyKinds = 8, 3
 
 // requests returns the kinds of statements and calls that faults may hit. Writes are the first, and peers take turns.

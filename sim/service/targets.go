@@ -11,7 +11,7 @@ import (
 
 // The rows of the table repeat for the steps, peers and requests of a service. This file derives these from its map.
 
-// mostCalls limits the calls for one record that count as different steps.
+// mostCalls limits the calls for one record that count as different steps. Later ones still meet the faults of their peer.
 const mostCalls = 6
 
 func (p Peer) steps() (list []faults.RequestFault) {

@@ -169,3 +169,12 @@ func TestSameResultTellsASequenceFromOtherIDs(t *testing.T) {
 		expect(t, code, output, c.code, c.want)
 	}
 }
+
+func TestAnAcceptedStatementHidesNoLaterOne(t *testing.T) {
+	needVirtualTime(t)
+	t.Parallel()
+	const first, second = `len(items("invoices")) == len(inputs)`, `len(items("invoices")) <= len(inputs)`
+	files := map[string]string{"trial-mistakes.yaml": "- {accepted: later, kind: wrong-result, promise: 'always " + first + "'}"}
+	code, output := tryFile(t, resultFile("", ownKeys, "always: "+first+", always: "+second), files, "--faults", repeating, "--shrink-runs=0")
+	expect(t, code, output, cli.ExitFail, `<= len\(inputs\) is false`)
+}

@@ -153,6 +153,15 @@ func TestStatements(t *testing.T) {
 	}
 }
 
+func TestAnExpressionThatFailsAfterAVariedRecordChecksOnlyAPart(t *testing.T) {
+	r, p := observed(t, "always: {in: out, that: value < 5}")
+	v, _ := checker.Statement(r, p, checker.Result{Inputs: records("a=1 a=2 b=4"), HasVaried: true, Topics: []string{"out"},
+		Records: map[string]promise.Records{"out": records("a=3 b=text")}})
+	if got := outcome(v); got != "partly {2 0 0}" {
+		t.Error(got)
+	}
+}
+
 func TestSameResult(t *testing.T) {
 	rows := func(units []int) compare.Result {
 		return compare.Result{{Kind: compare.Table, Name: "db.rows"}: xslices.Map(units, func(n int) compare.Row { return new(compare.Mask).Row("", fmt.Sprint("rec-", n)) })}

@@ -115,7 +115,7 @@ func (x Results) compareOthers(least Reference) Compared {
 }
 
 // Ruling returns the failure for the difference that tells most, or else the account of all rounds. stores has the machines with
-// databases, by service.
+// databases, by service. The other differences mostly follow from that one, so they are no failures of their own, even if it is accepted.
 func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores map[string][]string) (v verdict.Ruling) {
 	if len(c.Differences) > 0 {
 		return c.failure(r, p, inputs, stores)

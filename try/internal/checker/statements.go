@@ -42,6 +42,7 @@ type statement struct {
 	p      *spec.Promise
 	used   bool   // it has had something to check
 	why    string // it has not
+	partly bool   // an expression has failed for an item
 	ruling verdict.Ruling
 }
 
@@ -49,7 +50,9 @@ type statement struct {
 func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection) {
 	s := &statement{Result: seen, spec: r.Spec, p: p}
 	found, status := s.object(), verdict.Empty
-	if s.used {
+	if s.used && s.partly {
+		status = verdict.Partly
+	} else if s.used {
 		status = verdict.Checked
 	}
 	if found == nil && s.ruling.Err == nil {
@@ -74,6 +77,7 @@ func (r Run) resultCheck(kind promise.Kind, inputs promise.Records) *promise.Che
 
 // abort keeps the first error of an expression or a judge, unless a varied record may be its reason.
 func (s *statement) abort(err error) {
+	s.partly = s.partly || err != nil
 	if !s.HasVaried {
 		s.ruling.Err = cmp.Or(s.ruling.Err, err)
 	}

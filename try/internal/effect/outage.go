@@ -18,7 +18,7 @@ func (f *flow) needsEffects() bool {
 const rowsEvery = 30 * time.Second
 
 // Waiting returns the records that lack an effect during an outage. Rows count only if the outage is long enough for a verdict, and
-// if they can be read.
+// if they can be read. Otherwise Settle checks them after the outage, and fails if it cannot read them.
 func (t *Tracker) Waiting() (all promise.Records) {
 	t.reader.Refresh()
 	isJudged := t.Outage.Deadline() > 0

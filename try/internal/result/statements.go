@@ -20,6 +20,22 @@ func (c *Reader) CheckStatements() (v verdict.Ruling) {
 		return v
 	}
 	c.effects.Watch(effect.Silence)
+	for len(list) > 0 && !v.Failed() && !c.w.Over() {
+		own, rest := c.awaitStatements(list)
+		if own.Failure != nil && c.w.Tolerates != nil {
+			isAccepted := c.w.Tolerates(own.Failure)
+			if isAccepted { // it must not hide the later promises
+				own.Failure = nil
+			}
+		}
+		v.Add(own)
+		list = rest
+	}
+	return v
+}
+
+// awaitStatements returns the ruling up to the first statement that stays false, and the statements after that one.
+func (c *Reader) awaitStatements(list []*spec.Promise) (v verdict.Ruling, rest []*spec.Promise) {
 	var last *spec.Promise
 	var found *checker.Objection
 	c.awaitResult(func() bool {
@@ -41,7 +57,7 @@ func (c *Reader) CheckStatements() (v verdict.Ruling) {
 	default:
 		v.Failure = found.Failure(c.effects.Observe(), last, c.traffic.Inputs())
 	}
-	return v
+	return v, list[slices.Index(list, last)+1:]
 }
 
 // checkStatement hands the result so far to the checker. A statement about tables is unreadable if a database is.

@@ -27,7 +27,7 @@ func (w *World) EndFaults() {
 	}
 	w.Programs.ForgetCrashes()
 	err := w.Live.Calm()
-	if err == nil {
+	if err == nil { // otherwise the cluster has ended, which checker.Brokers reports
 		w.calmed = w.Injector.Until
 	}
 }
