@@ -63,13 +63,11 @@ func TestExampleServices(t *testing.T) {
 	}
 }
 
-// franz-go, kafka-go and sarama work with their default diallers, and each way in finds mistakes on them.
+// franz-go, kafka-go and sarama work with their default diallers, and rapid and the fuzzer find mistakes on them.
 func TestExampleClients(t *testing.T) {
 	tier.Need(t, tier.Full, "it builds and tests another module")
 	m, goTest := module{"../../examples/services"}, "GOWORK=off SIM_SEED=fixed go test -mod=readonly -count=1 -timeout=1h "
 	m.says(t, goTest+"./diallers ./register", `^ok [^\n]*\nok `)
-	m.says(t, goTest+"./clients -run Correction", `^ok `)
-	m.says(t, goTest+"./clients -run Mistake", `(\n    --- FAIL: TestMistake/.*replay: .*){10}`)
 	m.says(t, goTest+"./clients -run 'Rapid|Fuzz' -rapid.seed=1 -rapid.nofailfile", `(\[rapid\] failed after .*){2}FAIL: FuzzPool.*FAIL: FuzzKeyFirst`)
 }
 

@@ -20,14 +20,28 @@ var cfg = simtest.Config{
 
 // app is what a service gets from its test.
 type app struct {
-	*simtest.LiveCluster
+	world
 	name  string // of its machine
-	rows  *simtest.Effects
-	wrong bool // it has its mistake
+	wrong bool   // it has its mistake
 }
 
-// store adds the row of an order, unless the database has it.
-func (a app) store(ctx context.Context, order []byte) error {
+// world has the brokers and the database, so that the same service runs in a test and as a program.
+type world interface {
+	Addrs() []string
+	Now() time.Duration
+	// store adds the row of an order, unless the database has it.
+	store(ctx context.Context, order []byte) error
+	// markSeen stores a key for an order, and reports whether the database has had it.
+	markSeen(ctx context.Context, order []byte) (bool, error)
+}
+
+// inTest is the world of a run of Live.
+type inTest struct {
+	*simtest.LiveCluster
+	rows *simtest.Effects
+}
+
+func (a inTest) store(ctx context.Context, order []byte) error {
 	return a.Transaction(ctx, 20*time.Millisecond, func(tx *simtest.Tx) error {
 		if _, done := tx.Get(string(order)); !done {
 			tx.Set(string(order), "")
@@ -37,16 +51,25 @@ func (a app) store(ctx context.Context, order []byte) error {
 	})
 }
 
+func (a inTest) markSeen(ctx context.Context, order []byte) (seen bool, err error) {
+	err = a.Transaction(ctx, 5*time.Millisecond, func(tx *simtest.Tx) error {
+		_, seen = tx.Get("seen " + string(order))
+		tx.Set("seen "+string(order), "")
+		return nil
+	})
+	return seen, err
+}
+
 type mistake struct {
 	name    string
 	service func(app, context.Context) error
-	promise func(app)
+	promise func(inTest)
 }
 
-func storedOnce(a app)    { a.rows.Once(a.Acked("orders")) }
-func storedInOrder(a app) { a.rows.InOrderByKey(a.Acked("orders")) }
-func billed(a app)        { a.Topic("bills", simtest.Value).AtLeastOnce(a.Acked("orders")) }
-func billsStored(a app)   { a.rows.Once(a.Acked("bills")) }
+func storedOnce(a inTest)    { a.rows.Once(a.Acked("orders")) }
+func storedInOrder(a inTest) { a.rows.InOrderByKey(a.Acked("orders")) }
+func billed(a inTest)        { a.Topic("bills", simtest.Value).AtLeastOnce(a.Acked("orders")) }
+func billsStored(a inTest)   { a.rows.Once(a.Acked("bills")) }
 
 var (
 	pool     = mistake{"pool", app.poolMarksOutOfOrder, storedOnce}
@@ -61,15 +84,15 @@ var (
 
 func (m mistake) test(wrong bool) func(*simtest.LiveCluster) {
 	return func(c *simtest.LiveCluster) {
-		rows := c.Effects("rows")
+		w := inTest{c, c.Effects("rows")}
 		c.Service("app", 2, func(ctx context.Context, on *simtest.Machine) error {
-			return m.service(app{c, on.Name(), rows, wrong}, ctx)
+			return m.service(app{w, on.Name(), wrong}, ctx)
 		})
 		shop := c.Producer("shop")
 		shop.SendEvery(200*time.Millisecond, 150, "orders", func(i int) (key, value string) { return fmt.Sprint(i % 10), fmt.Sprint("order ", i) })
 		c.Await(shop.Settled())
 		c.Calm()
-		m.promise(app{LiveCluster: c, rows: rows})
+		m.promise(w)
 	}
 }
 

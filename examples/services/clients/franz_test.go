@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/sim/simtest"
 )
 
 // poll marks each batch after its work.
@@ -100,12 +98,7 @@ func (a app) keyBeforeWork(ctx context.Context) error {
 		if !a.wrong {
 			return a.store(ctx, r.Value)
 		}
-		seen := false
-		err := a.Transaction(ctx, 5*time.Millisecond, func(tx *simtest.Tx) error {
-			_, seen = tx.Get("seen " + string(r.Value))
-			tx.Set("seen "+string(r.Value), "")
-			return nil
-		})
+		seen, err := a.markSeen(ctx, r.Value)
 		if seen || err != nil {
 			return err
 		}
